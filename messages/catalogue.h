@@ -50,11 +50,16 @@
     F (U64, version, 0, UINT64_MAX) \
     L (slot, rows, LIMIT_N)
 
+#define FIELDS_DEADLINE(F) /* The receiver refuses the message ... */ \
+    F (U64, until_ms, 0, UINT64_MAX)    /* ... after this time on its clock (0: never), ... */ \
+    F (U64, until_nonce, 0, UINT64_MAX) /* ... if it is this process. */
+
 #define TAIL_read(F, L, R)                                                   \
     F (BOOL, bulk, 0, 1)   /* of an export or import: it yields to others */ \
     F (BOOL, digest, 0, 1) /* For a large state, the reply may have only its hash. */ \
     F (U64, coordinator, 0, UINT64_MAX) /* if it comes by a bypass: for that node */ \
-    F (BOOL, large, 0, 1) /* with `digest`: the state was large at the last get */
+    F (BOOL, large, 0, 1) /* with `digest`: the state was large at the last get */ \
+    FIELDS_DEADLINE (F)
 #define FIELDS_read(F, L, R) /* coordinator -> replica: the state of a key */  \
     F (U64, request, 0, UINT64_MAX)                                            \
     F (U8, slot, 0, LIMIT_N - 1)                                               \
@@ -143,7 +148,8 @@
     F (U64, patched, 0, UINT64_MAX) /* Unless 0, `state` is a patch whose result has this hash. */ \
     F (BOOL, checks, 0, 1) /* The replica must set `covered` in its reply. */ \
     F (BOOL, bypass, 0, 1) /* It comes by a bypass, for `coordinator`. */ \
-    F (BOOL, digest, 0, 1) /* For a large result, a vote's reply may have only its hash. */
+    F (BOOL, digest, 0, 1) /* For a large result, a vote's reply may have only its hash. */ \
+    FIELDS_DEADLINE (F)    /* only in a vote */
 #define FIELDS_replicate(F, L, R) /* -> replica: merge this state into slot `slot` of the key */ \
     F (U64, request, 0, UINT64_MAX)                                                              \
     F (U8, slot, 0, LIMIT_N - 1)                                                                 \
@@ -515,7 +521,7 @@
     MESSAGE (digest, ARRAY)                \
     MESSAGE (rows, ARRAY)                  \
     MESSAGE (roots, ARRAY)                 \
-    MESSAGE (roots_reply, ARRAY)           \
+    MESSAGE (roots_reply, TAILED)          \
     MESSAGE (branches, ARRAY)              \
     MESSAGE (branches_reply, ARRAY)        \
     MESSAGE (leaves, ARRAY)                \

@@ -180,7 +180,8 @@
     F (BOOL, counting, 0, 1) /* it counts its keys, and is no source of repair yet */ \
     F (TEXT, gossip, 0, LIMIT_ENDPOINT_BYTES) \
     F (TEXT, region, 0, LIMIT_NAME_BYTES) /* as in ring_node */                           \
-    F (BOOL, disk_low, 0, 1) /* it takes no copies of slots; only if true */
+    F (BOOL, disk_low, 0, 1) /* it takes no copies of slots; only if true */ \
+    F (TEXT, overload, 0, LIMIT_NAME_BYTES) /* "cpu" or "disk", while it refuses requests */
 
 #define FIELDS_region_status(F, L, R) /* a region in `status` */                        \
     F (TEXT, name, 0, LIMIT_NAME_BYTES)                                                 \

@@ -19,9 +19,14 @@
     F (U64, request, 0, UINT64_MAX)                                 \
     L (slot_id, ids, LIMIT_ROOTS_COUNT)
 
+#define TAIL_roots_reply(F, L, R) /* for a ping: actors/replica/ping_answer.h */ \
+    F (U64, held, 0, UINT64_MAX) /* the sender's oldest request that waits here; 0: none */ \
+    F (U32, parked_us, 0, UINT32_MAX) /* how long messages have waited for their pages */ \
+    F (BOOL, disk_bound, 0, 1) /* The replica spends most of its time in commits. */
 #define FIELDS_roots_reply(F, L, R) \
     F (U64, request, 0, UINT64_MAX) \
-    L (root, roots, LIMIT_ROOTS_COUNT) /* in the order of the ids */
+    L (root, roots, LIMIT_ROOTS_COUNT) /* in the order of the ids */ \
+    TAIL_roots_reply (F, L, R)
 
 #define FIELDS_number(F, L, R) F (U32, number, 0, UINT32_MAX)
 

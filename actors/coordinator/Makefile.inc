@@ -24,6 +24,7 @@ libcore_a_SOURCES += \
 	%D%/hedge.c %D%/hedge.h \
 	%D%/home.c %D%/home.h \
 	%D%/inspect.c %D%/inspect.h \
+	%D%/intake.c %D%/intake.h \
 	%D%/kept_states.c %D%/kept_states.h \
 	%D%/key_queue.c %D%/key_queue.h \
 	%D%/keys.c %D%/keys.h \
@@ -32,10 +33,12 @@ libcore_a_SOURCES += \
 	%D%/margins.c %D%/margins.h \
 	%D%/memory_budget.c %D%/memory_budget.h \
 	%D%/operation.c %D%/operation.h \
+	%D%/overload.c %D%/overload.h \
 	%D%/overwrite.c %D%/overwrite.h \
 	%D%/paths.c %D%/paths.h \
 	%D%/peer_health.c %D%/peer_health.h \
 	%D%/permission.c %D%/permission.h \
+	%D%/pings.c %D%/pings.h \
 	%D%/plan.c %D%/plan.h \
 	%D%/plan_state.h \
 	%D%/plan_votes.c \
@@ -51,6 +54,7 @@ libcore_a_SOURCES += \
 	%D%/restore.c %D%/restore.h \
 	%D%/ring_updates.c %D%/ring_updates.h \
 	%D%/selection.c %D%/selection.h \
+	%D%/stalls.c %D%/stalls.h \
 	%D%/statistics.c %D%/statistics.h \
 	%D%/survey.c %D%/survey.h \
 	%D%/throttle.c %D%/throttle.h \

@@ -5,6 +5,7 @@
 #include "core/hash.h"
 #include "crossing.h"
 #include "fence.h"
+#include "pings.h"
 
 #define FIRST_READ_US 50000u   /* the time-out of a peer that has not answered yet */
 #define FIRST_MINT_US 100000u  /* most mints are answered before they are flushed */
@@ -150,14 +151,60 @@ void attempts_ask_through (coordinator_t *self, operation_t *operation, attempt_
     s_begin_try (self, operation, attempt, message, self->stepped_us);
     attempt->carrier = (uint8_t) message->type;
     attempt->relay = relay;
+    attempt->carried_us = self->stepped_us;
+    attempt->flushing = attempt->withheld = false;
     crossing_note (self, operation, attempt, s_bytes (message) + s_bytes_back (operation, message));
+}
+
+/*  Returns the node in whose queues the attempt's last message waits first. */
+static uint64_t s_first_hop (const attempt_state_t *attempt)
+{
+    return attempt->relay != 0 ? attempt->relay : attempt->node;
+}
+
+/*  Returns true if the attempt's last message must not be repeated yet. It may send a ping. */
+static bool s_withholds (coordinator_t *self, const operation_t *operation,
+                         attempt_state_t *attempt, effects_t *effects)
+{
+    uint64_t node = s_first_hop (attempt);
+    if (attempt->carried_us == 0 ||
+        (node != attempt->node && peer_health_suspects (&self->peer_health, node)))
+        return false;
+    if (!pings_allow_repeat (self, node, operation->id, attempt->carried_us, effects)) {
+        attempt->withheld = !attempt->queued && node == attempt->node;
+        return true;
+    }
+    attempt->carried_us = 0;
+    /* A large message gets one more time-out: a relay may have just passed it on, and a node of
+     * 0.7.0 does not say that it waits for a flush. */
+    return attempt->queued;
+}
+
+/*  Returns true if the attempt only waits for the proof of a loss, and has it. */
+static bool s_is_released (const coordinator_t *self, const operation_t *operation,
+                           const attempt_state_t *attempt)
+{
+    return attempt->withheld && attempt->result == RESULT_PENDING &&
+           pings_show_gone (self, attempt->node, operation->id, attempt->carried_us);
+}
+
+void attempts_release (const coordinator_t *self, operation_t *operation)
+{
+    for (size_t i = 0; i < operation->quorum.count; i++) {
+        attempt_state_t *attempt = &operation->quorum.items[i];
+        if (attempt->due_us != UINT64_MAX && s_is_released (self, operation, attempt)) {
+            attempt->due_us = self->stepped_us;
+            operation_wake (operation, attempt->due_us);
+        }
+    }
 }
 
 void attempts_ask (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
                    message_t **message_p, uint64_t now_us, effects_t *effects)
 {
-    bool same = attempt->carrier == (*message_p)->type && attempt->edition == operation->edition;
-    if (same && crossing_withholds (self, attempt, effects)) {
+    bool same = (attempt->carrier == (*message_p)->type || attempt->flushing) &&
+                attempt->edition == operation->edition;
+    if (same && s_withholds (self, operation, attempt, effects)) {
         s_begin_try (self, operation, attempt, *message_p, now_us);
         message_destroy (message_p);
         return;
@@ -171,7 +218,8 @@ void attempts_wait (const coordinator_t *self, operation_t *operation, attempt_s
 {
     attempt->result = RESULT_PENDING;
     attempt->late = false;
-    attempt->sent_us = now_us;
+    attempt->flushing = true;
+    attempt->sent_us = attempt->carried_us = now_us;
     attempt->due_us = now_us + s_flush_timeout (self, attempt->node);
     operation_wake (operation, attempt->due_us);
 }
@@ -195,6 +243,19 @@ stamp_t attempts_stamp (const coordinator_t *self, const operation_t *operation,
     return stamp;
 }
 
+void attempts_set_deadline (const coordinator_t *self, const operation_t *operation, uint64_t node,
+                            uint64_t *until_ms, uint64_t *until_nonce)
+{
+    const peer_entry_t *peer = peer_health_find (&self->peer_health, node);
+    if (peer == NULL || (peer->misses == 0 && peer->pings.open_us == 0 &&
+                         peer->rtt[PEER_HEALTH_QUICK].mean_us < PEER_HEALTH_MARGIN_US))
+        return;
+    uint32_t patience_ms;
+    stamp_t stamp = attempts_stamp (self, operation, node, self->stepped_us, &patience_ms);
+    *until_nonce = stamp.nonce;
+    *until_ms = stamp.nonce != 0 ? stamp.clock_ms + patience_ms : 0;
+}
+
 message_t *attempts_read (const coordinator_t *self, const operation_t *operation,
                           const attempt_state_t *attempt)
 {
@@ -205,6 +266,8 @@ message_t *attempts_read (const coordinator_t *self, const operation_t *operatio
     message->read.key = bytes_copy (operation->key.data, operation->key.size);
     message->read.whole = operation->op == OP_GET; /* `inspect` tells slots apart */
     message->read.bulk = operation->get.whole;
+    attempts_set_deadline (self, operation, attempt->node, &message->read.until_ms,
+                           &message->read.until_nonce);
     if (!attempt->hint)
         fence_fill (self, operation, &message->read.versions);
     return message;
@@ -261,8 +324,10 @@ void attempts_learn (coordinator_t *self, const attempt_state_t *attempt, peer_h
 void attempts_hear (coordinator_t *self, uint64_t node, uint64_t request)
 {
     peer_entry_t *peer = peer_health_heard (&self->peer_health, node);
-    if (peer != NULL)
-        crossing_hear (&peer->link, request);
+    if (peer == NULL)
+        return;
+    crossing_hear (&peer->link, request);
+    pings_hear (&peer->pings, self->stepped_us);
 }
 
 /*  Returns the time until which a slow link explains a missing answer, or 0 for a near node. */
@@ -275,6 +340,24 @@ static uint64_t s_excused_us (const coordinator_t *self, const operation_t *oper
     if (attempt->queued && !peer_health_suspects (&self->peer_health, attempt->node))
         return operation->deadline_us;
     return attempt->sent_us + distance_us + PEER_HEALTH_MARGIN_US;
+}
+
+/*  Returns the time until which a write waits on, because its replica is working through the
+ *  messages before it; or 0. A second home or a hint would add work where it is short already. */
+static uint64_t s_queued_us (coordinator_t *self, const operation_t *operation,
+                             const attempt_state_t *attempt, effects_t *effects)
+{
+    if (!operation_writes (operation) || operation_proposes (operation) || attempt->relay != 0 ||
+        attempt->late || attempt->carried_us == 0 || self->used > self->settings.in_flight_count)
+        return 0;
+    uint64_t until_us = pings_show_busy (self, attempt->node, attempt->carried_us);
+    if (until_us <= self->stepped_us)
+        return 0;
+    pings_send (self, attempt->node, PEER_HEALTH_MARGIN_US / 2, effects);
+    uint64_t waited_us = self->stepped_us - attempt->sent_us;
+    until_us =
+        until_us < self->stepped_us + waited_us / 2 ? until_us : self->stepped_us + waited_us / 2;
+    return until_us < operation->deadline_us ? until_us : operation->deadline_us;
 }
 
 bool attempts_overdue (coordinator_t *self, const operation_t *operation, attempt_state_t *attempt,
@@ -292,6 +375,8 @@ bool attempts_overdue (coordinator_t *self, const operation_t *operation, attemp
         return false;
     }
     uint64_t excused_us = s_excused_us (self, operation, attempt);
+    if (excused_us <= now_us)
+        excused_us = s_queued_us (self, operation, attempt, effects);
     uint64_t half_us = (operation->began_us + operation->deadline_us) / 2;
     if (!operation->answered && excused_us > half_us)
         excused_us = half_us; /* another node needs time to stand in */
@@ -303,8 +388,11 @@ bool attempts_overdue (coordinator_t *self, const operation_t *operation, attemp
     }
     attempt->due_us = UINT64_MAX;
     attempt->late = true;
-    if (peer_health_miss (&self->peer_health, attempt->node, attempt->sent_us, now_us) &&
-        attempt->node != ring_self (self->ring)) {
+    if (s_is_released (self, operation, attempt)) { /* The ping and the repeat are one try. */
+        attempt->withheld = false;
+        attempt->tries--;
+    } else if (peer_health_miss (&self->peer_health, attempt->node, attempt->sent_us, now_us) &&
+               attempt->node != ring_self (self->ring)) {
         message_t *message = message_new (MESSAGE_suspect);
         message->suspect.node = attempt->node;
         effects_send_here (effects, ROLE_GOSSIP, &message);

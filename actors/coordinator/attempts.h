@@ -3,9 +3,9 @@
  *  An attempt is one slot of the operation's quorum and the node that is asked for it (quorum.h).
  *  Times are those of the current event.
  *
- *  A try counts even if crossing.h withholds its message, so a silent node is given up after the
+ *  A try counts even if its message is withheld (pings.h), so a silent node is given up after the
  *  same time. A node that gossip finds far away is not late while a large state is on its link, for
- *  up to half of a client's time.
+ *  up to half of a client's time. Nor is a replica that works through the queue before a write.
  */
 #ifndef CARTWHEEL_ATTEMPTS_H
 #define CARTWHEEL_ATTEMPTS_H
@@ -26,6 +26,8 @@ void attempts_ask (coordinator_t *self, operation_t *operation, attempt_state_t 
 /*  Starts the time-out like attempts_ask, but sends nothing: `relay` passes the message on. */
 void attempts_ask_through (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
                            const message_t *message, uint64_t relay);
+/*  Call after the answer to a ping. Ends the time-outs of the messages that it shows as lost. */
+void attempts_release (const coordinator_t *self, operation_t *operation);
 /*  A read has found a state of this size. Those yet to answer probably send the same. */
 void attempts_expect (coordinator_t *self, operation_t *operation, uint64_t bytes);
 /*  Restarts the time-out of an attempt whose node is alive. */
@@ -41,6 +43,10 @@ bool attempts_counts_on (const coordinator_t *self, const attempt_state_t *attem
  *  then. */
 stamp_t attempts_stamp (const coordinator_t *self, const operation_t *operation, uint64_t node,
                         uint64_t now_us, uint32_t *patience_ms);
+
+/*  Fills in the deadline of a read or a vote, if the node is late. Other messages stay short. */
+void attempts_set_deadline (const coordinator_t *self, const operation_t *operation, uint64_t node,
+                            uint64_t *until_ms, uint64_t *until_nonce);
 
 /*  Returns a new `read` of the key, or of its hint, for the attempt's slot. */
 message_t *attempts_read (const coordinator_t *self, const operation_t *operation,

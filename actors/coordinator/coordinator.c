@@ -16,18 +16,17 @@
 #include "delegate.h"
 #include "dating.h"
 #include "bypass.h"
-#include "edits.h"
 #include "get.h"
 #include "core/capabilities.h"
-#include "core/hash.h"
 #include "inspect.h"
+#include "intake.h"
 #include "keys.h"
-#include "crossing.h"
-#include "floors.h"
 #include "forward.h"
 #include "lag.h"
+#include "overload.h"
 #include "paths.h"
 #include "permission.h"
+#include "pings.h"
 #include "proposer.h"
 #include "put.h"
 #include "report.h"
@@ -35,7 +34,6 @@
 #include "restore.h"
 #include "ring_updates.h"
 #include "waiting.h"
-#include "core/key/context.h"
 
 #define PAUSE_US 2000000u /* a longer gap between steps means that the process was paused */
 #define LINGER_SHARE 2u   /* answered operations may take as many places again as unanswered ones */
@@ -136,102 +134,6 @@ static void s_leave (coordinator_t *self, operation_t *operation)
     self->used--;
 }
 
-/* ---- a request's checks ---- */
-
-/*  Opens the request's contexts into the operation. */
-static bool s_contexts_open (coordinator_t *self, const request_t *request, operation_t *operation,
-                             effects_t *effects)
-{
-    seen_times_t *seen = &operation->seen;
-    const char *bad = NULL;
-    if (HAS (request, request, context) &&
-        context_open (request->context, operation->hash, &operation->write.context, seen))
-        bad = "context";
-    else if (HAS (request, request, floor) && floors_open (operation, request))
-        bad = "floor";
-    seen->shares =
-        seen->shares.size > 0 ? operation_keep (operation, seen->shares) : bytes_view (NULL, 0);
-    if (request->context.size == 0 && !request->replace)
-        seen->expires = SEEN_NOTHING_ALIVE;
-    if (bad == NULL)
-        return true;
-    reply_failure (self, operation, effects, STATUS_BAD_CONTEXT,
-                   "%s: it is damaged, or belongs to another key; read the key again, and use the "
-                   "context of that reply",
-                   bad);
-    return false;
-}
-
-static void s_take_get (operation_t *operation, const request_t *request)
-{
-    get_part_t *get = &operation->get;
-    bool ttl = operation->asked == OP_TTL;
-    get->has_floor = HAS (request, request, floor);
-    get->awaits_owners = bytes_equal (request->wait_for, bytes_text ("owners"));
-    get->shorten = request->shorten;
-    if (get->shorten > 0)
-        get->sealed_floor = bytes_copy (request->floor.data, request->floor.size);
-    get->whole = HAS (request, request, whole) && request->whole;
-    get->only = HAS (request, request, only);
-    get->fields = get->whole || get->only || request->fields || (ttl && request->field.size == 0);
-    get->times = request->times || ttl;
-    get->newest = request->newest;
-}
-
-static void s_take_write (const coordinator_t *self, operation_t *operation,
-                          const request_t *request, bytes_t frame)
-{
-    write_part_t *write = &operation->write;
-    bool latest = self->settings.policy == POLICY_LAST_WRITE_WINS;
-    write->several = edits_are_needed (operation->asked, request);
-    write->overwrite.wanted = request->replace;
-    write->repeats.again = request->again;
-    if (HAS (request, request, value) && !write->several)
-        write->value = bytes_share_part (frame, request->value);
-    if (HAS (request, request, put_id) && (operation->op == OP_PUT || latest || write->several))
-        write->put_id = operation_keep (operation, request->put_id);
-}
-
-static operation_t *s_operation (coordinator_t *self, op_t asked, const request_t *request,
-                                 const event_t *event)
-{
-    op_t op = asked == OP_TTL ? OP_GET : edits_op (asked, request);
-    operation_t *operation = operation_new (&self->spares, op);
-    operation->asked = asked;
-    uint32_t timeout_ms =
-        HAS (request, request, timeout) ? request->timeout : self->settings.timeout_ms;
-    operation->client = operation_keep (operation, event->client);
-    operation->reply_id = operation_keep (operation, request->id);
-    /* Fallbacks hold no slots to list. */
-    operation->strict = asked == OP_KEYS || (HAS (request, request, strict) && request->strict);
-    operation->given = HAS (request, request, w) ? request->w : request->r;
-    operation->each =
-        HAS (request, request, quorum) && bytes_equal (request->quorum, bytes_text ("each"));
-    operation->explain = HAS (request, request, explain) && request->explain;
-    operation->began_us = event->now_us;
-    operation->deadline_us = event->now_us + timeout_ms * (uint64_t) 1000;
-    operation->due_us = operation->deadline_us;
-    operation->until_ms = HAS (request, request, until) ? request->until : 0;
-    if (op == OP_PLAN || op_reconfigures (op) || HAS (request, request, only))
-        operation->request = bytes_share (event->frame);
-    if (HAS (request, request, key)) {
-        operation->key = operation_keep (operation, request->key);
-        operation->hash = hash_bytes (operation->key);
-        operation->partition = ring_partition (self->settings.partitions, operation->hash);
-    }
-    if (HAS (request, request, field))
-        operation->field = operation_keep (operation, request->field);
-    operation->key_bytes = op == OP_DELETE && operation->field.size == 0 ? 1 : request->value.size;
-    if (op == OP_GET)
-        s_take_get (operation, request);
-    else if (operation_writes (operation))
-        s_take_write (self, operation, request, event->frame);
-    if (HAS (request, request, ttl) || (op != OP_GET && operation->field.size > 0))
-        operation->needs = CAPABILITY_TYPES;
-    proposer_take (self, operation, request);
-    return operation;
-}
-
 /* ---- ops ---- */
 
 /*  Checks the op's own fields, and begins it. Returns whether it is over already. */
@@ -256,7 +158,7 @@ static bool s_begin (coordinator_t *self, const request_t *request, operation_t 
     }
     if (operation->op == OP_KEYS && !keys_open (self, request, operation, effects))
         return true;
-    if (!s_contexts_open (self, request, operation, effects))
+    if (!intake_open_contexts (self, request, operation, effects))
         return true;
     if (HAS (request, request, object) && !restore_take (self, operation, request, effects))
         return true;
@@ -283,12 +185,19 @@ static void s_start (coordinator_t *self, op_t op, const request_t *request, con
                            "this node is stopping; ask another one");
         return;
     }
-    operation_t *operation = s_operation (self, op, request, event);
-    permission_attach (operation, user);
     if (HAS (request, request, key) && op != OP_INSPECT)
         throttle_arrived (&self->throttle);
+    if (overload_refuses (self, op, request, event, effects)) {
+        reply_refusal (self, event->client, request->id, effects, STATUS_OVERLOADED,
+                       "the request would not finish in time; try again later");
+        return;
+    }
+    operation_t *operation = intake_new_operation (self, op, request, event);
+    permission_attach (operation, user);
     bool allowed =
         admission_allows (&self->admission, self->unanswered, event->asked, event->now_us);
+    if (!allowed)
+        overload_note_full (self);
     if (!allowed || event->crowded || !memory_budget_admits (self, operation, event) ||
         !s_enter (self, operation)) {
         reply_refusal (self, event->client, request->id, effects, STATUS_OVERLOADED,
@@ -402,6 +311,21 @@ static void s_bypassed (coordinator_t *self, const event_t *event, effects_t *ef
         s_note_due (self, operation->due_us);
 }
 
+static void s_pinged (coordinator_t *self, const message_t *message, effects_t *effects)
+{
+    if (self->ring == NULL)
+        return;
+    uint64_t node = message->from.node;
+    pings_take (self, node != 0 ? node : ring_self (self->ring), &message->roots_reply);
+    if (node != 0)
+        paths_take (self, message, effects);
+    for (size_t i = 0; i < self->capacity; i++)
+        if (self->table[i] != NULL) {
+            attempts_release (self, self->table[i]);
+            s_note_due (self, self->table[i]->due_us);
+        }
+}
+
 /*  Starts a report without a client: for another member, or else for the `stats` event. */
 static void s_report (coordinator_t *self, const forwarded_t *ask, uint64_t ms, effects_t *effects)
 {
@@ -459,7 +383,7 @@ static void s_message (coordinator_t *self, const event_t *event, effects_t *eff
     case MESSAGE_forwarded:       s_forwarded (self, message, effects); break;
     case MESSAGE_snapshot:
     case MESSAGE_peers:           ring_updates_take (self, event, effects); paths_take (self, message, effects); break;
-    case MESSAGE_roots_reply:     crossing_take_ping (self, message); paths_take (self, message, effects); break;
+    case MESSAGE_roots_reply:     s_pinged (self, message, effects); break;
     case MESSAGE_path_report:
     case MESSAGE_roots:           paths_take (self, message, effects); break;
     case MESSAGE_no_cluster:         waiting_no_cluster (self, &message->no_cluster); break;

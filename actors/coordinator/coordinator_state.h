@@ -63,6 +63,17 @@ typedef struct {
     bool unused;  /* The successor of `chosen` is saved, and has no proposal yet. */
 } busy_key_t;
 
+/*  The state of overload.h. */
+typedef struct {
+    uint64_t busy_us;       /* In so much recent time with many requests in progress, ... */
+    uint64_t replies;       /* ... so many were answered before their deadline. */
+    uint64_t counted_us;    /* when `busy_us` was last brought up to date */
+    uint64_t busy_until_us; /* when it last grew */
+    uint64_t until_us;      /* The lower limits hold until then. */
+    uint64_t refused_us;    /* the last refusal; 0: none */
+    bool disk;              /* A disk was its cause. */
+} overload_t;
+
 /*  This node's part of paths.h. */
 typedef struct {
     path_report_t report;  /* the last report sent to gossip */
@@ -124,6 +135,7 @@ struct coordinator {
     uint64_t *note_us;  /* for each of access.tokens: from when on gossip hears of its use again */
     peer_health_t peer_health;
     admission_t admission;
+    overload_t overload;
     hedge_t hedge;
     hedge_t vote_hedge;  /* the hedge delay of Paxos votes (votes.h) */
     uint64_t late_voter; /* the owner that was last late in a vote, or refused it */

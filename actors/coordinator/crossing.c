@@ -2,7 +2,6 @@
 #include "crossing.h"
 
 #include "memory_budget.h"
-#include "paths.h"
 
 #define QUEUED_US 1000000u       /* A link is not clear if an unanswered state is this old, ... */
 #define QUEUED_BYTES (16u << 20) /* ... or if this many bytes are unanswered. */
@@ -49,33 +48,8 @@ void crossing_note (coordinator_t *self, const operation_t *operation, attempt_s
     if (large)
         peer->link.large = operation->id;
     attempt->queued = peer->link.large != 0;
-    attempt->carried_us = large || crosses ? attempt->sent_us : 0;
     if (crosses && attempt->relay != attempt->node)
         s_add (&peer->link, operation->id, bytes, attempt->sent_us);
-}
-
-bool crossing_withholds (const coordinator_t *self, attempt_state_t *attempt, effects_t *effects)
-{
-    uint64_t node = attempt->relay != 0 ? attempt->relay : attempt->node;
-    const peer_entry_t *peer = peer_health_find (&self->peer_health, node);
-    if (attempt->carried_us == 0 || peer == NULL ||
-        (node != attempt->node && peer_health_suspects (&self->peer_health, node)))
-        return false;
-    if (peer->link.drained_us <= attempt->carried_us) {
-        paths_ping (self, node, effects);
-        return true;
-    }
-    attempt->carried_us = 0;
-    /* A queued message gets one more time-out: it may have just arrived, and wait for a flush. */
-    return attempt->queued;
-}
-
-void crossing_take_ping (coordinator_t *self, const message_t *message)
-{
-    peer_entry_t *peer = peer_health_find (&self->peer_health, message->from.node);
-    uint64_t sent_us = message->roots_reply.request;
-    if (peer != NULL && sent_us > peer->link.drained_us && sent_us <= self->stepped_us)
-        peer->link.drained_us = sent_us;
 }
 
 /*  Request ids rise, and a connection keeps its order. So an answer shows that all earlier requests

@@ -6,10 +6,6 @@
  *  clear, and nothing is added to its queue. A state that is not sent, is refused, or has no answer
  *  in five seconds becomes a hint. For another region that is one entry in this node's outbox,
  *  whatever its number of owners (handoff/routes.h).
- *
- *  After a time-out, a ping is sent in place of a large message, or of a state for a distant owner.
- *  The connection keeps its order, so the ping's answer shows that the message is no longer on its
- *  way (like the tail loss probe of RFC 8985).
  */
 #ifndef CARTWHEEL_CROSSING_H
 #define CARTWHEEL_CROSSING_H
@@ -30,10 +26,6 @@ bool crossing_defers (const coordinator_t *self, const operation_t *operation,
  *  and in its expected answer. */
 void crossing_note (coordinator_t *self, const operation_t *operation, attempt_state_t *attempt,
                     uint64_t bytes);
-/*  Returns true if the attempt's last message must not be repeated yet. It may send a ping. */
-bool crossing_withholds (const coordinator_t *self, attempt_state_t *attempt, effects_t *effects);
-/*  Takes the answer to a ping (a roots_reply): all earlier messages have left the link. */
-void crossing_take_ping (coordinator_t *self, const message_t *message);
 /*  Records that the peer at the other end of `link` has answered `request`. */
 void crossing_hear (unanswered_t *link, uint64_t request);
 

@@ -93,6 +93,7 @@ attempt_state_t *digests_resolve (coordinator_t *self, operation_t *operation)
             if (s_expects_kept (operation))
                 attempt = s_choose_source (self, operation, attempt);
             attempt->partial = false;
+            attempt->carried_us = 0; /* A request for the state repeats nothing. */
             return attempt;
         }
     }

@@ -192,12 +192,14 @@ void fanout_twin (coordinator_t *self, operation_t *operation, bytes_t state, ui
     memory_budget_drop (self, operation, &operation->write.state);
     memory_budget_keep (self, operation, &operation->write.state, &merged);
     for (size_t i = 0; i < operation->quorum.count; i++) {
-        const attempt_state_t *attempt = &operation->quorum.items[i];
+        attempt_state_t *attempt = &operation->quorum.items[i];
         if (!attempt->asked || attempt->result == RESULT_DOWN || attempt->result == RESULT_REFUSED)
             continue;
         message_t *message =
             fanout_message (self, operation, attempt->slot, attempt->node, attempt->hint, now_us);
         attempts_send (self, attempt->node, &message, effects);
+        attempt->carried_us = now_us;
+        attempt->flushing = true;
     }
 }
 
@@ -228,8 +230,10 @@ bool fanout_take (coordinator_t *self, operation_t *operation, const message_t *
         return s_drop_patch (self, operation, attempt);
     /* A replica that was asked to mint may acknowledge a twin, or a state without the witnesses. */
     bool minter = attempt->minting || operation->write.repeats.added;
-    if (stored && minter && reply->hash != hash_bytes (operation->write.state))
+    if (stored && minter && reply->hash != hash_bytes (operation->write.state)) {
+        attempt->carried_us = now_us; /* The right state may still be queued. */
         return false;
+    }
     if (stored && !fence_counts (operation, attempt, reply->version))
         return false;
     if (!stored &&

@@ -7,6 +7,7 @@
 #include "attempts.h"
 #include "fence.h"
 #include "memory_budget.h"
+#include "pings.h"
 
 #define AGAIN_US 100000u /* a read or its answer may be lost */
 
@@ -25,6 +26,7 @@ void lookup_take (coordinator_t *self, operation_t *operation, const message_t *
 {
     lookup_t *lookup = &operation->write.lookup;
     const read_reply_t *reply = &message->read_reply;
+    lookup->awaited &= (uint16_t) ~(1u << reply->slot);
     if (reply->digest == 0)
         lookup->sources &= (uint16_t) ~(1u << reply->slot);
     if ((reply->result != RESULT_FOUND && reply->result != RESULT_ABSENT) ||
@@ -61,10 +63,15 @@ bool lookup_is_vain (const operation_t *operation)
     return vain;
 }
 
-static void s_ask (const coordinator_t *self, operation_t *operation, const slot_t *row,
-                   bool digest, effects_t *effects)
+/*  Returns false if the last read of this slot may still be queued. */
+static bool s_ask (coordinator_t *self, operation_t *operation, const slot_t *row, bool digest,
+                   effects_t *effects)
 {
     lookup_t *lookup = &operation->write.lookup;
+    if ((lookup->awaited >> row->slot & 1) &&
+        !pings_allow_repeat (self, row->owner, operation->id, lookup->asked_us, effects))
+        return false;
+    lookup->awaited |= (uint16_t) (1u << row->slot);
     lookup->digests[row->slot] = 0;
     lookup->spared &= (uint16_t) ~(1u << row->slot);
     lookup->sources |= (uint16_t) (!digest << row->slot);
@@ -74,8 +81,11 @@ static void s_ask (const coordinator_t *self, operation_t *operation, const slot
     message->read.key = bytes_copy (operation->key.data, operation->key.size);
     message->read.whole = true;
     message->read.digest = digest;
+    attempts_set_deadline (self, operation, row->owner, &message->read.until_ms,
+                           &message->read.until_nonce);
     fence_fill (self, operation, &message->read.versions);
     attempts_send (self, row->owner, &message, effects);
+    return true;
 }
 
 /*  Adds all owners but the first r to `spared`, so that they are asked only after the hedge delay.
@@ -109,6 +119,7 @@ bool lookup_advance (coordinator_t *self, operation_t *operation, uint64_t now_u
     bool late = lookup->again_us > 0 && 2 * now_us >= operation->began_us + operation->deadline_us;
     bool first = lookup->again_us == 0;
     uint8_t source = first ? s_choose (self, operation, now_us) : 0;
+    bool asked = false;
     for (uint8_t slot = 0; slot < ring_identity (self->ring)->n && !enough; slot++) {
         const slot_t *row = ring_slot (self->ring, operation->partition, slot);
         if ((lookup->answers >> slot) & 1 || !row_serves (row) ||
@@ -118,11 +129,13 @@ bool lookup_advance (coordinator_t *self, operation_t *operation, uint64_t now_u
         awaited = true;
         uint64_t due_us = lookup->spared >> slot & 1 ? lookup->hedge_us : lookup->again_us;
         if (now_us >= due_us || (lookup->digests[slot] != 0 && lookup->sources == 0))
-            s_ask (self, operation, row, first ? slot != source : (lookup->spared >> slot & 1),
-                   effects);
+            asked |= s_ask (self, operation, row,
+                            first ? slot != source : (lookup->spared >> slot & 1), effects);
         else
             operation_wake (operation, due_us);
     }
+    if (asked)
+        lookup->asked_us = now_us;
     if (enough || (!operation->strict && (!awaited || late))) {
         hedge_note (&self->hedge, now_us - operation->began_us);
         lookup->done_ms =

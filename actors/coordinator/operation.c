@@ -109,7 +109,7 @@ attempt_state_t *operation_attempt (operation_t *self, uint64_t node, uint8_t sl
         return NULL;
     attempt->took_us = now_us - attempt->asked_us;
     attempt->carried_us = 0;
-    attempt->queued = false;
+    attempt->queued = attempt->withheld = false;
     return attempt;
 }
 

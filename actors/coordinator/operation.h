@@ -23,6 +23,8 @@ typedef struct {
     bool required;             /* The write begins with the lookup. */
     uint8_t need;              /* the largest r since the write began, because answers stay */
     uint16_t answers;          /* a bit for each slot */
+    uint16_t awaited;          /* These slots have an unanswered read, ... */
+    uint64_t asked_us;         /* ... from this time or earlier. */
     uint64_t again_us;         /* when the other owners are asked again */
     uint64_t done_ms;          /* the wall clock at its end; 0: it has not ended */
     bytes_t found;             /* the merged answers */

@@ -1,6 +1,8 @@
 /*  paths.c - see paths.h. */
 #include "paths.h"
 
+#include "overload.h"
+#include "pings.h"
 #include "reply.h"
 
 #define PING_TICKS 2u
@@ -64,13 +66,6 @@ static bool s_is_mesh (const ring_t *ring)
 
 /* ---- this node's checks ---- */
 
-void paths_ping (const coordinator_t *self, uint64_t node, effects_t *effects)
-{
-    message_t *ping = message_new (MESSAGE_roots);
-    ping->roots.request = self->stepped_us;
-    effects_send (effects, (address_t){.node = node, .role = ROLE_REPLICA}, &ping);
-}
-
 static void s_count_silence (const coordinator_t *self, const member_t *member, path_t *path,
                              effects_t *effects)
 {
@@ -84,7 +79,7 @@ static void s_count_silence (const coordinator_t *self, const member_t *member, 
         path->pinged_us = self->stepped_us;
     if (path->silent_ticks >= PING_TICKS || path->pinged_us > 0 || path->awaited ||
         !self->paths.checked || (refuses & REFUSES_UNCHECKED))
-        paths_ping (self, member->node, effects);
+        pings_probe (self, member->node, effects);
     if (path->silent_ticks == CLOSED_TICKS)
         effects_log (effects, LEVEL_WARNING,
                      "%.*s answers gossip, but not at its peer port %.*s; open that port, or "
@@ -108,7 +103,7 @@ static void s_check_peers (coordinator_t *self, bool tick, effects_t *effects)
         if (nonce != path->nonce) {
             *path = (path_t){.nonce = nonce, .awaited = watched, .lost_ticks = path->lost_ticks};
             if (watched)
-                paths_ping (self, member->node, effects);
+                pings_probe (self, member->node, effects);
         } else if (tick && nonce != 0 &&
                    (watched || path->awaited || path->silent_ticks > 0 || path->pinged_us > 0 ||
                     peer_health_suspects (&self->peer_health, member->node)))
@@ -189,6 +184,7 @@ static void s_report (coordinator_t *self, bool always, effects_t *effects)
     if (!always && refuses == paths->report.refuses)
         return;
     paths->report.refuses = refuses;
+    paths->report.shortage = (uint8_t) overload_shortage (self);
     message_t *message = message_new (MESSAGE_path_report);
     message->path_report = paths->report;
     effects_send_here (effects, ROLE_GOSSIP, &message);
@@ -312,6 +308,11 @@ void paths_describe (const coordinator_t *self, uint64_t node, member_status_t *
     GIVE (member_status, member, reachable, paths_serves (self, node));
     if (!member->reachable && ring_reachable (self->ring, node))
         GIVE (member_status, member, fault, bytes_text (s_fault (self, node)));
+    uint8_t shortage = node == ring_self (self->ring) ? (uint8_t) overload_shortage (self)
+                                                      : ring_peer (self->ring, node)->shortage;
+    if (member->reachable && shortage != SHORTAGE_NONE)
+        GIVE (member_status, member, overload,
+              bytes_text (shortage == SHORTAGE_DISK ? "disk" : "cpu"));
     if (member->reachable && s_dissents (self, node)) {
         const member_t *missed = s_disputed (self, node);
         GIVE (member_status, member, misses, reply_node_name (self, missed ? missed->node : 0));

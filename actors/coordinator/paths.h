@@ -1,10 +1,10 @@
 /*  paths.h - checks that requests reach each member's store. Gossip has its own port and needs no
  *  disk, so its probes do not show that. The results serve `status` and votes.h.
  *
- *  Each answer of a replica proves its path. A silent replica gets a *ping*: an empty `roots`
- *  request, which all releases answer. In a large cluster a node checks only its next few members,
- *  and those that fail. The store is *stalled* if the replica or a flush makes no progress. It is
- *  *starved* if its threads are mostly runnable meanwhile; otherwise the disk is the cause.
+ *  Each answer of a replica proves its path. A silent replica gets a ping (pings.h). In a large
+ *  cluster a node checks only its next few members, and those that fail. The store is *stalled* if
+ *  the replica or a flush makes no progress. It is *starved* if its threads are mostly runnable
+ *  meanwhile; otherwise the disk is the cause.
  *
  *  Gossip's probes spread each node's findings. So a node also learns of a cut between two others,
  *  and whether they reach it. A joining node takes no slots until a ping has passed each way.
@@ -26,13 +26,10 @@ void paths_tick (coordinator_t *self, effects_t *effects);
  *  that the replica here has passed on. */
 void paths_take (coordinator_t *self, const message_t *message, effects_t *effects);
 
-/*  Sends a ping. The `request` of its roots_reply is the time of this step. */
-void paths_ping (const coordinator_t *self, uint64_t node, effects_t *effects);
-
 /*  Returns true if gossip reaches the member, and neither its peer port nor its disk is silent.
  *  This function and the next need a ring. */
 bool paths_serves (const coordinator_t *self, uint64_t node);
-/*  Fills in `reachable`, `fault` and `misses`. */
+/*  Fills in `reachable`, `fault`, `misses` and `overload`. */
 void paths_describe (const coordinator_t *self, uint64_t node, member_status_t *member);
 /*  Returns true if the reachable members report that they reach the same nodes as this one. */
 bool paths_confirmed (const coordinator_t *self);

@@ -11,8 +11,9 @@
 #define SUSPECT_EVERY_US 250000u
 #define CATCH_UP_US 20000000u /* hints and a comparison take seconds */
 #define SLOW_FACTOR 2u
-#define SLOW_MARGIN_US 1000u /* smaller differences do not justify an uneven load */
-#define MEAN_BITS 48u        /* hold any mean of rtt.h */
+#define SLOW_MARGIN_US 1000u  /* smaller differences do not justify an uneven load */
+#define OWN_MARGIN_US 100000u /* likewise for this node's replica, which costs no messages */
+#define MEAN_BITS 48u         /* hold any mean of rtt.h */
 
 void peer_health_clear (peer_health_t *self)
 {
@@ -114,6 +115,7 @@ void peer_health_reset (peer_health_t *self, uint64_t node)
     peer->misses = 0;
     peer->suspected_us = 0;
     peer->link = (unanswered_t){0};
+    peer->pings = (pings_t){0};
 }
 
 void peer_health_back (peer_health_t *self, uint64_t node, uint64_t now_us)
@@ -161,11 +163,36 @@ static bool s_is_slow (uint64_t mean_us, uint64_t fastest_us)
                                     rtt_is_farther (mean_us, fastest_us));
 }
 
+/*  Returns the time that the last ping has waited in the peer's queue, or `unknown_us`. */
+static uint64_t s_queued_us (const peer_health_t *self, uint64_t node, uint64_t now_us,
+                             uint64_t unknown_us)
+{
+    const peer_entry_t *peer = peer_health_find (self, node);
+    if (peer == NULL || now_us >= peer->pings.sent_us + PEER_HEALTH_PING_US)
+        return unknown_us;
+    const pings_t *pings = &peer->pings;
+    return pings->waited_us > pings->delay_us ? pings->waited_us : pings->delay_us;
+}
+
+/*  Returns true if the queue of this node's replica is much longer than that of another owner. */
+static bool s_is_backed_up (const peer_health_t *self, uint64_t own, const quorum_t *quorum,
+                            uint64_t now_us)
+{
+    uint64_t own_us = s_queued_us (self, own, now_us, 0);
+    for (size_t i = 0; own_us > OWN_MARGIN_US && i < quorum->count; i++)
+        if (quorum->items[i].result == RESULT_PENDING &&
+            s_queued_us (self, quorum->items[i].node, now_us, own_us) <
+                (own_us - OWN_MARGIN_US) / SLOW_FACTOR)
+            return true;
+    return false;
+}
+
 void peer_health_order (const peer_health_t *self, uint64_t own, uint64_t favourite,
                         quorum_t *quorum, uint64_t now_us)
 {
     uint64_t fastest = UINT64_MAX, means[LIMIT_N], keys[LIMIT_N];
     size_t count = quorum->count;
+    bool backed_up = s_is_backed_up (self, own, quorum, now_us);
     for (size_t i = 0; i < count; i++) {
         const attempt_state_t *attempt = &quorum->items[i];
         means[i] = s_mean (self, attempt->node);
@@ -177,11 +204,11 @@ void peer_health_order (const peer_health_t *self, uint64_t own, uint64_t favour
         attempt_state_t attempt = quorum->items[i];
         uint64_t node = attempt.node;
         bool lacks = attempt.unready || s_lacks (self, node, now_us);
-        bool slow = node != own && s_is_slow (means[i], fastest);
+        bool slow = node == own ? backed_up : s_is_slow (means[i], fastest);
         uint64_t rank = peer_health_suspects (self, node) ? RANK_SUSPECTED
                         : lacks                           ? RANK_LACKING
-                        : node == own                     ? RANK_OWN
                         : slow                            ? RANK_SLOW
+                        : node == own                     ? RANK_OWN
                         : node == favourite               ? RANK_FAVOURITE
                                                           : RANK_HEALTHY;
         uint64_t key = rank << MEAN_BITS | (slow ? means[i] : 0);

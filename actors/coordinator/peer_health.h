@@ -16,6 +16,7 @@
 #include "core/rtt.h"
 
 #define PEER_HEALTH_MARGIN_US 20000u /* the least that a time-out has on top of the mean */
+#define PEER_HEALTH_PING_US 1000000u /* An older ping says nothing about a queue. */
 
 /*  A peer answers at once, or after a flush of its disk. */
 typedef enum { PEER_HEALTH_QUICK, PEER_HEALTH_FLUSH, PEER_HEALTH_KINDS } peer_health_kind_t;
@@ -43,8 +44,22 @@ typedef struct {
     link_position_t last;
     link_position_t watched; /* This message is timed. Once it is answered, `last` replaces it. */
     uint64_t large;          /* the last request with a large state, until it is answered; else 0 */
-    uint64_t drained_us;     /* All messages sent before this time have arrived or are lost. */
 } unanswered_t;
+
+/*  What pings have shown of a replica's queue (pings.h). Zeroed: nothing. */
+typedef struct {
+    uint64_t sent_us;    /* the last ping */
+    uint64_t open_us;    /* the ping that is under way; 0: none is */
+    uint64_t waited_us;  /* how long the replica has worked on earlier messages since then */
+    uint64_t delay_us;   /* `waited_us` of the last ping that was answered */
+    uint64_t drained_us; /* All messages sent before this time have arrived or are lost. */
+    uint64_t held;       /* This and the next two are from the last roots_reply. */
+    uint32_t parked_us;
+    bool disk_bound;
+    uint64_t heard_us; /* the replica's last message */
+    uint64_t asked_us; /* the first ping since then; 0: none */
+    uint64_t woke_us;  /* the end of its last silence */
+} pings_t;
 
 typedef struct {
     uint64_t node;
@@ -57,6 +72,7 @@ typedef struct {
     uint64_t repaired;     /* keys repaired there since the last `repair` event */
     uint64_t silent_us;    /* Until then, or its next answer, no bypass to it is awaited. */
     unanswered_t link;
+    pings_t pings;
 } peer_entry_t;
 
 typedef struct {

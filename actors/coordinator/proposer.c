@@ -18,8 +18,10 @@
 #include "key_queue.h"
 #include "memory_budget.h"
 #include "messages/memory.h"
+#include "pings.h"
 #include "put.h"
 #include "reply.h"
+#include "stalls.h"
 #include "votes.h"
 #include "warmup.h"
 
@@ -29,7 +31,7 @@
 #define PATIENCE_ROUND_TRIPS 4u /* ... this many round trips. */
 #define SAVED_PATIENCE_US 5000u /* It replaces PATIENCE_US for a promise that may never be used. */
 #define WATCH_US 5000u /* A get looks this seldom while the end of a write here would wake it. */
-#define DRY_MINT_US 500000u /* After this time, the request or its reply counts as lost. */
+#define DRY_MINT_US 250000u /* After each such time, a ping shows whether the request is lost. */
 #define RECOVERY_US 5000000u
 #define PROPOSAL_MAX_BYTES (LIMIT_STATE_BYTES / LIMIT_REPLICAS)
 
@@ -97,6 +99,21 @@ static void s_give_up (coordinator_t *self, operation_t *operation, status_t sta
         reply_failure (self, operation, effects, status, "the key has no value to renew");
     else
         reply_unminted (self, operation, status, effects);
+}
+
+/*  Ends the request if another node has to serve it. A proposal needs no replica here. */
+static void s_check_stalls (coordinator_t *self, operation_t *operation, effects_t *effects)
+{
+    stall_t stall = stalls_check (self, operation, effects);
+    if (stall == STALL_NONE || (stall == STALL_STORE && operation->phase == PHASE_PROPOSE))
+        return;
+    const char *why = stall == STALL_STORE ? "this node's store does not answer"
+                                           : "this node hears no other node";
+    if (operation->paxos->proposed)
+        s_give_up (self, operation, STATUS_UNAVAILABLE, why, effects);
+    else
+        reply_failure_for (self, operation, effects, REASON_ASK_ANOTHER,
+                           "%s; nothing was written; ask another one", why);
 }
 
 static void s_answer_changed (coordinator_t *self, operation_t *operation, effects_t *effects)
@@ -230,6 +247,7 @@ static void s_dry_mint (coordinator_t *self, operation_t *operation, const objec
     home_describe (operation, mint);
     effects_send_here (effects, ROLE_REPLICA, &message);
     operation->phase = PHASE_DRY_MINT;
+    operation->paxos->entered_us = self->stepped_us;
     operation->paxos->resume_us = self->stepped_us + DRY_MINT_US;
 }
 
@@ -508,6 +526,14 @@ static bool s_leave_queue (coordinator_t *self, operation_t *operation, effects_
     return true;
 }
 
+/*  Returns true if the late dry mint is lost. Otherwise it gets more time. */
+static bool s_lost_dry_mint (coordinator_t *self, operation_t *operation, effects_t *effects)
+{
+    operation->paxos->resume_us = self->stepped_us + DRY_MINT_US;
+    return pings_allow_repeat (self, ring_self (self->ring), operation->id,
+                               operation->paxos->entered_us, effects);
+}
+
 /*  Runs phases until one has to wait. */
 static bool s_run (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
 {
@@ -516,7 +542,9 @@ static bool s_run (coordinator_t *self, operation_t *operation, uint64_t now_us,
         case PHASE_QUEUED: ended = s_leave_queue (self, operation, effects); break;
         case PHASE_BACKOFF:
         case PHASE_DRY_MINT:
-            ended = now_us >= operation->paxos->resume_us;
+            ended =
+                now_us >= operation->paxos->resume_us &&
+                (operation->phase == PHASE_BACKOFF || s_lost_dry_mint (self, operation, effects));
             if (ended)
                 s_look (self, operation);
             else
@@ -537,7 +565,8 @@ bool proposer_begin (coordinator_t *self, operation_t *operation, uint64_t now_u
     self->statistics.puts += operation->op == OP_PUT;
     self->statistics.deletes += operation->op == OP_DELETE;
     operation->phase = PHASE_QUEUED;
-    if (operation->op == OP_GET)
+    s_check_stalls (self, operation, effects);
+    if (operation->op == OP_GET && !operation->answered)
         s_look (self, operation);
     return s_run (self, operation, now_us, effects);
 }
@@ -575,5 +604,7 @@ bool proposer_tick (coordinator_t *self, operation_t *operation, uint64_t now_us
                        ? "other conditional writes kept the key busy until the time-out"
                        : "no majority of the key's owners answered within the time-out",
                    effects);
+    else
+        s_check_stalls (self, operation, effects);
     return s_run (self, operation, now_us, effects);
 }

@@ -27,6 +27,8 @@ typedef struct {
     bool source;     /* Digests wait for its state (digests.h). */
     bool late;       /* it has timed out or is suspected, so a fallback may be asked */
     bool queued;     /* Its last message is large, or is queued behind a large one. */
+    bool flushing;   /* It has the state otherwise than by a try, and will acknowledge it. */
+    bool withheld;   /* Its last try sent nothing, and ends when a ping shows a loss. */
     bool bypassed;   /* It was asked through another node too (bypass.h). */
     uint8_t carrier; /* the message_type_t of that message */
     result_t result; /* PENDING until it answered; DOWN when it is not reachable */
@@ -40,7 +42,7 @@ typedef struct {
     uint64_t due_us;   /* the end of its time-out; UINT64_MAX: timed out, and not repeated */
     uint64_t took_us;
     uint64_t digest;     /* the hash of its state; 0: not known */
-    uint64_t carried_us; /* since when its last message may be in transit (crossing.h), or 0 */
+    uint64_t carried_us; /* since when its last message may be queued (pings.h), or 0 */
     uint64_t relay;      /* the node that passes that message on; 0: none */
     uint64_t bypass_us;  /* The answer to its bypass is awaited until then; 0: it is not. */
 } attempt_state_t;

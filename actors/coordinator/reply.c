@@ -9,6 +9,7 @@
 #include "messages/memory.h"
 #include "messages/secret_text.h"
 #include "memory_budget.h"
+#include "overload.h"
 
 /*  The refusal for a client whose queue has no space for a large reply, as it reads too slowly. */
 static bytes_t s_instead (bytes_t id)
@@ -73,8 +74,10 @@ static void s_done (coordinator_t *self, operation_t *operation)
     assert (!operation->answered);
     operation->answered = true;
     memory_budget_settle (self, operation);
-    if (operation->client.size > 0)
-        self->unanswered--;
+    if (operation->client.size == 0)
+        return;
+    overload_note_reply (self, operation);
+    self->unanswered--;
 }
 
 void reply_send (coordinator_t *self, operation_t *operation, status_t status,

@@ -183,6 +183,8 @@ static void s_ask (coordinator_t *self, operation_t *operation, attempt_state_t 
     message_t *message =
         attempts_replicate (self, operation, owner->node, owner->slot, paxos->sent, now_us);
     message->replicate.vote = true;
+    attempts_set_deadline (self, operation, owner->node, &message->replicate.until_ms,
+                           &message->replicate.until_nonce);
     fence_fill (self, operation, &message->replicate.versions);
     if (operation->phase != PHASE_PROPOSE)
         message->replicate.digest = digests_ask (operation, owner);

@@ -117,6 +117,7 @@ void announce_peers (gossip_t *self, effects_t *effects)
                                 .missed = peer->missed,
                                 .missed_count = peer->missed_count,
                                 .starved = peer->starved,
+                                .shortage = peer->shortage,
                                 .capabilities = peer->capabilities,
                                 .release = peer->release,
                                 .rtt_us = peer->distance_us,

@@ -170,6 +170,7 @@ bool failure_detector_refuse (failure_detector_t *self, const heartbeat_t *beat)
     peer->missed = beat->missed;
     peer->missed_count = beat->missed_count;
     peer->starved = beat->starved;
+    peer->shortage = beat->shortage;
     return changed;
 }
 

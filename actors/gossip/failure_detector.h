@@ -53,6 +53,7 @@ typedef struct {
     uint64_t missed;       /* the last member that stopped serving it (FIELDS_MISSED) */
     uint32_t missed_count;
     bool starved;
+    uint8_t shortage;
     rtt_t rtt;
     uint64_t distance_us; /* the shorter of its last two round trips: one pause does not count */
     uint64_t stranger;    /* the nonce in the last frame that was not from the process of `stamp` */

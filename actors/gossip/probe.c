@@ -23,6 +23,7 @@ static probe_t s_said (const gossip_t *self)
                      .missed = self->paths.missed,
                      .missed_count = self->paths.missed_count,
                      .starved = self->paths.starved,
+                     .shortage = self->paths.shortage,
                      .capabilities = gossip_capabilities (self),
                      .release = self->release,
                      .wall_ms = self->wall_ms};
@@ -77,6 +78,7 @@ static heartbeat_list_t s_heartbeats (const failure_detector_t *detector)
                                                      .missed = peer->missed,
                                                      .missed_count = peer->missed_count,
                                                      .starved = peer->starved,
+                                                     .shortage = peer->shortage,
                                                      .capabilities = peer->capabilities,
                                                      .wall_ms = peer->wall_ms};
     }
@@ -174,6 +176,7 @@ static void s_note_relayed (gossip_t *self, const heartbeat_list_t *list)
                     .missed = (body)->missed,               \
                     .missed_count = (body)->missed_count,   \
                     .starved = (body)->starved,             \
+                    .shortage = (body)->shortage,           \
                     .capabilities = (body)->capabilities,   \
                     .wall_ms = (body)->wall_ms})
 
@@ -192,6 +195,7 @@ void probe_take (gossip_t *self, const message_t *message, effects_t *effects)
                                          .missed = said.missed,
                                          .missed_count = said.missed_count,
                                          .starved = said.starved,
+                                         .shortage = said.shortage,
                                          .capabilities = said.capabilities,
                                          .release = said.release,
                                          .wall_ms = said.wall_ms,

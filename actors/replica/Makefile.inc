@@ -35,6 +35,7 @@ libcore_a_SOURCES += \
 	%D%/own_context.c %D%/own_context.h \
 	%D%/parking.c %D%/parking.h \
 	%D%/patches.c %D%/patches.h \
+	%D%/ping_answer.c %D%/ping_answer.h \
 	%D%/pruning.c %D%/pruning.h \
 	%D%/purge_search.c %D%/purge_search.h \
 	%D%/read_answer.c %D%/read_answer.h \

@@ -323,6 +323,14 @@ message_t *parking_next (replica_t *replica)
     return s_take (self, lane);
 }
 
+void parking_visit (const parking_t *self, parking_visit_fn *visit, void *argument)
+{
+    for (size_t i = 0; self->count > 0 && i < BUCKETS_COUNT; i++)
+        for (const lane_t *lane = self->buckets[i]; lane != NULL; lane = lane->next)
+            for (const parked_t *parked = lane->first; parked != NULL; parked = parked->next)
+                visit (argument, parked->message, parked->since_us);
+}
+
 /* ---- losses ---- */
 
 static void s_tell_losses (parking_t *self, effects_t *effects)

@@ -72,6 +72,10 @@ void parking_open (parking_t *self, uint64_t ticket);
 /*  The next message that can be stepped now, which the caller owns; or NULL. */
 message_t *parking_next (struct replica *replica);
 
+/*  Shows each parked message, with the time at which it was parked. */
+typedef void (parking_visit_fn) (void *argument, const message_t *message, uint64_t since_us);
+void parking_visit (const parking_t *self, parking_visit_fn *visit, void *argument);
+
 /*  Drops overdue messages, logs losses, and sets the timer. */
 void parking_sweep (struct replica *replica, effects_t *effects);
 

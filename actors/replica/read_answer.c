@@ -23,6 +23,7 @@ static bool s_answer (replica_t *self, const read_t *read, read_reply_t *reply, 
     reply->version = replica_version (self, place.partition, read->slot, read->hint);
     if (replica_fenced (self, place.partition, &read->versions, &reply->rows) ||
         !replica_serves (self, place.partition, read->slot, read->hint) ||
+        (read->until_nonce == self->nonce && self->now_us / 1000 > read->until_ms) ||
         (!read->hint && !replica_ready (self, place.partition, read->slot)))
         return true;
     if (self->probed_digest != 0) {

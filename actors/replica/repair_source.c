@@ -58,16 +58,6 @@ void repair_source_roots (replica_t *self, const message_t *message, effects_t *
     effects_send (effects, message->from, &reply);
 }
 
-void repair_source_ping (replica_t *self, const message_t *message, effects_t *effects)
-{
-    repair_source_roots (self, message, effects);
-    const member_t *own = self->ring ? ring_member (self->ring, ring_self (self->ring)) : NULL;
-    if (own != NULL && own->state == MEMBER_JOINING) {
-        message_t *ping = message_new (MESSAGE_roots);
-        effects_send_here (effects, ROLE_COORDINATOR, &ping);
-    }
-}
-
 static void s_fill_branches (const merkle_t *merkle, const branches_t *branches,
                              hash_list_t *hashes)
 {

@@ -18,8 +18,4 @@ int repair_source_leaves (replica_t *self, const message_t *message, effects_t *
 /*  Likewise, or BACKLOG_AGAIN: it copies a few states in each turn, and the task keeps them. */
 int repair_source_fetch (replica_t *self, task_t *task, effects_t *effects);
 
-/*  Answers a coordinator's ping (coordinator/paths.h). A joining node passes the ping on to its own
- *  coordinator, as proof that the peer port can be reached. */
-void repair_source_ping (replica_t *self, const message_t *message, effects_t *effects);
-
 #endif

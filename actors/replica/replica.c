@@ -211,12 +211,15 @@ static void s_ask_flush (replica_t *self, uint64_t now_us, effects_t *effects)
 /*  Ends the batch. */
 static void s_drained (replica_t *self, uint64_t now_us, effects_t *effects)
 {
+    uint64_t before = store_sequence (self->store);
     if (reads_settle (self) != STORE_OK ||
         summary_tend (&self->summary, self->disk_free) != STORE_OK ||
         store_commit (self->store) != STORE_OK) {
         replica_halt (self, effects);
         return;
     }
+    if (store_sequence (self->store) != before)
+        ping_answer_note_commit (&self->commit_times, now_us, effects);
     commit_queue_commit (&self->acks, store_sequence (self->store));
     commit_queue_commit (&self->flushes, store_sequence (self->store));
     if (self->rows_open)
@@ -400,7 +403,7 @@ static void s_take (replica_t *self, const event_t *event, effects_t *effects)
         return;
     }
     if (message->type == MESSAGE_roots && message->from.role == ROLE_COORDINATOR) {
-        repair_source_ping (self, message, effects);
+        ping_answer_send (self, message, effects);
         return;
     }
     bool may_wait = s_may_wait (message);
@@ -458,6 +461,7 @@ static void replica_step (void *core, const event_t *event, effects_t *effects)
     self->now_us = event->now_us;
     if (self->started_us == 0)
         self->started_us = event->now_us;
+    ping_answer_note_step (&self->commit_times, event->now_us);
     aging_watch (self, event->wall_ms);
     if (event->kind == EVENT_TICK)
         s_end_turn (self, event, effects);

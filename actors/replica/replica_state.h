@@ -24,6 +24,7 @@
 #include "hints.h"
 #include "parking.h"
 #include "records.h"
+#include "ping_answer.h"
 #include "recent_replies.h"
 #include "minter.h"
 #include "metadata_store.h"
@@ -191,6 +192,7 @@ typedef struct replica {
     bool headers_first;     /* The last read that accepted a digest got one (read_answer.h). */
     uint64_t probed_digest; /* the hash that read_answer_probe found for the next read, or 0 */
     parking_t parking;
+    commit_times_t commit_times;
     budget_t budget;
     bool jobs_wait;      /* The jobs of jobs.h wait for a read. */
     unsigned job_tries;  /* This many of their turns in a row have ended with STORE_COLD. */

@@ -523,6 +523,7 @@ static status_t s_try_replicate (replica_t *self, const event_t *event, place_t 
                         &(*reply_p)->replicate_reply.rows) ||
         !s_timely (self, event->message, &replicate->stamp, LIMIT_MESSAGE_AGE_MS) ||
         !s_takes (self, place.partition, replicate->slot, replicate->hint) ||
+        (replicate->until_nonce == self->nonce && self->now_us / 1000 > replicate->until_ms) ||
         (replicate->vote && !acceptor_may_vote (self, place.partition)))
         return STATUS_UNAVAILABLE;
     if (disk_space_stops_copy (self, event->message, (slot_id_t){place.partition, replicate->slot}))

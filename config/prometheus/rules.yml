@@ -201,6 +201,13 @@ groups:
         annotations:
           summary: "More than one request in a hundred fails at {{ $labels.node }}"
 
+      - alert: CartwheelOverloaded
+        expr: avg_over_time(cartwheel_node_overloaded[2m]) > 0.5
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node }} is overloaded and refuses requests; it is short of {{ $labels.resource }}"
+
       - alert: CartwheelSlow
         expr: |
           histogram_quantile(0.99, sum by (job, instance, node, op, le) (rate(cartwheel_request_duration_seconds_bucket{op=~"get|put"}[5m]))) > 0.1

@@ -27,9 +27,11 @@ unit_tests += %D%/unit
 	%D%/test_lookup.c \
 	%D%/test_memory_budget.c \
 	%D%/test_mint.c \
+	%D%/test_overload.c \
 	%D%/test_paths.c \
 	%D%/test_peer_health.c \
 	%D%/test_permission.c \
+	%D%/test_pings.c \
 	%D%/test_plan.c \
 	%D%/test_proposer.c \
 	%D%/test_put.c \
@@ -39,6 +41,7 @@ unit_tests += %D%/unit
 	%D%/test_repeats.c \
 	%D%/test_report.c \
 	%D%/test_restore.c \
+	%D%/test_stalls.c \
 	%D%/test_survey.c \
 	%D%/test_throttle.c \
 	%D%/test_top_keys.c \

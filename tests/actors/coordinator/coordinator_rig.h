@@ -18,6 +18,7 @@ typedef struct {
     uint64_t request;      /* the id of the last request to the replicas */
     uint64_t hash;         /* of the state that rig_stored acknowledges */
     slot_t slots[LIMIT_N]; /* of the one partition, as their owners know them */
+    bool loses;            /* What the test leaves unanswered is lost, and rig_tick proves that. */
 } rig_t;
 
 /*  Notes the number under which replicas were asked in this step. */
@@ -229,12 +230,22 @@ static inline bytes_t rig_blob (const uint64_t *actors, size_t count)
     return blob;
 }
 
+/*  Delivers a replica's answer to the ping of that time. `held` is as in roots_reply. */
+static inline void rig_pong (rig_t *rig, uint64_t node, uint64_t sent_us, uint64_t held)
+{
+    message_t *message = message_new (MESSAGE_roots_reply);
+    message->roots_reply = (roots_reply_t){.request = sent_us, .held = held};
+    drive_message (&rig->drive, node == 1 ? 0 : node, ROLE_REPLICA, message);
+}
+
 /*  Lets the time pass that the coordinator wants to sleep. */
 static inline void rig_tick (rig_t *rig)
 {
     cr_assert_neq (rig->drive.effects.wake_us, UINT64_MAX, "it sleeps for ever");
     if (rig->drive.effects.wake_us > rig->drive.now_us)
         rig->drive.now_us = rig->drive.effects.wake_us;
+    for (uint64_t node = 1; rig->loses && node <= rig->settings.n; node++)
+        rig_pong (rig, node, rig->drive.now_us, 0);
     drive_kind (&rig->drive, EVENT_TICK);
 }
 

@@ -297,6 +297,7 @@ Test (degraded, who_is_late_once_is_asked_again_and_not_stood_in_for)
     rig_t rig;
     uint64_t fallbacks[2];
     rig_open_five (&rig, 0, fallbacks);
+    rig.loses = true;
     s_warm (&rig, 3);
     s_get (&rig, 3, false);
     uint64_t began_us = rig.drive.now_us;
@@ -320,6 +321,7 @@ Test (degraded, an_owner_that_may_know_better_is_asked_again)
     rig_t rig;
     uint64_t fallbacks[2];
     rig_open_five (&rig, NODE (3), fallbacks);
+    rig.loses = true;
     s_warm (&rig, 2);
     s_get (&rig, 2, false);
     rig_absent (&rig, 1);

@@ -61,6 +61,7 @@ Test (fanout, a_strict_write_asks_an_owner_again_although_a_fallback_has_a_hint)
     rig_t rig;
     uint64_t fallbacks[2];
     rig_open_five (&rig, 0, fallbacks);
+    rig.loses = true;
     put_strict (&rig, 3);
     put_minted (&rig, 1, true);
     rig_stored (&rig, 1, STATUS_OK);
@@ -84,6 +85,7 @@ Test (fanout, a_hint_here_does_not_replace_an_owner_that_the_client_needs)
     rig_t rig;
     uint64_t fallbacks[2];
     rig_open_five (&rig, 0, fallbacks);
+    rig.loses = true;
     rig_ring (&rig, 5, 1u << fallbacks[0] | 1u << fallbacks[1]);
     request_t request = rig_put ("milk");
     GIVE (request, &request, w, 3);
@@ -191,6 +193,7 @@ Test (fanout, a_silent_owner_has_its_whole_time_out_first)
     rig_t rig;
     uint64_t fallbacks[2];
     rig_open_five (&rig, 0, fallbacks);
+    rig.loses = true;
     s_warm (&rig);
     put_begun (&rig, 3);
     rig_stored (&rig, 1, STATUS_OK);
@@ -334,6 +337,7 @@ Test (fanout, at_the_deadline_this_replica_gets_the_state_if_it_has_not_minted)
 {
     rig_t rig;
     rig_open (&rig, 2, 1, 1);
+    rig.loses = true;
     put_ask (&rig, 1);
     while (rig_asked (&rig, MESSAGE_mint) != (NODE (1) | NODE (2))) {
         cr_assert_not (rig_answered (&rig));

@@ -49,6 +49,7 @@ Test (mint, a_silent_minter_is_asked_again_then_another_home_with_the_same_id)
     for (int own = 0; own < 2; own++) {
         rig_t rig;
         bytes_t id = s_ask (&rig, own);
+        rig.loses = true;
         uint64_t began_us = rig.drive.now_us;
         unsigned minters = NODE (1), tries = 1;
         while (minters == NODE (1)) {

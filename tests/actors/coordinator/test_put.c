@@ -201,6 +201,7 @@ Test (put, a_state_that_was_not_acknowledged_is_sent_again)
 {
     rig_t rig;
     rig_open (&rig, 3, 2, 2);
+    rig.loses = true;
     put_begun (&rig, 2);
     rig_stored (&rig, 2, STATUS_OK);
     uint64_t began_us = rig.drive.now_us;

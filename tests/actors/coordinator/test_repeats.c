@@ -73,6 +73,7 @@ Test (repeats, a_first_try_gets_one_only_if_a_second_home_was_asked)
     s_put (&rig, CAPABILITIES_KNOWN, false);
     cr_assert_not (s_finish (&rig));
     s_put (&rig, CAPABILITIES_KNOWN, false);
+    rig.loses = true;
     put_until (&rig, MESSAGE_mint);
     put_mint (&rig, 1);
     cr_assert_not (s_finish (&rig), "one process remembers its mints");

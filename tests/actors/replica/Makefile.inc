@@ -33,6 +33,7 @@ unit_tests += %D%/unit
 	%D%/test_overdue.c \
 	%D%/test_parking.c \
 	%D%/test_pruning.c \
+	%D%/test_ping_answer.c \
 	%D%/test_recent_replies.c \
 	%D%/test_records.c \
 	%D%/test_relay.c \

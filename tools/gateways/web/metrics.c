@@ -206,6 +206,23 @@ static void s_clocks (FILE *out, const poller_t *poller)
     }
 }
 
+static void s_overloads (FILE *out, const poller_t *poller)
+{
+    static const char *const resources[] = {"cpu", "disk"};
+    const target_t *target;
+    s_head (out, "node_overloaded", "gauge",
+            "Whether the node refuses requests, because the resource is short.");
+    for (size_t i = 0; (target = s_each (poller, &i));) {
+        const char *lacking = json_string_value (
+            json_object_get (poller_member (target->status, target->name), "overload"));
+        for (size_t k = 0; k < sizeof resources / sizeof *resources; k++) {
+            s_sample (out, "node_overloaded", target);
+            fprintf (out, ",resource=\"%s\"} %d\n", resources[k],
+                     lacking && strcmp (lacking, resources[k]) == 0);
+        }
+    }
+}
+
 /*  These have the label `region` in place of `node`. */
 static void s_regions (FILE *out, const poller_t *poller)
 {
@@ -371,6 +388,7 @@ char *report_metrics (const poller_t *poller)
     for (size_t i = 0; i < sizeof s_metrics / sizeof *s_metrics; i++)
         s_metric (out, poller, &s_metrics[i]);
     s_clocks (out, poller);
+    s_overloads (out, poller);
     s_regions (out, poller);
     s_backups (out, poller);
     s_errors (out, poller);

@@ -95,6 +95,19 @@ tests:
           - exp_labels: {severity: critical, node: node3}
             exp_annotations: {summary: "More than one request in a hundred fails at node3"}
 
+  # node1 refuses requests for ten minutes, and node2 in one scrape.
+  - interval: 15s
+    input_series:
+      - {series: 'cartwheel_node_overloaded{node="node1", resource="disk"}', values: 1x40}
+      - {series: 'cartwheel_node_overloaded{node="node1", resource="cpu"}', values: 0x40}
+      - {series: 'cartwheel_node_overloaded{node="node2", resource="cpu"}', values: 0x30 1 0x9}
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: CartwheelOverloaded
+        exp_alerts:
+          - exp_labels: {severity: critical, node: node1, resource: disk}
+            exp_annotations: {summary: "node1 is overloaded and refuses requests; it is short of disk"}
+
   # One clock is a little ahead, and one 2 s behind. Expired values stay at node1.
   - interval: 1m
     input_series:

@@ -8,6 +8,7 @@ interface NodeStatus {
     silent: number | null;
     missed_by: string[];
     fault?: string;
+    overload?: string;
     state?: string;
     region?: string;
     zone?: string;

@@ -13,6 +13,8 @@ function stateOf (node)
         return ['bad', node.missed_by.length ? 'down' : 'no answer'];
     if (node.missed_by.length)
         return ['warn', `unreachable from ${node.missed_by.join(', ')}`];
+    if (node.overload)
+        return ['warn', `overloaded: ${node.overload === 'cpu' ? 'CPU' : node.overload} is short`];
     if (node.clock_offset)
         return ['warn', `clock ${span(Math.round(Math.abs(node.clock_offset) / 1000))} ` +
             (node.clock_offset > 0 ? 'ahead' : 'behind')];

@@ -1,0 +1,15 @@
+/*  intake.h - makes an operation from the fields of a client's request. */
+#ifndef CARTWHEEL_INTAKE_H
+#define CARTWHEEL_INTAKE_H
+
+#include "coordinator_state.h"
+
+/*  Returns the new operation, which is not in the table yet. `asked` is the client's op. */
+operation_t *intake_new_operation (coordinator_t *self, op_t asked, const request_t *request,
+                                   const event_t *event);
+
+/*  Opens the request's contexts into the operation. After false, the client has its refusal. */
+bool intake_open_contexts (coordinator_t *self, const request_t *request, operation_t *operation,
+                           effects_t *effects);
+
+#endif

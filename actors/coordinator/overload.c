@@ -1,0 +1,131 @@
+/*  overload.c - see overload.h. */
+#include "overload.h"
+
+#include "core/hash.h"
+#include "pings.h"
+
+#define BUSY_COUNT 8u           /* With fewer requests in progress, none is refused. */
+#define WINDOW_US 1000000u      /* Older replies count half. */
+#define PING_US 50000u          /* From this wait on, owners are pinged at this interval. */
+#define TIMEOUT_MIN_US 500000u  /* A shorter time-out is a client's search for a fast node. */
+#define LASTS_US 1000000u       /* after the last refusal */
+#define REPORTED_US 5000000u    /* likewise, for `status` */
+#define MANY_REQUESTS_COUNT 16u /* A client with so many in progress is refused before others. */
+
+/*  These are percentages of a request's time-out. */
+typedef struct {
+    unsigned wait;       /* for the requests in progress */
+    unsigned wait_heavy; /* likewise, if many of them are the client's own */
+    unsigned delay;      /* in the queue of an owner */
+} shares_t;
+
+static const shares_t s_begins = {.wait = 66, .wait_heavy = 66, .delay = 25};
+static const shares_t s_lasts = {.wait = 40, .wait_heavy = 33, .delay = 8};
+
+/*  Adds the time since the last call, if the node was busy in it. */
+static void s_count_time (overload_t *self, size_t unanswered, uint64_t now_us)
+{
+    if (unanswered >= BUSY_COUNT) {
+        self->busy_us += now_us - self->counted_us;
+        self->busy_until_us = now_us;
+    } else if (now_us > self->busy_until_us + WINDOW_US)
+        self->busy_us = self->replies = 0;
+    for (; self->busy_us > WINDOW_US; self->busy_us /= 2)
+        self->replies /= 2;
+    self->counted_us = now_us;
+}
+
+void overload_note_reply (coordinator_t *self, const operation_t *operation)
+{
+    s_count_time (&self->overload, self->unanswered, self->stepped_us);
+    self->overload.replies +=
+        self->unanswered >= BUSY_COUNT && self->stepped_us < operation->deadline_us;
+}
+
+/*  Returns how many owners in this region have to answer the request. */
+static unsigned s_need (const coordinator_t *self, op_t op, const request_t *request)
+{
+    uint32_t given = HAS (request, request, w) ? request->w : request->r;
+    if (request->decided || HAS (request, request, if_unchanged))
+        return self->rule.n / 2u + 1;
+    return given > 0 ? given : op == OP_GET || op == OP_TTL ? self->rule.r : self->rule.w;
+}
+
+/*  Pings the owners of the key. Returns an owner whose delay is at least `limit_us`, if the request
+ *  cannot do without such owners, and otherwise 0. */
+static uint64_t s_find_queue (coordinator_t *self, op_t op, const request_t *request,
+                              uint64_t limit_us, effects_t *effects)
+{
+    const ring_t *ring = self->ring;
+    uint32_t partition = ring_partition (self->settings.partitions, hash_bytes (request->key));
+    uint64_t queued = 0;
+    unsigned prompt = 0;
+    for (uint8_t slot = 0; slot < ring_identity (ring)->n; slot++) {
+        const slot_t *row = ring_slot (ring, partition, slot);
+        if (!row_serves (row) || !ring_reachable (ring, row->owner))
+            continue;
+        const member_t *owner = ring_member (ring, row->owner);
+        if (ring_has_regions (ring) &&
+            region_id (owner->region) != ring_local_region (ring, partition))
+            continue;
+        pings_send (self, row->owner, PING_US, effects);
+        if (pings_delay_us (self, row->owner) >= limit_us)
+            queued = row->owner;
+        else
+            prompt += !peer_health_suspects (&self->peer_health, row->owner);
+    }
+    /* The replica here applies each conditional write, whether or not it is an owner. */
+    if (HAS (request, request, if_unchanged)) {
+        pings_send (self, ring_self (ring), PING_US, effects);
+        if (pings_delay_us (self, ring_self (ring)) >= limit_us)
+            return ring_self (ring);
+    }
+    return prompt < s_need (self, op, request) ? queued : 0;
+}
+
+static void s_note_refusal (coordinator_t *self, bool disk)
+{
+    self->overload.refused_us = self->stepped_us;
+    self->overload.disk = disk;
+}
+
+bool overload_refuses (coordinator_t *self, op_t op, const request_t *request, const event_t *event,
+                       effects_t *effects)
+{
+    overload_t *overload = &self->overload;
+    s_count_time (overload, self->unanswered, event->now_us);
+    if (self->unanswered < BUSY_COUNT || overload->busy_us < PING_US / 2 || self->ring == NULL ||
+        !HAS (request, request, key) || op == OP_INSPECT)
+        return false;
+    uint64_t wait_us = self->unanswered * overload->busy_us / (overload->replies + 1);
+    if (wait_us < PING_US)
+        return false;
+    uint64_t timeout_us =
+        1000 *
+        (uint64_t) (HAS (request, request, timeout) ? request->timeout : self->settings.timeout_ms);
+    uint64_t percent_us = (timeout_us > TIMEOUT_MIN_US ? timeout_us : TIMEOUT_MIN_US) / 100;
+    const shares_t *shares = event->now_us < overload->until_us ? &s_lasts : &s_begins;
+    unsigned share = event->asked >= MANY_REQUESTS_COUNT ? shares->wait_heavy : shares->wait;
+    uint64_t owner = s_find_queue (self, op, request, shares->delay * percent_us, effects);
+    if (owner == 0 || wait_us < share * percent_us)
+        return false;
+    overload->until_us = event->now_us + LASTS_US;
+    s_note_refusal (self, pings_blame_disk (self, owner));
+    return true;
+}
+
+void overload_note_full (coordinator_t *self)
+{
+    const store_stats_reply_t *stats = &self->store_stats;
+    bool disk = self->paths.disk_ticks > 1 || 2 * stats->disk_waiting > self->unanswered ||
+                (self->ring != NULL && pings_blame_disk (self, ring_self (self->ring)));
+    s_note_refusal (self, disk);
+}
+
+shortage_t overload_shortage (const coordinator_t *self)
+{
+    const overload_t *overload = &self->overload;
+    if (overload->refused_us == 0 || self->stepped_us > overload->refused_us + REPORTED_US)
+        return SHORTAGE_NONE;
+    return overload->disk ? SHORTAGE_DISK : SHORTAGE_CPU;
+}

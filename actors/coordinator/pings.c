@@ -1,0 +1,134 @@
+/*  pings.c - see pings.h. */
+#include "pings.h"
+
+#define REPEAT_MAX_US 250000u /* between two pings without an answer */
+#define RECENT_US 400000u     /* An older ping says nothing about a silence. */
+#define GAP_MAX_US 100000u    /* A longer time without any answer counts only so much as work. */
+#define ALIVE_US 250000u
+
+static uint64_t s_min (uint64_t one, uint64_t other)
+{
+    return one < other ? one : other;
+}
+
+static const pings_t *s_find (const coordinator_t *self, uint64_t node)
+{
+    static const pings_t none;
+    const peer_entry_t *peer = peer_health_find (&self->peer_health, node);
+    return peer != NULL ? &peer->pings : &none;
+}
+
+void pings_probe (const coordinator_t *self, uint64_t node, effects_t *effects)
+{
+    message_t *ping = message_new (MESSAGE_roots);
+    ping->roots.request = self->stepped_us;
+    effects_send (effects, (address_t){.node = node, .role = ROLE_REPLICA}, &ping);
+}
+
+void pings_send (coordinator_t *self, uint64_t node, uint64_t interval_us, effects_t *effects)
+{
+    peer_entry_t *peer = peer_health_entry (&self->peer_health, node);
+    if (peer == NULL)
+        return;
+    pings_t *pings = &peer->pings;
+    uint64_t now_us = self->stepped_us;
+    if (now_us >= pings->sent_us + PEER_HEALTH_PING_US)
+        pings->open_us = pings->waited_us = pings->delay_us = pings->parked_us = 0;
+    if (pings->open_us != 0)
+        interval_us = s_min (peer_health_timeout (&self->peer_health, node, PEER_HEALTH_QUICK,
+                                                  PEER_HEALTH_MARGIN_US) +
+                                 (pings->sent_us - pings->open_us),
+                             REPEAT_MAX_US);
+    if (now_us < pings->sent_us + interval_us)
+        return;
+    pings->sent_us = now_us;
+    if (pings->open_us == 0)
+        pings->open_us = now_us;
+    if (pings->asked_us == 0)
+        pings->asked_us = now_us;
+    pings_probe (self, node == ring_self (self->ring) ? 0 : node, effects);
+}
+
+void pings_hear (pings_t *self, uint64_t now_us)
+{
+    if (self->open_us != 0) {
+        uint64_t since_us = self->heard_us > self->open_us ? self->heard_us : self->open_us;
+        self->waited_us += s_min (now_us - since_us, GAP_MAX_US);
+    }
+    if (self->asked_us != 0 && now_us - self->asked_us > RECENT_US)
+        self->woke_us = now_us;
+    self->asked_us = 0;
+    self->heard_us = now_us;
+}
+
+void pings_take (coordinator_t *self, uint64_t node, const roots_reply_t *reply)
+{
+    peer_entry_t *peer = peer_health_find (&self->peer_health, node);
+    uint64_t sent_us = reply->request, now_us = self->stepped_us;
+    if (peer == NULL || sent_us > now_us)
+        return;
+    pings_t *pings = &peer->pings;
+    pings_hear (pings, now_us);
+    if (sent_us < pings->drained_us)
+        return;
+    pings->drained_us = sent_us;
+    pings->held = reply->held;
+    pings->parked_us = reply->parked_us;
+    pings->disk_bound = reply->disk_bound;
+    if (pings->open_us == 0 || sent_us < pings->open_us)
+        return;
+    pings->delay_us = s_min (pings->waited_us, now_us - sent_us);
+    pings->open_us = pings->waited_us = 0;
+}
+
+bool pings_show_gone (const coordinator_t *self, uint64_t node, uint64_t request, uint64_t sent_us)
+{
+    const pings_t *pings = s_find (self, node);
+    return pings->drained_us > sent_us &&
+           (pings->held == 0 || (int64_t) (request - pings->held) < 0);
+}
+
+bool pings_allow_repeat (coordinator_t *self, uint64_t node, uint64_t request, uint64_t sent_us,
+                         effects_t *effects)
+{
+    if (pings_show_gone (self, node, request, sent_us))
+        return true;
+    pings_send (self, node, PEER_HEALTH_MARGIN_US / 2, effects);
+    return false;
+}
+
+uint64_t pings_show_busy (const coordinator_t *self, uint64_t node, uint64_t sent_us)
+{
+    const pings_t *pings = s_find (self, node);
+    bool busy = pings->heard_us > sent_us && pings->drained_us <= sent_us;
+    return busy ? pings->heard_us + GAP_MAX_US : 0;
+}
+
+uint64_t pings_delay_us (const coordinator_t *self, uint64_t node)
+{
+    const pings_t *pings = s_find (self, node);
+    if (self->stepped_us >= pings->sent_us + PEER_HEALTH_PING_US)
+        return 0;
+    uint64_t delay_us = pings->waited_us > pings->delay_us ? pings->waited_us : pings->delay_us;
+    return delay_us - s_min (delay_us, ring_distance_us (self->ring, node)) + pings->parked_us;
+}
+
+bool pings_blame_disk (const coordinator_t *self, uint64_t node)
+{
+    const pings_t *pings = s_find (self, node);
+    return pings->disk_bound || 2 * (uint64_t) pings->parked_us > pings_delay_us (self, node);
+}
+
+uint64_t pings_silence_us (const coordinator_t *self, uint64_t node)
+{
+    const pings_t *pings = s_find (self, node);
+    bool silent = pings->asked_us != 0 && self->stepped_us < pings->sent_us + RECENT_US;
+    return silent ? self->stepped_us - pings->asked_us : 0;
+}
+
+bool pings_show_alive (const coordinator_t *self, uint64_t node)
+{
+    const pings_t *pings = s_find (self, node);
+    return self->stepped_us < pings->heard_us + ALIVE_US + ring_distance_us (self->ring, node) &&
+           self->stepped_us >= pings->woke_us + ALIVE_US;
+}

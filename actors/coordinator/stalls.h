@@ -1,0 +1,22 @@
+/*  stalls.h - finds the decided requests that this node cannot serve, although others can.
+ *
+ *  A client leaves a decided request with its node for as long as that node answers pings. So the
+ *  node itself must send it on, in two cases. Its own replica is silent, which has to apply each
+ *  conditional write. Or it hears no peer, and so gets no majority.
+ *
+ *  Gets are refused too, since each one that succeeds would bring the next write here. Plain
+ *  requests are not: they go through the other owners, or through fallbacks. A lone node keeps its
+ *  requests, and so does one whose peers are as silent as its own replica.
+ */
+#ifndef CARTWHEEL_STALLS_H
+#define CARTWHEEL_STALLS_H
+
+#include "coordinator_state.h"
+
+typedef enum { STALL_NONE, STALL_STORE, STALL_CUT_OFF } stall_t;
+
+/*  Call when a decided request begins, and at each of its ticks. It pings the owners of a request
+ *  that is late, and sets the next tick. */
+stall_t stalls_check (coordinator_t *self, operation_t *operation, effects_t *effects);
+
+#endif

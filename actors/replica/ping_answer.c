@@ -1,0 +1,112 @@
+/*  ping_answer.c - see ping_answer.h. */
+#include "ping_answer.h"
+
+#include "replica_state.h"
+
+#define FREQUENT_US 1000000u /* between two pings */
+#define WINDOW_US 2000000u   /* Older commits count half. */
+#define SEARCHED_COUNT 4096u /* replies at the head of a queue, where the oldest are */
+
+/*  Lowers `held` to the request of the message, if that belongs to the sender of the ping. */
+static void s_note_held (const message_t *ping, address_t client, const message_t *message,
+                         uint64_t *held)
+{
+    if (client.node != ping->from.node || client.role != ROLE_COORDINATOR)
+        return;
+    uint64_t request;
+    switch ((int) message->type) {
+    case MESSAGE_read: request = message->read.request; break;
+    case MESSAGE_mint: request = message->mint.request; break;
+    case MESSAGE_replicate: request = message->replicate.request; break;
+    case MESSAGE_mint_reply: request = message->mint_reply.request; break;
+    case MESSAGE_replicate_reply: request = message->replicate_reply.request; break;
+    default: return;
+    }
+    if (*held == 0 || (int64_t) (request - *held) < 0)
+        *held = request;
+}
+
+static void s_search_replies (const replica_t *self, const message_t *ping, uint64_t *held)
+{
+    const commit_queue_t *queues[] = {&self->commits, &self->acks, &self->flushes};
+    for (size_t i = 0; i < sizeof queues / sizeof (commit_queue_t *); i++)
+        for (size_t k = 0; k < queues[i]->count && k < SEARCHED_COUNT; k++) {
+            const queued_reply_t *reply = &queues[i]->items[queues[i]->first + k];
+            s_note_held (ping, reply->to, reply->message, held);
+        }
+    const forward_t *forward = self->forwards.places;
+    for (size_t left = self->forwards.count; left > 0; forward++) {
+        left -= forward->request != 0;
+        if (forward->reply != NULL)
+            s_note_held (ping, forward->to, forward->reply, held);
+    }
+}
+
+typedef struct {
+    const message_t *ping;
+    uint64_t held;
+    uint64_t now_us;
+    uint64_t waits_us; /* the sum over the messages that clients wait for, ... */
+    uint64_t count;    /* ... and their number */
+} parked_search_t;
+
+static void s_note_parked (void *argument, const message_t *message, uint64_t since_us)
+{
+    parked_search_t *search = argument;
+    s_note_held (search->ping, message->from, message, &search->held);
+    if (message->from.role != ROLE_COORDINATOR ||
+        (message->type == MESSAGE_read && message->read.bulk))
+        return;
+    search->waits_us += search->now_us - since_us;
+    search->count++;
+}
+
+static bool s_is_disk_bound (commit_times_t *self, uint64_t now_us)
+{
+    if (now_us >= self->until_us) {
+        self->since_us = now_us;
+        self->commits_us = 0;
+    } else if (now_us - self->since_us > WINDOW_US) {
+        self->since_us += (now_us - self->since_us) / 2;
+        self->commits_us /= 2;
+    }
+    if (now_us < self->pinged_us + FREQUENT_US)
+        self->until_us = now_us + FREQUENT_US;
+    self->pinged_us = now_us;
+    return 2 * self->commits_us > now_us - self->since_us;
+}
+
+void ping_answer_send (replica_t *self, const message_t *ping, effects_t *effects)
+{
+    parked_search_t search = {.ping = ping, .now_us = self->now_us};
+    parking_visit (&self->parking, s_note_parked, &search);
+    s_search_replies (self, ping, &search.held);
+    message_t *reply = message_new (MESSAGE_roots_reply);
+    reply->roots_reply.request = ping->roots.request;
+    reply->roots_reply.held = search.held;
+    /* On average, the messages of a queue have half of their wait behind them. */
+    uint64_t parked_us = search.count > 0 ? 2 * search.waits_us / search.count : 0;
+    reply->roots_reply.parked_us = parked_us < UINT32_MAX ? (uint32_t) parked_us : UINT32_MAX;
+    reply->roots_reply.disk_bound = s_is_disk_bound (&self->commit_times, self->now_us);
+    effects_send (effects, ping->from, &reply);
+    const member_t *own = self->ring ? ring_member (self->ring, ring_self (self->ring)) : NULL;
+    if (ping->from.node != 0 && own != NULL && own->state == MEMBER_JOINING) {
+        message_t *news = message_new (MESSAGE_roots); /* A peer reaches this port (paths.h). */
+        effects_send_here (effects, ROLE_COORDINATOR, &news);
+    }
+}
+
+void ping_answer_note_step (commit_times_t *self, uint64_t now_us)
+{
+    if (self->began_us != 0)
+        self->commits_us += now_us - self->began_us;
+    self->began_us = 0;
+}
+
+void ping_answer_note_commit (commit_times_t *self, uint64_t now_us, effects_t *effects)
+{
+    if (now_us >= self->until_us)
+        return;
+    self->began_us = now_us;
+    effects_wake (effects, now_us); /* A role has no clock, so the next step ends the time. */
+}
