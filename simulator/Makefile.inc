@@ -2,6 +2,7 @@
 
 libsimulator_a_SOURCES += \
 	%D%/bottleneck.c %D%/bottleneck.h \
+	%D%/burst.c %D%/burst.h \
 	%D%/clocks.c %D%/clocks.h \
 	%D%/cluster_merge.c %D%/cluster_merge.h \
 	%D%/cold_reads.c %D%/cold_reads.h \
@@ -27,6 +28,7 @@ libsimulator_a_SOURCES += \
 	%D%/run.c %D%/run.h \
 	%D%/scenario.c %D%/scenario.h %D%/scenario_changes.c %D%/scenario_print.c \
 	%D%/secret_operator.c %D%/secret_operator.h \
+	%D%/service_times.c %D%/service_times.h \
 	%D%/settle.c %D%/settle.h \
 	%D%/shop_clients.c %D%/shop_clients.h \
 	%D%/shop_history.c %D%/shop_history.h \

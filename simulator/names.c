@@ -36,6 +36,12 @@ bytes_t names_redis (uint32_t key, char *text, size_t size)
     return bytes_text (text);
 }
 
+bytes_t names_burst (uint32_t key, char *text, size_t size)
+{
+    snprintf (text, size, "burst-%u", key);
+    return bytes_text (text);
+}
+
 static uint32_t s_number (bytes_t name, bytes_t prefix)
 {
     uint32_t key = 0;
@@ -56,5 +62,6 @@ uint32_t names_redis_number (bytes_t name)
 
 bool names_is_aside (bytes_t name)
 {
-    return names_lock_number (name) != UINT32_MAX || names_redis_number (name) != UINT32_MAX;
+    return names_lock_number (name) != UINT32_MAX || names_redis_number (name) != UINT32_MAX ||
+           bytes_begin (name, bytes_text ("burst-"));
 }

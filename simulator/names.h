@@ -18,7 +18,9 @@ bytes_t names_lock (uint32_t key, char *text, size_t size);
 uint32_t names_lock_number (bytes_t name);
 bytes_t names_redis (uint32_t key, char *text, size_t size);
 uint32_t names_redis_number (bytes_t name);
-/*  Returns true for both kinds of key. */
+/*  Names a key of burst.h. */
+bytes_t names_burst (uint32_t key, char *text, size_t size);
+/*  Returns true for these three kinds of key. */
 bool names_is_aside (bytes_t name);
 
 #endif

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "simulator/checkers/membership.h"
+#include "burst.h"
 #include "random_clients.h"
 #include "redis_clients.h"
 #include "disk_faults.h"
@@ -99,7 +100,7 @@ static void s_halted (sim_t *self, node_t *node)
 static void s_taken (sim_t *self, const node_t *node, bytes_t connection)
 {
     if (!lock_clients_have (connection) && !redis_clients_have (connection) &&
-        !secret_operator_has (connection))
+        !secret_operator_has (connection) && !burst_has (connection))
         random_clients_taken (self, node, connection);
 }
 
@@ -111,6 +112,8 @@ static void s_answered (sim_t *self, const node_t *node, bytes_t connection, byt
         redis_clients_answer (self, connection, frame);
     else if (secret_operator_has (connection))
         secret_operator_answer (self, connection, frame);
+    else if (burst_has (connection))
+        burst_answer (self, connection, frame);
     else
         random_clients_answer (self, node, connection, frame);
 }
@@ -276,6 +279,8 @@ void sim_run (sim_t *self)
         at_rest_check (self);
     if (!self->failed && self->tokens)
         user_operator_conclude (self);
+    if (!self->failed && self->plan.burst)
+        burst_play (self);
     if (!self->failed)
         data_path_check (self);
     s_stop (self);

@@ -19,6 +19,7 @@
 #include "messages/control.h"
 #include "messages/memory.h"
 #include "network.h"
+#include "service_times.h"
 #include "sim_keys.h"
 #include "node_settings.h"
 #include "simulator/checkers/shop_mints.h"
@@ -28,6 +29,7 @@
 #include "simulator/checkers/summaries.h"
 #include "simulator/checkers/far_links.h"
 #include "simulator/checkers/linearizable.h"
+#include "simulator/checkers/needless_repeats.h"
 #include "simulator/checkers/old_peers.h"
 #include "simulator/checkers/one_redis.h"
 #include "simulator/checkers/stages.h"
@@ -112,6 +114,7 @@ static void s_check_sent (sim_t *sim, node_t *self, role_id_t from, const node_t
     ownership_said (sim, self, from, to, message);
     stages_sent (sim, self, message);
     far_links_sent (sim, self, to, message);
+    needless_repeats_sent (sim, self, to, message);
     old_peers_sent (sim, self, effect->message);
     if (from == ROLE_REPLICA)
         slot_acks_said (sim, self, effect->to, message);
@@ -496,16 +499,6 @@ static uint64_t s_still_until_us (const node_t *self, const actor_t *actor)
                                                            : self->paused_until_us;
 }
 
-/*  On a slow disk, some commits block the replica's thread. */
-static void s_commit_slowly (sim_t *sim, node_t *self, uint64_t before)
-{
-    if (sim->plan.sluggish_us == 0 || sim->healed || store_sequence (self->store) == before ||
-        rng_below (&sim->rng_nodes, 8))
-        return;
-    self->actors[ROLE_REPLICA].stalled_until_us =
-        sim->now_us + rng_below (&sim->rng_nodes, sim->plan.sluggish_us / 4);
-}
-
 /*  Steps the letter, unless it is refused or parked. Returns as s_step. */
 static bool s_deliver (sim_t *sim, node_t *self, role_id_t role, letter_t *letter)
 {
@@ -560,8 +553,7 @@ void sim_node_wake (sim_t *sim, node_t *self, role_id_t role)
     uint64_t commits = store_sequence (self->store);
     if (!s_step (sim, self, role, (event_t){.kind = EVENT_DRAINED}))
         return;
-    if (role == ROLE_REPLICA)
-        s_commit_slowly (sim, self, commits);
+    service_times_charge (sim, self, role, batch, store_sequence (self->store) != commits);
     if (actor->count > 0 && !actor->woken)
         s_wake_after (sim, self, role, s_scheduling (sim));
 }

@@ -144,6 +144,7 @@ struct node {
     uint64_t paused_until_us;
     uint64_t resumed_us;
     uint64_t due_check_us; /* the next run of checkers/due_times.h */
+    uint32_t slowdown;     /* Each of its messages takes so many further service times. */
     uint64_t slow_until_us;
     uint64_t hung_until_us; /* No flush completes before this time. */
     bool port_closed;       /* No frame reaches the node's replica. */
@@ -419,6 +420,8 @@ struct sim {
     struct redis_clients *redis_clients;     /* likewise, if plan.redis */
     struct redis_history *redis;             /* their history; NULL: none */
     struct token_history *tokens;            /* if plan.tokens; else NULL */
+    struct burst *burst;                     /* while burst.h plays; else NULL */
+    struct sent_set *sent;                   /* likewise (checkers/needless_repeats.h) */
     uint32_t ops_left;
     uint32_t clients_left;
     bool healed;             /* faults are over */

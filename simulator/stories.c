@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "simulator/checkers/backlogs.h"
+#include "burst.h"
 #include "redis_clients.h"
 #include "directed_scenarios.h"
 #include "resize_scenarios.h"
@@ -401,6 +402,7 @@ static const story_t s_stories[] = {
     {"double-removal", 1, directed_double_removal},
     {"lost-giver", 1, directed_lost_giver},
     {"sluggish", 1, directed_sluggish},
+    {"burst", 0, burst_direct},
     {"salvage", 2, directed_salvage},
     {"fields", 1, directed_fields},
     {"expiry", 1, directed_expiry},

@@ -20,6 +20,7 @@ libsimulator_a_SOURCES += \
 	%D%/membership.c %D%/membership.h \
 	%D%/merges.c %D%/merges.h \
 	%D%/merkle_trees.c %D%/merkle_trees.h \
+	%D%/needless_repeats.c %D%/needless_repeats.h \
 	%D%/old_peers.c %D%/old_peers.h \
 	%D%/one_redis.c %D%/one_redis.h \
 	%D%/one_server.c %D%/one_server.h \

@@ -1,0 +1,256 @@
+/*  burst.c - see burst.h. */
+#include "burst.h"
+
+#include <stdlib.h>
+
+#include "core/hash.h"
+#include "core/key/paxos.h"
+#include "messages/memory.h"
+#include "names.h"
+#include "settle.h"
+#include "side_requests.h"
+#include "simulator/checkers/needless_repeats.h"
+#include "simulator/checkers/replies.h"
+
+#define CONNECTION_BYTES 3u /* Each kind of client has another length. */
+#define SECOND_US UINT64_C (1000000)
+#define WORKERS_COUNT 16u /* for each node, while the capacity is measured */
+#define COUNTERS_COUNT 64u
+#define GOODPUT_PERCENT 70u
+#define LIGHT_PERCENT 30u
+#define SLOWDOWN 30u
+#define SENT_ON_US 800000u
+
+typedef struct burst {
+    rng_t rng;
+    uint32_t sent;
+    uint32_t answered;
+    uint32_t first;                  /* The replies to requests from this number on ... */
+    uint32_t statuses[STATUS_COUNT]; /* ... are counted here. */
+    uint32_t first_node;             /* Clients ask no node before this one. */
+    bool closed;                     /* Each reply is followed by a new request. */
+} burst_t;
+
+bool burst_direct (scenario_t *plan)
+{
+    if (plan->settings.n != 3 || plan->first_count < 3 || plan->first_count > 5 ||
+        plan->settings.value_bytes < 100)
+        return false;
+    scenario_drop_faults (plan);
+    plan->burst = true;
+    plan->service_us = 3000 + (uint32_t) (plan->seed % 4) * 1000;
+    plan->reconfigs_count = plan->cold_share = 0;
+    plan->nodes_count = plan->first_count;
+    plan->ops_count = plan->ops_given ? plan->ops_count : 50;
+    plan->clients_count = 2;
+    plan->batch_count = 16;
+    plan->flush_us = plan->link_jitter_us = 2000;
+    plan->link_delay_us = 100;
+    plan->settings.r = plan->settings.w = 2;
+    plan->settings.timeout_ms = 1000;
+    plan->settings.in_flight_count = 4096;
+    plan->settings.repair_s = 30;
+    return true;
+}
+
+/* ---- the clients ---- */
+
+static void s_send (sim_t *sim, const request_t *request, uint32_t node)
+{
+    letter_t *letter = side_requests_letter (request, sim->burst->sent++, CONNECTION_BYTES);
+    sim_after (sim, 100, (action_t){.kind = ACTION_ARRIVE, .who = node, .letter = letter});
+}
+
+/*  Sends a get, an increment, or a put of a new key. */
+static void s_send_any (sim_t *sim)
+{
+    burst_t *self = sim->burst;
+    char key[32];
+    request_t request = {0};
+    uint64_t kind = rng_below (&self->rng, 10);
+    uint32_t number =
+        kind < 2 ? COUNTERS_COUNT + self->sent : (uint32_t) rng_below (&self->rng, COUNTERS_COUNT);
+    GIVE (request, &request, op, bytes_text (kind < 2 ? "put" : kind < 4 ? "add" : "get"));
+    GIVE (request, &request, key, names_burst (number, key, sizeof key));
+    if (kind < 2)
+        GIVE (request, &request, value, bytes_text ("milk"));
+    s_send (sim, &request,
+            (uint32_t) scenario_between (&self->rng, self->first_node, sim->plan.nodes_count - 1));
+}
+
+bool burst_has (bytes_t connection)
+{
+    return connection.size == CONNECTION_BYTES;
+}
+
+void burst_answer (sim_t *sim, bytes_t connection, bytes_t frame)
+{
+    burst_t *self = sim->burst;
+    status_t status = replies_status (frame);
+    if (self == NULL || status == STATUS_COUNT)
+        return;
+    self->answered++;
+    if (bytes_read_number (connection.data, CONNECTION_BYTES) >= self->first)
+        self->statuses[status == STATUS_NOT_FOUND ? STATUS_OK : status]++;
+    if (self->closed)
+        s_send_any (sim);
+}
+
+/*  Begins a new count, of the replies to requests from number `first` on. */
+static void s_count_from (burst_t *self, uint32_t first)
+{
+    self->first = first;
+    for (int status = 0; status < STATUS_COUNT; status++)
+        self->statuses[status] = 0;
+}
+
+/*  Sends `rate` requests a second for this long. */
+static void s_offer (sim_t *sim, uint64_t rate, uint64_t length_us)
+{
+    for (uint64_t end_us = sim->now_us + length_us; sim->now_us < end_us && !sim->failed;) {
+        s_send_any (sim);
+        sim_pass (sim, sim->now_us + scenario_wait (&sim->burst->rng, SECOND_US / rate), false);
+    }
+}
+
+static void s_await_replies (sim_t *sim)
+{
+    for (unsigned i = 0; i < 1000 && sim->burst->answered < sim->burst->sent; i++)
+        sim_pass (sim, sim->now_us + SECOND_US / 100, false);
+}
+
+/* ---- the acts ---- */
+
+/*  Returns the requests a second. */
+static uint64_t s_measure_capacity (sim_t *sim)
+{
+    burst_t *self = sim->burst;
+    self->closed = true;
+    for (uint32_t i = 0; i < WORKERS_COUNT * sim->plan.nodes_count; i++)
+        s_send_any (sim);
+    sim_pass (sim, sim->now_us + SECOND_US, false);
+    s_count_from (self, 0);
+    sim_pass (sim, sim->now_us + 2 * SECOND_US, false);
+    uint64_t capacity = self->statuses[STATUS_OK] / 2;
+    self->closed = false;
+    s_await_replies (sim);
+    return capacity;
+}
+
+static bool s_status_names_overload (sim_t *sim)
+{
+    status_reply_t status = {0};
+    size_t named = 0;
+    settle_status (sim, &sim->nodes[0], &status);
+    for (size_t i = 0; i < status.members.count; i++)
+        named += status.members.items[i].overload.size > 0;
+    codec_clear (&status_reply_schema, &status);
+    return named > 1;
+}
+
+static void s_play_burst (sim_t *sim, uint64_t capacity)
+{
+    burst_t *self = sim->burst;
+    uint64_t times = 2 + sim->plan.seed / 4 % 4, light = capacity * LIGHT_PERCENT / 100;
+    s_offer (sim, times * capacity, 4 * SECOND_US);
+    s_count_from (self, 0);
+    s_offer (sim, times * capacity, 4 * SECOND_US);
+    uint64_t percent = 100 * (uint64_t) self->statuses[STATUS_OK] / 4 / capacity;
+    trace_say (&sim->trace, sim->now_us, "burst: %u times %u a second; %u %% are completed",
+               (unsigned) times, (unsigned) capacity, (unsigned) percent);
+    if (percent < GOODPUT_PERCENT)
+        sim_fail (sim, "goodput", "under %u times its capacity, the cluster completes %u %% of it",
+                  (unsigned) times, (unsigned) percent);
+    uint64_t ended_us = sim->now_us;
+    if (!s_status_names_overload (sim))
+        sim_fail (sim, "goodput", "the status of node1 does not name the overload");
+    s_offer (sim, light, ended_us + 5 * SECOND_US - sim->now_us);
+    s_count_from (self, self->sent);
+    s_offer (sim, light, SECOND_US);
+    s_await_replies (sim);
+    if (self->statuses[STATUS_OK] < self->sent - self->first)
+        sim_fail (sim, "recovers", "5 s after the burst, %u of %u requests succeed",
+                  self->statuses[STATUS_OK], self->sent - self->first);
+}
+
+static void s_expect_no_refusal (sim_t *sim, const char *when)
+{
+    s_await_replies (sim);
+    if (sim->burst->statuses[STATUS_OVERLOADED] > 0)
+        sim_fail (sim, "no-overload", "%u requests are refused %s",
+                  sim->burst->statuses[STATUS_OVERLOADED], when);
+}
+
+static void s_play_delays (sim_t *sim, uint64_t light)
+{
+    burst_t *self = sim->burst;
+    s_count_from (self, self->sent);
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        sim->nodes[i].hung_until_us = sim->now_us + 2 * SECOND_US;
+    s_offer (sim, light, 3 * SECOND_US);
+    s_expect_no_refusal (sim, "because all flushes have paused");
+    sim_pass (sim, sim->now_us + 5 * SECOND_US, false);
+    s_count_from (self, self->sent);
+    self->first_node = 1;
+    sim->nodes[0].slowdown = SLOWDOWN;
+    s_offer (sim, light, 3 * SECOND_US);
+    s_expect_no_refusal (sim, "beside one slow node");
+    sim->nodes[0].slowdown = 0;
+}
+
+static void s_send_conditional (sim_t *sim)
+{
+    burst_t *self = sim->burst;
+    char key[32];
+    request_t request = {0};
+    GIVE (request, &request, op, bytes_text ("put"));
+    GIVE (request, &request, key, names_burst (COUNTERS_COUNT + self->sent, key, sizeof key));
+    GIVE (request, &request, value, bytes_text ("milk"));
+    GIVE (request, &request, timeout, 3000);
+    GIVE (request, &request, if_unchanged,
+          paxos_encode_tag (paxos_tag (&(object_t){0}, hash_bytes (request.key), 0)));
+    s_count_from (self, self->sent);
+    s_send (sim, &request, 0);
+    bytes_clear (&request.if_unchanged);
+}
+
+static void s_play_stall (sim_t *sim)
+{
+    burst_t *self = sim->burst;
+    node_t *node = &sim->nodes[0];
+    bool cut = sim->plan.seed % 2 == 0;
+    s_send_conditional (sim); /* The first one waits until its capability is on disk. */
+    s_await_replies (sim);
+    if (!cut)
+        node->actors[ROLE_REPLICA].stalled_until_us = sim->now_us + 2 * SECOND_US;
+    for (size_t i = 1; cut && i < sim->plan.nodes_count; i++)
+        sim->nodes[i].deaf_to = node;
+    s_send_conditional (sim);
+    sim_pass (sim, sim->now_us + SENT_ON_US, false);
+    if (self->statuses[STATUS_UNAVAILABLE] != 1)
+        sim_fail (sim, "sent-on", "node1 keeps a conditional write, although %s",
+                  cut ? "no peer hears it" : "its replica is silent");
+    for (size_t i = 1; i < sim->plan.nodes_count; i++)
+        sim->nodes[i].deaf_to = NULL;
+}
+
+void burst_play (sim_t *sim)
+{
+    sim->burst = memory_new (1, sizeof *sim->burst);
+    rng_seed (&sim->burst->rng, sim->plan.seed ^ 0x6275727374);
+    needless_repeats_begin (sim);
+    uint64_t capacity = s_measure_capacity (sim);
+    if (capacity * LIGHT_PERCENT < 100)
+        sim_fail (sim, "goodput", "the cluster serves no clients that wait for their replies");
+    else {
+        s_play_burst (sim, capacity);
+        s_play_delays (sim, capacity * LIGHT_PERCENT / 100);
+    }
+    needless_repeats_end (sim);
+    sim_pass (sim, sim->now_us + 5 * SECOND_US, false);
+    settle_await_peace (sim);
+    s_play_stall (sim);
+    settle_await_peace (sim);
+    free (sim->burst);
+    sim->burst = NULL;
+}

@@ -1,0 +1,29 @@
+/*  burst.h - a peak day, on nodes with service times (service_times.h).
+ *
+ *  Clients that wait for their replies measure the capacity. Then requests arrive as an open loop,
+ *  whether or not earlier ones were answered. Checkers:
+ *
+ *  - `goodput`: under two to five times its capacity, the cluster completes 70 % of that capacity
+ *    in time, and `status` names the overload.
+ *  - `recovers`: 5 s after the burst, a light load is served without a failure.
+ *  - `no-overload`: nothing is refused beside one slow node, or while all flushes pause.
+ *  - `sent-on`: a node with a silent replica, or without its peers, ends a conditional write
+ *    within 0.8 s.
+ */
+#ifndef CARTWHEEL_SIM_BURST_H
+#define CARTWHEEL_SIM_BURST_H
+
+#include "sim_state.h"
+
+/*  Directs the story `burst`. */
+bool burst_direct (scenario_t *plan);
+
+/*  Call at rest. */
+void burst_play (sim_t *sim);
+
+/*  Returns true if the connection belongs to one of these clients. */
+bool burst_has (bytes_t connection);
+/*  Takes a coordinator's reply to such a client. */
+void burst_answer (sim_t *sim, bytes_t connection, bytes_t frame);
+
+#endif

@@ -1,0 +1,55 @@
+/*  needless_repeats.c - see needless_repeats.h. */
+#include "needless_repeats.h"
+
+#include <stdlib.h>
+
+#include "core/hash.h"
+#include "messages/memory.h"
+
+#define PLACES_COUNT 65536u
+
+/*  The hashes of recent messages. A newer one takes the place of an older one. */
+struct sent_set {
+    uint64_t hashes[PLACES_COUNT];
+};
+
+void needless_repeats_begin (sim_t *sim)
+{
+    sim->sent = memory_new (1, sizeof *sim->sent);
+}
+
+void needless_repeats_end (sim_t *sim)
+{
+    free (sim->sent);
+    sim->sent = NULL;
+}
+
+void needless_repeats_sent (sim_t *sim, const node_t *from, const node_t *to,
+                            const message_t *message)
+{
+    if (sim->sent == NULL || message->from.role != ROLE_COORDINATOR)
+        return;
+    struct {
+        uint64_t request, slot, content, type, from, to;
+    } sent = {.type = message->type, .from = from->index, .to = to->index};
+    if (message->type == MESSAGE_read) {
+        sent.request = message->read.request;
+        sent.slot = message->read.slot;
+        sent.content = message->read.digest;
+    } else if (message->type == MESSAGE_mint) {
+        sent.request = message->mint.request;
+        sent.slot = message->mint.slot;
+        sent.content = hash_bytes (message->mint.ticket);
+    } else if (message->type == MESSAGE_replicate) {
+        sent.request = message->replicate.request;
+        sent.slot = message->replicate.slot;
+        sent.content = hash_bytes (message->replicate.state) + message->replicate.digest;
+    } else
+        return;
+    uint64_t hash = hash_bytes (bytes_view (&sent, sizeof sent));
+    uint64_t *place = &sim->sent->hashes[hash % PLACES_COUNT];
+    if (*place == hash)
+        sim_fail (sim, "needless-repeat", "node%zu sends node%zu a %s again, and none was lost",
+                  from->index + 1, to->index + 1, message_schema (message->type)->name);
+    *place = hash;
+}
