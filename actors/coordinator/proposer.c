@@ -101,21 +101,6 @@ static void s_give_up (coordinator_t *self, operation_t *operation, status_t sta
         reply_unminted (self, operation, status, effects);
 }
 
-/*  Ends the request if another node has to serve it. A proposal needs no replica here. */
-static void s_check_stalls (coordinator_t *self, operation_t *operation, effects_t *effects)
-{
-    stall_t stall = stalls_check (self, operation, effects);
-    if (stall == STALL_NONE || (stall == STALL_STORE && operation->phase == PHASE_PROPOSE))
-        return;
-    const char *why = stall == STALL_STORE ? "this node's store does not answer"
-                                           : "this node hears no other node";
-    if (operation->paxos->proposed)
-        s_give_up (self, operation, STATUS_UNAVAILABLE, why, effects);
-    else
-        reply_failure_for (self, operation, effects, REASON_ASK_ANOTHER,
-                           "%s; nothing was written; ask another one", why);
-}
-
 static void s_answer_changed (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
     key_queue_note_rival (self, operation);
@@ -565,7 +550,7 @@ bool proposer_begin (coordinator_t *self, operation_t *operation, uint64_t now_u
     self->statistics.puts += operation->op == OP_PUT;
     self->statistics.deletes += operation->op == OP_DELETE;
     operation->phase = PHASE_QUEUED;
-    s_check_stalls (self, operation, effects);
+    stalls_check (self, operation, effects);
     if (operation->op == OP_GET && !operation->answered)
         s_look (self, operation);
     return s_run (self, operation, now_us, effects);
@@ -605,6 +590,6 @@ bool proposer_tick (coordinator_t *self, operation_t *operation, uint64_t now_us
                        : "no majority of the key's owners answered within the time-out",
                    effects);
     else
-        s_check_stalls (self, operation, effects);
+        stalls_check (self, operation, effects);
     return s_run (self, operation, now_us, effects);
 }

@@ -530,11 +530,8 @@ bool put_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, eff
         home_retry (self, operation, now_us, effects);
         return add_is_lost (self, operation, effects);
     default:
-        if (operation->paxos != NULL && stalls_check (self, operation, effects) == STALL_CUT_OFF)
-            reply_failure (self, operation, effects, STATUS_UNKNOWN,
-                           "this node hears no other node; the write may still take effect; send "
-                           "it again with the same %s",
-                           s_retry_fields (operation));
+        if (operation->paxos != NULL)
+            stalls_check (self, operation, effects);
         if (operation->answered)
             operation->phase = PHASE_SETTLE;
         attempts_note_overdue (self, operation, now_us, effects);

@@ -3,10 +3,13 @@
 
 #include "core/vote_rule.h"
 #include "pings.h"
+#include "reply.h"
 
 #define CHECK_US 100000u   /* A request is late after this time, and is then checked so often. */
 #define SILENCE_US 500000u /* A replica is silent after this time, ... */
 #define BYTES_A_US 16u     /* ... and a microsecond for so many bytes of the requests here. */
+
+typedef enum { STALL_NONE, STALL_STORE, STALL_CUT_OFF } stall_t;
 
 static bool s_is_silent (const coordinator_t *self, uint64_t node)
 {
@@ -72,7 +75,7 @@ static void s_ping (coordinator_t *self, uint64_t node, effects_t *effects)
         pings_send (self, node, CHECK_US / 2, effects);
 }
 
-stall_t stalls_check (coordinator_t *self, operation_t *operation, effects_t *effects)
+static stall_t s_find_stall (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
     if (operation->client.size == 0 || operation->answered)
         return STALL_NONE;
@@ -99,4 +102,22 @@ stall_t stalls_check (coordinator_t *self, operation_t *operation, effects_t *ef
     if (pinged > 0)
         s_ping (self, ring_self (self->ring), effects);
     return stall;
+}
+
+void stalls_check (coordinator_t *self, operation_t *operation, effects_t *effects)
+{
+    stall_t stall = s_find_stall (self, operation, effects);
+    /* A proposal and a commit need no replica here. */
+    if (stall == STALL_NONE || (stall == STALL_STORE && operation->phase >= PHASE_PROPOSE))
+        return;
+    const char *why = stall == STALL_STORE ? "this node's store does not answer"
+                                           : "this node hears no other node";
+    if (operation->paxos->proposed || operation_is_minted (operation))
+        reply_failure (self, operation, effects, STATUS_UNKNOWN,
+                       "%s; the write may still take effect; send it again with the same put_id "
+                       "and tag, and with `again`",
+                       why);
+    else
+        reply_failure_for (self, operation, effects, REASON_ASK_ANOTHER,
+                           "%s; nothing was written; ask another one", why);
 }

@@ -13,10 +13,8 @@
 
 #include "coordinator_state.h"
 
-typedef enum { STALL_NONE, STALL_STORE, STALL_CUT_OFF } stall_t;
-
-/*  Call when a decided request begins, and at each of its ticks. It pings the owners of a request
- *  that is late, and sets the next tick. */
-stall_t stalls_check (coordinator_t *self, operation_t *operation, effects_t *effects);
+/*  Call when a decided request begins, and at each of its ticks. It answers the client if another
+ *  node has to serve the request. It pings the owners of a late one, and sets the next tick. */
+void stalls_check (coordinator_t *self, operation_t *operation, effects_t *effects);
 
 #endif
