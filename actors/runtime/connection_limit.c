@@ -1,10 +1,11 @@
 /*  connection_limit.c - see connection_limit.h. */
 #include "connection_limit.h"
 
-#include <fcntl.h>
 #include <linux/filter.h>
+#include <poll.h>
 #include <stdatomic.h>
 #include <sys/resource.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "messages/limits.h"
@@ -21,6 +22,7 @@
 #define HELD_MORE 8u       /* descriptors held beyond the backlog */
 #define RETRY_MS 100       /* between two checks of a shut socket */
 #define NOTICES_MOST 1000u /* read at a time */
+#define PROBES_MAX 256u    /* descriptors that one system call tests */
 
 struct connection_limit {
     void *socket;                    /* the caller's */
@@ -54,8 +56,16 @@ static rlim_t s_free (const connection_limit_t *self, rlim_t wanted)
         return 0;
     close (next);
     rlim_t found = 0;
-    for (rlim_t fd = self->most; fd > 0 && found < wanted; fd--)
-        found += fcntl ((int) fd - 1, F_GETFD) < 0;
+    for (rlim_t fd = self->most; fd > 0 && found < wanted;) {
+        struct pollfd probes[PROBES_MAX];
+        size_t count = 0;
+        while (count < PROBES_MAX && fd > 0 && found + count < wanted)
+            probes[count++] = (struct pollfd){.fd = (int) --fd};
+        /* The shim would take a poll for a wait of the descriptors' reader, so this passes it. */
+        syscall (SYS_ppoll, probes, count, &(struct timespec){0}, NULL, 0);
+        for (size_t i = 0; i < count; i++)
+            found += probes[i].revents == POLLNVAL;
+    }
     return found;
 }
 
