@@ -6,6 +6,7 @@ keys   The follower's peak memory and CPU time for a full backup of each number 
 watch  The time from a put's reply to its line in `watch`, on three nodes, and with one of them frozen.
 unused The share of the change log in a node's instructions for puts, without a follower. It needs valgrind, and -g in CFLAGS.
 size   The folder's bytes for SESSIONS (10000) sessions of 1 KB and their renewals, and for each new member of a set of 2,000.
+restore The time of `import --at end` into three empty nodes, for each number of LIVE_KEYS ("100000 1000000") with 100 bytes.
 
 The arguments choose these parts.
 """
@@ -30,6 +31,7 @@ from real_redis import encode, listens
 RATE, SECONDS = os.environ.get("RATE", "2000"), os.environ.get("RUN_SECONDS", "30")
 ROUNDS = int(os.environ.get("ROUNDS", 5))
 KEYS = os.environ.get("KEYS", "1000000 10000000").split()
+LIVE_KEYS = os.environ.get("LIVE_KEYS", "100000 1000000").split()
 SESSIONS = int(os.environ.get("SESSIONS", 10000))
 
 
@@ -79,6 +81,24 @@ def keys():
                 first = measure(follower)
                 follower.launch()
                 print("%d keys: %s; a restart %s" % (node.client.op("stats")["keys"], first, measure(follower)), flush=True)
+
+
+def restore():
+    for count in LIVE_KEYS:
+        with harness.Node(durability="none", partitions=64) as node, Follower([node], start=False) as follower:
+            bench([node], "--keys", count, "--seconds", "1", "--rate", "1", "--timeout", "30000").communicate()
+            follower.launch()
+            follower.catch_up(86400)
+            follower.kill()
+            node.stop()
+            with Cluster(3, partitions=64) as cluster:
+                began = time.monotonic()
+                report = subprocess.check_output([PROGRAM, "--json", "--timeout", "30000", "import", follower.path, "--at", "end",
+                                                  *(word for one in cluster.nodes for word in ("--node", one.client_endpoint))],
+                                                 stderr=subprocess.DEVNULL)
+                seconds = time.monotonic() - began
+            assert json.loads(report)["create"] == int(count), "the keys were not all restored"
+            print("%s keys: %.1f s, which is %.0f a second" % (count, seconds, int(count) / seconds), flush=True)
 
 
 def watch():
@@ -140,6 +160,7 @@ def sizes(follower, address):
     row("a SET of the same value", [(b"SET", key, value, b"EX", b"3600") for key, value in values.items()])
     carts = (json.dumps([{"product": random.randrange(10 ** 6), "amount": random.randrange(9)} for _ in range(30)]) for _ in values)
     row("a SET of 1,000 bytes of new JSON", [(b"SET", key, cart.encode()[:1000], b"EX", b"3600") for key, cart in zip(values, carts)])
+    row("the end of a session", [(b"DEL", key) for key in values])
     send(address, [(b"SADD", b"set", *(b"user:%d" % number for number in range(2000)))])
     follower.catch_up()
     row("an SADD to a set of 2,000, with its round", *([(b"SADD", b"set", b"new:%d" % number)] for number in range(5)))
@@ -158,6 +179,6 @@ def size():
 
 
 if __name__ == "__main__":
-    PARTS = {"load": load, "keys": keys, "watch": watch, "unused": unused, "size": size}
+    PARTS = {"load": load, "keys": keys, "restore": restore, "watch": watch, "unused": unused, "size": size}
     for part in sys.argv[1:] or PARTS:
         PARTS[part]()

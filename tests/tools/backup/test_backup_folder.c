@@ -70,7 +70,8 @@ static void s_add (uint8_t key, uint8_t value)
 
 static void s_thin (bool urgent)
 {
-    thinning_t thinning = {s_path, s_writer.history, KEEP_MS, s_now_ms, .urgent = urgent};
+    thinning_t thinning = {s_path,   s_writer.history, KEEP_MS,
+                           s_now_ms, .urgent = urgent, .weighed_ms = 1};
     cr_assert_eq (thinning_run (&thinning), 0, "%s", thinning.why);
 }
 
@@ -209,6 +210,115 @@ Test (backup_folder, deleted_keys_take_no_memory)
     cr_assert_leq (table.capacity, 4 * table.used);
     key_table_clear (&table);
     backup_folder_close (&folder);
+    s_end ();
+}
+
+/*  Writes a round of 40 keys, which replace those of the round before if they `churn`. */
+static void s_write_visits (uint32_t round, bool churn)
+{
+    s_now_ms += 3 * HOUR_MS;
+    cr_assert_eq (backup_writer_begin_round (&s_writer, s_now_ms), 0);
+    for (uint32_t i = churn ? 0 : 40; i < (churn || round < 3 ? 80 : 41); i++)
+        s_add_numbered (round * 40 + i, i >= 40);
+    cr_assert_eq (backup_writer_end_round (&s_writer, true, KEEP_MS, s_now_ms), 0);
+    s_thin (false);
+}
+
+Test (backup_folder, a_store_that_only_grows_is_not_copied_daily)
+{
+    backup_folder_t folder;
+    s_begin ();
+    for (uint32_t round = 1; round <= 40; round++)
+        s_write_visits (round, false);
+    backup_folder_open (&folder, s_path);
+    for (size_t i = 1; i < folder.count; i++)
+        cr_assert_gt (folder.files[i].rounds.first, 1);
+    backup_folder_close (&folder);
+    s_end ();
+}
+
+Test (backup_folder, each_moment_reads_a_day_of_keys_that_come_and_go)
+{
+    backup_folder_t folder;
+    s_begin ();
+    for (uint32_t round = 1; round <= 60; round++)
+        s_write_visits (round, true);
+    backup_folder_open (&folder, s_path);
+    for (uint64_t age_ms = 1; age_ms < KEEP_MS; age_ms += 3 * HOUR_MS) {
+        size_t length = 0;
+        for (backup_file_t *file = backup_folder_find (&folder, s_now_ms - age_ms); file;
+             file = file->parent)
+            length++;
+        cr_assert (length >= 1 && length <= 9, "%zu files", length);
+    }
+    cr_assert_gt (folder.files[0].rounds.ended + KEEP_MS + 27 * HOUR_MS, s_now_ms);
+    cr_assert_eq (backup_salvage_verify (&folder), 0);
+    backup_file_t *old = backup_folder_find (&folder, s_now_ms - 48 * HOUR_MS - 1);
+    old = old->parent && old->parent->parent ? old->parent : backup_folder_next (&folder, old);
+    char *path = backup_folder_path (&folder, old);
+    backup_folder_close (&folder);
+    FILE *stream = fopen (path, "r+");
+    cr_assert (stream && fputc (0, stream) == 0 && fclose (stream) == 0);
+    backup_upkeep_t upkeep = {.keep_ms = KEEP_MS,
+                              .thinning = {.path = s_path, .history = s_writer.history},
+                              .thinning_ms = UINT64_MAX};
+    for (int again = 0; again < 2; again++) { /* The scrub reads the days before, and tells once. */
+        upkeep.scrubbing_ms = 1;
+        upkeep.running = upkeep.damaged = false;
+        backup_upkeep_step (&upkeep, &s_writer, s_now_ms, 0);
+        cr_assert (upkeep.running && pthread_join (upkeep.thread, NULL) == 0);
+        cr_assert (upkeep.damaged == !again && !upkeep.broken);
+    }
+    cr_assert_eq (unlink (path), 0);
+    backup_folder_open (&folder, s_path);
+    cr_assert_eq (backup_salvage_verify (&folder), 1);
+    backup_folder_close (&folder);
+    free (path);
+    s_end ();
+}
+
+/*  Does what `rsync --ignore-existing` does. `sent` has the names that were ever shipped. */
+static void s_ship (const char *copy, key_table_t *sent)
+{
+    backup_folder_t folder;
+    backup_folder_open (&folder, s_path);
+    for (size_t i = 0; i < folder.count; i++) {
+        char *from = backup_folder_path (&folder, &folder.files[i]), to[sizeof s_path + 100];
+        const char *name = strrchr (from, '/');
+        snprintf (to, sizeof to, "%s%s", copy, name);
+        if (link (from, to) == 0)
+            cr_assert_null (key_table_find (sent, bytes_text (name)), "%s is sent again", name);
+        key_table_add (sent, bytes_text (name));
+        free (from);
+    }
+    backup_folder_close (&folder);
+}
+
+Test (backup_folder, what_a_copy_has_deleted_is_not_shipped_again)
+{
+    static const uint64_t pauses_ms[] = {5000, 20000, 600000, HOUR_MS, 12 * HOUR_MS};
+    char copy[sizeof s_path];
+    key_table_t sent = {0};
+    backup_folder_t folder;
+    s_begin ();
+    memcpy (copy, s_path, sizeof copy);
+    s_begin ();
+    for (size_t count = 1; count <= ROUNDS; count++) {
+        s_now_ms += pauses_ms[rng_below (&s_rng, 5)];
+        s_write_round (true, false);
+        s_thin (false);
+        s_ship (copy, &sent);
+        thinning_t thinning = {copy, s_writer.history, KEEP_MS, s_now_ms, .shipped = true};
+        cr_assert_eq (thinning_run (&thinning), 0, "%s", thinning.why);
+    }
+    s_end ();
+    memcpy (s_path, copy, sizeof copy);
+    backup_folder_open (&folder, s_path);
+    for (size_t number = 1; number < ROUNDS; number++)
+        s_check (&folder, number);
+    cr_assert_lt (folder.count, ROUNDS / 3);
+    backup_folder_close (&folder);
+    key_table_clear (&sent);
     s_end ();
 }
 

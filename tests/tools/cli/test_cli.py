@@ -469,6 +469,7 @@ class Usage(harness.Case):
             source = "".join(one.read_text(encoding="utf-8") for one in files)
             source = source.replace("key_field (", '(options, "--field"').replace("redis_import_check (", '(options, "--exclude"')
             source = source.replace("decided_option (", '(options, "--if-unchanged"').replace("DECIDED_OPTION", '"--if-unchanged"')
+            source = re.sub(r"key_(find|selection_new) \(", '(options, "--database"', source).replace("KEY_DATABASE_OPTION", '"--database"')
             read = set(re.findall(r'options,\s+"(--[a-z-]+)"', source))
             self.assertEqual(read - shared, set(re.findall(r'^    \{"(--[a-z-]+)"', source, re.M)), path)
 

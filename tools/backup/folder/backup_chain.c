@@ -7,6 +7,8 @@
 #include "key_diff.h"
 #include "messages/memory.h"
 
+#define RECORD_BYTES 7u /* of its kind and sizes */
+
 typedef struct {
     backup_folder_t *folder;
     backup_file_t *file; /* that is being read */
@@ -17,6 +19,11 @@ typedef struct {
     bool only_waiting; /* Other keys are skipped. */
     size_t waiting_count;
 } reading_t;
+
+uint64_t backup_chain_weigh (bytes_t key, bytes_t data)
+{
+    return RECORD_BYTES + key.size + data.size;
+}
 
 static int s_fail (reading_t *self)
 {
@@ -172,6 +179,7 @@ int backup_chain_read (backup_folder_t *folder, backup_file_t *file, backup_visi
 static int s_take_forward (void *argument, round_record_t record)
 {
     reading_t *self = argument;
+    self->folder->replayed_bytes += backup_chain_weigh (record.key, record.data);
     if (record.is_diff) {
         s_begin_wait (self, record.key);
         return 0;
@@ -190,6 +198,7 @@ int backup_chain_replay (backup_folder_t *folder, backup_file_t *file, key_table
     for (const backup_file_t *link = file; link; link = link->parent)
         chain[count++] = (size_t) (link - folder->files);
     int rc = 0;
+    folder->replayed_bytes = 0;
     while (rc == 0 && count-- > 0) {
         self.file = &folder->files[chain[count]];
         rc = backup_folder_scan (folder, self.file, s_take_forward, &self);

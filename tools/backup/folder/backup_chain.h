@@ -13,6 +13,9 @@
 /*  A visitor gets a key and its encoded state, which is empty if deleted. It returns 0 to go on. */
 typedef int backup_visit_fn (void *argument, bytes_t key, bytes_t state, const object_t *object);
 
+/*  Returns what it costs to read a record with this key and data, in uncompressed bytes. */
+uint64_t backup_chain_weigh (bytes_t key, bytes_t data);
+
 /*  Visits the states of the chain from `file` back to its root. Only a key's first visit has its
  *  state at that moment: states are never merged. `visit` may be NULL. */
 int backup_chain_read (backup_folder_t *folder, backup_file_t *file, backup_visit_fn *visit,

@@ -50,6 +50,7 @@ typedef struct {
     bool broken;         /* The last failure was due to a damaged or missing file. */
     bool salvages;       /* Reads skip damage (backup_salvage.h). */
     key_table_t partial; /* They have visited these keys without some of their diffs or states. */
+    uint64_t replayed_bytes; /* the backup_chain_weigh of all records of the last replay */
     char why[LIMIT_SENTENCE_BYTES];
 } backup_folder_t;
 

@@ -27,7 +27,9 @@ size_t backup_salvage_verify (backup_folder_t *folder)
         return faults;
     for (size_t i = 1; i < folder->count; i++) { /* A new copy hides a break before it. */
         const backup_rounds_t *rounds = &folder->files[i].rounds;
-        if (rounds->first == 1 && rounds->merged == 0 &&
+        /* The sources of a merged root may be half deleted, but only from the oldest on. */
+        if (rounds->first == 1 &&
+            (rounds->merged == 0 || backup_folder_before (folder, rounds->ended - 1)) &&
             !backup_folder_find (folder, rounds->ended - 1) && folder->broken)
             faults += s_tell_fault (folder);
     }

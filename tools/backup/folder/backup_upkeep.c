@@ -33,11 +33,20 @@ static bool s_thin (backup_upkeep_t *self)
     return rc == THINNING_BROKEN || thinning->damaged;
 }
 
-/*  Returns true if it has met damage. The sources of a damaged merge take its place in the chain,
- *  so they are read too. */
+/*  Returns the file before this one. Before a daily root, that is its last source. */
+static backup_file_t *s_earlier (const backup_folder_t *folder, backup_file_t *file)
+{
+    bool has_source =
+        file > folder->files && file[-1].rounds.id == file->rounds.id && file[-1].chained;
+    return file->parent ? file->parent : has_source ? file - 1 : NULL;
+}
+
+/*  Returns true if it has met new damage. The sources of a damaged merge take its place in the
+ *  chain, so they are read too. */
 static bool s_scrub (backup_upkeep_t *self)
 {
     backup_folder_t folder;
+    bool damaged = false;
     uint64_t began_ms = clock_now_ms ();
     int rc = backup_folder_open (&folder, self->thinning.path);
     folder.stop = &self->stop;
@@ -46,17 +55,24 @@ static bool s_scrub (backup_upkeep_t *self)
         rc = backup_folder_check (&folder);
     for (backup_file_t *file = folder.tip; file && rc == 0;) {
         rc = backup_folder_verify (&folder, file);
-        file = rc == 0 ? file->parent : folder.tip;
         if (rc < 0 && backup_folder_check (&folder) == 0) {
-            command_say ("warning: %s", folder.why);
+            /* A damaged file before a daily root stays until it expires, and is told once. */
+            uint64_t told = file->rounds.id + file->rounds.first;
+            if (told != self->told)
+                command_say ("warning: %s", folder.why);
+            damaged = damaged || told != self->told;
+            self->told = told;
+            folder.broken = false;
             rc = 0;
-        }
+            file = folder.tip;
+        } else
+            file = s_earlier (&folder, file);
     }
     if (rc < 0) {
         command_say ("warning: %s", folder.why);
         self->broken = self->broken || backup_folder_check (&folder) != 0;
     }
-    bool damaged = folder.broken;
+    damaged = damaged || folder.broken;
     if (damaged)
         thinning_delete_damaged (&folder);
     backup_folder_close (&folder);
@@ -82,7 +98,8 @@ static void s_plan_thinning (backup_upkeep_t *self, const backup_writer_t *write
                                   .history = writer->history,
                                   .keep_ms = self->keep_ms,
                                   .now_ms = now_ms,
-                                  .stop = &self->stop};
+                                  .stop = &self->stop,
+                                  .weighed_ms = MAX (self->thinning.weighed_ms, 1)};
     self->thinning_ms = clock_now_ms () + MIN (THINNING_MS, self->keep_ms / 2);
     self->written_bytes = writer->bytes;
 }

@@ -1,8 +1,8 @@
 /*  backup_upkeep.h - thins and scrubs a follower's history, and keeps room for that on the disk.
  *
  *  A thread does the work, because one merge may copy all keys. The *scrub* reads all files that
- *  the last round needs. It takes about 1 % of the time, and runs at least once a day. Each
- *  function prints what it finds.
+ *  the last round needs, and the sources of daily roots. It takes about 1 % of the time, and runs
+ *  at least once a day. Each function prints what it finds.
  */
 #ifndef CARTWHEEL_BACKUP_UPKEEP_H
 #define CARTWHEEL_BACKUP_UPKEEP_H
@@ -19,9 +19,10 @@ typedef struct {
     atomic_bool damaged; /* Any damage was found. The caller may reset this too. */
     atomic_bool stop;
     pthread_t thread;
-    bool running;           /* The thread has yet to be joined, and owns the next four fields. */
+    bool running;           /* The thread has yet to be joined, and owns the next five fields. */
     thinning_t thinning;    /* the last run */
     bool thins, scrubs;     /* what is due in this run */
+    uint64_t told;          /* identifies the last damaged file that the last round does not need */
     uint64_t scrubbing_ms;  /* the steady time of the next scrub */
     uint64_t thinning_ms;   /* the same for thinning */
     uint64_t written_bytes; /* The writer had written so much when the last thinning began. */

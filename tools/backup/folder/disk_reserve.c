@@ -26,7 +26,7 @@ static uint64_t s_held (const char *folder)
     return bytes;
 }
 
-static uint64_t s_free (const char *folder)
+uint64_t disk_reserve_free_bytes (const char *folder)
 {
     struct statvfs disk;
     return statvfs (folder, &disk) == 0 ? (uint64_t) disk.f_bavail * disk.f_frsize : 0;
@@ -58,7 +58,7 @@ uint64_t disk_reserve_release (const char *folder)
 
 void disk_reserve_restore (const char *folder, uint64_t bytes)
 {
-    s_grow (folder, MIN (bytes, s_free (folder)));
+    s_grow (folder, MIN (bytes, disk_reserve_free_bytes (folder)));
 }
 
 void disk_reserve_adjust (const char *folder, uint64_t bytes)
@@ -68,5 +68,5 @@ void disk_reserve_adjust (const char *folder, uint64_t bytes)
         disk_reserve_release (folder);
         disk_reserve_restore (folder, wanted);
     } else
-        s_grow (folder, MIN (wanted, (held + s_free (folder)) / 2));
+        s_grow (folder, MIN (wanted, (held + disk_reserve_free_bytes (folder)) / 2));
 }

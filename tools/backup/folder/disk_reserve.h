@@ -8,6 +8,8 @@
 
 #include <stdint.h>
 
+/*  Returns the room that the disk has beside the reserve, or 0 if that is unknown. */
+uint64_t disk_reserve_free_bytes (const char *folder);
 /*  Holds about `bytes`. It grows only up to half of the free room, with its own included. */
 void disk_reserve_adjust (const char *folder, uint64_t bytes);
 /*  Frees the reserve, and returns its size. */

@@ -100,7 +100,7 @@ command_exit_t follow_export_thin (const options_t *options)
                                .history = folder.history,
                                .keep_ms = s_keep_ms (options),
                                .now_ms = MIN (last->ended, timestamp_now_ms ()),
-                               .urgent = true};
+                               .shipped = true};
         if (!last->undo && thinning_run (&thinning) != 0) {
             command_say ("old files were not thinned: %s", thinning.why);
             result = COMMAND_REFUSED;

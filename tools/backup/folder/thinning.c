@@ -10,11 +10,15 @@
 #include "backup_chain.h"
 #include "backup_writer.h"
 #include "client/clock.h"
+#include "disk_reserve.h"
 #include "messages/memory.h"
 
 #define MINUTE_MS UINT64_C (60000)
 #define HOUR_MS (60 * MINUTE_MS)
-#define MINUTES_KEPT_MS (48 * HOUR_MS)
+#define DAY_MS (24 * HOUR_MS)
+#define MINUTES_KEPT_MS (2 * DAY_MS)
+#define SHIPPED_DELAYS \
+    3u /* A copy lags by so many delays: one for its follower, two for slow merges. */
 
 /*  This is the work on one listing of the folder. */
 typedef struct {
@@ -32,7 +36,7 @@ static int s_note_live (void *argument, bytes_t key, bytes_t state, const object
 {
     thinning_pass_t *self = argument;
     (void) object;
-    key_table_add (&self->keys, key)->digest = state.size > 0;
+    key_table_add (&self->keys, key)->digest = state.size > 0 ? backup_chain_weigh (key, state) : 0;
     return 0;
 }
 
@@ -54,8 +58,13 @@ static int s_copy (void *argument, bytes_t key, bytes_t state, const object_t *o
     return s_copy_record (argument, (round_record_t){key, state, false});
 }
 
-/*  Writes one file for the chain from `last` back to `first`. */
-static int s_merge (thinning_pass_t *self, const backup_file_t *first, backup_file_t *last)
+static uint64_t s_now_ms (const thinning_pass_t *self)
+{
+    return self->thinning->now_ms + (clock_now_ms () - self->began_ms);
+}
+
+/*  Writes one file for the chain from `last` back to `first`. A root needs the live `keys`. */
+static int s_write (thinning_pass_t *self, const backup_file_t *first, backup_file_t *last)
 {
     backup_writer_t *writer = &self->writer;
     *writer = (backup_writer_t){.path = self->folder.path,
@@ -67,15 +76,23 @@ static int s_merge (thinning_pass_t *self, const backup_file_t *first, backup_fi
     writer->rounds.parent = first->rounds.parent;
     writer->rounds.gap = first->rounds.gap;
     int rc = backup_writer_open (writer);
-    if (rc == 0 && first->rounds.first == 1)
-        rc = backup_chain_replay (&self->folder, last, &self->keys, s_note_live, self);
     if (rc == 0)
         rc = backup_chain_read_part (&self->folder, last, first, s_copy, s_copy_record, self);
-    writer->rounds.merged = self->thinning->now_ms + (clock_now_ms () - self->began_ms);
+    writer->rounds.merged = s_now_ms (self);
     if (rc == 0)
         rc = backup_writer_commit (writer);
     self->merged = self->merged || rc == 0;
     backup_writer_clear (writer);
+    return rc;
+}
+
+static int s_merge (thinning_pass_t *self, const backup_file_t *first, backup_file_t *last)
+{
+    int rc = first->rounds.first > 1
+                 ? 0
+                 : backup_chain_replay (&self->folder, last, &self->keys, s_note_live, self);
+    if (rc == 0)
+        rc = s_write (self, first, last);
     key_table_clear (&self->keys);
     return rc;
 }
@@ -131,7 +148,48 @@ static int s_merge_all (thinning_pass_t *self)
     return rc != 0 || self->merged ? rc : failed;
 }
 
+/* ---- daily roots ---- */
+
+/*  Returns true if a root with the live `keys` would halve the chain that was replayed. So all
+ *  daily roots together are no larger than the first copy and the changes. A root must also leave
+ *  room on the disk for the next rounds. */
+static bool s_is_worth_a_root (const thinning_pass_t *self)
+{
+    const key_row_t *row;
+    uint64_t live_bytes = 0;
+    for (size_t at = 0; (row = key_table_next (&self->keys, &at));)
+        live_bytes += row->digest;
+    return 2 * live_bytes < self->folder.replayed_bytes &&
+           2 * live_bytes < disk_reserve_free_bytes (self->folder.path);
+}
+
+/*  A daily root ends with the last round of an hour. No merge spans that, so the next file stays
+ *  its child. */
+static int s_write_daily_root (thinning_pass_t *self)
+{
+    thinning_t *thinning = self->thinning;
+    backup_file_t *root = self->folder.tip, *last = NULL;
+    for (; root && root->parent; root = root->parent)
+        if (!last && root->parent->rounds.whole &&
+            roundup (root->parent->rounds.ended, HOUR_MS) < root->rounds.ended)
+            last = root->parent;
+    if (!last || last->rounds.ended < MAX (root->rounds.ended, thinning->weighed_ms) + DAY_MS)
+        return 0;
+    int rc = backup_chain_replay (&self->folder, last, &self->keys, s_note_live, self);
+    if (rc == 0) {
+        thinning->weighed_ms = last->rounds.ended;
+        rc = s_is_worth_a_root (self) ? s_write (self, root, last) : 0;
+    }
+    key_table_clear (&self->keys);
+    return rc;
+}
+
 /* ---- deleting ---- */
+
+static uint64_t s_delay_ms (const thinning_t *self)
+{
+    return MIN (HOUR_MS, self->keep_ms / 2);
+}
 
 /*  Returns false if the file stays. */
 static bool s_delete (const backup_folder_t *folder, const backup_file_t *file)
@@ -198,19 +256,19 @@ static int s_delete_all (thinning_pass_t *self)
 {
     thinning_t *thinning = self->thinning;
     size_t *sources = memory_new (self->folder.count, sizeof *sources);
-    uint64_t delay_ms = MIN (HOUR_MS, thinning->keep_ms / 2);
+    uint64_t delay_ms = thinning->shipped ? 0 : s_delay_ms (thinning);
     int rc = 0;
     thinning->chain_bytes = 0;
     for (backup_file_t *file = self->folder.tip; file && rc == 0; file = file->parent) {
         thinning->chain_bytes += file->bytes;
-        if (thinning->urgent || file->rounds.merged + delay_ms <= thinning->now_ms)
+        if (thinning->urgent || file->rounds.merged + delay_ms <= s_now_ms (self))
             rc = s_delete_sources (self, file, sources);
     }
     free (sources);
     return rc;
 }
 
-/* ---- roots of a shorter `keep_ms` ---- */
+/* ---- roots whose sources stay ---- */
 
 /*  Returns the last source of a merged root, if its chain is still there and is to be kept. */
 static backup_file_t *s_kept_source (const thinning_pass_t *self, backup_file_t *root)
@@ -232,8 +290,8 @@ static bool s_is_early (const thinning_pass_t *self, backup_file_t *root)
     return false;
 }
 
-/*  A shipped copy may keep more than its follower, and gets that one's roots. This leads the tip's
- *  chain past them, so that their sources stay. */
+/*  Leads the tip's chain past the daily roots, so that their sources stay. A shipped copy may keep
+ *  more than its follower, and then passes that one's other roots too. */
 static void s_bypass_early_roots (thinning_pass_t *self)
 {
     for (backup_file_t **link = &self->folder.tip; *link; link = &(*link)->parent)
@@ -252,6 +310,8 @@ static int s_pass (thinning_pass_t *self)
     backup_folder_select_id (folder, thinning->history);
     if (rc == 0)
         rc = backup_folder_check (folder);
+    if (rc == 0 && thinning->weighed_ms > 0 && !thinning->urgent)
+        rc = s_write_daily_root (self);
     if (rc == 0) {
         s_bypass_early_roots (self);
         rc = s_delete_all (self);
@@ -271,10 +331,12 @@ static int s_pass (thinning_pass_t *self)
 
 int thinning_run (thinning_t *self)
 {
+    if (self->shipped)
+        self->now_ms -= MIN (self->now_ms, SHIPPED_DELAYS * s_delay_ms (self));
     for (uint64_t began_ms = clock_now_ms ();;) {
         thinning_pass_t pass = {.thinning = self, .began_ms = began_ms};
         int result = s_pass (&pass);
-        if (!self->urgent || !pass.merged)
+        if (!(self->urgent || self->shipped) || !pass.merged)
             return result;
     }
 }

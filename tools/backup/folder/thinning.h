@@ -1,9 +1,13 @@
 /*  thinning.h - merges the old files of a backup, so that it keeps fewer moments.
  *
  *  Each round stays for an hour, each minute for two days, and then each hour. The moments around a
- *  gap stay too. Once in each `keep_ms`, all that is older becomes one file. The sources of a merge
- *  are deleted an hour later, or after half of `keep_ms` if that is less, so that a running rsync
- *  still finds a whole chain. Files of other histories are never touched.
+ *  gap stay too. The sources of a merge are deleted an hour later, or after half of `keep_ms` if
+ *  that is less, so that a running rsync still finds a whole chain. Files of other histories are
+ *  never touched.
+ *
+ *  Once a day, a follower writes a *daily root* if that halves what a restore reads, as Litestream
+ *  makes snapshots. Its sources stay for their moments, and go when it is older than `keep_ms`. If
+ *  no root gets that old for `keep_ms`, all older files are merged into one.
  */
 #ifndef CARTWHEEL_THINNING_H
 #define CARTWHEEL_THINNING_H
@@ -15,7 +19,7 @@ enum {
     THINNING_FULL = -3    /* The disk has no room for a merge. */
 };
 
-/*  The caller sets the fields up to `stop`, and zeroes the others. */
+/*  The caller sets the fields up to `shipped`, and zeroes the others. */
 typedef struct {
     const char *path;
     uint64_t history;
@@ -23,6 +27,9 @@ typedef struct {
     uint64_t now_ms; /* since 1970 */
     bool urgent;     /* All that is older than `keep_ms` is merged now, and sources go at once. */
     const atomic_bool *stop; /* Nothing is merged once it is true. It may be NULL. */
+    /* No daily root was worth writing at this time. A run updates it. 0: it writes none. */
+    uint64_t weighed_ms;
+    bool shipped; /* The folder is a copy, so it loses only what its follower has deleted by now. */
 
     uint64_t deleted;     /* files */
     uint64_t chain_bytes; /* of the files that the last round needs */
