@@ -77,6 +77,11 @@ bool dispatch_take_reply (dispatch_t *job, cw_client_t *client, cw_status_t stat
 
 /* ---- the next try ---- */
 
+void dispatch_move (cw_client_t *client)
+{
+    usual_node_leave (client, clock_now_ms ());
+}
+
 uint32_t dispatch_try_ms (size_t nodes, uint32_t timeout_ms)
 {
     uint32_t share_ms = 1 + timeout_ms / (uint32_t) (1 + MIN (nodes, SHARES_COUNT));

@@ -91,6 +91,9 @@ void dispatch_refuse (dispatch_t *job, cw_status_t status, reason_t reason, cons
 bool dispatch_take_reply (dispatch_t *job, cw_client_t *client, cw_status_t status,
                           const write_reply_t *head, bytes_t reply, const char *message);
 
+/*  Sends further jobs to the next given node that seems well. It does so once a second at most. */
+void dispatch_move (cw_client_t *client);
+
 /*  Returns the default of `try_ms`. */
 uint32_t dispatch_try_ms (size_t nodes, uint32_t timeout_ms);
 

@@ -183,6 +183,13 @@ groups:
         annotations:
           summary: "The Redis gateway at {{ $labels.instance }} has merged commands, so replies may differ from those of one Redis; its log says why"
 
+      - alert: CartwheelRedisOverloaded
+        expr: increase(cartwheel_redis_overloaded_total[10m]) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The Redis gateway at {{ $labels.instance }} has refused commands, because the cluster is overloaded"
+
       - alert: CartwheelKeyNearLimit
         expr: increase(cartwheel_near_limit_writes_total[1h]) > 0
         for: 1m

@@ -8,12 +8,14 @@ libtools_a_SOURCES += \
 	%D%/intake.c %D%/intake.h \
 	%D%/job.c %D%/job.h \
 	%D%/key_count.c %D%/key_count.h \
+	%D%/lanes.c %D%/lanes.h \
 	%D%/merge_log.c %D%/merge_log.h \
 	%D%/on_connection.c \
 	%D%/on_keyspace.c \
 	%D%/on_scripts.c \
 	%D%/on_several.c \
 	%D%/ordering.c %D%/ordering.h \
+	%D%/pace.c %D%/pace.h \
 	%D%/redis_report.c %D%/redis_report.h \
 	%D%/redis_server.c %D%/redis_server.h \
 	%D%/refusal.c %D%/refusal.h \

@@ -25,6 +25,10 @@ static const option_t s_options[] = {
      .filled = true},
     {"--no-merge",
      .help = "answer TRYAGAIN if a command cannot be decided by a majority, in place of merging"},
+    {"--max-wait", "MS",
+     "answer TRYAGAIN if a command cannot begin within this time, also in a pipeline; for servers "
+     "that put all visitors on one connection",
+     .least = 1, .most = 3600000},
     {"--allow-flush", .help = "allow FLUSHDB and FLUSHALL, which delete keys in the whole cluster"},
     {"--metrics", "ADDRESS:PORT", .help = "serve /metrics for Prometheus on this address"},
     LISTENER_TLS_OPTIONS ("TLS"),

@@ -23,8 +23,10 @@
 #define LOGIN_BYTES 2048u           /* Past that limit, one that holds more than this is closed. */
 #define FREE_BYTES 4096u            /* Requests up to this size need no turn (connection.h). */
 #define TURNS_COUNT 16u
-#define TURN_MS 1000u     /* A turn ends after this silence, unless the store is at work. */
-#define TURN_MS_BYTES 16u /* So many bytes of input prolong a turn by 1 ms. */
+#define TURN_MS 1000u           /* A turn ends after this silence, unless the store is at work. */
+#define TURN_MS_BYTES 16u       /* So many bytes of input prolong a turn by 1 ms. */
+#define PIPELINE_BYTES 512u     /* So much input behind an open command makes a pipeline too. */
+#define STANDSTILL_MIN_MS 1000u /* An idle loop sleeps for half of this. */
 #define KEEPALIVE_S 300
 #define LINGER_S 5
 
@@ -38,13 +40,15 @@ typedef struct connection {
     struct event *reader;       /* reads directly, bypassing `socket`; see s_throttle */
     struct evbuffer *input, *replies;
     resp_parser_t parser;
-    job_t *next;       /* waits to be started */
-    size_t count;      /* of caller.jobs */
-    size_t held_bytes; /* of its buffers, as counted in `sum` */
-    uint64_t *sum;     /* `stranger_bytes` before AUTH, then `figures.held_bytes` */
-    bool silent;       /* the client has sent its last byte */
-    bool talks;        /* some of its input was discarded */
-    uint64_t until_ms; /* if not 0, all is sent, and input is discarded until then */
+    job_t *next;        /* waits to be started */
+    size_t count;       /* of caller.jobs */
+    size_t held_bytes;  /* of its buffers, as counted in `sum` */
+    uint64_t *sum;      /* `stranger_bytes` before AUTH, then `figures.held_bytes` */
+    uint64_t behind_ms; /* since when it has had input that is not parsed; 0: it has none */
+    bool more;          /* The last read may have left input in the socket. */
+    bool silent;        /* the client has sent its last byte */
+    bool talks;         /* some of its input was discarded */
+    uint64_t until_ms;  /* if not 0, all is sent, and input is discarded until then */
 } connection_t;
 
 static void s_close_socket (connection_t *self)
@@ -56,6 +60,7 @@ static void s_close_socket (connection_t *self)
         bufferevent_free (self->socket);
     }
     self->socket = NULL;
+    self->caller.socket = -1;
     self->silent = true;
 }
 
@@ -109,6 +114,7 @@ static job_t *s_parse (connection_t *self)
     }
     job_t *job = words.count > 0 ? intake_take (caller, words) : intake_new_reply (caller);
     job->began_us = clock_now_us ();
+    job->arrived_ms = self->behind_ms;
     if (self->parser.error) {
         resp_error (&job->action.reply, "ERR Protocol error: %s", self->parser.error);
         caller->service->figures.malformed++;
@@ -152,6 +158,7 @@ static bool s_step (connection_t *self)
         return false;
     TAILQ_INSERT_TAIL (&caller->jobs, self->next, sibling);
     self->count++;
+    caller->pipelines |= self->count >= JOB_PIPELINE_COUNT;
     uint64_t began_us = clock_now_us ();
     rounds_start_job (self->next);
     caller_spend (caller, began_us);
@@ -239,10 +246,36 @@ static void s_destroy (connection_t *self)
     free (self);
 }
 
+/*  Input is as old as this pass, unless the gateway has stood still. Then the kernel is asked. */
+static uint64_t s_arrival_ms (const connection_t *self)
+{
+    const service_t *service = self->caller.service;
+    uint64_t now_ms = self->connections->pass_ms;
+    struct tcp_info info = {0};
+    if (now_ms < service->woke_ms + (uint64_t) service->options->timeout_ms)
+        getsockopt (self->caller.socket, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){sizeof info});
+    return now_ms - MIN (info.tcpi_last_data_recv, now_ms - 1);
+}
+
+/*  Notes whether the connection has caught up with its input, is idle, or has a pipeline. */
+static void s_note_backlog (connection_t *self)
+{
+    caller_t *caller = &self->caller;
+    size_t bytes = evbuffer_get_length (self->input);
+    caller->pipelines |= self->count > 0 && bytes >= PIPELINE_BYTES;
+    if (bytes > 0 || self->more)
+        return;
+    self->behind_ms = 0;
+    if (self->count == 0)
+        caller->begun = caller->pipelines = false;
+}
+
 /*  Returns whether the connection goes on. */
 static bool s_work (connection_t *self)
 {
     caller_t *caller = &self->caller;
+    if (self->behind_ms == 0 && evbuffer_get_length (self->input) > 0)
+        self->behind_ms = s_arrival_ms (self);
     for (;;) {
         s_account (self);
         while (s_step (self))
@@ -263,12 +296,14 @@ static bool s_work (connection_t *self)
         job_destroy (&caller->multi);
     }
     s_account (self);
+    s_note_backlog (self);
     rounds_resume (caller);
     return !caller->quits || self->count > 0 || caller->unsent_bytes > 0 || s_linger (self);
 }
 
 static void s_note_input (connection_t *self, size_t bytes)
 {
+    self->more = bytes >= FREE_BYTES && recv (self->caller.socket, &(char){0}, 1, MSG_PEEK) > 0;
     if (self->turn_ms > 0) {
         uint64_t now_ms = clock_now_ms (), from_ms = MAX (self->turn_ms, now_ms);
         self->turn_ms = MIN (from_ms + bytes / TURN_MS_BYTES, now_ms + TURN_MS);
@@ -344,6 +379,7 @@ void connections_accept (connections_t *self, int socket)
     connection_t *connection = memory_new (1, sizeof *connection);
     *connection = (connection_t){.caller = {.service = service,
                                             .id = ++service->figures.accepted,
+                                            .socket = socket,
                                             .stranger = service->guarded,
                                             .window = FIRST_WINDOW_COUNT},
                                  .connections = self,
@@ -448,6 +484,10 @@ void connections_begin_pass (connections_t *self)
             caller_wake (&one->caller);
     service->overdrawn = false;
     service->pass++;
+    uint64_t now_ms = clock_now_ms (), timeout_ms = (uint64_t) service->options->timeout_ms;
+    if (now_ms > self->pass_ms + MAX (timeout_ms, STANDSTILL_MIN_MS))
+        service->woke_ms = now_ms;
+    self->pass_ms = now_ms;
 }
 
 void connections_close (connections_t *self, bool abandon)

@@ -25,6 +25,7 @@ typedef struct {
     seats_t strangers;       /* open, and not logged in */
     seats_t waiting, served; /* connections that wait for a turn, and those that have one */
     uint64_t stranger_bytes; /* in the buffers of all `strangers` */
+    uint64_t pass_ms;        /* when this pass of the event loop began */
 } connections_t;
 
 /*  Consumes the socket. */

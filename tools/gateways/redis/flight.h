@@ -11,11 +11,13 @@
 
 typedef struct {
     order_t order;
+    void (*done) (order_t *order); /* takes the outcome of that order */
+    pace_request_t first;
     round_t *round;
     request_t request;
     size_t early; /* how many jobs belong to the round; all came before its read */
     method_t method;
-    uint64_t began_ms, read_ms, deadline_ms;
+    uint64_t began_ms, read_ms;
     bytes_t frame;
     get_reply_t read;
     key_details_t details;

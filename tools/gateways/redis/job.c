@@ -1,6 +1,7 @@
 /*  job.c - see job.h. */
 #include "job.h"
 
+#include <poll.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
@@ -18,6 +19,11 @@ void caller_wake (caller_t *self)
     if (!self->is_woken)
         STAILQ_INSERT_TAIL (&self->service->woken, self, woken);
     self->is_woken = true;
+}
+
+bool caller_has_left (const caller_t *self)
+{
+    return self->socket < 0 || poll (&(struct pollfd){self->socket, POLLRDHUP, 0}, 1, 0) > 0;
 }
 
 uint64_t caller_spend (caller_t *self, uint64_t began_us)
@@ -221,7 +227,9 @@ static void s_explain (job_t *self)
         resp_error (reply, "%s%s", self->fate == FATE_AGAIN ? "TRYAGAIN " : RESP_REFUSED,
                     self->why);
     figures->unknown += self->fate == FATE_UNKNOWN;
-    figures->unavailable += self->fate == FATE_AGAIN;
+    figures->unavailable += self->fate == FATE_AGAIN && self->dropped == DROPPED_NOT;
+    figures->overloaded += self->dropped == DROPPED_EXCESS;
+    figures->abandoned += self->dropped == DROPPED_ABANDONED;
 }
 
 void job_note_refusal (job_t *self)

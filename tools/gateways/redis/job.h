@@ -18,19 +18,23 @@
 #include "tools/gateways/shared/logins.h"
 #include "watched_key.h"
 
+#define JOB_PIPELINE_COUNT 16u /* So many open commands make a pipeline (lanes.h). */
+
 typedef struct job job_t;
 typedef TAILQ_HEAD (job_list, job) job_list_t;
 
 /*  The state that all connections share. */
 typedef struct {
     const options_t *options;
-    char *password;   /* owned; NULL: none is required */
-    logins_t *logins; /* with --users; else NULL */
-    bool guarded;     /* Clients must log in, with the password or a token. */
-    bool no_merge;    /* A command fails in place of its second try (ordering.h). */
+    char *password;       /* owned; NULL: none is required */
+    logins_t *logins;     /* with --users; else NULL */
+    bool guarded;         /* Clients must log in, with the password or a token. */
+    bool no_merge;        /* A command fails in place of its second try (ordering.h). */
+    unsigned max_wait_ms; /* --max-wait, or 0 */
     unsigned port;
     uint64_t began_ms;
-    bool ends; /* the gateway takes no more commands */
+    uint64_t woke_ms; /* the end of the last time that the gateway stood still for a time-out */
+    bool ends;        /* the gateway takes no more commands */
     cluster_facts_t cluster;
     job_list_t pings; /* PINGs that wait for the first survey (survey.h) */
     workers_t *workers;
@@ -47,7 +51,7 @@ typedef struct {
     struct redis_figures {
         uint64_t connections, accepted, rejected, evicted, malformed, wrong_passwords;
         uint64_t commands, command_us, refused, rounds, writes, conflicts, unavailable, unknown;
-        uint64_t merged, resent, held_bytes;
+        uint64_t merged, resent, overloaded, abandoned, held_bytes;
     } figures;
 } service_t;
 
@@ -55,6 +59,7 @@ typedef struct {
 typedef struct caller {
     service_t *service;
     uint64_t id;
+    int socket;     /* -1: it is closed */
     login_t *login; /* held; NULL: the connection uses the gateway's own credentials */
     bytes_t name;   /* owned */
     unsigned database;
@@ -68,6 +73,8 @@ typedef struct caller {
     size_t unsent_bytes;
     size_t window;    /* how many jobs, or children of one, should run at once */
     bool passed_over; /* a round has left one of its jobs waiting */
+    bool begun;       /* Since it was last idle, a round has begun for it. */
+    bool pipelines;   /* Since then, it has sent many commands without waiting for replies. */
     struct round *floors[LIMIT_REDIS_FLOORS_COUNT]; /* the keys of its last writes */
     size_t floors_count;                            /* of all its writes */
     uint64_t pass, spent_us; /* the time that its commands have taken in that pass */
@@ -78,17 +85,24 @@ typedef struct caller {
 /*  How the store has failed a job, from mild to grave. All but the last have stored nothing. */
 typedef enum { FATE_GOOD, FATE_AGAIN, FATE_REFUSED, FATE_UNKNOWN } fate_t;
 
+/*  Why lanes.h has failed a command. */
+typedef enum { DROPPED_NOT, DROPPED_EXCESS, DROPPED_ABANDONED } dropped_t;
+
 struct job {
     action_t action; /* It must be the first member. */
     caller_t *caller;
     unsigned database;
     uint64_t began_us;
-    bool exclusive;   /* no other job of its connection runs beside it */
-    bool conditional; /* This root job has a condition, so it is decided or fails. */
-    bool in_doubt;    /* A write of this root job has an unknown outcome. */
-    bool merged;      /* This root job has had a second try (ordering.h). */
-    bool watches;     /* It is an EXEC after a WATCH. */
-    bool aborted;     /* In an EXEC: its watched key has changed, so its commands do not run. */
+    uint64_t arrived_ms; /* This root job did not reach the machine earlier. */
+    uint64_t shed_ms;    /* when the nodes first refused this root job as overloaded, or 0 */
+    dropped_t dropped;   /* of a root job */
+    bool begun;          /* A round has begun for this root job. */
+    bool exclusive;      /* no other job of its connection runs beside it */
+    bool conditional;    /* This root job has a condition, so it is decided or fails. */
+    bool in_doubt;       /* A write of this root job has an unknown outcome. */
+    bool merged;         /* This root job has had a second try (ordering.h). */
+    bool watches;        /* It is an EXEC after a WATCH. */
+    bool aborted;        /* In an EXEC: its watched key has changed, so its commands do not run. */
     bool done;
     bool changed; /* it or a child has written */
     fate_t fate;  /* the gravest of it and its children */
@@ -153,6 +167,8 @@ void job_finish (job_t *self);
 bool service_is_tight (const service_t *self);
 
 void caller_wake (caller_t *self);
+/*  Returns true if the client has closed its connection, even if input is still unread. */
+bool caller_has_left (const caller_t *self);
 /*  Each connection has a *slice* of time in each pass of the event loop. When that is used up, its
  *  further commands wait for the next pass. The first function returns the time since
  *  `began_us`. */

@@ -289,6 +289,8 @@ static command_exit_t s_begin (redis_server_t *self, const options_t *options)
     self->multiplexer = multiplexer_new (options, s_only_users (service));
     service->rounds = rounds_new (service, self->multiplexer);
     service->no_merge = options_given (options, "--no-merge");
+    service->max_wait_ms = options_number (options, "--max-wait");
+    self->connections.pass_ms = clock_now_ms ();
     s_survey (self);
     poll (&(struct pollfd){.fd = workers_descriptor (service->workers), .events = POLLIN}, 1,
           SURVEY_MS);

@@ -5,6 +5,7 @@
 #include <sys/param.h>
 #include <xxhash.h>
 
+#include "lanes.h"
 #include "messages/memory.h"
 #include "refusal.h"
 
@@ -57,7 +58,7 @@ void round_tend (round_t *round)
         return;
     round->busy = !TAILQ_EMPTY (&round->waiting);
     if (round->busy)
-        TAILQ_INSERT_TAIL (&round->rounds->due, round, due);
+        lanes_add (round);
     else if (round->users == 0 && !round->holder) {
         round_set_floor (round, (bytes_t){0});
         LIST_REMOVE (round, bucket);
@@ -101,10 +102,13 @@ contest_t *round_contest (const round_t *round)
     return contest;
 }
 
-bool round_rests (round_t *round)
+bool round_rests (round_t *round, method_t method)
 {
-    round->resume_ms = round_contest (round)->resume_ms;
-    if (round->resume_ms <= clock_now_ms ())
+    if (method == METHOD_DECIDED) {
+        uint64_t resume_ms = round_contest (round)->resume_ms;
+        round->resume_ms = MAX (round->resume_ms, resume_ms);
+    }
+    if (round->resume_ms == 0 || round->resume_ms <= clock_now_ms ())
         return false;
     TAILQ_INSERT_TAIL (&round->rounds->resting, round, due);
     return true;
@@ -117,7 +121,8 @@ void round_table_wake (rounds_t *self)
         if (round->resume_ms > clock_now_ms ())
             continue;
         TAILQ_REMOVE (&self->resting, round, due);
-        TAILQ_INSERT_TAIL (&self->due, round, due);
+        round->busy = false;
+        round_tend (round);
     }
 }
 
@@ -127,7 +132,7 @@ long rounds_wait_ms (const rounds_t *self, long max_ms)
         long left_ms = (long) (round->resume_ms - clock_now_ms ());
         max_ms = MIN (max_ms, MAX (left_ms, 0));
     }
-    return max_ms;
+    return lanes_wait_ms (self, max_ms);
 }
 
 /* ---- jobs ---- */
@@ -143,9 +148,12 @@ void rounds_start_job (job_t *job)
         job_finish (job);
         return;
     }
+    if (lanes_refuses (job))
+        return;
     job->round = s_open (job, *action_key (&job->action, 0));
     job_classify (job, TAILQ_LAST (&job->round->waiting, job_list));
     TAILQ_INSERT_TAIL (&job->round->waiting, job, waiting);
+    lanes_join (job);
     round_tend (job->round);
 }
 
@@ -182,7 +190,9 @@ rounds_t *rounds_new (service_t *service, multiplexer_t *multiplexer)
     self->service = service;
     self->multiplexer = multiplexer;
     self->mean_bytes = FLYING_BYTES / 32;
-    TAILQ_INIT (&self->due);
+    pace_init (&self->pace, (uint64_t) service->options->timeout_ms);
+    for (size_t lane = 0; lane < LANES_COUNT; lane++)
+        TAILQ_INIT (&self->due[lane]);
     TAILQ_INIT (&self->resting);
     cw_put_id (self->put_id);
     self->seed = bytes_read_number (self->put_id, 8);

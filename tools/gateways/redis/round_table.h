@@ -4,6 +4,7 @@
 #define CARTWHEEL_ROUND_TABLE_H
 
 #include "fairness.h"
+#include "pace.h"
 #include "rounds.h"
 
 #define BUCKETS_COUNT 65536u
@@ -22,6 +23,8 @@ typedef struct round {
     TAILQ_ENTRY (round) due;
     job_list_t waiting;
     bool busy;           /* it is due, or under way */
+    lane_t lane;         /* in which it is due, or was last */
+    uint64_t due_ms;     /* since when it is there; 0: it is not */
     const job_t *holder; /* only the children of this job run */
     size_t units;        /* the most for the next round; fewer after a refusal */
     unsigned repeats;
@@ -32,7 +35,7 @@ typedef struct round {
     bool merged;             /* The last write may be missing at a majority. */
     bool narrow;             /* The floor may lack shares (shortcut.h). */
     uint64_t defeated_ms;    /* since when its writes have got `changed`; 0: they have not */
-    uint64_t resume_ms;      /* when the key's pause (fairness.h) ends */
+    uint64_t resume_ms;      /* when the key's rest ends */
     bytes_t floor;           /* the context of the last write; owned */
     uint64_t floor_until_ms; /* when a purge may have made it useless; 0: it says so itself */
     const char *wait_for;    /* `wait_for` of later gets if r owners may lack that write, or NULL */
@@ -50,7 +53,12 @@ typedef struct {
 struct rounds {
     service_t *service;
     multiplexer_t *multiplexer;
-    TAILQ_HEAD (, round) due, resting;
+    TAILQ_HEAD (, round) due[LANES_COUNT], resting;
+    unsigned turn; /* The lanes take turns. */
+    pace_t pace;
+    uint64_t heard_ms;    /* when a request was last served, or none was under way */
+    uint64_t lenient_ms;  /* Until then, the backlog is that of a pause (lanes.h). */
+    uint64_t refusing_ms; /* Until then, commands wait only briefly. */
     size_t flights;
     size_t mean_bytes; /* of the recent reads and writes */
     size_t floor_bytes;
@@ -73,8 +81,8 @@ void round_tend (round_t *round);
 void round_use (round_t **place, round_t *round);
 /*  Returns the key's entry in `contests`. After a hash collision, it displaces another key's. */
 contest_t *round_contest (const round_t *round);
-/*  Returns whether the key must pause before a decided round. If so, it will be due again. */
-bool round_rests (round_t *round);
+/*  Returns whether the key must pause before such a round. If so, it will be due again. */
+bool round_rests (round_t *round, method_t method);
 /*  Makes the keys due whose pause is over. */
 void round_table_wake (rounds_t *self);
 

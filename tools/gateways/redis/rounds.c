@@ -7,6 +7,7 @@
 #include "client/prior_read.h"
 #include "client/value_limit.h"
 #include "tools/common/redis_layout.h"
+#include "lanes.h"
 #include "messages/memory.h"
 #include "ordering.h"
 #include "shortcut.h"
@@ -50,6 +51,19 @@ static void s_remember (flight_t *self, const write_reply_t *written)
 
 /* ---- requests ---- */
 
+static void s_answered (order_t *order)
+{
+    flight_t *self = (flight_t *) order;
+    rounds_t *rounds = self->round->rounds;
+    cw_status_t status = order->call.status;
+    bool served = order->decoded || status == CW_CHANGED;
+    uint64_t now_ms = clock_now_ms ();
+    pace_close (&rounds->pace, &self->first, served, now_ms);
+    if (served || status == CW_OVERLOADED)
+        rounds->heard_ms = now_ms;
+    self->done (order);
+}
+
 static void s_send (flight_t *self, cw_op_t op, int timeout_ms, void (*done) (order_t *))
 {
     rounds_t *rounds = self->round->rounds;
@@ -61,7 +75,15 @@ static void s_send (flight_t *self, cw_op_t op, int timeout_ms, void (*done) (or
     self->order.call =
         (cw_call_t){.op = op, .options = {.timeout_ms = timeout_ms, .put_id = self->put_id}};
     self->order.request = &self->request;
-    self->order.done = done;
+    if (!self->done) {
+        self->first.lane = self->round->lane;
+        self->first.kind = op != CW_GET            ? PACE_WRITE
+                           : self->request.decided ? PACE_DECIDED_READ
+                                                   : PACE_READ;
+        pace_open (&rounds->pace, &self->first, self->began_ms);
+    }
+    self->done = done;
+    self->order.done = s_answered;
     self->order.login = self->round->login;
     multiplexer_start (rounds->multiplexer, &self->order);
 }
@@ -72,13 +94,12 @@ static void s_note_size (const flight_t *self, size_t bytes)
     rounds->mean_bytes = (15 * rounds->mean_bytes + bytes) / 16;
 }
 
-/*  Sends the request again if the nodes have shed it. */
-static bool s_insist (flight_t *self)
+/*  The nodes are overloaded, and have stored nothing. The jobs wait again, and do not merge. */
+static void s_on_shed (flight_t *self)
 {
-    if (self->order.call.status != CW_OVERLOADED || clock_now_ms () >= self->deadline_ms)
-        return false;
-    multiplexer_start (self->round->rounds->multiplexer, &self->order);
-    return true;
+    flight_put_back (self);
+    lanes_note_shed (self->round, self->early);
+    flight_land (self);
 }
 
 static void s_note_win (const flight_t *self, bool uncontested)
@@ -158,12 +179,20 @@ static bool s_adds (const flight_t *self)
     return false;
 }
 
+static bool s_is_abandoned (const flight_t *self)
+{
+    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
+        if (job->changed && lanes_is_abandoned (job))
+            return true;
+    return false;
+}
+
 /*  Returns true if a write of unknown outcome can be sent again with the quorum of a second try. A
  *  decided one cannot: without its condition, it could undo the writes that have come since. */
 static bool s_may_resend (const flight_t *self)
 {
     return !HAS (request, &self->request, if_unchanged) && self->request.strict && !s_adds (self) &&
-           ordering_may_merge (self);
+           ordering_may_merge (self) && !s_is_abandoned (self);
 }
 
 /*  Gives a write of unknown outcome its second try. Its jobs keep their replies, because a new read
@@ -246,7 +275,9 @@ static void s_written (order_t *order)
         s_on_miss (self, order->job.doubtful);
     else if (status == CW_OK)
         flight_land (self);
-    else if (!s_insist (self))
+    else if (status == CW_OVERLOADED && !self->request.again)
+        s_on_shed (self);
+    else
         s_on_refusal (self, status);
 }
 
@@ -278,6 +309,8 @@ static void s_write (flight_t *self)
 {
     rounds_t *rounds = self->round->rounds;
     const options_t *options = rounds->service->options;
+    if (s_is_abandoned (self)) /* The next round drops that job. */
+        flight_put_back (self);
     const job_t *writer = TAILQ_FIRST (&self->taken);
     while (writer && !writer->changed)
         writer = TAILQ_NEXT (writer, waiting);
@@ -420,8 +453,8 @@ static void s_got (order_t *order)
     }
     if (got)
         s_run (self);
-    else if (s_insist (self))
-        return;
+    else if (order->call.status == CW_OVERLOADED)
+        s_on_shed (self);
     else if (order->call.status == CW_BAD_REQUEST &&
              shortcut_drop_limit (self->round, &self->request))
         s_send (self, CW_GET, order->call.options.timeout_ms, s_got);
@@ -477,22 +510,29 @@ void rounds_send (rounds_t *self)
     round_t *round;
     size_t most = MIN (1 + FLYING_BYTES / (1 + self->mean_bytes), LIMIT_REDIS_ROUNDS_COUNT);
     round_table_wake (self);
-    while (self->flights < most && (round = TAILQ_FIRST (&self->due))) {
+    while (self->flights < most && (round = lanes_next (self))) {
         method_t method;
         size_t early = ordering_plan (round, &method);
-        TAILQ_REMOVE (&self->due, round, due);
         round->busy = early > 0;
-        if (!round->busy || (method == METHOD_DECIDED && round_rests (round)))
+        if (TAILQ_EMPTY (&round->waiting)) {
+            round_tend (round);
             continue;
+        }
+        if (!round->busy || round_rests (round, method))
+            continue;
+        job_t *job = TAILQ_FIRST (&round->waiting);
+        for (size_t i = 0; i < early; i++, job = TAILQ_NEXT (job, waiting))
+            job->root->begun = job->caller->begun = true;
         flight_t *flight = memory_new (1, sizeof *flight);
         flight->round = round;
         flight->early = early;
         flight->method = method;
         flight->began_ms = clock_now_ms ();
-        flight->deadline_ms = flight->began_ms + (uint64_t) self->service->options->timeout_ms;
         TAILQ_INIT (&flight->taken);
-        self->flights++;
+        if (self->flights++ == 0)
+            self->heard_ms = flight->began_ms;
         self->service->figures.rounds++;
         s_begin (flight);
     }
+    lanes_tend (self);
 }

@@ -20,7 +20,7 @@ void rounds_destroy (rounds_t **self_p);
 /*  Starts a job of any kind, whose keys fit the store. Jobs of one root that are started together
  *  on one key share a round. */
 void rounds_start_job (job_t *job);
-/*  Sends the reads for the jobs that have started. */
+/*  Sends the reads for the jobs that have started, or refuses those jobs (lanes.h). */
 void rounds_send (rounds_t *self);
 /*  Returns the time until rounds_send is due, and `max_ms` at most. */
 long rounds_wait_ms (const rounds_t *self, long max_ms);

@@ -127,6 +127,13 @@ void multiplexer_start (multiplexer_t *self, order_t *order)
     dispatcher_start (s_open (self, order->login, size), &order->job);
 }
 
+void multiplexer_move (multiplexer_t *self, const login_t *login)
+{
+    const path_t *path = &self->paths[(login ? SIZES * (1 + login->slot) : 0) + SMALL];
+    if (path->client)
+        dispatch_move (path->client);
+}
+
 size_t multiplexer_poll (multiplexer_t *self, struct pollfd *items)
 {
     size_t count = 0;

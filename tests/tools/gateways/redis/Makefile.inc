@@ -6,12 +6,14 @@ unit_tests += %D%/unit
 	%D%/rounds_rig.c %D%/rounds_rig.h \
 	%D%/test_fairness.c \
 	%D%/test_key_copy.c \
+	%D%/test_lanes.c \
 	%D%/test_on_expiry.c \
 	%D%/test_on_fields.c \
 	%D%/test_on_ranks.c \
 	%D%/test_on_scores.c \
 	%D%/test_on_several.c \
 	%D%/test_on_strings.c \
+	%D%/test_pace.c \
 	%D%/test_pattern.c \
 	%D%/test_refusal.c \
 	%D%/test_resp_parser.c \
@@ -22,4 +24,5 @@ unit_tests += %D%/unit
 	%D%/test_shortcut.c \
 	%D%/test_verb.c
 %C%_unit_LDADD = $(tools_test_libraries)
-%C%_unit_LDFLAGS = -Wl,--wrap=multiplexer_start -Wl,--wrap=clock_now_ms -Wl,--wrap=clock_now_us
+%C%_unit_LDFLAGS = -Wl,--wrap=multiplexer_start -Wl,--wrap=multiplexer_move \
+	-Wl,--wrap=clock_now_ms -Wl,--wrap=clock_now_us

@@ -2,6 +2,7 @@
  */
 #include "rounds_rig.h"
 
+#include <signal.h>
 #include <sys/socket.h>
 
 #include "messages/memory.h"
@@ -9,7 +10,9 @@
 #include "tools/gateways/redis/connection.h"
 #include "tools/gateways/redis/rounds.h"
 
-#define CLIENTS_COUNT 26u
+#define NAMED_COUNT 26u /* clients; the story does not show what the others do */
+#define CLIENTS_COUNT (NAMED_COUNT + 60u)
+#define SERVICE_MS 20
 #define ORDERS_COUNT 1024u
 #define STEP_BYTES 2048u
 #define BEGIN_US UINT64_C (1000000000)
@@ -21,6 +24,9 @@ typedef struct {
     int clients[CLIENTS_COUNT];  /* sockets; 0: none */
     order_t *open[ORDERS_COUNT]; /* the oldest first */
     size_t open_count;
+    order_t *others[ORDERS_COUNT];
+    size_t others_sent, others_answered;
+    bool serves, moved;
     uint64_t now_us;
 } rig_t;
 
@@ -29,13 +35,18 @@ static rig_t s_rig;
 /* ---- the multiplexer and the clock; each line of the outcome is an event ---- */
 
 void __wrap_multiplexer_start (multiplexer_t *self, order_t *order);
+void __wrap_multiplexer_move (multiplexer_t *self, const login_t *login);
 uint64_t __wrap_clock_now_us (void), __wrap_clock_now_ms (void), __real_clock_now_us (void);
 
 void __wrap_multiplexer_start (multiplexer_t *self, order_t *order)
 {
     (void) self;
     const request_t *request = order->request;
-    cr_assert_lt (s_rig.open_count, ORDERS_COUNT);
+    cr_assert_lt (s_rig.open_count + s_rig.others_sent, ORDERS_COUNT);
+    if (bytes_begin (request->key, bytes_text ("other"))) {
+        s_rig.others[s_rig.others_sent++] = order;
+        return;
+    }
     s_rig.open[s_rig.open_count++] = order;
     cases_note ("-> %.*s %.*s%s", SHOWN (request->op), SHOWN (request->key),
                 request->changes.count > 0 ? " " : "");
@@ -45,6 +56,12 @@ void __wrap_multiplexer_start (multiplexer_t *self, order_t *order)
     cases_note ("%s%s%s%s%s\n", request->decided ? " decided" : "", request->merge ? " merge" : "",
                 request->replace ? " replace" : "", request->again ? " again" : "",
                 request->strict ? "" : " sloppy");
+}
+
+void __wrap_multiplexer_move (multiplexer_t *self, const login_t *login)
+{
+    (void) self, (void) login;
+    s_rig.moved = true;
 }
 
 uint64_t __wrap_clock_now_us (void)
@@ -89,11 +106,16 @@ static void s_give_written (order_t *order, data_request_t *decoded, const char 
     buffer_clear (&frame);
 }
 
-static void s_answer (size_t index, const char *text)
+static order_t *s_take (size_t index)
 {
     order_t *order = s_rig.open[index];
     for (s_rig.open_count--; index < s_rig.open_count; index++)
         s_rig.open[index] = s_rig.open[index + 1];
+    return order;
+}
+
+static void s_answer (order_t *order, const char *text)
+{
     data_request_t decoded;
     data_request_init (&decoded, &order->call);
     decoded.call.request = *order->request;
@@ -138,7 +160,7 @@ static void s_pass (void)
         connections_work (&s_rig.connections);
         rounds_send (s_rig.service.rounds);
     } while (!STAILQ_EMPTY (&s_rig.service.woken));
-    for (size_t i = 0; i < CLIENTS_COUNT; i++)
+    for (size_t i = 0; i < NAMED_COUNT; i++)
         s_note_replies (i);
 }
 
@@ -146,10 +168,14 @@ static void s_pass (void)
 static void s_wait (long left_ms)
 {
     while (left_ms > 0) {
-        long wait_ms = rounds_wait_ms (s_rig.service.rounds, left_ms < TICK_MS ? left_ms : TICK_MS);
+        long max_ms =
+            s_rig.serves ? SERVICE_MS - (long) (s_rig.now_us / 1000 % SERVICE_MS) : TICK_MS;
+        long wait_ms = rounds_wait_ms (s_rig.service.rounds, left_ms < max_ms ? left_ms : max_ms);
         wait_ms += wait_ms == 0;
         s_rig.now_us += 1000 * (uint64_t) wait_ms;
         left_ms -= wait_ms;
+        if (s_rig.serves && wait_ms == max_ms && s_rig.others_answered < s_rig.others_sent)
+            s_answer (s_rig.others[s_rig.others_answered++], "none");
         s_pass ();
     }
 }
@@ -163,6 +189,17 @@ static void s_say (int *client, const char *commands)
         *client = pair[1];
     }
     cr_assert_gt (dprintf (*client, "%s\n", commands), 0);
+}
+
+static void s_crowd (bool serves)
+{
+    static unsigned serial;
+    for (size_t i = 0; i < 300; i++) {
+        char command[32];
+        snprintf (command, sizeof command, "GET other%u", serial++);
+        s_say (&s_rig.clients[NAMED_COUNT + i / 5], command);
+    }
+    s_rig.serves = serves;
 }
 
 static void s_leave (int *client)
@@ -189,15 +226,21 @@ static bool s_step (const char *step)
         return false;
     if (!strncmp (step, "merged ", 7))
         return s_rig.service.figures.merged == strtoull (step + 7, NULL, 10);
+    if (!strncmp (step, "moved ", 6))
+        return s_rig.moved == (step[6] == '1');
     if (!strncmp (step, "<-", 2)) {
         size_t index = step[2] == ' ' ? 0 : strtoull (step + 2, &rest, 10) - 1;
         if (index >= s_rig.open_count)
             return false;
-        s_answer (index, strchr (step, ' ') + 1);
+        s_answer (s_take (index), strchr (step, ' ') + 1);
     } else if (*step == '+')
         s_wait (strtol (step + 1, NULL, 10));
     else if (step[1] == '>')
         s_say (&s_rig.clients[*step - 'a'], step + 3);
+    else if (!strncmp (step, "sleeps ", 7))
+        s_rig.now_us += 1000 * strtoull (step + 7, NULL, 10);
+    else if (!strcmp (step, "busy") || !strcmp (step, "stuck"))
+        s_crowd (*step == 'b');
     else if (!strcmp (step, "regions"))
         s_rig.service.cluster.regions = true;
     else if (!strcmp (step + 1, " leaves"))
@@ -211,13 +254,16 @@ static bool s_step (const char *step)
 static void s_begin (const options_t *options)
 {
     service_t *service = &s_rig.service;
+    signal (SIGPIPE, SIG_IGN);
     s_rig = (rig_t){.now_us = BEGIN_US};
     s_rig.connections =
         (connections_t){.service = service, .base = event_base_new (), .most = CLIENTS_COUNT};
     service->options = options;
+    s_rig.connections.pass_ms = BEGIN_US / 1000;
+    service->max_wait_ms = options_number (options, "--max-wait");
     service->no_merge = options_given (options, "--no-merge");
-    service->cluster =
-        (cluster_facts_t){LIMIT_VALUE_BYTES, .partitions = 64, .n = 3, .r = 2, .w = 2};
+    service->cluster = (cluster_facts_t){
+        LIMIT_VALUE_BYTES, .partitions = 64, .n = 3, .r = 2, .w = 2, .reach = REACH_NODE};
     STAILQ_INIT (&service->woken);
     service->rounds = rounds_new (service, NULL);
 }
@@ -229,7 +275,9 @@ static void s_end (void)
     connections_close (&s_rig.connections, true);
     while (s_rig.service.figures.connections > 0) {
         while (s_rig.open_count > 0)
-            s_answer (0, "no_node");
+            s_answer (s_take (0), "no_node");
+        while (s_rig.others_answered < s_rig.others_sent)
+            s_answer (s_rig.others[s_rig.others_answered++], "no_node");
         s_wait (TICK_MS);
     }
     cases_outcome ()[0] = '\0';

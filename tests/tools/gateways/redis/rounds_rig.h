@@ -14,11 +14,15 @@
  *      <- changed        It ends with this status, and perhaps a reason. `ok` is for a write.
  *      <-2 ok            The second oldest does.
  *      +500              So many ms pass.
+ *      sleeps 500        They pass while the gateway stands still.
+ *      busy              Other clients send 300 reads, of which the nodes answer 50 a second.
+ *      stuck             The nodes answer none of them.
  *
  *  All else that happens must stand in the story, in its order. `...` stands for any text:
  *
  *      -> get k decided  The gateway sends a request. `sloppy` means that it lacks `strict`.
  *      a< :6             A client gets replies, with a blank for each CRLF.
+ *      moved 1           The gateway has tried to move to another node; 0: it has not.
  *      merged 1          This many commands were counted as merged.
  *
  *  No request may be open at the end. The cluster has n = 3, and r = w = 2.

@@ -11,6 +11,7 @@ import signal
 import socket
 import ssl
 import tempfile
+import time
 import urllib.request
 from http.client import HTTPConnection
 
@@ -343,7 +344,24 @@ class Connections(Base):
             section = file.read().split("## The Redis gateway")[1].split("\n## ")[0]
         self.assertEqual([name for name in figures if "`%s`" % name not in section], [])
         with open(os.path.join(SOURCE, "config/prometheus/rules.yml"), encoding="utf-8") as file:
-            self.assertEqual(set(re.findall(r"cartwheel_redis_(\w+)", file.read())) & set(figures), {"merged_commands_total"})
+            self.assertEqual(set(re.findall(r"cartwheel_redis_(\w+)", file.read())) & set(figures), {"merged_commands_total", "overloaded_total"})
+
+    def test_a_gateway_that_has_stood_still_drops_the_writes_of_clients_that_have_gone(self):
+        stays = self.serve("--timeout", "1500")
+        gone, pipeline = self.gateway.connect(), self.gateway.connect()
+        gone("PING"), pipeline("PING")
+        self.gateway.process.send_signal(signal.SIGSTOP)
+        try:
+            for wire, key, count in (gone, "gone", 1), (pipeline, "gone", 40), (stays, "stays", 1):
+                wire.socket.sendall(encode(["INCR", key]) * count)
+            sent = time.monotonic()
+            gone.close(), pipeline.close()
+            wait_for(lambda: time.monotonic() > sent + 1.7, "the gateway's time-out")
+        finally:
+            self.gateway.process.send_signal(signal.SIGCONT)
+        self.assertEqual(stays.receive(), (":", 1))
+        wait_for(lambda: self.gateway.figure("abandoned_commands") == 41, "the end of those writes")
+        self.assertEqual(stays("GET", "gone"), None)
 
     def test_sighup_ends_no_server(self):
         wire, node = self.serve(), self.node.client_endpoint

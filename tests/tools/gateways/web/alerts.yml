@@ -254,6 +254,20 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: 'cartwheel_redis_overloaded_total{instance="shop1"}'
+        values: 0x10 50x20
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: CartwheelRedisOverloaded
+      - eval_time: 15m
+        alertname: CartwheelRedisOverloaded
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: shop1}
+            exp_annotations:
+              summary: "The Redis gateway at shop1 has refused commands, because the cluster is overloaded"
+
+  - interval: 1m
+    input_series:
       - series: 'cartwheel_near_limit_writes_total{node="node1"}'
         values: 0x10 1x10
     alert_rule_test:

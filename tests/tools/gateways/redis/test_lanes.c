@@ -1,0 +1,79 @@
+/*  test_lanes.c - which commands wait, and which are refused or dropped (rounds_rig.h). */
+#include "rounds_rig.h"
+
+#define FOUR(command) command "\n" command "\n" command "\n" command
+#define PIPELINE(command) "a> " FOUR (FOUR (command)) " | "
+#define OVERLOADED "< -TRYAGAIN the cluster is overloaded..."
+
+Test (lanes, excess_is_refused_after_a_second)
+{
+    static const rounds_case_t cases[] = {
+        {"another node is tried first",
+         "busy | a> INCR k | +290 | moved 0 | +30 | moved 1 | +670 | +30 | a" OVERLOADED},
+        {"further commands wait briefly, for a second",
+         "busy | +1020 | +500 | busy | a> GET k | +90 | +30 | a" OVERLOADED},
+        {"then they wait as before", "busy | +1020 | +1900 | busy | a> GET k | +990"},
+        {"a MULTI is refused whole", "busy | a> MULTI\nSET k 1\nSET j 1\nEXEC | "
+                                     "a< +OK +QUEUED +QUEUED | +1020 | a" OVERLOADED},
+        {"a refused WATCH fails its EXEC", "busy | a> WATCH k | +1020 | a" OVERLOADED
+                                           " | a> MULTI\nDEL k\nEXEC | a< +OK +QUEUED *-1"},
+        {"a pause is no overload", "stuck | a> GET k | +2990 | +30 | a" OVERLOADED},
+    };
+    ROUNDS_RIG_RUN (cases);
+}
+
+Test (lanes, what_has_begun_and_pipelines_only_wait)
+{
+    static const rounds_case_t cases[] = {
+        {"a defeated round",
+         "a> DEL k | -> get k decided | <- tag 7 =5 | -> write k delete if 7 merge | busy | "
+         "<- changed | +2000 | -> get k decided | <- tag 8 none | a< :0"},
+        {"a pipeline", "busy | " PIPELINE ("GET k") "+2000 | -> get k | <- none | a< $-1 ..."},
+        {"one that is not parsed yet",
+         "busy | a> GET k\n" FOUR (FOUR (FOUR ("PING hello"))) " | +2000 | -> get k | "
+                                                               "<- none | a< $-1 $5 hello ..."},
+        {"--max-wait bounds its wait",
+         "--max-wait 200 | busy | " PIPELINE ("GET k") "+190 | +30 | a" OVERLOADED},
+        {"also behind its own commands",
+         "--max-wait 200 | a> GET k\nPING\nGET j | -> get k | +300 | <- none | a< $-1 +PONG "
+         "-TRYAGAIN the cluster is overloaded... | a> GET j | -> get j | <- none | a< $-1"},
+    };
+    ROUNDS_RIG_RUN (cases);
+}
+
+Test (lanes, a_round_that_the_nodes_shed_rests_and_does_not_merge)
+{
+    static const rounds_case_t cases[] = {
+        {"a write", "a> DEL k | -> get k decided | <- tag 7 =5 | -> write k delete if 7 merge | "
+                    "<- overloaded | +19 | +1 | -> get k decided | <- tag 7 =5 | "
+                    "-> write k delete if 7 merge | <- ok | a< :1 | merged 0"},
+        {"its rests grow, until it is refused",
+         "a> GET k | -> get k | <- overloaded | +300 | -> get k | <- overloaded | +299 | +1 | "
+         "-> get k | <- overloaded | +500 | a" OVERLOADED},
+        {"a pipeline goes on for ten time-outs",
+         PIPELINE ("GET k") "-> get k | <- overloaded | +9000 | -> get k | <- overloaded | "
+                            "+22000 | -> get k | <- overloaded | a" OVERLOADED},
+    };
+    ROUNDS_RIG_RUN (cases);
+}
+
+Test (lanes, an_abandoned_write_is_not_begun)
+{
+    static const rounds_case_t cases[] = {
+        {"after a late read", "a> SET k v | -> get k | a leaves | +3001 | <- none"},
+        {"as a second try", "a> SET k v | -> get k | a leaves | +3001 | <- timeout"},
+        {"as a resend", "a> SET k v | -> get k | <- none | -> write k ... | a leaves | +3001 | "
+                        "<- unknown"},
+        {"the rest of its round runs again",
+         "a> INCR k | -> get k decided | b> INCR k | <- tag 7 | -> write k ... | <- changed | "
+         "-> get k decided | a leaves | +3001 | <- tag 8 | -> get k decided | <- tag 8 | "
+         "-> write k add 1 if 8 merge | <- ok | b< :1"},
+        {"a client that waits is served",
+         "a> SET k v | -> get k | +3001 | <- none | -> write k ... | <- ok | a< +OK"},
+        {"so is a slow pipeline that was closed at once",
+         PIPELINE ("SET k v") "-> get k | a leaves | +9000 | <- none | -> write k ... | <- ok"},
+        {"but not after the gateway has stood still",
+         PIPELINE ("SET k v") "-> get k | a leaves | sleeps 3001 | <- none"},
+    };
+    ROUNDS_RIG_RUN (cases);
+}

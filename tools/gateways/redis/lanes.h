@@ -1,0 +1,38 @@
+/*  lanes.h - the keys that are due for a round, and the commands that have waited too long.
+ *
+ *  A key waits in the lane of its commands until pace.h admits it. With the default time-out:
+ *
+ *  - After 300 ms the gateway moves to another node, as only its own may be slow.
+ *  - After 1 s a command is refused. For a second after a refusal, others wait only 100 ms.
+ *  - Half a second without any answer is a *pause* of the cluster, and no overload. Commands then
+ *    wait for the whole time-out, unless refusals have begun.
+ *  - A pipeline is not refused, nor any connection for which a round has begun since it was idle.
+ *    Only --max-wait bounds their waits.
+ *
+ *  A write is *abandoned* if it has waited beyond the time-out, and its client has gone. It is
+ *  dropped, as that client may have written again through another gateway. The time that a write
+ *  waits behind its own pipeline does not count.
+ */
+#ifndef CARTWHEEL_LANES_H
+#define CARTWHEEL_LANES_H
+
+#include "round_table.h"
+
+/*  Makes a key due. It has waiting jobs, and is in no list. */
+void lanes_add (round_t *round);
+/*  Takes a job that has joined its key. A single command takes the key out of the bulk lane. */
+void lanes_join (const job_t *job);
+/*  Removes and returns the next key that may have a round, or NULL. It may have lost its jobs. */
+round_t *lanes_next (rounds_t *rounds);
+/*  Refuses the commands that have waited too long for their turn. */
+void lanes_tend (rounds_t *rounds);
+/*  Returns the time until those two are due, and `max_ms` at most. */
+long lanes_wait_ms (const rounds_t *rounds, long max_ms);
+
+/*  Fails a job that waits for no round, if it must not get one. Returns whether it did. */
+bool lanes_refuses (job_t *job);
+bool lanes_is_abandoned (const job_t *job);
+/*  Takes a key whose first `count` jobs the nodes have refused as overloaded. It rests a while. */
+void lanes_note_shed (round_t *round, size_t count);
+
+#endif
