@@ -23,6 +23,10 @@ static const option_t s_options[] = {
      "on keys that match, let all writes merge, and allow RENAME and any MULTI; that is faster and "
      "needs no majority, but no command is atomic across gateways; may be repeated",
      .filled = true},
+    {"--exact", "GLOB",
+     "on keys that match, decide each command by a majority, even a read, and merge none; for "
+     "stock and money; it wins over --relaxed, and may be repeated",
+     .filled = true},
     {"--no-merge",
      .help = "answer TRYAGAIN if a command cannot be decided by a majority, in place of merging"},
     {"--max-wait", "MS",

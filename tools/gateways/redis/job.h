@@ -98,11 +98,11 @@ struct job {
     dropped_t dropped;   /* of a root job */
     bool begun;          /* A round has begun for this root job. */
     bool exclusive;      /* no other job of its connection runs beside it */
-    bool conditional;    /* This root job has a condition, so it is decided or fails. */
-    bool in_doubt;       /* A write of this root job has an unknown outcome. */
-    bool merged;         /* This root job has had a second try (ordering.h). */
-    bool watches;        /* It is an EXEC after a WATCH. */
-    bool aborted;        /* In an EXEC: its watched key has changed, so its commands do not run. */
+    bool conditional; /* This root job has a condition or an exact key: it is decided or fails. */
+    bool in_doubt;    /* A write of this root job has an unknown outcome. */
+    bool merged;      /* This root job has had a second try (ordering.h). */
+    bool watches;     /* It is an EXEC after a WATCH. */
+    bool aborted;     /* In an EXEC: its watched key has changed, so its commands do not run. */
     bool done;
     bool changed; /* it or a child has written */
     fate_t fate;  /* the gravest of it and its children */

@@ -8,6 +8,8 @@
  *  If that first try fails, conditional commands fail too. The others get a *second try* with the
  *  quorums of the options, in which writes merge. Relaxed keys have only that try.
  *
+ *  Each command on an exact key counts as conditional, even a read.
+ *
  *  With regions and the quorum `local`, an unconditional write is decided only if the key has a
  *  revision, or if its MULTI has read the key.
  */

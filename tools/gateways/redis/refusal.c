@@ -75,13 +75,24 @@ bool refusal_explain (action_t *action, bool subcommand)
            resp_is (action->words[0], "slowlog");
 }
 
-bool refusal_relaxes (const options_t *options, const bytes_t *key)
+static bool s_matches (const options_t *options, const char *option, const bytes_t *key)
 {
     const char *glob;
-    for (size_t i = 0; (glob = options_nth (options, "--relaxed", i)); i++)
+    for (size_t i = 0; (glob = options_nth (options, option, i)); i++)
         if (key ? pattern_matches (bytes_text (glob), *key) : !strcmp (glob, "*"))
             return true;
     return false;
+}
+
+bool refusal_is_exact (const options_t *options, bytes_t key)
+{
+    return s_matches (options, "--exact", &key);
+}
+
+bool refusal_relaxes (const options_t *options, const bytes_t *key)
+{
+    return s_matches (options, "--relaxed", key) &&
+           !(key ? refusal_is_exact (options, *key) : options_given (options, "--exact"));
 }
 
 bool refusal_is_relaxed (const options_t *options, const action_t *action)
@@ -101,6 +112,13 @@ bool refusal_check (const options_t *options, action_t *action)
                            RESP_REFUSED "%.*s deletes keys in the whole cluster; to allow it, "
                                         "start the gateway with --allow-flush",
                            RESP_QUOTE (action->words[0]));
+    const bytes_t *key;
+    for (size_t i = 0; verb->relaxed && (key = action_key (action, i)); i++)
+        if (refusal_is_exact (options, *key))
+            return resp_error (&action->reply,
+                               RESP_REFUSED "%.*s is not atomic, and one of its keys matches "
+                                            "--exact; copy the value, and delete the old key",
+                               RESP_QUOTE (action->words[0]));
     if (verb->relaxed && !refusal_is_relaxed (options, action))
         return resp_error (&action->reply,
                            RESP_REFUSED "%.*s is not atomic: a client of another gateway may see "

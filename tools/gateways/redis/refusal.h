@@ -14,7 +14,10 @@ bool refusal_explain (action_t *action, bool subcommand);
 bool refusal_check (const options_t *options, action_t *action);
 /*  Whether each key of the command matches a --relaxed. For a listing, that has to be `*`. */
 bool refusal_is_relaxed (const options_t *options, const action_t *action);
-/*  Returns true if a pattern of --relaxed matches the key; with NULL, if one matches all keys. */
+/*  Returns true if a pattern of --exact matches the key. */
+bool refusal_is_exact (const options_t *options, bytes_t key);
+/*  Returns true if one of --relaxed does, and none of --exact; with NULL, if that holds for all
+ *  keys. */
 bool refusal_relaxes (const options_t *options, const bytes_t *key);
 
 #endif

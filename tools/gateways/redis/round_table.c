@@ -36,6 +36,7 @@ static round_t *s_open (const job_t *job, bytes_t name)
     round = memory_resize (NULL, 1, sizeof *round + key.size);
     *round = (round_t){.rounds = self,
                        .units = UNITS_COUNT,
+                       .exact = refusal_is_exact (self->service->options, name),
                        .relaxed = refusal_relaxes (self->service->options, &name)};
     round->key = bytes_view (memcpy (round + 1, key.data, key.size), key.size);
     login_hold (&round->login, job->caller->login);
@@ -151,6 +152,7 @@ void rounds_start_job (job_t *job)
     if (lanes_refuses (job))
         return;
     job->round = s_open (job, *action_key (&job->action, 0));
+    job->root->conditional |= job->round->exact;
     job_classify (job, TAILQ_LAST (&job->round->waiting, job_list));
     TAILQ_INSERT_TAIL (&job->round->waiting, job, waiting);
     lanes_join (job);

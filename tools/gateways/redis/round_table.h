@@ -31,6 +31,7 @@ typedef struct round {
     bool folds;              /* one node's share of a count may be at its limit */
     bool lacks_adds;         /* An older member has refused conditional increments. */
     bool relaxed;            /* A pattern of --relaxed matches the key. */
+    bool exact;              /* One of --exact does. */
     bool unreadable;         /* A read was refused, so only a SET without a read can succeed. */
     bool merged;             /* The last write may be missing at a majority. */
     bool narrow;             /* The floor may lack shares (shortcut.h). */

@@ -106,6 +106,15 @@ class OneRedis(ClusterCase):
             requests(tap, "MULTI;EXISTS %s;HSET %s seen 2;EXPIRE %s 900" % (key, key, key))
             self.assertEqual((tap("EXEC"), tap("HLEN " + key)), ([0, 1, 1], 1), key)
 
+    def test_each_command_on_an_exact_key_is_decided(self):
+        tap = TappedGateway(self, self.cluster[0], "--relaxed", "*", "--exact", "stock*")
+        for line, reply, sent in (("SET stock 5", b"OK", 2), ("EXPIRE stock 900", 1, 2), ("DECR stock", 4, 2), ("GET stock", b"4", 1),
+                                  ("GETEX stock EX 800", b"4", 2), ("PERSIST stock", 1, 2), ("MSET stock 9", b"OK", 2),
+                                  ("INCRBY stock 2", 11, 2), ("TTL stock", -1, 1), ("DEL stock", 1, 2), ("EXPIRE stock 9", 0, 1)):
+            self.assertEqual((tap(line), [shown(request) for request in tap.requests]), (reply, DECIDED[:sent]), line)
+        with self.assertRaisesRegex(AssertionError, "NOPERM .*--exact"):
+            tap("RENAME stock old")
+
     def test_a_first_try_asks_a_majority_or_more(self):
         for size, sent in ("1", ""), ("3", " %s=3"):
             tap = TappedGateway(self, self.cluster[0], "--r", size, "--w", size)

@@ -55,6 +55,27 @@ Test (rounds, other_commands_need_no_decision)
     ROUNDS_RIG_RUN (cases);
 }
 
+#define EXACT "--relaxed * --exact k | regions | "
+
+Test (rounds, each_command_on_an_exact_key_is_decided)
+{
+    static const rounds_case_t cases[] = {
+        {"a read", EXACT "a> GET k | -> get k decided | <- tag 7 =5 | a< $1 5"},
+        {"a SET", EXACT "a> SET k v | -> get k decided | <- tag 7 | "
+                        "-> write k delete, put v persist if 7 merge | <- ok | a< +OK"},
+        {"a renewal", EXACT "a> EXPIRE k 9 | -> get k decided | <- tag 7 =5 | "
+                            "-> write k for 9000 if 7 merge | <- ok | a< :1"},
+        {"beside another key", EXACT "a> MGET k j | -> get k decided | -> get j decided | "
+                                     "<- tag 7 =5 | <- tag 8 | a< *2 $1 5 $-1"},
+        {"none merges", EXACT "a> GET k | -> get k decided | <- unavailable | a< -TRYAGAIN ..."},
+        {"not after defeats", EXACT HSET_K "+3000 | <- changed | a< -TRYAGAIN ..."},
+        {"none is resent", EXACT "a> SET k v | -> get k decided | <- tag 7 | -> write k ... | "
+                                 "<- unknown | a< -UNKNOWN ..."},
+        {"other keys are as before", EXACT "a> GET j | -> get j sloppy | <- none | a< $-1"},
+    };
+    ROUNDS_RIG_RUN (cases);
+}
+
 Test (rounds, a_defeated_round_runs_again)
 {
     static const rounds_case_t cases[] = {
