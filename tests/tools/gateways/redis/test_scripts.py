@@ -72,7 +72,7 @@ class Scripts(Base):
         self.fails("^NOPERM .*1 MiB", ["EVAL", " " * (MIB + 1), 0])
         self.fails("^NOPERM .*CPU time", ["SCRIPT", "LOAD", "local a if a then " + "elseif a then " * 70000 + "end"])
         self.fails("^NOPERM .*declared", ["EVAL", "redis.call('GET', 'k')", 0])
-        self.fails("^ERR .*readonly", ["EVAL", "math.mine = 1", 0])
+        self.fails("^ERR .*readonly", ["EVAL", "mine = 1", 0])
         self.assertEqual(wire("EVAL", "return (''):rep(2^31 - 1)", 0), b"")
         self.assertEqual(wire("EVAL", "return math.floor(1.5)", 0), 1)
 

@@ -77,6 +77,11 @@ void sandbox_charge (lua_State *lua, size_t bytes)
     self->run.max_bytes -= bytes;
 }
 
+bool sandbox_is_late (lua_State *lua)
+{
+    return s_is_late (&sandbox_of (lua)->run);
+}
+
 void sandbox_call_uninterrupted (lua_State *lua)
 {
     sandbox_t *self = sandbox_of (lua);
@@ -145,14 +150,15 @@ static int s_deny_write (lua_State *lua)
     return luaL_error (lua, "Attempt to modify a readonly table");
 }
 
-/*  A run may replace a member that exists, as in `unpack = unpack or table.unpack`. Redis 7 denies
- *  that too, but scripts that were written for 0.6.0 may rely on it. */
+/*  A run may replace a global, as in `unpack = unpack or table.unpack`, and set any member of a
+ *  library, such as `math.round`. Redis 7 denies both, but scripts that were written for 0.6.0 may
+ *  rely on it. */
 static int s_write (lua_State *lua)
 {
     luaL_getmetafield (lua, 1, "__index");
     lua_pushvalue (lua, 2);
     lua_rawget (lua, 4);
-    if (lua_isnil (lua, 5))
+    if (lua_isnil (lua, 5) && lua_rawequal (lua, 1, LUA_GLOBALSINDEX))
         return s_deny_write (lua);
     sandbox_of (lua)->run.changed |= !lua_rawequal (lua, 3, 5);
     lua_pushvalue (lua, 2);

@@ -7,7 +7,7 @@
  *  the compiled scripts are kept. A run cannot leave anything for the next one, because all that it
  *  can reach is its own, or is *sealed*: an empty table whose metatable finds the members. Code has
  *  no way to a metatable or to an environment. A state is dropped as a whole if it has grown, or if
- *  a run has replaced a member of a seal.
+ *  a run has changed a member of a seal.
  */
 #ifndef CARTWHEEL_SANDBOX_H
 #define CARTWHEEL_SANDBOX_H
@@ -36,7 +36,7 @@ typedef struct {
         bool seeded;
         /* Internal: */
         bool limited, refused;
-        bool changed; /* It has replaced a member of a seal. */
+        bool changed; /* It has changed a member of a seal. */
         bool large;   /* The state has had a large block. */
         size_t max_bytes;
         uint64_t check_ms, cpu_until_ms;
@@ -66,6 +66,8 @@ void sandbox_seal (lua_State *lua, const char *withheld);
 void sandbox_check_unsealed (lua_State *lua, int index);
 /*  Counts memory outside Lua toward the limit, and checks the time. */
 void sandbox_charge (lua_State *lua, size_t bytes);
+/*  Returns true if the run has used up its time. */
+bool sandbox_is_late (lua_State *lua);
 /*  Calls a function in C with one argument and one result, and checks the limits only afterwards.
  *  It is for one that would leak memory if an allocation failed. */
 void sandbox_call_uninterrupted (lua_State *lua);

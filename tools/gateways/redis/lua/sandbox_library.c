@@ -205,7 +205,6 @@ static void s_add_string (lua_State *lua)
                                       {"upper", NULL},
                                       {0}};
     s_push_members (lua, luaopen_string, string);
-    sandbox_match_open (lua);
     lua_pushliteral (lua, ""); /* Methods such as s:rep() must use the guarded table too. */
     lua_getmetatable (lua, -1);
     lua_pushvalue (lua, -3);

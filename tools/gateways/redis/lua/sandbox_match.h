@@ -1,12 +1,9 @@
 /*  sandbox_match.h - bounds the time of Lua's string patterns, before a search begins.
  *
- *  Lua's matcher backtracks, and cannot be interrupted. Take a text of n bytes and a pattern of m
- *  bytes with k *repeats*: `*`, `+`, `-`, `?`, `%b` and back references. The matcher may try each
- *  way to choose a start and k lengths, which are C(n + k + 1, k + 1) ways of up to m steps. With
- *  `^` there is only one start. A repeat at the pattern's end never gives anything back.
- *
- *  A repeat is *bounded* if `$` follows it, or a byte that it cannot match, as in `%d+:`. Only one
- *  of its lengths leads on. So all bounded repeats together cost one pass, and count as one repeat.
+ *  Lua's matcher backtracks, and cannot be interrupted. So each search first has a *trial*, which
+ *  tries the same ways in the same order, counts its steps, and checks the script's time. If the
+ *  trial ends, Lua's own function finds the result in about as many steps. The trial also ends
+ *  where Lua raises the error of a malformed pattern.
  *
  *  The functions read the arguments of `string.find` and its kin from the stack.
  */
@@ -21,9 +18,7 @@ typedef enum {
     MATCH_REPLACE, /* gsub */
 } match_kind_t;
 
-/*  Call it once for a state, with the table of the guarded string functions on top of the stack. */
-void sandbox_match_open (lua_State *lua);
-/*  Refuses the run if the search could take too long. */
+/*  Refuses the run if the search takes too long. */
 void sandbox_match_check (lua_State *lua, match_kind_t kind);
 /*  Returns whether a `find` looks for a plain text. */
 bool sandbox_match_is_plain (lua_State *lua);
