@@ -138,13 +138,12 @@ bool lanes_refuses (job_t *job)
 static void s_sift (round_t *round, bool stands, uint64_t now_ms)
 {
     job_list_t dropped = TAILQ_HEAD_INITIALIZER (dropped);
-    const job_t *root = NULL;
     for (job_t *job = TAILQ_FIRST (&round->waiting), *next; job; job = next) {
         next = TAILQ_NEXT (job, waiting);
-        if (job->root != root)
+        const job_t *before = TAILQ_PREV (job, job_list, waiting);
+        if (!before || before->root != job->root) /* A unit has one verdict. */
             s_judge (job->root, stands, now_ms);
-        root = job->root;
-        if (root->dropped != DROPPED_NOT) {
+        if (job->root->dropped != DROPPED_NOT) {
             TAILQ_REMOVE (&round->waiting, job, waiting);
             TAILQ_INSERT_TAIL (&dropped, job, waiting);
         }
