@@ -33,6 +33,7 @@ static void s_scan (key_census_t *census, const keys_t *keys, bool first)
         }
 }
 
+/*  A $ follows the exclusion of a name alone. */
 static void s_expect (const keys_t *keys, const char *exclusions, uint64_t uncovered)
 {
     key_census_t census = {0};
@@ -43,8 +44,9 @@ static void s_expect (const keys_t *keys, const char *exclusions, uint64_t uncov
     size_t position = 0;
     for (const key_row_t *row; (row = key_table_next (&census.proposals, &position));)
         if (key_census_is_chosen (&census, row))
-            snprintf (found + strlen (found), sizeof found - strlen (found), "%.*s ",
-                      (int) row->size, (const char *) row->key);
+            snprintf (found + strlen (found), sizeof found - strlen (found), "%.*s%s ",
+                      (int) row->size, (const char *) row->key,
+                      key_census_is_exact (row) ? "$" : "");
     if (exclusions)
         cr_assert_str_eq (found, exclusions);
     cr_assert_eq (key_census_uncovered (&census), uncovered);
@@ -60,7 +62,7 @@ Test (key_census, a_queue_stays_with_all_its_keys)
         (keys_t[]){{"app:cart:#", REDIS_KIND_HASH, 9}, {"app:mail:wait", REDIS_KIND_LIST, 1}, {0}},
         "app:mail: ", 0);
     s_expect ((keys_t[]){{"queues", REDIS_KIND_SET, 1}, {"deadline:#", REDIS_KIND_STRING, 2}, {0}},
-              "queue: queues schedule retry processes stat: j| h| ", 0);
+              "queue: queues schedule retry dead$ processes stat: j| h| ", 0);
 }
 
 Test (key_census, an_exclusion_spares_the_keys_that_can_move)
@@ -72,6 +74,17 @@ Test (key_census, an_exclusion_spares_the_keys_that_can_move)
               "user:0:tasks user:1:tasks ", 0);
     s_expect ((keys_t[]){{"user:#", REDIS_KIND_HASH, 9}, {"user:#:feed", REDIS_KIND_LIST, 40}, {0}},
               NULL, 40 - KEY_CENSUS_GROUP_NAMES_COUNT);
+}
+
+Test (key_census, a_name_that_begins_others_is_excluded_alone)
+{
+    s_expect ((keys_t[]){{"log", REDIS_KIND_LIST, 1},
+                         {"login:#", REDIS_KIND_STRING, 9},
+                         {"login:all", REDIS_KIND_LIST, 1},
+                         {0}},
+              "log$ login:all ", 0);
+    s_expect ((keys_t[]){{"jobs", REDIS_KIND_LIST, 1}, {"jobs:#", REDIS_KIND_HASH, 9}, {0}},
+              "jobs ", 0);
 }
 
 Test (key_census, its_memory_is_bounded)

@@ -30,7 +30,7 @@ Test (move_table, only_changes_are_written)
     cr_assert (s_copy (&table, "k", "1", 0, false));
     cr_assert_not (s_copy (&table, "k", "1", 0, true));
     cr_assert (s_copy (&table, "k", "2", 0, false));
-    move_table_doubt (&table);
+    move_table_adopt (&table, bytes_text ("k"));
     cr_assert (s_copy (&table, "k", "2", 0, false));
     cr_assert (s_copy (&table, "k", NULL, 0, false));
     cr_assert_not (s_copy (&table, "k", NULL, 0, false));

@@ -210,7 +210,7 @@ class FromRedis(harness.Case):
     def test_usage(self):
         self.source()
         self.assertIn("imported 0 keys", self.copy())
-        for more in ["file"], ["--csv"], ["--merge"], ["--skip-bad"], ["--user", "anna"], ["--tls-name", "redis"], ["--verify", "--dry-run"]:
+        for more in ["file"], ["--csv"], ["--merge"], ["--skip-bad"], ["--user", "anna"], ["--tls-name", "redis"], ["--verify", "--dry-run"], ["--database", "1"]:
             self.copy(*more, status=USAGE)
         self.words[-1] = "http://" + self.words[-1]
         self.assertIn("HOST:PORT", self.copy(status=USAGE))

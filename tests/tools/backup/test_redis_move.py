@@ -32,6 +32,10 @@ def contents(side):
             for name, (content, end) in side.dump().items()}
 
 
+def advice(said):
+    return shlex.split(re.search(r"\n  (--exclude.*)", said)[1])
+
+
 class Tap:
     """Relays connections to a Redis. `before[BYTES]` runs once, before a request that has those bytes is passed on."""
 
@@ -421,9 +425,50 @@ class SharedRedis(Sides):
         for line in '"session:all": it has 10001 members', '"retry": the name of a member', "looks like a queue: schedule (1 key)":
             self.assertIn(line, said)
         self.assertEqual(self.cluster.dump(), {})
-        options = shlex.split(re.search(r"\n  (--exclude .*)", said)[1])
+        options = advice(said)
         self.assertIn("imported 301 keys, skipped 0", self.once("import", *options))
         self.assertIn("after 0 writes", self.once("export", "--replace", *options))
+
+    def test_a_look_leaves_out_no_key_that_only_begins_alike(self):
+        moving = {(0, b"login:1"), (0, b"retry_count"), (2, b"log[*]"), (2, b"schedule:1")}
+        self.redis.pipeline([("XADD", "log", "*", "a", 1), ("SADD", "queues", "default"), ("ZADD", "retry", 1, "j" * 273),
+                             *(one for database, name in moving for one in (("SELECT", database), ("SET", name, 1)))])
+        options = advice(self.once("import", "--dry-run"))
+        self.assertIn("skipped 0", self.once("import", *options))
+        self.assertEqual(set(self.cluster.dump()), moving)
+        self.once("export", "--replace", *options)
+        self.once("import", "--verify", *options)
+
+    def test_the_options_of_a_refused_export_spare_an_unknown_queue(self):
+        for count in 10, 100:
+            for side in self.redis, self.cluster:
+                side("FLUSHALL")
+            stem = "msg%s:" % "ab"[count > 10]
+            self.redis.pipeline([("MSET", stem + "id", 1, stem + "0", 1), ("RPUSH", "outbox", 0)])
+            self.once("import", "--replace")
+            self.redis("MSET", stem + "id", count, *(word for i in range(1, count) for word in (stem + str(i), 1)))
+            self.cluster("SET", "session", 1)
+            options = advice(self.once("export", "--replace", status=REFUSED))
+            self.assertEqual(options, ["--exclude", stem])
+            self.once("export", "--replace", *options)
+            self.assertEqual((self.redis("DBSIZE"), int(self.redis("GET", stem + "id"))), (count + 3, count))
+
+    def test_a_queue_without_a_list_is_spared(self):
+        self.redis("ZADD", "schedule", 1, "the application's")
+        self.cluster("SET", "session", 1)
+        self.once("export", "--replace")
+        for job in ("ZADD", "schedule", 1, '{"class":"Mail","jid":"1f"}'), ("HSET", "rq:job:1f", "status", "scheduled"):
+            self.redis(*job)
+            self.once("export", "--replace", *advice(self.once("export", "--replace", status=REFUSED)))
+            self.assertEqual(self.redis("DEL", job[1]), 1)
+
+    def test_a_master_that_is_cut_off(self):
+        self.start_redis("--repl-diskless-sync-delay", "0")
+        replica = Wire(self, RealRedis(self, "--replicaof", *map(str, self.server.address)).address)
+        harness.wait_for(lambda: self.figure("connected_slaves") == "1", "the replica", SECONDS)
+        mover = self.live("import")
+        replica("REPLICAOF", "NO", "ONE")
+        mover.says("warning: Redis has lost a replica").stop()
 
     def test_an_export_beside_a_list_deletes_only_what_the_cluster_has_deleted(self):
         self.redis.pipeline([("MSET", "session:1", 1, "session:2", 1, "mail:id", 1), ("RPUSH", "mail:wait", 1)])
@@ -435,7 +480,7 @@ class SharedRedis(Sides):
         self.cluster("SET", "session:3", 1)
         said = self.once("export", "--replace", status=REFUSED)
         self.assertEqual(self.redis("MGET", "mail:id", "session:3"), [b"2", None])
-        self.once("export", "--replace", *shlex.split(re.search(r"\n  (--exclude .*)", said)[1]))
+        self.once("export", "--replace", *advice(said))
         self.assertEqual(self.redis("EXISTS", "mail:2", "worker", "session:3"), 3)
 
     def test_an_export_does_not_turn_back_the_schedule_of_sidekiq(self):

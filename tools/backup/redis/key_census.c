@@ -125,13 +125,13 @@ static key_proposal_t *s_propose (key_census_t *self, bytes_t prefix, key_propos
 }
 
 /*  Returns the next longer proposal that the name begins with, or NULL. The first size is 0. */
-static key_proposal_t *s_next_covering (const key_census_t *self, bytes_t name, size_t *size)
+static const key_row_t *s_next_covering (const key_census_t *self, bytes_t name, size_t *size)
 {
     const key_row_t *row = NULL;
     while (!row && ++*size <= MIN (name.size, LIMIT_KEY_BYTES))
         if (self->sizes[*size])
             row = key_table_find (&self->proposals, bytes_view (name.data, *size));
-    return row ? row->data : NULL;
+    return row;
 }
 
 void key_census_count (key_census_t *self, const redis_key_t *key)
@@ -150,6 +150,7 @@ void key_census_count (key_census_t *self, const redis_key_t *key)
         if (proposal) {
             proposal->certain = proposal->certain || queue.certain;
             proposal->whole = !s_is_separator (prefix.data[prefix.size - 1]);
+            proposal->stem = proposal->stem || !**ending;
         }
         buffer_clear (&prefix);
     }
@@ -158,11 +159,12 @@ void key_census_count (key_census_t *self, const redis_key_t *key)
 const key_proposal_t *key_census_find_queue (const key_census_t *self, bytes_t name)
 {
     size_t size = 0;
-    const key_proposal_t *proposal;
-    while ((proposal = s_next_covering (self, name, &size)) &&
-           (proposal->kind != KEY_PROPOSAL_QUEUE || (proposal->whole && size < name.size)))
-        ;
-    return proposal;
+    for (const key_row_t *row; (row = s_next_covering (self, name, &size));) {
+        const key_proposal_t *proposal = row->data;
+        if (proposal->kind == KEY_PROPOSAL_QUEUE && (!proposal->whole || size == name.size))
+            return proposal;
+    }
+    return NULL;
 }
 
 void key_census_keep (key_census_t *self, const redis_key_t *key, const char *why)
@@ -193,8 +195,10 @@ bool key_census_propose (key_census_t *self)
             prefix.size--;
         key_proposal_t *proposal =
             group->staying > 1 ? s_propose (self, prefix, KEY_PROPOSAL_SHARED) : NULL;
-        if (proposal)
-            proposal->staying += group->staying;
+        if (!proposal)
+            continue;
+        proposal->staying += group->staying;
+        proposal->needed = proposal->needed || group->named < group->staying;
     }
     return self->proposals.count > 0;
 }
@@ -207,34 +211,49 @@ void key_census_cover (key_census_t *self, const redis_key_t *key)
     bool meant = (own && own->why && own->database == key->database) ||
                  key_census_find_queue (self, key->name);
     size_t size = 0;
-    for (key_proposal_t *proposal; (proposal = s_next_covering (self, key->name, &size));) {
+    while ((row = s_next_covering (self, key->name, &size))) {
+        key_proposal_t *proposal = row->data;
         proposal->covered++;
         proposal->others += !meant;
+        proposal->equal += size == key->name.size;
+        proposal->twins += size == key->name.size && !meant;
     }
 }
 
 /* ---- the decision ---- */
 
-/*  A queue's key that does not exist yet is not worth the loss of other keys. */
-static bool s_is_good (const key_proposal_t *proposal)
+bool key_census_is_exact (const key_row_t *row)
 {
-    if (proposal->kind == KEY_PROPOSAL_SHARED)
-        return proposal->covered <= proposal->staying;
-    return proposal->others == 0 || proposal->others < proposal->covered;
+    const key_proposal_t *proposal = row->data;
+    return proposal->whole && !proposal->stem && proposal->others > proposal->twins &&
+           row->size < LIMIT_KEY_BYTES;
 }
 
-static bool s_is_excluded (const key_census_t *self, bytes_t name)
+/*  A queue's prefix that has none of its keys yet is not worth the loss of other keys. */
+static bool s_is_good (const key_census_t *self, const key_row_t *row)
+{
+    const key_proposal_t *proposal = row->data;
+    if (proposal->kind != KEY_PROPOSAL_SHARED)
+        return key_census_is_exact (row) || proposal->others == 0 ||
+               proposal->others < proposal->covered;
+    if (self->cautious) /* The others are then probably older keys of the same client. */
+        return proposal->needed || proposal->covered < 2 * proposal->staying;
+    return proposal->covered <= proposal->staying;
+}
+
+/*  Returns true if all keys with this prefix are excluded. */
+static bool s_is_excluded (const key_census_t *self, bytes_t prefix)
 {
     size_t size = 0;
-    const key_proposal_t *proposal;
-    while ((proposal = s_next_covering (self, name, &size)) && !s_is_good (proposal))
-        ;
-    return proposal != NULL;
+    for (const key_row_t *row; (row = s_next_covering (self, prefix, &size));)
+        if (s_is_good (self, row) && !key_census_is_exact (row))
+            return true;
+    return false;
 }
 
 bool key_census_is_chosen (const key_census_t *self, const key_row_t *row)
 {
-    return s_is_good (row->data) && !s_is_excluded (self, bytes_view (row->key, row->size - 1u));
+    return s_is_good (self, row) && !s_is_excluded (self, bytes_view (row->key, row->size - 1u));
 }
 
 uint64_t key_census_uncovered (const key_census_t *self)

@@ -2,7 +2,8 @@
  *
  *  An exclusion is a prefix, so it may take other keys with it. A first scan therefore only makes
  *  *proposals*: the prefixes of a queue, the name of a key that stays, and what those names share
- *  within a group. A second scan counts the names that each proposal covers, which decides.
+ *  within a group. A second scan counts the names that each proposal covers, which decides. If a
+ *  name is also the prefix of other keys, only the name itself is excluded.
  *
  *  The memory is bounded: small groups are folded into one, and further keys stay unnamed.
  */
@@ -35,15 +36,20 @@ typedef struct {
     key_proposal_kind_t kind;
     bool certain;      /* of a queue; see queue_names.h */
     bool whole;        /* It is a key's whole name, and longer names are other keys. */
+    bool stem;         /* Longer names may be the jobs of this list. */
+    bool needed;       /* A shared prefix has keys that have no proposal of their own. */
     unsigned database; /* of the named key */
     char *why;         /* that key stays; owned */
     uint64_t staying;  /* the number of keys for which a shared prefix is meant */
     uint64_t covered;  /* the number of keys that begin with it, ... */
     uint64_t others;   /* ... and of those that no proposal names */
+    uint64_t equal;    /* the number of keys with this very name, ... */
+    uint64_t twins;    /* ... and of those that no proposal names */
 } key_proposal_t;
 
 /*  A zeroed census is empty. */
 typedef struct {
+    bool cautious;         /* A key that must stay and is not excluded would be destroyed. */
     key_table_t groups;    /* by redis_key_label of the prefix; `data` is a key_group_t */
     key_group_t rest;      /* the folded groups */
     key_table_t proposals; /* by prefix; `data` is a key_proposal_t */
@@ -65,6 +71,8 @@ void key_census_cover (key_census_t *self, const redis_key_t *key);
 
 /*  Returns true if the proposal in this row becomes an exclusion. */
 bool key_census_is_chosen (const key_census_t *self, const key_row_t *row);
+/*  Returns true if that exclusion is of the name alone, and not of a prefix. */
+bool key_census_is_exact (const key_row_t *row);
 /*  Returns the number of keys that must stay, but that no exclusion is known to cover. */
 uint64_t key_census_uncovered (const key_census_t *self);
 

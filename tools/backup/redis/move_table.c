@@ -37,13 +37,6 @@ void move_table_adopt (move_table_t *self, bytes_t stored)
     s_set (self, key_table_add (&self->copies, stored), true, UNKNOWN);
 }
 
-void move_table_doubt (move_table_t *self)
-{
-    size_t position = 0;
-    for (key_row_t *row; (row = key_table_next (&self->copies, &position));)
-        row->digest = UNKNOWN;
-}
-
 bool move_table_has_contents (const move_table_t *self, const redis_key_t *key)
 {
     uint8_t room[LIMIT_KEY_BYTES];

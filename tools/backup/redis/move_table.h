@@ -30,7 +30,7 @@ typedef enum {
 /*  What an export knows of its Redis. */
 typedef struct {
     bool replace;  /* All selected keys are the move's own. */
-    bool shared;   /* The selection has held a list, so other clients probably work in it. */
+    bool shared;   /* The selection has held a list or a queue, so others probably work in it. */
     bool emptied;  /* Redis was flushed or restarted since the last scan. */
     bool evicting; /* Redis has evicted keys. */
     move_cause_t cause;
@@ -49,8 +49,6 @@ void move_table_clear (move_table_t *self);
 
 /*  Notes that the target may have this key, with unknown contents. */
 void move_table_adopt (move_table_t *self, bytes_t stored);
-/*  Notes that the contents of all keys in the target are unknown. */
-void move_table_doubt (move_table_t *self);
 /*  Returns true if the target has these contents, at any expiry time. */
 bool move_table_has_contents (const move_table_t *self, const redis_key_t *key);
 

@@ -7,7 +7,11 @@
 static const char *const s_stem_alone[] = {"", NULL};
 static const char *const s_sidekiq[] = {"queue:",    "queues", "schedule", "retry", "dead",
                                         "processes", "stat:",  "j|",       "h|",    NULL};
-static const char *const s_celery[] = {"_kombu.", "celery", "unacked", NULL};
+static const char *const s_celery[] = {"_kombu.", "celery", "celery-", "unacked", "unacked_", NULL};
+static const char *const s_job_sets[] = {"schedule", "retry", "dead", NULL}; /* of Sidekiq */
+/*  No application chooses such names by chance. */
+static const char *const s_proofs[] = {
+    "_kombu.binding.", "resque:", "asynq:", "dramatiq:", "rq:queues", "rq:job:", NULL};
 
 static const char *const s_libraries[] = {
     "bull:", "{bull}:", "bq:", "rq:", "resque:", "asynq:", "dramatiq:", NULL};
@@ -40,6 +44,15 @@ static bool s_has_digit (bytes_t text)
     return false;
 }
 
+static bool s_holds_sidekiq_jobs (const redis_key_t *key)
+{
+    static const char id[] = "\"jid\":";
+    if (key->kind != REDIS_KIND_ZSET || key->entries.count == 0)
+        return false;
+    bytes_t member = key->entries.items[0].field;
+    return memmem (member.data, member.size, id, strlen (id)) != NULL;
+}
+
 static queue_names_t s_judge_part (const redis_key_t *key, bytes_t before, bytes_t part)
 {
     bytes_t through = bytes_view (before.data, before.size + part.size);
@@ -49,6 +62,8 @@ static queue_names_t s_judge_part (const redis_key_t *key, bytes_t before, bytes
         return (queue_names_t){through, s_stem_alone, true};
     if (is_set && bytes_begin (part, bytes_text ("_kombu.binding.")))
         return (queue_names_t){before, s_celery, true};
+    if (s_is_among (part, s_job_sets) && s_holds_sidekiq_jobs (key))
+        return (queue_names_t){before, s_sidekiq, true};
     if (s_has_digit (before)) /* as in user:17:tasks, which is no queue of workers */
         return (queue_names_t){0};
     if (is_set && bytes_equal (part, bytes_text ("queues")))
@@ -74,4 +89,12 @@ queue_names_t queue_names_find (const redis_key_t *key)
         at = end;
     }
     return found;
+}
+
+bool queue_names_is_proof (const redis_key_t *key)
+{
+    for (const char *const *proof = s_proofs; *proof; proof++)
+        if (key->entries.count > 0 && bytes_begin (key->name, bytes_text (*proof)))
+            return true;
+    return s_holds_sidekiq_jobs (key) && queue_names_find (key).certain;
 }

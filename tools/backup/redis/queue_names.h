@@ -17,5 +17,7 @@ typedef struct {
 
 /*  Returns the queue that this key of Redis is a sign of. */
 queue_names_t queue_names_find (const redis_key_t *key);
+/*  Returns true if only a queue has such a key. That shows a queue whose lists are empty. */
+bool queue_names_is_proof (const redis_key_t *key);
 
 #endif

@@ -17,19 +17,21 @@ static redis_prefixes_t s_read (const options_t *options, const char *name)
 
 redis_choice_t redis_choice_read (const options_t *options)
 {
-    return (redis_choice_t){s_read (options, "--prefix"), s_read (options, "--exclude")};
+    return (redis_choice_t){s_read (options, "--prefix"), s_read (options, "--exclude"),
+                            s_read (options, "--exclude-key")};
 }
 
 void redis_choice_clear (redis_choice_t *self)
 {
     free (self->included.items);
     free (self->excluded.items);
+    free (self->names.items);
     *self = (redis_choice_t){0};
 }
 
 bool redis_choice_is_all (const redis_choice_t *self)
 {
-    return self->included.count + self->excluded.count == 0;
+    return self->included.count + self->excluded.count + self->names.count == 0;
 }
 
 static bool s_has (const redis_prefixes_t *list, bytes_t name)
@@ -40,10 +42,21 @@ static bool s_has (const redis_prefixes_t *list, bytes_t name)
     return false;
 }
 
+static bool s_has_name (const redis_prefixes_t *list, bytes_t name)
+{
+    bool found = false;
+    for (size_t i = 0; i < list->count && !found; i++) {
+        bytes_t read = key_read (list->items[i]);
+        found = bytes_equal (name, read) || bytes_equal (name, bytes_text (list->items[i]));
+        bytes_clear (&read);
+    }
+    return found;
+}
+
 bool redis_choice_has (const redis_choice_t *self, bytes_t name)
 {
     return (self->included.count == 0 || s_has (&self->included, name)) &&
-           !s_has (&self->excluded, name);
+           !s_has (&self->excluded, name) && !s_has_name (&self->names, name);
 }
 
 bytes_t redis_choice_tracked (const redis_choice_t *self, size_t index)

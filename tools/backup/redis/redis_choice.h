@@ -1,4 +1,4 @@
-/*  redis_choice.h - which keys of a Redis belong to a move, by --prefix and --exclude; pure.
+/*  redis_choice.h - which keys of a Redis belong to a move, by --prefix and the exclusions; pure.
  *
  *  A prefix is meant for the names in Redis, in each database, and is read as by key_begins.
  */
@@ -16,6 +16,7 @@ typedef struct {
 typedef struct {
     redis_prefixes_t included; /* Without any, all keys are. */
     redis_prefixes_t excluded;
+    redis_prefixes_t names; /* of --exclude-key, which are no prefixes */
 } redis_choice_t;
 
 /*  Borrows the texts of the options. */

@@ -31,16 +31,21 @@ static void s_print_proposal (const key_census_t *census, const key_row_t *row, 
         fprintf (file, "%s\n", text);
         free (text);
     }
-    if (!key_census_is_chosen (census, row) || proposal->covered == 0)
+    bool exact = key_census_is_exact (row);
+    uint64_t covered = exact ? proposal->equal : proposal->covered;
+    uint64_t others = exact ? proposal->twins : proposal->others;
+    if (proposal->kind == KEY_PROPOSAL_SHARED)
+        others = covered > proposal->staying ? covered - proposal->staying : 0;
+    if (!key_census_is_chosen (census, row) || covered == 0)
         return;
-    char *keys = print_count (proposal->covered, "key");
+    char *keys = print_count (covered, "key");
     if (proposal->kind == KEY_PROPOSAL_QUEUE) {
         s_print_prefix (file, "looks like a queue: ", row);
         fprintf (file, " (%s)\n", keys);
     }
-    if (proposal->whole && proposal->others > 0) {
-        s_print_prefix (file, "warning: the prefix ", row);
-        fprintf (file, " leaves out %s, of which %" PRIu64 " could move\n", keys, proposal->others);
+    if (others > 0) {
+        s_print_prefix (file, "warning: the exclusion of ", row);
+        fprintf (file, " leaves out %s, of which %" PRIu64 " could move\n", keys, others);
     }
     free (keys);
 }
@@ -51,13 +56,13 @@ static void s_print_advice (const key_census_t *census, FILE *file)
     for (const key_row_t *row; (row = key_table_next (&census->proposals, &position));)
         s_print_proposal (census, row, file);
     position = 0;
-    for (const key_row_t *row; (row = key_table_next (&census->proposals, &position));)
-        if (key_census_is_chosen (census, row))
-            s_print_prefix (file,
-                            chosen++ > 0 ? " --exclude "
-                                         : "To leave these keys in Redis, add to each command of "
-                                           "the move:\n  --exclude ",
-                            row);
+    for (const key_row_t *row; (row = key_table_next (&census->proposals, &position));) {
+        if (!key_census_is_chosen (census, row))
+            continue;
+        if (chosen++ == 0)
+            fputs ("To leave these keys in Redis, add to each command of the move:\n ", file);
+        s_print_prefix (file, key_census_is_exact (row) ? " --exclude-key " : " --exclude ", row);
+    }
     if (chosen > 0)
         fputc ('\n', file);
     uint64_t uncovered = key_census_uncovered (census);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
+#include "queue_names.h"
 #include "redis_look.h"
 #include "tools/common/print.h"
 #include "tools/common/redis_layout.h"
@@ -26,7 +27,8 @@ static bool s_check_links (redis_mirror_t *self)
 static void s_notice_lists (redis_mirror_t *self, const redis_page_t *theirs)
 {
     for (size_t i = 0; i < theirs->count; i++)
-        self->rules.shared = self->rules.shared || theirs->keys[i].unserved;
+        if (theirs->keys[i].unserved || queue_names_is_proof (&theirs->keys[i]))
+            self->rules.shared = true;
 }
 
 /* ---- writes ---- */
@@ -147,15 +149,15 @@ static void s_take_first (redis_mirror_t *self, redis_key_t *key, key_census_t *
     if (!key->unserved && !self->rules.replace)
         redis_move_refuse_target (move, "Redis", key);
     key_census_count (census, key);
-    if (key->refusal)
+    if (key->unserved) /* To exclude a list would end the care for the keys beside it. */
+        move_table_leave (&move->table, key);
+    else if (key->refusal) {
         key_census_keep (census, key, key->refusal);
-    else {
+        self->scan_due = true; /* That scan names it. */
+    } else {
         s_keep_long_name (self, key);
         move_table_note (&move->table, key);
     }
-    self->scan_due = self->scan_due || (key->refusal && !key->unserved); /* That scan names it. */
-    if (key->unserved)
-        move_table_leave (&move->table, key);
 }
 
 /*  Returns why the cluster's state of this key must not replace that of Redis, or NULL. */
@@ -191,9 +193,9 @@ static bool s_refuse_doubtful (redis_mirror_t *self, key_census_t *census)
         return !move->why;
     char *keys = print_count (count, "key");
     redis_move_fail (move, true,
-                     print_format ("nothing was written: Redis has lists or streams, and %s that "
-                                   "another client may need; add the options above, or choose the "
-                                   "application's keys with --prefix",
+                     print_format ("nothing was written: Redis has lists, streams or a queue, and "
+                                   "%s that another client may need; add the options above, or "
+                                   "choose the application's keys with --prefix",
                                    keys));
     free (keys);
     return false;
@@ -202,7 +204,7 @@ static bool s_refuse_doubtful (redis_mirror_t *self, key_census_t *census)
 static bool s_scan_first (redis_mirror_t *self)
 {
     redis_move_t *move = self->move;
-    key_census_t census = {0};
+    key_census_t census = {.cautious = true};
     redis_page_t page = {0};
     redis_move_begin_progress (move, "reading Redis");
     while (s_check_links (self) && redis_source_next (move->source, &page)) {

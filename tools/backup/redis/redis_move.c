@@ -29,6 +29,8 @@ const char *redis_move_check (const options_t *options)
     bool user = options_given (options, "--user"), password = options_given (options, "--password");
     if (!url && (options_given (options, "--live") || options_given (options, "--replace")))
         return "--live and --replace require --redis";
+    if (!url && options_given (options, "--exclude-key"))
+        return "--exclude-key requires --redis";
     if (options_given (options, "--tls-name") &&
         (!url || !bytes_begin (bytes_text (url), bytes_text ("rediss://"))))
         return "--tls-name requires --redis with a URL that begins with rediss://";
