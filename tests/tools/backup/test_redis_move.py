@@ -503,6 +503,17 @@ class SharedRedis(Sides):
                                  [b"2", b"2", b"2", None] if lists else [b"1", b"3", None, b"1"], said)
                 self.assertEqual(said.count("another client has changed it"), 4 * len(lists), said)
 
+    def test_what_another_client_changes_in_the_cluster(self):
+        self.redis("MSET", "changed", 1, "deleted", 1, "shortened", 1, "mended", 1)
+        mover = self.live("import", "--exclude", "own")
+        self.cluster.pipeline([("MSET", "changed", 2, "mended", 2, "own", 2), ("DEL", "deleted"), ("EXPIRE", "shortened", 900)])
+        mover.says("another client writes to the cluster")
+        self.redis("SET", "mended", 3)
+        self.cluster("SET", "new", 2)
+        said = mover.stop(REFUSED)
+        self.assertEqual(set(re.findall('"(.*)": another client has', said)), {"changed", "deleted", "shortened", "new"})
+        self.assertEqual(self.cluster("MGET", "changed", "mended", "new"), [b"2", b"3", b"2"])
+
     def test_a_large_key_keeps_its_members(self):
         self.redis("SADD", "crowd", *range(10001))
         self.assertIn("leave it out with --exclude", self.once("export", "--replace", status=REFUSED))

@@ -18,4 +18,5 @@ libtools_a_SOURCES += \
 	%D%/redis_move.c %D%/redis_move.h \
 	%D%/redis_source.c %D%/redis_source.h \
 	%D%/redis_target.c %D%/redis_target.h \
-	%D%/redis_verify.c %D%/redis_verify.h
+	%D%/redis_verify.c %D%/redis_verify.h \
+	%D%/stray_writes.c %D%/stray_writes.h

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "redis_listener.h"
+#include "stray_writes.h"
 
 #define IDLE_MS 500u        /* at most, because Redis may close a connection that is idle */
 #define PASS_PAUSE_MS 1000u /* between two rounds, if each is a pass */
@@ -11,6 +12,7 @@
 typedef struct {
     redis_move_t *move;
     redis_listener_t listener;
+    stray_writes_t strays;
     redis_page_t page;
     bool connected; /* Nothing has failed since the listener was opened. */
     bool pass_due;
@@ -191,6 +193,8 @@ static redis_round_t s_round (void *argument)
     redis_page_clear (&self->page);
     redis_round_t outcome =
         self->connected || s_connect (self) ? s_copy_changes (self) : REDIS_ROUND_FAILED;
+    if (outcome == REDIS_ROUND_WHOLE && !stray_writes_look (&self->strays))
+        outcome = REDIS_ROUND_FAILED;
     if (outcome == REDIS_ROUND_FAILED) {
         self->connected = false;
         self->pass_due = true;
@@ -200,7 +204,7 @@ static redis_round_t s_round (void *argument)
 
 command_exit_t live_import_run (redis_move_t *move)
 {
-    live_import_t self = {.move = move, .pass_due = true};
+    live_import_t self = {.move = move, .strays.move = move, .pass_due = true};
     move->shows_backlog = options_given (&move->options, "--live") > 0;
     if (options_given (&move->options, "--live") && move->reads_replica)
         command_say ("warning: this Redis is a replica, and may lack the last writes at the "
@@ -212,6 +216,7 @@ command_exit_t live_import_run (redis_move_t *move)
     if (result == COMMAND_DONE)
         result = redis_move_run (move, "import", s_round, &self);
     redis_listener_close (&self.listener);
+    stray_writes_clear (&self.strays);
     redis_page_clear (&self.page);
     return result;
 }

@@ -108,6 +108,14 @@ bool move_table_expects (move_table_t *self, const redis_key_t *theirs, uint64_t
            !theirs->refusal && !(left && left->flagged);
 }
 
+bool move_table_is_disturbed (const move_table_t *self, const redis_key_t *theirs, uint64_t now_ms)
+{
+    uint8_t room[LIMIT_KEY_BYTES];
+    const key_row_t *row = key_table_find (&self->copies, redis_key_stored (theirs, room));
+    return !(row && row->flagged && row->digest == UNKNOWN) &&
+           !s_is_as_noted (row, theirs, REDIS_KEY_SLACK_MS, now_ms);
+}
+
 /*  Judges a key of Redis that is not as it was noted. */
 static move_verdict_t s_judge_changed (const key_row_t *row, const redis_key_t *theirs,
                                        const move_rules_t *rules)

@@ -60,6 +60,8 @@ move_verdict_t move_table_judge (move_table_t *self, redis_key_t *ours, redis_ke
                                  const move_rules_t *rules, uint64_t now_ms);
 /*  Takes a key of the target. Returns true if it is as it was noted, and does not stay behind. */
 bool move_table_expects (move_table_t *self, const redis_key_t *theirs, uint64_t now_ms);
+/*  Takes a key of the target. Returns true if it is known not to be as it was noted. */
+bool move_table_is_disturbed (const move_table_t *self, const redis_key_t *theirs, uint64_t now_ms);
 /*  Notes that the target has this key now, or lacks it if it has no entries. */
 void move_table_note (move_table_t *self, const redis_key_t *key);
 /*  Notes whether the key stays behind. Returns true if it has a refusal that is new, and is not for
