@@ -1,9 +1,12 @@
 """real_redis.py - Debian's redis-server for a test, and a connection that keeps the types of replies."""
+import contextlib
 import os
+import select
 import shutil
 import socket
 import subprocess
 import tempfile
+import threading
 
 import harness
 
@@ -90,3 +93,38 @@ class RealRedis:
         case.addCleanup(self.process.wait)
         case.addCleanup(self.process.kill)
         harness.wait_for(lambda: listens(self.address), "Redis to listen", seconds=SECONDS)
+
+
+class Tap:
+    """Relays connections to a Redis. `before[BYTES]` runs once, before a request that has those bytes is passed on."""
+
+    def __init__(self, case, address):
+        self.target, self.before, self.open = address, {}, []
+        self.listener = case.enterContext(socket.create_server((address[0], 0)))
+        self.url = "redis://%s:%d" % self.listener.getsockname()
+        self.gate = threading.Lock()  # While the test holds it, no new connection is served.
+        threading.Thread(target=self.accept, daemon=True).start()
+
+    def accept(self):
+        with contextlib.suppress(OSError):
+            while True:
+                near = self.listener.accept()[0]
+                threading.Thread(target=self.carry, args=(near,), daemon=True).start()
+
+    def carry(self, near):
+        with self.gate:
+            self.open.append(near)
+        with contextlib.suppress(OSError), near, socket.create_connection(self.target) as far:
+            while data := (source := select.select([near, far], [], [])[0][0]).recv(1 << 20):
+                if source is near:
+                    for request in [one for one in self.before if one in data]:
+                        self.before.pop(request)()
+                (far if source is near else near).sendall(data)
+
+    @contextlib.contextmanager
+    def cut(self):
+        with self.gate:
+            while self.open:
+                with contextlib.suppress(OSError):
+                    self.open.pop().shutdown(socket.SHUT_RDWR)
+            yield

@@ -3,23 +3,19 @@
 
 The model is the source itself: after a move, the target has to show the same keys. A tap between the command and Redis makes
 each race happen at an exact point. REDIS_SERVER may name another Redis."""
-import contextlib
 import os
 import random
 import re
-import select
 import shlex
 import signal
-import socket
 import subprocess
 import tempfile
-import threading
 import unittest
 
 import harness
 from certificates import make_pair
 from commands import ABSENT, DONE, REFUSED, Ran, environment, start
-from real_redis import REDIS, SECONDS, RealRedis, Wire, encode, listens
+from real_redis import REDIS, SECONDS, RealRedis, Tap, Wire, encode, listens
 from redis_gateway import RedisGateway
 from sources import SOURCE
 
@@ -34,41 +30,6 @@ def contents(side):
 
 def advice(said):
     return shlex.split(re.search(r"\n  (--exclude.*)", said)[1])
-
-
-class Tap:
-    """Relays connections to a Redis. `before[BYTES]` runs once, before a request that has those bytes is passed on."""
-
-    def __init__(self, case, address):
-        self.target, self.before, self.open = address, {}, []
-        self.listener = case.enterContext(socket.create_server((address[0], 0)))
-        self.url = "redis://%s:%d" % self.listener.getsockname()
-        self.gate = threading.Lock()  # While the test holds it, no new connection is served.
-        threading.Thread(target=self.accept, daemon=True).start()
-
-    def accept(self):
-        with contextlib.suppress(OSError):
-            while True:
-                near = self.listener.accept()[0]
-                threading.Thread(target=self.carry, args=(near,), daemon=True).start()
-
-    def carry(self, near):
-        with self.gate:
-            self.open.append(near)
-        with contextlib.suppress(OSError), near, socket.create_connection(self.target) as far:
-            while data := (source := select.select([near, far], [], [])[0][0]).recv(1 << 20):
-                if source is near:
-                    for request in [one for one in self.before if one in data]:
-                        self.before.pop(request)()
-                (far if source is near else near).sendall(data)
-
-    @contextlib.contextmanager
-    def cut(self):
-        with self.gate:
-            while self.open:
-                with contextlib.suppress(OSError):
-                    self.open.pop().shutdown(socket.SHUT_RDWR)
-            yield
 
 
 class Mover:

@@ -1,6 +1,8 @@
 /*  stray_writes.c - see stray_writes.h. */
 #include "stray_writes.h"
 
+#include <stdlib.h>
+
 #include "messages/memory.h"
 
 #define EVERY_MS 1000u /* between two looks */
@@ -27,13 +29,14 @@ static int s_take_change (void *argument, bytes_t stored, const whole_key_t *rea
     redis_page_t page = {0};
     redis_key_t *key = redis_page_add_stored (&page, stored);
     redis_key_take_state (key, read);
-    if (s_is_stray (self, key)) {
-        if (self->keys.count == 0)
-            redis_move_name (self->move, key,
-                             "warning: another client writes to the cluster; if such keys differ "
-                             "at the end, the status is 3");
-        key_table_add (&self->keys, stored);
+    bool is_stray = s_is_stray (self, key);
+    if (is_stray && self->keys.count == 0) {
+        char *text = redis_move_describe (key, "another client writes to the cluster");
+        command_say ("warning: %s; if such keys differ at the end, the status is 3", text);
+        free (text);
     }
+    if (is_stray)
+        key_table_add (&self->keys, stored);
     redis_page_clear (&page);
     return 0;
 }

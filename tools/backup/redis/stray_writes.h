@@ -1,8 +1,8 @@
-/*  stray_writes.h - notices what other clients write to the selected keys of a live import's target.
+/*  stray_writes.h - notices what other clients write to the cluster during a live import.
  *
  *  A follower reads each key that changes in the cluster. One that is not as the import has left it
- *  is a *stray*. It may hold an acknowledged write of an application that has switched too early, so
- *  it is only named, and counts as refused.
+ *  is a *stray*. It may hold an acknowledged write of an application that has switched too early,
+ *  so it is only named, and counts as refused.
  *
  *  The follower begins after the first copy, which it would read all over again. It mends no gaps,
  *  because a listing of all keys would lengthen the switch.
