@@ -54,6 +54,7 @@ class TappedGateway:
         self.version = None  # that the node seems to run
         self.added = {}  # by op: further fields for the node
         self.answers = lambda request: None  # a status with which the test refuses the request
+        self.refusal = {}  # further fields of that reply
         self.relay = zmq.Context.instance().socket(zmq.ROUTER)
         case.addCleanup(self.relay.close, 0)
         self.relay.bind(endpoint)
@@ -77,7 +78,7 @@ class TappedGateway:
         for field in request.keys() & self.unknown:
             body = body.replace(field.encode(), field.upper().encode())
         if status := self.answers(request):
-            reply = harness.pack({"id": request["id"], "status": status, "message": "the test refuses it"})
+            reply = harness.pack({"id": request["id"], "status": status, "message": "the test refuses it", **self.refusal})
         else:
             self.node.send_frames(b"", body)
             reply = self.node.receive_body(SECONDS)

@@ -264,7 +264,8 @@ Test (backup_folder, each_moment_reads_a_day_of_keys_that_come_and_go)
                               .thinning_ms = UINT64_MAX};
     for (int again = 0; again < 2; again++) { /* The scrub reads the days before, and tells once. */
         upkeep.scrubbing_ms = 1;
-        upkeep.running = upkeep.damaged = false;
+        upkeep.running = false;
+        upkeep.damaged = false;
         backup_upkeep_step (&upkeep, &s_writer, s_now_ms, 0);
         cr_assert (upkeep.running && pthread_join (upkeep.thread, NULL) == 0);
         cr_assert (upkeep.damaged == !again && !upkeep.broken);

@@ -169,6 +169,14 @@ class SecondTry(ClusterCase):
                 tap(line)
             self.assertEqual({shown(request) for request in tap.requests}, set(DECIDED), line)
 
+    def test_a_script_writes_its_sum_if_an_older_member_refuses_increments(self):
+        def changes(request):
+            return [change["op"] for change in request.get("changes", ())]
+        tap = TappedGateway(self, self.cluster[0])
+        tap.answers, tap.refusal = lambda request: "unavailable" if "add" in changes(request) else None, {"reason": "older_member"}
+        self.assertEqual(tap("EVAL return(redis.call('INCR',KEYS[1])) 1 older"), 1)
+        self.assertEqual([op for request in tap.requests for op in changes(request)][-2:], ["add", "put"])
+
     def test_a_write_merges_if_others_defeat_it_until_the_time_out(self):
         tap = TappedGateway(self, self.cluster[0], "--timeout", "1000", merges=True)
         tap.answers = lambda request: "changed" if "if_unchanged" in request else None
