@@ -4,7 +4,7 @@
 #include "core/hash.h"
 #include "pings.h"
 
-#define BUSY_COUNT 8u           /* With fewer requests in progress, none is refused. */
+#define BUSY_COUNT 16u          /* With fewer requests in progress, none is refused. */
 #define WINDOW_US 1000000u      /* Older replies count half. */
 #define PING_US 50000u          /* From this wait on, owners are pinged at this interval. */
 #define TIMEOUT_MIN_US 500000u  /* A shorter time-out is a client's search for a fast node. */
@@ -12,15 +12,17 @@
 #define REPORTED_US 5000000u    /* likewise, for `status` */
 #define MANY_REQUESTS_COUNT 16u /* A client with so many in progress is refused before others. */
 
-/*  These are percentages of a request's time-out. */
+/*  The limits, of which three are percentages of a request's time-out. */
 typedef struct {
-    unsigned wait;       /* for the requests in progress */
-    unsigned wait_heavy; /* likewise, if many of them are the client's own */
-    unsigned delay;      /* in the queue of an owner */
+    unsigned wait;         /* for the requests in progress */
+    unsigned wait_heavy;   /* likewise, if many of them are the client's own */
+    unsigned delay;        /* in the queue of an owner */
+    uint64_t delay_min_us; /* It exceeds what pings.h makes of a pause. */
 } shares_t;
 
-static const shares_t s_begins = {.wait = 66, .wait_heavy = 66, .delay = 25};
-static const shares_t s_lasts = {.wait = 40, .wait_heavy = 33, .delay = 8};
+static const shares_t s_begins = {
+    .wait = 60, .wait_heavy = 60, .delay = 20, .delay_min_us = 200000};
+static const shares_t s_lasts = {.wait = 40, .wait_heavy = 33, .delay = 3};
 
 /*  Adds the time since the last call, if the node was busy in it. */
 static void s_count_time (overload_t *self, size_t unanswered, uint64_t now_us)
@@ -106,7 +108,9 @@ bool overload_refuses (coordinator_t *self, op_t op, const request_t *request, c
     uint64_t percent_us = (timeout_us > TIMEOUT_MIN_US ? timeout_us : TIMEOUT_MIN_US) / 100;
     const shares_t *shares = event->now_us < overload->until_us ? &s_lasts : &s_begins;
     unsigned share = event->asked >= MANY_REQUESTS_COUNT ? shares->wait_heavy : shares->wait;
-    uint64_t owner = s_find_queue (self, op, request, shares->delay * percent_us, effects);
+    uint64_t delay_us = shares->delay * percent_us;
+    delay_us = delay_us > shares->delay_min_us ? delay_us : shares->delay_min_us;
+    uint64_t owner = s_find_queue (self, op, request, delay_us, effects);
     if (owner == 0 || wait_us < share * percent_us)
         return false;
     overload->until_us = event->now_us + LASTS_US;

@@ -3,8 +3,9 @@
 
 #define REPEAT_MAX_US 250000u /* between two pings without an answer */
 #define RECENT_US 400000u     /* An older ping says nothing about a silence. */
-#define GAP_MAX_US 100000u    /* A longer time without any answer counts only so much as work. */
-#define ALIVE_US 250000u
+#define GAP_MAX_US 150000u    /* A longer time without any answer counts only so much as work. */
+#define BUSY_US 100000u       /* A replica counts as busy for so long after an answer, ... */
+#define ALIVE_US 250000u      /* ... and as alive for so long. */
 
 static uint64_t s_min (uint64_t one, uint64_t other)
 {
@@ -101,7 +102,7 @@ uint64_t pings_show_busy (const coordinator_t *self, uint64_t node, uint64_t sen
 {
     const pings_t *pings = s_find (self, node);
     bool busy = pings->heard_us > sent_us && pings->drained_us <= sent_us;
-    return busy ? pings->heard_us + GAP_MAX_US : 0;
+    return busy ? pings->heard_us + BUSY_US : 0;
 }
 
 uint64_t pings_delay_us (const coordinator_t *self, uint64_t node)
