@@ -14,7 +14,7 @@
 
 #define CONNECTION_BYTES 3u /* Each kind of client has another length. */
 #define SECOND_US UINT64_C (1000000)
-#define WORKERS_COUNT 16u /* for each node, while the capacity is measured */
+#define WORKERS_COUNT 32u /* for each node, while the capacity is measured */
 #define COUNTERS_COUNT 64u
 #define GOODPUT_PERCENT 70u
 #define LIGHT_PERCENT 30u
@@ -74,6 +74,8 @@ static void s_send_any (sim_t *sim)
     GIVE (request, &request, key, names_burst (number, key, sizeof key));
     if (kind < 2)
         GIVE (request, &request, value, bytes_text ("milk"));
+    if (self->closed)
+        GIVE (request, &request, timeout, LIMIT_TIMEOUT_MS);
     s_send (sim, &request,
             (uint32_t) scenario_between (&self->rng, self->first_node, sim->plan.nodes_count - 1));
 }
@@ -151,7 +153,7 @@ static bool s_status_names_overload (sim_t *sim)
 static void s_play_burst (sim_t *sim, uint64_t capacity)
 {
     burst_t *self = sim->burst;
-    uint64_t times = 2 + sim->plan.seed / 4 % 4, light = capacity * LIGHT_PERCENT / 100;
+    uint64_t times = 3 + sim->plan.seed / 4 % 3, light = capacity * LIGHT_PERCENT / 100;
     s_offer (sim, times * capacity, 4 * SECOND_US);
     s_count_from (self, 0);
     s_offer (sim, times * capacity, 4 * SECOND_US);

@@ -3,7 +3,7 @@
  *  Clients that wait for their replies measure the capacity. Then requests arrive as an open loop,
  *  whether or not earlier ones were answered. Checkers:
  *
- *  - `goodput`: under two to five times its capacity, the cluster completes 70 % of that capacity
+ *  - `goodput`: under three to five times its capacity, the cluster completes 70 % of that capacity
  *    in time, and `status` names the overload.
  *  - `recovers`: 5 s after the burst, a light load is served without a failure.
  *  - `no-overload`: nothing is refused beside one slow node, or while all flushes pause.
