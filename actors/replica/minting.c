@@ -8,6 +8,7 @@
 #include "core/key/changes.h"
 #include "core/hlc.h"
 #include "core/key/counter_mark.h"
+#include "core/key/delete_grace.h"
 #include "core/key/object_data.h"
 #include "core/key/witness.h"
 #include "key_limits.h"
@@ -299,8 +300,23 @@ void minting_settle (minting_t *minting)
     witness_settle (&minting->result);
 }
 
+/*  Notes the grace of a write that only deletes, and leaves none of the key that it has read. */
+static void s_note_grace (const replica_t *self, minting_t *minting)
+{
+    const mint_t *mint = minting->mint;
+    if (!mint->remove || !minting->changed)
+        return;
+    bool whole = mint->several ? changes_delete_key (&minting->changes) : mint->field.size == 0;
+    delete_grace_t grace = {.time_ms = s_time_ms (minting),
+                            .grace_ms = self->settings.grace_s * UINT64_C (1000),
+                            .key_ends_ms = minting->writer ? minting->writer->seen.ends_ms : 0};
+    if (whole || object_live (&minting->result) == 0)
+        delete_grace_note (&grace, &minting->local, &minting->result);
+}
+
 status_t minting_finish (replica_t *self, minting_t *minting, mint_reply_t *reply)
 {
+    s_note_grace (self, minting);
     s_describe (minting, reply);
     uint64_t kept_hlc = older_copy_kept_hlc (self->ring, minting->place.partition);
     if (minting->actor == 0 && older_copy_would_lose (&minting->local, &minting->result, kept_hlc))

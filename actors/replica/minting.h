@@ -42,8 +42,8 @@ status_t minting_begin (replica_t *self, minting_t *minting, key_writer_t *write
                         effects_t *effects);
 /*  Updates the witnesses of a result that has changed (core/key/witness.h). */
 void minting_settle (minting_t *minting);
-/*  Updates the notes in the result (lifetime_hand_down), and the reply's lifetime and marks.
- *  Returns STATUS_OK if the result may be stored (key_limits.h, older_copy.h). */
+/*  Updates the notes in the result (lifetime_hand_down, delete_grace.h), and the reply's lifetime
+ *  and marks. Returns STATUS_OK if the result may be stored (key_limits.h, older_copy.h). */
 status_t minting_finish (replica_t *self, minting_t *minting, mint_reply_t *reply);
 
 /*  Returns true if the key has fields. A put of its own value then keeps the expiry time. */

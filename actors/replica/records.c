@@ -6,6 +6,7 @@
 
 #include "messages/memory.h"
 #include "core/key/counter_fold.h"
+#include "core/key/delete_grace.h"
 #include "core/hash.h"
 #include "core/key/key_expiry.h"
 #include "core/key/object_codec.h"
@@ -139,12 +140,15 @@ static uint64_t s_lived_until_ms (records_t *self, place_t place, const stored_t
 }
 
 /*  Makes a tombstone brief if it may be, and dates it or an expiring key by its last change. */
-static void s_date_death (records_t *self, place_t place, const stored_t *before, uint64_t wall_ms,
-                          stored_t *record)
+static void s_date_death (records_t *self, place_t place, const stored_t *before,
+                          const object_t *object, uint64_t wall_ms, stored_t *record)
 {
     uint64_t until_ms = record->live == 0 && self->brief_ms > 0
                             ? s_lived_until_ms (self, place, before, record)
                             : UINT64_MAX;
+    uint64_t owed_ms =
+        until_ms < UINT64_MAX ? delete_grace_until_ms (object, wall_ms + self->brief_ms) : 0;
+    until_ms = owed_ms > until_ms ? owed_ms : until_ms;
     if (until_ms <= wall_ms + self->brief_ms) {
         record->flags |= RECORD_KEY_ENDS;
         record->seen_ms = until_ms;
@@ -173,7 +177,7 @@ int records_save_as (records_t *self, place_t place, const object_t *object, enc
         record.live = before->live;
         record.seen_ms = before->seen_ms;
     }
-    s_date_death (self, place, before, wall_ms, &record);
+    s_date_death (self, place, before, object, wall_ms, &record);
     record_head (&record, self->buffer.data);
     bool vote = encoding->unchanged || change_log_is_vote (&self->changes, before, object);
     int rc = s_write (self, place, &record, existed ? before : NULL);

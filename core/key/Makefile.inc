@@ -11,6 +11,7 @@ libcore_a_SOURCES += \
 	%D%/counter_span.c %D%/counter_span.h \
 	%D%/counter_ticket.c %D%/counter_ticket.h \
 	%D%/decider.c %D%/decider.h \
+	%D%/delete_grace.c %D%/delete_grace.h \
 	%D%/expired_part.c %D%/expired_part.h \
 	%D%/field_index.c %D%/field_index.h \
 	%D%/field_map.c %D%/field_map.h \

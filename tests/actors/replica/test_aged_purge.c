@@ -433,3 +433,47 @@ Test (aged_purge, purges_go_on_while_the_purged_promise_is_ahead_of_the_clocks)
     cr_assert (above_us > ahead_us + 3 && above_us < ahead_us + 10000, "the clocks can catch up");
     rig_close (&rig);
 }
+
+/*  Deletes the value of s_put here. The client has read the expiry time `read_ms`, or 0. */
+static void s_log_out (rig_t *rig, uint64_t read_ms)
+{
+    message_t *message = rig_mint (rig, "", &(context_t){.vv = {&(dot_t){7, 2}, 1}});
+    message->mint.remove = true;
+    message->mint.key_ends = read_ms;
+    rig_ask (rig, message);
+    drive_kind (&rig->drive, EVENT_DRAINED);
+}
+
+/*  Another home, which has missed that delete, puts a value for a second. It is then removed. */
+static void s_reuse (rig_t *rig)
+{
+    sibling_t guest = {.dot = {8, 1}, .ends = rig->drive.wall_ms + 1000};
+    object_t object = {.context.vv = {&guest.dot, 1}, .siblings = {&guest, 1}};
+    s_send (rig, object_encode (&object), false);
+    s_send (rig, object_encode (&(object_t){.context = object.context}), false);
+}
+
+Test (aged_purge, a_delete_keeps_its_grace_when_the_key_is_briefly_reused)
+{
+    static const struct {
+        uint64_t lives_s, read_s, stays_s;
+    } rows[] = {{3600, 0, 3600},
+                {UINT64_C (14) * DAY_S, 0, DAY_S},
+                {NEVER, 0, DAY_S},
+                {NEVER, 600, 600}, /* This owner has missed the expiry time. */
+                {30, 0, 1}};       /* A tombstone outlasts that anyway. */
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        rig_t rig;
+        s_open (&rig);
+        sibling_t value = {.dot = {7, 2}};
+        object_t lasting = {.context.vv = {&value.dot, 1}, .siblings = {&value, 1}};
+        if (rows[i].lives_s == NEVER)
+            s_send (&rig, object_encode (&lasting), false);
+        else
+            s_put (&rig, 2, (int64_t) rows[i].lives_s);
+        s_log_out (&rig, rows[i].read_s > 0 ? rig.drive.wall_ms + rows[i].read_s * 1000 : 0);
+        s_reuse (&rig);
+        s_expect_due (&rig, rows[i].stays_s + AGE_S);
+        rig_close (&rig);
+    }
+}

@@ -1,0 +1,29 @@
+/*  delete_grace.h - lets a state remember how long its deletes need their tombstone.
+ *
+ *  A tombstone that has replaced short-lived values is purged soon (actors/replica/records.h). But
+ *  the key may have had a long-lived value, whose delete came just before them. An old copy of that
+ *  value would then return. So a delete notes when its values would have expired.
+ *
+ *  The time is the counter of one fixed actor in the context. So every write and merge keeps the
+ *  latest, also on nodes of 0.7.0. The entry has the form of a witness's (witness.h), which floors
+ *  ignore. It covers no version.
+ */
+#ifndef CARTWHEEL_DELETE_GRACE_H
+#define CARTWHEEL_DELETE_GRACE_H
+
+#include "object.h"
+
+typedef struct {
+    uint64_t time_ms;     /* of the delete, since 1970 */
+    uint64_t grace_ms;    /* `delete/grace`: no later time is noted than this far ahead */
+    uint64_t key_ends_ms; /* the key's expiry time as the client has read it, or 0 */
+} delete_grace_t;
+
+/*  Notes the last expiry time of the versions that a delete has removed from `local`. A time within
+ *  LIMIT_PURGE_AGE_MS is left out, because no tombstone is purged sooner. */
+void delete_grace_note (const delete_grace_t *self, const object_t *local, object_t *result);
+
+/*  Returns the noted time in ms since 1970, or 0. It is at most `max_ms`. */
+uint64_t delete_grace_until_ms (const object_t *object, uint64_t max_ms);
+
+#endif
