@@ -20,6 +20,7 @@
     REASON (OLDER_MEMBER, older_member, UNAVAILABLE)             \
     REASON (UNKNOWN_TOKEN, unknown_token, FORBIDDEN)             \
     REASON (NO_SUCH_MEMBER, no_such_member, BAD_REQUEST)         \
+    REASON (PUT_ID_USED, put_id_used, BAD_REQUEST)               \
     REASON (SIBLINGS_LIMIT, siblings_limit, TOO_MANY_SIBLINGS)   \
     REASON (OVERSIZED_WRITE, oversized_write, TOO_LARGE)
 

@@ -19,8 +19,7 @@ void repeats_describe (const coordinator_t *self, operation_t *operation,
     repeats->wanted |= repeats->again;
     mint->state_wanted |= repeats->wanted;
     /* The time of a repeated put's first try is not known, so it gets the earliest time, 1. */
-    if (mint->several || mint->field.size > 0)
-        mint->begun_ms = repeats->wanted ? 1 : repeats->begun_ms;
+    mint->begun_ms = repeats->wanted ? 1 : repeats->begun_ms;
 }
 
 bool repeats_witness (coordinator_t *self, operation_t *operation)

@@ -212,6 +212,12 @@ bool reply_overloaded (coordinator_t *self, operation_t *operation, effects_t *e
 void reply_unminted (coordinator_t *self, operation_t *operation, status_t status,
                      effects_t *effects)
 {
+    if (status == STATUS_BAD_REQUEST) { /* A home has no other cause for it. */
+        reply_failure_for (self, operation, effects, REASON_PUT_ID_USED,
+                           "put_id: a value with this put_id was removed, so nothing was stored; "
+                           "give a new write a new put_id, and a resend `again`");
+        return;
+    }
     const char *text = "no owner of this key can accept the write; try again later";
     bool fields = operation->field.size > 0 || (operation->write.several && operation->seen.fields);
     if (status == STATUS_TOO_MANY_SIBLINGS && fields)

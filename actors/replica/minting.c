@@ -292,6 +292,13 @@ static void s_describe (minting_t *minting, mint_reply_t *reply)
     reply->key_since = writer->seen.since < reply->hlc ? writer->seen.since : reply->hlc;
 }
 
+bool minting_reuses_id (const minting_t *minting)
+{
+    const mint_t *mint = minting->mint;
+    bool first = !minting->again && (mint->add || mint->begun_ms > 1);
+    return first && minting->changed && witness_drops (&minting->result, mint->put_id);
+}
+
 void minting_settle (minting_t *minting)
 {
     const mint_t *mint = minting->mint;

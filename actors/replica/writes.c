@@ -197,6 +197,8 @@ static status_t s_finish (replica_t *self, const message_t *message, minting_t *
     const mint_t *mint = minting->mint;
     bool wanted = mint->state_wanted || s_is_dual (self, minting->place, mint->slot, mint->hint);
     bytes_t state = bytes_view (NULL, 0);
+    if (minting_reuses_id (minting))
+        return STATUS_BAD_REQUEST;
     if (minting->changed)
         minting_settle (minting);
     status_t status = minting_finish (self, minting, &reply->mint_reply);

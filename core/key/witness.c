@@ -98,6 +98,21 @@ static bool s_knows_any (const context_t *context)
     return knows;
 }
 
+bool witness_drops (const object_t *object, bytes_t put_id)
+{
+    if (!s_knows_any (&object->context))
+        return false;
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        const sibling_t *value = &object->siblings.items[i];
+        if (!witness_applies (value) || !bytes_equal (value->put_id, put_id))
+            continue;
+        dot_t dot = witness_dot (put_id, value->field);
+        if (context_covers_in (&object->context, value->field, dot) && !object_at (object, dot))
+            return true;
+    }
+    return false;
+}
+
 void witness_filter (object_t *object)
 {
     if (s_knows_any (&object->context))

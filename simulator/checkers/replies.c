@@ -73,6 +73,23 @@ static unsigned s_permitted (const sim_t *sim, const call_t *attempt)
     return permitted;
 }
 
+/*  A first try that arrives after its own resend may find that value removed. */
+static bool s_was_overtaken (const sim_t *sim, const call_t *attempt, bytes_t frame)
+{
+    error_reply_t head;
+    if (attempt->op != OP_PUT && attempt->op != OP_WRITE)
+        return false;
+    bool resent =
+        attempt->shop_write > 0
+            ? sim->shop[attempt->key].writes[attempt->shop_write - 1].sent > 1
+            : attempt->change != NO_CHANGE && sim->history.changes[attempt->change].sent > 1;
+    if (!resent || codec_decode (&error_reply_schema, frame, &head, NULL) != 0)
+        return false;
+    bool used = reason_find (head.reason) == REASON_PUT_ID_USED;
+    codec_clear (&error_reply_schema, &head);
+    return used;
+}
+
 /*  Checks that a node has not answered `unavailable` only because it has just started, and still
  *  lacks its ring. */
 static void s_judge_start (sim_t *sim, uint32_t index)
@@ -147,7 +164,7 @@ static void s_judge_available (sim_t *sim, uint32_t index, status_t status)
                   QUIET_US / 1000000);
 }
 
-static void s_judge_status (sim_t *sim, uint32_t index, status_t status)
+static void s_judge_status (sim_t *sim, uint32_t index, bytes_t frame, status_t status)
 {
     const call_t *attempt = &sim->history.attempts[index];
     const settings_t *settings = &sim->plan.settings;
@@ -166,7 +183,7 @@ static void s_judge_status (sim_t *sim, uint32_t index, status_t status)
                   index + 1, op, status_name (status));
     if (status == STATUS_INTERNAL
             ? !attempt->bad_disk && !excuses_bad_disk (sim, attempt->key, attempt->sent_us)
-            : !(s_permitted (sim, attempt) >> status & 1))
+            : !(s_permitted (sim, attempt) >> status & 1) && !s_was_overtaken (sim, attempt, frame))
         sim_fail (sim, "contract", "attempt %u, a %s, was answered %s", index + 1, op,
                   status_name (status));
     unsigned failures =
@@ -489,7 +506,7 @@ void replies_check (sim_t *sim, uint32_t index, bytes_t frame)
     sim->score.statuses[status]++;
     open_regions_observe (sim, &sim->history.attempts[index]);
     s_judge_head (sim, index, frame, status);
-    s_judge_status (sim, index, status);
+    s_judge_status (sim, index, frame, status);
     if (sim->failed || attempt->expects != STATUS_OK)
         return;
     s_judge_available (sim, index, status);

@@ -38,6 +38,24 @@ class Resends(Case):
         self.assertEqual(self.command("import", file).status, 0)
         self.assertEqual(len(self.do("get", "cart", fields=True)["fields"]), FIELDS, "an import revives")
 
+    def test_a_new_write_with_the_put_id_of_a_deleted_value_is_stored_or_refused(self):
+        self.begin(1, n=1, r=1, w=1)
+        changes = [{"op": "put", "field": "new", "value": b"v"}]
+        for key, op, write in (("own", "put", {"value": b"v"}), ("field", "put", {"field": "f", "value": b"v"}),
+                               ("several", "write", {"changes": changes})):
+            write["put_id"] = os.urandom(16)
+            self.do(op, key, **write)
+            stale = self.do("get", key, fields=True)["context"]
+            self.do("delete", key, context=stale)
+            for more in ({}, {"context": stale}):
+                refusal = ask(self.nodes[0], 30, op=op, key=key, **write, **more)
+                self.assertEqual((refusal["status"], refusal.get("reason")), ("bad_request", "put_id_used"), key)
+            self.do(op, key, again=True, **write)
+            read = self.do("get", key, fields=True)
+            self.assertEqual(read["status"], "not_found", key)
+            self.do(op, key, context=read["context"], **write)
+            self.assertEqual(self.do("get", key, fields=True)["status"], "ok", key)
+
     def test_a_delete_holds_against_a_resend_that_waits_in_a_hint(self):
         self.begin(2, n=1, r=1, w=1)
         fallback, owner = self.nodes[0], self.nodes[1]

@@ -13,6 +13,7 @@ STATUS_OF = {
     "older_member": "unavailable",
     "unknown_token": "forbidden",
     "no_such_member": "bad_request",
+    "put_id_used": "bad_request",
     "siblings_limit": "too_many_siblings",
     "oversized_write": "too_large",
 }

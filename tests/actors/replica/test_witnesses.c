@@ -181,3 +181,23 @@ Test (witnesses, a_resend_over_a_read_of_its_first_try_is_not_lost)
         s_close (&rig, &seen);
     }
 }
+
+Test (witnesses, a_first_try_with_the_put_id_of_a_deleted_value_is_refused)
+{
+    rig_t rig;
+    rig_open (&rig, DURABILITY_BATCH);
+    s_put (&rig, FIRST, &NOTHING, rig.drive.wall_ms);
+    s_remove (&rig, MEMBER, NULL, 0);
+    message_t *message = rig_mint (&rig, "", &NOTHING);
+    message->mint.field = MEMBER;
+    message->mint.put_id = FIRST;
+    message->mint.begun_ms = rig.drive.wall_ms;
+    rig_refused (&rig, message, STATUS_BAD_REQUEST);
+    s_put (&rig, FIRST, &NOTHING, 1);
+    cr_assert_eq (rig_siblings (&rig), 0, "a resend is confirmed, and stays deleted");
+    context_t seen;
+    s_read (&rig, &seen);
+    s_put (&rig, FIRST, &seen, rig.drive.wall_ms);
+    cr_assert_eq (rig_siblings (&rig), 1, "its client has seen the delete");
+    s_close (&rig, &seen);
+}

@@ -168,6 +168,15 @@ static void s_shortened (task_t *task)
 static void s_start_write (exchange_t *self);
 static void s_start_judging (exchange_t *self);
 
+/*  Returns true if the value of this write's first try was removed since. A write that has just
+ *  read the key as absent is a new one. */
+static bool s_is_late_resend (const exchange_t *self)
+{
+    return self->named && self->replace.context.size == 0 &&
+           reason_for (self->order.reason, (status_t) self->order.call.status) ==
+               REASON_PUT_ID_USED;
+}
+
 static void s_written (order_t *order)
 {
     exchange_t *self = (exchange_t *) order;
@@ -182,6 +191,9 @@ static void s_written (order_t *order)
         s_start_judging (self);
     else if (replace->phase == REPLACE_HELD)
         s_start_write (self);
+    else if (s_is_late_resend (self))
+        s_confirm (self, tag_holds (call->options.context.size) ? call->options.context
+                                                                : (cw_bytes_t){0});
     else if (call->status != CW_OK)
         exchange_fail (self, call->status, order->why);
     else if (tag_holds (call->result.context.size))

@@ -194,6 +194,15 @@ class Resends(GatewayCase):
             for code in (204, 404):
                 self.expect(code, "DELETE", path, Idempotency_Key="order 19")
 
+    def test_with_a_tag_after_a_delete(self):
+        tag = self.expect(201, "PUT", "/keys/deleted", "old")[0]
+        self.resend(204, "PUT", "/keys/deleted", "first", If_Match=tag)
+        self.expect(204, "DELETE", "/keys/deleted")
+        self.resend(204, "PUT", "/keys/deleted", "first", If_Match=tag)
+        self.expect(404, "GET", "/keys/deleted")
+        self.resend(201, "PUT", "/keys/deleted", "first")
+        self.assertEqual(self.values(b"deleted"), [b"first"])
+
     def test_after_the_end_of_the_key(self):
         self.resend(201, "PUT", "/keys/ended?field=f", "first")
         self.ok("expire", key=b"ended", ttl_ms=1)
