@@ -95,7 +95,8 @@ export type Merge = (siblings: Buffer[]) => Bytes | null | undefined | Promise<B
 
 export interface Options {
   /** Limits the whole call, with all retries, from the moment it leaves the client's queue. The
-   *  default is the client's. A reply that arrives while the event loop is blocked still counts. */
+   *  default is the client's. A reply that arrives while the event loop is blocked still counts.
+   *  A call of a batch that has overloaded the nodes returns to the queue, and gets that time back. */
   timeout?: Numeric;
   /** Only owners count towards the quorum, no fallbacks. */
   strict?: boolean;

@@ -84,7 +84,7 @@ const seenBy = ({ r, strict, quorum, field, keepTtl }) =>
 
 /*  The time-out of a request whose call has its turn already. */
 class TimeLeft {
-  constructor (ms) { this.ms = ms; }
+  constructor (ms, turn) { Object.assign(this, { ms, turn }); }
   valueOf () { return this.ms; }
 }
 
@@ -116,7 +116,7 @@ class Call {
     if (request.if_unchanged && request.put_id) this.#doubtful = request.again || nodes.isInDoubt(request.put_id);
   }
 
-  async run () {
+  async run (turn) {
     let deadline = now() + this.#timeout;
     const reach = this.#nodes.reach;
     const share = this.#timeout / (Math.min(reach, SHARES) + this.#write);
@@ -140,7 +140,9 @@ class Call {
       // A node that starts holds a request for most of the try. The call then goes on.
       const held = 2 * now() > time + until && now() < deadline - LEFT_MS;
       if (reply && this.#take(reply, link, brief, held, { began: time, until })) return reply;
-      if (reply ? LATE.has(this.#status) : sent && link.silent) this.#turns.timedOut(time);
+      const late = reply ? LATE.has(this.#status) : sent && link.silent;
+      if (late) this.#turns.timedOut(time);
+      if (late || reply?.status === "overloaded") deadline += await this.#turns.waitToResend(turn, time);
       if (denied) { // A new token may not have reached this node yet, so the others are tried.
         this.#status = "forbidden";
         this.#reason = "unknown_token";
@@ -306,7 +308,7 @@ export class Client {
       const began = now();
       return run(() => {
         const left = began + turn.waited + ms - now();
-        if (left > 0) return new TimeLeft(Math.max(left, 1));
+        if (left > 0) return new TimeLeft(Math.max(left, 1), turn);
         throw new CartwheelError("timeout", "the time limit passed before the write was sent; nothing was changed");
       }, (result) => this.#turns.lend(turn, result));
     });
@@ -473,22 +475,22 @@ export class Client {
   /*  An add has one turn for all its requests. So any number of adds may begin at once. */
   #count (request, timeout) {
     const ms = this.#checked(timeout);
-    return this.#send(request, ms, () => this.#withTicket(request, ms));
+    return this.#send(request, ms, (turn) => this.#withTicket(request, ms, turn));
   }
 
   /*  Gets a ticket, then sends an add or a `write` with it until the outcome is known. If the
    *  ticket is void or its node is unreachable, gets a new one, unless a try is in doubt. */
-  async #withTicket (request, timeout) {
+  async #withTicket (request, timeout, turn) {
     let ticket = await this.#nodes.first(this.#nodes.homes(request.key)).takeTicket(request.key);
     const deadline = now() + timeout;
-    const left = () => Math.max(deadline - now(), 1);
+    const left = () => Math.max(deadline + turn.waited - now(), 1);
     for (let doubtful = false, ms = SHED_MS; ; ms *= 2) {
       try {
-        ticket ??= (await this.#call(ticketRequest(request), left())).ticket;
-        return await this.#call({ ...request, ticket, [KEEP]: true }, left());
+        ticket ??= (await this.#call(ticketRequest(request), left(), turn)).ticket;
+        return await this.#call({ ...request, ticket, [KEEP]: true }, left(), turn);
       } catch (error) {
         doubtful ||= error.status === "unknown" && ticket !== undefined;
-        if (!OPEN.has(error.status) || (doubtful && error[VOID]) || now() + 2 * ms >= deadline) {
+        if (!OPEN.has(error.status) || (doubtful && error[VOID]) || 2 * ms >= left()) {
           if (!doubtful) throw error;
           throw new CartwheelError("unknown", "the add was counted once or not at all, and no node can say which; do not add it again");
         }
@@ -563,11 +565,11 @@ export class Client {
   }
 
   /*  Runs one request with all its tries. */
-  #call (request, timeout) { return new Call(this.#nodes, this.#turns, request, Number(timeout)).run(); }
+  #call (request, timeout, turn) { return new Call(this.#nodes, this.#turns, request, Number(timeout)).run(turn); }
 
   /*  Waits for room in the window, then runs the request. */
-  #send (request, timeout, run = () => this.#call(request, timeout)) {
-    if (timeout instanceof TimeLeft) return run();
+  #send (request, timeout, run = (turn) => this.#call(request, timeout, turn)) {
+    if (timeout instanceof TimeLeft) return run(timeout.turn);
     const turn = { sends: weightOf(request), reads: request.op === "get", key: request.key, writes: "key" in request && !READS.has(request.op) };
     return this.#turns.hold(turn, HOPELESS * timeout, run);
   }

@@ -55,6 +55,8 @@ export class Turns {
   #heardAt = -Infinity; // when any node last replied
   #waiting = new Queue();
   #byKey = new Map(); // a Queue for each key with waiting calls
+  #resends = []; // calls that have begun, and wait for room again
+  #servedAt = -Infinity;
   #passes = 0;
   #patience;
   #timer = null;
@@ -74,7 +76,7 @@ export class Turns {
    *  if the call must wait. If that is rejected, the call has no place to release. */
   take (turn) {
     turn.since = now();
-    if (this.#hasRoom && !this.#waiting.oldest) return this.#begin(turn);
+    if (this.#hasRoom && this.#resends.length === 0 && !this.#waiting.oldest) return this.#begin(turn);
     return new Promise((resolve, reject) => {
       const waiter = { turn, resolve, reject, name: turn.key?.toString("latin1") ?? "", left: false };
       if (!this.#byKey.has(waiter.name)) this.#byKey.set(waiter.name, new Queue());
@@ -119,6 +121,11 @@ export class Turns {
   end (turn) {
     this.#flying--;
     this.#bytes = this.#flying > 0 ? this.#bytes - turn.weight : 0;
+    while (this.#hasRoom && this.#resends.length > 0) {
+      const next = this.#resends.shift();
+      this.#begin(next.turn);
+      next.resolve();
+    }
     while (this.#hasRoom && this.#waiting.oldest) {
       const next = this.#choose();
       this.#remove(next);
@@ -154,11 +161,26 @@ export class Turns {
     return value;
   }
 
+  /*  If a try has failed because too many were in flight, waits for room again. While other calls
+   *  are served, neither the try nor that wait counts: returns their time, as added to `waited`. */
+  async waitToResend (turn, beganAt) {
+    const isFrozen = 2 * this.#heardAt < beganAt + now(); // Then the call must go on to another node.
+    if (isFrozen || (this.#resends.length === 0 && this.#flying <= this.#window)) return 0;
+    await new Promise((resolve) => {
+      this.#resends.push({ turn, resolve });
+      this.end(turn);
+    });
+    const ms = this.#servedAt > beganAt ? now() - beganAt : 0;
+    turn.waited += ms;
+    return ms;
+  }
+
   heard () { this.#heardAt = now(); }
 
   /*  Records a successful try: the bytes of its request and reply, and the share of its time that
    *  it has used. */
   served (bytes, share = 0) {
+    this.#servedAt = now();
     this.#usual += (bytes - this.#usual) / LATELY;
     const step = share <= 1 / 4 ? 1 : share <= 1 / 2 ? 1 / 8 : 0;
     this.#window = Math.min(this.#window + Math.max(step, 1 / this.#window), IN_FLIGHT);

@@ -214,7 +214,7 @@ class Call:
         link, tries, pause = self.nodes.first(self.homes, now), 0, SHED
         self.nodes.traffic.requests += 1
         asked: Set[Link] = set()
-        margin = min(RETRY, share / 2)
+        margin, waited = min(RETRY, share / 2), self.nodes.waited
         while now + (0 if self.status == "no_node" else margin) < deadline:
             if self.nodes.closed:
                 raise CartwheelError("unknown" if self.doubtful else "no_node", "the client was closed")
@@ -228,6 +228,7 @@ class Call:
             if self.size < LARGE or (yield from self.fits(Try(link, {"op": "ping"}, min(until, now + patience), until, weight=self.size))):
                 one = Try(link, self.next_request(), min(until, time.monotonic() + patience), until, weight=self.size)
                 answer = yield from self.nodes.discovery.exchange(one, suits(self.request))
+            deadline, waited = deadline + self.nodes.waited - waited, self.nodes.waited
             self.sent |= answer.sent
             self.doubtful |= self.write and answer.sent and answer.reply is None
             # A node that starts holds a request for most of the try. The call then goes on.
@@ -453,9 +454,9 @@ def _counted(nodes: Nodes, request: Map, timeout: float, began: float = math.inf
         void = False
         try:
             if ticket is None:
-                left = max(deadline - time.monotonic(), 0.001)
+                left = max(deadline + nodes.waited - time.monotonic(), 0.001)
                 ticket = (yield from ask(nodes, ticket_request(request), left, queued))["ticket"]
-            left = max(deadline - time.monotonic(), 0.001)
+            left = max(deadline + nodes.waited - time.monotonic(), 0.001)
             call = Call(nodes, {**request, "ticket": ticket}, left)
             try:
                 found = yield from call.steps()
@@ -464,7 +465,7 @@ def _counted(nodes: Nodes, request: Map, timeout: float, began: float = math.inf
         except CartwheelError as error:
             doubtful |= error.status == "unknown" and ticket is not None
             until = time.monotonic() + pause
-            if error.status not in OPEN or (doubtful and void) or until + pause >= deadline:
+            if error.status not in OPEN or (doubtful and void) or until + pause >= deadline + nodes.waited:
                 if doubtful:
                     raise unknown_add() from None
                 raise
@@ -488,7 +489,7 @@ def update(nodes: Nodes, get: Map, put: Map, merge: Merge, timeout: float, began
     wrote: Optional[Reply] = None
 
     def left() -> float:
-        seconds = deadline - time.monotonic()
+        seconds = deadline + nodes.waited - time.monotonic()
         if seconds <= 0:
             raise CartwheelError("timeout", "the time limit passed before the write was sent; nothing was stored")
         return seconds

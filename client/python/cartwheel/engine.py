@@ -11,7 +11,8 @@ import heapq
 import itertools
 import math
 import time
-from typing import Any, Callable, Dict, List, Optional, Set, Tuple
+from collections import deque
+from typing import Any, Callable, Deque, Dict, List, Optional, Set, Tuple
 
 import zmq
 
@@ -19,7 +20,7 @@ from .calls import CartwheelError, Steps
 from .diagnosis import DELAY
 from .link import Answer, Link, Own, Try, lacks_descriptors
 from .nodes import Nodes
-from .turns import Place, Turns
+from .turns import BUSY, Place, Turns
 
 IN_FLIGHT_BYTES = 4 << 20  # limit of the bytes of the values in flight
 PASSES = 64         # limit of passes in one step, so that a flood cannot delay time-outs
@@ -43,6 +44,7 @@ class Flight:
         self.steps, self.done = steps, done
         self.attempt: Optional[Try] = None
         self.weight = 0
+        self.waited = 0.0  # as in Nodes
         self.ended = False
 
 
@@ -58,6 +60,7 @@ class Engine:
         self._links: Dict[Link, None] = {}  # those with a socket
         self.queue_timeout = math.inf  # seconds that a call may wait for its turn
         self._turns: Turns[Flight] = Turns()
+        self._resends: Deque[Tuple[Flight, Answer, float]] = deque()  # with the start of the failed try
         self._flying: Set[Flight] = set()
         self._bytes = 0  # bytes of the calls in _flying
         self._times: List[Tuple[float, int, Try, bytes]] = []
@@ -66,7 +69,7 @@ class Engine:
     def begin(self, steps: Steps[Any], done: Done, key: bytes = b"", writes: bool = False) -> Flight:
         """Starts a call, or lets it wait. `key` and `writes` say which calls it must not pass."""
         flight = Flight(steps, done)
-        if self.has_room() and not self._turns:
+        if self.has_room() and not self._turns and not self._resends:
             self._flying.add(flight)
             self._resume(flight, None)
         else:
@@ -125,6 +128,7 @@ class Engine:
             self._context = None
         self._links, self._times = {}, []
         self._turns, self._flying, self._bytes = Turns(), set(), 0
+        self._resends = deque()
         self.nodes.renew()
 
     # ---- calls ----
@@ -132,6 +136,14 @@ class Engine:
     def _take_off(self) -> bool:
         """Starts queued calls while there is room. Returns whether it started any."""
         began = False
+        while self._resends and self.has_room():
+            flight, answer, since = self._resends.popleft()
+            if not flight.ended:
+                if self._turns.served > since:
+                    flight.waited += time.monotonic() - since
+                self._flying.add(flight)
+                self._resume(flight, answer)
+                began = True
         while self._turns and self.has_room():
             flight = self._turns.pop(time.monotonic())
             self._flying.add(flight)
@@ -147,7 +159,7 @@ class Engine:
 
     def _resume(self, flight: Flight, answer: Optional[Answer]) -> None:
         link = flight.attempt.link if flight.attempt is not None else None
-        flight.attempt = None
+        flight.attempt, self.nodes.waited = None, flight.waited
         try:
             attempt = flight.steps.send(answer)  # type: ignore[arg-type]
         except StopIteration as end:
@@ -166,7 +178,9 @@ class Engine:
 
     def _launch(self, steps: Steps[None]) -> None:
         """Starts a request that no call waits for."""
+        waited = self.nodes.waited  # A call's own steps may be running.
         self._resume(Flight(steps, _raise), None)
+        self.nodes.waited = waited
 
     def _end(self, flight: Flight, result: Any, error: Optional[BaseException]) -> None:
         flight.ended = True
@@ -227,10 +241,23 @@ class Engine:
         if attempt.flight.attempt is attempt:
             self._resume(attempt.flight, answer)
 
-    def _measure(self, attempt: Try, status: object) -> None:
-        """Lets the window follow a try of concurrent calls. many.py has a window of its own."""
-        if self.nodes.insist and attempt.flight in self._flying:
-            self._turns.take(status, attempt.sent_ms / 1000, attempt.until, time.monotonic(), len(self._flying))
+    def _conclude(self, attempt: Try, answer: Answer) -> None:
+        """Works like `_answer`, and lets the window follow. many.py has a window of its own.
+
+        If a try has failed because too many were in flight, its call waits for room again. While
+        other calls are served, neither the try nor that wait counts against its time-out."""
+        flight, began = attempt.flight, attempt.sent_ms / 1000
+        if self.nodes.insist and answer.sent and flight in self._flying and flight.attempt is attempt:
+            status = None if answer.reply is None else answer.reply.get("status", "")
+            self._turns.take(status, began, attempt.until, time.monotonic(), len(self._flying))
+            frozen = 2 * self._turns.heard < began + time.monotonic()  # Then the call must go on to another node.
+            if status in BUSY and not frozen and (self._resends or len(self._flying) > self._turns.window):
+                self._flying.remove(flight)
+                self._bytes -= flight.weight
+                flight.attempt, flight.weight = None, 0
+                self._resends.append((flight, answer, began))
+                return
+        self._answer(attempt, answer)
 
     def _look(self, link: Link) -> bool:
         """Receives replies and sends waiting tries. Returns whether anything happened."""
@@ -248,8 +275,7 @@ class Engine:
                 link.heard = time.monotonic()
                 link.window += 1
                 link.silent, link.diagnosis = False, None
-                self._measure(found[0], found[1].get("status", ""))
-                self._answer(found[0], Answer(found[1]))
+                self._conclude(found[0], Answer(found[1]))
             return True
         if link.waiting and link.has_room():
             self._send(link)
@@ -284,9 +310,7 @@ class Engine:
             if live:
                 sent = self._forget(attempt)
                 attempt.link.silent |= sent
-                if sent:
-                    self._measure(attempt, None)
-                self._answer(attempt, Answer(sent=sent))
+                self._conclude(attempt, Answer(sent=sent))
                 return True
         return False
 

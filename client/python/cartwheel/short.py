@@ -28,7 +28,7 @@ def countdown(nodes: Nodes, timeout: float, began: float) -> Callable[[], float]
     deadline = (time.monotonic() if nodes.insist else began) + timeout
 
     def left() -> float:
-        seconds = deadline - time.monotonic()
+        seconds = deadline + nodes.waited - time.monotonic()
         if seconds <= 0:
             raise CartwheelError("timeout", "the time limit passed before the write was sent; nothing was changed")
         return seconds

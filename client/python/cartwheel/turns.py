@@ -17,6 +17,8 @@ OLDEST_SHARE = 8     # It still gets one of so many turns.
 QUIET = 1.0          # After so long without a reply, no call passes: the old ones are to fail.
 DOWN = 5.0           # After so long without a reply, a time-out is no sign of load.
 
+BUSY = ("overloaded", "timeout", "unknown", None)  # ends of a try that speak of load
+
 C = TypeVar("C", bound=Hashable)
 
 
@@ -29,7 +31,7 @@ class Place(NamedTuple):
 class Turns(Generic[C]):
     def __init__(self) -> None:
         self.window = float(IN_FLIGHT)
-        self._shrunk = self._heard = -math.inf
+        self.served = self._shrunk = self.heard = -math.inf
         self._waiting: "OrderedDict[C, Place]" = OrderedDict()
         self._by_key: Dict[bytes, "OrderedDict[C, None]"] = {}
         self._writes: "Counter[bytes]" = Counter()  # of the waiting calls, by key
@@ -67,7 +69,7 @@ class Turns(Generic[C]):
     def pop(self, now: float) -> C:
         """Removes and returns the next call. There must be one."""
         call = next(iter(self._waiting))
-        if self.since() + STANDING <= now <= self._heard + QUIET:
+        if self.since() + STANDING <= now <= self.heard + QUIET:
             self._passes += 1
             if self._passes % OLDEST_SHARE:
                 call = next(reversed(self._waiting))
@@ -82,12 +84,13 @@ class Turns(Generic[C]):
     def take(self, status: object, began: float, until: float, now: float, flying: int) -> None:
         """Records the end of a try. Its `status` is None if no reply came in time."""
         if status is not None:
-            self._heard = now
+            self.heard = now
         if status in ("ok", "not_found"):
+            self.served = now
             took, limit = now - began, until - began
             step = 1 if 4 * took <= limit else 0.125 if 2 * took <= limit else 0
             self.window = min(self.window + max(step, 1 / self.window), IN_FLIGHT)
-        elif status in ("overloaded", "timeout", "unknown", None) and began >= self._shrunk and now < self._heard + DOWN:
+        elif status in BUSY and began >= self._shrunk and now < self.heard + DOWN:
             least = IN_FLIGHT_MIN if status == "overloaded" else IN_FLIGHT_SLOW
             self.window = min(self.window, max(min(self.window, flying) / 2, least))
             self._shrunk = now

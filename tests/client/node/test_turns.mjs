@@ -87,3 +87,23 @@ test("with a patience, a call that waits too long is never begun", async () => {
   await assert.rejects(turns.hold({ sends: 0 }, Infinity, assert.fail), { status: "overloaded" });
   clearInterval(alive);
 });
+
+test("a resend waits for room, passes new calls, and gets its time back if others are served", async (t) => {
+  let time = 0;
+  t.mock.method(performance, "now", () => time);
+  for (const served of [true, false]) {
+    const turns = new Turns();
+    const flying = Array.from({ length: 4 }, () => ({ sends: 0, waited: 0 }));
+    flying.forEach((turn) => turns.take(turn));
+    assert.equal(await turns.waitToResend(flying[0], time), 0);
+    turns.shed();
+    assert.equal(await turns.waitToResend(flying[0], time), 0, "no node has answered");
+    turns.heard();
+    const resend = turns.waitToResend(flying[0], time);
+    assert.ok(turns.take({ sends: 0 }));
+    time += 700;
+    if (served) turns.served(0, 1);
+    flying.slice(1, 3).forEach((turn) => turns.end(turn));
+    assert.equal(await resend, served ? 700 : 0);
+  }
+});

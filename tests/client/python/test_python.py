@@ -351,6 +351,22 @@ class Python(harness.Case):
         found = self.beside(["overloaded"] * 1000 + ["ok"], 100, lambda client: client.many([Get("p/%d" % number) for number in range(500)]))
         self.assertEqual([reply.values for reply in found], [[b"p/%d" % number] for number in range(500)])
 
+    def test_resends_of_asyncio_wait_for_room(self):
+        """The node sheds a full window. No call is lost while it waits to be sent again."""
+        node, keys = FakeNode(["overloaded"] * 256 + ["ok"]), [b"p/%d" % number for number in range(300)]
+        self.addCleanup(node.close)
+
+        async def run():
+            async with AsyncClient(node.endpoint, timeout=100, discovery=False) as client:
+                ending = asyncio.gather(*map(client.get, keys))
+                while not ending.done():
+                    await asyncio.sleep(0)
+                    if node.socket.poll(1):
+                        node.serve()
+                return await ending, client.traffic.resends
+        found, resends = asyncio.run(run())
+        self.assertEqual(([reply.values for reply in found], resends), ([[key] for key in keys], 256))
+
     def beside(self, script, timeout, call):
         """What a call comes to while a node does as the script says."""
         node = FakeNode(script)
