@@ -139,7 +139,7 @@ class Engine:
         while self._resends and self.has_room():
             flight, answer, since = self._resends.popleft()
             if not flight.ended:
-                if self._turns.served > since:
+                if self._turns.progress > since:
                     flight.waited += time.monotonic() - since
                 self._flying.add(flight)
                 self._resume(flight, answer)
@@ -271,6 +271,7 @@ class Engine:
             link.tickets.clear()
         if events & zmq.POLLIN:
             found = link.receive()
+            self._turns.heard = time.monotonic()  # A late reply shows a slow node too.
             if found is not None:
                 link.heard = time.monotonic()
                 link.window += 1

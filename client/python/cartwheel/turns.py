@@ -31,7 +31,8 @@ class Place(NamedTuple):
 class Turns(Generic[C]):
     def __init__(self) -> None:
         self.window = float(IN_FLIGHT)
-        self.served = self._shrunk = self.heard = -math.inf
+        self.progress = -math.inf  # when a try last succeeded, or the window got smaller
+        self._shrunk = self.heard = -math.inf
         self._waiting: "OrderedDict[C, Place]" = OrderedDict()
         self._by_key: Dict[bytes, "OrderedDict[C, None]"] = {}
         self._writes: "Counter[bytes]" = Counter()  # of the waiting calls, by key
@@ -86,11 +87,13 @@ class Turns(Generic[C]):
         if status is not None:
             self.heard = now
         if status in ("ok", "not_found"):
-            self.served = now
+            self.progress = now
             took, limit = now - began, until - began
             step = 1 if 4 * took <= limit else 0.125 if 2 * took <= limit else 0
             self.window = min(self.window + max(step, 1 / self.window), IN_FLIGHT)
         elif status in BUSY and began >= self._shrunk and now < self.heard + DOWN:
             least = IN_FLIGHT_MIN if status == "overloaded" else IN_FLIGHT_SLOW
-            self.window = min(self.window, max(min(self.window, flying) / 2, least))
+            window = max(min(self.window, flying) / 2, least)
+            if window < self.window:
+                self.window, self.progress = window, now
             self._shrunk = now
