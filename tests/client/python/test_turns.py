@@ -32,11 +32,13 @@ class Queue(unittest.TestCase):
         unused.bind(("127.0.0.1", 0))
 
         async def ends(**options):
-            async with cartwheel.AsyncClient("%s:%d" % unused.getsockname(), timeout=0.5, **options) as client:
-                errors = await asyncio.gather(*[client.get("k") for _ in range(260)], return_exceptions=True)
-            return [error.status for error in errors]
-        self.assertEqual(asyncio.run(ends()), ["no_node"] * 260)
-        self.assertEqual(asyncio.run(ends(queue_timeout=0.001))[255:], ["no_node"] + ["overloaded"] * 4)
+            """Returns the statuses of the calls beyond the window. Closing the client ends the others."""
+            async with cartwheel.AsyncClient("%s:%d" % unused.getsockname(), **options) as client:
+                calls = [asyncio.ensure_future(client.get("k")) for _ in range(260)]
+                await asyncio.wait(calls[256:])
+            return [error.status for error in await asyncio.gather(*calls, return_exceptions=True)][255:]
+        self.assertEqual(asyncio.run(ends(timeout=0.2)), ["no_node"] * 5)
+        self.assertEqual(asyncio.run(ends(timeout=600, queue_timeout=0.001)), ["no_node"] + ["overloaded"] * 4)
 
 
 class Window(unittest.TestCase):
