@@ -70,8 +70,9 @@ static bytes_t s_store (int database, bytes_t key)
 {
     uint8_t room[LIMIT_KEY_BYTES];
     bytes_t view = database < 0 ? (bytes_t){0} : redis_layout_key (room, (unsigned) database, key);
-    bytes_t stored =
-        view.size > 0 ? bytes_copy (view.data, view.size) : bytes_copy (key.data, key.size);
+    if (view.size == 0)
+        return key;
+    bytes_t stored = bytes_copy (view.data, view.size);
     bytes_clear (&key);
     return stored;
 }
