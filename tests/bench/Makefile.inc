@@ -70,6 +70,8 @@ EXTRA_DIST += \
 	%D%/moves.py \
 	%D%/overload.py \
 	%D%/owners.py \
+	%D%/peak.py \
+	%D%/peak_load.py \
 	%D%/plots.py \
 	%D%/pump.py \
 	%D%/scale.py \
@@ -119,6 +121,12 @@ CLEANFILES += bench-shop.json bench-shop.svg
 bench.shop = $(bench_command) --before '' --json bench-shop.json $(bench_node) shop && \
 	$(bench_python) $(srcdir)/%D%/shop.py bench-shop.json
 bench.shop.needs = all $(bench_program)
+
+# Open loops beyond the capacity, a burst, and the rate while a node is killed. WRITE=1 puts the table
+# and the plot on the page of benchmarks.
+CLEANFILES += bench-peak.svg
+bench.peak = $(bench_python) $(srcdir)/%D%/peak.py
+bench.peak.needs = all %D%/slow.so
 
 # Each budget and whether it is met, as a table in Markdown. BENCH_KEYS and BENCH_OPERATIONS are
 # 10000000 in the full size.

@@ -10,6 +10,7 @@ import itertools
 import json
 import math
 import sys
+from typing import Any, Callable, Iterator
 
 WIDTH, HEIGHT = 400, 110  # of a panel
 LEFT, TOP, GAP_X, GAP_Y = 60, 72, 60, 44
@@ -17,21 +18,24 @@ GREY, GRID, SHADE = "#57606a", "#d0d7de", "#fff1e5"
 COLOURS = ("#4c78a8", "#f58518", "#9d9da1")
 PHASES = {"half": "half rate", "full": "full rate", "drain": "no writes"}
 
-
-def largest(sample, name):
-    return max(node[name] for node in sample["nodes"] if node)
-
-
-def rate(sample):
-    return sample["load"]["keys"] / sample["load"]["seconds"] if sample["load"] else 0
+Json = dict[str, Any]
+Lines = dict[str, Callable[[Json], float]]
 
 
-def figure(name, unit):
+def largest(sample: Json, name: str) -> float:
+    return max(float(node[name]) for node in sample["nodes"] if node)
+
+
+def rate(sample: Json) -> float:
+    return float(sample["load"]["keys"] / sample["load"]["seconds"]) if sample["load"] else 0
+
+
+def figure(name: str, unit: float) -> Callable[[Json], float]:
     return lambda sample: largest(sample, name) / unit
 
 
 #  Each panel has lines. A line has a title, and a function that returns its value in a sample.
-PANELS = (
+PANELS: tuple[Lines, ...] = (
     {"new keys a second": rate},
     {"rows, thousands": figure("rows", 1e3)},
     {"data.db, MB": figure("file", 1e6), "its records": figure("records", 1e6), "log": figure("log", 1e6)},
@@ -39,11 +43,11 @@ PANELS = (
 )
 
 
-def text(x, y, words, anchor="start", colour=GREY, more=""):
+def text(x: float, y: float, words: str, anchor: str = "start", colour: str = GREY, more: str = "") -> str:
     return f'<text x="{x:.1f}" y="{y:.1f}" text-anchor="{anchor}" fill="{colour}"{more}>{html.escape(words)}</text>'
 
 
-def marks(most, count):
+def marks(most: float, count: int) -> list[float]:
     """Returns about `count` round values from 0 on. The last one is at least `most`."""
     most = most or 1
     power = 10 ** math.floor(math.log10(most / count))
@@ -51,12 +55,12 @@ def marks(most, count):
     return [index * step for index in range(math.ceil(most / step) + 1)]
 
 
-def draw_panel(run, lines, levels, seconds):
+def draw_panel(run: Json, lines: Lines, levels: list[float], seconds: float) -> Iterator[str]:
     """Yields the elements of one panel, whose top left corner is the origin."""
-    def x(time):
+    def x(time: float) -> float:
         return WIDTH * time / seconds
 
-    def y(value):
+    def y(value: float) -> float:
         return HEIGHT * (1 - value / levels[-1])
 
     if run["away"]:
@@ -77,16 +81,16 @@ def draw_panel(run, lines, levels, seconds):
         left += 7 * len(title) + 12
 
 
-def draw_head(run, seconds):
+def draw_head(run: Json, seconds: float) -> Iterator[str]:
     notes = [run["name"]] + [f"{run['regions']} regions"] * (run["regions"] > 1) + ["a node is away in the shaded time"] * bool(run["away"])
     yield text(0, 22, ", ".join(notes), colour="#1f2328", more=' font-size="14" font-weight="bold"')
-    for phase, samples in itertools.groupby(run["samples"], lambda sample: sample["phase"]):
+    for phase, samples in itertools.groupby(run["samples"], lambda sample: str(sample["phase"])):
         times = [sample["time"] for sample in samples]
         if phase in PHASES:
             yield text(WIDTH * (times[0] + times[-1]) / 2 / seconds, 44, PHASES[phase], "middle")
 
 
-def write(path, runs):
+def write(path: str, runs: list[Json]) -> None:
     runs = [{**run, "samples": [sample for sample in run["samples"] if any(sample["nodes"])]} for run in runs]
     samples = [sample for run in runs for sample in run["samples"]]
     seconds = max(sample["time"] for sample in samples)
@@ -103,7 +107,7 @@ def write(path, runs):
         file.write("\n".join(parts) + "\n</svg>\n")
 
 
-def read(path):
+def read(path: str) -> Any:
     with open(path, encoding="ascii") as file:
         return json.load(file)
 

@@ -32,6 +32,7 @@ SMALL = {"BENCH_ROUNDS": "1", "BENCH_SECONDS": "0.05", "BENCH_REQUESTS": "1000",
 OWN = {"link": {"LOADS": "10", "SIZE": "10000"},  # Its LOADS are per cent of a link.
        "region-locks": {"CUTS": "1"},
        "churn": {"MINUTES": "0.1"},
+       "peak": {"BENCH_BEFORE": ""},
        "spread": {"GATEWAYS": "2"},
        "redis-cost": {"RUN_SECONDS": "0.1"}}
 

@@ -1,0 +1,233 @@
+#!/usr/bin/python3
+"""peak.py - what three nodes complete beyond their capacity, and their rate while one is killed (docs/benchmarks.md).
+
+It prints a table, and draws bench-peak.svg. With WRITE=1 it also replaces both in docs/.
+
+Environment: CARTWHEEL is the node's program, and BENCH_BEFORE another one; each has its `cartwheel` beside it. SECONDS (3)
+is the length of a step, and all other lengths follow it. ROUNDS (4) is the number of trials with a killed node. SLOW (400)
+is the microseconds that slow.c adds to each read of the store, so that the clients can offer five times the capacity.
+Raise it if they are reported to be late.
+"""
+import contextlib
+import gc
+import os
+import re
+import resource
+import shutil
+import socket
+import subprocess
+import sys
+import textwrap
+import time
+from pathlib import Path
+from typing import Iterator, NamedTuple, Sequence
+from unittest import mock
+
+import scale
+from churn_plot import COLOURS, GAP_X, GAP_Y, GRID, HEIGHT, LEFT, SHADE, TOP, WIDTH, marks, text
+from peak_load import TIMEOUT_SECONDS, Clients, Native, Result, Shop
+from pump import percentile
+
+SECONDS = float(os.environ.get("SECONDS", "3"))
+ROUNDS = int(os.environ.get("ROUNDS", "4"))
+SLOW = int(os.environ.get("SLOW", "400"))
+NATIVE, SHOP = "gets and puts", "the shop's mix"
+NODES, GATEWAYS, PARTITIONS, CLIENTS = 3, 3, 256, 64
+FACTORS = (0.5, 1, 2, 3, 5)
+BURST = ((0.5, SECONDS / 3), (3, SECONDS * 4 / 3), (0.5, SECONDS * 2))  # times the capacity, and for how long
+BURST_POINTS = 22
+PROMISE_SECONDS, PROMISE_SHARE = 0.3, 0.999
+PATIENCE_SECONDS = min(TIMEOUT_SECONDS, SECONDS)  # for the last replies of a load
+
+Line = list[tuple[float, float]]
+
+
+class Window(NamedTuple):
+    """The requests that ended within some time."""
+    rate: float  # of the completed ones
+    tail_ms: float  # their p99.9; not a number if there are none
+
+
+class Figures(NamedTuple):
+    capacity: float
+    steps: dict[float, Window]  # by the factor
+    burst: dict[float, Window]  # by the time
+    killed: float
+
+
+def window(results: Sequence[Result], start: float, end: float) -> Window:
+    times = sorted(1000 * one.took for one in results if one.completed and start <= one.due + one.took < end)
+    return Window(len(times) / (end - start), percentile(times, PROMISE_SHARE))
+
+
+def start_gateways(stack: contextlib.ExitStack, program: Path, nodes: Sequence[scale.Node]) -> list[tuple[str, int]]:
+    addresses = []
+    for endpoint in scale.free_endpoints(GATEWAYS):
+        host, port = endpoint.removeprefix("tcp://").split(":")
+        log = nodes[0].log.with_name(f"gateway{port}")
+        gateway = stack.enter_context(subprocess.Popen(
+            [str(program.with_name("cartwheel")), "redis", "--listen", f"{host}:{port}",
+             *(word for node in nodes for word in ("--node", node.endpoint))], stderr=stack.enter_context(log.open("wb"))))
+        stack.callback(gateway.kill)
+        limit = time.monotonic() + scale.PATIENCE_SECONDS
+        while b" serves" not in log.read_bytes():
+            if gateway.poll() is not None or time.monotonic() > limit:
+                sys.exit(f"a gateway has not started:\n{log.read_text()}")
+            time.sleep(0.005)
+        addresses.append((host, int(port)))
+    return addresses
+
+
+@contextlib.contextmanager
+def rig(program: Path, load: str, slow_us: int) -> Iterator[tuple[list[scale.Node], Clients]]:
+    """Yields new nodes, and clients whose connections are made. So no run inherits the backlog of another."""
+    library = Path(os.environ.get("CARTWHEEL_BUILD", "."), "tests/bench/slow.so").resolve()
+    slow = {"LD_PRELOAD": str(library), "CARTWHEEL_SLOW": str(slow_us)} if slow_us else {}
+    with contextlib.ExitStack() as stack:
+        start = stack.enter_context(scale.cluster(NODES, PARTITIONS))
+        with mock.patch.dict(os.environ, slow, CARTWHEEL=str(program)):
+            nodes = [start() for _ in range(NODES)]
+        scale.await_agreement(nodes, lambda: time.sleep(0.05))
+        clients = Native([node.endpoint for node in nodes]) if load == NATIVE else Shop(start_gateways(stack, program, nodes))
+        stack.callback(clients.close)
+        clients.closed_loop(CLIENTS, SECONDS / 15)
+        yield nodes, clients
+    gc.collect()
+
+
+def capacity(clients: Clients, seconds: float) -> float:
+    return max(window(clients.closed_loop(CLIENTS, seconds), seconds / 4, seconds).rate, 1)
+
+
+def keeps_promise(nodes: Sequence[scale.Node], clients: Clients, rate: float) -> bool:
+    """Kills the busiest node under that load."""
+    def kill() -> None:
+        max(nodes, key=scale.Node.cpu_seconds).process.kill()
+
+    results = clients.open_loop([(rate, SECONDS / 6), (rate, SECONDS / 2)], PROMISE_SECONDS, kill)
+    share = sum(one.completed and one.took < PROMISE_SECONDS for one in results) / len(results)
+    errors = sum(not one.completed and one.took < PROMISE_SECONDS for one in results)
+    print(f"  a node is killed at {rate:,.0f} a second: {100 * share:.2f} % in time, {errors} early errors", flush=True)
+    return share >= PROMISE_SHARE
+
+
+def rate_while_killed(program: Path, load: str) -> float:
+    """Bisects between 0 and the capacity of nodes at full speed. Returns 0 if no trial kept the promise."""
+    kept = broken = 0.0
+    for _ in range(ROUNDS):
+        with rig(program, load, 0) as (nodes, clients):
+            broken = broken or capacity(clients, SECONDS / 3)
+            rate = (kept + broken) / 2
+            kept, broken = (rate, broken) if keeps_promise(nodes, clients, rate) else (kept, rate)
+    return kept
+
+
+def measure(program: Path, load: str) -> Figures:
+    with rig(program, load, SLOW) as (_, clients):
+        most = capacity(clients, SECONDS * 2 / 3)
+        results = clients.open_loop([(factor * most, SECONDS) for factor in FACTORS], 0)
+        print(f"  the capacity is {most:,.0f} a second; the clients were at most {1000 * clients.lag:,.0f} ms late", flush=True)
+    steps = {factor: window(results, (index + 1 / 3) * SECONDS, (index + 1) * SECONDS) for index, factor in enumerate(FACTORS)}
+    with rig(program, load, SLOW) as (_, clients):
+        results = clients.open_loop([(factor * most, seconds) for factor, seconds in BURST], 0)
+    width = sum(seconds for _, seconds in BURST) / BURST_POINTS
+    burst = {(index + 0.5) * width: window(results, index * width, (index + 1) * width) for index in range(BURST_POINTS)}
+    return Figures(most, steps, burst, rate_while_killed(program, load))
+
+
+def draw_panel(title: str, unit: str, lines: Sequence[Line], shaded: Sequence[float] = ()) -> Iterator[str]:
+    """The top left corner is the origin. A line has a gap where its value is not a number."""
+    right = max(at for line in lines for at, _ in line)
+    levels = marks(max((value for line in lines for _, value in line if value >= 0), default=0), 4)
+
+    def x(at: float) -> float:
+        return WIDTH * at / right
+
+    def y(value: float) -> float:
+        return HEIGHT * (1 - value / levels[-1])
+
+    yield text(0, -8, title)
+    if shaded:
+        yield f'<rect x="{x(shaded[0]):.1f}" width="{x(shaded[1] - shaded[0]):.1f}" height="{HEIGHT}" fill="{SHADE}"/>'
+    for level in levels:
+        yield f'<path d="M0 {y(level):.1f}h{WIDTH}" stroke="{GRID}"/>' + text(-6, y(level) + 4, f"{level:,g}", "end")
+    yield from (text(x(at), HEIGHT + 14, f"{at:g} {unit}", "middle") for at in marks(right, 6) if at <= right)
+    for line, colour in zip(lines, COLOURS):
+        path, move = "", "M"
+        for at, value in line:
+            if value >= 0:
+                path += f"{move}{x(at):.1f} {y(value):.1f}"
+                yield f'<circle cx="{x(at):.1f}" cy="{y(value):.1f}" r="2" fill="{colour}"/>'
+            move = "L" if value >= 0 else "M"
+        yield f'<path d="{path}" fill="none" stroke="{colour}" stroke-width="1.5"/>'
+
+
+def draw(found: dict[str, dict[str, Figures]]) -> str:
+    width, height = LEFT + len(found) * (WIDTH + GAP_X) - GAP_X // 2, TOP + 4 * (HEIGHT + GAP_Y) - GAP_Y // 3
+    parts = [f'<svg xmlns="http://www.w3.org/2000/svg" width="{width}" height="{height}" viewBox="0 0 {width} {height}" '
+             'font-family="sans-serif" font-size="12">', '<rect width="100%" height="100%" fill="#ffffff"/>']
+    shaded = (BURST[0][1], BURST[0][1] + BURST[1][1])
+    for column, (load, builds) in enumerate(found.items()):
+        left = LEFT + column * (WIDTH + GAP_X)
+        parts.append(text(left, 22, load, colour="#1f2328", more=' font-size="14" font-weight="bold"'))
+        parts += [text(left + 110 * index, 42, name, colour=COLOURS[index]) for index, name in enumerate(builds)]
+        panels = []
+        for which, unit, shade, runs in (("by the offered multiple of the capacity", "×", (), [one.steps for one in builds.values()]),
+                                         ("around a burst (shaded)", "s", shaded, [one.burst for one in builds.values()])):
+            rates = [[(at, one.rate) for at, one in run.items()] for run in runs]
+            tails = [[(at, one.tail_ms) for at, one in run.items()] for run in runs]
+            panels += [draw_panel(f"completed a second, {which}", unit, rates, shade), draw_panel("their p99.9, ms", unit, tails, shade)]
+        for row, panel in enumerate(panels):
+            parts += [f'<g transform="translate({left} {TOP + row * (HEIGHT + GAP_Y)})">', *panel, "</g>"]
+    return "\n".join(parts) + "\n</svg>\n"
+
+
+def table(found: dict[str, dict[str, Figures]]) -> str:
+    heads = ["capacity, a second", *(f"completed at {factor:g} ×" for factor in FACTORS), "p99.9 at 3 ×, ms",
+             "full speed, a node killed: a second"]
+    lines = ["| offered load | version | " + " | ".join(heads) + " |", "| --- | --- |" + " ---: |" * len(heads)]
+    for load, builds in found.items():
+        for name, one in builds.items():
+            cells = [f"{one.capacity:,.0f}", *(f"{100 * step.rate / one.capacity:.0f} %" for step in one.steps.values()),
+                     f"{one.steps[3].tail_ms:,.0f}" if one.steps[3].rate else "", f"{one.killed:,.0f}" if one.killed else "none found"]
+            lines.append("| " + " | ".join([load, name, *cells]) + " |")
+    note = (f"One run with steps of {SECONDS:g} s and `SLOW={SLOW}`: {time.strftime('%Y-%m-%d')}, {os.cpu_count()} cores, "
+            f"load average {os.getloadavg()[0]:.1f}.")
+    return "\n".join([*lines, "", textwrap.fill(note, 100)])
+
+
+def write_page(figures: str) -> None:
+    """The figures end their section."""
+    page = Path(os.environ["CARTWHEEL_SOURCE"], "docs/benchmarks.md")
+    figures += "\n\n![Completed requests and their p99.9, by the offered load and around a burst](peak.svg)\n\n"
+    old = page.read_text(encoding="utf-8")
+    place = re.search(r"(?ms)^## Peak load\n.*?\n\n((?:\| offered load \|.*?\n\n)?)## ", old)
+    if not place:
+        sys.exit(f"{page} has no section `Peak load` before another one")
+    page.write_text(old[:place.start(1)] + figures + old[place.end(1):], encoding="utf-8")
+    shutil.copyfile("bench-peak.svg", page.with_name("peak.svg"))
+
+
+def main() -> None:
+    gc.disable()  # Its pauses would count as latency.
+    descriptors = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (descriptors, descriptors))
+    with socket.socket() as any_file:  # With threads, a growing table of descriptors stalls the process.
+        os.close(os.dup2(any_file.fileno(), min(descriptors, 32768) - 1))
+    programs: dict[str, Path] = {}
+    for program in filter(None, (os.environ["CARTWHEEL"], os.environ.get("BENCH_BEFORE"))):
+        version = subprocess.check_output([program, "--version"], text=True).split()[1]
+        programs[version + ", before" * (version in programs)] = Path(program).resolve()
+    found: dict[str, dict[str, Figures]] = {NATIVE: {}, SHOP: {}}
+    for load, builds in found.items():
+        for name, path in programs.items():
+            print(f"{load}, {name}", flush=True)
+            builds[name] = measure(path, load)
+    print("", table(found), sep="\n")
+    Path("bench-peak.svg").write_text(draw(found), encoding="utf-8")
+    if os.environ.get("WRITE") == "1":
+        write_page(table(found))
+
+
+if __name__ == "__main__":
+    main()
