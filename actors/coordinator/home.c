@@ -121,13 +121,14 @@ void home_retry (coordinator_t *self, operation_t *operation, uint64_t now_us, e
             home->due_us = UINT64_MAX;
         else if (!home->minting || !attempts_overdue (self, operation, home, now_us, effects))
             continue;
-        operation->write.doubtful = true;
         if (down || home->tries >= MINT_TRIES_MAX ||
             peer_health_suspects (&self->peer_health, home->node) ||
             fence_is_elsewhere (self, operation, home))
             next = true;
         else
             home_ask (self, operation, home, now_us, effects);
+        /* If the repeat was withheld, a refusal still speaks for the only copy. */
+        operation->write.doubtful |= next || home->carried_us == now_us;
     }
     if ((!next && home_is_awaited (operation)) || home_ask_next (self, operation, now_us, effects))
         return;
