@@ -1,6 +1,6 @@
 /*  slow.c - an LD_PRELOAD library that adds CARTWHEEL_SLOW microseconds to each read of a node's
  *  store. The node can then be overloaded while the processors have spare time, even on a busy
- *  machine.
+ *  machine. If CARTWHEEL_SLOW_WHILE names a file, reads are slow only while that exists.
  *
  *  It sleeps in whole milliseconds, and subtracts any excess from the next sleep.
  */
@@ -8,6 +8,7 @@
 #include <dlfcn.h>
 #include <stdlib.h>
 #include <time.h>
+#include <unistd.h>
 
 #define SLEEP_NS 1000000
 
@@ -21,8 +22,9 @@ static _Thread_local long s_owed_ns;
 
 static int s_get (DBC *self, DBT *key, DBT *value, u_int32_t flags)
 {
-    const char *more = getenv ("CARTWHEEL_SLOW");
-    s_owed_ns += more ? strtol (more, NULL, 10) * 1000 : 0;
+    const char *more = getenv ("CARTWHEEL_SLOW"), *file = getenv ("CARTWHEEL_SLOW_WHILE");
+    if (more && (!file || access (file, F_OK) == 0))
+        s_owed_ns += strtol (more, NULL, 10) * 1000;
     if (s_owed_ns >= SLEEP_NS) {
         struct timespec from, to, pause = {.tv_nsec = SLEEP_NS};
         clock_gettime (CLOCK_MONOTONIC, &from);

@@ -6,7 +6,8 @@
  *  file. The next call then succeeds, as a second fsync does although the data of the first is
  *  lost. A failed write writes nothing. If CARTWHEEL_FAILDISK_OFFSET is set, a read fails only if it
  *  covers that offset, as on a bad sector. With the word "hang" in place of the errno, a call adds a
- *  line to the control file, waits until that file is gone, and then succeeds.
+ *  line to the control file, waits until that file is gone, and then succeeds. With "slow"
+ *  before the number, it adds that line too, and succeeds after so many milliseconds.
  */
 #include <dlfcn.h>
 #include <errno.h>
@@ -45,13 +46,18 @@ static bool s_is_there (int descriptor)
     return strncmp (path, folder, strlen (folder)) == 0;
 }
 
-static void s_hang (const char *order)
+static void s_note (const char *order)
 {
     int file = open (order, O_WRONLY | O_APPEND | O_CLOEXEC);
     if (file >= 0) {
         dprintf (file, "a call hangs\n");
         close (file);
     }
+}
+
+static void s_hang (const char *order)
+{
+    s_note (order);
     while (access (order, F_OK) == 0)
         poll (NULL, 0, LOOK_MS);
 }
@@ -64,19 +70,25 @@ static int s_order (const char *call, int descriptor)
     FILE *file = order && access (order, R_OK) == 0 ? fopen (order, "re") : NULL;
     char words[ORDER_BYTES] = "";
     if (file && fgets (words, sizeof words, file)) {
-        bool named = false, once = false, hang = false;
+        bool named = false, once = false, hang = false, slow = false;
         char *rest = NULL;
         for (char *word = strtok_r (words, " \n", &rest); word;
              word = strtok_r (NULL, " \n", &rest)) {
             named = named || strcmp (word, call) == 0;
             once = once || strcmp (word, "once") == 0;
             hang = hang || strcmp (word, "hang") == 0;
+            slow = slow || strcmp (word, "slow") == 0;
             error = (int) strtol (word, NULL, 10);
         }
         if (!named || !s_is_there (descriptor))
             error = 0;
         else if (hang)
             s_hang (order);
+        else if (slow) {
+            s_note (order);
+            poll (NULL, 0, error);
+            error = 0;
+        }
         if (error && once)
             unlink (order);
     }

@@ -13,6 +13,7 @@ EXTRA_DIST += \
 	%D%/one_order.py \
 	%D%/one_redis.py \
 	%D%/one_round.py \
+	%D%/overload.py \
 	%D%/plan.py \
 	%D%/rig.py \
 	%D%/run \
@@ -22,7 +23,8 @@ EXTRA_DIST += \
 
 torture_command = MAKE='$(MAKE)' BINDIR='$(bindir)' LIBDIR='$(libdir)' $(watch) $(SHELL_FOR_TESTS) $(srcdir)/%D%/run
 soak.torture = TORTURE_SECONDS="$${TORTURE_SECONDS:-$(SOAK_SECONDS)}" TORTURE_SEED="$${TORTURE_SEED:-random}" $(torture_command)
-soak.torture.needs = all tests/client/caller$(EXEEXT) tests/durability/faildisk.so tests/bench/clock_shift.so
+soak.torture.needs = all tests/client/caller$(EXEEXT) tests/durability/faildisk.so tests/bench/clock_shift.so \
+	tests/bench/slow.so
 
 torture: $(soak.torture.needs)
 	@$(torture_command)

@@ -97,6 +97,14 @@ class Round:
         self.begin(faults[0])
         self.end(faults[0])
 
+    def peak(self, faults, _rng):
+        began = self.history.now()
+        self.rig.wait_healthy()
+        self.begin(faults[0])
+        faults[0].check()
+        self.end(faults[0])
+        self.late += self.history.now() - began
+
     def lull(self, _faults, _rng):
         began = self.history.now()
         self.rig.wait_healthy()
@@ -144,6 +152,8 @@ class Round:
 
     def play(self):
         """Returns the time since which reads are complete."""
+        if plan.has_peaks(self.seed):
+            self.rig.allow_slow_reads()
         self.rig.start()
         shop = Shop(self.history)
         if self.rig.story.production:

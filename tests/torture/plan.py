@@ -6,6 +6,7 @@
     locks    the same for the region that conditional writes need, which is cut off, replaced and killed
     swap     machines run on wrong folders, without another fault
     single   a healthy cluster gets one fault, of one node or gateway
+    peak     all are up, but slow, overloaded or paused
     lull     no fault, until the keys that have expired so far are purged
 
 Faults come from shuffled decks, so that a round repeats none before it has had all. The plan does
@@ -17,6 +18,7 @@ import dataclasses
 import random
 
 import faults as f
+import overload
 import wrong_folders
 from rig import STORIES
 
@@ -31,6 +33,7 @@ FIRST_SEED, SHORT_ROUNDS, SHORT_SECONDS = 792, 5, 60  # these rounds have each f
 USUAL_SECONDS = {"storm": 9, "inquiry": 25, "lag": 12, "locks": 25, "single": 9}
 FIRST_SWAP, SWAP_PERIOD = 2, 6  # places in a plan; swaps come on top of its seconds
 LULL_SECONDS, LULL_PERIOD = 100, 4  # So does the lull in the middle of every fourth round of this length or more.
+PEAK_PERIOD = 8  # And so do the peaks. They compare rates, so the seeds of the short form have none.
 
 
 @dataclasses.dataclass
@@ -45,6 +48,11 @@ class Episode:
 
 def story_of(seed):
     return STORIES[seed % len(STORIES)]
+
+
+def has_peaks(seed):
+    story = story_of(seed)
+    return (seed - FIRST_SEED) % PEAK_PERIOD >= SHORT_ROUNDS and not story.upgrade and len(set(story.regions)) == 1
 
 
 def _deck(cards, rng):
@@ -89,4 +97,4 @@ def draw(seed, seconds):
         episodes.insert(place, Episode("swap", [wrong_folders.ALL[turn % len(wrong_folders.ALL)]], turn))
     if has_lull:
         episodes.insert(len(episodes) // 2, Episode("lull", [], 0))
-    return episodes
+    return [Episode("peak", [fault], seed) for fault in overload.ALL if has_peaks(seed)] + episodes

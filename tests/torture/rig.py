@@ -35,6 +35,7 @@ POLL_SECONDS = 0.5
 PORTS = {"client": 7101, "peer": 7102, "gossip": 7103}
 SETTINGS = {**disk.SMALL_CACHE, "repair/interval": 5, "request/timeout": CALL_MS}
 PRELOADED = ("tests/durability/faildisk.so", "tests/bench/clock_shift.so")
+SLOW_READ_US = 500
 
 
 @dataclasses.dataclass(frozen=True)
@@ -130,6 +131,12 @@ class Rig:
             "LD_PRELOAD": " ".join(os.path.join(os.environ["CARTWHEEL_BUILD"], one) for one in PRELOADED),
             "CARTWHEEL_FAILDISK_FOLDER": node.data, "CARTWHEEL_FAILDISK_ORDER": node.order,
             "CLOCK_SHIFT": node.clock, **self.secret}
+
+    def allow_slow_reads(self):
+        """Before `start`. The reads of a node are then slow while its disk has an order."""
+        for node in self.nodes:
+            node.environment["LD_PRELOAD"] += " " + os.path.join(os.environ["CARTWHEEL_BUILD"], "tests/bench/slow.so")
+            node.environment.update(CARTWHEEL_SLOW=str(SLOW_READ_US), CARTWHEEL_SLOW_WHILE=node.order)
 
     def new_token(self, *words):
         process = self.begin(self.members[0], "user", "add", *words)

@@ -4,6 +4,7 @@ import unittest
 
 import checker
 import faults
+import overload
 import plan
 import wrong_folders
 from history import BASE, BREAK, DONE, FAST_CLOCK, FIRST_PAGE, LIMIT, MAX_ADDS, READ, REFUSED, REMOVE, UNKNOWN, WRITE, Mark, Operation, adds_in
@@ -156,6 +157,10 @@ class Plans(unittest.TestCase):
         drawn = {one for seed in seeds for episode in plan.draw(seed, plan.SHORT_SECONDS) for one in episode.faults}
         self.assertEqual(drawn, {one for one in vars(faults).values() if isinstance(one, type) and "name" in vars(one)}
                          - {faults.Fault} | set(wrong_folders.ALL))
+
+    def test_other_seeds_have_the_peaks(self):
+        drawn = {one for seed in range(20) for episode in plan.draw(seed, plan.SHORT_SECONDS) for one in episode.faults}
+        self.assertLessEqual(set(overload.ALL), drawn)
 
 
 if __name__ == "__main__":
