@@ -402,7 +402,8 @@ static void s_take (replica_t *self, const event_t *event, effects_t *effects)
         effects_send_here (effects, ROLE_COORDINATOR, &copy);
         return;
     }
-    if (message->type == MESSAGE_roots && message->from.role == ROLE_COORDINATOR) {
+    if (message->type == MESSAGE_roots && message->from.role == ROLE_COORDINATOR &&
+        message->roots.ids.count == 0) {
         ping_answer_send (self, message, effects);
         return;
     }
