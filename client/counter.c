@@ -22,7 +22,10 @@ static void s_ask_ticket (data_request_t *prepared)
     const cw_call_t fetch = {.op = CW_ADD,
                              .key = {request->key.data, request->key.size},
                              .options = {.w = request->w, .strict = request->strict}};
+    bytes_t quorum = request->quorum;
     data_request_init (prepared, &fetch);
+    if (quorum.size > 0)
+        GIVE (request, &prepared->call.request, quorum, quorum);
     prepared->call.write = false;
 }
 
