@@ -5,7 +5,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 CPU_SECONDS_MAX=500 # of all stages; two cores take about five minutes for that
-STAGE_SECONDS_MAX=120
+STAGE_SECONDS_MAX=240
 
 bash tests/run --list | grep -vxE 'packages|autoreconf|gcc' |
     awk -v cpu_max="$CPU_SECONDS_MAX" -v stage_max="$STAGE_SECONDS_MAX" '
