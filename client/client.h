@@ -49,6 +49,7 @@ struct cw_client {
     bool checks;             /* It runs an event loop, and so checks silent nodes for all. */
     uint64_t learn_ms;       /* when to ask for the members again */
     uint64_t crowded_ms;     /* Until then, all nodes count as overloaded. */
+    uint64_t wary_ms;        /* Until then, a round of `overloaded` is the second one. */
     int timeout_ms;
     uint64_t id; /* of the last try; starts at a random number */
     cw_traffic_t traffic;

@@ -28,7 +28,9 @@
 /*  A call tries at most this many nodes beyond those of cw_new. Without the limit, one refusal in a
  *  large overloaded cluster could cause a thousand more requests. */
 #define EXTRA_NODES_COUNT 8u
-#define CROWDED_MS 1000u /* After a round of `overloaded`, one such refusal speaks for all nodes. */
+/*  After two rounds of `overloaded` within twice this time, one such refusal speaks for all nodes
+ *  for this time. */
+#define CROWDED_MS 1000u
 #define UPLOAD_BYTES_A_MS 1000u /* the slowest link that is not taken for a silent node */
 
 bool dispatch_restores (const request_t *request)
@@ -311,7 +313,9 @@ static dispatch_step_t s_spare_nodes (const dispatch_t *job, cw_client_t *client
     if (now_ms >= client->crowded_ms) {
         if (step == DISPATCH_RETRY)
             return step;
-        client->crowded_ms = now_ms + CROWDED_MS;
+        if (now_ms < client->wary_ms)
+            client->crowded_ms = now_ms + CROWDED_MS;
+        client->wary_ms = now_ms + CROWDED_MS + CROWDED_MS;
     }
     if (job->doubtful)
         return step;

@@ -20,7 +20,7 @@ const STANDING_MS = 250; // A backlog stands if its oldest call has waited so lo
 const OLDEST_SHARE = 8; // It still gets one of so many turns.
 const QUIET_MS = 1000; // After so long without a reply, no call passes: the old ones are to fail.
 const DOWN_MS = 5000; // After so long without a reply, a time-out is no sign of load.
-const CROWDED_MS = 1000; // After a round of `overloaded`, one such refusal speaks for all nodes.
+const CROWDED_MS = 1000; // After two rounds of `overloaded`, one such refusal speaks for all nodes.
 
 /*  Waiting calls, in their order. One that has left is dropped when it reaches an end. */
 class Queue {
@@ -51,6 +51,7 @@ export class Turns {
   #window = IN_FLIGHT_FIRST; // limit of calls in flight
   #shrunkAt = -Infinity;
   #crowdedUntil = 0;
+  #waryUntil = 0; // Until then, a round of `overloaded` is the second one.
   #usual = 0; // mean bytes of a call
   #heardAt = -Infinity; // when any node last replied
   #waiting = new Queue();
@@ -196,7 +197,11 @@ export class Turns {
   timedOut (beganAt) { if (now() < this.#heardAt + DOWN_MS) this.shed(beganAt, IN_FLIGHT_SLOW); }
 
   /*  Records that most nodes have shed a call. */
-  crowd () { if (!this.isCrowded) this.#crowdedUntil = now() + CROWDED_MS; }
+  crowd () {
+    if (this.isCrowded) return;
+    if (now() < this.#waryUntil) this.#crowdedUntil = now() + CROWDED_MS;
+    this.#waryUntil = now() + 2 * CROWDED_MS;
+  }
 
   get isCrowded () { return now() < this.#crowdedUntil; }
 }

@@ -35,7 +35,7 @@ LARGE = 900 * 1024   # bytes: for such a value the client first asks for the nod
 ENVELOPE = 256       # bytes: at most what a try and the transport add to a request
 SHED = 0.02          # seconds before retrying nodes that shed load; doubles with each round
 SHED_MOST = 0.5      # the longest such pause
-CROWDED = 1.0        # After a round of `overloaded`, one such refusal speaks for all nodes so long.
+CROWDED = 1.0        # After two rounds of `overloaded`, one such refusal speaks for all nodes so long.
 ROUNDS = 4           # maximum puts of one update; the next update merges remaining siblings
 
 SETTLED = frozenset(("bad_request", "bad_context", "too_large", "too_many_siblings", "forbidden",
@@ -247,7 +247,9 @@ class Call:
             crowded = now < self.nodes.crowded
             if self.inconclusive >= reach + self.doubtful or (crowded and self.shed and not self.doubtful):
                 if not crowded and 2 * self.shed >= self.inconclusive:
-                    self.nodes.crowded = now + CROWDED
+                    if now < self.nodes.wary:
+                        self.nodes.crowded = now + CROWDED
+                    self.nodes.wary = now + 2 * CROWDED
                 until = now + pause * random.uniform(0.5, 1)  # jitter spreads the retries
                 if not self.nodes.insist or 2 * self.shed < self.inconclusive or until + margin >= deadline:
                     break

@@ -1,6 +1,7 @@
 """test_turns.py - how many calls are in flight, and in which order the others follow."""
 import asyncio
 import socket
+import math
 import unittest
 
 import cartwheel
@@ -50,9 +51,9 @@ class Window(unittest.TestCase):
             sizes.append(turns.window)
         self.assertEqual(sizes, [50, 25, 16, 16, 8, 8, 11])
 
-    def test_after_a_round_of_refusals_one_speaks_for_all_nodes(self):
+    def test_after_two_rounds_of_refusals_one_speaks_for_all_nodes(self):
         nodes = scripted.new_nodes(3)
-        for tries in 3, 1:
+        for tries in 3, 3, 1:
             steps = about_key(nodes, {"op": "get", "key": b"k"}, scripted.TIMEOUT)
             self.assertEqual(scripted.Run(nodes, steps, [scripted.refusal("overloaded")] * tries).status, "overloaded")
-            nodes.crowded += 60  # The test may be held up.
+            nodes.crowded, nodes.wary = nodes.crowded and math.inf, math.inf  # The test may be held up.
