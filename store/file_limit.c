@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <sys/epoll.h>
 #include <time.h>
 
 #define PAUSE_NS 10000000L
@@ -30,5 +31,6 @@ int file_limit_open (const char *path, int flags, mode_t mode)
 
 int file_limit_take (void)
 {
-    return open ("/", O_PATH | O_DIRECTORY | O_CLOEXEC);
+    /* It needs no right to a file. One of O_PATH would not do: poll takes that for a closed one. */
+    return epoll_create1 (EPOLL_CLOEXEC);
 }
