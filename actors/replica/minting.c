@@ -308,7 +308,7 @@ void minting_settle (minting_t *minting)
 }
 
 /*  Notes the grace of a write that only deletes, and leaves none of the key that it has read. */
-static void s_note_grace (const replica_t *self, minting_t *minting)
+static void s_note_grace (const replica_t *self, minting_t *minting, mint_reply_t *reply)
 {
     const mint_t *mint = minting->mint;
     if (!mint->remove || !minting->changed)
@@ -319,11 +319,14 @@ static void s_note_grace (const replica_t *self, minting_t *minting)
                             .key_ends_ms = minting->writer ? minting->writer->seen.ends_ms : 0};
     if (whole || object_live (&minting->result) == 0)
         delete_grace_note (&grace, &minting->local, &minting->result);
+    /* Such a reply has the state's context, so a retry would otherwise get another one. */
+    if (whole && !mint->several && !object_has_fields (&minting->local))
+        delete_grace_copy (&minting->result, &reply->context);
 }
 
 status_t minting_finish (replica_t *self, minting_t *minting, mint_reply_t *reply)
 {
-    s_note_grace (self, minting);
+    s_note_grace (self, minting, reply);
     s_describe (minting, reply);
     uint64_t kept_hlc = older_copy_kept_hlc (self->ring, minting->place.partition);
     if (minting->actor == 0 && older_copy_would_lose (&minting->local, &minting->result, kept_hlc))

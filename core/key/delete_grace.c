@@ -26,6 +26,13 @@ void delete_grace_note (const delete_grace_t *self, const object_t *local, objec
         context_add (&result->context, (dot_t){ACTOR, FORM | last_ms});
 }
 
+void delete_grace_copy (const object_t *object, context_t *context)
+{
+    dot_t entry = {ACTOR, context_reach (&object->context, ACTOR)};
+    if (entry.counter > 0)
+        context_add (context, entry);
+}
+
 uint64_t delete_grace_until_ms (const object_t *object, uint64_t max_ms)
 {
     dot_t entry = {ACTOR, context_reach (&object->context, ACTOR)};

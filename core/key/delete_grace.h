@@ -22,6 +22,8 @@ typedef struct {
 /*  Notes the last expiry time of the versions that a delete has removed from `local`. A time within
  *  LIMIT_PURGE_AGE_MS is left out, because no tombstone is purged sooner. */
 void delete_grace_note (const delete_grace_t *self, const object_t *local, object_t *result);
+/*  Adds the object's note to the context, if it has one. */
+void delete_grace_copy (const object_t *object, context_t *context);
 
 /*  Returns the noted time in ms since 1970, or 0. It is at most `max_ms`. */
 uint64_t delete_grace_until_ms (const object_t *object, uint64_t max_ms);
