@@ -24,7 +24,6 @@ libcore_a_SOURCES += \
 	%D%/hedge.c %D%/hedge.h \
 	%D%/home.c %D%/home.h \
 	%D%/inspect.c %D%/inspect.h \
-	%D%/intake.c %D%/intake.h \
 	%D%/kept_states.c %D%/kept_states.h \
 	%D%/key_queue.c %D%/key_queue.h \
 	%D%/keys.c %D%/keys.h \
@@ -33,6 +32,7 @@ libcore_a_SOURCES += \
 	%D%/margins.c %D%/margins.h \
 	%D%/memory_budget.c %D%/memory_budget.h \
 	%D%/operation.c %D%/operation.h \
+	%D%/operation_input.c %D%/operation_input.h \
 	%D%/overload.c %D%/overload.h \
 	%D%/overwrite.c %D%/overwrite.h \
 	%D%/paths.c %D%/paths.h \
@@ -52,11 +52,11 @@ libcore_a_SOURCES += \
 	%D%/report.c %D%/report.h \
 	%D%/request_limits.c %D%/request_limits.h \
 	%D%/restore.c %D%/restore.h \
+	%D%/ring_survey.c %D%/ring_survey.h \
 	%D%/ring_updates.c %D%/ring_updates.h \
 	%D%/selection.c %D%/selection.h \
 	%D%/stalls.c %D%/stalls.h \
 	%D%/statistics.c %D%/statistics.h \
-	%D%/survey.c %D%/survey.h \
 	%D%/throttle.c %D%/throttle.h \
 	%D%/top_keys.c %D%/top_keys.h \
 	%D%/votes.c %D%/votes.h \

@@ -19,7 +19,7 @@
 #include "get.h"
 #include "core/capabilities.h"
 #include "inspect.h"
-#include "intake.h"
+#include "operation_input.h"
 #include "keys.h"
 #include "forward.h"
 #include "lag.h"
@@ -68,7 +68,7 @@ static void coordinator_destroy (void **core_p)
         operation_destroy (&self->spares, &self->table[i]);
     operation_spares_clear (&self->spares);
     free (self->table);
-    survey_clear (&self->survey);
+    ring_survey_clear (&self->survey);
     ring_destroy (&self->ring);
     top_keys_clear (&self->top_keys);
     kept_states_clear (&self->kept_states);
@@ -158,7 +158,7 @@ static bool s_begin (coordinator_t *self, const request_t *request, operation_t 
     }
     if (operation->op == OP_KEYS && !keys_open (self, request, operation, effects))
         return true;
-    if (!intake_open_contexts (self, request, operation, effects))
+    if (!operation_input_open_contexts (self, request, operation, effects))
         return true;
     if (HAS (request, request, object) && !restore_take (self, operation, request, effects))
         return true;
@@ -192,7 +192,7 @@ static void s_start (coordinator_t *self, op_t op, const request_t *request, con
                        "the request would not finish in time; try again later");
         return;
     }
-    operation_t *operation = intake_new_operation (self, op, request, event);
+    operation_t *operation = operation_input_read (self, op, request, event);
     permission_attach (operation, user);
     bool allowed =
         admission_allows (&self->admission, self->unanswered, event->asked, event->now_us);

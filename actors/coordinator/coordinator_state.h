@@ -27,7 +27,7 @@
 #include "throttle.h"
 #include "peer_health.h"
 #include "statistics.h"
-#include "survey.h"
+#include "ring_survey.h"
 #include "top_keys.h"
 
 /*  The rows that were last sent to gossip. */
@@ -153,7 +153,7 @@ struct coordinator {
     repair_progress_t progress; /* the latest report of anti-entropy */
     uint64_t exchanges;         /* its count at the last background tick */
     paths_t paths;
-    survey_t survey;
+    ring_survey_t survey;
     top_keys_t top_keys;
     follower_list_t followers;
     key_bucket_t key_buckets[KEY_BUCKETS_COUNT];

@@ -160,7 +160,7 @@ region_status_list_t lag_regions (const coordinator_t *self, const service_surve
         GIVE (region_status, status, name, region_shown (member->region));
         GIVE (region_status, status, replicas, replication_in (&wanted, region));
         GIVE (region_status, status, lag, 0);
-        const region_survey_t *slots = survey_region (survey, region);
+        const region_survey_t *slots = ring_survey_region (survey, region);
         GIVE (region_status, status, n, slots->n);
         GIVE (region_status, status, complete, slots->complete);
         unsigned blocks = slots->blocks;

@@ -183,7 +183,7 @@ static bool s_ready (coordinator_t *self, uint64_t now_us)
     if (self->ring == NULL || self->stopping)
         return false;
     const member_t *own = ring_member (self->ring, ring_self (self->ring));
-    return own != NULL && own->state == MEMBER_UP && survey_slots (self)->ready &&
+    return own != NULL && own->state == MEMBER_UP && ring_survey_slots (self)->ready &&
            s_all_known (self, now_us);
 }
 
@@ -203,7 +203,7 @@ static member_status_list_t s_member_statuses (coordinator_t *self, uint8_t refu
     const ring_t *ring = self->ring;
     size_t count = 0;
     const member_t *members = ring ? ring_members (ring, &count) : NULL;
-    const member_load_t *loads = ring ? survey_slots (self)->loads : NULL;
+    const member_load_t *loads = ring ? ring_survey_slots (self)->loads : NULL;
     uint64_t median_ms = wall_clocks_median_ms (&self->clocks, self->wall_ms, self->stepped_us);
     member_status_list_t statuses = {.items = memory_new (count, sizeof (member_status_t))};
     for (size_t i = 0; i < count; i++) {
@@ -292,7 +292,7 @@ static bool s_transfer (const coordinator_t *self, busy_slot_t busy, transfer_t 
 static size_t s_transfers (coordinator_t *self, transfer_t *transfers)
 {
     size_t count = 0;
-    const slots_survey_t *slots = self->ring != NULL ? survey_slots (self) : NULL;
+    const slots_survey_t *slots = self->ring != NULL ? ring_survey_slots (self) : NULL;
     for (size_t i = 0; slots != NULL && i < slots->busy_count; i++)
         count += s_transfer (self, slots->busy[i], transfers != NULL ? &transfers[count] : NULL);
     return count;
@@ -303,7 +303,7 @@ static void s_serve (coordinator_t *self, status_reply_t *status, label_t *pause
 {
     const settings_t *settings = &self->settings;
     availability_t availability =
-        self->ring != NULL ? survey_service (self)->availability : paths_availability (self);
+        self->ring != NULL ? ring_survey_service (self)->availability : paths_availability (self);
     GIVE (status_reply, status, confirmed, paths_confirmed (self));
     GIVE (status_reply, status, partitions, settings->partitions);
     GIVE (status_reply, status, n, self->rule.n);
@@ -313,9 +313,9 @@ static void s_serve (coordinator_t *self, status_reply_t *status, label_t *pause
         replication_t wanted = replication_of (self->ring);
         GIVE (status_reply, status, replicas,
               replication_in (&wanted, ring_local_region (self->ring, 0)));
-        GIVE (status_reply, status, steps, survey_slots (self)->steps);
-        if (survey_slots (self)->moves > 0)
-            GIVE (status_reply, status, moves, survey_slots (self)->moves);
+        GIVE (status_reply, status, steps, ring_survey_slots (self)->steps);
+        if (ring_survey_slots (self)->moves > 0)
+            GIVE (status_reply, status, moves, ring_survey_slots (self)->moves);
     }
     GIVE (status_reply, status, unreadable, availability.unreadable);
     GIVE (status_reply, status, unwritable, availability.unwritable);
@@ -380,9 +380,10 @@ static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_
     if (self->settings.monitor[0])
         GIVE (status_reply, &status, monitor, bytes_text (self->settings.monitor));
     if (self->ring != NULL && ring_has_regions (self->ring))
-        GIVE (status_reply, &status, regions, lag_regions (self, survey_service (self), now_us));
+        GIVE (status_reply, &status, regions,
+              lag_regions (self, ring_survey_service (self), now_us));
     if (self->ring != NULL)
-        margins_report (self->ring, survey_service (self), &status);
+        margins_report (self->ring, ring_survey_service (self), &status);
     s_shared_settings (self, &status);
     s_serve (self, &status, memory_new (PAUSABLE, sizeof (label_t)));
     REPLY (self, operation, status_reply, &status, STATUS_OK, effects);

@@ -69,7 +69,7 @@ void ring_updates_take (coordinator_t *self, const event_t *event, effects_t *ef
         bool first = self->ring == NULL;
         if (first)
             self->joined_us = event->now_us;
-        survey_clear (&self->survey);
+        ring_survey_clear (&self->survey);
         ring_follow (&self->ring, message, effects);
         if (self->ring != NULL)
             peer_health_follow (&self->peer_health, self->ring);

@@ -41,8 +41,8 @@ unit_tests += %D%/unit
 	%D%/test_repeats.c \
 	%D%/test_report.c \
 	%D%/test_restore.c \
+	%D%/test_ring_survey.c \
 	%D%/test_stalls.c \
-	%D%/test_survey.c \
 	%D%/test_throttle.c \
 	%D%/test_top_keys.c \
 	%D%/test_unready.c \

@@ -1,5 +1,5 @@
-/*  intake.c - see intake.h. */
-#include "intake.h"
+/*  operation_input.c - see operation_input.h. */
+#include "operation_input.h"
 
 #include "core/capabilities.h"
 #include "core/hash.h"
@@ -9,8 +9,8 @@
 #include "proposer.h"
 #include "reply.h"
 
-bool intake_open_contexts (coordinator_t *self, const request_t *request, operation_t *operation,
-                           effects_t *effects)
+bool operation_input_open_contexts (coordinator_t *self, const request_t *request,
+                                    operation_t *operation, effects_t *effects)
 {
     seen_times_t *seen = &operation->seen;
     const char *bad = NULL;
@@ -62,7 +62,7 @@ static void s_take_write (const coordinator_t *self, operation_t *operation,
         write->put_id = operation_keep (operation, request->put_id);
 }
 
-operation_t *intake_new_operation (coordinator_t *self, op_t asked, const request_t *request,
+operation_t *operation_input_read (coordinator_t *self, op_t asked, const request_t *request,
                                    const event_t *event)
 {
     op_t op = asked == OP_TTL ? OP_GET : edits_op (asked, request);

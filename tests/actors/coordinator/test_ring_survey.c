@@ -1,4 +1,4 @@
-/*  test_survey.c - when `status` walks the partitions. */
+/*  test_ring_survey.c - when `status` walks the partitions. */
 #include "coordinator_rig.h"
 
 #include "actors/coordinator/coordinator_state.h"
@@ -15,7 +15,7 @@ static uint64_t s_spare_reads (rig_t *rig)
     return spare;
 }
 
-Test (survey, status_walks_the_partitions_again_only_after_a_change)
+Test (ring_survey, status_walks_the_partitions_again_only_after_a_change)
 {
     rig_t rig;
     rig_open (&rig, 3, 2, 2);

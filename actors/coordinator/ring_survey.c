@@ -1,5 +1,5 @@
-/*  survey.c - see survey.h. */
-#include "survey.h"
+/*  ring_survey.c - see ring_survey.h. */
+#include "ring_survey.h"
 
 #include <stdlib.h>
 
@@ -75,7 +75,7 @@ static const char *s_phase (const ring_t *ring, const slot_t *row)
     return row->owner == ring_self (ring) ? "dual" : NULL;
 }
 
-const slots_survey_t *survey_slots (coordinator_t *self)
+const slots_survey_t *ring_survey_slots (coordinator_t *self)
 {
     const ring_t *ring = self->ring;
     slots_survey_t *survey = &self->survey.slots;
@@ -163,7 +163,7 @@ static void s_clear_service (service_survey_t *self)
     *self = (service_survey_t){0};
 }
 
-const service_survey_t *survey_service (coordinator_t *self)
+const service_survey_t *ring_survey_service (coordinator_t *self)
 {
     service_survey_t *survey = &self->survey.service;
     bytes_t abilities = s_abilities (self);
@@ -178,7 +178,7 @@ const service_survey_t *survey_service (coordinator_t *self)
     const member_t *members = ring_members (self->ring, &count);
     for (size_t i = 0; i < count && ring_has_regions (self->ring); i++) {
         uint32_t id = region_id (members[i].region);
-        if (survey_region (survey, id) != NULL)
+        if (ring_survey_region (survey, id) != NULL)
             continue;
         survey->regions =
             memory_grow (survey->regions, survey->regions_count, sizeof *survey->regions);
@@ -188,7 +188,7 @@ const service_survey_t *survey_service (coordinator_t *self)
     return survey;
 }
 
-void survey_clear (survey_t *self)
+void ring_survey_clear (ring_survey_t *self)
 {
     free (self->slots.loads);
     free (self->slots.busy);

@@ -1,12 +1,12 @@
-/*  survey.h - keeps all that `status` finds by walking the partitions.
+/*  ring_survey.h - keeps all that `status` finds by walking the partitions.
  *
  *  Each client asks for `status`, and the thread that answers also coordinates all requests. So a
  *  walk is repeated only if its input has changed. The survey of the slots depends on the ring
  *  alone. That of the service also depends on what each member can do, which changes with time and
  *  with many messages. So each call compares those abilities, and no other module reports a change.
  */
-#ifndef CARTWHEEL_COORDINATOR_SURVEY_H
-#define CARTWHEEL_COORDINATOR_SURVEY_H
+#ifndef CARTWHEEL_RING_SURVEY_H
+#define CARTWHEEL_RING_SURVEY_H
 
 #include "core/availability.h"
 
@@ -54,17 +54,18 @@ typedef struct {
 typedef struct {
     slots_survey_t slots;
     service_survey_t service;
-} survey_t;
+} ring_survey_t;
 
 /*  Call it whenever the ring is replaced. */
-void survey_clear (survey_t *self);
+void ring_survey_clear (ring_survey_t *self);
 
 /*  These need a ring. Their results are valid during the present step. */
-const slots_survey_t *survey_slots (coordinator_t *self);
-const service_survey_t *survey_service (coordinator_t *self);
+const slots_survey_t *ring_survey_slots (coordinator_t *self);
+const service_survey_t *ring_survey_service (coordinator_t *self);
 
 /*  Returns the entry of a member's region, or NULL. */
-static inline const region_survey_t *survey_region (const service_survey_t *self, uint32_t region)
+static inline const region_survey_t *ring_survey_region (const service_survey_t *self,
+                                                         uint32_t region)
 {
     for (size_t i = 0; i < self->regions_count; i++)
         if (self->regions[i].id == region)
