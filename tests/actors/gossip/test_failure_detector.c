@@ -224,13 +224,23 @@ Test (failure_detector, a_late_report_sets_no_clock_back)
     cr_assert_eq (s_report (clock_ms + 60000, 100000), 100000, "that clock was set");
 }
 
-Test (failure_detector, a_late_report_after_one_of_the_next_process_sets_no_clock_back)
+static void s_check_overtaken_report (uint64_t late_ms)
 {
     uint64_t clock_ms = s_peer (1)->stamp.clock_ms;
     uint64_t wall_ms = s_report (clock_ms, 900000);
-    s_now_us += 50000000;
-    heartbeat_t next = {.node = 1, .nonce = NONCE + 1, .clock_ms = 1, .wall_ms = wall_ms + 50000};
+    s_now_us += late_ms * 1000;
+    heartbeat_t next = {.node = 1, .nonce = NONCE + 1, .clock_ms = 1, .wall_ms = wall_ms + late_ms};
     failure_detector_know (&s_detector, &next, s_now_us);
     failure_detector_date (&s_detector, 1, (stamp_t){.nonce = next.nonce, .clock_ms = 1});
     cr_assert_geq (s_report (clock_ms, 900000), next.wall_ms - s_peer (1)->delay_us / 1000);
+}
+
+Test (failure_detector, a_late_report_after_one_of_the_next_process_sets_no_clock_back)
+{
+    s_check_overtaken_report (50000);
+}
+
+Test (failure_detector, nor_does_such_a_report_that_is_late_by_under_a_second)
+{
+    s_check_overtaken_report (470);
 }
