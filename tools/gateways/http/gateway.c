@@ -34,7 +34,7 @@ static void s_show_description (exchange_t *self)
 
 static void s_pinged (order_t *order)
 {
-    if (order->call.status == CW_TIMEOUT) /* A health check gets 503 for a silent node too. */
+    if (order->call.status == CW_TIMEOUT && order->reply.size == 0) /* A silent node is a 503. */
         order->call.status = CW_NO_NODE;
     if (order->call.status == CW_OK) {
         json_t *json = print_json (order->reply);
