@@ -124,6 +124,18 @@ Test (record, a_header_alone_is_checked_too)
     s_expect_refused (24, 0xff, "is too long");
 }
 
+Test (record, one_sibling_beyond_the_limit_is_refused)
+{
+    buffer_t buffer = s_encode ("an object");
+    for (int beyond = 0; beyond < 2; beyond++) {
+        stored_t out;
+        for (int i = 0; i < 4; i++)
+            buffer.data[4 + i] = (uint8_t) ((LIMIT_SIBLINGS_COUNT + beyond) >> (24 - 8 * i));
+        cr_assert_eq (record_decode_header (buffer_view (&buffer), &out, NULL), -beyond);
+    }
+    buffer_clear (&buffer);
+}
+
 Test (record, a_full_buffer_refuses)
 {
     stored_t record = s_sample;
