@@ -512,6 +512,7 @@ class SharedRedis(Sides):
         self.assertRegex(mover.says("behind: a backlog of 2 keys").stop(), "imported: 2 keys .*; backlog: 0")
 
     def evict(self):
+        harness.wait_for(lambda: b":keys=" in self.redis("INFO", "keyspace"), "a key to evict", SECONDS)
         self.redis.pipeline([("CONFIG", "SET", "maxmemory-policy", "allkeys-random", "maxmemory", 1), ("CONFIG", "SET", "maxmemory", 0)])
         self.assertNotEqual(self.figure("evicted_keys"), "0")
 
