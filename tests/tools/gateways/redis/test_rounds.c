@@ -64,7 +64,13 @@ Test (rounds, each_command_on_an_exact_key_is_decided)
         {"a SET", EXACT "a> SET k v | -> get k decided | <- tag 7 | "
                         "-> write k delete, put v persist if 7 merge | <- ok | a< +OK"},
         {"a renewal", EXACT "a> EXPIRE k 9 | -> get k decided | <- tag 7 =5 | "
-                            "-> write k for 9000 if 7 merge | <- ok | a< :1"},
+                            "-> write k until 4000000009000 if 7 merge | <- ok | a< :1"},
+        {"the expiry time that was told is stored",
+         EXACT "a> PEXPIRE k 900\nPEXPIRETIME k | -> get k decided | <- tag 7 =5 | "
+               "-> write k until 4000000000900 if 7 merge | <- ok | a< :1 :4000000000900"},
+        {"but the node counts ten years",
+         EXACT "a> EXPIRE k 999999999 | -> get k decided | <- tag 7 =5 | "
+               "-> write k for 315360000000 if 7 merge | <- ok | a< :1"},
         {"beside another key", EXACT "a> MGET k j | -> get k decided | -> get j decided | "
                                      "<- tag 7 =5 | <- tag 8 | a< *2 $1 5 $-1"},
         {"none merges", EXACT "a> GET k | -> get k decided | <- unavailable | a< -TRYAGAIN ..."},
