@@ -12,6 +12,7 @@ libcore_a_SOURCES += \
 	%D%/coordinator_state.h \
 	%D%/crossing.c %D%/crossing.h \
 	%D%/dating.c %D%/dating.h \
+	%D%/decided_get.c %D%/decided_get.h \
 	%D%/delegate.c %D%/delegate.h \
 	%D%/digests.c %D%/digests.h \
 	%D%/edits.c %D%/edits.h \

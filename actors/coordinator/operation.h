@@ -150,6 +150,7 @@ typedef struct {
     unsigned defeats;       /* how often a higher ballot has won; each doubles the backoff */
     ballot_t awaited;       /* A get waits until this promise of its first look is closed, ... */
     uint64_t floor;         /* ... or a revision from this one on is committed; 0: no look yet. */
+    uint64_t asked_ms;      /* the cluster's time before that look */
     ballot_t ballot;
     bool unrivalled;     /* The key's last ballot has made a revision, so no write was refused. */
     ballot_t previous;   /* The promise of `ballot` has found this one accepted. */

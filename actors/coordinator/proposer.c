@@ -12,6 +12,7 @@
 #include "core/key/key_expiry.h"
 #include "core/key/object_codec.h"
 #include "dating.h"
+#include "decided_get.h"
 #include "fence.h"
 #include "get.h"
 #include "home.h"
@@ -41,6 +42,7 @@ void proposer_take (coordinator_t *self, operation_t *operation, const request_t
         return;
     paxos_part_t *paxos = operation->paxos = memory_new (1, sizeof *paxos);
     operation->strict = operation->each = true;
+    paxos->asked_ms = self->time_ms;
     if (request->decided)
         return;
     uint8_t drawn[LIMIT_PUT_ID_BYTES] = {0};
@@ -291,24 +293,6 @@ static paxos_verdict_t s_judge (const coordinator_t *self, const operation_t *op
     return paxos_judge (&write, state->revisions, tag);
 }
 
-/*  Returns true if each write that was proposed before the get began is committed, or never will
- *  be. Such a write has left its promise at a majority, so the first look shows that promise or a
- *  higher one. The get need not wait for later ballots. */
-static bool s_may_read (coordinator_t *self, const operation_t *operation, const object_t *seen,
-                        const object_t *base)
-{
-    paxos_part_t *paxos = operation->paxos;
-    if (paxos->floor == 0) {
-        uint64_t next = revisions_last (base->revisions) + 1;
-        paxos->awaited = ballot_promised (seen);
-        if (busy_keys_is_unused (self, operation, paxos->awaited))
-            paxos->awaited.id--; /* No ballot lies between the saved one and its predecessor. */
-        paxos->floor = next > paxos->awaited.us ? next : paxos->awaited.us;
-    }
-    return paxos_is_closed (seen, paxos->awaited) ||
-           revisions_last (seen->revisions) >= paxos->floor;
-}
-
 /*  Returns true if the committed data decides the request, whatever becomes of an open proposal. */
 static bool s_settles (coordinator_t *self, operation_t *operation, const object_t *seen,
                        const object_t *base, effects_t *effects)
@@ -316,7 +300,7 @@ static bool s_settles (coordinator_t *self, operation_t *operation, const object
     paxos_part_t *paxos = operation->paxos;
     bool lags =
         seen->proposal.size > 0 && revisions_last (seen->revisions) < paxos->write.tag.revision;
-    if (operation->op == OP_GET ? !s_may_read (self, operation, seen, base) : lags)
+    if (operation->op == OP_GET ? !decided_get_may_read (self, operation, seen, base) : lags)
         return false;
     key_queue_outdate (self, operation, seen->revisions);
     if (operation->op == OP_GET)
@@ -404,7 +388,9 @@ static void s_on_chosen (coordinator_t *self, operation_t *operation, effects_t 
         s_commit (self, operation, &value, bytes_take (&state));
     else {
         votes_tell (self, operation, state, self->stepped_us, effects);
-        if (reads)
+        if (reads && decided_get_restarts (self, operation, &value))
+            s_look (self, operation);
+        else if (reads)
             get_answer (self, operation, &value, self->stepped_us, effects);
         else if (verdict == PAXOS_FORGOTTEN)
             s_answer_forgotten (self, operation, effects);

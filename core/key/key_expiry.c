@@ -122,6 +122,20 @@ uint64_t key_expiry_last (const object_t *object, const bytes_t *field)
     return last_ms;
 }
 
+bool key_expiry_falls_between (const object_t *object, uint64_t first_ms, uint64_t last_ms)
+{
+    key_expiries_t ends;
+    key_expiry_collect (object, &ends);
+    for (size_t i = 0; i < object->siblings.count && first_ms < last_ms; i++) {
+        const sibling_t *sibling = &object->siblings.items[i];
+        uint64_t ends_ms =
+            sibling_is (sibling, KINDS_LIVE) ? key_expiry_visible_until (&ends, sibling) : 0;
+        if (first_ms < ends_ms && ends_ms <= last_ms)
+            return true;
+    }
+    return false;
+}
+
 bool key_expiry_is_over (const object_t *object, uint64_t wall_ms)
 {
     return key_expiry_last (object, NULL) <= wall_ms && key_expiry_time (object) < UINT64_MAX;

@@ -51,6 +51,8 @@ bool key_expiry_is_single (const object_t *object);
  *  there are none. If `field` is NULL, it considers the whole key. */
 uint64_t key_expiry_last (const object_t *object, const bytes_t *field);
 
+/*  Returns true if a value or share is visible at `first_ms`, and no longer at `last_ms`. */
+bool key_expiry_falls_between (const object_t *object, uint64_t first_ms, uint64_t last_ms);
 /*  Returns true if the key has an expiry time, and no version is visible at `wall_ms`. */
 bool key_expiry_is_over (const object_t *object, uint64_t wall_ms);
 

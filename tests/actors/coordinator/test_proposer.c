@@ -370,6 +370,48 @@ Test (proposer, a_get_waits_for_a_running_ballot_and_not_for_the_next_one)
     s_close (&owners);
 }
 
+/*  Returns a state with a value that expires, which the caller owns. */
+static bytes_t s_lease (uint64_t counter, uint64_t ends_ms)
+{
+    dot_t made = {.actor = 7, .counter = counter};
+    sibling_t value = {.dot = made, .value = bytes_text ("mine"), .ends = ends_ms};
+    return object_encode (&(object_t){.context.vv = {&made, 1}, .siblings = {&value, 1}});
+}
+
+/*  The answers are late, and the value expires meanwhile, unless it is renewed. In the second pass,
+ *  they are those to the get's own proposal. */
+Test (proposer, a_get_does_not_miss_a_renewal_between_its_look_and_the_expiry)
+{
+    for (unsigned row = 0; row < 4; row++) {
+        bool renewed = row & 1, closes = row & 2;
+        owners_t owners;
+        uint64_t requests[3] = {0};
+        s_open (&owners);
+        uint64_t ends_ms = owners.rig.drive.wall_ms + 60000;
+        s_store (&owners, 0, s_lease (1, ends_ms));
+        s_store (&owners, 1, s_lease (1, ends_ms));
+        if (closes)
+            s_store (&owners, 1, paxos_promise ((ballot_t){5, 1}));
+        s_ask_decided (&owners);
+        for (s_deliver (&owners, requests); closes && owners.stores <= 2;) {
+            owners.rig.request = requests[0];
+            s_vote (&owners.rig, 0, owners.states[0], STATUS_OK);
+            s_vote (&owners.rig, 1, owners.states[1], STATUS_OK);
+            if (drive_sent_count (&owners.rig.drive, MESSAGE_replicate) == 0)
+                rig_tick (&owners.rig);
+            s_deliver (&owners, requests);
+        }
+        owners.rig.request = requests[0];
+        s_vote (&owners.rig, 0, owners.states[0], STATUS_OK);
+        owners.rig.drive.wall_ms = ends_ms;
+        s_vote (&owners.rig, 1, owners.states[1], STATUS_OK);
+        if (renewed)
+            s_store (&owners, 1, s_lease (2, 2 * ends_ms));
+        s_expect (&owners, renewed ? "ok" : "not_found");
+        s_close (&owners);
+    }
+}
+
 Test (proposer, a_get_ends_although_promises_without_a_commit_keep_coming)
 {
     owners_t owners;

@@ -1,0 +1,32 @@
+/*  decided_get.c - see decided_get.h. */
+#include "decided_get.h"
+
+#include "busy_keys.h"
+#include "core/key/key_expiry.h"
+
+bool decided_get_restarts (const coordinator_t *self, const operation_t *operation,
+                           const object_t *object)
+{
+    paxos_part_t *paxos = operation->paxos;
+    if (!key_expiry_falls_between (object, paxos->asked_ms, self->time_ms))
+        return false;
+    paxos->asked_ms = self->time_ms;
+    paxos->floor = 0;
+    return true;
+}
+
+bool decided_get_may_read (coordinator_t *self, const operation_t *operation, const object_t *seen,
+                           const object_t *base)
+{
+    paxos_part_t *paxos = operation->paxos;
+    if (paxos->floor == 0) {
+        uint64_t next = revisions_last (base->revisions) + 1;
+        paxos->awaited = ballot_promised (seen);
+        if (busy_keys_is_unused (self, operation, paxos->awaited))
+            paxos->awaited.id--; /* No ballot lies between the saved one and its predecessor. */
+        paxos->floor = next > paxos->awaited.us ? next : paxos->awaited.us;
+    }
+    bool closed =
+        paxos_is_closed (seen, paxos->awaited) || revisions_last (seen->revisions) >= paxos->floor;
+    return closed && !decided_get_restarts (self, operation, seen);
+}
