@@ -238,8 +238,8 @@ Test (actor, ticks_come_when_wished_and_an_idle_actor_rests)
     rig_t rig;
     s_prepare (&rig);
     rig.toy.tick_us = 2000;
+    uint64_t began_us = host_now_us (); /* The first ticks may come before s_start returns. */
     s_start (&rig);
-    uint64_t began_us = host_now_us ();
     AWAIT (rig.toy.ticks >= 20);
     cr_assert_geq (host_now_us () - began_us, 19 * 2000);
     s_clear (&rig);
