@@ -3,7 +3,10 @@
 EXTRA_DIST += \
 	%D%/README.md \
 	%D%/cartwheel-backup.service.in \
+	%D%/cartwheel-http.service.in \
+	%D%/cartwheel-http.socket \
 	%D%/cartwheel-redis.service.in \
+	%D%/cartwheel-redis.socket \
 	%D%/cartwheel-web.service.in \
 	%D%/cartwheel.service.in \
 	%D%/cartwheel.sysusers \
@@ -42,6 +45,9 @@ install-service:
 	$(make_unit) -e '/^[@]NAMED/d' -e 's/^[@]PLAIN[@]//' '$(srcdir)/%D%/cartwheel.service.in' >'$(DESTDIR)$(unitdir)/cartwheel.service'
 	$(make_unit) -e '/^[@]PLAIN/d' -e 's/^[@]NAMED[@]//' '$(srcdir)/%D%/cartwheel.service.in' >'$(DESTDIR)$(unitdir)/cartwheel@.service'
 	$(make_unit) '$(srcdir)/%D%/cartwheel-redis.service.in' >'$(DESTDIR)$(unitdir)/cartwheel-redis@.service'
+	$(make_unit) '$(srcdir)/%D%/cartwheel-http.service.in' >'$(DESTDIR)$(unitdir)/cartwheel-http@.service'
+	$(INSTALL_DATA) '$(srcdir)/%D%/cartwheel-redis.socket' '$(DESTDIR)$(unitdir)/cartwheel-redis@.socket'
+	$(INSTALL_DATA) '$(srcdir)/%D%/cartwheel-http.socket' '$(DESTDIR)$(unitdir)/cartwheel-http@.socket'
 	$(make_unit) '$(srcdir)/%D%/cartwheel-backup.service.in' >'$(DESTDIR)$(unitdir)/cartwheel-backup@.service'
 	$(make_unit) '$(srcdir)/%D%/cartwheel-web.service.in' >'$(DESTDIR)$(unitdir)/cartwheel-web@.service'
 	$(INSTALL_DATA) '$(srcdir)/%D%/cartwheel.sysusers' '$(DESTDIR)$(sysusersdir)/cartwheel.conf'
@@ -49,5 +55,6 @@ install-service:
 uninstall-service:
 	rm -f '$(DESTDIR)$(unitdir)/cartwheel.service' '$(DESTDIR)$(unitdir)/cartwheel@.service' '$(DESTDIR)$(unitdir)/cartwheel-redis@.service' \
 	    '$(DESTDIR)$(unitdir)/cartwheel-backup@.service' '$(DESTDIR)$(unitdir)/cartwheel-web@.service' \
+	    '$(DESTDIR)$(unitdir)/cartwheel-http@.service' '$(DESTDIR)$(unitdir)/cartwheel-http@.socket' '$(DESTDIR)$(unitdir)/cartwheel-redis@.socket' \
 	    '$(DESTDIR)$(sysusersdir)/cartwheel.conf' '$(DESTDIR)$(tmpfilesdir)/cartwheel.conf'
 .PHONY: install-service uninstall-service

@@ -224,6 +224,16 @@ class Systemd(harness.Case):
         self.assertEqual(self.sh(r"exec 3<>/dev/tcp/127.0.0.1/6379; printf 'GET cart\r\n' >&3; head -n 2 <&3").split(), ["$4", "milk"])
         self.assertEqual(self.shown("NRestarts", "cartwheel-redis@shop"), "0")
 
+    def test_a_socket_unit_holds_a_gateways_port(self):
+        self.start()
+        for gateway, port, request in ("redis", 6379, r"GET cart\r\nQUIT"), ("http", 7190, r"GET /keys/cart HTTP/1.0\r\n"):
+            unit = "cartwheel-%s@held" % gateway
+            self.sh("touch /etc/cartwheel/%s-held.env; systemctl start %s.socket %s" % (gateway, unit, unit))
+            for verb in "restart", "stop", "kill --signal KILL":
+                ask = r"exec 3<>/dev/tcp/127.0.0.1/%d; printf '%s\r\n' >&3; cat <&3" % (port, request)
+                self.assertIn("milk", self.sh("systemctl %s %s; %s" % (verb, unit, ask)))
+            self.sh("systemctl stop %s.socket %s" % (unit, unit))
+
     def test_a_drop_in_hides_the_secret_from_a_gateway(self):
         unit, secret = "cartwheel-redis@hidden", "/etc/cartwheel/cluster.secret"
         self.sh("cartwheel secret new >%s; chown cartwheel %s; chmod 600 %s" % (secret, secret, secret))

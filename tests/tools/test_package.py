@@ -122,6 +122,11 @@ class Package(harness.Case):
             unit = file.read()
         self.assertIn("EnvironmentFile=/etc/cartwheel/redis-%i.env\nExecStart=/usr/bin/cartwheel redis $OPTIONS", unit)
         self.check_unit(unit)
+        for gateway, port in ("redis", 6379), ("http", 7190):
+            units = [path.replace("cartwheel@.service", "cartwheel-%s@.%s" % (gateway, kind)) for kind in ("service", "socket")]
+            with open(units[0]) as service, open(units[1]) as socket:
+                self.assertIn("ExecStart=/usr/bin/cartwheel %s $OPTIONS" % gateway, service.read())
+                self.assertIn("\nListenStream=127.0.0.1:%d\n" % port, socket.read())
         for needed in "libevent", "libhiredis", "liblua5.1", "lua-cjson", "lua-bitop", "libzstd":
             self.assertIn(needed, self.run_all("dpkg-deb", "--field", first, "Depends"))
         self.assertEqual(self.run_all("dpkg-deb", "--field", first, "Maintainer"), MAINTAINER + "\n")

@@ -15,7 +15,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         gateway_begin (&gateway, listen, options_text (options, "--token"), options);
     if (result == COMMAND_DONE) {
         command_say ("%s://%s/keys/KEY serves the keys of %s until Ctrl-C%s",
-                     http_server_scheme (&gateway.http), listen, options->endpoints,
+                     http_server_scheme (&gateway.http), gateway.http.listener.text,
+                     options->endpoints,
                      gateway.users   ? "; requests need a token"
                      : gateway.token ? "; requests need the token"
                                      : "");

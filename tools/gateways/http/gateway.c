@@ -18,7 +18,8 @@
 #include "tools/common/print.h"
 
 #define GATEWAY_IDLE_S 60u                /* an idle connection is closed after this time */
-#define GATEWAY_LOOK_MS 500               /* between two checks whether the server may end */
+#define GATEWAY_LOOK_MS 500               /* the longest wait for an event */
+#define GATEWAY_END_LOOK_MS 50            /* between two checks whether the server may end */
 #define GATEWAY_FINISH_MS 30000           /* time for slow clients to finish at shutdown */
 #define GATEWAY_IGNORED_BYTES (32u << 20) /* of a refused body; then the connection is closed */
 
@@ -445,6 +446,11 @@ static void s_close (gateway_t *self)
         close (listener);
 }
 
+static bool s_has_clients (const gateway_t *self)
+{
+    return self->exchanges > 0 || http_server_expects_request (&self->http);
+}
+
 void gateway_serve (gateway_t *self, int signals)
 {
     enum { SIGNALS, CLIENTS, STORE };
@@ -452,10 +458,11 @@ void gateway_serve (gateway_t *self, int signals)
     items[SIGNALS] = (struct pollfd){.fd = signals, .events = POLLIN};
     items[CLIENTS] = (struct pollfd){.fd = http_server_descriptor (&self->http), .events = POLLIN};
     uint64_t until_ms = UINT64_MAX;
-    while (!self->ends || self->asleep || (self->exchanges && clock_now_ms () < until_ms)) {
+    while (!self->ends || self->asleep || (s_has_clients (self) && clock_now_ms () < until_ms)) {
         size_t count = STORE + gateway_poll (self, items + STORE);
         items[SIGNALS].revents = 0;
-        long most_ms = multiplexer_wait_ms (self->multiplexer, GATEWAY_LOOK_MS);
+        long most_ms = multiplexer_wait_ms (self->multiplexer,
+                                            self->ends ? GATEWAY_END_LOOK_MS : GATEWAY_LOOK_MS);
         poll (items, count + watches_poll (&self->watches, items + count),
               (int) http_server_timeout_ms (&self->http, most_ms));
         multiplexer_cork (self->multiplexer, true);

@@ -14,6 +14,7 @@
 #include "intake.h"
 #include "messages/memory.h"
 #include "rounds.h"
+#include "tools/gateways/shared/listener.h"
 
 #define INPUT_BYTES 65536u       /* read ahead of the parser */
 #define RUNNING_BYTES (4u << 20) /* of requests; then no further one is read while a job runs */
@@ -45,6 +46,8 @@ typedef struct connection {
     size_t held_bytes;  /* of its buffers, as counted in `sum` */
     uint64_t *sum;      /* `stranger_bytes` before AUTH, then `figures.held_bytes` */
     uint64_t behind_ms; /* since when it has had input that is not parsed; 0: it has none */
+    uint64_t active_ms; /* of its last input or reply, or else of its start */
+    bool answered;      /* It has had a reply. */
     bool more;          /* The last read may have left input in the socket. */
     bool silent;        /* the client has sent its last byte */
     bool talks;         /* some of its input was discarded */
@@ -92,6 +95,21 @@ static void s_account (connection_t *self)
 }
 
 /* ---- commands ---- */
+
+/*  Returns true if a gateway that stops should read no further command. Its client owes one after
+ *  connecting, and in the middle of a command or a transaction. */
+static bool s_has_had_its_time (const connection_t *self)
+{
+    const caller_t *caller = &self->caller;
+    uint64_t ends_ms = caller->service->ends_ms, now_ms = self->connections->pass_ms;
+    if (ends_ms == 0)
+        return false;
+    bool waits = self->count > 0 || evbuffer_get_length (self->input) > 0;
+    if (caller->multi || caller->watched.tagged || resp_parser_is_midway (&self->parser) ||
+        (!self->answered && self->count == 0))
+        return !waits && now_ms >= self->active_ms + LISTENER_DUE_MS;
+    return now_ms >= (waits ? ends_ms : MIN (ends_ms, self->active_ms)) + LISTENER_GRACE_MS;
+}
 
 /*  The next command's job, or NULL if it is incomplete. */
 static job_t *s_parse (connection_t *self)
@@ -149,9 +167,12 @@ static bool s_step (connection_t *self)
         self->count--;
         job_destroy (&job);
         self->turn_ms = 0;
+        self->answered = true;
+        self->active_ms = self->connections->pass_ms;
         s_account (self);
         return true;
     }
+    caller->quits |= !self->next && s_has_had_its_time (self);
     if (!self->next && s_has_room (self) && caller_has_time (caller))
         self->next = s_parse (self);
     if (!self->next || (self->next->exclusive && job))
@@ -227,7 +248,7 @@ static bool s_linger (connection_t *self)
         bufferevent_set_timeouts (self->socket, &(struct timeval){.tv_sec = LINGER_S}, NULL);
         self->until_ms = clock_now_ms () + LINGER_S * 1000;
     }
-    return !self->silent && (self->talks || !self->caller.service->ends) &&
+    return !self->silent && (self->talks || self->caller.service->ends_ms == 0) &&
            clock_now_ms () < self->until_ms;
 }
 
@@ -274,6 +295,8 @@ static void s_note_backlog (connection_t *self)
 static bool s_work (connection_t *self)
 {
     caller_t *caller = &self->caller;
+    if (evbuffer_get_length (self->input) > 0)
+        self->active_ms = self->connections->pass_ms;
     if (self->behind_ms == 0 && evbuffer_get_length (self->input) > 0)
         self->behind_ms = s_arrival_ms (self);
     for (;;) {
@@ -383,6 +406,7 @@ void connections_accept (connections_t *self, int socket)
                                             .stranger = service->guarded,
                                             .window = FIRST_WINDOW_COUNT},
                                  .connections = self,
+                                 .active_ms = clock_now_ms (),
                                  .sum = &self->stranger_bytes,
                                  .socket = wrapped,
                                  .input = evbuffer_new (),
@@ -488,6 +512,13 @@ void connections_begin_pass (connections_t *self)
     if (now_ms > self->pass_ms + MAX (timeout_ms, STANDSTILL_MIN_MS))
         service->woke_ms = now_ms;
     self->pass_ms = now_ms;
+}
+
+void connections_tend (connections_t *self)
+{
+    for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link))
+        if (s_has_had_its_time (one))
+            caller_wake (&one->caller);
 }
 
 void connections_close (connections_t *self, bool abandon)

@@ -34,6 +34,8 @@ void connections_accept (connections_t *self, int socket);
 void connections_begin_pass (connections_t *self);
 /*  Serves the connections that were woken. */
 void connections_work (connections_t *self);
+/*  While the gateway stops, ends the connections that have had their time (LISTENER_GRACE_MS). */
+void connections_tend (connections_t *self);
 /*  Reads no more commands. Each connection closes when its replies are sent, or with `abandon` when
  *  its jobs have ended. */
 void connections_close (connections_t *self, bool abandon);

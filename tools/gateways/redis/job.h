@@ -34,7 +34,7 @@ typedef struct {
     unsigned port;
     uint64_t began_ms;
     uint64_t woke_ms; /* the end of the last time that the gateway stood still for a time-out */
-    bool ends;        /* the gateway takes no more commands */
+    uint64_t ends_ms; /* since when the gateway accepts no connections; 0: it does */
     cluster_facts_t cluster;
     job_list_t pings; /* PINGs that wait for the first survey (survey.h) */
     workers_t *workers;

@@ -10,6 +10,7 @@
 #include "rounds.h"
 #include "scan_page.h"
 
+#define FINISH_MS 5000u     /* for a walk, once the gateway stops */
 #define PAGE_COUNT 1000u    /* keys, unless SCAN has a COUNT */
 #define LISTINGS_COUNT 256u /* at a time */
 #define CHILDREN_COUNT 64u  /* at a time; each reads a whole key */
@@ -147,7 +148,8 @@ static bool s_advance (job_t *self)
         if (child->action.reply.buffer.size > 0)
             s_show (self, child->action.words[1]);
     job_drop_children (self);
-    if (self->caller->service->ends)
+    uint64_t ends_ms = self->caller->service->ends_ms;
+    if (ends_ms > 0 && clock_now_ms () > ends_ms + FINISH_MS)
         job_fail (self, FATE_AGAIN, "the gateway is stopping");
     bool good = self->fate == FATE_GOOD && !self->action.reply.buffer.overflowed;
     while (good && self->step < walk->page.count && self->running <= CHILDREN_COUNT)

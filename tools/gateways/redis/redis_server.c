@@ -13,6 +13,7 @@
 #include "tools/gateways/shared/auth.h"
 
 #define LOOK_MS 500      /* between two ticks */
+#define END_LOOK_MS 50   /* the same while the gateway stops */
 #define SURVEY_MS 500    /* the wait for the first survey */
 #define FINISH_MS 10000u /* for slow clients at shutdown */
 #define BACKLOG_COUNT 4096
@@ -37,9 +38,8 @@ typedef struct {
     struct event *events[EVENTS_COUNT];
     struct pollfd items[MULTIPLEXER_POLL_COUNT];
     watch_t watches[MULTIPLEXER_POLL_COUNT];
-    bool regions;      /* The log has said what holds with regions. */
-    bool refused;      /* It has said that the nodes refuse the gateway. */
-    uint64_t until_ms; /* when the server ends without its slow clients */
+    bool regions; /* The log has said what holds with regions. */
+    bool refused; /* It has said that the nodes refuse the gateway. */
 } redis_server_t;
 
 /* ---- events ---- */
@@ -48,7 +48,7 @@ static void s_on_accept (struct evconnlistener *acceptor, int socket, struct soc
                          int size, void *argument)
 {
     (void) acceptor, (void) address, (void) size;
-    connections_accept (argument, socket);
+    connections_accept (&((redis_server_t *) argument)->connections, socket);
 }
 
 /*  Without a free descriptor the listener stays readable, so it rests until the next tick. */
@@ -72,9 +72,11 @@ static void s_on_signal (int signals, short what, void *argument)
     if (!interrupt_take (signals))
         return;
     s_stop_accepting (self);
-    connections_close (&self->connections, self->service.ends);
-    self->service.ends = true;
-    self->until_ms = clock_now_ms () + FINISH_MS;
+    if (self->service.ends_ms > 0)
+        connections_close (&self->connections, true);
+    else
+        self->service.ends_ms = clock_now_ms ();
+    event_add (self->events[ON_TICK], &(struct timeval){.tv_usec = END_LOOK_MS * 1000});
 }
 
 static bool s_only_users (const service_t *service)
@@ -87,7 +89,7 @@ static void s_survey (redis_server_t *self)
 {
     service_t *service = &self->service;
     login_t *login = s_only_users (service) ? logins_newest (service->logins) : NULL;
-    if (!service->ends)
+    if (service->ends_ms == 0)
         survey_tend (&self->survey, service->workers, login);
 }
 
@@ -132,11 +134,13 @@ static void s_on_tick (int descriptor, short what, void *argument)
     redis_server_t *self = argument;
     if (self->metrics.daemon)
         http_server_run (&self->metrics);
-    if (!self->service.ends) {
+    if (self->service.ends_ms == 0) {
         evconnlistener_enable (self->acceptor);
         s_survey (self);
-    } else if (clock_now_ms () >= self->until_ms)
+    } else if (clock_now_ms () >= self->service.ends_ms + FINISH_MS)
         connections_close (&self->connections, true);
+    else
+        connections_tend (&self->connections);
 }
 
 /*  Also of the multiplexer's timer, which only ends the wait. */
@@ -195,7 +199,7 @@ static void s_serve (redis_server_t *self, int signals)
     if (self->metrics.daemon)
         events[ON_METRICS] =
             s_watch (self, http_server_descriptor (&self->metrics), EV_READ, s_on_tick, self);
-    while (!service->ends || service->figures.connections > 0) {
+    while (service->ends_ms == 0 || service->figures.connections > 0) {
         s_watch_nodes (self);
         long wait_ms = rounds_wait_ms (service->rounds, service->overdrawn ? 0 : LOOK_MS);
         wait_ms = multiplexer_wait_ms (self->multiplexer, wait_ms);
@@ -236,11 +240,27 @@ static command_exit_t s_begin_tls (redis_server_t *self, const options_t *option
     return COMMAND_DONE;
 }
 
+/*  On failure, returns NULL and sets errno. */
+static struct evconnlistener *s_new_acceptor (redis_server_t *self, const listener_t *listener)
+{
+    const unsigned flags = LEV_OPT_CLOSE_ON_FREE | LEV_OPT_CLOSE_ON_EXEC | LEV_OPT_REUSEABLE;
+    struct event_base *base = self->connections.base;
+    struct evconnlistener *acceptor =
+        listener->inherited
+            ? evconnlistener_new (base, s_on_accept, self, flags, 0, LISTENER_INHERITED_SOCKET)
+            : evconnlistener_new_bind (base, s_on_accept, self, flags, BACKLOG_COUNT,
+                                       (const struct sockaddr *) &listener->address,
+                                       sizeof listener->address);
+    if (acceptor)
+        evconnlistener_set_error_cb (acceptor, s_on_accept_error);
+    return acceptor;
+}
+
 static command_exit_t s_listen (redis_server_t *self, const options_t *options)
 {
     listener_t *listener = &self->listener;
-    command_exit_t result = listener_resolve (listener, "--listen",
-                                              options_text (options, "--listen"), "127.0.0.1:6379");
+    command_exit_t result =
+        listener_resolve_main (listener, options_text (options, "--listen"), "127.0.0.1:6379");
     if (result == COMMAND_DONE)
         result = s_begin_tls (self, options);
     if (result != COMMAND_DONE)
@@ -256,13 +276,9 @@ static command_exit_t s_listen (redis_server_t *self, const options_t *options)
     self->service.port = listener->endpoint.port;
     self->connections.most = listener_make_room (LIMIT_REDIS_CONNECTIONS_COUNT);
     self->connections.base = event_base_new ();
-    self->acceptor = evconnlistener_new_bind (
-        self->connections.base, s_on_accept, &self->connections,
-        LEV_OPT_CLOSE_ON_FREE | LEV_OPT_CLOSE_ON_EXEC | LEV_OPT_REUSEABLE, BACKLOG_COUNT,
-        (struct sockaddr *) &listener->address, sizeof listener->address);
+    self->acceptor = s_new_acceptor (self, listener);
     if (!self->acceptor)
         return listener_fail (listener, errno);
-    evconnlistener_set_error_cb (self->acceptor, s_on_accept_error);
     return options_given (options, "--metrics")
                ? redis_report_serve (&self->service, &self->metrics)
                : COMMAND_DONE;
@@ -290,7 +306,8 @@ static command_exit_t s_begin (redis_server_t *self, const options_t *options)
     service->rounds = rounds_new (service, self->multiplexer);
     service->no_merge = options_given (options, "--no-merge");
     service->max_wait_ms = options_number (options, "--max-wait");
-    self->connections.pass_ms = clock_now_ms ();
+    /* Commands may have waited in an inherited socket, as they do while a gateway stands still. */
+    self->connections.pass_ms = service->woke_ms = clock_now_ms ();
     s_survey (self);
     poll (&(struct pollfd){.fd = workers_descriptor (service->workers), .events = POLLIN}, 1,
           SURVEY_MS);

@@ -181,6 +181,11 @@ static words_t s_deliver (resp_parser_t *self)
     return words;
 }
 
+bool resp_parser_is_midway (const resp_parser_t *self)
+{
+    return self->line.size > 0 || self->missing > 0 || self->left > 0;
+}
+
 size_t resp_parser_feed (resp_parser_t *self, bytes_t input, words_t *words)
 {
     size_t taken = 0;

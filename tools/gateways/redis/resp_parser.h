@@ -30,6 +30,8 @@ typedef struct {
 
 void resp_parser_init (resp_parser_t *self);
 void resp_parser_clear (resp_parser_t *self);
+/*  Returns true if it has a part of a command. */
+bool resp_parser_is_midway (const resp_parser_t *self);
 
 /*  Takes bytes up to the end of a command, and returns their number. If a command has ended,
  *  words->count is not 0, and the caller frees words->items. */

@@ -63,7 +63,7 @@ command_exit_t http_server_resolve (http_server_t *self, const char *listen, con
                                     const options_t *options)
 {
     *self = (http_server_t){0};
-    command_exit_t result = listener_resolve (&self->listener, "--listen", listen, example);
+    command_exit_t result = listener_resolve_main (&self->listener, listen, example);
     if (result != COMMAND_DONE)
         return result;
     if (options_given (options, "--tls-key") &&
@@ -147,6 +147,18 @@ static void s_make_room (http_server_t *self, seats_t *list, size_t others)
     }
 }
 
+static bool s_has_recent (const seats_t *list, uint64_t age_ms)
+{
+    const seat_t *newest = list->count > 0 ? TAILQ_LAST (&list->all, seat_list) : NULL;
+    return newest && clock_now_ms () < ((const guest_t *) newest->connection)->since_ms + age_ms;
+}
+
+bool http_server_expects_request (const http_server_t *self)
+{
+    return s_has_recent (&self->strangers, LISTENER_DUE_MS) ||
+           s_has_recent (&self->idle, LISTENER_GRACE_MS);
+}
+
 /* ---- the age of a request ---- */
 
 uint64_t http_server_waited_ms (struct MHD_Connection *connection)
@@ -205,6 +217,11 @@ static struct MHD_Daemon *s_start (http_server_t *self, const http_server_option
         {MHD_OPTION_HTTPS_MEM_KEY, 0, self->listener.key},
         {MHD_OPTION_HTTPS_PRIORITIES, 0, (void *) HTTP_SERVER_PRIORITIES},
         {MHD_OPTION_END, 0, NULL}};
+    bool inherits = self->listener.inherited && !(flags & MHD_USE_NO_LISTEN_SOCKET);
+    struct MHD_OptionItem place[] = {{MHD_OPTION_SOCK_ADDR, 0, &self->listener.address},
+                                     {MHD_OPTION_END, 0, NULL}};
+    if (inherits)
+        *place = (struct MHD_OptionItem){MHD_OPTION_LISTEN_SOCKET, LISTENER_INHERITED_SOCKET, NULL};
     flags |= MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME;
     if (self->listener.certificate)
         flags |= MHD_USE_TLS;
@@ -212,8 +229,8 @@ static struct MHD_Daemon *s_start (http_server_t *self, const http_server_option
         flags |= MHD_USE_IPv6;
     return MHD_start_daemon (
         flags, self->listener.endpoint.port, NULL, NULL, options->handle, options->argument,
-        MHD_OPTION_SOCK_ADDR, &self->listener.address, MHD_OPTION_NOTIFY_COMPLETED, s_on_completed,
-        self, MHD_OPTION_NOTIFY_CONNECTION, s_on_connection, self, MHD_OPTION_CONNECTION_LIMIT,
+        MHD_OPTION_ARRAY, place, MHD_OPTION_NOTIFY_COMPLETED, s_on_completed, self,
+        MHD_OPTION_NOTIFY_CONNECTION, s_on_connection, self, MHD_OPTION_CONNECTION_LIMIT,
         options->connections + HTTP_SERVER_SPARE_COUNT, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
         options->connection_bytes, MHD_OPTION_CONNECTION_TIMEOUT, options->idle_s,
         MHD_OPTION_UNESCAPE_CALLBACK, s_keep, NULL, MHD_OPTION_ARRAY, tls, MHD_OPTION_END);

@@ -56,6 +56,9 @@ long http_server_timeout_ms (http_server_t *self, long most_ms);
 void http_server_run (http_server_t *self);
 /*  Notes that the connection's request has passed the access checks. */
 void http_server_admit (http_server_t *self, struct MHD_Connection *connection);
+/*  Returns true if a connection is so new, or was so recently served, that a request may be on its
+ *  way (LISTENER_GRACE_MS). */
+bool http_server_expects_request (const http_server_t *self);
 
 /*  Returns how long the connection's last bytes have waited for this server, mostly in the kernel.
  *  The time behind an earlier request of the connection does not count. */

@@ -1,11 +1,14 @@
 /*  listener.c - see listener.h. */
 #include "listener.h"
 
+#include <arpa/inet.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <netdb.h>
 #include <stdlib.h>
 #include <sys/param.h>
 #include <sys/resource.h>
+#include <unistd.h>
 
 #include "messages/memory.h"
 #include "tools/common/print.h"
@@ -72,7 +75,8 @@ static bool s_local (const struct sockaddr_storage *address)
 command_exit_t listener_resolve (listener_t *self, const char *option, const char *listen,
                                  const char *example)
 {
-    *self = (listener_t){.option = option, .text = listen};
+    *self = (listener_t){.option = option};
+    snprintf (self->text, sizeof self->text, "%s", listen);
     char *text = print_format ("tcp://%s", listen);
     const char *wrong = endpoint_parse (text, &self->endpoint);
     free (text);
@@ -94,6 +98,67 @@ command_exit_t listener_resolve (listener_t *self, const char *option, const cha
     freeaddrinfo (found);
     self->local = s_local (&self->address);
     return COMMAND_DONE;
+}
+
+uint16_t listener_write_host (const struct sockaddr_storage *address, char host[INET6_ADDRSTRLEN])
+{
+    const struct sockaddr_in *four = (const struct sockaddr_in *) address;
+    const struct sockaddr_in6 *six = (const struct sockaddr_in6 *) address;
+    if (address->ss_family == AF_INET) {
+        inet_ntop (AF_INET, &four->sin_addr, host, INET6_ADDRSTRLEN);
+        return ntohs (four->sin_port);
+    }
+    if (IN6_IS_ADDR_V4MAPPED (&six->sin6_addr))
+        inet_ntop (AF_INET, six->sin6_addr.s6_addr + 12, host, INET6_ADDRSTRLEN);
+    else
+        inet_ntop (AF_INET6, &six->sin6_addr, host, INET6_ADDRSTRLEN);
+    return ntohs (six->sin6_port);
+}
+
+static int s_inherited_option (int name)
+{
+    int value = 0;
+    getsockopt (LISTENER_INHERITED_SOCKET, SOL_SOCKET, name, &value, &(socklen_t){sizeof value});
+    return value;
+}
+
+/*  A host's name in --listen stays in `endpoint`, because clients may call the server by it. */
+static command_exit_t s_inherit (listener_t *self)
+{
+    const int socket = LISTENER_INHERITED_SOCKET;
+    if (s_inherited_option (SO_PROTOCOL) != IPPROTO_TCP || !s_inherited_option (SO_ACCEPTCONN) ||
+        getsockname (socket, (struct sockaddr *) &self->address,
+                     &(socklen_t){sizeof self->address})) {
+        command_say ("the socket of LISTEN_FDS does not listen for TCP; its unit needs "
+                     "ListenStream=ADDRESS:PORT and Accept=no");
+        return COMMAND_USAGE;
+    }
+    fcntl (socket, F_SETFD, FD_CLOEXEC);
+    fcntl (socket, F_SETFL, fcntl (socket, F_GETFL) | O_NONBLOCK);
+    char host[INET6_ADDRSTRLEN], text[ENDPOINT_TEXT_BYTES];
+    self->endpoint.port = listener_write_host (&self->address, host);
+    endpoint_write (text, bytes_text (host), self->endpoint.port);
+    if (self->endpoint.kind != HOST_NAME)
+        endpoint_parse (text, &self->endpoint);
+    snprintf (self->text, sizeof self->text, "%s", text + strlen ("tcp://"));
+    self->local = s_local (&self->address);
+    self->inherited = true;
+    return COMMAND_DONE;
+}
+
+command_exit_t listener_resolve_main (listener_t *self, const char *listen, const char *example)
+{
+    const char *process = getenv ("LISTEN_PID"), *count = getenv ("LISTEN_FDS");
+    command_exit_t result = listener_resolve (self, "--listen", listen, example);
+    if (result != COMMAND_DONE || !process || strtol (process, NULL, 10) != getpid () || !count ||
+        !strcmp (count, "0"))
+        return result;
+    if (!strcmp (count, "1"))
+        return s_inherit (self);
+    command_say ("LISTEN_FDS is %s, but a server takes one socket; in a drop-in, put an empty "
+                 "ListenStream= before the address",
+                 count);
+    return COMMAND_USAGE;
 }
 
 command_exit_t listener_fail (const listener_t *self, int error)

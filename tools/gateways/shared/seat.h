@@ -6,7 +6,7 @@
 #include <sys/queue.h>
 
 typedef struct {
-    TAILQ_HEAD (, seat) all;
+    TAILQ_HEAD (seat_list, seat) all;
     size_t count;
 } seats_t;
 

@@ -57,7 +57,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         result = server_begin (&server, listen, options, access, &poller, &events);
         if (result == COMMAND_DONE) {
             command_say ("%s://%s/ shows the cluster until Ctrl-C%s%s",
-                         http_server_scheme (&server.proxy.gateway.http), listen,
+                         http_server_scheme (&server.proxy.gateway.http),
+                         server.proxy.gateway.http.listener.text,
                          server.proxy.gateway.http.listener.local
                              ? ""
                              : "; anyone who can reach that address can view it without a password",

@@ -4,6 +4,7 @@ unit_tests += %D%/unit
 %C%_unit_SOURCES = \
 	%D%/redis_rig.c %D%/redis_rig.h \
 	%D%/rounds_rig.c %D%/rounds_rig.h \
+	%D%/test_connection.c \
 	%D%/test_fairness.c \
 	%D%/test_key_copy.c \
 	%D%/test_lanes.c \

@@ -156,6 +156,7 @@ static void s_pass (void)
 {
     event_base_loop (s_rig.connections.base, EVLOOP_NONBLOCK | EVLOOP_ONCE);
     connections_begin_pass (&s_rig.connections);
+    connections_tend (&s_rig.connections);
     do {
         connections_work (&s_rig.connections);
         rounds_send (s_rig.service.rounds);
@@ -188,7 +189,7 @@ static void s_say (int *client, const char *commands)
         connections_accept (&s_rig.connections, pair[0]);
         *client = pair[1];
     }
-    cr_assert_gt (dprintf (*client, "%s\n", commands), 0);
+    cr_assert (dprintf (*client, "%s\n", commands) > 0 || s_rig.service.ends_ms > 0);
 }
 
 static void s_crowd (bool serves)
@@ -241,6 +242,8 @@ static bool s_step (const char *step)
         s_rig.now_us += 1000 * strtoull (step + 7, NULL, 10);
     else if (!strcmp (step, "busy") || !strcmp (step, "stuck"))
         s_crowd (*step == 'b');
+    else if (!strcmp (step, "stops"))
+        s_rig.service.ends_ms = s_rig.now_us / 1000;
     else if (!strcmp (step, "regions"))
         s_rig.service.cluster.regions = true;
     else if (!strcmp (step + 1, " leaves"))
