@@ -4,6 +4,7 @@ EXTRA_DIST += \
 	%D%/bullmq.mjs.in \
 	%D%/check_frameworks.py \
 	%D%/check_languages.py \
+	%D%/check_sentinel.py \
 	%D%/django_shop.py.in \
 	%D%/express.mjs.in \
 	%D%/flask_limits.py.in \
@@ -11,6 +12,9 @@ EXTRA_DIST += \
 	%D%/limits.mjs.in \
 	%D%/limits.php.in \
 	%D%/rails_shop.rb.in \
+	%D%/sentinel.mjs.in \
+	%D%/sentinel.php.in \
+	%D%/sentinel.py.in \
 	%D%/shop.php.in
 
 # Express comes from npm, into the build folder; node-redis needs Node.js 20.
@@ -26,5 +30,6 @@ frameworks-packages:
 .PHONY: frameworks-packages
 
 suite.frameworks = NODE_PATH='$(abs_builddir)/frameworks/node_modules' $(watch) $(PYTHON3) -B $(srcdir)/%D%/check_frameworks.py && \
+	NODE_PATH='$(abs_builddir)/frameworks/node_modules' $(watch) $(PYTHON3) -B $(srcdir)/%D%/check_sentinel.py && \
 	$(watch) $(PYTHON3) -B $(srcdir)/%D%/check_languages.py
 suite.frameworks.needs = all frameworks-packages

@@ -35,6 +35,12 @@ static const option_t s_options[] = {
      .least = 1, .most = 3600000},
     {"--allow-flush", .help = "allow FLUSHDB and FLUSHALL, which delete keys in the whole cluster"},
     {"--metrics", "ADDRESS:PORT", .help = "serve /metrics for Prometheus on this address"},
+    {"--sentinel", "ADDRESS:PORT",
+     .help = "answer on this address as a Sentinel that names this gateway as master, so that "
+             "clients fail over between gateways"},
+    {"--sentinel-name", "NAME", "name of that master", .preset = "mymaster", .filled = true},
+    {"--sentinel-announce", "HOST:PORT",
+     .help = "address at which clients reach this gateway (default: that of --listen)"},
     LISTENER_TLS_OPTIONS ("TLS"),
     OPTIONS_NO_DISCOVERY,
     {0},

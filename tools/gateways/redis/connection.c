@@ -96,14 +96,14 @@ static void s_account (connection_t *self)
 
 /* ---- commands ---- */
 
-/*  Returns true if a gateway that stops should read no further command. Its client owes one after
- *  connecting, and in the middle of a command or a transaction. */
+/*  Returns true if no further command should be read. A gateway that stops waits longer for one
+ *  after a connect, and in the middle of a command or a transaction. */
 static bool s_has_had_its_time (const connection_t *self)
 {
     const caller_t *caller = &self->caller;
     uint64_t ends_ms = caller->service->ends_ms, now_ms = self->connections->pass_ms;
-    if (ends_ms == 0)
-        return false;
+    if (ends_ms == 0 || caller->asks_sentinel)
+        return ends_ms > 0 || (caller->leaves_ms > 0 && now_ms >= caller->leaves_ms);
     bool waits = self->count > 0 || evbuffer_get_length (self->input) > 0;
     if (caller->multi || caller->watched.tagged || resp_parser_is_midway (&self->parser) ||
         (!self->answered && self->count == 0))
@@ -382,7 +382,7 @@ static struct bufferevent *s_wrap (const connections_t *self, int socket)
                                            BUFFEREVENT_SSL_ACCEPTING, BEV_OPT_CLOSE_ON_FREE);
 }
 
-void connections_accept (connections_t *self, int socket)
+void connections_accept (connections_t *self, int socket, bool asks_sentinel)
 {
     static const char full[] = "-ERR max number of clients reached\r\n";
     service_t *service = self->service;
@@ -403,6 +403,7 @@ void connections_accept (connections_t *self, int socket)
     *connection = (connection_t){.caller = {.service = service,
                                             .id = ++service->figures.accepted,
                                             .socket = socket,
+                                            .asks_sentinel = asks_sentinel,
                                             .stranger = service->guarded,
                                             .window = FIRST_WINDOW_COUNT},
                                  .connections = self,
@@ -421,7 +422,7 @@ void connections_accept (connections_t *self, int socket)
     service->figures.connections++;
     const struct timeval patience = {.tv_sec = STRANGER_S};
     if (service->guarded) {
-        bufferevent_set_timeouts (wrapped, &patience, &patience);
+        bufferevent_set_timeouts (wrapped, asks_sentinel ? NULL : &patience, &patience);
         seat_move (&connection->seat, &self->strangers);
     }
     bufferevent_set_max_single_write (wrapped, LIMIT_REDIS_UNREAD_BYTES);
@@ -509,7 +510,8 @@ void connections_begin_pass (connections_t *self)
     service->overdrawn = false;
     service->pass++;
     uint64_t now_ms = clock_now_ms (), timeout_ms = (uint64_t) service->options->timeout_ms;
-    if (now_ms > self->pass_ms + MAX (timeout_ms, STANDSTILL_MIN_MS))
+    if (now_ms >
+        self->pass_ms + (service->sentinel ? JOB_FAILOVER_MS : MAX (timeout_ms, STANDSTILL_MIN_MS)))
         service->woke_ms = now_ms;
     self->pass_ms = now_ms;
 }
@@ -521,8 +523,15 @@ void connections_tend (connections_t *self)
             caller_wake (&one->caller);
 }
 
-void connections_close (connections_t *self, bool abandon)
+void connections_send_away (connections_t *self)
 {
     for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link))
-        s_end (one, abandon);
+        if (!one->caller.asks_sentinel)
+            s_end (one, false);
+}
+
+void connections_close (connections_t *self)
+{
+    for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link))
+        s_end (one, true);
 }

@@ -6,6 +6,9 @@
  *  While memory is short, a large request is read only in its connection's *turn*. So a few
  *  requests complete and free their memory, and the others wait in their sockets. Connections that
  *  have not logged in are counted apart, and are the first to lose their places.
+ *
+ *  The gateway has *stood still* if a pass begins a time-out after the last one. With --sentinel,
+ *  JOB_FAILOVER_MS is enough, so the loop must never sleep that long.
  */
 #ifndef CARTWHEEL_CONNECTION_H
 #define CARTWHEEL_CONNECTION_H
@@ -29,15 +32,17 @@ typedef struct {
 } connections_t;
 
 /*  Consumes the socket. */
-void connections_accept (connections_t *self, int socket);
+void connections_accept (connections_t *self, int socket, bool asks_sentinel);
 /*  Gives each connection a new slice (job.h), and wakes those that have used up their last one. */
 void connections_begin_pass (connections_t *self);
 /*  Serves the connections that were woken. */
 void connections_work (connections_t *self);
-/*  While the gateway stops, ends the connections that have had their time (LISTENER_GRACE_MS). */
+/*  Ends the connections that have had their time: by `leaves_ms`, or as the gateway stops. */
 void connections_tend (connections_t *self);
-/*  Reads no more commands. Each connection closes when its replies are sent, or with `abandon` when
- *  its jobs have ended. */
-void connections_close (connections_t *self, bool abandon);
+/*  Closes each connection of the data port when its replies are sent, so that its client asks the
+ *  Sentinels again. */
+void connections_send_away (connections_t *self);
+/*  Closes all sockets. Each connection ends with its jobs. */
+void connections_close (connections_t *self);
 
 #endif

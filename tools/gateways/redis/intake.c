@@ -4,6 +4,7 @@
 #include "messages/memory.h"
 #include "refusal.h"
 #include "rounds.h"
+#include "sentinel.h"
 
 static bool s_is_complete (job_t *self)
 {
@@ -215,12 +216,27 @@ static job_t *s_end_multi (caller_t *caller, job_t *job, bool executes)
 
 /* ---- any command ---- */
 
+static bool s_find_verb_of_sentinel (action_t *action)
+{
+    const verb_t *verb = sentinel_find_verb (action->words[0]);
+    bool subcommand = verb && verb->subcommands && action->count > 1;
+    action->verb = subcommand ? verb_find (verb->subcommands, action->words[1]) : verb;
+    if (!action->verb)
+        return resp_error (&action->reply, "ERR unknown %s '%.*s': this is the port of --sentinel",
+                           subcommand ? "subcommand" : "command",
+                           RESP_QUOTE (action->words[subcommand]));
+    return verb_takes (action->verb, action->count) ||
+           resp_error (&action->reply, RESP_ARITY, verb->name);
+}
+
 static bool s_find_verb (job_t *job)
 {
     static const verb_t *const tables[] = {on_scripts, s_transaction, watched_key_verbs,
                                            on_connection, on_keyspace};
     const caller_t *caller = job->caller;
     action_t *action = &job->action;
+    if (caller->asks_sentinel)
+        return s_find_verb_of_sentinel (action);
     const verb_t *verb = verb_find_for_data (action->words[0]);
     for (size_t i = 0; !verb && i < sizeof tables / sizeof *tables; i++)
         verb = verb_find (tables[i], action->words[0]);

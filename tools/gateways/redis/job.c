@@ -40,6 +40,11 @@ bool caller_has_time (const caller_t *self)
     return self->pass != self->service->pass || self->spent_us < SLICE_US;
 }
 
+bool service_has_node (const service_t *self, bool for_user)
+{
+    return self->cluster.reach == REACH_NODE || (for_user && self->cluster.refusal[0]);
+}
+
 bool service_is_tight (const service_t *self)
 {
     return self->figures.held_bytes > LIMIT_REDIS_HELD_BYTES / 4;

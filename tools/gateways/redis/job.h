@@ -19,6 +19,8 @@
 #include "watched_key.h"
 
 #define JOB_PIPELINE_COUNT 16u /* So many open commands make a pipeline (lanes.h). */
+/*  With --sentinel, a client may have gone to another gateway after so short a wait (lanes.h). */
+#define JOB_FAILOVER_MS 100u
 
 typedef struct job job_t;
 typedef TAILQ_HEAD (job_list, job) job_list_t;
@@ -32,8 +34,9 @@ typedef struct {
     bool no_merge;        /* A command fails in place of its second try (ordering.h). */
     unsigned max_wait_ms; /* --max-wait, or 0 */
     unsigned port;
+    const struct sentinel *sentinel; /* with --sentinel; else NULL */
     uint64_t began_ms;
-    uint64_t woke_ms; /* the end of the last time that the gateway stood still for a time-out */
+    uint64_t woke_ms; /* the end of the last time that the gateway stood still (connection.h) */
     uint64_t ends_ms; /* since when the gateway accepts no connections; 0: it does */
     cluster_facts_t cluster;
     job_list_t pings; /* PINGs that wait for the first survey (survey.h) */
@@ -63,11 +66,14 @@ typedef struct caller {
     login_t *login; /* held; NULL: the connection uses the gateway's own credentials */
     bytes_t name;   /* owned */
     unsigned database;
-    bool three;      /* it speaks RESP3 */
-    bool stranger;   /* it has yet to give the password */
-    bool quits;      /* no further command is read */
-    job_list_t jobs; /* that have started, in the order of their replies */
-    job_t *multi;    /* collects the commands between MULTI and EXEC */
+    bool three;         /* it speaks RESP3 */
+    bool stranger;      /* it has yet to give the password */
+    bool asks_sentinel; /* It has come to the port of --sentinel. */
+    size_t channels;    /* to which it has subscribed there */
+    uint64_t leaves_ms; /* when it is closed for that; 0: never */
+    bool quits;         /* no further command is read */
+    job_list_t jobs;    /* that have started, in the order of their replies */
+    job_t *multi;       /* collects the commands between MULTI and EXEC */
     watched_key_t watched;
     size_t request_bytes, reply_bytes; /* that its jobs hold */
     size_t unsent_bytes;
@@ -163,6 +169,9 @@ void job_note_refusal (job_t *self);
 /*  Ends a job with verb.run. It may be destroyed from here on. */
 void job_finish (job_t *self);
 
+/*  Returns true if a node answers. It may refuse the gateway's own credentials, if the question is
+ *  `for_user` who has a token. */
+bool service_has_node (const service_t *self, bool for_user);
 /*  Returns true if the connections hold so much memory that they must be slowed. */
 bool service_is_tight (const service_t *self);
 

@@ -72,11 +72,16 @@ static uint64_t s_patience_ms (const rounds_t *rounds, uint64_t now_ms)
 static bool s_is_abandoned (const job_t *root, uint64_t now_ms)
 {
     const caller_t *caller = root->caller;
-    uint64_t timeout_ms = s_timeout_ms (caller->service);
-    bool late = root->arrived_ms + timeout_ms < caller->service->woke_ms ||
-                (!caller->pipelines && root->began_us / 1000 + timeout_ms < now_ms);
+    const service_t *service = caller->service;
+    uint64_t timeout_ms = s_timeout_ms (service);
+    bool slept = root->arrived_ms + timeout_ms < service->woke_ms;
+    bool late = slept || (!caller->pipelines && root->began_us / 1000 + timeout_ms < now_ms);
+    bool fails_over = service->sentinel != NULL;
+    late |= fails_over && (root->arrived_ms + JOB_FAILOVER_MS < now_ms ||
+                           root->arrived_ms < service->woke_ms + JOB_FAILOVER_MS);
     bool half_done = root->changed && root->action.verb->advance;
-    return late && !half_done && !action_only_reads (&root->action) && caller_has_left (caller);
+    return late && !half_done && !action_only_reads (&root->action) &&
+           ((fails_over && slept) || caller_has_left (caller));
 }
 
 bool lanes_is_abandoned (const job_t *job)
@@ -119,7 +124,7 @@ static void s_drop (job_t *job)
     job_fail (job, FATE_AGAIN,
               job->root->dropped == DROPPED_EXCESS
                   ? "the cluster is overloaded; wait before the next try"
-                  : "the command has waited beyond the time-out, and its client has gone");
+                  : "the command has waited too long, and its client may have sent it elsewhere");
     job_finish (job);
 }
 

@@ -12,6 +12,10 @@
  *  A write is *abandoned* if it has waited beyond the time-out, and its client has gone. It is
  *  dropped, as that client may have written again through another gateway. The time that a write
  *  waits behind its own pipeline does not count.
+ *
+ *  With --sentinel, clients fail over as soon as their own time-outs end. So any wait of
+ *  JOB_FAILOVER_MS is enough, and so is an arrival just after the gateway has stood still. If it has
+ *  stood still for the time-out, a write is dropped even if its client keeps the connection.
  */
 #ifndef CARTWHEEL_LANES_H
 #define CARTWHEEL_LANES_H

@@ -40,7 +40,7 @@ static bool s_ping (job_t *self)
         job_suspend (self, &service->pings);
         return false;
     }
-    if (service->cluster.reach == REACH_NODE)
+    if (service_has_node (service, self->caller->login != NULL))
         return s_echo (self);
     return !resp_error (&self->action.reply, "TRYAGAIN %s", survey_explain (&service->cluster));
 }
@@ -54,6 +54,16 @@ static bool s_quit (job_t *self)
 static bool s_time (job_t *self)
 {
     resp_time (&self->action.reply);
+    return true;
+}
+
+static bool s_role (job_t *self)
+{
+    resp_t *reply = &self->action.reply;
+    resp_array (reply, 3);
+    resp_text (reply, "master");
+    resp_integer (reply, 0);
+    resp_array (reply, 0);
     return true;
 }
 
@@ -190,7 +200,7 @@ static bool s_hello (job_t *self)
         return s_fail (self, "NOPROTO unsupported protocol version");
     if (self->action.count > 2 && !s_take_hello_options (self))
         return !s_waits (self);
-    if (self->caller->stranger)
+    if (self->caller->stranger && !self->caller->asks_sentinel)
         return s_fail (self, "NOAUTH send AUTH first, or HELLO 3 AUTH default PASSWORD");
     reply->three = self->caller->three = version == 3;
     resp_map (reply, 7);
@@ -198,7 +208,8 @@ static bool s_hello (job_t *self)
     resp_integer (reply, version);
     resp_text (reply, "id");
     resp_integer (reply, (int64_t) self->caller->id);
-    s_texts (reply, (const char *[]){"mode", "standalone", "role", "master", "modules", NULL});
+    const char *mode = self->caller->asks_sentinel ? "sentinel" : "standalone";
+    s_texts (reply, (const char *[]){"mode", mode, "role", "master", "modules", NULL});
     resp_array (reply, 0);
     return true;
 }
@@ -287,6 +298,7 @@ const verb_t on_connection[] = {
     {"auth", -2, KEYLESS (s_auth), .open = true},
     {"hello", -1, KEYLESS (s_hello), .open = true},
     {"time", 1, KEYLESS (s_time)},
+    {"role", 1, KEYLESS (s_role)},
     {"select", 2, KEYLESS (s_select)},
     {"info", -1, KEYLESS (redis_report_info)},
     {"command", -1, KEYLESS (s_no_commands), .subcommands = s_command},

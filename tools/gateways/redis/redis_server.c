@@ -9,6 +9,7 @@
 #include "messages/memory.h"
 #include "redis_report.h"
 #include "rounds.h"
+#include "sentinel.h"
 #include "tools/cli/interrupt.h"
 #include "tools/gateways/shared/auth.h"
 
@@ -27,19 +28,23 @@ typedef struct {
 
 enum { ON_SIGNAL, ON_WORKERS, ON_TICK, ON_DUE, ON_METRICS, EVENTS_COUNT };
 
+enum { PORT_DATA, PORT_SENTINEL, PORTS_COUNT };
+
 typedef struct {
     service_t service;
     connections_t connections;
     listener_t listener;
-    struct evconnlistener *acceptor;
+    sentinel_t sentinel;
+    struct evconnlistener *acceptors[PORTS_COUNT];
     http_server_t metrics;
     survey_t survey;
     multiplexer_t *multiplexer;
     struct event *events[EVENTS_COUNT];
     struct pollfd items[MULTIPLEXER_POLL_COUNT];
     watch_t watches[MULTIPLEXER_POLL_COUNT];
-    bool regions; /* The log has said what holds with regions. */
-    bool refused; /* It has said that the nodes refuse the gateway. */
+    bool regions;  /* The log has said what holds with regions. */
+    bool had_node; /* after the last survey */
+    bool refused;  /* It has said that the nodes refuse the gateway. */
 } redis_server_t;
 
 /* ---- events ---- */
@@ -47,8 +52,9 @@ typedef struct {
 static void s_on_accept (struct evconnlistener *acceptor, int socket, struct sockaddr *address,
                          int size, void *argument)
 {
-    (void) acceptor, (void) address, (void) size;
-    connections_accept (&((redis_server_t *) argument)->connections, socket);
+    (void) address, (void) size;
+    redis_server_t *self = argument;
+    connections_accept (&self->connections, socket, acceptor == self->acceptors[PORT_SENTINEL]);
 }
 
 /*  Without a free descriptor the listener stays readable, so it rests until the next tick. */
@@ -60,9 +66,11 @@ static void s_on_accept_error (struct evconnlistener *acceptor, void *argument)
 
 static void s_stop_accepting (redis_server_t *self)
 {
-    if (self->acceptor)
-        evconnlistener_free (self->acceptor);
-    self->acceptor = NULL;
+    for (size_t i = 0; i < PORTS_COUNT; i++) {
+        if (self->acceptors[i])
+            evconnlistener_free (self->acceptors[i]);
+        self->acceptors[i] = NULL;
+    }
 }
 
 static void s_on_signal (int signals, short what, void *argument)
@@ -73,7 +81,7 @@ static void s_on_signal (int signals, short what, void *argument)
         return;
     s_stop_accepting (self);
     if (self->service.ends_ms > 0)
-        connections_close (&self->connections, true);
+        connections_close (&self->connections);
     else
         self->service.ends_ms = clock_now_ms ();
     event_add (self->events[ON_TICK], &(struct timeval){.tv_usec = END_LOOK_MS * 1000});
@@ -114,12 +122,23 @@ static void s_report_refusal (redis_server_t *self)
     self->refused = cluster->refusal[0] || (self->refused && cluster->reach != REACH_NODE);
 }
 
+/*  A client asks its Sentinels again only when it has lost its connection. */
+static void s_step_down (redis_server_t *self)
+{
+    const service_t *service = &self->service;
+    bool has_node = service_has_node (service, service->logins != NULL);
+    if (service->sentinel && self->had_node && !has_node)
+        connections_send_away (&self->connections);
+    self->had_node = has_node;
+}
+
 static void s_on_workers (int descriptor, short what, void *argument)
 {
     (void) descriptor, (void) what;
     service_t *service = &((redis_server_t *) argument)->service;
     workers_collect (service->workers);
     s_report_refusal (argument);
+    s_step_down (argument);
     s_survey (argument);
     const char *news = s_regions_news (argument);
     if (news[0])
@@ -134,12 +153,13 @@ static void s_on_tick (int descriptor, short what, void *argument)
     redis_server_t *self = argument;
     if (self->metrics.daemon)
         http_server_run (&self->metrics);
-    if (self->service.ends_ms == 0) {
-        evconnlistener_enable (self->acceptor);
-        s_survey (self);
-    } else if (clock_now_ms () >= self->service.ends_ms + FINISH_MS)
-        connections_close (&self->connections, true);
-    else
+    for (size_t i = 0; i < PORTS_COUNT && self->acceptors[i]; i++)
+        evconnlistener_enable (self->acceptors[i]);
+    s_survey (self);
+    uint64_t ends_ms = self->service.ends_ms;
+    if (ends_ms > 0 && clock_now_ms () >= ends_ms + FINISH_MS)
+        connections_close (&self->connections);
+    else if (ends_ms > 0 || self->service.sentinel)
         connections_tend (&self->connections);
 }
 
@@ -201,7 +221,8 @@ static void s_serve (redis_server_t *self, int signals)
             s_watch (self, http_server_descriptor (&self->metrics), EV_READ, s_on_tick, self);
     while (service->ends_ms == 0 || service->figures.connections > 0) {
         s_watch_nodes (self);
-        long wait_ms = rounds_wait_ms (service->rounds, service->overdrawn ? 0 : LOOK_MS);
+        long wait_ms = service->sentinel ? JOB_FAILOVER_MS / 2 : LOOK_MS;
+        wait_ms = rounds_wait_ms (service->rounds, service->overdrawn ? 0 : wait_ms);
         wait_ms = multiplexer_wait_ms (self->multiplexer, wait_ms);
         if (wait_ms < LOOK_MS)
             event_add (events[ON_DUE], &(struct timeval){.tv_usec = wait_ms * 1000});
@@ -263,6 +284,8 @@ static command_exit_t s_listen (redis_server_t *self, const options_t *options)
         listener_resolve_main (listener, options_text (options, "--listen"), "127.0.0.1:6379");
     if (result == COMMAND_DONE)
         result = s_begin_tls (self, options);
+    if (result == COMMAND_DONE)
+        result = sentinel_begin (&self->sentinel, options, listener);
     if (result != COMMAND_DONE)
         return result;
     if (auth_read_password (
@@ -276,9 +299,12 @@ static command_exit_t s_listen (redis_server_t *self, const options_t *options)
     self->service.port = listener->endpoint.port;
     self->connections.most = listener_make_room (LIMIT_REDIS_CONNECTIONS_COUNT);
     self->connections.base = event_base_new ();
-    self->acceptor = s_new_acceptor (self, listener);
-    if (!self->acceptor)
-        return listener_fail (listener, errno);
+    self->service.sentinel = options_given (options, "--sentinel") ? &self->sentinel : NULL;
+    const listener_t *ports[] = {listener,
+                                 self->service.sentinel ? &self->sentinel.listener : NULL};
+    for (size_t i = 0; i < PORTS_COUNT && ports[i]; i++)
+        if (!(self->acceptors[i] = s_new_acceptor (self, ports[i])))
+            return listener_fail (ports[i], errno);
     return options_given (options, "--metrics")
                ? redis_report_serve (&self->service, &self->metrics)
                : COMMAND_DONE;
@@ -312,6 +338,7 @@ static command_exit_t s_begin (redis_server_t *self, const options_t *options)
     poll (&(struct pollfd){.fd = workers_descriptor (service->workers), .events = POLLIN}, 1,
           SURVEY_MS);
     workers_collect (service->workers);
+    s_step_down (self);
     command_say ("%s://%s serves the keys of %s until Ctrl-C%s%s",
                  self->connections.tls ? "rediss" : "redis", self->listener.text,
                  options->endpoints,

@@ -64,6 +64,19 @@ static void s_answered (order_t *order)
     self->done (order);
 }
 
+static bool s_is_abandoned (const flight_t *self)
+{
+    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
+        if (job->changed && lanes_is_abandoned (job))
+            return true;
+    return false;
+}
+
+static bool s_is_withdrawn (const order_t *order)
+{
+    return order->call.op != CW_GET && s_is_abandoned ((const flight_t *) order);
+}
+
 static void s_send (flight_t *self, cw_op_t op, int timeout_ms, void (*done) (order_t *))
 {
     rounds_t *rounds = self->round->rounds;
@@ -84,6 +97,7 @@ static void s_send (flight_t *self, cw_op_t op, int timeout_ms, void (*done) (or
     }
     self->done = done;
     self->order.done = s_answered;
+    self->order.is_withdrawn = s_is_withdrawn;
     self->order.login = self->round->login;
     multiplexer_start (rounds->multiplexer, &self->order);
 }
@@ -175,14 +189,6 @@ static bool s_adds (const flight_t *self)
 {
     for (size_t i = 0; i < self->copy.count; i++)
         if (self->copy.items[i].added)
-            return true;
-    return false;
-}
-
-static bool s_is_abandoned (const flight_t *self)
-{
-    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
-        if (job->changed && lanes_is_abandoned (job))
             return true;
     return false;
 }

@@ -68,6 +68,12 @@ static void s_prepare (void *argument, dispatch_t *job, data_request_t *prepared
     data_request_add_options (prepared, &more);
 }
 
+static bool s_is_withdrawn (dispatch_t *job)
+{
+    const order_t *order = s_order (job);
+    return order->is_withdrawn && order->is_withdrawn (order);
+}
+
 static void s_close (path_t *path)
 {
     dispatcher_destroy (&path->dispatcher);
@@ -90,8 +96,10 @@ static dispatcher_t *s_open (multiplexer_t *self, const login_t *login, size_t s
      * owners only while the limit leaves room. */
     size_t owners = login ? MULTIPLEXER_LOGIN_OWNERS_COUNT : DISPATCHER_OWNERS_COUNT;
     bool fits = !login || index * owners < process_max_descriptors () / 4;
-    const dispatcher_options_t dispatching = {
-        .prepare = s_prepare, .bulk = true, .owners = fits ? owners : 0};
+    const dispatcher_options_t dispatching = {.prepare = s_prepare,
+                                              .is_withdrawn = s_is_withdrawn,
+                                              .bulk = true,
+                                              .owners = fits ? owners : 0};
     path->dispatcher = dispatcher_new (path->client, &dispatching);
     self->count = index < self->count ? self->count : index + 1;
     return path->dispatcher;

@@ -26,6 +26,7 @@ typedef struct order {
     dispatch_pace_t pace; /* as in dispatch_t; PACE_SHEDS holds only for the first start */
     bool raw;             /* `request` has any op, and its reply is not decoded. */
     void (*done) (struct order *self);
+    bool (*is_withdrawn) (const struct order *self); /* as in dispatcher_options_t */
     /* Set before `done` is called: */
     char why[512]; /* the error message; empty after CW_OK */
     reason_t reason;

@@ -9,6 +9,7 @@
 #include "tests/tools/command_line.h"
 #include "tools/gateways/redis/connection.h"
 #include "tools/gateways/redis/rounds.h"
+#include "tools/gateways/redis/sentinel.h"
 
 #define NAMED_COUNT 26u /* clients; the story does not show what the others do */
 #define CLIENTS_COUNT (NAMED_COUNT + 60u)
@@ -21,6 +22,7 @@
 typedef struct {
     service_t service;
     connections_t connections;
+    sentinel_t sentinel;
     int clients[CLIENTS_COUNT];  /* sockets; 0: none */
     order_t *open[ORDERS_COUNT]; /* the oldest first */
     size_t open_count;
@@ -186,7 +188,7 @@ static void s_say (int *client, const char *commands)
     int pair[2];
     if (*client == 0) {
         cr_assert_eq (socketpair (AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, pair), 0);
-        connections_accept (&s_rig.connections, pair[0]);
+        connections_accept (&s_rig.connections, pair[0], false);
         *client = pair[1];
     }
     cr_assert (dprintf (*client, "%s\n", commands) > 0 || s_rig.service.ends_ms > 0);
@@ -264,6 +266,7 @@ static void s_begin (const options_t *options)
     service->options = options;
     s_rig.connections.pass_ms = BEGIN_US / 1000;
     service->max_wait_ms = options_number (options, "--max-wait");
+    service->sentinel = options_given (options, "--sentinel") ? &s_rig.sentinel : NULL;
     service->no_merge = options_given (options, "--no-merge");
     service->cluster = (cluster_facts_t){
         LIMIT_VALUE_BYTES, .partitions = 64, .n = 3, .r = 2, .w = 2, .reach = REACH_NODE};
@@ -275,7 +278,7 @@ static void s_end (void)
 {
     for (size_t i = 0; i < CLIENTS_COUNT; i++)
         s_leave (&s_rig.clients[i]);
-    connections_close (&s_rig.connections, true);
+    connections_close (&s_rig.connections);
     while (s_rig.service.figures.connections > 0) {
         while (s_rig.open_count > 0)
             s_answer (s_take (0), "no_node");

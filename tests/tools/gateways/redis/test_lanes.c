@@ -77,3 +77,21 @@ Test (lanes, an_abandoned_write_is_not_begun)
     };
     ROUNDS_RIG_RUN (cases);
 }
+
+#define SENTINEL "--sentinel 127.0.0.1:1 | "
+
+Test (lanes, with_a_sentinel_a_short_wait_abandons_a_write)
+{
+    static const rounds_case_t cases[] = {
+        {"after a pause", SENTINEL "a> SET k v | -> get k | a leaves | sleeps 200 | <- none"},
+        {"after a slow read", SENTINEL "a> SET k v | -> get k | a leaves | +200 | <- none"},
+        {"in a pipeline", SENTINEL PIPELINE ("SET k v") "-> get k | a leaves | +200 | <- none"},
+        {"but not without a wait",
+         SENTINEL "a> SET k v | -> get k | a leaves | <- none | -> write k ... | <- ok"},
+        {"nor if the client waits", SENTINEL "a> SET k v | -> get k | sleeps 2900 | <- none | "
+                                             "-> write k ... | <- ok | a< +OK"},
+        {"unless the pause outlasts the time-out",
+         SENTINEL "a> SET k v | -> get k | sleeps 3100 | <- none | a< -TRYAGAIN ..."},
+    };
+    ROUNDS_RIG_RUN (cases);
+}
