@@ -105,9 +105,10 @@ bool call_meets_other_key (const cw_client_t *client, size_t link)
     return link_meets_other_key (&client->links[link]);
 }
 
-bool call_has_only (const cw_client_t *client, const char *endpoint)
+bool call_finds_nothing_at (const cw_client_t *client, const char *endpoint)
 {
-    return client->given == 1 && strcmp (client->links[0].endpoint, endpoint) == 0;
+    return client->given == 1 && strcmp (client->links[0].endpoint, endpoint) == 0 &&
+           link_stage (client->links) == ZMTP_UNCONNECTED;
 }
 
 static cw_status_t s_read_refusal (call_t *call, const write_reply_t *head,

@@ -52,8 +52,8 @@ const char *call_connection_failure (const cw_client_t *client);
 bool call_was_turned_away (const cw_client_t *client, cw_status_t status);
 /*  Whether the link's failure suggests that the node has another key than the client expects. */
 bool call_meets_other_key (const cw_client_t *client, size_t link);
-/*  Whether this is the only endpoint that the client was given. */
-bool call_has_only (const cw_client_t *client, const char *endpoint);
+/*  Returns true if this is the only given endpoint, and nothing has accepted a connection there. */
+bool call_finds_nothing_at (const cw_client_t *client, const char *endpoint);
 
 /*  Sets the client's error, without a reason, and returns the status. */
 cw_status_t call_fail (cw_client_t *client, cw_status_t status, const char *format, ...)

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "client/cartwheel.h"
+#include "client/call.h"
 #include "quiet_clock.h"
 #include "server.h"
 #include "tests/loopback.h"
@@ -51,6 +51,20 @@ Test (failover, the_log_names_who_failed_and_why)
     cw_destroy (&client);
     server_destroy (&busy);
     server_destroy (&good);
+}
+
+Test (failover, a_port_that_accepts_needs_no_node_started)
+{
+    server_t *busy = server_new (STEPS (STEP_OVERLOADED, STEP_OVERLOADED));
+    const endpoint_text_t closed = loopback_endpoint ();
+    const char *const endpoints[] = {closed.text, busy->endpoint};
+    for (size_t i = 0; i < 2; i++) {
+        cw_client_t *client = cw_new (endpoints[i], TIMEOUT_MS);
+        cr_expect_neq (s_get (client), CW_OK);
+        cr_expect_eq (call_finds_nothing_at (client, endpoints[i]), i == 0);
+        cw_destroy (&client);
+    }
+    server_destroy (&busy);
 }
 
 Test (failover, one_dead_and_one_slow_node_cost_one_call)

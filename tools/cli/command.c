@@ -98,7 +98,7 @@ static command_exit_t s_exit (cw_status_t status)
 command_exit_t command_fail (const cw_client_t *client, cw_status_t status)
 {
     command_say ("%s: %s", cw_status_name (status), cw_error (client));
-    if (status == CW_NO_NODE && call_has_only (client, OPTIONS_NODE))
+    if (status == CW_NO_NODE && call_finds_nothing_at (client, OPTIONS_NODE))
         command_say (
             "start a node there with `cartwheeld`, or choose another node with --node HOST:PORT");
     return s_exit (status);

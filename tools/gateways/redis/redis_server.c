@@ -92,11 +92,10 @@ static bool s_only_users (const service_t *service)
     return service->logins && !service->password;
 }
 
-/*  A gateway without credentials of its own borrows those of a user. */
 static void s_survey (redis_server_t *self)
 {
     service_t *service = &self->service;
-    login_t *login = s_only_users (service) ? logins_newest (service->logins) : NULL;
+    login_t *login = service->logins ? logins_newest (service->logins) : NULL;
     if (service->ends_ms == 0)
         survey_tend (&self->survey, service->workers, login);
 }

@@ -8,13 +8,17 @@
 #include "client/answer.h"
 #include "client/channel.h"
 #include "client/clock.h"
+#include "client/directory.h"
 #include "core/release.h"
+#include "messages/endpoint.h"
 #include "messages/memory.h"
 
 #define PING_MS 1000u
 #define RING_MS 10000u
 #define RETRY_MS 200u
 #define LOOK_MS 20u
+#define GIVEN_MS 200u /* A probe tries only the given nodes for this time. */
+#define PROBES_COUNT (3 * (size_t) LOGIN_NODES_COUNT)
 #define GREETING_BYTES 64u
 #define MECHANISM_AT 12u
 
@@ -47,30 +51,48 @@ static bytes_t s_exchange_greetings (channel_t *channel, uint64_t *greeted)
     return channel_peek (channel, GREETING_BYTES);
 }
 
-/*  Returns true if a given node greets with CURVE in time. A hung or open node does not. */
-static bool s_finds_node (const options_t *options)
+/*  Makes a channel to each address that a login may use, and returns their number. The `given`
+ *  nodes come first, then their spare ports, and then other members. */
+static size_t s_new_channels (const survey_t *self, channel_t **channels, size_t *given)
 {
-    channel_t *channels[LOGIN_NODES_COUNT];
-    uint64_t greeted[LOGIN_NODES_COUNT] = {0};
+    const options_t *options = self->options;
     size_t count = 0;
+    char spares[LOGIN_NODES_COUNT][ENDPOINT_TEXT_BYTES] = {0};
     char *list = memory_string (options->endpoints), *state = NULL;
     for (char *word = strtok_r (list, " ", &state); word && count < LOGIN_NODES_COUNT;
          word = strtok_r (NULL, " ", &state))
         if ((channels[count] = channel_new (word)))
-            count++;
+            endpoint_shift (bytes_text (word), self->spare, spares[count++]);
     free (list);
+    *given = count;
+    for (size_t i = 0; self->spare > 0 && i < *given; i++)
+        count += (channels[count] = channel_new (spares[i])) != NULL;
+    directory_entry_t member;
+    for (size_t i = 0; options->directory && count < PROBES_COUNT &&
+                       i < directory_find (options->directory, i, &member);
+         i++)
+        count += (channels[count] = channel_new (member.endpoint)) != NULL;
+    return count;
+}
+
+/*  Returns true if a node greets with CURVE in time. A hung or open node does not. */
+static bool s_finds_node (const survey_t *self)
+{
+    channel_t *channels[PROBES_COUNT];
+    uint64_t greeted[PROBES_COUNT] = {0}, began_ms = clock_now_ms ();
+    size_t given, count = s_new_channels (self, channels, &given);
     bool found = false;
-    for (uint64_t until_ms = clock_now_ms () + (uint64_t) options->timeout_ms;
-         !found && clock_now_ms () < until_ms;) {
-        struct pollfd items[LOGIN_NODES_COUNT];
-        for (size_t i = 0; i < count; i++) {
+    while (!found && clock_now_ms () < began_ms + (uint64_t) self->options->timeout_ms) {
+        struct pollfd items[PROBES_COUNT];
+        size_t tried = clock_now_ms () < began_ms + GIVEN_MS ? given : count;
+        for (size_t i = 0; i < tried; i++) {
             bytes_t its = s_exchange_greetings (channels[i], &greeted[i]);
             bool whole = its.size >= GREETING_BYTES;
             found |= whole && its.data[0] == 0xff &&
                      memcmp (its.data + MECHANISM_AT, "CURVE", sizeof "CURVE") == 0;
             items[i] = whole ? (struct pollfd){.fd = -1} : channel_pollfd (channels[i]);
         }
-        poll (items, count, found ? 0 : LOOK_MS);
+        poll (items, tried, found ? 0 : LOOK_MS);
     }
     while (count > 0)
         channel_destroy (&channels[--count]);
@@ -81,7 +103,7 @@ static void s_probe (task_t *task, cw_client_t *client)
 {
     (void) client;
     survey_t *self = (survey_t *) task;
-    self->found.reach = s_finds_node (self->options) ? REACH_NODE : REACH_NONE;
+    self->found.reach = s_finds_node (self) ? REACH_NODE : REACH_NONE;
 }
 
 static void s_run (task_t *task, cw_client_t *client)
@@ -93,8 +115,10 @@ static void s_run (task_t *task, cw_client_t *client)
     bool refused = status == CW_FORBIDDEN || call_was_turned_away (client, status);
     /* The refusal of a borrowed token says nothing about those of other users. */
     bool serves = status == CW_OK || status == CW_OVERLOADED || (task->login && refused);
-    found->reach = serves ? REACH_NODE : REACH_NONE;
-    found->refusal[0] = '\0';
+    if (self->borrows || !task->login) {
+        found->reach = serves ? REACH_NODE : REACH_NONE;
+        found->refusal[0] = '\0';
+    }
     if (refused && !serves)
         snprintf (found->refusal, sizeof found->refusal, "the nodes refuse this gateway: %.400s",
                   cw_error (client));
@@ -122,18 +146,21 @@ static void s_done (task_t *task)
 {
     survey_t *self = (survey_t *) task;
     *self->facts = self->found;
-    bool good =
-        (self->found.partitions > 0 || task->run == s_probe) && self->found.reach == REACH_NODE;
+    bool good = (self->found.partitions > 0 || task->run == s_probe) &&
+                (self->found.reach == REACH_NODE || (task->login && !self->borrows));
     self->due_ms = clock_now_ms () + (good ? PING_MS : RETRY_MS);
 }
 
 void survey_tend (survey_t *self, workers_t *workers, login_t *login)
 {
-    bool has_news = login && self->task.run == s_probe && self->due_ms != UINT64_MAX;
+    if (!self->borrows && (!self->facts->refusal[0] || self->task.login))
+        login = NULL;
+    bool has_news = login && !self->task.login && self->due_ms != UINT64_MAX;
     if (clock_now_ms () < self->due_ms && !has_news)
         return;
     self->due_ms = UINT64_MAX;
     self->found = *self->facts;
+    self->spare = login ? login->token.spare : self->spare;
     self->task =
         (task_t){.run = self->borrows && !login ? s_probe : s_run, .done = s_done, .login = login};
     workers_submit (workers, &self->task);

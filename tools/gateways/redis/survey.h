@@ -1,7 +1,8 @@
 /*  survey.h - pings a node each second and keeps the cluster's settings, in a worker thread.
  *
- *  A gateway with only --users has no credentials until a client logs in. Until then it looks for a
- *  node that greets.
+ *  A gateway with only --users borrows the token of a client that is logged in. Without one, it
+ *  looks for a node that greets, because each request would count as a use of the token. If the
+ *  nodes refuse a gateway's own credentials, each second survey borrows a token too.
  */
 #ifndef CARTWHEEL_SURVEY_H
 #define CARTWHEEL_SURVEY_H
@@ -26,11 +27,12 @@ typedef struct {
     cluster_facts_t *facts;   /* set by the caller; only workers_collect writes there */
     const options_t *options; /* set by the caller, like the next */
     bool borrows;             /* The gateway has no credentials of its own. */
+    uint16_t spare;           /* of the last token that it has borrowed */
     cluster_facts_t found;
     uint64_t due_ms, ring_due_ms;
 } survey_t;
 
-/*  Starts the next survey if it is due. `login` is as in task_t. */
+/*  Starts the next survey if it is due. `login` has a token to borrow, or is NULL. */
 void survey_tend (survey_t *self, workers_t *workers, login_t *login);
 /*  Returns why `reach` is not REACH_NODE. */
 const char *survey_explain (const cluster_facts_t *facts);

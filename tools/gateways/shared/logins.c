@@ -181,9 +181,9 @@ void logins_try (logins_t *self, bytes_t token, bool again, login_attempt_t *att
 
 login_t *logins_newest (logins_t *self)
 {
-    entry_t *newest = self->entries;
+    entry_t *newest = NULL;
     for (entry_t *entry = self->entries; entry < self->entries + LOGINS_COUNT; entry++)
-        if (s_rank (entry) > s_rank (newest))
+        if (entry->login.holders > 0 && s_rank (entry) > (newest ? s_rank (newest) : 0))
             newest = entry;
-    return newest->login.proven ? &newest->login : NULL;
+    return newest ? &newest->login : NULL;
 }

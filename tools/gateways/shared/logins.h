@@ -39,7 +39,7 @@ void logins_destroy (logins_t **self_p);
 /*  Checks a token, and sets the attempt's verdict. After LOGIN_WAITS, workers_collect sets the
  *  final verdict and calls `done`. With `again`, a node is asked even if the token is proven. */
 void logins_try (logins_t *self, bytes_t token, bool again, login_attempt_t *attempt);
-/*  Returns the proven login that was tried last, or NULL. */
+/*  Of the proven logins that have a holder, returns the one that was tried last, or NULL. */
 login_t *logins_newest (logins_t *self);
 
 #endif

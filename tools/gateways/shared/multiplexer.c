@@ -12,15 +12,18 @@
 
 enum { SMALL, LARGE, SIZES };
 
+#define LINGER_MS 5000u /* of a login's connections, after its last client */
 #define PATHS_COUNT ((size_t) SIZES * (1 + LOGINS_COUNT))
 
 /*  A path has the connections for either the small or the large requests of one login. */
 typedef struct {
     cw_client_t *client;
     dispatcher_t *dispatcher; /* NULL: it was not needed yet */
-    uint64_t serial;          /* of the login */
-    uint64_t number;          /* differs for each client */
-    size_t first, count;      /* of its items in the last poll */
+    const login_t *login;
+    uint64_t serial;     /* of the login */
+    uint64_t used_ms;    /* when that last had a holder */
+    uint64_t number;     /* differs for each client */
+    size_t first, count; /* of its items in the last poll */
 } path_t;
 
 struct multiplexer {
@@ -89,6 +92,8 @@ static dispatcher_t *s_open (multiplexer_t *self, const login_t *login, size_t s
     s_close (path);
     *path = (path_t){.client = login ? connect_user (login->options, &login->token)
                                      : connect_cluster (self->options),
+                     .login = login,
+                     .used_ms = clock_now_ms (),
                      .serial = login ? login->serial : 0,
                      .number = ++self->opened};
     assert (path->client); /* the worker pool has already created one */
@@ -142,10 +147,23 @@ void multiplexer_move (multiplexer_t *self, const login_t *login)
         dispatch_move (path->client);
 }
 
+/*  A dispatcher keeps asking for the members, and the nodes would count that as a token's use. */
+static void s_close_if_unused (path_t *path)
+{
+    if (!path->dispatcher || !path->login)
+        return;
+    uint64_t now_ms = clock_now_ms ();
+    if (path->login->serial == path->serial && path->login->holders > 0)
+        path->used_ms = now_ms;
+    else if (now_ms >= path->used_ms + LINGER_MS)
+        s_close (path);
+}
+
 size_t multiplexer_poll (multiplexer_t *self, struct pollfd *items)
 {
     size_t count = 0;
     for (path_t *path = self->paths; path < self->paths + self->count; path++) {
+        s_close_if_unused (path);
         path->first = count;
         path->count = path->dispatcher ? dispatcher_poll (path->dispatcher, items + count) : 0;
         for (size_t link = 0; link < path->count; link++) {

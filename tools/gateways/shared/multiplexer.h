@@ -1,7 +1,7 @@
 /*  multiplexer.h - the calls of a gateway's many clients, on client/dispatcher.h.
  *
  *  Puts of large values have a dispatcher and connections of their own, so that they delay no other
- *  request. Each login has two more.
+ *  request. Each login has two more, until a few seconds after its last client has gone.
  */
 #ifndef CARTWHEEL_MULTIPLEXER_H
 #define CARTWHEEL_MULTIPLEXER_H

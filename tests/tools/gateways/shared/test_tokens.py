@@ -1,0 +1,58 @@
+#!/usr/bin/python3
+"""test_tokens.py - what a gateway with --users does with a token for its own sake (docs/operate/security.md)."""
+import json
+import time
+
+import harness
+from commands import environment
+from harness import wait_for
+from http_gateway import Gateway
+from redis_gateway import RedisGateway
+from secure import SECONDS, Secure, new_secret
+
+UNUSED_S = 21  # A gateway asks for the members each 10 s, and a node notes a use at most as often.
+
+
+class Tokens(harness.Case):
+    options = None
+
+    def secure(self):
+        cluster = self.enterContext(Secure(1))
+        cluster.give(new_secret())
+        cluster.up()
+        return cluster
+
+    def test_a_token_is_not_used_after_its_clients_have_gone(self):
+        cluster = self.secure()
+        first, second = (cluster.must("user", action, "shop") for action in ("add", "rotate"))
+        redis = RedisGateway(self, cluster.nodes, "--users")
+        http = self.enterContext(Gateway(cluster[0].client_endpoint, arguments=("--users", "--timeout", "30000")))
+
+        def use():
+            wire = redis.connect()
+            self.assertEqual([wire("AUTH", first), wire("PING"), wire("SET", "cart", "tea")], [b"OK", b"PONG", b"OK"])
+            wire.close()
+            self.assertEqual(http.ask("GET", "/keys/cart", Authorization="Bearer " + second)[::2], (200, b"tea"))
+
+        def is_unused():
+            [user] = json.loads(cluster.must("user", "list", "--json"))["users"]
+            return time.time() > max(one["used"] for one in user["uses"]) / 1000 + UNUSED_S
+        use()
+        wait_for(is_unused, "the end of the tokens' use", SECONDS, pause=2)
+        use()
+
+    def test_a_user_is_served_while_the_gateways_own_credentials_are_refused(self):
+        cluster = self.secure()
+        token = cluster.must("user", "add", "shop")
+        gateway = RedisGateway(self, cluster.nodes, "--users", "--timeout", "3000",
+                               env=environment(CARTWHEEL_SECRET="open", CARTWHEEL_REDIS_PASSWORD="the password of before"))
+        self.assertIn(b"the nodes refuse this gateway", gateway.process.stderr.readline())
+        user, former = gateway.connect(), gateway.connect()
+        former("AUTH", "the password of before")
+        self.assertRegex(former.pipeline([["PING"]])[0][1], b"^TRYAGAIN the nodes refuse this gateway")
+        for command, reply in (["AUTH", token], b"OK"), (["SET", "cart", "tea"], b"OK"), (["PING"], b"PONG"), (["DBSIZE"], 1):
+            wait_for(lambda: user.pipeline([command])[0][1] == reply, command[0], SECONDS, pause=0.2)
+
+
+if __name__ == "__main__":
+    harness.main()
