@@ -48,6 +48,7 @@ struct cw_client {
     struct silence *silence; /* borrowed from a gateway's directory (silence.h); else NULL */
     bool checks;             /* It runs an event loop, and so checks silent nodes for all. */
     uint64_t learn_ms;       /* when to ask for the members again */
+    uint64_t lonely_ms;      /* the last wait for that, while the node knew no other member */
     uint64_t crowded_ms;     /* Until then, all nodes count as overloaded. */
     uint64_t wary_ms;        /* Until then, a round of `overloaded` is the second one. */
     int timeout_ms;

@@ -20,6 +20,8 @@
 /*  The directory is refreshed after AGE_MS, or after AGE_MEMBER_MS per member if that is longer. */
 #define AGE_MS 10000u
 #define AGE_MEMBER_MS 1000u
+/*  A gateway whose node knows no other member asks again after this time, which then doubles. */
+#define LONELY_MS 250u
 
 static bool s_is_on (const cw_client_t *client)
 {
@@ -67,6 +69,10 @@ static void s_take_answer (cw_client_t *client, link_t *link, uint64_t now_ms)
         directory_take (client->directory, client, link->status.answer, !link->detour.away);
     bytes_clear (&link->status.answer);
     client->learn_ms += MAX (members * AGE_MEMBER_MS, AGE_MS) - AGE_MS;
+    if (client->gateway && members <= 1) {
+        client->lonely_ms = MIN (MAX (2 * client->lonely_ms, LONELY_MS), AGE_MS);
+        client->learn_ms = now_ms + client->lonely_ms;
+    }
     if (link->detour.away && members > 0)
         s_begin_stay (client, link, now_ms);
     else if (link->detour.away)
@@ -135,7 +141,8 @@ static bool s_tend_given (cw_client_t *client, link_t *link, bool busy, uint64_t
     if (number != 0 && !s_is_useless (client, link)) {
         self->looked_ms = self->down_ms = 0;
         /* Only a gateway asks before a reply about a key has brought the node's clock. */
-        if (now_ms >= client->learn_ms && (client->gateway || link->timed == number))
+        bool lost = client->gateway && link->status.pending && self->asked != number;
+        if ((lost || now_ms >= client->learn_ms) && (client->gateway || link->timed == number))
             s_ask (client, link, now_ms);
         return true;
     }

@@ -111,6 +111,17 @@ size_t directory_take (directory_t *self, const cw_client_t *client, bytes_t rep
     return members;
 }
 
+bool directory_is_awaited (const cw_client_t *client)
+{
+    directory_t *self = client->directory;
+    if (!client->gateway)
+        return false;
+    pthread_mutex_lock (&self->lock);
+    bool empty = self->cluster[0] == '\0';
+    pthread_mutex_unlock (&self->lock);
+    return empty;
+}
+
 size_t directory_find (directory_t *self, size_t turn, directory_entry_t *entry)
 {
     pthread_mutex_lock (&self->lock);

@@ -27,6 +27,9 @@ void directory_lend (directory_t *self, cw_client_t *client);
  *  0 if the reply does not name the client's cluster. */
 size_t directory_take (directory_t *self, const cw_client_t *client, bytes_t reply, bool given);
 
+/*  Returns true if the client shares a gateway's directory, and no reply has filled that yet. */
+bool directory_is_awaited (const cw_client_t *client);
+
 /*  Returns the number of entries. If there are any and `entry` is not NULL, it receives the one at
  *  `turn` modulo that number. Reachable members come first, and among them the local ones. */
 size_t directory_find (directory_t *self, size_t turn, directory_entry_t *entry);

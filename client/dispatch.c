@@ -102,12 +102,21 @@ void dispatch_begin (dispatch_t *job, cw_client_t *client, size_t nodes, bool pe
                         .given = (uint32_t) (job->link % client->given),
                         .replace = job->replace,
                         .pace = job->pace,
+                        .is_withdrawn = job->is_withdrawn,
                         .deadline_ms = now_ms + job->timeout_ms,
                         .links = (uint32_t) client->given,
                         .nodes = (uint32_t) nodes,
                         .persists = persists,
                         .status = CW_NO_NODE};
     client->traffic.requests++;
+}
+
+bool dispatch_withdraws (dispatch_t *job)
+{
+    if (!job->is_withdrawn || !job->is_withdrawn (job))
+        return false;
+    job->deadline_ms = 0;
+    return true;
 }
 
 request_t *dispatch_prepare (dispatch_t *job, cw_client_t *client, data_request_t *prepared)

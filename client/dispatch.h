@@ -35,6 +35,7 @@ typedef struct dispatch {
     uint32_t link;   /* with `connections`, the one to prefer; later that of the last try */
     replace_t *replace;   /* makes a write read its context first; else NULL */
     dispatch_pace_t pace; /* A batch needs none. */
+    bool (*is_withdrawn) (struct dispatch *job); /* asked before each try; may be NULL */
     /* Internal: */
     TAILQ_ENTRY (dispatch) queue;
     uint64_t deadline_ms;
@@ -78,6 +79,8 @@ typedef struct dispatch {
  *  nodes behind the given links. */
 void dispatch_begin (dispatch_t *job, cw_client_t *client, size_t nodes, bool persists,
                      uint64_t now_ms);
+/*  If the caller has withdrawn the job, ends its time and returns true. */
+bool dispatch_withdraws (dispatch_t *job);
 /*  Turns the caller's request into the one that the job has to send now. */
 request_t *dispatch_prepare (dispatch_t *job, cw_client_t *client, data_request_t *prepared);
 

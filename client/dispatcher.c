@@ -92,14 +92,6 @@ static uint64_t s_deadline (const dispatcher_t *self, const dispatch_t *job)
     return self->stopped ? 0 : MAX (job->deadline_ms, self->batch_ms);
 }
 
-/*  Returns true if a try of the job must not be sent at this time. */
-static bool s_is_over (dispatcher_t *self, dispatch_t *job, uint64_t time_ms)
-{
-    if (self->options.is_withdrawn && self->options.is_withdrawn (job))
-        job->deadline_ms = 0;
-    return time_ms >= s_deadline (self, job);
-}
-
 static uint64_t s_expiry (const dispatcher_t *self, const dispatch_t *job, bool flying)
 {
     if (self->stopped)
@@ -190,7 +182,7 @@ static void s_dispatch (dispatcher_t *self)
         uint64_t now_us = clock_now_us (), now_ms = now_us / 1000;
         bool failed = self->blocks ? job->message != NULL : job->status != CW_NO_NODE;
         uint64_t left_ms = failed ? MIN (LEFT_MS, job->try_ms / 2) : 0;
-        if (s_is_over (self, job, now_ms + left_ms)) {
+        if (dispatch_withdraws (job) || now_ms + left_ms >= s_deadline (self, job)) {
             s_move (&self->ready, &self->ended, job);
             continue;
         }
@@ -350,7 +342,7 @@ static void s_tend (dispatcher_t *self, try_queue_t *tries, link_t *link)
         self->look_ms = MIN (self->look_ms, self->pass_ms + CONNECT_LOOK_MS);
     for (dispatch_t *job; (job = TAILQ_FIRST (&tries->held));) {
         uint64_t now_us = clock_now_us ();
-        if (s_is_over (self, job, now_us / 1000) ||
+        if (dispatch_withdraws (job) || now_us / 1000 >= s_deadline (self, job) ||
             !s_send (self, job, s_prepare (self, job), now_us))
             break;
     }

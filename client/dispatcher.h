@@ -33,8 +33,6 @@ typedef void dispatcher_prepare_fn (void *argument, dispatch_t *job, data_reques
 typedef struct {
     dispatcher_prepare_fn *prepare; /* if it is NULL, `argument` is the call_t of the only job */
     void *argument;
-    /* If this is given and returns true, the job gets no further try, as if its time were over. */
-    bool (*is_withdrawn) (dispatch_t *job);
     /* If all nodes refuse a request, it is repeated until its deadline instead of failing. */
     bool persists;
     /* A batch has few jobs in flight at a time, and fewer under overload. No deadline passes until

@@ -174,6 +174,19 @@ class Faked(Case):
         wait_for(lambda: stranger.ops or not self.each(), "a question to the other cluster", SECONDS)
         self.assertEqual(set(stranger.ops), {"status"})
 
+    def test_a_gateway_asks_again_while_its_node_is_alone(self) -> None:
+        given, near = self.start("given"), self.start("near")
+        members, given.status = given.status, {"cluster_id": "ours", "members": given.status["members"][:1]}
+        with Gateway(given.endpoint, arguments=["--timeout", str(LONG_MS)]) as http:
+            wait_for(lambda: given.ops.count("status") > 6, "more questions than the usual rate gives", SECONDS / 2)
+            given.status = members
+            asked = given.ops.count("status")
+            wait_for(lambda: given.ops.count("status") > asked + 1, "an answer with the members", SECONDS)
+            for _ in range(2):  # these replies come behind that answer
+                self.assertEqual(http.ask("GET", "/keys/k")[::2], (200, b"given"))
+            given.close()
+            self.assertEqual(http.ask("GET", "/keys/k")[::2], (200, near.name.encode()))
+
     def test_turned_off(self) -> None:
         near, given = self.start("near"), self.learn(SHORT_MS, discovery=False)
         with Gateway(given.endpoint, arguments=["--no-discovery", "--timeout", "500"]) as gateway:

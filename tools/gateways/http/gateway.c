@@ -428,6 +428,7 @@ command_exit_t gateway_begin (gateway_t *self, const char *listen, const char *t
     size_t room = listener_make_room (LIMIT_HTTP_CONNECTIONS_COUNT);
     if (gateway_connect (self, LIMIT_HTTP_THREADS_COUNT))
         return COMMAND_REFUSED;
+    multiplexer_learn (self->multiplexer);
     const http_server_options_t serving = {.handle = gateway_handle,
                                            .completed = gateway_completed,
                                            .argument = self,

@@ -12,10 +12,6 @@
  *  A write is *abandoned* if it has waited beyond the time-out, and its client has gone. It is
  *  dropped, as that client may have written again through another gateway. The time that a write
  *  waits behind its own pipeline does not count.
- *
- *  With --sentinel, clients fail over as soon as their own time-outs end. So any wait of
- *  JOB_FAILOVER_MS is enough, and so is an arrival just after the gateway has stood still. If it has
- *  stood still for the time-out, a write is dropped even if its client keeps the connection.
  */
 #ifndef CARTWHEEL_LANES_H
 #define CARTWHEEL_LANES_H
@@ -35,6 +31,9 @@ long lanes_wait_ms (const rounds_t *rounds, long max_ms);
 
 /*  Fails a job that waits for no round, if it must not get one. Returns whether it did. */
 bool lanes_refuses (job_t *job);
+/*  With --sentinel, clients fail over as soon as their own time-outs end. So a wait of
+ *  JOB_FAILOVER_MS is enough, and so is an arrival just after the gateway has stood still. If that
+ *  has lasted for the time-out, a write is abandoned even if its client keeps the connection. */
 bool lanes_is_abandoned (const job_t *job);
 /*  Takes a key whose first `count` jobs the nodes have refused as overloaded. It rests a while. */
 void lanes_note_shed (round_t *round, size_t count);

@@ -334,6 +334,7 @@ static command_exit_t s_begin (redis_server_t *self, const options_t *options)
     /* Commands may have waited in an inherited socket, as they do while a gateway stands still. */
     self->connections.pass_ms = service->woke_ms = clock_now_ms ();
     s_survey (self);
+    multiplexer_learn (self->multiplexer);
     poll (&(struct pollfd){.fd = workers_descriptor (service->workers), .events = POLLIN}, 1,
           SURVEY_MS);
     workers_collect (service->workers);

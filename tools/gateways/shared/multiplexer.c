@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "client/directory.h"
 #include "client/process.h"
 #include "client/value_limit.h"
 #include "messages/memory.h"
@@ -12,6 +13,8 @@
 
 enum { SMALL, LARGE, SIZES };
 
+#define LEARN_MS 500u
+#define LEARN_LOOK_US 10000u
 #define LINGER_MS 5000u /* of a login's connections, after its last client */
 #define PATHS_COUNT ((size_t) SIZES * (1 + LOGINS_COUNT))
 
@@ -74,7 +77,7 @@ static void s_prepare (void *argument, dispatch_t *job, data_request_t *prepared
 static bool s_is_withdrawn (dispatch_t *job)
 {
     const order_t *order = s_order (job);
-    return order->is_withdrawn && order->is_withdrawn (order);
+    return order->is_withdrawn (order);
 }
 
 static void s_close (path_t *path)
@@ -101,10 +104,8 @@ static dispatcher_t *s_open (multiplexer_t *self, const login_t *login, size_t s
      * owners only while the limit leaves room. */
     size_t owners = login ? MULTIPLEXER_LOGIN_OWNERS_COUNT : DISPATCHER_OWNERS_COUNT;
     bool fits = !login || index * owners < process_max_descriptors () / 4;
-    const dispatcher_options_t dispatching = {.prepare = s_prepare,
-                                              .is_withdrawn = s_is_withdrawn,
-                                              .bulk = true,
-                                              .owners = fits ? owners : 0};
+    const dispatcher_options_t dispatching = {
+        .prepare = s_prepare, .bulk = true, .owners = fits ? owners : 0};
     path->dispatcher = dispatcher_new (path->client, &dispatching);
     self->count = index < self->count ? self->count : index + 1;
     return path->dispatcher;
@@ -117,6 +118,16 @@ multiplexer_t *multiplexer_new (const options_t *options, bool lazy)
     for (size_t size = 0; size < SIZES && !lazy; size++)
         s_open (self, NULL, size);
     return self;
+}
+
+void multiplexer_learn (multiplexer_t *self)
+{
+    const path_t *path = &self->paths[SMALL];
+    uint64_t until_ms = clock_now_ms () + LEARN_MS;
+    while (path->dispatcher && directory_is_awaited (path->client) && clock_now_ms () < until_ms) {
+        dispatcher_wait (path->dispatcher, clock_now_us () + LEARN_LOOK_US);
+        dispatcher_next (path->dispatcher, &(dispatch_outcome_t){0});
+    }
 }
 
 void multiplexer_destroy (multiplexer_t **self_p)
@@ -132,6 +143,7 @@ void multiplexer_start (multiplexer_t *self, order_t *order)
 {
     order->job = (dispatch_t){.timeout_ms = (uint32_t) order->call.options.timeout_ms,
                               .replace = order->call.op == CW_GET ? NULL : order->replace,
+                              .is_withdrawn = order->is_withdrawn ? s_is_withdrawn : NULL,
                               .pace = order->pace};
     if (order->pace == PACE_SHEDS)
         order->pace = PACE_BEGUN;

@@ -26,7 +26,7 @@ typedef struct order {
     dispatch_pace_t pace; /* as in dispatch_t; PACE_SHEDS holds only for the first start */
     bool raw;             /* `request` has any op, and its reply is not decoded. */
     void (*done) (struct order *self);
-    bool (*is_withdrawn) (const struct order *self); /* as in dispatcher_options_t */
+    bool (*is_withdrawn) (const struct order *self); /* as in dispatch_t */
     /* Set before `done` is called: */
     char why[512]; /* the error message; empty after CW_OK */
     reason_t reason;
@@ -41,6 +41,9 @@ void multiplexer_keep_error (order_t *order, const cw_client_t *client);
 
 /*  With `lazy`, the gateway's own credentials are not used until an order needs them. */
 multiplexer_t *multiplexer_new (const options_t *options, bool lazy);
+/*  Waits briefly until a node has named the members, so that a gateway which has announced itself
+ *  outlives that node. Call it before the first order. */
+void multiplexer_learn (multiplexer_t *self);
 void multiplexer_destroy (multiplexer_t **self_p);
 
 /*  Starts a call. Its bytes must stay valid until `done`, which is never called from here. */
