@@ -23,6 +23,7 @@ libstore_a_SOURCES = \
 	%D%/io_error.c %D%/io_error.h \
 	%D%/leaf.h \
 	%D%/leaves.c %D%/leaves.h \
+	%D%/log_ahead.c %D%/log_ahead.h \
 	%D%/log_files.c %D%/log_files.h \
 	%D%/log_record.h \
 	%D%/machine.c %D%/machine.h \

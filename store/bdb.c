@@ -30,6 +30,7 @@
 #include "copy_on_write.h"
 #include "folder.h"
 #include "vfs.h"
+#include "log_ahead.h"
 #include "log_files.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
@@ -464,6 +465,8 @@ static int s_open (bdb_t *self, store_options_t *options)
         prefetch_start (options, self->watermark.file);
     if (!error)
         error = s_environment_open (self, options);
+    if (!error && !options->overlay)
+        log_ahead_resume (self->env, self->folder);
     vfs_install (false, options->overlay);
     for (int i = 0; i < STORE_DATABASES && !error; i++)
         error = environment_open_database (self->env, self->databases, (store_database_t) i,

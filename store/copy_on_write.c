@@ -40,18 +40,24 @@ void copy_on_write_disable (const char *folder)
         s_in_place (folder, true);
 }
 
+bool copy_on_write_applies (const char *path)
+{
+    uint32_t kind = s_kind (path);
+    return kind == KIND_BTRFS ? !s_in_place (path, false)
+                              : kind == KIND_ZFS || kind == KIND_BCACHEFS;
+}
+
 bool copy_on_write_warning (const char *folder, char *sentence)
 {
     char path[PATH_MAX];
     snprintf (path, sizeof path, "%s/%s", folder, bdb_file_name (STORE_DATA));
-    uint32_t kind = s_kind (folder);
-    if (kind == KIND_BTRFS ? s_in_place (path, false) : kind != KIND_ZFS && kind != KIND_BCACHEFS)
+    if (!copy_on_write_applies (path))
         return false;
     snprintf (
         sentence, LIMIT_SENTENCE_BYTES,
         "the files in %.512s are copied on write, so deletes on a full disk can end this node; %s",
         folder,
-        kind == KIND_BTRFS
+        s_kind (folder) == KIND_BTRFS
             ? "to turn that off, stop the node, run `chattr +C` on a new folder, copy the files "
               "there with `cp -a --reflink=never`, and put it in place of this one"
             : "do not let the disk fill");

@@ -12,6 +12,9 @@
 /*  Turns copy-on-write off for the future files of a folder on btrfs. Elsewhere it does nothing. */
 void copy_on_write_disable (const char *folder);
 
+/*  Returns true if the file is copied on write. */
+bool copy_on_write_applies (const char *path);
+
 /*  Returns true if the store in the folder is copied on write. If so, `sentence`
  *  (LIMIT_SENTENCE_BYTES) has the danger and the remedy. */
 bool copy_on_write_warning (const char *folder, char *sentence);

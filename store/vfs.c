@@ -17,6 +17,7 @@
 #include "io_error.h"
 #include "file_limit.h"
 #include "folder.h"
+#include "log_ahead.h"
 #include "overlay.h"
 #include "page.h"
 #include "probes.h"
@@ -61,6 +62,18 @@ static int s_create (const char *path, int flags, ...)
     return file;
 }
 
+/*  Finds the name of an open file; `path` has PATH_MAX bytes. Returns 0, or -1 with errno. */
+static int s_path_of (int file, char *path)
+{
+    char link[64];
+    snprintf (link, sizeof link, "/proc/self/fd/%d", file);
+    ssize_t size = readlink (link, path, PATH_MAX - 1);
+    if (size < 0)
+        return -1;
+    path[size] = '\0';
+    return 0;
+}
+
 /*  Syncs the name of a file, if that was deferred. Returns 0, or -1 with errno. */
 static int s_sync_name (int file)
 {
@@ -69,13 +82,10 @@ static int s_sync_name (int file)
         return -1;
     if (!(status.st_mode & MARK))
         return 0;
-    char link[64], path[PATH_MAX];
-    snprintf (link, sizeof link, "/proc/self/fd/%d", file);
-    ssize_t size = readlink (link, path, sizeof path - 1);
-    if (size < 0)
+    char path[PATH_MAX];
+    if (s_path_of (file, path) || folder_sync_of (path))
         return -1;
-    path[size] = '\0';
-    return folder_sync_of (path) ? -1 : fchmod (file, status.st_mode & 07777 & ~(mode_t) MARK);
+    return fchmod (file, status.st_mode & 07777 & ~(mode_t) MARK);
 }
 
 /* Each call below is made once, and not at all after the first error (io_error.h). All but s_write
@@ -127,6 +137,22 @@ static ssize_t s_write (int file, const void *data, size_t size)
     }
     errno = error;
     return error ? -1 : (ssize_t) size;
+}
+
+/*  Works as s_write, and keeps zeros ahead of the log. Berkeley DB writes a log only at its end,
+ *  and holds its lock meanwhile. Its other write sets the last byte of a new file. An error of the
+ *  zeros counts, because it may be the only report of an earlier write's. */
+static ssize_t s_write_ahead (int file, const void *data, size_t size)
+{
+    ssize_t written = s_write (file, data, size);
+    if (written < 0 || size > LOG_AHEAD_WRITE_MAX_BYTES)
+        return written;
+    char path[PATH_MAX];
+    off_t end = lseek (file, 0, SEEK_CUR);
+    if (!log_ahead_is_due (end, size) || s_path_of (file, path) || !s_is_log (path))
+        return written;
+    errno = io_error_note (log_ahead_fill (file, path, end));
+    return errno ? -1 : written;
 }
 
 /*  Checks a page that was read for the cache. A page of zeros or a misplaced page passes Berkeley
@@ -191,7 +217,7 @@ void vfs_install (bool recovering, bool overlay)
     db_env_set_func_ftruncate (s_cut);
     db_env_set_func_unlink (s_remove);
     db_env_set_func_close (s_close);
-    db_env_set_func_write (s_write);
+    db_env_set_func_write (recovering || overlay ? s_write : s_write_ahead);
     db_env_set_func_seek (s_seek);
     if (overlay)
         db_env_set_func_pread (recovering ? s_recover_overlay_page : s_read_overlay_page);

@@ -5,6 +5,8 @@
  *  - No call is retried or made after an I/O error (io_error.h).
  *  - A page of zeros, of a wrong type or at a wrong offset fails its checksum.
  *  - A probe does not wait for a read (readers.h).
+ *
+ *  They also write zeros ahead of the log (log_ahead.h).
  */
 #ifndef CARTWHEEL_VFS_H
 #define CARTWHEEL_VFS_H

@@ -16,6 +16,7 @@ unit_tests += %D%/unit
 	%D%/test_eviction.c \
 	%D%/test_extents.c \
 	%D%/test_io_error.c \
+	%D%/test_log_ahead.c \
 	%D%/test_log_files.c \
 	%D%/test_machine.c \
 	%D%/test_map.c \
