@@ -38,6 +38,8 @@
 /*  Rows of slots name the regions that vote (voters.h), and a factor the deciding one. */
 #define CAPABILITY_VOTERS 1048576u
 #define CAPABILITY_LAST_USE 4194304u /* gossip tells when tokens were used; never `used` */
+/*  A context says whether it is from a Redis gateway's read; never `used`. */
+#define CAPABILITY_SPARES 16777216u
 
 /*  The capabilities of 0.6.0, the oldest release with which this program forms a cluster. */
 #define CAPABILITIES_REQUIRED                                                              \
@@ -46,9 +48,10 @@
      CAPABILITY_PAXOS | CAPABILITY_USERS | CAPABILITY_DELTAS | CAPABILITY_LARGE_KEYS)
 
 /*  The capabilities of this program. */
-#define CAPABILITIES_KNOWN                                                      \
-    (CAPABILITIES_REQUIRED | CAPABILITY_REFUSES_OLD | CAPABILITY_DECIDED_ADDS | \
-     CAPABILITY_BYPASSES | CAPABILITY_BRIEF | CAPABILITY_VOTERS | CAPABILITY_LAST_USE)
+#define CAPABILITIES_KNOWN                                                              \
+    (CAPABILITIES_REQUIRED | CAPABILITY_REFUSES_OLD | CAPABILITY_DECIDED_ADDS |         \
+     CAPABILITY_BYPASSES | CAPABILITY_BRIEF | CAPABILITY_VOTERS | CAPABILITY_LAST_USE | \
+     CAPABILITY_SPARES)
 
 #define CAPABILITIES_SAY(known, used) ((uint64_t) (used) << 32 | (known))
 #define CAPABILITIES_USED(said) ((uint32_t) ((said) >> 32))

@@ -98,7 +98,8 @@
     FIELDS_LIFETIME (F) /* of the client's context */ \
     F (U64, begun_ms, 0, UINT64_MAX) /* no try of this put is older; 0: not said */ \
     F (U64, lease_ms, 0, UINT64_MAX) /* The home uses its own context until then (its clock). */   \
-    F (BOOL, insists, 0, 1) /* If the home may not do so, it uses `context` and does not refuse. */
+    F (BOOL, insists, 0, 1) /* If the home may not, it uses `context` and does not refuse. */ \
+    F (BOOL, spares, 0, 1) /* Its values overrule no increments (core/key/counter_share.h). */
 #define FIELDS_mint(F, L, R) /* coordinator -> a home's replica: make a version, or delete */      \
     F (U64, request, 0, UINT64_MAX)                                                                \
     F (U8, slot, 0, LIMIT_N - 1)                                                                   \

@@ -77,7 +77,8 @@
     F (BOOL, over, 0, 1)                                 \
     F (U64, ends, 0, UINT64_MAX)                         \
     FIELDS_LIFETIME (F)                                  \
-    F (U64, expires, 0, UINT64_MAX)
+    F (U64, expires, 0, UINT64_MAX)                      \
+    F (BOOL, redis, 0, 1)
 #define FIELDS_context_token(F, L, R) /* a context as a client carries it, before its checksum */ \
     F (U8, format, 1, 1)                                                                          \
     F (U64, key_hash, 0, UINT64_MAX)                                                              \

@@ -99,6 +99,8 @@ static void s_send (sim_t *sim, redis_client_t *client, op_t op, request_t *requ
 static void s_read (sim_t *sim, redis_client_t *client)
 {
     request_t request = {0};
+    GIVE (request, &request, fields, true); /* as a gateway asks (coordinator/sparing.h) */
+    GIVE (request, &request, times, true);
     GIVE (request, &request, newest, true);
     if (client->command->verb > REDIS_ADD)
         GIVE (request, &request, decided, true);

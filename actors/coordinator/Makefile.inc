@@ -56,6 +56,7 @@ libcore_a_SOURCES += \
 	%D%/ring_survey.c %D%/ring_survey.h \
 	%D%/ring_updates.c %D%/ring_updates.h \
 	%D%/selection.c %D%/selection.h \
+	%D%/sparing.c %D%/sparing.h \
 	%D%/stalls.c %D%/stalls.h \
 	%D%/statistics.c %D%/statistics.h \
 	%D%/throttle.c %D%/throttle.h \

@@ -76,6 +76,7 @@ typedef struct {
     bool only;         /* It wants to see only some of them (selection.h). */
     bool times;
     bool newest;
+    bool redis; /* A Redis gateway asks like this (sparing.h). */
     bool has_floor;
     bool has_digests;
     bool expects_kept;  /* It asks each owner for a digest (kept_states.h). */
@@ -113,6 +114,7 @@ typedef struct {
     bool whole;          /* They replace the whole key, or give it an expiry time. */
     uint64_t lasts_ms;   /* when all that they make will have expired; 0: never */
     uint32_t edits;      /* the number of changes in `value` */
+    bool has_context;    /* The request has one, even if that covers nothing. */
     bool own_id;         /* put_id was drawn here, so no other coordinator has this write. */
     bool doubtful;       /* The outcome of some mint is unknown, so a version may exist. */
     uint64_t expires_ms; /* the value's expiry time since 1970; 0: never */

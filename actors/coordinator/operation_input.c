@@ -8,6 +8,7 @@
 #include "floors.h"
 #include "proposer.h"
 #include "reply.h"
+#include "sparing.h"
 
 bool operation_input_open_contexts (coordinator_t *self, const request_t *request,
                                     operation_t *operation, effects_t *effects)
@@ -46,6 +47,7 @@ static void s_take_get (operation_t *operation, const request_t *request)
     get->fields = get->whole || get->only || request->fields || (ttl && request->field.size == 0);
     get->times = request->times || ttl;
     get->newest = request->newest;
+    get->redis = sparing_is_redis_read (request);
 }
 
 static void s_take_write (const coordinator_t *self, operation_t *operation,
@@ -53,6 +55,7 @@ static void s_take_write (const coordinator_t *self, operation_t *operation,
 {
     write_part_t *write = &operation->write;
     bool latest = self->settings.policy == POLICY_LAST_WRITE_WINS;
+    write->has_context = request->context.size > 0;
     write->several = edits_are_needed (operation->asked, request);
     write->overwrite.wanted = request->replace;
     write->repeats.again = request->again;

@@ -360,6 +360,7 @@ status_t minting_change (replica_t *self, minting_t *minting, bool done, mint_re
                              .shares = mint->shares,
                              .put_id = mint->put_id,
                              .spared_hlc = key_limits_spared (self, minting),
+                             .spares = mint->spares,
                              .dots = s_dots (self, minting),
                              .hlc = minting->actor != 0       ? s_decided_hlc (self, minting)
                                     : s_only_renews (minting) ? s_renewal_hlc (mint)
@@ -419,6 +420,7 @@ void minting_apply (replica_t *self, minting_t *minting, mint_reply_t *reply)
             .field = mint->field,
             .note = minting->writer != NULL && !mint->remove ? minting->writer->note : 0,
             .fields = minting_has_fields (minting),
+            .spares = mint->spares && counter_share_may_spare (local, mint->field, &mint->context),
         };
         minting->changed = object_mint (local, &write, result, &reply->context);
         reply->hlc = object_hlc (result);

@@ -20,6 +20,7 @@ typedef struct {
     bool met;            /* The actor's newest share for this increment was already found. */
     dot_t origin;        /* of the share that an add replaces */
     uint64_t present_ms; /* the last end of the values that a put finds; 0: there are none */
+    bool overrules;      /* The put must keep increments hidden (counter_share_may_spare). */
 } step_t;
 
 typedef struct {
@@ -230,17 +231,36 @@ static void s_keep_ends (applying_t *self, const object_t *local)
         self->ends = key_ms;
 }
 
-/*  Removes the `ttl` from those of the key's own values to which the new expiry time applies. */
+/*  Removes the `ttl` from those of the key's own values to which the new expiry time applies.
+ *  The increments that counted beside such a value go on counting. */
 static void s_renew (const applying_t *self, sibling_list_t *siblings)
 {
     for (size_t i = 0; i < siblings->count; i++) {
         sibling_t *sibling = &siblings->items[i];
         if (sibling->field.size == 0 && sibling->ends > self->changer->wall_ms &&
+            sibling->ends != SIBLING_SPARES &&
             (sibling->hlc <= s_expiry_hlc (self) || sibling->hlc >> 16 < self->ends)) {
             sibling->flags |= SIBLING_RENEWED;
-            sibling->ends = 0;
+            bool counts = counter_share_is_below (&(object_t){.siblings = *siblings}, sibling);
+            sibling->ends = counts ? SIBLING_SPARES : 0;
         }
     }
+}
+
+/*  Finds the puts that may not spare increments. Only the fields with unread ones are searched. */
+static void s_find_overruling (applying_t *self, const object_t *local)
+{
+    const context_t *read = self->changer->context;
+    field_index_t index = {.object = local};
+    for (size_t i = 0; i < local->siblings.count; i++) {
+        const sibling_t *share = &local->siblings.items[i];
+        bool unread = counter_share_is_decided (share->dot) && !object_covers (read, share);
+        step_t *put = unread ? s_find (self, share->field, EDIT_PUT) : NULL;
+        if (put != NULL)
+            put->overrules = !counter_share_may_spare (field_index_narrow (&index, share->field),
+                                                       share->field, read);
+    }
+    field_index_clear (&index);
 }
 
 /*  Moves this actor's newest share of each counter into the increment that continues it. A share
@@ -322,6 +342,7 @@ static bool s_make (const applying_t *self, const step_t *step, sibling_list_t *
         return total.amount <= LIMIT_COUNT_MOST && total.amount >= -LIMIT_COUNT_MOST;
     }
     write_t write = s_write (self, edit);
+    write.spares = self->changer->spares && !step->overrules;
     if (edit->kind == EDIT_PUT ||
         ((write.flags & SIBLING_LATEST) && s_find (self, edit->field, EDIT_PUT) == NULL))
         siblings->items[siblings->count++] =
@@ -329,7 +350,7 @@ static bool s_make (const applying_t *self, const step_t *step, sibling_list_t *
                         .put_id = bytes_lend (self->changer->put_id),
                         .hlc = self->changer->hlc,
                         .flags = write.flags,
-                        .ends = write.ends,
+                        .ends = object_write_ends (&write),
                         .value = write.value,
                         .field = write.field,
                         .note = write.note};
@@ -370,6 +391,8 @@ bool changes_apply (const changes_t *changes, const changer_t *changer, const ob
         self.named |= field_index_bit (self.steps[i].edit.field);
     if (changes->keep_ttl)
         s_keep_ends (&self, local);
+    if (changer->spares)
+        s_find_overruling (&self, local);
     if (changer->dots.decided != NULL && self.ends > 0)
         self.ends_hlc = yielding_expiry_hlc (changer->hlc, changer->context, local);
     *result = ballot_keep (local);

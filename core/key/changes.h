@@ -32,6 +32,7 @@ typedef struct {
     bytes_t shares;           /* that its context carries (counter_mark.h) */
     bytes_t put_id;           /* 16 bytes */
     uint64_t spared_hlc;      /* as in write_t */
+    bool spares;              /* likewise */
     dot_source_t dots;
     uint64_t hlc;               /* after all that client and state have seen, or by yielding.h */
     uint64_t wall_ms;           /* values that have ended by then are not renewed */

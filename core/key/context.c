@@ -413,7 +413,8 @@ bytes_t context_seal (const context_t *self, uint64_t key_hash, seen_times_t see
                             .ends = seen.ends,
                             .key_ends = seen.lifetime.ends_ms,
                             .key_since = seen.lifetime.since,
-                            .expires = seen.expires};
+                            .expires = seen.expires,
+                            .redis = seen.redis};
     buffer_t buffer;
     buffer_init (&buffer, SIZE_MAX);
     codec_encode (&context_token_schema, &blob, &buffer);
@@ -451,7 +452,8 @@ int context_open (bytes_t bytes, uint64_t key_hash, context_t *self, seen_times_
                            .over = blob.over,
                            .ends = blob.ends,
                            .lifetime = {blob.key_ends, blob.key_since},
-                           .expires = blob.expires};
+                           .expires = blob.expires,
+                           .redis = blob.redis};
     return 0;
 }
 

@@ -134,6 +134,28 @@ bool counter_share_is_overruled (const object_t *object, const sibling_t *share)
     return counter_share_was_overruled (object, share, NULL);
 }
 
+bool counter_share_is_below (const object_t *object, const sibling_t *value)
+{
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        const sibling_t *share = &object->siblings.items[i];
+        if (share->hlc < value->hlc && s_is_of (share, value->field) &&
+            counter_share_is_decided (share->dot))
+            return true;
+    }
+    return false;
+}
+
+bool counter_share_may_spare (const object_t *object, bytes_t field, const context_t *read)
+{
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        const sibling_t *share = &object->siblings.items[i];
+        if (s_is_of (share, field) && !object_covers (read, share) &&
+            counter_share_is_overruled (object, share))
+            return false;
+    }
+    return true;
+}
+
 /*  The marks of one field, which borrow from the object. The caller frees the list. */
 static sibling_list_t s_marks (const object_t *object, bytes_t field)
 {

@@ -53,12 +53,18 @@ uint64_t counter_share_put_hlc (const object_t *object, const sibling_t *value,
 bool counter_share_adds_to (const object_t *object, const sibling_t *value);
 /*  A decided share adds to the values that its writer has read. Returns true if the object has a
  *  newer value in its field. Readers ignore such a share. A value with its own expiry time does not
- *  count, because the key would outlive it with nothing to show. */
+ *  count, because the key would outlive it with nothing to show. Nor does one that *spares* the
+ *  increments: its put has removed those that its client had read, and means to leave the rest. */
 bool counter_share_is_overruled (const object_t *object, const sibling_t *share);
 /*  Likewise for the reader whose context is `read`. A value that it has missed may yet turn out to
  *  be the later twin of an older put. */
 bool counter_share_was_overruled (const object_t *object, const sibling_t *share,
                                   const context_t *read);
+/*  Returns true if this value would overrule a share, if it had no expiry time. */
+bool counter_share_is_below (const object_t *object, const sibling_t *value);
+/*  Returns false if the field has an overruled share that `read` does not cover. A put must then
+ *  not spare increments, or that share would count again. */
+bool counter_share_may_spare (const object_t *object, bytes_t field, const context_t *read);
 
 /*  The share's origin. Release 0.4.0 records none: the counter is then 0. */
 dot_t counter_share_origin (const sibling_t *share);

@@ -84,10 +84,12 @@ static void s_keep_latest (sibling_list_t *siblings)
 
 /*  Returns true if a merge prefers `one` to `other`, two forms of the same version. By their flags,
  *  expired wins over plain, and renewed over expired. Then the greater note wins, because 0.5.0
- *  drops notes. */
+ *  drops notes. Of two renewals, the one wins that has met increments (SIBLING_SPARES). */
 static bool s_is_later (const sibling_t *one, const sibling_t *other)
 {
-    return one->flags != other->flags ? one->flags > other->flags : one->note > other->note;
+    if (one->flags != other->flags)
+        return one->flags > other->flags;
+    return one->note != other->note ? one->note > other->note : one->ends > other->ends;
 }
 
 void object_merge (const object_t *a, const object_t *b, object_t *result)
@@ -285,6 +287,12 @@ const sibling_t *object_find_twin (const object_t *object, const sibling_t *sibl
     return object_find_put (object, sibling->field, sibling->put_id, flags);
 }
 
+uint64_t object_write_ends (const write_t *write)
+{
+    bool puts = !(write->flags & SIBLING_DELETED);
+    return puts && write->spares && write->ends == 0 ? SIBLING_SPARES : write->ends;
+}
+
 /*  Whether a write applies its context to its field alone. A delete without a field applies to all
  *  fields. */
 static bool s_is_scoped (const write_t *write)
@@ -380,7 +388,7 @@ void object_expire (const object_t *object, uint64_t wall_ms, object_t *result)
             next++;
         else if (sibling.field.size > 0)
             continue;
-        else if (sibling.ends > 0) { /* a twin that was renewed has none */
+        else if (sibling.ends > 0 && sibling.ends != SIBLING_SPARES) { /* not a renewed twin */
             sibling.flags |= SIBLING_DELETED;
             sibling.value = bytes_view (NULL, 0);
             sibling.ends = 0;
@@ -494,7 +502,7 @@ bool object_mint (const object_t *local, const write_t *write, object_t *result,
                                           .put_id = bytes_lend (write->put_id),
                                           .hlc = write->hlc,
                                           .flags = write->flags,
-                                          .ends = write->ends,
+                                          .ends = object_write_ends (write),
                                           .note = write->note,
                                           .value = bytes_lend (write->value),
                                           .field = bytes_lend (write->field),

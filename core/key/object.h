@@ -142,7 +142,11 @@ typedef struct {
     bool fields;   /* the client has seen that the key has fields */
     /* A put replaces unseen equal values only if they are older than this. 0 sets no limit. */
     uint64_t spared_hlc;
+    bool spares; /* Its value overrules no increments (counter_share.h). */
 } write_t;
+
+/*  Returns sibling_t.ends for the write's version. */
+uint64_t object_write_ends (const write_t *write);
 
 /*  Fresh dots for a write that needs several: the next is (actor, ++*counter). */
 typedef struct {

@@ -16,7 +16,7 @@
 typedef enum {
     /*  The bytes that a client has put. `ends` is the value's own expiry time, or 0. `put_id` names
      *  the put, so that the *twins* which a resend leaves at two homes count as one value. A value
-     *  is *renewed* once the key's expiry time has replaced its own. */
+     *  is *renewed* once the key's expiry time has replaced its own. See also SIBLING_SPARES. */
     KIND_VALUE = 1 << 0,
 
     /*  The key's own value after its own expiry time. It keeps the dot, and has no bytes. An owner
@@ -84,6 +84,10 @@ typedef enum {
 #define SIBLING_END 32u     /* with DELETED: KIND_EXPIRY */
 #define SIBLING_RENEWED 64u /* a renewed value; with DELETED and a witness's dot: KIND_WITNESS */
 #define SIBLING_FOLD 128u   /* with SHARE: KIND_FOLD; with DELETED: KIND_FOLD_PLAN */
+
+/*  sibling_t.ends of a value that never expires, and overrules no increments (counter_share.h).
+ *  Release 0.7.0 reads it alike, because there no value with an expiry time overrules any. */
+#define SIBLING_SPARES UINT64_MAX
 
 /*  The sizes of sibling_t.value. All numbers are big-endian. */
 #define SHARE_BYTES 8u /* a signed sum */

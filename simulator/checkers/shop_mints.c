@@ -29,7 +29,8 @@ static size_t s_versions (bytes_t state, uint8_t field)
     object_decode (state, &object);
     for (size_t i = 0; i < object.siblings.count; i++) {
         const sibling_t *one = &object.siblings.items[i];
-        count += !(one->flags & (SIBLING_DELETED | SIBLING_DAMAGED)) && one->ends == 0 &&
+        count += !(one->flags & (SIBLING_DELETED | SIBLING_DAMAGED)) &&
+                 (one->ends == 0 || one->ends == SIBLING_SPARES) &&
                  bytes_equal (one->field, names_field (field));
     }
     object_clear (&object);

@@ -11,7 +11,8 @@
 
 typedef struct {
     bytes_t state;
-    dot_t last; /* of its actor */
+    dot_t last;  /* of its actor */
+    bool spares; /* of its writes */
 } home_t;
 
 static object_t s_open (bytes_t state)
@@ -47,6 +48,7 @@ static void s_write (home_t *home, changes_t changes, bytes_t read)
         .context = &seen.context,
         .shares = counter_mark_carry (&seen, NULL),
         .put_id = context_dot_as_id ((dot_t){home->last.counter + 1000, home->last.actor}),
+        .spares = home->spares,
         .dots = {home->last.actor, &home->last.counter, NULL},
         .hlc = object_hlc (&local) + object_hlc (&seen) + 1};
     cr_assert (changes_apply (&changes, &changer, &local, &result));
@@ -110,6 +112,54 @@ Test (changes, a_count_has_the_adds_that_no_delete_has_read)
     rng_seed (&rng, 1);
     for (int round = 0; round < 1000; round++)
         s_count_at_random (&rng);
+}
+
+/*  A conditional write adds to the key's counter. It has the time of the state's newest version. */
+static void s_decide (home_t *home, dot_t *decided, int64_t amount)
+{
+    object_t local = s_open (home->state), result;
+    edit_t add = {.kind = EDIT_ADD, .amount = amount};
+    changer_t changer = {.context = &local.context,
+                         .dots = {home->last.actor, &home->last.counter, decided},
+                         .hlc = object_hlc (&local)};
+    cr_assert (changes_apply (&(changes_t){.edits = {&add, 1}}, &changer, &local, &result));
+    s_store (&home->state, &result);
+    object_clear (&local);
+}
+
+Test (changes, a_put_spares_the_decided_adds_that_its_home_has_not_seen)
+{
+    for (int spares = 0; spares < 2; spares++) {
+        home_t shop = {.last.actor = 1}, job = {.last.actor = 2, .spares = spares};
+        dot_t decided = {.actor = counter_share_decider (1, 1)};
+        edit_t put = {.kind = EDIT_PUT, .value = bytes_text ("1000")};
+        s_decide (&shop, &decided, 1000);
+        s_write (&job, (changes_t){.edits = {&put, 1}}, shop.state);
+        s_write (&job, (changes_t){.ends = UINT64_MAX}, (bytes_t){0});
+        s_decide (&shop, &decided, 7);
+        s_merge (&shop.state, job.state);
+        cr_assert_eq (s_count (shop.state, (bytes_t){0}), spares ? 7 : 0);
+        bytes_clear (&shop.state);
+        bytes_clear (&job.state);
+    }
+}
+
+Test (changes, of_two_renewals_that_wins_which_has_met_decided_adds)
+{
+    home_t met = {.last.actor = 1}, missed = {.last.actor = 2};
+    dot_t decided = {.actor = counter_share_decider (1, 1)};
+    edit_t put = {.kind = EDIT_PUT, .value = bytes_text ("1000"), .ends = 100};
+    s_decide (&met, &decided, 7);
+    s_write (&missed, (changes_t){.edits = {&put, 1}}, (bytes_t){0});
+    s_merge (&met.state, missed.state);
+    s_write (&met, (changes_t){.ends = 500}, (bytes_t){0});
+    s_write (&missed, (changes_t){.ends = 500}, (bytes_t){0});
+    s_merge (&missed.state, met.state);
+    s_merge (&met.state, missed.state);
+    cr_assert (bytes_equal (met.state, missed.state));
+    cr_assert_eq (s_count (missed.state, (bytes_t){0}), 7);
+    bytes_clear (&met.state);
+    bytes_clear (&missed.state);
 }
 
 static uint64_t s_last_of_both (bytes_t a, bytes_t b)
