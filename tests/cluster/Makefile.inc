@@ -40,6 +40,7 @@ EXTRA_DIST += \
 	%D%/lib/releases.py \
 	%D%/lib/samples.py \
 	%D%/lib/secure.py \
+	%D%/lib/sequences.py \
 	%D%/lib/sources.py \
 	%D%/lib/subscriber.py \
 	%D%/lib/ways.py \
@@ -83,6 +84,10 @@ soak.clients.needs = all tests/client/shop$(EXEEXT)
 # Random operations through all ways in, with new seeds for as long.
 soak.ways = WAYS_SECONDS='$(SOAK_SECONDS)' $(watch) $(PYTHON3) $(srcdir)/tests/tools/test_ways.py
 soak.ways.needs = all tests/client/caller$(EXEEXT)
+
+# Random requests to this version and to the last release, likewise.
+soak.answers = $(new_seed) ANSWERS_SECONDS='$(SOAK_SECONDS)' $(watch) $(PYTHON3) $(srcdir)/%D%/test_same_answers.py
+soak.answers.needs = all last-release
 
 # Random commands and scripts to the gateway and to Redis, likewise.
 soak_replies = $(new_seed) REPLIES_SECONDS='$(SOAK_SECONDS)' $(watch) $(PYTHON3)

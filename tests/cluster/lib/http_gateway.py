@@ -32,11 +32,11 @@ def text(run):
 class Gateway:
     """The program on a port of its own, until the block ends."""
 
-    def __init__(self, *endpoints, arguments=(), env=None):
+    def __init__(self, *endpoints, arguments=(), env=None, **process):
         self.port = harness.host_port(harness.free_endpoints(1)[0])[1]
         self.url = "http://%s:%d" % (address(), self.port)
         nodes = [word for endpoint in endpoints for word in ("--node", endpoint)]
-        self.process = start("http", "--listen", self.url[7:], *nodes, *arguments, env=environment(**(env or {})))
+        self.process = start("http", "--listen", self.url[7:], *nodes, *arguments, env=environment(**(env or {})), **process)
         self.said = self.process.stderr.readline().decode()
         self.line = None
 
