@@ -123,13 +123,15 @@ class Decided(harness.Case):
 
     def test_a_write_yields_to_a_put_that_it_has_not_read(self):
         for changes in ([dict(op="add")], [dict(op="put", value=b"5"), dict(op="add")], [dict(op="delete"), dict(op="put", value=b"6")]):
-            key = self.new_key()
-            self.put(key, b"5")
-            read = self.read(key, decided=True)
-            self.put(key, b"100", context=read["context"])
-            self.decide(key, *changes, read=read)
-            got = self.read(key, newest=True)
-            self.assertEqual((got["values"], got.get("count")), ([b"100"], None), changes)
+            for like_redis in (False, True):  # Only such a put replaces the increments that it has not read.
+                key = self.new_key()
+                self.put(key, b"5")
+                read = self.read(key, decided=True)
+                seen = self.read(key, fields=True, times=True, newest=like_redis)
+                self.ok("write", key=key, changes=[dict(op="put", value=b"100")], context=seen["context"])
+                self.decide(key, *changes, read=read)
+                got, count = self.read(key, newest=True), 1 if dict(op="add") in changes and not like_redis else None
+                self.assertEqual((got["values"], got.get("count")), ([b"100"], count), changes)
 
     def test_expiry_times_follow_writes_of_one_date(self):
         key, put = self.new_key(), dict(op="put", value=b"v")

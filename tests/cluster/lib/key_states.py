@@ -16,7 +16,7 @@ class State:
 
     def __init__(self, context=((), ()), versions=()):
         self.context = context
-        self.versions = [Version(*version) for version in versions]
+        self.versions = [one._replace(ends=0) if end_time(one.ends) == math.inf else one for one in (Version(*one) for one in versions)]
 
     def has_seen(self, dot, field):
         scopes = [scope[1:] for scope in (self.context[2] if len(self.context) > 2 else ()) if scope[0] == field]
