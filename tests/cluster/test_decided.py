@@ -127,7 +127,7 @@ class Decided(harness.Case):
                 key = self.new_key()
                 self.put(key, b"5")
                 read = self.read(key, decided=True)
-                seen = self.read(key, fields=True, times=True, newest=like_redis)
+                seen = self.read(key, times=True, newest=like_redis)
                 self.ok("write", key=key, changes=[dict(op="put", value=b"100")], context=seen["context"])
                 self.decide(key, *changes, read=read)
                 got, count = self.read(key, newest=True), 1 if dict(op="add") in changes and not like_redis else None
