@@ -121,29 +121,36 @@ def script_leaves_a_counter(found):
 MENDS = (put_leaves_unread_increments, renewal_leaves_increments, put_with_a_used_id_is_not_lost, script_leaves_a_counter)
 
 
-def mend_of(found):
-    return next((mend for mend in MENDS if mend(found)), None)
+def old_gateway_passes_the_refusal_on(found):
+    """An HTTP gateway of 0.7.0 does not take `put_id_used` for the success of a resend (docs/operate/upgrade.md)."""
+    step, (faulty, right) = found.steps[-1], (side[-1] for side in found[1:])
+    resent = step.way == "http" and "put_id" in step.given and any(one[1:4] == step[1:4] and "put_id" in one.given for one in found.steps[:-1])
+    return resent and (faulty["answer"]["code"], right["answer"]["code"]) == (204, 400) and faulty[step.key] == right[step.key]
+
+
+def mend_of(found, mends=MENDS):
+    return next((mend for mend in mends if mend(found)), None)
 
 
 @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
 class SameAnswers(ClusterCase):
-    def compare(self, seeds, last, this):
+    def compare(self, seeds, last, this, mends=MENDS):
         """Returns how often each mend was met."""
         self.assertNotEqual(last.version, this.version)
         met = collections.Counter()
         for seed in seeds:
             found = differ(Sequence(seed).steps, last, this)
-            if found and not mend_of(found):
-                self.fail(self.explain(seed, found, last, this))
-            met[found and mend_of(found).__name__] += 1
+            if found and not mend_of(found, mends):
+                self.fail(self.explain(seed, found, last, this, mends))
+            met[found and mend_of(found, mends).__name__] += 1
         print("%s: %s" % (self.id(), dict(met)), flush=True)
         return met
 
-    def explain(self, seed, found, last, this):
+    def explain(self, seed, found, last, this, mends):
         """Leaves out each step without which the sides differ too."""
         for step in reversed(found.steps[:-1]):
             shorter = differ([one for one in found.steps if one != step], last, this)
-            found = shorter if shorter and not mend_of(shorter) else found
+            found = shorter if shorter and not mend_of(shorter, mends) else found
         return "sequence %d differs, and no mend says so:\n%s\n%s: %s\n%s: %s" % (
             seed, "\n".join(map(str, found.steps)), last.version, pprint.pformat(found.faulty[-1], width=160),
             this.version, pprint.pformat(found.right[-1], width=160))
@@ -158,7 +165,8 @@ class SameAnswers(ClusterCase):
         self.compare(self.further(), *sides)
 
     def test_so_it_is_behind_the_gateways_of_the_last_release(self):
-        self.compare(self.further(), Side(self, releases.LAST), Side(self, harness.program(), releases.LAST))
+        self.compare(self.further(), Side(self, releases.LAST), Side(self, harness.program(), releases.LAST),
+                     (*MENDS, old_gateway_passes_the_refusal_on))
 
     def test_so_it_is_if_the_last_write_wins(self):
         policy = {"conflict/policy": "last-write-wins"}
