@@ -51,6 +51,8 @@ void dispatch_refuse (dispatch_t *job, cw_status_t status, reason_t reason, cons
 static void s_note_served (const dispatch_t *job, cw_client_t *client, bytes_t region)
 {
     size_t current = client->current;
+    if (job->turn)
+        return;
     node_order_served (client, job->link, region);
     if (job->owner_ms || (client->silence && job->stays && job->link != current))
         client->current = current;
@@ -63,6 +65,7 @@ bool dispatch_take_reply (dispatch_t *job, cw_client_t *client, cw_status_t stat
                           const write_reply_t *head, bytes_t reply, const char *message)
 {
     job->status = status;
+    job->late = status != CW_OK && status != CW_NOT_FOUND && refusal_reason_is_late (reply);
     if (status == CW_OK || status == CW_NOT_FOUND)
         s_note_served (job, client, head->region);
     else if (status == CW_UNKNOWN && job->counter.needed && !job->write)
@@ -107,6 +110,7 @@ void dispatch_begin (dispatch_t *job, cw_client_t *client, size_t nodes, bool pe
                         .links = (uint32_t) client->given,
                         .nodes = (uint32_t) nodes,
                         .persists = persists,
+                        .late = true,
                         .status = CW_NO_NODE};
     client->traffic.requests++;
 }
@@ -132,7 +136,10 @@ request_t *dispatch_prepare (dispatch_t *job, cw_client_t *client, data_request_
     job->once = job->resend.conditional || HAS (request, request, ticket);
     job->persists |= job->counter.needed && job->pace == PACE_SHEDS; /* as in a blocking call */
     job->gathers = owners_gathers (client, request);
+    job->turn = HAS (request, request, holder);
     job->key = bytes_lend (request->key);
+    if (job->turn)
+        owners_note_turn (client, job->key, clock_now_ms ());
     return request;
 }
 
@@ -305,6 +312,7 @@ static dispatch_step_t s_plan (dispatch_t *job, cw_client_t *client, bool in_dou
         return DISPATCH_RETRY;
     /* If most nodes are silent, a request that needs a majority is not worth a second round. */
     bool hopeless = job->strict && !job->doubtful && 2 * nodes < job->nodes;
+    job->late &= job->message || 2 * nodes >= job->nodes;
     if (job->refusals + (hopeless ? job->slow_refusals : 0) >=
         MIN (nodes, client->given + EXTRA_NODES_COUNT))
         return DISPATCH_END;
@@ -374,6 +382,8 @@ dispatch_step_t dispatch_after_loss (dispatch_t *job, cw_client_t *client, bool 
     bool stranger = job->link >= client->given || (link->detour.away && !link->detour.proven);
     if (job->status == CW_NO_NODE && (sent || (silent && !stranger)))
         job->status = CW_TIMEOUT;
+    job->late |=
+        job->reason == REASON_ASK_ANOTHER && sent && silent && !silence_holds (client, link);
     job->slow_refusals +=
         job->gathers && sent && silent && job->link < job->links && !silence_holds (client, link);
     return s_plan (job, client, sent && job->write, silent,

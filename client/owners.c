@@ -73,12 +73,20 @@ static size_t s_nearest (const route_t *route, const uint16_t *owners, size_t co
 
 bool owners_gathers (const cw_client_t *client, const request_t *request)
 {
-    return client->gathers && (request->decided || HAS (request, request, if_unchanged));
+    return client->gathers && (request->decided || HAS (request, request, if_unchanged) ||
+                               HAS (request, request, holder));
 }
 
 void owners_note_rival (cw_client_t *client, uint64_t hash, uint64_t now_ms)
 {
     client->contested[hash % CONTESTED_COUNT] = (contested_t){hash, now_ms + RIVAL_MS};
+}
+
+void owners_note_turn (cw_client_t *client, bytes_t key, uint64_t now_ms)
+{
+    owners_note_rival (client, route_digest (key), now_ms);
+    if (client->bulk_served < LEARN_AFTER_COUNT)
+        client->bulk_served = LEARN_AFTER_COUNT;
 }
 
 static bool s_has_rival (const cw_client_t *client, bytes_t key, uint64_t now_ms)

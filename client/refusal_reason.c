@@ -66,6 +66,16 @@ reason_t refusal_reason (bytes_t reply, uint64_t *limit)
     return reason;
 }
 
+bool refusal_reason_is_late (bytes_t reply)
+{
+    error_reply_t refusal;
+    if (codec_decode (&error_reply_schema, reply, &refusal, NULL) != 0)
+        return false;
+    bool late = refusal.late;
+    codec_clear (&error_reply_schema, &refusal);
+    return late;
+}
+
 bool refusal_reason_lacks_adds (bytes_t message)
 {
     return bytes_equal (

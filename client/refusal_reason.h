@@ -14,6 +14,9 @@
  *  otherwise 0. */
 reason_t refusal_reason (bytes_t reply, uint64_t *limit);
 
+/*  Returns true if an encoded reply has `late`. */
+bool refusal_reason_is_late (bytes_t reply);
+
 /*  Returns true if a node of 0.6.0 has refused the increment of a conditional write. Its status is
  *  `bad_request`, but it means REASON_OLDER_MEMBER. */
 bool refusal_reason_lacks_adds (bytes_t message);

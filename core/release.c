@@ -37,12 +37,17 @@ bool release_is_old (uint32_t release)
     return release > 0 && release < RELEASE_OLDEST;
 }
 
-bool release_is_old_version (bytes_t version)
+uint32_t release_of_version (bytes_t version)
 {
     char text[16] = "";
     for (size_t i = 0; i < version.size && i < sizeof text - 1; i++)
         text[i] = (char) version.data[i];
-    return release_is_old (release_parse (text));
+    return release_parse (text);
+}
+
+bool release_is_old_version (bytes_t version)
+{
+    return release_is_old (release_of_version (version));
 }
 
 uint32_t release_of_old (uint64_t capabilities)

@@ -10,6 +10,9 @@
 /*  Reads MAJOR.MINOR.PATCH, each below 1000, and ignores a suffix. 0 for NULL or another text. */
 uint32_t release_parse (const char *version);
 
+/*  Likewise for a version as `ping` and `status` report it. */
+uint32_t release_of_version (bytes_t version);
+
 /*  The number as MAJOR.MINOR.PATCH, owned by the caller. Empty for 0. */
 bytes_t release_text (uint32_t release);
 

@@ -211,6 +211,14 @@
     F (BOOL, stats, 0, 1)                 /* it asks for `stats`, not `status` */  \
     F (BIN, reply, 0, LIMIT_CLIENT_BYTES) /* as for a client; empty in a request */
 
+/* It takes the same way: actors/coordinator/turns.h. */
+#define FIELDS_turn(F, L, R)                                           \
+    F (U64, request, 0, UINT64_MAX)                                    \
+    F (U64, node, 0, UINT64_MAX) /* the sender; the replica sets it */ \
+    F (U64, hash, 0, UINT64_MAX) /* of the key */                      \
+    F (U64, holder, 0, UINT64_MAX)                                     \
+    F (U8, step, 0, UINT8_MAX) /* turn_step_t */
+
 /*  Coordinator -> a relay's replica: a `read` or `replicate` for an owner. Back: the owner's reply
  *  (coordinator/bypass.h). */
 #define FIELDS_bypass(F, L, R)                                   \
@@ -480,6 +488,7 @@
     RECORD (backup_reply, MAP)        \
     RECORD (compact_reply, MAP)       \
     RECORD (scrub_reply, MAP)         \
+    RECORD (turn_reply, MAP)          \
     RECORD (token_status, MAP) \
     RECORD (user_status, MAP) \
     RECORD (user_reply, MAP) \
@@ -541,6 +550,7 @@
     MESSAGE (bypass, ARRAY)                \
     MESSAGE (secret_finished, ARRAY)       \
     MESSAGE (token_uses, ARRAY)            \
+    MESSAGE (turn, ARRAY)                  \
     MESSAGE (list_tombstones, ARRAY)       \
     MESSAGE (list_tombstones_reply, ARRAY) \
     MESSAGE (store_stats, ARRAY)           \
@@ -580,6 +590,6 @@
     MESSAGE (path_report, ARRAY) \
     MESSAGE (no_cluster, ARRAY)
 
-#define MESSAGE_TRAVELS_LAST MESSAGE_token_uses /* the last of those that travel between nodes */
+#define MESSAGE_TRAVELS_LAST MESSAGE_turn /* the last of those that travel between nodes */
 
 #endif

@@ -20,7 +20,13 @@
     F (BIN, ticket, 0, LIMIT_TICKET_BYTES) /* of an add, whose own is void */ \
     F (TEXT, region, 0, LIMIT_NAME_BYTES) /* as in get_reply */             \
     F (TEXT, reason, 0, LIMIT_NAME_BYTES) /* reason.h */                    \
-    F (U64, limit, 0, UINT64_MAX) /* the one that the reason names */
+    F (U64, limit, 0, UINT64_MAX) /* the one that the reason names */     \
+    F (BOOL, late, 0, 1) /* A majority of the key's owners is alive. */
+
+#define FIELDS_turn_reply(F, L, R) \
+    FIELDS_OUTCOME (F)             \
+    F (BOOL, granted, 0, 1)        \
+    F (BOOL, waited, 0, 1)
 
 #define FIELDS_ping_reply(F, L, R)                  \
     FIELDS_HEAD (F)                                 \

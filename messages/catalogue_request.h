@@ -93,6 +93,8 @@
     F (BIN, if_unchanged, LIMIT_TAG_BYTES, LIMIT_TAG_BYTES)       \
     F (BOOL, replace, 0, 1)                                       \
     L (key_name, only, LIMIT_CHANGES_COUNT)                       \
-    L (key_name, prefixes, LIMIT_PREFIXES_COUNT)
+    L (key_name, prefixes, LIMIT_PREFIXES_COUNT)                  \
+    F (U64, holder, 0, UINT64_MAX) /* of a turn */                \
+    F (TEXT, step, 1, LIMIT_NAME_BYTES)
 
 #endif

@@ -27,6 +27,7 @@ const op_fields_t op_table[OP_COUNT] = {
     [OP_EVENTS] = {0, BIT (limit)},
     [OP_CHANGES] = {0, BIT (cursor) | BIT (prefix)},
     [OP_USER] = {0, BIT (prefixes) | BIT (object)},
+    [OP_TURN] = {BIT (key) | BIT (holder) | BIT (step), BIT (quorum)},
 };
 
 const op_fields_t op_table_admin[OP_COUNT] = {

@@ -33,6 +33,7 @@ static const struct {
     {offsetof (request_t, admin.state), {"run", "pause", NULL, NULL}, "run or pause"},
     {offsetof (request_t, quorum), {"local", "each", NULL, NULL}, "local or each"},
     {offsetof (request_t, wait_for), {"increments", "owners", NULL, NULL}, "increments or owners"},
+    {offsetof (request_t, step), {"ask", "keep", "end", NULL}, "ask, keep or end"},
 };
 
 /*  A request that is being read. */

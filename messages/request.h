@@ -38,7 +38,8 @@
     OP (SCRUB, scrub) \
     OP (CHANGES, changes) \
     OP (USER, user) \
-    OP (SECRET, secret)
+    OP (SECRET, secret) \
+    OP (TURN, turn)
 
 #define OP(upper, lower) OP_##upper,
 typedef enum { OPS (OP) OP_COUNT } op_t;

@@ -43,6 +43,7 @@ libsimulator_a_SOURCES += \
 	%D%/transfer_faults.c %D%/transfer_faults.h \
 	%D%/trial.c %D%/trial.h \
 	%D%/trial_clients.c %D%/trial_clients.h \
+	%D%/turn_clients.c %D%/turn_clients.h \
 	%D%/user_operator.c %D%/user_operator.h \
 	%D%/wrong_folders.c %D%/wrong_folders.h
 EXTRA_DIST += \

@@ -18,7 +18,7 @@ bytes_t names_lock (uint32_t key, char *text, size_t size);
 uint32_t names_lock_number (bytes_t name);
 bytes_t names_redis (uint32_t key, char *text, size_t size);
 uint32_t names_redis_number (bytes_t name);
-/*  Names a key of burst.h. */
+/*  Names a key of burst.h or turn_clients.h. */
 bytes_t names_burst (uint32_t key, char *text, size_t size);
 /*  Returns true for these three kinds of key. */
 bool names_is_aside (bytes_t name);

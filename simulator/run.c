@@ -30,6 +30,7 @@
 #include "region_operator.h"
 #include "secret_operator.h"
 #include "simulator/checkers/tokens.h"
+#include "turn_clients.h"
 #include "user_operator.h"
 #include "wrong_folders.h"
 
@@ -100,7 +101,8 @@ static void s_halted (sim_t *self, node_t *node)
 static void s_taken (sim_t *self, const node_t *node, bytes_t connection)
 {
     if (!lock_clients_have (connection) && !redis_clients_have (connection) &&
-        !secret_operator_has (connection) && !burst_has (connection))
+        !secret_operator_has (connection) && !burst_has (connection) &&
+        !turn_clients_have (connection))
         random_clients_taken (self, node, connection);
 }
 
@@ -114,6 +116,8 @@ static void s_answered (sim_t *self, const node_t *node, bytes_t connection, byt
         secret_operator_answer (self, connection, frame);
     else if (burst_has (connection))
         burst_answer (self, connection, frame);
+    else if (turn_clients_have (connection))
+        turn_clients_answer (self, connection, frame);
     else
         random_clients_answer (self, node, connection, frame);
 }
@@ -281,6 +285,8 @@ void sim_run (sim_t *self)
         user_operator_conclude (self);
     if (!self->failed && self->plan.burst)
         burst_play (self);
+    if (!self->failed && self->plan.turns)
+        turn_clients_play (self);
     if (!self->failed)
         data_path_check (self);
     s_stop (self);

@@ -128,6 +128,7 @@ typedef struct {
     uint32_t sluggish_us;
     uint32_t service_us; /* a replica's time for one message; 0: none (service_times.h) */
     bool burst;          /* burst.h */
+    bool turns;          /* turn_clients.h */
     bool reads_off;      /* clients do not read, so only anti-entropy repairs */
     uint32_t rest_us;    /* a client's pause after one operation in 32; 0: none */
     bool restless;       /* with `purges`: a few keys change all the time */

@@ -422,6 +422,7 @@ struct sim {
     struct token_history *tokens;            /* if plan.tokens; else NULL */
     struct burst *burst;                     /* while burst.h plays; else NULL */
     struct sent_set *sent;                   /* likewise (checkers/needless_repeats.h) */
+    struct turn_clients *turn_clients;       /* while turn_clients.h plays; else NULL */
     uint32_t ops_left;
     uint32_t clients_left;
     bool healed;             /* faults are over */

@@ -9,6 +9,7 @@
 #include "directed_scenarios.h"
 #include "resize_scenarios.h"
 #include "secret_operator.h"
+#include "turn_clients.h"
 #include "user_operator.h"
 
 #define STRIDE 23u /* Consecutive seeds are this many turns apart in the table. */
@@ -403,6 +404,7 @@ static const story_t s_stories[] = {
     {"lost-giver", 1, directed_lost_giver},
     {"sluggish", 1, directed_sluggish},
     {"burst", 0, burst_direct},
+    {"turns", 0, turn_clients_direct},
     {"salvage", 2, directed_salvage},
     {"fields", 1, directed_fields},
     {"expiry", 1, directed_expiry},

@@ -7,9 +7,9 @@
 #include "messages/memory.h"
 
 #define TENTH_US 100000u
-#define OUT UINT32_MAX         /* turn_t.due of a pair that is being compared */
+#define OUT UINT32_MAX         /* schedule_turn_t.due of a pair that is being compared */
 #define NEVER (UINT32_MAX - 1) /* ... of a pair that the other owner begins */
-#define SURE UINT32_MAX        /* This value in turn_t.doubt means that there is no doubt. */
+#define SURE UINT32_MAX /* This value in schedule_turn_t.doubt means that there is no doubt. */
 #define SOON_US 1000000u
 #define AFTER_YOU_US 3000000u /* for the other owner to begin, if it saw the same change */
 #define WAIT_US 4000000u      /* All members hear of a backlog of hints within this time. */
@@ -155,7 +155,7 @@ static void s_hear_near (schedule_t *self, const ring_t *ring, uint64_t now_us)
     self->lost = s_tenths (self, now_us);
     self->news = true;
     for (size_t i = 0; i < self->count; i++) {
-        turn_t *turn = &self->turns[i];
+        schedule_turn_t *turn = &self->turns[i];
         if (self->peers[turn->peer].region == ring_region (ring))
             continue;
         if (turn->doubt == SURE)
@@ -172,7 +172,7 @@ void schedule_report (schedule_t *self, repair_progress_t *progress)
     progress->version = self->version;
     self->news = false;
     for (size_t i = 0; self->near != 0 && i < self->count; i++) {
-        const turn_t *turn = &self->turns[i];
+        const schedule_turn_t *turn = &self->turns[i];
         if (turn->doubt == SURE)
             continue;
         const region_lag_t doubt = {.region = self->peers[turn->peer].region,
@@ -218,7 +218,7 @@ void schedule_hear (schedule_t *self, const ring_t *ring, uint64_t now_us)
     uint32_t soon = s_soon (self, now_us);
     uint32_t later = s_after (self, now_us, AFTER_YOU_US);
     for (size_t i = 0; i < self->count; i++) {
-        turn_t *turn = &self->turns[i];
+        schedule_turn_t *turn = &self->turns[i];
         const fellow_owner_t *peer = &self->peers[turn->peer];
         if (!peer->due || turn->due == OUT || !turn->ready)
             continue;
@@ -250,7 +250,7 @@ bool schedule_admits (const schedule_t *self, const ring_t *ring, const pair_t *
            there->owner == pair->peer && there->phase == SLOT_READY;
 }
 
-static int s_order (const turn_t *turn, uint32_t partition, uint8_t there)
+static int s_order (const schedule_turn_t *turn, uint32_t partition, uint8_t there)
 {
     if (turn->partition != partition)
         return turn->partition < partition ? -1 : 1;
@@ -262,24 +262,24 @@ typedef struct {
     const ring_t *ring;
     fellow_owner_t *peers;
     size_t peers_count;
-    turn_t *turns;
+    schedule_turn_t *turns;
     size_t count;
     size_t before; /* position in the old list */
     uint32_t now, soon;
 } making_t;
 
 /*  Adds a pair, which keeps its turn when it was in the old list. */
-static void s_add (const schedule_t *self, making_t *making, const turn_t *fresh)
+static void s_add (const schedule_t *self, making_t *making, const schedule_turn_t *fresh)
 {
     while (making->before < self->count &&
            s_order (&self->turns[making->before], fresh->partition, fresh->there) < 0)
         making->before++;
     making->turns = memory_grow (making->turns, making->count, sizeof *making->turns);
-    turn_t *turn = &making->turns[making->count++];
+    schedule_turn_t *turn = &making->turns[making->count++];
     *turn = *fresh;
     if (making->before == self->count)
         return;
-    const turn_t *old = &self->turns[making->before];
+    const schedule_turn_t *old = &self->turns[making->before];
     if (s_order (old, fresh->partition, fresh->there) == 0 && old->here == fresh->here &&
         old->ready == fresh->ready &&
         self->peers[old->peer].node == making->peers[fresh->peer].node) {
@@ -307,13 +307,13 @@ static void s_add_partition (const schedule_t *self, making_t *making, uint32_t 
         const fellow_owner_t *peer = s_find_peer (making->peers, making->peers_count, slot->owner);
         if (peer == NULL)
             continue;
-        const turn_t fresh = {.partition = partition,
-                              .ready = ready,
-                              .doubt = far ? making->now : SURE,
-                              .due = ready && (peer->ours || far) ? making->soon : NEVER,
-                              .peer = (uint16_t) (peer - making->peers),
-                              .here = (uint8_t) here,
-                              .there = there};
+        const schedule_turn_t fresh = {.partition = partition,
+                                       .ready = ready,
+                                       .doubt = far ? making->now : SURE,
+                                       .due = ready && (peer->ours || far) ? making->soon : NEVER,
+                                       .peer = (uint16_t) (peer - making->peers),
+                                       .here = (uint8_t) here,
+                                       .there = there};
         s_add (self, making, &fresh);
     }
 }
@@ -342,7 +342,7 @@ void schedule_follow (schedule_t *self, const ring_t *ring, uint64_t now_us)
 
 /* ---- turns ---- */
 
-static turn_t *s_find (schedule_t *self, const pair_t *pair)
+static schedule_turn_t *s_find (schedule_t *self, const pair_t *pair)
 {
     size_t low = 0, high = self->count;
     while (low < high) {
@@ -354,11 +354,11 @@ static turn_t *s_find (schedule_t *self, const pair_t *pair)
     }
     if (low == self->count || s_order (&self->turns[low], pair->partition, pair->there) != 0)
         return NULL;
-    turn_t *turn = &self->turns[low];
+    schedule_turn_t *turn = &self->turns[low];
     return self->peers[turn->peer].node == pair->peer && turn->ready ? turn : NULL;
 }
 
-static pair_t s_pair (const schedule_t *self, const turn_t *turn)
+static pair_t s_pair (const schedule_t *self, const schedule_turn_t *turn)
 {
     return (pair_t){.partition = turn->partition,
                     .here = turn->here,
@@ -376,7 +376,7 @@ size_t schedule_pick (schedule_t *self, uint64_t now_us, pair_t *pairs, size_t m
     uint16_t peer = 0;
     for (size_t looks = 0; self->passed < self->count && looks < LOOKS_COUNT && count < most;
          looks++) {
-        turn_t *turn = &self->turns[self->cursor];
+        schedule_turn_t *turn = &self->turns[self->cursor];
         self->cursor = self->cursor + 1 < self->count ? self->cursor + 1 : 0;
         self->passed++;
         if (!self->peers[turn->peer].reachable || turn->due == OUT)
@@ -404,14 +404,14 @@ size_t schedule_pick (schedule_t *self, uint64_t now_us, pair_t *pairs, size_t m
 /*  Only the node that compares a pair puts it back. After a change of owners another node does. */
 static void s_put_back (schedule_t *self, const pair_t *pair, uint64_t now_us, uint64_t wait_us)
 {
-    turn_t *turn = s_find (self, pair);
+    schedule_turn_t *turn = s_find (self, pair);
     if (turn != NULL)
         turn->due = s_after (self, now_us, wait_us);
 }
 
 void schedule_done (schedule_t *self, const pair_t *pair, uint64_t now_us)
 {
-    turn_t *turn = s_find (self, pair);
+    schedule_turn_t *turn = s_find (self, pair);
     if (turn == NULL)
         return;
     turn->failures = 0;
@@ -433,7 +433,7 @@ void schedule_done (schedule_t *self, const pair_t *pair, uint64_t now_us)
 
 void schedule_retry (schedule_t *self, const pair_t *pair, uint64_t now_us)
 {
-    turn_t *turn = s_find (self, pair);
+    schedule_turn_t *turn = s_find (self, pair);
     if (turn == NULL)
         return;
     uint64_t wait_us = (uint64_t) RETRY_US << turn->failures;

@@ -29,7 +29,7 @@ typedef struct {
     uint8_t there;
     uint8_t failures; /* since it was last compared to the end */
     bool ready;       /* Both slots are READY. Other pairs are listed only to keep `doubt`. */
-} turn_t;
+} schedule_turn_t;
 
 /*  An owner of slots that we share partitions with. */
 typedef struct {
@@ -46,9 +46,9 @@ typedef struct {
 typedef struct {
     rng_t rng;
     uint64_t interval_us;
-    uint64_t begun_us; /* origin of the times in `turns` */
-    uint64_t next_us;  /* nothing is due before; UINT64_MAX: never */
-    turn_t *turns;     /* owned */
+    uint64_t begun_us;      /* origin of the times in `turns` */
+    uint64_t next_us;       /* nothing is due before; UINT64_MAX: never */
+    schedule_turn_t *turns; /* owned */
     size_t count;
     size_t cursor;
     size_t passed;         /* turns examined since the last pick */
@@ -58,7 +58,7 @@ typedef struct {
     uint64_t near;    /* changes with each loss */
     uint64_t version; /* of the ring that the pairs are from */
     uint64_t wait_us; /* distant replicas wait until then */
-    uint32_t lost;    /* the time of the last loss, as in turn_t */
+    uint32_t lost;    /* the time of the last loss, as in schedule_turn_t */
     bool news;        /* there may be new doubts since the last schedule_report */
 } schedule_t;
 

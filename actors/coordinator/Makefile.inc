@@ -61,6 +61,8 @@ libcore_a_SOURCES += \
 	%D%/statistics.c %D%/statistics.h \
 	%D%/throttle.c %D%/throttle.h \
 	%D%/top_keys.c %D%/top_keys.h \
+	%D%/turn_lines.c %D%/turn_lines.h \
+	%D%/turns.c %D%/turns.h \
 	%D%/votes.c %D%/votes.h \
 	%D%/waiting.c %D%/waiting.h \
 	%D%/warmup.c %D%/warmup.h

@@ -33,6 +33,8 @@ ballot_t busy_keys_note_chosen (coordinator_t *self, const operation_t *operatio
                    ballot_compare (entry->chosen, previous) == 0 &&
                    operation->began_us < entry->chosen_us + GAP_US;
     unsigned row = follows ? entry->row + (entry->row < needed) : 1;
+    if (turn_lines_is_awaited (&self->turn_lines, operation->hash))
+        row = needed;
     *entry = (busy_key_t){.hash = operation->hash,
                           .chosen = ballot,
                           .chosen_us = self->stepped_us,

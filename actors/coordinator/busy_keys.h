@@ -2,7 +2,7 @@
  *
  *  The commit of such a write carries the promise of the next ballot (paxos_successor). The next
  *  write asks for that promise as usual. The owners have it already, so the write waits for two
- *  flushes instead of three.
+ *  flushes instead of three. A key is also busy while a client of this node awaits its turn.
  *
  *  A saved ballot is *unused* until a write proposes under it, and only this table knows that. So a
  *  lost entry costs time, and nothing else.

@@ -33,6 +33,8 @@
 #include "request_limits.h"
 #include "restore.h"
 #include "ring_updates.h"
+#include "stalls.h"
+#include "turns.h"
 #include "waiting.h"
 
 #define PAUSE_US 2000000u /* a longer gap between steps means that the process was paused */
@@ -71,6 +73,7 @@ static void coordinator_destroy (void **core_p)
     ring_survey_clear (&self->survey);
     ring_destroy (&self->ring);
     top_keys_clear (&self->top_keys);
+    turn_lines_clear (&self->turn_lines);
     kept_states_clear (&self->kept_states);
     peer_health_clear (&self->peer_health);
     codec_clear (&repair_progress_schema, &self->progress);
@@ -126,7 +129,7 @@ static void s_leave (coordinator_t *self, operation_t *operation)
     size_t place = operation->id & ((1u << LIMIT_PLACE_BITS) - 1);
     assert (self->table[place] == operation && operation->answered);
     lag_close (self, operation);
-    if (operation->key.size > 0)
+    if (operation->key.size > 0 && operation->op != OP_TURN)
         top_keys_note (&self->top_keys, operation->key, operation->hash, operation->key_bytes);
     memory_budget_close (self, operation);
     operation_destroy (&self->spares, &self->table[place]);
@@ -381,6 +384,7 @@ static void s_message (coordinator_t *self, const event_t *event, effects_t *eff
     case MESSAGE_delegated_reply:    s_answered (self, message->delegated_reply.request, event, effects); break;
     case MESSAGE_bypass:          s_bypassed (self, event, effects); break;
     case MESSAGE_forwarded:       s_forwarded (self, message, effects); break;
+    case MESSAGE_turn:            if (message->from.node == 0) turns_take (self, &message->turn, effects); break;
     case MESSAGE_snapshot:
     case MESSAGE_peers:           ring_updates_take (self, event, effects); paths_take (self, message, effects); break;
     case MESSAGE_roots_reply:     s_pinged (self, message, effects); break;
@@ -408,6 +412,7 @@ static bool s_tick_one (coordinator_t *self, operation_t *operation, uint64_t no
     switch ((int) operation->op) {
     case OP_GET: return get_tick (self, operation, now_us, effects);
     case OP_PUT: case OP_DELETE: case OP_ADD: return put_tick (self, operation, now_us, effects);
+    case OP_TURN: return turns_advance (self, operation, effects);
     case OP_KEYS: return keys_tick (self, operation, now_us, effects);
     case OP_INSPECT: return inspect_tick (self, operation, now_us, effects);
     case OP_JOIN: case OP_LEAVE: case OP_REMOVE: case OP_REPLICAS:
@@ -427,6 +432,7 @@ static bool s_advance (coordinator_t *self, operation_t *operation, uint64_t now
     operation->due_us = now_us < operation->deadline_us ? operation->deadline_us : UINT64_MAX;
     if (operation->phase == PHASE_WAITING)
         return waiting_begin (self, operation, now_us, effects);
+    operation->late = !operation->answered && stalls_is_only_late (self, operation);
     if (s_tick_one (self, operation, now_us, effects))
         return true;
     for (size_t i = 0; i < operation->quorum.count; i++) {

@@ -29,6 +29,7 @@
 #include "statistics.h"
 #include "ring_survey.h"
 #include "top_keys.h"
+#include "turn_lines.h"
 
 /*  The rows that were last sent to gossip. */
 typedef struct {
@@ -158,6 +159,7 @@ struct coordinator {
     follower_list_t followers;
     key_bucket_t key_buckets[KEY_BUCKETS_COUNT];
     busy_key_t busy_keys[KEY_BUCKETS_COUNT];
+    turn_lines_t turn_lines;
     kept_states_t kept_states;
 };
 

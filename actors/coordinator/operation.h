@@ -97,6 +97,14 @@ typedef struct {
     uint64_t request; /* the id of that member's operation */
 } forward_part_t;
 
+/*  The part that only `turn` has (turns.h). */
+typedef struct {
+    uint64_t holder;
+    uint64_t keeper;   /* the node that is asked, ... */
+    uint64_t since_us; /* ... since then */
+    uint8_t step;      /* a turn_step_t: that of the request, and then the keeper's answer */
+} turn_part_t;
+
 /*  The part that only `keys` has. */
 typedef struct {
     bytes_t after;
@@ -175,6 +183,7 @@ typedef struct operation {
     op_t asked;  /* The client sent this op, which decides the form of the reply. */
     operation_phase_t phase;
     bool answered; /* The client has its reply. Late answers may still be useful. */
+    bool late;     /* If it fails, the cause is no lost majority (stalls.h). */
 
     /* The request. */
     bool explain;
@@ -220,6 +229,7 @@ typedef struct operation {
     union {              /* `op` says which member is valid. */
         get_part_t get;
         keys_part_t keys;
+        turn_part_t turn;
         struct {
             write_part_t write;
             add_part_t add;

@@ -9,6 +9,7 @@
 #include "proposer.h"
 #include "reply.h"
 #include "sparing.h"
+#include "turns.h"
 
 bool operation_input_open_contexts (coordinator_t *self, const request_t *request,
                                     operation_t *operation, effects_t *effects)
@@ -97,6 +98,8 @@ operation_t *operation_input_read (coordinator_t *self, op_t asked, const reques
     operation->key_bytes = op == OP_DELETE && operation->field.size == 0 ? 1 : request->value.size;
     if (op == OP_GET)
         s_take_get (operation, request);
+    else if (op == OP_TURN)
+        turns_read (operation, request);
     else if (operation_writes (operation))
         s_take_write (self, operation, request, event->frame);
     if (HAS (request, request, ttl) || (op != OP_GET && operation->field.size > 0))

@@ -97,7 +97,7 @@ bool overload_refuses (coordinator_t *self, op_t op, const request_t *request, c
     overload_t *overload = &self->overload;
     s_count_time (overload, self->unanswered, event->now_us);
     if (self->unanswered < BUSY_COUNT || overload->busy_us < PING_US / 2 || self->ring == NULL ||
-        !HAS (request, request, key) || op == OP_INSPECT)
+        !HAS (request, request, key) || op == OP_INSPECT || op == OP_TURN)
         return false;
     uint64_t wait_us = self->unanswered * overload->busy_us / (overload->replies + 1);
     if (wait_us < PING_US)

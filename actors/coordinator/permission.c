@@ -21,7 +21,7 @@ static const permission_rule_t s_rules[OP_COUNT] = {
     [OP_JOIN] = RULE_OPERATE,     [OP_LEAVE] = RULE_OPERATE,      [OP_REMOVE] = RULE_OPERATE,
     [OP_REPLICAS] = RULE_OPERATE, [OP_BACKGROUND] = RULE_OPERATE, [OP_BACKUP] = RULE_OPERATE,
     [OP_COMPACT] = RULE_OPERATE,  [OP_SCRUB] = RULE_OPERATE,      [OP_USER] = RULE_OPERATE,
-    [OP_SECRET] = RULE_OPERATE,
+    [OP_SECRET] = RULE_OPERATE,   [OP_TURN] = RULE_WRITE,
 };
 
 permission_rule_t permission_rule (op_t op)

@@ -23,6 +23,7 @@
 #include "put.h"
 #include "reply.h"
 #include "stalls.h"
+#include "turns.h"
 #include "votes.h"
 #include "warmup.h"
 
@@ -487,7 +488,7 @@ static bool s_leave_queue (coordinator_t *self, operation_t *operation, effects_
     ballot_t saved;
     if (operation->paxos->stale)
         s_answer_changed (self, operation, effects);
-    else if (!key_queue_enter (self, operation))
+    else if (turns_defer (self, operation) || !key_queue_enter (self, operation))
         return false;
     else if (operation->paxos->write.doubtful ||
              (key_queue_has_rival (self, operation) && !busy_keys_find (self, operation, &saved)))

@@ -113,6 +113,8 @@ static void s_refuse (coordinator_t *self, bytes_t client, bytes_t id, effects_t
     if (operation != NULL && operation->op == OP_ADD && operation->add.is_void &&
         operation->add.next_ticket.size > 0)
         GIVE (error_reply, &failure, ticket, bytes_lend (operation->add.next_ticket));
+    if (operation != NULL && operation->late)
+        GIVE (error_reply, &failure, late, true);
     if (operation != NULL && operation->explain)
         GIVE (error_reply, &failure, explain, reply_explain (self, operation, self->stepped_us));
     GIVE (error_reply, &failure, clock, self->stepped_us / 1000);

@@ -2,6 +2,7 @@
 #include "stalls.h"
 
 #include "core/vote_rule.h"
+#include "paths.h"
 #include "pings.h"
 #include "reply.h"
 
@@ -43,6 +44,13 @@ static uint64_t s_other_owner (const coordinator_t *self, uint32_t partition, ui
     return row_serves (row) && row->owner != ring_self (self->ring) ? row->owner : 0;
 }
 
+static bool s_decides (const coordinator_t *self, const operation_t *operation, unsigned slots)
+{
+    partition_view_t view = voters_view (self->ring, operation->partition);
+    vote_rule_t rule = vote_rule (&view, operation->given);
+    return vote_rule_decides (&rule, slots);
+}
+
 static stall_t s_judge (const coordinator_t *self, const operation_t *operation)
 {
     unsigned others = 0, alive = 0, reachable = 0, silent = 0;
@@ -61,12 +69,54 @@ static stall_t s_judge (const coordinator_t *self, const operation_t *operation)
                    !s_hears_a_peer (self);
     if (!stalled && !cut_off)
         return STALL_NONE;
-    partition_view_t view = voters_view (self->ring, operation->partition);
-    vote_rule_t rule = vote_rule (&view, operation->given);
-    if (!vote_rule_decides (&rule, stalled ? alive : others))
+    if (!s_decides (self, operation, stalled ? alive : others))
         return STALL_NONE;
     return stalled ? STALL_STORE : STALL_CUT_OFF;
 }
+
+/* ---- a majority ---- */
+
+static bool s_is_heard (const coordinator_t *self, uint64_t node)
+{
+    const peer_entry_t *peer = peer_health_find (&self->peer_health, node);
+    uint64_t silence_us = SILENCE_US + ring_distance_us (self->ring, node);
+    return ring_reachable (self->ring, node) && peer != NULL &&
+           self->stepped_us < peer->pings.heard_us + silence_us;
+}
+
+/*  Returns the key's slots whose owners pass the test. */
+static unsigned s_slots (const coordinator_t *self, const operation_t *operation,
+                         bool (*passes) (const coordinator_t *, uint64_t))
+{
+    unsigned slots = 0;
+    for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++) {
+        const slot_t *row = ring_slot (self->ring, operation->partition, slot);
+        slots |= (unsigned) (row_serves (row) && passes (self, row->owner)) << slot;
+    }
+    return slots;
+}
+
+bool stalls_has_majority (const coordinator_t *self, const operation_t *operation)
+{
+    return s_decides (self, operation, s_slots (self, operation, paths_serves));
+}
+
+bool stalls_is_only_late (const coordinator_t *self, const operation_t *operation)
+{
+    if (self->ring == NULL || operation->key.size == 0 || self->stepped_us < operation->deadline_us)
+        return false;
+    unsigned heard = s_slots (self, operation, s_is_heard);
+    /* Silence proves nothing after a pause of this thread, or if the owner here shares it. */
+    if (self->lag_us >= SILENCE_US / 2 ||
+        (heard == 0 &&
+         ring_slot_of (self->ring, operation->partition, ring_self (self->ring)) >= 0))
+        heard = ~0u;
+    /* If all disks are stalled, no smaller quorum would be served either. */
+    unsigned serving = s_slots (self, operation, paths_serves);
+    return s_decides (self, operation, serving != 0 ? heard & serving : heard);
+}
+
+/* ---- a late request ---- */
 
 static void s_ping (coordinator_t *self, uint64_t node, effects_t *effects)
 {
@@ -110,6 +160,7 @@ void stalls_check (coordinator_t *self, operation_t *operation, effects_t *effec
     /* A proposal and a commit need no replica here. */
     if (stall == STALL_NONE || (stall == STALL_STORE && operation->phase >= PHASE_PROPOSE))
         return;
+    operation->late = stall == STALL_STORE;
     const char *why = stall == STALL_STORE ? "this node's store does not answer"
                                            : "this node hears no other node";
     if (operation->paxos->proposed || operation_is_minted (operation))

@@ -7,6 +7,8 @@
  *  Gets are refused too, since each one that succeeds would bring the next write here. Plain
  *  requests are not: they go through the other owners, or through fallbacks. A lone node keeps its
  *  requests, and so does one whose peers are as silent as its own replica.
+ *
+ *  The same signs tell whether a key has lost its majority, or its owners are only slow.
  */
 #ifndef CARTWHEEL_STALLS_H
 #define CARTWHEEL_STALLS_H
@@ -16,5 +18,10 @@
 /*  Call when a decided request begins, and at each of its ticks. It answers the client if another
  *  node has to serve the request. It pings the owners of a late one, and sets the next tick. */
 void stalls_check (coordinator_t *self, operation_t *operation, effects_t *effects);
+
+/*  Returns true unless too many owners of the operation's key are down or stalled. */
+bool stalls_has_majority (const coordinator_t *self, const operation_t *operation);
+/*  Returns true if the operation's time is up, although enough owners are alive to serve it. */
+bool stalls_is_only_late (const coordinator_t *self, const operation_t *operation);
 
 #endif

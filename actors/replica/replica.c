@@ -396,9 +396,10 @@ static void s_take (replica_t *self, const event_t *event, effects_t *effects)
     message_t *message = event->message;
     if (message->from.node != 0 && self->ring != NULL && ring_unconfirmed (self->ring))
         return; /* The folder may be an older copy, which could spread purged versions. */
-    if (message->type == MESSAGE_forwarded) {
+    if (message->type == MESSAGE_forwarded || message->type == MESSAGE_turn) {
         message_t *copy = message_copy (message);
-        copy->forwarded.node = message->from.node;
+        *(copy->type == MESSAGE_turn ? &copy->turn.node : &copy->forwarded.node) =
+            message->from.node;
         effects_send_here (effects, ROLE_COORDINATOR, &copy);
         return;
     }

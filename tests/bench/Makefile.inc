@@ -87,6 +87,9 @@ CLEANFILES += bench.json bench.svg bench-peers.json bench-peers.svg %D%/copies.s
 %D%/copies.so: $(srcdir)/%D%/copies.c
 	@$(MKDIR_P) %D%
 	$(preloaded) -fno-builtin $(srcdir)/%D%/copies.c -ldl -lpthread
+%D%/slow_flush.so: $(srcdir)/%D%/slow_flush.c
+	@$(MKDIR_P) %D%
+	$(preloaded) $(srcdir)/%D%/slow_flush.c
 %D%/slow.so: $(srcdir)/%D%/slow.c
 	@$(MKDIR_P) %D%
 	$(preloaded) $(srcdir)/%D%/slow.c -ldl
@@ -177,6 +180,12 @@ bench.client.needs = all %D%/client_load$(EXEEXT)
 bench.owners = $(bench_python) $(srcdir)/%D%/owners.py owners
 bench.spread = $(bench_python) $(srcdir)/%D%/owners.py spread
 bench.contention = $(bench_python) $(srcdir)/%D%/owners.py contention
+
+# Ten Redis gateways sell one article on disks of three speeds, also with BENCH_BEFORE.
+CLEANFILES += %D%/slow_flush.so
+EXTRA_DIST += %D%/slow_flush.c
+bench.flash_sale = $(bench_python) $(srcdir)/%D%/owners.py flash-sale
+bench.flash_sale.needs = all %D%/slow_flush.so
 
 # The Redis gateway's commands as ratios to BENCH_BEFORE, another cartwheeld with its cartwheel
 # beside it. Takes about three minutes.

@@ -7,13 +7,18 @@ spread      GATEWAYS (9) have the same list of three nodes, and get pipelines of
             gateways, which choose anew.
 contention  Each of three durable nodes has a gateway, and a fourth one is 10 ms away from its node. CLIENTS (4)
             of each increment one key by a script, for RUN_SECONDS (10).
+flash-sale  GATEWAYS (10) get RATE (400) DECRs of one key a second, whether or not earlier ones were answered. That
+            lasts RUN_SECONDS (10) for each of FLUSHES (3 20 100), in ms, and for this build and BENCH_BEFORE.
 
 In the first two, redis-benchmark sends REQUESTS (20000) through each gateway, and BENCH_BEFORE takes turns with
 this build. It is a `cartwheeld` with its `cartwheel` beside it. A figure is the median of ROUNDS (5).
 """
+import asyncio
 import concurrent.futures
 import contextlib
 import os
+import random
+import resource
 import statistics
 import subprocess
 import sys
@@ -32,6 +37,8 @@ REQUESTS = int(os.environ.get("REQUESTS", 20000))
 GATEWAYS = int(os.environ.get("GATEWAYS", 9))
 CLIENTS = int(os.environ.get("CLIENTS", 4))
 RUN_SECONDS = float(os.environ.get("RUN_SECONDS", 10))
+FLUSHES = [int(word) for word in os.environ.get("FLUSHES", "3 20 100").split()]
+RATE = float(os.environ.get("RATE", 400))
 KEYS = min(3000, REQUESTS)
 
 
@@ -45,10 +52,10 @@ def scope():
         case.doCleanups()
 
 
-def start_nodes(case, program, size):
+def start_nodes(case, program, size, **options):
     cluster = case.enterContext(Cluster(0, start=False, n=3, r=2, w=2, partitions=256))
     for index in range(size):
-        cluster.add(settings={"node/zone": "zone%d" % (index % 3)}).program = program
+        cluster.add(settings={"node/zone": "zone%d" % (index % 3)}, **options).program = program
     cluster.set_seeds()
     return cluster.start().nodes
 
@@ -143,6 +150,44 @@ def contention():
           [(name, *map(round, (len(ms) / RUN_SECONDS, statistics.median(ms), max(ms)))) for name, ms in times.items()])
 
 
+async def sell(addresses):
+    """Returns each buyer's latency in ms, and reply. A buyer takes an idle connection, or makes one."""
+    async def buy(address, due):
+        reader, writer = idle[address].pop() if idle[address] else await asyncio.open_connection(*address)
+        writer.write(b"DECR stock\r\n")
+        reply = await reader.readline()
+        idle[address].append((reader, writer))
+        return 1000 * (time.monotonic() - due), reply
+
+    idle, buyers, due = {address: [] for address in addresses}, [], time.monotonic()
+    for _ in range(int(RATE * RUN_SECONDS)):
+        await asyncio.sleep((due := due + random.expovariate(RATE)) - time.monotonic())
+        buyers.append(asyncio.create_task(buy(random.choice(addresses), due)))
+    results = await asyncio.gather(*buyers)
+    for _, writer in sum(idle.values(), []):
+        writer.close()
+    return results
+
+
+def flash_sale():
+    def measure(program, flush_ms):
+        with scope() as case:
+            nodes = start_nodes(case, program, 3, durability="batch", environment={"LD_PRELOAD": str(library), "CARTWHEEL_FLUSH": str(flush_ms)})
+            gateways = [RedisGateway(case, nodes, "--timeout", "3000", merges=True, executable=program.with_name("cartwheel"))
+                        for _ in range(int(os.environ.get("GATEWAYS", 10)))]
+            times, replies = zip(*asyncio.run(sell([gateway.address for gateway in gateways])))
+            merged, defeats, writes = (sum(gateway.figure(name) for gateway in gateways)
+                                       for name in ("merged_commands", "round_conflicts", "round_writes"))
+        numbers = [reply for reply in replies if reply.startswith(b":")]
+        return (len(replies) - len(numbers), merged, len(numbers) - len(set(numbers)), "%d %%" % round(100 * defeats / max(writes, 1)),
+                round(sorted(times)[int(0.99 * len(times))]))
+
+    library = Path(os.environ.get("CARTWHEEL_BUILD", "."), "tests/bench/slow_flush.so").resolve()
+    resource.setrlimit(resource.RLIMIT_NOFILE, resource.getrlimit(resource.RLIMIT_NOFILE)[1:] * 2)
+    table(("flush, ms", "build", "failed", "merged", "numbers sold twice", "writes defeated", "p99, ms"),
+          [(flush_ms, name, *measure(program, flush_ms)) for flush_ms in FLUSHES for name, program in programs().items()])
+
+
 if __name__ == "__main__":
     for part in sys.argv[1:]:
-        {"owners": owners, "spread": spread, "contention": contention}[part]()
+        {"owners": owners, "spread": spread, "contention": contention, "flash-sale": flash_sale}[part]()

@@ -58,6 +58,7 @@ RULES = {
     "restore": (WRITERS, {"key": b"", "object": b"-"}),
     "expire": (WRITERS, {"key": b"", "ttl": 9000}),
     "write": (WRITERS, {"key": b"", "changes": [{"op": "put", "value": b"1"}]}),
+    "turn": (WRITERS, {"key": b"", "holder": 1, "step": "end"}),
     "join": ((), {}),
     "leave": ((), {"cancel": True}),
     "remove": ((), {"node": "nobody"}),

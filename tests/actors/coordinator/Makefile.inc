@@ -45,5 +45,6 @@ unit_tests += %D%/unit
 	%D%/test_stalls.c \
 	%D%/test_throttle.c \
 	%D%/test_top_keys.c \
+	%D%/test_turn_lines.c \
 	%D%/test_unready.c \
 	%D%/test_waiting.c

@@ -29,6 +29,8 @@ static unsigned s_get (rig_t *rig, unsigned alive)
         for (uint64_t node = 1; node <= rig->settings.n; node++)
             if (alive & NODE (node))
                 rig_pong (rig, node, rig->drive.now_us, 1);
+        if (alive & NODE (1)) /* Otherwise its store would count as stalled. */
+            drive_message (&rig->drive, 0, ROLE_REPLICA, message_new (MESSAGE_store_stats_reply));
         drive_tick (&rig->drive, 10 * MS);
     }
     return ms;
@@ -42,17 +44,17 @@ static void s_expect_sent_on (unsigned alive)
     cr_assert (ms >= 500 && ms <= 750, "%u ms", ms);
     cr_assert (bytes_equal (rig_failure (&rig, "unavailable").reason, bytes_text ("ask_another")));
     cr_assert_eq (s_get (&rig, alive), 0, "the next one is refused at once");
-    rig_failure (&rig, "unavailable");
+    cr_assert_eq (rig_failure (&rig, "unavailable").late, alive != NODE (1));
     cr_assert_neq (rig_get (&rig), 0, "a plain request begins");
     rig_close (&rig);
 }
 
-static void s_expect_kept (uint8_t members, unsigned alive)
+static void s_expect_kept (uint8_t members, unsigned alive, bool late)
 {
     rig_t rig;
     s_open (&rig, members);
     cr_assert_eq (s_get (&rig, alive), TIMEOUT_MS);
-    rig_failure (&rig, "timeout");
+    cr_assert_eq (rig_failure (&rig, "timeout").late, late, "%u members, %x", members, alive);
     rig_close (&rig);
 }
 
@@ -62,12 +64,12 @@ Test (stalls, a_node_with_a_silent_replica_or_without_peers_sends_requests_on)
     s_expect_sent_on (NODE (1));
 }
 
-Test (stalls, a_node_keeps_what_no_other_can_serve)
+Test (stalls, a_node_keeps_what_no_other_can_serve_and_says_if_it_was_only_late)
 {
-    s_expect_kept (1, 0);
-    s_expect_kept (2, NODE (1));
-    s_expect_kept (2, NODE (2));
-    s_expect_kept (3, 0);
-    s_expect_kept (3, NODE (2));
-    s_expect_kept (3, NODE (1) | NODE (2));
+    s_expect_kept (1, 0, true);
+    s_expect_kept (2, NODE (1), false);
+    s_expect_kept (2, NODE (2), false);
+    s_expect_kept (3, 0, true);
+    s_expect_kept (3, NODE (2), false);
+    s_expect_kept (3, NODE (1) | NODE (2), true);
 }

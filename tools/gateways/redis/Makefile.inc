@@ -22,6 +22,7 @@ libtools_a_SOURCES += \
 	%D%/refusal_log.c %D%/refusal_log.h \
 	%D%/resp_parser.c %D%/resp_parser.h \
 	%D%/round_table.c %D%/round_table.h \
+	%D%/round_turn.c %D%/round_turn.h \
 	%D%/rounds.c %D%/rounds.h \
 	%D%/scan_page.c %D%/scan_page.h \
 	%D%/sentinel.c %D%/sentinel.h \

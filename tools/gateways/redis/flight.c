@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "round_turn.h"
 #include "tools/gateways/redis/lua/sandbox.h"
 
 #define RUN_MS 10u       /* After this time, a round takes no further command or EXEC. */
@@ -120,10 +121,11 @@ void flight_land (flight_t *self)
     flight_clear_read (self);
     if (!TAILQ_EMPTY (&self->taken)) {
         round->repeats = 0;
-        round->defeated_ms = 0;
+        round->defeated_ms = self->passes ? round->defeated_ms : 0;
         round->folds = round->lacks_adds = round->unreadable = false;
         round->units = MIN (2 * round->units, UNITS_COUNT);
     }
+    round_turn_land (round);
     flight_finish (self, NULL);
     free (self);
     round->rounds->flights--;

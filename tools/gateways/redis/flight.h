@@ -1,4 +1,4 @@
-/*  flight.h - a round that is under way, and what becomes of its jobs. It sends no requests.
+/*  flight.h - a round that is under way, and what becomes of its jobs. It neither reads nor writes.
  *
  *  The jobs of one root that follow each other are a *unit*. No round splits a unit.
  */
@@ -22,6 +22,7 @@ typedef struct {
     get_reply_t read;
     key_details_t details;
     bool detailed;
+    bool passes; /* It has begun while the key waited for its turn. */
     shortcut_t shortcut;
     bool wide; /* Read the whole key, as a narrow read was refused or not enough. */
     key_copy_t copy;

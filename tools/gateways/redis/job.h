@@ -41,7 +41,8 @@ typedef struct {
     cluster_facts_t cluster;
     job_list_t pings; /* PINGs that wait for the first survey (survey.h) */
     workers_t *workers;
-    size_t listings; /* that the workers have */
+    size_t listings;   /* that the workers have */
+    size_t turn_steps; /* requests of round_turn.h that are under way */
     struct rounds *rounds;
     struct key_count *key_count;                 /* owned; NULL until INFO needs it */
     uint64_t keys[REDIS_LAYOUT_DATABASES_COUNT]; /* keys in each database, as last counted */
@@ -54,7 +55,7 @@ typedef struct {
     struct redis_figures {
         uint64_t connections, accepted, rejected, evicted, malformed, wrong_passwords;
         uint64_t commands, command_us, refused, rounds, writes, conflicts, unavailable, unknown;
-        uint64_t merged, resent, overloaded, abandoned, held_bytes;
+        uint64_t merged, resent, overloaded, abandoned, turns, held_bytes;
     } figures;
 } service_t;
 
@@ -84,6 +85,7 @@ typedef struct caller {
     struct round *floors[LIMIT_REDIS_FLOORS_COUNT]; /* the keys of its last writes */
     size_t floors_count;                            /* of all its writes */
     uint64_t pass, spent_us; /* the time that its commands have taken in that pass */
+    uint64_t held_back; /* the last search for readers that has met a write of it (ordering.h) */
     bool is_woken;
     STAILQ_ENTRY (caller) woken;
 } caller_t;

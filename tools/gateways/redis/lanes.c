@@ -24,7 +24,10 @@ static void s_insert (round_t *round, lane_t lane)
 {
     round->lane = lane;
     round->due_ms = clock_now_ms ();
-    TAILQ_INSERT_TAIL (&round->rounds->due[lane], round, due);
+    if (round->turn.phase > TURN_ASKED) /* Other gateways wait for it. */
+        TAILQ_INSERT_HEAD (&round->rounds->due[lane], round, due);
+    else
+        TAILQ_INSERT_TAIL (&round->rounds->due[lane], round, due);
 }
 
 static void s_remove (round_t *round)

@@ -23,14 +23,16 @@ static bool s_is_decided (const job_t *job, bool regions)
            round->rounds->service->options->quorum == CW_QUORUM_EACH;
 }
 
-size_t ordering_plan (const round_t *round, method_t *method)
+/*  Plans a round of `most` jobs at most. */
+static size_t s_plan (const round_t *round, size_t most, method_t *method)
 {
     /* Until the survey has an answer, a plain read tells whether there are regions. */
     const cluster_facts_t *cluster = &round->rounds->service->cluster;
     bool regions = cluster->regions || cluster->n == 0, runs = false;
     size_t count = 0;
     *method = METHOD_MERGING;
-    for (job_t *job = TAILQ_FIRST (&round->waiting); job; job = TAILQ_NEXT (job, waiting)) {
+    for (job_t *job = TAILQ_FIRST (&round->waiting); job && count < most;
+         job = TAILQ_NEXT (job, waiting)) {
         bool merges = !job->root->conditional && (round->relaxed || job->second);
         if (runs && merges != (*method == METHOD_MERGING))
             break;
@@ -40,6 +42,38 @@ size_t ordering_plan (const round_t *round, method_t *method)
         count++;
     }
     return runs ? count : 0;
+}
+
+size_t ordering_plan (const round_t *round, method_t *method)
+{
+    return s_plan (round, SIZE_MAX, method);
+}
+
+/*  The commands of a MULTI must stay together, so none of them counts. */
+static bool s_only_reads (const job_t *job)
+{
+    const action_t *action = &job->root->action;
+    return action_only_reads (action) || action->verb->takes_tag;
+}
+
+size_t ordering_plan_reads (round_t *round, method_t *method)
+{
+    job_list_t reads = TAILQ_HEAD_INITIALIZER (reads);
+    uint64_t search = ++round->rounds->searches;
+    size_t count = 0;
+    for (job_t *job = TAILQ_FIRST (&round->waiting), *next; job; job = next) {
+        next = TAILQ_NEXT (job, waiting);
+        if (job->caller->held_back == search || !s_only_reads (job)) {
+            job->caller->held_back = search;
+            continue;
+        }
+        TAILQ_REMOVE (&round->waiting, job, waiting);
+        TAILQ_INSERT_TAIL (&reads, job, waiting);
+        count++;
+    }
+    TAILQ_CONCAT (&reads, &round->waiting, waiting);
+    TAILQ_CONCAT (&round->waiting, &reads, waiting);
+    return s_plan (round, count, method);
 }
 
 bool ordering_wants_decision (const flight_t *flight)
@@ -168,16 +202,31 @@ void ordering_note_outage (const round_t *round, method_t method)
     *s_outage (round, method) = round->rounds->outage_ms = clock_now_ms () + OUTAGE_MS;
 }
 
+static bool s_has_outage (const round_t *round, method_t method, uint64_t now_ms)
+{
+    return now_ms < round->rounds->outage_ms &&
+           now_ms < MAX (*s_outage (round, method), *s_outage (round, METHOD_MAJORITY));
+}
+
+bool ordering_expects_decision (const round_t *round, size_t count, method_t method)
+{
+    if (method == METHOD_MERGING || s_has_outage (round, METHOD_DECIDED, clock_now_ms ()))
+        return false;
+    for (job_t *job = TAILQ_FIRST (&round->waiting); count-- > 0; job = TAILQ_NEXT (job, waiting))
+        if (s_is_decided (job, false) && !action_only_reads (&job->action) &&
+            !job->action.verb->takes_tag)
+            return true;
+    return false;
+}
+
 void ordering_recall (flight_t *flight)
 {
-    const round_t *round = flight->round;
-    uint64_t now_ms = flight->began_ms;
-    if (now_ms < round->rounds->outage_ms && ordering_may_merge (flight) &&
-        now_ms < MAX (*s_outage (round, flight->method), *s_outage (round, METHOD_MAJORITY)))
+    if (s_has_outage (flight->round, flight->method, flight->began_ms) &&
+        ordering_may_merge (flight))
         flight->method = METHOD_MERGING;
 }
 
-void ordering_give_way (flight_t *flight, fate_t fate, const char *why)
+void ordering_give_way (flight_t *flight, fate_t fate, bool merges, const char *why)
 {
     round_t *round = flight->round;
     service_t *service = round->rounds->service;
@@ -197,7 +246,8 @@ void ordering_give_way (flight_t *flight, fate_t fate, const char *why)
         /* An older member has refused only the increments, so no condition fails for it. */
         if (older && job->root->conditional)
             continue;
-        bool goes_on = !service->no_merge && !job->root->conditional && !job->root->in_doubt;
+        bool goes_on = (merges || doubt) && !service->no_merge && !job->root->conditional &&
+                       !job->root->in_doubt;
         /* The doubt about another job's write is no sign of a lost majority. */
         job->second = goes_on && !doubt;
         if (job->second && !round->relaxed)

@@ -5,10 +5,10 @@
  *  is *decided*: it is stored only if no other decided write came in between. Plain SETs and
  *  renewals need no decision, since a decided write yields to what it has not read.
  *
- *  If that first try fails, conditional commands fail too. The others get a *second try* with the
- *  quorums of the options, in which writes merge. Relaxed keys have only that try.
- *
- *  Each command on an exact key counts as conditional, even a read.
+ *  If that first try fails, conditional commands fail too. So do all others if it was only late or
+ *  defeated. Otherwise they get a *second try* with the quorums of the options, in which writes
+ *  merge. Relaxed keys have only that try. Each command on an exact key counts as conditional,
+ *  even a read.
  *
  *  With regions and the quorum `local`, an unconditional write is decided only if the key has a
  *  revision, or if its MULTI has read the key.
@@ -21,6 +21,12 @@
 /*  Chooses the method of the key's next round. Returns how many of the waiting jobs belong to that
  *  round, or 0 if none may run. */
 size_t ordering_plan (const round_t *round, method_t *method);
+
+/*  Returns true if one of the first `count` jobs may need a decided write, and can get one. */
+bool ordering_expects_decision (const round_t *round, size_t count, method_t method);
+/*  Like ordering_plan, for a key whose writers wait. It moves the reads to the front that follow no
+ *  write of their own connection. */
+size_t ordering_plan_reads (round_t *round, method_t *method);
 
 /*  Takes a round whose jobs have run on a plain read. Returns true if they must run again on a
  *  decided one. */
@@ -43,9 +49,9 @@ void ordering_recall (flight_t *flight);
 /*  Remembers for a second that the key's partition has no majority for this method. */
 void ordering_note_outage (const round_t *round, method_t method);
 
-/*  Ends a first try that has failed, and lands. Its jobs fail, or wait for their second try. With
- *  FATE_UNKNOWN, all that have written fail, since they must not take effect twice. The others get
- *  another first try. */
-void ordering_give_way (flight_t *flight, fate_t fate, const char *why);
+/*  Ends a first try that has failed, and lands. Its jobs fail, or wait for their second try if
+ *  `merges` allows one. With FATE_UNKNOWN, all that have written fail, since they must not take
+ *  effect twice. The others get another first try. */
+void ordering_give_way (flight_t *flight, fate_t fate, bool merges, const char *why);
 
 #endif

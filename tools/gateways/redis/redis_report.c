@@ -54,6 +54,8 @@ static const figure_t s_figures[] = {
     {AT (writes), "stats", "round_writes", "writes_total", "Writes that those rounds sent."},
     {AT (conflicts), "stats", "round_conflicts", "conflicts_total",
      "Decided writes that another writer has defeated."},
+    {AT (turns), "stats", "round_turns", "turns_total",
+     "Turns that the gateway has got on keys that others write too."},
     {0},
 };
 

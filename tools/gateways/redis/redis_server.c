@@ -218,7 +218,7 @@ static void s_serve (redis_server_t *self, int signals)
     if (self->metrics.daemon)
         events[ON_METRICS] =
             s_watch (self, http_server_descriptor (&self->metrics), EV_READ, s_on_tick, self);
-    while (service->ends_ms == 0 || service->figures.connections > 0) {
+    while (service->ends_ms == 0 || service->figures.connections > 0 || service->turn_steps > 0) {
         s_watch_nodes (self);
         long wait_ms = service->sentinel ? JOB_FAILOVER_MS / 2 : LOOK_MS;
         wait_ms = rounds_wait_ms (service->rounds, service->overdrawn ? 0 : wait_ms);

@@ -94,9 +94,14 @@ void rounds_forget (caller_t *caller)
 
 /* ---- pauses (fairness.h) ---- */
 
+uint64_t round_hash (const round_t *round)
+{
+    return XXH3_64bits_withSeed (round->key.data, round->key.size, round->rounds->seed);
+}
+
 contest_t *round_contest (const round_t *round)
 {
-    uint64_t hash = XXH3_64bits_withSeed (round->key.data, round->key.size, round->rounds->seed);
+    uint64_t hash = round_hash (round);
     contest_t *contest = &round->rounds->contests[hash % CONTESTS_COUNT];
     if (contest->hash != hash)
         *contest = (contest_t){.hash = hash};
@@ -105,7 +110,7 @@ contest_t *round_contest (const round_t *round)
 
 bool round_rests (round_t *round, method_t method)
 {
-    if (method == METHOD_DECIDED) {
+    if (method == METHOD_DECIDED && round->turn.phase == TURN_NONE) {
         uint64_t resume_ms = round_contest (round)->resume_ms;
         round->resume_ms = MAX (round->resume_ms, resume_ms);
     }
@@ -127,7 +132,7 @@ void round_table_wake (rounds_t *self)
     }
 }
 
-long rounds_wait_ms (const rounds_t *self, long max_ms)
+long round_table_wait_ms (const rounds_t *self, long max_ms)
 {
     for (round_t *round = TAILQ_FIRST (&self->resting); round; round = TAILQ_NEXT (round, due)) {
         long left_ms = (long) (round->resume_ms - clock_now_ms ());
@@ -198,6 +203,7 @@ rounds_t *rounds_new (service_t *service, multiplexer_t *multiplexer)
     TAILQ_INIT (&self->resting);
     cw_put_id (self->put_id);
     self->seed = bytes_read_number (self->put_id, 8);
+    self->holder = bytes_read_number (self->put_id + 8, 8);
     cw_put_id (self->put_id);
     return self;
 }

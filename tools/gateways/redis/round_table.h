@@ -16,6 +16,22 @@
 /*  How a round reads and writes (ordering.h), from weak to strong. */
 typedef enum { METHOD_MERGING, METHOD_MAJORITY, METHOD_DECIDED } method_t;
 
+/*  A key's part of round_turn.h. */
+typedef struct {
+    enum {
+        TURN_NONE,
+        TURN_ASKED,    /* Only rounds without a decided write may begin. */
+        TURN_ANSWERED, /* The next round uses the answer. */
+        TURN_RUNS,
+        TURN_DEFEATED, /* The next round asks again. */
+    } phase;
+    uint64_t holder;  /* the turn's name */
+    uint64_t keep_ms; /* when it is renewed; 0: it was not granted */
+    unsigned defeats;
+    struct round *user; /* It keeps the key in the table, by round_use. */
+    LIST_ENTRY (round) link;
+} round_turn_t;
+
 typedef struct round {
     rounds_t *rounds;
     login_t *login; /* Each login has its own rounds, so no job sees another user's read. */
@@ -28,6 +44,7 @@ typedef struct round {
     const job_t *holder; /* only the children of this job run */
     size_t units;        /* the most for the next round; fewer after a refusal */
     unsigned repeats;
+    round_turn_t turn;
     bool folds;              /* one node's share of a count may be at its limit */
     bool lacks_adds;         /* An older member has refused conditional increments. */
     bool relaxed;            /* A pattern of --relaxed matches the key. */
@@ -51,6 +68,10 @@ typedef struct {
     uint64_t resume_ms; /* No decided round of the key begins before this time. */
 } contest_t;
 
+typedef struct {
+    uint64_t hash, until_ms;
+} rival_t;
+
 struct rounds {
     service_t *service;
     multiplexer_t *multiplexer;
@@ -71,6 +92,13 @@ struct rounds {
     uint64_t outages[2][OUTAGES_COUNT];
     uint64_t outage_ms; /* the latest of them */
     contest_t contests[CONTESTS_COUNT];
+    /* Each decided round takes an entry of `contests`, so the keys with rivals have their own. */
+    rival_t rivals[CONTESTS_COUNT];
+    uint64_t rival_ms;         /* the latest of their times */
+    uint64_t turnless_ms;      /* Until then, no key asks for a turn. */
+    uint64_t holder;           /* the name of the last turn; it begins at random */
+    uint64_t searches;         /* for readers that may pass */
+    LIST_HEAD (, round) turns; /* the keys that have asked */
     LIST_HEAD (, round) buckets[BUCKETS_COUNT];
 };
 
@@ -80,11 +108,14 @@ void round_set_floor (round_t *round, bytes_t context);
 void round_tend (round_t *round);
 /*  Points a place in a caller's floors to another key, or to none. */
 void round_use (round_t **place, round_t *round);
+uint64_t round_hash (const round_t *round);
 /*  Returns the key's entry in `contests`. After a hash collision, it displaces another key's. */
 contest_t *round_contest (const round_t *round);
 /*  Returns whether the key must pause before such a round. If so, it will be due again. */
 bool round_rests (round_t *round, method_t method);
 /*  Makes the keys due whose pause is over. */
 void round_table_wake (rounds_t *self);
+/*  Returns the time until that or a lane is due, and `max_ms` at most. */
+long round_table_wait_ms (const rounds_t *self, long max_ms);
 
 #endif

@@ -10,6 +10,7 @@
 #include "lanes.h"
 #include "messages/memory.h"
 #include "ordering.h"
+#include "round_turn.h"
 #include "shortcut.h"
 
 #define REPEATS_COUNT 8u /* of a round whose write another writer has overtaken */
@@ -118,6 +119,8 @@ static void s_on_shed (flight_t *self)
 
 static void s_note_win (const flight_t *self, bool uncontested)
 {
+    if (!uncontested)
+        round_turn_note_rival (self->round);
     contest_t *contest = round_contest (self->round);
     uint64_t now_ms = clock_now_ms (), cluster_ms = self->read.now + (now_ms - self->read_ms);
     contest->resume_ms = now_ms + fairness_note_win (&contest->fairness, cluster_ms,
@@ -131,9 +134,11 @@ static void s_on_defeat (flight_t *self)
     service_t *service = round->rounds->service;
     service->figures.conflicts++;
     fairness_note_defeat (&round_contest (round)->fairness);
-    round->defeated_ms = round->defeated_ms > 0 ? round->defeated_ms : self->began_ms;
+    /* The wait for a turn does not count against the time for the tries in it. */
+    if (round_turn_note_defeat (round) || round->defeated_ms == 0)
+        round->defeated_ms = self->began_ms;
     if (clock_now_ms () >= round->defeated_ms + (uint64_t) service->options->timeout_ms) {
-        ordering_give_way (self, FATE_AGAIN,
+        ordering_give_way (self, FATE_AGAIN, false,
                            "other writers kept changing the key until the time-out");
         return;
     }
@@ -171,18 +176,24 @@ static bool s_has_second_try (const flight_t *self)
     return self->method != METHOD_MERGING && status != CW_NO_NODE && status != CW_FORBIDDEN;
 }
 
+/*  Returns true if a request has failed although its key has a majority. */
+static bool s_is_late (const flight_t *self)
+{
+    return self->order.job.late && self->round->rounds->service->cluster.tells_late;
+}
+
 /*  Ends a first try whose request has failed. */
 static void s_give_way (flight_t *self)
 {
     cw_status_t status = self->order.call.status;
     bool reads = self->order.call.op == CW_GET;
     /* A decided write also gets these statuses on a busy key, and from an older member. */
-    if ((status == CW_UNAVAILABLE || status == CW_TIMEOUT) &&
+    if ((status == CW_UNAVAILABLE || status == CW_TIMEOUT) && !s_is_late (self) &&
         !HAS (request, &self->request, if_unchanged))
         ordering_note_outage (self->round,
                               self->request.decided ? METHOD_DECIDED : METHOD_MAJORITY);
     self->round->unreadable = reads && job_fate (status, false) == FATE_REFUSED;
-    ordering_give_way (self, job_fate (status, !reads), self->order.why);
+    ordering_give_way (self, job_fate (status, !reads), !s_is_late (self), self->order.why);
 }
 
 static bool s_adds (const flight_t *self)
@@ -198,7 +209,7 @@ static bool s_adds (const flight_t *self)
 static bool s_may_resend (const flight_t *self)
 {
     return !HAS (request, &self->request, if_unchanged) && self->request.strict && !s_adds (self) &&
-           ordering_may_merge (self) && !s_is_abandoned (self);
+           ordering_may_merge (self) && !s_is_late (self) && !s_is_abandoned (self);
 }
 
 /*  Gives a write of unknown outcome its second try. Its jobs keep their replies, because a new read
@@ -408,7 +419,8 @@ static void s_run (flight_t *self)
         return;
     }
     if (self->read.stale && self->method == METHOD_DECIDED && ordering_may_merge (self)) {
-        ordering_give_way (self, FATE_AGAIN, "an earlier write has not reached the key's owners");
+        ordering_give_way (self, FATE_AGAIN, true,
+                           "an earlier write has not reached the key's owners");
         return;
     }
     self->copy.folds = self->round->folds;
@@ -511,6 +523,38 @@ static void s_begin (flight_t *self)
     s_run (self);
 }
 
+static void s_launch (round_t *round, size_t early, method_t method)
+{
+    rounds_t *rounds = round->rounds;
+    job_t *job = TAILQ_FIRST (&round->waiting);
+    for (size_t i = 0; i < early; i++, job = TAILQ_NEXT (job, waiting))
+        job->root->begun = job->caller->begun = true;
+    flight_t *flight = memory_new (1, sizeof *flight);
+    flight->round = round;
+    flight->early = early;
+    flight->method = method;
+    flight->passes = round->turn.phase == TURN_ASKED;
+    if (round->turn.phase > TURN_ASKED)
+        round->turn.phase = TURN_RUNS;
+    flight->began_ms = clock_now_ms ();
+    TAILQ_INIT (&flight->taken);
+    if (rounds->flights++ == 0)
+        rounds->heard_ms = flight->began_ms;
+    rounds->service->figures.rounds++;
+    s_begin (flight);
+}
+
+/*  Like ordering_plan, but the writers of a key with rivals wait for its turn. */
+static size_t s_plan_turn (round_t *round, size_t early, method_t *method)
+{
+    bool waits = round->turn.phase == TURN_ASKED ||
+                 (round->turn.phase != TURN_ANSWERED && round_turn_is_wanted (round));
+    if (!waits || !ordering_expects_decision (round, early, *method))
+        return early;
+    round_turn_ask (round);
+    return ordering_plan_reads (round, method);
+}
+
 void rounds_send (rounds_t *self)
 {
     round_t *round;
@@ -526,19 +570,16 @@ void rounds_send (rounds_t *self)
         }
         if (!round->busy || round_rests (round, method))
             continue;
-        job_t *job = TAILQ_FIRST (&round->waiting);
-        for (size_t i = 0; i < early; i++, job = TAILQ_NEXT (job, waiting))
-            job->root->begun = job->caller->begun = true;
-        flight_t *flight = memory_new (1, sizeof *flight);
-        flight->round = round;
-        flight->early = early;
-        flight->method = method;
-        flight->began_ms = clock_now_ms ();
-        TAILQ_INIT (&flight->taken);
-        if (self->flights++ == 0)
-            self->heard_ms = flight->began_ms;
-        self->service->figures.rounds++;
-        s_begin (flight);
+        early = s_plan_turn (round, early, &method);
+        round->busy = early > 0;
+        if (round->busy)
+            s_launch (round, early, method);
     }
     lanes_tend (self);
+    round_turn_tend (self);
+}
+
+long rounds_wait_ms (const rounds_t *self, long max_ms)
+{
+    return round_turn_wait_ms (self, round_table_wait_ms (self, max_ms));
 }

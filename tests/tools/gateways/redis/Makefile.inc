@@ -18,6 +18,7 @@ unit_tests += %D%/unit
 	%D%/test_pattern.c \
 	%D%/test_refusal.c \
 	%D%/test_resp_parser.c \
+	%D%/test_round_turn.c \
 	%D%/test_rounds.c \
 	%D%/test_sandbox.c \
 	%D%/test_script.c \

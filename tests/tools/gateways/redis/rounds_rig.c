@@ -30,6 +30,7 @@ typedef struct {
     size_t others_sent, others_answered;
     bool serves, moved;
     uint64_t now_us;
+    uint64_t holder; /* of the last ask for a turn */
 } rig_t;
 
 static rig_t s_rig;
@@ -50,6 +51,14 @@ void __wrap_multiplexer_start (multiplexer_t *self, order_t *order)
         return;
     }
     s_rig.open[s_rig.open_count++] = order;
+    if (HAS (request, request, step)) {
+        bool asks = bytes_equal (request->step, bytes_text ("ask"));
+        cr_assert (asks || request->holder == s_rig.holder);
+        cases_note ("-> turn %.*s %.*s%s\n", SHOWN (request->key), SHOWN (request->step),
+                    asks && request->holder == s_rig.holder ? " again" : "");
+        s_rig.holder = request->holder;
+        return;
+    }
     cases_note ("-> %.*s %.*s%s", SHOWN (request->op), SHOWN (request->key),
                 request->changes.count > 0 ? " " : "");
     cases_take (redis_rig_show_changes (request));
@@ -92,12 +101,14 @@ static void s_give_key (data_request_t *decoded, const char *text)
 static void s_give_written (order_t *order, data_request_t *decoded, const char *status)
 {
     write_reply_t reply = {0};
+    bool contested = !strcmp (status, "contested");
+    status = contested ? "ok" : status;
     GIVE (write_reply, &reply, status, bytes_text (status));
     if (!strcmp (status, "ok")) {
         GIVE (write_reply, &reply, context, bytes_text ("written"));
         GIVE (write_reply, &reply, tag, bytes_text ("tag of 16 bytes."));
         GIVE (write_reply, &reply, acks, 2);
-        GIVE (write_reply, &reply, uncontested, true);
+        GIVE (write_reply, &reply, uncontested, !contested);
         GIVE (write_reply, &reply, replaced, true);
     }
     buffer_t frame = {.maximum = STEP_BYTES};
@@ -105,6 +116,19 @@ static void s_give_written (order_t *order, data_request_t *decoded, const char 
     cr_assert_eq (codec_encode (&write_reply_schema, &reply, &frame), 0);
     order->call.status = call_read (&decoded->call, &reply, buffer_view (&frame), message);
     snprintf (order->why, sizeof order->why, "%.200s", message);
+    buffer_clear (&frame);
+}
+
+static void s_give_turn (order_t *order, const char *text)
+{
+    turn_reply_t reply = {0};
+    GIVE (turn_reply, &reply, status, bytes_text ("ok"));
+    GIVE (turn_reply, &reply, waited, !strcmp (text, "waited"));
+    GIVE (turn_reply, &reply, granted, reply.waited || !strcmp (text, "granted"));
+    buffer_t frame = {.maximum = STEP_BYTES};
+    cr_assert_eq (codec_encode (&turn_reply_schema, &reply, &frame), 0);
+    order->reply = buffer_view (&frame);
+    order->done (order);
     buffer_clear (&frame);
 }
 
@@ -121,6 +145,8 @@ static void s_answer (order_t *order, const char *text)
     data_request_t decoded;
     data_request_init (&decoded, &order->call);
     decoded.call.request = *order->request;
+    order->job.late = !strncmp (text, "late ", 5);
+    text += order->job.late ? 5 : 0;
     bytes_t word = bytes_view (text, strcspn (text, " "));
     order->call.status = CW_OK;
     for (cw_status_t status = CW_BAD_REQUEST; status <= CW_CHANGED; status++)
@@ -128,6 +154,10 @@ static void s_answer (order_t *order, const char *text)
             order->call.status = status;
     order->reason = reason_find (bytes_text (text + word.size + (text[word.size] == ' ')));
     snprintf (order->why, sizeof order->why, "(%.200s)", text);
+    if (order->raw) {
+        s_give_turn (order, text);
+        return;
+    }
     if (order->call.status == CW_OK && order->call.op == CW_GET)
         s_give_key (&decoded, text);
     else if (order->call.status == CW_OK)
@@ -248,6 +278,8 @@ static bool s_step (const char *step)
         s_rig.service.ends_ms = s_rig.now_us / 1000;
     else if (!strcmp (step, "regions"))
         s_rig.service.cluster.regions = true;
+    else if (!strcmp (step, "older"))
+        s_rig.service.cluster.tells_late = false;
     else if (!strcmp (step + 1, " leaves"))
         s_leave (&s_rig.clients[*step - 'a']);
     else
@@ -270,6 +302,7 @@ static void s_begin (const options_t *options)
     service->no_merge = options_given (options, "--no-merge");
     service->cluster = (cluster_facts_t){
         LIMIT_VALUE_BYTES, .partitions = 64, .n = 3, .r = 2, .w = 2, .reach = REACH_NODE};
+    service->cluster.tells_late = true;
     STAILQ_INIT (&service->woken);
     service->rounds = rounds_new (service, NULL);
 }
@@ -279,7 +312,7 @@ static void s_end (void)
     for (size_t i = 0; i < CLIENTS_COUNT; i++)
         s_leave (&s_rig.clients[i]);
     connections_close (&s_rig.connections);
-    while (s_rig.service.figures.connections > 0) {
+    while (s_rig.service.figures.connections > 0 || s_rig.service.turn_steps > 0) {
         while (s_rig.open_count > 0)
             s_answer (s_take (0), "no_node");
         while (s_rig.others_answered < s_rig.others_sent)

@@ -9,10 +9,14 @@
  *      --no-merge        As the first step, these are the options of the gateway.
  *      regions           The cluster gets a second region.
  *      stops             The gateway gets SIGTERM.
+ *      older             Its nodes run 0.7.0.
  *      a> INCR k         The client `a` sends inline commands, with a LF between them.
  *      a leaves          It closes its connection.
  *      <- tag 7 =5       The oldest open request is answered with a key as in redis_rig.h.
  *      <- changed        It ends with this status, and perhaps a reason. `ok` is for a write.
+ *      <- late timeout   It fails although the key has a majority.
+ *      <- contested      A write is `ok`, but not `uncontested`.
+ *      <- granted        A turn comes at once; `waited`: after others; `ok`: not at all.
  *      <-2 ok            The second oldest does.
  *      +500              So many ms pass.
  *      sleeps 500        They pass while the gateway stands still.
@@ -22,6 +26,7 @@
  *  All else that happens must stand in the story, in its order. `...` stands for any text:
  *
  *      -> get k decided  The gateway sends a request. `sloppy` means that it lacks `strict`.
+ *      -> turn k ask     It sends a step of a turn. `ask again` has the name of the last ask.
  *      a< :6             A client gets replies, with a blank for each CRLF.
  *      moved 1           The gateway has tried to move to another node; 0: it has not.
  *      merged 1          This many commands were counted as merged.

@@ -27,7 +27,8 @@ Test (lanes, what_has_begun_and_pipelines_only_wait)
     static const rounds_case_t cases[] = {
         {"a defeated round",
          "a> DEL k | -> get k decided | <- tag 7 =5 | -> write k delete if 7 merge | busy | "
-         "<- changed | +2000 | -> get k decided | <- tag 8 none | a< :0"},
+         "<- changed | +2000 | -> turn k ask | <- ok | -> get k decided | <- tag 8 none | "
+         "a< :0"},
         {"a pipeline", "busy | " PIPELINE ("GET k") "+2000 | -> get k | <- none | a< $-1 ..."},
         {"one that is not parsed yet",
          "busy | a> GET k\n" FOUR (FOUR (FOUR ("PING hello"))) " | +2000 | -> get k | "
@@ -66,7 +67,8 @@ Test (lanes, an_abandoned_write_is_not_begun)
                         "<- unknown"},
         {"the rest of its round runs again",
          "a> INCR k | -> get k decided | b> INCR k | <- tag 7 | -> write k ... | <- changed | "
-         "-> get k decided | a leaves | +3001 | <- tag 8 | -> get k decided | <- tag 8 | "
+         "-> turn k ask | <- ok | -> get k decided | a leaves | +3001 | <- tag 8 | -> turn k ask | "
+         "<- ok | -> get k decided | <- tag 8 | "
          "-> write k add 1 if 8 merge | <- ok | b< :1"},
         {"a client that waits is served",
          "a> SET k v | -> get k | +3001 | <- none | -> write k ... | <- ok | a< +OK"},

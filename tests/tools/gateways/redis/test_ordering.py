@@ -177,20 +177,14 @@ class SecondTry(ClusterCase):
         self.assertEqual(tap("EVAL return(redis.call('INCR',KEYS[1])) 1 older"), 1)
         self.assertEqual([op for request in tap.requests for op in changes(request)][-2:], ["add", "put"])
 
-    def test_a_write_merges_if_others_defeat_it_until_the_time_out(self):
-        tap = TappedGateway(self, self.cluster[0], "--timeout", "1000", merges=True)
-        tap.answers = lambda request: "changed" if "if_unchanged" in request else None
-        wait_for(lambda: self.is_served(tap, "SADD busy %d" % self.rng.getrandbits(60)), "a merged write", SECONDS)
-        with self.assertRaisesRegex(AssertionError, "TRYAGAIN"):
-            tap("SETNX lock 1")
-        self.assertGreater(tap.gateway.figure("merged_commands"), 0)
-
-    @staticmethod
-    def is_served(tap, line):
-        try:
-            return tap(line) == 1
-        except AssertionError:  # On a busy machine, a request may miss the short time-out.
-            return False
+    def test_neither_defeats_nor_lateness_make_a_write_merge(self):
+        tap = TappedGateway(self, self.cluster[0], "--timeout", "1000")
+        wait_for(lambda: tap("PING") == b"PONG", "the survey")
+        for status, tap.refusal in ("changed", {}), ("unavailable", {"late": True}):
+            tap.answers = lambda request, status=status: status if "if_unchanged" in request else None
+            with self.assertRaisesRegex(AssertionError, "TRYAGAIN|outcome is unknown"):  # A busy machine may miss the time-out.
+                tap("SADD busy 1")
+        self.assertEqual(tap.gateway.figure("merged_commands"), 0)
 
 
 class OldestPeer(ClusterCase):

@@ -5,6 +5,7 @@
 #define HSET_K "a> HSET k f v | -> get k decided | <- tag 7 | -> write k put f v if 7 merge | "
 #define SETNX_K \
     "a> SETNX k v | -> get k decided | <- tag 7 | -> write k delete, put v persist if 7 merge | "
+#define DEFEAT "<- changed | -> turn k ask | <- ok | " /* It gets no turn. */
 #define SET_K "a> SET k v | -> get k | <- none | -> write k delete, put v persist | "
 
 Test (rounds, a_write_that_depends_on_its_read_is_decided)
@@ -23,7 +24,7 @@ Test (rounds, a_write_that_depends_on_its_read_is_decided)
          "<- tag 7 =5 | -> write k delete, put v persist if 7 merge | <- ok | a< *2 $1 5 +OK"},
         {"after WATCH, plain writes defeat it too",
          "a> WATCH k | -> get k decided | <- tag 7 =5 | a< +OK | a> MULTI\nDEL k\nEXEC | "
-         "-> get k decided | a< +OK +QUEUED | <- tag 7 =5 | -> write k delete if 7 | <- changed | "
+         "-> get k decided | a< +OK +QUEUED | <- tag 7 =5 | -> write k delete if 7 | " DEFEAT
          "-> get k decided | <- tag 8 none | a< *-1"},
         {"an expiry time in the past needs a second read",
          "a> EXPIREAT k 1 | -> get k | <- =5 | -> get k decided | <- tag 7 =5 | "
@@ -85,18 +86,16 @@ Test (rounds, each_command_on_an_exact_key_is_decided)
 Test (rounds, a_defeated_round_runs_again)
 {
     static const rounds_case_t cases[] = {
-        {"on the new state", INCR_K "<- changed | -> get k decided | <- tag 8 =5+1 | "
-                                    "-> write k add 1 if 8 merge | <- ok | a< :7 | merged 0"},
-        {"a lock is lost", SETNX_K "<- changed | -> get k decided | <- tag 8 =other | a< :0"},
+        {"on the new state",
+         INCR_K DEFEAT "-> get k decided | <- tag 8 =5+1 | "
+                       "-> write k add 1 if 8 merge | <- ok | a< :7 | merged 0"},
+        {"a lock is lost", SETNX_K DEFEAT "-> get k decided | <- tag 8 =other | a< :0"},
         {"a watched key has changed",
          "a> WATCH k | -> get k decided | <- tag 7 =5 | a< +OK | a> MULTI\nDEL k\nEXEC | "
          "-> get k decided | a< +OK +QUEUED | <- tag 8 =6 | a< *-1"},
         {"a condition gives up at the time-out",
          SETNX_K "+3000 | <- changed | a< -TRYAGAIN other writers kept changing the key..."},
-        {"an increment merges then", INCR_K "+3000 | <- changed | -> get k sloppy | <- =9 | "
-                                            "-> write k add 1 sloppy | <- ok | a< :10 | merged 1"},
-        {"unless that is forbidden",
-         "--no-merge | " INCR_K "+3000 | <- changed | a< -TRYAGAIN ..."},
+        {"so does an increment", INCR_K "+3000 | <- changed | a< -TRYAGAIN other writers..."},
     };
     ROUNDS_RIG_RUN (cases);
 }
@@ -108,14 +107,15 @@ Test (rounds, a_key_that_expires_under_a_round_is_read_again)
          "a> EVAL \"return redis.call('get', KEYS[1]) and redis.call('pexpire', KEYS[1], 900) or "
          "0\" "
          "1 k | -> get k decided | <- tag 7 =me @5 | -> write k for 900 if 7 merge | +5 | "
-         "<- not_found | -> get k decided | <- tag 7 none | a< :0"},
+         "<- not_found | -> turn k ask | <- ok | -> get k decided | <- tag 7 none | a< :0"},
         {"a session is touched",
          "a> MULTI\nEXISTS k\nHSET k seen 2\nEXPIRE k 9\nEXEC | -> get k decided | "
          "a< +OK +QUEUED +QUEUED +QUEUED | <- tag 7 user=7 seen=1 @5 | "
-         "-> write k put seen 2 for 9000 if 7 merge | +5 | <- changed | -> get k decided | "
+         "-> write k put seen 2 for 9000 if 7 merge | +5 | " DEFEAT "-> get k decided | "
          "<- tag 7 none | -> write k put seen 2 for 9000 if 7 merge | <- ok | a< *3 :0 :1 :1"},
         {"PERSIST", "a> PERSIST k | -> get k decided | <- tag 7 =v @5 | "
-                    "-> write k persist if 7 merge | +5 | <- not_found | -> get k decided | "
+                    "-> write k persist if 7 merge | +5 | <- not_found | -> turn k ask | <- ok | "
+                    "-> get k decided | "
                     "<- tag 7 none | a< :0 | merged 0"},
     };
     ROUNDS_RIG_RUN (cases);
@@ -150,6 +150,23 @@ Test (rounds, without_a_majority_only_conditions_fail)
         {"there is no third try",
          "a> GET k | -> get k | <- timeout | -> get k sloppy | <- timeout | a< -TRYAGAIN ..."},
         {"--no-merge", "--no-merge | a> GET k | -> get k | <- unavailable | a< -TRYAGAIN ..."},
+    };
+    ROUNDS_RIG_RUN (cases);
+}
+
+Test (rounds, lateness_merges_nothing)
+{
+    static const rounds_case_t cases[] = {
+        {"a decided read",
+         "a> INCR k | -> get k decided | <- late timeout | a< -TRYAGAIN ... | " INCR_K
+         "<- ok | a< :6"},
+        {"a plain read",
+         "a> GET k | -> get k | <- late timeout | a< -TRYAGAIN ... | " INCR_K "<- ok | a< :6"},
+        {"a decided write", INCR_K "<- late unavailable | a< -TRYAGAIN ... | merged 0"},
+        {"a SET",
+         SET_K "<- late unknown | a< -ERR the outcome is unknown... | " INCR_K "<- ok | a< :6"},
+        {"older nodes cannot tell", "older | a> DEL k | -> get k decided | <- late timeout | "
+                                    "-> get k sloppy | <- none | a< :0 | merged 1"},
     };
     ROUNDS_RIG_RUN (cases);
 }

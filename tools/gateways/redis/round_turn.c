@@ -1,0 +1,152 @@
+/*  round_turn.c - see round_turn.h. */
+#include "round_turn.h"
+
+#include <stdlib.h>
+#include <sys/param.h>
+
+#include "messages/memory.h"
+
+#define RIVAL_MS 10000u
+#define OLDER_NODE_MS 10000u /* No turn is asked for so long after a node knew none. */
+#define KEEP_MS 80u          /* a third of the lease */
+/*  A line that moves serves its commands later, but a round without a turn would defeat others. */
+#define ASK_TIMEOUTS 2
+
+/*  The request for one step. */
+typedef struct {
+    order_t order;
+    request_t request;
+    round_t *round; /* by round_use */
+} step_t;
+
+void round_turn_note_rival (const round_t *round)
+{
+    rounds_t *rounds = round->rounds;
+    uint64_t hash = round_hash (round);
+    rounds->rival_ms = clock_now_ms () + RIVAL_MS;
+    rounds->rivals[hash % CONTESTS_COUNT] = (rival_t){hash, rounds->rival_ms};
+}
+
+bool round_turn_is_wanted (const round_t *round)
+{
+    const rounds_t *rounds = round->rounds;
+    uint64_t now_ms = rounds->rival_ms > 0 ? clock_now_ms () : 0;
+    if (now_ms >= rounds->rival_ms || now_ms < rounds->turnless_ms)
+        return false;
+    uint64_t hash = round_hash (round);
+    const rival_t *rival = &rounds->rivals[hash % CONTESTS_COUNT];
+    return rival->hash == hash && now_ms < rival->until_ms;
+}
+
+/* ---- requests ---- */
+
+static void s_done (order_t *order)
+{
+    step_t *step = (step_t *) order;
+    step->round->rounds->service->turn_steps--;
+    round_use (&step->round, NULL);
+    free (step);
+}
+
+static void s_send (round_t *round, const char *word, int timeouts, void (*done) (order_t *))
+{
+    service_t *service = round->rounds->service;
+    step_t *step = memory_new (1, sizeof *step);
+    round_use (&step->round, round);
+    GIVE (request, &step->request, op, bytes_text ("turn"));
+    GIVE (request, &step->request, key, bytes_lend (round->key));
+    GIVE (request, &step->request, holder, round->turn.holder);
+    GIVE (request, &step->request, step, bytes_text (word));
+    step->order.call.options.timeout_ms = timeouts * service->options->timeout_ms;
+    step->order.request = &step->request;
+    step->order.raw = true;
+    step->order.login = round->login;
+    step->order.done = done;
+    service->turn_steps++;
+    multiplexer_start (round->rounds->multiplexer, &step->order);
+}
+
+static void s_answered (order_t *order)
+{
+    round_t *round = ((step_t *) order)->round;
+    turn_reply_t reply = {0};
+    if (order->call.status == CW_OK)
+        codec_decode (&turn_reply_schema, order->reply, &reply, NULL);
+    if (order->call.status == CW_BAD_REQUEST)
+        round->rounds->turnless_ms = clock_now_ms () + OLDER_NODE_MS;
+    if (reply.waited)
+        round_turn_note_rival (round);
+    round->rounds->service->figures.turns += reply.granted;
+    round->turn.phase = TURN_ANSWERED;
+    round->turn.keep_ms = reply.granted ? clock_now_ms () + KEEP_MS : 0;
+    round_tend (round);
+    s_done (order);
+}
+
+void round_turn_ask (round_t *round)
+{
+    rounds_t *rounds = round->rounds;
+    if (round->turn.phase == TURN_NONE) {
+        round->turn = (round_turn_t){.holder = ++rounds->holder};
+        round_use (&round->turn.user, round);
+        LIST_INSERT_HEAD (&rounds->turns, round, turn.link);
+    } else if (round->turn.phase != TURN_DEFEATED)
+        return;
+    round->turn.phase = TURN_ASKED;
+    s_send (round, "ask", ASK_TIMEOUTS, s_answered);
+}
+
+/* ---- the end of a turn ---- */
+
+/*  It may free the key. */
+static void s_give_back (round_t *round)
+{
+    if (round->turn.keep_ms > 0)
+        s_send (round, "end", 1, s_done);
+    round->turn.phase = TURN_NONE;
+    LIST_REMOVE (round, turn.link);
+    round_use (&round->turn.user, NULL);
+}
+
+bool round_turn_note_defeat (round_t *round)
+{
+    round_turn_note_rival (round);
+    if (round->turn.phase != TURN_RUNS)
+        return false;
+    round->turn.phase = TURN_DEFEATED;
+    return round->turn.defeats++ == 0;
+}
+
+void round_turn_land (round_t *round)
+{
+    if (round->turn.phase == TURN_RUNS)
+        s_give_back (round);
+}
+
+static bool s_is_held (const round_t *round)
+{
+    return round->turn.phase != TURN_ASKED && round->turn.keep_ms > 0;
+}
+
+void round_turn_tend (rounds_t *rounds)
+{
+    for (round_t *round = LIST_FIRST (&rounds->turns), *next; round; round = next) {
+        next = LIST_NEXT (round, turn.link);
+        if (round->turn.phase != TURN_ASKED && !round->busy)
+            s_give_back (round);
+        else if (s_is_held (round) && round->turn.keep_ms <= clock_now_ms ()) {
+            round->turn.keep_ms = clock_now_ms () + KEEP_MS;
+            s_send (round, "keep", 1, s_done);
+        }
+    }
+}
+
+long round_turn_wait_ms (const rounds_t *rounds, long max_ms)
+{
+    for (round_t *round = LIST_FIRST (&rounds->turns); round; round = LIST_NEXT (round, turn.link))
+        if (s_is_held (round)) {
+            long left_ms = (long) (round->turn.keep_ms - clock_now_ms ());
+            max_ms = MIN (max_ms, MAX (left_ms, 0));
+        }
+    return max_ms;
+}
