@@ -10,6 +10,7 @@ EXTRA_DIST += \
 	%D%/history.py \
 	%D%/libraries.py \
 	%D%/main.py \
+	%D%/one_clock.py \
 	%D%/one_order.py \
 	%D%/one_redis.py \
 	%D%/one_round.py \

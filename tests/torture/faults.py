@@ -8,9 +8,10 @@ import os
 import re
 import signal
 import struct
+import subprocess
 
 import disk
-from history import BREAK, FAST_CLOCK, FIRST_PAGE
+from history import BREAK, FAST_CLOCK, FIRST_PAGE, STOP, WRONG_CLOCK, Mark
 from rig import DISK_BYTES, PORTS
 from users import TTL_SECONDS
 
@@ -83,6 +84,17 @@ class KillGateway(Kill):
         return super().take([one for one in self.rig.gateways if one not in self.rig.held])
 
 
+class StopGateway(KillGateway):
+    name, number = "stop-gateway", signal.SIGTERM
+    FINISH_SECONDS = 10  # Then a gateway ends without the replies that it owes.
+
+    def begin(self):
+        began, text, ended = self.rig.history.now(), super().begin(), self.rig.history.now()
+        if self.node.process.returncode == 0 and ended - began < self.FINISH_SECONDS:
+            self.rig.history.marks.append(Mark(STOP + self.node.name, began, ended))
+        return text
+
+
 class Pause(Fault):
     name = "pause"
 
@@ -108,6 +120,7 @@ class Clock(Fault):
     def begin(self):
         name, self.shift = self.take(), self.rng.choice((-600, -30, 30, 240, 2 * TTL_SECONDS))
         self.mark = self.rig.history.mark(FAST_CLOCK) if self.shift > TTL_SECONDS else None
+        self.wrong = self.rig.history.mark(WRONG_CLOCK)
         self.set(self.shift)
         return "the clock of %s is off by %+d s" % (name, self.shift)
 
@@ -115,6 +128,7 @@ class Clock(Fault):
         offsets_ms = [one.get("clock_offset") or 0 for one in self.rig.view(self.node).values()]
         self.evidence = any(abs(one) > 500 * abs(self.shift) for one in offsets_ms)
         self.set(0)
+        self.wrong.ended = self.rig.history.now()
         if self.mark:
             self.mark.ended = self.rig.history.now()
         self.release()
@@ -219,6 +233,32 @@ class LostReplies(Resets):
         match, self.mark = "tcp sport %d numgen random mod 100 < 3" % PORTS["client"], self.rig.history.mark(BREAK)
         self.filters += [(node.host, node.host.filter(match, "reject with tcp reset", "output")) for node in self.rig.members]
         return "3 % of the packets for clients are lost, and reset their connection"
+
+
+class GatewayCut(Fault):
+    """A Redis gateway's connections to the nodes lose its requests or their replies, and are then reset. It can make new ones."""
+    name = "gateway-cut"
+    RESET_SECONDS = 0.2
+
+    @staticmethod
+    def local_ports(gateway):
+        own = {os.path.basename(os.path.realpath(one)) for one in glob.glob("/proc/%d/fd/*" % gateway.process.pid)}
+        lines = subprocess.check_output(["ss", "-Htne", "dport", "=", ":%d" % PORTS["client"]], text=True)
+        return [port for port, inode in re.findall(r":(\d+) +\S+:\d+ .*\bino:(\d+)", lines) if "socket:[%s]" % inode in own]
+
+    def begin(self):
+        gateway, self.mark = self.rng.choice(self.rig.redis), self.rig.history.mark(BREAK)
+        self.ports = "{ %s }" % ", ".join(["1", *self.local_ports(gateway)])  # nftables refuses an empty set
+        lost, port, hook = self.rng.choice((("requests", "sport", "output"), ("replies", "dport", "input")))
+        self.losing = self.rig.hub.filter("tcp %s %s" % (port, self.ports), "drop", hook)
+        return "%s loses %s" % (gateway.name, lost)
+
+    def end(self):
+        resetting = self.rig.hub.filter("tcp sport " + self.ports, "reject with tcp reset", "output")
+        self.evidence = self.rig.hub.unfilter(self.losing) > 0
+        self.rig.go_on(self.RESET_SECONDS)
+        self.rig.hub.unfilter(resetting)
+        self.mark.ended = self.rig.history.now()
 
 
 class Slow(Fault):

@@ -20,10 +20,13 @@ DONE, REFUSED, UNKNOWN = "done", "refused", "unknown"
 # Marks: the times of faults that narrow the name of a finding.
 BREAK = "connections break"
 FAST_CLOCK = "a clock is ahead by more than the keys live"
+WRONG_CLOCK = "a clock is wrong"
 FIRST_PAGE = "the first page of a file is damaged"
 # With a gateway's name behind them, these mark the times in which that count of its INFO may have risen.
 MERGE, RESEND = "merged_commands:", "resent_writes:"
+STOP = "stops:"  # With a name too: that gateway answers each command that it has begun, and ends.
 
+EXACT = "/exact"  # is in the keys for which the gateways have --exact
 LIMIT = 12  # items that the users admit to a key of the kind `limit`
 BASE = 4
 MAX_ADDS = 24  # to one key; an amount is at most 2^53
@@ -58,10 +61,15 @@ class Command:
     ended: float = math.inf
     outcome: str = UNKNOWN
     reply: object = None  # the text of an error, unless the outcome is DONE
+    broken: bool = False  # its connection has ended without a reply
     watched: float = math.inf  # when its WATCH was answered
     last: bool = False  # a read after all faults, when the replicas are equal
 
     kind = Operation.kind
+
+    @property
+    def exact(self):
+        return EXACT in self.key
 
     def __str__(self):
         def text(words):
@@ -93,6 +101,7 @@ class History:
 
     def __init__(self):
         self.zero = time.monotonic()
+        self.epoch_ms = self.read_epoch_ms()
         self.lock = threading.Lock()
         self.operations = collections.defaultdict(list)  # by key
         self.commands = collections.defaultdict(list)  # likewise
@@ -101,6 +110,10 @@ class History:
 
     def now(self):
         return time.monotonic() - self.zero
+
+    def read_epoch_ms(self):
+        """The time of day at which `now` was 0. A pause between the two clocks can only lower a try."""
+        return round(1000 * max(time.time() - self.now() for _ in range(5)))
 
     def begin(self, verb, key, **more):
         operation = Operation(verb, key, began=self.now(), **more)

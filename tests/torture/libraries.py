@@ -14,6 +14,15 @@ millisecond or two. Keys are given up after some beats, which keeps one_order.py
     fields   a hash, with counters
     ranks    a sorted set, with whole and other increments, and pops
     logout   no race: SET through one gateway, DEL through the next, then EXISTS
+
+These keys live about as long as a few commands take, so that commands meet their expiry on any machine:
+
+    lease    SET NX PX, and scripts that prolong and release it
+    window   a script that counts, and gives the first count an expiry time
+    login    a hash; scripts make it, and touch and renew it if it exists
+    cached   only exact: each way to set, keep, remove and read an expiry time
+
+Each kind has default keys and exact ones. Outside the stories of production, only the exact ones are used.
 """
 import contextlib
 import itertools
@@ -26,17 +35,23 @@ import clients
 import one_redis
 import real_redis
 from checker import Finding
-from history import DONE, MERGE, REFUSED, RESEND, UNKNOWN, Mark
+from history import DONE, EXACT, MERGE, REFUSED, RESEND, UNKNOWN, Mark
 from users import TTL_SECONDS
 
-RACERS = 3  # for each gateway
+RACERS, EXACT_RACERS = 3, 2  # for each gateway; if all keys are exact
 BEAT_SECONDS, SPREAD_SECONDS = 0.07, 0.003
 TURNOUT = 0.5  # the share of the racers on a beat
 KEY_BEATS = 40
 KINDS = ("token", "id", "rate", "saved", "mutex", "number", "watched", "members", "fields", "ranks")
+EXPIRING_KINDS = ("lease", "window", "login")
+EXACT_SHARE = 0.4  # of the beats
+EDGE_COMMANDS = 4  # in a visit of a key that expires
+MAX_LIFE_MS = 1000
+HOT_KINDS = ("id", "members", "fields", "ranks")
+HOT_PAUSE_SECONDS = 0.03
 LOGOUTS, LOGOUT_PAUSE_SECONDS = 5, 0.2
 SAMPLE_SECONDS = 0.025
-LAST_READS = {"members": ("SMEMBERS",), "fields": ("HGETALL",), "ranks": one_redis.RANKING}
+LAST_READS = {"members": ("SMEMBERS",), "fields": ("HGETALL",), "login": ("HGETALL",), "ranks": one_redis.RANKING}
 PIPELINE = 100
 TTL = str(TTL_SECONDS)
 
@@ -53,19 +68,19 @@ class Line(clients.Redis):
         content = replies[-1][1]
         errors = [text.decode() for kind, text in (*replies, *(content if isinstance(content, list) else ())) if kind == "-"]
         if not errors:
-            command.reply = one_redis.reply_of(command.words, real_redis.plain(replies[-1]))
+            command.reply = one_redis.reply_of(command.words, real_redis.plain(replies[-1]), self.history.epoch_ms)
             command.outcome = REFUSED if command.words[0] == "WATCHED" and content is None else DONE
             return
         command.reply = errors[0]
         if all(one.startswith("TRYAGAIN") for one in errors) and not isinstance(content, list):
             command.outcome = REFUSED
-        elif not re.match("TRYAGAIN|(ERR|UNKNOWN) the outcome is unknown", errors[0]):
+        elif not re.match("TRYAGAIN|(ERR|UNKNOWN) the outcome is unknown(?!.*malformed)", errors[0]):
             self.shop.findings.append(Finding("answer-error", "%s: %s" % (command.key, command), command.key))
 
     def send(self, pairs, **more):
         """A pipeline of (key, words). Returns the commands with their outcomes."""
         commands = [self.history.command(key, words, gateway=self.gateway, **more) for key, words in pairs]
-        wires = [one_redis.on_the_wire(words, key) for key, words in pairs]
+        wires = [one_redis.on_the_wire(words, key, self.history.epoch_ms) for key, words in pairs]
         try:
             self.connect()
             self.socket.sendall(b"".join(map(real_redis.encode, itertools.chain(*wires))))
@@ -75,7 +90,7 @@ class Line(clients.Redis):
             self.close()
             for command in commands:
                 if command.ended == math.inf:
-                    command.ended, command.reply = self.history.now(), repr(error)
+                    command.ended, command.reply, command.broken = self.history.now(), repr(error), True
                     command.outcome = REFUSED if isinstance(error, ConnectionRefusedError) else UNKNOWN
         return commands
 
@@ -90,17 +105,19 @@ class Line(clients.Redis):
 
 
 class Racer:
-    def __init__(self, shop, name, line, seed):
-        self.shop, self.name, self.line, self.seed = shop, name, line, seed
+    def __init__(self, shop, name, line, seed, exact_share=0):
+        self.shop, self.name, self.line, self.seed, self.exact_share = shop, name, line, seed, exact_share
         self.rng = random.Random("%s %s" % (seed, name))
         self.busy = threading.Lock()
         self.key, self.doubted = "", set()  # the keys on which a command of this user may still take effect
+        self.took = 0.0  # the time of its last command
 
     def do(self, *words, **more):
         """Returns the command if it was answered."""
         if self.key in self.doubted:
             return None
         command = self.line.send([(self.key, words)], **more)[0]
+        self.took = command.ended - command.began
         if command.outcome == UNKNOWN:
             self.doubted.add(self.key)
         return command if command.outcome == DONE else None
@@ -163,8 +180,31 @@ class Racer:
         self.one_of(*[("ZINCRBY", "1", member)] * 3, ("ZINCRBY", "0.25", member), ("ZADD", item[1:], member), ("ZADD", "GT", "CH", item[1:], member),
                     ("ZREM", member), ("ZPOPMAX",), one_redis.RANKING, ("MULTI", ("ZCARD",), ("ZINCRBY", "1", member)))
 
+    def life(self):
+        return str(min(2 + int(self.rng.uniform(300, 3000) * self.took), MAX_LIFE_MS))
+
+    def lease(self, _):
+        self.one_of(*[("SET", self.name, "NX", "PX", self.life()), ("EVAL", "prolong", self.name, self.life())] * 3,
+                    ("EVAL", "release", self.name), ("GET",))
+
+    def window(self, _):
+        self.one_of(*[("EVAL", "count", self.life())] * 3, ("GET",))
+
+    def login(self, item):
+        self.one_of(("EVAL", "login", item, self.life()), ("EVAL", "touch", item, self.life()), ("HGETALL",))
+
+    def cached(self, item):
+        value, life = item[1:] + "000", self.life()
+        end = int(1000 * self.shop.history.now()) + int(life)
+        self.one_of(("SET", value, "PX", life), ("SET", value, "PXAT", end), ("SET", value, "XX", "KEEPTTL"), ("PEXPIRE", life),
+                    ("PEXPIREAT", end), ("GETEX", "PX", life), ("INCR",), ("MULTI", ("INCR",), ("PEXPIRE", life)), ("GET",),
+                    ("PEXPIRETIME",), ("MULTI", ("GET",), ("PEXPIRETIME",)), self.rng.choice((("PERSIST",), ("SET", value), ("DEL",))))
+
     def rest(self, stop):
         """Waits for the next beat on which this user takes part. Returns true if the users stop."""
+        self.hot = self.shop.hot
+        if self.hot:
+            return stop.wait(self.rng.uniform(0, HOT_PAUSE_SECONDS))
         now = self.shop.history.now()
         self.beat = int(now / BEAT_SECONDS) + 1
         while self.rng.random() > TURNOUT:
@@ -172,9 +212,13 @@ class Racer:
         return stop.wait(self.beat * BEAT_SECONDS - now + self.rng.uniform(0, SPREAD_SECONDS))
 
     def visit(self):
-        kind = random.Random("%s %d" % (self.seed, self.beat)).choice(KINDS)
-        self.key = "%s/%d" % (kind, self.beat // KEY_BEATS)
-        getattr(self, kind)(self.shop.new_item())
+        name = self.hot or self.beat // KEY_BEATS
+        common = random.Random("%s %s" % (self.seed, self.hot or self.beat))
+        exact = common.random() < self.exact_share
+        kind = common.choice(HOT_KINDS if self.hot else KINDS + EXPIRING_KINDS + ("cached",) * 2 * exact)
+        self.key = "%s%s%s" % (kind, EXACT if exact else "/", name)
+        for _ in range(1 if kind in KINDS else EDGE_COMMANDS):
+            getattr(self, kind)(self.shop.new_item())
 
     def run(self, stop):
         try:
@@ -255,13 +299,15 @@ class Sampler:
 class Libraries:
     """The samplers run until `stop`. The crowd runs the users."""
 
-    def __init__(self, stack, shop, gateways, seed):
+    def __init__(self, stack, shop, rig, seed):
         def line(gateway):
             return stack.enter_context(contextlib.closing(Line(shop, gateway)))
-        self.users = [Racer(shop, "%s/racer%d" % (one.name, number), line(one), seed) for one in gateways for number in range(RACERS)]
+        racers, exact_share, gateways = (RACERS, EXACT_SHARE * rig.exact, rig.redis) if rig.story.production else (EXACT_RACERS, 1, [])
+        self.users = [Racer(shop, "%s/racer%d" % (one.name, number), line(one), seed, exact_share)
+                      for one in rig.redis for number in range(racers)]
         self.users += [Visitor(shop, one.name + "/visitor", line(one), line(other), seed)
                        for one, other in zip(gateways, gateways[1:] + gateways[:1])]
-        self.lines, self.samplers = [line(one) for one in gateways], [Sampler(line(one)) for one in gateways]
+        self.lines, self.samplers = [line(one) for one in rig.redis], [Sampler(line(one)) for one in gateways]
         self.stopping = threading.Event()
         self.threads = [threading.Thread(target=one.run, args=(self.stopping,)) for one in self.samplers]
         stack.callback(self.stop)

@@ -1,18 +1,25 @@
-"""one_redis.py - what one Redis does with one key: the commands that libraries.py sends, without expiry.
+"""one_redis.py - what one Redis does with one key: the commands that libraries.py sends. one_clock.py adds expiry.
 
 A key's state is None, a string, a frozenset of members, or a frozenset of (field, value) or of
-(member, score). A command is a tuple of strings without the key. Three commands stand for several words on
-the wire:
+(member, score). A command is a tuple of strings without the key. Only a time of day is an integer, which counts
+milliseconds from the history's epoch. Three commands stand for several words on the wire:
 
     ("MULTI", command, ...)           a transaction
     ("EVAL", name, argument, ...)     a script of SCRIPTS
     ("WATCHED", value, command)       the transaction after a WATCH and a GET that has shown `value`
 """
+EXPIRING_SCRIPTS = {  # Each sets an expiry time if it answers 1.
+    "prolong": "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('PEXPIRE', KEYS[1], ARGV[2]) end return 0",
+    "count": "local n = redis.call('INCR', KEYS[1]) if n == 1 then redis.call('PEXPIRE', KEYS[1], ARGV[1]) end return n",
+    "login": "if redis.call('HSETNX', KEYS[1], 'user', ARGV[1]) == 0 then return 0 end return redis.call('PEXPIRE', KEYS[1], ARGV[2])",
+    "touch": "if redis.call('EXISTS', KEYS[1]) == 0 then return 0 end redis.call('HSET', KEYS[1], 'seen', ARGV[1]) "
+             "return redis.call('PEXPIRE', KEYS[1], ARGV[2])"}
 SCRIPTS = {
+    **EXPIRING_SCRIPTS,
     "release": "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) end return 0",
     "extend": "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('EXPIRE', KEYS[1], ARGV[2]) end return 0",
     "hit": "local n = redis.call('INCR', KEYS[1]) if n == 1 then redis.call('EXPIRE', KEYS[1], ARGV[1]) end return n"}
-READS = {"GET", "EXISTS", "EXPIRE", "SMEMBERS", "SISMEMBER", "HGET", "HGETALL", "ZCARD", "ZRANGE"}  # no key lives long enough to expire
+READS = {"GET", "EXISTS", "EXPIRE", "SMEMBERS", "SISMEMBER", "HGET", "HGETALL", "ZCARD", "ZRANGE", "PEXPIRETIME"}  # EXPIRE outlasts a round
 CONDITIONS = {"NX", "XX", "GETDEL", "GETSET", "HSETNX", "EVAL", "WATCHED", "GT", "ZPOPMAX", "ZCARD", "0.25"}  # ZCARD comes only beside a write
 ALWAYS_WRITE = {"INCR", "GETSET", "HSET", "HINCRBY", "ZINCRBY"}
 RANKING = ("ZRANGE", "0", "-1", "WITHSCORES")
@@ -88,15 +95,18 @@ def _multi(state, *commands):
 
 
 def _eval(state, name, argument, *_):
-    if name == "hit":
+    if name in ("hit", "count"):
         return _incr(state)
+    if name == "login":
+        return apply(state, ("HSETNX", "user", argument))
+    if name == "touch":
+        return (None, 0) if state is None else (_hset(state, "seen", argument)[0], 1)
     return None if name == "release" and state == argument else state, int(state == argument)
 
 
 _COMMANDS = {
-    "GET": lambda state: (state, state),
-    "EXISTS": lambda state: (state, int(state is not None)),
-    "EXPIRE": lambda state, _: (state, int(state is not None)),
+    **dict.fromkeys(("GET", "GETEX"), lambda state, *_: (state, state)),
+    **dict.fromkeys(("EXISTS", "EXPIRE", "PEXPIRE", "PEXPIREAT"), lambda state, *_: (state, int(state is not None))),
     "SET": _set,
     "GETSET": lambda state, value: (value, state),
     "GETDEL": lambda state: (None, state),
@@ -148,20 +158,23 @@ def has_condition(command):
     return any(map(has_condition, command[1:])) if command[0] == "MULTI" else not CONDITIONS.isdisjoint(command)
 
 
-def on_the_wire(command, key):
+def on_the_wire(command, key, epoch_ms):
     """The commands to send. The last one has the reply."""
     name, *rest = command
     if name in ("MULTI", "WATCHED"):
-        return [("MULTI",), *(on_the_wire(one, key)[0] for one in rest[name == "WATCHED":]), ("EXEC",)]
+        return [("MULTI",), *(on_the_wire(one, key, epoch_ms)[0] for one in rest[name == "WATCHED":]), ("EXEC",)]
+    rest = [epoch_ms + word if isinstance(word, int) else word for word in rest]
     return [(name, SCRIPTS[rest[0]], 1, key, *rest[1:]) if name == "EVAL" else (name, key, *rest)]
 
 
-def reply_of(command, content):
+def reply_of(command, content, epoch_ms):
     """A reply of real_redis.plain, in the form that `apply` gives."""
+    if command[0] == "PEXPIRETIME" and content >= 0:
+        return content - epoch_ms
     if not isinstance(content, list):
         return content.decode(errors="replace") if isinstance(content, bytes) else content
     if command[0] in ("MULTI", "WATCHED"):
-        return tuple(map(reply_of, command[-len(content):], content))
+        return tuple(reply_of(*pair, epoch_ms) for pair in zip(command[-len(content):], content))
     words = [one.decode(errors="replace") for one in content]
     if command[0] in ("ZRANGE", "ZPOPMAX"):
         return tuple(zip(words[::2], words[1::2]))

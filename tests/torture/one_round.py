@@ -9,11 +9,12 @@ import shutil
 import checker
 import disk
 import network
+import one_clock
 import one_order
 import plan
 from backup import Backup
 from claims import Claims, read_all
-from history import DONE, History, MERGE, READ, RESEND
+from history import DONE, History, MERGE, Mark, READ, RESEND, WRONG_CLOCK
 from libraries import Libraries
 from rig import Rig, Stuck
 from short_lived import ShortLived
@@ -97,9 +98,21 @@ class Round:
         self.begin(faults[0])
         self.end(faults[0])
 
+    def hot(self, faults, rng):
+        began = self.history.now()
+        for fault in faults:
+            self.crowd.shop.hot = "hot%d" % len(self.begun)
+            self.rig.go_on(rng.uniform(0.1, 0.3))
+            self.begin(fault)
+            self.rig.go_on(rng.uniform(0.2, 1.2))
+            self.end(fault)
+        self.crowd.shop.hot = ""
+        self.late += self.history.now() - began
+
     def peak(self, faults, _rng):
         began = self.history.now()
         self.rig.wait_healthy()
+        faults[0].prepare()
         self.begin(faults[0])
         faults[0].check()
         self.end(faults[0])
@@ -156,8 +169,8 @@ class Round:
             self.rig.allow_slow_reads()
         self.rig.start()
         shop = Shop(self.history)
-        if self.rig.story.production:
-            self.libraries = Libraries(self.stack, shop, self.rig.redis, self.seed)
+        if self.rig.story.production or self.rig.exact:
+            self.libraries = Libraries(self.stack, shop, self.rig, self.seed)
         self.crowd = Crowd(self.stack, self.rig, shop, self.seed, self.libraries.users if self.libraries else ())
         self.rig.resting = self.crowd.resting
         self.claims = Claims(self.rig, self.options.known)
@@ -215,13 +228,18 @@ class Round:
         counts = result.counts["redis"]
         counts["merges counted"] = sum(one.merges.total for one in self.libraries.samplers)
         counts["resends counted"] = sum(one.resends.total for one in self.libraries.samplers)
+        if abs(self.history.read_epoch_ms() - self.history.epoch_ms) >= one_clock.SLACK_MS:  # the machine's clock was set
+            self.history.marks.append(Mark(WRONG_CLOCK, 0))
         for key in self.history.command_keys():
-            verdict = one_order.judge(self.history.of(key), self.history.marks)
+            commands = self.history.of(key)
+            verdict = one_order.judge(commands, self.history.marks)
+            counts["on exact keys"] += verdict.checked * commands[0].exact
+            counts["on expiring keys"] += verdict.checked * any(one_clock.has_expiry(one.words) for one in commands)
             result.findings += verdict.findings
             counts.update({"commands checked": verdict.checked, "commands excused": verdict.excused,
                            "keys checked": int(not verdict.excused), "keys partly excused": int(verdict.excused > 0)})
         if counts["commands excused"] >= counts["commands checked"]:
-            result.findings.append(checker.Finding("mostly-excused", "merges excuse half of the commands, or more"))
+            result.findings.append(checker.Finding("mostly-excused", "merges and clocks excuse half of the commands, or more"))
 
     def count(self, counts):
         for fault in self.begun:

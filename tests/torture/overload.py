@@ -1,7 +1,8 @@
 """overload.py - faults in which nothing is down, each with what the manual promises meanwhile.
 
-    slow-disks      of all nodes; a batch is slowed, and no command of it fails
+    slow-disks      of all nodes, in reads and flushes; a batch is slowed, and no command of it fails
     burst           on such disks, three times their capacity or more; work completes, and soon afterwards all is as before
+    plain-burst     the same with gets and puts, straight to the nodes
     paused-gateway  a write whose client has hung up does not replace a newer, confirmed one
 
 Rates are held to a capacity that was measured just before. The users go on, and their history is judged as always.
@@ -17,15 +18,18 @@ import socket
 import statistics
 import time
 
+import zmq.asyncio
+
 import clients
+import harness
 from checker import Finding
+from cluster import connect
 from faults import Fault
 from real_redis import encode
 
-FLUSH_MS = 20
 PIPELINES, PIPELINE_COMMANDS = 8, 400
 CLIENT_SECONDS = 2  # then a client of the burst hangs up
-MEASURING_CLIENTS, MEASURE_SECONDS = 32, 3
+MEASURE_SECONDS = 3
 BURST_FACTOR, LIGHT_FACTOR = 3, 0.1  # of the capacity
 MIN_BURST_RATE = 400  # a second; on a busy machine the measured capacity may be far too low
 BURST_SECONDS, RECOVERY_SECONDS, LIGHT_SECONDS = 6, 5, 3
@@ -40,15 +44,15 @@ def increment(number, field):
 
 
 class SlowDisks(Fault):
-    name = "slow-disks"
+    name, flush_ms = "slow-disks", 20
 
     def begin(self):
-        order = "fsync fdatasync slow %d\n" % FLUSH_MS
+        order = "fsync fdatasync slow %d\n" % self.flush_ms
         self.size = len(order)
         for node in self.rig.members:
             with open(node.order, "w") as file:
                 file.write(order)
-        return "on all nodes, reads are slow and a flush takes %d ms" % FLUSH_MS
+        return "on all nodes, a flush takes %d ms" % self.flush_ms
 
     async def pipeline(self, turn):
         reader, writer = await asyncio.open_connection(*self.rig.redis[turn % len(self.rig.redis)].address)
@@ -73,31 +77,9 @@ class SlowDisks(Fault):
             os.unlink(node.order)
 
 
-class Visitors:
-    """Each has a connection to itself, and sends one increment."""
-
-    def __init__(self, gateways):
-        self.idle = [(one.address, []) for one in gateways]
-        self.numbers = itertools.count()
-
-    async def visit(self):
-        """Whether it was served in time."""
-        number = next(self.numbers)
-        address, idle = self.idle[number % len(self.idle)]
-        line, reply = idle.pop() if idle else None, b""
-
-        async def ask():
-            nonlocal line
-            line = line or await asyncio.open_connection(*address)
-            line[1].write(increment(number, "burst"))
-            return await line[0].readline()
-        with contextlib.suppress(OSError, asyncio.TimeoutError):
-            reply = await asyncio.wait_for(ask(), CLIENT_SECONDS)
-        if reply:
-            idle.append(line)
-        elif line:
-            line[1].close()
-        return reply.startswith(b":")
+class Load:
+    """A subclass has `visit`, which tells whether one request was served in time, and `close`."""
+    measuring_clients = 32
 
     async def capacity(self):
         began = time.monotonic()
@@ -107,7 +89,7 @@ class Visitors:
             while time.monotonic() < began + MEASURE_SECONDS:
                 served += await self.visit()
             return served
-        return sum(await asyncio.gather(*(client() for _ in range(MEASURING_CLIENTS)))) / (time.monotonic() - began)
+        return sum(await asyncio.gather(*(client() for _ in range(self.measuring_clients)))) / (time.monotonic() - began)
 
     async def arrive(self, rate, seconds):
         """An open loop: no visitor waits for an earlier one. Returns the visits, which may still run."""
@@ -117,19 +99,82 @@ class Visitors:
             await asyncio.sleep(0.005)
         return visits
 
+
+class Visitors(Load):
+    """Each has a connection to a Redis gateway to itself, and sends one increment."""
+
+    def __init__(self, rig, gateways=None):
+        self.idle = [(one.address, []) for one in gateways or rig.redis]
+        self.numbers = itertools.count()
+
+    async def ask(self, number, request, seconds):
+        """The reply, which has one line; or nothing."""
+        address, idle = self.idle[number % len(self.idle)]
+        line, reply = idle.pop() if idle else None, b""
+
+        async def exchange():
+            nonlocal line
+            line = line or await asyncio.open_connection(*address)
+            line[1].write(request)
+            return await line[0].readline()
+        with contextlib.suppress(OSError, asyncio.TimeoutError):
+            reply = await asyncio.wait_for(exchange(), seconds)
+        if reply:
+            idle.append(line)
+        elif line:
+            line[1].close()
+        return reply
+
+    async def visit(self):
+        number = next(self.numbers)
+        return (await self.ask(number, increment(number, "burst"), CLIENT_SECONDS)).startswith(b":")
+
     def close(self):
         for _, idle in self.idle:
             for _, writer in idle:
                 writer.close()
 
 
+class Callers(Load):
+    """Puts of new keys, each followed by a get, through one DEALER for each node. None is sent again."""
+    measuring_clients = 256  # Fewer would only wait for flushes.
+
+    def __init__(self, rig):
+        self.clients = [connect(node) for node in rig.members]
+        self.sockets = [zmq.asyncio.Socket.from_socket(one.socket) for one in self.clients]
+        self.readers = [asyncio.create_task(self.read(one)) for one in self.sockets]
+        self.numbers, self.waiting = itertools.count(), {}
+
+    async def read(self, source):
+        while True:
+            reply = harness.unpack((await source.recv_multipart())[-1])
+            if not (waiter := self.waiting.pop(reply["id"])).done():
+                waiter.set_result(reply["status"])
+
+    async def visit(self):
+        number = next(self.numbers)
+        request = {"op": "get"} if number % 2 else {"op": "put", "value": b"x"}
+        request.update(id=number, key=b"peak/plain/%d" % (number // 2), timeout=1000 * CLIENT_SECONDS)
+        self.waiting[number] = waiter = asyncio.get_running_loop().create_future()
+        with contextlib.suppress(zmq.Again, asyncio.TimeoutError):
+            await self.sockets[number % len(self.sockets)].send_multipart([b"", harness.pack(request)], zmq.DONTWAIT)
+            return await asyncio.wait_for(waiter, CLIENT_SECONDS) in harness.FINE
+        return False
+
+    def close(self):
+        for reader in self.readers:
+            reader.cancel()
+        for one in self.sockets:  # A shadow closes the client's socket too.
+            one.close()
+
+
 class Burst(SlowDisks):
-    name = "burst"
+    name, load = "burst", Visitors
     judged = False
 
     async def phases(self):
         """The capacity, and the outcomes before the burst, in its second half, and after the time to recover."""
-        with contextlib.closing(Visitors(self.rig.redis)) as visitors:
+        with contextlib.closing(self.load(self.rig)) as visitors:
             capacity = await visitors.capacity()
             light = LIGHT_FACTOR * capacity, LIGHT_SECONDS
             burst = max(BURST_FACTOR * capacity, MIN_BURST_RATE), BURST_SECONDS / 2
@@ -146,12 +191,16 @@ class Burst(SlowDisks):
         self.rig.history.tell(text)
         self.judged = statistics.fmean(before) >= MIN_SERVED  # or the machine is too busy for the light load
         if self.judged and goodput < MIN_GOODPUT * capacity:
-            self.rig.findings.append(Finding("burst-collapses", text))
+            self.rig.findings.append(Finding(self.name + "-collapses", text))
         if self.judged and statistics.fmean(after) < MIN_SERVED * statistics.fmean(before):
-            self.rig.findings.append(Finding("burst-outlasts", text))
+            self.rig.findings.append(Finding(self.name + "-outlasts", text))
 
     def struck(self):
         return self.evidence and self.judged
+
+
+class PlainBurst(Burst):
+    name, load = "plain-burst", Callers
 
 
 class PausedGateway(Fault):
@@ -194,4 +243,4 @@ class PausedGateway(Fault):
             one.process.send_signal(signal.SIGCONT)
 
 
-ALL = (PausedGateway, SlowDisks, Burst)
+ALL = (PausedGateway, SlowDisks, Burst, PlainBurst)

@@ -6,6 +6,7 @@
     locks    the same for the region that conditional writes need, which is cut off, replaced and killed
     swap     machines run on wrong folders, without another fault
     single   a healthy cluster gets one fault, of one node or gateway
+    hot      all racers use one key, while a gateway's connections break, or it is restarted or killed; several times
     peak     all are up, but slow, overloaded or paused
     lull     no fault, until the keys that have expired so far are purged
 
@@ -29,10 +30,12 @@ LASTING = (f.Kill, f.Pause, f.Clock, f.Split, f.OneWay, f.PeerPort, f.GossipPort
 LAGGING = (f.RegionCut, f.OneWay, f.PeerPort, f.GossipPort, f.Resets, f.Slow, f.Frozen, f.Full)
 GRAVE = (f.LostFolder, f.FlippedBits, f.FirstPage, f.Join, f.Leave, f.Remove, f.Replicas)
 SINGLE = (*(fault for fault in PASSING if fault is not f.Split), f.LostFolder, *(f.LostLinks, f.LostReplies, f.Pause) * 3)
+HOT = (*[f.GatewayCut] * 3, f.StopGateway, f.KillGateway)
 FIRST_SEED, SHORT_ROUNDS, SHORT_SECONDS = 792, 5, 60  # these rounds have each fault
 USUAL_SECONDS = {"storm": 9, "inquiry": 25, "lag": 12, "locks": 25, "single": 9}
 FIRST_SWAP, SWAP_PERIOD = 2, 6  # places in a plan; swaps come on top of its seconds
 LULL_SECONDS, LULL_PERIOD = 100, 4  # So does the lull in the middle of every fourth round of this length or more.
+HOT_PERIOD = 8  # A hot episode follows the first, and then each eighth; it is on top too.
 PEAK_PERIOD = 8  # And so do the peaks. They compare rates, so the seeds of the short form have none.
 
 
@@ -95,6 +98,8 @@ def draw(seed, seconds):
         seconds -= USUAL_SECONDS[kind]
     for turn, place in enumerate(() if story.production else range(FIRST_SWAP, len(episodes), SWAP_PERIOD), seed):
         episodes.insert(place, Episode("swap", [wrong_folders.ALL[turn % len(wrong_folders.ALL)]], turn))
+    for place in () if story.upgrade else range(1, len(episodes), HOT_PERIOD + 1):
+        episodes.insert(place, Episode("hot", rng.sample(HOT, len(HOT)), rng.random()))
     if has_lull:
         episodes.insert(len(episodes) // 2, Episode("lull", [], 0))
     return [Episode("peak", [fault], seed) for fault in overload.ALL if has_peaks(seed)] + episodes

@@ -10,6 +10,7 @@ import json
 import os
 import re
 import shutil
+import socket
 import struct
 import subprocess
 import tempfile
@@ -22,6 +23,7 @@ from checker import Finding
 from clients import CALL_MS, node_options
 from cluster import Cluster
 from commands import environment
+from history import EXACT
 from real_redis import listens
 from secure import TokenClient
 
@@ -43,7 +45,7 @@ class Story:
     name: str
     regions: tuple  # of each first member; one more machine waits in the first region
     upgrade: bool = False
-    production: bool = False  # secure nodes, three Redis gateways with default options, and the users of libraries.py
+    production: bool = False  # secure nodes, three Redis gateways with the default time-out, and all users of libraries.py
     alone: bool = False  # one node or gateway at a time has a fault
 
 
@@ -70,10 +72,16 @@ class Gateway:
         self.words = [name.rstrip("123"), "--listen", "%s:%d" % self.address, *options]
         self.log = os.path.join(folder, name + ".log")
         self.process = None
+        self.port = None  # a listening socket that outlives the process, as with a socket unit
 
     def launch(self):
         with open(self.log, "ab") as log:
-            self.process = harness.launch(self.words, log, self.environment, other=self.program)
+            if self.port is None:
+                self.process = harness.launch(self.words, log, self.environment, other=self.program)
+            else:
+                self.process = subprocess.Popen(
+                    ["sh", "-c", 'LISTEN_FDS=1 LISTEN_PID=$$ exec "$@" 3<&0 </dev/null', "sh", self.program, *self.words], stdin=self.port,
+                    stdout=subprocess.DEVNULL, stderr=log, env={**os.environ, **self.environment}, preexec_fn=harness._follow_parent)
 
     def alive(self):
         return self.process is not None and self.process.poll() is None
@@ -102,7 +110,7 @@ class Rig:
         self.cluster = Cluster(len(net.hosts), network=net, start=False, partitions=PARTITIONS, settings=SETTINGS,
                                durability=rng.choice(("batch", "batch", "periodic")))
         stack.callback(self.cluster.close)
-        self.nodes = self.cluster.nodes
+        self.nodes, self.hub = self.cluster.nodes, network.Hub()
         self.first, self.members = self.nodes[:-1], self.nodes[:-1]
         self.replicas = {story.regions[0]: 3}
         first = old if story.upgrade else self.cartwheeld
@@ -113,6 +121,11 @@ class Rig:
         self.gateways = [Gateway(name, options + node_options(self.endpoints(turn)), program, self.folder)
                          for turn, name in enumerate(("redis1", "redis2", "redis3" if story.production else "http"))]
         self.redis = [one for one in self.gateways if one.name != "http"]
+        self.exact = "--exact" in subprocess.check_output([program, "redis", "--help"], text=True)  # not before 0.8.0
+        for gateway in self.redis if self.exact else ():
+            gateway.words += ["--exact", "*%s*" % EXACT]
+        for gateway in self.gateways[1:] if self.exact else ():  # That release also takes a socket.
+            gateway.port = stack.enter_context(socket.create_server(gateway.address, backlog=socket.SOMAXCONN))
         for gateway in self.gateways:
             stack.callback(gateway.kill)
 

@@ -1,14 +1,16 @@
 #!/usr/bin/python3
 """test_one_order.py - the checker of Redis commands, on made-up histories with planted faults."""
+import dataclasses
 import math
 import random
 import types
 import unittest
 
 import libraries
+import one_clock
 import one_order
 import one_redis
-from history import DONE, MERGE, REFUSED, RESEND, UNKNOWN, Command, Mark
+from history import DONE, EXACT, MERGE, REFUSED, RESEND, STOP, UNKNOWN, WRONG_CLOCK, Command, Mark
 
 REDEEM = "MULTI", ("GET",), ("DEL",)
 
@@ -24,6 +26,11 @@ def last(reply, words="GET"):
 
 def names(*commands, marks=()):
     return sorted(one.name for one in one_order.judge(commands, marks).findings)
+
+
+def exact(*commands, marks=()):
+    """Whether the commands pass on an exact key."""
+    return not names(*(dataclasses.replace(one, key="key%s1" % EXACT) for one in commands), marks=marks)
 
 
 class Writes(unittest.TestCase):
@@ -78,6 +85,10 @@ class Outcomes(unittest.TestCase):
 
     def test_an_unknown_write_takes_no_effect_before_it_is_sent(self):
         self.assertEqual(names(sent("INCR", 2, 1), sent("INCR", None, 2, outcome=UNKNOWN)), ["misordered-key"])
+
+    def test_a_gateway_that_stops_answers_what_it_has_begun(self):
+        for gateway, began, broken, fine in ("redis1", 1, True, False), ("redis2", 1, True, True), ("redis1", 2, True, True), ("redis1", 1, False, True):
+            self.assertEqual(not names(sent("SET a", None, 1, outcome=UNKNOWN, broken=broken), last("a"), marks=[Mark(STOP + gateway, began, 3)]), fine)
 
     def test_a_refused_write_takes_no_effect(self):
         self.assertEqual(names(sent("SET a", None, 1, outcome=REFUSED), last("a")), ["misread-key"])
@@ -143,7 +154,90 @@ class Merges(unittest.TestCase):
         self.assertEqual(self.marked(b"unknown_outcomes:1\r\n", None, b"unknown_outcomes:0\r\n"), [])
 
 
+class Exact(unittest.TestCase):
+    def test_nothing_that_excuses_a_default_key_excuses_it(self):
+        for commands, marks in (
+                ((sent("SET a", "OK", 1), sent("SET b", "OK", 2, took=3), sent("GET", "b", 3), sent("GET", "a", 4)), []),
+                ((sent("SET a", "OK", 1, took=2), sent("GETDEL", "a", 2), last("a")), [Mark(RESEND + "redis1", 0)]),
+                ((sent("INCR", 1, 1), sent("INCR", 1, 2)), [Mark(MERGE + "redis1", 0)]),
+                ((sent("SET a", "OK", 1), sent("GET", None, 2)), [Mark(MERGE + "redis1", 2, 3)])):
+            self.assertEqual((names(*commands, marks=marks), exact(*commands, marks=marks)), ([], False))
+
+    def test_an_unknown_write_stays_once_it_is_seen(self):
+        for first, second, fine in ((None, None, True), (None, "a", True), ("a", "a", True), ("a", None, False)):
+            self.assertEqual(exact(sent("SET a", None, 1, outcome=UNKNOWN), sent("GET", first, 2), sent("GET", second, 3)), fine)
+
+    def test_a_wrong_clock_excuses_only_keys_that_expire_and_only_meanwhile(self):
+        for words, began, fine in ("SET a PX 5000", 2, True), ("SET a PX 5000", 3, False), ("SET a", 2, False):
+            self.assertEqual(exact(sent(words, "OK", 1), sent("GET", None, 2), marks=[Mark(WRONG_CLOCK, began, 4)]), fine)
+
+
+class Expiry(unittest.TestCase):
+    LOCK = sent(("SET", "a", "PXAT", 2000), "OK", 1)
+
+    def test_a_key_expires_neither_early_nor_late(self):
+        for write in self.LOCK, sent("SET a PX 1000", "OK", 1):
+            for at, shown in (1.9, ["a"]), (1.995, ["a", None]), (2.1, [None]):
+                self.assertEqual([one for one in ("a", None) if exact(write, sent("GET", one, at))], shown)
+
+    def test_an_expired_key_does_not_return(self):
+        slow = sent("SET a PX 1000", "OK", 1, took=0.5)
+        self.assertTrue(exact(slow, sent("GET", "a", 2.1), sent("GET", None, 2.2)))
+        self.assertFalse(exact(slow, sent("GET", None, 2.1), sent("GET", "a", 2.2)))
+
+    def test_a_renewal_and_a_read_agree_on_the_expiry(self):
+        for renewed, shown, fine in (1, "a", True), (0, None, True), (1, None, False), (0, "a", False):
+            self.assertEqual(exact(self.LOCK, sent("PEXPIRE 9000", renewed, 1.9, took=1), sent("GET", shown, 2.5)), fine)
+
+    def test_the_clock_does_not_run_back_within_an_order(self):
+        ends_early = sent(("SET", "b", "PXAT", 2000), "OK", 1.5, took=3), sent("GET", "b", 1.5, took=3)
+        self.assertTrue(exact(sent("SET a", "OK", 1), *ends_early, sent("GET", "a", 1.8)))
+        self.assertFalse(exact(sent("SET a", "OK", 1), *ends_early, sent("GET", "a", 3)))
+
+    def test_a_lock_that_was_prolonged_is_not_free(self):
+        for prolonged, found in (0, []), (1, ["misordered-key"]):
+            self.assertEqual(names(sent("SET a NX PX 1000", "OK", 1), sent("EVAL prolong a 9000", prolonged, 2), sent("SET b NX", "OK", 3)), found)
+
+    def test_a_script_does_not_tear_an_expiring_key(self):
+        touched = sent("EVAL login a 1000", 1, 1), sent("EVAL touch b 9000", 1, 2)
+        self.assertEqual(names(*touched, sent("HGETALL", (("seen", "b"), ("user", "a")), 3)), [])
+        self.assertEqual(names(*touched, sent("HGETALL", (("seen", "b"),), 3)), ["misread-key"])
+
+    def test_only_the_first_count_of_a_window_sets_its_end(self):
+        counts = sent("EVAL count 1000", 1, 1), sent("EVAL count 1000", 2, 1.9)
+        self.assertEqual(names(*counts, sent("EVAL count 1000", 1, 2.5)), [])
+        self.assertEqual(names(*counts, sent("EVAL count 1000", 3, 2.5)), ["misordered-key"])
+
+    def test_each_write_keeps_sets_or_removes_the_expiry_time(self):
+        for words, reply, end in (("SET 2", "OK", -1), ("SET 2 XX KEEPTTL", "OK", 2000), ("SET 2 NX PX 5000", None, 2000), ("INCR", 2, 2000),
+                                  ("PERSIST", 1, -1), ("DEL", 1, -2), ("GETEX PX 5000", "1", 6500), (("PEXPIREAT", 6500), 1, 6500),
+                                  (("PEXPIREAT", 1200), 1, -2), (("MULTI", ("INCR",), ("PEXPIRE", "5000")), (2, 1), 6500)):
+            before = sent(("SET", "1", "PXAT", 2000), "OK", 1), sent(words, reply, 1.5)
+            self.assertEqual([one for one in (-2, -1, 1200, 2000, 2001, 6500) if exact(*before, sent("PEXPIRETIME", one, 1.6))], [end], words)
+
+    def test_an_expiry_time_that_was_told_holds(self):
+        told = sent("SET a PX 1000", "OK", 1, took=0.5), sent(("MULTI", ("GET",), ("PEXPIRETIME",)), ("a", 2200), 1.6)
+        self.assertTrue(exact(*told, sent("PEXPIRETIME", 2200, 1.7), sent("GET", "a", 2.1), sent("GET", None, 2.3)))
+        for wrong in sent("PEXPIRETIME", 2201, 1.7), sent("GET", None, 2.1), sent("GET", "a", 2.3):
+            self.assertFalse(exact(*told, wrong))
+
+
 class RandomHistories(unittest.TestCase):
+    def test_one_redis_with_a_clock_passes_and_one_with_a_late_clock_fails(self):
+        def passes(rng, late):
+            commands, value, end = [], None, math.inf
+            for user in range(4):
+                for at in range(1, 12):
+                    words = rng.choice(("SET %d00 NX PX 900" % user, "PEXPIRE 900", "INCR", "GET"))
+                    commands.append(sent(words, None, at + user / 4, rng.random()))
+            for moment, one in sorted((rng.uniform(one.began, one.ended), one) for one in commands):
+                value, end = (value, end) if moment - late < end else (None, math.inf)
+                value, one.reply = one_redis.apply(value, one.words)
+                end = moment + 0.9 if one_clock.has_expiry(one.words) and one.reply else end
+            return exact(*commands)
+        self.assertEqual([seed for seed in range(30) if not passes(random.Random(seed), 0)], [])
+        self.assertGreater(sum(not passes(random.Random(seed), 2) for seed in range(30)), 10)
+
     def draw(self, rng):
         """Five users of one Redis. Each command takes effect at a random point of its time."""
         commands, state = [], None

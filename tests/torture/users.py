@@ -41,6 +41,7 @@ class Shop:
         self.numbers = itertools.count()
         self.places = collections.Counter()
         self.held = {"session": [], "cart": [], "ranking": []}  # acknowledged writes that nobody has removed
+        self.hot = ""  # while it has a name, all racers of libraries.py use one key, without their beat
         self.findings = []
         self.stopping = threading.Event()
 

@@ -161,6 +161,14 @@ class Host:
         self.keeper = None
 
 
+class Hub:
+    """The namespace of the test process, with the filters of a Host."""
+    filter, unfilter, enter = Host.filter, Host.unfilter, None
+
+    def __init__(self):
+        self.filters = itertools.count()
+
+
 class Network:
     """`number` hosts that reach each other and the test process."""
 
