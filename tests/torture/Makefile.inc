@@ -14,10 +14,12 @@ EXTRA_DIST += \
 	%D%/one_order.py \
 	%D%/one_redis.py \
 	%D%/one_round.py \
+	%D%/outages.py \
 	%D%/overload.py \
 	%D%/plan.py \
 	%D%/rig.py \
 	%D%/run \
+	%D%/sale.py \
 	%D%/short_lived.py \
 	%D%/users.py \
 	%D%/wrong_folders.py

@@ -23,6 +23,7 @@ class Fault:
     name = ""
     node = None
     evidence = False
+    outage = True  # By itself, it may take a key's majority from a gateway.
 
     def __init__(self, rig, rng):
         self.rig, self.rng = rig, rng
@@ -61,7 +62,7 @@ class Fault:
 # ---- processes ----
 
 class Kill(Fault):
-    name, number = "kill", signal.SIGKILL
+    name, number, outage = "kill", signal.SIGKILL, False
 
     def begin(self):
         name = self.take()
@@ -111,7 +112,7 @@ class Pause(Fault):
 
 
 class Clock(Fault):
-    name = "clock"
+    name, outage = "clock", False
 
     def set(self, seconds):
         with open(self.node.clock, "r+b") as file:

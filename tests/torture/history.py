@@ -21,6 +21,7 @@ DONE, REFUSED, UNKNOWN = "done", "refused", "unknown"
 BREAK = "connections break"
 FAST_CLOCK = "a clock is ahead by more than the keys live"
 WRONG_CLOCK = "a clock is wrong"
+OUTAGE = "a gateway may lack a majority of some key's owners"
 FIRST_PAGE = "the first page of a file is damaged"
 # With a gateway's name behind them, these mark the times in which that count of its INFO may have risen.
 MERGE, RESEND = "merged_commands:", "resent_writes:"

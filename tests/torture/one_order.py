@@ -8,8 +8,8 @@
 - A plain SET may take effect twice before its reply, if its gateway counted a resend while it ran.
 - No EXEC succeeds if a write was made between its WATCH and itself.
 
-A command without a condition is excused if its gateway counted a merge while it ran.
-Such a read is not judged. Such a write ends what is judged of its key. The same holds for each command that
+A command without a condition is excused if its gateway counted a merge while it ran, and outages.py has marked that
+time. Such a read is not judged. Such a write ends what is judged of its key. The same holds for each command that
 meets a wrong clock, if its key has an expiry time within the round.
 
 An exact key has only that last excuse. All its reads are in the order, and no SET takes effect twice.
@@ -24,7 +24,7 @@ import math
 import one_clock
 import one_redis
 from checker import Finding
-from history import DONE, MERGE, REFUSED, RESEND, STOP, UNKNOWN, WRONG_CLOCK
+from history import DONE, MERGE, OUTAGE, REFUSED, RESEND, STOP, UNKNOWN, WRONG_CLOCK
 
 Verdict = collections.namedtuple("Verdict", "findings checked excused")
 SHOWN = 16  # commands in the text of a finding
@@ -150,7 +150,8 @@ def judge(commands, marks):
     """Judges all commands of one key. The verdict counts those that were not refused."""
     sent = [one for one in commands if one.outcome != REFUSED and not (one.broken and _meets(one, STOP + one.gateway, marks))]
     expires = any(one_clock.has_expiry(one.words) for one in sent)
-    excused = [one for one in sent if _was_counted(one, MERGE, marks) or (expires and _meets(one, WRONG_CLOCK, marks))]
+    excused = [one for one in sent if (_was_counted(one, MERGE, marks) and _meets(one, OUTAGE, marks))
+               or (expires and _meets(one, WRONG_CLOCK, marks))]
     cut = min((one.began for one in excused if one_redis.may_write(one.words)), default=math.inf)
     checked = [one for one in sent if one.ended <= cut and one not in excused]
     judged = [one if one.outcome == DONE else _in_doubt(one) for one in checked]

@@ -14,7 +14,7 @@ import one_order
 import plan
 from backup import Backup
 from claims import Claims, read_all
-from history import DONE, History, MERGE, Mark, READ, RESEND, WRONG_CLOCK
+from history import DONE, History, MERGE, Mark, OUTAGE, READ, RESEND, WRONG_CLOCK
 from libraries import Libraries
 from rig import Rig, Stuck
 from short_lived import ShortLived
@@ -46,6 +46,8 @@ class Round:
         self.late = 0  # No episode begins after this time.
 
     def begin(self, fault):
+        if fault.outage:
+            self.rig.outages.begin()
         with self.crowd.rushing(fault.rng):
             self.history.tell("%s: %s" % (fault.name, fault.begin()))
         self.begun.append(fault)
@@ -59,6 +61,7 @@ class Round:
     def storm(self, faults, rng):
         for fault in faults:
             fault.prepare()
+        self.rig.outages.begin()
         for fault in faults:
             self.begin(fault)
             self.rig.go_on(rng.uniform(0.05, 0.8))
@@ -168,6 +171,8 @@ class Round:
         if plan.has_peaks(self.seed):
             self.rig.allow_slow_reads()
         self.rig.start()
+        if self.rig.story.sells:
+            self.rig.outages.watch()
         shop = Shop(self.history)
         if self.rig.story.production or self.rig.exact:
             self.libraries = Libraries(self.stack, shop, self.rig, self.seed)
@@ -189,6 +194,7 @@ class Round:
         self.history.tell("-- the users stop")
         self.backup.stop_writes()
         self.crowd.stop()
+        self.rig.outages.close()
         self.rig.wait_healthy()
         self.rig.wait_equal()
         self.rig.wait_healthy()
@@ -267,7 +273,7 @@ class Round:
             if one.key and told[one.name] <= EVIDENCE_KEYS:
                 findings += ["    " + line for line in self.history.lines(self.history.of(one.key))]
         commands = [one for key in self.history.command_keys() for one in self.history.of(key)]
-        rises = [mark for mark in self.history.marks if mark.what.startswith((MERGE, RESEND))]
+        rises = [mark for mark in self.history.marks if mark.what.startswith((MERGE, RESEND, OUTAGE))]
         for name, lines in (("findings", findings), ("events", self.history.events),
                             ("commands", self.history.lines(commands + rises)),
                             ("history", self.history.lines(self.history.all()))):

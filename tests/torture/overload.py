@@ -44,7 +44,7 @@ def increment(number, field):
 
 
 class SlowDisks(Fault):
-    name, flush_ms = "slow-disks", 20
+    name, flush_ms, outage = "slow-disks", 20, False
 
     def begin(self):
         order = "fsync fdatasync slow %d\n" % self.flush_ms

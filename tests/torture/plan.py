@@ -7,7 +7,7 @@
     swap     machines run on wrong folders, without another fault
     single   a healthy cluster gets one fault, of one node or gateway
     hot      all racers use one key, while a gateway's connections break, or it is restarted or killed; several times
-    peak     all are up, but slow, overloaded or paused
+    peak     all are up, but slow, overloaded or paused; or a flash sale
     lull     no fault, until the keys that have expired so far are purged
 
 Faults come from shuffled decks, so that a round repeats none before it has had all. The plan does
@@ -20,6 +20,7 @@ import random
 
 import faults as f
 import overload
+import sale
 import wrong_folders
 from rig import STORIES
 
@@ -100,6 +101,8 @@ def draw(seed, seconds):
         episodes.insert(place, Episode("swap", [wrong_folders.ALL[turn % len(wrong_folders.ALL)]], turn))
     for place in () if story.upgrade else range(1, len(episodes), HOT_PERIOD + 1):
         episodes.insert(place, Episode("hot", rng.sample(HOT, len(HOT)), rng.random()))
+    if story.sells:  # A second region has its replicas after the first episode.
+        episodes.insert(int(regions), Episode("peak", [sale.Sale], seed))
     if has_lull:
         episodes.insert(len(episodes) // 2, Episode("lull", [], 0))
     return [Episode("peak", [fault], seed) for fault in overload.ALL if has_peaks(seed)] + episodes

@@ -24,6 +24,7 @@ from clients import CALL_MS, node_options
 from cluster import Cluster
 from commands import environment
 from history import EXACT
+from outages import Outages
 from real_redis import listens
 from secure import TokenClient
 
@@ -47,6 +48,11 @@ class Story:
     upgrade: bool = False
     production: bool = False  # secure nodes, three Redis gateways with the default time-out, and all users of libraries.py
     alone: bool = False  # one node or gateway at a time has a fault
+
+    @property
+    def sells(self):
+        """Whether its rounds have a flash sale."""
+        return self.production or len(set(self.regions)) > 1
 
 
 PRODUCTION = Story("production", ("default",) * 5, production=True, alone=True)
@@ -112,6 +118,7 @@ class Rig:
         stack.callback(self.cluster.close)
         self.nodes, self.hub = self.cluster.nodes, network.Hub()
         self.first, self.members = self.nodes[:-1], self.nodes[:-1]
+        self.outages = stack.enter_context(contextlib.closing(Outages(history, lambda: self.members)))
         self.replicas = {story.regions[0]: 3}
         first = old if story.upgrade else self.cartwheeld
         for node, region in zip(self.nodes, (*story.regions, story.regions[0])):
@@ -282,6 +289,7 @@ class Rig:
         """Until each member has called all members healthy. On a busy machine writes keep leaving hints, so the
         users rest if it takes long."""
         left, everybody = list(self.members), " %d of %d " % (len(self.members), len(self.members))
+        since = self.history.now()
 
         def healthy():
             while left and re.match("healthy.*" + everybody, self.status(left[0])):
@@ -290,6 +298,7 @@ class Rig:
         if not self.until(healthy, BUSY_SECONDS):
             with self.resting():
                 self.need(healthy, "never-healthy", lambda: "%s says: %s" % (left[0].name, self.status(left[0])))
+        self.outages.end(since)
 
     def wait_equal(self):
         """Waits until `inspect`, which repairs nothing, has shown equal replicas of each key."""

@@ -10,7 +10,8 @@ import libraries
 import one_clock
 import one_order
 import one_redis
-from history import DONE, EXACT, MERGE, REFUSED, RESEND, STOP, UNKNOWN, WRONG_CLOCK, Command, Mark
+import sale
+from history import DONE, EXACT, MERGE, OUTAGE, REFUSED, RESEND, STOP, UNKNOWN, WRONG_CLOCK, Command, Mark
 
 REDEEM = "MULTI", ("GET",), ("DEL",)
 
@@ -24,8 +25,8 @@ def last(reply, words="GET"):
     return sent(words, reply, 100, last=True)
 
 
-def names(*commands, marks=()):
-    return sorted(one.name for one in one_order.judge(commands, marks).findings)
+def names(*commands, marks=(), outage=Mark(OUTAGE, 0)):
+    return sorted(one.name for one in one_order.judge(commands, [*marks, outage]).findings)
 
 
 def exact(*commands, marks=()):
@@ -120,8 +121,12 @@ class Merges(unittest.TestCase):
         for gateway, began, fine in (("redis2", 2, True), ("redis1", 2, False), ("redis2", 1, False), ("redis2", 3, False)):
             self.assertEqual(not names(*self.TWICE, marks=[Mark(MERGE + gateway, began, began + 0.1)]), fine)
 
+    def test_a_merge_outside_an_outage_excuses_nothing(self):
+        for outage in Mark(OUTAGE, 0, 1.5), Mark(OUTAGE, 3):
+            self.assertEqual(names(*self.TWICE, marks=[Mark(MERGE + "redis2", 0)], outage=outage), ["misordered-key"])
+
     def test_what_came_before_a_merge_is_judged_and_the_rest_is_counted(self):
-        verdict = one_order.judge([*self.TWICE, sent("INCR", 3, 5)], [Mark(MERGE + "redis1", 5, 6)])
+        verdict = one_order.judge([*self.TWICE, sent("INCR", 3, 5)], [Mark(MERGE + "redis1", 5, 6), Mark(OUTAGE, 0)])
         self.assertEqual((len(verdict.findings), verdict.checked, verdict.excused), (1, 2, 2))
 
     def test_a_write_that_was_open_at_a_merge_explains_earlier_replies(self):
@@ -220,6 +225,29 @@ class Expiry(unittest.TestCase):
         self.assertTrue(exact(*told, sent("PEXPIRETIME", 2200, 1.7), sent("GET", "a", 2.1), sent("GET", None, 2.3)))
         for wrong in sent("PEXPIRETIME", 2201, 1.7), sent("GET", None, 2.1), sent("GET", "a", 2.3):
             self.assertFalse(exact(*told, wrong))
+
+
+class Sales(unittest.TestCase):
+    def found(self, *replies, step=0, until=math.inf):
+        """Of a stock of two. A text is the outcome of a buyer who got no number."""
+        buys = [sent("DECR", one, 1 + step * place, outcome=one if isinstance(one, str) else DONE) for place, one in enumerate(replies)]
+        return [one.name for one in sale.judge(buys, 2, until)]
+
+    def test_each_buyer_gets_another_number(self):
+        self.assertEqual(self.found(0, -1, 1), [])
+        self.assertEqual(self.found(1, 0, 0), ["oversold", "misordered-stock"])
+        self.assertEqual(self.found(1, 0, -1, -1), ["misordered-stock"])
+
+    def test_numbers_fall_with_time(self):
+        self.assertEqual(self.found(UNKNOWN, 0, 1, step=1), ["misordered-stock"])
+
+    def test_only_an_unknown_outcome_explains_a_gap(self):
+        self.assertEqual(self.found(1, UNKNOWN, -1, step=1), [])
+        self.assertEqual(self.found(1, REFUSED, -1, step=1), ["misordered-stock"])
+
+    def test_only_the_replies_after_an_outage_began_are_excused(self):
+        self.assertEqual(self.found(1, 0, 0, step=1, until=2.5), [])
+        self.assertEqual(self.found(1, 1, 0, step=1, until=2.5), ["misordered-stock"])
 
 
 class RandomHistories(unittest.TestCase):
