@@ -190,6 +190,13 @@ groups:
         annotations:
           summary: "The Redis gateway at {{ $labels.instance }} has refused commands, because the cluster is overloaded"
 
+      - alert: CartwheelRedisRefuses
+        expr: increase(cartwheel_redis_refused_total[1h]) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The Redis gateway at {{ $labels.instance }} has refused a command, and a library may hide that; its log says which and why"
+
       - alert: CartwheelKeyNearLimit
         expr: increase(cartwheel_near_limit_writes_total[1h]) > 0
         for: 1m

@@ -7,6 +7,7 @@
 
 #include "client/clock.h"
 #include "messages/memory.h"
+#include "refusal.h"
 
 #define SMALL_BYTES 4096u       /* a reply for which there is always room, such as an error */
 #define TIGHT_BYTES 65536u      /* in place of LIMIT_REDIS_UNREAD_BYTES, while memory is short */
@@ -241,6 +242,8 @@ void job_note_refusal (job_t *self)
 {
     const action_t *action = &self->action;
     service_t *service = self->caller->service;
+    if (action->count > 0 && refusal_is_probe (action))
+        return;
     bytes_t name = action->count > 0 ? action->words[0] : bytes_text ("exec");
     bytes_t line = bytes_view (action->reply.buffer.data + 1,
                                MIN (action->reply.buffer.size - 3, LIMIT_SENTENCE_BYTES));

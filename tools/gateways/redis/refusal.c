@@ -44,21 +44,41 @@ static const struct {
      NOT_SERVED},
 };
 
-/*  Returns NULL if Redis has no such command, or if clients or redis_exporter probe for it. */
-static const char *s_reason (bytes_t word)
+/*  Returns true if the word, in lower case, matches one of the patterns between blanks. */
+static bool s_is_among (bytes_t word, const char *patterns)
 {
     uint8_t name[NAME_BYTES];
     size_t size = MIN (word.size, sizeof name);
     for (size_t i = 0; i < size; i++)
         name[i] = (uint8_t) tolower (word.data[i]);
+    for (const char *at = patterns; *at; at += *at == ' ') {
+        bytes_t pattern = bytes_view (at, strcspn (at, " "));
+        if (pattern_matches (pattern, bytes_view (name, size)))
+            return true;
+        at += pattern.size;
+    }
+    return false;
+}
+
+/*  Returns NULL if Redis has no such command, or if clients or redis_exporter probe for it. */
+static const char *s_reason (bytes_t word)
+{
     for (size_t row = 0; row < sizeof s_reasons / sizeof *s_reasons; row++)
-        for (const char *at = s_reasons[row].patterns; *at; at += *at == ' ') {
-            bytes_t pattern = bytes_view (at, strcspn (at, " "));
-            if (pattern_matches (pattern, bytes_view (name, size)))
-                return s_reasons[row].reason;
-            at += pattern.size;
-        }
+        if (s_is_among (word, s_reasons[row].patterns))
+            return s_reasons[row].reason;
     return NULL;
+}
+
+bool refusal_is_probe (const action_t *action)
+{
+    bytes_t name = action->words[0],
+            second = action->count > 1 ? action->words[1] : bytes_text ("");
+    /* Libraries keep adding probes to CLIENT, so the list has what an application relies on. */
+    if (resp_is (name, "client"))
+        return !s_is_among (second, "caching kill pause reply setname tracking unblock unpause");
+    if (resp_is (name, "subscribe")) /* StackExchange.Redis listens for a new master. */
+        return action->count == 2 && resp_is (second, "__booksleeve_masterchanged");
+    return s_is_among (name, "cluster command latency module readonly readwrite role sentinel");
 }
 
 bool refusal_explain (action_t *action, bool subcommand)
@@ -71,8 +91,7 @@ bool refusal_explain (action_t *action, bool subcommand)
         resp_error (&action->reply,
                     "ERR unknown %s '%.*s', not supported by Cartwheel: " NOT_SERVED, kind,
                     RESP_QUOTE (action->words[subcommand]));
-    return reason != NULL || resp_is (action->words[0], "latency") ||
-           resp_is (action->words[0], "slowlog");
+    return reason != NULL;
 }
 
 static bool s_matches (const options_t *options, const char *option, const bytes_t *key)

@@ -7,9 +7,11 @@
 
 /*  Replies to an unsupported command, with the reason and an alternative. Returns false if the
  *  caller must call job_note_refusal, because the reply is `ERR unknown ...`, which job_finish does
- *  not count. LATENCY and SLOWLOG are never counted, as redis_exporter sends them in each
- *  scrape. */
+ *  not count. */
 bool refusal_explain (action_t *action, bool subcommand);
+/*  Returns true for what libraries try when they connect, and redis_exporter in each scrape. They
+ *  expect an error, so such a refusal is not counted, and raises no alert. */
+bool refusal_is_probe (const action_t *action);
 /*  Whether the options allow the command. If not, it has its error. */
 bool refusal_check (const options_t *options, action_t *action);
 /*  Whether each key of the command matches a --relaxed. For a listing, that has to be `*`. */

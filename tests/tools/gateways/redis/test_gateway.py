@@ -103,6 +103,17 @@ class Refusals(Base):
             self.assertIn(b'\ncartwheel_redis_refused_commands_total{command="lpush"} 2\n', page.read())
         self.assertEqual(re.findall("refused (lpush|hset): NOPERM", self.gateway.stop()), ["lpush", "hset", "hset"])
 
+    def test_probes_are_not_counted(self):
+        self.serve()
+        for probe in ("CLIENT MAINT_NOTIFICATIONS on", "client capa redirect", "CLUSTER SLOTS", "LATENCY LATEST", "MODULE LIST",
+                      "COMMAND GETKEYS get k", "SUBSCRIBE __Booksleeve_MasterChanged"):
+            self.fails("not supported", probe)
+        self.assertEqual(self.gateway.figure("refused_commands"), 0)
+        for command in "CLIENT TRACKING on", "SUBSCRIBE news", "NOSUCH", ["SADD", "tag", *range(10001)]:
+            self.fails("not supported|10000", command)
+        self.assertEqual(self.gateway.figure("refused_commands"), 4)
+        self.assertRegex(self.gateway.stop(), "refused sadd: .*cartwheel hotkeys")
+
     def test_no_node(self):
         self.wire = RedisGateway(self, [absent_node()], "--timeout", "100").connect()
         for commands in (["PING"], ["GET a"], ["INCR a"], ["MSET a 1 b 2"], ["SCAN 0"], ["MULTI", "SET a 1", "EXEC"]):
@@ -344,7 +355,8 @@ class Connections(Base):
             section = file.read().split("## The Redis gateway")[1].split("\n## ")[0]
         self.assertEqual([name for name in figures if "`%s`" % name not in section], [])
         with open(os.path.join(SOURCE, "config/prometheus/rules.yml"), encoding="utf-8") as file:
-            self.assertEqual(set(re.findall(r"cartwheel_redis_(\w+)", file.read())) & set(figures), {"merged_commands_total", "overloaded_total"})
+            self.assertEqual(set(re.findall(r"cartwheel_redis_(\w+)", file.read())) & set(figures),
+                             {"merged_commands_total", "overloaded_total", "refused_total"})
 
     def test_a_gateway_that_has_stood_still_drops_the_writes_of_clients_that_have_gone(self):
         stays = self.serve("--timeout", "1500")

@@ -268,6 +268,22 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: 'cartwheel_redis_refused_total{instance="shop1"}'
+        values: 0x10 1x80
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: CartwheelRedisRefuses
+      - eval_time: 60m
+        alertname: CartwheelRedisRefuses
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: shop1}
+            exp_annotations:
+              summary: "The Redis gateway at shop1 has refused a command, and a library may hide that; its log says which and why"
+      - eval_time: 80m
+        alertname: CartwheelRedisRefuses
+
+  - interval: 1m
+    input_series:
       - series: 'cartwheel_near_limit_writes_total{node="node1"}'
         values: 0x10 1x10
     alert_rule_test:

@@ -146,10 +146,10 @@ bool action_check_names (action_t *self, const key_copy_t *key, key_type_t type,
                                LIMIT_FIELD_BYTES, name.size);
         else if (!key_copy_find (key, name) && *bytes_map_add (&fresh, name, i) == i &&
                  ++count > LIMIT_FIELDS_COUNT)
-            fits =
-                resp_error (&self->reply,
-                            RESP_REFUSED "a key has at most %u fields or members; use several keys",
-                            LIMIT_FIELDS_COUNT);
+            fits = resp_error (&self->reply,
+                               RESP_REFUSED "a key has at most %u fields or members; use several "
+                                            "keys; `cartwheel hotkeys` shows the largest",
+                               LIMIT_FIELDS_COUNT);
     }
     bytes_map_clear (&fresh);
     return fits;
