@@ -28,6 +28,7 @@
 #include "catalogue_helpers.h"
 #include "catalogue_probe.h"
 #include "catalogue_request.h"
+#include "catalogue_scripts.h"
 #include "catalogue_slots.h"
 #include "catalogue_users.h"
 #include "catalogue_versions.h"
@@ -489,6 +490,7 @@
     RECORD (compact_reply, MAP)       \
     RECORD (scrub_reply, MAP)         \
     RECORD (turn_reply, MAP)          \
+    RECORD (script_reply, MAP)        \
     RECORD (token_status, MAP) \
     RECORD (user_status, MAP) \
     RECORD (user_reply, MAP) \
@@ -551,6 +553,8 @@
     MESSAGE (secret_finished, ARRAY)       \
     MESSAGE (token_uses, ARRAY)            \
     MESSAGE (turn, ARRAY)                  \
+    MESSAGE (shelve, ARRAY)                \
+    MESSAGE (shelve_reply, ARRAY)          \
     MESSAGE (list_tombstones, ARRAY)       \
     MESSAGE (list_tombstones_reply, ARRAY) \
     MESSAGE (store_stats, ARRAY)           \
@@ -590,6 +594,6 @@
     MESSAGE (path_report, ARRAY) \
     MESSAGE (no_cluster, ARRAY)
 
-#define MESSAGE_TRAVELS_LAST MESSAGE_turn /* the last of those that travel between nodes */
+#define MESSAGE_TRAVELS_LAST MESSAGE_shelve_reply /* the last of those that travel between nodes */
 
 #endif

@@ -206,6 +206,10 @@
 #define LIMIT_REDIS_FLOORS_COUNT 64u         /* writes of a connection whose contexts are kept */
 #define LIMIT_REDIS_FLOORS_BYTES (32u << 20) /* of all such keys and contexts */
 #define LIMIT_REDIS_THREADS_COUNT 4u         /* for pages of listings */
+#define LIMIT_SCRIPT_BYTES (1u << 20)        /* of one Lua source */
+#define LIMIT_SCRIPT_DIGEST_BYTES 20u        /* SHA-1 */
+#define LIMIT_SCRIPTS_COUNT 1024u            /* that one gateway or node keeps, ... */
+#define LIMIT_SCRIPTS_BYTES (16u << 20)      /* ... and their size */
 
 /* Disk. */
 /* Writes are refused below this, plus the needs of a checkpoint (store/reserve.h). */

@@ -28,6 +28,7 @@ const op_fields_t op_table[OP_COUNT] = {
     [OP_CHANGES] = {0, BIT (cursor) | BIT (prefix)},
     [OP_USER] = {0, BIT (prefixes) | BIT (object)},
     [OP_TURN] = {BIT (key) | BIT (holder) | BIT (step), BIT (quorum)},
+    [OP_SCRIPT] = {0, BIT (value)},
 };
 
 const op_fields_t op_table_admin[OP_COUNT] = {
@@ -46,6 +47,7 @@ const op_fields_t op_table_admin[OP_COUNT] = {
     [OP_CHANGES] = {0, FOLLOWER},
     [OP_USER] = {ADMIN (action), ADMIN (name) | ADMIN (role) | ADMIN (public_key)},
     [OP_SECRET] = {ADMIN (action), 0},
+    [OP_SCRIPT] = {ADMIN (action), ADMIN (name)},
 };
 
 #define OP(upper, lower) #lower,

@@ -39,7 +39,8 @@
     OP (CHANGES, changes) \
     OP (USER, user) \
     OP (SECRET, secret) \
-    OP (TURN, turn)
+    OP (TURN, turn) \
+    OP (SCRIPT, script)
 
 #define OP(upper, lower) OP_##upper,
 typedef enum { OPS (OP) OP_COUNT } op_t;

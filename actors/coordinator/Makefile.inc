@@ -55,6 +55,7 @@ libcore_a_SOURCES += \
 	%D%/restore.c %D%/restore.h \
 	%D%/ring_survey.c %D%/ring_survey.h \
 	%D%/ring_updates.c %D%/ring_updates.h \
+	%D%/script_op.c %D%/script_op.h \
 	%D%/selection.c %D%/selection.h \
 	%D%/sparing.c %D%/sparing.h \
 	%D%/stalls.c %D%/stalls.h \

@@ -33,6 +33,7 @@
 #include "request_limits.h"
 #include "restore.h"
 #include "ring_updates.h"
+#include "script_op.h"
 #include "stalls.h"
 #include "turns.h"
 #include "waiting.h"
@@ -281,6 +282,8 @@ static void s_answered (coordinator_t *self, uint64_t id, const event_t *event, 
         over = inspect_reply (self, operation, message, now_us, effects);
     else if (message->type == MESSAGE_scan_reply && operation->op == OP_KEYS)
         over = keys_reply (self, operation, message, now_us, effects);
+    else if (message->type == MESSAGE_shelve_reply && operation->op == OP_SCRIPT)
+        over = script_op_reply (self, operation, &message->shelve_reply, effects);
     else if (message->type == MESSAGE_store_stats_reply &&
              (operation->op == OP_STATUS || operation->op == OP_STATS))
         over = report_reply (self, operation, now_us, effects);
@@ -382,6 +385,7 @@ static void s_message (coordinator_t *self, const event_t *event, effects_t *eff
         break;
     case MESSAGE_admin_reply:     s_answered (self, message->admin_reply.request, event, effects); break;
     case MESSAGE_delegated_reply:    s_answered (self, message->delegated_reply.request, event, effects); break;
+    case MESSAGE_shelve_reply:    s_answered (self, message->shelve_reply.request, event, effects); break;
     case MESSAGE_bypass:          s_bypassed (self, event, effects); break;
     case MESSAGE_forwarded:       s_forwarded (self, message, effects); break;
     case MESSAGE_turn:            if (message->from.node == 0) turns_take (self, &message->turn, effects); break;
@@ -415,6 +419,7 @@ static bool s_tick_one (coordinator_t *self, operation_t *operation, uint64_t no
     case OP_TURN: return turns_advance (self, operation, effects);
     case OP_KEYS: return keys_tick (self, operation, now_us, effects);
     case OP_INSPECT: return inspect_tick (self, operation, now_us, effects);
+    case OP_SCRIPT: return script_op_tick (self, operation, effects);
     case OP_JOIN: case OP_LEAVE: case OP_REMOVE: case OP_REPLICAS:
     case OP_USER: case OP_SECRET:
         return delegate_change_tick (self, operation, now_us, effects);

@@ -114,6 +114,15 @@ typedef struct {
     uint32_t limit;
 } keys_part_t;
 
+/*  The part that only `script` has. */
+typedef struct {
+    script_action_t action;
+    uint8_t digest[LIMIT_SCRIPT_DIGEST_BYTES];
+    bool spread;               /* The other members were asked. */
+    uint32_t awaited, answers; /* of members */
+    uint64_t until_us;         /* Later answers are not awaited. */
+} script_part_t;
+
 /*  The part that all writes have. */
 typedef struct {
     bytes_t value;
@@ -187,7 +196,7 @@ typedef struct operation {
 
     /* The request. */
     bool explain;
-    user_row_t *user; /* the client's token, if the reply must leave out keys; else NULL */
+    user_row_t *user; /* the client's token, if permission_attach has kept it; else NULL */
     bytes_t client;   /* the reply's address; empty: an internal operation */
     bytes_t reply_id; /* RAW: the request's id, or empty */
     bytes_t request;  /* The frame is kept if it is decoded again after a wait (waiting.h). */
@@ -230,6 +239,7 @@ typedef struct operation {
         get_part_t get;
         keys_part_t keys;
         turn_part_t turn;
+        script_part_t script;
         struct {
             write_part_t write;
             add_part_t add;

@@ -86,7 +86,7 @@ operation_t *operation_input_read (coordinator_t *self, op_t asked, const reques
     operation->deadline_us = event->now_us + timeout_ms * (uint64_t) 1000;
     operation->due_us = operation->deadline_us;
     operation->until_ms = HAS (request, request, until) ? request->until : 0;
-    if (op == OP_PLAN || op_reconfigures (op) || HAS (request, request, only))
+    if (op == OP_PLAN || op == OP_SCRIPT || op_reconfigures (op) || HAS (request, request, only))
         operation->request = bytes_share (event->frame);
     if (HAS (request, request, key)) {
         operation->key = operation_keep (operation, request->key);

@@ -21,7 +21,7 @@ static const permission_rule_t s_rules[OP_COUNT] = {
     [OP_JOIN] = RULE_OPERATE,     [OP_LEAVE] = RULE_OPERATE,      [OP_REMOVE] = RULE_OPERATE,
     [OP_REPLICAS] = RULE_OPERATE, [OP_BACKGROUND] = RULE_OPERATE, [OP_BACKUP] = RULE_OPERATE,
     [OP_COMPACT] = RULE_OPERATE,  [OP_SCRUB] = RULE_OPERATE,      [OP_USER] = RULE_OPERATE,
-    [OP_SECRET] = RULE_OPERATE,   [OP_TURN] = RULE_WRITE,
+    [OP_SECRET] = RULE_OPERATE,   [OP_TURN] = RULE_WRITE,         [OP_SCRIPT] = RULE_LIST,
 };
 
 permission_rule_t permission_rule (op_t op)
@@ -183,7 +183,8 @@ void permission_attach (operation_t *operation, const user_row_t *user)
     permission_rule_t rule = s_rules[operation->asked];
     if (rule != RULE_LIST && rule != RULE_MONITOR && operation->asked != OP_PING)
         return;
-    if (user == NULL || (user->role != USER_MONITOR && user->prefixes.count == 0))
+    if (user == NULL ||
+        (user->role != USER_MONITOR && user->prefixes.count == 0 && operation->asked != OP_SCRIPT))
         return;
     operation->user = memory_new (1, sizeof *user);
     codec_copy (&user_row_schema, user, operation->user);

@@ -19,7 +19,7 @@ typedef enum {
     RULE_ANYONE,
     RULE_READ,  /* tokens whose prefixes cover the request's key */
     RULE_WRITE, /* likewise, unless they are read-only */
-    RULE_LIST,  /* tokens with access to any keys; the op must call permission_shows */
+    RULE_LIST,  /* tokens with access to any keys; a reply with keys must call permission_shows */
     RULE_MONITOR
 } permission_rule_t;
 
@@ -37,7 +37,8 @@ bool permission_given (coordinator_t *self, op_t op, const request_t *request, c
 /*  Adds how clients are admitted, and the stage of a change of the secret, to a `status` reply. */
 void permission_report (const coordinator_t *self, status_reply_t *status);
 
-/*  Copies `user` into the operation, if the reply depends on the keys that the token may see. */
+/*  Copies `user` into the operation, if the reply depends on the keys that the token may see. A
+ *  `script` always gets it. */
 void permission_attach (operation_t *operation, const user_row_t *user);
 /*  Returns true if the operation's reply may name this key. */
 bool permission_shows (const operation_t *operation, bytes_t key);

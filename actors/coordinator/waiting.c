@@ -14,6 +14,7 @@
 #include "put.h"
 #include "reply.h"
 #include "report.h"
+#include "script_op.h"
 #include "turns.h"
 #include "warmup.h"
 
@@ -49,10 +50,12 @@ static bool s_begin_with_request (coordinator_t *self, operation_t *operation, u
     request_decode (operation->request, &request, why, sizeof why); /* it was checked before */
     if (operation->op == OP_PLAN)
         report_plan (self, operation, &request, effects);
+    else if (operation->op == OP_SCRIPT)
+        script_op_begin (self, operation, &request, effects);
     else
         delegate_change (operation, &request, now_us, effects);
     request_clear (&request);
-    return operation->op == OP_PLAN;
+    return operation->answered;
 }
 
 static bool s_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,

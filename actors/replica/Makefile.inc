@@ -46,6 +46,7 @@ libcore_a_SOURCES += \
 	%D%/repair_source.c %D%/repair_source.h \
 	%D%/replica.c \
 	%D%/replica_state.c %D%/replica_state.h \
+	%D%/script_shelf.c %D%/script_shelf.h \
 	%D%/summary.c %D%/summary.h \
 	%D%/sweep.c %D%/sweep.h \
 	%D%/tickets.c %D%/tickets.h \

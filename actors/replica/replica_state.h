@@ -1,7 +1,7 @@
 /*  replica_state.h - the replica, the only actor that uses the store (Dynamo 4.5, 4.6, 5).
  *
- *  Takes   read, mint, scan (any coordinator); replicate (any actor); roots, branches, leaves,
- *          fetch, purge (any antientropy); replicate_reply (next owners). From this node:
+ *  Takes   read, mint, scan, shelve (any coordinator); replicate (any actor); roots, branches,
+ *          leaves, fetch, purge (any antientropy); replicate_reply (next owners). From this node:
  *          list_tombstones, list_orphans, discard (antientropy); store_stats (coordinator, gossip);
  *          load_rows, persist_rows, snapshot, peers (gossip); hint_page, hint_drop (handoff);
  *          delegated (coordinator); host_stats (monitor); synced (syncer).
@@ -28,6 +28,7 @@
 #include "recent_replies.h"
 #include "minter.h"
 #include "metadata_store.h"
+#include "script_shelf.h"
 #include "summary.h"
 #include "sweep.h"
 #include "tickets.h"
@@ -201,6 +202,7 @@ typedef struct replica {
     uint64_t background; /* requests of background work that move or delete data */
     forwards_t forwards; /* of slots that are on their way to another node */
     minter_t minter;
+    script_shelf_t scripts;
     tickets_t tickets;     /* of adds */
     uint64_t near_limit;   /* writes that key_limits_warn has counted */
     uint64_t near_due_us;  /* key_limits_warn logs nothing before this time. */

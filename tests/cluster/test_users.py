@@ -53,6 +53,7 @@ RULES = {
     **dict.fromkeys(("compact", "scrub"), ((), {"watch": True})),
     "keys": (READERS, {"partition": 0}),
     "changes": (READERS, {}),
+    "script": (READERS, {"action": "flush"}),
     "put": (WRITERS, {"key": b"", "value": b"1"}),
     "delete": (WRITERS, {"key": b"", "context": b"-"}),
     "restore": (WRITERS, {"key": b"", "object": b"-"}),
@@ -266,6 +267,18 @@ class Rights(harness.Case):
         bare = RedisGateway(self, self.cluster.nodes, "--users", "--allow-flush").connect()
         self.assertEqual([bare("AUTH", self.tokens["shop"]), bare("PING"), bare("FLUSHALL")], [b"OK", b"PONG", b"OK"])
         self.assertEqual(chief("MGET", "shop:flushed", "salary:kept"), [None, b"1"])
+
+    def log_in(self, gateway, name):
+        wire = gateway.connect()
+        self.assertEqual(wire("AUTH", self.tokens[name]), b"OK")
+        return wire
+
+    def test_a_script_outlasts_the_flush_of_another_user(self):
+        one, other = (RedisGateway(self, [node], "--users") for node in self.cluster.nodes)
+        digest = self.log_in(one, "reader")("SCRIPT", "LOAD", "return 7")
+        for name in "three", "all":
+            self.assertEqual(self.log_in(other, name)("SCRIPT", "FLUSH"), b"OK")
+        self.assertEqual(self.log_in(other, "shop")("EVALSHA", digest, 0), 7)
 
     def test_noperm_changes_nothing(self):
         """The rights are those of a user who has logged in, or of the gateway's own token."""

@@ -322,6 +322,7 @@ static const struct {
     {OP_BACKUP, " op folder ", " id timeout "},
     {OP_COMPACT, " op ", " id watch "},
     {OP_SCRUB, " op ", " id watch "},
+    {OP_SCRIPT, " op action ", " id value name "},
     {OP_CHANGES, " op ", " id cursor prefix name folder since "},
     {OP_REPLICAS, " op n ", " id "},
     {OP_EVENTS, " op ", " id timeout since limit "},

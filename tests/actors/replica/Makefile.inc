@@ -39,6 +39,7 @@ unit_tests += %D%/unit
 	%D%/test_relay.c \
 	%D%/test_repair_source.c \
 	%D%/test_replica.c \
+	%D%/test_script_shelf.c \
 	%D%/test_summary.c \
 	%D%/test_sweep.c \
 	%D%/test_tickets.c \

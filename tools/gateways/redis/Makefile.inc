@@ -26,6 +26,7 @@ libtools_a_SOURCES += \
 	%D%/rounds.c %D%/rounds.h \
 	%D%/scan_page.c %D%/scan_page.h \
 	%D%/sentinel.c %D%/sentinel.h \
+	%D%/shared_scripts.c %D%/shared_scripts.h \
 	%D%/shortcut.c %D%/shortcut.h \
 	%D%/survey.c %D%/survey.h \
 	%D%/watched_key.c %D%/watched_key.h

@@ -157,7 +157,7 @@ static bool s_step (connection_t *self)
 {
     caller_t *caller = &self->caller;
     job_t *job = TAILQ_FIRST (&caller->jobs);
-    if (job && job->done) {
+    if (job && job->done && caller->script_writes == 0) {
         const buffer_t *reply = &job->action.reply.buffer;
         if (self->socket && evbuffer_add (self->replies, reply->data, reply->size))
             s_close_socket (self);
@@ -175,7 +175,7 @@ static bool s_step (connection_t *self)
     caller->quits |= !self->next && s_has_had_its_time (self);
     if (!self->next && s_has_room (self) && caller_has_time (caller))
         self->next = s_parse (self);
-    if (!self->next || (self->next->exclusive && job))
+    if (!self->next || (self->next->exclusive && job) || caller->script_reads > 0)
         return false;
     TAILQ_INSERT_TAIL (&caller->jobs, self->next, sibling);
     self->count++;
@@ -321,7 +321,8 @@ static bool s_work (connection_t *self)
     s_account (self);
     s_note_backlog (self);
     rounds_resume (caller);
-    return !caller->quits || self->count > 0 || caller->unsent_bytes > 0 || s_linger (self);
+    return !caller->quits || self->count > 0 || self->next || caller->unsent_bytes > 0 ||
+           s_linger (self);
 }
 
 static void s_note_input (connection_t *self, size_t bytes)

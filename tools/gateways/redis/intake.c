@@ -320,5 +320,7 @@ job_t *intake_take (caller_t *caller, words_t words)
     }
     job->exclusive = !action_key (action, 0) || action_key (action, 1) || verb->takes_tag;
     job->conditional = s_is_conditional (caller, action);
+    if (verb->arrive)
+        verb->arrive (job);
     return multi && !resp_is (action->words[0], "quit") ? s_queue (caller, job) : job;
 }

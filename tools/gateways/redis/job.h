@@ -44,6 +44,7 @@ typedef struct {
     size_t listings;   /* that the workers have */
     size_t turn_steps; /* requests of round_turn.h that are under way */
     struct rounds *rounds;
+    struct multiplexer *multiplexer;             /* NULL: scripts are not shared */
     struct key_count *key_count;                 /* owned; NULL until INFO needs it */
     uint64_t keys[REDIS_LAYOUT_DATABASES_COUNT]; /* keys in each database, as last counted */
     script_cache_t scripts;
@@ -76,7 +77,8 @@ typedef struct caller {
     job_list_t jobs;    /* that have started, in the order of their replies */
     job_t *multi;       /* collects the commands between MULTI and EXEC */
     watched_key_t watched;
-    size_t request_bytes, reply_bytes; /* that its jobs hold */
+    size_t script_reads, script_writes; /* open requests of shared_scripts.h */
+    size_t request_bytes, reply_bytes;  /* that its jobs hold */
     size_t unsent_bytes;
     size_t window;    /* how many jobs, or children of one, should run at once */
     bool passed_over; /* a round has left one of its jobs waiting */

@@ -3,6 +3,7 @@
 
 #include "messages/memory.h"
 #include "rounds.h"
+#include "shared_scripts.h"
 #include "tools/gateways/redis/lua/script.h"
 
 #define MULTI_CPU_MS 250u /* An EXEC starts all its commands at once, and holds up all clients. */
@@ -14,19 +15,23 @@ static script_cache_t *s_cache (const job_t *self)
     return &self->caller->service->scripts;
 }
 
-/*  Returns the script from the cache, or NULL after an error. */
-static const cached_script_t *s_load (job_t *self, bytes_t source)
+/*  Returns the script from the cache, or NULL after an error. The nodes get a new script, and with
+ *  `again` also a known one, which they may have lost. */
+static const cached_script_t *s_load (job_t *self, bytes_t source, bool again)
 {
     script_cache_t *cache = s_cache (self);
-    if (source.size > SCRIPT_CACHE_SOURCE_BYTES) {
+    if (source.size > LIMIT_SCRIPT_BYTES) {
         resp_error (&self->action.reply,
                     RESP_REFUSED "a script has at most 1 MiB; pass its data as arguments");
         return NULL;
     }
     script_digest_t digest = script_cache_digest (source);
     const cached_script_t *script = script_cache_find (cache, bytes_text (digest.text));
-    if (!script && script_check (&cache->sandbox, &self->action, source))
+    bool fresh = !script && script_check (&cache->sandbox, &self->action, source);
+    if (fresh)
         script = script_cache_add (cache, source);
+    if (fresh || (script && again))
+        shared_scripts_load (self->caller, script->source);
     return script;
 }
 
@@ -64,7 +69,7 @@ static bool s_start (job_t *self)
         if (!script)
             resp_error (&action->reply, "NOSCRIPT No matching script. Please use EVAL.");
     } else
-        script = s_load (self, action->words[1]);
+        script = s_load (self, action->words[1], false);
     if (script && action_key (action, 0)) {
         self->script = bytes_share (script->source);
         return true;
@@ -76,7 +81,7 @@ static bool s_start (job_t *self)
 
 static bool s_load_only (job_t *self)
 {
-    const cached_script_t *script = s_load (self, self->action.words[2]);
+    const cached_script_t *script = s_load (self, self->action.words[2], true);
     if (script)
         resp_text (&self->action.reply, script->digest.text);
     return true;
@@ -128,9 +133,9 @@ static bool s_script_exists (job_t *self)
 {
     action_t *action = &self->action;
     script_cache_t *cache = s_cache (self);
-    if (action->count - 2 > SCRIPT_CACHE_COUNT)
+    if (action->count - 2 > LIMIT_SCRIPTS_COUNT)
         return !resp_error (&action->reply, RESP_REFUSED "SCRIPT EXISTS takes at most %u digests",
-                            SCRIPT_CACHE_COUNT);
+                            LIMIT_SCRIPTS_COUNT);
     resp_array (&action->reply, action->count - 2);
     for (size_t i = 2; i < action->count; i++)
         resp_integer (&action->reply, script_cache_find (cache, action->words[i]) != NULL);
@@ -141,14 +146,26 @@ static bool s_script_flush (job_t *self)
 {
     if (action_check_flush_mode (&self->action, 2)) {
         script_cache_clear (s_cache (self));
+        shared_scripts_flush (self->caller);
         resp_status (&self->action.reply, "OK");
     }
     return true;
 }
 
+static void s_fetch_one (job_t *self)
+{
+    shared_scripts_fetch (self->caller, self->action.words + 1, 1);
+}
+
+static void s_fetch_all (job_t *self)
+{
+    if (self->action.count - 2 <= LIMIT_SCRIPTS_COUNT)
+        shared_scripts_fetch (self->caller, self->action.words + 2, self->action.count - 2);
+}
+
 static const verb_t s_script[] = {
     {"load", 3, .advance = s_script_load, .keys = KEYS_NONE},
-    {"exists", -3, .advance = s_script_exists, .keys = KEYS_NONE},
+    {"exists", -3, .advance = s_script_exists, .arrive = s_fetch_all, .keys = KEYS_NONE},
     {"flush", -2, .advance = s_script_flush, .keys = KEYS_NONE},
     {0},
 };
@@ -158,7 +175,7 @@ static const verb_t s_script[] = {
 
 const verb_t on_scripts[] = {
     {"eval", -3, EVAL},
-    {"evalsha", -3, EVAL, .variant = BY_DIGEST},
+    {"evalsha", -3, EVAL, .variant = BY_DIGEST, .arrive = s_fetch_one},
     {"script", -2, .subcommands = s_script},
     {0},
 };

@@ -328,6 +328,7 @@ static command_exit_t s_begin (redis_server_t *self, const options_t *options)
     self->survey.options = options;
     self->survey.borrows = s_only_users (service);
     self->multiplexer = multiplexer_new (options, s_only_users (service));
+    service->multiplexer = self->multiplexer;
     service->rounds = rounds_new (service, self->multiplexer);
     service->no_merge = options_given (options, "--no-merge");
     service->max_wait_ms = options_number (options, "--max-wait");

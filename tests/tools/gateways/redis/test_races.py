@@ -2,6 +2,7 @@
 """test_races.py - `cartwheel redis` on a cluster: hot keys, two gateways, and killed nodes."""
 import collections
 import concurrent.futures
+import hashlib
 import itertools
 import threading
 
@@ -42,6 +43,21 @@ class Races(ClusterCase):
         for _ in range(10):
             race(wires, (["RENAME", *self.rng.sample(["r0", "r1", "r2"], 2)] for _ in wires))
             self.assertEqual(self.one("EXISTS", "r0", "r1", "r2"), 1)
+
+    def test_a_script_runs_at_each_gateway(self):
+        def load(number):
+            return self.one("SCRIPT", "LOAD", "return redis.call('incrby', KEYS[1], %d)" % number)
+
+        key = self.new_key()
+        replies = self.other.pipeline([["EVALSHA", load(1).upper(), 1, key], ["GET", key],
+                                       ["MULTI"], ["EVALSHA", load(2), 1, key], ["GET", key], ["EXEC"]])
+        self.assertEqual([plain(replies[i]) for i in (0, 1, 5)], [1, b"1", [3, b"3"]])
+        self.assertEqual(self.other("SCRIPT", "EXISTS", load(3), "0" * 40, "x", load(4)), [1, 0, 0, 1])
+        for source in b"", b"return 5", b"return 6".ljust(1 << 20):
+            self.assertEqual(self.one("EVAL", source, 0), self.other("EVALSHA", hashlib.sha1(source).hexdigest(), 0))
+        digest = load(7)
+        self.one("SCRIPT", "FLUSH")
+        self.assertEqual([wire("SCRIPT", "EXISTS", digest) for wire in self.both], [[0], [0]])
 
     def test_two_gateways_merge(self):
         for before, first, second, read, allowed in (

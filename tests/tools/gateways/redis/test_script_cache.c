@@ -20,11 +20,11 @@ static bool s_has (unsigned number)
 
 Test (script_cache, drops_the_longest_unused)
 {
-    for (unsigned i = 0; i < SCRIPT_CACHE_COUNT; i++)
+    for (unsigned i = 0; i < LIMIT_SCRIPTS_COUNT; i++)
         script_cache_add (&s_cache, s_source (i));
     cr_expect (s_has (0));
-    script_cache_add (&s_cache, s_source (SCRIPT_CACHE_COUNT));
-    cr_expect (s_has (0) && !s_has (1) && s_has (2) && s_has (SCRIPT_CACHE_COUNT));
+    script_cache_add (&s_cache, s_source (LIMIT_SCRIPTS_COUNT));
+    cr_expect (s_has (0) && !s_has (1) && s_has (2) && s_has (LIMIT_SCRIPTS_COUNT));
     script_cache_clear (&s_cache);
     cr_expect (!s_has (0));
 }

@@ -68,6 +68,7 @@ typedef struct verb {
     verb_keys_t keys;
     verb_needs_t needs;
     shortcut_t shortcut;
+    void (*arrive) (struct job *job);  /* runs when the command is read, also in a MULTI */
     bool (*prepare) (struct job *job); /* runs before the round; false: the reply is complete */
     bool (*advance) (struct job *job); /* in place of `run`: see job.h */
     bool stepwise;                     /* In an EXEC it runs alone, after the earlier commands. */

@@ -40,7 +40,7 @@ const cached_script_t *script_cache_find (script_cache_t *self, bytes_t digest)
 
 const cached_script_t *script_cache_add (script_cache_t *self, bytes_t source)
 {
-    while (self->count == SCRIPT_CACHE_COUNT || self->bytes + source.size > SCRIPT_CACHE_BYTES)
+    while (self->count == LIMIT_SCRIPTS_COUNT || self->bytes + source.size > LIMIT_SCRIPTS_BYTES)
         s_drop_last (self);
     self->bytes += source.size;
     self->scripts[self->count] =

@@ -1,16 +1,13 @@
 /*  script_cache.h - the sources of scripts by their SHA-1, for EVALSHA.
  *
- *  A full cache drops the script that was unused for longest. Its clients then get NOSCRIPT, and
- *  load it again, as they do after a restart of Redis.
+ *  A full cache drops the script that was unused for longest. If the nodes lack it too
+ *  (shared_scripts.h), its clients get NOSCRIPT, and load it again, as after a restart of Redis.
  */
 #ifndef CARTWHEEL_SCRIPT_CACHE_H
 #define CARTWHEEL_SCRIPT_CACHE_H
 
+#include "messages/limits.h"
 #include "sandbox.h"
-
-#define SCRIPT_CACHE_COUNT 1024u
-#define SCRIPT_CACHE_BYTES (16u << 20)
-#define SCRIPT_CACHE_SOURCE_BYTES (1u << 20)
 
 typedef struct {
     char text[41]; /* The digits are hexadecimal, in lower case. */
@@ -23,7 +20,7 @@ typedef struct {
 
 /*  A zeroed cache is empty. The script that was used last comes first. */
 typedef struct {
-    cached_script_t scripts[SCRIPT_CACHE_COUNT];
+    cached_script_t scripts[LIMIT_SCRIPTS_COUNT];
     size_t count, bytes;
     sandbox_t sandbox; /* It keeps compiled scripts, within a limit of its own. */
 } script_cache_t;
@@ -32,7 +29,7 @@ script_digest_t script_cache_digest (bytes_t source);
 /*  Returns NULL if there is no such script. The result is valid until the next call, and
  *  bytes_share keeps its source for longer. */
 const cached_script_t *script_cache_find (script_cache_t *self, bytes_t digest);
-/*  Copies a source of SCRIPT_CACHE_SOURCE_BYTES at most, which the cache does not have. */
+/*  Copies a source of LIMIT_SCRIPT_BYTES at most, which the cache does not have. */
 const cached_script_t *script_cache_add (script_cache_t *self, bytes_t source);
 void script_cache_clear (script_cache_t *self);
 

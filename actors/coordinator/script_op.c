@@ -1,0 +1,121 @@
+/*  script_op.c - see script_op.h. */
+#include "script_op.h"
+
+#include <sodium.h>
+
+#include "attempts.h"
+#include "core/capabilities.h"
+#include "core/hash.h"
+#include "core/sha1.h"
+#include "reply.h"
+
+#define PATIENCE_SHARE 4u /* A silent member costs this part of the time-out. */
+
+static void s_ask (coordinator_t *self, operation_t *operation, uint64_t node, bytes_t source,
+                   effects_t *effects)
+{
+    script_part_t *script = &operation->script;
+    message_t *message = message_new (MESSAGE_shelve);
+    message->shelve = (shelve_t){.request = operation->id,
+                                 .action = (uint8_t) script->action,
+                                 .user = operation->user ? hash_bytes (operation->user->name) : 0,
+                                 .digest = bytes_copy (script->digest, sizeof script->digest),
+                                 .source = bytes_share_part (operation->request, source)};
+    script->awaited++;
+    attempts_send (self, node, &message, effects);
+}
+
+static void s_ask_others (coordinator_t *self, operation_t *operation, bytes_t source,
+                          effects_t *effects)
+{
+    size_t count;
+    const member_t *members = ring_members (self->ring, &count);
+    operation->script.spread = true;
+    for (const member_t *member = members; member < members + count; member++) {
+        uint64_t known = ring_peer (self->ring, member->node)->capabilities;
+        if (member->node != ring_self (self->ring) && member->state <= MEMBER_LEAVING &&
+            ring_reachable (self->ring, member->node) &&
+            ((known != 0 ? known : member->capabilities) & CAPABILITY_SCRIPTS))
+            s_ask (self, operation, member->node, source, effects);
+    }
+}
+
+/*  Fills in the action and the digest. Returns NULL, or what is wrong with the request. */
+static const char *s_read (script_part_t *script, const request_t *request)
+{
+    static const char *const actions[SCRIPT_ACTION_COUNT] = {"load", "get", "flush"};
+    while (!bytes_equal (request->admin.action, bytes_text (actions[script->action])))
+        if (++script->action == SCRIPT_ACTION_COUNT)
+            return "action: load, get or flush is needed";
+    if (HAS (request, request, value) != (script->action == SCRIPT_LOAD))
+        return "value: `load` needs it, and no other action takes it";
+    if (request->value.size > LIMIT_SCRIPT_BYTES)
+        return "value: a script has at most 1 MiB";
+    if (HAS_ADMIN (request, name) != (script->action == SCRIPT_GET))
+        return "name: `get` needs it, and no other action takes it";
+    bytes_t name = request->admin.name;
+    if (script->action == SCRIPT_LOAD)
+        sha1_sum (request->value, script->digest);
+    else if (script->action == SCRIPT_GET &&
+             (name.size != 2 * sizeof script->digest ||
+              sodium_hex2bin (script->digest, sizeof script->digest, (const char *) name.data,
+                              name.size, NULL, NULL, NULL) != 0))
+        return "name: a SHA-1 of 40 hexadecimal digits is needed";
+    return NULL;
+}
+
+void script_op_begin (coordinator_t *self, operation_t *operation, const request_t *request,
+                      effects_t *effects)
+{
+    const char *wrong = s_read (&operation->script, request);
+    if (wrong != NULL) {
+        reply_failure (self, operation, effects, STATUS_BAD_REQUEST, "%s", wrong);
+        return;
+    }
+    operation->script.until_us =
+        self->stepped_us + (operation->deadline_us - operation->began_us) / PATIENCE_SHARE;
+    operation_wake (operation, operation->script.until_us);
+    s_ask (self, operation, ring_self (self->ring), request->value, effects);
+    if (operation->script.action != SCRIPT_GET)
+        s_ask_others (self, operation, request->value, effects);
+}
+
+/*  `source` is NULL unless a `get` has found its script. */
+static bool s_answer (coordinator_t *self, operation_t *operation, const bytes_t *source,
+                      effects_t *effects)
+{
+    script_reply_t reply = {0};
+    bool misses = operation->script.action == SCRIPT_GET && source == NULL;
+    status_t status = misses ? STATUS_NOT_FOUND : STATUS_OK;
+    if (source != NULL)
+        GIVE (script_reply, &reply, value, bytes_lend (*source));
+    REPLY (self, operation, script_reply, &reply, status, effects);
+    return true;
+}
+
+bool script_op_reply (coordinator_t *self, operation_t *operation, const shelve_reply_t *reply,
+                      effects_t *effects)
+{
+    script_part_t *script = &operation->script;
+    if (script->awaited == 0) /* It has not begun. */
+        return false;
+    script->answers++;
+    if (reply->found)
+        return s_answer (self, operation, &reply->source, effects);
+    if (!script->spread)
+        s_ask_others (self, operation, (bytes_t){0}, effects);
+    return script->answers >= script->awaited && s_answer (self, operation, NULL, effects);
+}
+
+bool script_op_tick (coordinator_t *self, operation_t *operation, effects_t *effects)
+{
+    if (self->stepped_us < operation->script.until_us) {
+        operation_wake (operation, operation->script.until_us);
+        return false;
+    }
+    if (operation->script.answers > 0)
+        return s_answer (self, operation, NULL, effects);
+    reply_failure (self, operation, effects, STATUS_TIMEOUT,
+                   "no member has answered in time; try again");
+    return true;
+}

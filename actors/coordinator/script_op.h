@@ -1,0 +1,24 @@
+/*  script_op.h - the op `script`, by which Redis gateways share the sources of their scripts.
+ *
+ *  Each member keeps them in memory (replica/script_shelf.h). They are no keys, so they take no
+ *  name from the users, and no listing, export or backup has to hide them. Nothing repairs them
+ *  either: a client that misses a script loads it again, as after a restart of Redis.
+ *
+ *  `load` and `flush` go to all reachable members that have CAPABILITY_SCRIPTS. `get` asks this
+ *  node, and after a miss all others. The coordinator computes the digest itself, so no client can
+ *  put a source under another one's name.
+ */
+#ifndef CARTWHEEL_COORDINATOR_SCRIPT_OP_H
+#define CARTWHEEL_COORDINATOR_SCRIPT_OP_H
+
+#include "coordinator_state.h"
+
+/*  Asks the members, or refuses the request. It has views into `operation->request`. */
+void script_op_begin (coordinator_t *self, operation_t *operation, const request_t *request,
+                      effects_t *effects);
+/*  Both return whether the operation is over. */
+bool script_op_reply (coordinator_t *self, operation_t *operation, const shelve_reply_t *reply,
+                      effects_t *effects);
+bool script_op_tick (coordinator_t *self, operation_t *operation, effects_t *effects);
+
+#endif
