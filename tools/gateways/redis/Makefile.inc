@@ -20,6 +20,8 @@ libtools_a_SOURCES += \
 	%D%/redis_server.c %D%/redis_server.h \
 	%D%/refusal.c %D%/refusal.h \
 	%D%/refusal_log.c %D%/refusal_log.h \
+	%D%/rename_plan.c %D%/rename_plan.h \
+	%D%/renaming.c %D%/renaming.h \
 	%D%/resp_parser.c %D%/resp_parser.h \
 	%D%/round_table.c %D%/round_table.h \
 	%D%/round_turn.c %D%/round_turn.h \

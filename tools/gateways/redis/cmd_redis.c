@@ -20,7 +20,7 @@ static const option_t s_options[] = {
      .help = "accept a password of fewer than 16 characters, which is easier to guess"},
     LOGINS_OPTION,
     {"--relaxed", "GLOB",
-     "on keys that match, let all writes merge, and allow RENAME and any MULTI; that is faster and "
+     "on keys that match, let all writes merge, and allow any MULTI; that is faster and "
      "needs no majority, but no command is atomic across gateways; may be repeated",
      .filled = true},
     {"--exact", "GLOB",

@@ -111,7 +111,7 @@ struct job {
     bool conditional; /* This root job has a condition or an exact key: it is decided or fails. */
     bool in_doubt;    /* A write of this root job has an unknown outcome. */
     bool merged;      /* This root job has had a second try (ordering.h). */
-    bool watches;     /* It is an EXEC after a WATCH. */
+    bool watches;     /* Plain writes defeat it too: an EXEC after a WATCH, or a RENAME. */
     bool aborted;     /* In an EXEC: its watched key has changed, so its commands do not run. */
     bool done;
     bool changed; /* it or a child has written */
@@ -137,6 +137,7 @@ struct job {
     bool missed;       /* A write without a read (shortcut.h) was not enough for this job. */
     bool stored;       /* An earlier write for this job may have been stored. */
     bool holds;        /* it reserves its key for its parent, until rounds_release */
+    uint8_t tag[LIMIT_TAG_BYTES]; /* If it holds its key, this is the tag of its decided write. */
 
     /* Internal: */
     words_t words;

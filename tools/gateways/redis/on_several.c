@@ -3,6 +3,7 @@
 
 #include "core/bytes_map.h"
 #include "messages/memory.h"
+#include "renaming.h"
 #include "rounds.h"
 
 #define MEMBERS_COUNT 1000000u /* in all sets of one SUNION, SINTER or SDIFF */
@@ -219,103 +220,6 @@ static void s_sets_in_script (action_t *self, key_copy_t *key)
         s_list_members (self, key);
 }
 
-/* ---- RENAME ---- */
-
-/*  A key travels as the reply of one child and an argument of the next: this head, and then each
- *  name and value after its size. */
-typedef struct {
-    key_type_t type;
-    int64_t ends_ms;
-} dump_head_t;
-
-static void s_pack (buffer_t *dump, bytes_t bytes)
-{
-    buffer_append (dump, &bytes.size, sizeof bytes.size);
-    buffer_append (dump, bytes.data, bytes.size);
-}
-
-static bytes_t s_unpack (bytes_t dump, size_t *at)
-{
-    size_t size;
-    memcpy (&size, dump.data + *at, sizeof size);
-    *at += sizeof size + size;
-    return bytes_view (dump.data + *at - size, size);
-}
-
-static void s_dump (action_t *self, key_copy_t *key)
-{
-    dump_head_t head = {key->type, key->ends_ms};
-    if (key->type != KEY_NONE)
-        buffer_append (&self->reply.buffer, &head, sizeof head);
-    for (size_t i = 0; i < key->count; i++) {
-        bytes_t value = key_copy_fold (key, &key->items[i]);
-        s_pack (&self->reply.buffer, key->items[i].name);
-        s_pack (&self->reply.buffer, value);
-        bytes_clear (&value);
-    }
-}
-
-static void s_restore (action_t *self, key_copy_t *key)
-{
-    bytes_t dump = self->words[2];
-    dump_head_t head;
-    memcpy (&head, dump.data, sizeof head);
-    key_copy_delete (key);
-    for (size_t at = sizeof head; at < dump.size;) {
-        bytes_t name = s_unpack (dump, &at);
-        key_copy_put (key, head.type, name, s_unpack (dump, &at));
-    }
-    key_copy_end (key, head.ends_ms, false);
-}
-
-static bool s_hold (job_t *self, const verb_t *verb, bytes_t key, bytes_t dump)
-{
-    job_t *child = job_new_child (self, verb, (bytes_t[]){key, dump}, 2);
-    child->holds = true;
-    rounds_start_job (child);
-    return false;
-}
-
-static void s_reply_renamed (action_t *self, bool found)
-{
-    if (found)
-        resp_status (&self->reply, "OK");
-    else
-        resp_error (&self->reply, "ERR no such key");
-}
-
-/*  It holds both keys against this gateway's other jobs. It takes the lower one first, so that no
- *  two wait for each other. */
-static bool s_rename (job_t *self)
-{
-    enum { RESERVE, DUMP, RESTORE, REMOVE };
-    static const verb_t dumping = {.run = s_dump, .only_reads = true},
-                        restoring = {.run = s_restore};
-    bytes_t from = self->action.words[1], to = self->action.words[2], last = {0};
-    size_t step = self->fate == FATE_GOOD ? self->step++ : SIZE_MAX;
-    if (step == RESERVE)
-        return bytes_compare (to, from) < 0 && s_hold (self, &s_parts[EXISTS], to, last);
-    if (step == DUMP)
-        return s_hold (self, &dumping, from, last);
-    last = buffer_view (&TAILQ_LAST (&self->children, job_list)->action.reply.buffer);
-    if (step == RESTORE && last.size > 0)
-        return s_hold (self, &restoring, to, last);
-    if (step == REMOVE)
-        return s_hold (self, &s_parts[DELETE], from, last);
-    rounds_release (self, from);
-    rounds_release (self, to);
-    s_reply_renamed (&self->action, last.size > 0);
-    return true;
-}
-
-static void s_rename_to_itself (action_t *self, key_copy_t *key)
-{
-    s_reply_renamed (self, key->type != KEY_NONE);
-}
-
-static const verb_t s_same_name = {
-    "rename", 3, s_rename_to_itself, .keys = KEYS_EACH, .needs = NEEDS_HEAD, .only_reads = true};
-
 #define EACH .advance = s_each, .run = s_each_in_script
 #define SETS .advance = s_sets, .run = s_sets_in_script, .type = KEY_SET
 
@@ -330,7 +234,7 @@ const verb_t on_several[] = {
     {"sunion", -2, SETS, .keys = KEYS_EACH, .variant = UNION, .only_reads = true},
     {"sinter", -2, SETS, .keys = KEYS_EACH, .variant = INTERSECTION, .only_reads = true},
     {"sdiff", -2, SETS, .keys = KEYS_EACH, .variant = DIFFERENCE, .only_reads = true},
-    {"rename", 3, .advance = s_rename, .keys = KEYS_EACH, .relaxed = true, .stepwise = true,
-     .on_one_key = &s_same_name},
+    {"rename", 3, .advance = renaming_advance, .keys = KEYS_EACH, .inexact = true, .stepwise = true,
+     .on_one_key = &renaming_to_itself},
     {0},
 };

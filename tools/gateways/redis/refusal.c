@@ -132,18 +132,12 @@ bool refusal_check (const options_t *options, action_t *action)
                                         "start the gateway with --allow-flush",
                            RESP_QUOTE (action->words[0]));
     const bytes_t *key;
-    for (size_t i = 0; verb->relaxed && (key = action_key (action, i)); i++)
+    for (size_t i = 0; verb->inexact && (key = action_key (action, i)); i++)
         if (refusal_is_exact (options, *key))
             return resp_error (&action->reply,
                                RESP_REFUSED "%.*s is not atomic, and one of its keys matches "
                                             "--exact; copy the value, and delete the old key",
                                RESP_QUOTE (action->words[0]));
-    if (verb->relaxed && !refusal_is_relaxed (options, action))
-        return resp_error (&action->reply,
-                           RESP_REFUSED "%.*s is not atomic: a client of another gateway may see "
-                                        "it half done; if that does no harm to these keys, "
-                                        "start the gateway with --relaxed GLOB",
-                           RESP_QUOTE (action->words[0]));
     if (!verb->one_key || !action_has_several_keys (action))
         return true;
     if (verb->keys == KEYS_COUNTED)

@@ -48,6 +48,9 @@ static void s_remember (flight_t *self, const write_reply_t *written)
         if (job->changed)
             round_use (&job->caller->floors[job->caller->floors_count++ % LIMIT_REDIS_FLOORS_COUNT],
                        fits ? round : NULL);
+    job_t *first = TAILQ_FIRST (&self->taken);
+    if (first->holds && written->tag.size == sizeof first->tag)
+        memcpy (first->tag, written->tag.data, sizeof first->tag);
 }
 
 /* ---- requests ---- */

@@ -17,6 +17,8 @@ unit_tests += %D%/unit
 	%D%/test_pace.c \
 	%D%/test_pattern.c \
 	%D%/test_refusal.c \
+	%D%/test_rename_plan.c \
+	%D%/test_renaming.c \
 	%D%/test_resp_parser.c \
 	%D%/test_round_turn.c \
 	%D%/test_rounds.c \

@@ -100,13 +100,14 @@ static void s_give_key (data_request_t *decoded, const char *text)
 /*  The client library reads the reply to a write, as it would that of a node. */
 static void s_give_written (order_t *order, data_request_t *decoded, const char *status)
 {
+    static const uint8_t tag[LIMIT_TAG_BYTES] = {[7] = 99};
     write_reply_t reply = {0};
     bool contested = !strcmp (status, "contested");
     status = contested ? "ok" : status;
     GIVE (write_reply, &reply, status, bytes_text (status));
     if (!strcmp (status, "ok")) {
         GIVE (write_reply, &reply, context, bytes_text ("written"));
-        GIVE (write_reply, &reply, tag, bytes_text ("tag of 16 bytes."));
+        GIVE (write_reply, &reply, tag, bytes_view (tag, sizeof tag));
         GIVE (write_reply, &reply, acks, 2);
         GIVE (write_reply, &reply, uncontested, !contested);
         GIVE (write_reply, &reply, replaced, true);

@@ -17,6 +17,8 @@
  *      <- late timeout   It fails although the key has a majority.
  *      <- contested      A write is `ok`, but not `uncontested`.
  *      <- granted        A turn comes at once; `waited`: after others; `ok`: not at all.
+ *      <- changed        It ends with this status, and perhaps a reason. `ok` is for a write,
+ *                        which gives the key the tag 99.
  *      <-2 ok            The second oldest does.
  *      +500              So many ms pass.
  *      sleeps 500        They pass while the gateway stands still.

@@ -61,7 +61,7 @@ class Refusals(Base):
         for command in ("SET % 1 PX 900000 nx", "SET % 1 XX", "SET % 1 GET", "GETDEL %", "SETNX % 1", "GETSET % 1",
                         "APPEND % 1", "RENAME % t1", "HSETNX % a 1", "RENAME t1 %"):
             wire(*command.replace("%", "s:1").split())
-        self.fails("^NOPERM .*another gateway.*--relaxed", "RENAME lock t1")
+        self.fails("^EXECABORT .*--relaxed", "MULTI", "RENAME lock t1", "EXEC")
         replies = wire.pipeline([["MULTI"], ["SET", "x", 1], ["EXPIRE", "x", 900], ["HSET", "y", 1, 1], ["DEL", "x", "y"], ["EXEC"]])
         self.assertEqual(plain(replies[-1]), [b"OK", 1, 1, 2])
         for other in (["SET s:2 1 NX"], ["INCR s:1"], ["SELECT 1", "GET lock"], ["DBSIZE"]):

@@ -62,7 +62,7 @@ typedef struct verb {
     size_t renews;    /* With at most so many words, it is a renewal. */
     bool one_key;     /* It is refused if it names different keys. */
     bool takes_tag;   /* It notes the stored key's tag, so it runs only on an unchanged copy. */
-    bool relaxed;     /* it needs --relaxed */
+    bool inexact;     /* It is refused on the keys of --exact. */
     bool flushes;     /* it needs --allow-flush */
     bool open;        /* it needs no password */
     verb_keys_t keys;

@@ -1,0 +1,53 @@
+/*  test_renaming.c - the requests of a RENAME, and its replies (rounds_rig.h). */
+#include "rounds_rig.h"
+
+#define READ                                                                 \
+    "a> RENAME s d | -> get d decided | <- tag 1 =old | -> get s decided | " \
+    "<- tag 2 =5 | -> get d decided | "
+#define COPY READ "<- tag 1 =old | -> write d delete, put 5 persist if 1 | "
+#define COPIED COPY "<- ok | -> get s decided | "
+#define REMOVE COPIED "<- tag 2 =5 | -> write s delete if 2 | "
+#define UNDO "-> get d decided | <- tag 99 =5 | -> write d delete, put old persist if 99 | "
+
+Test (renaming, removes_the_source_only_if_the_target_has_its_state)
+{
+    static const rounds_case_t cases[] = {
+        {"no rival", REMOVE "<- ok | a< +OK"},
+        {"the lower key is held first",
+         "a> RENAME d s | -> get d decided | <- tag 1 | -> get s decided | <- tag 2 | "
+         "-> get d decided | <- tag 1 | a< -ERR no such key"},
+        {"a write to the source",
+         REMOVE "<- changed | -> get s decided | <- tag 3 =6 | -> get d decided | <- tag 99 =5 | "
+                "-> write d delete, put 6 persist if 99 | <- ok | -> get s decided | <- tag 3 =6 | "
+                "-> write s delete if 3 | <- ok | a< +OK"},
+        {"a write to the target",
+         READ "<- tag 4 =5 | -> get d decided | <- tag 4 =5 | -> get s decided | <- tag 3 | "
+              "a< -ERR no such key"},
+        {"another rename wins", COPIED "<- tag 3 | " UNDO "<- ok | a< -ERR no such key"},
+        {"the source expires", COPIED "<- tag 2 | " UNDO "<- ok | a< -ERR no such key"},
+        {"the winner has the same target",
+         COPIED "<- tag 3 | -> get d decided | <- tag 100 =5 | a< -ERR no such key"},
+        {"relaxed keys",
+         "--relaxed ? | a> RENAME d s | -> get d sloppy | <- =5 | -> get s sloppy | <- none | "
+         "-> write s delete, put 5 persist sloppy | <- ok | -> get d sloppy | <- =6 | "
+         "-> write d delete sloppy | <- ok | a< +OK"},
+    };
+    ROUNDS_RIG_RUN (cases);
+}
+
+Test (renaming, tryagain_means_that_nothing_has_changed)
+{
+    static const rounds_case_t cases[] = {
+        {"no majority", "a> RENAME d s | -> get d decided | <- unavailable | a< -TRYAGAIN ..."},
+        {"none for the copy", COPY "<- unavailable | a< -TRYAGAIN ..."},
+        {"none for the removal", REMOVE "<- unavailable | " UNDO "<- ok | a< -TRYAGAIN ..."},
+        {"a source that never rests",
+         "--timeout 900 | " COPIED "+900 | <- tag 3 =6 | " UNDO "<- ok | a< -TRYAGAIN other ..."},
+        {"a copy without an answer", COPY "<- unknown | a< -UNKNOWN ..."},
+        {"a removal without one keeps the copy", REMOVE "<- unknown | a< -UNKNOWN ..."},
+        {"the copy cannot be undone", COPIED "<- tag 3 | " UNDO "<- unavailable | a< -UNKNOWN ..."},
+        {"it was written since",
+         REMOVE "<- unavailable | -> get d decided | <- tag 100 =7 | a< -UNKNOWN ..."},
+    };
+    ROUNDS_RIG_RUN (cases);
+}

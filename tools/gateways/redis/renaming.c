@@ -1,0 +1,247 @@
+/*  renaming.c - see renaming.h. */
+#include "renaming.h"
+
+#include "client/clock.h"
+#include "messages/memory.h"
+#include "refusal.h"
+#include "rename_plan.h"
+#include "rounds.h"
+
+typedef struct {
+    bytes_t name;
+    job_t *reader;                /* This child's reply is the key's dump. */
+    uint8_t tag[LIMIT_TAG_BYTES]; /* after the last step on the key */
+} side_t;
+
+typedef struct {
+    rename_plan_t plan;
+    bool decided;
+    uint64_t until_ms;
+    side_t source, target;
+    job_t *child; /* of the present step; NULL: none has begun */
+} renaming_t;
+
+/* ---- dumps ---- */
+
+/*  A key travels as the reply of one child and an argument of the next: this head, and then each
+ *  name and value after its size. The dump of no key is empty. */
+typedef struct {
+    key_type_t type;
+    int64_t ends_ms;
+} dump_head_t;
+
+static void s_pack (buffer_t *dump, bytes_t bytes)
+{
+    buffer_append (dump, &bytes.size, sizeof bytes.size);
+    buffer_append (dump, bytes.data, bytes.size);
+}
+
+static bytes_t s_unpack (bytes_t dump, size_t *at)
+{
+    size_t size;
+    memcpy (&size, dump.data + *at, sizeof size);
+    *at += sizeof size + size;
+    return bytes_view (dump.data + *at - size, size);
+}
+
+static void s_dump (buffer_t *dump, const key_copy_t *key)
+{
+    dump_head_t head = {key->type, key->ends_ms};
+    if (key->type != KEY_NONE)
+        buffer_append (dump, &head, sizeof head);
+    for (size_t i = 0; i < key->count; i++) {
+        bytes_t value = key_copy_fold (key, &key->items[i]);
+        s_pack (dump, key->items[i].name);
+        s_pack (dump, value);
+        bytes_clear (&value);
+    }
+}
+
+static void s_restore (key_copy_t *key, bytes_t dump)
+{
+    dump_head_t head;
+    key_copy_delete (key);
+    if (dump.size == 0)
+        return;
+    memcpy (&head, dump.data, sizeof head);
+    for (size_t at = sizeof head; at < dump.size;) {
+        bytes_t name = s_unpack (dump, &at);
+        key_copy_put (key, head.type, name, s_unpack (dump, &at));
+    }
+    key_copy_end (key, head.ends_ms, false);
+}
+
+/* ---- the children; their arguments are a key, a tag or nothing, and a dump ---- */
+
+static void s_reserve (action_t *self, key_copy_t *key)
+{
+    (void) self, (void) key;
+}
+
+static void s_read (action_t *self, key_copy_t *key)
+{
+    if (key->read->tag.size == LIMIT_TAG_BYTES)
+        memcpy (((job_t *) self)->tag, key->read->tag.data, LIMIT_TAG_BYTES);
+    s_dump (&self->reply.buffer, key);
+}
+
+static void s_write (action_t *self, key_copy_t *key)
+{
+    if (self->words[2].size == 0 || bytes_equal (key->read->tag, self->words[2]))
+        s_restore (key, self->words[3]);
+}
+
+static void s_remove (action_t *self, key_copy_t *key)
+{
+    if (key->type != KEY_NONE && bytes_equal (key->read->tag, self->words[2]))
+        key_copy_delete (key);
+    else
+        s_read (self, key);
+}
+
+static void s_delete (action_t *self, key_copy_t *key)
+{
+    (void) self;
+    if (key->type != KEY_NONE)
+        key_copy_delete (key);
+}
+
+static const verb_t s_reserving = {.run = s_reserve, .needs = NEEDS_HEAD, .only_reads = true},
+                    s_reading = {.run = s_read, .only_reads = true}, s_writing = {.run = s_write},
+                    s_removing = {.run = s_remove},
+                    s_deleting = {.run = s_delete, .needs = NEEDS_HEAD};
+
+static job_t *s_new_child (job_t *job, const verb_t *verb, const side_t *side, const job_t *reader)
+{
+    const renaming_t *self = job->state;
+    const bytes_t arguments[] = {
+        side->name, bytes_view (side->tag, self->decided ? sizeof side->tag : 0),
+        reader ? buffer_view (&reader->action.reply.buffer) : (bytes_t){0}};
+    job_t *child = job_new_child (job, verb, arguments, 3);
+    child->holds = true;
+    return child;
+}
+
+static void s_drop_child (job_t **child_p)
+{
+    if (*child_p)
+        TAILQ_REMOVE (&(*child_p)->parent->children, *child_p, sibling);
+    job_destroy (child_p);
+}
+
+/* ---- the steps ---- */
+
+static side_t *s_side (renaming_t *self)
+{
+    rename_step_t step = self->plan.step;
+    return step == RENAME_READ_SOURCE || step == RENAME_REMOVE ? &self->source : &self->target;
+}
+
+static void s_start_step (job_t *job, renaming_t *self)
+{
+    rename_step_t step = self->plan.step;
+    const verb_t *verb = step <= RENAME_READ_SOURCE ? &s_reading
+                         : step != RENAME_REMOVE    ? &s_writing
+                         : self->decided            ? &s_removing
+                                                    : &s_deleting;
+    const job_t *reader = step == RENAME_COPY   ? self->source.reader
+                          : step == RENAME_UNDO ? self->target.reader
+                                                : NULL;
+    self->child = s_new_child (job, verb, s_side (self), reader);
+    rounds_start_job (self->child);
+}
+
+static rename_outcome_t s_judge_step (const renaming_t *self)
+{
+    const job_t *child = self->child;
+    if (child->fate != FATE_GOOD)
+        return child->fate == FATE_UNKNOWN ? RENAME_UNKNOWN : RENAME_FAILED;
+    if (child->changed || self->plan.step == RENAME_READ_TARGET ||
+        child->action.verb == &s_deleting)
+        return RENAME_DONE;
+    if (child->action.verb != &s_writing && child->action.reply.buffer.size == 0)
+        return RENAME_MISSING;
+    return self->plan.step == RENAME_READ_SOURCE ? RENAME_DONE : RENAME_CHANGED;
+}
+
+static void s_end_step (renaming_t *self)
+{
+    side_t *side = s_side (self);
+    rename_outcome_t outcome = s_judge_step (self);
+    if (self->child->fate == FATE_GOOD)
+        memcpy (side->tag, self->child->tag, sizeof side->tag);
+    if (self->child->action.verb == &s_writing)
+        s_drop_child (&self->child);
+    else {
+        s_drop_child (&side->reader);
+        side->reader = self->child;
+    }
+    rename_plan_advance (&self->plan, outcome, clock_now_ms () >= self->until_ms);
+}
+
+static void s_begin (job_t *job)
+{
+    const options_t *options = job->caller->service->options;
+    renaming_t *self = job->state = memory_new (1, sizeof *self);
+    self->decided = !refusal_is_relaxed (options, &job->action);
+    self->until_ms = clock_now_ms () + (uint64_t) options->timeout_ms;
+    self->source.name = bytes_lend (job->action.words[1]);
+    self->target.name = bytes_lend (job->action.words[2]);
+    self->plan.step = self->decided ? RENAME_READ_TARGET : RENAME_READ_SOURCE;
+    if (self->decided) /* It is a root, since a MULTI takes it only on relaxed keys. */
+        job->conditional = job->watches = true;
+    const side_t *lower =
+        bytes_compare (self->source.name, self->target.name) < 0 ? &self->source : &self->target;
+    if (lower != s_side (self))
+        rounds_start_job (s_new_child (job, &s_reserving, lower, NULL));
+}
+
+static void s_reply (action_t *action, bool found)
+{
+    if (found)
+        resp_status (&action->reply, "OK");
+    else
+        resp_error (&action->reply, "ERR no such key");
+}
+
+/*  A child that has failed has given the job its fate already. */
+static void s_conclude (job_t *job, const renaming_t *self)
+{
+    rename_outcome_t outcome = self->plan.outcome;
+    if (self->decided && outcome != RENAME_DONE)
+        job->changed = false;
+    if (outcome == RENAME_CHANGED)
+        job_fail (job, FATE_AGAIN, "other writers kept changing a key until the time-out");
+    else if (outcome == RENAME_UNKNOWN)
+        job_fail (job, FATE_UNKNOWN, "the key was not renamed, but the new name may have a copy");
+    s_reply (&job->action, outcome == RENAME_DONE);
+    rounds_release (job, self->source.name);
+    rounds_release (job, self->target.name);
+}
+
+bool renaming_advance (job_t *job)
+{
+    renaming_t *self = job->state;
+    if (!self) {
+        s_begin (job);
+        return false;
+    }
+    if (job->fate != FATE_GOOD && !(self->decided && self->child))
+        self->plan = (rename_plan_t){.step = RENAME_END, .outcome = RENAME_FAILED};
+    else if (self->child)
+        s_end_step (self);
+    if (self->plan.step != RENAME_END) {
+        s_start_step (job, self);
+        return false;
+    }
+    s_conclude (job, self);
+    return true;
+}
+
+static void s_keep (action_t *self, key_copy_t *key)
+{
+    s_reply (self, key->type != KEY_NONE);
+}
+
+const verb_t renaming_to_itself = {
+    "rename", 3, s_keep, .keys = KEYS_EACH, .needs = NEEDS_HEAD, .only_reads = true};
