@@ -280,6 +280,18 @@ class Rights(harness.Case):
             self.assertEqual(self.log_in(other, name)("SCRIPT", "FLUSH"), b"OK")
         self.assertEqual(self.log_in(other, "shop")("EVALSHA", digest, 0), 7)
 
+    def test_slowlog_and_info_show_a_user_only_its_own(self):
+        gateway = RedisGateway(self, self.cluster.nodes, "--users", "--slowlog", "1",
+                               env=environment(CARTWHEEL_SECRET=self.cluster.secret, CARTWHEEL_REDIS_PASSWORD="p" * 16))
+        shop, monitor, every, chief = *(self.log_in(gateway, name) for name in ("shop", "monitor", "all")), gateway.connect()
+        chief.pipeline([("AUTH", "p" * 16), ("SELECT", 9), ("SET", "salary:counted", 1), ("SELECT", 0)])
+        for wire, key in (shop, "shop:slow"), (every, "salary:slow"), (chief, "chief:slow"):
+            wire.pipeline([("EVAL", "for i = 1, 2e6 do end", 1, key, "classified")])
+        monitor("SLOWLOG", "RESET")
+        self.assertEqual([re.findall(r"(\w+):slow|classified", str(wire("SLOWLOG", "GET", -1))) for wire in (shop, monitor, every, chief)],
+                         [["shop"], [], ["salary"], ["chief", "salary", "shop"]])
+        self.assertEqual([b"db9" in wire("INFO", "keyspace") for wire in (chief, every, shop)], [True, True, False])
+
     def test_noperm_changes_nothing(self):
         """The rights are those of a user who has logged in, or of the gateway's own token."""
         user = RedisGateway(self, self.cluster.nodes, "--users", "--relaxed", "*").connect()

@@ -30,6 +30,7 @@ libtools_a_SOURCES += \
 	%D%/sentinel.c %D%/sentinel.h \
 	%D%/shared_scripts.c %D%/shared_scripts.h \
 	%D%/shortcut.c %D%/shortcut.h \
+	%D%/slow_log.c %D%/slow_log.h \
 	%D%/survey.c %D%/survey.h \
 	%D%/watched_key.c %D%/watched_key.h
 tools_libraries += $(CJSON_LIBS) $(BITOP_LIBS) $(LUA_LIBS)

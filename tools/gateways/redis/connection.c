@@ -162,7 +162,9 @@ static bool s_step (connection_t *self)
         if (self->socket && evbuffer_add (self->replies, reply->data, reply->size))
             s_close_socket (self);
         caller->service->figures.commands++;
-        caller->service->figures.command_us += clock_now_us () - job->began_us;
+        uint64_t took_us = clock_now_us () - job->began_us;
+        caller->service->figures.command_us += took_us;
+        slow_log_count (&caller->service->slow_log, took_us);
         TAILQ_REMOVE (&caller->jobs, job, sibling);
         self->count--;
         job_destroy (&job);

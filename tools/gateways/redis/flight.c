@@ -100,6 +100,24 @@ void flight_finish (flight_t *self, const job_t *root)
     }
 }
 
+void flight_note_wait (const flight_t *self)
+{
+    const job_list_t *jobs = TAILQ_EMPTY (&self->taken) ? &self->round->waiting : &self->taken;
+    wait_t wait = self->order.call.op == CW_GET ? WAIT_READ : WAIT_WRITE;
+    uint64_t now_us = clock_now_us ();
+    const job_t *root = NULL;
+    size_t left = self->early;
+    for (job_t *job = TAILQ_FIRST (jobs); job && left > 0;
+         job = TAILQ_NEXT (job, waiting), left--) {
+        if (job->root == root)
+            continue;
+        root = job->root;
+        slow_log_note_wait (job, wait, self->sent_us, now_us);
+        job->root->waits.requests++;
+        job->root->waits.defeats += self->order.call.status == CW_CHANGED;
+    }
+}
+
 void flight_clear_request (flight_t *self)
 {
     if (self->request.changes.count > 0 || HAS (request, &self->request, only))

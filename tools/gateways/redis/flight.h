@@ -18,6 +18,7 @@ typedef struct {
     size_t early; /* how many jobs belong to the round; all came before its read */
     method_t method;
     uint64_t began_ms, read_ms;
+    uint64_t sent_us; /* of the present request */
     bytes_t frame;
     get_reply_t read;
     key_details_t details;
@@ -41,6 +42,8 @@ size_t flight_put_back (flight_t *self);
 bool flight_has_several_units (const flight_t *self);
 /*  Finishes the taken jobs up to the unit of `root`; NULL: all. */
 void flight_finish (flight_t *self, const job_t *root);
+/*  Tells the jobs how long they have waited for the request that has just ended (slow_log.h). */
+void flight_note_wait (const flight_t *self);
 void flight_clear_request (flight_t *self);
 void flight_clear_read (flight_t *self);
 /*  Finishes the taken jobs, frees the flight, and makes the key due if jobs wait. */

@@ -193,6 +193,7 @@ void job_run (job_t *self, key_copy_t *key)
     s_account (self);
     size_t fitting = MIN (1 + WINDOW_BYTES / (1 + self->reply_bytes), LIMIT_REDIS_WINDOW_COUNT);
     uint64_t took_us = caller_spend (self->caller, began_us);
+    slow_log_note_wait (self, WAIT_RUN, began_us, began_us + took_us);
     if (took_us > SLOW_US)
         fitting = MIN (fitting, 1 + SLICE_US / took_us);
     self->caller->window = MIN (self->caller->window + 1, fitting);
@@ -255,6 +256,8 @@ void job_note_refusal (job_t *self)
 void job_finish (job_t *self)
 {
     job_t *parent = self->parent;
+    if (!parent)
+        slow_log_note_end (self);
     job_drop_children (self);
     if (self->action.reply.buffer.overflowed)
         job_fail (self, FATE_REFUSED, "a reply has at most 64 MiB; ask for less at a time");

@@ -14,6 +14,7 @@
 #include "refusal_log.h"
 #include "resp_parser.h"
 #include "tools/gateways/redis/lua/script_cache.h"
+#include "slow_log.h"
 #include "survey.h"
 #include "tools/gateways/shared/logins.h"
 #include "watched_key.h"
@@ -50,6 +51,7 @@ typedef struct {
     script_cache_t scripts;
     refusal_log_t refusals;
     merge_log_t merges;
+    slow_log_t slow_log;
     STAILQ_HEAD (, caller) woken; /* connections that have something to do */
     uint64_t pass;                /* counts the passes of the event loop */
     bool overdrawn;               /* A connection has used up its slice in this pass. */
@@ -73,6 +75,7 @@ typedef struct caller {
     bool asks_sentinel; /* It has come to the port of --sentinel. */
     size_t channels;    /* to which it has subscribed there */
     uint64_t leaves_ms; /* when it is closed for that; 0: never */
+    bool counts_keys;   /* It has asked for the number of databases, as `redis-cli --stat` does. */
     bool quits;         /* no further command is read */
     job_list_t jobs;    /* that have started, in the order of their replies */
     job_t *multi;       /* collects the commands between MULTI and EXEC */
@@ -105,6 +108,7 @@ struct job {
     uint64_t began_us;
     uint64_t arrived_ms; /* This root job did not reach the machine earlier. */
     uint64_t shed_ms;    /* when the nodes first refused this root job as overloaded, or 0 */
+    waits_t waits;       /* of a root job */
     dropped_t dropped;   /* of a root job */
     bool begun;          /* A round has begun for this root job. */
     bool exclusive;      /* no other job of its connection runs beside it */

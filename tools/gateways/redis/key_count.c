@@ -51,13 +51,29 @@ static void s_begin (key_count_t *self)
     workers_submit (self->service->workers, &self->task);
 }
 
+/*  Scales the sample up to all keys. After a failure, `keys` stays as it is. */
+static void s_estimate (const key_count_t *self, uint64_t *keys)
+{
+    uint64_t cursor = self->page.cursor;
+    double scale = cursor == 0 ? 1 : (double) SCAN_PAGE_CURSORS_COUNT / (double) cursor;
+    for (size_t i = 0; i < REDIS_LAYOUT_DATABASES_COUNT && self->page.status == CW_OK; i++)
+        keys[i] = (uint64_t) ((double) self->keys[i] * scale);
+}
+
+static void s_done_for_user (task_t *task)
+{
+    key_count_t *self = (key_count_t *) task;
+    job_list_t served = TAILQ_HEAD_INITIALIZER (served); /* The job may free its state. */
+    s_estimate (self, self->keys);
+    TAILQ_CONCAT (&served, &self->served, waiting);
+    job_resume_all (&served);
+}
+
 static void s_done (task_t *task)
 {
     key_count_t *self = (key_count_t *) task;
-    uint64_t now_ms = clock_now_ms (), cursor = self->page.cursor;
-    double scale = cursor == 0 ? 1 : (double) SCAN_PAGE_CURSORS_COUNT / (double) cursor;
-    for (size_t i = 0; i < REDIS_LAYOUT_DATABASES_COUNT && self->page.status == CW_OK; i++)
-        self->service->keys[i] = (uint64_t) ((double) self->keys[i] * scale);
+    uint64_t now_ms = clock_now_ms ();
+    s_estimate (self, self->service->keys);
     job_resume_all (&self->served);
     self->due_ms = now_ms + REST_FACTOR * (1 + MIN (now_ms - self->began_ms, SAMPLE_MS));
     if (!TAILQ_EMPTY (&self->later))
@@ -67,12 +83,19 @@ static void s_done (task_t *task)
 void key_count_start (job_t *job, bool waits)
 {
     service_t *service = job->caller->service;
-    key_count_t *self = service->key_count;
-    if (service->cluster.reach != REACH_NODE || job->caller->login)
+    login_t *login = job->caller->login;
+    key_count_t *self = login ? NULL : service->key_count;
+    if (!service_has_node (service, login != NULL) || (login && !waits))
         return;
     if (!self) {
-        self = service->key_count = memory_new (1, sizeof *self);
-        *self = (key_count_t){.task = {.run = s_run, .done = s_done}, .service = service};
+        self = memory_new (1, sizeof *self);
+        if (login)
+            job->state = self;
+        else
+            service->key_count = self;
+        *self = (key_count_t){
+            .task = {.run = s_run, .done = login ? s_done_for_user : s_done, .login = login},
+            .service = service};
         TAILQ_INIT (&self->served);
         TAILQ_INIT (&self->later);
     }
@@ -80,4 +103,12 @@ void key_count_start (job_t *job, bool waits)
         job_suspend (job, &self->later);
     if (waits ? self->due_ms != UINT64_MAX : self->due_ms <= clock_now_ms ())
         s_begin (self);
+}
+
+const uint64_t *key_count_result (const job_t *job)
+{
+    const key_count_t *own = job->state;
+    if (!job->caller->login)
+        return job->caller->service->keys;
+    return own && own->page.status == CW_OK ? own->keys : NULL;
 }

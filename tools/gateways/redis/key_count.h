@@ -9,7 +9,10 @@
 #include "job.h"
 
 /*  Updates the service's `keys`, if a node answers. With `waits`, the job is suspended until then.
- *  Otherwise a count starts only if the last one is old. Does nothing for a client with a token. */
+ *  Otherwise a count starts only if the last one is old. A client with a token gets a count of its
+ *  own, and only with `waits`. */
 void key_count_start (job_t *job, bool waits);
+/*  Returns the keys of each database as the job's user sees them, or NULL if they are unknown. */
+const uint64_t *key_count_result (const job_t *job);
 
 #endif

@@ -1,5 +1,7 @@
 /*  on_connection.c - the commands that concern no key. */
+#include <inttypes.h>
 #include <sodium.h>
+#include <stdio.h>
 
 #include "tools/common/redis_layout.h"
 #include "messages/memory.h"
@@ -248,10 +250,31 @@ static bool s_no_commands (job_t *self)
     return true;
 }
 
+/*  Writes the patterns of an option, with blanks between them. */
+static void s_write_patterns (resp_t *reply, const options_t *options, const char *option)
+{
+    buffer_t text = {.maximum = LIMIT_REDIS_REPLY_BYTES};
+    for (size_t i = 0; i < options_given (options, option); i++)
+        buffer_print (&text, "%s%s", i > 0 ? " " : "", options_nth (options, option, i));
+    resp_bulk (reply, buffer_view (&text));
+    buffer_clear (&text);
+}
+
 static bool s_config_get (job_t *self)
 {
-    static const char *const settings[][3] = {
-        {"databases", "16"}, {"save", ""}, {"appendonly", "no"}};
+    const service_t *service = self->caller->service;
+    char slow_us[RESP_DIGITS_BYTES], slow_count[RESP_DIGITS_BYTES];
+    snprintf (slow_us, sizeof slow_us, "%" PRIu64, service->slow_log.min_us);
+    snprintf (slow_count, sizeof slow_count, "%u", SLOW_LOG_COUNT);
+    const struct {
+        const char *name, *value, *option;
+    } settings[] = {{"databases", .value = "16"},
+                    {"save", .value = ""},
+                    {"appendonly", .value = "no"},
+                    {"slowlog-log-slower-than", .value = slow_us},
+                    {"slowlog-max-len", .value = slow_count},
+                    {"relaxed", .option = "--relaxed"},
+                    {"exact", .option = "--exact"}};
     enum { COUNT = sizeof settings / sizeof *settings };
     unsigned wanted = 0;
     bytes_t pattern;
@@ -260,16 +283,27 @@ static bool s_config_get (job_t *self)
     for (size_t word = 2; word < self->action.count; word++) {
         if (!action_read_pattern (&self->action, word, &pattern))
             return true;
+        self->caller->counts_keys |= resp_is (pattern, "databases");
         for (unsigned i = 0; i < COUNT; i++)
-            if (resp_is (pattern, settings[i][0]) ||
-                pattern_matches (pattern, bytes_text (settings[i][0])))
+            if (resp_is (pattern, settings[i].name) ||
+                pattern_matches (pattern, bytes_text (settings[i].name)))
                 wanted |= 1u << i;
     }
     resp_map (&self->action.reply, (size_t) __builtin_popcount (wanted));
-    for (unsigned i = 0; i < COUNT; i++)
-        if (wanted >> i & 1)
-            s_texts (&self->action.reply, settings[i]);
+    for (unsigned i = 0; i < COUNT; i++) {
+        if (!(wanted >> i & 1))
+            continue;
+        s_texts (&self->action.reply, (const char *[]){settings[i].name, settings[i].value, NULL});
+        if (settings[i].option)
+            s_write_patterns (&self->action.reply, service->options, settings[i].option);
+    }
     return true;
+}
+
+/*  From 7.2 on, `redis-cli --memkeys` sends READONLY, and ends after any other error. */
+static bool s_no_cluster (job_t *self)
+{
+    return s_fail (self, "ERR This instance has cluster support disabled");
 }
 
 #define KEYLESS(function) .advance = function, .keys = KEYS_NONE
@@ -304,6 +338,8 @@ const verb_t on_connection[] = {
     {"command", -1, KEYLESS (s_no_commands), .subcommands = s_command},
     {"client", -2, .subcommands = s_client},
     {"config", -2, .subcommands = s_config},
+    {"slowlog", -2, .subcommands = slow_log_verbs},
+    {"readonly", 1, KEYLESS (s_no_cluster)},
     {"function", -2, .subcommands = s_function},
     {0},
 };

@@ -1,10 +1,11 @@
-/*  on_keyspace.c - SCAN, KEYS, DBSIZE and the two flushes.
+/*  on_keyspace.c - SCAN, KEYS, DBSIZE and the two flushes, and MEMORY USAGE.
  *
  *  A worker lists a page. Child jobs then delete its keys, or read their types. A listing may show
  *  a key whose delete has not reached each owner, so recently written keys are read in any case.
  */
 #include <sys/param.h>
 
+#include "client/clock.h"
 #include "tools/common/redis_layout.h"
 #include "messages/memory.h"
 #include "rounds.h"
@@ -23,6 +24,7 @@ typedef struct {
     job_t *job;
     scan_page_t page;
     const bytes_t *type;
+    uint64_t asked_us; /* for the present page */
 } walk_t;
 
 static void s_list (task_t *task, cw_client_t *client)
@@ -33,6 +35,7 @@ static void s_list (task_t *task, cw_client_t *client)
 static void s_listed (task_t *task)
 {
     walk_t *walk = (walk_t *) task;
+    slow_log_note_wait (walk->job, WAIT_READ, walk->asked_us, clock_now_us ());
     if (walk->page.status != CW_OK)
         job_fail (walk->job, job_fate (walk->page.status, false), walk->page.why);
     walk->job->running--;
@@ -43,6 +46,7 @@ static bool s_next_page (job_t *self, walk_t *walk)
 {
     self->step = 0;
     self->running++;
+    walk->asked_us = clock_now_us ();
     walk->task.login = self->caller->login;
     workers_submit (self->caller->service->workers, &walk->task);
     return false;
@@ -164,6 +168,29 @@ static bool s_advance (job_t *self)
     return true;
 }
 
+/*  Replies with the bytes of the key's name, items and counters, without their versions. */
+static void s_usage (action_t *self, key_copy_t *key)
+{
+    int64_t samples = 0;
+    bool sampled = self->count == 5 && resp_is (self->words[3], "samples");
+    if (sampled && !action_read_integer (self, 4, &samples))
+        return;
+    size_t bytes = self->words[2].size;
+    for (const item_t *item = key->items; item < key->items + key->count; item++)
+        bytes += item->name.size + item->value.size + (item->count != 0 ? sizeof item->count : 0);
+    if (self->count > 3 && (!sampled || samples < 0))
+        resp_error (&self->reply, RESP_SYNTAX);
+    else if (key->type == KEY_NONE)
+        resp_null (&self->reply);
+    else
+        resp_integer (&self->reply, (int64_t) bytes);
+}
+
+static const verb_t s_memory[] = {
+    {"usage", -3, s_usage, .keys = KEYS_SECOND, .needs = NEEDS_ITEMS, .only_reads = true},
+    {0},
+};
+
 #define WALK(kind) .variant = kind, .advance = s_advance, .keys = KEYS_ANY, .stepwise = true
 
 const verb_t on_keyspace[] = {
@@ -172,5 +199,6 @@ const verb_t on_keyspace[] = {
     {"dbsize", 1, WALK (DBSIZE), .only_reads = true},
     {"flushdb", -1, WALK (FLUSHDB), .flushes = true},
     {"flushall", -1, WALK (FLUSHALL), .flushes = true},
+    {"memory", -2, .subcommands = s_memory},
     {0},
 };

@@ -1,6 +1,7 @@
 /*  on_scripts.c - EVAL, EVALSHA and SCRIPT. */
 #include <stdio.h>
 
+#include "client/clock.h"
 #include "messages/memory.h"
 #include "rounds.h"
 #include "shared_scripts.h"
@@ -74,8 +75,10 @@ static bool s_start (job_t *self)
         self->script = bytes_share (script->source);
         return true;
     }
+    uint64_t began_us = clock_now_us ();
     if (script)
         script_run (&s_cache (self)->sandbox, action, script->source, NULL);
+    slow_log_note_wait (self, WAIT_RUN, began_us, clock_now_us ());
     return false;
 }
 

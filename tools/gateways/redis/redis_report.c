@@ -64,7 +64,7 @@ static const struct {
 } s_sections[] = {
     {"server", "# Server\r\nredis_version:" REDIS_VERSION "\r\ncartwheel_version:" PACKAGE_VERSION
                "\r\nredis_mode:standalone\r\n"},
-    {"clients", "# Clients\r\n"},
+    {"clients", "# Clients\r\nblocked_clients:0\r\n"},
     {"memory", "# Memory\r\nmaxmemory:0\r\nmaxmemory_policy:noeviction\r\n"},
     {"persistence", "# Persistence\r\nloading:0\r\n"},
     {"stats", "# Stats\r\n"},
@@ -91,16 +91,17 @@ static bool s_is_wanted (const action_t *action, const char *section)
 }
 
 /*  Tools expect `expires` and `avg_ttl`. A listing of keys cannot tell them, so both are 0. */
-static void s_write_lists (const service_t *service, const char *section, buffer_t *text)
+static void s_write_lists (const job_t *job, const char *section, buffer_t *text)
 {
+    const service_t *service = job->caller->service;
+    const uint64_t *keys = key_count_result (job);
     const refused_command_t *refused = service->refusals.commands;
     for (size_t i = 0; i < service->refusals.count && !strcmp (section, "refusals"); i++)
         buffer_print (text, "refused_command_%s:%" PRIu64 "\r\n", refused[i].name,
                       refused[i].count);
     for (unsigned i = 0; i < REDIS_LAYOUT_DATABASES_COUNT && !strcmp (section, "keyspace"); i++)
-        if (service->keys[i] > 0)
-            buffer_print (text, "db%u:keys=%" PRIu64 ",expires=0,avg_ttl=0\r\n", i,
-                          service->keys[i]);
+        if (keys && keys[i] > 0)
+            buffer_print (text, "db%u:keys=%" PRIu64 ",expires=0,avg_ttl=0\r\n", i, keys[i]);
 }
 
 bool redis_report_info (job_t *job)
@@ -109,7 +110,7 @@ bool redis_report_info (job_t *job)
     action_t *action = &job->action;
     if (job->step++ == 0 && s_is_wanted (action, "keyspace")) {
         /* A bare INFO does not wait for the count, because clients send it when they connect. */
-        key_count_start (job, action->count > 1);
+        key_count_start (job, action->count > 1 || job->caller->counts_keys);
         return false;
     }
     buffer_t text;
@@ -125,7 +126,7 @@ bool redis_report_info (job_t *job)
         for (const figure_t *figure = s_figures; figure->name; figure++)
             if (!strcmp (figure->section, s_sections[i].name))
                 buffer_print (&text, "%s:%" PRIu64 "\r\n", figure->name, s_value (service, figure));
-        s_write_lists (service, s_sections[i].name, &text);
+        s_write_lists (job, s_sections[i].name, &text);
     }
     resp_verbatim (&action->reply, buffer_view (&text));
     buffer_clear (&text);
@@ -142,6 +143,8 @@ static void s_write_metrics (const service_t *service, buffer_t *text)
         buffer_print (text, "cartwheel_redis_%s %.15g\n", name,
                       (double) s_value (service, figure) / (strstr (name, "_seconds") ? 1e6 : 1));
     }
+    slow_log_write_histogram (&service->slow_log, service->figures.commands,
+                              service->figures.command_us, text);
     const char *name = "cartwheel_redis_refused_commands_total";
     const refused_command_t *refused = service->refusals.commands;
     buffer_print (text, "# HELP %s Refusals by command.\n# TYPE %s counter\n", name, name);

@@ -332,6 +332,7 @@ static command_exit_t s_begin (redis_server_t *self, const options_t *options)
     service->rounds = rounds_new (service, self->multiplexer);
     service->no_merge = options_given (options, "--no-merge");
     service->max_wait_ms = options_number (options, "--max-wait");
+    service->slow_log.min_us = 1000 * (uint64_t) options_number (options, "--slowlog");
     /* Commands may have waited in an inherited socket, as they do while a gateway stands still. */
     self->connections.pass_ms = service->woke_ms = clock_now_ms ();
     s_survey (self);
@@ -368,6 +369,7 @@ static void s_end (redis_server_t *self)
     codec_clear (&ping_reply_schema, &self->survey.found.pong);
     free (self->service.key_count);
     script_cache_clear (&self->service.scripts);
+    slow_log_clear (&self->service.slow_log);
     listener_clear (&self->listener);
     free (self->service.password);
 }

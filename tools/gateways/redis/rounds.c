@@ -65,6 +65,7 @@ static void s_answered (order_t *order)
     pace_close (&rounds->pace, &self->first, served, now_ms);
     if (served || status == CW_OVERLOADED)
         rounds->heard_ms = now_ms;
+    flight_note_wait (self);
     self->done (order);
 }
 
@@ -103,6 +104,7 @@ static void s_send (flight_t *self, cw_op_t op, int timeout_ms, void (*done) (or
     self->order.done = s_answered;
     self->order.is_withdrawn = s_is_withdrawn;
     self->order.login = self->round->login;
+    self->sent_us = clock_now_us ();
     multiplexer_start (rounds->multiplexer, &self->order);
 }
 

@@ -31,8 +31,9 @@ static void s_end (order_t *order)
 static errand_t *s_new (caller_t *caller, size_t *open, const char *action, size_t digests)
 {
     const service_t *service = caller->service;
-    if (!service->multiplexer || service->cluster.reach == REACH_NONE ||
-        *open == LIMIT_SCRIPTS_COUNT)
+    bool unreached =
+        service->cluster.reach == REACH_NONE && !service_has_node (service, caller->login != NULL);
+    if (!service->multiplexer || unreached || *open == LIMIT_SCRIPTS_COUNT)
         return NULL;
     errand_t *self = memory_new (1, sizeof *self + digests * sizeof *self->digests);
     self->order = (order_t){.call.options.timeout_ms = service->options->timeout_ms,

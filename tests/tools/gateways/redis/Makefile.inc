@@ -26,6 +26,7 @@ unit_tests += %D%/unit
 	%D%/test_script.c \
 	%D%/test_script_cache.c \
 	%D%/test_shortcut.c \
+	%D%/test_slow_log.c \
 	%D%/test_verb.c
 %C%_unit_LDADD = $(tools_test_libraries)
 %C%_unit_LDFLAGS = -Wl,--wrap=multiplexer_start -Wl,--wrap=multiplexer_move \

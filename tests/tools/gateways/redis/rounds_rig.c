@@ -301,6 +301,7 @@ static void s_begin (const options_t *options)
     service->max_wait_ms = options_number (options, "--max-wait");
     service->sentinel = options_given (options, "--sentinel") ? &s_rig.sentinel : NULL;
     service->no_merge = options_given (options, "--no-merge");
+    service->slow_log.min_us = 1000 * (uint64_t) options_number (options, "--slowlog");
     service->cluster = (cluster_facts_t){
         LIMIT_VALUE_BYTES, .partitions = 64, .n = 3, .r = 2, .w = 2, .reach = REACH_NODE};
     service->cluster.tells_late = true;
@@ -323,6 +324,7 @@ static void s_end (void)
     cases_outcome ()[0] = '\0';
     rounds_destroy (&s_rig.service.rounds);
     script_cache_clear (&s_rig.service.scripts);
+    slow_log_clear (&s_rig.service.slow_log);
     event_base_free (s_rig.connections.base);
     s_rig.now_us = 0;
 }

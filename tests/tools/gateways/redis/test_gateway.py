@@ -345,11 +345,23 @@ class Connections(Base):
         self.assertTrue([text for _, text in replies[-4:]] == [None, b"OK", value, b"OK"])
         self.assertEqual(wire.file.read(), b"")
 
+    def test_the_figures_of_redis_cli(self):
+        wire = self.serve("--relaxed", "a*", "--relaxed", "b*")
+        wire.pipeline([["SELECT", 9], ["INFO"], ["SET", "text", "x" * 1000], ["HSET", "cart", "tea", "12", "milk", "3"]])
+        self.assertEqual([wire("MEMORY", "USAGE", *words.split()) for words in ("text", "cart SAMPLES 0", "none")], [1004, 14, None])
+        self.fails("^ERR syntax", "MEMORY USAGE text SAMPLES")
+        self.assertEqual(wire("CONFIG", "GET", "databases", "relaxed"), [b"databases", b"16", b"relaxed", b"a* b*"])
+        self.assertRegex(wire("INFO"), b"(?s)blocked_clients:0.*db9:keys=")
+
     def test_metrics(self):
         listen = "%s:%d" % (harness.address(), free_port())
         self.serve("--metrics", listen).pipeline([["SET", "counted", 1], ["XADD"]])
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open("http://%s/metrics" % listen) as page:
-            figures = dict(re.findall(r"^cartwheel_redis_(\w+) (\S+)$", page.read().decode(), re.M))
+            text = page.read().decode()
+        figures = dict(re.findall(r"^cartwheel_redis_(\w+) (\S+)$", text, re.M))
+        buckets = [(float(bound), int(count)) for bound, count in re.findall(r'_seconds_bucket\{le="(.*)"\} (\d+)', text)]
+        self.assertEqual(([count for _, count in buckets], buckets[-1]), (sorted(count for _, count in buckets), (float("inf"), 2)))
+        self.assertEqual({count for bound, count in buckets if bound >= float(figures["command_duration_seconds_sum"])}, {2})
         self.assertEqual([figures[name] for name in ("commands_total", "refused_total", "held_bytes")], ["2", "1", "0"])
         with open(os.path.join(SOURCE, "docs/reference/metrics.md"), encoding="utf-8") as file:
             section = file.read().split("## The Redis gateway")[1].split("\n## ")[0]

@@ -37,7 +37,7 @@ Test (refusal, depends_on_the_command_and_the_options)
         {"redis", "sunionstore a b", "-NOPERM ...one key..."},
         {"redis", "json.get k", "-NOPERM ..."},
         {"redis", "cluster slots", "-ERR unknown command ..."},
-        {"redis", "slowlog get", "-ERR unknown command ..."},
+        {"redis", "latency latest", "-ERR unknown command ..."},
         {"redis", "flushdb", "-NOPERM ...--allow-flush..."},
         {"redis --relaxed *", "flushall", "-NOPERM ...--allow-flush..."},
         {"redis --allow-flush", "flushall", "strict"},

@@ -48,6 +48,8 @@ const bytes_t *action_key (const action_t *self, size_t i)
             resp_read_integer (self->words[2], &count) && (size_t) count <= self->count - 3;
         return valid && i < (size_t) count ? &self->words[3 + i] : NULL;
     }
+    if (keys == KEYS_SECOND)
+        return i == 0 ? &self->words[2] : NULL;
     size_t word = 1 + (keys == KEYS_PAIRS ? 2 * i : i);
     bool has = keys == KEYS_FIRST ? i == 0 : keys == KEYS_EACH || keys == KEYS_PAIRS;
     return has && word + (keys == KEYS_PAIRS) < self->count ? &self->words[word] : NULL;

@@ -24,7 +24,15 @@ typedef struct {
 
 /*  Which arguments are keys. KEYS_ANY: none is, but the command concerns all keys. KEYS_COUNTED:
  *  the second argument is their number, and they follow it. */
-typedef enum { KEYS_FIRST, KEYS_EACH, KEYS_PAIRS, KEYS_COUNTED, KEYS_NONE, KEYS_ANY } verb_keys_t;
+typedef enum {
+    KEYS_FIRST,
+    KEYS_SECOND,
+    KEYS_EACH,
+    KEYS_PAIRS,
+    KEYS_COUNTED,
+    KEYS_NONE,
+    KEYS_ANY
+} verb_keys_t;
 
 /*  The variants of a command with a time. Without them it is in seconds from now. */
 enum { TIME_MS = 1, TIME_AT = 2 };
