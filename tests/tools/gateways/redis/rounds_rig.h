@@ -13,12 +13,11 @@
  *      a> INCR k         The client `a` sends inline commands, with a LF between them.
  *      a leaves          It closes its connection.
  *      <- tag 7 =5       The oldest open request is answered with a key as in redis_rig.h.
- *      <- changed        It ends with this status, and perhaps a reason. `ok` is for a write.
+ *      <- changed        It ends with this status, and perhaps a reason. `ok` is for a write,
+ *                        which gives the key the tag 99.
  *      <- late timeout   It fails although the key has a majority.
  *      <- contested      A write is `ok`, but not `uncontested`.
  *      <- granted        A turn comes at once; `waited`: after others; `ok`: not at all.
- *      <- changed        It ends with this status, and perhaps a reason. `ok` is for a write,
- *                        which gives the key the tag 99.
  *      <-2 ok            The second oldest does.
  *      +500              So many ms pass.
  *      sleeps 500        They pass while the gateway stands still.

@@ -28,6 +28,25 @@ class Conditions(ClusterCase):
     def race(self, *command):
         return [plain(reply) for reply in race(self.wires, [command] * 6)]
 
+    def test_one_rename_wins(self):
+        for number in range(8):
+            old, new = self.new_key(), [self.new_key() for _ in range(3)]
+            run(self.wires[0], "HSET {0} cart tea;HINCRBY {0} visits 2;EXPIRE {0} 900".format(old.decode()))
+            targets = new[:1] * 3 if number % 2 else new
+            replies = race(self.wires[:3], [["RENAME", old, target] for target in targets])
+            self.assertCountEqual(replies, [("+", b"OK")] + [("-", b"ERR no such key")] * 2)
+            won = targets[replies.index(("+", b"OK"))]
+            self.assertEqual((self.wires[1]("HVALS", won), self.wires[2]("EXISTS", old, *new)), ([b"tea", b"2"], 1))
+            self.assertGreater(self.wires[0]("TTL", won), 0)
+
+    def test_a_rename_loses_no_increment(self):
+        taken = 0
+        for _ in range(20):
+            replies = race(self.wires[:3], [["RENAME", "tally", "batch"], ["INCR", "tally"], ["INCR", "tally"]])
+            self.assertIn(replies[0], [("+", b"OK"), ("-", b"ERR no such key")])
+            taken += int(self.wires[0]("GETDEL", "batch") or 0)
+        self.assertEqual(taken + int(self.wires[0]("GET", "tally") or 0), 40)
+
     def test_one_winner(self):
         for _ in range(10):
             key = self.new_key()

@@ -227,18 +227,17 @@ Test (rename_plan, one_rename_wins_and_no_answered_write_is_lost)
         {"a tally, one target", {{RENAME, FIRST}, {RENAME, FIRST}, {ADD, SOURCE}}, true},
         {"a logout", {{RENAME, FIRST}, {RENAME, SECOND}, {DELETE, SOURCE}, {ADD, SOURCE}}, true},
         /* The guide names these: if others write the target, it may keep a loser's copy. */
-        {"a logout, one target", {{RENAME, FIRST}, {RENAME, FIRST}, {DELETE, SOURCE}}},
-        {"a busy target", {{RENAME, FIRST}, {RENAME, FIRST}, {ADD, FIRST}, {ADD, SOURCE}}},
+        {"a logout, one target", {{RENAME, FIRST}, {RENAME, FIRST}, {DELETE, SOURCE}}, false},
+        {"a busy target", {{RENAME, FIRST}, {RENAME, FIRST}, {ADD, FIRST}, {ADD, SOURCE}}, false},
     };
     for (const race_t *race = races; race < races + sizeof races / sizeof *races; race++) {
-        search_t search = {race, memory_new (SEEN_COUNT, sizeof (uint64_t))};
+        search_t search = {race, .seen = memory_new (SEEN_COUNT, sizeof (uint64_t))};
         world_t world = s_start;
         for (size_t i = 0; i < COMMANDS_COUNT; i++)
             if (race->commands[i].kind == NOTHING)
                 world.of[i].plan.step = RENAME_END;
         s_visit (&search, &world);
         cr_expect_gt (search.wins, 0, "%s", race->name);
-        fprintf (stderr, "STATES %s %zu\n", race->name, search.count);
         free (search.seen);
     }
 }
