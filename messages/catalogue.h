@@ -478,6 +478,7 @@
     RECORD (member_status, MAP)       \
     RECORD (region_status, MAP)       \
     RECORD (follower_status, MAP)     \
+    RECORD (gateway_status, MAP)      \
     RECORD (transfer, MAP)            \
     RECORD (status_reply, MAP)        \
     RECORD (plan_reply, MAP)          \

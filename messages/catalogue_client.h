@@ -38,7 +38,8 @@
     F (U64, time, 0, UINT64_MAX) /* as in `stats`; only with a secret */ \
     F (U32, bundles, 0, UINT32_MAX) /* max requests in a bundle */       \
     F (TEXT, cluster_id, 0, LIMIT_NAME_BYTES) /* as in `status` */ \
-    L (key_name, prefixes, LIMIT_PREFIXES_COUNT) /* of the client's user, if it has any */
+    L (key_name, prefixes, LIMIT_PREFIXES_COUNT) /* of the client's user, if it has any */ \
+    F (U32, gateways, 0, UINT32_MAX) /* max gateways that the node lists */
 
 #define FIELDS_attempt(F, L, R) /* one replica that was asked */ \
     F (TEXT, node, 0, LIMIT_NAME_BYTES)                          \
@@ -209,6 +210,16 @@
     F (U64, lag, 0, UINT64_MAX)    /* ms; absent until the backup is complete */   \
     F (U64, silent, 0, UINT64_MAX) /* ms since its last request */
 
+#define FIELDS_gateway_status(F, L, R) /* a gateway in `status`, and its report */       \
+    F (TEXT, name, 0, LIMIT_USER_NAME_BYTES) /* of its host */                           \
+    F (TEXT, address, 0, LIMIT_ENDPOINT_BYTES)                                           \
+    F (TEXT, version, 0, LIMIT_NAME_BYTES)                                               \
+    F (TEXT, options, 0, LIMIT_GATEWAY_OPTIONS_BYTES)                                    \
+    F (U32, patterns, 0, UINT32_MAX) /* a hash of --relaxed and --exact; only for Redis */ \
+    F (BOOL, borrows, 0, 1)          /* It reports only while a client is logged in. */  \
+    F (BOOL, ended, 0, 1)                                                                \
+    F (U64, silent, 0, UINT64_MAX)   /* ms since its last report */
+
 #define FIELDS_transfer(F, L, R)                      \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1) \
     F (U32, slot, 0, LIMIT_N - 1)                     \
@@ -274,7 +285,8 @@
     F (U64, disk_lasts, 0, UINT64_MAX)          /* s until the disk is full, at this rate */ \
     L (follower_status, followers, LIMIT_FOLLOWERS_COUNT) \
     F (TEXT, security, 0, LIMIT_NAME_BYTES) /* "open", "certificates" or "secret" */ \
-    F (U64, tokens, 0, UINT64_MAX)          /* of all users; only with a secret */
+    F (U64, tokens, 0, UINT64_MAX)          /* of all users; only with a secret */ \
+    L (gateway_status, gateways, LIMIT_GATEWAYS_COUNT)
 
 #define FIELDS_warning(F, L, R) F (TEXT, text, 0, LIMIT_SENTENCE_BYTES)
 

@@ -46,7 +46,8 @@
     F (TEXT, name, 1, LIMIT_USER_NAME_BYTES)               \
     F (TEXT, role, 1, LIMIT_NAME_BYTES)                    \
     F (TEXT, public_key, 40, 40) /* in Z85 */              \
-    F (TEXT, deciding, 1, LIMIT_NAME_BYTES) /* a region */
+    F (TEXT, deciding, 1, LIMIT_NAME_BYTES) /* a region */ \
+    F (BIN, gateway, 1, LIMIT_GATEWAY_REPORT_BYTES) /* an encoded gateway_status */
 
 #define FIELDS_request(F, L, R)                                   \
     F (TEXT, op, 0, LIMIT_NAME_BYTES)                             \

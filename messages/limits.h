@@ -121,8 +121,11 @@
 /* Requests. */
 #define LIMIT_TIMEOUT_MS 20000u
 #define LIMIT_KEYS_COUNT 10000u
-#define LIMIT_CURSOR_BYTES 16u     /* of the op `changes` */
-#define LIMIT_FOLLOWERS_COUNT 16u  /* continuous backups in `status` */
+#define LIMIT_CURSOR_BYTES 16u    /* of the op `changes` */
+#define LIMIT_FOLLOWERS_COUNT 16u /* continuous backups in `status` */
+#define LIMIT_GATEWAYS_COUNT 64u  /* gateways that one node lists */
+#define LIMIT_GATEWAY_OPTIONS_BYTES 512u
+#define LIMIT_GATEWAY_REPORT_BYTES 4096u
 #define LIMIT_ERASED_COUNT 1024u   /* deleted keys that go with one record of an export */
 #define LIMIT_SCAN_RECORDS 10000u  /* read by one `scan` */
 #define LIMIT_CANDIDATES_COUNT 64u /* new nodes in a `plan` */

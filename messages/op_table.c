@@ -32,6 +32,7 @@ const op_fields_t op_table[OP_COUNT] = {
 };
 
 const op_fields_t op_table_admin[OP_COUNT] = {
+    [OP_PING] = {0, ADMIN (gateway)},
     [OP_STATUS] = {0, ADMIN (node)},
     [OP_STATS] = {0, ADMIN (node)},
     [OP_PLAN] = {0, LISTS | ADMIN (n) | ADMIN (regions) | ADMIN (deciding)},

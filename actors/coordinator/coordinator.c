@@ -148,6 +148,12 @@ static bool s_begin (coordinator_t *self, const request_t *request, operation_t 
         return forward_begin (self, operation, request->admin.node, effects);
     if (operation->op == OP_CHANGES && operation->user == NULL) /* A backup reads all keys. */
         follower_list_note (&self->followers, request, now_us);
+    if (HAS_ADMIN (request, gateway) &&
+        !follower_list_note_gateway (&self->followers, request->admin.gateway, now_us)) {
+        reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
+                       "gateway: an encoded map with `name` and `address` is needed");
+        return true;
+    }
     /* clang-format off */
     switch ((int) operation->op) {
     case OP_STATS: return report_begin (operation, effects);

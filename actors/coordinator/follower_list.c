@@ -6,40 +6,50 @@
 static void s_clear (listed_follower_t *entry)
 {
     bytes_clear (&entry->name);
-    bytes_clear (&entry->folder);
+    bytes_clear (&entry->place);
 }
 
 void follower_list_clear (follower_list_t *self)
 {
     for (size_t i = 0; i < LIMIT_FOLLOWERS_COUNT; i++)
         s_clear (&self->items[i]);
+    for (size_t i = 0; i < LIMIT_GATEWAYS_COUNT; i++) {
+        s_clear (&self->gateways[i]);
+        codec_clear (&gateway_status_schema, &self->reports[i]);
+    }
 }
 
-/*  Returns the follower's entry, or else a free one or the oldest. */
-static listed_follower_t *s_place (follower_list_t *self, const request_t *request)
+/*  Renews and returns the entry of this name and place. A new one replaces a free or the oldest. */
+static listed_follower_t *s_enter (listed_follower_t *items, size_t count, bytes_t name,
+                                   bytes_t place, uint64_t now_us)
 {
-    listed_follower_t *oldest = self->items;
-    for (size_t i = 0; i < LIMIT_FOLLOWERS_COUNT; i++) {
-        listed_follower_t *entry = &self->items[i];
-        if (entry->name.size == 0 || (bytes_equal (entry->name, request->admin.name) &&
-                                      bytes_equal (entry->folder, request->admin.folder)))
-            return entry; /* The free entries come last. */
-        oldest = entry->heard_us < oldest->heard_us ? entry : oldest;
+    listed_follower_t *chosen = items;
+    for (listed_follower_t *entry = items; entry < items + count; entry++) {
+        bool fits = entry->name.size == 0 || /* The free entries come last. */
+                    (bytes_equal (entry->name, name) && bytes_equal (entry->place, place));
+        chosen = fits || entry->heard_us < chosen->heard_us ? entry : chosen;
+        if (fits)
+            break;
     }
-    return oldest;
+    s_clear (chosen);
+    *chosen = (listed_follower_t){.name = bytes_copy (name.data, name.size),
+                                  .place = bytes_copy (place.data, place.size),
+                                  .heard_us = now_us};
+    return chosen;
+}
+
+static uint64_t s_silent_ms (const listed_follower_t *entry, uint64_t now_us)
+{
+    return now_us > entry->heard_us ? (now_us - entry->heard_us) / 1000 : 0;
 }
 
 void follower_list_note (follower_list_t *self, const request_t *request, uint64_t now_us)
 {
     if (!HAS_ADMIN (request, name))
         return;
-    listed_follower_t *entry = s_place (self, request);
-    s_clear (entry);
-    *entry = (listed_follower_t){
-        .name = bytes_copy (request->admin.name.data, request->admin.name.size),
-        .folder = bytes_copy (request->admin.folder.data, request->admin.folder.size),
-        .complete_ms = request->admin.since,
-        .heard_us = now_us};
+    listed_follower_t *entry = s_enter (self->items, LIMIT_FOLLOWERS_COUNT, request->admin.name,
+                                        request->admin.folder, now_us);
+    entry->complete_ms = request->admin.since;
 }
 
 follower_status_list_t follower_list_report (const follower_list_t *self, uint64_t time_ms,
@@ -51,9 +61,9 @@ follower_status_list_t follower_list_report (const follower_list_t *self, uint64
         if (entry->name.size == 0 || now_us > entry->heard_us + FOLLOWER_LIST_KEEP_US)
             continue;
         follower_status_t row = {0};
-        uint64_t silent_ms = now_us > entry->heard_us ? (now_us - entry->heard_us) / 1000 : 0;
+        uint64_t silent_ms = s_silent_ms (entry, now_us);
         GIVE (follower_status, &row, name, bytes_lend (entry->name));
-        GIVE (follower_status, &row, folder, bytes_lend (entry->folder));
+        GIVE (follower_status, &row, folder, bytes_lend (entry->place));
         GIVE (follower_status, &row, silent, silent_ms);
         /* Whatever the clocks say, a backup is not newer than the follower's last request. */
         uint64_t lag_ms = time_ms > entry->complete_ms ? time_ms - entry->complete_ms : 0;
@@ -61,6 +71,35 @@ follower_status_list_t follower_list_report (const follower_list_t *self, uint64
             GIVE (follower_status, &row, lag, lag_ms > silent_ms ? lag_ms : silent_ms);
         rows.items = memory_grow (rows.items, rows.count, sizeof *rows.items);
         rows.items[rows.count++] = row;
+    }
+    return rows;
+}
+
+bool follower_list_note_gateway (follower_list_t *self, bytes_t report, uint64_t now_us)
+{
+    gateway_status_t row;
+    if (codec_decode (&gateway_status_schema, report, &row, NULL) != 0 || row.name.size == 0 ||
+        row.address.size == 0)
+        return false;
+    listed_follower_t *entry =
+        s_enter (self->gateways, LIMIT_GATEWAYS_COUNT, row.name, row.address, now_us);
+    gateway_status_t *kept = &self->reports[entry - self->gateways];
+    codec_clear (&gateway_status_schema, kept);
+    codec_copy (&gateway_status_schema, &row, kept);
+    return true;
+}
+
+gateway_status_list_t follower_list_report_gateways (const follower_list_t *self, uint64_t now_us)
+{
+    gateway_status_list_t rows = {0};
+    for (size_t i = 0; i < LIMIT_GATEWAYS_COUNT; i++) {
+        const listed_follower_t *entry = &self->gateways[i];
+        if (entry->name.size == 0 || now_us > entry->heard_us + FOLLOWER_LIST_KEEP_GATEWAY_US)
+            continue;
+        rows.items = memory_grow (rows.items, rows.count, sizeof *rows.items);
+        gateway_status_t *row = &rows.items[rows.count++];
+        codec_copy (&gateway_status_schema, &self->reports[i], row);
+        GIVE (gateway_status, row, silent, s_silent_ms (entry, now_us));
     }
     return rows;
 }

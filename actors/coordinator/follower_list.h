@@ -1,8 +1,11 @@
-/*  follower_list.h - the continuous backups that poll this node, for `status`.
+/*  follower_list.h - the continuous backups and gateways that report to this node, for `status`.
  *
  *  A follower sends its name, its folder and its progress with each request for `changes`. The
  *  list is only in memory: a follower that runs fills it again within seconds. One that has stopped
  *  stays for a day, so that an operator sees since when.
+ *
+ *  A gateway sends its report with a `ping`. Gateways have places of their own, so they displace no
+ *  follower. They are more often replaced, so a silent one stays only for an hour.
  */
 #ifndef CARTWHEEL_FOLLOWER_LIST_H
 #define CARTWHEEL_FOLLOWER_LIST_H
@@ -10,9 +13,10 @@
 #include "messages/codec.h"
 
 #define FOLLOWER_LIST_KEEP_US UINT64_C (86400000000)
+#define FOLLOWER_LIST_KEEP_GATEWAY_US UINT64_C (3600000000)
 
 typedef struct {
-    bytes_t name, folder; /* owned; a free entry has no name */
+    bytes_t name, place;  /* owned; a folder or an address; a free entry has no name */
     uint64_t complete_ms; /* The backup has all writes before this time of the cluster; 0: none. */
     uint64_t heard_us;
 } listed_follower_t;
@@ -20,6 +24,8 @@ typedef struct {
 /*  A zeroed list is empty. */
 typedef struct {
     listed_follower_t items[LIMIT_FOLLOWERS_COUNT];
+    listed_follower_t gateways[LIMIT_GATEWAYS_COUNT];
+    gateway_status_t reports[LIMIT_GATEWAYS_COUNT]; /* of those gateways; owned */
 } follower_list_t;
 
 void follower_list_clear (follower_list_t *self);
@@ -31,5 +37,10 @@ void follower_list_note (follower_list_t *self, const request_t *request, uint64
 /*  Returns the rows for `status`, which borrow their texts. `time_ms` is the cluster's time. */
 follower_status_list_t follower_list_report (const follower_list_t *self, uint64_t time_ms,
                                              uint64_t now_us);
+
+/*  These do the same for gateways. The first returns false if the encoded report is malformed.
+ *  The rows of the second own their texts. */
+bool follower_list_note_gateway (follower_list_t *self, bytes_t report, uint64_t now_us);
+gateway_status_list_t follower_list_report_gateways (const follower_list_t *self, uint64_t now_us);
 
 #endif

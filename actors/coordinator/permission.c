@@ -138,7 +138,7 @@ bool permission_given (coordinator_t *self, op_t op, const request_t *request, c
                            CREDENTIALS_UNKNOWN);
         return false;
     }
-    if (user != NULL)
+    if (user != NULL && !HAS_ADMIN (request, gateway)) /* A report is no client's request. */
         s_note_use (self, user, event, effects);
     if (known && event->guessable)
         why = "with a token, set ZMQ_ROUTING_ID to 16 or more random bytes; otherwise another "

@@ -47,6 +47,7 @@ void report_ping (coordinator_t *self, operation_t *operation, effects_t *effect
     if (self->access.keyring.stage != KEYS_NONE)
         GIVE (ping_reply, &pong, time, self->wall_ms);
     GIVE (ping_reply, &pong, bundles, BUNDLE_REQUESTS_COUNT);
+    GIVE (ping_reply, &pong, gateways, LIMIT_GATEWAYS_COUNT);
     if (self->ring)
         GIVE (ping_reply, &pong, cluster_id, s_cluster_id (self->ring));
     if (operation->user != NULL && operation->user->prefixes.count > 0)
@@ -373,6 +374,8 @@ static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_
     GIVE (status_reply, &status, scrubbed, self->store_stats.scrubbed);
     GIVE (status_reply, &status, followers,
           follower_list_report (&self->followers, self->time_ms, now_us));
+    GIVE (status_reply, &status, gateways,
+          follower_list_report_gateways (&self->followers, now_us));
     purge_report_fill (self, &status);
     if (self->ring == NULL && self->obstacle[0] != '\0')
         GIVE (status_reply, &status, obstacle, bytes_text (self->obstacle));

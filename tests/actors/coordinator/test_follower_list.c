@@ -54,3 +54,40 @@ Test (follower_list, a_full_list_drops_the_follower_that_is_silent_for_the_longe
     free (rows.items);
     follower_list_clear (&list);
 }
+
+static bool s_note_gateway (follower_list_t *list, const char *address, uint64_t now_us)
+{
+    gateway_status_t report = {0};
+    GIVE (gateway_status, &report, name, bytes_text ("host"));
+    GIVE (gateway_status, &report, address, bytes_text (address));
+    GIVE (gateway_status, &report, silent, 99);
+    buffer_t encoded;
+    buffer_init (&encoded, LIMIT_GATEWAY_REPORT_BYTES);
+    codec_encode (&gateway_status_schema, &report, &encoded);
+    bool noted = follower_list_note_gateway (list, buffer_view (&encoded), now_us);
+    buffer_clear (&encoded);
+    return noted;
+}
+
+Test (follower_list, gateways_are_bounded_displace_no_follower_and_stay_for_an_hour)
+{
+    follower_list_t list = {0};
+    s_note (&list, "/backup", 1, 0);
+    cr_assert_not (s_note_gateway (&list, "", 0));
+    cr_assert_not (follower_list_note_gateway (&list, bytes_text ("\xc1"), 0));
+    for (unsigned i = 0; i <= LIMIT_GATEWAYS_COUNT; i++) {
+        char address[16];
+        snprintf (address, sizeof address, ":%u", i);
+        cr_assert (s_note_gateway (&list, ":0", i) && s_note_gateway (&list, address, i));
+    }
+    status_reply_t status = {.gateways = follower_list_report_gateways (&list, 2 * SECOND_US),
+                             .followers = follower_list_report (&list, 1, SECOND_US)};
+    cr_assert (status.gateways.count == LIMIT_GATEWAYS_COUNT && status.followers.count == 1);
+    cr_assert (bytes_equal (status.gateways.items[0].address, bytes_text (":0")));
+    cr_assert (bytes_equal (status.gateways.items[1].address, bytes_text (":64")));
+    cr_assert_eq (status.gateways.items[0].silent, 1999);
+    codec_clear (&status_reply_schema, &status);
+    uint64_t later_us = FOLLOWER_LIST_KEEP_GATEWAY_US + SECOND_US;
+    cr_assert_eq (follower_list_report_gateways (&list, later_us).count, 0);
+    follower_list_clear (&list);
+}

@@ -11,6 +11,7 @@ libtools_a_SOURCES += \
 	%D%/cmd_top.c \
 	%D%/event_text.c %D%/event_text.h \
 	%D%/follower_note.c %D%/follower_note.h \
+	%D%/gateway_note.c %D%/gateway_note.h \
 	%D%/health.c %D%/health.h \
 	%D%/key_ranking.c %D%/key_ranking.h \
 	%D%/outlook.c %D%/outlook.h \

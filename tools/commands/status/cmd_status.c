@@ -9,6 +9,7 @@
 #include "tools/cli/command.h"
 #include "catch_up.h"
 #include "follower_note.h"
+#include "gateway_note.h"
 #include "messages/memory.h"
 #include "tools/cli/region_report.h"
 #include "tools/cli/roll_call.h"
@@ -101,6 +102,7 @@ static void s_print (status_reply_t *status, const json_t *view)
             node, status->uptime, status->version, keys, hints, transfers,
             scrubbed ? ", last scrub " : "", scrubbed ? scrubbed : "");
     follower_note_print (stdout, json_object_get (view, "followers"));
+    gateway_note_print (stdout, view);
     putchar ('\n');
     free (scrubbed);
     free (summary);
@@ -148,6 +150,7 @@ static json_t *s_describe (status_reply_t *status, bytes_t reply, const json_t *
     json_object_del (view, "id");
     if (followers)
         json_object_set_new (view, "followers", followers);
+    gateway_note_add (view, replies);
     if (status->regions.count > 0) {
         region_report_mark (view, status);
         json_t *regions = region_report_merge (view, status->regions.count > 1 ? replies : NULL);
@@ -160,13 +163,24 @@ static json_t *s_describe (status_reply_t *status, bytes_t reply, const json_t *
     return view;
 }
 
-/*  Returns the status of each member, or NULL if the output does not depend on them. */
+/*  Returns the status of the members, or NULL if the output does not depend on them. A gateway
+ *  reports to one member, so those that are reachable are asked even if the health is known. */
 static json_t *s_ask_members (const options_t *options, const status_reply_t *status)
 {
     if (status->regions.count > 1)
         return roll_call_status (options, status, ROLL_CALL_REPORT_MS);
-    return catch_up_needs_members (status) ? roll_call_status (options, status, ROLL_CALL_BRIEF_MS)
-                                           : NULL;
+    if (!catch_up_needs_members (status) && !HAS (status_reply, status, gateways))
+        return NULL;
+    status_reply_t view = *status;
+    view.members = (member_status_list_t){
+        .items = memory_new (status->members.count, sizeof (member_status_t))};
+    for (size_t i = 0; i < status->members.count; i++)
+        if (status->members.items[i].reachable)
+            view.members.items[view.members.count++] = status->members.items[i];
+    json_t *replies =
+        view.members.count > 1 ? roll_call_status (options, &view, ROLL_CALL_BRIEF_MS) : NULL;
+    free (view.members.items);
+    return replies;
 }
 
 /*  Returns true if the status passes --check, and --ready if that is given. */
@@ -255,7 +269,8 @@ const command_t command_status = {
     .summary = "Show the health of the cluster and its members",
     .help = "The first line has the state and the faults. The second says what another failure "
             "would do. Each line that begins with `backup:` says how far behind a continuous "
-            "backup is, or that there is none. A "
+            "backup is, or that there is none. Each line that begins with `gateway:` has a Redis "
+            "or HTTP gateway. A "
             "table of the members and their data transfers follows. It is the view of the node "
             "that answers, but `healthy` also needs that no other member has hints. VERSION is `-` "
             "if the answering node does not know which release "

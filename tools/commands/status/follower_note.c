@@ -19,43 +19,50 @@ static json_int_t s_number (const json_t *row, const char *name)
     return json_integer_value (json_object_get (row, name));
 }
 
-static int s_compare (const json_t *left, const json_t *right)
+static int s_compare (const json_t *left, const json_t *right, const char *place)
 {
     int order = strcmp (s_text (left, "name"), s_text (right, "name"));
-    return order != 0 ? order : strcmp (s_text (left, "folder"), s_text (right, "folder"));
+    return order != 0 ? order : strcmp (s_text (left, place), s_text (right, place));
 }
 
-static void s_add_row (json_t *merged, const json_t *row)
+static void s_add_row (json_t *merged, const json_t *row, row_kind_t kind)
 {
     size_t at = 0, count = json_array_size (merged);
-    while (at < count && s_compare (json_array_get (merged, at), row) < 0)
+    while (at < count && s_compare (json_array_get (merged, at), row, kind.place) < 0)
         at++;
-    bool known = at < count && s_compare (json_array_get (merged, at), row) == 0;
+    bool known = at < count && s_compare (json_array_get (merged, at), row, kind.place) == 0;
     if (known && s_number (json_array_get (merged, at), "silent") <= s_number (row, "silent"))
         return;
     if (known)
         json_array_remove (merged, at);
     json_t *copy = json_deep_copy (row);
-    json_object_set_new (copy, "stopped", json_boolean (s_number (row, "silent") >= STOPPED_MS));
+    json_object_set_new (copy, "stopped",
+                         json_boolean (s_number (row, "silent") >= kind.stopped_ms));
     json_array_insert_new (merged, at, copy);
 }
 
-static void s_add_reply (json_t **merged_p, const json_t *reply)
+static void s_add_reply (json_t **merged_p, const json_t *reply, row_kind_t kind)
 {
-    const json_t *rows = json_object_get (reply, "followers");
+    const json_t *rows = json_object_get (reply, kind.list);
     if (rows && !*merged_p)
         *merged_p = json_array ();
     for (size_t i = 0; i < json_array_size (rows); i++)
-        s_add_row (*merged_p, json_array_get (rows, i));
+        s_add_row (*merged_p, json_array_get (rows, i), kind);
+}
+
+json_t *follower_note_merge_rows (const json_t *view, const json_t *replies, row_kind_t kind)
+{
+    json_t *merged = NULL, *all = (json_t *) replies;
+    s_add_reply (&merged, view, kind);
+    for (void *at = json_object_iter (all); at; at = json_object_iter_next (all, at))
+        s_add_reply (&merged, json_object_iter_value (at), kind);
+    return merged;
 }
 
 json_t *follower_note_merge (const json_t *view, const json_t *replies)
 {
-    json_t *merged = NULL, *all = (json_t *) replies;
-    s_add_reply (&merged, view);
-    for (void *at = json_object_iter (all); at; at = json_object_iter_next (all, at))
-        s_add_reply (&merged, json_object_iter_value (at));
-    return merged;
+    return follower_note_merge_rows (view, replies,
+                                     (row_kind_t){"followers", "folder", STOPPED_MS});
 }
 
 static void s_print_row (FILE *out, const json_t *row)

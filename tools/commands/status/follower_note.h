@@ -14,6 +14,15 @@
  *  also has `stopped`. Returns NULL if the release of each node is too old to tell. */
 json_t *follower_note_merge (const json_t *view, const json_t *replies);
 
+typedef struct {
+    const char *list;  /* the field of `status` that has the rows */
+    const char *place; /* This field and `name` identify a row. */
+    json_int_t stopped_ms;
+} row_kind_t;
+
+/*  Does the same for another kind of rows. */
+json_t *follower_note_merge_rows (const json_t *view, const json_t *replies, row_kind_t kind);
+
 /*  Prints a line for each follower of that array, or one that says that there is none. */
 void follower_note_print (FILE *out, const json_t *followers);
 

@@ -429,6 +429,10 @@ command_exit_t gateway_begin (gateway_t *self, const char *listen, const char *t
     if (gateway_connect (self, LIMIT_HTTP_THREADS_COUNT))
         return COMMAND_REFUSED;
     multiplexer_learn (self->multiplexer);
+    self->announcer =
+        announcer_new (options, &self->http.listener, self->token ? NULL : self->logins);
+    if (!self->announcer)
+        return COMMAND_REFUSED;
     const http_server_options_t serving = {.handle = gateway_handle,
                                            .completed = gateway_completed,
                                            .argument = self,
@@ -460,6 +464,7 @@ void gateway_serve (gateway_t *self, int signals)
     items[CLIENTS] = (struct pollfd){.fd = http_server_descriptor (&self->http), .events = POLLIN};
     uint64_t until_ms = UINT64_MAX;
     while (!self->ends || self->asleep || (s_has_clients (self) && clock_now_ms () < until_ms)) {
+        announcer_tend (self->announcer, self->exchanges > 0);
         size_t count = STORE + gateway_poll (self, items + STORE);
         items[SIGNALS].revents = 0;
         long most_ms = multiplexer_wait_ms (self->multiplexer,
@@ -483,6 +488,7 @@ void gateway_end (gateway_t *self)
 {
     http_server_end (&self->http);
     watches_clear (&self->watches);
+    announcer_destroy (&self->announcer);
     gateway_disconnect (self);
     if (self->token)
         memset (self->token, 0, strlen (self->token));

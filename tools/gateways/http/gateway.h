@@ -7,6 +7,7 @@
 #define CARTWHEEL_GATEWAY_H
 
 #include "tools/gateways/shared/http_server.h"
+#include "tools/gateways/shared/announcer.h"
 #include "exchange.h"
 #include "watches.h"
 
@@ -32,7 +33,8 @@ typedef struct gateway {
     workers_t *slow_workers; /* for tasks that may take seconds, so that they block no others */
     _Atomic uint64_t patch_refused_ms; /* when a PATCH last waited too long for a worker */
     multiplexer_t *multiplexer;
-    request_t ping; /* for GET /ping */
+    announcer_t *announcer; /* NULL in `cartwheel web` */
+    request_t ping;         /* for GET /ping */
     watches_t watches;
     size_t exchanges; /* requests in progress */
     size_t asleep;    /* how many of them wait for the store */

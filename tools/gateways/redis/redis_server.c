@@ -12,6 +12,7 @@
 #include "sentinel.h"
 #include "tools/cli/interrupt.h"
 #include "tools/gateways/shared/auth.h"
+#include "tools/gateways/shared/announcer.h"
 
 #define LOOK_MS 500      /* between two ticks */
 #define END_LOOK_MS 50   /* the same while the gateway stops */
@@ -38,6 +39,7 @@ typedef struct {
     struct evconnlistener *acceptors[PORTS_COUNT];
     http_server_t metrics;
     survey_t survey;
+    announcer_t *announcer;
     multiplexer_t *multiplexer;
     struct event *events[EVENTS_COUNT];
     struct pollfd items[MULTIPLEXER_POLL_COUNT];
@@ -150,6 +152,7 @@ static void s_on_tick (int descriptor, short what, void *argument)
 {
     (void) descriptor, (void) what;
     redis_server_t *self = argument;
+    announcer_tend (self->announcer, self->service.figures.connections > 0);
     if (self->metrics.daemon)
         http_server_run (&self->metrics);
     for (size_t i = 0; i < PORTS_COUNT && self->acceptors[i]; i++)
@@ -324,6 +327,10 @@ static command_exit_t s_begin (redis_server_t *self, const options_t *options)
     if (!service->workers)
         return COMMAND_REFUSED;
     service->logins = logins_new (options, service->workers);
+    self->announcer =
+        announcer_new (options, &self->listener, s_only_users (service) ? service->logins : NULL);
+    if (!self->announcer)
+        return COMMAND_REFUSED;
     service->guarded = service->password || options_given (options, "--users");
     self->survey.options = options;
     self->survey.borrows = s_only_users (service);
@@ -362,6 +369,7 @@ static void s_end (redis_server_t *self)
         event_base_free (self->connections.base);
     SSL_CTX_free (self->connections.tls);
     http_server_end (&self->metrics);
+    announcer_destroy (&self->announcer);
     rounds_destroy (&self->service.rounds);
     multiplexer_destroy (&self->multiplexer);
     workers_destroy (&self->service.workers);

@@ -1,6 +1,7 @@
 ##  Makefile.inc - what `cartwheel http`, `redis` and `web` share
 
 libtools_a_SOURCES += \
+	%D%/announcer.c %D%/announcer.h \
 	%D%/auth.c %D%/auth.h \
 	%D%/http_server.c %D%/http_server.h \
 	%D%/listener.c %D%/listener.h \

@@ -161,6 +161,18 @@ static entry_t *s_find (logins_t *self, bytes_t text, login_verdict_t *verdict)
     return vacant;
 }
 
+login_t *logins_in_use (logins_t *self, uint64_t *mark, const login_t *after)
+{
+    uint64_t former = *mark;
+    *mark = self->attempts;
+    for (size_t i = 0; i < LOGINS_COUNT; i++) {
+        entry_t *entry = &self->entries[(i + (after ? after->slot + 1 : 0)) % LOGINS_COUNT];
+        if (entry->login.proven && (entry->login.holders > 0 || entry->tried > former))
+            return &entry->login;
+    }
+    return NULL;
+}
+
 void logins_try (logins_t *self, bytes_t token, bool again, login_attempt_t *attempt)
 {
     self->attempts++;

@@ -36,6 +36,11 @@ logins_t *logins_new (const options_t *options, workers_t *workers);
 /*  Destroy the workers first, because a running check uses its login. */
 void logins_destroy (logins_t **self_p);
 
+/*  Returns a proven login that has a holder, or that was tried since the last call with this
+ *  `mark`, which is 0 at first. The search begins behind `after`, unless that is NULL. Returns
+ *  NULL if there is none. */
+login_t *logins_in_use (logins_t *self, uint64_t *mark, const login_t *after);
+
 /*  Checks a token, and sets the attempt's verdict. After LOGIN_WAITS, workers_collect sets the
  *  final verdict and calls `done`. With `again`, a node is asked even if the token is proven. */
 void logins_try (logins_t *self, bytes_t token, bool again, login_attempt_t *attempt);

@@ -26,6 +26,7 @@ page_files = \
 	%D%/page/entry.js \
 	%D%/page/events.js \
 	%D%/page/format.js \
+	%D%/page/gateways.js \
 	%D%/page/health.js \
 	%D%/page/hotkeys.js \
 	%D%/page/keys.js \

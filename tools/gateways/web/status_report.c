@@ -10,6 +10,7 @@
 #include "tools/common/timestamp.h"
 #include "tools/cli/region_report.h"
 #include "tools/commands/status/follower_note.h"
+#include "tools/commands/status/gateway_note.h"
 
 static const char *s_health_name (health_t health)
 {
@@ -240,6 +241,9 @@ json_t *report_status (const poller_t *poller)
     json_t *followers = report_followers (poller);
     if (followers)
         json_object_set_new (json, "followers", followers);
+    json_t *replies = s_replies (poller);
+    gateway_note_add (json, replies);
+    json_decref (replies);
     json_object_set_new (json, "transfers", poller_transfers (poller));
     json_object_set_new (json, "progress",
                          source ? rebalance_json (&poller->progress) : json_null ());

@@ -5,6 +5,7 @@ unit_tests += %D%/unit
 	%D%/test_catch_up.c \
 	%D%/test_event_text.c \
 	%D%/test_follower_note.c \
+	%D%/test_gateway_note.c \
 	%D%/test_health.c \
 	%D%/test_key_ranking.c \
 	%D%/test_outlook.c

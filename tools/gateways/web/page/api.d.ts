@@ -70,6 +70,15 @@ interface Follower {
     stopped: boolean;
 }
 
+interface Gateway {
+    name: string;
+    address: string;
+    version?: string;
+    options?: string;
+    silent: number;
+    stopped: boolean;
+}
+
 interface User {
     name: JsonBytes;
     role: string;
@@ -89,6 +98,8 @@ interface Status {
     nodes: NodeStatus[];
     regions?: Region[];
     followers?: Follower[];
+    gateways?: Gateway[];
+    gateways_warning?: string;
     transfers: Transfer[];
     progress: {total: number, left: number, seconds: number, seconds_left: number | null} | null;
 }

@@ -3,6 +3,7 @@ import {beginAccess} from './access.js';
 import {followHistory, singleInCharts} from './charts.js';
 import {$, keepPlaces} from './dom.js';
 import {followEvents, showStreams} from './events.js';
+import {showGateways} from './gateways.js';
 import {showHealth, showLoss} from './health.js';
 import {followHotKeys} from './hotkeys.js';
 import {showKeys} from './keys.js';
@@ -54,6 +55,7 @@ function show (status)
     showRegions(status);
     showNodes(status.nodes);
     showSafety(status);
+    showGateways(status);
     showUsers(status.nodes);
     showRing(status, ring);
     showTransfers(status);

@@ -1,0 +1,91 @@
+#!/usr/bin/python3
+"""test_gateways.py - `cartwheel status` lists the Redis and HTTP gateways."""
+import json
+import types
+
+import zmq
+
+import harness
+from cluster import ClusterCase, ask
+from commands import Ran, environment
+from harness import wait_for
+from http_gateway import Gateway
+from redis_gateway import RedisGateway
+from secure import Secure, TokenClient, new_secret
+
+SECONDS = 90
+REPORT = harness.pack({"name": "host", "address": "redis://somewhere:1"})
+
+
+def url(gateway):
+    return "redis://%s:%d" % gateway.address
+
+
+def listed(run, *addresses):
+    """Waits until `status` has exactly these gateways, and returns it."""
+    def found():
+        status = json.loads(run("status", "--json").out)
+        return sorted(one["address"] for one in status["gateways"] if not one["stopped"]) == sorted(addresses) and status
+    return wait_for(found, "the gateways %s" % (addresses,), SECONDS, pause=0.5)
+
+
+class Gateways(ClusterCase):
+    shape = None
+
+    def test_any_member_lists_them_also_while_one_is_down(self):
+        cluster = self.new_cluster(3).start()
+        cluster.kill([cluster[2]])
+        cluster.wait_down(cluster[2])
+
+        def run(*words):
+            return Ran("--node", cluster[0].client_endpoint, "--timeout", "30000", *words)
+        first = RedisGateway(self, cluster[:1], "--exact", "stock:*", "--exact", "money:*")
+        same = RedisGateway(self, cluster[1:2], "--exact", "money:*", "--exact", "stock:*", "--exact", "money:*")
+        with Gateway(cluster[1].client_endpoint) as http:
+            self.assertNotIn("gateways_warning", listed(run, url(first), url(same), http.url))
+        other = RedisGateway(self, cluster[:1], "--relaxed", "stock:*", "--exact", "money:*")
+        listed(run, url(first), url(same), url(other))
+        lines = (r"\ngateway: %s on \S+, version \d\S+, with --timeout 30000 --relaxed 'stock:\*' --exact 'money:\*'\n" % url(other) +
+                 r"(gateway: .*\n)*warning: the Redis gateways differ in --relaxed or --exact")
+        wait_for(lambda: harness.re.search(lines, run("status").out.decode()), "the warning", SECONDS, pause=0.5)
+        for wrong in b"\xc1", harness.pack({"name": "host"}), harness.pack({"name": "h" * 999, "address": "a"}):
+            reply = ask(cluster[0], SECONDS, op="ping", gateway=wrong)
+            self.assertEqual((reply["status"], reply["message"][:8]), ("bad_request", "gateway:"))
+
+    def test_a_node_that_lists_none_gets_no_report(self):
+        [endpoint] = harness.free_endpoints(1)
+        node = zmq.Context.instance().socket(zmq.ROUTER)
+        self.addCleanup(node.close, 0)
+        node.bind(endpoint)
+        with Gateway(endpoint, arguments=["--no-discovery"]):
+            for _ in range(2):
+                self.assertTrue(node.poll(SECONDS * 1000))
+                *envelope, body = node.recv_multipart()
+                request = harness.unpack(body)
+                self.assertEqual((request["op"], "gateway" in request), ("ping", False))
+                node.send_multipart([*envelope, harness.pack({"id": request["id"], "status": "ok", "version": "0.7.0", "protocol": 1})])
+
+    def test_a_secure_node_needs_credentials_and_a_report_is_no_use_of_them(self):
+        cluster = self.enterContext(Secure(1, n=1, r=1, w=1))
+        cluster.give(new_secret())
+        cluster.up()
+        tokens = types.SimpleNamespace(**{name: cluster.must("user", "add", name) for name in ("idle", "shop")})
+        gateway = RedisGateway(self, cluster.nodes, "--users", env=environment())
+        reporter = TokenClient(cluster[0].client_endpoint, tokens.idle)
+        self.addCleanup(reporter.close)
+        self.assertEqual(reporter.op("ping", gateway=REPORT)["status"], "ok")
+
+        def rows():
+            return {one["address"]: one for one in json.loads(cluster.must("status", "--json"))["gateways"]}
+        self.assertEqual(list(rows()), ["redis://somewhere:1"])
+        wire = gateway.connect()
+        wait_for(lambda: wire.pipeline([["AUTH", tokens.shop]]) == [("+", b"OK")], "the login", SECONDS)
+        self.assertIn("--users", wait_for(lambda: rows().get(url(gateway)), "the gateway", SECONDS, pause=0.5)["options"])
+        wire.close()
+        wait_for(lambda: url(gateway) not in rows(), "the gateway to be left out", SECONDS, pause=1)
+        users = json.loads(cluster.must("user", "list", "--json"))["users"]
+        self.assertEqual({user["name"]: bool(user["uses"][0]["used"]) for user in users}, {"idle": False, "shop": True})
+
+
+if __name__ == "__main__":
+    harness.main()

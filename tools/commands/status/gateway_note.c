@@ -1,0 +1,79 @@
+/*  gateway_note.c - see gateway_note.h. */
+#include "gateway_note.h"
+
+#include <stdlib.h>
+
+#include "follower_note.h"
+#include "tools/common/print.h"
+
+#define STOPPED_MS 10000 /* A gateway that runs reports every 2 s. */
+
+static bool s_is (const json_t *row, const char *name)
+{
+    return json_is_true (json_object_get (row, name));
+}
+
+static const char *s_text (const json_t *row, const char *name)
+{
+    const char *text = json_string_value (json_object_get (row, name));
+    return text ? text : "";
+}
+
+static json_t *s_merge (const json_t *view, const json_t *replies)
+{
+    json_t *rows =
+        follower_note_merge_rows (view, replies, (row_kind_t){"gateways", "address", STOPPED_MS});
+    for (size_t i = json_array_size (rows); i-- > 0;) {
+        const json_t *row = json_array_get (rows, i);
+        if (s_is (row, "ended") || (s_is (row, "borrows") && s_is (row, "stopped")))
+            json_array_remove (rows, i);
+    }
+    return rows;
+}
+
+static const char *s_warn (const json_t *gateways)
+{
+    const json_t *first = NULL;
+    for (size_t i = 0; i < json_array_size (gateways); i++) {
+        const json_t *row = json_array_get (gateways, i);
+        const json_t *patterns = s_is (row, "stopped") ? NULL : json_object_get (row, "patterns");
+        if (first && patterns && !json_equal (first, patterns))
+            return "the Redis gateways differ in --relaxed or --exact, so one may merge writes "
+                   "that another decides; give all the same patterns";
+        first = first ? first : patterns;
+    }
+    return NULL;
+}
+
+void gateway_note_add (json_t *document, const json_t *replies)
+{
+    json_t *gateways = s_merge (document, replies);
+    const char *warning = s_warn (gateways);
+    if (gateways)
+        json_object_set_new (document, "gateways", gateways);
+    if (warning)
+        json_object_set_new (document, "gateways_warning", json_string (warning));
+}
+
+static void s_print_row (FILE *out, const json_t *row)
+{
+    fprintf (out, "gateway: %s on %s, version %s", s_text (row, "address"), s_text (row, "name"),
+             s_text (row, "version"));
+    if (*s_text (row, "options"))
+        fprintf (out, ", with %s", s_text (row, "options"));
+    char *silent =
+        print_duration ((uint64_t) json_integer_value (json_object_get (row, "silent")) / 1000);
+    if (s_is (row, "stopped"))
+        fprintf (out, ", has been silent for %s: check that it runs", silent);
+    fputc ('\n', out);
+    free (silent);
+}
+
+void gateway_note_print (FILE *out, const json_t *document)
+{
+    const json_t *gateways = json_object_get (document, "gateways");
+    for (size_t i = 0; i < json_array_size (gateways); i++)
+        s_print_row (out, json_array_get (gateways, i));
+    if (*s_text (document, "gateways_warning"))
+        fprintf (out, "warning: %s\n", s_text (document, "gateways_warning"));
+}

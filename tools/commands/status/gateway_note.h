@@ -1,0 +1,20 @@
+/*  gateway_note.h - what `status` and the page say about the gateways.
+ *
+ *  A gateway reports to one node at a time, so the members' reports are merged like those of
+ *  followers. They never change the cluster's health.
+ */
+#ifndef CARTWHEEL_GATEWAY_NOTE_H
+#define CARTWHEEL_GATEWAY_NOTE_H
+
+#include <jansson.h>
+#include <stdio.h>
+
+/*  Sets `gateways` in the document, which may be a reply to `status`, as follower_note_merge would.
+ *  It leaves out a gateway that has ended, and a silent one that needs a client's token to report.
+ *  If the running gateways differ in their patterns, it also sets `gateways_warning`. */
+void gateway_note_add (json_t *document, const json_t *replies);
+
+/*  Prints a line for each gateway of such a document, and the warning. */
+void gateway_note_print (FILE *out, const json_t *document);
+
+#endif
