@@ -1,106 +1,27 @@
 /*  key_census.c - see key_census.h. */
 #include "key_census.h"
 
-#include <ctype.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
 #include "messages/memory.h"
 #include "queue_names.h"
 
-#define PREFIX_BYTES 48u /* of a group, at most */
-#define ID_DIGITS 4u     /* A prefix with so many digits is probably an id. */
-
-static bool s_is_separator (uint8_t byte)
-{
-    return byte != 0 && strchr (":_-./|#", byte);
-}
-
-static void s_clear_group (key_group_t *group)
-{
-    bytes_clear (&group->prefix);
-    bytes_clear (&group->shared);
-}
-
 void key_census_clear (key_census_t *self)
 {
     size_t position = 0;
-    for (key_row_t *row; (row = key_table_next (&self->groups, &position));) {
-        s_clear_group (row->data);
-        free (row->data);
-    }
-    position = 0;
     for (key_row_t *row; (row = key_table_next (&self->proposals, &position));) {
         free (((key_proposal_t *) row->data)->why);
         free (row->data);
     }
-    key_table_clear (&self->groups);
+    key_groups_clear (&self->groups);
     key_table_clear (&self->proposals);
     *self = (key_census_t){0};
 }
 
-/* ---- groups ---- */
-
-/*  A prefix ends with the first colon, or else with the first separator, or before a digit. */
-static bytes_t s_prefix (bytes_t name)
-{
-    size_t size = MIN (name.size, PREFIX_BYTES), end = 0, digits = 0, first_digit = size;
-    for (size_t i = size; i-- > 1;)
-        if (name.data[i] == ':' ||
-            (s_is_separator (name.data[i]) && (end == 0 || name.data[end - 1] != ':')))
-            end = i + 1;
-    for (size_t i = end > 0 ? end : size; i-- > 0;)
-        if (isdigit (name.data[i])) {
-            digits++;
-            first_digit = i;
-        }
-    return bytes_view (name.data, end > 0 && digits < ID_DIGITS ? end : first_digit);
-}
-
-void key_group_add (key_group_t *self, const key_group_t *other)
-{
-    self->keys += other->keys;
-    self->bytes += other->bytes;
-    self->kinds |= other->kinds;
-    self->staying += other->staying;
-    self->named += other->named;
-}
-
-typedef struct {
-    key_group_t *rest;
-    uint64_t max_keys; /* of a group that is folded */
-} folding_t;
-
-static bool s_keep_or_fold (const key_row_t *row, void *argument)
-{
-    const folding_t *folding = argument;
-    key_group_t *group = row->data;
-    if (group->keys > folding->max_keys)
-        return true;
-    key_group_add (folding->rest, group);
-    s_clear_group (group);
-    free (group);
-    return false;
-}
-
 static key_group_t *s_group (key_census_t *self, const redis_key_t *key)
 {
-    uint8_t room[REDIS_KEY_LABEL_BYTES];
-    bytes_t prefix = s_prefix (key->name);
-    bytes_t label =
-        redis_key_label (&(redis_key_t){.database = key->database, .name = prefix}, room);
-    key_row_t *row = key_table_find (&self->groups, label);
-    if (row)
-        return row->data;
-    if (self->groups.count == KEY_CENSUS_GROUPS_COUNT)
-        for (folding_t folding = {&self->rest, 1}; self->groups.count > KEY_CENSUS_GROUPS_COUNT / 2;
-             folding.max_keys *= 2)
-            key_table_retain (&self->groups, s_keep_or_fold, &folding);
-    key_group_t *group = memory_new (1, sizeof *group);
-    group->database = key->database;
-    group->prefix = bytes_copy (prefix.data, prefix.size);
-    key_table_add (&self->groups, label)->data = group;
-    return group;
+    return key_groups_find (&self->groups, &self->rest, key->database, key->name, 0);
 }
 
 /* ---- proposals ---- */
@@ -149,7 +70,7 @@ void key_census_count (key_census_t *self, const redis_key_t *key)
         key_proposal_t *proposal = s_propose (self, buffer_view (&prefix), KEY_PROPOSAL_QUEUE);
         if (proposal) {
             proposal->certain = proposal->certain || queue.certain;
-            proposal->whole = !s_is_separator (prefix.data[prefix.size - 1]);
+            proposal->whole = !key_groups_is_separator (prefix.data[prefix.size - 1]);
             proposal->stem = proposal->stem || !**ending;
         }
         buffer_clear (&prefix);
@@ -191,7 +112,8 @@ bool key_census_propose (key_census_t *self)
     for (const key_row_t *row; (row = key_table_next (&self->groups, &position));) {
         const key_group_t *group = row->data;
         bytes_t prefix = bytes_lend (group->shared);
-        while (prefix.size > group->prefix.size && !s_is_separator (prefix.data[prefix.size - 1]))
+        while (prefix.size > group->prefix.size &&
+               !key_groups_is_separator (prefix.data[prefix.size - 1]))
             prefix.size--;
         key_proposal_t *proposal =
             group->staying > 1 ? s_propose (self, prefix, KEY_PROPOSAL_SHARED) : NULL;

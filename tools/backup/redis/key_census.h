@@ -10,25 +10,12 @@
 #ifndef CARTWHEEL_KEY_CENSUS_H
 #define CARTWHEEL_KEY_CENSUS_H
 
-#include "tools/backup/shared/key_table.h"
+#include "tools/backup/shared/key_groups.h"
 #include "redis_key.h"
 
-#define KEY_CENSUS_GROUPS_COUNT 1000u
+#define KEY_CENSUS_GROUPS_COUNT KEY_GROUPS_COUNT
 #define KEY_CENSUS_NAMES_COUNT 500u /* proposals of each kind */
 #define KEY_CENSUS_GROUP_NAMES_COUNT 32u
-
-typedef struct {
-    unsigned database;
-    bytes_t prefix; /* owned */
-    uint64_t keys, bytes;
-    unsigned kinds;   /* a bit for each redis_kind_t */
-    uint64_t staying; /* the number of keys that must stay, ... */
-    uint64_t named;   /* ... and of those with a proposal */
-    bytes_t shared;   /* what their names begin with; owned */
-} key_group_t;
-
-/*  Adds the figures of another group. */
-void key_group_add (key_group_t *self, const key_group_t *other);
 
 typedef enum { KEY_PROPOSAL_QUEUE, KEY_PROPOSAL_NAME, KEY_PROPOSAL_SHARED } key_proposal_kind_t;
 
@@ -50,7 +37,7 @@ typedef struct {
 /*  A zeroed census is empty. */
 typedef struct {
     bool cautious;         /* A key that must stay and is not excluded would be destroyed. */
-    key_table_t groups;    /* by redis_key_label of the prefix; `data` is a key_group_t */
+    key_table_t groups;    /* of key_groups.h */
     key_group_t rest;      /* the folded groups */
     key_table_t proposals; /* by prefix; `data` is a key_proposal_t */
     size_t proposed[KEY_PROPOSAL_SHARED + 1]; /* by kind */

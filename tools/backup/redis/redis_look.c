@@ -89,13 +89,6 @@ bool redis_look_advise (redis_move_t *move, key_census_t *census, FILE *file)
 
 /* ---- the table ---- */
 
-static int s_largest_first (const void *one, const void *other)
-{
-    const key_group_t *a = one, *b = other;
-    return a->bytes != b->bytes ? (a->bytes < b->bytes) - (a->bytes > b->bytes)
-                                : bytes_compare (a->prefix, b->prefix);
-}
-
 /*  Takes ownership of the two texts. */
 static void s_add_row (table_t *table, char *prefix, char *database, const key_group_t *group)
 {
@@ -115,21 +108,15 @@ static void s_add_row (table_t *table, char *prefix, char *database, const key_g
 
 static void s_print_groups (const key_census_t *census, FILE *file)
 {
-    key_group_t *groups = memory_new (census->groups.count + 1, sizeof *groups);
     key_group_t rest = census->rest;
-    size_t count = 0, position = 0;
-    for (const key_row_t *row; (row = key_table_next (&census->groups, &position));)
-        groups[count++] = *(const key_group_t *) row->data;
-    qsort (groups, count, sizeof *groups, s_largest_first);
+    size_t count = ROWS_COUNT;
+    key_group_t *groups = key_groups_rank (&census->groups, &rest, &count);
     table_t table;
     table_begin (&table, (const char *const[]){"PREFIX", ">DATABASE", ">KEYS", ">BYTES",
                                                ">CANNOT MOVE", "TYPES", NULL});
     for (size_t i = 0; i < count; i++)
-        if (i < ROWS_COUNT && groups[i].prefix.size > 0)
-            s_add_row (&table, key_print (groups[i].prefix),
-                       print_format ("%u", groups[i].database), &groups[i]);
-        else
-            key_group_add (&rest, &groups[i]);
+        s_add_row (&table, key_print (groups[i].prefix), print_format ("%u", groups[i].database),
+                   &groups[i]);
     if (rest.keys > 0)
         s_add_row (&table, memory_string ("(others)"), memory_string ("-"), &rest);
     table_print (&table, file);

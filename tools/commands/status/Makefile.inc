@@ -5,6 +5,7 @@ libtools_a_SOURCES += \
 	%D%/cmd_hotkeys.c \
 	%D%/cmd_monitor.c \
 	%D%/cmd_ping.c \
+	%D%/cmd_prefixes.c \
 	%D%/cmd_ring.c \
 	%D%/cmd_status.c \
 	%D%/cmd_timeline.c \
@@ -15,6 +16,7 @@ libtools_a_SOURCES += \
 	%D%/health.c %D%/health.h \
 	%D%/key_ranking.c %D%/key_ranking.h \
 	%D%/outlook.c %D%/outlook.h \
+	%D%/prefix_sample.c %D%/prefix_sample.h \
 	%D%/purge_note.c %D%/purge_note.h \
 	%D%/replacement.c %D%/replacement.h \
 	%D%/screen.c %D%/screen.h \

@@ -72,7 +72,7 @@ static const row_t s_rows[] = {
     {"quorum", BYTES, ON_QUORUM | ON_TTL | ON_END | ON_LIST, .most = INT64_MAX},
     {"timeout", NUMBER, ON_KEY | ON_TTL | ON_END, .least = 1, .most = 60000,
      .idle = ON_LIST | ON_BULK},
-    {"prefix", BYTES, ON_LIST | ON_WATCH, .most = LIMIT_KEY_BYTES},
+    {"prefix", BYTES, ON_LIST | ON_WATCH | ON_PREFIXES, .most = LIMIT_KEY_BYTES},
     {"all", FLAG, ON_WATCH, .most = 1},
     {"ready", FLAG, ON_WATCH, .most = 1},
     {"after", BYTES, ON_LIST, .most = INT64_MAX},

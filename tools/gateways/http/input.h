@@ -43,6 +43,7 @@ enum {
     /* Of `cartwheel web`. */
     ON_MEMBERS = 1 << 18,
     ON_EXPIRY = 1 << 19,
+    ON_PREFIXES = 1 << 23,
     ON_NAMED = 1 << 20, /* beside another bit: the key is a parameter */
     ON_PROBE = 1 << 21  /* beside ON_INFO: all parameters are ignored */
 };

@@ -9,6 +9,7 @@ libtools_a_SOURCES += \
 	%D%/members.c %D%/members.h \
 	%D%/metrics.c \
 	%D%/poller.c %D%/poller.h \
+	%D%/prefix_lookup.c %D%/prefix_lookup.h \
 	%D%/proxy.c %D%/proxy.h \
 	%D%/rebalance.c %D%/rebalance.h \
 	%D%/server.c %D%/server.h \
@@ -36,11 +37,12 @@ page_files = \
 	%D%/page/page.css \
 	%D%/page/page.html \
 	%D%/page/page.js \
+	%D%/page/prefixes.js \
+	%D%/page/redis.js \
 	%D%/page/replicas.js \
 	%D%/page/request.js \
 	%D%/page/ring.js \
 	%D%/page/safety.js \
-	%D%/page/sets.js \
 	%D%/page/store.js \
 	%D%/page/transfers.js \
 	%D%/page/users.js \

@@ -6,6 +6,7 @@
 
 #include "ttl_lookup.h"
 #include "members.h"
+#include "prefix_lookup.h"
 #include "user_lookup.h"
 #include "messages/memory.h"
 #include "tools/gateways/shared/auth.h"
@@ -133,6 +134,12 @@ static void s_users (exchange_t *exchange)
         user_lookup_begin (exchange);
 }
 
+static void s_prefixes (exchange_t *exchange)
+{
+    if (s_admits (exchange, false))
+        prefix_lookup_begin (exchange);
+}
+
 static void s_list (exchange_t *exchange)
 {
     if (s_admits (exchange, false))
@@ -185,6 +192,7 @@ static const gateway_route_t s_routes[] = {
     {"/api/access", "GET", s_access, ON_INFO},
     {"/api/hotkeys", "GET", s_hot_keys, ON_INFO},
     {"/api/users", "GET", s_users, ON_INFO},
+    {"/api/prefixes", "GET", s_prefixes, ON_PREFIXES},
     {"/api/keys", "GET", s_list, ON_LIST},
     {"/api/key", "GET", s_object, ON_GET | ON_NAMED},
     {"/api/key", "PUT", s_object, ON_PUT | ON_NAMED},

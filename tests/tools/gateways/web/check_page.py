@@ -15,6 +15,7 @@ import harness
 from cluster import Cluster, ClusterCase, ask
 from commands import environment, start
 from following import Follower
+from redis_gateway import RedisGateway
 from secure import Secure, new_secret
 from web_gateway import TOKEN, Web, token_file
 
@@ -285,6 +286,49 @@ class Operating(ClusterCase):
         seen = do(("fill", "#prefix", "tags"), "#keys-open", texts=shown, then={"#entry-note": "2 members"})
         self.assertEqual(seen["#entry h3"], ["The empty member", "red"])
         do("article:has-text('red') >> text=Delete", then={"#entry-note": "1 member"})
+
+    def test_keys_of_redis_keep_their_types(self):
+        node = self.new_cluster(1).start()[0]
+        self.client = self.client_of(node)
+        redis = RedisGateway(self, [node], "--exact", "stock:*").connect()
+        RedisGateway(self, [node], "--relaxed", "cache:*", "--no-merge")
+        for command in "SET name ann", "SELECT 3", "ZADD best 5 tea", "EXPIRE best 9000", "SADD tags red", "HSET cart milk 1":
+            redis(*command.split())
+        self.put(b"\xff\3stock", b"10")
+        self.ok("add", key=b"\xff\3stock", amount=2)
+        do = self.unlock(node, "keys")
+        closed = ("waitForSelector", "#editor", {"state": "hidden"})
+
+        def show(name, kind):
+            return do(("fill", "#prefix", name), "#keys-open", then={"#entry-title": "%s database 3 %s" % (name, kind)}, texts=["#entry-actions button"])
+        seen = do(("selectOption", "#database", "3"), then={"#keys-note": "4 keys"}, texts=["#key-list a"])
+        self.assertEqual(seen["#key-list a"], [name + " database 3" for name in ("best", "cart", "stock", "tags")])
+        self.assertNotIn("New field", show("stock", "string")["#entry-actions button"])
+        do(picture="redis-sum", then={".count": "12 "})
+        do("article >> text=Edit", "#edit-save", closed, then={"#entry pre": "12"})
+        self.assertEqual(redis("GET", "stock"), b"12")
+        show("best", "sorted set")
+        do("text=New member", ("fill", "#edit-field", "rice"), ("fill", "#edit-value", "many"), "#edit-save", picture="redis-member",
+           then={"#edit-note.bad": "A score is a number"})
+        do(("fill", "#edit-value", "4"), "#edit-save", closed, then={"#entry-note": "2 members"})
+        self.assertEqual(redis("ZRANGE", "best", "0", "-1", "WITHSCORES"), [b"rice", b"4", b"tea", b"5"])
+        self.assertGreater(redis("TTL", "best"), 0)
+        show("tags", "set")
+        do("#entry-actions >> text=New member", ("fill", "#edit-field", "blue"), "#edit-save", closed, then={"#entry-note": "2 members"})
+        self.assertCountEqual(redis("SMEMBERS", "tags"), [b"red", b"blue"])
+        show("cart", "hash")
+        do("#entry-actions >> text=New field", "#edit-save", then={"#edit-note.bad": "Redis clients would see a string in place of this hash"})
+        do("#edit-cancel", "#keys-new", ("fill", "#edit-key", "best"), ("fill", "#edit-field", "x"), "#edit-save",
+           then={"#edit-note.bad": "Redis clients would see a hash in place of this sorted set"})
+        do("#edit-cancel", ("selectOption", "#database", "0"), ("fill", "#prefix", ""), "#prefix-form .primary", then={"#keys-note": "1 key"})
+        do("#key-list a", ("evaluate", "window.confirm = () => false; null"), then={"#entry-title": "name string"})
+        do("#entry-actions >> text=New field", ("fill", "#edit-field", "x"), "#edit-save", then={"#edit-note.bad": "Redis clients would see a hash"})
+        self.assertEqual([redis("TYPE", key) for key in ("cart", "best")], [b"hash", b"zset"])
+        seen = do("#edit-cancel", "#cluster-tab", "#prefixes-start", picture="gateways-prefixes", texts=["#gateway-rows code", "#prefix-rows th"],
+                  then={"#gateways-warning": "The Redis gateways differ", "#prefixes-note": "This is an estimate from 5 keys"})
+        self.assertCountEqual(seen["#gateway-rows code"], ["--timeout 30000 --exact 'stock:*'", "--timeout 30000 --relaxed 'cache:*' --no-merge"])
+        self.assertLessEqual({"name", "best database 3", "All"}, set(seen["#prefix-rows th"]))
+        do("#prefix-rows >> text=best", then={"#prefix-rows tr:last-child": "All with best database 3"})
 
     def test_a_key_with_a_revision_is_changed_only_conditionally(self):
         node = self.new_cluster(1).start()[0]

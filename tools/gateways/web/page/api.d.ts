@@ -110,6 +110,25 @@ interface TopKey {
     bytes: number;
 }
 
+interface Usage {
+    keys: number;
+    bytes: number;
+    lasting_bytes: number;
+}
+
+interface PrefixUsage extends Usage {
+    prefix: string;
+    database: number;
+}
+
+interface Prefixes {
+    sampled: number;
+    share: number;
+    prefixes: PrefixUsage[];
+    others: Usage;
+    total: Usage;
+}
+
 interface Ring {
     version: number;
     partitions: number;

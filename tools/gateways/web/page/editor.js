@@ -5,6 +5,8 @@
  */
 import {fromHex, fromText, toHex, toText} from './bytes.js';
 import {$, button, enable, find, input, onSubmit, say} from './dom.js';
+import {hasMembers, inDatabase, itemOf, memberField, placeOf, readScore, spell, typeOf, typesOf}
+    from './redis.js';
 import {add, expire, read, write} from './store.js';
 import {asJson, showValues} from './value.js';
 
@@ -21,7 +23,12 @@ const forms = find('edit-form', HTMLSelectElement);
 let form = 'text'; // of the text in the area
 /** The key as it was shown; null: a new one. @type {Entry | null} */
 let shown = null;
-let fresh = false; // The field is a new one.
+/** The stored name of the field; null: a new one. @type {string | null} */
+let edited = null;
+/** Of a new key; null: its name is stored as it is typed. @type {number | null} */
+let database = null;
+/** The type of the key, if a member is edited. @type {'set' | 'sorted set' | null} */
+let members = null;
 let present = {ends: Infinity, text: ''}; // of the replaced values, and the time to live shown
 /** @type {(key: string) => void} */
 let saved = () => {};
@@ -65,27 +72,49 @@ function offer (values)
     return siblings;
 }
 
+/** Names the dialog's inputs, and hides those that a member lacks.
+ *  @param {Entry | null} entry @param {Field | null} field */
+function arrange (entry, field)
+{
+    const place = entry ? placeOf(entry.key) : {database, name: ''};
+    const siblings = field?.values.length ?? 0;
+    $('edit-title').textContent = siblings > 1 ? `Merge ${siblings} siblings` : field ? 'Edit'
+        : members ? 'New member' : entry?.fields.length ? 'New field' : 'New key';
+    $('edit-key-title').textContent =
+        place.database === null ? 'Key' : `Key in database ${place.database}`;
+    $('edit-field-title').textContent = members ? 'Member' : 'Field';
+    $('edit-value-title').textContent = members ? 'Score' : 'Value';
+    Object.assign(input('edit-key'), {value: place.name, disabled: entry !== null});
+    Object.assign(input('edit-field'), {value: itemOf(field?.name ?? '').name,
+        disabled: field !== null, placeholder: members ? '' : "none: the key's own value"});
+    $('edit-of-form').hidden = $('edit-of-ttl').hidden = members !== null;
+    area.rows = members ? 1 : 6;
+    if (members === 'set')
+        enable('edit-as-value', false);
+}
+
 /**
  * @param {Entry | null} entry null: a new key
  * @param {Field | null} field null: a new one
  * @param {(key: string) => unknown} then is called after the write
+ * @param {number | null} within the database of a new key
  */
-export function edit (entry, field, then)
+export function edit (entry, field, then, within = null)
 {
     const values = field?.values ?? [];
     const counts = field !== null && field.count !== null;
     shown = entry;
-    fresh = field === null;
+    edited = field?.name ?? null;
+    database = within;
+    const type = field ? itemOf(field.name).type : typeOf(entry);
+    members = hasMembers(type) && !(field && type === 'set') ? type : null;
     saved = then;
-    $('edit-title').textContent = values.length > 1 ? `Merge ${values.length} siblings`
-        : field ? 'Edit' : entry?.fields.length ? 'New field' : 'New key';
-    Object.assign(input('edit-key'), {value: entry?.key ?? '', disabled: entry !== null});
-    Object.assign(input('edit-field'), {value: field?.name ?? '', disabled: field !== null});
     $('edit-siblings').replaceChildren(values.length > 1 ? offer(values) : '');
     $('edit-count-warning').hidden = !counts;
     load(values[0]?.bytes ?? new Uint8Array());
     if (counts && !values.length)
         setForm('count');
+    arrange(entry, field);
     // The new value lives as long as the longest of those that it replaces.
     const ends = Math.max(...values.map(value => value.ends));
     const left = Math.ceil((ends - Date.now()) / 1000);
@@ -113,13 +142,34 @@ forms.addEventListener('change', () => {
 });
 $('edit-cancel').addEventListener('click', () => dialog.close());
 
+/**
+ * Redis clients see only the type that was written last. A native client may want both a value and
+ * fields, so the user decides about a key that may be such a client's.
+ * @param {Entry} entry @param {string} field
+ */
+function guardType (entry, field)
+{
+    const types = typesOf(entry), {type} = itemOf(field);
+    if (!type || !types.length || types.includes(type))
+        return;
+    const harm = `Redis clients would see a ${type} in place of this ${types[0]}.`;
+    if (types.some(hasMembers) || hasMembers(type) || placeOf(entry.key).database !== null ||
+        !confirm(`${harm} Write it all the same?`))
+        throw new Error(`${harm} Nothing was written.`);
+}
+
 onSubmit('edit', 'edit-note', async () => {
-    const key = input('edit-key').value, field = input('edit-field').value;
+    const name = input('edit-key').value, item = input('edit-field').value;
+    const key = shown?.key ?? (database === null ? name : inDatabase(database, name));
+    const field = edited ?? (members ? memberField(members, item) : item), fresh = edited === null;
     const keep = present.text !== '' && input('edit-ttl').value === present.text &&
         present.ends > Date.now() + KEEP_LEAST_MS;
     if (form === 'json')
         JSON.parse(area.value); // its error says where the mistake is
     const entry = shown ?? await read(key);
+    guardType(entry, field);
+    if (itemOf(field).type === 'sorted set' && form !== 'count' && readScore(area.value) === null)
+        throw new Error('A score is a number, such as 12.5 or -inf.');
     if (form === 'count')
         await add(entry, field, input('edit-amount').value);
     else
@@ -131,7 +181,7 @@ onSubmit('edit', 'edit-note', async () => {
 /** @param {Entry} entry @param {(key: string) => unknown} then is called after the change */
 export function editEnd (entry, then)
 {
-    input('expire-key').value = entry.key;
+    input('expire-key').value = spell(entry.key);
     shown = entry;
     saved = then;
     say('expire-note', '');
@@ -141,8 +191,10 @@ export function editEnd (entry, then)
 $('expire-cancel').addEventListener('click', () => expiry.close());
 
 onSubmit('expire', 'expire-note', async () => {
-    const key = input('expire-key').value;
-    await expire(shown ?? await read(key), ttl('expire-ttl'));
+    const entry = shown;
+    if (!entry)
+        return;
+    await expire(entry, ttl('expire-ttl'));
     expiry.close();
-    saved(key);
+    saved(entry.key);
 });

@@ -4,7 +4,8 @@ import {fromText} from './bytes.js';
 import {$, button, make, say} from './dom.js';
 import {edit, editEnd} from './editor.js';
 import {count, date, until} from './format.js';
-import {memberOf, scoreOf} from './sets.js';
+import {hasMembers, isBare, itemOf, label, placeOf, scoreOf, spell, sumOf, typeOf, typesOf}
+    from './redis.js';
 import {persist, read, remove} from './store.js';
 import {showValues} from './value.js';
 
@@ -54,19 +55,35 @@ export function changed (key)
 }
 
 /** @param {Entry} entry @param {string} field none: the whole key @param {string} title */
-function deleteButton (entry, field, title = `field ${field}`)
+function deleteButton (entry, field, title = `field ${itemOf(field).name}`)
 {
-    const what = field ? `the ${title} of ${entry.key}` : `${entry.key} with all it holds`;
+    const what = field ? `the ${title} of ${spell(entry.key)}`
+        : `${spell(entry.key)} with all it holds`;
     return button(field ? 'Delete' : 'Delete key', () => {
         if (confirm(`Delete ${what}? This cannot be undone.`))
             remove(entry, field).then(() => changed(entry.key), error => say('entry-note', error));
     }, {class: 'operator bad'});
 }
 
+/** null: the field is no member of a set or sorted set. @param {Entry} entry @param {Field} field */
+function memberOf (entry, field)
+{
+    const {type, name} = itemOf(field.name), scored = type === 'sorted set';
+    const inSet = type === 'set' || type === 'hash' && typeOf(entry) === 'set';
+    return scored || inSet && isBare(field) ? {name, scored} : null;
+}
+
 /**
- * A write replaces the counter too, so the editor starts from the whole score.
- * @param {Entry} entry @param {Field} field @param {{name: string, scored: boolean}} member
+ * A write replaces the counter too, so the editor starts from the sum.
+ * @param {Field} field @param {string} sum @returns {Field}
  */
+function fold ({name, values}, sum)
+{
+    const ends = values.length ? Math.max(...values.map(one => one.ends)) : Infinity;
+    return {name, values: [{bytes: fromText(sum), ends}], count: null};
+}
+
+/** @param {Entry} entry @param {Field} field @param {{name: string, scored: boolean}} member */
 function showMember (entry, field, {name, scored})
 {
     const head = make('div', {class: 'bar'},
@@ -74,10 +91,9 @@ function showMember (entry, field, {name, scored})
     const element = make('article', {}, head);
     if (scored) {
         const score = scoreOf(field);
-        const ends = field.values.length ? Math.max(...field.values.map(one => one.ends)) : Infinity;
-        const folded = {name: field.name, values: [{bytes: fromText(score), ends}], count: null};
         element.append(make('p', {class: 'count'}, score, make('small', {class: 'note'}, ' score')));
-        head.append(button('Edit', () => edit(entry, folded, changed), {class: 'operator'}));
+        head.append(button('Edit', () => edit(entry, fold(field, score), changed),
+            {class: 'operator'}));
     }
     head.append(deleteButton(entry, field.name, `member ${name}`));
     return element;
@@ -86,16 +102,20 @@ function showMember (entry, field, {name, scored})
 /** @param {Entry} entry @param {Field} field */
 function showField (entry, field)
 {
-    const member = memberOf(field);
+    const member = memberOf(entry, field);
     if (member)
         return showMember(entry, field, member);
     const {name, values} = field;
     const conflict = values.length > 1;
-    const title = name ? make('code', {}, name) : values.length ? 'Value' : 'Count';
+    const sum = sumOf(field);
+    const title = name ? make('code', {}, itemOf(name).name) : values.length ? 'Value' : 'Count';
     const head = make('div', {class: 'bar'}, make('h3', {}, title, ' ',
         conflict ? make('span', {class: 'badge warn'}, `${values.length} siblings`) : ''));
     const element = make('article', {}, head);
-    if (field.count !== null)
+    if (sum !== null)
+        element.append(make('p', {class: 'count'}, sum, make('small', {class: 'note'},
+            ` the ${conflict ? 'newest ' : ''}value below, with ${field.count} counted`)));
+    else if (field.count !== null)
         element.append(make('p', {class: 'count'}, field.count.toLocaleString('en'),
             name || values.length ? make('small', {class: 'note'}, ' counted') : ''));
     if (values.length) {
@@ -104,7 +124,8 @@ function showField (entry, field)
         element.append(siblings);
     }
     head.append(button(conflict ? 'Merge' : values.length ? 'Edit' : 'Add',
-        () => edit(entry, field, changed), {class: `operator ${conflict ? 'primary' : ''}`}),
+        () => edit(entry, sum === null || conflict ? field : fold(field, sum), changed),
+        {class: `operator ${conflict ? 'primary' : ''}`}),
     name && deleteButton(entry, name));
     return element;
 }
@@ -136,15 +157,19 @@ function revisionNote ({revision})
 function show (entry)
 {
     const fields = entry.fields.filter(field => field.name);
-    const word = fields.every(memberOf) ? 'member' : 'field';
+    const type = typeOf(entry), word = hasMembers(type) ? 'member' : 'field';
     const found = entry.fields.length > 0;
-    const conflict = entry.fields.some(field => field.values.length > 1 && !memberOf(field));
+    const conflict = entry.fields.some(field => field.values.length > 1 && !memberOf(entry, field));
+    const grows = type !== 'string' || placeOf(entry.key).database === null;
+    if (found)
+        $('entry-title').append(' ', make('span', {class: 'type'},
+            typesOf(entry).join(' and ') || 'no type of Redis'));
     say('entry-note', !found ? `This key has no value. ${revisionNote(entry)}`
         : (fields.length ? `${count(fields.length, word)}. ` : '') +
             endNote(entry) + revisionNote(entry) +
             (conflict ? 'Concurrent writes left siblings. Their differences are marked.' : ''));
-    $('entry-actions').append(button(found ? 'New field' : 'Create',
-        () => edit(entry, null, changed), {class: 'operator'}),
+    $('entry-actions').append(grows ? button(found ? `New ${word}` : 'Create',
+        () => edit(entry, null, changed), {class: 'operator'}) : '',
     ...found ? endButtons(entry) : [], found ? deleteButton(entry, '') : '');
     $('entry-fields').replaceChildren(...entry.fields.map(field => showField(entry, field)));
 }
@@ -153,7 +178,8 @@ function show (entry)
 export async function openKey (key)
 {
     const mine = ++turn;
-    $('entry-title').replaceChildren(make('code', {}, key));
+    const [name, ...badge] = label(key);
+    $('entry-title').replaceChildren(make('code', {}, name), ...badge);
     $('entry-actions').replaceChildren(button('Reload', () => openKey(key)));
     $('entry-fields').replaceChildren();
     say('entry-note', 'Reading …');

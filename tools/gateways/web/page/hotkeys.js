@@ -2,6 +2,7 @@
 import {$, make} from './dom.js';
 import {keyLink} from './entry.js';
 import {size, whole} from './format.js';
+import {label} from './redis.js';
 import {send} from './request.js';
 
 const EVERY_MS = 3000;
@@ -12,7 +13,7 @@ function fill (id, keys, figure)
     if ($(id).contains(document.activeElement)) // new rows would take the focus away
         return;
     $(id).replaceChildren(...keys.map(one => make('li', {},
-        make('a', {href: keyLink(one.key)}, one.key), make('span', {}, figure(one)))));
+        make('a', {href: keyLink(one.key)}, ...label(one.key)), make('span', {}, figure(one)))));
     if (!keys.length)
         $(id).append(make('li', {class: 'note'}, 'None'));
 }

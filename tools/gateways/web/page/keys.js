@@ -3,22 +3,30 @@ import {$, find, input, make, say} from './dom.js';
 import {edit} from './editor.js';
 import {changed, closeKey, goToKey, keyLink, linkedKey, openKey} from './entry.js';
 import {count} from './format.js';
+import {DATABASES, inDatabase, label, placeOf} from './redis.js';
 import {list} from './store.js';
 
 const PAGE_KEYS = 50;
 
 const back = find('keys-back', HTMLButtonElement);
 const forth = find('keys-next', HTMLButtonElement);
+const databases = find('database', HTMLSelectElement);
 let prefix = '';
 let cursors = ['']; // where each page begins, up to the one that is shown
 /** @type {string | null} */
 let next = null;
 let turn = 0; // of the last search: a new one ends the one before
 
+/** The stored name of what is typed. @param {string} name */
+const stored = name => databases.value ? inDatabase(Number(databases.value), name) : name;
+
+/** The prefix of database 0 is that of all. @param {string} key */
+const isChosen = key => databases.value !== '0' || !placeOf(key).database;
+
 function mark ()
 {
     for (const one of $('key-list').querySelectorAll('a'))
-        one.setAttribute('aria-current', String(one.textContent === linkedKey()));
+        one.setAttribute('aria-current', String(one.dataset.key === linkedKey()));
 }
 
 /** The server ends a page after a second, so a rare prefix takes several. @param {number} mine */
@@ -31,10 +39,10 @@ async function search (mine)
         if (mine !== turn)
             return;
         next = page.next;
-        keys.push(...page.keys);
+        keys.push(...page.keys.filter(isChosen));
         keys.sort(new Intl.Collator('en', {numeric: true}).compare);
         $('key-list').replaceChildren(...keys.map(key =>
-            make('li', {}, make('a', {href: keyLink(key)}, key))));
+            make('li', {}, make('a', {href: keyLink(key), 'data-key': key}, ...label(key)))));
         mark();
     }
     forth.disabled = next === null;
@@ -67,14 +75,22 @@ export function showKeys ()
     mark();
 }
 
-$('prefix-form').addEventListener('submit', event => {
+/** @param {Event} event */
+function restart (event)
+{
     event.preventDefault();
-    prefix = input('prefix').value;
+    prefix = stored(input('prefix').value);
     show(['']);
-});
+}
+
+for (let database = 0; database < DATABASES; database++)
+    databases.append(make('option', {value: database}, `database ${database}`));
+databases.addEventListener('change', restart);
+$('prefix-form').addEventListener('submit', restart);
 $('keys-open').addEventListener('click', () =>
-    input('prefix').value ? goToKey(input('prefix').value) : input('prefix').focus());
-$('keys-new').addEventListener('click', () => edit(null, null, changed));
+    input('prefix').value ? goToKey(stored(input('prefix').value)) : input('prefix').focus());
+$('keys-new').addEventListener('click', () =>
+    edit(null, null, changed, databases.value ? Number(databases.value) : null));
 $('entry').addEventListener('written', () => show(cursors));
 back.addEventListener('click', () => show(cursors.slice(0, -1)));
 forth.addEventListener('click', () => show([...cursors, next ?? '']));

@@ -9,6 +9,7 @@ import {followHotKeys} from './hotkeys.js';
 import {showKeys} from './keys.js';
 import {showMembers} from './members.js';
 import {showLegend, showNodes, showRegions} from './nodes.js';
+import './prefixes.js';
 import './replicas.js';
 import {ask} from './request.js';
 import {showRing, singleInRing} from './ring.js';
