@@ -24,19 +24,23 @@ typedef struct {
 
 bool counter_fold_is_wanted (const object_t *object, size_t most)
 {
-    size_t marks = 0, actors = 0;
+    size_t marks = 0, actors = 0, counted = 0;
     uint64_t last = 0;
+    bool expires = false;
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
         if (sibling_is (sibling, KIND_FOLD_PLAN) ||
             (sibling_is (sibling, KIND_MARK) && ++marks > most))
             return true;
-        if (sibling_is (sibling, KINDS_COUNTED) && sibling->dot.actor != last) {
-            last = sibling->dot.actor;
-            actors++;
-        }
+        expires = expires || sibling->note != 0 || sibling_is (sibling, KIND_EXPIRY);
+        if (!sibling_is (sibling, KINDS_COUNTED))
+            continue;
+        counted++;
+        actors += sibling->dot.actor != last;
+        last = sibling->dot.actor;
     }
-    if (actors <= most)
+    /* An actor has one share of a counter, and a further one after each expiry. */
+    if ((expires ? counted : actors) <= most)
         return false;
     bytes_map_t shares;
     bool crowded = false;

@@ -351,3 +351,17 @@ Test (counter_share, an_outdated_or_rival_plan_is_made_again, .init = s_make_sta
     }
     cr_assert (s_shows (s_states[ALL], 1111) == 2 && s_shows (s_states[PLANNED], 1110) == 2);
 }
+
+Test (counter_share, the_shares_of_one_actor_from_several_lifetimes_want_a_fold)
+{
+    sibling_t shares[3];
+    for (uint64_t i = 0; i < 3; i++) {
+        shares[i] =
+            counter_share_make (&(addition_t){.dot = {7, i + 1}, .amount = 1}, (dot_t){7, i + 1});
+        shares[i].note = 1000 * (i + 1);
+    }
+    cr_assert (counter_fold_is_wanted (&(object_t){.siblings = {shares, 3}}, 2));
+    cr_assert_not (counter_fold_is_wanted (&(object_t){.siblings = {shares, 3}}, 3));
+    for (size_t i = 0; i < 3; i++)
+        codec_clear (&sibling_schema, &shares[i]);
+}
