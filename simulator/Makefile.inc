@@ -20,6 +20,7 @@ libsimulator_a_SOURCES += \
 	%D%/network.c %D%/network.h \
 	%D%/node_settings.c %D%/node_settings.h \
 	%D%/operator.c %D%/operator.h \
+	%D%/purge_scenes.c %D%/purge_scenes.h \
 	%D%/queue.c %D%/queue.h \
 	%D%/random_clients.c %D%/random_clients.h \
 	%D%/redis_clients.c %D%/redis_clients.h \
@@ -27,6 +28,7 @@ libsimulator_a_SOURCES += \
 	%D%/resize_scenarios.c %D%/resize_scenarios.h \
 	%D%/run.c %D%/run.h \
 	%D%/scenario.c %D%/scenario.h %D%/scenario_changes.c %D%/scenario_print.c \
+	%D%/scene.c %D%/scene.h \
 	%D%/secret_operator.c %D%/secret_operator.h \
 	%D%/service_times.c %D%/service_times.h \
 	%D%/settle.c %D%/settle.h \
@@ -45,6 +47,7 @@ libsimulator_a_SOURCES += \
 	%D%/trial_clients.c %D%/trial_clients.h \
 	%D%/turn_clients.c %D%/turn_clients.h \
 	%D%/user_operator.c %D%/user_operator.h \
+	%D%/vote_scenes.c %D%/vote_scenes.h \
 	%D%/wrong_folders.c %D%/wrong_folders.h
 EXTRA_DIST += \
 	%D%/README.md

@@ -100,8 +100,8 @@ bool disk_faults_may_lose (const sim_t *sim, const node_t *node)
 
 /*  Says what a node keeps when it copies its store into a new one. */
 typedef struct {
-    uint64_t cutoff_ms; /* Unless this is 0, only versions from this time on are kept. */
-    uint64_t lost_in;   /* Unless this is 0, one in this many records is lost. */
+    older_copy_rule_t rule; /* Unless its cutoff is 0, only these versions are kept. */
+    uint64_t lost_in;       /* Unless this is 0, one in this many records is lost. */
     rng_t *rng;
     store_t *to;
     store_database_t database;
@@ -112,8 +112,8 @@ static bool s_rewrite_one (void *argument, bytes_t key, bytes_t value)
     const rewrite_t *how = argument;
     buffer_t buffer;
     buffer_init (&buffer, SIZE_MAX);
-    if (how->cutoff_ms > 0)
-        value = older_copy_prune (value, how->database == STORE_HINTS, how->cutoff_ms, &buffer);
+    if (how->rule.cutoff_ms > 0)
+        value = older_copy_prune (value, how->database == STORE_HINTS, how->rule, &buffer);
     if (how->lost_in == 0 || how->database >= STORE_SLOTS || rng_below (how->rng, how->lost_in) > 0)
         store_put (how->to, how->database, key, value);
     buffer_clear (&buffer);
@@ -149,7 +149,8 @@ static void s_empty (sim_t *sim, node_t *self, unsigned how, uint64_t cutoff_ms)
 {
     inventory_t *before = inventory_new (sim, self);
     if (cutoff_ms > 0) {
-        s_rewrite ((rewrite_t){.to = self->store, .cutoff_ms = cutoff_ms}, STORE_SLOTS);
+        older_copy_rule_t rule = {cutoff_ms, older_copy_brand (self->store)};
+        s_rewrite ((rewrite_t){.to = self->store, .rule = rule}, STORE_SLOTS);
         store_commit (self->store);
         store_flush (self->store);
         s_check_kept (sim, self, before);
@@ -376,6 +377,20 @@ static void s_stop_others (sim_t *sim, const node_t *self)
     }
 }
 
+void disk_faults_restore (sim_t *sim, node_t *self)
+{
+    inventory_t *before = inventory_new (sim, self);
+    memory_store_restore (self->store, self->copy);
+    store_destroy (&self->copy);
+    trace_say (&sim->trace, sim->now_us, "node%zu: its folder is the copy%s", self->index + 1,
+               self->copy_life == self->life ? ", of the same life" : "");
+    lost_disks_count (sim, self, &before, LOSS_UNNOTICED);
+    ownership_forget (sim, self);
+    self->restored = true;
+    self->marked = self->copy_is_backup;
+    self->alone_us = 0;
+}
+
 /*  Copies a folder, lets processes run on it, and then restores the copy. If the same process
  *  still runs, only its running peers can detect that. So this happens only while all other
  *  nodes keep running, unless the plan says `unnoticed`. */
@@ -401,16 +416,7 @@ static void s_strike_restore (sim_t *sim, node_t *self)
     if (sim->plan.unnoticed)
         s_stop_others (sim, self);
     sim_node_kill (sim, self, FAULT_RESTORE);
-    inventory_t *before = inventory_new (sim, self);
-    memory_store_restore (self->store, self->copy);
-    store_destroy (&self->copy);
-    trace_say (&sim->trace, sim->now_us, "node%zu: its folder is the copy%s", self->index + 1,
-               same ? ", of the same life" : "");
-    lost_disks_count (sim, self, &before, LOSS_UNNOTICED);
-    ownership_forget (sim, self);
-    self->restored = true;
-    self->marked = self->copy_is_backup;
-    self->alone_us = 0;
+    disk_faults_restore (sim, self);
     if (sim->plan.purges && self->clock_ms < 0)
         clocks_set (self, 0);
     if (sim->plan.purges && sim->plan.on[FAULT_PARTITION])

@@ -17,6 +17,9 @@ bool disk_faults_may_lose (const sim_t *sim, const node_t *node);
 /*  Ends the node's process and wipes its disk. No restart is scheduled. */
 void disk_faults_lose_node (sim_t *sim, node_t *self);
 
+/*  Puts the copy of its folder in place, while the node is down. */
+void disk_faults_restore (sim_t *sim, node_t *self);
+
 /*  Carries out EFFECT_ASIDE: ends the process and empties the folder. */
 void disk_faults_put_aside (sim_t *sim, node_t *self, const effect_t *effect);
 

@@ -5,18 +5,10 @@
 
 #include "sim_state.h"
 
-static bool s_note_known (sim_t *self, const char *checker)
-{
-    for (size_t i = 0; self->known && !self->only && i < self->known->count; i++)
-        if (strcmp (self->known->names[i], checker) == 0)
-            return self->known->found[i] = true;
-    return false;
-}
-
 void sim_fail (sim_t *self, const char *checker, const char *format, ...)
 {
     if (self->failed || (self->only && strcmp (self->only, checker) != 0) ||
-        self->observers->silences (self, checker) || s_note_known (self, checker))
+        self->observers->silences (self, checker))
         return;
     va_list arguments;
     va_start (arguments, format);

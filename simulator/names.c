@@ -63,5 +63,6 @@ uint32_t names_redis_number (bytes_t name)
 bool names_is_aside (bytes_t name)
 {
     return names_lock_number (name) != UINT32_MAX || names_redis_number (name) != UINT32_MAX ||
-           bytes_begin (name, bytes_text ("burst-"));
+           bytes_begin (name, bytes_text ("burst-")) ||
+           bytes_equal (name, bytes_text (NAMES_SCENE));
 }

@@ -6,6 +6,8 @@
 
 /*  The name of a field, by a number below NAMES_FIELDS. Field 0 has the empty name. */
 #define NAMES_FIELDS 4u
+
+#define NAMES_SCENE "scene" /* the key of scene.h */
 bytes_t names_field (uint8_t field);
 /*  The name of a key. */
 bytes_t names_key (uint32_t key, char *text, size_t size);

@@ -205,6 +205,20 @@ static void s_enqueue (sim_t *sim, node_t *from, node_t *to, role_id_t sender, l
         s_begin_segment (sim, wire);
 }
 
+static letter_t *s_letter (const node_t *from, role_id_t role, bytes_t frame)
+{
+    letter_t *letter = letter_new (role);
+    letter->sender = from->index;
+    letter->frame = bytes_copy (frame.data, frame.size);
+    return letter;
+}
+
+void network_release (sim_t *sim)
+{
+    for (action_t action; queue_pop (&sim->held, &action);)
+        sim_after (sim, 1, action);
+}
+
 void network_send (sim_t *sim, node_t *from, node_t *to, role_id_t role, const message_t *message)
 {
     buffer_t buffer;
@@ -212,14 +226,13 @@ void network_send (sim_t *sim, node_t *from, node_t *to, role_id_t role, const m
     sim->score.messages++;
     if (message_encode (message, role, &buffer) != 0)
         sim_fail (sim, "contract", "node%zu sends a message that is too large", from->index + 1);
+    else if (from->holds != NULL && from->holds (message))
+        queue_push (&sim->held, (action_t){.kind = ACTION_ARRIVE,
+                                           .who = (uint32_t) to->index,
+                                           .letter = s_letter (from, role, buffer_view (&buffer))});
     else if (!sim->plan.on[FAULT_SLOW_LINK])
         s_carry (sim, from, to, role, buffer_view (&buffer));
-    else if (!s_is_cut (sim, from, to)) {
-        bytes_t frame = buffer_view (&buffer);
-        letter_t *letter = letter_new (role);
-        letter->sender = from->index;
-        letter->frame = bytes_copy (frame.data, frame.size);
-        s_enqueue (sim, from, to, message->from.role, letter);
-    }
+    else if (!s_is_cut (sim, from, to))
+        s_enqueue (sim, from, to, message->from.role, s_letter (from, role, buffer_view (&buffer)));
     buffer_clear (&buffer);
 }

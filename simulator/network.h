@@ -37,6 +37,9 @@ wire_t *network_wire (sim_t *sim, const node_t *from, const node_t *to);
 /*  Carries out an ACTION_SEGMENT. */
 void network_segment_sent (sim_t *sim, uint32_t wire);
 
+/*  Lets the held frames arrive now, in their order. */
+void network_release (sim_t *sim);
+
 /*  Sends a copy of the message. */
 void network_send (sim_t *sim, node_t *from, node_t *to, role_id_t role, const message_t *message);
 

@@ -28,6 +28,7 @@
 #include "stub_roles.h"
 #include "simulator/checkers/ownership.h"
 #include "region_operator.h"
+#include "scene.h"
 #include "secret_operator.h"
 #include "simulator/checkers/tokens.h"
 #include "turn_clients.h"
@@ -102,7 +103,7 @@ static void s_taken (sim_t *self, const node_t *node, bytes_t connection)
 {
     if (!lock_clients_have (connection) && !redis_clients_have (connection) &&
         !secret_operator_has (connection) && !burst_has (connection) &&
-        !turn_clients_have (connection))
+        !turn_clients_have (connection) && !scene_has (connection))
         random_clients_taken (self, node, connection);
 }
 
@@ -114,6 +115,8 @@ static void s_answered (sim_t *self, const node_t *node, bytes_t connection, byt
         redis_clients_answer (self, connection, frame);
     else if (secret_operator_has (connection))
         secret_operator_answer (self, connection, frame);
+    else if (scene_has (connection))
+        scene_answer (self, connection, frame);
     else if (burst_has (connection))
         burst_answer (self, connection, frame);
     else if (turn_clients_have (connection))
@@ -200,6 +203,7 @@ void sim_destroy (sim_t **self_p)
     for (size_t i = 0; i < SIM_WIRES; i++)
         bottleneck_clear (&self->wires[i].queues);
     queue_clear (&self->queue);
+    queue_clear (&self->held);
     history_clear (&self->history);
     counter_clients_clear (self);
     shop_clients_clear (self);
@@ -254,6 +258,12 @@ void sim_conclude (sim_t *self)
 void sim_run (sim_t *self)
 {
     sim_bring_up (self);
+    if (self->plan.scene != NULL) {
+        if (!self->failed)
+            scene_play (self);
+        sim_conclude (self);
+        return;
+    }
     if (!scenario_compares (&self->plan) && !self->failed)
         settle_pause (self);
     if (self->plan.regions_count > 0)

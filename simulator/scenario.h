@@ -95,8 +95,11 @@ typedef enum { SEEDINGS (SEEDING) SEEDING_COUNT } seeding_t;
 typedef enum { PLOTS (PLOT) PLOT_COUNT } plot_t;
 #undef PLOT
 
+struct sim;
+
 typedef struct {
     uint64_t seed;
+    void (*scene) (struct sim *sim); /* plays in place of clients and faults (scene.h), or NULL */
     /* Each node's settings in a trial; NULL: they follow from `settings`. */
     const settings_t *own;
     /* The caller supplies the table of a settled cluster, whose members never change. Node i has

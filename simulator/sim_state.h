@@ -149,6 +149,8 @@ struct node {
     uint64_t hung_until_us; /* No flush completes before this time. */
     bool port_closed;       /* No frame reaches the node's replica. */
     const void *deaf_to;    /* a node whose frames do not reach this one, or NULL */
+    /* The messages that this selects wait in `held` on their way to other nodes; NULL: none. */
+    bool (*holds) (const message_t *message);
     uint64_t full_until_us;
     int64_t clock_ms;         /* the offset of its wall clock */
     bool clock_was_wrong;     /* The offset has been other than 0 at some time. */
@@ -364,14 +366,6 @@ typedef struct {
 } score_t;
 
 #define CHECKER_BYTES 48u
-#define KNOWN_FAILURES_COUNT 32u
-
-/*  These checkers find faults of the product that are known, and not mended yet. */
-typedef struct {
-    char names[KNOWN_FAILURES_COUNT][CHECKER_BYTES];
-    bool found[KNOWN_FAILURES_COUNT];
-    size_t count;
-} known_failures_t;
 
 /*  Callbacks of the event loop, the nodes and the clients. The files that handle them call these
  *  three in turn, so direct calls would form a circle. */
@@ -398,6 +392,7 @@ struct sim {
     trace_t trace;
     score_t score;
     queue_t queue;
+    queue_t held; /* frames that wait for network_release */
     uint64_t now_us;
     uint64_t wall_ms; /* the true time at now_us 0 */
     rng_t rng_nodes;
@@ -419,6 +414,7 @@ struct sim {
     struct lock_history *locks;              /* their history; NULL: none */
     struct redis_clients *redis_clients;     /* likewise, if plan.redis */
     struct redis_history *redis;             /* their history; NULL: none */
+    struct scene *scene;                     /* while scene.h plays; else NULL */
     struct token_history *tokens;            /* if plan.tokens; else NULL */
     struct burst *burst;                     /* while burst.h plays; else NULL */
     struct sent_set *sent;                   /* likewise (checkers/needless_repeats.h) */
@@ -448,15 +444,13 @@ struct sim {
     bytes_t answer;
     bool answered;
     /* The first failure. */
-    const char *only;        /* the only checker that may fail the run; NULL: all */
-    known_failures_t *known; /* findings that fail no run; NULL: none */
+    const char *only; /* the only checker that may fail the run; NULL: all */
     bool failed;
     char checker[CHECKER_BYTES];
     char what[1024];
 };
 
-/*  Reports a failure with the checker's name and a sentence. The first failure ends the run.
- *  A known failure is only noted, unless `only` names it. */
+/*  Reports a failure with the checker's name and a sentence. The first failure ends the run. */
 void sim_fail (sim_t *self, const char *checker, const char *format, ...)
     __attribute__ ((format (printf, 3, 4)));
 

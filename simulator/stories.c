@@ -4,13 +4,19 @@
 #include <string.h>
 
 #include "simulator/checkers/backlogs.h"
+#include "simulator/checkers/old_peers.h"
 #include "burst.h"
+#include "faults.h"
 #include "redis_clients.h"
 #include "directed_scenarios.h"
+#include "purge_scenes.h"
 #include "resize_scenarios.h"
+#include "scene.h"
 #include "secret_operator.h"
+#include "sim_node.h"
 #include "turn_clients.h"
 #include "user_operator.h"
+#include "vote_scenes.h"
 
 #define STRIDE 23u /* Consecutive seeds are this many turns apart in the table. */
 
@@ -376,6 +382,26 @@ static bool s_voters (scenario_t *plan)
     return (plan->regions_count == 3 && plot != PLOT_FAULTS) || plan->seed % 2 == 0;
 }
 
+static void s_play_old_peer (sim_t *sim)
+{
+    node_t *node = scene_owner (sim, 2);
+    faults_start (sim);
+    for (unsigned i = 0; i < 40 && !old_peers_is_old (node); i++) { /* Each start may be one. */
+        sim_node_kill (sim, node, FAULT_KILL);
+        scene_pass (sim, 1);
+    }
+    scene_reach (sim, old_peers_is_old (node), "a member runs the old release");
+    scene_pass (sim, 20);
+}
+
+/*  A member comes back with an old release. */
+static bool s_old_peer (scenario_t *plan)
+{
+    scene_plan (plan, 3, 3, s_play_old_peer);
+    plan->upgrades = true;
+    return true;
+}
+
 /* ---- the table ---- */
 
 /*  The turns add up to a prime, so each story meets each trait of scenario.c. */
@@ -423,6 +449,28 @@ static const story_t s_stories[] = {
     {"congestion", 2, s_congestion},
     {"mix", 5, s_mix},
     {"redis", 1, s_redis},
+    {"old-peer", 0, s_old_peer},
+    {"purge-absent", 0, purge_scenes_absent},
+    {"purge-hint", 0, purge_scenes_hint},
+    {"purge-late-hint", 0, purge_scenes_late_hint},
+    {"purge-late-owner", 0, purge_scenes_late_owner},
+    {"purge-jump", 0, purge_scenes_jump},
+    {"purge-lost-log", 0, purge_scenes_lost_log},
+    {"purge-import", 0, purge_scenes_import},
+    {"purge-older-copy", 0, purge_scenes_older_copy},
+    {"purge-snapshot", 0, purge_scenes_snapshot},
+    {"purge-renewal", 0, purge_scenes_renewal},
+    {"purge-fast-clock", 0, purge_scenes_fast_clock},
+    {"purge-proposal", 0, purge_scenes_proposal},
+    {"purge-reused-id", 0, purge_scenes_reused_id},
+    {"purge-old-mark", 0, purge_scenes_old_mark},
+    {"purge-revision", 0, purge_scenes_revision},
+    {"vote-put", 0, vote_scenes_put},
+    {"vote-tags", 0, vote_scenes_tags},
+    {"vote-power", 0, vote_scenes_power},
+    {"vote-hand-over", 0, vote_scenes_hand_over},
+    {"vote-lost-voter", 0, vote_scenes_lost_voter},
+    {"vote-first-slot", 0, vote_scenes_first_slot},
 };
 
 const story_t *stories_at (size_t index)

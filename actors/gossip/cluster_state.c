@@ -492,6 +492,7 @@ void cluster_state_set_unconfirmed (cluster_state_t *self, uint64_t boots, uint6
 {
     self->identity_queued |=
         self->identity.unconfirmed != boots || self->identity.unconfirmed_ms != since_ms;
+    self->identity.brand = boots > 0 ? self->identity.brand : 0;
     self->identity.unconfirmed = boots;
     self->identity.unconfirmed_ms = since_ms;
 }

@@ -250,8 +250,10 @@ static void s_conclude (gossip_t *self, effects_t *effects)
     self->incarnation = kept;
     if (!kept.unconfirmed)
         cluster_state_set_unconfirmed (&self->table, 0, 0);
-    else if (self->table.identity.unconfirmed == 0)
+    else if (self->table.identity.unconfirmed == 0) {
         cluster_state_set_unconfirmed (&self->table, self->boots, s_started_ms (self));
+        self->table.identity.brand = (uint32_t) (self->nonce % UINT32_MAX) + 1;
+    }
     gossip_serve (self);
 }
 

@@ -234,7 +234,8 @@ hint_actor_t *hints_actor (hints_t *self, place_t place, uint8_t slot, bool fres
         return found;
     hint_actor_t *last = found != NULL ? found : &bucket[HINTS_ACTOR_WAYS - 1];
     memmove (bucket + 1, bucket, (size_t) (last - bucket) * sizeof *bucket);
-    *bucket = (hint_actor_t){.hash = place.hash, .slot = slot, .actor = minter_draw (rng)};
+    *bucket = (hint_actor_t){
+        .hash = place.hash, .slot = slot, .actor = minter_brand (minter_draw (rng), self->brand)};
     return bucket;
 }
 

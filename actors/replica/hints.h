@@ -58,6 +58,7 @@ typedef struct {
     uint64_t found_ms;    /* the oldest that this walk has seen */
     uint64_t walked_us;   /* when the last walk began */
     hint_actor_t *actors; /* buckets, in each the newest first; NULL until one is needed */
+    uint32_t brand;       /* of new actors (minter.h) */
     buffer_t buffer;      /* the record being written */
 } hints_t;
 

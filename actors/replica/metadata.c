@@ -221,6 +221,8 @@ void metadata_snapshot (replica_t *self, const message_t *message, effects_t *ef
         return;
     self->clocks = wall_clocks_read (self->ring, self->now_us);
     aging_follow (self);
+    if (ring_identity (self->ring)->brand != 0) /* Other actors would only lengthen contexts. */
+        self->minter.brand = self->hints.brand = ring_identity (self->ring)->brand;
     slot_list_t *persisted = &self->persisted;
     size_t kept = 0;
     for (size_t i = 0; i < persisted->count; i++) {

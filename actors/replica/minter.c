@@ -6,10 +6,16 @@
 #include "messages/memory.h"
 
 #define PROPOSER_BIT (UINT64_C (1) << 63)
+#define BRAND_BITS UINT64_C (0xfffff)
 
 uint64_t minter_draw (rng_t *rng)
 {
     return rng_next (rng) & ~PROPOSER_BIT;
+}
+
+uint64_t minter_brand (uint64_t actor, uint32_t brand)
+{
+    return brand == 0 ? actor : (actor & ~BRAND_BITS) | (brand & BRAND_BITS);
 }
 
 void minter_init (minter_t *self, uint32_t partitions, rng_t *rng)
@@ -26,7 +32,7 @@ void minter_clear (minter_t *self)
 uint64_t minter_actor (const minter_t *self, uint32_t partition)
 {
     bool own = self->actors != NULL && self->actors[partition] != 0;
-    return own ? self->actors[partition] : self->actor;
+    return minter_brand (own ? self->actors[partition] : self->actor, self->brand);
 }
 
 dot_t minter_next (minter_t *self, uint32_t partition)
@@ -45,8 +51,10 @@ bool minter_check (minter_t *self, uint32_t partition, const context_t *seen, rn
 {
     if (context_reach (seen, minter_actor (self, partition)) <= self->counter)
         return true;
+    uint32_t brand = self->brand;
     minter_clear (self);
     minter_init (self, self->partitions, rng);
+    self->brand = brand;
     return false;
 }
 

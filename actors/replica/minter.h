@@ -6,6 +6,9 @@
  *  first is drawn when the store is opened. If records are lost or given away, only their partition
  *  gets a new actor, because each new actor adds an entry to contexts. All actors share one
  *  counter.
+ *
+ *  From an unconfirmed start on, 20 bits of each actor are those of the folder's *brand*. They tell
+ *  the versions of that time from older ones, whatever the clocks said (older_copy.h).
  */
 #ifndef CARTWHEEL_MINTER_H
 #define CARTWHEEL_MINTER_H
@@ -19,10 +22,14 @@ typedef struct {
     uint64_t *actors;  /* by partition; 0, or a NULL array: `actor`. Owned */
     uint64_t proposer; /* of conditional writes; 0: not drawn yet */
     uint64_t counter;  /* of the last dot of any actor */
+    uint32_t brand;    /* 0: none */
 } minter_t;
 
 /*  Returns a new actor for plain writes. */
 uint64_t minter_draw (rng_t *rng);
+
+/*  Returns the actor with the brand in it, or unchanged if that is 0. */
+uint64_t minter_brand (uint64_t actor, uint32_t brand);
 
 void minter_init (minter_t *self, uint32_t partitions, rng_t *rng);
 void minter_clear (minter_t *self);

@@ -328,8 +328,8 @@ status_t minting_finish (replica_t *self, minting_t *minting, mint_reply_t *repl
 {
     s_note_grace (self, minting, reply);
     s_describe (minting, reply);
-    uint64_t kept_hlc = older_copy_kept_hlc (self->ring, minting->place.partition);
-    if (minting->actor == 0 && older_copy_would_lose (&minting->local, &minting->result, kept_hlc))
+    if (minting->actor == 0 && older_copy_would_lose (self->ring, minting->place.partition,
+                                                      &minting->local, &minting->result))
         return STATUS_UNAVAILABLE;
     return key_limits_check (self, minting);
 }

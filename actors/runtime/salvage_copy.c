@@ -17,6 +17,7 @@ typedef struct {
     salvage_copy_t *copy;
     store_t *to;
     store_database_t database;
+    older_copy_rule_t rule;
     rng_t rng;
     buffer_t marked;    /* a damaged or pruned record */
     uint64_t committed; /* store_written at the last commit */
@@ -82,8 +83,7 @@ static bool s_visit (void *argument, bytes_t key, bytes_t value)
     writer_t *self = argument;
     bool record = self->database == STORE_DATA || self->database == STORE_HINTS;
     if (record && self->copy->cutoff_ms > 0)
-        value = older_copy_prune (value, self->database == STORE_HINTS, self->copy->cutoff_ms,
-                                  &self->marked);
+        value = older_copy_prune (value, self->database == STORE_HINTS, self->rule, &self->marked);
     if ((record && !s_check (self, key, &value)) ||
         store_put (self->to, self->database, key, value) != STORE_OK)
         return false;
@@ -118,6 +118,8 @@ int salvage_copy (salvage_copy_t *self, const char *folder, char *why)
     if (!writer.to)
         return -1;
     store_hurry (writer.to);
+    if (self->cutoff_ms > 0)
+        writer.rule = (older_copy_rule_t){self->cutoff_ms, older_copy_brand (self->from)};
     writer.rng = host_rng ();
     buffer_init (&writer.marked, SIZE_MAX);
     bool done = !self->records || (s_copy (&writer, STORE_DATA) && s_copy (&writer, STORE_HINTS));

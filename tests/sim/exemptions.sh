@@ -32,7 +32,7 @@ if [ "$rows" -eq 0 ]; then
     failed=1
 fi
 
-if ! diff <(awk '$1 == "sim" { print $2 }' "$root/tests/known-failures" | sort) \
+if ! diff <(awk '$1 == "sim" { print $2, $3 }' "$root/tests/known-failures" | sort) \
     <(section 'Known faults' | cut -d '`' -f 2 | sort); then
     echo "FAILED: tests/known-failures (<) and the known faults of docs/internals/simulation.md (>) differ"
     failed=1

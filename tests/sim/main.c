@@ -14,6 +14,7 @@
 
 #define REPORT_EVERY 25
 #define OPS_MOST 100000u
+#define KNOWN_COUNT 32u
 #ifndef KNOWN_FAILURES /* the makefile gives the whole path */
 #define KNOWN_FAILURES "tests/known-failures"
 #endif
@@ -37,17 +38,24 @@ typedef struct {
 } options_t;
 
 typedef struct {
+    const story_t *story;
+    uint64_t seed;
+} run_t;
+
+/*  A run in which a checker finds a fault of the product that is not mended yet. */
+typedef struct {
+    run_t run;
+    char checker[CHECKER_BYTES];
+} known_failure_t;
+
+typedef struct {
     uint64_t seeds;
     uint64_t twice; /* of the seeds */
     uint64_t failed;
     score_t score;
-    known_failures_t known;
+    known_failure_t known[KNOWN_COUNT];
+    size_t known_count;
 } totals_t;
-
-typedef struct {
-    const story_t *story;
-    uint64_t seed;
-} run_t;
 
 static void s_add (score_t *sum, const score_t *score)
 {
@@ -113,16 +121,15 @@ static void s_report_failure (run_t run, const sim_t *sim, const options_t *opti
     fflush (stdout);
 }
 
-/*  Prints the known failures that this run is the first to find. */
-static void s_report_known (run_t run, const options_t *options, const known_failures_t *before,
-                            const known_failures_t *after)
+/*  Returns the checker that is known to fail exactly this run, or NULL. */
+static const char *s_known (run_t run, const options_t *options, const totals_t *totals)
 {
-    for (size_t i = 0; i < after->count; i++)
-        if (after->found[i] && !before->found[i]) {
-            printf ("KNOWN: %s, first in ", after->names[i]);
-            s_print_replay (run, options);
-            printf (" --checker %s\n", after->names[i]);
-        }
+    if (options->ops > 0 || options->schedule > 0 || options->checker != NULL)
+        return NULL;
+    for (size_t i = 0; i < totals->known_count; i++)
+        if (totals->known[i].run.story == run.story && totals->known[i].run.seed == run.seed)
+            return totals->known[i].checker;
+    return NULL;
 }
 
 /*  Whether the seed that runs now is one of those that run twice. */
@@ -136,7 +143,6 @@ static sim_t *s_new (run_t run, const options_t *options, totals_t *totals, bool
     scenario_t plan;
     stories_draw (run.story, run.seed, options->ops, &plan);
     sim_t *sim = sim_new_planned (&plan, verbose);
-    sim->known = &totals->known;
     sim->only = options->checker;
     sim->trace.muted = !options->verbose && !options->hashes && !s_runs_twice (options, totals);
     if (options->schedule > 0) {
@@ -161,7 +167,6 @@ static void s_run_again (run_t run, sim_t *first, const options_t *options, tota
 
 static void s_run (run_t run, const options_t *options, totals_t *totals)
 {
-    const known_failures_t known = totals->known;
     sim_t *first = s_new (run, options, totals, options->verbose);
     if (options->verbose)
         s_print_plan (run, first);
@@ -172,8 +177,14 @@ static void s_run (run_t run, const options_t *options, totals_t *totals)
     totals->seeds++;
     if (options->hashes)
         printf ("seed %" PRIu64 " trace %016" PRIx64 "\n", run.seed, first->trace.hash);
-    s_report_known (run, options, &known, &totals->known);
-    if (first->failed) {
+    const char *known = s_known (run, options, totals);
+    if (known != NULL && !first->failed) {
+        totals->failed++;
+        printf ("FAILED seed %" PRIu64 " of %s passes: move its line from %s to the kept seeds\n",
+                run.seed, run.story->name, options->known);
+    } else if (known != NULL && strcmp (known, first->checker) == 0)
+        printf ("KNOWN: %s %" PRIu64 " %s\n", run.story->name, run.seed, known);
+    else if (first->failed) {
         totals->failed++;
         s_report_failure (run, first, options);
     }
@@ -254,19 +265,22 @@ static int s_run_kept (char *line, const options_t *options, totals_t *totals)
     return 0;
 }
 
-/*  A line of tests/known-failures begins with a suite and a name. */
+/*  A line of tests/known-failures begins with its suite. Then come story, seed and checker. */
 static int s_add_known (char *line, const options_t *options, totals_t *totals)
 {
-    known_failures_t *known = &totals->known;
-    char *rest;
-    const char *suite = strtok_r (line, " ", &rest), *name = strtok_r (NULL, " ", &rest);
+    char *rest, *end;
     (void) options;
-    if (strcmp (suite, "sim") != 0)
+    if (strcmp (strtok_r (line, " ", &rest), "sim") != 0)
         return 0;
-    if (!name || strlen (name) >= CHECKER_BYTES || known->count == KNOWN_FAILURES_COUNT)
+    const char *story = strtok_r (NULL, " ", &rest), *seed = strtok_r (NULL, " ", &rest),
+               *checker = strtok_r (NULL, " ", &rest);
+    if (!story || !seed || !checker || strlen (checker) >= CHECKER_BYTES ||
+        totals->known_count == KNOWN_COUNT)
         return -1;
-    snprintf (known->names[known->count++], CHECKER_BYTES, "%s", name);
-    return 0;
+    known_failure_t *known = &totals->known[totals->known_count++];
+    known->run = (run_t){s_story (story), strtoull (seed, &end, 10)};
+    snprintf (known->checker, sizeof known->checker, "%s", checker);
+    return known->run.story != NULL && !*end ? 0 : -1;
 }
 
 /*  Calls `take` for each line that has a word, without its comment after `#`. */
@@ -390,6 +404,8 @@ int main (int argc, char **argv)
     if (s_read (options.known, s_add_known, &options, &totals) != 0 ||
         (options.kept && s_read (options.kept, s_run_kept, &options, &totals) != 0))
         return 2;
+    for (size_t i = 0; options.kept && i < totals.known_count; i++)
+        s_run (totals.known[i].run, &options, &totals);
     for (uint64_t i = 0; s_goes_on (&options, &totals, i, started); i++) {
         s_run_seed (options.first + i, &options, &totals);
         uint64_t every = options.seconds > 0 ? 40 * REPORT_EVERY : REPORT_EVERY;

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-#  soak.sh - runs random seeds on all cores, until the time is over. Prints each failure and totals.
+#  soak.sh - runs random seeds on all cores, each in every story, until the time is over. Prints each
+#  failure and totals.
 #
 #      SOAK_SECONDS=3600 tests/sim/soak.sh tests/sim/sim
 #
@@ -26,7 +27,7 @@ trap 'exit 130' INT TERM
 
 echo "soak: $seconds s on $cores cores, seeds from $first on"
 for ((core = 0; core < cores; core++)); do
-    "$sim" --for "$seconds" --keep-going --twice 10 ${SOAK_OPS:+--ops "$SOAK_OPS"} \
+    "$sim" --for "$seconds" --stories --keep-going --twice 10 ${SOAK_OPS:+--ops "$SOAK_OPS"} \
         --first $((first + core * 100000000)) >"$work/$core" 2>&1 &
     workers+=($!)
 done

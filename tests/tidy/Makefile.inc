@@ -4,6 +4,7 @@ EXTRA_DIST += \
 	%D%/choose.py \
 	%D%/circles.py \
 	%D%/links.py \
+	%D%/proofs.py \
 	%D%/run \
 	%D%/tables.py
 

@@ -1,6 +1,8 @@
 /*  test_older_copy.c - an unconfirmed node acknowledges only writes that it is sure to keep. */
 #include "replica_rig.h"
 
+#include "actors/replica/metadata_store.h"
+#include "actors/replica/older_copy.h"
 #include "core/capabilities.h"
 #include "core/hlc.h"
 #include "core/key/changes.h"
@@ -82,4 +84,22 @@ Test (older_copy, the_mark_of_a_deleted_share_is_dated_so_that_it_stays)
     object_clear (&left);
     object_clear (&state);
     rig_close (&rig);
+}
+
+/*  A node that owns a partition alone decides conditional writes, whose actors have no brand. */
+Test (older_copy, the_brand_counts_only_beside_another_owner)
+{
+    for (uint8_t state = MEMBER_LEAVING; state <= MEMBER_LEFT; state++) {
+        store_t *store = memory_store_new (DURABILITY_BATCH);
+        member_t other = {.node = 2, .state = state, .name = bytes_text ("two"), .version = 1};
+        slot_t slots[] = {{.slot = 0, .version = 1, .owner = 1},
+                          {.slot = 1, .version = 1, .owner = 2}};
+        persist_rows_t rows = {
+            .identity = {.cluster = 9, .node = 1, .partitions = 1, .n = 2, .brand = 5},
+            .members = {&other, 1},
+            .slots = {slots, 2}};
+        cr_assert_eq (metadata_store_persist (store, &rows), STORE_OK);
+        cr_assert_eq (older_copy_brand (store), state == MEMBER_LEAVING ? 5 : 0);
+        store_destroy (&store);
+    }
 }

@@ -1,0 +1,249 @@
+/*  scene.c - see scene.h. */
+#include "scene.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+#include "messages/memory.h"
+#include "names.h"
+#include "side_requests.h"
+#include "simulator/checkers/inventory.h"
+#include "simulator/checkers/replies.h"
+#include "simulator/checkers/slot_table.h"
+
+#define CONNECTION_BYTES 7u /* Each kind of client has another length. */
+#define CALLS_COUNT 64u
+#define NOTICED_S 8u /* Gossip has found a node that has started after this time. */
+
+typedef struct scene {
+    scene_call_t calls[CALLS_COUNT];
+    size_t count;
+} scene_t;
+
+void scene_plan (scenario_t *plan, uint32_t nodes, uint8_t n, void (*play) (sim_t *sim))
+{
+    scenario_drop_faults (plan);
+    scenario_set_fault (plan, FAULT_CUT_OFF, 0, 0); /* The run is not calm. */
+    plan->scene = play;
+    plan->nodes_count = plan->first_count = nodes;
+    plan->reconfigs_count = plan->cold_share = 0;
+    plan->keys_count = 1;
+    plan->start_us = 10000;
+    settings_t *settings = &plan->settings;
+    settings->partitions = 1;
+    settings->n = n;
+    settings->r = settings->w = n / 2 + 1;
+    settings->policy = POLICY_SIBLINGS;
+    settings->durability = DURABILITY_BATCH;
+    settings->timeout_ms = 2000;
+    settings->in_flight_count = 4096;
+    settings->siblings_count = 100;
+    settings->hints_bytes = 1u << 30;
+    settings->repair_s = 10;
+    settings->grace_s = 1;
+    settings->marks = false;
+}
+
+void scene_play (sim_t *sim)
+{
+    scene_t *self = sim->scene = memory_new (1, sizeof *self);
+    sim->plan.scene (sim);
+    for (size_t i = 0; i < self->count; i++) {
+        codec_clear (&get_reply_schema, &self->calls[i].reply);
+        bytes_clear (&self->calls[i].frame);
+    }
+    free (self);
+    sim->scene = NULL;
+}
+
+/* ---- time ---- */
+
+void scene_pass (sim_t *sim, uint64_t seconds)
+{
+    sim_pass (sim, sim->now_us + seconds * 1000000, false);
+}
+
+void scene_reach (sim_t *sim, bool holds, const char *sentence)
+{
+    trace_say (&sim->trace, sim->now_us, "scene: %s%s", holds ? "" : "NOT: ", sentence);
+    if (!holds)
+        sim_fail (sim, "reached", "the scene does not get to where %s", sentence);
+}
+
+/* ---- requests ---- */
+
+bool scene_has (bytes_t connection)
+{
+    return connection.size == CONNECTION_BYTES;
+}
+
+void scene_answer (sim_t *sim, bytes_t connection, bytes_t frame)
+{
+    if (sim->scene == NULL)
+        return;
+    size_t number = bytes_read_number (connection.data, connection.size);
+    scene_call_t *call = &sim->scene->calls[number];
+    if (call->status != STATUS_NO_NODE) {
+        sim_fail (sim, "answered", "call %zu of the scene is answered twice", number);
+        return;
+    }
+    call->status = replies_status (frame);
+    call->frame = bytes_copy (frame.data, frame.size);
+    codec_decode (&get_reply_schema, call->frame, &call->reply, NULL);
+    trace_bytes (&sim->trace, sim->now_us, frame, "scene: call %zu is %s", number,
+                 status_name (call->status));
+}
+
+const scene_call_t *scene_send (sim_t *sim, const node_t *node, op_t op, request_t request)
+{
+    scene_t *self = sim->scene;
+    assert (self->count < CALLS_COUNT);
+    GIVE (request, &request, op, bytes_text (op_name (op)));
+    if (!op_reconfigures (op) && op != OP_BACKGROUND)
+        GIVE (request, &request, key, bytes_text (NAMES_SCENE));
+    letter_t *letter = side_requests_letter (&request, self->count, CONNECTION_BYTES);
+    trace_bytes (&sim->trace, sim->now_us, letter->frame, "scene: call %zu to node%zu, %s",
+                 self->count, node->index + 1, op_name (op));
+    sim_after (sim, 100,
+               (action_t){.kind = ACTION_ARRIVE, .who = (uint32_t) node->index, .letter = letter});
+    sim->score.operations++;
+    self->calls[self->count].status = STATUS_NO_NODE;
+    return &self->calls[self->count++];
+}
+
+const scene_call_t *scene_wait (sim_t *sim, const scene_call_t *call)
+{
+    uint64_t until_us = sim->now_us + LIMIT_TIMEOUT_MS * 1000ull + SIM_SLACK_US;
+    while (call->status == STATUS_NO_NODE && !sim->failed && sim->now_us < until_us)
+        sim_pass (sim, sim->now_us + 1000, false);
+    if (call->status == STATUS_NO_NODE)
+        sim_fail (sim, "answered", "a call of the scene gets no reply");
+    return call;
+}
+
+const get_reply_t *scene_ask (sim_t *sim, const node_t *node, op_t op, request_t request)
+{
+    const scene_call_t *call = scene_wait (sim, scene_send (sim, node, op, request));
+    if (call->status != STATUS_OK && call->status != STATUS_NOT_FOUND)
+        sim_fail (sim, "reached", "call %td of the scene, a %s, is %s", call - sim->scene->calls,
+                  op_name (op), status_name (call->status));
+    return &call->reply;
+}
+
+request_t scene_value (const char *value)
+{
+    request_t request = {0};
+    GIVE (request, &request, value, bytes_text (value));
+    return request;
+}
+
+request_t scene_after (const get_reply_t *reply)
+{
+    request_t request = {0};
+    GIVE (request, &request, context, bytes_lend (reply->context));
+    return request;
+}
+
+request_t scene_value_if (const char *value, const get_reply_t *reply)
+{
+    request_t request = scene_value (value);
+    GIVE (request, &request, if_unchanged, bytes_lend (reply->tag));
+    return request;
+}
+
+const get_reply_t *scene_get (sim_t *sim, const node_t *node)
+{
+    request_t request = {0};
+    GIVE (request, &request, strict, true);
+    GIVE (request, &request, r, node->settings.n);
+    return scene_ask (sim, node, OP_GET, request);
+}
+
+const get_reply_t *scene_decide (sim_t *sim, const node_t *node)
+{
+    request_t request = {0};
+    GIVE (request, &request, decided, true);
+    return scene_ask (sim, node, OP_GET, request);
+}
+
+bool scene_shows (const get_reply_t *reply, const char *value)
+{
+    for (size_t i = 0; i < reply->values.count; i++)
+        if (bytes_equal (reply->values.items[i].bytes, bytes_text (value)))
+            return true;
+    return false;
+}
+
+void scene_work (sim_t *sim, const node_t *node, const char *work, bool runs)
+{
+    request_t request = {0};
+    GIVE_ADMIN (&request, work, bytes_text (work));
+    GIVE_ADMIN (&request, state, bytes_text (runs ? "run" : "pause"));
+    scene_ask (sim, node, OP_BACKGROUND, request);
+}
+
+void scene_all_work (sim_t *sim, const char *work, bool runs)
+{
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        scene_work (sim, &sim->nodes[i], work, runs);
+}
+
+/* ---- nodes ---- */
+
+node_t *scene_owner (sim_t *sim, uint8_t slot)
+{
+    return slot_table_owner (sim, 0, slot);
+}
+
+static bool s_owns (sim_t *sim, const node_t *node)
+{
+    for (uint8_t slot = 0; slot < sim->plan.settings.n; slot++)
+        if (scene_owner (sim, slot) == node)
+            return true;
+    return false;
+}
+
+node_t *scene_fallback (sim_t *sim, unsigned skipped)
+{
+    for (node_t *node = sim->nodes;; node++) {
+        assert (node < sim->nodes + sim->plan.nodes_count);
+        if (!s_owns (sim, node) && skipped-- == 0)
+            return node;
+    }
+}
+
+void scene_cut (sim_t *sim, const node_t *node, bool cut)
+{
+    sim->changed_us = sim->now_us;
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        sim->links[node->index][i].dead_until_us = sim->links[i][node->index].dead_until_us =
+            cut ? UINT64_MAX / 2 : sim->now_us;
+}
+
+void scene_start (sim_t *sim, node_t *node)
+{
+    sim_after (sim, 1, (action_t){.kind = ACTION_RESTART, .who = (uint32_t) node->index});
+    scene_pass (sim, NOTICED_S);
+}
+
+scene_record_t scene_record (sim_t *sim, const node_t *node)
+{
+    object_t object;
+    bool has = inventory_load (sim, node->store, bytes_text (NAMES_SCENE), INVENTORY_OWN, &object);
+    bool lives = object_live (&object) > 0;
+    object_clear (&object);
+    return lives ? SCENE_VALUE : has ? SCENE_TOMBSTONE : SCENE_NOTHING;
+}
+
+bool scene_owners_have (sim_t *sim, scene_record_t record)
+{
+    for (const node_t *node = sim->nodes; node < sim->nodes + sim->plan.nodes_count; node++)
+        if (s_owns (sim, node) && scene_record (sim, node) != record)
+            return false;
+    return true;
+}
+
+bool scene_has_hint (const node_t *node)
+{
+    return inventory_count (node, STORE_HINTS, (bytes_t){0}, (bytes_t){0}) > 0;
+}

@@ -1,0 +1,85 @@
+/*  scene.h - scripted histories, for situations that random faults hardly ever produce.
+ *
+ *  A *scene* takes the place of a run's clients and faults. It sends each request itself, all for
+ *  one key, and decides which node fails when. The seed still draws delays, batches and ids.
+ *
+ *  Checker `reached`: a scene gets into the situation that it is about. Otherwise, a change
+ *  of the product could leave a scene that passes and shows nothing. TigerBeetle's coverage marks
+ *  have the same purpose. What a scene finds there, it reports under the name of the promise.
+ */
+#ifndef CARTWHEEL_SIM_SCENE_H
+#define CARTWHEEL_SIM_SCENE_H
+
+#include "sim_state.h"
+
+/*  A request of a scene. It lasts until the scene ends. */
+typedef struct {
+    status_t status;   /* STATUS_NO_NODE until its reply */
+    get_reply_t reply; /* also that of a write; it borrows from `frame` */
+    bytes_t frame;
+} scene_call_t;
+
+/*  Makes a plan without faults, with one partition of `n` replicas and a grace of a second. */
+void scene_plan (scenario_t *plan, uint32_t nodes, uint8_t n, void (*play) (sim_t *sim));
+/*  Plays the plan's scene in the complete cluster. */
+void scene_play (sim_t *sim);
+
+/*  Returns true if the connection is a scene's, and takes the reply on such a connection. */
+bool scene_has (bytes_t connection);
+void scene_answer (sim_t *sim, bytes_t connection, bytes_t frame);
+
+/* ---- time ---- */
+
+void scene_pass (sim_t *sim, uint64_t seconds);
+/*  Fails `reached` unless `holds`. The sentence says what should be so. */
+void scene_reach (sim_t *sim, bool holds, const char *sentence);
+/*  Waits until the condition holds, for so many seconds at most, and then calls scene_reach. */
+#define SCENE_AWAIT(sim, seconds, condition, sentence)                      \
+    do {                                                                    \
+        uint64_t until_us_ = (sim)->now_us + (seconds) *UINT64_C (1000000); \
+        while (!(sim)->failed && (sim)->now_us < until_us_ && !(condition)) \
+            sim_pass ((sim), (sim)->now_us + 50000, false);                 \
+        scene_reach ((sim), (condition), (sentence));                       \
+    } while (0)
+
+/* ---- requests ---- */
+
+/*  Sends a request, with the scene's key if the op needs one. */
+const scene_call_t *scene_send (sim_t *sim, const node_t *node, op_t op, request_t request);
+/*  Waits for the reply, or for the request's time-out. */
+const scene_call_t *scene_wait (sim_t *sim, const scene_call_t *call);
+/*  Sends a request that must succeed, or find no value, and returns its reply. */
+const get_reply_t *scene_ask (sim_t *sim, const node_t *node, op_t op, request_t request);
+
+/*  These return requests: a put, a write with the reply's context, and a put on the reply's tag. */
+request_t scene_value (const char *value);
+request_t scene_after (const get_reply_t *reply);
+request_t scene_value_if (const char *value, const get_reply_t *reply);
+
+/*  These return the reply to a get of all owners in the node's region, and to a decided get. */
+const get_reply_t *scene_get (sim_t *sim, const node_t *node);
+const get_reply_t *scene_decide (sim_t *sim, const node_t *node);
+bool scene_shows (const get_reply_t *reply, const char *value);
+
+/*  Pauses or resumes a kind of background work, as the op `background` names it. */
+void scene_work (sim_t *sim, const node_t *node, const char *work, bool runs);
+void scene_all_work (sim_t *sim, const char *work, bool runs);
+
+/* ---- nodes ---- */
+
+node_t *scene_owner (sim_t *sim, uint8_t slot);
+/*  Returns a node that owns no slot: the first one after `skipped` others. */
+node_t *scene_fallback (sim_t *sim, unsigned skipped);
+/*  Cuts all links of the node, or mends them. */
+void scene_cut (sim_t *sim, const node_t *node, bool cut);
+/*  Starts a node that is down, and gives the others time to notice. */
+void scene_start (sim_t *sim, node_t *node);
+
+/*  What a node's store has of the key. */
+typedef enum { SCENE_NOTHING, SCENE_TOMBSTONE, SCENE_VALUE } scene_record_t;
+scene_record_t scene_record (sim_t *sim, const node_t *node);
+/*  Returns true if each owner has such a record. */
+bool scene_owners_have (sim_t *sim, scene_record_t record);
+bool scene_has_hint (const node_t *node);
+
+#endif

@@ -1,0 +1,243 @@
+/*  vote_scenes.c - see vote_scenes.h. */
+#include "vote_scenes.h"
+
+#include "core/key/object.h"
+#include "disk_faults.h"
+#include "network.h"
+#include "scene.h"
+#include "sim_node.h"
+#include "simulator/checkers/membership.h"
+#include "simulator/checkers/voting.h"
+
+#define DOWN_S 10u        /* Gossip has found a node down, or up again, after this time. */
+#define FORGETS_COUNT 40u /* more than the revisions that a key keeps */
+
+/* ---- promises ---- */
+
+static bool s_is_proposal (const message_t *message)
+{
+    object_t object;
+    if (message->type != MESSAGE_replicate || !message->replicate.vote)
+        return false;
+    object_decode (message->replicate.state, &object);
+    bool is = object.proposal.size > 0;
+    object_clear (&object);
+    return is;
+}
+
+static void s_play_put (sim_t *sim)
+{
+    node_t *nodes[] = {scene_fallback (sim, 0), scene_fallback (sim, 1)};
+    const scene_call_t *calls[2];
+    scene_ask (sim, nodes[0], OP_PUT, scene_value_if ("old", scene_decide (sim, nodes[0])));
+    const get_reply_t *seen = scene_decide (sim, nodes[0]);
+    for (size_t i = 0; i < 2; i++) {
+        size_t held = sim->held.count;
+        nodes[i]->holds = s_is_proposal;
+        calls[i] =
+            scene_send (sim, nodes[i], OP_PUT, scene_value_if (i ? "second" : "first", seen));
+        SCENE_AWAIT (sim, 1, sim->held.count > held, "a write has its promises");
+    }
+    for (uint8_t slot = 0; slot < sim->plan.settings.n; slot++)
+        scene_ask (sim, scene_owner (sim, slot), OP_PUT, scene_value ("plain"));
+    scene_reach (sim, calls[0]->status == STATUS_NO_NODE && calls[1]->status == STATUS_NO_NODE,
+                 "two proposals are under way during a plain put");
+    nodes[0]->holds = nodes[1]->holds = NULL;
+    network_release (sim);
+    if (scene_wait (sim, calls[0])->status == STATUS_OK &&
+        scene_wait (sim, calls[1])->status == STATUS_OK)
+        sim_fail (sim, "linearizable", "two writes take effect on the same tag");
+}
+
+bool vote_scenes_put (scenario_t *plan)
+{
+    scene_plan (plan, 5, 3, s_play_put);
+    return true;
+}
+
+static void s_play_tags (sim_t *sim)
+{
+    const node_t *node = scene_owner (sim, 0);
+    scene_ask (sim, node, OP_PUT, scene_value ("old"));
+    const get_reply_t *seen = scene_decide (sim, node);
+    scene_ask (sim, node, OP_DELETE, scene_after (seen));
+    const scene_call_t *call = scene_send (sim, node, OP_PUT, scene_value_if ("late", seen));
+    if (scene_wait (sim, call)->status == STATUS_OK)
+        sim_fail (sim, "condition", "a condition holds, although the value was deleted");
+    request_t first = scene_value_if ("first", scene_decide (sim, node));
+    GIVE (request, &first, put_id, bytes_text ("0123456789abcdef"));
+    seen = scene_ask (sim, node, OP_PUT, first);
+    for (unsigned i = 0; i < FORGETS_COUNT; i++)
+        seen = scene_ask (sim, node, OP_PUT, scene_value_if ("next", seen));
+    GIVE (request, &first, again, true);
+    status_t status = scene_wait (sim, scene_send (sim, node, OP_PUT, first))->status;
+    if (status == STATUS_CHANGED)
+        sim_fail (sim, "once", "a write has taken effect, and its resend is answered `changed`");
+    scene_reach (sim, status != STATUS_OK, "the key has forgotten a write");
+}
+
+bool vote_scenes_tags (scenario_t *plan)
+{
+    scene_plan (plan, 3, 3, s_play_tags);
+    return true;
+}
+
+static void s_check_chosen (sim_t *sim, const get_reply_t *reply)
+{
+    if (!scene_shows (reply, "chosen"))
+        sim_fail (sim, "decided-value", "a decided get misses a chosen write");
+}
+
+static void s_play_power (sim_t *sim)
+{
+    const node_t *node = scene_owner (sim, 0);
+    scene_ask (sim, node, OP_PUT, scene_value_if ("old", scene_decide (sim, node)));
+    scene_ask (sim, node, OP_PUT, scene_value_if ("chosen", scene_decide (sim, node)));
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        sim_node_kill (sim, &sim->nodes[i], FAULT_POWER);
+    scene_pass (sim, 2 * DOWN_S);
+    s_check_chosen (sim, scene_decide (sim, node));
+}
+
+bool vote_scenes_power (scenario_t *plan)
+{
+    scene_plan (plan, 3, 3, s_play_power);
+    scenario_set_fault (plan, FAULT_POWER, 0, 0);
+    plan->settings.durability = DURABILITY_NONE;
+    return true;
+}
+
+/* ---- regions ---- */
+
+/*  Node i is in region i modulo `regions`, and the first region has `n` replicas. */
+static bool s_plan_regions (scenario_t *plan, uint8_t regions, uint32_t nodes, uint8_t n,
+                            void (*play) (sim_t *sim))
+{
+    scene_plan (plan, nodes, LIMIT_N, play);
+    plan->regions_count = regions;
+    plan->first_n = n;
+    plan->least_n = plan->settings.r = plan->settings.w = 1;
+    plan->far_delay_us = 30000;
+    plan->seeding = SEEDING_FIRST;
+    return true;
+}
+
+/*  Asks for one replica in each region but the first. */
+static void s_ask_replicas (sim_t *sim)
+{
+    region_replicas_t items[LIMIT_REGIONS] = {{0}};
+    request_t request = {0};
+    for (uint8_t i = 1; i < sim->plan.regions_count; i++) {
+        GIVE (region_replicas, &items[i], name, bytes_text (sim->nodes[i].settings.region));
+        GIVE (region_replicas, &items[i], n, 1);
+    }
+    GIVE_ADMIN (&request, regions,
+                ((region_replicas_list_t){items + 1, sim->plan.regions_count - 1u}));
+    scene_ask (sim, &sim->nodes[0], OP_REPLICAS, request);
+}
+
+static void s_await_voters (sim_t *sim)
+{
+    scene_pass (sim, 2);
+    SCENE_AWAIT (sim, 120,
+                 membership_whole (sim) && membership_shared (sim) && voting_is_settled (sim),
+                 "the voters are settled");
+}
+
+/*  Lets the first node choose a write without that one. Nothing repairs it afterwards. */
+static void s_choose_without (sim_t *sim, const node_t *absent)
+{
+    s_ask_replicas (sim);
+    s_await_voters (sim);
+    scene_all_work (sim, "anti_entropy", false);
+    scene_all_work (sim, "hints", false);
+    scene_cut (sim, absent, true);
+    scene_pass (sim, DOWN_S);
+    scene_ask (sim, sim->nodes, OP_PUT, scene_value_if ("chosen", scene_decide (sim, sim->nodes)));
+    scene_pass (sim, 3);
+    scene_cut (sim, absent, false);
+    scene_pass (sim, DOWN_S);
+    scene_reach (sim, scene_record (sim, absent) == SCENE_NOTHING, "a region lacks a chosen write");
+}
+
+static void s_play_hand_over (sim_t *sim)
+{
+    node_t *next = &sim->nodes[1];
+    request_t request = {0};
+    s_choose_without (sim, next);
+    GIVE_ADMIN (&request, deciding, bytes_text (next->settings.region));
+    scene_ask (sim, sim->nodes, OP_REPLICAS, request);
+    s_await_voters (sim);
+    scene_cut (sim, next, true);
+    scene_pass (sim, DOWN_S);
+    s_check_chosen (sim, scene_decide (sim, next));
+    scene_cut (sim, next, false);
+    scene_all_work (sim, "all", true);
+}
+
+bool vote_scenes_hand_over (scenario_t *plan)
+{
+    return s_plan_regions (plan, 2, 2, 1, s_play_hand_over);
+}
+
+static void s_play_lost_voter (sim_t *sim)
+{
+    node_t *lost = &sim->nodes[0], *absent = &sim->nodes[1 + sim->plan.seed % 2];
+    const node_t *witness = &sim->nodes[2 - sim->plan.seed % 2];
+    request_t request = {0};
+    GIVE (request, &request, decided, true);
+    s_choose_without (sim, absent);
+    scene_cut (sim, witness, true);
+    disk_faults_lose_node (sim, lost);
+    scene_start (sim, lost);
+    scene_pass (sim, 3 * DOWN_S);
+    const scene_call_t *get = scene_wait (sim, scene_send (sim, absent, OP_GET, request));
+    if (get->status == STATUS_OK || get->status == STATUS_NOT_FOUND)
+        s_check_chosen (sim, &get->reply);
+    scene_cut (sim, witness, false);
+    s_await_voters (sim);
+    scene_cut (sim, witness, true);
+    scene_pass (sim, DOWN_S);
+    s_check_chosen (sim, scene_decide (sim, absent));
+    scene_cut (sim, witness, false);
+    scene_all_work (sim, "all", true);
+}
+
+bool vote_scenes_lost_voter (scenario_t *plan)
+{
+    s_plan_regions (plan, 3, 3, 1, s_play_lost_voter);
+    scenario_set_fault (plan, FAULT_WIPE, 0, 0);
+    return true;
+}
+
+static bool s_is_opening (const sim_t *sim, const node_t *node)
+{
+    for (uint8_t slot = 0; slot < sim->plan.settings.n; slot++)
+        if (node->view.slots[slot].owner == node->view.node &&
+            row_stage (&node->view.slots[slot]) == STAGE_OPENING)
+            return true;
+    return false;
+}
+
+static void s_play_first_slot (sim_t *sim)
+{
+    node_t *opener = &sim->nodes[1], *down = &sim->nodes[2];
+    request_t request = scene_value ("new");
+    GIVE (request, &request, quorum, bytes_text ("each"));
+    opener->actors[ROLE_ANTIENTROPY].stalled_until_us = sim->now_us + 6 * DOWN_S * 1000000ull;
+    s_ask_replicas (sim);
+    SCENE_AWAIT (sim, 3 * DOWN_S, s_is_opening (sim, opener), "the first slot opens");
+    scene_pass (sim, 2);
+    scene_cut (sim, down, true);
+    const scene_call_t *put = scene_wait (sim, scene_send (sim, opener, OP_PUT, request));
+    scene_reach (sim, s_is_opening (sim, opener) && scene_has_hint (opener),
+                 "the owner of the opening slot keeps a hint");
+    if (put->status == STATUS_OK)
+        sim_fail (sim, "no-double-count", "a put that needs three nodes is answered ok with two");
+    scene_cut (sim, down, false);
+}
+
+bool vote_scenes_first_slot (scenario_t *plan)
+{
+    return s_plan_regions (plan, 2, 3, 2, s_play_first_slot);
+}

@@ -1,0 +1,40 @@
+#!/usr/bin/python3
+"""proofs.py - prints where the lists of the simulator's checkers and stories differ.
+
+Each checker of the code is in the table of docs/internals/simulation.md. Each one of that table is in the code, and has
+a broken build in tests/sim/broken/. Each story is in the other table there, and a broken build names only those.
+"""
+import re
+from pathlib import Path
+
+PAGE = Path("docs/internals/simulation.md")
+
+
+def table(head: str) -> set[str]:
+    """Returns the names in the first column of the page's table with this head."""
+    rows = PAGE.read_text(encoding="utf-8").split(head)[1].split("\n\n")[0]
+    return set(re.findall(r"`([a-z-]+)`", " ".join(re.findall(r"(?m)^\|([^|]*)", rows))))
+
+
+def found(pattern: str, *globs: str) -> set[str]:
+    files = [file for glob in globs for file in Path().glob(glob)]
+    return {name for file in files for name in re.findall(pattern, file.read_text(encoding="utf-8"))}
+
+
+def main() -> None:
+    code, patches = ("simulator/**/*.c", "tests/sim/*.c"), "tests/sim/broken/*.patch"
+    checkers, stories = table("| checker | what must hold |"), table("| story | what happens |")
+    proven = found(r"(?m)^checker: (\S+)", patches)
+    drawn = found(r'\{"([a-z-]+)", \d+, ', "simulator/stories.c")
+    for names, fault in (
+            (checkers - proven, "the checker {} has no broken build"),
+            (checkers - found(r'"([a-z-]+)"', *code), "the checker {} is not in the code"),
+            ((proven | found(r'_fail \(\s*\w+,\s*"([a-z-]+)",', *code)) - checkers, f"{PAGE} lacks the checker {{}}"),
+            (drawn - stories, f"{PAGE} lacks the story {{}}"),
+            ((stories | found(r"(?m)^story: (\S+)", patches)) - drawn, "there is no story {}")):
+        for name in sorted(names):
+            print(fault.format(name))
+
+
+if __name__ == "__main__":
+    main()
