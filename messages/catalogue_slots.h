@@ -145,7 +145,7 @@
     F (U64, request, 0, UINT64_MAX)                                                       \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1)                                     \
     F (BIN, after, 0, LIMIT_KEY_BYTES) /* of the last reply; empty: from its beginning */ \
-    F (BIN, busy, 0, LIMIT_PARTITIONS_COUNT / 8) /* a bit for each partition with a purge by marks */ \
+    F (BIN, busy, 0, LIMIT_PARTITIONS_COUNT / 8) /* a bit for each partition with a purge in steps */ \
     F (U32, more, 0, LIMIT_PURGE_BATCHES) /* So many further replies may follow the first, ... */ \
     F (U32, until, 0, UINT32_MAX)         /* ... up to this partition. */
 

@@ -44,12 +44,12 @@ typedef enum { RESULTS (RESULT) RESULT_COUNT } result_t;
 
 /*  The steps of a purge, in their order (actors/antientropy/purge.h). */
 typedef enum {
-    PURGE_LOOK, PURGE_PREPARE, PURGE_CLEAR, PURGE_REMOVE, /* by marks */
+    PURGE_LOOK, PURGE_PREPARE, PURGE_CLEAR, PURGE_REMOVE, /* in steps */
     PURGE_CONFIRM, PURGE_DROP, PURGE_DEFER,               /* by age; they need CAPABILITY_BRIEF */
     PURGE_STEP_COUNT
 } purge_step_t;
 
-/*  A node's answer for one key. The steps by marks use only the first two. */
+/*  A node's answer for one key. A purge in steps uses only the first two. */
 typedef enum { PURGE_DIFFERS, PURGE_AGREED, PURGE_LATER, PURGE_NOT_DUE } purge_verdict_t;
 
 /*  The aim of a purge for one key. All but the first need CAPABILITY_CHANGES. */

@@ -358,7 +358,6 @@ static void s_draw_purges (scenario_t *self)
     self->settings.idle_count = PICK (&rng, 1, 1, 2, 4, 32);
     if (rng_below (&rng, 3) == 0)
         s_draw_restless (self, &rng);
-    self->settings.marks = rng_below (&rng, 4) == 0;
 }
 
 /*  Under last-write-wins clocks jump, unless the run has no faults, lasting faults, or purges. */

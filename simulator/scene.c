@@ -41,7 +41,6 @@ void scene_plan (scenario_t *plan, uint32_t nodes, uint8_t n, void (*play) (sim_
     settings->hints_bytes = 1u << 30;
     settings->repair_s = 10;
     settings->grace_s = 1;
-    settings->marks = false;
 }
 
 void scene_play (sim_t *sim)

@@ -131,7 +131,6 @@ static bool s_short_lived (scenario_t *plan)
         return false;
     plan->short_lived = true;
     plan->settings.grace_s = 86400;
-    plan->settings.marks = false;
     plan->locks = rng_below (&rng, 2) == 0 && scenario_compares (plan);
     if (rng_below (&rng, 3) == 0)
         scenario_set_fault (plan, FAULT_CLOCK, scenario_magnitude (&rng, 60000000, 400000000), 1);

@@ -11,7 +11,7 @@
 #define TRIES_COUNT 5u     /* ... so often in all */
 #define ROUND_US 5000000u  /* for all answers to CLEAR; under the margin of LIMIT_PURGE_WAIT_MS */
 #define AGAIN_US 5000000u  /* between two such rounds */
-#define LIFE_US 100000000u /* of a batch, after PREPARE; marks last longer (tombstones.c) */
+#define LIFE_US 100000000u /* of a batch, after PREPARE */
 #define SHUT_US 60000000u  /* a member that is unreachable for so long is logged, ... */
 #define TOLD_US 600000000u /* ... once in this time */
 #define WINDOW_LEAST 4u
@@ -440,7 +440,7 @@ void purge_answer (purges_t *self, const purge_reply_t *reply, uint64_t node, me
 
 /* ---- the search ---- */
 
-/*  A bit for each partition in which a batch by marks of an older pass still works. A search there
+/*  A bit for each partition in which a batch in steps of an older pass still works. A search there
  *  would find the same keys. */
 static bytes_t s_busy_bits (const purges_t *self, uint32_t partitions)
 {
@@ -475,7 +475,7 @@ static void s_begin_batch (purges_t *self, list_tombstones_reply_t *reply, bool 
     batch->entries = memory_new (entries->count, sizeof *batch->entries);
     batch->held = memory_new (entries->count, sizeof *batch->held);
     for (purge_entry_t *entry = entries->items; entry < entries->items + entries->count; entry++) {
-        if (entry->key.size == 0 || by_age != (reply->by_age && purge_entry_goes_by_age (entry)))
+        if (entry->key.size == 0 || by_age != purge_entry_goes_by_age (entry))
             continue;
         purge_entry_t *own = &batch->entries[batch->count++];
         *own = *entry;

@@ -9,9 +9,9 @@
  *           All answer within ROUND_US, so no state can pass to a member that has answered already.
  *  DROP     The other owners delete first. If an answer is lost, this node finds the key again.
  *
- *  A purge *by marks* makes its own wait (replica/tombstones.h). It serves while a member runs
- *  0.6.0, and for keys that keep changing: it prunes their contexts, and folds their counts. In
- *  both kinds, an owner whose state differs at the first step is compared at once.
+ *  A key that keeps changing never has one state for a minute. So a purge *in steps*, which makes
+ *  its own wait (replica/tombstones.h), prunes its context and folds its counts. In both kinds, an
+ *  owner whose state differs at the first step is compared at once.
  */
 #ifndef CARTWHEEL_PURGE_H
 #define CARTWHEEL_PURGE_H
@@ -20,8 +20,7 @@
 #include "purge_pass.h"
 
 /*  A purge needs all members reachable and heard, and no slot of its partition may move or be
- *  rebuilt. Otherwise its batch is dropped, and the marks are removed (tombstones.h). Batches are
- *  in memory only. */
+ *  rebuilt. Otherwise its batch is dropped. Batches are in memory only. */
 typedef struct purge_batch purge_batch_t;
 
 /*  Set up by purge_init. */

@@ -18,7 +18,7 @@ void aging_follow (replica_t *self)
     const member_t *slow;
     aging->peers_ms = wall_clocks_slowest_ms (self->ring, UINT64_MAX, self->now_us, &slow);
     aging->peers_us = self->now_us;
-    aging->by_age = !self->settings.marks && ring_supports (self->ring, CAPABILITY_BRIEF);
+    aging->by_age = ring_supports (self->ring, CAPABILITY_BRIEF);
     self->records.brief_ms = aging->by_age ? self->settings.grace_s * 1000 : 0;
 }
 

@@ -5,8 +5,8 @@
  *  the order of arrival they would delay reads by tens of milliseconds. budget.h says how many
  *  of them the replica takes in a turn.
  *
- *  A request that needs the disk keeps its place, and later ones pass it. Only the steps of purges
- *  by marks keep their order, since a late one could undo a newer one.
+ *  A request that needs the disk keeps its place, and later ones pass it. Only purges in steps keep
+ *  their order, since a late step could undo a newer one.
  */
 #ifndef CARTWHEEL_BACKLOG_H
 #define CARTWHEEL_BACKLOG_H

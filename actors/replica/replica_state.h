@@ -47,12 +47,10 @@ typedef struct {
 
 /*  The state of purges (tombstones.h). */
 typedef struct {
-    uint64_t *step_us; /* by partition: the last step of a purge; NULL: none. Owned */
-    stamp_t *prepared; /* likewise: the newest PREPARE of another node, by its own clock */
+    stamp_t *prepared; /* by partition: the newest PREPARE, by its sender's clock. Owned */
     sweep_t search;    /* for those that are old enough */
     due_kind_t sought; /* by it: DUE_KEYS, and then DUE_AGED */
-    uint64_t look_us;  /* the next search for marks to remove */
-    sweep_t marks;     /* their removal */
+    sweep_t marks;     /* the removal of marks */
 } tombstones_t;
 
 /*  The state of aging.h. */

@@ -6,19 +6,16 @@
 #include "messages/memory.h"
 #include "aging.h"
 #include "census.h"
-#include "expiry.h"
 #include "folding.h"
 #include "reads.h"
 
-#define KEPT_US 120000000u /* marks are removed after so long without a purge step */
-#define LOOK_US 1000000u   /* between two searches for such marks */
 #define UNMARKED_COUNT 32u /* records in a slice */
 
 /* ---- the steps ---- */
 
-/*  Whether the step was sent before the newest PREPARE. It would remove marks, or tombstones that
- *  were just marked. This needs no doubled frame: purge.c repeats steps, and after a reconnect the
- *  new connection can overtake the old one. */
+/*  Whether the step was sent before the newest PREPARE. It belongs to an earlier try. This
+ *  needs no doubled frame: purge.c repeats steps, and after a reconnect the new connection can
+ *  overtake the old one. */
 static bool s_is_late (replica_t *self, const message_t *message)
 {
     const purge_t *purge = &message->purge;
@@ -41,8 +38,6 @@ bool tombstones_may_step (const replica_t *self, const purge_t *purge)
 {
     if (self->ring == NULL || !self->records.counted || !ring_calm (self->ring, purge->partition))
         return false;
-    if (self->tombstones.marks.walking && self->tombstones.marks.partition == purge->partition)
-        return false; /* its marks are being taken away */
     return purge->versions.count >= row_first_n (ring_identity (self->ring)) &&
            !ring_is_ahead (self->ring, purge->partition, &purge->versions);
 }
@@ -53,24 +48,6 @@ static bool s_is_quiet (const replica_t *self, const purge_t *purge)
     /* A member that is not asked may have a hint. */
     return purge->members == ring_members_hash (self->ring) &&
            aging_partition_is_quiet (self, purge->partition);
-}
-
-/*  Whether some of a record may be purged, or all of it, once it is old enough. */
-static bool s_may_go (const stored_t *record)
-{
-    return record->live == 0 || (record->flags & RECORD_WIDE);
-}
-
-/*  Loads a record that is to be purged. STORE_OK if it is unchanged. Otherwise STORE_ABSENT, and
- *  `gone` says whether there is no record. STORE_FAILED if the store fails. */
-static int s_load (replica_t *self, place_t place, uint8_t slot, uint64_t hash, stored_t *record,
-                   bool *gone, effects_t *effects)
-{
-    int rc = reads_load (self, place, slot, false, record, effects);
-    *gone = rc == STORE_ABSENT;
-    if (rc == STORE_FAILED)
-        return rc;
-    return rc == STORE_OK && s_may_go (record) && record->hash == hash ? STORE_OK : STORE_ABSENT;
 }
 
 int tombstones_has_no_copy (replica_t *self, place_t place, int slot, bool *clear)
@@ -87,7 +64,7 @@ int tombstones_has_no_copy (replica_t *self, place_t place, int slot, bool *clea
 }
 
 /*  A step for context entries (pruning.h): checks that none of their events can return, or drops
- *  them. Returns as s_take_step. */
+ *  them. `held` gets whether the purge may continue. STORE_OK or STORE_FAILED. */
 static int s_compact_step (replica_t *self, purge_step_t step, place_t place, int slot,
                            const dot_list_t *idle, bool *held, effects_t *effects)
 {
@@ -110,38 +87,10 @@ static int s_compact_step (replica_t *self, purge_step_t step, place_t place, in
     return rc;
 }
 
-/*  A step for one tombstone. `held` gets whether its purge may continue. STORE_OK or
- *  STORE_FAILED. */
-static int s_take_step (replica_t *self, purge_step_t step, place_t place, int slot,
-                        const purge_entry_t *entry, bool *held, effects_t *effects)
-{
-    stored_t record;
-    bool gone;
-    *held = false;
-    if (step == PURGE_CLEAR)
-        return tombstones_has_no_copy (self, place, slot, held);
-    if (entry->idle.count > 0)
-        return s_compact_step (self, step, place, slot, &entry->idle, held, effects);
-    int rc = s_load (self, place, (uint8_t) slot, entry->hash, &record, &gone, effects);
-    if (rc == STORE_FAILED)
-        return rc;
-    bool stable = rc == STORE_OK && (record.flags & RECORD_STABLE);
-    if (step == PURGE_LOOK) {
-        *held = rc == STORE_OK;
-        return stable ? records_mark (&self->records, place, &record, false) : STORE_OK;
-    }
-    if (step == PURGE_PREPARE) {
-        *held = rc == STORE_OK;
-        return *held && !stable ? records_mark (&self->records, place, &record, true) : STORE_OK;
-    }
-    *held = stable || gone;
-    return stable ? records_purge (&self->records, place, &record) : STORE_OK;
-}
-
-/*  A step that leaves no mark, so the owners compare the key at CLEAR too: a hint may have reached
- *  one of them meanwhile. Returns as s_take_step. */
-static int s_take_live_step (replica_t *self, purge_task_t *task, int slot, bool *held,
-                             effects_t *effects)
+/*  A step for a fold. The owners compare the key at CLEAR too, because a hint may have reached one
+ *  of them meanwhile. Returns as s_compact_step. */
+static int s_fold_step (replica_t *self, purge_task_t *task, int slot, bool *held,
+                        effects_t *effects)
 {
     if (task->purge->step == PURGE_CLEAR) {
         int rc = tombstones_has_no_copy (self, task->place, slot, held);
@@ -152,16 +101,24 @@ static int s_take_live_step (replica_t *self, purge_task_t *task, int slot, bool
     int rc = reads_load (self, task->place, (uint8_t) slot, false, &task->record, effects);
     if (rc != STORE_OK || object_decode (task->record.object, &task->object) != 0)
         return rc == STORE_FAILED ? STORE_FAILED : STORE_OK;
-    if (task->entry->aim == PURGE_FOLDS)
-        rc = folding_step (self, task, held);
-    else {
-        *held = task->record.hash == task->entry->hash && task->record.live > 0;
-        if (*held && task->purge->step == PURGE_REMOVE)
-            rc = expiry_end_key (self, task);
-    }
+    rc = folding_step (self, task, held);
     object_clear (&task->object);
     *held = *held || task->purge->step == PURGE_REMOVE; /* a merge may have brought the result */
     return rc;
+}
+
+/*  A step for one key. Returns as s_compact_step. */
+static int s_take_step (replica_t *self, purge_task_t *task, int slot, bool *held,
+                        effects_t *effects)
+{
+    purge_step_t step = (purge_step_t) task->purge->step;
+    if (purge_entry_goes_by_age (task->entry)) /* Only an older release asks for it here. */
+        return STORE_OK;
+    if (task->entry->aim == PURGE_FOLDS)
+        return s_fold_step (self, task, slot, held, effects);
+    if (step == PURGE_CLEAR)
+        return tombstones_has_no_copy (self, task->place, slot, held);
+    return s_compact_step (self, step, task->place, slot, &task->entry->idle, held, effects);
 }
 
 /*  A step for all keys of the message. False if the store failed. */
@@ -182,17 +139,12 @@ static bool s_take_steps (replica_t *self, const event_t *event, purge_reply_t *
             continue;
         purge_task_t task = {
             .purge = purge, .entry = entry, .place = place, .wall_ms = event->wall_ms};
-        int rc = entry->aim == PURGE_FORGETS ? s_take_step (self, (purge_step_t) purge->step, place,
-                                                            slot, entry, &fine, effects)
-                                             : s_take_live_step (self, &task, slot, &fine, effects);
-        if (rc != STORE_OK)
+        if (s_take_step (self, &task, slot, &fine, effects) != STORE_OK)
             return false;
         reply->held.data[i] = fine;
         if (reply->digests.count > 0)
             reply->digests.items[i].hash = task.digest;
     }
-    if (self->records.census[purge->partition].stable == 0) /* saves visits of their leaves */
-        due_put (&self->records.due, DUE_MARKS, purge->partition, NULL);
     return true;
 }
 
@@ -238,7 +190,6 @@ int tombstones_purge (replica_t *self, const event_t *event, effects_t *effects)
         uint8_t *held = memory_new (purge->entries.count, 1);
         reply->purge_reply.result = RESULT_STORED;
         reply->purge_reply.held = bytes_own (held, purge->entries.count);
-        replica_note_time (self, &self->tombstones.step_us, purge->partition);
         if (!s_take_steps (self, event, &reply->purge_reply, effects)) {
             message_destroy (&reply);
             return STORE_FAILED;
@@ -248,23 +199,11 @@ int tombstones_purge (replica_t *self, const event_t *event, effects_t *effects)
     return STORE_OK;
 }
 
-/* ---- removal of marks ---- */
+/* ---- marks of older releases ---- */
 
 bool tombstones_hidden (const replica_t *self, uint32_t partition)
 {
     return self->records.census[partition].stable > 0 && !ring_calm (self->ring, partition);
-}
-
-/*  Whether the partition's marks must go: no step came for long, or a rebuild or move needs the
- *  tombstones. */
-static bool s_is_over (const replica_t *self, uint32_t partition)
-{
-    if (self->records.census[partition].stable == 0)
-        return false;
-    uint64_t step_us = self->started_us;
-    if (self->tombstones.step_us != NULL && self->tombstones.step_us[partition] > step_us)
-        step_us = self->tombstones.step_us[partition];
-    return self->now_us - step_us >= KEPT_US || !ring_calm (self->ring, partition);
 }
 
 static int s_unmark (void *argument, place_t place, const stored_t *header)
@@ -298,11 +237,8 @@ static int s_unmark_some (replica_t *self)
 
 uint64_t tombstones_due_us (const replica_t *self)
 {
-    if (self->tombstones.marks.walking) /* also behind the last mark: a step waits for its end */
-        return 0;
-    if (self->ring == NULL || !self->records.counted || self->records.stable == 0)
-        return UINT64_MAX;
-    return self->tombstones.look_us;
+    bool finds = self->ring != NULL && self->records.counted && self->records.stable > 0;
+    return finds || self->tombstones.marks.walking ? 0 : UINT64_MAX;
 }
 
 int tombstones_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
@@ -312,20 +248,16 @@ int tombstones_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
     uint32_t partitions = self->records.merkle.partitions;
     for (uint32_t i = 1; i <= partitions && !purges->marks.walking; i++) { /* they take turns */
         uint32_t partition = (purges->marks.partition + i) % partitions;
-        if (s_is_over (self, partition))
+        if (self->records.census[partition].stable > 0)
             sweep_begin (&purges->marks, partition);
     }
-    if (purges->marks.walking)
-        return s_unmark_some (self);
-    purges->look_us = self->now_us + LOOK_US;
-    return STORE_OK;
+    return purges->marks.walking ? s_unmark_some (self) : STORE_OK;
 }
 
 void tombstones_clear (tombstones_t *self)
 {
     sweep_end (&self->search);
     sweep_end (&self->marks);
-    free (self->step_us);
     free (self->prepared);
     *self = (tombstones_t){0};
 }

@@ -1,15 +1,15 @@
-/*  tombstones.h - a replica's four steps of a purge by marks (antientropy/purge.h), and the tests
+/*  tombstones.h - a replica's four steps of a purge in steps (antientropy/purge.h), and the tests
  *  that a purge by age shares with them.
  *
- *  LOOK compares a record with the tombstone, and removes the mark of an earlier try. PREPARE marks
- *  an unchanged tombstone STABLE: it leaves the Merkle tree, so replicas with and without it do not
- *  differ. Any change of the record removes the mark. After LIMIT_PURGE_WAIT_MS, all earlier
- *  messages are too old. CLEAR then checks on each member that no hint and no other copy of the key
- *  is there or on its way. REMOVE deletes the record if it is still STABLE.
+ *  LOOK and PREPARE check that each owner can prune the key's context (pruning.h), or fold its
+ *  counts (folding.h). After LIMIT_PURGE_WAIT_MS, all earlier messages are too old. CLEAR then
+ *  checks on each member that no hint and no other copy of the key is there or on its way. REMOVE
+ *  changes the record. Each answer waits for a flush, in every durability: a deleted hint that
+ *  returns after a crash would restore what the context covered.
  *
- *  Each answer waits for a flush, in every durability: a deleted hint that returns after a crash
- *  would restore what the tombstone covered. Unused marks go after two minutes, and at once before
- *  a rebuild or a move.
+ *  Releases before 0.8.0 could purge tombstones in these steps too, and *marked* them STABLE
+ *  meanwhile. This node objects to such a purge. It removes the marks that its folder has, because
+ *  a marked record is in no Merkle tree.
  */
 #ifndef CARTWHEEL_TOMBSTONES_H
 #define CARTWHEEL_TOMBSTONES_H
@@ -31,7 +31,7 @@ int tombstones_has_no_copy (replica_t *self, place_t place, int slot, bool *clea
 /*  Whether the partition's tree omits STABLE tombstones that a rebuild or a move must see. */
 bool tombstones_hidden (const replica_t *self, uint32_t partition);
 
-/*  These two run the removal of the tombstones' purge flags as a job (jobs.h). */
+/*  These two run the removal of the marks as a job (jobs.h). */
 uint64_t tombstones_due_us (const replica_t *self);
 int tombstones_walk (replica_t *self, uint64_t wall_ms, effects_t *effects);
 

@@ -30,7 +30,7 @@ static bool s_look (void *argument, bytes_t key, bytes_t value)
             (record.flags & (RECORD_ENDS | RECORD_TYPED)))
             its = UINT32_MAX; /* its header has no such time, or not that of its fold */
         /* Damage makes the count of marks inexact, and their times go when it is 0. */
-        if (its == DUE_NEVER || (kind == DUE_MARKS && search->node->miscounted))
+        if (its == DUE_NEVER)
             continue;
         due_span_t span = {.until = its, .beyond = UINT32_MAX};
         if (due_find (due, kind, partition, leaf, span) != leaf)

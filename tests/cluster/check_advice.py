@@ -232,7 +232,7 @@ class Purges(Operator):
     @unittest.skipUnless(releases.OLDEST_PEER, releases.NO_OLDEST_PEER)
     def test_purges_beside_an_older_release(self):
         cluster, later = self.begin_overdue(releases.OLDEST_PEER)
-        later(cluster[1], "node1 runs an older release, which purges slowly: upgrade it")
+        later(cluster[1], "node1 runs an older release, which stops purges: upgrade it")
         cluster[0].program = None
         cluster[0].restart()
         self.expect_purged(cluster)

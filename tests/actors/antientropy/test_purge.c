@@ -14,6 +14,7 @@ typedef struct {
     uint32_t searched;                  /* the partition of the last search, ... */
     uint8_t busy;                       /* ... and the first bits of those that it left out */
     bool by_age;                        /* all members can purge by age */
+    bool prunes;                        /* the key has entries to prune, and is no tombstone */
     uint8_t verdict;                    /* of node 2 at a step that it refuses */
     bool has_hints;                     /* a member that is no owner wants the keys */
     bool endless;                       /* the search never leaves partition 1 */
@@ -34,6 +35,11 @@ static message_t *s_search (purging_t *self, const list_tombstones_t *query)
     message->list_tombstones_reply.entries.items = memory_new (1, sizeof (purge_entry_t));
     message->list_tombstones_reply.entries.items[0] =
         (purge_entry_t){.key = bytes_copy ("cart", 4), .hash = 5};
+    if (self->prunes) {
+        dot_t *idle = memory_new (1, sizeof *idle);
+        *idle = (dot_t){.actor = 7, .counter = 1};
+        message->list_tombstones_reply.entries.items[0].idle = (dot_list_t){idle, 1};
+    }
     message->list_tombstones_reply.entries.count = 1;
     return message;
 }
@@ -64,14 +70,14 @@ static message_t *s_answer (void *rig, uint64_t node, const message_t *asked)
     return message;
 }
 
-/*  Three nodes with one partition, and a tombstone that is old enough. */
+/*  Three nodes with one partition, and a key whose context is to be pruned in steps. */
 static void s_open (purging_t *self, unsigned refuses_step)
 {
     memset (self, 0, sizeof *self);
     rig_open (&self->rig, 1, 3, 3);
     self->rig.others = s_answer;
     self->refuses_step = refuses_step;
-    self->list_tombstones = true;
+    self->list_tombstones = self->prunes = true;
     rig_start (&self->rig);
 }
 
@@ -80,7 +86,7 @@ static void s_expect (const purging_t *self, const char *steps)
     cr_assert_eq (strcmp (self->steps, steps), 0, "%s", self->steps);
 }
 
-Test (purge, a_tombstone_goes_step_by_step)
+Test (purge, a_context_is_pruned_step_by_step)
 {
     purging_t purging;
     rig_t *rig = &purging.rig;
@@ -95,14 +101,13 @@ Test (purge, a_tombstone_goes_step_by_step)
     rig_close (rig);
 }
 
-Test (purge, one_that_an_owner_lacks_is_not_marked)
+Test (purge, an_objection_at_the_first_step_ends_it)
 {
     purging_t purging;
     rig_t *rig = &purging.rig;
     s_open (&purging, 1u << PURGE_LOOK);
     rig_run (rig, 20 * SECOND);
     s_expect (&purging, "L1 L2 L3 L1 L2 L3 ");
-    cr_assert_geq (rig->nodes[2].asked[MESSAGE_roots], 2, "they are compared at once");
     purging.refuses_step = 0;
     rig_run (rig, 100 * SECOND);
     s_expect (&purging, "L1 L2 L3 L1 L2 L3 " WHOLE);
@@ -234,6 +239,20 @@ Test (purge, a_pass_that_breaks_off_goes_on_where_it_was)
     rig_run (rig, 15 * SECOND);
     cr_assert_eq (purging.searched, 0);
     rig_close (rig);
+}
+
+Test (purge, a_tombstone_stays_while_a_member_cannot_purge_by_age)
+{
+    purging_t purging = {.list_tombstones = true};
+    rig_open (&purging.rig, 1, 3, 3);
+    purging.rig.others = s_answer;
+    rig_start (&purging.rig);
+    rig_run (&purging.rig, 100 * SECOND);
+    s_expect (&purging, "");
+    purging.by_age = true;
+    rig_run (&purging.rig, 20 * SECOND);
+    s_expect (&purging, "F1 F2 F3 D2 D3 D1 ");
+    rig_close (&purging.rig);
 }
 
 /*  Three nodes that purge by age, of which `n` own the partition. */

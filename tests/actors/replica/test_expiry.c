@@ -88,8 +88,8 @@ static void s_end_key (rig_t *rig, uint64_t counter, uint64_t ends_ms)
     bytes_clear (&siblings[1].value);
 }
 
-/*  Takes an ended key up to the step CLEAR. */
-static purge_entry_t s_prepare (rig_t *rig)
+/*  Lets the search find an ended key. */
+static purge_entry_t s_find (rig_t *rig)
 {
     rig_open (rig, DURABILITY_NONE);
     uint64_t ends_ms = rig->drive.wall_ms;
@@ -102,17 +102,14 @@ static purge_entry_t s_prepare (rig_t *rig)
     cr_assert (stats.expiring == 1 && stats.expired == 0, "no owner acts alone");
     purge_entry_t found = rig_purge_found (rig);
     cr_assert_eq (found.aim, PURGE_ENDS);
-    cr_assert_eq (rig_purge_step (rig, PURGE_PREPARE, &found), 1);
-    drive_tick (&rig->drive, LIMIT_PURGE_WAIT_MS * 1000ull);
     return found;
 }
 
 Test (expiry, a_purge_makes_a_tombstone_of_an_ended_key)
 {
     rig_t rig;
-    purge_entry_t found = s_prepare (&rig);
-    cr_assert_eq (rig_purge_step (&rig, PURGE_CLEAR, &found), 1);
-    cr_assert_eq (rig_purge_step (&rig, PURGE_REMOVE, &found), 1);
+    purge_entry_t found = s_find (&rig);
+    cr_assert_eq (rig_purge_step (&rig, PURGE_DROP, &found), PURGE_AGREED);
     store_stats_reply_t stats = s_store_stats (&rig, true, rig.drive.wall_ms);
     cr_assert (stats.expiring == 0 && stats.expired == 1 && stats.tombstones == 1);
     codec_clear (&purge_entry_schema, &found);
@@ -122,10 +119,9 @@ Test (expiry, a_purge_makes_a_tombstone_of_an_ended_key)
 Test (expiry, a_renewal_that_arrives_during_the_purge_stops_it)
 {
     rig_t rig;
-    purge_entry_t found = s_prepare (&rig);
+    purge_entry_t found = s_find (&rig);
     s_end_key (&rig, 3, rig.drive.wall_ms + HOUR_MS);
-    cr_assert_eq (rig_purge_step (&rig, PURGE_CLEAR, &found), 0);
-    rig_purge_step (&rig, PURGE_REMOVE, &found);
+    cr_assert_eq (rig_purge_step (&rig, PURGE_DROP, &found), PURGE_LATER);
     cr_assert_eq (s_store_stats (&rig, true, rig.drive.wall_ms).expiring, 1);
     codec_clear (&purge_entry_schema, &found);
     rig_close (&rig);

@@ -144,7 +144,6 @@ Test (sweep, only_the_leaves_with_marks_are_read_to_remove_them)
         if (i < 200 && records_load (records, s_place (&rig, i), &record) == STORE_OK)
             records_mark (records, s_place (&rig, i), &record, true);
     }
-    rig.drive.now_us += 120 * SECOND_US;
     s_walk (&rig);
     cr_assert_lt (s_replica (&rig)->tombstones.marks.looked, 300);
     for (unsigned i = 0; i < 200; i++) {
@@ -155,7 +154,6 @@ Test (sweep, only_the_leaves_with_marks_are_read_to_remove_them)
     rig_close (&rig);
 }
 
-/*  No step of a purge is taken in a partition while its sweep runs. */
 Test (sweep, the_removal_of_marks_ends_even_if_records_follow_the_last_one)
 {
     rig_t rig;
@@ -166,7 +164,6 @@ Test (sweep, the_removal_of_marks_ends_even_if_records_follow_the_last_one)
         s_write (&rig, s_crowded (&rig, 0, i), UINT64_MAX);
     cr_assert_eq (records_load (&replica->records, s_crowded (&rig, 0, 0), &record), STORE_OK);
     records_mark (&replica->records, s_crowded (&rig, 0, 0), &record, true);
-    rig.drive.now_us += 120 * SECOND_US;
     s_walk (&rig);
     cr_assert_eq (replica->records.stable, 0);
     cr_assert_not (replica->tombstones.marks.walking);
@@ -275,7 +272,7 @@ Test (sweep, a_slice_asks_for_all_its_leaves_at_once_and_changes_nothing)
     rig_close (&rig);
 }
 
-Test (sweep, a_step_of_a_purge_changes_nothing_until_all_its_keys_are_in_memory)
+Test (sweep, a_step_of_a_purge_waits_until_all_its_keys_are_in_memory)
 {
     rig_t rig;
     s_open (&rig, 1);
@@ -287,23 +284,22 @@ Test (sweep, a_step_of_a_purge_changes_nothing_until_all_its_keys_are_in_memory)
     purge->entries =
         (purge_entry_list_t){.items = memory_new (50, sizeof (purge_entry_t)), .count = 50};
     for (unsigned i = 0; i < 50; i++) {
-        stored_t record;
         place_t place = s_place (&rig, i);
         s_write (&rig, place, UINT64_MAX);
-        cr_assert_eq (records_load (&replica->records, place, &record), STORE_OK);
-        purge->entries.items[i] = (purge_entry_t){
-            .key = bytes_copy (place.key.data, place.key.size), .hash = record.hash};
+        purge->entries.items[i] =
+            (purge_entry_t){.key = bytes_copy (place.key.data, place.key.size),
+                            .idle = {memory_new (1, sizeof (dot_t)), 1}};
     }
     memory_store_chill (rig.store, 512, 1);
     cr_assert_eq (tombstones_purge (replica, &(event_t){.message = message}, &rig.drive.effects),
                   STORE_COLD);
     cr_assert_gt (store_noted (rig.store), 10, "their reads overlap");
-    cr_assert (replica->records.stable == 0 && replica->flushes.count == 0);
+    cr_assert_eq (replica->flushes.count, 0);
     store_forget_noted (rig.store);
     memory_store_chill (rig.store, 0, 1);
     cr_assert_eq (tombstones_purge (replica, &(event_t){.message = message}, &rig.drive.effects),
                   STORE_OK);
-    cr_assert (replica->records.stable == 50 && replica->flushes.count == 1);
+    cr_assert_eq (replica->flushes.count, 1);
     message_destroy (&message);
     rig_close (&rig);
 }

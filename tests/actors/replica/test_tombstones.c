@@ -1,6 +1,5 @@
-/*  test_tombstones.c - the replica finds, marks and removes tombstones, and refuses unsafe purges.
- */
-#include "replica_rig.h"
+/*  test_tombstones.c - the replica finds tombstones, refuses unsafe steps, and removes old marks. */
+#include "purge_rig.h"
 
 #include "core/hash.h"
 #include "actors/replica/tombstones.h"
@@ -41,6 +40,7 @@ static replica_t *s_replica (rig_t *rig)
     return rig->drive.core;
 }
 
+/*  Returns a step that prunes the context. */
 static message_t *s_purge (rig_t *rig, purge_step_t step, uint64_t hash)
 {
     const ring_t *ring = s_replica (rig)->ring;
@@ -51,6 +51,8 @@ static message_t *s_purge (rig_t *rig, purge_step_t step, uint64_t hash)
     purge->members = ring_members_hash (ring);
     purge->entries.items = memory_new (1, sizeof *purge->entries.items);
     purge->entries.items[0] = (purge_entry_t){.key = bytes_copy (KEY, strlen (KEY)), .hash = hash};
+    purge->entries.items[0].idle = (dot_list_t){memory_new (1, sizeof (dot_t)), 1};
+    purge->entries.items[0].idle.items[0] = (dot_t){.actor = 77, .counter = 1};
     purge->entries.count = 1;
     purge->versions =
         rig_versions (ring_slot (ring, 0, 0)->version, ring_slot (ring, 0, 1)->version,
@@ -89,30 +91,32 @@ static uint64_t s_root (rig_t *rig)
     return merkle_hash (&s_replica (rig)->records.merkle, 0, 0, 0);
 }
 
-Test (tombstones, a_tombstone_is_marked_and_removed)
+/*  Stores a tombstone with the mark of an older release, and returns its hash. */
+static uint64_t s_store_marked (rig_t *rig)
 {
-    for (int durability = DURABILITY_BATCH; durability <= DURABILITY_NONE; durability++) {
-        rig_t rig;
-        rig_open (&rig, (durability_t) durability);
-        uint64_t hash = s_store (&rig, 1, false);
-        cr_assert_neq (s_root (&rig), 0);
-        cr_assert_eq (s_step (&rig, PURGE_LOOK, hash), 1);
-        cr_assert_eq (s_step (&rig, PURGE_LOOK, hash + 1), 0);
-        cr_assert_eq (s_step (&rig, PURGE_REMOVE, hash), 0, "it is not marked");
-        cr_assert_eq (s_step (&rig, PURGE_PREPARE, hash + 1), 0, "it is another state");
-        cr_assert_neq (s_root (&rig), 0);
-        uint64_t sequence = store_sequence (rig.store);
-        cr_assert_eq (s_step (&rig, PURGE_PREPARE, hash), 1);
-        cr_assert_gt (store_sequence (rig.store), sequence);
-        cr_assert_eq (s_root (&rig), 0, "it is in no tree");
-        cr_assert_eq (s_replica (&rig)->records.tombstones, 1);
-        cr_assert_eq (s_step (&rig, PURGE_REMOVE, hash), 1);
-        cr_assert_eq (s_replica (&rig)->records.tombstones, 0);
-        cr_assert_eq (s_replica (&rig)->records.stable, 0);
-        cr_assert_eq (s_step (&rig, PURGE_REMOVE, hash), 1, "it is gone");
-        cr_assert_eq (s_step (&rig, PURGE_LOOK, hash), 0);
-        rig_close (&rig);
+    stored_t record;
+    uint64_t hash = s_store (rig, 1, false);
+    records_t *records = &s_replica (rig)->records;
+    place_t place = place_of (rig->settings.partitions, bytes_text (KEY));
+    cr_assert_eq (records_load (records, place, &record), STORE_OK);
+    cr_assert_eq (records_mark (records, place, &record, true), STORE_OK);
+    cr_assert_eq (s_root (rig), 0, "it is in no tree");
+    return hash;
+}
+
+Test (tombstones, an_older_release_cannot_purge_one_in_steps)
+{
+    rig_t rig;
+    rig_open (&rig, DURABILITY_BATCH);
+    uint64_t hash = s_store (&rig, 1, false);
+    rig.drive.now_us += WAIT_US;
+    for (purge_step_t step = PURGE_LOOK; step <= PURGE_REMOVE; step++) {
+        message_t *message = s_purge (&rig, step, hash);
+        message->purge.entries.items[0].idle.count = 0;
+        cr_assert_eq (s_answer (&rig, message), 0);
     }
+    cr_assert (s_root (&rig) != 0 && s_replica (&rig)->records.tombstones == 1);
+    rig_close (&rig);
 }
 
 /*  The reply to a purge waits for the flush at any durability. Writes wait only as configured. */
@@ -122,6 +126,7 @@ Test (tombstones, no_write_waits_for_the_flush_of_a_purge)
         rig_t rig;
         rig_open (&rig, (durability_t) durability);
         uint64_t hash = s_store (&rig, 1, false);
+        rig_ask (&rig, rig_mint (&rig, "tea", &NOTHING)); /* It leaves a commit to flush. */
         rig_message (&rig, PEER, ROLE_ANTIENTROPY, s_purge (&rig, PURGE_PREPARE, hash));
         drive_kind (&rig.drive, EVENT_DRAINED);
         cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_purge_reply), 0);
@@ -143,28 +148,17 @@ static message_t *s_sent (message_t *message, uint64_t nonce, uint64_t clock_ms)
 }
 
 /*  Frames may come again, and late. */
-Test (tombstones, a_look_from_before_the_mark_does_not_take_it_away)
+Test (tombstones, a_step_from_before_the_last_prepare_is_ignored)
 {
     rig_t rig;
     rig_open (&rig, DURABILITY_BATCH);
     uint64_t hash = s_store (&rig, 1, false);
-    cr_assert_eq (s_answer (&rig, s_sent (s_purge (&rig, PURGE_LOOK, hash), 5, 100)), 1);
     cr_assert_eq (s_answer (&rig, s_sent (s_purge (&rig, PURGE_PREPARE, hash), 5, 100)), 1);
-    cr_assert_eq (s_root (&rig), 0);
-    const purge_step_t late[] = {PURGE_LOOK, PURGE_REMOVE};
-    for (size_t i = 0; i < 2; i++) {
-        message_t *message = s_sent (s_purge (&rig, late[i], hash), 5, 100);
-        rig_message (&rig, PEER, ROLE_ANTIENTROPY, message);
-        s_flush (&rig);
-        cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_purge_reply), 0);
-        cr_assert_eq (s_root (&rig), 0);
-        cr_assert_eq (s_replica (&rig)->records.tombstones, 1);
-    }
-    cr_assert_eq (s_answer (&rig, s_sent (s_purge (&rig, PURGE_LOOK, hash), 6, 1)), 1);
-    cr_assert_neq (s_root (&rig), 0, "it comes from another process");
-    cr_assert_eq (s_answer (&rig, s_sent (s_purge (&rig, PURGE_PREPARE, hash), 6, 2)), 1);
-    cr_assert_eq (s_answer (&rig, s_sent (s_purge (&rig, PURGE_REMOVE, hash), 6, 3)), 1);
-    cr_assert_eq (s_replica (&rig)->records.tombstones, 0);
+    rig_message (&rig, PEER, ROLE_ANTIENTROPY, s_sent (s_purge (&rig, PURGE_REMOVE, hash), 5, 100));
+    drive_kind (&rig.drive, EVENT_DRAINED);
+    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_purge_reply), 0);
+    cr_assert_eq (s_answer (&rig, s_sent (s_purge (&rig, PURGE_LOOK, hash), 6, 1)), 1,
+                  "it comes from another process");
     rig_close (&rig);
 }
 
@@ -172,18 +166,9 @@ Test (tombstones, a_change_takes_the_mark_away)
 {
     rig_t rig;
     rig_open (&rig, DURABILITY_BATCH);
-    uint64_t hash = s_store (&rig, 1, false);
-    cr_assert_eq (s_step (&rig, PURGE_PREPARE, hash), 1);
-    s_store (&rig, 1, false);
-    cr_assert_eq (s_root (&rig), 0, "nothing has changed");
-    uint64_t later = s_store (&rig, 2, false);
-    cr_assert_neq (s_root (&rig), 0);
-    cr_assert_eq (s_step (&rig, PURGE_REMOVE, hash), 0);
-    cr_assert_eq (s_step (&rig, PURGE_REMOVE, later), 0);
-    cr_assert_eq (s_step (&rig, PURGE_PREPARE, later), 1);
-    cr_assert_eq (s_step (&rig, PURGE_LOOK, later), 1, "a new try");
-    cr_assert_neq (s_root (&rig), 0);
-    cr_assert_eq (s_replica (&rig)->records.tombstones, 1);
+    s_store_marked (&rig);
+    s_store (&rig, 2, false);
+    cr_assert (s_root (&rig) != 0 && s_replica (&rig)->records.stable == 0);
     rig_close (&rig);
 }
 
@@ -224,8 +209,7 @@ Test (tombstones, a_slot_that_moves_or_is_rebuilt_stops_it)
 {
     rig_t rig;
     rig_open (&rig, DURABILITY_BATCH);
-    uint64_t hash = s_store (&rig, 1, false);
-    cr_assert_eq (s_step (&rig, PURGE_PREPARE, hash), 1);
+    uint64_t hash = s_store_marked (&rig);
     slot_t row = *ring_slot (s_replica (&rig)->ring, 0, 1);
     row.version++;
     row.phase = SLOT_REBUILD;
@@ -257,8 +241,7 @@ Test (tombstones, who_rebuilds_may_ask_before_gossip_here_has_heard_of_it)
 {
     rig_t rig;
     rig_open (&rig, DURABILITY_BATCH);
-    uint64_t hash = s_store (&rig, 1, false);
-    cr_assert_eq (s_step (&rig, PURGE_PREPARE, hash), 1);
+    s_store_marked (&rig);
     slot_t row = *ring_slot (s_replica (&rig)->ring, 0, 1);
     row.version++;
     row.phase = SLOT_REBUILD;
@@ -276,22 +259,18 @@ Test (tombstones, who_rebuilds_may_ask_before_gossip_here_has_heard_of_it)
     rig_close (&rig);
 }
 
-Test (tombstones, a_mark_that_nobody_speaks_of_goes)
+Test (tombstones, the_mark_of_an_older_release_goes_after_the_start)
 {
     rig_t rig;
     rig_open (&rig, DURABILITY_BATCH);
-    uint64_t hash = s_store (&rig, 1, false);
-    cr_assert_eq (s_step (&rig, PURGE_PREPARE, hash), 1);
+    s_store_marked (&rig);
+    cr_assert (store_commit (rig.store) == STORE_OK && store_flush (rig.store) == STORE_OK);
     drive_close (&rig.drive);
     rig_restart (&rig, 2);
-    cr_assert_eq (s_replica (&rig)->records.stable, 1, "it is on disk");
-    cr_assert_eq (s_root (&rig), 0);
-    drive_tick (&rig.drive, 119 * 1000 * 1000);
-    cr_assert_eq (s_root (&rig), 0);
     for (int i = 0; i < 4; i++)
         drive_tick (&rig.drive, 1000 * 1000);
     cr_assert_neq (s_root (&rig), 0);
-    cr_assert_eq (s_replica (&rig)->records.stable, 0);
+    cr_assert (s_replica (&rig)->records.stable == 0 && s_replica (&rig)->records.tombstones == 1);
     rig_close (&rig);
 }
 
@@ -333,26 +312,20 @@ Test (tombstones, of_a_wide_context_what_no_sibling_needs_is_dropped)
     rig_open (&rig, DURABILITY_BATCH);
     records_t *records = &s_replica (&rig)->records;
     size_t entries, siblings;
-    uint64_t narrow = s_store_wide (&rig, LIMIT_IDLE_COUNT);
+    s_store_wide (&rig, LIMIT_IDLE_COUNT);
     cr_assert_eq (records->wide, 0);
-    cr_assert_eq (s_step (&rig, PURGE_LOOK, narrow), 0);
-    cr_assert_eq (s_step (&rig, PURGE_PREPARE, narrow), 0, "it is not worth it");
-    uint64_t hash = s_store_wide (&rig, LIMIT_IDLE_COUNT + 1);
+    purge_entry_t entry = {.key = bytes_text (KEY),
+                           .hash = s_store_wide (&rig, LIMIT_IDLE_COUNT + 1)};
     cr_assert_eq (records->wide, 1);
-    cr_assert_eq (s_step (&rig, PURGE_LOOK, hash), 1);
-    cr_assert_eq (s_step (&rig, PURGE_REMOVE, hash), 0, "it is not marked");
-    cr_assert_eq (s_step (&rig, PURGE_PREPARE, hash), 1);
-    cr_assert_eq (s_root (&rig), 0, "it is in no tree");
     s_count (&rig, &entries, &siblings);
     cr_assert_eq (entries, LIMIT_IDLE_COUNT + 2);
-    cr_assert_eq (s_step (&rig, PURGE_REMOVE, hash), 1);
+    cr_assert_eq (rig_purge_step (&rig, PURGE_DROP, &entry), PURGE_AGREED);
     s_count (&rig, &entries, &siblings);
     cr_assert_eq (entries, 1);
     cr_assert_eq (siblings, 1);
-    cr_assert_neq (s_root (&rig), 0, "it is compared again");
-    cr_assert_eq (records->wide + records->stable, 0);
+    cr_assert_eq (records->wide, 0);
     cr_assert_eq (records->keys, 1);
-    cr_assert_eq (s_store_wide (&rig, LIMIT_IDLE_COUNT + 1), hash);
+    cr_assert_eq (s_store_wide (&rig, LIMIT_IDLE_COUNT + 1), entry.hash);
     cr_assert_eq (records->wide, 1, "who kept it all brings it back");
     rig_close (&rig);
 }

@@ -14,7 +14,7 @@ static const struct {
                           ": add nodes, unless another node names a cause"},
     [PURGE_CAUSE_HINTS] = {", because old hints are not delivered", ": see the node's log"},
     [PURGE_CAUSE_RELEASE] = {", because ",
-                             " runs an older release, which purges slowly: upgrade it"},
+                             " runs an older release, which stops purges: upgrade it"},
     [PURGE_CAUSE_PAUSED] = {", because anti-entropy is paused", ""},
     [PURGE_CAUSE_MOVE] = {", because their partition moves or is rebuilt", ""},
     [PURGE_CAUSE_CLOCK] = {", because the clock of ", " is behind"},
