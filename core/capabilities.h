@@ -38,6 +38,7 @@
 /*  Rows of slots name the regions that vote (voters.h), and a factor the deciding one. */
 #define CAPABILITY_VOTERS 1048576u
 #define CAPABILITY_LAST_USE 4194304u /* gossip tells when tokens were used; never `used` */
+#define CAPABILITY_PACKED 8388608u   /* packed records on disk (store/packed.h) */
 /*  A context says whether it is from a Redis gateway's read; never `used`. */
 #define CAPABILITY_SPARES 16777216u
 #define CAPABILITY_SCRIPTS 33554432u /* the replica keeps scripts of gateways; never `used` */
@@ -53,7 +54,7 @@
 #define CAPABILITIES_KNOWN                                                              \
     (CAPABILITIES_REQUIRED | CAPABILITY_REFUSES_OLD | CAPABILITY_DECIDED_ADDS |         \
      CAPABILITY_BYPASSES | CAPABILITY_BRIEF | CAPABILITY_VOTERS | CAPABILITY_LAST_USE | \
-     CAPABILITY_SPARES | CAPABILITY_TURNS | CAPABILITY_SCRIPTS)
+     CAPABILITY_PACKED | CAPABILITY_SPARES | CAPABILITY_TURNS | CAPABILITY_SCRIPTS)
 
 #define CAPABILITIES_SAY(known, used) ((uint64_t) (used) << 32 | (known))
 #define CAPABILITIES_USED(said) ((uint32_t) ((said) >> 32))

@@ -31,6 +31,7 @@ libstore_a_SOURCES = \
 	%D%/members_file.c %D%/members_file.h \
 	%D%/memory_store.c %D%/memory_store.h \
 	%D%/overlay.c %D%/overlay.h \
+	%D%/packed.c %D%/packed.h \
 	%D%/page.c %D%/page.h \
 	%D%/prefetch.c %D%/prefetch.h \
 	%D%/presence.c %D%/presence.h \
@@ -41,6 +42,7 @@ libstore_a_SOURCES = \
 	%D%/repack.c %D%/repack.h \
 	%D%/replay.c %D%/replay.h \
 	%D%/reserve.c %D%/reserve.h \
+	%D%/room.h \
 	%D%/salvage.c %D%/salvage.h \
 	%D%/scrub.c %D%/scrub.h \
 	%D%/slabs.c %D%/slabs.h \

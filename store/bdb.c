@@ -122,7 +122,8 @@ static int s_put (store_t *base, store_database_t database, bytes_t key, bytes_t
         return STORE_FAILED;
     bool in_parts =
         value.size > STORE_EXTENTS_MIN_BYTES && base->extents && record_has_parts (value);
-    int error = (in_parts ? btrees_update : btrees_put) (self->trees, database, key, value);
+    int error = in_parts ? btrees_update (self->trees, database, key, value)
+                         : btrees_put (self->trees, database, key, value, base->packs);
     repack_follow (self->repack, database, key, &value);
     return error ? failure_set (&self->failure, "writing", error) : STORE_OK;
 }

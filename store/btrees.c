@@ -9,11 +9,11 @@
 #include "diagnosis.h"
 #include "extents.h"
 #include "messages/memory.h"
+#include "packed.h"
 #include "readers.h"
+#include "room.h"
 #include "stub.h"
 
-#define ROOM_BYTES_LEAST 4096u
-#define ROOM_BYTES_KEPT (1024u * 1024) /* a buffer that grew past this is not kept */
 #define EAGER_PAGES 8u /* From this many pages on, a base costs little, so a record gets one. */
 /* A base in memory serves for so many cursor moves. Its pages may leave the cache after that, and a
  * probe must find this out before a write needs them. */
@@ -25,13 +25,6 @@
 #define GUARD_VALUE "this folder needs Cartwheel 0.4.0 or later"
 /* Builds between 0.3.0 and 0.4.0 wrote this row, and records in a form that is no longer read. */
 #define PIECES_KEY "pieces"
-
-/*  Memory that Berkeley DB copies a key or a value into. */
-typedef struct {
-    uint8_t *data;
-    size_t size; /* used */
-    size_t capacity;
-} room_t;
 
 typedef struct {
     DB *db;
@@ -62,47 +55,15 @@ struct btrees {
     room_t base;           /* their base, ... */
     room_t base_key;
     const btree_t *base_tree;
-    uint32_t base_moves; /* ... for so many further moves; 0: it must be read */
+    uint32_t base_moves;    /* ... for so many further moves; 0: it must be read */
+    packed_room_t unpacked; /* lent to the caller in place of `value` */
 };
 
-/* ---- memory and cursors ---- */
-
-static void s_grow (room_t *room, size_t least)
-{
-    if (room->capacity >= least)
-        return;
-    room->capacity = least > ROOM_BYTES_LEAST ? least : ROOM_BYTES_LEAST;
-    room->data = memory_resize (room->data, room->capacity, 1);
-}
-
-/*  Empties a room for at least so many bytes. */
-static DBT s_room (room_t *room, size_t least)
-{
-    if (room->capacity < least || room->capacity > ROOM_BYTES_KEPT) {
-        free (room->data);
-        *room = (room_t){0};
-        s_grow (room, least);
-    }
-    return (DBT){.data = room->data, .ulen = (uint32_t) room->capacity, .flags = DB_DBT_USERMEM};
-}
-
-static bytes_t s_view (const room_t *room)
-{
-    return bytes_view (room->data, room->size);
-}
+/* ---- cursors ---- */
 
 static DBT s_lend (bytes_t bytes)
 {
     return (DBT){.data = bytes.data, .size = (uint32_t) bytes.size};
-}
-
-/*  Ends the content of a room at `offset` with these bytes. */
-static void s_put_at (room_t *room, size_t offset, bytes_t bytes)
-{
-    s_grow (room, offset + bytes.size + 1);
-    if (bytes.size > 0)
-        memcpy (room->data + offset, bytes.data, bytes.size);
-    room->size = offset + bytes.size;
 }
 
 static int s_cursor_open (btrees_t *self, btree_t *tree)
@@ -137,8 +98,8 @@ static int s_cursor_close (btree_t *tree)
 static int s_move (btrees_t *self, btree_t *tree, uint32_t how, bytes_t sought, size_t most,
                    room_t *room)
 {
-    DBT key = how == DB_SET ? s_lend (sought) : s_room (&self->key, sought.size + 1);
-    DBT entry = s_room (room, 1);
+    DBT key = how == DB_SET ? s_lend (sought) : room_empty (&self->key, sought.size + 1);
+    DBT entry = room_empty (room, 1);
     self->base_moves -= self->base_moves > 0;
     if (how == DB_SET_RANGE) {
         memcpy (key.data, sought.data, sought.size);
@@ -153,26 +114,33 @@ static int s_move (btrees_t *self, btree_t *tree, uint32_t how, bytes_t sought, 
             room->size = entry.size;
             return error;
         }
-        key = s_room (&self->key, key.size);
-        entry = s_room (room, entry.size);
+        key = room_empty (&self->key, key.size);
+        entry = room_empty (room, entry.size);
     }
 }
 
 /*  Reads the tag of the entry in a room. */
 static void s_read_tag (btree_t *tree, const room_t *room)
 {
-    bytes_t entry = s_view (room);
+    bytes_t entry = room_view (room);
     tree->stub = tree->tagged ? stub_decode (entry) : (stub_t){0};
     tree->based = tree->tagged && extents_has_tag (entry);
     if (tree->stub.count == 0)
         tree->stub.value_bytes = entry.size;
 }
 
-/*  The value in a room, behind its tag. */
-static bytes_t s_value (const btree_t *tree, const room_t *room)
+/*  The bytes in a room, behind their tag. */
+static bytes_t s_untagged (const btree_t *tree, const room_t *room)
 {
     size_t tag = tree->stub.count > 0 ? stub_tag_bytes (&tree->stub) : 0;
     return bytes_view (room->data + tag, room->size - tag);
+}
+
+/*  The value that the caller gets; good until the next read. */
+static bytes_t s_value (btrees_t *self, const btree_t *tree)
+{
+    bytes_t value = s_untagged (tree, &self->value);
+    return tree->tagged ? packed_decode (value, &self->unpacked) : value;
 }
 
 /*  Appends the cells to the stub in `room`. A missing cell ends the value. */
@@ -181,7 +149,7 @@ static int s_gather_cells (btrees_t *self, btree_t *tree, room_t *room)
     const stub_t *stub = &tree->stub;
     size_t cell_bytes = slabs_cell_bytes (tree->page_bytes, stub->per_slab);
     size_t end = stub_tag_bytes (stub) + stub->value_bytes;
-    s_grow (room, room->size + stub->count * cell_bytes);
+    room_grow (room, room->size + stub->count * cell_bytes);
     bool followed = readers_follow_values (false); /* no cell overflows */
     int error = 0;
     for (unsigned i = 0; i < stub->count && !error; i++) {
@@ -200,27 +168,27 @@ static int s_gather_cells (btrees_t *self, btree_t *tree, room_t *room)
 static int s_gather_extents (btrees_t *self, const btree_t *tree, bytes_t key, room_t *room)
 {
     bool known = self->base_moves > 0 && self->base_tree == tree &&
-                 bytes_equal (key, s_view (&self->base_key)) &&
-                 bytes_equal (s_view (room), s_view (&self->entry));
-    s_put_at (&self->entry, 0, s_view (room));
-    bytes_t entry = s_view (&self->entry);
+                 bytes_equal (key, room_view (&self->base_key)) &&
+                 bytes_equal (room_view (room), room_view (&self->entry));
+    room_put_at (&self->entry, 0, room_view (room));
+    bytes_t entry = room_view (&self->entry);
     int error = 0;
     if (!known) {
         size_t size = extents_base_bytes (entry);
-        uint8_t *data = s_room (&self->base, size).data;
+        uint8_t *data = room_empty (&self->base, size).data;
         error = bases_read ((base_t){tree->db, self->batch, key}, data, size);
         self->base.size = error ? 0 : size;
         self->base_moves = error || size > ROOM_BYTES_KEPT ? 0 : BASE_MOVES_MAX;
         self->base_tree = tree;
-        s_put_at (&self->base_key, 0, key);
+        room_put_at (&self->base_key, 0, key);
     }
     if (error) /* Only the header is left, so the next write makes a new base. */
         entry.size = EXTENTS_HEAD_BYTES;
-    room->size = extents_assemble (entry, s_view (&self->base), NULL);
-    s_grow (room, room->size);
-    extents_assemble (entry, s_view (&self->base), room->data);
+    room->size = extents_assemble (entry, room_view (&self->base), NULL);
+    room_grow (room, room->size);
+    extents_assemble (entry, room_view (&self->base), room->data);
     if (self->base_moves == 0)
-        s_room (&self->base, 0); /* frees a large base */
+        room_empty (&self->base, 0); /* frees a large base */
     return error == DB_NOTFOUND ? 0 : error;
 }
 
@@ -233,7 +201,7 @@ static int s_find (btrees_t *self, btree_t *tree, bytes_t key, size_t most, room
     int error = s_cursor_open (self, tree);
     if (error)
         return error;
-    s_put_at (&tree->key, 0, key);
+    room_put_at (&tree->key, 0, key);
     tree->current = true;
     error = s_move (self, tree, DB_SET, key, most, room);
     tree->found = !error;
@@ -249,7 +217,7 @@ static int s_find (btrees_t *self, btree_t *tree, bytes_t key, size_t most, room
 
 static bool s_is_current (const btree_t *tree, bytes_t key)
 {
-    return tree->current && bytes_equal (key, s_view (&tree->key));
+    return tree->current && bytes_equal (key, room_view (&tree->key));
 }
 
 int btrees_probe (btrees_t *self, store_database_t database, bytes_t key, bool *present)
@@ -275,7 +243,7 @@ int btrees_get (btrees_t *self, store_database_t database, bytes_t key, bytes_t 
     int error = known ? 0 : s_find (self, tree, key, 0, &self->value);
     if (error || !tree->found)
         return error ? error : DB_NOTFOUND;
-    *value = s_value (tree, &self->value);
+    *value = s_value (self, tree);
     return 0;
 }
 
@@ -290,26 +258,26 @@ int btrees_scan (btrees_t *self, store_database_t database, bytes_t first, bytes
                  size_t prefix, store_visit_fn *visit, void *argument)
 {
     btree_t *tree = &self->trees[database];
-    bool headers = prefix > 0 && prefix <= RECORD_HEADER_BYTES; /* A header needs no base. */
+    bool headers = prefix > 0 && prefix <= RECORD_HEADER_BYTES; /* It needs no cell or base. */
     size_t most = headers ? prefix + STUB_TAG_BYTES_MOST : 0;
     bool everything = first.size == 0 && prefix == 0; /* such a scan checks each leaf */
     self->probed = self->loaded = NULL;
     int error = s_cursor_open (self, tree);
     for (uint32_t how = first.size > 0 ? DB_SET_RANGE : DB_FIRST; !error; how = DB_NEXT) {
         error = s_move (self, tree, how, first, most, &self->value);
-        if (!error && tree->tagged && !everything && slabs_owns (s_view (&self->key)))
+        if (!error && tree->tagged && !everything && slabs_owns (room_view (&self->key)))
             error = s_move (self, tree, DB_SET_RANGE, slabs_end (), most, &self->value);
-        bytes_t key = s_view (&self->key);
+        bytes_t key = room_view (&self->key);
         if (error || (end.size > 0 && bytes_compare (key, end) >= 0))
             break;
         s_read_tag (tree, &self->value);
         if (btrees_owns (database, key))
             continue;
-        if (tree->stub.count > 0 && (prefix == 0 || s_value (tree, &self->value).size < prefix))
+        if (tree->stub.count > 0 && !headers)
             error = s_gather_cells (self, tree, &self->value);
         else if (tree->based && !headers)
             error = s_gather_extents (self, tree, key, &self->value);
-        bytes_t value = s_value (tree, &self->value);
+        bytes_t value = headers ? s_untagged (tree, &self->value) : s_value (self, tree);
         if (prefix > 0 && value.size > prefix)
             value.size = prefix;
         if (error || !visit (argument, key, value))
@@ -351,7 +319,7 @@ static int s_erase (btree_t *tree)
 
 static base_t s_base (const btrees_t *self, const btree_t *tree)
 {
-    return (base_t){tree->db, self->batch, s_view (&tree->key)};
+    return (base_t){tree->db, self->batch, room_view (&tree->key)};
 }
 
 static int s_free_base (const btrees_t *self, btree_t *tree)
@@ -376,8 +344,19 @@ static const uint8_t *s_cell (btrees_t *self, const btree_t *tree, const stub_t 
     size_t from = stub_head_bytes (stub, tree->page_bytes) + index * size;
     if (from + size <= value.size)
         return value.data + from;
-    uint8_t *data = memset (s_room (&self->part, size).data, 0, size);
+    uint8_t *data = memset (room_empty (&self->part, size).data, 0, size);
     return from < value.size ? memcpy (data, value.data + from, value.size - from) : data;
+}
+
+/*  Returns true if the current key's cell was just read, and has these bytes. */
+static bool s_cell_has (const btrees_t *self, const btree_t *tree, unsigned index,
+                        const uint8_t *data)
+{
+    size_t size = slabs_cell_bytes (tree->page_bytes, tree->stub.per_slab);
+    size_t from = stub_head_bytes (&tree->stub, tree->page_bytes) + index * size;
+    bytes_t former = self->loaded == tree ? s_untagged (tree, &self->value) : (bytes_t){0};
+    return former.size == tree->stub.value_bytes && from + size <= former.size &&
+           memcmp (former.data + from, data, size) == 0;
 }
 
 /*  Writes the cells that `stub` plans, and sets their addresses. The current key's cells are
@@ -388,8 +367,10 @@ static int s_write_cells (btrees_t *self, btree_t *tree, stub_t *stub, bytes_t v
     int error = same ? 0 : DB_NOTFOUND;
     for (unsigned i = stub->count; i-- > 0 && !error;) { /* a read has ended on the last one */
         stub->cells[i] = tree->stub.cells[i];
-        error = slabs_overwrite (&tree->slabs, self->batch, stub->per_slab, stub->cells[i],
-                                 s_cell (self, tree, stub, value, i));
+        const uint8_t *data = s_cell (self, tree, stub, value, i);
+        if (!s_cell_has (self, tree, i, data)) /* Otherwise its page stays clean. */
+            error =
+                slabs_overwrite (&tree->slabs, self->batch, stub->per_slab, stub->cells[i], data);
     }
     if (error != DB_NOTFOUND)
         return error;
@@ -405,7 +386,7 @@ static bytes_t s_entry (btrees_t *self, const btree_t *tree, const stub_t *stub,
 {
     if (stub->count == 0)
         return value;
-    uint8_t *data = s_room (&self->part, STUB_TAG_BYTES_MOST + value.size).data;
+    uint8_t *data = room_empty (&self->part, STUB_TAG_BYTES_MOST + value.size).data;
     assert (data);
     size_t tag = stub_tag_bytes (stub), head = stub_head_bytes (stub, tree->page_bytes);
     stub_encode (stub, data);
@@ -429,13 +410,16 @@ int btrees_adopt (btrees_t *self, const btrees_t *copy)
 
 /*  Replaces the current key's value. A proposal doubles a record until its commit. A move to
  *  other cells and back would add a quarter to the instructions of a conditional write. */
-static int s_replace (btrees_t *self, btree_t *tree, bytes_t value)
+static int s_replace (btrees_t *self, btree_t *tree, bytes_t record, bool packs)
 {
-    bytes_t key = s_view (&tree->key);
+    packed_room_t room;
+    packed_t packed = packs ? packed_encode (record, &room) : (packed_t){.entry = record};
+    bytes_t key = room_view (&tree->key), value = packed.entry;
     stub_t stub;
-    if (!record_has_proposal (value) ||
+    if (!record_has_proposal (record) ||
         !stub_stretch (tree->page_bytes, value.size, &tree->stub, &stub))
         stub = stub_plan (tree->page_bytes, key, value.size, &tree->stub);
+    stub_keep_front (&stub, tree->page_bytes, packed.front_bytes);
     int error = stub.count > 0 && !self->guarded ? s_guard (self) : 0;
     if (!error && tree->based)
         error = s_free_base (self, tree);
@@ -445,21 +429,21 @@ static int s_replace (btrees_t *self, btree_t *tree, bytes_t value)
     return error ? error : s_store (self, tree, key, s_entry (self, tree, &stub, value), how);
 }
 
-int btrees_put (btrees_t *self, store_database_t database, bytes_t key, bytes_t value)
+int btrees_put (btrees_t *self, store_database_t database, bytes_t key, bytes_t value, bool packs)
 {
     btree_t *tree = &self->trees[database];
     self->changed = true;
     if (!tree->tagged)
         return s_store (self, tree, key, value, DB_KEYLAST);
     int error = s_seek (self, tree, key);
-    return error ? error : s_replace (self, tree, value);
+    return error ? error : s_replace (self, tree, value, packs);
 }
 
 /*  Makes a value the base of the current key. */
 static int s_rebase (btrees_t *self, btree_t *tree, bytes_t value)
 {
     extents_t whole = extents_whole (value);
-    int error = s_store (self, tree, s_view (&tree->key), whole.entry,
+    int error = s_store (self, tree, room_view (&tree->key), whole.entry,
                          tree->found ? DB_CURRENT : DB_KEYLAST);
     extents_clear (&whole);
     if (!error)
@@ -485,16 +469,17 @@ int btrees_update (btrees_t *self, store_database_t database, bytes_t key, bytes
 {
     btree_t *tree = &self->trees[database];
     if (!tree->tagged || value.size <= tree->page_bytes / 2 || key.size > RECORD_HINT_KEY_BYTES)
-        return btrees_put (self, database, key, value);
+        return btrees_put (self, database, key, value, false);
     bool loaded = self->loaded == tree && s_is_current (tree, key);
     int error = loaded ? 0 : s_find (self, tree, key, 0, &self->former);
     if (error)
         return error;
     self->changed = true;
-    bytes_t before = s_value (tree, loaded ? &self->value : &self->former);
+    bytes_t before = s_untagged (tree, loaded ? &self->value : &self->former);
     if (!tree->based)
-        return (s_needs_base (tree, before, value) ? s_rebase : s_replace) (self, tree, value);
-    bytes_t entry = s_view (&self->entry);
+        return s_needs_base (tree, before, value) ? s_rebase (self, tree, value)
+                                                  : s_replace (self, tree, value, false);
+    bytes_t entry = room_view (&self->entry);
     extents_t next = extents_change (entry, before, value);
     if (next.entry.size == 0)
         return s_rebase (self, tree, value);
@@ -504,8 +489,8 @@ int btrees_update (btrees_t *self, store_database_t database, bytes_t key, bytes
     if (error || self->base.size + next.appended.size > ROOM_BYTES_KEPT)
         self->base_moves = 0;
     if (self->base_moves > 0) {
-        s_put_at (&self->base, self->base.size, next.appended);
-        s_put_at (&self->entry, 0, next.entry);
+        room_put_at (&self->base, self->base.size, next.appended);
+        room_put_at (&self->entry, 0, next.entry);
     }
     extents_clear (&next);
     return error;

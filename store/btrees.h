@@ -33,7 +33,8 @@ int btrees_probe_hole (btrees_t *self, store_database_t database, unsigned per_s
                        uint64_t *hole);
 /*  DB_NOTFOUND for an absent key. */
 int btrees_get (btrees_t *self, store_database_t database, bytes_t key, bytes_t *value);
-int btrees_put (btrees_t *self, store_database_t database, bytes_t key, bytes_t value);
+/*  With `packs`, it may use packed.h. */
+int btrees_put (btrees_t *self, store_database_t database, bytes_t key, bytes_t value, bool packs);
 /*  Works as btrees_put for a record over STORE_EXTENTS_MIN_BYTES, and may use extents.h. */
 int btrees_update (btrees_t *self, store_database_t database, bytes_t key, bytes_t value);
 int btrees_delete (btrees_t *self, store_database_t database, bytes_t key);

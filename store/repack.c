@@ -188,8 +188,9 @@ static void s_copy_write (repack_t *self, bytes_t key, const bytes_t *value)
         self->unsynced = 0;
     }
     if (!io_error_first ())
-        io_error_note (value ? btrees_put (self->trees, self->database, key, *value)
-                             : btrees_delete (self->trees, self->database, key));
+        io_error_note (
+            value ? btrees_put (self->trees, self->database, key, *value, self->source.store->packs)
+                  : btrees_delete (self->trees, self->database, key));
     io_error_bind (bound);
 }
 

@@ -18,6 +18,7 @@
 #include "leaves.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "packed.h"
 #include "record.h"
 #include "replay.h"
 #include "stub.h"
@@ -35,7 +36,8 @@ typedef struct {
     store_t base;
     uint32_t page_bytes;
     tree_t trees[STORE_DATABASES];
-    buffer_t value; /* lent to the caller */
+    buffer_t value;         /* lent to the caller */
+    packed_room_t unpacked; /* likewise */
     char error[LIMIT_SENTENCE_BYTES];
 } salvage_t;
 
@@ -86,7 +88,7 @@ static bytes_t s_value (salvage_t *self, store_database_t database, size_t prefi
     stub_t stub = records ? stub_decode (buffer_view (value)) : (stub_t){0};
     size_t tag = stub.count > 0 ? stub_tag_bytes (&stub) : 0;
     size_t most = stub.count > 0 ? stub.value_bytes : SIZE_MAX;
-    most = prefix > 0 && prefix < most ? prefix : most;
+    most = header && prefix < most ? prefix : most;
     for (unsigned i = 0; i < stub.count && value->size - tag < most; i++) {
         uint8_t key[SLABS_CELL_KEY_BYTES];
         if (!s_find (tree, &tree->cells, slabs_cell_key (key, stub.cells[i])))
@@ -94,7 +96,10 @@ static bytes_t s_value (salvage_t *self, store_database_t database, size_t prefi
         leaves_value (tree->leaves, &tree->cells, self->page_bytes, value);
     }
     size_t size = value->size - tag < most ? value->size - tag : most;
-    return bytes_view (size > 0 ? value->data + tag : NULL, size);
+    bytes_t found = bytes_view (size > 0 ? value->data + tag : NULL, size);
+    found = records ? packed_decode (found, &self->unpacked) : found;
+    found.size = prefix > 0 && prefix < found.size ? prefix : found.size;
+    return found;
 }
 
 static int s_get (store_t *base, store_database_t database, bytes_t key, bytes_t *value)

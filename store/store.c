@@ -39,6 +39,11 @@ void store_allow_extents (store_t *self, bool allowed)
     self->extents = allowed;
 }
 
+void store_allow_packing (store_t *self, bool allowed)
+{
+    self->packs = allowed;
+}
+
 int store_delete (store_t *self, store_database_t database, bytes_t key)
 {
     assert (database < STORE_DATABASES && key.size > 0);

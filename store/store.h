@@ -8,7 +8,7 @@
  *  Its record then shows the damage (record.h), and one key is repaired instead of the store. In
  *  these maps, keys that begin with ff ff 80 or ff ff 81 belong to the engine. So does the key
  *  "cells" of STORE_SLOTS. No value of these two maps may begin with bc, as a stub does, or have
- *  the tag of extents.h. No record does.
+ *  the tag of extents.h or packed.h. No record does.
  *
  *  An int result is STORE_OK, STORE_ABSENT where stated, or STORE_FAILED. STORE_FAILED is final:
  *  store_error has cause and remedy, the node acknowledges nothing more, and the process ends.
@@ -124,6 +124,7 @@ struct store {
     _Atomic bool hurried;      /* store_hurry */
     bool insists;              /* store_insist */
     bool extents;              /* store_allow_extents */
+    bool packs;                /* store_allow_packing */
     size_t noted;              /* store_noted; the engine raises it */
     store_closing_fn *closing; /* store_before_commit */
     void *closing_argument;
@@ -144,6 +145,8 @@ int store_put (store_t *self, store_database_t database, bytes_t key, bytes_t va
  *  (extents.h). 0.5.0 cannot read that, so the folder's identity must already lock 0.5.0 out. */
 void store_allow_extents (store_t *self, bool allowed);
 #define STORE_EXTENTS_MIN_BYTES 2048u /* Only larger records get extents. */
+/*  Likewise for the short form of small records (packed.h), which 0.7.0 cannot read. */
+void store_allow_packing (store_t *self, bool allowed);
 /*  Removes in the open batch; STORE_OK also when the key was absent. */
 int store_delete (store_t *self, store_database_t database, bytes_t key);
 /*  Visits the records with first <= key < end in order; an empty `end` means no upper bound. Only

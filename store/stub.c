@@ -24,12 +24,17 @@ size_t stub_head_bytes (const stub_t *self, size_t page_bytes)
                                                            : RECORD_HEADER_BYTES;
 }
 
+static size_t s_head_max_bytes (size_t page_bytes)
+{
+    return RECORD_HEADER_BYTES + page_bytes / HEAD_SHARE;
+}
+
 /*  The disk bytes of cells and head; SIZE_MAX if the head is too long. The head counts twice,
  *  because its leaf is two thirds full and is written more often. */
 static size_t s_cost (const stub_t *self, size_t page_bytes)
 {
     size_t head = stub_head_bytes (self, page_bytes);
-    if (head > RECORD_HEADER_BYTES + page_bytes / HEAD_SHARE)
+    if (head > s_head_max_bytes (page_bytes))
         return SIZE_MAX;
     return self->count * page_bytes / self->per_slab + 2 * head;
 }
@@ -102,6 +107,14 @@ bool stub_stretch (size_t page_bytes, size_t value_bytes, const stub_t *former, 
                        : stub_tag_bytes (stretched) + stub_head_bytes (stretched, page_bytes);
     return value_bytes >= former->value_bytes && value_bytes <= page_bytes / 2 &&
            !leaf_overflows (page_bytes, entry);
+}
+
+void stub_keep_front (stub_t *self, size_t page_bytes, size_t front_bytes)
+{
+    if (self->count > 0 && front_bytes > stub_head_bytes (self, page_bytes) &&
+        front_bytes <= s_head_max_bytes (page_bytes))
+        self->value_bytes =
+            front_bytes + self->count * slabs_cell_bytes (page_bytes, self->per_slab);
 }
 
 void stub_encode (const stub_t *self, uint8_t *data)

@@ -34,6 +34,10 @@ stub_t stub_plan (size_t page_bytes, bytes_t key, size_t value_bytes, const stub
  *  soon shrinks again. */
 bool stub_stretch (size_t page_bytes, size_t value_bytes, const stub_t *former, stub_t *stretched);
 
+/*  Keeps the first `front_bytes` of the value out of the planned cells, unless the head would get
+ *  too long. The value then reads with zeros behind it. */
+void stub_keep_front (stub_t *self, size_t page_bytes, size_t front_bytes);
+
 /*  The bytes of the value that follow the tag. The cells hold the rest, and then zeros. */
 size_t stub_head_bytes (const stub_t *self, size_t page_bytes);
 

@@ -96,10 +96,11 @@ int metadata_store_users (store_t *store, user_row_list_t *users)
     return rc;
 }
 
-/*  Extents follow the stored identity, not the ring's: only the stored one locks 0.5.0 out. */
+/*  Formats follow the stored identity, not the ring's: only that locks older releases out. */
 static void s_allow_formats (store_t *store, const identity_t *identity)
 {
     store_allow_extents (store, identity->used & CAPABILITY_LARGE_KEYS);
+    store_allow_packing (store, identity->used & CAPABILITY_PACKED);
 }
 
 int metadata_store_load (store_t *store, load_rows_reply_t *reply)

@@ -235,6 +235,13 @@ static void s_use_extents (const replica_t *self, const minting_t *minting, effe
         replica_use (self, CAPABILITY_LARGE_KEYS, effects);
 }
 
+/*  Likewise packed records, for a key that expires: 0.7.0 cannot open the folder then. */
+static void s_use_packing (const replica_t *self, const key_writer_t *writer, effects_t *effects)
+{
+    if (writer->note > 0 && ring_supports (self->ring, CAPABILITY_PACKED))
+        replica_use (self, CAPABILITY_PACKED, effects);
+}
+
 status_t minting_begin (replica_t *self, minting_t *minting, key_writer_t *writer,
                         effects_t *effects)
 {
@@ -263,6 +270,7 @@ status_t minting_begin (replica_t *self, minting_t *minting, key_writer_t *write
         status = s_remove (self, minting, lifetime_is_outlived, writer);
         key_expiry_collect (local, &writer->ends);
     }
+    s_use_packing (self, writer, effects);
     minting->writer = writer;
     return status;
 }

@@ -7,14 +7,17 @@ import itertools
 import json
 import os
 import random
+import re
 import subprocess
 import unittest
+from pathlib import Path
 
 import harness
 import releases
 import samples
 from cluster import ClusterCase, ask
 from commands import ABSENT, DONE, environment
+from data_folders import verify
 from harness import wait_for
 from load import Load
 
@@ -82,12 +85,14 @@ class LastRelease(ClusterCase):
             cluster.wait_equal(keys, SECONDS)
 
     def test_a_rolling_upgrade_and_the_way_back(self):
-        """Each node gets hints from the others, and each mixture of the two versions takes writes through both."""
+        """Each node gets hints from the others, and each mixture of the two versions takes writes through both.
+
+        The way back is open while a member runs the last release."""
         cluster = self.begin(OLD, OLD, OLD)
         self.fill(cluster[0], "before")
         load = Load(cluster.nodes, random.Random(self.draw_seed()), rate=50)
         self.addCleanup(load.close)
-        for step, (program, index) in enumerate(itertools.product((NEW, OLD), range(3))):
+        for step, (program, index) in enumerate(((NEW, 0), (NEW, 1), (OLD, 0), (NEW, 2), (NEW, 0))):
             node, other = cluster[index], cluster[(index + 1) % 3]
 
             def write_hints():
@@ -100,6 +105,36 @@ class LastRelease(ClusterCase):
             self.expect([node, other])
         releases.expect_unharmed(self, cluster, load)
         cluster.stop()
+
+    def test_the_last_release_refuses_packed_records_and_harms_none(self):
+        cluster = self.begin(OLD, NEW, n=2, r=2, w=2)
+        for node in cluster.nodes:
+            self.fill(node, node.name)
+        cluster.stop()
+        for node in cluster.nodes:
+            self.assertEqual(subprocess.run([OLD, "--verify", node.data], capture_output=True, check=False).returncode, 0)
+            node.program = NEW
+        cluster.start()
+        keys = (b"session%d" % number for number in itertools.count())
+
+        def is_packed(node):
+            key = next(keys)
+            ask(node, SECONDS, op="write", key=key, changes=[{"op": "put", "value": key * 10}], ttl=3600)
+            return any(re.search(rb"CW\x02\x1c.{28}\xc0\xd3", log.read_bytes(), re.S) for log in Path(node.data).glob("log.*"))
+        for node in cluster.nodes:
+            wait_for(lambda: is_packed(node), "a packed record", SECONDS, pause=0.1)
+        self.fill(cluster[0], "packed")
+        cluster[0].stop()
+        cluster[1].kill()
+        for node in cluster.nodes:
+            node.program = OLD
+            node.launch()
+            self.assertEqual(node.wait_end(SECONDS), 1)
+            self.assertIn("the data folder has keys in the format of a newer release", node.errors())
+            node.program = NEW
+            self.assertEqual(verify(node.data)[0], 0)
+        cluster.start()
+        self.expect()
 
     def test_a_write_to_an_ended_key_shows_through_both_and_after_the_upgrade(self):
         cluster = self.begin(OLD, NEW, n=2, r=2, w=2)

@@ -19,6 +19,7 @@
 #include "messages/limits.h"
 #include "store/record.h"
 #include "store/store.h"
+#include "tests/store/session.h"
 
 #define VALUE_BYTES_MOST 40000u
 
@@ -34,6 +35,7 @@ typedef struct {
 #define CHURNED_KEY "again and again"
 #define SLIDING_KEY "in extents"
 #define SLIDING_WORDS 1500u
+#define SESSION_KEY "packed"
 #define BALLAST_COUNT 8u
 #define CHURNED_COUNT 50u /* the newest records stay */
 
@@ -77,6 +79,19 @@ static bytes_t s_sliding (uint8_t *data, uint64_t number)
     return bytes_view (data, 8 * SLIDING_WORDS);
 }
 
+/*  A packed record. It is renewed seven times, and then gets another value. */
+static bytes_t s_session (uint8_t *data, uint64_t number)
+{
+    buffer_t record;
+    buffer_init (&record, VALUE_BYTES_MOST);
+    bytes_t value = s_value (data, number / 8);
+    value.size %= 2000;
+    session_record (value, number % 8, &record);
+    bytes_t result = bytes_view (memcpy (data, record.data, record.size), record.size);
+    buffer_clear (&record);
+    return result;
+}
+
 static store_t *s_open (const char *folder, durability_t durability)
 {
     char why[LIMIT_SENTENCE_BYTES];
@@ -93,6 +108,7 @@ static store_t *s_open (const char *folder, durability_t durability)
         exit (2);
     }
     store_allow_extents (store, true);
+    store_allow_packing (store, true);
     printf ("recovered %llu\n", (unsigned long long) options.recovery_us);
     fflush (stdout);
     return store;
@@ -160,7 +176,9 @@ static void s_churn (store_t *store, uint64_t number)
         store_put (store, STORE_HINTS, s_key (key, number), content) ||
         store_delete (store, STORE_HINTS,
                       s_key (key, number > CHURNED_COUNT ? number - CHURNED_COUNT : 0)) ||
-        store_put (store, STORE_HINTS, bytes_text (SLIDING_KEY), s_sliding (value, number)))
+        store_put (store, STORE_HINTS, bytes_text (SLIDING_KEY), s_sliding (value, number)) ||
+        store_get (store, STORE_HINTS, bytes_text (SESSION_KEY), &before) == STORE_FAILED ||
+        store_put (store, STORE_HINTS, bytes_text (SESSION_KEY), s_session (value, number)))
         s_die (store, "churn");
 }
 
@@ -265,7 +283,9 @@ static void s_check_churned (store_t *store, uint64_t number)
     if (number > 0 &&
         (!bytes_equal (found, s_value (value, number - 1)) ||
          store_get (store, STORE_HINTS, bytes_text (SLIDING_KEY), &found) != STORE_OK ||
-         !bytes_equal (found, s_sliding (value, number - 1)))) {
+         !bytes_equal (found, s_sliding (value, number - 1)) ||
+         store_get (store, STORE_HINTS, bytes_text (SESSION_KEY), &found) != STORE_OK ||
+         !bytes_equal (found, s_session (value, number - 1)))) {
         fprintf (stderr, "kill_store: the rewritten record is not that of the last batch\n");
         exit (1);
     }

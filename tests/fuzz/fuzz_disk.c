@@ -1,5 +1,5 @@
-/*  fuzz_disk.c - fuzzes the decoders outside the catalogue: stored records and their keys, a key's
- *  state, and a client's context. An input's first byte selects the decoder.
+/*  fuzz_disk.c - fuzzes the decoders outside the catalogue: stored records, whole or packed, and
+ *  their keys, a key's state, and a client's context. An input's first byte selects the decoder.
  *
  *  Accepted input must encode to the same bytes again. States must merge to the same result in any
  *  order.
@@ -11,6 +11,7 @@
 #include "core/hash.h"
 #include "core/key/object.h"
 #include "messages/limits.h"
+#include "store/packed.h"
 #include "store/record.h"
 
 int LLVMFuzzerTestOneInput (const uint8_t *data, size_t size);
@@ -21,8 +22,25 @@ static void s_must (bool condition)
         abort ();
 }
 
-static void s_record (bytes_t input)
+/*  The entry unpacks to its record, also with zeros behind it. It keeps the header. */
+static void s_pack (bytes_t record)
 {
+    packed_room_t room = {{0}}, back;
+    packed_t packed = packed_encode (record, &room);
+    s_must (packed.entry.size <= record.size && packed.front_bytes <= packed.entry.size);
+    if (packed.front_bytes == 0) {
+        s_must (bytes_equal (packed.entry, record));
+        return;
+    }
+    s_must (bytes_equal (packed_decode (bytes_view (room.data, sizeof room), &back), record));
+    s_must (bytes_begin (packed.entry, bytes_view (record.data, RECORD_HEADER_BYTES)));
+}
+
+static void s_record (bytes_t entry)
+{
+    packed_room_t room;
+    bytes_t input = packed_decode (entry, &room);
+    s_pack (input);
     stored_t record;
     stored_t header;
     const char *why = NULL;

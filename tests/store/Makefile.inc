@@ -6,6 +6,7 @@ unit_tests += %D%/unit
 	%D%/fake_machine.h \
 	%D%/folder.h \
 	%D%/kernel.c %D%/kernel.h \
+	%D%/session.h \
 	%D%/test_backup.c \
 	%D%/test_bdb.c \
 	%D%/test_btrees.c \
@@ -22,6 +23,7 @@ unit_tests += %D%/unit
 	%D%/test_map.c \
 	%D%/test_marks.c \
 	%D%/test_memory_store.c \
+	%D%/test_packed.c \
 	%D%/test_probes.c \
 	%D%/test_record.c \
 	%D%/test_recovery_check.c \

@@ -71,6 +71,12 @@ static void s_record (unsigned number, uint32_t version, buffer_t *record)
     memset (object, 2, FRESH_BYTES);
     bytes_write_number (object, number, 4);
     bytes_write_number (object + 4, version, 4);
+    if (number % 2 && size <= 1200) { /* As MessagePack, with a long bin, it gets packed. */
+        bytes_write_number (object + 8, size > 300 ? 0xc50000 + size - 20 : 0x01c400 + size - 20,
+                            3);
+        memset (object + size - 9, 1, 9);
+        memcpy (object + size - 9, "\xc4\0\xc4\0\xc4\0", 6);
+    }
     record->size = 0;
     record_encode (&(stored_t){.flags = number % 3 ? RECORD_TYPED : 0,
                                .live = 1,
@@ -131,6 +137,7 @@ static void s_make (rig_t *rig, uint64_t seed, bool killed)
     store_t *store = bdb_open (&options, bdb_rig_why);
     cr_assert_not_null (store, "%s", bdb_rig_why);
     store_allow_extents (store, true);
+    store_allow_packing (store, true);
     cr_assert_eq (store_put (store, STORE_MEMBERS, bytes_text ("charter"), bytes_text ("row")),
                   STORE_OK);
     uint64_t checkpoint = STEPS / 2 + rng_below (&rig->rng, STEPS / 2 - 100);

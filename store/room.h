@@ -1,0 +1,55 @@
+/*  room.h - memory that Berkeley DB copies a key or a value into. It is kept from one read to the
+ *  next. A zeroed room is empty, and its owner frees `data`. */
+#ifndef CARTWHEEL_ROOM_H
+#define CARTWHEEL_ROOM_H
+
+#include <db.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "messages/bytes.h"
+#include "messages/memory.h"
+
+#define ROOM_BYTES_LEAST 4096u
+#define ROOM_BYTES_KEPT (1024u * 1024) /* a buffer that grew past this is not kept */
+
+typedef struct {
+    uint8_t *data;
+    size_t size; /* used */
+    size_t capacity;
+} room_t;
+
+static inline void room_grow (room_t *room, size_t least)
+{
+    if (room->capacity >= least)
+        return;
+    room->capacity = least > ROOM_BYTES_LEAST ? least : ROOM_BYTES_LEAST;
+    room->data = memory_resize (room->data, room->capacity, 1);
+}
+
+/*  Empties a room for at least so many bytes. */
+static inline DBT room_empty (room_t *room, size_t least)
+{
+    if (room->capacity < least || room->capacity > ROOM_BYTES_KEPT) {
+        free (room->data);
+        *room = (room_t){0};
+        room_grow (room, least);
+    }
+    return (DBT){.data = room->data, .ulen = (uint32_t) room->capacity, .flags = DB_DBT_USERMEM};
+}
+
+static inline bytes_t room_view (const room_t *room)
+{
+    return bytes_view (room->data, room->size);
+}
+
+/*  Ends the content of a room at `offset` with these bytes. */
+static inline void room_put_at (room_t *room, size_t offset, bytes_t bytes)
+{
+    room_grow (room, offset + bytes.size + 1);
+    if (bytes.size > 0)
+        memcpy (room->data + offset, bytes.data, bytes.size);
+    room->size = offset + bytes.size;
+}
+
+#endif
