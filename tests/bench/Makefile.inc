@@ -58,6 +58,7 @@ EXTRA_DIST += \
 	%D%/redis_move.py \
 	%D%/region_locks.py \
 	%D%/copies.c \
+	%D%/disk_writes.py \
 	%D%/disturbance.py \
 	%D%/extents.py \
 	%D%/fields.py \
@@ -124,6 +125,10 @@ CLEANFILES += bench-shop.json bench-shop.svg
 bench.shop = $(bench_command) --before '' --json bench-shop.json $(bench_node) shop && \
 	$(bench_python) $(srcdir)/%D%/shop.py bench-shop.json
 bench.shop.needs = all $(bench_program)
+
+# The requests that a journaled disk gets for a session's writes. Needs root.
+bench.disk_writes = $(bench_python) $(srcdir)/%D%/disk_writes.py
+bench.disk_writes.needs = all %D%/slow_disk$(EXEEXT)
 
 # Open loops beyond the capacity, a burst, and the rate while a node is killed. WRITE=1 puts the table
 # and the plot on the page of benchmarks.

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any, Iterator, Optional
 
 BUILD = Path(os.environ.get("CARTWHEEL_BUILD", "."))
-PROGRAMS = ("fio", "db_bench", "losetup", "mkfs.ext4", "mount", "umount")
+PROGRAMS = ("losetup", "mkfs.ext4", "mount", "umount")
 PAGE_BYTES = 4096
 CLONE_NEWNS = 0x20000
 PR_SET_PDEATHSIG = 1
@@ -46,16 +46,16 @@ def cgroup_parent() -> Optional[Path]:
     return next((folder for folder in found if os.access(folder, os.W_OK)), None)
 
 
-def lacks(disk_bytes: int) -> Iterator[str]:
-    """What this machine does not have."""
-    missing = [name for name in PROGRAMS if shutil.which(name) is None]
+def lacks_for_disks(disk_bytes: int, *programs: str, limits: bool = False) -> Iterator[str]:
+    """What this machine does not have. With `limits`, it needs cgroups too."""
+    missing = [name for name in programs + PROGRAMS if shutil.which(name) is None]
     if missing:
         yield f"{', '.join(missing)}: run `bash tools/install large`"
     if os.geteuid() != 0:
         yield "root, to mount a disk and to limit memory"
     elif LIBC.unshare(CLONE_NEWNS) != 0:
         yield "the right to mount: a container needs --privileged"
-    elif cgroup_parent() is None:
+    elif limits and cgroup_parent() is None:
         yield "a writeable cgroup with the memory controller, below /sys/fs/cgroup"
     for device, module in ("/dev/fuse", "fuse"), ("/dev/loop-control", "loop"):
         if not os.path.exists(device):
@@ -85,18 +85,16 @@ class Cgroup:
                 (self.folder / file).write_text(str(number))
 
 
-class Rig:
+class Disk:
     """`disk` is the folder of the slow disk. `folder` is an ordinary one."""
 
-    def __init__(self, stack: contextlib.ExitStack, disk_bytes: int, memory_bytes: int) -> None:
+    def __init__(self, stack: contextlib.ExitStack, disk_bytes: int) -> None:
         self.stack = stack
         self.folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="cartwheel-large-")))
-        self.limit = Cgroup(stack, "first", memory_bytes)
-        self.second_limit = Cgroup(stack, "second", memory_bytes)
         self.disk, image = self.folder / "disk", self.folder / "image"
         self.disk.mkdir()
         image.touch()
-        run("mount", "--make-rprivate", "/")  # `lacks` has entered the namespace
+        run("mount", "--make-rprivate", "/")  # `lacks_for_disks` has entered the namespace
         self.server = self.spawn(BUILD / "tests/bench/slow_disk", image, disk_bytes >> 20,
                                  stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         self.latency(0)
@@ -123,22 +121,16 @@ class Rig:
         self.stack.callback(end, process)
         return process
 
-    def output(self, *words: object, limit: Optional[Cgroup] = None) -> str:
-        """Empty if the program ran out of memory."""
-        process = self.spawn(*words, limit=limit, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
-        said, errors = process.communicate()
-        if process.returncode == -signal.SIGKILL and limit is not None:
-            return ""
-        if process.returncode != 0:
-            sys.exit(f"{words[0]} ended with {process.returncode}: {errors[-500:]}")
-        return str(said)
-
     def latency(self, microseconds: int) -> None:
+        self.latency_us = microseconds
+        self.writes()
+
+    def writes(self) -> int:
+        """The requests to write so far."""
         assert self.server.stdin is not None and self.server.stdout is not None
         with contextlib.suppress(BrokenPipeError):
-            os.write(self.server.stdin.fileno(), b"%d\n" % microseconds)
-        if not self.server.stdout.readline():
-            sys.exit("the slow disk has ended")
+            os.write(self.server.stdin.fileno(), b"%d\n" % self.latency_us)
+        return int(self.server.stdout.readline() or sys.exit("the slow disk has ended"))
 
     def pages_read(self) -> float:
         """From the disk so far."""
@@ -152,13 +144,32 @@ class Rig:
                 os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
 
 
+class Rig(Disk):
+    """A disk, and two limits of memory."""
+
+    def __init__(self, stack: contextlib.ExitStack, disk_bytes: int, memory_bytes: int) -> None:
+        self.limit = Cgroup(stack, "first", memory_bytes)
+        self.second_limit = Cgroup(stack, "second", memory_bytes)
+        super().__init__(stack, disk_bytes)
+
+    def output(self, *words: object, limit: Optional[Cgroup] = None) -> str:
+        """Empty if the program ran out of memory."""
+        process = self.spawn(*words, limit=limit, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+        said, errors = process.communicate()
+        if process.returncode == -signal.SIGKILL and limit is not None:
+            return ""
+        if process.returncode != 0:
+            sys.exit(f"{words[0]} ended with {process.returncode}: {errors[-500:]}")
+        return str(said)
+
+
 @contextlib.contextmanager
-def rig(disk_bytes: int, memory_bytes: int) -> Iterator[Rig]:
+def machine(bench: str, lacks: Iterator[str]) -> Iterator[contextlib.ExitStack]:
     """Ends the program if the machine lacks something."""
     os.environ["PATH"] += ":/usr/sbin:/sbin"
-    lacking = list(lacks(disk_bytes))
+    lacking = list(lacks)
     if lacking:
-        sys.exit("make bench OF=large needs:\n" + "\n".join(f"- {what}" for what in lacking))
+        sys.exit(f"make bench OF={bench} needs:\n" + "\n".join(f"- {what}" for what in lacking))
 
     def on_signals(handler: Any) -> None:
         for number in SIGNALS:
@@ -170,6 +181,12 @@ def rig(disk_bytes: int, memory_bytes: int) -> Iterator[Rig]:
     on_signals(interrupt)
     with contextlib.ExitStack() as stack:
         try:
-            yield Rig(stack, disk_bytes, memory_bytes)
+            yield stack
         finally:
             on_signals(signal.SIG_IGN)
+
+
+@contextlib.contextmanager
+def rig(disk_bytes: int, memory_bytes: int) -> Iterator[Rig]:
+    with machine("large", lacks_for_disks(disk_bytes, "fio", "db_bench", limits=True)) as stack:
+        yield Rig(stack, disk_bytes, memory_bytes)

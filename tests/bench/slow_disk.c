@@ -7,8 +7,8 @@
  *  cache, so it is the same for threads, readahead and io_uring, and for any program. All transfers
  *  share 500 MB/s. A write is durable when it is answered.
  *
- *  Each line of standard input sets the latency, in us, and is echoed once it holds. The program
- *  ends with its standard input.
+ *  Each line of standard input sets the latency, in us. The answer comes once it holds, and is
+ *  the number of writes so far. The program ends with its standard input.
  */
 #include <fcntl.h>
 #include <errno.h>
@@ -48,6 +48,7 @@ typedef struct {
     uint64_t free_ns;          /* when all transfers so far have ended */
     job_t jobs[WAITING_COUNT]; /* a ring, in the order of arrival */
     uint64_t first, end;
+    unsigned long long writes;
     uint64_t request[(TRANSFER_BYTES + FUSE_MIN_READ_BUFFER) / 8];
 } disk_t;
 
@@ -92,6 +93,7 @@ static void s_begin (disk_t *self, job_t job, const void *data)
         (self->free_ns > now_ns ? self->free_ns : now_ns) + (uint64_t) job.size * BYTE_NS;
     job.due_ns = self->free_ns + self->latency_ns;
     job.write = data != NULL;
+    self->writes += job.write;
     self->jobs[self->end++ % WAITING_COUNT] = job;
 }
 
@@ -142,7 +144,7 @@ static bool s_take_latency (disk_t *self)
     if (fgets (line, sizeof line, stdin) == NULL)
         return false;
     self->latency_ns = strtoull (line, NULL, 10) * 1000;
-    return fputs (line, stdout) >= 0 && fflush (stdout) == 0;
+    return printf ("%llu\n", self->writes) >= 0 && fflush (stdout) == 0;
 }
 
 static void s_run (disk_t *self)
