@@ -64,6 +64,7 @@ EXTRA_DIST += \
 	%D%/fields.py \
 	%D%/follow.py \
 	%D%/instructions.py \
+	%D%/journaled.py \
 	%D%/large.py \
 	%D%/large_rig.py \
 	%D%/large_table.py \
@@ -95,7 +96,7 @@ CLEANFILES += bench.json bench.svg bench-peers.json bench-peers.svg %D%/copies.s
 	@$(MKDIR_P) %D%
 	$(preloaded) $(srcdir)/%D%/slow.c -ldl
 
-BENCH_ROUNDS = $(if $(filter shop,$(OF)),3,5)
+BENCH_ROUNDS = $(if $(filter shop journaled,$(OF)),3,5)
 BENCH_SECONDS = 1
 BENCH_LOADS =
 BENCH_BEFORE =
@@ -126,7 +127,9 @@ bench.shop = $(bench_command) --before '' --json bench-shop.json $(bench_node) s
 	$(bench_python) $(srcdir)/%D%/shop.py bench-shop.json
 bench.shop.needs = all $(bench_program)
 
-# The requests that a journaled disk gets for a session's writes. Needs root.
+# That mix with a slow, journaled disk for each server; the requests that such a disk gets. Both need root.
+bench.journaled = $(bench_python) $(srcdir)/%D%/journaled.py $(bench_command)
+bench.journaled.needs = all $(bench_program) %D%/slow_disk$(EXEEXT)
 bench.disk_writes = $(bench_python) $(srcdir)/%D%/disk_writes.py
 bench.disk_writes.needs = all %D%/slow_disk$(EXEEXT)
 

@@ -102,6 +102,8 @@ const size_t loads_peers_count = sizeof loads_peers / sizeof *loads_peers;
 const load_t loads_shop[] = {
     IN_EACH_STORE (ASK_SHOP, 64),
     IN_EACH_STORE (ASK_SHOP, 1),
+    {"three gateways", ASK_SHOP, 64, 1, KIB},
+    {"three gateways", ASK_SHOP, 1, 1, KIB},
     IN_EACH_STORE (ASK_SESSION, 64),
     IN_EACH_STORE (ASK_CART, 64),
     IN_EACH_STORE (ASK_LIMIT, 64),

@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -83,15 +82,14 @@ static void s_start_etcd (servers_t *self)
 static void s_start_redis_one (servers_t *self, const address_text_t *own,
                                const address_text_t *first, bool disk)
 {
-    char folder[sizeof self->folder + 16], replica[64] = "";
-    snprintf (folder, sizeof folder, "%s/%s", self->folder, own->port);
-    mkdir (folder, 0700);
+    char replica[64] = "";
+    servers_make_data (self, self->count);
     if (own != first)
         snprintf (replica, sizeof replica, "--replicaof %s %s", first->host, first->port);
     servers_run (self,
-                 "/usr/bin/redis-server --bind %s --port %s --dir %s --save \"\" "
+                 "/usr/bin/redis-server --bind %s --port %s --dir data%zu --save \"\" "
                  "--repl-diskless-sync-delay 0 --appendfsync always --appendonly %s %s",
-                 own->host, own->port, own->port, disk ? "yes" : "no", replica);
+                 own->host, own->port, self->count + 1, disk ? "yes" : "no", replica);
 }
 
 static void s_start_redis (servers_t *self, size_t replicas, bool disk)

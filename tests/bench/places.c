@@ -51,6 +51,8 @@ static const place_t PLACES[] = {
                 "to be named"},
     {"three shop", "three nodes, batch, behind `cartwheel redis`", NODES (3, 3, "batch"),
      .gateway = "redis"},
+    {"three gateways", "three nodes, batch, each behind a `cartwheel redis`", NODES (3, 3, "batch"),
+     .gateway = "redis", .each = true},
     {"three relaxed", "three nodes, batch, behind `cartwheel redis --relaxed`",
      NODES (3, 3, "batch"),
      .gateway = "redis --relaxed session:* --relaxed cart:* --relaxed limit:*"},
@@ -101,7 +103,8 @@ void site_open (site_t *self, const place_t *place, const char *program)
     if (place->kind == PLACE_NODES)
         servers_start_nodes (&self->servers, program, &place->shape);
     if (place->gateway) {
-        servers_start_gateway (&self->servers, program, place->gateway);
+        servers_start_gateways (&self->servers, program, place->gateway,
+                                place->each ? place->shape.nodes : 1);
         peers_await (&self->servers);
     }
     if (place->kind == PLACE_PEER)

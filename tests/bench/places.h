@@ -20,6 +20,7 @@ typedef struct {
     uint32_t keys;         /* 0: PLACES_KEYS; PLACES_MANY: as many as BENCH_KEYS says */
     peer_t peer;
     const char *gateway; /* "http", or "redis" and its options: clients go through it; or NULL */
+    bool each;           /* each node has such a gateway, and the clients are spread over them */
     bool direct; /* each request goes to a home of its key, as from a client that knows the ring */
 } place_t;
 

@@ -2,6 +2,7 @@
 #include "servers.h"
 
 #include <fcntl.h>
+#include <limits.h>
 #include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -73,6 +74,22 @@ void servers_make_folder (servers_t *self)
     snprintf (self->folder, sizeof self->folder, "%s/servers-XXXXXX", base ? base : "/tmp");
     if (mkdtemp (self->folder) == NULL)
         s_fail ("cannot make a folder for servers; TMPDIR says where");
+}
+
+void servers_make_data (const servers_t *self, size_t index)
+{
+    char path[sizeof self->folder + 32], target[PATH_MAX];
+    const char *disk = getenv ("BENCH_DISKS");
+    snprintf (path, sizeof path, "%s/data%zu", self->folder, index + 1);
+    if (disk == NULL) {
+        mkdir (path, 0700);
+        return;
+    }
+    for (size_t i = 0; i < index && strchr (disk, ':') != NULL; i++)
+        disk = strchr (disk, ':') + 1;
+    snprintf (target, sizeof target, "%.*s/data-XXXXXX", (int) strcspn (disk, ":"), disk);
+    if (mkdtemp (target) == NULL || symlink (target, path) != 0)
+        s_fail ("cannot make a folder on a disk of BENCH_DISKS");
 }
 
 /*  Starts a program in the folder. */
@@ -160,6 +177,7 @@ static void s_configure (const servers_t *self, const servers_shape_t *shape,
                          const place_of_node_t *places, size_t index)
 {
     char name[32];
+    servers_make_data (self, index);
     snprintf (name, sizeof name, "node%zu.cfg", index + 1);
     FILE *file = s_create (self, name);
     size_t majority = shape->replicas / 2 + 1;
@@ -266,13 +284,16 @@ void servers_start_nodes (servers_t *self, const char *program, const servers_sh
     servers_launch (self, program, shape->preload);
 }
 
-void servers_start_gateway (servers_t *self, const char *program, const char *command)
+void servers_start_gateways (servers_t *self, const char *program, const char *command,
+                             size_t count)
 {
-    endpoint_text_t listen = loopback_endpoint ();
-    servers_run (self, "%.*s %s --node %s --listen %s", (int) strlen (program) - 1, program,
-                 command, self->endpoints[0], listen.text + strlen ("tcp://"));
-    memcpy (self->endpoints[0], listen.text, sizeof self->endpoints[0]);
-    self->reached = 1;
+    for (size_t i = 0; i < count; i++) {
+        endpoint_text_t listen = loopback_endpoint ();
+        servers_run (self, "%.*s %s --node %s --listen %s", (int) strlen (program) - 1, program,
+                     command, self->endpoints[i], listen.text + strlen ("tcp://"));
+        memcpy (self->endpoints[i], listen.text, sizeof self->endpoints[i]);
+    }
+    self->reached = count;
     self->protocol = strcmp (command, "http") == 0 ? &protocol_http : &protocol_redis;
 }
 

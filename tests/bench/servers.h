@@ -41,9 +41,10 @@ typedef struct {
 void servers_start_echo (servers_t *self);
 /*  A new cluster, ready when it returns. */
 void servers_start_nodes (servers_t *self, const char *program, const servers_shape_t *shape);
-/*  Starts `cartwheel http` or `cartwheel redis`, from the folder of `program`, in front of the first
- *  node. Clients then connect to it. */
-void servers_start_gateway (servers_t *self, const char *program, const char *command);
+/*  Starts `cartwheel http` or `cartwheel redis`, from the folder of `program`, in front of each of
+ *  the first `count` nodes. Clients then connect to those. */
+void servers_start_gateways (servers_t *self, const char *program, const char *command,
+                             size_t count);
 /*  Starts those nodes that do not run, and returns when the cluster is ready. */
 void servers_launch (servers_t *self, const char *program, const char *preload);
 /*  Sends a request without fields to a node. Returns 0, or -1 if there is no reply. The caller
@@ -56,6 +57,9 @@ void servers_stop (servers_t *self);
 
 /*  For a peer's processes. */
 void servers_make_folder (servers_t *self);
+/*  Makes the folder `dataN` there for a server's files; N is `index` + 1. If BENCH_DISKS has
+ *  folders, with colons between them, it is a link to a new folder in the Nth. */
+void servers_make_data (const servers_t *self, size_t index);
 /*  Starts another server from a command line. It runs in the servers' folder, which also gets its
  *  output. `""` is an empty argument. */
 void servers_run (servers_t *self, const char *format, ...) __attribute__ ((format (printf, 2, 3)));

@@ -3,6 +3,7 @@
 
 It prints the table, and draws bench-shop.svg. With WRITE=1 it also replaces both in docs/.
 """
+import itertools
 import os
 import re
 import shutil
@@ -15,6 +16,7 @@ import plots
 #  by the name in places.c: the store, its colour, and what an answered write survives
 STORES = {
     "three shop": ("Cartwheel", plots.BLUE, "the loss of any node, and a power cut of all: it is on two disks"),
+    "three gateways": ("Cartwheel, three gateways", "#2f4b7c", "the same"),
     "three relaxed": ("Cartwheel, `--relaxed`", "#9ecae9", "the same; but two gateways may give the same count"),
     "redis two": ("Redis, `appendfsync always`", "#79706e", "a power cut of all; the loss of the primary, if the right replica takes over"),
     "redis memory": ("Redis, no disk", "#bab0ac", "the loss of the primary, if the right replica takes over; no power cut of all"),
@@ -22,22 +24,36 @@ STORES = {
 PARTS = {"shop": "the whole mix", "sessions": "sessions alone", "carts": "carts alone", "limits": "limits alone", "locks": "locks alone"}
 
 
-def main():
-    run = plots.read(sys.argv[1])
-    loads = {(*re.match(r"(.*): (\w+)", load["name"]).groups(), load["clients"]): load for load in run["loads"]}
-    if absent := STORES.keys() - {place for place, _, _ in loads}:
+def loads_of(run):
+    """By place, part and clients. The place of another build ends with ", before"."""
+    return {(place + (", before" if load["name"].endswith(", before") else ""), part, load["clients"]): load
+            for load in run["loads"] for place, part in [re.match(r"(.*): (\w+)", load["name"]).groups()]}
+
+
+def table(run, places):
+    loads = loads_of(run)
+    if absent := set(places) - {place for place, _, _ in loads}:
         raise SystemExit("%s did not run: bash tools/install peers" % " and ".join(sorted(absent)))
     lines = ["| store | an answered write survives | commands a second | p50, ms | p99, ms | CPU µs | one client: p50, ms |",
              "| --- | --- |" + " ---: |" * 5]
-    for place, (name, _, survives) in STORES.items():
-        many, one = loads[place, "shop", 64], loads[place, "shop", 1]
-        lines.append(f"| {name} | {survives} | {round(many['ops_s'], -2):,.0f} | {many['p50_us'] / 1000:.1f} | "
+    for place, side in itertools.product(places, ("", ", before")):
+        if (place + side, "shop", 64) not in loads:
+            continue
+        name, _, survives = STORES[place]
+        many, one = loads[place + side, "shop", 64], loads[place + side, "shop", 1]
+        lines.append(f"| {name}{side} | {survives} | {round(many['ops_s'], -2):,.0f} | {many['p50_us'] / 1000:.1f} | "
                      f"{many['p99_us'] / 1000:.1f} | {many['cpu_us']:.0f} | {one['p50_us'] / 1000:.2f} |")
-    lines += ["", textwrap.fill(f"Medians of {len(many['rounds']['ops_s'])} rounds of {run['seconds']:g} s: {run['machine']}.", 100)]
+    return lines + ["", textwrap.fill(f"Medians of {len(many['rounds']['ops_s'])} rounds of {run['seconds']:g} s: {run['machine']}.", 100)]
+
+
+def main():
+    run = plots.read(sys.argv[1])
+    loads, lines = loads_of(run), table(run, STORES)
     print("", *lines, sep="\n")
     plots.write("bench-shop.svg", "commands a second, with 64 clients", {}, one_scale=True, groups={
         heading: [(name.replace("`", ""), loads[place, part, 64], {colour: round(loads[place, part, 64]["ops_s"], -2)})
-                  for place, (name, colour, _) in STORES.items()] for part, heading in PARTS.items()})
+                  for place, (name, colour, _) in STORES.items() if (place, part, 64) in loads]
+        for part, heading in PARTS.items()})
     if os.environ.get("WRITE") == "1":
         page = Path(os.environ["CARTWHEEL_SOURCE"], "docs/benchmarks.md")
         text, count = re.subn(r"(?ms)^\| store \|.*?(?=\n\n!\[)", lambda _: "\n".join(lines), page.read_text(encoding="utf-8"), count=1)

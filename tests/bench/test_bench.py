@@ -111,7 +111,8 @@ class Bench(harness.Case):
             variables = dict(word.split("=", 1) for word in given)
             commands.setdefault(variables.get("OF", "loads"), {}).update(variables)
         self.assertGreater(len(commands), 8)
-        del commands["large"]  # it needs root, and mounts a disk
+        for name in "large", "journaled":  # they need root, and mount disks
+            del commands[name]
         if not os.path.exists("/usr/bin/redis-server"):
             del commands["shop"]  # test_peers reports that
         for name, given in sorted(commands.items()):
