@@ -188,7 +188,7 @@
 #define LIMIT_HTTP_CONNECTION_BYTES (32u * 1024) /* a request's line and headers, and a reply's */
 /* Values in transit; then new requests are `overloaded`. */
 #define LIMIT_HTTP_HELD_BYTES (256u << 20)
-#define LIMIT_HTTP_THREADS_COUNT 16u /* for adds and pings, which block */
+#define LIMIT_HTTP_THREADS_COUNT 16u /* for patches, and other calls that block */
 #define LIMIT_HTTP_LONG_COUNT 4u     /* listings and bulk requests at a time; others wait */
 #define LIMIT_HTTP_TAG_BYTES 2048u   /* of a context in an ETag; nginx takes 4 KB of headers */
 #define LIMIT_HTTP_BULK_BYTES (32u << 20)
