@@ -75,7 +75,7 @@ typedef struct caller {
     bool asks_sentinel; /* It has come to the port of --sentinel. */
     size_t channels;    /* to which it has subscribed there */
     uint64_t leaves_ms; /* when it is closed for that; 0: never */
-    bool counts_keys;   /* It has asked for the number of databases, as `redis-cli --stat` does. */
+    bool counts_keys;   /* It has asked for the number of databases, so a bare INFO counts. */
     bool quits;         /* no further command is read */
     job_list_t jobs;    /* that have started, in the order of their replies */
     job_t *multi;       /* collects the commands between MULTI and EXEC */

@@ -7,6 +7,7 @@
 #define COPY READ "<- tag 1 =old | -> write d delete, put 5 persist if 1 | "
 #define COPIED COPY "<- ok | -> get s decided | "
 #define REMOVE COPIED "<- tag 2 =5 | -> write s delete if 2 | "
+#define NO_TURN "-> turn s ask | <- ok | "
 #define UNDO "-> get d decided | <- tag 99 =5 | -> write d delete, put old persist if 99 | "
 
 Test (renaming, removes_the_source_only_if_the_target_has_its_state)
@@ -17,9 +18,9 @@ Test (renaming, removes_the_source_only_if_the_target_has_its_state)
          "a> RENAME d s | -> get d decided | <- tag 1 | -> get s decided | <- tag 2 | "
          "-> get d decided | <- tag 1 | a< -ERR no such key"},
         {"a write to the source",
-         REMOVE "<- changed | -> get s decided | <- tag 3 =6 | -> get d decided | <- tag 99 =5 | "
-                "-> write d delete, put 6 persist if 99 | <- ok | -> get s decided | <- tag 3 =6 | "
-                "-> write s delete if 3 | <- ok | a< +OK"},
+         REMOVE "<- changed | " NO_TURN "-> get s decided | <- tag 3 =6 | -> get d decided | "
+                "<- tag 99 =5 | -> write d delete, put 6 persist if 99 | <- ok | " NO_TURN
+                "-> get s decided | <- tag 3 =6 | -> write s delete if 3 | <- ok | a< +OK"},
         {"a write to the target",
          READ "<- tag 4 =5 | -> get d decided | <- tag 4 =5 | -> get s decided | <- tag 3 | "
               "a< -ERR no such key"},

@@ -8,7 +8,8 @@ Test (slow_log, an_entry_has_the_keys_and_the_waits_but_no_value)
     static const rounds_case_t cases[] = {
         {"a read, a defeat and a write",
          "a> HSET k f secret | -> get k decided | +30 | <- tag 7 | -> write ... | +40 | "
-         "<- changed | -> get k decided | <- tag 8 | -> write ... | +50 | <- ok | a< :1 | "
+         "<- changed | -> turn k ask | <- ok | "
+         "-> get k decided | <- tag 8 | -> write ... | +50 | <- ok | a< :1 | "
          "a> SLOWLOG GET | a< *1 *6 :0 :... :120000 *4 $4 HSET $1 k $22 ... (2 more arguments) "
          "$... "
          "(queue 0.0 ms, read 30.0 ms, run 0.0 ms, write 90.0 ms; requests 4, defeats 1, "
