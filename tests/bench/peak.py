@@ -96,7 +96,8 @@ def rig(program: Path, load: str, slow_us: int) -> Iterator[tuple[list[scale.Nod
 
 
 def capacity(clients: Clients, seconds: float) -> float:
-    return max(window(clients.closed_loop(CLIENTS, seconds), seconds / 4, seconds).rate, 1)
+    """A few clients may leave the nodes idle, and many may overload them."""
+    return max(1, *(window(clients.closed_loop(count, seconds), seconds / 4, seconds).rate for count in (CLIENTS, 4 * CLIENTS)))
 
 
 def keeps_promise(nodes: Sequence[scale.Node], clients: Clients, rate: float) -> bool:

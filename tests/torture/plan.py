@@ -100,7 +100,8 @@ def draw(seed, seconds):
     for turn, place in enumerate(() if story.production else range(FIRST_SWAP, len(episodes), SWAP_PERIOD), seed):
         episodes.insert(place, Episode("swap", [wrong_folders.ALL[turn % len(wrong_folders.ALL)]], turn))
     for place in () if story.upgrade else range(1, len(episodes), HOT_PERIOD + 1):
-        episodes.insert(place, Episode("hot", rng.sample(HOT, len(HOT)), rng.random()))
+        own = random.Random("%d %d" % (seed, place))  # The state of `rng` depends on the plan's length.
+        episodes.insert(place, Episode("hot", own.sample(HOT, len(HOT)), own.random()))
     if story.sells:  # A second region has its replicas after the first episode.
         episodes.insert(int(regions), Episode("peak", [sale.Sale], seed))
     if has_lull:
