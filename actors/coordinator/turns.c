@@ -45,7 +45,7 @@ static void s_deliver (coordinator_t *self, uint64_t keeper, uint64_t request, t
     operation_t *ask = place < self->capacity ? self->table[place] : NULL;
     if (ask == NULL || ask->id != request || ask->op != OP_TURN || ask->turn.keeper != keeper)
         return;
-    ask->turn.step = answer;
+    ask->turn.step = (uint8_t) answer;
     operation_wake (ask, self->stepped_us);
     if (self->next_due_us > self->stepped_us)
         self->next_due_us = self->stepped_us;
