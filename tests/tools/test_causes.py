@@ -135,7 +135,7 @@ class Causes(harness.Case):
         self.compare(self.run_command, ["get k", "keys", "watch"], several)
 
     def test_commands_without_the_right(self):
-        allowed = ("keys", "watch", "replicas", "status", "ping", "ring", "export FOLDER")
+        allowed = ("keys", "prefixes", "watch", "replicas", "status", "ping", "ring", "export FOLDER")
         self.compare(self.run_command, [words for words in [*WORDS, "user list"] if words not in allowed],
                      {"no right": ([self.secure], self.token, "forbidden", "forbidden")})
 
