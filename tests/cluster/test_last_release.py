@@ -23,6 +23,7 @@ from load import Load
 
 OLD, NEW = releases.LAST, harness.program()
 SECONDS = 120
+REPEATED_MINTS = 3  # Lost hints would make many more keys differ.
 
 
 def version(program):
@@ -46,6 +47,10 @@ class LastRelease(ClusterCase):
     def expect(self, nodes=None):
         """The replicas have equal bytes, and each node runs its program and serves all that was written."""
         self.nodes.wait_drained()
+        # A coordinator of 0.7.0 repeats a late mint, and may spread each result to another owner. A read mends that.
+        unequal = self.nodes.unequal(samples.keys(self.made.held))
+        for key in unequal if len(unequal) <= REPEATED_MINTS else ():
+            ask(self.nodes[0], SECONDS, op="get", key=key, r=self.nodes.options["n"])
         self.nodes.wait_equal(samples.keys(self.made.held), SECONDS)
         for node in nodes or self.nodes.nodes:
             self.client = self.client_of(node)
