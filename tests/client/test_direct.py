@@ -106,12 +106,15 @@ class Direct(ClusterCase):
         caller = self.caller(self.cluster.nodes)
         keys = [self.new_key(str(number)).decode() for number in range(1000)]
         self.settle(caller, keys[:100])
-        before = [served(node) for node in self.cluster.nodes]
-        for key in keys:
-            caller.status("get", key)
-        shares = [served(node) - old for node, old in zip(self.cluster.nodes, before)]
-        self.assertEqual(sum(shares), len(keys))
-        self.assertGreater(min(shares), 40, shares)  # of 200; a home that was slow for a moment gives some away
+
+        def is_shared():
+            before = [served(node) for node in self.cluster.nodes]
+            for key in keys:
+                caller.status("get", key)
+            shares = [served(node) - old for node, old in zip(self.cluster.nodes, before)]
+            self.assertEqual(sum(shares), len(keys))
+            return min(shares) > 40  # of 200
+        wait_for(is_shared, "a pass in which no home was slow for long, and gave its share away", 120)
 
     def disturbed(self, away, back):
         """Reads and writes while a home is away, and until it serves again; none fails."""

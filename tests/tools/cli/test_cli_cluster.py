@@ -160,8 +160,11 @@ class Commands(ClusterCase):
         owned = next(key for key in keys if b" node2 " in self.run_on(alive, "inspect", key).out)
         self.assertRegex(self.run_on(alive, "inspect", owned).out.decode(),
                          r"\Apartition \d+, 3 owners, those that answered agree, 1 did not\n")
-        self.run_on(alive, "put", owned, "v", "--w", "3")
-        text = wait_for(lambda: self.hinted(alive, owned), "a hint")
+
+        def put_hint():  # The only fallback may stand in for an owner that is slow, and then keeps no hint.
+            self.run_on(alive, "put", owned, "v", "--w", "3")
+            return self.hinted(alive, owned)
+        text = wait_for(put_hint, "a hint")
         self.assertRegex(text, r"\n +\d +node\d +fallback +yes +[0-9a-f]+ +1 ")
         self.assertRegex(text, r"\n +\d +node2 +owner +no +\? +\? +\? +\?\n")
         ran = self.run_on(alive, "put", owned, "w", "--w", "3", "--strict", status=REFUSED)
