@@ -354,8 +354,10 @@ static bool s_cell_has (const btrees_t *self, const btree_t *tree, unsigned inde
 {
     size_t size = slabs_cell_bytes (tree->page_bytes, tree->stub.per_slab);
     size_t from = stub_head_bytes (&tree->stub, tree->page_bytes) + index * size;
-    bytes_t former = self->loaded == tree ? s_untagged (tree, &self->value) : (bytes_t){0};
-    return former.size == tree->stub.value_bytes && from + size <= former.size &&
+    if (self->loaded != tree)
+        return false;
+    bytes_t former = s_untagged (tree, &self->value);
+    return former.data && former.size == tree->stub.value_bytes && from + size <= former.size &&
            memcmp (former.data + from, data, size) == 0;
 }
 

@@ -75,7 +75,7 @@ static void s_record (unsigned number, uint32_t version, buffer_t *record)
         bytes_write_number (object + 8, size > 300 ? 0xc50000 + size - 20 : 0x01c400 + size - 20,
                             3);
         memset (object + size - 9, 1, 9);
-        memcpy (object + size - 9, "\xc4\0\xc4\0\xc4\0", 6);
+        bytes_write_number (object + size - 9, 0xc400c400c400, 6); /* three empty bins */
     }
     record->size = 0;
     record_encode (&(stored_t){.flags = number % 3 ? RECORD_TYPED : 0,
