@@ -164,12 +164,14 @@ static json_t *s_describe (status_reply_t *status, bytes_t reply, const json_t *
 }
 
 /*  Returns the status of the members, or NULL if the output does not depend on them. A gateway
- *  reports to one member, so those that are reachable are asked even if the health is known. */
+ *  reports to one member, so those that are reachable are asked even if the health is known. A
+ *  probe does not ask for that, because it is repeated often. */
 static json_t *s_ask_members (const options_t *options, const status_reply_t *status)
 {
     if (status->regions.count > 1)
         return roll_call_status (options, status, ROLL_CALL_REPORT_MS);
-    if (!catch_up_needs_members (status) && !HAS (status_reply, status, gateways))
+    bool probes = options_given (options, "--check") || options_given (options, "--ready");
+    if (!catch_up_needs_members (status) && (probes || !HAS (status_reply, status, gateways)))
         return NULL;
     status_reply_t view = *status;
     view.members = (member_status_list_t){
