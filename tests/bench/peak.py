@@ -114,10 +114,10 @@ def keeps_promise(nodes: Sequence[scale.Node], clients: Clients, rate: float) ->
 
 def rate_while_killed(program: Path, load: str) -> float:
     """Bisects between 0 and the capacity of nodes at full speed. Returns 0 if no trial kept the promise."""
-    kept = broken = 0.0
-    for _ in range(ROUNDS):
+    with rig(program, load, 0) as (_, clients):
+        kept, broken = 0.0, capacity(clients, SECONDS / 3)
+    for _trial in range(ROUNDS):
         with rig(program, load, 0) as (nodes, clients):
-            broken = broken or capacity(clients, SECONDS / 3)
             rate = (kept + broken) / 2
             kept, broken = (rate, broken) if keeps_promise(nodes, clients, rate) else (kept, rate)
     return kept
@@ -126,6 +126,7 @@ def rate_while_killed(program: Path, load: str) -> float:
 def measure(program: Path, load: str) -> Figures:
     with rig(program, load, SLOW) as (_, clients):
         most = capacity(clients, SECONDS * 2 / 3)
+    with rig(program, load, SLOW) as (_, clients):
         results = clients.open_loop([(factor * most, SECONDS) for factor in FACTORS], 0)
         print(f"  the capacity is {most:,.0f} a second; the clients were at most {1000 * clients.lag:,.0f} ms late", flush=True)
     steps = {factor: window(results, (index + 1 / 3) * SECONDS, (index + 1) * SECONDS) for index, factor in enumerate(FACTORS)}
