@@ -31,7 +31,6 @@ typedef struct gateway {
     bool users;
     workers_t *workers;
     workers_t *slow_workers; /* for tasks that may take seconds, so that they block no others */
-    _Atomic uint64_t patch_refused_ms; /* when a PATCH last waited too long for a worker */
     multiplexer_t *multiplexer;
     announcer_t *announcer; /* NULL in `cartwheel web` */
     request_t ping;         /* for GET /ping */

@@ -1,9 +1,7 @@
 /*  patch_key.c - PATCH /keys/KEY: several puts, deletes and adds of one key, in one write. */
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "tagged_call.h"
-#include "client/window.h"
 #include "conditional.h"
 #include "gateway.h"
 #include "messages/memory.h"
@@ -59,24 +57,13 @@ static json_t *s_describe (const patch_t *patch)
     return json_pack ("{s:o}", "counts", array);
 }
 
-/*  PATCHes queue for the threads, and wait no longer than other requests do for the window. */
-static bool s_has_waited_too_long (const exchange_t *self)
-{
-    uint64_t now_ms = clock_now_ms (), timeout_ms = (uint64_t) self->order.call.options.timeout_ms;
-    uint64_t waited_ms = MAX (now_ms + timeout_ms, self->deadline_ms) - self->deadline_ms;
-    window_t window = {.refused_ms = self->gateway->patch_refused_ms};
-    if (!window_refuses (&window, waited_ms, timeout_ms, now_ms))
-        return false;
-    self->gateway->patch_refused_ms = window.refused_ms;
-    return true;
-}
-
 /*  Runs in a worker thread. */
 static void s_run (task_t *task, cw_client_t *client)
 {
     exchange_t *self = (exchange_t *) task;
     tagged_call_t *item = &self->patch->item;
-    if (s_has_waited_too_long (self)) {
+    /* While PATCHes queue for the threads, one that begins must have time to finish. */
+    if (clock_now_ms () + (uint64_t) self->order.call.options.timeout_ms / 3 > self->deadline_ms) {
         exchange_note_late (self);
         return;
     }
