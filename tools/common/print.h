@@ -51,7 +51,7 @@ typedef struct {
 void table_begin (table_t *self, const char *const *titles);
 /*  Adds a cell, and takes ownership of the string. */
 void table_add (table_t *self, char *cell);
-/*  Removes the column with that title, after the last cell was added. */
+/*  Removes a column after the last cell was added. `title` is exactly as in table_begin. */
 void table_drop (table_t *self, const char *title);
 void table_print (const table_t *self, FILE *file);
 void table_end (table_t *self);

@@ -52,7 +52,7 @@ static void s_print (const json_t *result)
         s_add_row (&table, "(others)", others, total);
     s_add_row (&table, "(all)", total, total);
     if (!databases)
-        table_drop (&table, "DATABASE");
+        table_drop (&table, ">DATABASE");
     table_print (&table, stdout);
     table_end (&table);
 }

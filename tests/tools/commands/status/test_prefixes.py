@@ -27,6 +27,7 @@ class Prefixes(ClusterCase):
             self.assertEqual(result["estimate"], sample != "9999")
             return {(row["database"], row["prefix"]): row for row in result["prefixes"]}
         self.assertEqual(rows(), {})
+        self.assertRegex(run(), r"\n\(all\) +0 ")
         list(cluster.bulk(cluster[0], ({"op": "put", "key": name % number, "value": b"v" * size, **more}
                                        for name, count, size, more in GROUPS for number in range(count))))
         self.put(b"half:1", b"v" * 5000, field=b"stays")
@@ -45,6 +46,7 @@ class Prefixes(ClusterCase):
         self.assertEqual(list(rows("--database", "3")), [(3, "log/")])
         self.assertEqual(rows("--database", "0", "--prefix", "log"), {})
         self.assertRegex(run("--sample", "500"), r"^This is an estimate from 500 keys.*\n\nPREFIX +DATABASE .* NEVER EXPIRES\nshop: +0 ")
+        self.assertRegex(run("--prefix", "shop:", "--sample", "9999"), r"\n\nPREFIX +KEYS .* NEVER EXPIRES\nshop:cart: +600 ")
         with Web(cluster[0]) as web:
             web.wait_state("healthy")
             self.assertEqual(web.json("/api/prefixes?prefix=shop:")["prefixes"][0]["prefix"][:5], "shop:")
