@@ -28,6 +28,8 @@ def proper(request):
 class FakeNode:
     """Does with one request after the other what `script` says, and with all further ones what its end says."""
 
+    background = ()  # ops that get the present step, and neither use it up nor count as requests
+
     def __init__(self, script, ring=None, certificate=None):
         self.script = list(script)
         self.ring = ring
@@ -51,11 +53,13 @@ class FakeNode:
         if request["op"] == "ring":
             self.socket.send_multipart((client, b"", pack({**self.ring, "id": request["id"]})))
             return False
-        self.requests.append(request)
-        step = self.script.pop(0) if len(self.script) > 1 else self.script[0]
+        counts = request["op"] not in self.background
+        if counts:
+            self.requests.append(request)
+        step = self.script.pop(0) if counts and len(self.script) > 1 else self.script[0]
         for reply in self.replies(step, request):
             self.socket.send_multipart((client, b"", reply))
-        return True
+        return counts
 
     def replies(self, step, request):
         if isinstance(step, dict):  # changes to the proper reply

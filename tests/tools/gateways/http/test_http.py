@@ -39,6 +39,8 @@ RARE |= {("/watch", "get", code) for code in (200, 503)}  # test_follow.py gets 
 class Told(FakeNode):
     """Answers in a thread of its own; the test changes `script` as it goes."""
 
+    background = ("ping", "status")  # A gateway sends them by itself.
+
     def __init__(self):
         super().__init__(["ok"])
         self.context = b"c"
