@@ -175,6 +175,13 @@ static bool s_take (coordinator_t *self, operation_t *operation, message_t *mess
     return false;
 }
 
+/*  Returns the time at which the reply goes out without the silent members. The last third of the
+ *  time-out is left for its way to the client. */
+static uint64_t s_reply_us (const operation_t *operation)
+{
+    return operation->deadline_us - (operation->deadline_us - operation->began_us) / 3;
+}
+
 static bool s_complete (const operation_t *operation)
 {
     for (size_t i = 0; i < operation->get.holders_count; i++)
@@ -190,6 +197,7 @@ bool inspect_begin (coordinator_t *self, operation_t *operation, uint64_t now_us
     fence_open (self, operation);
     s_ask_owners (self, operation, now_us, effects);
     s_ask_holders (self, operation, effects);
+    operation_wake (operation, s_reply_us (operation));
     return s_complete (operation) && s_answer (self, operation, effects);
 }
 
@@ -211,6 +219,7 @@ bool inspect_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
         operation->get.holders[i].pending &=
             ring_reachable (self->ring, operation->get.holders[i].node);
     s_ask_owners (self, operation, now_us, effects);
-    bool over = now_us >= operation->deadline_us || s_complete (operation);
+    operation_wake (operation, s_reply_us (operation));
+    bool over = now_us >= s_reply_us (operation) || s_complete (operation);
     return over && s_answer (self, operation, effects);
 }

@@ -413,7 +413,9 @@ Test (keys, what_nobody_told_is_nil)
     rig_absent (&rig, 1);
     while (!rig_answered (&rig))
         drive_tick (&rig.drive, 10 * MS);
-    cr_assert_eq (rig.drive.now_us, deadline_us);
+    uint64_t left_ms = (deadline_us - rig.drive.now_us) / MS;
+    cr_assert (left_ms > rig.settings.timeout_ms / 4 && left_ms < rig.settings.timeout_ms / 2,
+               "the reply has time for its way");
     inspect_reply_t inspected;
     rig_reply (&rig, &inspect_reply_schema, &inspected, "ok");
     for (uint32_t slot = 0; slot < 3; slot++) {
