@@ -2,13 +2,13 @@
 #include "slow_log.h"
 
 #include <inttypes.h>
-#include <netdb.h>
 #include <stdio.h>
 #include <sys/param.h>
 #include <time.h>
 
 #include "client/clock.h"
 #include "job.h"
+#include "tools/gateways/shared/listener.h"
 
 #define KEYS_COUNT 8u /* of one entry */
 #define ENTRY_BYTES ((KEYS_COUNT + 4) * (size_t) LIMIT_KEY_BYTES)
@@ -86,11 +86,11 @@ static void s_write_address (resp_t *entry, int socket)
 {
     struct sockaddr_storage address = {0};
     socklen_t size = sizeof address;
-    char host[64], port[8], text[sizeof host + sizeof port + 4] = "";
-    if (getpeername (socket, (struct sockaddr *) &address, &size) == 0 &&
-        getnameinfo ((struct sockaddr *) &address, size, host, sizeof host, port, sizeof port,
-                     NI_NUMERICHOST | NI_NUMERICSERV) == 0)
-        snprintf (text, sizeof text, strchr (host, ':') ? "[%s]:%s" : "%s:%s", host, port);
+    char host[INET6_ADDRSTRLEN], text[sizeof host + sizeof "[]:65535"] = "";
+    if (getpeername (socket, (struct sockaddr *) &address, &size) == 0) {
+        unsigned port = listener_write_host (&address, host);
+        snprintf (text, sizeof text, strchr (host, ':') ? "[%s]:%u" : "%s:%u", host, port);
+    }
     resp_text (entry, text);
 }
 
