@@ -5,11 +5,10 @@
 #include <sys/param.h>
 
 #include "round_turn.h"
-#include "tools/gateways/redis/lua/sandbox.h"
 
 #define RUN_MS 10u       /* After this time, a round takes no further command or EXEC. */
 #define UNIT_CPU_MS 250u /* a round that computes longer is refused, as it holds up all clients */
-#define CHECK_COUNT 16u  /* jobs between two checks of UNIT_CPU_MS */
+#define SHORT_COUNT 16u  /* A round with fewer jobs and no script is not timed. */
 
 bool flight_may_run (const job_t *job)
 {
@@ -24,12 +23,14 @@ bool flight_may_run (const job_t *job)
     return !over;
 }
 
-/*  Returns true if the round has used UNIT_CPU_MS since the first call, which sets `began_ms`. */
-static bool s_is_overlong (uint64_t *began_ms)
+/*  Returns true if the round has used UNIT_CPU_MS since the first call with `starts`. */
+static bool s_is_overlong (cpu_meter_t *meter, bool starts)
 {
-    uint64_t now_ms = 1 + sandbox_cpu_ms ();
-    *began_ms = *began_ms > 0 ? *began_ms : now_ms;
-    return now_ms - *began_ms > UNIT_CPU_MS;
+    if (meter->read_us > 0)
+        cpu_meter_poll (meter, UNIT_CPU_MS);
+    else if (starts)
+        cpu_meter_start (meter);
+    return cpu_meter_exceeds (meter, UNIT_CPU_MS);
 }
 
 bool flight_take (flight_t *self, key_copy_t *copy)
@@ -38,7 +39,7 @@ bool flight_take (flight_t *self, key_copy_t *copy)
     const job_t *root = NULL;
     size_t units = 0, reply_bytes = 0;
     uint64_t until_ms = self->early > 1 && copy ? clock_now_ms () + RUN_MS : UINT64_MAX;
-    uint64_t began_ms = 0;
+    cpu_meter_t meter = {0};
     bool runs = false;
     job_t *next = TAILQ_FIRST (&round->waiting);
     for (size_t i = 0; i < self->early; i++) {
@@ -59,8 +60,8 @@ bool flight_take (flight_t *self, key_copy_t *copy)
         TAILQ_INSERT_TAIL (&self->taken, job, waiting);
         if (job->holds)
             round->holder = job->parent;
-        if (copy && job != root && ((i + 1) % CHECK_COUNT == 0 || job->script.size > 0) &&
-            s_is_overlong (&began_ms))
+        if (copy && job != root &&
+            s_is_overlong (&meter, i + 1 >= SHORT_COUNT || job->script.size > 0))
             copy = NULL;
         if (copy)
             job_run (job, copy);

@@ -10,6 +10,7 @@
 #include <sys/queue.h>
 
 #include "tools/common/redis_layout.h"
+#include "tools/gateways/redis/lua/cpu_meter.h"
 #include "merge_log.h"
 #include "refusal_log.h"
 #include "resp_parser.h"
@@ -129,9 +130,9 @@ struct job {
 
     size_t step; /* these three are for `advance` */
     int64_t sum;
-    void *state;        /* freed with the job */
-    bytes_t script;     /* the Lua source of an EVAL; owned */
-    uint64_t script_ms; /* of a root: the CPU time of its scripts outside of rounds */
+    void *state;         /* freed with the job */
+    bytes_t script;      /* the Lua source of an EVAL; owned */
+    cpu_meter_t scripts; /* of a root: the CPU time of its scripts outside of rounds */
 
     struct round *round; /* for which it waits */
     TAILQ_ENTRY (job) waiting;

@@ -106,7 +106,7 @@ static bool s_within_limit (job_t *self, bool (*step) (job_t *))
 {
     if (!self->parent)
         return step (self);
-    if (self->root->script_ms > MULTI_CPU_MS) {
+    if (cpu_meter_exceeds (&self->root->scripts, MULTI_CPU_MS)) {
         char why[LIMIT_SENTENCE_BYTES];
         snprintf (why, sizeof why,
                   "the scripts of a MULTI need over %u ms of CPU time; send fewer in one MULTI",
@@ -115,9 +115,9 @@ static bool s_within_limit (job_t *self, bool (*step) (job_t *))
         job_fail (self, FATE_REFUSED, why);
         return false;
     }
-    uint64_t began_ms = sandbox_cpu_ms ();
+    cpu_meter_start (&self->root->scripts);
     bool result = step (self);
-    self->root->script_ms += sandbox_cpu_ms () - began_ms;
+    cpu_meter_read (&self->root->scripts, MULTI_CPU_MS);
     return result;
 }
 

@@ -1,5 +1,6 @@
 /*  test_sandbox.c - which state is kept between runs, and that it costs a run none of its limits. */
 #include <criterion/criterion.h>
+#include <time.h>
 
 #include "tools/gateways/redis/lua/sandbox_library.h"
 
@@ -61,5 +62,30 @@ Test (sandbox, keeps_no_large_state)
     cr_expect_eq (s_sandbox.bytes, 0);
     cr_expect_eq (s_run ("return load"), SANDBOX_REFUSED);
     cr_expect_eq (s_run ("return 1"), SANDBOX_DONE);
+    s_clear ();
+}
+
+/*  Uses twice a run's CPU time without a check, which is how a pause of the machine looks. */
+static void s_pause (void)
+{
+    for (clock_t began = clock (); clock () - began < 2 * SANDBOX_CPU_MS * CLOCKS_PER_SEC / 1000;)
+        ;
+}
+
+static int s_evaluate_after_pauses (lua_State *lua)
+{
+    for (int i = 0; i < 2; i++) {
+        s_pause ();
+        sandbox_charge (lua, 0);
+    }
+    return s_evaluate (lua);
+}
+
+Test (sandbox, a_pause_of_the_machine_fails_no_short_script)
+{
+    cr_expect_eq (sandbox_run (&s_sandbox, s_open, s_evaluate_after_pauses, "return 1"),
+                  SANDBOX_DONE);
+    cr_expect_eq (sandbox_run (&s_sandbox, s_open, s_evaluate_after_pauses, "while true do end"),
+                  SANDBOX_REFUSED);
     s_clear ();
 }

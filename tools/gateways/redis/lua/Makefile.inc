@@ -1,6 +1,7 @@
 ##  Makefile.inc - scripts in Lua
 
 libtools_a_SOURCES += \
+	%D%/cpu_meter.c %D%/cpu_meter.h \
 	%D%/sandbox.c %D%/sandbox.h \
 	%D%/sandbox_json.c %D%/sandbox_json.h \
 	%D%/sandbox_library.c %D%/sandbox_library.h \

@@ -4,7 +4,6 @@
 #include <assert.h>
 #include <stdlib.h>
 #include <sys/param.h>
-#include <time.h>
 
 #define HOOK_COUNT 100     /* The hook runs after so many instructions. */
 #define LARGE_BYTES 65536u /* One instruction may take long on a string or table of this size. */
@@ -19,24 +18,10 @@ enum { GLOBALS = 1, COMPILED };
 
 /* ---- limits ---- */
 
-static uint64_t s_read_ms (clockid_t clock)
-{
-    struct timespec now;
-    clock_gettime (clock, &now);
-    return (uint64_t) now.tv_sec * 1000 + (uint64_t) now.tv_nsec / 1000000;
-}
-
-uint64_t sandbox_cpu_ms (void)
-{
-    return s_read_ms (CLOCK_THREAD_CPUTIME_ID);
-}
-
-/*  The CPU time costs a system call, so it is read once in a tick of the coarse clock. */
 static bool s_is_late (struct sandbox_run *run)
 {
-    uint64_t before_ms = run->check_ms;
-    run->check_ms = s_read_ms (CLOCK_MONOTONIC_COARSE);
-    return run->check_ms != before_ms && sandbox_cpu_ms () > run->cpu_until_ms;
+    cpu_meter_poll (&run->cpu, SANDBOX_CPU_MS);
+    return cpu_meter_exceeds (&run->cpu, SANDBOX_CPU_MS);
 }
 
 /*  Returns whether the run may go on with so many more bytes. */
@@ -286,8 +271,7 @@ sandbox_outcome_t sandbox_run (sandbox_t *self, lua_CFunction open, lua_CFunctio
         assert (opened);
     }
     run->max_bytes = self->bytes + SANDBOX_BYTES;
-    run->check_ms = s_read_ms (CLOCK_MONOTONIC_COARSE);
-    run->cpu_until_ms = sandbox_cpu_ms () + SANDBOX_CPU_MS;
+    cpu_meter_start (&run->cpu);
     run->limited = true;
     lua_sethook (self->lua, s_hook, LUA_MASKCALL | LUA_MASKCOUNT, HOOK_COUNT);
     bool failed = lua_cpcall (self->lua, body, NULL);

@@ -14,6 +14,7 @@
 
 #include <lauxlib.h>
 
+#include "cpu_meter.h"
 #include "messages/bytes.h"
 
 #define SANDBOX_CPU_MS 50u
@@ -39,7 +40,7 @@ typedef struct {
         bool changed; /* It has changed a member of a seal. */
         bool large;   /* The state has had a large block. */
         size_t max_bytes;
-        uint64_t check_ms, cpu_until_ms;
+        cpu_meter_t cpu;
     } run;
     lua_State *lua; /* internal */
 } sandbox_t;
@@ -49,8 +50,6 @@ sandbox_outcome_t sandbox_run (sandbox_t *self, lua_CFunction open, lua_CFunctio
                                void *argument);
 /*  Frees the state, with the compiled scripts. */
 void sandbox_clear (sandbox_t *self);
-/*  Returns the CPU time of this thread. */
-uint64_t sandbox_cpu_ms (void);
 
 /* ---- inside `open` and `body`; all but the first may raise an error ---- */
 
