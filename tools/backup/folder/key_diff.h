@@ -6,7 +6,7 @@
  *  member of a set stores no other member.
  *
  *  A diff replaces whole parts. If an earlier diff is lost, each field therefore still gets a state
- *  that it once had. docs/reference/protocol.md has the bytes.
+ *  that it once had. docs/internals/backup-formats.md has the bytes.
  */
 #ifndef CARTWHEEL_KEY_DIFF_H
 #define CARTWHEEL_KEY_DIFF_H

@@ -1,7 +1,7 @@
 /*  round_file.h - one file of a continuous backup: its name, its records, and its tail.
  *
  *  The records lie in small blocks. Each block is compressed and checked alone, so damage costs
- *  only the blocks that it hits. The *tail* has the file's place in the backup. protocol.md
+ *  only the blocks that it hits. The *tail* has the file's place in the backup. backup-formats.md
  *  has the bytes. Files of 0.6.0 are export files (archive.h), and are only read.
  *
  *  A name has the random id of the file's last round. So no other backup has a file of that name,
