@@ -22,7 +22,8 @@ dist_man_MANS = \
 
 # What a user without the sources reads, and starts from. The guides are installed in one folder, because messages name
 # them without a path.
-guides = ../NEWS.md ../SECURITY.md getting-started.md redis/*.md develop/*.md operate/*.md reference/*.md
+guides = ../NEWS.md ../SECURITY.md getting-started.md redis/*.md develop/*.md operate/*.md reference/*.md \
+	internals/backup-formats.md internals/gateway-protocol.md
 EXTRA_DIST += %D%/installed.sed
 install-guides:
 	$(MKDIR_P) '$(DESTDIR)$(docdir)/examples/three' '$(DESTDIR)$(docdir)/examples/five' '$(DESTDIR)$(docdir)/examples/prometheus'

@@ -8,6 +8,9 @@ s/(\]\(|docs\/)(redis|develop|operate|reference)\//\1/g
 s/\]\(\.\.\/(NEWS|SECURITY)\.md/](\1.md/g
 s/\]\((client|config|tests|tools)\//](..\/\1\//g
 s/\]\(docs\//](/g
+# Two pages of the internals have released formats, and are installed. Those to which they link are not.
+s/\]\(internals\/(backup-formats|gateway-protocol)/](\1/g
+s/\]\((algorithms|disk-format)\.md/](internals\/\1.md/g
 s/\]\(\.\.\/config\/(node\.cfg|three|five|prometheus)/](examples\/\1/g
 s/(\]\(examples\/[a-z]+\/)README\.md/\1/g
 s/\[([^]]*)\]\(man\/[^)]*\)/\1/g
