@@ -38,6 +38,7 @@ void aging_watch (replica_t *self, uint64_t wall_ms)
     if (slowest_ms != 0 && slowest_ms != UINT64_MAX)
         slowest_ms += steady_ms - aging->peers_us / 1000;
     self->records.slowest_ms = slowest_ms < wall_ms ? slowest_ms : wall_ms;
+    aging->wall_ms = wall_ms;
     store_note_time (self->store, self->now_us);
     s_watch (self, &aging->wall_offset_ms, wall_ms, steady_ms);
     s_watch (self, &aging->slowest_offset_ms, self->records.slowest_ms, steady_ms);

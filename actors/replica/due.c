@@ -34,17 +34,25 @@ uint32_t due_time (uint64_t wall_ms)
     return time < UINT32_MAX ? (uint32_t) time : UINT32_MAX;
 }
 
+uint32_t due_reversed (uint64_t wall_ms)
+{
+    return UINT32_MAX - (due_time (wall_ms) - DUE_AT_ONCE);
+}
+
 uint32_t due_time_of (due_kind_t kind, const stored_t *header)
 {
-    if (header->live == 0 && (header->flags & RECORD_KEY_ENDS) && kind != DUE_MARKS) /* brief */
+    bool brief = header->live == 0 && (header->flags & RECORD_KEY_ENDS);
+    if (kind == DUE_MARKS && (header->flags & RECORD_STABLE))
+        return DUE_AT_ONCE;
+    if (kind == DUE_MARKS)
+        return brief ? due_reversed (header->seen_ms) : DUE_NEVER;
+    if (brief)
         return kind == DUE_KEYS ? due_time (header->seen_ms) : DUE_NEVER;
     if (kind == DUE_ENDS || kind == DUE_KEYS) {
         due_kind_t its = header->flags & RECORD_KEY_ENDS ? DUE_KEYS : DUE_ENDS;
         return (header->flags & RECORD_ENDS) && kind == its ? due_time (header->seen_ms)
                                                             : DUE_NEVER;
     }
-    if (kind == DUE_MARKS)
-        return header->flags & RECORD_STABLE ? DUE_AT_ONCE : DUE_NEVER;
     /* If a WIDE record keeps changing, its grace begins when a search sees it (pruning.h). */
     if (header->flags & RECORD_WIDE)
         return DUE_AT_ONCE;
@@ -73,6 +81,7 @@ void due_lower (due_t *self, due_kind_t kind, uint32_t partition, uint32_t leaf,
     if (row->times == NULL)
         row->times = memory_new (self->leaves, sizeof *row->times);
     s_set (row, leaf, due_earlier (row->times[leaf], time));
+    self->least[kind] = due_earlier (self->least[kind], time);
     due_visit_t *visit = &self->visits[kind];
     if (visit->partition == partition && visit->leaf == leaf)
         visit->time = due_earlier (visit->time, time);
@@ -134,6 +143,13 @@ uint32_t due_find (const due_t *self, due_kind_t kind, uint32_t partition, uint3
     while (leaf < self->leaves && !due_is (times[leaf], span))
         leaf++;
     return leaf;
+}
+
+void due_gather (due_t *self, due_kind_t kind)
+{
+    self->least[kind] = DUE_NEVER;
+    for (uint32_t partition = 0; partition < self->partitions; partition++)
+        self->least[kind] = due_earlier (self->least[kind], due_first (self, kind, partition));
 }
 
 void due_settle (due_t *self, due_kind_t kind, uint32_t partition)

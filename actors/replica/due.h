@@ -15,7 +15,7 @@
 typedef enum {
     DUE_ENDS,  /* the first end of a value */
     DUE_AGED,  /* when a tombstone or a WIDE record was first seen; without the grace period */
-    DUE_MARKS, /* DUE_AT_ONCE if a record is STABLE */
+    DUE_MARKS, /* DUE_AT_ONCE if a record is STABLE; else due_reversed of a brief tombstone */
     DUE_KEYS,  /* since when an expired key or a brief tombstone is dead */
     DUE_KINDS
 } due_kind_t;
@@ -45,6 +45,7 @@ typedef struct {
     uint32_t leaves; /* of a partition */
     due_row_t *rows; /* by partition and kind; owned */
     due_visit_t visits[DUE_KINDS];
+    uint32_t least[DUE_KINDS]; /* no time of any partition is earlier */
 } due_t;
 
 /*  A leaf is due if its time is `until` or earlier, or later than `beyond`. */
@@ -58,6 +59,9 @@ void due_clear (due_t *self);
 
 /*  The time for a moment of the wall clock; never DUE_NEVER. */
 uint32_t due_time (uint64_t wall_ms);
+/*  A time that is lower for a later moment. With it, a leaf keeps the latest date of its brief
+ *  tombstones, so those that a wrong clock has dated are found without a scan. */
+uint32_t due_reversed (uint64_t wall_ms);
 /*  The time to which a write of this record lowers its leaf; DUE_NEVER: it is of another kind. */
 uint32_t due_time_of (due_kind_t kind, const stored_t *header);
 /*  The earlier of two times; DUE_NEVER is the latest. */
@@ -85,6 +89,8 @@ bool due_any (const due_t *self, due_kind_t kind, uint32_t partition, due_span_t
 /*  The first due leaf from `leaf` on; `leaves` if there is none. */
 uint32_t due_find (const due_t *self, due_kind_t kind, uint32_t partition, uint32_t leaf,
                    due_span_t span);
+/*  Makes `least` that of the partitions again. */
+void due_gather (due_t *self, due_kind_t kind);
 /*  Makes due_any exact again after visits, and frees the times if all are DUE_NEVER. */
 void due_settle (due_t *self, due_kind_t kind, uint32_t partition);
 

@@ -57,6 +57,7 @@ typedef struct {
 typedef struct {
     bool by_age;                 /* All members can purge by age. */
     uint64_t peers_ms, peers_us; /* the slowest clock of the others, and when; 0: one is unknown */
+    uint64_t wall_ms;            /* of the present event */
     uint64_t wall_offset_ms, slowest_offset_ms;
     uint64_t jumped_us;    /* the last jump of this node's clock, or of the slowest one */
     uint64_t marked_us;    /* the last time that aging_save_marks has stored them; 0: never */

@@ -199,21 +199,35 @@ int tombstones_purge (replica_t *self, const event_t *event, effects_t *effects)
     return STORE_OK;
 }
 
-/* ---- marks of older releases ---- */
+/* ---- marks of older releases, and dates of wrong clocks ---- */
 
 bool tombstones_hidden (const replica_t *self, uint32_t partition)
 {
     return self->records.census[partition].stable > 0 && !ring_calm (self->ring, partition);
 }
 
+/*  Selects marks, and brief tombstones whose date is more than the grace ahead. This node's clock
+ *  may be the wrong one, so the cluster's time must be known, and agree. */
+static due_span_t s_span (const replica_t *self)
+{
+    uint64_t wall_ms = self->aging.wall_ms;
+    uint64_t time_ms = wall_clocks_time_ms (&self->clocks, wall_ms, self->now_us);
+    uint64_t ahead_ms = self->settings.grace_s * 1000 + LIMIT_PURGE_AGE_MS;
+    uint32_t until = due_reversed ((time_ms > wall_ms ? time_ms : wall_ms) + ahead_ms);
+    return (due_span_t){.until = self->records.slowest_ms > 0 ? until : DUE_AT_ONCE,
+                        .beyond = UINT32_MAX};
+}
+
 static int s_unmark (void *argument, place_t place, const stored_t *header)
 {
-    (void) header;
-    records_t *records = &((replica_t *) argument)->records;
+    replica_t *self = argument;
+    records_t *records = &self->records;
     stored_t record;
     int rc = records_load (records, place, &record);
     if (rc == STORE_OK) /* the next purge reports a damaged record */
-        rc = records_mark (records, place, &record, false);
+        rc = header->flags & RECORD_STABLE
+                 ? records_mark (records, place, &record, false)
+                 : records_date (records, place, &record, self->aging.wall_ms);
     return rc == STORE_FAILED ? STORE_FAILED : STORE_OK;
 }
 
@@ -222,7 +236,7 @@ static int s_unmark_some (replica_t *self)
 {
     sweep_t *sweep = &self->tombstones.marks;
     sweep_task_t task = {.kind = DUE_MARKS,
-                         .span = {.until = DUE_AT_ONCE, .beyond = UINT32_MAX},
+                         .span = s_span (self),
                          .most = UNMARKED_COUNT,
                          .work = s_unmark,
                          .argument = self};
@@ -237,7 +251,10 @@ static int s_unmark_some (replica_t *self)
 
 uint64_t tombstones_due_us (const replica_t *self)
 {
-    bool finds = self->ring != NULL && self->records.counted && self->records.stable > 0;
+    const records_t *records = &self->records;
+    uint32_t least = records->due.least[DUE_MARKS];
+    bool finds = self->ring != NULL && records->counted &&
+                 (records->stable > 0 || (least != DUE_NEVER && due_is (least, s_span (self))));
     return finds || self->tombstones.marks.walking ? 0 : UINT64_MAX;
 }
 
@@ -246,11 +263,15 @@ int tombstones_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
     (void) wall_ms, (void) effects;
     tombstones_t *purges = &self->tombstones;
     uint32_t partitions = self->records.merkle.partitions;
+    due_span_t span = s_span (self);
     for (uint32_t i = 1; i <= partitions && !purges->marks.walking; i++) { /* they take turns */
         uint32_t partition = (purges->marks.partition + i) % partitions;
-        if (self->records.census[partition].stable > 0)
+        if (self->records.census[partition].stable > 0 ||
+            due_any (&self->records.due, DUE_MARKS, partition, span))
             sweep_begin (&purges->marks, partition);
     }
+    if (!purges->marks.walking)
+        due_gather (&self->records.due, DUE_MARKS);
     return purges->marks.walking ? s_unmark_some (self) : STORE_OK;
 }
 

@@ -2,6 +2,7 @@
  */
 #include "purge_rig.h"
 
+#include "actors/replica/tombstones.h"
 #include "core/hash.h"
 #include "core/hlc.h"
 #include "core/key/key_expiry.h"
@@ -194,6 +195,26 @@ Test (aged_purge, a_tombstone_is_not_due_before_its_expiry_time_and_can_be_defer
     rig_purge_step (&rig, PURGE_DEFER, &entry);
     s_expect_due (&rig, AGE_S);
     rig_close (&rig);
+}
+
+Test (aged_purge, a_tombstone_that_fast_clocks_have_dated_gets_the_grace_anew)
+{
+    static const struct {
+        uint64_t back_s, due_s;
+    } rows[] = {{DAY_S - 600, DAY_S + AGE_S}, {365 * DAY_S, DAY_S}};
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        rig_t rig;
+        s_open (&rig);
+        s_put (&rig, 2, 600);
+        s_delete (&rig, 2);
+        rig.drive.wall_ms -= rows[i].back_s * 1000;
+        s_wait (&rig, 0);
+        for (unsigned slices = 0; slices < 3; slices++)
+            drive_kind (&rig.drive, EVENT_TICK);
+        cr_assert_eq (tombstones_due_us (s_replica (&rig)), NEVER);
+        s_expect_due (&rig, rows[i].due_s);
+        rig_close (&rig);
+    }
 }
 
 Test (aged_purge, the_last_expiry_time_of_several_values_counts)
