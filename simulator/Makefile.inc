@@ -1,11 +1,13 @@
 ##  Makefile.inc - the files of simulator/
 
 libsimulator_a_SOURCES += \
+	%D%/ballot_scenes.c %D%/ballot_scenes.h \
 	%D%/bottleneck.c %D%/bottleneck.h \
 	%D%/burst.c %D%/burst.h \
 	%D%/clocks.c %D%/clocks.h \
 	%D%/cluster_merge.c %D%/cluster_merge.h \
 	%D%/cold_reads.c %D%/cold_reads.h \
+	%D%/count_scenes.c %D%/count_scenes.h \
 	%D%/counter_clients.c %D%/counter_clients.h \
 	%D%/directed_scenarios.c %D%/directed_scenarios.h \
 	%D%/disk_damage.c %D%/disk_damage.h \
@@ -23,6 +25,7 @@ libsimulator_a_SOURCES += \
 	%D%/purge_scenes.c %D%/purge_scenes.h \
 	%D%/queue.c %D%/queue.h \
 	%D%/random_clients.c %D%/random_clients.h \
+	%D%/read_scenes.c %D%/read_scenes.h \
 	%D%/redis_clients.c %D%/redis_clients.h \
 	%D%/region_operator.c %D%/region_operator.h \
 	%D%/resize_scenarios.c %D%/resize_scenarios.h \
@@ -41,11 +44,13 @@ libsimulator_a_SOURCES += \
 	%D%/split_brain.c %D%/split_brain.h \
 	%D%/stories.c %D%/stories.h \
 	%D%/stub_roles.c %D%/stub_roles.h \
+	%D%/tidy_scenes.c %D%/tidy_scenes.h \
 	%D%/trace.c %D%/trace.h \
 	%D%/transfer_faults.c %D%/transfer_faults.h \
 	%D%/trial.c %D%/trial.h \
 	%D%/trial_clients.c %D%/trial_clients.h \
 	%D%/turn_clients.c %D%/turn_clients.h \
+	%D%/twin_scenes.c %D%/twin_scenes.h \
 	%D%/user_operator.c %D%/user_operator.h \
 	%D%/vote_scenes.c %D%/vote_scenes.h \
 	%D%/wrong_folders.c %D%/wrong_folders.h

@@ -219,6 +219,15 @@ void network_release (sim_t *sim)
         sim_after (sim, 1, action);
 }
 
+void network_release_to (sim_t *sim, const node_t *node)
+{
+    for (action_t action; queue_pop (&sim->held, &action);)
+        if (action.who == node->index)
+            sim_after (sim, 1, action);
+        else
+            letter_destroy (&action.letter);
+}
+
 void network_send (sim_t *sim, node_t *from, node_t *to, role_id_t role, const message_t *message)
 {
     buffer_t buffer;

@@ -39,6 +39,8 @@ void network_segment_sent (sim_t *sim, uint32_t wire);
 
 /*  Lets the held frames arrive now, in their order. */
 void network_release (sim_t *sim);
+/*  Likewise, but the frames for other nodes are lost. */
+void network_release_to (sim_t *sim, const node_t *node);
 
 /*  Sends a copy of the message. */
 void network_send (sim_t *sim, node_t *from, node_t *to, role_id_t role, const message_t *message);

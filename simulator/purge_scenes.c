@@ -40,18 +40,6 @@ static bool s_plan_brief (scenario_t *plan, void (*play) (sim_t *sim))
     return true;
 }
 
-static request_t s_expiring (request_t request, uint32_t ttl_s)
-{
-    GIVE (request, &request, ttl, ttl_s);
-    return request;
-}
-
-static request_t s_named (request_t request)
-{
-    GIVE (request, &request, put_id, bytes_text ("0123456789abcdef"));
-    return request;
-}
-
 static void s_set_clocks (sim_t *sim, int64_t off_ms)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
@@ -128,11 +116,6 @@ bool purge_scenes_absent (scenario_t *plan)
 
 /* ---- late frames ---- */
 
-static bool s_is_state (const message_t *message)
-{
-    return message->type == MESSAGE_replicate;
-}
-
 /*  Lets the frames arrive that were held at that time. */
 static void s_arrive_late (sim_t *sim, uint64_t held_us)
 {
@@ -148,7 +131,7 @@ static void s_play_late_hint (sim_t *sim)
 {
     node_t *fallback = s_leave_hint (sim);
     s_outlast_grace (sim, fallback);
-    fallback->holds = s_is_state;
+    fallback->holds = scene_is_state;
     scene_work (sim, fallback, "hints", true);
     SCENE_AWAIT (sim, 60, sim->held.count > 0, "the hint is sent");
     uint64_t held_us = sim->now_us;
@@ -167,7 +150,7 @@ bool purge_scenes_late_hint (scenario_t *plan)
 static const get_reply_t *s_put_alone (sim_t *sim, node_t *owner, request_t request)
 {
     GIVE (request, &request, w, 1);
-    owner->holds = s_is_state;
+    owner->holds = scene_is_state;
     const get_reply_t *put = scene_ask (sim, owner, OP_PUT, request);
     scene_pass (sim, sim->plan.settings.timeout_ms / 1000 + 1);
     owner->holds = NULL;
@@ -177,7 +160,7 @@ static const get_reply_t *s_put_alone (sim_t *sim, node_t *owner, request_t requ
 static void s_play_late_owner (sim_t *sim)
 {
     node_t *first = scene_owner (sim, 0), *late = scene_owner (sim, 2);
-    request_t request = s_named (scene_value ("old"));
+    request_t request = scene_named (scene_value ("old"));
     scene_all_work (sim, "anti_entropy", false);
     const get_reply_t *put = scene_ask (sim, first, OP_PUT, request);
     scene_pass (sim, 1);
@@ -248,13 +231,14 @@ static void s_play_import (sim_t *sim)
     const node_t *node = scene_owner (sim, 0);
     request_t export = {0}, import = {0};
     GIVE (request, &export, whole, true);
-    const get_reply_t *put = scene_ask (sim, node, OP_PUT, s_expiring (scene_value ("old"), 3600));
+    const get_reply_t *put =
+        scene_ask (sim, node, OP_PUT, scene_expiring (scene_value ("old"), 3600));
     GIVE (request, &import, object, bytes_lend (scene_ask (sim, node, OP_GET, export)->object));
     s_delete (sim, put);
     scene_pass (sim, PURGE_S);
     scene_ask (sim, node, OP_RESTORE, import);
     s_check_deleted (sim);
-    s_delete (sim, scene_ask (sim, node, OP_PUT, s_expiring (scene_value ("brief"), 2)));
+    s_delete (sim, scene_ask (sim, node, OP_PUT, scene_expiring (scene_value ("brief"), 2)));
     scene_pass (sim, PURGE_S);
     scene_ask (sim, node, OP_RESTORE, import);
     s_check_deleted (sim);
@@ -263,12 +247,6 @@ static void s_play_import (sim_t *sim)
 bool purge_scenes_import (scenario_t *plan)
 {
     return s_plan_brief (plan, s_play_import);
-}
-
-static void s_restart (sim_t *sim, node_t *node)
-{
-    sim_node_fall (sim, node, FAULT_KILL);
-    scene_start (sim, node);
 }
 
 static void s_play_older_copy (sim_t *sim)
@@ -280,7 +258,7 @@ static void s_play_older_copy (sim_t *sim)
     s_set_clocks (sim, 0);
     scene_pass (sim, 1);
     node->copy = memory_store_backup (node->store);
-    s_restart (sim, node);
+    scene_restart (sim, node);
     s_delete (sim, put);
     SCENE_AWAIT (sim, 2 * PURGE_S, scene_owners_have (sim, SCENE_NOTHING), "the key is purged");
     sim_node_fall (sim, node, FAULT_RESTORE);
@@ -292,7 +270,7 @@ static void s_play_older_copy (sim_t *sim)
     GIVE (request, &alone, w, 1);
     scene_ask (sim, node, OP_PUT, alone);
     s_set_clocks (sim, 2 * HOUR_MS); /* Its next start is later than any version. */
-    s_restart (sim, node);
+    scene_restart (sim, node);
     scene_cut (sim, node, false);
     SCENE_AWAIT (sim, 30, sim->score.asides == 1, "the copy is put aside");
     scene_pass (sim, PASS_S);
@@ -360,13 +338,6 @@ bool purge_scenes_old_mark (scenario_t *plan)
 
 /* ---- what must stay ---- */
 
-static request_t s_field (const char *name)
-{
-    request_t request = scene_value (name);
-    GIVE (request, &request, field, bytes_text (name));
-    return request;
-}
-
 static void s_play_renewal (sim_t *sim)
 {
     node_t *first = scene_owner (sim, 0), *late = scene_owner (sim, 2);
@@ -374,11 +345,11 @@ static void s_play_renewal (sim_t *sim)
     GIVE (request, &get, field, bytes_text ("old"));
     GIVE (request, &get, r, 3);
     scene_all_work (sim, "anti_entropy", false);
-    scene_ask (sim, first, OP_PUT, s_field ("old"));
-    scene_ask (sim, first, OP_EXPIRE, s_expiring ((request_t){0}, DOWN_S));
+    scene_ask (sim, first, OP_PUT, scene_field ("old"));
+    scene_ask (sim, first, OP_EXPIRE, scene_expiring ((request_t){0}, DOWN_S));
     scene_pass (sim, 1);
     late->port_closed = true;
-    scene_ask (sim, first, OP_EXPIRE, s_expiring ((request_t){0}, 3600));
+    scene_ask (sim, first, OP_EXPIRE, scene_expiring ((request_t){0}, 3600));
     scene_pass (sim, DOWN_S);
     late->port_closed = false;
     scene_pass (sim, DOWN_S);
@@ -387,7 +358,7 @@ static void s_play_renewal (sim_t *sim)
     scene_reach (sim, key_expiry_is_over (&state, clocks_now_ms (sim, late)),
                  "an owner takes the renewed key for expired");
     object_clear (&state);
-    scene_ask (sim, late, OP_PUT, s_field ("new"));
+    scene_ask (sim, late, OP_PUT, scene_field ("new"));
     scene_all_work (sim, "anti_entropy", true);
     if (!scene_shows (scene_ask (sim, first, OP_GET, get), "old"))
         sim_fail (sim, "lost-after-renewal", "a write has destroyed a field that was renewed");
@@ -400,7 +371,7 @@ bool purge_scenes_renewal (scenario_t *plan)
 
 static void s_play_fast_clock (sim_t *sim)
 {
-    scene_ask (sim, scene_owner (sim, 0), OP_PUT, s_expiring (scene_value ("old"), 1800));
+    scene_ask (sim, scene_owner (sim, 0), OP_PUT, scene_expiring (scene_value ("old"), 1800));
     SCENE_AWAIT (sim, 1, scene_owners_have (sim, SCENE_VALUE), "each owner has the value");
     clocks_set (scene_owner (sim, 2), HOUR_MS);
     scene_pass (sim, PURGE_S);
@@ -413,17 +384,12 @@ bool purge_scenes_fast_clock (scenario_t *plan)
     return s_plan (plan, 3, s_play_fast_clock);
 }
 
-static bool s_is_commit (const message_t *message)
-{
-    return s_is_state (message) && !message->replicate.vote;
-}
-
 static void s_play_proposal (sim_t *sim)
 {
     node_t *node = scene_fallback (sim, 0);
     s_delete (sim, scene_ask (sim, node, OP_PUT, scene_value ("old")));
     request_t put = scene_value_if ("chosen", scene_decide (sim, node));
-    node->holds = s_is_commit;
+    node->holds = scene_is_commit;
     scene_wait (sim, scene_send (sim, node, OP_PUT, put));
     bool shown = scene_shows (scene_decide (sim, node), "chosen");
     scene_pass (sim, 1);
@@ -445,8 +411,8 @@ bool purge_scenes_proposal (scenario_t *plan)
 static void s_play_reused_id (sim_t *sim)
 {
     const node_t *node = scene_owner (sim, 0);
-    s_delete (sim, scene_ask (sim, node, OP_PUT, s_named (scene_value ("old"))));
-    const scene_call_t *put = scene_send (sim, node, OP_PUT, s_named (scene_value ("new")));
+    s_delete (sim, scene_ask (sim, node, OP_PUT, scene_named (scene_value ("old"))));
+    const scene_call_t *put = scene_send (sim, node, OP_PUT, scene_named (scene_value ("new")));
     if (scene_wait (sim, put)->status == STATUS_OK && !scene_shows (scene_get (sim, node), "new"))
         sim_fail (sim, "lost-write", "a put was acknowledged, and is not stored");
 }
@@ -459,14 +425,14 @@ bool purge_scenes_reused_id (scenario_t *plan)
 static void s_play_revision (sim_t *sim)
 {
     node_t *node = scene_owner (sim, 0);
-    request_t lock = s_expiring (scene_value_if ("old", scene_decide (sim, node)), 1);
+    request_t lock = scene_expiring (scene_value_if ("old", scene_decide (sim, node)), 1);
     uint64_t revision = scene_ask (sim, node, OP_PUT, lock)->revision;
     SCENE_AWAIT (sim, 4 * PURGE_S, scene_owners_have (sim, SCENE_NOTHING), "the lock is purged");
     s_set_clocks (sim, -HOUR_MS);
     disk_faults_lose_node (sim, node); /* It must learn the purged promise from the others. */
     scene_start (sim, node);
     for (size_t i = 0; i < sim->plan.nodes_count; i++) /* They forget their last ballots. */
-        s_restart (sim, &sim->nodes[i]);
+        scene_restart (sim, &sim->nodes[i]);
     lock = scene_value_if ("new", scene_decide (sim, node));
     if (scene_ask (sim, node, OP_PUT, lock)->revision <= revision)
         sim_fail (sim, "linearizable", "the revision of a lock falls after its purge");

@@ -3,10 +3,12 @@
 
 #include <assert.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "messages/memory.h"
 #include "names.h"
 #include "side_requests.h"
+#include "sim_node.h"
 #include "simulator/checkers/inventory.h"
 #include "simulator/checkers/replies.h"
 #include "simulator/checkers/slot_table.h"
@@ -150,12 +152,71 @@ request_t scene_value_if (const char *value, const get_reply_t *reply)
     return request;
 }
 
-const get_reply_t *scene_get (sim_t *sim, const node_t *node)
+request_t scene_field (const char *name)
+{
+    request_t request = scene_value (name);
+    GIVE (request, &request, field, bytes_text (name));
+    return request;
+}
+
+request_t scene_changes (change_t *changes, size_t count)
 {
     request_t request = {0};
+    GIVE (request, &request, changes, ((change_list_t){changes, count}));
+    return request;
+}
+
+change_t scene_change (const char *op, const char *field)
+{
+    change_t change = {0};
+    GIVE (change, &change, op, bytes_text (op));
+    if (field != NULL)
+        GIVE (change, &change, field, bytes_text (field));
+    if (field != NULL && strcmp (op, "put") == 0)
+        GIVE (change, &change, value, bytes_text (field));
+    return change;
+}
+
+request_t scene_expiring (request_t request, uint32_t ttl_s)
+{
+    GIVE (request, &request, ttl, ttl_s);
+    return request;
+}
+
+request_t scene_named (request_t request)
+{
+    GIVE (request, &request, put_id, bytes_text ("0123456789abcdef"));
+    return request;
+}
+
+request_t scene_again (request_t request)
+{
+    GIVE (request, &request, again, true);
+    return scene_named (request);
+}
+
+request_t scene_alone (request_t request)
+{
+    GIVE (request, &request, w, 1);
+    return request;
+}
+
+request_t scene_patient (request_t request)
+{
+    GIVE (request, &request, timeout, LIMIT_TIMEOUT_MS);
+    return request;
+}
+
+static const get_reply_t *s_get_all (sim_t *sim, const node_t *node, request_t request)
+{
     GIVE (request, &request, strict, true);
     GIVE (request, &request, r, node->settings.n);
     return scene_ask (sim, node, OP_GET, request);
+}
+
+const get_reply_t *scene_get (sim_t *sim, const node_t *node)
+{
+    return s_get_all (sim, node, (request_t){0});
 }
 
 const get_reply_t *scene_decide (sim_t *sim, const node_t *node)
@@ -171,6 +232,13 @@ bool scene_shows (const get_reply_t *reply, const char *value)
         if (bytes_equal (reply->values.items[i].bytes, bytes_text (value)))
             return true;
     return false;
+}
+
+bool scene_has_field (sim_t *sim, const node_t *node, const char *name)
+{
+    request_t request = {0};
+    GIVE (request, &request, field, bytes_text (name));
+    return scene_shows (s_get_all (sim, node, request), name);
 }
 
 void scene_work (sim_t *sim, const node_t *node, const char *work, bool runs)
@@ -223,6 +291,33 @@ void scene_start (sim_t *sim, node_t *node)
 {
     sim_after (sim, 1, (action_t){.kind = ACTION_RESTART, .who = (uint32_t) node->index});
     scene_pass (sim, NOTICED_S);
+}
+
+void scene_restart (sim_t *sim, node_t *node)
+{
+    sim_node_fall (sim, node, FAULT_KILL);
+    scene_start (sim, node);
+}
+
+bool scene_is_state (const message_t *message)
+{
+    return message->type == MESSAGE_replicate;
+}
+
+bool scene_is_proposal (const message_t *message)
+{
+    object_t object;
+    if (message->type != MESSAGE_replicate || !message->replicate.vote)
+        return false;
+    object_decode (message->replicate.state, &object);
+    bool is = object.proposal.size > 0;
+    object_clear (&object);
+    return is;
+}
+
+bool scene_is_commit (const message_t *message)
+{
+    return scene_is_state (message) && !message->replicate.vote;
 }
 
 scene_record_t scene_record (sim_t *sim, const node_t *node)

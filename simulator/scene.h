@@ -56,10 +56,27 @@ request_t scene_value (const char *value);
 request_t scene_after (const get_reply_t *reply);
 request_t scene_value_if (const char *value, const get_reply_t *reply);
 
+/*  Returns a put of a field whose value is its name. */
+request_t scene_field (const char *name);
+/*  Returns a `write` with these changes, which it borrows. */
+request_t scene_changes (change_t *changes, size_t count);
+/*  Returns a change of that op. A put has the field's name as its value. */
+change_t scene_change (const char *op, const char *field);
+
+/*  These return the request with a ttl, with the scene's put_id, as a resend, with w = 1, and with
+ *  the longest time-out. */
+request_t scene_expiring (request_t request, uint32_t ttl_s);
+request_t scene_named (request_t request);
+request_t scene_again (request_t request);
+request_t scene_alone (request_t request);
+request_t scene_patient (request_t request);
+
 /*  These return the reply to a get of all owners in the node's region, and to a decided get. */
 const get_reply_t *scene_get (sim_t *sim, const node_t *node);
 const get_reply_t *scene_decide (sim_t *sim, const node_t *node);
 bool scene_shows (const get_reply_t *reply, const char *value);
+/*  Returns true if a get of all owners shows the field of scene_field. */
+bool scene_has_field (sim_t *sim, const node_t *node, const char *name);
 
 /*  Pauses or resumes a kind of background work, as the op `background` names it. */
 void scene_work (sim_t *sim, const node_t *node, const char *work, bool runs);
@@ -74,6 +91,13 @@ node_t *scene_fallback (sim_t *sim, unsigned skipped);
 void scene_cut (sim_t *sim, const node_t *node, bool cut);
 /*  Starts a node that is down, and gives the others time to notice. */
 void scene_start (sim_t *sim, node_t *node);
+/*  Kills the node first. */
+void scene_restart (sim_t *sim, node_t *node);
+
+/*  For `holds` of a node, these select any state, a proposal, and a state that is no vote. */
+bool scene_is_state (const message_t *message);
+bool scene_is_proposal (const message_t *message);
+bool scene_is_commit (const message_t *message);
 
 /*  What a node's store has of the key. */
 typedef enum { SCENE_NOTHING, SCENE_TOMBSTONE, SCENE_VALUE } scene_record_t;

@@ -5,8 +5,11 @@
 
 #include "simulator/checkers/backlogs.h"
 #include "simulator/checkers/old_peers.h"
+#include "ballot_scenes.h"
 #include "burst.h"
+#include "count_scenes.h"
 #include "faults.h"
+#include "read_scenes.h"
 #include "redis_clients.h"
 #include "directed_scenarios.h"
 #include "purge_scenes.h"
@@ -14,7 +17,9 @@
 #include "scene.h"
 #include "secret_operator.h"
 #include "sim_node.h"
+#include "tidy_scenes.h"
 #include "turn_clients.h"
+#include "twin_scenes.h"
 #include "user_operator.h"
 #include "vote_scenes.h"
 
@@ -469,7 +474,33 @@ static const story_t s_stories[] = {
     {"vote-power", 0, vote_scenes_power},
     {"vote-hand-over", 0, vote_scenes_hand_over},
     {"vote-lost-voter", 0, vote_scenes_lost_voter},
+    {"vote-lost-hand-over", 0, vote_scenes_lost_hand_over},
     {"vote-first-slot", 0, vote_scenes_first_slot},
+    {"ballot-lost-promise", 0, ballot_scenes_lost_promise},
+    {"ballot-late-promise", 0, ballot_scenes_late_promise},
+    {"ballot-digest", 0, ballot_scenes_digest},
+    {"ballot-patch", 0, ballot_scenes_patch},
+    {"ballot-saved", 0, ballot_scenes_saved},
+    {"ballot-same-context", 0, ballot_scenes_same_context},
+    {"ballot-renewal", 0, ballot_scenes_renewal},
+    {"ballot-unread", 0, ballot_scenes_unread},
+    {"tidy-late-frame", 0, tidy_scenes_late_frame},
+    {"tidy-proposal", 0, tidy_scenes_proposal},
+    {"tidy-expired", 0, tidy_scenes_expired},
+    {"tidy-missed-delete", 0, tidy_scenes_missed_delete},
+    {"tidy-fast-clocks", 0, tidy_scenes_fast_clocks},
+    {"tidy-since", 0, tidy_scenes_since},
+    {"twin-hint", 0, twin_scenes_hint},
+    {"twin-fields", 0, twin_scenes_fields},
+    {"twin-late-try", 0, twin_scenes_late_try},
+    {"count-purged", 0, count_scenes_purged},
+    {"count-narrow", 0, count_scenes_narrow},
+    {"count-import", 0, count_scenes_import},
+    {"count-overruled", 0, count_scenes_overruled},
+    {"count-outlived", 0, count_scenes_outlived},
+    {"count-folded", 0, count_scenes_folded},
+    {"read-kept", 0, read_scenes_kept},
+    {"read-floor", 0, read_scenes_floor},
 };
 
 const story_t *stories_at (size_t index)

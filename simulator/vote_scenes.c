@@ -1,7 +1,6 @@
 /*  vote_scenes.c - see vote_scenes.h. */
 #include "vote_scenes.h"
 
-#include "core/key/object.h"
 #include "disk_faults.h"
 #include "network.h"
 #include "scene.h"
@@ -14,17 +13,6 @@
 
 /* ---- promises ---- */
 
-static bool s_is_proposal (const message_t *message)
-{
-    object_t object;
-    if (message->type != MESSAGE_replicate || !message->replicate.vote)
-        return false;
-    object_decode (message->replicate.state, &object);
-    bool is = object.proposal.size > 0;
-    object_clear (&object);
-    return is;
-}
-
 static void s_play_put (sim_t *sim)
 {
     node_t *nodes[] = {scene_fallback (sim, 0), scene_fallback (sim, 1)};
@@ -33,7 +21,7 @@ static void s_play_put (sim_t *sim)
     const get_reply_t *seen = scene_decide (sim, nodes[0]);
     for (size_t i = 0; i < 2; i++) {
         size_t held = sim->held.count;
-        nodes[i]->holds = s_is_proposal;
+        nodes[i]->holds = scene_is_proposal;
         calls[i] =
             scene_send (sim, nodes[i], OP_PUT, scene_value_if (i ? "second" : "first", seen));
         SCENE_AWAIT (sim, 1, sim->held.count > held, "a write has its promises");
@@ -122,14 +110,14 @@ static bool s_plan_regions (scenario_t *plan, uint8_t regions, uint32_t nodes, u
     return true;
 }
 
-/*  Asks for one replica in each region but the first. */
-static void s_ask_replicas (sim_t *sim)
+/*  Asks for `n` replicas in each region but the first. */
+static void s_ask_replicas (sim_t *sim, uint8_t n)
 {
     region_replicas_t items[LIMIT_REGIONS] = {{0}};
     request_t request = {0};
     for (uint8_t i = 1; i < sim->plan.regions_count; i++) {
         GIVE (region_replicas, &items[i], name, bytes_text (sim->nodes[i].settings.region));
-        GIVE (region_replicas, &items[i], n, 1);
+        GIVE (region_replicas, &items[i], n, n);
     }
     GIVE_ADMIN (&request, regions,
                 ((region_replicas_list_t){items + 1, sim->plan.regions_count - 1u}));
@@ -147,7 +135,7 @@ static void s_await_voters (sim_t *sim)
 /*  Lets the first node choose a write without that one. Nothing repairs it afterwards. */
 static void s_choose_without (sim_t *sim, const node_t *absent)
 {
-    s_ask_replicas (sim);
+    s_ask_replicas (sim, 1);
     s_await_voters (sim);
     scene_all_work (sim, "anti_entropy", false);
     scene_all_work (sim, "hints", false);
@@ -210,6 +198,82 @@ bool vote_scenes_lost_voter (scenario_t *plan)
     return true;
 }
 
+/*  Returns a node of the second region that has the value, or NULL. */
+static node_t *s_receiver (sim_t *sim)
+{
+    for (size_t i = 1; i < sim->plan.nodes_count; i += 2)
+        if (scene_record (sim, &sim->nodes[i]) == SCENE_VALUE)
+            return &sim->nodes[i];
+    return NULL;
+}
+
+static void s_cut_first_region (sim_t *sim, bool cut)
+{
+    for (size_t i = 0; i < sim->plan.nodes_count; i += 2)
+        scene_cut (sim, &sim->nodes[i], cut);
+}
+
+/*  Lets the author hand the value to one owner, which loses it again. Returns that owner. */
+static const node_t *s_lose_receiver (sim_t *sim, node_t *author)
+{
+    author->holds = NULL;
+    SCENE_AWAIT (sim, 120, s_receiver (sim) != NULL, "a new voter has the write");
+    node_t *lost = s_receiver (sim);
+    author->holds = scene_is_state;
+    scene_pass (sim, 1);
+    s_cut_first_region (sim, true);
+    if (lost != NULL) {
+        disk_faults_lose_node (sim, lost);
+        scene_start (sim, lost);
+    }
+    scene_pass (sim, 2 * DOWN_S);
+    scene_reach (sim, s_receiver (sim) == NULL, "the new voters have lost the write");
+    s_cut_first_region (sim, false);
+    return lost;
+}
+
+static void s_play_lost_hand_over (sim_t *sim)
+{
+    node_t *author = scene_owner (sim, 0), *away = &sim->nodes[1];
+    request_t stay = {0}, move = {0};
+    GIVE_ADMIN (&stay, deciding, bytes_text (author->settings.region));
+    GIVE_ADMIN (&move, deciding, bytes_text (away->settings.region));
+    s_ask_replicas (sim, 3);
+    s_await_voters (sim);
+    scene_ask (sim, author, OP_REPLICAS, stay);
+    s_await_voters (sim);
+    scene_all_work (sim, "anti_entropy", false);
+    s_cut_first_region (sim, true);
+    scene_pass (sim, DOWN_S);
+    scene_ask (sim, author, OP_PUT, scene_value_if ("chosen", scene_decide (sim, author)));
+    scene_pass (sim, 3);
+    s_cut_first_region (sim, false);
+    scene_pass (sim, DOWN_S);
+    scene_reach (sim, s_receiver (sim) == NULL, "a region lacks a chosen write");
+    scene_ask (sim, author, OP_REPLICAS, move);
+    const node_t *first = s_lose_receiver (sim, author), *second = s_lose_receiver (sim, author);
+    author->holds = NULL;
+    s_await_voters (sim);
+    while (away == first || away == second)
+        away += 2;
+    s_cut_first_region (sim, true);
+    scene_cut (sim, away, true);
+    scene_pass (sim, DOWN_S);
+    if (first != NULL)
+        s_check_chosen (sim, scene_decide (sim, first));
+    s_cut_first_region (sim, false);
+    scene_cut (sim, away, false);
+    scene_all_work (sim, "all", true);
+}
+
+bool vote_scenes_lost_hand_over (scenario_t *plan)
+{
+    s_plan_regions (plan, 2, 6, 1, s_play_lost_hand_over);
+    scenario_set_fault (plan, FAULT_WIPE, 0, 0);
+    plan->settings.hints_bytes = 1;
+    return true;
+}
+
 static bool s_is_opening (const sim_t *sim, const node_t *node)
 {
     for (uint8_t slot = 0; slot < sim->plan.settings.n; slot++)
@@ -225,7 +289,7 @@ static void s_play_first_slot (sim_t *sim)
     request_t request = scene_value ("new");
     GIVE (request, &request, quorum, bytes_text ("each"));
     opener->actors[ROLE_ANTIENTROPY].stalled_until_us = sim->now_us + 6 * DOWN_S * 1000000ull;
-    s_ask_replicas (sim);
+    s_ask_replicas (sim, 1);
     SCENE_AWAIT (sim, 3 * DOWN_S, s_is_opening (sim, opener), "the first slot opens");
     scene_pass (sim, 2);
     scene_cut (sim, down, true);

@@ -28,6 +28,11 @@ bool vote_scenes_hand_over (scenario_t *plan);
  *  No decided get may miss the write (`decided-value`). */
 bool vote_scenes_lost_voter (scenario_t *plan);
 
+/*  The decision moves to a region that has missed a write. Twice, an owner there gets the write,
+ *  loses its disk, and is rebuilt while the former voter is cut off. Each majority of that region
+ *  must show the write in the end (`decided-value`). */
+bool vote_scenes_lost_hand_over (scenario_t *plan);
+
 /*  A node opens the first slot of its region, and keeps a hint for another region's owner. A put
  *  with `each` must not count it for both (`no-double-count`). */
 bool vote_scenes_first_slot (scenario_t *plan);

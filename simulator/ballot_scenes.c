@@ -1,0 +1,300 @@
+/*  ballot_scenes.c - see ballot_scenes.h. */
+#include "ballot_scenes.h"
+
+#include "core/key/yielding.h"
+#include "disk_faults.h"
+#include "scene.h"
+#include "simulator/checkers/membership.h"
+
+#define DOWN_S 10u      /* Gossip has found a node down, or up again, after this time. */
+#define LARGE_BYTES 24u /* Each state with a value is large then. */
+#define LONG_VALUE                                                                           \
+    "a value that is longer than the ballots and the revisions of its key, so that a patch " \
+    "of a state with this value is less than half as long as the state, even if it has the " \
+    "next value, the next revision and the next ballot"
+
+/*  Pauses hints and comparisons. The scene resumes them at its end. */
+static void s_stop_repair (sim_t *sim)
+{
+    scene_all_work (sim, "anti_entropy", false);
+    scene_all_work (sim, "hints", false);
+}
+
+static void s_check_one (sim_t *sim, const scene_call_t *one, const scene_call_t *other)
+{
+    if (scene_wait (sim, one)->status == STATUS_OK && scene_wait (sim, other)->status == STATUS_OK)
+        sim_fail (sim, "linearizable", "two writes take effect on the same revision");
+}
+
+/* ---- promises ---- */
+
+static bool s_is_for_slot_0 (const message_t *message)
+{
+    return scene_is_state (message) && message->replicate.slot == 0;
+}
+
+static bool s_is_not_for_slot_1 (const message_t *message)
+{
+    return scene_is_state (message) && message->replicate.slot != 1;
+}
+
+static bool s_is_promise_beyond_slot_0 (const message_t *message)
+{
+    return scene_is_state (message) && message->replicate.slot != 0 && message->replicate.vote &&
+           !scene_is_proposal (message);
+}
+
+static void s_play_lost_promise (sim_t *sim)
+{
+    node_t *low = scene_fallback (sim, 0), *high = scene_fallback (sim, 1);
+    node_t *lost = scene_owner (sim, 1);
+    const get_reply_t *seen = scene_decide (sim, low);
+    low->holds = scene_is_state;
+    high->holds = s_is_not_for_slot_1;
+    const scene_call_t *first =
+        scene_send (sim, low, OP_PUT, scene_patient (scene_value_if ("first", seen)));
+    scene_pass (sim, 1);
+    const scene_call_t *second =
+        scene_send (sim, high, OP_PUT, scene_patient (scene_value_if ("second", seen)));
+    SCENE_AWAIT (sim, 5, scene_record (sim, lost) != SCENE_NOTHING, "one owner has promised");
+    scene_pass (sim, 1);
+    high->holds = scene_is_state;
+    disk_faults_lose_node (sim, lost);
+    scene_start (sim, lost);
+    scene_reach (sim, membership_whole (sim), "the slot is rebuilt");
+    scene_reach (sim,
+                 scene_record (sim, lost) == SCENE_NOTHING && first->status == STATUS_NO_NODE &&
+                     second->status == STATUS_NO_NODE,
+                 "a promise is lost while two writes are under way");
+    low->holds = s_is_for_slot_0;
+    scene_wait (sim, first);
+    high->holds = s_is_promise_beyond_slot_0;
+    scene_pass (sim, 3);
+    low->holds = high->holds = NULL;
+    s_check_one (sim, first, second);
+}
+
+bool ballot_scenes_lost_promise (scenario_t *plan)
+{
+    scene_plan (plan, 5, 3, s_play_lost_promise);
+    scenario_set_fault (plan, FAULT_WIPE, 0, 0);
+    plan->settings.hints_bytes = 1;
+    return true;
+}
+
+static void s_play_late_promise (sim_t *sim)
+{
+    node_t *low = scene_fallback (sim, 0), *high = scene_fallback (sim, 1);
+    const get_reply_t *seen = scene_decide (sim, low);
+    low->holds = high->holds = scene_is_proposal;
+    const scene_call_t *first =
+        scene_send (sim, low, OP_PUT, scene_patient (scene_value_if ("first", seen)));
+    SCENE_AWAIT (sim, 1, sim->held.count > 0, "a write has its promises");
+    const scene_call_t *second =
+        scene_send (sim, high, OP_PUT, scene_patient (scene_value_if ("second", seen)));
+    scene_pass (sim, 1);
+    scene_reach (sim, second->status == STATUS_NO_NODE, "two proposals are under way");
+    low->holds = NULL;
+    scene_pass (sim, DOWN_S);
+    high->holds = NULL;
+    s_check_one (sim, first, second);
+}
+
+bool ballot_scenes_late_promise (scenario_t *plan)
+{
+    scene_plan (plan, 5, 3, s_play_late_promise);
+    return true;
+}
+
+static void s_play_digest (sim_t *sim)
+{
+    node_t *node = scene_owner (sim, 0);
+    scene_ask (sim, node, OP_PUT, scene_value (LONG_VALUE));
+    const get_reply_t *seen = scene_decide (sim, node);
+    scene_pass (sim, 2);
+    scene_owner (sim, 1)->hung_until_us = scene_owner (sim, 2)->hung_until_us = UINT64_MAX / 2;
+    node->holds = scene_is_proposal;
+    const scene_call_t *put =
+        scene_send (sim, node, OP_PUT, scene_patient (scene_value_if ("new", seen)));
+    scene_pass (sim, 1);
+    if (sim->held.count > 0)
+        sim_fail (sim, "durable", "a write is proposed, and only one disk has its promise");
+    scene_reach (sim, put->status == STATUS_NO_NODE, "a write waits for two disks");
+    node->holds = NULL;
+    for (uint8_t slot = 1; slot < sim->plan.settings.n; slot++) {
+        scene_owner (sim, slot)->hung_until_us = 0;
+        scene_restart (sim, scene_owner (sim, slot));
+    }
+    scene_wait (sim, put);
+}
+
+bool ballot_scenes_digest (scenario_t *plan)
+{
+    scene_plan (plan, 3, 3, s_play_digest);
+    plan->settings.durability = DURABILITY_NONE;
+    plan->settings.large_bytes = LARGE_BYTES;
+    return true;
+}
+
+/* ---- proposals ---- */
+
+static void s_play_patch (sim_t *sim)
+{
+    node_t *node = scene_fallback (sim, 0), *ahead = scene_owner (sim, 0);
+    node_t *behind = scene_owner (sim, 1), *away = scene_owner (sim, 2);
+    change_t change = scene_change ("put", "chosen");
+    request_t write = scene_patient (scene_changes (&change, 1));
+    s_stop_repair (sim);
+    scene_ask (sim, node, OP_PUT, scene_field (LONG_VALUE));
+    scene_pass (sim, 1);
+    away->port_closed = true;
+    scene_pass (sim, DOWN_S);
+    const get_reply_t *seen = scene_decide (sim, node);
+    ahead->holds = scene_is_state;
+    scene_ask (sim, ahead, OP_PUT, scene_alone (scene_field ("plain")));
+    size_t held = sim->held.count;
+    GIVE (request, &write, if_unchanged, bytes_lend (seen->tag));
+    GIVE (request, &write, context, bytes_lend (seen->context));
+    GIVE (request, &write, merge, true);
+    node->holds = scene_is_commit;
+    const scene_call_t *first = scene_send (sim, node, OP_WRITE, write);
+    scene_pass (sim, 3);
+    scene_reach (sim, sim->held.count > held && first->status == STATUS_NO_NODE,
+                 "the commit of a write is under way");
+    away->port_closed = false;
+    scene_cut (sim, ahead, true);
+    scene_pass (sim, DOWN_S);
+    const get_reply_t *later = scene_decide (sim, behind);
+    request_t put = scene_value_if ("second", later);
+    GIVE (request, &put, field, bytes_text ("second"));
+    const scene_call_t *second = scene_wait (sim, scene_send (sim, behind, OP_PUT, put));
+    scene_cut (sim, ahead, false);
+    node->holds = ahead->holds = NULL;
+    if (later->revision == seen->revision)
+        s_check_one (sim, first, second);
+    scene_wait (sim, first);
+    scene_all_work (sim, "all", true);
+}
+
+bool ballot_scenes_patch (scenario_t *plan)
+{
+    scene_plan (plan, 4, 3, s_play_patch);
+    plan->settings.large_bytes = LARGE_BYTES;
+    return true;
+}
+
+static bool s_is_proposal_beyond_slot_0 (const message_t *message)
+{
+    return scene_is_proposal (message) && message->replicate.slot != 0;
+}
+
+static void s_play_saved (sim_t *sim)
+{
+    node_t *node = scene_owner (sim, 0), *reader = scene_owner (sim, 1);
+    s_stop_repair (sim);
+    const get_reply_t *put =
+        scene_ask (sim, node, OP_PUT, scene_value_if ("old", scene_decide (sim, node)));
+    node->holds = s_is_proposal_beyond_slot_0;
+    status_t status =
+        scene_wait (sim, scene_send (sim, node, OP_PUT, scene_value_if ("late", put)))->status;
+    scene_reach (sim, status == STATUS_UNKNOWN, "a write has ended with one vote");
+    node->holds = NULL;
+    scene_cut (sim, node, true);
+    scene_pass (sim, DOWN_S);
+    scene_reach (sim, scene_shows (scene_decide (sim, reader), "old"), "a get has missed it");
+    scene_cut (sim, node, false);
+    scene_cut (sim, reader, true);
+    scene_pass (sim, DOWN_S);
+    if (scene_shows (scene_decide (sim, node), "late"))
+        sim_fail (sim, "late-write", "a write takes effect after a decided get has missed it");
+    scene_cut (sim, reader, false);
+    scene_all_work (sim, "all", true);
+}
+
+bool ballot_scenes_saved (scenario_t *plan)
+{
+    scene_plan (plan, 3, 3, s_play_saved);
+    plan->settings.busy_count = 1;
+    return true;
+}
+
+/* ---- conditions ---- */
+
+static void s_play_same_context (sim_t *sim)
+{
+    const node_t *node = scene_owner (sim, 0);
+    scene_ask (sim, node, OP_PUT, scene_again (scene_value ("old")));
+    const get_reply_t *seen = scene_decide (sim, node);
+    scene_ask (sim, node, OP_DELETE, scene_after (seen));
+    const scene_call_t *call = scene_send (sim, node, OP_PUT, scene_value_if ("late", seen));
+    if (scene_wait (sim, call)->status == STATUS_OK)
+        sim_fail (sim, "condition", "a condition holds, although the value was deleted");
+}
+
+bool ballot_scenes_same_context (scenario_t *plan)
+{
+    scene_plan (plan, 3, 3, s_play_same_context);
+    return true;
+}
+
+static void s_play_renewal (sim_t *sim)
+{
+    node_t *slow = scene_owner (sim, 0), *node = scene_owner (sim, 1);
+    request_t get = {0};
+    GIVE (request, &get, newest, true);
+    GIVE (request, &get, r, 3);
+    scene_ask (sim, node, OP_PUT, scene_value ("old"));
+    scene_pass (sim, 1);
+    slow->holds = scene_is_state;
+    slow->port_closed = true;
+    scene_pass (sim, DOWN_S);
+    uint64_t sent_us = sim->now_us;
+    scene_ask (sim, slow, OP_PUT, scene_alone (scene_value ("plain")));
+    scene_ask (sim, node, OP_EXPIRE, scene_expiring ((request_t){0}, 3600));
+    const get_reply_t *seen = scene_decide (sim, node);
+    scene_ask (sim, node, OP_PUT, scene_value_if ("decided", seen));
+    scene_reach (sim, !scene_shows (seen, "plain") && sim->now_us - sent_us < YIELDING_MS * 900ull,
+                 "a write has read a renewal, and not the put just before it");
+    slow->holds = NULL;
+    slow->port_closed = false;
+    scene_pass (sim, DOWN_S);
+    if (!scene_shows (scene_ask (sim, node, OP_GET, get), "plain"))
+        sim_fail (sim, "one-redis", "a conditional write hides a put that it has not read");
+}
+
+bool ballot_scenes_renewal (scenario_t *plan)
+{
+    scene_plan (plan, 3, 3, s_play_renewal);
+    return true;
+}
+
+static void s_play_unread (sim_t *sim)
+{
+    node_t *node = scene_owner (sim, 0), *other = scene_owner (sim, 1);
+    change_t change = scene_change ("add", NULL);
+    request_t write = scene_changes (&change, 1);
+    GIVE (change, &change, amount, 1);
+    s_stop_repair (sim);
+    node->holds = scene_is_commit;
+    scene_ask (sim, node, OP_PUT, scene_alone (scene_value ("100")));
+    const get_reply_t *seen = scene_decide (sim, node);
+    scene_cut (sim, node, true);
+    scene_pass (sim, DOWN_S);
+    node->holds = NULL;
+    scene_reach (sim, scene_shows (seen, "100") && scene_record (sim, other) != SCENE_VALUE,
+                 "a decided get has shown a value that only one owner has");
+    GIVE (request, &write, if_unchanged, bytes_lend (seen->tag));
+    GIVE (request, &write, context, bytes_lend (seen->context));
+    GIVE (request, &write, merge, true);
+    if (scene_wait (sim, scene_send (sim, other, OP_WRITE, write))->status == STATUS_OK &&
+        !scene_shows (scene_decide (sim, other), "100"))
+        sim_fail (sim, "decided-value", "a decided get shows an increment without its value");
+    scene_cut (sim, node, false);
+    scene_all_work (sim, "all", true);
+}
+
+bool ballot_scenes_unread (scenario_t *plan)
+{
+    scene_plan (plan, 3, 3, s_play_unread);
+    return true;
+}

@@ -1,0 +1,42 @@
+/*  ballot_scenes.h - scenes (scene.h) in which the steps of one conditional write are late or lost.
+ *
+ *  Each function directs a story (stories.h).
+ */
+#ifndef CARTWHEEL_SIM_BALLOT_SCENES_H
+#define CARTWHEEL_SIM_BALLOT_SCENES_H
+
+#include "scenario.h"
+
+/*  An owner promises a ballot, and loses its disk. A lower ballot is then chosen. The write with
+ *  the lost promise must fail (`linearizable`). */
+bool ballot_scenes_lost_promise (scenario_t *plan);
+
+/*  A proposal arrives after the promise of a higher ballot. Only one of the two writes may succeed
+ *  (`linearizable`). */
+bool ballot_scenes_late_promise (scenario_t *plan);
+
+/*  Two owners answer a vote with digests, while their flushes hang. The write must wait for their
+ *  disks (`durable`). */
+bool ballot_scenes_digest (scenario_t *plan);
+
+/*  A proposal travels as a patch, whose base one owner of the majority lacks. The other one is then
+ *  cut off. No second write may succeed on that revision (`linearizable`). */
+bool ballot_scenes_patch (scenario_t *plan);
+
+/*  A write under a saved ballot ends with one vote, and a decided get misses it. It must not take
+ *  effect afterwards (`late-write`). */
+bool ballot_scenes_saved (scenario_t *plan);
+
+/*  A delete leaves the context as it is, because the value has a witness. A tag from before it must
+ *  fail (`condition`). */
+bool ballot_scenes_same_context (scenario_t *plan);
+
+/*  A conditional write has read a renewal, but not the plain put just before it. That put must be
+ *  the newest value (`one-redis`). */
+bool ballot_scenes_renewal (scenario_t *plan);
+
+/*  An increment with `merge` has read a value that its majority lacks. It must not be shown without
+ *  that value (`decided-value`). */
+bool ballot_scenes_unread (scenario_t *plan);
+
+#endif
