@@ -1,12 +1,17 @@
 /*  slow.c - an LD_PRELOAD library that adds CARTWHEEL_SLOW microseconds to each read of a node's
- *  store. The node can then be overloaded while the processors have spare time, even on a busy
+ *  data.db. The node can then be overloaded while the processors have spare time, even on a busy
  *  machine. If CARTWHEEL_SLOW_WHILE names a file, reads are slow only while that exists.
+ *
+ *  Reads of hints.db stay fast. A node with any hint makes six of them for each request, which
+ *  would take most of its capacity here, and hardly any in a real store.
  *
  *  It sleeps in whole milliseconds, and subtracts any excess from the next sleep.
  */
 #include <db.h>
 #include <dlfcn.h>
+#include <stdbool.h>
 #include <stdlib.h>
+#include <string.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -23,7 +28,8 @@ static _Thread_local long s_owed_ns;
 static int s_get (DBC *self, DBT *key, DBT *value, u_int32_t flags)
 {
     const char *more = getenv ("CARTWHEEL_SLOW"), *file = getenv ("CARTWHEEL_SLOW_WHILE");
-    if (more && (!file || access (file, F_OK) == 0))
+    bool data = self->dbp->fname && strcmp (self->dbp->fname, "data.db") == 0;
+    if (more && data && (!file || access (file, F_OK) == 0))
         s_owed_ns += strtol (more, NULL, 10) * 1000;
     if (s_owed_ns >= SLEEP_NS) {
         struct timespec from, to, pause = {.tv_nsec = SLEEP_NS};
