@@ -28,6 +28,7 @@
 
 /*  Clients are read for longer than peers, because an unread request is not refused in time. */
 #define CLIENTS_US 2000u
+#define CLIENTS_COUNT (4 * LIMIT_DRAIN_MESSAGES)
 #define FLUSH_US 500u /* between two flushes while clients are read */
 
 /*  In a long turn, as with reads from a slow disk, bundles are sent at this interval. */
@@ -290,8 +291,7 @@ static bool s_drain_transport (shell_t *self, bool has_read)
     return taken;
 }
 
-/*  Reads for CLIENTS_US, or up to LIMIT_DRAIN_MESSAGES if that takes longer. Returns the number of
- *  requests. */
+/*  Reads requests for CLIENTS_US, or CLIENTS_COUNT if they take longer. Returns their number. */
 static size_t s_drain_clients (shell_t *self, client_socket_t *socket, zmq_pollitem_t *item)
 {
     size_t requests = 0;
@@ -300,7 +300,7 @@ static size_t s_drain_clients (shell_t *self, client_socket_t *socket, zmq_polli
     self->replied &= self->spare != NULL;
     uint64_t until_us = self->now_us + CLIENTS_US, flush_us = self->now_us + FLUSH_US;
     for (size_t taken = 0;
-         taken < LIMIT_DRAIN_MESSAGES || self->now_us < until_us || client_socket_has_rest (socket);
+         taken < CLIENTS_COUNT || self->now_us < until_us || client_socket_has_rest (socket);
          taken++) {
         event_t event = {.kind = EVENT_REQUEST};
         client_socket_outcome_t outcome = client_socket_next (socket, &event);
