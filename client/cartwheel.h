@@ -236,7 +236,7 @@ cw_status_t cw_get (cw_client_t *self, const void *key, size_t key_size,
  *  may be NULL.
  *
  *  If no reply arrives, the client resends the put to the same node, then to the next. Each try has
- *  the same put_id and context, so it adds no second version while the first is live. After
+ *  the same put_id and context, so a read returns the value once while it is live. After
  *  CW_UNKNOWN, either read first, or repeat the call with the same options->put_id. */
 cw_status_t cw_put (cw_client_t *self, const void *key, size_t key_size, const void *value,
                     size_t value_size, const cw_options_t *options, cw_result_t *result);
