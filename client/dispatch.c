@@ -28,9 +28,11 @@
 /*  A call tries at most this many nodes beyond those of cw_new. Without the limit, one refusal in a
  *  large overloaded cluster could cause a thousand more requests. */
 #define EXTRA_NODES_COUNT 8u
-/*  After two rounds of `overloaded` within twice this time, one such refusal speaks for all nodes
- *  for this time. */
-#define CROWDED_MS 1000u
+/*  A round of `overloaded` makes a client wary for WARY_MS. After a second round in that time, one
+ *  such refusal speaks for all nodes, until none has come for CROWDED_MS. */
+#define CROWDED_MS 2000u
+#define WARY_MS 4000u
+#define REST_MS 500u            /* the mean of dispatch_rest_ms at most */
 #define UPLOAD_BYTES_A_MS 1000u /* the slowest link that is not taken for a silent node */
 
 bool dispatch_restores (const request_t *request)
@@ -51,12 +53,15 @@ void dispatch_refuse (dispatch_t *job, cw_status_t status, reason_t reason, cons
 static void s_note_served (const dispatch_t *job, cw_client_t *client, bytes_t region)
 {
     size_t current = client->current;
+    uint64_t now_ms = client->links[job->link].answered_us / 1000;
     if (job->turn)
         return;
+    if (job->share_ms > 0 && job->began_ms < client->wary_ms &&
+        2 * (now_ms - job->began_ms) > job->share_ms)
+        client->wary_ms = now_ms + WARY_MS; /* The nodes are still busy. */
     node_order_served (client, job->link, region);
     if (job->owner_ms || (client->silence && job->stays && job->link != current))
         client->current = current;
-    uint64_t now_ms = client->links[job->link].answered_us / 1000;
     if (job->gathers && job->link == client->current && now_ms > job->began_ms + job->try_ms)
         usual_node_leave (client, now_ms);
 }
@@ -229,6 +234,9 @@ void dispatch_route (dispatch_t *job, cw_client_t *client, const call_t *call, u
     /* Later tries get their full share, in case the whole cluster is slow. */
     bool brief = job->tries++ <= SHARES_COUNT && job->nodes > 1;
     job->try_ms = brief ? MIN (job->share_ms, FIRST_TRY_MS) : job->share_ms;
+    /* Busy nodes would begin short tries, and finish none. */
+    if (now_ms < MIN (client->wary_ms, job->deadline_ms))
+        job->try_ms = MAX (job->try_ms, (uint32_t) (job->deadline_ms - now_ms) / 4 * 3);
     job->may_leave = s_may_leave (job, client);
 }
 
@@ -327,13 +335,11 @@ static dispatch_step_t s_plan (dispatch_t *job, cw_client_t *client, bool in_dou
 static dispatch_step_t s_spare_nodes (const dispatch_t *job, cw_client_t *client,
                                       dispatch_step_t step, uint64_t now_ms)
 {
-    if (now_ms >= client->crowded_ms) {
-        if (step == DISPATCH_RETRY)
-            return step;
-        if (now_ms < client->wary_ms)
-            client->crowded_ms = now_ms + CROWDED_MS;
-        client->wary_ms = now_ms + CROWDED_MS + CROWDED_MS;
-    }
+    if (now_ms >= client->crowded_ms && step == DISPATCH_RETRY)
+        return step;
+    if (now_ms < client->wary_ms)
+        client->crowded_ms = now_ms + CROWDED_MS;
+    client->wary_ms = now_ms + WARY_MS;
     if (job->doubtful)
         return step;
     return job->persists && job->pace != PACE_SHEDS ? DISPATCH_PAUSE : DISPATCH_END;
@@ -391,6 +397,15 @@ dispatch_step_t dispatch_after_loss (dispatch_t *job, cw_client_t *client, bool 
 }
 
 /* ---- the end ---- */
+
+uint32_t dispatch_rest_ms (const dispatch_t *job, const cw_client_t *client, uint64_t now_ms)
+{
+    if (job->share_ms == 0 || now_ms >= MIN (client->crowded_ms, job->deadline_ms))
+        return 0;
+    uint32_t mean_ms = (uint32_t) MIN (job->timeout_ms / 4, REST_MS);
+    uint64_t rest_ms = mean_ms / 2 + client->id % (mean_ms + 1); /* Clients differ in their ids. */
+    return (uint32_t) MIN (rest_ms, job->deadline_ms - now_ms);
+}
 
 /*  Returns the link that says most about a job without a reply. One node's refusal is more telling
  *  than another one's absence. */

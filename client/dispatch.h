@@ -135,6 +135,9 @@ dispatch_step_t dispatch_after_refusal (dispatch_t *job, cw_client_t *client, ui
 dispatch_step_t dispatch_after_loss (dispatch_t *job, cw_client_t *client, bool sent, bool silent,
                                      uint64_t now_ms);
 
+/*  Returns how long a blocking call waits before it repeats a round, or reports `overloaded`. Many
+ *  threads that call again at once would leave the nodes no time for anything but refusals. */
+uint32_t dispatch_rest_ms (const dispatch_t *job, const cw_client_t *client, uint64_t now_ms);
 /*  Returns the status of a job that has ended, writes the message of a failure, and frees what the
  *  job owns. */
 cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client,

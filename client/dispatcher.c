@@ -123,7 +123,8 @@ static queue_t *s_queue (dispatcher_t *self, dispatch_t *job, dispatch_step_t st
 {
     if (step != DISPATCH_PAUSE)
         return step == DISPATCH_END ? &self->ended : &self->ready;
-    self->resume_ms = MIN (self->resume_ms, MIN (now_ms + self->pause_ms, s_deadline (self, job)));
+    uint64_t pause_ms = MAX (self->pause_ms, dispatch_rest_ms (job, self->client, now_ms));
+    self->resume_ms = MIN (self->resume_ms, MIN (now_ms + pause_ms, s_deadline (self, job)));
     job->until_ms = 0; /* The job resumes as soon as any paused job does. */
     return &self->paused;
 }
@@ -586,6 +587,8 @@ cw_status_t dispatcher_call (cw_client_t *client, call_t *call)
         zmtp_await (self.links->zmtp, due_ms > now_ms ? due_ms - now_ms : 0);
         dispatcher_wake (&self, self.items);
     }
+    if (outcome.status == CW_OVERLOADED)
+        poll (NULL, 0, (int) dispatch_rest_ms (&job, client, clock_now_ms ()));
     buffer_clear (&self.buffer);
     call->frame = outcome.decoded ? outcome.decoded->call.frame : (bytes_t){0};
     client->reason = outcome.reason;

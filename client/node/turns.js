@@ -20,7 +20,8 @@ const STANDING_MS = 250; // A backlog stands if its oldest call has waited so lo
 const OLDEST_SHARE = 8; // It still gets one of so many turns.
 const QUIET_MS = 1000; // After so long without a reply, no call passes: the old ones are to fail.
 const DOWN_MS = 5000; // After so long without a reply, a time-out is no sign of load.
-const CROWDED_MS = 1000; // After two rounds of `overloaded`, one such refusal speaks for all nodes.
+const WARY_MS = 4000; // A round of `overloaded` is remembered so long.
+const CROWDED_MS = 2000; // After a second round, one such refusal speaks for all nodes so long.
 
 /*  Waiting calls, in their order. One that has left is dropped when it reaches an end. */
 class Queue {
@@ -198,9 +199,8 @@ export class Turns {
 
   /*  Records that most nodes have shed a call. */
   crowd () {
-    if (this.isCrowded) return;
     if (now() < this.#waryUntil) this.#crowdedUntil = now() + CROWDED_MS;
-    this.#waryUntil = now() + 2 * CROWDED_MS;
+    this.#waryUntil = now() + WARY_MS;
   }
 
   get isCrowded () { return now() < this.#crowdedUntil; }

@@ -5,6 +5,8 @@
 #include <string.h>
 
 #include "client/call.h"
+#include "client/client.h"
+#include "client/dispatch.h"
 #include "quiet_clock.h"
 #include "server.h"
 #include "tests/loopback.h"
@@ -231,4 +233,27 @@ Test (failover, refusals_elsewhere_do_not_end_a_doubt)
     server_destroy (&first);
     server_destroy (&second);
     server_destroy (&third);
+}
+
+Test (failover, busy_nodes_get_fewer_and_longer_tries)
+{
+    server_t *busy[2];
+    for (size_t i = 0; i < 2; i++)
+        busy[i] = server_new (STEPS (STEP_OVERLOADED, STEP_OVERLOADED, STEP_OVERLOADED));
+    cw_client_t *client = s_client_of (busy[0]->endpoint, busy[1]->endpoint, "");
+    for (size_t i = 0; i < 3; i++)
+        cr_expect_eq (s_get (client), CW_OVERLOADED);
+    const dispatch_t call = {.timeout_ms = TIMEOUT_MS, .share_ms = 1, .deadline_ms = UINT64_MAX};
+    uint32_t rest_ms = dispatch_rest_ms (&call, client, client->crowded_ms - 1);
+    cr_expect (rest_ms >= 250 && rest_ms <= 750);
+    cr_expect_eq (dispatch_rest_ms (&call, client, client->crowded_ms), 0);
+    cw_destroy (&client);
+    server_stop (busy[0]);
+    server_stop (busy[1]);
+    cr_expect_eq (busy[0]->count + busy[1]->count, 2 + 2 + 1);
+    for (size_t i = 0; i < 2; i++) {
+        cr_expect_leq (busy[i]->requests[0].timeout, PROMPT_MS);
+        cr_expect_gt (busy[i]->requests[1].timeout, TIMEOUT_MS / 2);
+        server_destroy (&busy[i]);
+    }
 }

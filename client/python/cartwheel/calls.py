@@ -35,7 +35,8 @@ LARGE = 900 * 1024   # bytes: for such a value the client first asks for the nod
 ENVELOPE = 256       # bytes: at most what a try and the transport add to a request
 SHED = 0.02          # seconds before retrying nodes that shed load; doubles with each round
 SHED_MOST = 0.5      # the longest such pause
-CROWDED = 1.0        # After two rounds of `overloaded`, one such refusal speaks for all nodes so long.
+WARY = 4.0           # A round of `overloaded` is remembered so long.
+CROWDED = 2.0        # After a second round, one such refusal speaks for all nodes so long.
 ROUNDS = 4           # maximum puts of one update; the next update merges remaining siblings
 
 SETTLED = frozenset(("bad_request", "bad_context", "too_large", "too_many_siblings", "forbidden",
@@ -220,6 +221,9 @@ class Call:
                 raise CartwheelError("unknown" if self.doubtful else "no_node", "the client was closed")
             brief = reach > 1 and share > TRY and tries <= SHARES
             until = min(deadline, now + (TRY if brief else share))
+            wary = now < self.nodes.wary and not self.nodes.insist
+            if wary:  # Busy nodes would begin short tries, and finish none.
+                until = max(until, now + 0.75 * (deadline - now))
             patience = (CONNECT_AGAIN if self.unanswered else CONNECT) if reach > 1 else min(share, link.patience())
             tries += 1
             asked.add(link)
@@ -234,6 +238,8 @@ class Call:
             # A node that starts holds a request for most of the try. The call then goes on.
             held = (now + until) / 2 < time.monotonic() < deadline - LEFT
             if answer.reply is not None and self.take(answer.reply, link, brief, held):
+                if wary and time.monotonic() > now + share / 2:  # The nodes are still busy.
+                    self.nodes.wary = time.monotonic() + WARY
                 return answer.reply
             now = time.monotonic()
             if not answer.sent and link.is_denied():
@@ -246,17 +252,30 @@ class Call:
                 link = self.nodes.next(link, asked, self.homes, now)
             crowded = now < self.nodes.crowded
             if self.inconclusive >= reach + self.doubtful or (crowded and self.shed and not self.doubtful):
-                if not crowded and 2 * self.shed >= self.inconclusive:
-                    if now < self.nodes.wary:
-                        self.nodes.crowded = now + CROWDED
-                    self.nodes.wary = now + 2 * CROWDED
-                until = now + pause * random.uniform(0.5, 1)  # jitter spreads the retries
-                if not self.nodes.insist or 2 * self.shed < self.inconclusive or until + margin >= deadline:
+                if 2 * self.shed < self.inconclusive or not (yield from self.slow_down(link, pause, deadline - margin)):
                     break
-                yield Try(link, {}, until, until)
                 now, pause = time.monotonic(), min(2 * pause, SHED_MOST)
                 self.inconclusive = self.shed = 0
         raise self.error(link)
+
+    def slow_down(self, link: Link, pause: float, deadline: float) -> Steps[bool]:
+        """Pauses after a round in which most nodes shed load. Returns whether another round follows.
+
+        A single call gets none, but it rests too. Many threads that call again at once would leave
+        the nodes no time for anything but refusals.
+        """
+        now = time.monotonic()
+        if now < self.nodes.wary:
+            self.nodes.crowded = now + CROWDED
+        self.nodes.wary = now + WARY
+        until = now + pause * random.uniform(0.5, 1)  # jitter spreads the retries
+        goes_on = self.nodes.insist and until < deadline
+        rests = not self.nodes.insist and now < self.nodes.crowded
+        if rests:
+            until = min(now + min(self.timeout / 4, SHED_MOST) * random.uniform(0.5, 1.5), deadline)
+        if goes_on or rests:
+            yield Try(link, {}, until, until)
+        return goes_on
 
     def deny(self) -> None:
         """Records that a node has refused the token. Another node may know a new one already."""

@@ -50,7 +50,7 @@ class Nodes:
         self.doubts: Dict[bytes, None] = {}  # the put_ids of the last calls that ended in doubt
         self.heard = 0.0  # when any node last replied to a call
         self.crowded = 0.0  # Until then, all nodes count as overloaded.
-        self.wary = 0.0  # Until then, a round of `overloaded` is the second one.
+        self.wary = 0.0  # Until then, a round of `overloaded` is remembered.
         self.waited = 0.0  # of the call that runs now: seconds that do not count against its time-out
         self.insist = False  # calls are concurrent, so a call that all nodes shed is retried
         self._open, self._close = open_link, close_link

@@ -287,10 +287,10 @@ Test (dispatcher, while_all_nodes_are_overloaded_a_refused_job_is_not_sent_again
     s_begin (0, "a b c", s_users[0]);
     for (size_t i = 0; i < NODES; i++)
         model.nodes[i].acts[1] = SHEDS;
-    static const unsigned requests[] = {3, 6, 7, 8, 11};
-    for (size_t i = 0; i < 5; i++) {
+    static const unsigned requests[] = {3, 6, 7, 8, 9, 12};
+    for (size_t i = 0; i < 6; i++) {
         cr_expect_eq (s_start (i, CW_PUT)->ends, 0);
-        s_run (model.now_ms + 400);
+        s_run (model.now_ms + (i == 4 ? 2500 : 900));
         cr_expect_eq (model.tasks[i].call.status, CW_OVERLOADED);
         cr_expect_eq (model.nodes[0].asked + model.nodes[1].asked + model.nodes[2].asked,
                       requests[i]);

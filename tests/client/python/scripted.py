@@ -24,15 +24,17 @@ def new_nodes(count=1, direct=False):
 
 
 class Run:
-    """`end` is the call's result or its error. `requests` has each try, and `asked` the index of its node."""
+    """`end` is the call's result or its error. `requests` has each try, and `asked` the index of its node.
+    `ends` has the time limit of each try and pause."""
 
     def __init__(self, nodes, steps, replies):
-        self.requests, self.asked = [], []
+        self.requests, self.asked, self.ends = [], [], []
         left, answer = list(replies), None
         try:
             while True:
                 one = steps.send(answer)
                 answer = ABSENT
+                self.ends.append(one.until)
                 if one.request:  # A try without a request is a pause, which takes no time here.
                     self.requests.append(one.request)
                     self.asked.append(nodes.given.index(one.link))

@@ -1,6 +1,7 @@
 """test_turns.py - how many calls are in flight, and in which order the others follow."""
 import asyncio
 import socket
+import time
 import math
 import unittest
 
@@ -53,7 +54,9 @@ class Window(unittest.TestCase):
 
     def test_after_two_rounds_of_refusals_one_speaks_for_all_nodes(self):
         nodes = scripted.new_nodes(3)
-        for tries in 3, 3, 1:
-            steps = about_key(nodes, {"op": "get", "key": b"k"}, scripted.TIMEOUT)
-            self.assertEqual(scripted.Run(nodes, steps, [scripted.refusal("overloaded")] * tries).status, "overloaded")
+        for tries, rests in (3, False), (3, True), (1, True):
+            began, steps = time.monotonic(), about_key(nodes, {"op": "get", "key": b"k"}, scripted.TIMEOUT)
+            run = scripted.Run(nodes, steps, [scripted.refusal("overloaded")] * tries)
+            self.assertEqual((run.status, len(run.ends)), ("overloaded", tries + rests))
+            self.assertEqual(run.ends[0] > began + scripted.TIMEOUT / 2, rests, "a wary client's tries are long")
             nodes.crowded, nodes.wary = nodes.crowded and math.inf, math.inf  # The test may be held up.
