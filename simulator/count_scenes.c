@@ -1,6 +1,7 @@
 /*  count_scenes.c - see count_scenes.h. */
 #include "count_scenes.h"
 
+#include "clocks.h"
 #include "disk_faults.h"
 #include "names.h"
 #include "network.h"
@@ -8,8 +9,9 @@
 #include "sim_node.h"
 #include "simulator/checkers/inventory.h"
 
-#define DOWN_S 10u  /* Gossip has found a node down, or up again, after this time. */
-#define TIDY_S 300u /* A purge or a fold has ended by then. */
+#define DOWN_S 10u      /* Gossip has found a node down, or up again, after this time. */
+#define TIDY_S 300u     /* A purge or a fold has ended by then. */
+#define BEHIND_MS 30000 /* Clocks that are set back so far stay behind a value for a scene. */
 
 /*  Sends a `write` that adds to the field, or to the key's own counter. */
 static const get_reply_t *s_add (sim_t *sim, const node_t *node, const char *field, int64_t amount,
@@ -140,6 +142,61 @@ bool count_scenes_import (scenario_t *plan)
 {
     scene_plan (plan, 1, 1, s_play_import);
     scenario_set_fault (plan, FAULT_RESTORE, 0, 0);
+    return true;
+}
+
+static void s_set_clocks (sim_t *sim, int64_t off_ms)
+{
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        clocks_set (&sim->nodes[i], off_ms);
+}
+
+static request_t s_replace (const get_reply_t *seen, const char *value)
+{
+    request_t put = scene_after (seen);
+    GIVE (request, &put, value, bytes_text (value));
+    return put;
+}
+
+/*  Returns true if the node has two values, and both have the same time. */
+static bool s_has_tie (sim_t *sim, const node_t *node)
+{
+    object_t state;
+    size_t count = 0;
+    inventory_load (sim, node->store, bytes_text (NAMES_SCENE), INVENTORY_OWN, &state);
+    for (size_t i = 0; i < state.siblings.count; i++)
+        count += sibling_is (&state.siblings.items[i], KIND_VALUE) &&
+                 state.siblings.items[i].hlc == object_hlc (&state);
+    object_clear (&state);
+    return count == 2;
+}
+
+static void s_play_tie (sim_t *sim)
+{
+    node_t *node = scene_owner (sim, 0), *fallback = scene_fallback (sim, 0);
+    request_t get = {0};
+    GIVE (request, &get, newest, true);
+    scene_ask (sim, node, OP_PUT, scene_value ("0"));
+    const get_reply_t *seen = scene_get (sim, node);
+    /* Both puts are then a tick after that value, and at the same slot. */
+    s_set_clocks (sim, -BEHIND_MS);
+    scene_pass (sim, DOWN_S);
+    scene_cut (sim, fallback, true);
+    scene_pass (sim, DOWN_S);
+    scene_ask (sim, fallback, OP_PUT, scene_alone (s_replace (seen, "100")));
+    scene_ask (sim, node, OP_PUT, s_replace (seen, "200"));
+    scene_ask (sim, node, OP_PUT, scene_value_if ("300", scene_decide (sim, node)));
+    s_add_decided (sim, node, 1);
+    s_set_clocks (sim, 0);
+    scene_cut (sim, fallback, false);
+    SCENE_AWAIT (sim, 60, s_has_tie (sim, node), "two values have one time");
+    seen = scene_ask (sim, node, OP_GET, get);
+    s_check (sim, "tally", seen, scene_shows (seen, "300") ? 1 : 0);
+}
+
+bool count_scenes_tie (scenario_t *plan)
+{
+    scene_plan (plan, 4, 3, s_play_tie);
     return true;
 }
 

@@ -23,6 +23,10 @@ bool count_scenes_outlived (scenario_t *plan);
  *  later export. Each increment must count (`counted`). */
 bool count_scenes_import (scenario_t *plan);
 
+/*  A conditional put and its increment have the time of a put that waits in a hint. The increment
+ *  must not be added to that put's value (`tally`). */
+bool count_scenes_tie (scenario_t *plan);
+
 /*  A value overrules a decided share. A fold must not bring it back (`tally`). */
 bool count_scenes_overruled (scenario_t *plan);
 

@@ -501,6 +501,8 @@ static const story_t s_stories[] = {
     {"count-folded", 0, count_scenes_folded},
     {"read-kept", 0, read_scenes_kept},
     {"read-floor", 0, read_scenes_floor},
+    {"twin-latest", 0, twin_scenes_latest},
+    {"count-tie", 0, count_scenes_tie},
 };
 
 const story_t *stories_at (size_t index)

@@ -99,3 +99,27 @@ bool twin_scenes_late_try (scenario_t *plan)
     scene_plan (plan, 4, 3, s_play_late_try);
     return true;
 }
+
+static void s_play_latest (sim_t *sim)
+{
+    node_t *owner = scene_owner (sim, 0), *fallback = scene_fallback (sim, 0);
+    request_t resend = scene_again (scene_value ("old"));
+    scene_cut (sim, fallback, true);
+    scene_pass (sim, DOWN_S);
+    scene_ask (sim, owner, OP_PUT, resend);
+    request_t put = scene_after (scene_get (sim, owner));
+    GIVE (request, &put, value, bytes_text ("new"));
+    scene_ask (sim, owner, OP_PUT, put);
+    scene_pass (sim, 1);
+    scene_ask (sim, fallback, OP_PUT, scene_alone (resend));
+    s_hand_off (sim);
+    if (scene_get (sim, owner)->values.count == 0)
+        sim_fail (sim, "lost-write", "a key that nobody has deleted has no value");
+}
+
+bool twin_scenes_latest (scenario_t *plan)
+{
+    scene_plan (plan, 4, 3, s_play_latest);
+    plan->settings.policy = POLICY_LAST_WRITE_WINS;
+    return true;
+}

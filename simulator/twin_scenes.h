@@ -18,4 +18,8 @@ bool twin_scenes_fields (scenario_t *plan);
  *  must stay (`lost-write`). */
 bool twin_scenes_late_try (scenario_t *plan);
 
+/*  Under last-write-wins, a resend in a hint is newer than the put that has replaced its value. One
+ *  of the two values must stay (`lost-write`). */
+bool twin_scenes_latest (scenario_t *plan);
+
 #endif
