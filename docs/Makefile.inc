@@ -10,6 +10,7 @@ EXTRA_DIST += \
 	%D%/internals \
 	%D%/operate \
 	%D%/page.png \
+	%D%/peak.svg \
 	%D%/redis \
 	%D%/reference \
 	%D%/shop.svg
