@@ -102,7 +102,7 @@ const command_t command_compact = {
     .help = "The node rewrites its databases while it serves requests, and continues if you "
             "interrupt the command. Give exactly one --node.\n\n"
             "A node also compacts automatically when half of its data is deleted. A deleted key "
-            "takes about 260 bytes until its expiry time or the time in delete/grace has passed.",
+            "takes about 310 bytes until its expiry time or the time in delete/grace has passed.",
     .example = "  cartwheel --node tcp://127.0.0.1:7201 compact\n",
     .single = true,
     .run = s_compact,
