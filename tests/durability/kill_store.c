@@ -76,6 +76,7 @@ static bytes_t s_sliding (uint8_t *data, uint64_t number)
     for (uint64_t i = 0; i < SLIDING_WORDS; i++)
         memcpy (data + 8 * i, &(uint64_t){s_mix (10 * number + i)}, 8);
     record_head (&(stored_t){.flags = RECORD_TYPED}, data);
+    data[RECORD_HEADER_BYTES] = 0x92; /* as in each object; other bytes are the store's tags */
     return bytes_view (data, 8 * SLIDING_WORDS);
 }
 
