@@ -2,6 +2,7 @@
 #include "log_files.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -12,6 +13,7 @@
 
 #include "steady_clock.h"
 #include "file_limit.h"
+#include "folder.h"
 #include "io_error.h"
 
 /* A file is nearly full if a few more flushes would fill it, within these bounds. */
@@ -101,20 +103,36 @@ int log_files_measure (DB_ENV *env, const char *folder, uint64_t *bytes, uint64_
     return error;
 }
 
-/*  Truncates a log file in steps, down to its head, which Berkeley DB still reads. The more files
- *  await removal, the shorter the pauses. Returns 0 or an errno. */
-static int s_cut_down (const char *path, size_t files)
+/*  Truncates a removed file in steps. The more files await removal, the shorter the pauses. Returns
+ *  0 or an errno. */
+static int s_cut_down (int file, size_t files)
 {
     const struct timespec pause = {.tv_nsec = PIECE_PAUSE_NS / (long) files};
     struct stat status;
-    if (stat (path, &status))
+    if (fstat (file, &status))
         return errno;
-    for (off_t size = status.st_size - PIECE_BYTES; size >= PIECE_BYTES; size -= PIECE_BYTES) {
-        if (truncate (path, size))
+    if (status.st_nlink > 0)
+        return 0;
+    for (off_t size = status.st_size - PIECE_BYTES; size > 0; size -= PIECE_BYTES) {
+        if (ftruncate (file, size))
             return errno;
         nanosleep (&pause, NULL);
     }
     return 0;
+}
+
+/*  The name goes first, and durably. Recovery may read the last record of the file before its
+ *  start, and fails if that file is short. Returns 0 or an errno. */
+static int s_remove (const char *path, bool gently, size_t files)
+{
+    int file = gently ? open (path, O_WRONLY | O_CLOEXEC) : -1;
+    int error = unlink (path) ? errno : 0;
+    if (file < 0)
+        return error;
+    if (!error)
+        error = folder_sync_of (path) ? errno : s_cut_down (file, files);
+    close (file);
+    return error;
 }
 
 int log_files_drop (DB_ENV *env, const char *folder, bool gently)
@@ -131,9 +149,7 @@ int log_files_drop (DB_ENV *env, const char *folder, bool gently)
     for (char **log = logs; !error && log && *log; log++) {
         char path[PATH_MAX];
         snprintf (path, sizeof path, "%s/%s", folder, *log);
-        error = gently ? io_error_note (s_cut_down (path, count)) : 0;
-        if (!error)
-            error = io_error_note (unlink (path) ? errno : 0);
+        error = io_error_note (s_remove (path, gently, count));
     }
     free (logs);
     return error;

@@ -21,7 +21,7 @@ int log_files_roll (DB_ENV *env, uint64_t before, uint64_t mark);
 /*  The bytes of all log files, and of those before the current one. Returns 0 or an error. */
 int log_files_measure (DB_ENV *env, const char *folder, uint64_t *bytes, uint64_t *older);
 
-/*  Removes the log files that recovery does not need. `gently` truncates each in steps over a few
+/*  Removes the log files that recovery does not need. `gently` frees each in steps over a few
  *  hundred ms, because freed blocks keep a disk busy under the mount option `discard`. Berkeley
  *  DB's own removal ignores errors and needs the working directory, which may be gone. Returns 0 or
  *  an error. */

@@ -76,6 +76,12 @@ int sync_file_range (int file, off_t offset, off_t size, unsigned flags)
                                   : (int) syscall (SYS_sync_file_range, file, offset, size, flags);
 }
 
+int ftruncate (int file, off_t size)
+{
+    return kernel.ftruncate ? kernel.ftruncate (file, size)
+                            : (int) syscall (SYS_ftruncate, file, size);
+}
+
 int truncate (const char *path, off_t size)
 {
     return kernel.truncate ? kernel.truncate (path, size)

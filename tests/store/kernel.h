@@ -10,6 +10,7 @@ typedef struct {
     void (*fadvise) (off_t offset);
     int (*fdatasync) (int file);
     int (*fsync) (int file);
+    int (*ftruncate) (int file, off_t size);
     int (*mincore) (unsigned char *present);
     int (*nanosleep) (const struct timespec *pause);
     ssize_t (*pread) (int file, void *data, size_t size, off_t offset);

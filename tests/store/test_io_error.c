@@ -81,9 +81,9 @@ static ssize_t s_pwrite (int file, const void *data, size_t size, off_t offset)
     return syscall (SYS_pwrite64, file, data, size, offset);
 }
 
-static int s_truncate (const char *path, off_t size)
+static int s_truncate (int file, off_t size)
 {
-    return s_fails ("truncate") ? -1 : (int) syscall (SYS_truncate, path, size);
+    return s_fails ("truncate") ? -1 : (int) syscall (SYS_ftruncate, file, size);
 }
 
 static int s_unlink (const char *path)
@@ -106,7 +106,7 @@ static store_t *s_open (char *folder)
                         .fsync = s_fsync,
                         .pwrite = s_pwrite,
                         .sync_file_range = s_sync_file_range,
-                        .truncate = s_truncate,
+                        .ftruncate = s_truncate,
                         .unlink = s_unlink,
                         .write = s_write};
     folder_make (folder);
