@@ -1,7 +1,6 @@
 /*  count_scenes.c - see count_scenes.h. */
 #include "count_scenes.h"
 
-#include "clocks.h"
 #include "disk_faults.h"
 #include "names.h"
 #include "network.h"
@@ -145,19 +144,6 @@ bool count_scenes_import (scenario_t *plan)
     return true;
 }
 
-static void s_set_clocks (sim_t *sim, int64_t off_ms)
-{
-    for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        clocks_set (&sim->nodes[i], off_ms);
-}
-
-static request_t s_replace (const get_reply_t *seen, const char *value)
-{
-    request_t put = scene_after (seen);
-    GIVE (request, &put, value, bytes_text (value));
-    return put;
-}
-
 /*  Returns true if the node has two values, and both have the same time. */
 static bool s_has_tie (sim_t *sim, const node_t *node)
 {
@@ -179,15 +165,15 @@ static void s_play_tie (sim_t *sim)
     scene_ask (sim, node, OP_PUT, scene_value ("0"));
     const get_reply_t *seen = scene_get (sim, node);
     /* Both puts are then a tick after that value, and at the same slot. */
-    s_set_clocks (sim, -BEHIND_MS);
+    scene_set_clocks (sim, -BEHIND_MS);
     scene_pass (sim, DOWN_S);
     scene_cut (sim, fallback, true);
     scene_pass (sim, DOWN_S);
-    scene_ask (sim, fallback, OP_PUT, scene_alone (s_replace (seen, "100")));
-    scene_ask (sim, node, OP_PUT, s_replace (seen, "200"));
+    scene_ask (sim, fallback, OP_PUT, scene_alone (scene_value_after ("100", seen)));
+    scene_ask (sim, node, OP_PUT, scene_value_after ("200", seen));
     scene_ask (sim, node, OP_PUT, scene_value_if ("300", scene_decide (sim, node)));
     s_add_decided (sim, node, 1);
-    s_set_clocks (sim, 0);
+    scene_set_clocks (sim, 0);
     scene_cut (sim, fallback, false);
     SCENE_AWAIT (sim, 60, s_has_tie (sim, node), "two values have one time");
     seen = scene_ask (sim, node, OP_GET, get);

@@ -40,12 +40,6 @@ static bool s_plan_brief (scenario_t *plan, void (*play) (sim_t *sim))
     return true;
 }
 
-static void s_set_clocks (sim_t *sim, int64_t off_ms)
-{
-    for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        clocks_set (&sim->nodes[i], off_ms);
-}
-
 static void s_delete (sim_t *sim, const get_reply_t *seen)
 {
     scene_ask (sim, scene_owner (sim, 0), OP_DELETE, scene_after (seen));
@@ -190,7 +184,7 @@ static void s_play_jump (sim_t *sim)
     scene_pass (sim, LIMIT_PURGE_WAIT_MS / 1000); /* A younger process confirms nothing. */
     uint64_t held_us = sim->now_us;
     s_delete (sim, s_put_alone (sim, scene_owner (sim, 2), scene_value ("old")));
-    s_set_clocks (sim, HOUR_MS);
+    scene_set_clocks (sim, HOUR_MS);
     s_arrive_late (sim, held_us);
     s_check_deleted (sim);
 }
@@ -252,10 +246,10 @@ bool purge_scenes_import (scenario_t *plan)
 static void s_play_older_copy (sim_t *sim)
 {
     node_t *first = scene_owner (sim, 0), *node = scene_owner (sim, 2);
-    s_set_clocks (sim, HOUR_MS);
+    scene_set_clocks (sim, HOUR_MS);
     scene_pass (sim, DOWN_S);
     const get_reply_t *put = scene_ask (sim, first, OP_PUT, scene_value ("old"));
-    s_set_clocks (sim, 0);
+    scene_set_clocks (sim, 0);
     scene_pass (sim, 1);
     node->copy = memory_store_backup (node->store);
     scene_restart (sim, node);
@@ -269,7 +263,7 @@ static void s_play_older_copy (sim_t *sim)
     request_t alone = scene_value ("alone");
     GIVE (request, &alone, w, 1);
     scene_ask (sim, node, OP_PUT, alone);
-    s_set_clocks (sim, 2 * HOUR_MS); /* Its next start is later than any version. */
+    scene_set_clocks (sim, 2 * HOUR_MS); /* Its next start is later than any version. */
     scene_restart (sim, node);
     scene_cut (sim, node, false);
     SCENE_AWAIT (sim, 30, sim->score.asides == 1, "the copy is put aside");
@@ -428,7 +422,7 @@ static void s_play_revision (sim_t *sim)
     request_t lock = scene_expiring (scene_value_if ("old", scene_decide (sim, node)), 1);
     uint64_t revision = scene_ask (sim, node, OP_PUT, lock)->revision;
     SCENE_AWAIT (sim, 4 * PURGE_S, scene_owners_have (sim, SCENE_NOTHING), "the lock is purged");
-    s_set_clocks (sim, -HOUR_MS);
+    scene_set_clocks (sim, -HOUR_MS);
     disk_faults_lose_node (sim, node); /* It must learn the purged promise from the others. */
     scene_start (sim, node);
     for (size_t i = 0; i < sim->plan.nodes_count; i++) /* They forget their last ballots. */

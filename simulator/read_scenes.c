@@ -50,8 +50,7 @@ static void s_play_floor (sim_t *sim)
 {
     node_t *node = scene_owner (sim, 0), *other = scene_owner (sim, 1);
     const get_reply_t *old = scene_ask (sim, node, OP_PUT, scene_value ("old"));
-    request_t put = scene_alone (scene_expiring (scene_value ("new"), 1)), get = {0};
-    GIVE (request, &put, context, bytes_lend (old->context));
+    request_t put = scene_alone (scene_expiring (scene_value_after ("new", old), 1)), get = {0};
     scene_pass (sim, 1);
     scene_cut (sim, node, true);
     scene_pass (sim, DOWN_S);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clocks.h"
 #include "messages/memory.h"
 #include "names.h"
 #include "side_requests.h"
@@ -142,6 +143,13 @@ request_t scene_after (const get_reply_t *reply)
 {
     request_t request = {0};
     GIVE (request, &request, context, bytes_lend (reply->context));
+    return request;
+}
+
+request_t scene_value_after (const char *value, const get_reply_t *reply)
+{
+    request_t request = scene_after (reply);
+    GIVE (request, &request, value, bytes_text (value));
     return request;
 }
 
@@ -291,6 +299,12 @@ void scene_start (sim_t *sim, node_t *node)
 {
     sim_after (sim, 1, (action_t){.kind = ACTION_RESTART, .who = (uint32_t) node->index});
     scene_pass (sim, NOTICED_S);
+}
+
+void scene_set_clocks (sim_t *sim, int64_t off_ms)
+{
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        clocks_set (&sim->nodes[i], off_ms);
 }
 
 void scene_restart (sim_t *sim, node_t *node)

@@ -51,9 +51,11 @@ const scene_call_t *scene_wait (sim_t *sim, const scene_call_t *call);
 /*  Sends a request that must succeed, or find no value, and returns its reply. */
 const get_reply_t *scene_ask (sim_t *sim, const node_t *node, op_t op, request_t request);
 
-/*  These return requests: a put, a write with the reply's context, and a put on the reply's tag. */
+/*  These return requests: a put, a write and a put with the reply's context, and a put on the
+ *  reply's tag. */
 request_t scene_value (const char *value);
 request_t scene_after (const get_reply_t *reply);
+request_t scene_value_after (const char *value, const get_reply_t *reply);
 request_t scene_value_if (const char *value, const get_reply_t *reply);
 
 /*  Returns a put of a field whose value is its name. */
@@ -89,6 +91,8 @@ node_t *scene_owner (sim_t *sim, uint8_t slot);
 node_t *scene_fallback (sim_t *sim, unsigned skipped);
 /*  Cuts all links of the node, or mends them. */
 void scene_cut (sim_t *sim, const node_t *node, bool cut);
+/*  Sets the clock of each node so far from the true time. */
+void scene_set_clocks (sim_t *sim, int64_t off_ms);
 /*  Starts a node that is down, and gives the others time to notice. */
 void scene_start (sim_t *sim, node_t *node);
 /*  Kills the node first. */

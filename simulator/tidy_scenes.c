@@ -1,7 +1,6 @@
 /*  tidy_scenes.c - see tidy_scenes.h. */
 #include "tidy_scenes.h"
 
-#include "clocks.h"
 #include "names.h"
 #include "network.h"
 #include "scene.h"
@@ -36,9 +35,7 @@ static size_t s_entries (sim_t *sim, const node_t *node)
 /*  Replaces the key's values through the first owner. */
 static void s_update (sim_t *sim, const get_reply_t *seen)
 {
-    request_t put = scene_value ("new");
-    GIVE (request, &put, context, bytes_lend (seen->context));
-    scene_ask (sim, scene_owner (sim, 0), OP_PUT, put);
+    scene_ask (sim, scene_owner (sim, 0), OP_PUT, scene_value_after ("new", seen));
 }
 
 static void s_check_replaced (sim_t *sim, const get_reply_t *reply)
@@ -173,8 +170,7 @@ bool tidy_scenes_expired (scenario_t *plan)
 
 static void s_play_fast_clocks (sim_t *sim)
 {
-    for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        clocks_set (&sim->nodes[i], DAY_MS);
+    scene_set_clocks (sim, DAY_MS);
     scene_pass (sim, DOWN_S);
     const node_t *node = scene_owner (sim, 0);
     scene_ask (sim, node, OP_PUT, scene_expiring (scene_value ("old"), 1));
@@ -183,8 +179,7 @@ static void s_play_fast_clocks (sim_t *sim)
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         scene_restart (sim, &sim->nodes[i]);
     scene_reach (sim, scene_owners_have (sim, SCENE_TOMBSTONE), "a tombstone is dated tomorrow");
-    for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        clocks_set (&sim->nodes[i], 0);
+    scene_set_clocks (sim, 0);
 }
 
 bool tidy_scenes_fast_clocks (scenario_t *plan)

@@ -107,9 +107,7 @@ static void s_play_latest (sim_t *sim)
     scene_cut (sim, fallback, true);
     scene_pass (sim, DOWN_S);
     scene_ask (sim, owner, OP_PUT, resend);
-    request_t put = scene_after (scene_get (sim, owner));
-    GIVE (request, &put, value, bytes_text ("new"));
-    scene_ask (sim, owner, OP_PUT, put);
+    scene_ask (sim, owner, OP_PUT, scene_value_after ("new", scene_get (sim, owner)));
     scene_pass (sim, 1);
     scene_ask (sim, fallback, OP_PUT, scene_alone (resend));
     s_hand_off (sim);
