@@ -9,6 +9,7 @@ libmessages_a_SOURCES = \
 	%D%/catalogue_helpers.h \
 	%D%/catalogue_probe.h \
 	%D%/catalogue_request.h \
+	%D%/catalogue_local.h \
 	%D%/catalogue_scripts.h \
 	%D%/catalogue_slots.h \
 	%D%/catalogue_users.h \
