@@ -47,7 +47,7 @@ def rows(path):
 class List(unittest.TestCase):
     def test_each_message_of_the_log_is_listed(self):
         listed = {row[0] for row in rows("tests/cluster/advice.md")}
-        advising = {row[0] for row in rows("docs/reference/log-messages.md") if not row[2].startswith("nothing")}
+        advising = {row[0] for row in rows("docs/reference/log-messages.md") if not row[1].startswith("nothing")}
         self.assertEqual(advising - listed, set())
 
     def test_each_named_test_exists(self):

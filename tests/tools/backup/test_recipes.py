@@ -66,28 +66,22 @@ class Recipes(TextCase):
         db = redis.Redis(host, port)
         self.addCleanup(db.close)
         end = int(time.time()) + 86400
-        db.set(b"\xff", b"\0\xff")
-        db.set("session", "")
-        db.expireat("session", end)
-        db.hset("hash", "milk", "2")
-        db.sadd("set", "a")
-        db.zadd("zset", {"anna": 1.5})
-        db.rpush("list", "ü", "b")
-        with open(os.path.join(self.folder, "from_redis.py"), "w") as file:
+        db.rpush(b"\xff", "ü", "b")
+        db.rpush("recent", "a")
+        db.expireat("recent", end)
+        db.set("session", "anna")
+        with open(os.path.join(self.folder, "lists.py"), "w") as file:
             file.write(block("Redis", "python"))
         recipe = block("Redis", "sh").replace("localhost:6379", "%s:%d" % (host, port))
-        db.xadd("stream", {"a": "b"})
-        self.assertIn(b"is a stream", self.follow(recipe, succeeds=False))
+        db.rpush("bytes", b"\xff")
+        self.assertIn(b"UnicodeDecodeError", self.follow(recipe, succeeds=False))
         self.assertEqual(self.exported(), [])
-        db.delete("stream")
+        db.delete("bytes")
         self.follow(recipe)
         records = self.exported()
         ends = [datetime.datetime.fromisoformat(one.pop("expires")).timestamp() for one in records if "expires" in one]
         self.assertEqual([abs(one - end) < 300 for one in ends], [True])
-        self.assertCountEqual(records, [
-            {"key_base64": "/w==", "base64": "AP8="}, {"key": "session", "value": ""}, {"key": "list", "value": '["ü","b"]'},
-            {"key": "hash", "fields": [{"field": "milk", "value": "2"}]}, {"key": "set", "fields": [{"field": "a", "value": ""}]},
-            {"key": "zset", "fields": [{"field": "anna", "value": "1.5"}]}])
+        self.assertCountEqual(records, [{"key_base64": "/w==", "value": '["ü","b"]'}, {"key": "recent", "value": '["a"]'}])
 
 
 if __name__ == "__main__":
