@@ -127,6 +127,10 @@ bench.shop = $(bench_command) --before '' --json bench-shop.json $(bench_node) s
 	$(bench_python) $(srcdir)/%D%/shop.py bench-shop.json
 bench.shop.needs = all $(bench_program)
 
+# That mix and each of its parts, in turn with BENCH_BEFORE.
+bench.shop_cost = $(bench_command) --only '^three (shop|gateways): .*, 64 clients' $(bench_node) shop
+bench.shop_cost.needs = all $(bench_program)
+
 # That mix with a slow, journaled disk for each server; the requests that such a disk gets. Both need root.
 bench.journaled = $(bench_python) $(srcdir)/%D%/journaled.py $(bench_command)
 bench.journaled.needs = all $(bench_program) %D%/slow_disk$(EXEEXT)
@@ -223,9 +227,8 @@ bench.gossip.needs = %D%/gossip$(EXEEXT)
 bench.idle = %D%/idle$(EXEEXT) $(BENCH_IDLE)
 bench.idle.needs = %D%/idle$(EXEEXT)
 
-# Conditional writes in regions: their pause after a cut, and their cost beside the last release.
-bench.region_locks = CARTWHEEL_OLD='$(abs_builddir)/optimized-last/cartwheeld' $(bench_python) $(srcdir)/%D%/region_locks.py
-bench.region_locks.needs = all optimized-last
+# Conditional writes in regions: their pause after a cut, and their cost beside BENCH_BEFORE.
+bench.region_locks = $(bench_python) $(srcdir)/%D%/region_locks.py
 
 bench.churn = $(bench_python) $(srcdir)/%D%/churn.py
 bench.churn.needs = all %D%/churn_load$(EXEEXT) %D%/clock_shift.so

@@ -2,7 +2,8 @@
 """region_locks.py - conditional writes in two and three regions: their pause after a cut, and their cost.
 
 Each region has three nodes with a replica each, behind a link of its own. A cut takes that link down
-without notice. The cost is compared with the last release, whose cluster takes turns with this one.
+without notice. The cost is measured only with BENCH_BEFORE, another `cartwheeld`, whose cluster takes
+turns with this one.
 Environment: CUTS and ROUNDS (6 each).
 """
 import concurrent.futures
@@ -14,7 +15,6 @@ import time
 
 import harness
 import network
-import releases
 from cluster import Cluster, ask
 from commands import Ran
 from harness import wait_for
@@ -22,6 +22,7 @@ from harness import wait_for
 REGIONS = "eu", "us", "ap"
 NODES = 3  # of a region
 CUTS, ROUNDS = (int(os.environ.get(name, "6")) for name in ("CUTS", "ROUNDS"))
+BEFORE = os.environ.get("BENCH_BEFORE")
 WRITES = 500  # of a round
 TRY_MS = 1000  # the default of request/timeout
 IN_A_ROW = 10
@@ -97,18 +98,17 @@ def one_round(cluster: Cluster) -> list[int]:
     return [now - then for now, then in zip(used(cluster), before)]
 
 
-def measure_cost(regions: int) -> None:
-    with start(regions) as this, start(regions, releases.LAST) as last:
+def measure_cost(regions: int, before: str) -> None:
+    with start(regions) as this, start(regions, before) as last:
         rounds = [(one_round(this), one_round(last)) for _ in range(ROUNDS + 1)][1:]
     for index, name in enumerate(("CPU time", "bytes sent")):
         ratios = sorted(ours[index] / theirs[index] for ours, theirs in rounds)
         total = sum(ours[index] for ours, _ in rounds) / sum(theirs[index] for _, theirs in rounds)
-        print(f"{regions} regions: {name} of a write, as a ratio to the last release: {total:.2f} (rounds: {ratios[0]:.2f} to {ratios[-1]:.2f})",
+        print(f"{regions} regions: {name} of a write, as a ratio to BENCH_BEFORE: {total:.2f} (rounds: {ratios[0]:.2f} to {ratios[-1]:.2f})",
               flush=True)
 
 
 def main() -> None:
-    assert releases.LAST, "the last release is not built: make optimized-last"
     why = network.enter()
     assert why is None, why
     net = network.Network(NODES * len(REGIONS))
@@ -120,7 +120,8 @@ def main() -> None:
         ip(f"link set {host.link} master {REGIONS[index // NODES]}")
     for regions in 2, 3:
         measure_cuts(regions, net)
-        measure_cost(regions)
+        if BEFORE:
+            measure_cost(regions, os.path.abspath(BEFORE))
     net.close()
 
 
