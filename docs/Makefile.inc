@@ -3,7 +3,6 @@
 EXTRA_DIST += \
 	%D%/README.md \
 	%D%/benchmarks.md \
-	%D%/churn.svg \
 	%D%/comparison.md \
 	%D%/develop \
 	%D%/getting-started.md \

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""scale.py - what a real node costs in clusters of several sizes (docs/benchmarks.md).
+"""scale.py - what a real node costs in clusters of several sizes (README.md).
 
 All nodes start at once, with default settings. They get their keys, and rest. Then a tenth of them
 is killed under a load of puts. In the end, each put of that load that was acknowledged is read.
