@@ -68,4 +68,11 @@ static inline bool settings_is_large (const settings_t *self, size_t bytes)
     return bytes >= (self->large_bytes > 0 ? self->large_bytes : LIMIT_LARGE_STATE_BYTES);
 }
 
+/*  Returns true if a state or a value of this size may take the short path of conditional writes.
+ *  That path sends states whole, so larger ones gain more from hashes and patches. */
+static inline bool settings_allow_short_path (const settings_t *self, size_t bytes)
+{
+    return !settings_is_large (self, bytes / 4);
+}
+
 #endif

@@ -143,6 +143,15 @@
     F (U64, node, 1, UINT64_MAX)                                                           \
     R (stamp, stamp)
 
+/*  The steps of a conditional write's short path (actors/coordinator/short_path.h). */
+typedef enum {
+    SHORT_NONE,
+    SHORT_PROMISE, /* It is a look, unless the key has the tag and no open ballot. */
+    SHORT_DECIDE,  /* The state is a commit. It is stored only if its ballot still holds. */
+    SHORT_COMMIT,  /* It gets no flush and no acknowledgement. */
+    SHORT_STEP_COUNT
+} short_step_t;
+
 #define TAIL_replicate(F, L, R)                    \
     L (relay, relays, LIMIT_REGION_REPLICAS - 1)   \
     F (U64, coordinator, 0, UINT64_MAX) /* if a relay sends it: for that node */ \
@@ -152,7 +161,10 @@
     F (BOOL, checks, 0, 1) /* The replica must set `covered` in its reply. */ \
     F (BOOL, bypass, 0, 1) /* It comes by a bypass, for `coordinator`. */ \
     F (BOOL, digest, 0, 1) /* For a large result, a vote's reply may have only its hash. */ \
-    FIELDS_DEADLINE (F)    /* only in a vote */
+    FIELDS_DEADLINE (F)    /* only in a vote */ \
+    F (U8, step, 0, SHORT_STEP_COUNT - 1) \
+    F (U64, if_revision, 0, UINT64_MAX) /* SHORT_PROMISE: the tag */ \
+    F (U64, if_digest, 0, UINT64_MAX)   /* 0: only the revision counts */
 #define FIELDS_replicate(F, L, R) /* -> replica: merge this state into slot `slot` of the key */ \
     F (U64, request, 0, UINT64_MAX)                                                              \
     F (U8, slot, 0, LIMIT_N - 1)                                                                 \

@@ -17,12 +17,17 @@
     F (U64, unsent, 0, UINT64_MAX) /* writes that a remote slot may miss (coordinator/lag.h) */   \
     F (BOOL, backlog, 0, 1) /* this node has REFUSES_COMPARISONS */
 
-/* Coordinator -> replica here: apply this mint to its `found` alone, and store nothing. A
- * mint_reply has the result, which the coordinator proposes. */
+/* Coordinator -> replica here: apply this mint to its `found` alone. A mint_reply has the result,
+ * which the coordinator proposes. Nothing is stored, unless `accept_until_us` is set. */
 #define FIELDS_dry_mint(F, L, R) \
     R (mint, mint)               \
     F (U64, ballot_us, 0, UINT64_MAX) \
-    F (U64, hlc, 0, UINT64_MAX) /* of the new versions (core/key/yielding.h) */
+    F (U64, hlc, 0, UINT64_MAX) /* of the new versions (core/key/yielding.h) */ \
+    F (U64, accept_until_us, 0, UINT64_MAX) /* Before then, the replica accepts the result ... */ \
+    F (U64, ballot_id, 0, UINT64_MAX)       /* ... under this ballot, ... */ \
+    F (U64, write_id, 0, UINT64_MAX)        /* ... with a revision for this write, ... */ \
+    F (U64, accepted_us, 0, UINT64_MAX)     /* ... if it has `found` from this ballot. */ \
+    F (U64, accepted_id, 0, UINT64_MAX)
 
 /* Replica -> coordinator here: an open proposal keeps this key from its purge. It has no reply. */
 #define FIELDS_decide(F, L, R) F (BIN, key, 1, LIMIT_KEY_BYTES)

@@ -20,12 +20,6 @@ static void s_stop_repair (sim_t *sim)
     scene_all_work (sim, "hints", false);
 }
 
-static void s_check_one (sim_t *sim, const scene_call_t *one, const scene_call_t *other)
-{
-    if (scene_wait (sim, one)->status == STATUS_OK && scene_wait (sim, other)->status == STATUS_OK)
-        sim_fail (sim, "linearizable", "two writes take effect on the same revision");
-}
-
 /* ---- promises ---- */
 
 static bool s_is_for_slot_0 (const message_t *message)
@@ -71,7 +65,7 @@ static void s_play_lost_promise (sim_t *sim)
     high->holds = s_is_promise_beyond_slot_0;
     scene_pass (sim, 3);
     low->holds = high->holds = NULL;
-    s_check_one (sim, first, second);
+    scene_check_one (sim, first, second);
 }
 
 bool ballot_scenes_lost_promise (scenario_t *plan)
@@ -97,7 +91,7 @@ static void s_play_late_promise (sim_t *sim)
     low->holds = NULL;
     scene_pass (sim, DOWN_S);
     high->holds = NULL;
-    s_check_one (sim, first, second);
+    scene_check_one (sim, first, second);
 }
 
 bool ballot_scenes_late_promise (scenario_t *plan)
@@ -171,7 +165,7 @@ static void s_play_patch (sim_t *sim)
     scene_cut (sim, ahead, false);
     node->holds = ahead->holds = NULL;
     if (later->revision == seen->revision)
-        s_check_one (sim, first, second);
+        scene_check_one (sim, first, second);
     scene_wait (sim, first);
     scene_all_work (sim, "all", true);
 }

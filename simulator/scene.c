@@ -234,6 +234,12 @@ const get_reply_t *scene_decide (sim_t *sim, const node_t *node)
     return scene_ask (sim, node, OP_GET, request);
 }
 
+void scene_check_one (sim_t *sim, const scene_call_t *one, const scene_call_t *other)
+{
+    if (scene_wait (sim, one)->status == STATUS_OK && scene_wait (sim, other)->status == STATUS_OK)
+        sim_fail (sim, "linearizable", "two writes take effect on the same revision");
+}
+
 bool scene_shows (const get_reply_t *reply, const char *value)
 {
     for (size_t i = 0; i < reply->values.count; i++)

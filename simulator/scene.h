@@ -77,6 +77,8 @@ request_t scene_patient (request_t request);
 const get_reply_t *scene_get (sim_t *sim, const node_t *node);
 const get_reply_t *scene_decide (sim_t *sim, const node_t *node);
 bool scene_shows (const get_reply_t *reply, const char *value);
+/*  Waits for two writes on one tag, and fails `linearizable` if both succeed. */
+void scene_check_one (sim_t *sim, const scene_call_t *one, const scene_call_t *other);
 /*  Returns true if a get of all owners shows the field of scene_field. */
 bool scene_has_field (sim_t *sim, const node_t *node, const char *name);
 

@@ -13,6 +13,7 @@
 #include "simulator/checkers/shop_space.h"
 #include "simulator/checkers/fences.h"
 #include "simulator/checkers/hint_deletion.h"
+#include "simulator/checkers/early_states.h"
 #include "simulator/checkers/merges.h"
 #include "simulator/checkers/twins.h"
 #include "names.h"
@@ -95,6 +96,7 @@ void sim_node_clear (node_t *self)
     codec_clear (&load_rows_reply_schema, &self->former);
     free (self->parked.items);
     self->parked = (parked_messages_t){0};
+    early_states_forget (self, UINT64_MAX);
     if (self->store)
         store_destroy (&self->store);
 }
@@ -113,6 +115,7 @@ static void s_check_sent (sim_t *sim, node_t *self, role_id_t from, const node_t
     const message_t *message = effect->message;
     ownership_said (sim, self, from, to, message);
     stages_sent (sim, self, message);
+    early_states_sent (sim, self, message);
     far_links_sent (sim, self, to, message);
     needless_repeats_sent (sim, self, to, message);
     old_peers_sent (sim, self, effect->message);
@@ -268,8 +271,11 @@ static void s_step_checked (sim_t *sim, node_t *self, role_id_t role, const even
     shop_home_t home =
         shops ? shop_mints_before (sim, self, &event->message->mint) : (shop_home_t){0};
     bytes_t record = arrives ? merges_before (sim, self, event->message) : (bytes_t){0};
+    uint64_t hash = arrives ? early_states_before (sim, self, event->message) : 0;
     actor->role->step (actor->core, event, &sim->effects);
     merges_after (sim, self, event->message, &record);
+    if (arrives)
+        early_states_after (sim, self, event->message, hash);
     if (shops)
         shop_mints_after (sim, self, &event->message->mint, home);
     s_watch_rest (sim, self, role, event);

@@ -107,6 +107,18 @@ typedef struct {
     size_t count;
 } parked_messages_t;
 
+/*  A write of the short path that is not flushed yet (checkers/early_states.h). */
+typedef struct {
+    uint64_t ballot_id;
+    uint64_t sequence; /* of its commit */
+    bool decided;      /* It is data, and no proposal. */
+} early_state_t;
+
+typedef struct {
+    early_state_t *items; /* owned */
+    size_t count;
+} early_states_t;
+
 /*  The slots of a partition that an actor has asked, as bits (checkers/stages.h). */
 typedef struct {
     uint32_t stages; /* row_stages */
@@ -180,6 +192,7 @@ struct node {
     size_t reads;              /* that have an ACTION_READ */
     uint64_t stuck_until_us;   /* no new one ends before */
     parked_messages_t parked;
+    early_states_t early;
     sent_mint_t mints[SENT_MINTS_COUNT];
     size_t mints_sent;
     node_view_t view;
@@ -346,6 +359,7 @@ typedef struct {
     uint64_t restarts;
     uint64_t notices;
     uint64_t revisions;                 /* conditional writes that were acknowledged */
+    uint64_t short_steps;               /* writes of checkers/early_states.h */
     uint64_t commands;                  /* of Redis, that checkers/one_redis.h has judged */
     uint64_t parked;                    /* messages that waited for the disk */
     uint64_t checked;                   /* keys compared at rest */

@@ -14,6 +14,7 @@
 #include "directed_scenarios.h"
 #include "purge_scenes.h"
 #include "resize_scenarios.h"
+#include "short_scenes.h"
 #include "scene.h"
 #include "secret_operator.h"
 #include "sim_node.h"
@@ -341,6 +342,20 @@ static bool s_leases (scenario_t *plan)
 }
 
 /*  Owners miss many conditional writes, and one after another loses its disk or gets an old one. */
+/*  Most conditional writes can take the short path, and power cuts are frequent. */
+static bool s_short_path (scenario_t *plan)
+{
+    if (plan->settings.n != 3 || plan->first_count < 3 || plan->first_count > 4 || plan->lone ||
+        plan->lasting)
+        return false;
+    plan->locks = true;
+    plan->settings.durability = DURABILITY_BATCH;
+    plan->settings.large_bytes = 0;
+    plan->on[FAULT_LOSS] &= plan->seed % 4 == 0; /* Time-outs close the short path. */
+    scenario_set_fault (plan, FAULT_POWER, 3000000, 100000);
+    return s_may_decide (plan);
+}
+
 static bool s_lost_ballots (scenario_t *plan)
 {
     if (plan->settings.n != 3 || plan->first_count < 3 || plan->first_count > 4 || plan->purges ||
@@ -420,6 +435,7 @@ static const story_t s_stories[] = {
     {"voters", 1, s_voters},
     {"lost-ballots", 1, s_lost_ballots},
     {"leases", 0, s_leases},
+    {"short-path", 0, s_short_path},
     {"older-copy", 1, s_older_copy},
     {"retreat", 1, s_retreat},
     {"wrong-folders", 1, directed_wrong_folders},
@@ -484,6 +500,14 @@ static const story_t s_stories[] = {
     {"ballot-same-context", 0, ballot_scenes_same_context},
     {"ballot-renewal", 0, ballot_scenes_renewal},
     {"ballot-unread", 0, ballot_scenes_unread},
+    {"short-stale-peer", 0, short_scenes_stale_peer},
+    {"short-open-proposal", 0, short_scenes_open_proposal},
+    {"short-higher-promise", 0, short_scenes_higher_promise},
+    {"short-late-home", 0, short_scenes_late_home},
+    {"short-overtaken", 0, short_scenes_overtaken},
+    {"short-one-peer", 0, short_scenes_one_peer},
+    {"short-home-power", 0, short_scenes_home_power},
+    {"short-peer-power", 0, short_scenes_peer_power},
     {"tidy-late-frame", 0, tidy_scenes_late_frame},
     {"tidy-proposal", 0, tidy_scenes_proposal},
     {"tidy-expired", 0, tidy_scenes_expired},

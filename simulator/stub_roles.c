@@ -3,6 +3,7 @@
 
 #include "messages/skim.h"
 #include "sim_node.h"
+#include "simulator/checkers/early_states.h"
 #include "simulator/checkers/merkle_trees.h"
 
 #define BEAT_US 1000000
@@ -45,6 +46,7 @@ void stub_roles_flushed (sim_t *sim, node_t *self)
         sim_node_kill (sim, self, FAULT_BROKEN_DISK);
         return;
     }
+    early_states_forget (self, self->flush_sequence);
     if (rng_below (&sim->rng_nodes, 16) == 0)
         store_checkpoint (self->store, true, &done);
     message_t *message = message_new (MESSAGE_synced);

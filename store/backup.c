@@ -258,6 +258,9 @@ static void s_copy_log (struct backup *self)
     for (size_t i = 0; logs && logs[i] && i < FILES_MOST && self->status == STATUS_OK; i++)
         s_copy_file (self, logs[i], flushed);
     free (logs);
+    /* The copy may have later commits, and some of those count only once they are on disk here. */
+    if (self->status == STATUS_OK && store_flush (source->store) != STORE_OK)
+        s_refuse (self, STATUS_INTERNAL, "the log cannot be copied; see this node's log");
     for (size_t i = 0; i < source->count; i++)
         if (!backup_check_complete (&self->check, i))
             s_refuse_damaged (self, i);

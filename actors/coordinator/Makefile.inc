@@ -8,6 +8,7 @@ libcore_a_SOURCES += \
 	%D%/busy_keys.c %D%/busy_keys.h \
 	%D%/bypass.c %D%/bypass.h \
 	%D%/capability_gate.c %D%/capability_gate.h \
+	%D%/condition.c %D%/condition.h \
 	%D%/coordinator.c \
 	%D%/coordinator_state.h \
 	%D%/crossing.c %D%/crossing.h \
@@ -57,6 +58,7 @@ libcore_a_SOURCES += \
 	%D%/ring_updates.c %D%/ring_updates.h \
 	%D%/script_op.c %D%/script_op.h \
 	%D%/selection.c %D%/selection.h \
+	%D%/short_path.c %D%/short_path.h \
 	%D%/sparing.c %D%/sparing.h \
 	%D%/stalls.c %D%/stalls.h \
 	%D%/statistics.c %D%/statistics.h \

@@ -53,6 +53,8 @@ typedef struct {
     operation_t *first;
     uint64_t rival_hash; /* The key with this hash had two writers ... */
     uint64_t rival_us;   /* ... at this time. */
+    uint64_t long_hash;  /* The key with this hash does not take the short path ... */
+    uint64_t long_us;    /* ... before this time. */
 } key_bucket_t;
 
 /*  The last conditional write of a key that this node has coordinated (busy_keys.h). */

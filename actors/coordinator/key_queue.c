@@ -89,6 +89,20 @@ void key_queue_note_rival (coordinator_t *self, const operation_t *operation)
         return;
     bucket->rival_hash = operation->hash;
     bucket->rival_us = self->stepped_us;
+    key_queue_note_long (self, operation);
+}
+
+void key_queue_note_long (coordinator_t *self, const operation_t *operation)
+{
+    key_bucket_t *bucket = s_bucket (self, operation);
+    bucket->long_hash = operation->hash;
+    bucket->long_us = self->stepped_us + 2ull * RIVAL_US;
+}
+
+bool key_queue_is_long (coordinator_t *self, const operation_t *operation)
+{
+    const key_bucket_t *bucket = s_bucket (self, operation);
+    return bucket->long_hash == operation->hash && self->stepped_us < bucket->long_us;
 }
 
 bool key_queue_has_rival (coordinator_t *self, const operation_t *operation)

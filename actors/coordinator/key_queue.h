@@ -25,6 +25,11 @@ void key_queue_outdate (coordinator_t *self, const operation_t *operation, bytes
 void key_queue_note_rival (coordinator_t *self, const operation_t *operation);
 bool key_queue_has_rival (coordinator_t *self, const operation_t *operation);
 
+/*  Keeps the key off the short path (short_path.h), for longer than the note of a rival holds. A
+ *  refusal on that path begins no ballot. */
+void key_queue_note_long (coordinator_t *self, const operation_t *operation);
+bool key_queue_is_long (coordinator_t *self, const operation_t *operation);
+
 /*  Returns true if a chosen write has met no sign that another client's write was refused. */
 bool key_queue_is_uncontested (coordinator_t *self, const operation_t *operation);
 

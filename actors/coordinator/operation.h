@@ -53,19 +53,22 @@ typedef struct {
 
 /*  An operation waits in one of these phases. put.h and proposer.h show their order. */
 typedef enum {
-    PHASE_RUNNING,   /* It was just admitted, or it is no write and has no finer phases. */
-    PHASE_WAITING,   /* It cannot begin until the node is ready for it (waiting.h). */
-    PHASE_QUEUED,    /* An earlier conditional write of the key runs here (key_queue.h). */
-    PHASE_BACKOFF,   /* Another coordinator gets time to finish its ballot. */
-    PHASE_LOOK,      /* The owners show their states. */
-    PHASE_PROMISE,   /* They promise the ballot. */
-    PHASE_DRY_MINT,  /* The replica here applies the write to the base. */
-    PHASE_PROPOSE,   /* The owners accept the proposal. */
-    PHASE_LOOKUP,    /* The owners are asked when the key expires (lookup.h). */
-    PHASE_TICKET,    /* A home is asked for the ticket of an increment (add.h). */
-    PHASE_MINT,      /* A home is asked to make the new version (home.h). */
-    PHASE_REPLICATE, /* The version exists, and the client waits for w acknowledgements. */
-    PHASE_SETTLE,    /* The client has its reply, and some slots have yet to acknowledge. */
+    PHASE_RUNNING,       /* It was just admitted, or it is no write and has no finer phases. */
+    PHASE_WAITING,       /* It cannot begin until the node is ready for it (waiting.h). */
+    PHASE_QUEUED,        /* An earlier conditional write of the key runs here (key_queue.h). */
+    PHASE_BACKOFF,       /* Another coordinator gets time to finish its ballot. */
+    PHASE_LOOK,          /* The owners show their states. */
+    PHASE_PROMISE,       /* They promise the ballot. */
+    PHASE_DRY_MINT,      /* The replica here applies the write to the base. */
+    PHASE_SHORT_PROMISE, /* One peer promises the ballot (short_path.h). */
+    PHASE_SHORT_ACCEPT,  /* The replica here promises, applies the write, and accepts it. */
+    PHASE_PROPOSE,       /* The owners accept the proposal. */
+    PHASE_SHORT_DECIDE,  /* The peers accept it, and store it as data. */
+    PHASE_LOOKUP,        /* The owners are asked when the key expires (lookup.h). */
+    PHASE_TICKET,        /* A home is asked for the ticket of an increment (add.h). */
+    PHASE_MINT,          /* A home is asked to make the new version (home.h). */
+    PHASE_REPLICATE,     /* The version exists, and the client waits for w acknowledgements. */
+    PHASE_SETTLE,        /* The client has its reply, and some slots have yet to acknowledge. */
 } operation_phase_t;
 
 /*  The part of an operation that only `get` and `inspect` have. */
@@ -166,6 +169,8 @@ typedef struct {
     bool stale;             /* The key has changed while the write was queued. */
     bool proposed;          /* This operation has proposed its write under some ballot. */
     bool minted;            /* It has done so under the current ballot. */
+    bool declined;          /* A peer has declined the first step of the short path. */
+    bool at_peers;          /* Both peers have stored the commit in its last step. */
     unsigned defeats;       /* how often a higher ballot has won; each doubles the backoff */
     ballot_t awaited;       /* A get waits until this promise of its first look is closed, ... */
     uint64_t floor;         /* ... or a revision from this one on is committed; 0: no look yet. */
@@ -178,7 +183,7 @@ typedef struct {
     uint64_t entered_us; /* when the current vote began */
     unsigned spared;     /* The vote does not ask these slots (a bit each) ... */
     uint64_t hedge_us;   /* ... before this time. */
-    uint64_t resume_us;  /* the end of PHASE_BACKOFF or PHASE_DRY_MINT */
+    uint64_t resume_us;  /* the end of a phase that is no ordinary vote */
     bytes_t sent;        /* the state that the current vote sends to the owners */
     bytes_t patch;       /* Owners can make that state from it; or empty. */
     bytes_t found;       /* the base of patches (votes_note_found); or empty */
@@ -286,7 +291,7 @@ bool operation_is_minted (const operation_t *self);
 /*  Returns true if proposer.h handles its events. */
 static inline bool operation_proposes (const operation_t *self)
 {
-    return self->phase >= PHASE_QUEUED && self->phase <= PHASE_PROPOSE;
+    return self->phase >= PHASE_QUEUED && self->phase <= PHASE_SHORT_DECIDE;
 }
 
 /*  Gives it a new id at the same place, so that answers to earlier requests do not match. */

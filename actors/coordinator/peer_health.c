@@ -9,6 +9,7 @@
 #define MOST_US 2000000u
 #define MISSES_MOST 3u
 #define SUSPECT_EVERY_US 250000u
+#define MISSED_US 1000000u
 #define CATCH_UP_US 20000000u /* hints and a comparison take seconds */
 #define SLOW_FACTOR 2u
 #define SLOW_MARGIN_US 1000u  /* smaller differences do not justify an uneven load */
@@ -220,6 +221,21 @@ void peer_health_order (const peer_health_t *self, uint64_t own, uint64_t favour
         keys[place] = key;
         quorum->items[place] = attempt;
     }
+}
+
+bool peer_health_is_even (const peer_health_t *self, const quorum_t *quorum, uint64_t now_us)
+{
+    uint64_t slowest_us = 0, next_us = 0;
+    for (size_t i = 0; i < quorum->count; i++) {
+        const peer_entry_t *peer = peer_health_find (self, quorum->items[i].node);
+        uint64_t mean_us = peer != NULL ? peer->rtt[PEER_HEALTH_FLUSH].mean_us : 0;
+        if (mean_us == 0 || (peer->missed_us != 0 && now_us < peer->missed_us + MISSED_US))
+            return false;
+        uint64_t lesser_us = mean_us < slowest_us ? mean_us : slowest_us;
+        slowest_us = mean_us > slowest_us ? mean_us : slowest_us;
+        next_us = lesser_us > next_us ? lesser_us : next_us;
+    }
+    return !s_is_slow (slowest_us, next_us);
 }
 
 void peer_health_follow (peer_health_t *self, const ring_t *ring)

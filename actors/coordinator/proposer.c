@@ -6,12 +6,10 @@
 
 #include "attempts.h"
 #include "busy_keys.h"
+#include "condition.h"
 #include "core/key/changes.h"
 #include "core/hash.h"
-#include "core/key/counter_mark.h"
-#include "core/key/key_expiry.h"
 #include "core/key/object_codec.h"
-#include "dating.h"
 #include "decided_get.h"
 #include "fence.h"
 #include "get.h"
@@ -22,6 +20,7 @@
 #include "pings.h"
 #include "put.h"
 #include "reply.h"
+#include "short_path.h"
 #include "stalls.h"
 #include "turns.h"
 #include "votes.h"
@@ -106,7 +105,8 @@ static void s_give_up (coordinator_t *self, operation_t *operation, status_t sta
 
 static void s_answer_changed (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
-    key_queue_note_rival (self, operation);
+    if (!operation->paxos->declined) /* The next refusal must leave a ballot (short_path.h). */
+        key_queue_note_rival (self, operation);
     reply_failure (self, operation, effects, STATUS_CHANGED,
                    "the key has changed since its tag was read, and nothing was written; get it "
                    "again with `decided`");
@@ -190,49 +190,11 @@ static void s_propose (coordinator_t *self, operation_t *operation, const object
     memory_budget_keep (self, operation, &paxos->patch, &patch);
 }
 
-/*  Adds a revision to `value`. Its old list of revisions must be borrowed, as it is not freed. */
-static void s_revise (const coordinator_t *self, const operation_t *operation, object_t *value,
-                      uint64_t write_id)
-{
-    uint64_t ballot_us = operation->paxos->ballot.us;
-    revision_tag_t tag = paxos_tag (value, operation->hash, self->time_ms);
-    tag.revision = ballot_us > tag.revision ? ballot_us : tag.revision + 1;
-    value->revisions = revisions_add (value->revisions, tag, write_id);
-}
-
-/*  Gives the write a context that covers all of `base`, or with `merge` the client's context. */
-static void s_choose_context (const coordinator_t *self, operation_t *operation,
-                              const object_t *base)
-{
-    seen_times_t seen = {0};
-    context_clear (&operation->write.context);
-    if (operation->paxos->write.merges) /* The context was checked at the request's arrival. */
-        context_open (operation->paxos->context, operation->hash, &operation->write.context, &seen);
-    else {
-        seen = get_seen (base, operation->field, self->time_ms);
-        seen.shares = counter_mark_carry (base, NULL);
-        codec_copy (&context_schema, &base->context, &operation->write.context);
-    }
-    seen.fields |= operation->seen.fields;
-    bytes_clear (&operation->seen.shares);
-    operation->seen = seen;
-    if (operation->write.hlc < seen.hlc)
-        operation->write.hlc = seen.hlc;
-}
-
 /*  Has the replica here apply the write to `base`. */
 static void s_dry_mint (coordinator_t *self, operation_t *operation, const object_t *base,
                         bytes_t data, effects_t *effects)
 {
-    s_choose_context (self, operation, base);
-    message_t *message = message_new (MESSAGE_dry_mint);
-    mint_t *mint = &message->dry_mint.mint;
-    mint->found = object_data_encode (base, data);
-    mint->looked_ms = self->time_ms;
-    message->dry_mint.ballot_us = operation->paxos->ballot.us;
-    message->dry_mint.hlc = dating_yield (self, operation, base);
-    votes_end (self, operation);
-    home_describe (operation, mint);
+    message_t *message = condition_apply (self, operation, base, data);
     effects_send_here (effects, ROLE_REPLICA, &message);
     operation->phase = PHASE_DRY_MINT;
     operation->paxos->entered_us = self->stepped_us;
@@ -264,36 +226,6 @@ static void s_commit (coordinator_t *self, operation_t *operation, const object_
 
 /* ---- the end of a vote; `seen` is the merge of its answers ---- */
 
-/*  Returns true if the key has expired, or the lifetime that the client has read is over. A write
- *  that merged then would begin a new key with only a part of the old one. */
-static bool s_has_expired (const coordinator_t *self, const operation_t *operation,
-                           const object_t *state)
-{
-    context_t context = {0};
-    seen_times_t seen = {0};
-    context_open (operation->paxos->context, operation->hash, &context, &seen);
-    context_clear (&context);
-    lifetime_t read = seen.lifetime;
-    return (read.ends_ms > 0 && read.ends_ms <= self->time_ms && read.since != LIFETIME_EXPIRED) ||
-           key_expiry_is_over (state, self->time_ms);
-}
-
-static paxos_verdict_t s_judge (const coordinator_t *self, const operation_t *operation,
-                                const object_t *state)
-{
-    paxos_write_t write = operation->paxos->write;
-    revision_tag_t tag = {.revision = revisions_last (state->revisions)};
-    bool follows = tag.revision == write.tag.revision;
-    if (follows && write.merges && operation->write.adds)
-        write.merges = paxos_includes_read (state, operation->paxos->context, operation->hash);
-    /* A digest reads all versions, so it is left out where it cannot change the verdict. */
-    if (follows && (!write.merges || s_has_expired (self, operation, state))) {
-        write.merges = false;
-        tag = paxos_tag (state, operation->hash, self->time_ms);
-    }
-    return paxos_judge (&write, state->revisions, tag);
-}
-
 /*  Returns true if the committed data decides the request, whatever becomes of an open proposal. */
 static bool s_settles (coordinator_t *self, operation_t *operation, const object_t *seen,
                        const object_t *base, effects_t *effects)
@@ -307,7 +239,7 @@ static bool s_settles (coordinator_t *self, operation_t *operation, const object
     if (operation->op == OP_GET)
         get_answer (self, operation, seen, self->stepped_us, effects);
     else
-        switch (s_judge (self, operation, seen)) {
+        switch (condition_judge (self, operation, seen)) {
         case PAXOS_DONE: s_commit (self, operation, seen, object_encode (seen)); return true;
         case PAXOS_CHANGED: s_answer_changed (self, operation, effects); break;
         case PAXOS_FORGOTTEN: s_answer_forgotten (self, operation, effects); break;
@@ -348,9 +280,8 @@ static void s_on_promise (coordinator_t *self, operation_t *operation, const obj
                           object_t *base, effects_t *effects)
 {
     paxos_verdict_t verdict =
-        operation->op == OP_GET ? PAXOS_DONE : s_judge (self, operation, base);
-    operation->paxos->previous = ballot_accepted (seen);
-    operation->paxos->unrivalled = ballot_accepted (seen).us <= revisions_last (base->revisions);
+        operation->op == OP_GET ? PAXOS_DONE : condition_judge (self, operation, base);
+    condition_note_ballots (operation, seen, base);
     if (verdict == PAXOS_APPLY && object_fits (base)) {
         /* Without a proposal, the base has the data that the owners have sent. */
         bytes_t found = seen->proposal.size == 0 ? operation->paxos->found : (bytes_t){0};
@@ -365,7 +296,7 @@ static void s_on_promise (coordinator_t *self, operation_t *operation, const obj
      * revision rules that out. */
     if (verdict == PAXOS_OVERRULE &&
         revisions_last (base->revisions) <= operation->paxos->write.tag.revision)
-        s_revise (self, operation, base, 0);
+        paxos_revise (base, operation->hash, self->time_ms, operation->paxos->ballot.us, 0);
     s_propose (self, operation, base, (bytes_t){0}, !bytes_equal (base->revisions, seen->revisions),
                effects);
 }
@@ -379,15 +310,17 @@ static void s_on_chosen (coordinator_t *self, operation_t *operation, effects_t 
     if (data.size == 0)
         object_data_decode (paxos->value, &value, &data);
     bool reads = operation->op == OP_GET;
-    paxos_verdict_t verdict = reads ? PAXOS_CHANGED : s_judge (self, operation, &value);
+    unsigned stored = short_path_stored (operation);
+    paxos_verdict_t verdict = reads ? PAXOS_CHANGED : condition_judge (self, operation, &value);
     ballot_t promise = verdict == PAXOS_DONE
                            ? busy_keys_note_chosen (self, operation, paxos->previous)
                            : paxos->ballot;
     bytes_t state = paxos_commit_and_promise (paxos->ballot, &value, data, promise);
     key_queue_outdate (self, operation, value.revisions);
-    if (verdict == PAXOS_DONE)
+    if (verdict == PAXOS_DONE) {
         s_commit (self, operation, &value, bytes_take (&state));
-    else {
+        short_path_commit (self, operation, stored, effects);
+    } else {
         votes_tell (self, operation, state, self->stepped_us, effects);
         if (reads && decided_get_restarts (self, operation, &value))
             s_look (self, operation);
@@ -406,7 +339,7 @@ static void s_on_vote_end (coordinator_t *self, operation_t *operation, const ob
                            effects_t *effects)
 {
     bool granted = ballot_compare (ballot_promised (seen), operation->paxos->ballot) == 0;
-    if (operation->phase == PHASE_PROPOSE) {
+    if (operation->phase >= PHASE_PROPOSE) {
         if (granted)
             s_on_chosen (self, operation, effects);
         else
@@ -447,7 +380,7 @@ static void s_on_dry_mint (coordinator_t *self, operation_t *operation, mint_rep
         return;
     }
     home_keep_context (operation, reply);
-    s_revise (self, operation, &value, paxos->write.id);
+    paxos_revise (&value, operation->hash, self->time_ms, paxos->ballot.us, paxos->write.id);
     s_propose (self, operation, &value, data, true, effects);
     paxos->minted = paxos->proposed = paxos->write.doubtful = true;
     object_data_release (&value);
@@ -493,9 +426,23 @@ static bool s_leave_queue (coordinator_t *self, operation_t *operation, effects_
     else if (operation->paxos->write.doubtful ||
              (key_queue_has_rival (self, operation) && !busy_keys_find (self, operation, &saved)))
         s_look (self, operation); /* A needless promise would defeat a rival's ballot. */
-    else
+    else {
         s_promise (self, operation, &(object_t){0});
+        short_path_try (self, operation);
+    }
     return true;
+}
+
+/*  Returns true if the step has ended. A write that leaves the short path takes a higher ballot. */
+static bool s_advance_short (coordinator_t *self, operation_t *operation, effects_t *effects)
+{
+    ballot_t ballot = operation->paxos->ballot;
+    short_path_outcome_t outcome = short_path_advance (self, operation, effects);
+    if (outcome == SHORT_PATH_LEFT)
+        s_promise (self, operation, &(object_t){.promise_us = ballot.us, .promise_id = ballot.id});
+    else if (outcome == SHORT_PATH_VOTES)
+        return s_advance_vote (self, operation, self->stepped_us, effects);
+    return outcome != SHORT_PATH_AWAITED;
 }
 
 /*  Returns true if the late dry mint is lost. Otherwise it gets more time. */
@@ -522,7 +469,12 @@ static bool s_run (coordinator_t *self, operation_t *operation, uint64_t now_us,
             else
                 operation_wake (operation, operation->paxos->resume_us);
             break;
-        case PHASE_REPLICATE: return put_replicate (self, operation, now_us, effects);
+        case PHASE_SHORT_PROMISE:
+        case PHASE_SHORT_ACCEPT:
+        case PHASE_SHORT_DECIDE: ended = s_advance_short (self, operation, effects); break;
+        case PHASE_REPLICATE:
+            return put_replicate (self, operation, now_us, effects) ||
+                   (operation->answered && operation->paxos->at_peers);
         default: ended = s_advance_vote (self, operation, now_us, effects);
         }
     if (operation->answered)
@@ -545,7 +497,8 @@ bool proposer_begin (coordinator_t *self, operation_t *operation, uint64_t now_u
 
 void proposer_follow (coordinator_t *self, operation_t *operation, uint64_t now_us)
 {
-    if (operation->phase <= PHASE_BACKOFF || !fence_has_changed (self, operation))
+    if (operation->phase <= PHASE_BACKOFF || short_path_may_accept (self, operation) ||
+        !fence_has_changed (self, operation))
         return;
     votes_end (self, operation);
     operation->phase = PHASE_BACKOFF;
@@ -556,11 +509,14 @@ void proposer_follow (coordinator_t *self, operation_t *operation, uint64_t now_
 bool proposer_reply (coordinator_t *self, operation_t *operation, message_t *message,
                      uint64_t now_us, effects_t *effects)
 {
+    bool minted =
+        message->type == MESSAGE_mint_reply && message->from.node == ring_self (self->ring);
     if (message->type == MESSAGE_replicate_reply && operation->quorum.count > 0)
         votes_take (self, operation, message, now_us, effects);
-    else if (message->type == MESSAGE_mint_reply && operation->phase == PHASE_DRY_MINT &&
-             message->from.node == ring_self (self->ring))
+    else if (minted && operation->phase == PHASE_DRY_MINT)
         s_on_dry_mint (self, operation, &message->mint_reply, effects);
+    else if (minted && operation->phase == PHASE_SHORT_ACCEPT)
+        short_path_take (self, operation, &message->mint_reply);
     else
         return false;
     return s_run (self, operation, now_us, effects);
@@ -576,7 +532,7 @@ bool proposer_tick (coordinator_t *self, operation_t *operation, uint64_t now_us
                        ? "other conditional writes kept the key busy until the time-out"
                        : "no majority of the key's owners answered within the time-out",
                    effects);
-    else
+    else if (!short_path_may_accept (self, operation))
         stalls_check (self, operation, effects);
     return s_run (self, operation, now_us, effects);
 }

@@ -10,7 +10,8 @@
  *  A request that finds an open proposal waits for its commit, and so does a get that finds only a
  *  promise. If none comes, the request proposes the base under its own ballot. So even a refused
  *  write commits the ballot that it was promised. A change of any slot ends a ballot. The commit
- *  of a busy key carries the next promise (busy_keys.h).
+ *  of a busy key carries the next promise (busy_keys.h). Most writes without a rival take the
+ *  phases of short_path.h in place of PROMISE, DRY_MINT and PROPOSE.
  */
 #ifndef CARTWHEEL_PROPOSER_H
 #define CARTWHEEL_PROPOSER_H

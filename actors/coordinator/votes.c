@@ -176,8 +176,8 @@ static void s_resolve (coordinator_t *self, operation_t *operation)
     }
 }
 
-static void s_ask (coordinator_t *self, operation_t *operation, attempt_state_t *owner,
-                   uint64_t now_us, effects_t *effects)
+void votes_ask (coordinator_t *self, operation_t *operation, attempt_state_t *owner,
+                uint64_t now_us, effects_t *effects)
 {
     const paxos_part_t *paxos = operation->paxos;
     message_t *message =
@@ -186,7 +186,13 @@ static void s_ask (coordinator_t *self, operation_t *operation, attempt_state_t 
     attempts_set_deadline (self, operation, owner->node, &message->replicate.until_ms,
                            &message->replicate.until_nonce);
     fence_fill (self, operation, &message->replicate.versions);
-    if (operation->phase != PHASE_PROPOSE)
+    if (operation->phase == PHASE_SHORT_PROMISE) {
+        message->replicate.step = SHORT_PROMISE;
+        message->replicate.if_revision = paxos->write.tag.revision;
+        message->replicate.if_digest = paxos->write.merges ? 0 : paxos->write.tag.digest;
+    } else if (operation->phase == PHASE_SHORT_DECIDE)
+        message->replicate.step = SHORT_DECIDE;
+    else if (operation->phase != PHASE_PROPOSE)
         message->replicate.digest = digests_ask (operation, owner);
     else if (paxos->patch.size > 0)
         attempts_use_patch (self, owner, paxos->patch, &message->replicate);
@@ -214,7 +220,7 @@ votes_outcome_t votes_advance (coordinator_t *self, operation_t *operation, uint
         attempt_state_t *owner = &operation->quorum.items[i];
         if (owner->result == RESULT_PENDING && owner->due_us == UINT64_MAX &&
             !(operation->paxos->spared >> owner->slot & 1))
-            s_ask (self, operation, owner, now_us, effects);
+            votes_ask (self, operation, owner, now_us, effects);
     }
     return VOTES_AWAITED;
 }
@@ -254,6 +260,8 @@ void votes_take (coordinator_t *self, operation_t *operation, message_t *message
     /* The size explains why this node was late. Without it, the next large state would travel. */
     if (reply->state.size >= SLOW_BYTES && self->late_voter == ring_self (self->ring))
         self->late_voter = 0;
+    if (operation->phase == PHASE_SHORT_DECIDE)
+        attempts_learn (self, owner, PEER_HEALTH_FLUSH, message);
     owner->result = reply->state.size > 0 ? RESULT_FOUND : RESULT_ABSENT;
     bytes_t state = message_keep (message, &reply->state);
     memory_budget_keep (self, operation, &operation->states[owner - operation->quorum.items],

@@ -34,6 +34,10 @@ bytes_t votes_make_patch (const operation_t *operation, bytes_t state);
  *  refusal, or after the delay of hedge.h. The owner that was late last is spared first. */
 void votes_spare (coordinator_t *self, operation_t *operation);
 
+/*  Sends the vote's state to one owner. */
+void votes_ask (coordinator_t *self, operation_t *operation, attempt_state_t *owner,
+                uint64_t now_us, effects_t *effects);
+
 /*  Counts the answers. While more are awaited, it asks each owner that is due. */
 votes_outcome_t votes_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
                                effects_t *effects);

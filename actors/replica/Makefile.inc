@@ -40,6 +40,7 @@ libcore_a_SOURCES += \
 	%D%/purge_search.c %D%/purge_search.h \
 	%D%/read_answer.c %D%/read_answer.h \
 	%D%/reads.c %D%/reads.h \
+	%D%/recent_mints.c %D%/recent_mints.h \
 	%D%/recent_replies.c %D%/recent_replies.h \
 	%D%/records.c %D%/records.h \
 	%D%/relay.c %D%/relay.h \
@@ -51,4 +52,5 @@ libcore_a_SOURCES += \
 	%D%/sweep.c %D%/sweep.h \
 	%D%/tickets.c %D%/tickets.h \
 	%D%/tombstones.c %D%/tombstones.h \
+	%D%/unflushed.c %D%/unflushed.h \
 	%D%/writes.c %D%/writes.h

@@ -5,7 +5,9 @@
 #include "core/key/decider.h"
 #include "core/key/paxos.h"
 #include "core/hash.h"
+#include "dual_writes.h"
 #include "minting.h"
+#include "reads.h"
 
 /*  A vote's digest needs a state of this many times the size of a large one. A small key reaches
  *  that size by its revisions and its proposal, and owners of a busy key often differ. */
@@ -21,6 +23,79 @@ bool acceptor_may_vote (const replica_t *self, uint32_t partition)
            (slot < 0 || !ring_slot (self->ring, partition, (uint8_t) slot)->copied);
 }
 
+/* ---- a peer on the short path ---- */
+
+bool acceptor_may_decide (const replica_t *self, uint32_t partition, uint8_t slot,
+                          const slot_version_list_t *versions)
+{
+    return replica_serves (self, partition, slot, false) && slot < versions->count &&
+           versions->items[slot].version == replica_version (self, partition, slot, false) &&
+           !ring_is_ahead (self->ring, partition, versions) &&
+           replica_ready (self, partition, slot) && !dual_writes_is_on (self, partition, slot) &&
+           acceptor_may_vote (self, partition);
+}
+
+/*  Returns the reason why no state of this record may take the short path, or STATUS_OK. */
+static status_t s_find_obstacle (const replica_t *self, const stored_t *record)
+{
+    if (self->read_only)
+        return STATUS_READ_ONLY;
+    return settings_allow_short_path (&self->settings, record->bytes) ? STATUS_OK
+                                                                      : STATUS_TOO_LARGE;
+}
+
+/*  The coordinator judges the write, so this only spares a promise that would be in vain. */
+static bool s_has_tag (const replicate_t *promise, place_t place, const merging_t *merging,
+                       uint64_t time_ms)
+{
+    if (revisions_last (merging->local.revisions) != promise->if_revision)
+        return false;
+    if (promise->if_digest == 0)
+        return true;
+    object_t whole; /* `local` may lack its siblings. */
+    object_decode (merging->record.object, &whole);
+    revision_tag_t tag = paxos_tag (&whole, place.hash, time_ms);
+    object_data_release (&whole);
+    return tag.digest == promise->if_digest;
+}
+
+bool acceptor_takes_step (const replica_t *self, const event_t *event, place_t place,
+                          const merging_t *merging)
+{
+    const replicate_t *replicate = &event->message->replicate;
+    if (replicate->step != SHORT_PROMISE && replicate->step != SHORT_DECIDE)
+        return true;
+    const object_t *local = &merging->local;
+    int order = ballot_compare (ballot_promised (local), ballot_promised (&merging->theirs));
+    if (replicate->step == SHORT_DECIDE)
+        return order <= 0;
+    /* A look must never show this ballot, because its answer waits for no flush. */
+    if (order >= 0)
+        return order == 0;
+    return s_find_obstacle (self, &merging->record) == STATUS_OK &&
+           paxos_is_closed (local, ballot_promised (local)) &&
+           s_has_tag (replicate, place, merging,
+                      wall_clocks_time_ms (&self->clocks, event->wall_ms, event->now_us));
+}
+
+status_t acceptor_decline (replica_t *self, const message_t *message, const merging_t *merging,
+                           message_t **reply_p, effects_t *effects)
+{
+    replicate_reply_t *reply = &(*reply_p)->replicate_reply;
+    status_t status = s_find_obstacle (self, &merging->record);
+    if (message->replicate.step == SHORT_DECIDE)
+        reply->state = paxos_promise (ballot_promised (&merging->local));
+    else if (status == STATUS_OK)
+        acceptor_show (self, &message->replicate, merging->record.object, merging->record.hash,
+                       reply);
+    else
+        return status;
+    effects_send (effects, message->from, reply_p);
+    return STATUS_OK;
+}
+
+/* ---- answers to votes ---- */
+
 bool acceptor_describe (const replica_t *self, const message_t *message, const object_t *theirs,
                         const object_t *merged, replicate_reply_t *reply)
 {
@@ -32,7 +107,7 @@ bool acceptor_describe (const replica_t *self, const message_t *message, const o
         return false;
     if (replicate->vote && self->read_only)
         reply->status = STATUS_READ_ONLY;
-    if (replicate->vote && theirs->proposal.size == 0)
+    if (replicate->vote && theirs->proposal.size == 0 && replicate->step != SHORT_DECIDE)
         return true;
     reply->state = paxos_promise (ballot_promised (merged));
     return false;
@@ -49,6 +124,8 @@ void acceptor_show (const replica_t *self, const replicate_t *vote, bytes_t stat
     if (reply->state.owner == BYTES_ALONE && state.size >= BYTES_SHARED_LEAST)
         reply->state = bytes_own_to_share (reply->state.data, state.size);
 }
+
+/* ---- dry mints ---- */
 
 /*  The start is reckoned back from the present time, so it follows a clock that was set since. */
 static bool s_choose_decider (const replica_t *self, minting_t *minting, uint64_t ballot_us)
@@ -90,6 +167,75 @@ static status_t s_mint (replica_t *self, const dry_mint_t *dry, minting_t *minti
     return status != STATUS_OK || object_fits (&minting->result) ? status : STATUS_TOO_LARGE;
 }
 
+/*  Returns true if a promise of this replica would show the same base as that of the peer. */
+static bool s_agrees (const dry_mint_t *dry, const merging_t *merging)
+{
+    const object_t *local = &merging->local;
+    object_t base = ballot_strip (local);
+    base.revisions = bytes_lend (local->revisions);
+    bytes_t found = object_data_encode (&base, merging->encoding.data);
+    bool has_data = bytes_equal (found, dry->mint.found);
+    bytes_clear (&found);
+    ballot_t accepted = {dry->accepted_us, dry->accepted_id};
+    bool has_ballot =
+        local->proposal.size == 0 && ballot_compare (ballot_accepted (local), accepted) == 0;
+    return has_data && has_ballot &&
+           ballot_compare (ballot_promised (local), ballot_promised (&merging->theirs)) <= 0;
+}
+
+/*  Merges the proposal of `merging->theirs` into the record, if that agrees with the peer. */
+static int s_store_proposal (replica_t *self, const event_t *event, place_t place,
+                             merging_t *merging, effects_t *effects)
+{
+    const dry_mint_t *dry = &event->message->dry_mint;
+    const stored_t *record = &merging->record;
+    int rc = reads_load (self, place, dry->mint.slot, false, &merging->record, effects);
+    if (rc != STORE_OK && rc != STORE_ABSENT)
+        return rc;
+    if (!merging_try_shortcut (self, place, &(replicate_t){.vote = true}, 0, merging)) {
+        if (object_decode (record->object, &merging->local) != 0)
+            return RECORDS_DAMAGED;
+        merging_merge (self, place, true, merging);
+    }
+    if (s_find_obstacle (self, record) != STATUS_OK || !s_agrees (dry, merging))
+        return STORE_ABSENT;
+    rc = store_afford (self->store, 2 * (record->bytes + merging->theirs.proposal.size));
+    return rc != STORE_OK ? rc
+                          : records_save_as (&self->records, place, &merging->merged,
+                                             &merging->encoding, record, event->wall_ms, NULL);
+}
+
+/*  Promises the ballot, and accepts the minted value with its revision. `state` gets that value. */
+static status_t s_accept (replica_t *self, const event_t *event, const object_t *minted,
+                          bytes_t *state, effects_t *effects)
+{
+    const dry_mint_t *dry = &event->message->dry_mint;
+    place_t place = place_of (self->settings.partitions, dry->mint.key);
+    /* Later, the client may have got `unknown`, and a decided get may have missed the write. */
+    if (self->now_us >= dry->accept_until_us ||
+        !acceptor_may_decide (self, place.partition, dry->mint.slot, &dry->mint.versions))
+        return STATUS_UNAVAILABLE;
+    object_t value = *minted;
+    paxos_revise (&value, place.hash, dry->mint.looked_ms, dry->ballot_us, dry->write_id);
+    *state = object_encode (&value);
+    bytes_clear (&value.revisions);
+    merging_t merging = {.theirs = {.promise_us = dry->ballot_us,
+                                    .promise_id = dry->ballot_id,
+                                    .accepted_us = dry->ballot_us,
+                                    .accepted_id = dry->ballot_id,
+                                    .proposal = bytes_lend (*state)}};
+    int rc = s_store_proposal (self, event, place, &merging, effects);
+    merging_clear (&merging);
+    if (rc == STORE_OK) {
+        unflushed_add (self, place.hash);
+        return STATUS_OK;
+    }
+    if (rc == STORE_FAILED)
+        replica_halt (self, effects);
+    bytes_clear (state);
+    return STATUS_UNAVAILABLE;
+}
+
 void acceptor_dry_mint (replica_t *self, const event_t *event, effects_t *effects)
 {
     const dry_mint_t *dry = &event->message->dry_mint;
@@ -101,12 +247,20 @@ void acceptor_dry_mint (replica_t *self, const event_t *event, effects_t *effect
     mint_reply_t *reply = &message->mint_reply;
     reply->request = mint->request;
     reply->status = (uint8_t) s_mint (self, dry, &minting, &writer, reply, effects);
-    if (reply->status == STATUS_OK)
+    bool accepts = dry->accept_until_us != 0;
+    if (reply->status == STATUS_OK && accepts)
+        reply->status = (uint8_t) s_accept (self, event, &minting.result, &reply->state, effects);
+    else if (reply->status == STATUS_OK)
         reply->state = object_encode (&minting.result);
     context_own (&reply->context);
-    effects_send (effects, event->message->from, &message);
+    if (reply->status == STATUS_OK && accepts)
+        commit_queue_add (&self->flushes, event->message->from, &message, false);
+    else
+        effects_send (effects, event->message->from, &message);
     minting_clear (&minting);
 }
+
+/* ---- purges ---- */
 
 /*  After a purge, ballots and revisions begin again at the time of some clock, or at the purged
  *  promise. If that is ahead of the clocks, all ballots are just above it, and it rises in small

@@ -4,15 +4,31 @@
  *  state, from which the coordinator learns whether its ballot still holds. A reply with a state
  *  or its hash waits for the flush in every durability (replica_acks), because a promise must
  *  survive a crash.
+ *
+ *  On the short path (actors/coordinator/short_path.h) the owners have rules of their own. A peer
+ *  may decline a step. The replica of the coordinator's node promises and accepts in its dry mint.
  */
 #ifndef CARTWHEEL_ACCEPTOR_H
 #define CARTWHEEL_ACCEPTOR_H
 
-#include "replica_state.h"
+#include "merging.h"
 
 /*  Returns false if this node's folder may be an older copy, which has forgotten promises: no
  *  member has checked it, or its slot is `copied` (core/ring.h). */
 bool acceptor_may_vote (const replica_t *self, uint32_t partition);
+
+/*  Returns true if this node's vote would count for a coordinator with these versions of the slots.
+ *  A vote that decides cannot leave that check to the coordinator. */
+bool acceptor_may_decide (const replica_t *self, uint32_t partition, uint8_t slot,
+                          const slot_version_list_t *versions);
+
+/*  Returns false if the `replicate` is a step of the short path whose merge must not be stored. */
+bool acceptor_takes_step (const replica_t *self, const event_t *event, place_t place,
+                          const merging_t *merging);
+/*  Answers such a step, and takes the reply. Any other result than STATUS_OK is the reason for a
+ *  refusal, which the caller sends. */
+status_t acceptor_decline (replica_t *self, const message_t *message, const merging_t *merging,
+                           message_t **reply_p, effects_t *effects);
 
 /*  Adds the promise to the reply if the `replicate` is a proposal or hands ballots over. `theirs`
  *  is the received state, and `merged` the result. On a full disk, a vote gets STATUS_READ_ONLY.
@@ -25,8 +41,9 @@ bool acceptor_describe (const replica_t *self, const message_t *message, const o
 void acceptor_show (const replica_t *self, const replicate_t *vote, bytes_t state, uint64_t hash,
                     replicate_reply_t *reply);
 
-/*  Answers a dry_mint: applies a write to the state in the message, and stores nothing. So this
- *  node need not own the key. Only the node's own coordinator can send that message. */
+/*  Answers a dry_mint: applies a write to the state in the message. This node need not own the key,
+ *  unless it is to accept the result. It then answers after the flush, and has stored nothing if it
+ *  refuses. Only the node's own coordinator can send that message. */
 void acceptor_dry_mint (replica_t *self, const event_t *event, effects_t *effects);
 
 /*  Returns false if a purge must leave this state alone: it has an open proposal, or it is a

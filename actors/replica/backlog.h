@@ -24,6 +24,7 @@ typedef struct {
     message_t *reply; /* of a listing, a fetch or a purge: the part that is done; owned */
     uint32_t looked;  /* records of a listing or keys of a purge, so far */
     size_t bytes;     /* of the keys and states of a fetch, so far */
+    uint64_t read;    /* the result of unflushed_end */
 } task_t;
 
 /*  Zeroed: empty. */

@@ -47,6 +47,7 @@ static bool s_need (const message_t *message, need_t *need)
 {
     const read_t *read = &message->read;
     const mint_t *mint = &message->mint;
+    const dry_mint_t *dry = &message->dry_mint;
     const replicate_t *replicate = &message->replicate;
     if (message->type == MESSAGE_read)
         *need = (need_t){.key = read->key,
@@ -62,6 +63,11 @@ static bool s_need (const message_t *message, need_t *need)
                          .hint = mint->hint,
                          .gathers = true,
                          .put_bytes = mint->value.size + RECORD_VERSIONS_BYTES};
+    else if (message->type == MESSAGE_dry_mint && dry->accept_until_us != 0)
+        *need = (need_t){.key = dry->mint.key,
+                         .slot = dry->mint.slot,
+                         .put_bytes = 2 * dry->mint.found.size + dry->mint.value.size +
+                                      RECORD_VERSIONS_BYTES};
     else if (message->type == MESSAGE_replicate)
         *need = (need_t){.key = replicate->key,
                          .slot = replicate->slot,

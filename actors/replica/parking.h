@@ -1,8 +1,8 @@
 /*  parking.h - messages about a key that wait until its pages are in memory.
  *
  *  The replica has one thread. If it waited for the disk, all requests would wait with it, and one
- *  read would be under way. So a `read`, `mint` or `replicate` is stepped only after a probe of its
- *  key (store.h). To the step, a parked message has only come late.
+ *  read would be under way. So a message that reads or writes a record is stepped only after a
+ *  probe of its key (store.h). To the step, a parked message has only come late.
  *
  *  The messages of one key form a lane, and keep their order. Only the first one of a lane has a
  *  read under way. A message beyond LIMIT_PARKED_COUNT, LIMIT_PARKED_BYTES or LIMIT_PARKED_MS is

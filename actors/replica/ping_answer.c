@@ -18,6 +18,8 @@ static void s_note_held (const message_t *ping, address_t client, const message_
     case MESSAGE_read: request = message->read.request; break;
     case MESSAGE_mint: request = message->mint.request; break;
     case MESSAGE_replicate: request = message->replicate.request; break;
+    case MESSAGE_read_reply: request = message->read_reply.request; break;
+    case MESSAGE_scan_reply: request = message->scan_reply.request; break;
     case MESSAGE_mint_reply: request = message->mint_reply.request; break;
     case MESSAGE_replicate_reply: request = message->replicate_reply.request; break;
     default: return;

@@ -183,6 +183,8 @@ int reads_settle (replica_t *self)
 int reads_load (replica_t *self, place_t place, uint8_t slot, bool hint, stored_t *record,
                 effects_t *effects)
 {
+    if (hint) /* It may have been merged with the record (gathering.h). */
+        unflushed_note_read (&self->records.unflushed, place.hash);
     int rc = hint ? hints_load (&self->hints, place, slot, record)
                   : records_load (&self->records, place, record);
     return rc == RECORDS_DAMAGED ? reads_damaged (self, place, slot, hint, record, effects) : rc;

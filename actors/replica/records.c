@@ -43,6 +43,7 @@ void records_clear (records_t *self)
     merkle_clear (&self->merkle);
     due_clear (&self->due);
     change_log_clear (&self->changes);
+    unflushed_clear (&self->unflushed);
     free (self->purged);
     self->purged = NULL;
     free (self->census);
@@ -56,6 +57,7 @@ int records_load (records_t *self, place_t place, stored_t *record)
     uint8_t data[RECORD_KEY_BYTES];
     bytes_t value;
     memset (record, 0, sizeof *record);
+    unflushed_note_read (&self->unflushed, place.hash);
     int rc = store_get (self->store, STORE_DATA,
                         record_key (data, place.partition, place.hash, place.key), &value);
     if (rc != STORE_OK)
@@ -376,6 +378,7 @@ int records_probe (records_t *self, place_t place)
 
 typedef struct {
     listing_t *listing;
+    unflushed_t *unflushed;
     buffer_t last;   /* the key that was looked at last */
     size_t *unclear; /* listed keys of which some values have ended, as indexes; owned */
     size_t unclear_count;
@@ -403,6 +406,8 @@ static bool s_list_one (void *argument, bytes_t key, bytes_t value)
     buffer_append (&lister->last, name.data, name.size);
     if (!bytes_begin (name, listing->prefix))
         return true;
+    if (lister->unflushed->newest != 0)
+        unflushed_note_read (lister->unflushed, hash_bytes (name));
     stored_t record;
     /* A damaged header is listed: the key exists, and a get of it says what is wrong. */
     bool intact = census_read_header (value, &record);
@@ -563,7 +568,7 @@ int records_list (records_t *self, uint32_t partition, listing_t *listing)
         first = record_key (first_data, partition, hash_bytes (listing->after), listing->after);
     else if (listing->start > 0)
         first = record_key (first_data, partition, listing->start, bytes_view (NULL, 0));
-    lister_t lister = {.listing = listing};
+    lister_t lister = {.listing = listing, .unflushed = &self->unflushed};
     buffer_init (&lister.last, LIMIT_KEY_BYTES);
     if (listing->keys->items == NULL)
         listing->keys->items = memory_new (listing->limit, sizeof *listing->keys->items);

@@ -13,6 +13,7 @@
 
 #include "change_log.h"
 #include "delta.h"
+#include "unflushed.h"
 #include "store/record.h"
 #include "store/store.h"
 #include "core/key/object.h"
@@ -62,6 +63,7 @@ typedef struct {
     uint64_t slowest_ms; /* the present time on the slowest clock; 0: unknown */
     uint64_t *purged;    /* hashes of the last deleted tombstones; NULL: none. Owned */
     change_log_t changes;
+    unflushed_t unflushed;
 } records_t;
 
 /*  Encodes an object into `buffer`, after room for the header that record_head writes. `record`

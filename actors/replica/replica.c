@@ -146,8 +146,11 @@ static int s_hint_page (replica_t *self, const message_t *message, effects_t *ef
     if (reads_lose_hints (self, &damaged, effects) != STORE_OK)
         rc = STORE_FAILED;
     const hint_list_t *hints = &reply->hint_page_reply.hints;
-    for (size_t i = 0; rc == STORE_OK && i < hints->count; i++)
-        aging_hint_moved (self, place_of (self->settings.partitions, hints->items[i].id.key));
+    for (size_t i = 0; rc == STORE_OK && i < hints->count; i++) {
+        place_t place = place_of (self->settings.partitions, hints->items[i].id.key);
+        aging_hint_moved (self, place);
+        unflushed_note_read (&self->records.unflushed, place.hash);
+    }
     if (rc == STORE_OK)
         effects_send (effects, message->from, &reply);
     message_destroy (&reply);
@@ -237,6 +240,7 @@ static void s_synced (replica_t *self, uint64_t sequence, effects_t *effects)
     if (sequence > self->flushed)
         self->flushed = sequence;
     self->flush_told_us = 0;
+    unflushed_follow (self);
     s_release (self, effects);
 }
 
@@ -348,7 +352,9 @@ static bool s_work (replica_t *self, const event_t *event, task_t *task, effects
 {
     message_type_t type = task->message->type;
     store_insist (self->store, task->tries == PARKING_TRIES);
+    unflushed_mark_t mark = unflushed_begin (self, task->read, effects);
     int rc = s_background (self, event, task, effects);
+    task->read = unflushed_end (self, mark, effects);
     store_insist (self->store, false);
     if (rc == STORE_FAILED)
         replica_halt (self, effects);
@@ -422,13 +428,23 @@ static void s_take (replica_t *self, const event_t *event, effects_t *effects)
         !(message->type == MESSAGE_read && message->read.bulk))
         self->budget.client_us = self->now_us;
     if (!may_wait) {
+        unflushed_mark_t mark = unflushed_begin (self, 0, effects);
         s_message (self, event, effects);
+        unflushed_end (self, mark, effects);
         return;
     }
     /* Without room it has one turn, which waits for the disk. */
     task_t task = {.message = message, .tries = PARKING_TRIES};
     s_work (self, event, &task, effects);
     message_destroy (&task.reply);
+}
+
+static void s_repeat_forwards (replica_t *self, effects_t *effects)
+{
+    unflushed_mark_t mark = unflushed_begin (self, 0, effects);
+    if (dual_writes_tick (self, effects) != STORE_OK)
+        replica_halt (self, effects);
+    unflushed_end (self, mark, effects);
 }
 
 static void replica_park (void *core, message_t **message_p, uint64_t now_us)
@@ -473,8 +489,8 @@ static void replica_step (void *core, const event_t *event, effects_t *effects)
         s_take (self, event, effects);
     else if (event->kind == EVENT_DRAINED)
         s_drained (self, event->now_us, effects);
-    if (event->kind == EVENT_TICK && dual_writes_tick (self, effects) != STORE_OK)
-        replica_halt (self, effects);
+    if (event->kind == EVENT_TICK)
+        s_repeat_forwards (self, effects);
     disk_space_count (self, event->wall_ms, effects);
     jobs_run (self, event, effects);
     if (!self->halted && summary_split (&self->summary, self->disk_free) != STORE_OK)

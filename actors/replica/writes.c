@@ -20,6 +20,7 @@
 #include "messages/patch.h"
 #include "patches.h"
 #include "reads.h"
+#include "recent_mints.h"
 #include "relay.h"
 
 /* ---- a key's state, in a slot of ours or in a hint ---- */
@@ -387,38 +388,6 @@ static status_t s_try_mint (replica_t *self, const event_t *event, place_t place
     return status;
 }
 
-static taken_t *s_taken_bucket (replica_t *self, const message_t *message)
-{
-    /* A coordinator's mints fill neighbouring buckets, which are in the processor's cache. */
-    uint64_t bucket =
-        message->from.node * 0x9e3779b1u + (message->mint.request >> LIMIT_PLACE_BITS);
-    return &self->taken[bucket % REPLICA_TAKEN_BUCKETS * REPLICA_TAKEN_WAYS];
-}
-
-/*  The earlier outcome of this mint, or NULL. A repeated mint must not make a second version of a
- *  value that was replaced in between. */
-static const taken_t *s_taken (replica_t *self, const message_t *message)
-{
-    const mint_t *mint = &message->mint;
-    const taken_t *bucket = s_taken_bucket (self, message);
-    for (unsigned i = 0; i < REPLICA_TAKEN_WAYS; i++)
-        if (bucket[i].request == mint->request && bucket[i].node == message->from.node &&
-            bucket[i].slot == mint->slot && bucket[i].hint == mint->hint)
-            return &bucket[i];
-    return NULL;
-}
-
-static void s_take (replica_t *self, const message_t *message, status_t status)
-{
-    taken_t *bucket = s_taken_bucket (self, message);
-    memmove (bucket + 1, bucket, (REPLICA_TAKEN_WAYS - 1) * sizeof *bucket);
-    bucket[0] = (taken_t){.request = message->mint.request,
-                          .node = message->from.node,
-                          .slot = message->mint.slot,
-                          .hint = message->mint.hint,
-                          .status = (uint8_t) status};
-}
-
 void writes_mint (replica_t *self, const event_t *event, effects_t *effects)
 {
     const message_t *message = event->message;
@@ -437,7 +406,7 @@ void writes_mint (replica_t *self, const event_t *event, effects_t *effects)
         replica_answer (self, message->from, &reply, &reply->mint_reply.rows, effects);
         return;
     }
-    const taken_t *taken = s_taken (self, message);
+    const taken_t *taken = recent_mints_find (self, message);
     bool made = taken != NULL && taken->status == STATUS_OK;
     status_t status = STATUS_UNAVAILABLE;
     if (taken != NULL && !made)
@@ -445,7 +414,7 @@ void writes_mint (replica_t *self, const event_t *event, effects_t *effects)
     else if (s_timely (self, message, &mint->stamp, patience_ms)) {
         status = s_try_mint (self, event, place, made, reply, effects);
         if (!made)
-            s_take (self, message, status);
+            recent_mints_note (self, message, status);
     } else if (mint->ticket.size > 0)
         status = STATUS_UNKNOWN; /* the process before this one may have counted another copy */
     if (status == STATUS_OK)
@@ -489,9 +458,13 @@ static status_t s_keep (replica_t *self, const event_t *event, place_t place, me
         merging->encoding.hash = merging->record.hash;
     } else if (wanted)
         state = object_encode (merged);
+    if (status == STATUS_OK && replicate->step == SHORT_DECIDE && !merging->same)
+        unflushed_add (self, place.hash);
     if (status == STATUS_OK && shows)
         acceptor_show (self, replicate, state, merging->encoding.hash, reply);
-    if (status == STATUS_OK)
+    if (status == STATUS_OK && replicate->step == SHORT_COMMIT)
+        message_destroy (reply_p);
+    else if (status == STATUS_OK)
         s_acknowledge (self, place, replicate->slot, replicate->hint, state, event->message->from,
                        reply_p);
     bytes_clear (&state);
@@ -526,7 +499,9 @@ static status_t s_try_replicate (replica_t *self, const event_t *event, place_t 
         !s_timely (self, event->message, &replicate->stamp, LIMIT_MESSAGE_AGE_MS) ||
         !s_takes (self, place.partition, replicate->slot, replicate->hint) ||
         (replicate->until_nonce == self->nonce && self->now_us / 1000 > replicate->until_ms) ||
-        (replicate->vote && !acceptor_may_vote (self, place.partition)))
+        (replicate->vote && !acceptor_may_vote (self, place.partition)) ||
+        (replicate->step == SHORT_DECIDE &&
+         !acceptor_may_decide (self, place.partition, replicate->slot, &replicate->versions)))
         return STATUS_UNAVAILABLE;
     if (disk_space_stops_copy (self, event->message, (slot_id_t){place.partition, replicate->slot}))
         return STATUS_READ_ONLY;
@@ -549,7 +524,9 @@ static status_t s_try_replicate (replica_t *self, const event_t *event, place_t 
         if (status == STATUS_OK)
             merging_merge (self, place, replicate->vote, &merging);
     }
-    if (status == STATUS_OK) {
+    if (status == STATUS_OK && !acceptor_takes_step (self, event, place, &merging))
+        status = acceptor_decline (self, event->message, &merging, reply_p, effects);
+    else if (status == STATUS_OK) {
         (*reply_p)->replicate_reply.covered =
             confirms && context_includes (&theirs->context, &local->context);
         if (merging.same && replicate->state.size > 0)

@@ -62,6 +62,14 @@ void paxos_base (const object_t *seen, object_t *base)
     object_clear (&proposal);
 }
 
+void paxos_revise (object_t *value, uint64_t key_hash, uint64_t time_ms, uint64_t ballot_us,
+                   uint64_t write_id)
+{
+    revision_tag_t tag = paxos_tag (value, key_hash, time_ms);
+    tag.revision = ballot_us > tag.revision ? ballot_us : tag.revision + 1;
+    value->revisions = revisions_add (value->revisions, tag, write_id);
+}
+
 ballot_t paxos_next_ballot (const object_t *seen, uint64_t time_us, uint64_t id)
 {
     uint64_t us = time_us > seen->promise_us ? time_us : seen->promise_us + 1;

@@ -22,6 +22,11 @@ revision_tag_t paxos_decode_tag (bytes_t bytes);
  *  borrows from `seen`, and the caller clears it. */
 void paxos_base (const object_t *seen, object_t *base);
 
+/*  Adds the revision of a write under this ballot to `value`, which then owns its list of
+ *  revisions. The old list must be borrowed, as it is not freed. */
+void paxos_revise (object_t *value, uint64_t key_hash, uint64_t time_ms, uint64_t ballot_us,
+                   uint64_t write_id);
+
 /*  Returns a ballot at `time_us` or later, and above all that `seen` has. */
 ballot_t paxos_next_ballot (const object_t *seen, uint64_t time_us, uint64_t id);
 

@@ -8,6 +8,7 @@ libsimulator_a_SOURCES += \
 	%D%/data_path.c %D%/data_path.h \
 	%D%/deliveries.c %D%/deliveries.h \
 	%D%/due_times.c %D%/due_times.h \
+	%D%/early_states.c %D%/early_states.h \
 	%D%/excuses.c %D%/excuses.h \
 	%D%/far_links.c %D%/far_links.h \
 	%D%/fences.c %D%/fences.h \

@@ -13,6 +13,8 @@ static bytes_t s_key (const message_t *message)
     switch ((int) message->type) {
     case MESSAGE_read: return message->read.key;
     case MESSAGE_mint: return message->mint.key;
+    case MESSAGE_dry_mint:
+        return message->dry_mint.accept_until_us != 0 ? message->dry_mint.mint.key : (bytes_t){0};
     case MESSAGE_replicate: return message->replicate.key;
     default: return bytes_view (NULL, 0);
     }

@@ -67,6 +67,7 @@ static void s_add (score_t *sum, const score_t *score)
     sum->parked += score->parked;
     sum->notices += score->notices;
     sum->revisions += score->revisions;
+    sum->short_steps += score->short_steps;
     sum->commands += score->commands;
     sum->checked += score->checked;
     sum->compared += score->compared;
@@ -208,8 +209,9 @@ static void s_print_counts (const totals_t *totals)
             score->attempts);
     for (int i = 0; i < STATUS_COUNT; i++)
         printf (" %s %" PRIu64, status_name ((status_t) i), score->statuses[i]);
-    printf ("; %" PRIu64 " conditional writes, %" PRIu64 " commands of Redis\nfaults:",
-            score->revisions, score->commands);
+    printf ("; %" PRIu64 " conditional writes, %" PRIu64 " steps of the short path, %" PRIu64
+            " commands of Redis\nfaults:",
+            score->revisions, score->short_steps, score->commands);
     for (int i = 0; i < FAULT_COUNT; i++)
         printf (" %s %" PRIu64, fault_name ((fault_t) i), score->faults[i]);
     printf ("\n%" PRIu64 " messages between nodes, %" PRIu64 " restarts, %" PRIu64

@@ -44,5 +44,6 @@ unit_tests += %D%/unit
 	%D%/test_sweep.c \
 	%D%/test_tickets.c \
 	%D%/test_tombstones.c \
+	%D%/test_unflushed.c \
 	%D%/test_witnesses.c \
 	%D%/test_writes.c

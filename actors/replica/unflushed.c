@@ -1,0 +1,95 @@
+/*  unflushed.c - see unflushed.h. */
+#include "unflushed.h"
+
+#include <stdlib.h>
+
+#include "messages/memory.h"
+#include "replica_state.h"
+
+#define KEYS_COUNT 4096u
+
+typedef struct unflushed_key {
+    uint64_t hash;     /* 0: Several keys share the entry, so it holds for each hash. */
+    uint64_t sequence; /* of the last commit with such a write */
+} unflushed_key_t;
+
+void unflushed_clear (unflushed_t *self)
+{
+    free (self->keys);
+    *self = (unflushed_t){0};
+}
+
+void unflushed_add (replica_t *replica, uint64_t hash)
+{
+    unflushed_t *self = &replica->records.unflushed;
+    if (self->keys == NULL)
+        self->keys = memory_new (KEYS_COUNT, sizeof *self->keys);
+    if (self->newest == 0)
+        self->since_us = replica->now_us;
+    self->newest = store_sequence (replica->store) + 1;
+    unflushed_key_t *key = &self->keys[hash % KEYS_COUNT];
+    bool shared = key->sequence > replica->flushed && key->hash != hash;
+    *key = (unflushed_key_t){.hash = shared ? 0 : hash, .sequence = self->newest};
+}
+
+void unflushed_follow (replica_t *replica)
+{
+    unflushed_t *self = &replica->records.unflushed;
+    self->since_us = replica->now_us;
+    if (self->newest <= replica->flushed)
+        self->newest = 0;
+}
+
+void unflushed_note_read (unflushed_t *self, uint64_t hash)
+{
+    if (self->newest == 0)
+        return;
+    const unflushed_key_t *key = &self->keys[hash % KEYS_COUNT];
+    if ((key->hash == hash || key->hash == 0) && key->sequence > self->read)
+        self->read = key->sequence;
+}
+
+unflushed_mark_t unflushed_begin (replica_t *replica, uint64_t read, const effects_t *effects)
+{
+    replica->records.unflushed.read = read;
+    return (unflushed_mark_t){effects->count, replica->commits.count, replica->acks.count};
+}
+
+static void s_hold (replica_t *replica, address_t to, message_t **message_p)
+{
+    /* A hung disk would collect the answers to each repeated request. */
+    if (replica->now_us > replica->records.unflushed.since_us + LIMIT_PARKED_MS * 1000ull)
+        message_destroy (message_p);
+    else
+        commit_queue_add (&replica->flushes, to, message_p, false);
+}
+
+static void s_hold_queued (replica_t *replica, commit_queue_t *queue, size_t kept)
+{
+    for (size_t i = kept; i < queue->count; i++) {
+        queued_reply_t *reply = &queue->items[queue->first + i];
+        s_hold (replica, reply->to, &reply->message);
+    }
+    queue->count = kept;
+}
+
+uint64_t unflushed_end (replica_t *replica, unflushed_mark_t mark, effects_t *effects)
+{
+    uint64_t read = replica->records.unflushed.read;
+    if (read <= replica->flushed)
+        return 0;
+    size_t kept = mark.effects;
+    for (size_t i = kept; i < effects->count; i++) {
+        effect_t *effect = &effects->items[i];
+        /* Gossip and the monitor get no states, and must hear of a fault at once. */
+        if (effect->kind == EFFECT_SEND && effect->to.role != ROLE_GOSSIP &&
+            effect->to.role != ROLE_MONITOR)
+            s_hold (replica, effect->to, &effect->message);
+        else
+            effects->items[kept++] = *effect;
+    }
+    effects->count = kept;
+    s_hold_queued (replica, &replica->commits, mark.commits);
+    s_hold_queued (replica, &replica->acks, mark.acks);
+    return read;
+}

@@ -1,0 +1,47 @@
+/*  unflushed.h - writes that nobody may see before they are on disk.
+ *
+ *  Two steps of a conditional write's short path (acceptor.h) count only once they are flushed. If
+ *  a reader or a repair took such a state, a power cut could still take it back here, and the
+ *  other owners could then choose another.
+ *
+ *  The replica handles each message for such a key as usual. But if it has read the key, all that
+ *  it would send waits for the flush (like the output commit of Nightingale et al. 2006, Rethink
+ *  the Sync). So each kind of reader is covered, and none needs a rule of its own.
+ */
+#ifndef CARTWHEEL_UNFLUSHED_H
+#define CARTWHEEL_UNFLUSHED_H
+
+#include "core/effects.h"
+
+struct replica;
+
+/*  Zeroed: there is no such write. */
+typedef struct {
+    struct unflushed_key *keys; /* by their hashes; owned; NULL until one is needed */
+    uint64_t newest;            /* the commit of the last such write; 0: it is on disk */
+    uint64_t since_us;          /* No flush has ended since then. */
+    uint64_t read;              /* The keys that the present work has read await this commit. */
+} unflushed_t;
+
+/*  The lengths of the replica's lists of messages before a piece of work. */
+typedef struct {
+    size_t effects, commits, acks;
+} unflushed_mark_t;
+
+void unflushed_clear (unflushed_t *self);
+
+/*  The open batch has such a write of the key. */
+void unflushed_add (struct replica *replica, uint64_t hash);
+/*  Call after each flush. */
+void unflushed_follow (struct replica *replica);
+
+/*  Call whenever a key's record is read. */
+void unflushed_note_read (unflushed_t *self, uint64_t hash);
+
+/*  Call around each piece of work that may send what it reads. Work that takes several steps passes
+ *  the result of the last unflushed_end as `read`, and other work 0. If the disk has flushed
+ *  nothing for LIMIT_PARKED_MS, the messages are lost. */
+unflushed_mark_t unflushed_begin (struct replica *replica, uint64_t read, const effects_t *effects);
+uint64_t unflushed_end (struct replica *replica, unflushed_mark_t mark, effects_t *effects);
+
+#endif
