@@ -179,7 +179,7 @@ static void s_judge_status (sim_t *sim, uint32_t index, bytes_t frame, status_t 
         return;
     }
     if (attempt->late && (status == STATUS_OK || status == STATUS_UNKNOWN))
-        sim_fail (sim, "late-write", "attempt %u, a %s, was read after its time and answered %s",
+        sim_fail (sim, "past-until", "attempt %u, a %s, was read after its time and answered %s",
                   index + 1, op, status_name (status));
     if (status == STATUS_INTERNAL
             ? !attempt->bad_disk && !excuses_bad_disk (sim, attempt->key, attempt->sent_us)
