@@ -90,7 +90,8 @@
     F (U64, now, 0, UINT64_MAX) /* the time used for expiry */                                 \
     F (BIN, ended, 0, LIMIT_STATE_BYTES) /* what `object` leaves out (core/key/expired_part.h) */ \
     F (BOOL, has_revision, 0, 1) /* the key has had a conditional write */ \
-    F (BOOL, narrow, 0, 1) /* with `limit`: the context lacks the omitted fields' shares */
+    F (BOOL, narrow, 0, 1) /* with `limit`: the context lacks the omitted fields' shares */ \
+    F (U64, guess_time, 0, INT64_MAX) /* us (actors/coordinator/guessed_write.h) */
 
 #define FIELDS_write_reply(F, L, R) /* all writes but `add` */ \
     FIELDS_HEAD (F)                                      \
@@ -102,7 +103,9 @@
     F (BOOL, replaced, 0, 1) /* with `replace`: a read would have found no more */ \
     FIELDS_DECIDED (F)                                                  \
     F (TEXT, region, 0, LIMIT_NAME_BYTES)                               \
-    F (BOOL, uncontested, 0, 1) /* a conditional write has met no sign of another client's */
+    F (BOOL, uncontested, 0, 1) /* a conditional write has met no sign of another client's */ \
+    F (U64, guess_time, 0, INT64_MAX) /* as in get_reply */ \
+    F (BIN, shown, 0, LIMIT_SHOWN_BYTES) /* an encoded get_reply */
 
 #define FIELDS_add_reply(F, L, R) /* add */ \
     FIELDS_HEAD (F)                         \

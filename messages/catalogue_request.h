@@ -96,6 +96,8 @@
     L (key_name, only, LIMIT_CHANGES_COUNT)                       \
     L (key_name, prefixes, LIMIT_PREFIXES_COUNT)                  \
     F (U64, holder, 0, UINT64_MAX) /* of a turn */                \
-    F (TEXT, step, 1, LIMIT_NAME_BYTES)
+    F (TEXT, step, 1, LIMIT_NAME_BYTES)                           \
+    F (U64, guess, 0, INT64_MAX) /* us since 1970 */              \
+    F (BOOL, show, 0, 1)
 
 #endif

@@ -196,6 +196,7 @@
 #define LIMIT_HTTP_KEYS_COUNT 10000u /* of one page of a listing */
 
 /* `cartwheel redis`. */
+#define LIMIT_SHOWN_BYTES 4096u /* of a key in the reply to a write */
 #define LIMIT_REDIS_CONNECTIONS_COUNT 10000u
 #define LIMIT_REDIS_REQUEST_BYTES (32u << 20) /* also of all commands of a MULTI */
 #define LIMIT_REDIS_WORDS_COUNT (1 << 20)     /* of a request */

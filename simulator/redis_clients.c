@@ -7,6 +7,8 @@
 #include <string.h>
 
 #include "clocks.h"
+#include "core/hash.h"
+#include "core/key/paxos.h"
 #include "messages/memory.h"
 #include "names.h"
 #include "side_requests.h"
@@ -28,6 +30,9 @@ typedef struct {
     uint64_t read_us;
     status_t status;      /* of the last request; STATUS_NO_NODE until its reply */
     bytes_t context, tag; /* of the last read; owned */
+    uint64_t guess_us;    /* the last `guess_time` */
+    bytes_t shown;        /* by the last `ok` of a write; owned */
+    unsigned shown_key;
 } redis_client_t;
 
 typedef struct redis_clients {
@@ -96,6 +101,15 @@ static void s_send (sim_t *sim, redis_client_t *client, op_t op, request_t *requ
                (action_t){.kind = ACTION_ARRIVE, .who = (uint32_t) node->index, .letter = letter});
 }
 
+static void s_begin_round (const sim_t *sim, redis_client_t *client)
+{
+    client->command->fate = REDIS_VOID;
+    client->rounds++;
+    client->tries = 0;
+    client->read_us = sim->now_us;
+    client->command->guessed = false;
+}
+
 static void s_read (sim_t *sim, redis_client_t *client)
 {
     request_t request = {0};
@@ -104,10 +118,7 @@ static void s_read (sim_t *sim, redis_client_t *client)
     GIVE (request, &request, newest, true);
     if (client->command->verb > REDIS_ADD)
         GIVE (request, &request, decided, true);
-    client->command->fate = REDIS_VOID;
-    client->rounds++;
-    client->tries = 0;
-    client->read_us = sim->now_us;
+    s_begin_round (sim, client);
     s_send (sim, client, OP_GET, &request);
 }
 
@@ -131,6 +142,15 @@ static void s_list_changes (const redis_command_t *command, char text[24], reque
         change_t *put = s_change (request, "put");
         GIVE (change, put, value, bytes_text (text));
     }
+}
+
+static void s_offer_guess (const sim_t *sim, const redis_client_t *client, request_t *write)
+{
+    GIVE (request, write, show, true);
+    if (!client->command->guessed)
+        return;
+    write->has &= ~(CODEC_BIT (request, merge) | CODEC_BIT (request, context));
+    GIVE (request, write, guess, s_number (sim, client) % 3 == 0 ? 0 : client->guess_us);
 }
 
 static void s_write (sim_t *sim, redis_client_t *client)
@@ -158,7 +178,45 @@ static void s_write (sim_t *sim, redis_client_t *client)
     }
     if (client->tries > 1)
         GIVE (request, &request, again, true);
+    if (sim->plan.guesses && HAS (request, &request, if_unchanged))
+        s_offer_guess (sim, client, &request);
     s_send (sim, client, OP_WRITE, &request);
+}
+
+/* ---- guesses ---- */
+
+static void s_note_read (redis_client_t *client, const get_reply_t *got)
+{
+    redis_command_t *command = client->command;
+    command->seen = (redis_string_t){.has_value = got->values.count > 0,
+                                     .has_count = HAS (get_reply, got, count),
+                                     .count = got->count};
+    for (size_t i = 0; got->values.count > 0 && i < got->values.items[0].bytes.size; i++)
+        command->seen.value = command->seen.value * 10 + got->values.items[0].bytes.data[i] - '0';
+    bytes_clear (&client->context);
+    bytes_clear (&client->tag);
+    client->context = bytes_copy (got->context.data, got->context.size);
+    client->tag = bytes_copy (got->tag.data, got->tag.size);
+}
+
+/*  Sends the command's write without a read. Returns false if it would change nothing. */
+static bool s_guess (sim_t *sim, redis_client_t *client)
+{
+    char name[32];
+    get_reply_t got = {0};
+    uint64_t hash = hash_bytes (names_redis (client->key, name, sizeof name));
+    if (client->shown.size > 0 && client->shown_key == client->key)
+        codec_decode (&get_reply_schema, client->shown, &got, NULL);
+    else
+        GIVE (get_reply, &got, tag, paxos_encode_tag ((revision_tag_t){.digest = hash}));
+    s_note_read (client, &got);
+    codec_clear (&get_reply_schema, &got);
+    if (!one_redis_writes (client->command->verb, client->command->seen))
+        return false;
+    s_begin_round (sim, client);
+    client->command->guessed = true;
+    s_write (sim, client);
+    return true;
 }
 
 /* ---- a client's next step ---- */
@@ -184,6 +242,9 @@ static void s_begin (sim_t *sim, redis_client_t *client, redis_verb_t verb)
     if (verb == REDIS_ADD || verb == REDIS_INCR)
         client->command->argument = client->key == REDIS_TALLY ? INT64_C (1) << 2 * number : 1;
     client->rounds = client->tries = 0;
+    if (verb > REDIS_ADD && verb != REDIS_LOOK && sim->plan.guesses && client->guess_us > 0 &&
+        s_one_in (sim, 2) && s_guess (sim, client))
+        return;
     (verb == REDIS_ADD ? s_write : s_read) (sim, client);
 }
 
@@ -241,20 +302,35 @@ void redis_clients_act (sim_t *sim, uint32_t number, uint64_t turn)
 static void s_take_read (sim_t *sim, redis_client_t *client, const get_reply_t *got)
 {
     redis_command_t *command = client->command;
-    command->seen = (redis_string_t){.has_value = got->values.count > 0,
-                                     .has_count = HAS (get_reply, got, count),
-                                     .count = got->count};
-    for (size_t i = 0; got->values.count > 0 && i < got->values.items[0].bytes.size; i++)
-        command->seen.value = command->seen.value * 10 + got->values.items[0].bytes.data[i] - '0';
-    bytes_clear (&client->context);
-    bytes_clear (&client->tag);
-    client->context = bytes_copy (got->context.data, got->context.size);
-    client->tag = bytes_copy (got->tag.data, got->tag.size);
+    s_note_read (client, got);
     client->status = STATUS_OK;
     if (one_redis_writes (command->verb, command->seen))
         return;
     command->fate = REDIS_READ;
     command->ended_us = sim->now_us;
+}
+
+/*  Takes what a reply says for guesses. The key that a refusal shows counts as a decided read. */
+static void s_take_shown (sim_t *sim, redis_client_t *client, bytes_t frame)
+{
+    write_reply_t reply;
+    get_reply_t got;
+    if (codec_decode (&write_reply_schema, frame, &reply, NULL) != 0)
+        return;
+    client->guess_us = reply.guess_time > 0 ? reply.guess_time : client->guess_us;
+    if (reply.shown.size > 0 && codec_decode (&get_reply_schema, reply.shown, &got, NULL) != 0)
+        sim_fail (sim, "contract", "a reply shows redis-%u in a wrong form", client->key);
+    else if (reply.shown.size > 0) {
+        bytes_clear (&client->shown);
+        client->shown = bytes_copy (reply.shown.data, reply.shown.size);
+        client->shown_key = client->key;
+        if (client->status == STATUS_CHANGED) {
+            s_begin_round (sim, client);
+            s_take_read (sim, client, &got);
+        }
+        codec_clear (&get_reply_schema, &got);
+    }
+    codec_clear (&write_reply_schema, &reply);
 }
 
 bool redis_clients_have (bytes_t connection)
@@ -285,6 +361,7 @@ void redis_clients_answer (sim_t *sim, bytes_t connection, bytes_t frame)
         command->ended_us = sim->now_us;
     } else if (status == STATUS_CHANGED || (status == STATUS_UNAVAILABLE && client->tries == 1))
         command->fate = REDIS_VOID;
+    s_take_shown (sim, client, frame);
     trace_bytes (&sim->trace, sim->now_us, frame,
                  "redis-%u: command %u gets %s, and has seen %" PRId64 " + %" PRId64, client->key,
                  s_number (sim, client), status_name (status), command->seen.value,
@@ -344,6 +421,7 @@ void redis_clients_clear (sim_t *sim)
     for (unsigned i = 0; sim->redis_clients != NULL && i < REDIS_CLIENTS_COUNT; i++) {
         bytes_clear (&sim->redis_clients->items[i].context);
         bytes_clear (&sim->redis_clients->items[i].tag);
+        bytes_clear (&sim->redis_clients->items[i].shown);
     }
     free (sim->redis_clients);
     free (sim->redis);

@@ -148,6 +148,7 @@ typedef struct {
     bool secrets;        /* with `tokens`: secret_operator.h */
     bool locks;          /* further clients make conditional writes (lock_clients.h) */
     bool redis;          /* further clients act as Redis gateways (redis_clients.h) */
+    bool guesses;        /* with `redis`: they guess */
     bool skewed;         /* with `redis`: the clocks differ by some ms */
     uint32_t deletes;    /* of 100 operations on keys, at most */
     uint32_t stall_us;   /* the longest pause of a single thread; 0: only whole processes pause */

@@ -304,6 +304,7 @@ static bool s_redis (scenario_t *plan)
     } else if (story->direct != s_redis)
         stories_draw (story, plan->seed, plan->ops_given ? plan->ops_count : 0, plan);
     plan->redis = true;
+    plan->guesses = plan->seed % 3 != 0;
     if (plan->plot >= PLOT_CUTS) /* Their decisions wait for the link beside the other requests. */
         plan->settings.in_flight_count += 2 * REDIS_CLIENTS_COUNT;
     s_vary_ballots (plan);

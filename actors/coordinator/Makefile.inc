@@ -23,6 +23,7 @@ libcore_a_SOURCES += \
 	%D%/follower_list.c %D%/follower_list.h \
 	%D%/forward.c %D%/forward.h \
 	%D%/get.c %D%/get.h \
+	%D%/guessed_write.c %D%/guessed_write.h \
 	%D%/hedge.c %D%/hedge.h \
 	%D%/home.c %D%/home.h \
 	%D%/inspect.c %D%/inspect.h \

@@ -48,7 +48,8 @@ bool busy_keys_find (coordinator_t *self, const operation_t *operation, ballot_t
 {
     const busy_key_t *entry = s_entry (self, operation);
     *ballot = paxos_successor (entry->chosen);
-    return busy_keys_is_unused (self, operation, *ballot) && s_is_recent (self, *ballot);
+    return !operation->paxos->bounded && busy_keys_is_unused (self, operation, *ballot) &&
+           s_is_recent (self, *ballot);
 }
 
 bool busy_keys_is_unused (coordinator_t *self, const operation_t *operation, ballot_t ballot)

@@ -5,6 +5,7 @@
 #include "core/key/key_expiry.h"
 #include "dating.h"
 #include "get.h"
+#include "guessed_write.h"
 #include "home.h"
 #include "votes.h"
 
@@ -25,6 +26,8 @@ static bool s_has_expired (const coordinator_t *self, const operation_t *operati
 paxos_verdict_t condition_judge (const coordinator_t *self, const operation_t *operation,
                                  const object_t *state)
 {
+    if (operation->paxos->guessed)
+        return guessed_write_judge (self, operation, state);
     paxos_write_t write = operation->paxos->write;
     revision_tag_t tag = {.revision = revisions_last (state->revisions)};
     bool follows = tag.revision == write.tag.revision;

@@ -13,6 +13,7 @@
 #include "decided_get.h"
 #include "fence.h"
 #include "get.h"
+#include "guessed_write.h"
 #include "home.h"
 #include "key_queue.h"
 #include "memory_budget.h"
@@ -57,6 +58,7 @@ void proposer_take (coordinator_t *self, operation_t *operation, const request_t
                                    .merges = request->merge};
     if (request->merge)
         paxos->context = operation_keep (operation, request->context);
+    guessed_write_take (operation, request);
     bytes_clear (&operation->write.put_id);
     operation->write.put_id = context_dot_as_id (name);
 }
@@ -103,8 +105,14 @@ static void s_give_up (coordinator_t *self, operation_t *operation, status_t sta
         reply_unminted (self, operation, status, effects);
 }
 
-static void s_answer_changed (coordinator_t *self, operation_t *operation, effects_t *effects)
+/*  `state` is what a decided get would show now, or NULL. */
+static void s_answer_changed (coordinator_t *self, operation_t *operation, const object_t *state,
+                              effects_t *effects)
 {
+    if (operation->paxos->guessed) {
+        guessed_write_refuse (self, operation, state, effects);
+        return;
+    }
     if (!operation->paxos->declined) /* The next refusal must leave a ballot (short_path.h). */
         key_queue_note_rival (self, operation);
     reply_failure (self, operation, effects, STATUS_CHANGED,
@@ -141,6 +149,8 @@ static void s_promise (coordinator_t *self, operation_t *operation, const object
     uint64_t time_us = self->time_ms * 1000 + self->wall_us;
     if (time_us < self->store_stats.purged_promise_us)
         time_us = self->store_stats.purged_promise_us;
+    if (paxos->bounded && time_us <= paxos->write.tag.revision)
+        time_us = paxos->write.tag.revision + 1;
     /* Only the first write of the key's queue may take a saved ballot. */
     if (operation->op == OP_GET || !busy_keys_find (self, operation, &paxos->ballot) ||
         ballot_compare (ballot_promised (seen), paxos->ballot) > 0)
@@ -241,7 +251,12 @@ static bool s_settles (coordinator_t *self, operation_t *operation, const object
     else
         switch (condition_judge (self, operation, seen)) {
         case PAXOS_DONE: s_commit (self, operation, seen, object_encode (seen)); return true;
-        case PAXOS_CHANGED: s_answer_changed (self, operation, effects); break;
+        case PAXOS_CHANGED:
+            s_answer_changed (
+                self, operation,
+                paxos->guessed && decided_get_may_read (self, operation, seen, base) ? seen : NULL,
+                effects);
+            break;
         case PAXOS_FORGOTTEN: s_answer_forgotten (self, operation, effects); break;
         case PAXOS_APPLY:
         case PAXOS_OVERRULE: return false;
@@ -329,7 +344,9 @@ static void s_on_chosen (coordinator_t *self, operation_t *operation, effects_t 
         else if (verdict == PAXOS_FORGOTTEN)
             s_answer_forgotten (self, operation, effects);
         else
-            s_answer_changed (self, operation, effects);
+            s_answer_changed (self, operation,
+                              decided_get_restarts (self, operation, &value) ? NULL : &value,
+                              effects);
     }
     bytes_clear (&state);
     object_clear (&value);
@@ -419,8 +436,11 @@ static bool s_advance_vote (coordinator_t *self, operation_t *operation, uint64_
 static bool s_leave_queue (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
     ballot_t saved;
-    if (operation->paxos->stale)
-        s_answer_changed (self, operation, effects);
+    bool early = guessed_write_is_early (self, operation);
+    if (early && operation->paxos->write.doubtful)
+        s_answer_forgotten (self, operation, effects);
+    else if (early || operation->paxos->stale)
+        s_answer_changed (self, operation, NULL, effects);
     else if (turns_defer (self, operation) || !key_queue_enter (self, operation))
         return false;
     else if (operation->paxos->write.doubtful ||
@@ -429,6 +449,8 @@ static bool s_leave_queue (coordinator_t *self, operation_t *operation, effects_
     else {
         s_promise (self, operation, &(object_t){0});
         short_path_try (self, operation);
+        if (guessed_write_must_look (self, operation))
+            s_look (self, operation);
     }
     return true;
 }

@@ -119,7 +119,8 @@ static short_path_outcome_t s_await (coordinator_t *self, operation_t *operation
 static short_path_outcome_t s_look (coordinator_t *self, operation_t *operation)
 {
     paxos_part_t *paxos = operation->paxos;
-    key_queue_note_long (self, operation);
+    if (!paxos->guessed) /* The write that follows a wrong guess has no rival. */
+        key_queue_note_long (self, operation);
     memory_budget_drop (self, operation, &paxos->sent);
     paxos->spared &= ~(1u << s_home (self, operation)->slot);
     paxos->declined = true;
@@ -185,11 +186,14 @@ static short_path_outcome_t s_advance_promise (coordinator_t *self, operation_t 
     attempt_state_t *peer = &operation->quorum.items[place];
     if (QUORUM_RESULT (peer->result) & QUORUM_READ)
         return s_on_promise (self, operation, operation->states[place], effects);
-    if (peer->result != RESULT_PENDING || peer->behind)
-        return s_leave (self, operation);
-    if (!peer->asked)
+    bool fails = peer->result != RESULT_PENDING || peer->behind;
+    if (!fails && !peer->asked)
         votes_ask (self, operation, peer, self->stepped_us, effects);
-    return s_await (self, operation, peer->node);
+    short_path_outcome_t outcome =
+        fails ? s_leave (self, operation) : s_await (self, operation, peer->node);
+    /* A guess may well be wrong, and an ordinary promise would be stored even then. */
+    return outcome == SHORT_PATH_LEFT && operation->paxos->guessed ? s_look (self, operation)
+                                                                   : outcome;
 }
 
 /* ---- PHASE_SHORT_ACCEPT ---- */

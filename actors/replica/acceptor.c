@@ -48,10 +48,9 @@ static status_t s_find_obstacle (const replica_t *self, const stored_t *record)
 static bool s_has_tag (const replicate_t *promise, place_t place, const merging_t *merging,
                        uint64_t time_ms)
 {
-    if (revisions_last (merging->local.revisions) != promise->if_revision)
-        return false;
-    if (promise->if_digest == 0)
-        return true;
+    uint64_t last = revisions_last (merging->local.revisions);
+    if (promise->if_digest == 0 || last > promise->if_revision) /* A guess names only a bound. */
+        return last == promise->if_revision;
     object_t whole; /* `local` may lack its siblings. */
     object_decode (merging->record.object, &whole);
     revision_tag_t tag = paxos_tag (&whole, place.hash, time_ms);

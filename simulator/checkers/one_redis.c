@@ -261,6 +261,7 @@ void one_redis_check (sim_t *sim)
             continue;
         for (const redis_command_t *one = key->commands; one < key->commands + key->count; one++) {
             bool has_read = one->fate == REDIS_READ || (s_is_write (one) && one->verb > REDIS_ADD);
+            has_read &= !one->guessed || one->fate == REDIS_WRITTEN;
             sim->score.commands += one->fate != REDIS_VOID;
             if (number == REDIS_TALLY && has_read)
                 s_check_tally (sim, key, one);

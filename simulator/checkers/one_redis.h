@@ -50,6 +50,7 @@ typedef struct {
     redis_fate_t fate;
     int64_t argument;    /* the new value, or the amount */
     redis_string_t seen; /* by its last read, from which its reply follows */
+    bool guessed;        /* `seen` is a guess, and holds only if the write takes effect. */
     uint64_t began_us, wrote_us, ended_us;
     unsigned mints; /* of a SET: those that homes have taken */
 } redis_command_t;

@@ -5,10 +5,12 @@ libtools_a_SOURCES += \
 	%D%/connection.c %D%/connection.h \
 	%D%/fairness.c %D%/fairness.h \
 	%D%/flight.c %D%/flight.h \
+	%D%/guess.c %D%/guess.h \
 	%D%/intake.c %D%/intake.h \
 	%D%/job.c %D%/job.h \
 	%D%/key_count.c %D%/key_count.h \
 	%D%/lanes.c %D%/lanes.h \
+	%D%/last_write.c %D%/last_write.h \
 	%D%/merge_log.c %D%/merge_log.h \
 	%D%/on_connection.c \
 	%D%/on_keyspace.c \

@@ -59,7 +59,7 @@ typedef struct {
     struct redis_figures {
         uint64_t connections, accepted, rejected, evicted, malformed, wrong_passwords;
         uint64_t commands, command_us, refused, rounds, writes, conflicts, unavailable, unknown;
-        uint64_t merged, resent, overloaded, abandoned, turns, held_bytes;
+        uint64_t merged, resent, overloaded, abandoned, turns, guesses, wrong_guesses, held_bytes;
     } figures;
 } service_t;
 
@@ -139,7 +139,7 @@ struct job {
     bool ordered;      /* Its write depends on its read (ordering.h). */
     bool follows_read; /* An earlier command of its MULTI only reads the key. */
     bool second;       /* It waits for its second try. */
-    bool missed;       /* A write without a read (shortcut.h) was not enough for this job. */
+    bool missed;       /* A write without a read (shortcut.h, guess.h) was not enough for it. */
     bool stored;       /* An earlier write for this job may have been stored. */
     bool holds;        /* it reserves its key for its parent, until rounds_release */
     uint8_t tag[LIMIT_TAG_BYTES]; /* If it holds its key, this is the tag of its decided write. */

@@ -7,7 +7,9 @@
 #include "client/prior_read.h"
 #include "client/value_limit.h"
 #include "tools/common/redis_layout.h"
+#include "guess.h"
 #include "lanes.h"
+#include "last_write.h"
 #include "messages/memory.h"
 #include "ordering.h"
 #include "round_turn.h"
@@ -16,42 +18,6 @@
 #define REPEATS_COUNT 8u /* of a round whose write another writer has overtaken */
 #define OLD_NODE \
     "a node runs a release before 0.6.0; upgrade it, or run the gateway of that release"
-
-/* ---- reading one's own writes ---- */
-
-/*  Returns the `wait_for` that lets a later get see this write. A floor cannot reveal a missing
- *  delete or renewal, so after those the get must wait for all owners. */
-static const char *s_wait_for (const request_t *write)
-{
-    for (size_t i = 0; i < write->changes.count; i++)
-        if (!bytes_equal (write->changes.items[i].op, bytes_text ("delete")))
-            return "increments";
-    return "owners";
-}
-
-static void s_remember (flight_t *self, const write_reply_t *written)
-{
-    round_t *round = self->round;
-    const service_t *service = round->rounds->service;
-    uint32_t r = ordering_r (service, self->method);
-    bool fits = round->rounds->floor_bytes < LIMIT_REDIS_FLOORS_BYTES;
-    round->wait_for = r + written->acks <= service->cluster.n ? s_wait_for (&self->request) : NULL;
-    round->merged = self->method == METHOD_MERGING;
-    if (written->context.size > 0)
-        shortcut_keep_floor (round, written->context, self->read.narrow);
-    else if (self->copy.ends_ms == KEY_COPY_NEVER)
-        round->floor_until_ms = 0;
-    else /* The reply to an `expire` has no context, so the floor lacks the new expiry time. */
-        round->floor_until_ms = self->began_ms + LIMIT_PURGE_WAIT_MS +
-                                (uint64_t) MAX (self->copy.ends_ms - self->copy.now_ms, 0);
-    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
-        if (job->changed)
-            round_use (&job->caller->floors[job->caller->floors_count++ % LIMIT_REDIS_FLOORS_COUNT],
-                       fits ? round : NULL);
-    job_t *first = TAILQ_FIRST (&self->taken);
-    if (first->holds && written->tag.size == sizeof first->tag)
-        memcpy (first->tag, written->tag.data, sizeof first->tag);
-}
 
 /* ---- requests ---- */
 
@@ -66,6 +32,7 @@ static void s_answered (order_t *order)
     if (served || status == CW_OVERLOADED)
         rounds->heard_ms = now_ms;
     flight_note_wait (self);
+    guess_note_outcome (self);
     self->done (order);
 }
 
@@ -173,6 +140,8 @@ static void s_checked (order_t *order)
 }
 
 static void s_written (order_t *order);
+static void s_read (flight_t *self);
+static void s_run (flight_t *self);
 
 /*  Returns true if a first try has failed so that a second one may succeed. */
 static bool s_has_second_try (const flight_t *self)
@@ -249,6 +218,24 @@ static bool s_repeats (flight_t *self, cw_status_t status, bool overtaken)
     return TAILQ_EMPTY (&self->taken);
 }
 
+/*  Returns true if a read must follow a guess that has failed. The jobs may need no write at all,
+ *  unless this one is in doubt. After a long wait, the read would fail too. */
+static bool s_reads_after_guess (const flight_t *self, cw_status_t status)
+{
+    fate_t fate = job_fate (status, true);
+    uint64_t half_ms = (uint64_t) self->round->rounds->service->options->timeout_ms / 2;
+    bool lost = status == CW_UNAVAILABLE || status == CW_TIMEOUT || status == CW_NO_NODE;
+    return fate != FATE_UNKNOWN && (!lost || clock_now_ms () < self->began_ms + half_ms);
+}
+
+static void s_drop_guess (flight_t *self, bool refused)
+{
+    if (guess_drop (self, refused))
+        s_run (self);
+    else
+        s_read (self);
+}
+
 static void s_on_refusal (flight_t *self, cw_status_t status)
 {
     fate_t fate = job_fate (status, true);
@@ -258,7 +245,9 @@ static void s_on_refusal (flight_t *self, cw_status_t status)
     bool overtaken = status == CW_NOT_FOUND || full;
     /* A plain write that is refused for a limit would be refused again. */
     bool second = s_has_second_try (self) && (decided || (fate != FATE_REFUSED && !overtaken));
-    if (decided && (status == CW_CHANGED || status == CW_NOT_FOUND))
+    if (self->guess && s_reads_after_guess (self, status))
+        s_drop_guess (self, status == CW_CHANGED);
+    else if (decided && (status == CW_CHANGED || status == CW_NOT_FOUND))
         s_on_defeat (self);
     else if (s_repeats (self, status, overtaken))
         flight_land (self);
@@ -284,7 +273,7 @@ static void s_written (order_t *order)
     bool decided = HAS (request, &self->request, if_unchanged);
     service->figures.resent += !decided && order->job.doubtful;
     if (status == CW_OK)
-        s_remember (self, &order->decoded->reply.written);
+        last_write_remember (self, &order->decoded->reply.written);
     if (status == CW_OK && decided)
         s_note_win (self, order->decoded->reply.written.uncontested);
     bool missed = shortcut_has_missed (round, self->shortcut, order);
@@ -340,17 +329,23 @@ static void s_write (flight_t *self)
     if (writer)
         self->copy.tail = redis_layout_tail (writer->database, *action_key (&writer->action, 0));
     if (!writer || !key_copy_write (&self->copy, options->timeout_ms, &self->request)) {
-        flight_land (self);
+        if (self->guess && !TAILQ_EMPTY (&self->taken)) /* Only a write proves a guess. */
+            s_drop_guess (self, false);
+        else
+            flight_land (self);
         return;
     }
     bool conditional = HAS (request, &self->request, if_unchanged);
-    if (conditional && s_yields (self)) {
+    if (conditional)
+        guess_describe_write (self, &self->request);
+    if (conditional && !self->guess && s_yields (self)) {
         GIVE (request, &self->request, merge, true);
         GIVE (request, &self->request, context, bytes_lend (self->read.context));
     }
     if (self->frame.size >= BYTES_SHARED_LEAST && (conditional || self->request.context.size > 0))
         s_free_frame (self);
-    flight_finish (self, writer->root); /* earlier replies do not depend on the write */
+    if (!self->guess) /* Earlier replies do not depend on the write. */
+        flight_finish (self, writer->root);
     bytes_write_number (rounds->put_id + 8, bytes_read_number (rounds->put_id + 8, 8) + 1, 8);
     memcpy (self->put_id, rounds->put_id, sizeof self->put_id);
     GIVE (request, &self->request, put_id, bytes_view (self->put_id, sizeof self->put_id));
@@ -361,8 +356,6 @@ static void s_write (flight_t *self)
     s_send (self, self->request.changes.count > 0 || conditional ? CW_WRITE : CW_EXPIRE,
             options->timeout_ms, s_written);
 }
-
-static void s_read (flight_t *self);
 
 /*  Returns the cluster's time from the read. This machine's clock is the last resort, because a
  *  fast clock would put an expiry time in the past, and so delete the key. */
@@ -406,7 +399,7 @@ static void s_widen (flight_t *self)
 static void s_run (flight_t *self)
 {
     key_copy_init (&self->copy, &self->read, self->details, s_now_ms (self));
-    bool narrow = HAS (request, &self->request, only) || !self->request.times;
+    bool narrow = !self->wide && (HAS (request, &self->request, only) || !self->request.times);
     if (narrow && !self->detailed &&
         (key_copy_needs_details (&self->copy) ||
          shortcut_hides_members (self->round, self->early, &self->copy))) {
@@ -513,6 +506,18 @@ static void s_read (flight_t *self)
     s_send (self, CW_GET, options->timeout_ms, s_got);
 }
 
+static void s_run_on_guess (flight_t *self)
+{
+    key_copy_init (&self->copy, &self->read, self->details, s_now_ms (self));
+    self->copy.folds = self->round->folds;
+    bool ran = flight_take (self, &self->copy);
+    ordering_condition (self);
+    if (ran && !self->copy.timed && !key_copy_needs_details (&self->copy))
+        s_write (self);
+    else
+        s_drop_guess (self, false);
+}
+
 static void s_begin (flight_t *self)
 {
     if (self->round->floor_until_ms > 0 && self->round->floor_until_ms <= self->began_ms)
@@ -520,7 +525,10 @@ static void s_begin (flight_t *self)
     ordering_recall (self);
     self->shortcut = shortcut_choose (self->round, self->early, self->method);
     if (self->shortcut == SHORTCUT_NONE) {
-        s_read (self);
+        if (guess_begin (self))
+            s_run_on_guess (self);
+        else
+            s_read (self);
         return;
     }
     self->read.has_value = true;
