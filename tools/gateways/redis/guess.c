@@ -16,12 +16,14 @@
 #define FRESH_MS 100u
 #define ITEMS_COUNT 16u /* The nodes would not show a larger key. */
 
-/*  A debt falls by 1 whenever it forbids something, so the dearer mistakes are retried less. */
+/*  Guesses pay if three of four are right. A debt falls by 1 whenever it forbids something, so a
+ *  kind that has stopped tries again. */
 #define DEBT_MAX 512
+#define DEBT_MIN (-8192) /* Many keys are shown before the first of them is guessed. */
 #define DEBT_HIT (-64)
-#define DEBT_SHOW 16   /* for a reply that shows the key */
-#define DEBT_MISS 32   /* for jobs that have run in vain */
-#define DEBT_BLIND 128 /* for a request in vain */
+#define DEBT_SHOW 32   /* for a reply that shows the key */
+#define DEBT_MISS 192  /* for jobs that have run in vain */
+#define DEBT_BLIND 256 /* for a request in vain */
 
 /* ---- debts ---- */
 
@@ -44,7 +46,7 @@ static bool s_allows (int *debt)
 
 static void s_charge (int *debt, int amount)
 {
-    *debt = MAX (*debt + amount, 0);
+    *debt = MAX (*debt + amount, DEBT_MIN);
 }
 
 /* ---- the flow of replies ---- */

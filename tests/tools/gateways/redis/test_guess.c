@@ -107,8 +107,8 @@ Test (guess, a_kind_of_command_stops_after_wrong_guesses)
 {
     static const rounds_case_t cases[] = {
         {"but no other kind",
-         "flow | " MISS ("b") MISS ("c") MISS ("d")
-             MISS ("e") "a> SETNX k 1 | " READ
+         "flow | " MISS ("b")
+             MISS ("c") "a> SETNX k 1 | " READ
                         "<- =1 | a< :0 | a> GETSET j 1 | -> write j ... guess | <- ok | a< $-1"},
     };
     ROUNDS_RIG_RUN (cases);

@@ -127,7 +127,7 @@ class Guesses(Case):
                     holder = None if claimed == holder else holder
                 self.assertGreater(wires[0]("TTL", limit), 0)
             guesses, wrong = (sum(gateway.figure(name) for gateway in gateways) for name in ("round_guesses", "round_wrong_guesses"))
-            return guesses >= wrong + 10 and wrong >= 10
+            return guesses >= wrong + 5 and wrong >= 5
 
         wait_for(has_guessed_both_ways, "right and wrong guesses", 60)
 
