@@ -32,7 +32,8 @@ typedef enum { DEBT_OF_ABSENCE, DEBT_OF_COPY, DEBT_OF_SHOW } debt_kind_t;
 /*  A kind is a verb, or one script. Kinds may share a debt, which only costs time. */
 static int *s_debt (const job_t *job, debt_kind_t kind)
 {
-    uint64_t hash = hash_bytes (bytes_text (job->action.verb->name));
+    const char *name = job->action.verb->name; /* The steps of some commands have none. */
+    uint64_t hash = name ? hash_bytes (bytes_text (name)) : 0;
     hash = XXH3_64bits_withSeed (job->script.data, job->script.size, hash + kind);
     return &job->round->rounds->guesses.debts[hash % DEBTS_COUNT];
 }

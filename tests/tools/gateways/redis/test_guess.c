@@ -26,6 +26,9 @@ Test (guess, a_lock_needs_one_request)
          HELD "b> SET k you NX | " READ "<- tag 99 =me | b< $-1 | " UNLOCK
               "-> write k delete if 99 guess | <- ok | a< :1"},
         {"unless the key has changed", HELD TAKE FAIL " | " UNLOCK READ "<- tag 8 =you | a< $-1"},
+        {"after a step without a name",
+         "flow | a> MULTI\nSUNION k\nSETNX k 1\nEXEC | -> write k ... guess | "
+         "a< +OK +QUEUED +QUEUED | <- ok | a< *2 *0 :1"},
         {"an exact key keeps its relative time", "--exact k | " GUESS "<- ok | a< +OK"},
     };
     ROUNDS_RIG_RUN (cases);
