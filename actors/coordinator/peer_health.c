@@ -9,7 +9,8 @@
 #define MOST_US 2000000u
 #define MISSES_MOST 3u
 #define SUSPECT_EVERY_US 250000u
-#define MISSED_US 1000000u
+#define MISSED_US 250000u
+#define FLUSHES_COUNT 512u
 #define CATCH_UP_US 20000000u /* hints and a comparison take seconds */
 #define SLOW_FACTOR 2u
 #define SLOW_MARGIN_US 1000u  /* smaller differences do not justify an uneven load */
@@ -83,6 +84,14 @@ void peer_health_answer (peer_health_t *self, uint64_t node, peer_health_kind_t 
         return;
     peer->misses = 0;
     rtt_answer (&peer->rtt[kind], took_us);
+    if (kind == PEER_HEALTH_FLUSH)
+        peer_health_note_flush (peer, took_us);
+}
+
+void peer_health_note_flush (peer_entry_t *peer, uint64_t took_us)
+{
+    peer->flushes += peer->flushes < FLUSHES_COUNT;
+    peer->flush_us += ((double) took_us - peer->flush_us) / peer->flushes;
 }
 
 void peer_health_late (peer_health_t *self, uint64_t node, uint64_t waited_us)
@@ -228,9 +237,10 @@ bool peer_health_is_even (const peer_health_t *self, const quorum_t *quorum, uin
     uint64_t slowest_us = 0, next_us = 0;
     for (size_t i = 0; i < quorum->count; i++) {
         const peer_entry_t *peer = peer_health_find (self, quorum->items[i].node);
-        uint64_t mean_us = peer != NULL ? peer->rtt[PEER_HEALTH_FLUSH].mean_us : 0;
-        if (mean_us == 0 || (peer->missed_us != 0 && now_us < peer->missed_us + MISSED_US))
+        if (peer == NULL || peer->flushes == 0 ||
+            (peer->missed_us != 0 && now_us < peer->missed_us + MISSED_US))
             return false;
+        uint64_t mean_us = (uint64_t) peer->flush_us;
         uint64_t lesser_us = mean_us < slowest_us ? mean_us : slowest_us;
         slowest_us = mean_us > slowest_us ? mean_us : slowest_us;
         next_us = lesser_us > next_us ? lesser_us : next_us;

@@ -66,6 +66,9 @@ typedef struct {
     uint64_t node;
     path_t path;
     rtt_t rtt[PEER_HEALTH_KINDS];
+    /* The mean of its last few hundred acknowledgements. `rtt` follows a single group commit. */
+    double flush_us;
+    unsigned flushes;      /* how many that mean covers */
     unsigned misses;       /* time-outs in a row since the peer's last message */
     uint64_t missed_us;    /* when the last miss was counted */
     uint64_t suspected_us; /* when gossip was last asked to check */
@@ -99,6 +102,8 @@ void peer_health_answer (peer_health_t *self, uint64_t node, peer_health_kind_t 
                          uint64_t took_us);
 /*  The peer has not given a quick answer for so long. That can only raise its mean. */
 void peer_health_late (peer_health_t *self, uint64_t node, uint64_t waited_us);
+/*  Counts the time of an acknowledgement in `flush_us`, or the wait for one that is late. */
+void peer_health_note_flush (peer_entry_t *peer, uint64_t took_us);
 /*  A request that was sent at `sent_us` has timed out. Returns whether gossip should check the
  *  peer. */
 bool peer_health_miss (peer_health_t *self, uint64_t node, uint64_t sent_us, uint64_t now_us);
@@ -121,8 +126,8 @@ uint64_t peer_health_timeout (const peer_health_t *self, uint64_t node, peer_hea
 void peer_health_order (const peer_health_t *self, uint64_t own, uint64_t favourite,
                         quorum_t *quorum, uint64_t now_us);
 
-/*  Returns true if each node of the quorum has acknowledged writes, none has missed a time-out
- *  within a second, and none is much slower at that than all others. */
+/*  Returns true if each node of the quorum has acknowledged writes, none has just missed a
+ *  time-out, and none is much slower at that than all others. */
 bool peer_health_is_even (const peer_health_t *self, const quorum_t *quorum, uint64_t now_us);
 
 /*  Drops the entries of nodes that are not members. */

@@ -14,7 +14,8 @@
 #include "votes.h"
 
 #define OWNERS_COUNT 3u
-#define MARGIN_US 4000u  /* A step waits at least so much longer than its owner's usual flush. */
+#define MARGIN_US 4000u  /* A step waits for this time, and ... */
+#define FLUSH_FACTOR 3u  /* ... for so many of its owner's usual flushes. */
 #define HOME_FACTOR 2u   /* The home gets more time, since all its work is lost if it is late. */
 #define TIMEOUT_SHARE 8u /* A step may take this part of the time-out, so a vote can follow. */
 
@@ -22,7 +23,7 @@
 static uint64_t s_patience_us (const coordinator_t *self, uint64_t node)
 {
     const peer_entry_t *peer = peer_health_find (&self->peer_health, node);
-    return peer != NULL ? rtt_timeout (&peer->rtt[PEER_HEALTH_FLUSH], MARGIN_US, UINT32_MAX) : 0;
+    return MARGIN_US + (peer != NULL ? FLUSH_FACTOR * (uint64_t) peer->flush_us : 0);
 }
 
 static attempt_state_t *s_home (const coordinator_t *self, operation_t *operation)
@@ -108,7 +109,7 @@ static short_path_outcome_t s_await (coordinator_t *self, operation_t *operation
     }
     peer_entry_t *peer = peer_health_find (&self->peer_health, node);
     if (peer != NULL)
-        rtt_answer (&peer->rtt[PEER_HEALTH_FLUSH], paxos->resume_us - paxos->entered_us);
+        peer_health_note_flush (peer, paxos->resume_us - paxos->entered_us);
     self->late_voter = node;
     return SHORT_PATH_LEFT;
 }

@@ -9,9 +9,8 @@
  *      SHORT_DECIDE   Each peer that accepts makes a majority with the home, so it stores data.
  *      REPLICATE      With both peers, the client gets `ok`. The home's commit needs no flush.
  *
- *  A peer that finds another tag or an open ballot answers as to a look, and the write goes on as
- *  one. After anything else that is unexpected, it goes on with an ordinary promise. Either way the
- *  key keeps off the short path for a while. replica/acceptor.h has the owners' part.
+ *  A peer that finds another tag or an open ballot answers as to a look. After that, or anything
+ *  else that is unexpected, the write goes on with ordinary votes. See also replica/acceptor.h.
  */
 #ifndef CARTWHEEL_SHORT_PATH_H
 #define CARTWHEEL_SHORT_PATH_H

@@ -6,7 +6,8 @@
  *
  *  The replica handles each message for such a key as usual. But if it has read the key, all that
  *  it would send waits for the flush (like the output commit of Nightingale et al. 2006, Rethink
- *  the Sync). So each kind of reader is covered, and none needs a rule of its own.
+ *  the Sync). So no reader needs a rule of its own. Only hashes, and the names of changed keys,
+ *  may leave earlier: nobody acts on those without the state.
  */
 #ifndef CARTWHEEL_UNFLUSHED_H
 #define CARTWHEEL_UNFLUSHED_H

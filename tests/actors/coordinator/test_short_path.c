@@ -10,8 +10,9 @@
 static void s_set_flush (rig_t *rig, uint64_t node, uint64_t mean_us)
 {
     coordinator_t *coordinator = rig->drive.core;
-    peer_health_entry (&coordinator->peer_health, node)->rtt[PEER_HEALTH_FLUSH] =
-        (rtt_t){.mean_us = mean_us};
+    peer_entry_t *peer = peer_health_entry (&coordinator->peer_health, node);
+    peer->flush_us = (double) mean_us;
+    peer->flushes = mean_us > 0;
 }
 
 static void s_open_with (rig_t *rig, durability_t durability, uint32_t capabilities)
@@ -126,7 +127,7 @@ Test (short_path, beside_a_late_peer_the_home_flushes_its_commit)
     s_accept (&rig, STATUS_OK);
     s_sent (&rig);
     s_show (&rig, 2, promise);
-    drive_tick (&rig.drive, 4 * FLUSH_US);
+    drive_tick (&rig.drive, 6 * FLUSH_US);
     cr_assert_eq (s_sent (&rig)->step, SHORT_NONE);
     cr_assert_eq (rig_asked (&rig, MESSAGE_replicate), NODE (1) | NODE (3));
     cr_assert_not (rig_answered (&rig));
@@ -141,7 +142,7 @@ Test (short_path, a_late_promise_is_asked_of_the_others)
     rig_t rig;
     s_open (&rig);
     s_create (&rig);
-    drive_tick (&rig.drive, 4 * FLUSH_US);
+    drive_tick (&rig.drive, 6 * FLUSH_US);
     cr_assert_eq (s_sent (&rig)->step, SHORT_NONE);
     cr_assert_eq (rig_asked (&rig, MESSAGE_replicate), NODE (1) | NODE (3));
     rig_close (&rig);
@@ -152,7 +153,7 @@ Test (short_path, a_late_home_is_left_out_and_its_write_is_unknown)
     rig_t rig;
     s_open (&rig);
     bytes_t promise = s_promise (&rig);
-    drive_tick (&rig.drive, 8 * FLUSH_US);
+    drive_tick (&rig.drive, 12 * FLUSH_US);
     cr_assert_not (bytes_equal (s_sent (&rig)->state, promise));
     cr_assert_eq (rig_asked (&rig, MESSAGE_replicate), NODE (2) | NODE (3));
     rig_wait (&rig, 0);
