@@ -1,6 +1,7 @@
 /*  guess.c - see guess.h. */
 #include "guess.h"
 
+#include <stdlib.h>
 #include <sys/param.h>
 #include <xxhash.h>
 
@@ -196,8 +197,13 @@ bool guess_drop (flight_t *flight, bool refused)
     round_t *round = flight->round;
     bool sent = HAS (request, &flight->request, guess);
     write_reply_t refusal = {0};
-    for (job_t *job = TAILQ_FIRST (&flight->taken); job; job = TAILQ_NEXT (job, waiting))
+    for (job_t *job = TAILQ_FIRST (&flight->taken); job; job = TAILQ_NEXT (job, waiting)) {
         job->missed = true;
+        if (job->script.size > 0) { /* Its kept refusal may be of a state that the key never had. */
+            free (job->state);
+            job->state = NULL;
+        }
+    }
     flight_put_back (flight);
     flight_clear_request (flight);
     flight_clear_read (flight);

@@ -104,6 +104,23 @@ class Guesses(Case):
         wait_for(lambda: any([needs_one() for _ in range(4)]), "right guesses", 60)
         wait_for(lambda: any([needs_one() for _ in range(4)]) and finds_it_held(), "a refusal that serves as the read", 60)
 
+    def test_a_script_is_judged_by_the_real_key(self):
+        ask = TappedGateway(self, self.cluster[0])
+
+        def has_guessed():
+            self.assertEqual(ask("SET %s me NX" % os.urandom(8).hex()), b"OK")
+            return [request["op"] for request in ask.requests] == ["write"]
+
+        refused_if_absent = "redis.call(redis.call('GET',KEYS[1])and'INCR'or'PUBLISH',KEYS[1])return(1)"
+        for script in refused_if_absent, "redis.call('TIME')return(redis.call('INCR',KEYS[1])-7)":
+            keys = [os.urandom(8).hex() for _ in range(4)]
+            for key in keys:
+                self.ask("put", key.encode(), value=b"7", w=3)
+            for key in keys:
+                wait_for(lambda: any(has_guessed() for _ in range(40)), "a guess", 60)
+                self.assertEqual(ask("EVAL %s 1 %s" % (script, key)), 1)
+                self.assertEqual(ask.requests[0]["op"], "get")
+
     def test_keys_wander_over_three_gateways(self):
         gateways = [RedisGateway(self, [node]) for node in self.cluster.nodes]
         wires = [gateway.connect() for gateway in gateways]
