@@ -9,7 +9,6 @@
 #define MOST_US 2000000u
 #define MISSES_MOST 3u
 #define SUSPECT_EVERY_US 250000u
-#define MISSED_US 250000u
 #define FLUSHES_COUNT 512u
 #define CATCH_UP_US 20000000u /* hints and a comparison take seconds */
 #define SLOW_FACTOR 2u
@@ -232,13 +231,12 @@ void peer_health_order (const peer_health_t *self, uint64_t own, uint64_t favour
     }
 }
 
-bool peer_health_is_even (const peer_health_t *self, const quorum_t *quorum, uint64_t now_us)
+bool peer_health_is_even (const peer_health_t *self, const quorum_t *quorum)
 {
     uint64_t slowest_us = 0, next_us = 0;
     for (size_t i = 0; i < quorum->count; i++) {
         const peer_entry_t *peer = peer_health_find (self, quorum->items[i].node);
-        if (peer == NULL || peer->flushes == 0 ||
-            (peer->missed_us != 0 && now_us < peer->missed_us + MISSED_US))
+        if (peer == NULL || peer->flushes == 0 || peer->misses > 0)
             return false;
         uint64_t mean_us = (uint64_t) peer->flush_us;
         uint64_t lesser_us = mean_us < slowest_us ? mean_us : slowest_us;

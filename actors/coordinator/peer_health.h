@@ -126,9 +126,9 @@ uint64_t peer_health_timeout (const peer_health_t *self, uint64_t node, peer_hea
 void peer_health_order (const peer_health_t *self, uint64_t own, uint64_t favourite,
                         quorum_t *quorum, uint64_t now_us);
 
-/*  Returns true if each node of the quorum has acknowledged writes, none has just missed a
+/*  Returns true if each node of the quorum has acknowledged writes, none is silent since a
  *  time-out, and none is much slower at that than all others. */
-bool peer_health_is_even (const peer_health_t *self, const quorum_t *quorum, uint64_t now_us);
+bool peer_health_is_even (const peer_health_t *self, const quorum_t *quorum);
 
 /*  Drops the entries of nodes that are not members. */
 void peer_health_follow (peer_health_t *self, const ring_t *ring);

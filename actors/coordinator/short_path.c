@@ -66,8 +66,7 @@ static bool s_has_steady_owners (const coordinator_t *self, const operation_t *o
         owners += row->owner != 0;
     }
     return owners == OWNERS_COUNT && quorum->count == OWNERS_COUNT &&
-           operation->need == OWNERS_COUNT - 1 &&
-           peer_health_is_even (&self->peer_health, quorum, self->stepped_us);
+           operation->need == OWNERS_COUNT - 1 && peer_health_is_even (&self->peer_health, quorum);
 }
 
 void short_path_try (coordinator_t *self, operation_t *operation)
@@ -99,17 +98,18 @@ static short_path_outcome_t s_leave (coordinator_t *self, operation_t *operation
     return SHORT_PATH_LEFT;
 }
 
-/*  Waits until `resume_us`. A node that is late then counts as slower, and is spared next. */
-static short_path_outcome_t s_await (coordinator_t *self, operation_t *operation, uint64_t node)
+/*  Waits until `until_us`. A node that is late then counts as slower, and is spared next. So a hung
+ *  disk closes the path, although it gives no answers to measure. */
+static short_path_outcome_t s_await (coordinator_t *self, operation_t *operation, uint64_t node,
+                                     uint64_t until_us)
 {
-    paxos_part_t *paxos = operation->paxos;
-    if (self->stepped_us < paxos->resume_us) {
-        operation_wake (operation, paxos->resume_us);
+    if (self->stepped_us < until_us) {
+        operation_wake (operation, until_us);
         return SHORT_PATH_AWAITED;
     }
     peer_entry_t *peer = peer_health_find (&self->peer_health, node);
     if (peer != NULL)
-        peer_health_note_flush (peer, paxos->resume_us - paxos->entered_us);
+        peer_health_note_flush (peer, until_us - operation->paxos->entered_us);
     self->late_voter = node;
     return SHORT_PATH_LEFT;
 }
@@ -191,7 +191,8 @@ static short_path_outcome_t s_advance_promise (coordinator_t *self, operation_t 
     if (!fails && !peer->asked)
         votes_ask (self, operation, peer, self->stepped_us, effects);
     short_path_outcome_t outcome =
-        fails ? s_leave (self, operation) : s_await (self, operation, peer->node);
+        fails ? s_leave (self, operation)
+              : s_await (self, operation, peer->node, operation->paxos->resume_us);
     /* A guess may well be wrong, and an ordinary promise would be stored even then. */
     return outcome == SHORT_PATH_LEFT && operation->paxos->guessed ? s_look (self, operation)
                                                                    : outcome;
@@ -245,10 +246,9 @@ static short_path_outcome_t s_advance_decision (coordinator_t *self, operation_t
     for (size_t i = 0; short_path_stored (operation) != 0 && i < operation->quorum.count; i++) {
         const attempt_state_t *peer = &operation->quorum.items[i];
         uint64_t until_us = operation->paxos->entered_us + s_patience_us (self, peer->node);
-        if (peer->result == RESULT_PENDING && self->stepped_us < until_us) {
-            operation_wake (operation, until_us);
+        if (peer->result == RESULT_PENDING &&
+            s_await (self, operation, peer->node, until_us) == SHORT_PATH_AWAITED)
             return SHORT_PATH_AWAITED;
-        }
     }
     return SHORT_PATH_VOTES;
 }
@@ -260,8 +260,9 @@ short_path_outcome_t short_path_advance (coordinator_t *self, operation_t *opera
         return s_advance_promise (self, operation, effects);
     if (operation->phase == PHASE_SHORT_DECIDE)
         return s_advance_decision (self, operation);
-    return operation->paxos->resume_us == 0 ? s_leave (self, operation)
-                                            : s_await (self, operation, ring_self (self->ring));
+    uint64_t until_us = operation->paxos->resume_us;
+    return until_us == 0 ? s_leave (self, operation)
+                         : s_await (self, operation, ring_self (self->ring), until_us);
 }
 
 /* ---- PHASE_REPLICATE ---- */

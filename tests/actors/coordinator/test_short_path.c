@@ -131,6 +131,8 @@ Test (short_path, beside_a_late_peer_the_home_flushes_its_commit)
     cr_assert_eq (s_sent (&rig)->step, SHORT_NONE);
     cr_assert_eq (rig_asked (&rig, MESSAGE_replicate), NODE (1) | NODE (3));
     cr_assert_not (rig_answered (&rig));
+    const coordinator_t *coordinator = rig.drive.core;
+    cr_assert_gt (peer_health_find (&coordinator->peer_health, 3)->flush_us, 2 * FLUSH_US);
     rig_stored (&rig, 1, STATUS_OK);
     s_expect_ok (&rig);
     bytes_clear (&promise);
