@@ -528,6 +528,7 @@ static const story_t s_stories[] = {
     {"read-floor", 0, read_scenes_floor},
     {"twin-latest", 0, twin_scenes_latest},
     {"count-tie", 0, count_scenes_tie},
+    {"count-twin", 0, count_scenes_twin},
 };
 
 const story_t *stories_at (size_t index)
