@@ -11,7 +11,7 @@ import struct
 import subprocess
 
 import disk
-from history import BREAK, FAST_CLOCK, FIRST_PAGE, STOP, WRONG_CLOCK, Mark
+from history import BREAK, FAST_CLOCK, FIRST_PAGE, KILL, STOP, WRONG_CLOCK, Mark
 from rig import DISK_BYTES, PORTS
 from users import TTL_SECONDS
 
@@ -51,6 +51,7 @@ class Fault:
         one.process.send_signal(number)
         if number == signal.SIGKILL:
             one.process.wait()
+            self.rig.history.marks.append(Mark(KILL + one.name, mark.began, self.rig.history.now()))
         else:
             self.rig.wait_end(one, (0, -signal.SIGTERM))  # it may not have its handler yet
         mark.ended = self.rig.history.now()

@@ -4,7 +4,8 @@
   A write whose reply says that it has changed nothing is a read.
 - A read that overlaps a write shows the result of a recent write: no later one was answered before it began.
 - A write with an unknown outcome takes effect once or never, at any later time. A refused one never does.
-  Nor does one that a gateway has left without a reply after SIGTERM.
+  Nor does one that a gateway has left without a reply after SIGTERM, unless it has waited for the next
+  process, and that one was killed.
 - A plain SET may take effect twice before its reply, if its gateway counted a resend while it ran.
 - No EXEC succeeds if a write was made between its WATCH and itself.
 
@@ -24,7 +25,7 @@ import math
 import one_clock
 import one_redis
 from checker import Finding
-from history import DONE, MERGE, OUTAGE, REFUSED, RESEND, STOP, UNKNOWN, WRONG_CLOCK
+from history import DONE, KILL, MERGE, OUTAGE, REFUSED, RESEND, STOP, UNKNOWN, WRONG_CLOCK
 
 Verdict = collections.namedtuple("Verdict", "findings checked excused")
 SHOWN = 16  # commands in the text of a finding
@@ -146,9 +147,13 @@ def _judge(commands, marks):
                 key, write.watched, _shown([*between, write])), key)
 
 
+def _was_left(command, marks):
+    return command.broken and _meets(command, STOP + command.gateway, marks) and not _meets(command, KILL + command.gateway, marks)
+
+
 def judge(commands, marks):
     """Judges all commands of one key. The verdict counts those that were not refused."""
-    sent = [one for one in commands if one.outcome != REFUSED and not (one.broken and _meets(one, STOP + one.gateway, marks))]
+    sent = [one for one in commands if one.outcome != REFUSED and not _was_left(one, marks)]
     expires = any(one_clock.has_expiry(one.words) for one in sent)
     excused = [one for one in sent if (_was_counted(one, MERGE, marks) and _meets(one, OUTAGE, marks))
                or (expires and _meets(one, WRONG_CLOCK, marks))]

@@ -11,7 +11,7 @@ import one_clock
 import one_order
 import one_redis
 import sale
-from history import DONE, EXACT, MERGE, OUTAGE, REFUSED, RESEND, STOP, UNKNOWN, WRONG_CLOCK, Command, Mark
+from history import DONE, EXACT, KILL, MERGE, OUTAGE, REFUSED, RESEND, STOP, UNKNOWN, WRONG_CLOCK, Command, Mark
 
 REDEEM = "MULTI", ("GET",), ("DEL",)
 
@@ -90,6 +90,11 @@ class Outcomes(unittest.TestCase):
     def test_a_gateway_that_stops_answers_what_it_has_begun(self):
         for gateway, began, broken, fine in ("redis1", 1, True, False), ("redis2", 1, True, True), ("redis1", 2, True, True), ("redis1", 1, False, True):
             self.assertEqual(not names(sent("SET a", None, 1, outcome=UNKNOWN, broken=broken), last("a"), marks=[Mark(STOP + gateway, began, 3)]), fine)
+
+    def test_a_command_may_wait_through_a_stop_and_meet_a_kill(self):
+        for gateway, began, fine in ("redis1", 1, True), ("redis2", 1, False), ("redis1", 2, False):
+            marks = [Mark(STOP + "redis1", 0, 1), Mark(KILL + gateway, began, 3)]
+            self.assertEqual(not names(sent("SET a", None, 1, outcome=UNKNOWN, broken=True), last("a"), marks=marks), fine)
 
     def test_a_refused_write_takes_no_effect(self):
         self.assertEqual(names(sent("SET a", None, 1, outcome=REFUSED), last("a")), ["misread-key"])
