@@ -257,8 +257,10 @@ static void s_answer (coordinator_t *self, operation_t *operation, const object_
     if (operation->paxos != NULL)
         REPLY_TAG (get_reply, &got,
                    paxos_tag (object, operation->hash, s_time_ms (self, operation)));
-    if (operation->paxos != NULL && operation->get.redis && decided_get_guess_us (self) > 0)
-        GIVE (get_reply, &got, guess_time, decided_get_guess_us (self));
+    uint64_t guess_us =
+        operation->paxos != NULL && operation->get.redis ? decided_get_guess_us (self) : 0;
+    if (guess_us > 0)
+        GIVE (get_reply, &got, guess_time, guess_us);
     if (object->revisions.size > 0)
         GIVE (get_reply, &got, has_revision, true);
     if (operation->get.whole && ballot_any (object)) {

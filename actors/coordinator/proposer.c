@@ -365,8 +365,7 @@ static void s_on_vote_end (coordinator_t *self, operation_t *operation, const ob
     }
     /* Without a proposal, the base borrows the lists of `seen`, and owns at most its revisions. */
     bool borrows = seen->proposal.size == 0;
-    object_t base = ballot_strip (seen);
-    base.revisions = bytes_lend (seen->revisions);
+    object_t base = paxos_committed (seen);
     if (!borrows)
         paxos_base (seen, &base);
     operation->paxos->minted = false;

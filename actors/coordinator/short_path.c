@@ -165,8 +165,7 @@ static short_path_outcome_t s_on_promise (coordinator_t *self, operation_t *oper
     bytes_t data;
     if (object_data_decode (state, &seen, &data) != 0)
         return s_leave (self, operation);
-    object_t base = ballot_strip (&seen);
-    base.revisions = bytes_lend (seen.revisions);
+    object_t base = paxos_committed (&seen);
     short_path_outcome_t outcome = SHORT_PATH_AWAITED;
     if (ballot_compare (ballot_promised (&seen), operation->paxos->ballot) != 0)
         outcome = s_look (self, operation);

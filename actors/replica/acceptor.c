@@ -170,8 +170,7 @@ static status_t s_mint (replica_t *self, const dry_mint_t *dry, minting_t *minti
 static bool s_agrees (const dry_mint_t *dry, const merging_t *merging)
 {
     const object_t *local = &merging->local;
-    object_t base = ballot_strip (local);
-    base.revisions = bytes_lend (local->revisions);
+    object_t base = paxos_committed (local);
     bytes_t found = object_data_encode (&base, merging->encoding.data);
     bool has_data = bytes_equal (found, dry->mint.found);
     bytes_clear (&found);

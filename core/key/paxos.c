@@ -53,10 +53,16 @@ revision_tag_t paxos_decode_tag (bytes_t bytes)
                             bytes_read_number (bytes.data + 8, 8)};
 }
 
+object_t paxos_committed (const object_t *state)
+{
+    object_t committed = ballot_strip (state);
+    committed.revisions = bytes_lend (state->revisions);
+    return committed;
+}
+
 void paxos_base (const object_t *seen, object_t *base)
 {
-    object_t data = ballot_strip (seen), proposal;
-    data.revisions = bytes_lend (seen->revisions);
+    object_t data = paxos_committed (seen), proposal;
     object_decode (seen->proposal, &proposal); /* A malformed proposal decodes as empty. */
     object_merge (&data, &proposal, base);
     object_clear (&proposal);

@@ -18,6 +18,10 @@ bytes_t paxos_encode_tag (revision_tag_t tag);
 /*  Decodes a client's tag, which must have LIMIT_TAG_BYTES. */
 revision_tag_t paxos_decode_tag (bytes_t bytes);
 
+/*  Returns the committed part of a state: its versions and revisions. Without an open proposal,
+ *  that is the base. It is a view as of ballot_strip. */
+object_t paxos_committed (const object_t *state);
+
 /*  Makes the *base* of a state: its data merged with its open proposal, without ballots. The result
  *  borrows from `seen`, and the caller clears it. */
 void paxos_base (const object_t *seen, object_t *base);

@@ -26,7 +26,7 @@ FIRST_PAGE = "the first page of a file is damaged"
 # With a gateway's name behind them, these mark the times in which that count of its INFO may have risen.
 MERGE, RESEND = "merged_commands:", "resent_writes:"
 STOP = "stops:"  # With a name too: that gateway answers each command that it has begun, and ends.
-KILL = "is killed:"  # likewise
+KILL = "is killed:"  # With a name too: that process gets SIGKILL.
 
 EXACT = "/exact"  # is in the keys for which the gateways have --exact
 LIMIT = 12  # items that the users admit to a key of the kind `limit`
