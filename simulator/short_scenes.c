@@ -180,6 +180,9 @@ bool short_scenes_higher_promise (scenario_t *plan)
 static void s_late_home (sim_t *sim, uint8_t behind)
 {
     node_t *home = scene_owner (sim, 0), *reader = scene_owner (sim, behind);
+    /* The late answers of the last part would keep the path closed for hundreds of writes. */
+    scene_restart (sim, home);
+    scene_work (sim, home, "all", false);
     const get_reply_t *seen = s_warm_up (sim);
     home->holds = s_follows_promise;
     reader->holds = behind == 1 ? s_is_for_2 : s_is_for_1;
