@@ -160,8 +160,9 @@ int credentials_parse_token (bytes_t text, credentials_t *self)
     for (size_t i = 0; valid && i < token.nodes.count; i++) {
         bytes_t node = token.nodes.items[i].endpoint, host;
         uint16_t port;
+        /* A space or a comma would part the list of nodes. */
         valid = bytes_printable (node) && !memchr (node.data, ' ', node.size) &&
-                !endpoint_split (node, &host, &port);
+                !memchr (node.data, ',', node.size) && !endpoint_split (node, &host, &port);
         used += (size_t) snprintf (self->nodes + used, sizeof self->nodes - used, "%s%.*s",
                                    i > 0 ? " " : "", (int) node.size, node.data);
     }
