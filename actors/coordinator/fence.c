@@ -11,6 +11,7 @@
     20000u /* the next snapshot comes sooner, unless the rows were lost on their way to gossip: */
 #define SETBACKS_MOST 4u  /* then the node is asked again, each time after a longer wait */
 #define PASS_ON_US 10000u /* many operations get the same rows, and gossip needs them once */
+#define LAG_SHARE 4u      /* A read waits for this part of its time-out for an owner that lags. */
 
 /*  The node to ask for a slot; 0: none. */
 static uint64_t s_owner (const coordinator_t *self, const operation_t *operation, uint8_t slot)
@@ -202,6 +203,20 @@ static bool s_examine (const coordinator_t *self, const operation_t *operation,
     return rows->count > 0;
 }
 
+/*  Repeats the attempt when gossip has had time to make the two rings equal. */
+static void s_ask_later (operation_t *operation, attempt_state_t *attempt, uint64_t now_us)
+{
+    unsigned shift = attempt->setbacks < SETBACKS_MOST ? attempt->setbacks : SETBACKS_MOST;
+    attempt->result = RESULT_PENDING;
+    attempt->behind = true;
+    attempt->minting = false;
+    attempt->late = false; /* it answers, so no fallback is needed */
+    attempt->tries = 0;
+    attempt->setbacks++;
+    attempt->due_us = now_us + ((uint64_t) BEHIND_US << shift);
+    operation_wake (operation, attempt->due_us);
+}
+
 bool fence_refused (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
                     uint8_t status, const slot_list_t *rows, uint64_t now_us, effects_t *effects)
 {
@@ -219,15 +234,19 @@ bool fence_refused (coordinator_t *self, operation_t *operation, attempt_state_t
         return true;
     }
     s_pass_on (self, rows, now_us, effects);
-    unsigned shift = attempt->setbacks < SETBACKS_MOST ? attempt->setbacks : SETBACKS_MOST;
-    attempt->result = RESULT_PENDING;
-    attempt->behind = true;
-    attempt->minting = false;
-    attempt->late = false; /* it answers, so no fallback is needed */
-    attempt->tries = 0;
-    attempt->setbacks++;
-    attempt->due_us = now_us + ((uint64_t) BEHIND_US << shift);
-    operation_wake (operation, attempt->due_us);
+    s_ask_later (operation, attempt, now_us);
+    return true;
+}
+
+bool fence_owner_lags (operation_t *operation, attempt_state_t *attempt, uint64_t version,
+                       uint64_t now_us)
+{
+    uint64_t patience_us = (operation->deadline_us - operation->began_us) / LAG_SHARE;
+    if (attempt->hint || version >= operation->versions[attempt->slot] ||
+        now_us + BEHIND_US > operation->began_us + patience_us)
+        return false;
+    s_ask_later (operation, attempt, now_us);
+    attempt->late = true; /* Another owner may answer sooner. */
     return true;
 }
 

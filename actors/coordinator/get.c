@@ -57,6 +57,8 @@ bool get_take (coordinator_t *self, operation_t *operation, message_t *message, 
     if (!answer &&
         fence_refused (self, operation, attempt, reply->status, &reply->rows, now_us, effects))
         return true;
+    if (!answer && fence_owner_lags (operation, attempt, reply->version, now_us))
+        return true;
     attempt->result = answer ? (result_t) reply->result : RESULT_REFUSED;
     attempt->status = (status_t) reply->status;
     attempt->beyond = reply->beyond;

@@ -119,13 +119,13 @@ static bool s_answer (coordinator_t *self, operation_t *operation, effects_t *ef
     return true;
 }
 
-/*  Asks each owner that was not asked yet, or is to be asked anew. */
+/*  Asks each owner that was not asked yet, is to be asked anew, or has timed out. */
 static void s_ask_owners (coordinator_t *self, operation_t *operation, uint64_t now_us,
                           effects_t *effects)
 {
     for (size_t i = 0; i < operation->quorum.count; i++) {
         attempt_state_t *attempt = &operation->quorum.items[i];
-        if (attempt->result == RESULT_PENDING && !attempt->asked)
+        if (attempt->result == RESULT_PENDING && (!attempt->asked || attempt->due_us == UINT64_MAX))
             get_ask (self, operation, attempt, now_us, effects);
     }
 }

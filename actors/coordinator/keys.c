@@ -225,6 +225,10 @@ bool keys_reply (coordinator_t *self, operation_t *operation, message_t *message
             s_ask (self, operation, 1, now_us, effects);
         return false;
     }
+    if (!found && fence_owner_lags (operation, attempt, reply->version, now_us)) {
+        s_ask (self, operation, 1, now_us, effects);
+        return false;
+    }
     uint64_t bytes = s_page_bytes (reply);
     attempt->result = found ? RESULT_FOUND : RESULT_REFUSED;
     if (found && !memory_budget_has_room (self, operation, bytes))

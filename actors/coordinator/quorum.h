@@ -22,7 +22,7 @@ typedef struct {
     bool minting;    /* was asked to mint, and has not answered */
     bool unready;    /* an owner that takes writes and answers no reads (slot_phase_t) */
     bool beyond;     /* its answer includes hints that its own record lacks */
-    bool behind;     /* it knows a newer ring, and is asked again when that arrives here */
+    bool behind;     /* Its ring differs, so it is asked again after a pause (fence.h). */
     bool partial;    /* It got a patch, or may answer with a digest. */
     bool source;     /* Digests wait for its state (digests.h). */
     bool late;       /* it has timed out or is suspected, so a fallback may be asked */
@@ -34,7 +34,7 @@ typedef struct {
     result_t result; /* PENDING until it answered; DOWN when it is not reachable */
     status_t status; /* why it refused */
     unsigned tries;
-    unsigned setbacks; /* how often in a row it knew a newer ring */
+    unsigned setbacks; /* how often in a row its ring differed */
     unsigned mints;    /* how often it was asked to mint */
     uint32_t edition;  /* of the operation's versions, when it was last asked */
     uint64_t asked_us; /* the first time */

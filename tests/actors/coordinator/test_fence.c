@@ -196,6 +196,92 @@ Test (fence, a_scan_is_asked_again_likewise)
     rig_close (&rig);
 }
 
+/* ---- a new owner that has not heard of its slot ---- */
+
+/*  Node 2 refuses a read or a scan, with the version 0 of a slot that it does not own. */
+static void s_lag (rig_t *rig, message_type_t asked)
+{
+    message_t *message =
+        message_new (asked == MESSAGE_read ? MESSAGE_read_reply : MESSAGE_scan_reply);
+#define REFUSAL .request = rig->request, .slot = 1, .result = RESULT_REFUSED
+    if (asked == MESSAGE_read)
+        message->read_reply = (read_reply_t){REFUSAL, .status = STATUS_UNAVAILABLE};
+    else
+        message->scan_reply = (scan_reply_t){REFUSAL, .status = STATUS_UNAVAILABLE};
+#undef REFUSAL
+    rig_from (rig, 2, message);
+}
+
+static void s_await_repeat (rig_t *rig, message_type_t asked)
+{
+    while (!rig_answered (rig) && !(rig_asked (rig, asked) & NODE (2)))
+        rig_tick (rig);
+    cr_assert_not (rig_answered (rig));
+}
+
+Test (fence, an_owner_that_lags_is_asked_again)
+{
+    static const char *const ops[] = {"get", "inspect", "keys"};
+    for (size_t i = 0; i < 3; i++) {
+        rig_t rig;
+        rig_open (&rig, 2, 2, 2);
+        message_type_t asked = i < 2 ? MESSAGE_read : MESSAGE_scan;
+        request_t request = asked == MESSAGE_read ? rig_about (ops[i]) : rig_request (ops[i]);
+        if (asked == MESSAGE_scan)
+            GIVE (request, &request, partition, 0);
+        rig_ask (&rig, &request);
+        s_lag (&rig, asked);
+        cr_assert_eq (rig_asked (&rig, asked), 0, "%s pauses first", ops[i]);
+        s_await_repeat (&rig, asked);
+        if (i == 0) {
+            rig_found (&rig, 1, fence_milk ());
+            rig_found (&rig, 2, fence_milk ());
+            fence_got (&rig, "ok");
+        }
+        rig_close (&rig);
+    }
+}
+
+Test (fence, a_spare_owner_answers_for_one_that_lags)
+{
+    rig_t rig;
+    s_open_get (&rig);
+    rig_found (&rig, 1, fence_milk ());
+    s_lag (&rig, MESSAGE_read);
+    cr_assert_eq (rig_asked (&rig, MESSAGE_read), NODE (3));
+    rig_found (&rig, 3, fence_milk ());
+    fence_got (&rig, "ok");
+    rig_close (&rig);
+}
+
+Test (fence, an_owner_that_keeps_lagging_fails_a_get_in_good_time)
+{
+    rig_t rig;
+    rig_open (&rig, 2, 2, 2);
+    uint64_t began_us = rig.drive.now_us;
+    fence_get (&rig, 2, NODE (1) | NODE (2));
+    rig_found (&rig, 1, fence_milk ());
+    for (s_lag (&rig, MESSAGE_read); !rig_answered (&rig); s_lag (&rig, MESSAGE_read))
+        s_await_repeat (&rig, MESSAGE_read);
+    cr_assert_leq (rig.drive.now_us - began_us, rig.settings.timeout_ms * MS / 2);
+    fence_got (&rig, "unavailable");
+    rig_close (&rig);
+}
+
+Test (fence, inspect_repeats_a_read_whose_answer_does_not_count)
+{
+    rig_t rig;
+    rig_open (&rig, 2, 2, 2);
+    rig_change (&rig, 1, 2, SLOT_READY);
+    rig_learn (&rig, 2);
+    request_t request = rig_about ("inspect");
+    rig_ask (&rig, &request);
+    rig.slots[1].version--;
+    rig_found (&rig, 2, fence_milk ());
+    s_await_repeat (&rig, MESSAGE_read);
+    rig_close (&rig);
+}
+
 /* ---- answers that do not count any more ---- */
 
 Test (fence, an_answer_under_another_version_is_none)

@@ -87,6 +87,7 @@ static void s_refuse (rig_t *rig, uint64_t node)
     message_t *message = message_new (MESSAGE_scan_reply);
     message->scan_reply.request = rig->request;
     message->scan_reply.slot = (uint8_t) (node - 1);
+    message->scan_reply.version = rig->slots[node - 1].version;
     message->scan_reply.result = RESULT_REFUSED;
     message->scan_reply.status = STATUS_UNAVAILABLE;
     rig_from (rig, node, message);
