@@ -15,7 +15,7 @@
 #include "simulator/checkers/slot_table.h"
 
 #define CONNECTION_BYTES 7u /* Each kind of client has another length. */
-#define CALLS_COUNT 64u
+#define CALLS_COUNT 128u
 #define NOTICED_S 8u /* Gossip has found a node that has started after this time. */
 
 typedef struct scene {

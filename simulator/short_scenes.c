@@ -7,7 +7,7 @@
 #include "sim_node.h"
 
 #define QUIET_S 12u /* After this time, no node counts as down or late, and no key as contested. */
-#define TRIES_COUNT 6u  /* A write may leave the short path by chance. */
+#define TRIES_COUNT 20u /* By chance, an owner may be the slow one in several writes. */
 #define RIVAL_US 20000u /* A rival has its promises after this time. */
 #define SECOND_US UINT64_C (1000000)
 
