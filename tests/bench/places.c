@@ -43,6 +43,9 @@ static const place_t PLACES[] = {
     {"three batch", "three nodes, n = 3, r = w = 2, batch", NODES (3, 3, "batch"),
      .promise = "likewise, and a put is on two disks. A swap is a conditional put: those of a key "
                 "have one order, and need a majority"},
+    {"three down", "three nodes, batch, of which one is down", NODES (3, 3, "batch"), .down = true},
+    {"three shop down", "three nodes, batch, of which one is down, behind `cartwheel redis`",
+     NODES (3, 3, "batch"), .down = true, .gateway = "redis"},
     {"three cold", "three nodes, periodic, with ten times more data than cache",
      NODES (3, 3, "periodic", .cache_mb = 2), .keys = 20000},
     {"three redis", "three nodes, periodic, behind `cartwheel redis`", NODES (3, 3, "periodic"),
@@ -102,6 +105,8 @@ void site_open (site_t *self, const place_t *place, const char *program)
         self->store = bare_open ();
     if (place->kind == PLACE_NODES)
         servers_start_nodes (&self->servers, program, &place->shape);
+    if (place->down)
+        servers_stop_last (&self->servers);
     if (place->gateway) {
         servers_start_gateways (&self->servers, program, place->gateway,
                                 place->each ? place->shape.nodes : 1);

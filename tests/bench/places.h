@@ -21,6 +21,7 @@ typedef struct {
     peer_t peer;
     const char *gateway; /* "http", or "redis" and its options: clients go through it; or NULL */
     bool each;           /* each node has such a gateway, and the clients are spread over them */
+    bool down;           /* the last node is stopped */
     bool direct; /* each request goes to a home of its key, as from a client that knows the ring */
 } place_t;
 

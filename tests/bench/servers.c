@@ -312,6 +312,14 @@ static void s_end (servers_t *self, int signal)
     }
 }
 
+void servers_stop_last (servers_t *self)
+{
+    self->reached = --self->count;
+    kill (self->pids[self->count], SIGTERM);
+    waitpid (self->pids[self->count], NULL, 0);
+    self->pids[self->count] = 0;
+}
+
 void servers_kill (servers_t *self)
 {
     s_end (self, SIGKILL);

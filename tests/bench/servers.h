@@ -50,6 +50,8 @@ void servers_launch (servers_t *self, const char *program, const char *preload);
 /*  Sends a request without fields to a node. Returns 0, or -1 if there is no reply. The caller
  *  closes `reply` in both cases. */
 int servers_ask (const servers_t *self, size_t index, const char *op, zmq_msg_t *reply);
+/*  Stops the last node, which stays a member. Call it before any gateway starts. */
+void servers_stop_last (servers_t *self);
 /*  Ends all at once, as a crash does. */
 void servers_kill (servers_t *self);
 /*  Ends them, and removes the folder. */
