@@ -244,3 +244,28 @@ Test (failure_detector, nor_does_such_a_report_that_is_late_by_under_a_second)
 {
     s_check_overtaken_report (470);
 }
+
+/*  Peer 1 starts again, with its wall clock set by `set_ms`. Its first answer and a report wait 2 s
+ *  for this node. Returns by how much the detector then has that clock ahead. */
+static int64_t s_error_after_a_restart_ms (int64_t set_ms)
+{
+    s_report (s_peer (1)->stamp.clock_ms, 900000);
+    failure_detector_ask (&s_detector, 1, s_now_us += 1000000, &s_said, &s_effects);
+    s_now_us += 3000000;
+    const origin_t origin = {.nonce = NONCE + 1, .clock_ms = 500};
+    heartbeat_t beat = {.node = 1, .nonce = origin.nonce, .clock_ms = origin.clock_ms};
+    beat.wall_ms = (uint64_t) (902000 + set_ms);
+    cr_assert (failure_detector_answer (&s_detector, 1, &origin, s_peer (1)->probed_us, s_now_us));
+    failure_detector_know (&s_detector, &beat, s_now_us);
+    return (int64_t) failure_detector_wall_ms (s_peer (1), s_now_us) - (904000 + set_ms);
+}
+
+Test (failure_detector, a_late_first_report_of_a_new_process_sets_no_clock_back)
+{
+    cr_assert_eq (s_error_after_a_restart_ms (0), 0);
+}
+
+Test (failure_detector, a_clock_that_was_set_back_during_a_restart_is_not_taken_for_late)
+{
+    cr_assert_eq (s_error_after_a_restart_ms (-60000), -2000);
+}
