@@ -64,6 +64,8 @@ static void s_appoint (failure_detector_t *self, const watched_peer_t *peer)
         due_us = peer->suspect_us;
     if (!on_demand && s_awaited (peer) && s_silent_us (self, peer) < due_us)
         due_us = s_silent_us (self, peer);
+    if (on_demand && probe_budget_deadline_us (self, peer) < due_us)
+        due_us = probe_budget_deadline_us (self, peer);
     timers_set (&self->timers, (size_t) (peer - self->items), due_us);
 }
 
@@ -278,7 +280,7 @@ static void s_sign (failure_detector_t *self, watched_peer_t *peer, stamp_t sign
         peer->wanted |= !peer->reachable || sign.clock_ms - peer->stamp.clock_ms > possible_ms;
         s_restamp (peer, sign.clock_ms, now_us);
         bool slow =
-            peer->delay_us > PROBE_BUDGET_TIMELY_US && now_us - peer->probed_us < peer->delay_us;
+            peer->delay_us > PROBE_BUDGET_TIMELY_US && now_us - peer->owed_us < peer->delay_us;
         bool owes = peer->vague || (peer->probed_us > peer->newest_us && !slow) ||
                     probe_budget_unanswered (self, now_us);
         if (peer->reachable && !owes && peer->since_us < peer->stamp_us)
@@ -382,7 +384,8 @@ bool failure_detector_answer (failure_detector_t *self, uint64_t node, const ori
         if (sent_us > peer->newest_us)
             peer->newest_us = sent_us;
         peer->since_us = now_us;
-        peer->tries = 0;
+        peer->tries = peer->owed = 0;
+        peer->owed_us = peer->probed_us;
         peer->wanted = false;
         peer->vague = (fresh || peer->vague) && now_us - sent_us > PRECISION_US;
         s_turn (self, peer, true);
@@ -419,6 +422,8 @@ static void s_probe (watched_peer_t *peer, uint64_t now_us, const probe_t *said,
     message_t *probe = message_new (MESSAGE_probe);
     codec_copy (&probe_schema, said, &probe->probe);
     probe->probe.sent_us = now_us;
+    if (peer->owed++ == 0)
+        peer->owed_us = now_us;
     peer->sent_us[peer->sent++ % FAILURE_DETECTOR_PROBES] = peer->probed_us = now_us;
     effects_send (effects, (address_t){.node = peer->node, .role = ROLE_GOSSIP}, &probe);
 }
@@ -441,8 +446,10 @@ void failure_detector_ask (failure_detector_t *self, uint64_t node, uint64_t now
 {
     watched_peer_t *peer = s_find (self, node);
     self->unanswered++;
-    if (peer != NULL)
-        s_probe (peer, now_us, said, effects);
+    if (peer == NULL)
+        return;
+    s_probe (peer, now_us, said, effects);
+    s_appoint (self, peer);
 }
 
 void failure_detector_suspect (failure_detector_t *self, uint64_t node, uint64_t now_us,
@@ -519,6 +526,8 @@ static void s_visit (failure_detector_t *self, watched_peer_t *peer, uint64_t no
     if (failure_detector_large (self)) {
         if (now_us >= s_demand_us (self, peer))
             s_demand (self, peer, now_us, said, effects);
+        if (now_us >= probe_budget_deadline_us (self, peer))
+            s_turn (self, peer, false);
         s_appoint (self, peer);
         return;
     }
@@ -552,6 +561,7 @@ void failure_detector_late (failure_detector_t *self, uint64_t late_us, uint64_t
     for (size_t i = 0; i < self->count; i++) {
         watched_peer_t *peer = &self->items[i];
         peer->since_us += late_us < now_us - peer->since_us ? late_us : now_us - peer->since_us;
+        peer->owed_us += late_us < now_us - peer->owed_us ? late_us : now_us - peer->owed_us;
         if (peer->suspect_us != 0)
             peer->suspect_us += late_us;
     }

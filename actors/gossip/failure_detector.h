@@ -60,10 +60,13 @@ typedef struct {
     unsigned tries;       /* probes on demand, or brought forward, since its last answer */
     uint64_t tardy_us;    /* when its last late answer came; 0: never */
     /* These matter in a large cluster only. */
-    stamp_t said;      /* when it reported `data`, `refuses`, `capabilities` and `wall_ms` */
-    uint64_t delay_us; /* of its last answer; if that was late, it owes the next one as late */
-    bool vague;        /* all answers of its process were late: `stamp_us` may be too early */
-    bool wanted;       /* there is a reason for a probe, other than silence */
+    stamp_t said;       /* when it reported `data`, `refuses`, `capabilities` and `wall_ms` */
+    uint64_t delay_us;  /* of its last answer; if that was late, it owes the next one as late */
+    unsigned owed;      /* probes of any kind since its last answer, ... */
+    uint64_t owed_us;   /* ... and when the first of them was sent, or else the last probe */
+    uint64_t slowed_us; /* when the first of its late answers in a row came; 0: it is timely */
+    bool vague;         /* all answers of its process were late: `stamp_us` may be too early */
+    bool wanted;        /* there is a reason for a probe, other than silence */
 } watched_peer_t;
 
 typedef struct {

@@ -4,6 +4,8 @@
 #define DOUBT_US 3500000u /* of silence, before the first probe: the last one ends at 5 s */
 #define REFRESH_US (LIMIT_MESSAGE_AGE_MS * 1000ull / 3) /* a stamp of this age causes a probe */
 
+#define OWED_MAX_US 8000000u /* a small cluster forgets a probe after this time too */
+
 #define COST_US 200000u   /* the budget grows by one probe in this time */
 #define RETRY_US 1000000u /* for a probe that the budget refused */
 #define LAG_US 1500000u   /* without a timely answer: more than a round of probes */
@@ -20,8 +22,12 @@ void probe_budget_answered (failure_detector_t *self, watched_peer_t *peer, uint
     if (delay_us <= PROBE_BUDGET_TIMELY_US) {
         self->timely_us = now_us;
         self->vain = 0;
-    } else
+        peer->slowed_us = 0;
+    } else {
         self->tardy_us = peer->tardy_us = now_us;
+        if (peer->slowed_us == 0)
+            peer->slowed_us = now_us;
+    }
 }
 
 bool probe_budget_lags (const failure_detector_t *self, uint64_t now_us)
@@ -79,6 +85,18 @@ bool probe_budget_exhausted (const failure_detector_t *self, const watched_peer_
 {
     return peer->tries >= PROBE_BUDGET_TRIES ||
            (probe_budget_rations (self, now_us) && probe_budget_unanswered (self, now_us));
+}
+
+uint64_t probe_budget_deadline_us (const failure_detector_t *self, const watched_peer_t *peer)
+{
+    if (!peer->reachable || peer->owed < PROBE_BUDGET_TRIES)
+        return UINT64_MAX;
+    if (peer->slowed_us != 0 && peer->newest_us > peer->slowed_us)
+        return UINT64_MAX;
+    uint64_t deadline_us = peer->owed_us + (uint64_t) OWED_MAX_US * self->strain;
+    /* If the probes were far apart, the one that completes the tries needs time for its answer. */
+    uint64_t answer_us = peer->probed_us + probe_budget_pause_us (self, peer);
+    return peer->owed == PROBE_BUDGET_TRIES && answer_us > deadline_us ? answer_us : deadline_us;
 }
 
 /*  The budget holds all tries for each peer. */

@@ -42,6 +42,10 @@ uint64_t probe_budget_reason_us (const failure_detector_t *self, const watched_p
  *  its tries, or no peer answers at all, so that waiting for the budget would gain nothing. */
 bool probe_budget_exhausted (const failure_detector_t *self, const watched_peer_t *peer,
                              uint64_t now_us);
+/*  Returns when a peer is down that has left 4 probes of any kind unanswered: 8 s after the first.
+ *  Late answers alone do not extend this, because the peer may only have been paused. If it answers
+ *  a probe from after them late too, it is slow, and has no deadline: UINT64_MAX. */
+uint64_t probe_budget_deadline_us (const failure_detector_t *self, const watched_peer_t *peer);
 /*  Takes a probe for the peer from the budget. False: it has to wait. */
 bool probe_budget_spend (failure_detector_t *self, const watched_peer_t *peer, uint64_t now_us);
 /*  Until when it has to wait. */

@@ -105,6 +105,23 @@ Test (failure_detector, a_peer_that_only_others_reach_is_down_until_it_answers)
     cr_assert (s_peer (1)->reachable);
 }
 
+Test (failure_detector, answers_after_a_pause_do_not_keep_a_peer_up_that_answers_no_more)
+{
+    for (uint64_t pause_ms = 2000; pause_ms <= 40000; pause_ms += 2000) {
+        failure_detector_ask (&s_detector, 1, s_now_us, &s_said, &s_effects);
+        s_pass (pause_ms, 2);
+        s_answer (1, NONCE);
+        cr_assert (s_peer (1)->reachable);
+        for (unsigned second = 0; second < 8; second++) {
+            failure_detector_ask (&s_detector, 1, s_now_us, &s_said, &s_effects);
+            s_pass (1000, 1);
+        }
+        cr_assert_not (s_peer (1)->reachable, "after a pause of %u ms", (unsigned) pause_ms);
+        failure_detector_ask (&s_detector, 1, s_now_us, &s_said, &s_effects);
+        s_answer (1, NONCE);
+    }
+}
+
 Test (failure_detector, another_process_has_to_answer_itself)
 {
     s_pass (1000, 1);
