@@ -21,6 +21,10 @@ enum { AGAIN = 0xe0 };
 #define START_TEXT "\x92\x92\x91\x92" /* a state whose context has one actor */
 #define START_BYTES (sizeof START_TEXT - 1)
 
+/*  Inlines all calls, so that the coder stays in registers. Otherwise each written byte might have
+ *  changed it. */
+#define FLAT __attribute__ ((flatten))
+
 /*  Recodes in either direction. After a failure no byte is read or written. */
 typedef struct {
     bytes_t input; /* what is left of it */
@@ -101,8 +105,8 @@ static void s_remember (coder_t *self, uint64_t number)
 /*  The put_id of an expiry time is that of its write, with the first half inverted. */
 static void s_twin_id (const coder_t *self, uint8_t *id)
 {
-    for (size_t i = 0; i < ID_BYTES; i++)
-        id[i] = i < ID_BYTES / 2 ? (uint8_t) ~self->id[i] : self->id[i];
+    memcpy (id, self->id, ID_BYTES);
+    bytes_write_number (id, ~bytes_read_number (id, ID_BYTES / 2), ID_BYTES / 2);
 }
 
 /*  The size of the MessagePack value that comes next, without an array's items. It is 0 for one
@@ -124,6 +128,18 @@ static size_t s_token_bytes (bytes_t input)
     else if (first == BIN_16 && input.size >= 3)
         size = 3 + (size_t) bytes_read_number (input.data + 1, 2);
     return size <= input.size ? size : 0;
+}
+
+/*  Copies the small numbers and heads of arrays that come next, which are most of the tokens.
+ *  Returns false if there are none. */
+static bool s_copy_bytes (coder_t *self)
+{
+    const uint8_t *from = self->input.data;
+    uint8_t *to = self->at;
+    size_t size = 0, max = MIN (self->input.size, (size_t) (self->end - to));
+    for (; size < max && from[size] < FIXARRAY_END; size++)
+        to[size] = from[size];
+    return size > 0 && s_take (self, size) && s_reserve (self, size);
 }
 
 static void s_copy_token (coder_t *self)
@@ -208,14 +224,14 @@ static size_t s_pack_object (coder_t *self)
     while (self->input.size > 0 && !self->failed)
         if (self->input.data == largest.data && s_take (self, largest.size))
             s_write (self, VALUE, largest.size - head, 2);
-        else
+        else if (!s_copy_bytes (self))
             s_pack_token (self);
     if (largest.size > 0)
         s_append (self, largest.data + head, largest.size - head);
     return largest.size - head;
 }
 
-packed_t packed_encode (bytes_t record, packed_room_t *room)
+FLAT packed_t packed_encode (bytes_t record, packed_room_t *room)
 {
     const packed_t whole = {.entry = record};
     stored_t header;
@@ -293,14 +309,14 @@ static void s_unpack_object (coder_t *self)
             size = (size_t) s_read (self, 2);
             s_write (self, size > UINT8_MAX ? BIN_16 : BIN_8, size, size > UINT8_MAX ? 2 : 1);
             value = s_reserve (self, size);
-        } else
+        } else if (!s_copy_bytes (self))
             s_unpack_token (self);
     const uint8_t *last = s_take (self, size);
     if (value && last)
         memcpy (value, last, size);
 }
 
-bytes_t packed_decode (bytes_t entry, packed_room_t *room)
+FLAT bytes_t packed_decode (bytes_t entry, packed_room_t *room)
 {
     stored_t header;
     if (entry.size < HEAD_BYTES || entry.data[RECORD_HEADER_BYTES] != TAG ||
