@@ -27,9 +27,9 @@ int gathering_merge (replica_t *self, place_t place, uint8_t slot, bool hint, by
     *all = bytes_view (NULL, 0);
     if (hint) /* the record of a newly owned slot, or one left by a former slot */
         rc = s_add (records_load (&self->records, place, &record), &record, own, all);
-    bool none = self->hints.counted && self->hints.count == 0;
-    for (uint8_t other = 0; other < ring_identity (self->ring)->n && !none; other++)
-        if (rc == STORE_OK && !(hint && other == slot))
+    for (uint8_t other = 0; other < ring_identity (self->ring)->n; other++)
+        if (rc == STORE_OK && !(hint && other == slot) &&
+            hints_may_have (&self->hints, place.partition, other))
             rc = s_add (hints_load (&self->hints, place, other, &record), &record, own, all);
     if (rc != STORE_OK)
         bytes_clear (all);

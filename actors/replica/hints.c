@@ -49,6 +49,19 @@ static unsigned s_block (bytes_t key)
     return key.size < SLOT_BYTES ? 0 : key.data[SLOT_BYTES - 1] % LIMIT_N / LIMIT_REGION_REPLICAS;
 }
 
+static void s_note_slot (hints_t *self, bytes_t key)
+{
+    if (key.size >= SLOT_BYTES)
+        self->slots[bytes_read_number (key.data, SLOT_BYTES - 1) % HINTS_SLOT_SETS] |=
+            (uint16_t) (1u << key.data[SLOT_BYTES - 1] % LIMIT_N);
+}
+
+bool hints_may_have (const hints_t *self, uint32_t partition, uint8_t slot)
+{
+    return !self->counted ||
+           (self->count > 0 && (self->slots[partition % HINTS_SLOT_SETS] >> slot & 1));
+}
+
 static void s_note_age (hints_t *self, uint64_t seen_ms)
 {
     if (seen_ms < self->oldest_ms)
@@ -62,6 +75,7 @@ static bool s_walk_one (void *argument, bytes_t key, bytes_t value)
     hints_t *self = argument;
     stored_t record;
     bool whole = record_decode_header (value, &record, NULL) == 0;
+    s_note_slot (self, key);
     if (!self->counted) {
         self->count++;
         self->blocks[s_block (key)]++;
@@ -130,13 +144,11 @@ int hints_load (hints_t *self, place_t place, uint8_t slot, stored_t *record)
 
 int hints_has (hints_t *self, place_t place, uint8_t n, bool *has)
 {
-    *has = false;
-    if (self->counted && self->count == 0)
-        return STORE_OK;
     int rc = STORE_ABSENT;
     for (uint8_t slot = 0; slot < n && rc == STORE_ABSENT; slot++) {
         stored_t record;
-        rc = hints_load (self, place, slot, &record);
+        if (hints_may_have (self, place.partition, slot))
+            rc = hints_load (self, place, slot, &record);
     }
     *has = rc != STORE_ABSENT;
     return rc == STORE_FAILED ? STORE_FAILED : STORE_OK;
@@ -145,7 +157,9 @@ int hints_has (hints_t *self, place_t place, uint8_t n, bool *has)
 int hints_probe (hints_t *self, place_t place, uint8_t n)
 {
     int rc = STORE_OK;
-    for (uint8_t slot = 0; slot < n && !(self->counted && self->count == 0); slot++) {
+    for (uint8_t slot = 0; slot < n; slot++) {
+        if (!hints_may_have (self, place.partition, slot))
+            continue;
         uint8_t data[RECORD_HINT_KEY_BYTES];
         bytes_t key = record_hint_key (data, place.partition, slot, place.hash, place.key);
         if (store_probe (self->store, STORE_HINTS, key) == STORE_COLD)
@@ -174,6 +188,9 @@ static int s_put (hints_t *self, bytes_t key, const stored_t *record, const stor
     int rc = store_put (self->store, STORE_HINTS, key, buffer_view (&self->buffer));
     if (rc != STORE_OK)
         return rc;
+    if (self->counted && self->count == 0)
+        memset (self->slots, 0, sizeof self->slots);
+    s_note_slot (self, key);
     if (s_passed (self, key)) {
         self->count += !existed;
         if (!existed && self->blocks[s_block (key)]++ == 0 && self->counted)

@@ -37,6 +37,7 @@ typedef struct {
 
 #define HINTS_ACTOR_BUCKETS 4096u
 #define HINTS_ACTOR_WAYS 8u
+#define HINTS_SLOT_SETS 1024u /* With more partitions, several share a set. */
 
 typedef struct {
     store_t *store; /* the node's */
@@ -60,6 +61,8 @@ typedef struct {
     hint_actor_t *actors; /* buckets, in each the newest first; NULL until one is needed */
     uint32_t brand;       /* of new actors (minter.h) */
     buffer_t buffer;      /* the record being written */
+    /* By partition, a bit for each slot that has had a hint since `count` was 0. */
+    uint16_t slots[HINTS_SLOT_SETS];
 } hints_t;
 
 void hints_init (hints_t *self, store_t *store, uint64_t most_bytes);
@@ -67,6 +70,9 @@ void hints_clear (hints_t *self);
 
 /*  An upper bound in ms for the age of the hints of a region's block of slots; 0: there is none. */
 uint64_t hints_block_ms (const hints_t *self, unsigned block, uint64_t wall_ms);
+
+/*  Returns false if the slot surely has no hint, so that a search of the store can be spared. */
+bool hints_may_have (const hints_t *self, uint32_t partition, uint8_t slot);
 
 /*  Reads a hint; its state is a view until the next call on the store. STORE_OK, STORE_ABSENT
  *  (`record` is then empty), STORE_FAILED or RECORDS_DAMAGED. */

@@ -92,7 +92,8 @@ static bool s_is_cold (replica_t *self, const need_t *need, place_t place)
     }
     for (uint8_t slot = 0; gathers && slot < ring_identity (self->ring)->n; slot++) {
         bytes_t key = record_hint_key (data, place.partition, slot, place.hash, place.key);
-        if (!need->hint || slot != need->slot)
+        if ((!need->hint || slot != need->slot) &&
+            hints_may_have (&self->hints, place.partition, slot))
             cold = store_probe (self->store, STORE_HINTS, key) == STORE_COLD || cold;
     }
     if (gathers && need->hint)

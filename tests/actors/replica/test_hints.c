@@ -444,3 +444,37 @@ Test (hints, an_actor_that_had_to_give_way_is_drawn_anew)
     cr_assert_eq (own->counter, 0);
     s_close (&rig);
 }
+
+/*  Returns a bit for each slot of the partition that may have hints. */
+static unsigned s_slots (const rig_t *rig, uint32_t partition)
+{
+    unsigned slots = 0;
+    for (uint8_t slot = 0; slot < LIMIT_N; slot++)
+        slots |= (unsigned) hints_may_have (&rig->hints, partition, slot) << slot;
+    return slots;
+}
+
+Test (hints, only_slots_with_hints_need_a_search)
+{
+    rig_t rig;
+    s_open (&rig, 1u << 20);
+    uint32_t partition = place_of (PARTITIONS, bytes_text ("cart")).partition;
+    const uint8_t last = LIMIT_N - 1;
+    cr_assert_eq (s_save (&rig, "cart", last, 7, 10), STORE_OK);
+    cr_assert_eq (s_slots (&rig, partition), 1u << last);
+    cr_assert_eq (s_slots (&rig, (partition + 1) % PARTITIONS), 0);
+
+    s_reopen (&rig);
+    cr_assert_eq (s_save (&rig, "cart", 1, 7, 10), STORE_OK);
+    cr_assert_eq (s_slots (&rig, partition), (1u << LIMIT_N) - 1, "until the hints are counted");
+    s_count_all (&rig);
+    cr_assert_eq (s_slots (&rig, partition), 1u << last | 1u << 1);
+
+    s_drop (&rig, "cart", 1, s_hash (&rig, "cart", 1));
+    cr_assert (hints_may_have (&rig.hints, partition, last));
+    s_drop (&rig, "cart", last, s_hash (&rig, "cart", last));
+    cr_assert_eq (s_slots (&rig, partition), 0);
+    cr_assert_eq (s_save (&rig, "cart", 0, 7, 10), STORE_OK);
+    cr_assert_eq (s_slots (&rig, partition), 1);
+    s_close (&rig);
+}
