@@ -6,6 +6,7 @@ The tests share four booted machine.Machine. Their network is their own, so the 
 import glob
 import os
 import re
+import shutil
 import subprocess
 import tempfile
 import unittest
@@ -22,10 +23,28 @@ from sources import SOURCE
 NODE = "cartwheel@node1"
 NODES = "db1", "db2", "db3"
 MACHINES = {}  # by name
+PROMETHEUS = []  # the path of Debian's package, if it could be downloaded
+# A machine reaches no mirror, so the package's dependencies stay missing. The server needs only adduser, whose work systemd does
+# here. A machine also lacks the right to make the user namespace that the unit asks for.
+INSTALL_PROMETHEUS = "; ".join([
+    "systemd-sysusers --inline 'u prometheus'",
+    "ln -sf /bin/true /usr/sbin/adduser",
+    "mkdir /run/systemd/system/prometheus.service.d",
+    r"printf '[Service]\nPrivateUsers=no\n' >/run/systemd/system/prometheus.service.d/machine.conf",
+    "dpkg --force-unsafe-io --force-depends --install /root/prometheus.deb"])
+
+
+def download_prometheus():
+    folder = unittest.enterModuleContext(tempfile.TemporaryDirectory(prefix="cartwheel-prometheus-"))
+    if subprocess.run(["apt-get", "-qq", "download", "prometheus"], cwd=folder, capture_output=True, timeout=600).returncode == 0:
+        PROMETHEUS.extend(glob.glob(folder + "/*.deb"))
 
 
 def setUpModule():
-    lacking = machine.lacking() or network.enter()
+    lacking = machine.lacking()
+    if not lacking:
+        download_prometheus()  # while this process still has the real network
+        lacking = network.enter()
     if lacking:
         raise unittest.SkipTest(lacking)
     wires = network.Network(4)
@@ -178,6 +197,12 @@ class Systemd(harness.Case):
         for one in MACHINES.values():
             self.addCleanup(one.host.unfilter, one.host.filter('iifname "eth0" tcp flags == syn tcp dport != { %s }' % ports))
         self.sh("rm /etc/cartwheel/*")
+        if PROMETHEUS:
+            shutil.copy(*PROMETHEUS, MACHINES["ops"].root / "root/prometheus.deb")
+            self.addCleanup(MACHINES["ops"].run, "systemctl stop prometheus")
+            page = page.replace("apt-get install prometheus", INSTALL_PROMETHEUS)
+        else:
+            page = re.sub(r"(?m)^ops# .*prometheus.*\n", "", page)
         pasted = {}
         for names, command, printed in re.findall(r"^([a-z0-9,]+)# (.*)\n((?![a-z0-9,]+#|```).*)?", page, re.M):
             for name in names.replace("app", "ops").split(","):
@@ -203,6 +228,15 @@ class Systemd(harness.Case):
         self.assertEqual(set(re.findall(r"\bdb\d\b", self.sh("cartwheel --timeout 20000 ring"))), set(NODES))
         for self.machine in map(MACHINES.get, NODES):
             self.assertEqual([self.shown(name, "cartwheel") for name in ("UnitFileState", "NRestarts")], ["enabled", "0"])
+
+        if not PROMETHEUS:
+            self.skipTest("prometheus: it cannot be downloaded")
+        self.machine = MACHINES["ops"]
+        self.assertEqual([self.shown(name, "prometheus") for name in ("UnitFileState", "NRestarts")], ["enabled", "0"])
+        for query, words in (("rules", '"name":"CartwheelNodeDown"'),
+                             ("query?query=cartwheel_node_up", '"node":"db3"'),
+                             ("query?query=cartwheel_backup_lag_seconds", '"backup":"shop","cluster":"shop"')):
+            answers(9090, r"GET /api/v1/%s HTTP/1.0\r\n" % query, words)
 
     def test_a_port_that_is_free_only_later(self):
         """By default, systemd gives up after five starts in ten seconds."""
