@@ -39,9 +39,9 @@ class Reader(unittest.TestCase):
     def moved(self, text):
         return text.replace("127.0.0.1", harness.address())
 
-    def follow(self, page, end="cartwheel-cluster stop ~/shop", seconds=SECONDS, then=()):
-        """Each command does what the page says, and `then` the next pages; `end` ends the nodes. Returns all output."""
-        steps = [step for one in (page, *then) for step in blocks(one)]
+    def follow(self, page, end="cartwheel-cluster stop ~/shop", seconds=SECONDS, first=(), then=()):
+        """Runs the steps `first`, the page, and `then` the next pages; `end` ends the nodes. Returns all output."""
+        steps = [*first, *(step for one in (page, *then) for step in blocks(one))]
         self.assertGreater(sum(len(text.splitlines()) for text, _ in steps), 5)
         marks = "".join("echo '==== %d'\n%s" % pair for pair in enumerate(self.moved(text) for text, _ in steps))
         script = "set -eu\ntrap '%s' EXIT\n" % end + marks
@@ -69,7 +69,8 @@ class Guides(Reader):
         os.symlink(os.path.dirname(harness.program()), os.path.join(self.clone, "build"))
 
     def test_continuous_backup(self):
-        self.follow("docs/operate/continuous-backup.md", "kill $(jobs -p) 2>/dev/null || true; cartwheel-cluster stop ~/shop")
+        self.follow("docs/operate/continuous-backup.md", "kill $(jobs -p) 2>/dev/null || true; cartwheel-cluster stop ~/shop",
+                    first=[next(iter(blocks("docs/operate/operations.md")))])  # starts the practice cluster
         with open(os.path.join(self.folder, "backup.prom")) as served, open(os.path.join(self.clone, "config/prometheus/rules.yml")) as rules:
             self.assertIn(served.read().split()[-2], rules.read())
 
