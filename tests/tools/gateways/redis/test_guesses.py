@@ -75,6 +75,16 @@ class Guesses(Case):
         self.ask("delete", key, context=context, w=3)
         self.assertEqual(self.guess(key, absent, bound, put_id=put_id)["status"], "changed")
 
+    def test_a_key_expires_while_its_guess_is_on_the_way(self):
+        key = self.new_key()
+        absent, bound = self.read(key)["tag"], self.time()
+        held = self.guess(key, absent, bound, ttl=2)["tag"]
+        wait_for(lambda: self.read(key)["status"] == "not_found", "the key to expire")
+        for late in 0, bound, self.time():
+            self.assertEqual(self.guess(key, held, late, keep_ttl=True)["status"], "changed")
+        self.assertEqual(self.guess(key, absent, self.time(), changes=[change("put", value=b"next")])["status"], "ok")
+        self.assertEqual(self.read(key)["values"], [b"next"])
+
     def test_refusals(self):
         tag = self.read(b"refused")["tag"]
         for fields, name in (({"guess": 0}, "guess"), ({"show": True}, "show"),
