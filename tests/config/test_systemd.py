@@ -23,7 +23,7 @@ from sources import SOURCE
 NODE = "cartwheel@node1"
 NODES = "db1", "db2", "db3"
 MACHINES = {}  # by name
-PROMETHEUS = []  # the path of Debian's package, if it could be downloaded
+PROMETHEUS = glob.glob(os.path.join(BUILD, "web-browser/prometheus_*.deb"))  # Debian's package, if it is there
 # A machine reaches no mirror, so the package's dependencies stay missing. The server needs only adduser, whose work systemd does
 # here. A machine also lacks the right to make the user namespace that the unit asks for.
 INSTALL_PROMETHEUS = "; ".join([
@@ -34,17 +34,8 @@ INSTALL_PROMETHEUS = "; ".join([
     "dpkg --force-unsafe-io --force-depends --install /root/prometheus.deb"])
 
 
-def download_prometheus():
-    folder = unittest.enterModuleContext(tempfile.TemporaryDirectory(prefix="cartwheel-prometheus-"))
-    if subprocess.run(["apt-get", "-qq", "download", "prometheus"], cwd=folder, capture_output=True, timeout=600).returncode == 0:
-        PROMETHEUS.extend(glob.glob(folder + "/*.deb"))
-
-
 def setUpModule():
-    lacking = machine.lacking()
-    if not lacking:
-        download_prometheus()  # while this process still has the real network
-        lacking = network.enter()
+    lacking = machine.lacking() or network.enter()
     if lacking:
         raise unittest.SkipTest(lacking)
     wires = network.Network(4)
@@ -230,7 +221,7 @@ class Systemd(harness.Case):
             self.assertEqual([self.shown(name, "cartwheel") for name in ("UnitFileState", "NRestarts")], ["enabled", "0"])
 
         if not PROMETHEUS:
-            self.skipTest("prometheus: it cannot be downloaded")
+            self.skipTest("the package of Prometheus is missing: remove web-browser/, and run tests/run test_systemd")
         self.machine = MACHINES["ops"]
         self.assertEqual([self.shown(name, "prometheus") for name in ("UnitFileState", "NRestarts")], ["enabled", "0"])
         for query, words in (("rules", '"name":"CartwheelNodeDown"'),

@@ -16,11 +16,12 @@ EXTRA_DIST += \
 
 # Prometheus and promtool, for test_web.py. They are unpacked from Debian's package, because
 # installing it would start a service. Since Debian 13, promtool has a package of its own.
+# test_systemd.py installs the package on a machine that it has made.
 web-browser/usr/bin/prometheus:
 	$(MKDIR_P) web-browser
+	rm -f web-browser/prom*.deb
 	cd web-browser && apt-get -qq download prometheus $$(apt-cache pkgnames promtool) && \
 	    for package in prom*.deb; do dpkg-deb --fsys-tarfile $$package | tar xm ./usr/bin || exit; done
-	rm web-browser/prom*.deb
 
 with_prometheus = PATH="$$PATH:$(abs_builddir)/web-browser/usr/bin" $(watch) $(PYTHON3)
 
