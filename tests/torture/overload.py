@@ -140,7 +140,7 @@ class Callers(Load):
     measuring_clients = 256  # Fewer would only wait for flushes.
 
     def __init__(self, rig):
-        self.clients = [connect(node) for node in rig.members]
+        self.clients = [rig.stack.enter_context(contextlib.closing(connect(node))) for node in rig.members]
         self.sockets = [zmq.asyncio.Socket.from_socket(one.socket) for one in self.clients]
         self.readers = [asyncio.create_task(self.read(one)) for one in self.sockets]
         self.numbers, self.waiting = itertools.count(), {}
@@ -164,8 +164,9 @@ class Callers(Load):
     def close(self):
         for reader in self.readers:
             reader.cancel()
-        for one in self.sockets:  # A shadow closes the client's socket too.
-            one.close()
+        # Only the client may close its socket, once the loop has ended. A second close by the shadow would hit a newer socket.
+        for one in self.clients:
+            one.socket.disconnect(one.endpoint)
 
 
 class Burst(SlowDisks):

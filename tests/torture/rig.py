@@ -111,6 +111,7 @@ class Rig:
         self.secret = {}  # the variable that has it
         if story.production:
             self.secret["CARTWHEEL_SECRET"] = subprocess.check_output([self.cartwheel, "secret", "new"], text=True).strip()
+        self.stack = stack
         self.folder = stack.enter_context(tempfile.TemporaryDirectory(prefix="cartwheel-"))
         net = stack.enter_context(contextlib.closing(network.Network(len(story.regions) + 1)))
         self.cluster = Cluster(len(net.hosts), network=net, start=False, partitions=PARTITIONS, settings=SETTINGS,
