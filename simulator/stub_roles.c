@@ -38,17 +38,26 @@ static void s_begin_flush (sim_t *sim, node_t *self)
         (action_t){.kind = ACTION_FLUSHED, .who = (uint32_t) self->index, .life = self->life});
 }
 
-void stub_roles_flushed (sim_t *sim, node_t *self)
+/*  Returns false if the checkpoint has failed, which ends the node. */
+static bool s_checkpoint (sim_t *sim, node_t *self, bool force)
 {
     bool done;
+    if (store_checkpoint (self->store, force, &done) == STORE_OK)
+        return true;
+    sim_node_kill (sim, self, FAULT_BROKEN_DISK);
+    return false;
+}
+
+void stub_roles_flushed (sim_t *sim, node_t *self)
+{
     self->flushing = false;
     if (memory_store_end_flush (self->store) != STORE_OK) {
         sim_node_kill (sim, self, FAULT_BROKEN_DISK);
         return;
     }
     early_states_forget (self, self->flush_sequence);
-    if (rng_below (&sim->rng_nodes, 16) == 0)
-        store_checkpoint (self->store, true, &done);
+    if (rng_below (&sim->rng_nodes, 16) == 0 && !s_checkpoint (sim, self, true))
+        return;
     message_t *message = message_new (MESSAGE_synced);
     message->synced.sequence = self->flush_sequence;
     s_send (sim, self, ROLE_SYNCER, ROLE_REPLICA, &message);
@@ -110,13 +119,13 @@ void stub_roles_take (sim_t *sim, node_t *self, letter_t *letter)
 
 void stub_roles_beat (sim_t *sim, node_t *self)
 {
-    bool done;
     stub_roles_host (sim, self);
     /* With durability `none`, only checkpoints reach the disk. */
-    if (sim->plan.settings.durability == DURABILITY_NONE && rng_below (&sim->rng_nodes, 4) == 0)
-        store_checkpoint (self->store, true, &done);
-    else if (store_owes_checkpoint (self->store) && self->hung_until_us <= sim->now_us)
-        store_checkpoint (self->store, false, &done);
+    bool force =
+        sim->plan.settings.durability == DURABILITY_NONE && rng_below (&sim->rng_nodes, 4) == 0;
+    bool owed = store_owes_checkpoint (self->store) && self->hung_until_us <= sim->now_us;
+    if ((force || owed) && !s_checkpoint (sim, self, force))
+        return;
     sim_after (sim, scenario_between (&sim->rng_nodes, BEAT_US / 2, BEAT_US),
                (action_t){.kind = ACTION_BEAT, .who = (uint32_t) self->index, .life = self->life});
 }
