@@ -157,32 +157,61 @@ static bool s_has_tie (sim_t *sim, const node_t *node)
     return count == 2;
 }
 
+/*  Cuts `apart` off. It puts 100, and the node 200, both just after the value that they replace. */
+static void s_put_apart (sim_t *sim, const node_t *node, const node_t *apart)
+{
+    scene_ask (sim, node, OP_PUT, scene_value ("0"));
+    const get_reply_t *seen = scene_get (sim, node);
+    scene_set_clocks (sim, -BEHIND_MS);
+    scene_pass (sim, DOWN_S);
+    scene_cut (sim, apart, true);
+    scene_pass (sim, DOWN_S);
+    scene_ask (sim, apart, OP_PUT, scene_alone (scene_value_after ("100", seen)));
+    scene_ask (sim, node, OP_PUT, scene_value_after ("200", seen));
+}
+
+/*  Checks that one increment counts if the newest value is its `base`, and else none. */
+static void s_check_base (sim_t *sim, const node_t *node, const char *base)
+{
+    request_t get = {0};
+    GIVE (request, &get, newest, true);
+    const get_reply_t *seen = scene_ask (sim, node, OP_GET, get);
+    s_check (sim, "tally", seen, scene_shows (seen, base) ? 1 : 0);
+}
+
 static void s_play_tie (sim_t *sim)
 {
     node_t *node = scene_owner (sim, 0), *fallback = scene_fallback (sim, 0);
-    request_t get = {0};
-    GIVE (request, &get, newest, true);
-    scene_ask (sim, node, OP_PUT, scene_value ("0"));
-    const get_reply_t *seen = scene_get (sim, node);
-    /* Both puts are then a tick after that value, and at the same slot. */
-    scene_set_clocks (sim, -BEHIND_MS);
-    scene_pass (sim, DOWN_S);
-    scene_cut (sim, fallback, true);
-    scene_pass (sim, DOWN_S);
-    scene_ask (sim, fallback, OP_PUT, scene_alone (scene_value_after ("100", seen)));
-    scene_ask (sim, node, OP_PUT, scene_value_after ("200", seen));
+    s_put_apart (sim, node, fallback); /* Both mint for the same slot. */
     scene_ask (sim, node, OP_PUT, scene_value_if ("300", scene_decide (sim, node)));
     s_add_decided (sim, node, 1);
     scene_set_clocks (sim, 0);
     scene_cut (sim, fallback, false);
     SCENE_AWAIT (sim, 60, s_has_tie (sim, node), "two values have one time");
-    seen = scene_ask (sim, node, OP_GET, get);
-    s_check (sim, "tally", seen, scene_shows (seen, "300") ? 1 : 0);
+    s_check_base (sim, node, "300");
 }
 
 bool count_scenes_tie (scenario_t *plan)
 {
     scene_plan (plan, 4, 3, s_play_tie);
+    return true;
+}
+
+static void s_play_homes (sim_t *sim)
+{
+    node_t *node = scene_owner (sim, 0), *other = scene_owner (sim, 1);
+    s_put_apart (sim, node, other);
+    s_add_decided (sim, node, 1);
+    scene_set_clocks (sim, 0);
+    scene_cut (sim, other, false);
+    scene_pass (sim, DOWN_S);
+    scene_reach (sim, scene_get (sim, node)->values.count == 2, "two values meet");
+    s_check_base (sim, node, "200");
+}
+
+bool count_scenes_homes (scenario_t *plan)
+{
+    scene_plan (plan, 3, 3, s_play_homes);
     return true;
 }
 

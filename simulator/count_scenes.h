@@ -27,6 +27,10 @@ bool count_scenes_import (scenario_t *plan);
  *  must not be added to that put's value (`tally`). */
 bool count_scenes_tie (scenario_t *plan);
 
+/*  Two owners whose clocks are behind replace one value. A decided increment of one new value must
+ *  not be added to the other (`tally`). */
+bool count_scenes_homes (scenario_t *plan);
+
 /*  A decided increment adds to the later try of a put, and another put lies between the two tries.
  *  That one must not get the increment (`tally`). */
 bool count_scenes_twin (scenario_t *plan);

@@ -1,7 +1,10 @@
 /*  read_scenes.c - see read_scenes.h. */
 #include "read_scenes.h"
 
+#include "actors/replica/replica_state.h"
+#include "names.h"
 #include "scene.h"
+#include "simulator/checkers/inventory.h"
 
 #define DOWN_S 10u      /* Gossip has found a node down, or up again, after this time. */
 #define LARGE_BYTES 24u /* Each state with a field is large then. */
@@ -66,5 +69,42 @@ static void s_play_floor (sim_t *sim)
 bool read_scenes_floor (scenario_t *plan)
 {
     scene_plan (plan, 3, 3, s_play_floor);
+    return true;
+}
+
+/*  Gives the node a hint with the state of `from`, as if it had been a fallback before. */
+static bool s_give_hint (sim_t *sim, node_t *node, const node_t *from, uint8_t slot)
+{
+    replica_t *replica = node->actors[ROLE_REPLICA].core;
+    place_t place = place_of (1, bytes_text (NAMES_SCENE));
+    object_t state;
+    if (!inventory_load (sim, from->store, place.key, INVENTORY_OWN, &state))
+        return false;
+    int rc = hints_save (&replica->hints, place, slot, &state, &(stored_t){0},
+                         object_hlc (&state) >> 16, NULL);
+    object_clear (&state);
+    return rc == STORE_OK;
+}
+
+static void s_play_hinted (sim_t *sim)
+{
+    node_t *node = scene_owner (sim, 0), *other = scene_owner (sim, 1);
+    scene_all_work (sim, "all", false);
+    scene_ask (sim, other, OP_PUT, scene_field ("old"));
+    scene_pass (sim, 1);
+    scene_cut (sim, node, true);
+    scene_ask (sim, other, OP_PUT, scene_field ("new"));
+    scene_pass (sim, DOWN_S);
+    scene_cut (sim, node, false);
+    scene_pass (sim, DOWN_S);
+    scene_reach (sim, s_give_hint (sim, node, other, 2), "an owner has a hint");
+    scene_get (sim, other);
+    scene_all_work (sim, "all", true);
+}
+
+bool read_scenes_hinted (scenario_t *plan)
+{
+    scene_plan (plan, 3, 3, s_play_hinted);
+    plan->settings.large_bytes = LARGE_BYTES;
     return true;
 }

@@ -15,4 +15,8 @@ bool read_scenes_kept (scenario_t *plan);
  *  not show the replaced value, unless it says `stale` (`floor`). */
 bool read_scenes_floor (scenario_t *plan);
 
+/*  An owner is asked for the hash of a large key, and has more in a hint than in its record. It
+ *  must answer with all of that (`whole-answer`). */
+bool read_scenes_hinted (scenario_t *plan);
+
 #endif

@@ -528,6 +528,8 @@ static const story_t s_stories[] = {
     {"read-floor", 0, read_scenes_floor},
     {"twin-latest", 0, twin_scenes_latest},
     {"count-tie", 0, count_scenes_tie},
+    {"count-homes", 0, count_scenes_homes},
+    {"read-hinted", 0, read_scenes_hinted},
     {"count-twin", 0, count_scenes_twin},
 };
 
