@@ -149,10 +149,10 @@ class OlderReleases(ClusterCase):
                 wait_for(lambda: "node2 runs 0.5.0" in joiner.errors(), "the refusal", SECONDS)
             self.assertEqual(list(cluster.reach(cluster[0])), ["node1"])
 
-    @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
+    @unittest.skipUnless(releases.OLDEST_PEER, releases.NO_OLDEST_PEER)
     def test_beside_0_6_0_an_old_member_keeps_this_version_out_or_is_left_out(self):
         old = self.program("0.5.0")
-        cluster = self.begin(releases.LAST, releases.LAST, old)
+        cluster = self.begin(releases.OLDEST_PEER, releases.OLDEST_PEER, old)
         joiner = cluster.add()
         cluster.set_seeds()
         joiner.launch()
