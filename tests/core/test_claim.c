@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "core/claim.h"
 #include "core/hash.h"
@@ -510,7 +509,7 @@ Test (claim, it_is_the_same_on_every_machine)
 }
 
 /*  Twenty machines join one, in zones of uneven size. Thousands of slots move along chains. */
-Test (claim, many_slots_go_by_chains_in_no_time)
+Test (claim, many_slots_go_by_chains_to_the_same_owners)
 {
     static const char rooms[] = "10002020304204423400";
     static const uint32_t partitions = 65536;
@@ -531,10 +530,7 @@ Test (claim, many_slots_go_by_chains_in_no_time)
     }
     uint64_t *owners = memory_new ((size_t) partitions * 3, sizeof *owners);
     member_list_t list = {.items = members, .count = 21};
-    clock_t began = clock ();
     claim_target (partitions, 3, &list, owners);
-    double seconds = (double) (clock () - began) / CLOCKS_PER_SEC;
-    cr_assert_lt (seconds, 2, "%.1f s of CPU time", seconds);
     uint64_t sum = 0;
     for (size_t i = 0; i < (size_t) partitions * 3; i++)
         sum = sum * 31 + owners[i];

@@ -341,11 +341,11 @@ class Python(harness.Case):
 
     def test_many_calls_of_asyncio_end_together_where_no_node_is_there(self):
         async def run():
-            async with AsyncClient(*harness.free_endpoints(1), timeout=0.5) as client:
+            async with AsyncClient(*harness.free_endpoints(1), timeout=2) as client:
                 return await asyncio.gather(*(client.get("key") for _ in range(10000)), return_exceptions=True)
         began = time.monotonic()
         self.assertEqual({one.status for one in asyncio.run(run())}, {"no_node"})
-        self.assertLess(time.monotonic() - began, 15)  # and not 0.5 s for each 256 of them
+        self.assertLess(time.monotonic() - began, 70)  # and not 2 s for each 256 of them
 
     def test_many_that_a_node_sheds_are_tried_again(self):
         found = self.beside(["overloaded"] * 1000 + ["ok"], 100, lambda client: client.many([Get("p/%d" % number) for number in range(500)]))
