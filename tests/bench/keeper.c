@@ -1,5 +1,5 @@
-/*  keeper.c - see keeper.h. The kernel kills the servers when the child that started them ends
- *  (servers.c). The parent then inherits them, and waits for the last one.
+/*  keeper.c - see keeper.h. The kernel kills the servers when the child that started them ends.
+ *  The parent then inherits them, and waits for the last one.
  */
 #include "keeper.h"
 
@@ -40,6 +40,15 @@ static int s_wait (pid_t child, const sigset_t *signals)
     }
 }
 
+pid_t keeper_fork (void)
+{
+    pid_t parent = getpid (), child = fork ();
+    /* The parent may have died before prctl. */
+    if (child == 0 && (prctl (PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid () != parent))
+        _exit (1);
+    return child;
+}
+
 void keeper_begin (void)
 {
     char folder[512];
@@ -58,10 +67,9 @@ void keeper_begin (void)
     sigaddset (&signals, SIGTERM);
     sigprocmask (SIG_BLOCK, &signals, &before);
     prctl (PR_SET_CHILD_SUBREAPER, 1);
-    pid_t child = fork ();
+    pid_t child = keeper_fork ();
     if (child == 0) {
         sigprocmask (SIG_SETMASK, &before, NULL);
-        prctl (PR_SET_PDEATHSIG, SIGKILL);
         setenv ("TMPDIR", folder, 1);
         return;
     }

@@ -15,6 +15,7 @@
 #include <unistd.h>
 #include <zmq.h>
 
+#include "keeper.h"
 #include "messages/codec.h"
 #include "messages/memory.h"
 #include "tests/loopback.h"
@@ -41,7 +42,6 @@ static void s_fail (const char *what)
 
 static void s_echo (const char *endpoint)
 {
-    prctl (PR_SET_PDEATHSIG, SIGKILL);
     prctl (PR_SET_NAME, "echo");
     void *context = zmq_ctx_new ();
     void *router = zmq_socket (context, ZMQ_ROUTER);
@@ -61,7 +61,7 @@ void servers_start_echo (servers_t *self)
 {
     *self = (servers_t){.count = 1, .reached = 1, .protocol = &protocol_echo};
     memcpy (self->endpoints[0], loopback_endpoint ().text, sizeof self->endpoints[0]);
-    self->pids[0] = fork ();
+    self->pids[0] = keeper_fork ();
     if (self->pids[0] == 0)
         s_echo (self->endpoints[0]);
 }
@@ -95,11 +95,10 @@ void servers_make_data (const servers_t *self, size_t index)
 /*  Starts a program in the folder. */
 static pid_t s_start (const servers_t *self, size_t number, char *const *words, const char *preload)
 {
-    pid_t pid = fork ();
+    pid_t pid = keeper_fork ();
     if (pid != 0)
         return pid;
     char name[32], *program = realpath (words[0], NULL);
-    prctl (PR_SET_PDEATHSIG, SIGKILL);
     snprintf (name, sizeof name, "%zu.log", number + 1);
     int log = chdir (self->folder) == 0 ? open (name, O_WRONLY | O_CREAT | O_APPEND, 0600) : -1;
     dup2 (log, STDOUT_FILENO);

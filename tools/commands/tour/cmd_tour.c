@@ -46,9 +46,11 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     if (!options->json)
         return s_become_tour (options);
     int status = 0;
-    pid_t child = fork ();
+    pid_t parent = getpid (), child = fork ();
     if (child == 0) {
         prctl (PR_SET_PDEATHSIG, SIGTERM);
+        if (getppid () != parent) /* It has died before prctl. */
+            _exit (COMMAND_REFUSED);
         dup2 (STDERR_FILENO, STDOUT_FILENO);
         _exit ((int) s_become_tour (options));
     }
