@@ -233,10 +233,12 @@ static bool s_mix (scenario_t *plan)
         return false;
     uint64_t slower = plan->folds ? 40 : plan->purges ? 10 : 1;
     for (size_t i = 0; i < sizeof faults / sizeof faults[0]; i++)
-        if (!plan->on[faults[i]] && rng_below (&rng, 5) < 2)
+        if (!plan->on[faults[i]] && rng_below (&rng, 5) < 2) {
+            /* Compilers differ in the order of arguments, so a call draws only once. */
+            uint64_t length_us = scenario_magnitude (&rng, 5000, 8000000);
             scenario_set_fault (plan, faults[i],
-                                slower * scenario_magnitude (&rng, 2000000, 16000000),
-                                scenario_magnitude (&rng, 5000, 8000000));
+                                slower * scenario_magnitude (&rng, 2000000, 16000000), length_us);
+        }
     switch (rng_below (&rng, 4)) {
     case 0: scenario_pace (plan); break;
     case 1: resize_scenarios_replicas (plan); break;
