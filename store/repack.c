@@ -62,6 +62,7 @@ struct repack {
     btrees_t *trees;     /* its content */
     io_error_t io_error; /* its first error */
     DB_MPOOLFILE *old;   /* the old file in the cache; or NULL */
+    void *old_meta;      /* its first page, which is pinned; or NULL */
     uint64_t old_pages;  /* those below this number may be cached */
 };
 
@@ -259,15 +260,26 @@ static int s_copy_slice (repack_t *self, store_compaction_t *job, readers_t *rea
 int repack_get_page (DB_MPOOLFILE *pages, db_pgno_t *number, void *thread, DB_TXN *transaction,
                      uint32_t flags, void *page_p) __asm__("__memp_fget");
 
+static void s_old_unpin (repack_t *self)
+{
+    if (self->old && self->old_meta)
+        self->old->put (self->old, self->old_meta, DB_PRIORITY_VERY_LOW, 0);
+    self->old_meta = NULL;
+}
+
 static void s_old_close (repack_t *self)
 {
+    s_old_unpin (self);
     if (self->old)
         self->old->close (self->old, 0);
     self->old = NULL;
 }
 
 /*  The pages of a closed file stay in the cache until it is full. This handle outlives the
- *  database's, so that they can be freed. After an error they stay. */
+ *  database's, so that they can be freed. After an error they stay.
+ *
+ *  It pins a page until the database is closed. Berkeley DB frees a discarded file that has no
+ *  cached page, even if this handle still refers to it. */
 static void s_old_open (repack_t *self)
 {
     DB *db = s_database (self);
@@ -282,12 +294,14 @@ static void s_old_open (repack_t *self)
     self->old_pages = space_database_bytes (db) / page_bytes;
     if (old->set_fileid (old, id) || old->set_clear_len (old, clear_bytes) ||
         old->open (old, self->source.pages->files[self->database], DB_RDONLY | DB_NOMMAP, 0,
-                   page_bytes))
+                   page_bytes) ||
+        old->get (old, &(db_pgno_t){0}, NULL, 0, &self->old_meta))
         s_old_close (self);
 }
 
 static void s_evict_slice (repack_t *self)
 {
+    s_old_unpin (self);
     for (unsigned i = 0; self->old && i < EVICT_PAGES; i++) {
         void *page;
         db_pgno_t number = (db_pgno_t) --self->old_pages;

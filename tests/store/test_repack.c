@@ -13,11 +13,14 @@
 #define VALUE_BYTES_MOST 20000u
 #define NO_ROOM_BYTES (UINT64_C (1) << 62) /* of records: no disk has room for a copy */
 #define SEEDS 4u
+#define SHOWN_KEYS 5u /* of the wrong ones */
 
 typedef struct {
     char folder[FOLDER_PATH_BYTES];
     store_t *store;
     store_database_t database;
+    bool restored; /* the folder is a backup */
+    uint64_t seed;
     uint64_t dice;
     uint64_t versions[KEYS]; /* the model; 0: absent */
 } rig_t;
@@ -74,14 +77,19 @@ static uint64_t s_check (rig_t *rig)
         uint8_t key[1030], value[VALUE_BYTES_MOST];
         bytes_t found;
         int rc = store_get (rig->store, rig->database, s_key (key, i), &found);
-        wrong += rc != (rig->versions[i] ? STORE_OK : STORE_ABSENT) ||
-                 !bytes_equal (found, s_value (value, rig->versions[i]));
+        bytes_t wanted = s_value (value, rig->versions[i]);
+        bool right =
+            rc == (rig->versions[i] ? STORE_OK : STORE_ABSENT) && bytes_equal (found, wanted);
+        if (!right && wrong++ < SHOWN_KEYS)
+            fprintf (stderr, "key %u: result %d, %zu bytes of %zu\n", i, rc, found.size,
+                     wanted.size);
         present += rc == STORE_OK;
         bytes += rc == STORE_OK ? s_key (key, i).size + found.size : 0;
     }
     bytes_t all = {0};
     cr_assert_eq (store_scan (rig->store, rig->database, all, all, 0, s_count, &scanned), STORE_OK);
-    cr_assert_eq (wrong, 0, "%s", store_error (rig->store));
+    cr_assert_eq (wrong, 0, "seed %u: %u wrong keys in the %s. %s", (unsigned) rig->seed, wrong,
+                  rig->restored ? "backup" : "store", store_error (rig->store));
     cr_assert_eq (scanned, present);
     return bytes;
 }
@@ -89,7 +97,7 @@ static uint64_t s_check (rig_t *rig)
 /*  A store in which a tenth of the keys is left, all over the file. */
 static void s_open (rig_t *rig, uint64_t seed)
 {
-    *rig = (rig_t){.dice = seed, .database = seed % 2 ? STORE_HINTS : STORE_DATA};
+    *rig = (rig_t){.seed = seed, .dice = seed, .database = seed % 2 ? STORE_HINTS : STORE_DATA};
     folder_make (rig->folder);
     rig->store = bdb_rig_open (rig->folder);
     for (unsigned i = 0; i < KEYS; i++)
@@ -187,6 +195,26 @@ Test (repack, the_pages_of_the_old_file_leave_the_cache)
     s_close (&rig);
 }
 
+/*  Berkeley DB frees a discarded file without cached pages, even if another handle has it open. */
+Test (repack, other_writes_may_evict_all_pages_of_the_old_file)
+{
+    static rig_t rig;
+    s_open (&rig, 1);
+    store_compaction_t job = {.database = rig.database};
+    for (s_slice (&rig, &job); !job.ended; s_slice (&rig, &job))
+        for (int i = 0; i < BDB_RIG_RECORDS; i++) {
+            char text[16];
+            static const uint8_t value[VALUE_BYTES_MOST];
+            bytes_t key = bdb_rig_key (text, i), found;
+            if (store_get (rig.store, STORE_DATA, key, &found) == STORE_ABSENT)
+                cr_assert_eq (
+                    store_put (rig.store, STORE_DATA, key, bytes_view (value, sizeof value)),
+                    STORE_OK);
+        }
+    cr_assert_eq (job.status, STATUS_OK, "%s", job.why);
+    s_close (&rig);
+}
+
 Test (repack, without_room_the_file_shrinks_in_place)
 {
     s_shrinks (true, 250);
@@ -253,6 +281,7 @@ Test (repack, a_backup_beside_compactions_is_whole)
         cr_assert_eq (backup.status, STATUS_OK);
         s_close (&rig);
         memcpy (rig.folder, backup.folder, sizeof rig.folder);
+        rig.restored = true;
         rig.store = bdb_rig_open (rig.folder);
         s_close (&rig);
     }
