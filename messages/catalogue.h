@@ -359,7 +359,7 @@ typedef enum {
     MESSAGE (scan_reply, TAILED)           \
     MESSAGE (greet, ARRAY)                 \
     MESSAGE (greeting, ARRAY)              \
-    MESSAGE (refusal, ARRAY)               \
+    MESSAGE (refusal, TAILED)              \
     MESSAGE (ask_join, ARRAY)              \
     MESSAGE (welcome, TAILED)              \
     MESSAGE (probe, TAILED)                \

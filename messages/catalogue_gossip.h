@@ -126,10 +126,12 @@
     F (U64, mark, 0, UINT64_MAX) /* the highest seen from that row's process; 0: none */ \
     L (member, excluded, LIMIT_EXCLUDED_COUNT) /* to a member: rows of the latest removed members */
 
-#define FIELDS_refusal(F, L, R)                \
-    R (hello, hello)                           \
-    F (TEXT, message, 0, LIMIT_SENTENCE_BYTES) \
-    F (BOOL, final, 0, 1) /* a retry cannot help: the node should stop */
+#define TAIL_refusal(F, L, R) F (U64, nonce, 0, UINT64_MAX) /* of the refused process; or 0 */
+#define FIELDS_refusal(F, L, R)                                           \
+    R (hello, hello)                                                      \
+    F (TEXT, message, 0, LIMIT_SENTENCE_BYTES)                            \
+    F (BOOL, final, 0, 1) /* a retry cannot help: the node should stop */ \
+    TAIL_refusal (F, L, R)
 
 #define FIELDS_ask_join(F, L, R) /* answered with welcome or refusal */ \
     R (hello, hello)                                                    \

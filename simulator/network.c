@@ -54,7 +54,7 @@ node_t *network_find (sim_t *sim, node_t *self, const actor_t *actor, const effe
     return NULL;
 }
 
-bool network_admits (sim_t *sim, const actor_t *actor, const letter_t *letter)
+bool network_admits (sim_t *sim, actor_t *actor, const letter_t *letter)
 {
     head_t head;
     bool known = sim->plan.prepared;
@@ -71,6 +71,9 @@ bool network_admits (sim_t *sim, const actor_t *actor, const letter_t *letter)
         sim->score.refused++;
         return false;
     }
+    bool probe = head.type == MESSAGE_probe || head.type == MESSAGE_probe_reply;
+    if (probe && sim->now_us - letter->sent_us > actor->probe_delay_us)
+        actor->probe_delay_us = sim->now_us - letter->sent_us;
     return true;
 }
 
@@ -96,16 +99,22 @@ static bool s_strikes (sim_t *sim, fault_t fault)
     return true;
 }
 
+static letter_t *s_copy (const letter_t *sent)
+{
+    letter_t *letter = letter_new (sent->role);
+    *letter = *sent;
+    letter->frame = bytes_copy (sent->frame.data, sent->frame.size);
+    return letter;
+}
+
 /*  Sends one copy of the frame, with its own delay, to the receiver's process `life` (0: any). */
-static void s_dispatch (sim_t *sim, node_t *from, node_t *to, role_id_t role, bytes_t frame,
-                        uint64_t life, bool again)
+static void s_dispatch (sim_t *sim, node_t *from, node_t *to, const letter_t *sent, uint64_t life,
+                        bool again)
 {
     link_t *link = &sim->links[from->index][to->index];
-    letter_t *letter = letter_new (role);
-    letter->sender = from->index;
-    letter->frame = bytes_copy (frame.data, frame.size);
+    letter_t *letter = s_copy (sent);
     if (s_strikes (sim, FAULT_GARBAGE))
-        letter->frame.size = rng_below (&sim->rng_network, frame.size);
+        letter->frame.size = rng_below (&sim->rng_network, sent->frame.size);
     uint64_t delay =
         scenario_between (&sim->rng_network, sim->plan.link_delay_us,
                           (uint64_t) sim->plan.link_delay_us + sim->plan.link_jitter_us);
@@ -135,10 +144,10 @@ static bool s_is_cut (sim_t *sim, const node_t *from, const node_t *to)
 }
 
 /*  Delivers a frame that has left its sender, unless a fault drops it. */
-static void s_carry (sim_t *sim, node_t *from, node_t *to, role_id_t role, bytes_t frame)
+static void s_carry (sim_t *sim, node_t *from, node_t *to, const letter_t *sent)
 {
-    if ((to->port_closed && role == ROLE_REPLICA) || to->deaf_to == from ||
-        (sim->tokens && !sim_keys_connect (sim, from, to, role, frame)))
+    if ((to->port_closed && sent->role == ROLE_REPLICA) || to->deaf_to == from ||
+        (sim->tokens && !sim_keys_connect (sim, from, to, sent->role, sent->frame)))
         return;
     if (s_is_cut (sim, from, to) || s_strikes (sim, FAULT_LOSS))
         return;
@@ -146,9 +155,9 @@ static void s_carry (sim_t *sim, node_t *from, node_t *to, role_id_t role, bytes
      * repeats frequent (broken/mint-carried-out-twice, refused-then-carried-out). Both copies end
      * with the receiver's process; a single frame may wait for the next one. */
     bool twice = s_strikes (sim, FAULT_DUPLICATE);
-    s_dispatch (sim, from, to, role, frame, twice ? to->life : 0, false);
+    s_dispatch (sim, from, to, sent, twice ? to->life : 0, false);
     if (twice)
-        s_dispatch (sim, from, to, role, frame, to->life, true);
+        s_dispatch (sim, from, to, sent, to->life, true);
 }
 
 /* ---- bandwidth ---- */
@@ -178,7 +187,7 @@ void network_segment_sent (sim_t *sim, uint32_t wire)
         node_t *from = &sim->nodes[frame.letter->sender];
         sim->score.delayed += sim->now_us - frame.since_us > DELAYED_US;
         if (from->up && from->life == frame.life) /* A queue is lost with its process. */
-            s_carry (sim, from, &sim->nodes[frame.to], frame.letter->role, frame.letter->frame);
+            s_carry (sim, from, &sim->nodes[frame.to], frame.letter);
         letter_destroy (&frame.letter);
     }
     s_begin_segment (sim, &sim->wires[wire]);
@@ -205,14 +214,6 @@ static void s_enqueue (sim_t *sim, node_t *from, node_t *to, role_id_t sender, l
         s_begin_segment (sim, wire);
 }
 
-static letter_t *s_letter (const node_t *from, role_id_t role, bytes_t frame)
-{
-    letter_t *letter = letter_new (role);
-    letter->sender = from->index;
-    letter->frame = bytes_copy (frame.data, frame.size);
-    return letter;
-}
-
 void network_release (sim_t *sim)
 {
     for (action_t action; queue_pop (&sim->held, &action);)
@@ -233,15 +234,20 @@ void network_send (sim_t *sim, node_t *from, node_t *to, role_id_t role, const m
     buffer_t buffer;
     buffer_init (&buffer, LIMIT_PEER_FRAME_BYTES);
     sim->score.messages++;
-    if (message_encode (message, role, &buffer) != 0)
+    int rc = message_encode (message, role, &buffer);
+    const letter_t sent = {.frame = buffer_view (&buffer),
+                           .role = role,
+                           .sender = from->index,
+                           .sent_us = sim->now_us};
+    if (rc != 0)
         sim_fail (sim, "contract", "node%zu sends a message that is too large", from->index + 1);
     else if (from->holds != NULL && from->holds (message))
         queue_push (&sim->held, (action_t){.kind = ACTION_ARRIVE,
                                            .who = (uint32_t) to->index,
-                                           .letter = s_letter (from, role, buffer_view (&buffer))});
+                                           .letter = s_copy (&sent)});
     else if (!sim->plan.on[FAULT_SLOW_LINK])
-        s_carry (sim, from, to, role, buffer_view (&buffer));
+        s_carry (sim, from, to, &sent);
     else if (!s_is_cut (sim, from, to))
-        s_enqueue (sim, from, to, message->from.role, s_letter (from, role, buffer_view (&buffer)));
+        s_enqueue (sim, from, to, message->from.role, s_copy (&sent));
     buffer_clear (&buffer);
 }

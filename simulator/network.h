@@ -22,8 +22,9 @@ bool network_leads_to (bytes_t endpoint, const node_t *node);
 node_t *network_find (sim_t *sim, node_t *self, const actor_t *actor, const effect_t *effect);
 
 /*  Whether a frame is accepted, by its header. Actors other than gossip accept only members of
- *  their own cluster. A frame with an unreadable header is accepted, and becomes EVENT_GARBAGE. */
-bool network_admits (sim_t *sim, const actor_t *actor, const letter_t *letter);
+ *  their own cluster. A frame with an unreadable header is accepted, and becomes EVENT_GARBAGE.
+ *  It also notes the delay of a probe in the actor. */
+bool network_admits (sim_t *sim, actor_t *actor, const letter_t *letter);
 
 /*  Call when a frame's receiver is down. The sender's queue may keep the frame for the next
  *  process; then this takes the letter. */

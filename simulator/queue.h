@@ -13,6 +13,7 @@ typedef struct {
     bytes_t client;     /* request and reply: the connection */
     role_id_t role;     /* the mailbox that it is for */
     size_t sender;      /* node that sent the frame */
+    uint64_t sent_us;   /* when it did */
 } letter_t;
 
 letter_t *letter_new (role_id_t role);

@@ -166,7 +166,8 @@ static void s_send (sim_t *sim, node_t *self, role_id_t from, effect_t *effect)
 /*  Whether an actor of the node may end its process. */
 static bool s_may_halt (const node_t *self)
 {
-    return self->clone || self->foreign || self->standing >= STANDING_DEAD || self->broken;
+    return self->clone || self->foreign || self->standing >= STANDING_DEAD || self->broken ||
+           old_peers_is_refused (self);
 }
 
 static void s_carry_out (sim_t *sim, node_t *self, role_id_t role, effect_t *effect)

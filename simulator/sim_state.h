@@ -57,6 +57,7 @@ typedef struct {
     uint64_t tick_us;          /* the deadline of its timer; UINT64_MAX: none */
     uint64_t alarm_us;         /* when its ACTION_TICK is due; UINT64_MAX: none is queued */
     uint32_t restless;         /* steps in a row that did nothing and requested a tick at once */
+    uint64_t probe_delay_us;   /* the longest time that a probe or its reply took to get here */
     uint64_t cluster;          /* this and `node`: from its last snapshot; 0 before the first */
     uint64_t node;
     route_t routes[SIM_ROUTES];

@@ -97,7 +97,7 @@ static bool coordinator_busy (const void *core)
 static bool s_enter (coordinator_t *self, operation_t *operation)
 {
     bool own = operation->client.size == 0; /* an internal operation always has a place */
-    size_t most = (size_t) self->settings.in_flight_count * LINGER_SHARE + own;
+    size_t most = (size_t) self->settings.in_flight_count * LINGER_SHARE + self->forwarded + own;
     if (self->used >= most || self->used >= (1u << LIMIT_PLACE_BITS))
         return false;
     if (self->used == self->capacity) {
@@ -204,8 +204,9 @@ static void s_start (coordinator_t *self, op_t op, const request_t *request, con
     }
     operation_t *operation = operation_input_read (self, op, request, event);
     permission_attach (operation, user);
-    bool allowed =
-        admission_allows (&self->admission, self->unanswered, event->asked, event->now_us);
+    size_t in_progress =
+        self->unanswered - (forward_is_needed (self, operation, request) ? 0 : self->forwarded);
+    bool allowed = admission_allows (&self->admission, in_progress, event->asked, event->now_us);
     if (!allowed)
         overload_note_full (self);
     if (!allowed || event->crowded || !memory_budget_admits (self, operation, event) ||

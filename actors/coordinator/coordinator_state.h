@@ -107,6 +107,7 @@ struct coordinator {
     uint64_t usual_bytes;  /* the recent average size of a state */
     size_t giants;         /* operations that hold far more than others; one at most */
     size_t unanswered;     /* client requests without a reply */
+    size_t forwarded;      /* those of them that wait for another member's report (forward.h) */
     size_t free_hint;      /* where to look for a free place first */
     uint64_t generation;   /* the high bits of the next id */
     uint64_t next_due_us;  /* the earliest due_us in the table, or earlier */

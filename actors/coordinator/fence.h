@@ -41,8 +41,8 @@ bool fence_refused (coordinator_t *self, operation_t *operation, attempt_state_t
                     uint8_t status, const slot_list_t *rows, uint64_t now_us, effects_t *effects);
 
 /*  Returns true if an owner has refused a read under an older `version` of its slot. That happens
- *  at the end of a move, if this node hears of it before the taker does. The attempt is then
- *  repeated after a pause. After a quarter of the time-out, such a refusal is final. */
+ *  at the end of a move, if the new owner gets the slot's new row later than this node. The attempt
+ *  is then repeated after a pause. After a quarter of the time-out, such a refusal is final. */
 bool fence_owner_lags (operation_t *operation, attempt_state_t *attempt, uint64_t version,
                        uint64_t now_us);
 

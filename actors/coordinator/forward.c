@@ -28,6 +28,7 @@ bool forward_begin (coordinator_t *self, operation_t *operation, bytes_t name, e
                        "that member is unreachable; ask it directly");
     else {
         operation->forward.to = node;
+        self->forwarded++;
         message_t *message = message_new (MESSAGE_forwarded);
         message->forwarded.request = operation->id;
         message->forwarded.stats = operation->op == OP_STATS;

@@ -3,6 +3,9 @@
  *  Only the peer and gossip ports are open between regions. So the question and its answer each go
  *  to the other node's replica, which hands them to its coordinator. Nothing is cached: an answer
  *  is younger than its request, as the lag needs (lag.h).
+ *
+ *  If a link is cut, these requests wait until their time-out. So limits/in_flight refuses no other
+ *  request because of them.
  */
 #ifndef CARTWHEEL_COORDINATOR_FORWARD_H
 #define CARTWHEEL_COORDINATOR_FORWARD_H

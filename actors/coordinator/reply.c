@@ -78,6 +78,7 @@ static void s_done (coordinator_t *self, operation_t *operation)
         return;
     overload_note_reply (self, operation);
     self->unanswered--;
+    self->forwarded -= operation->forward.to != 0;
 }
 
 void reply_send (coordinator_t *self, operation_t *operation, status_t status,

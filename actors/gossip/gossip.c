@@ -429,6 +429,7 @@ static void gossip_step (void *core, const event_t *event, effects_t *effects)
         return;
     self->now_us = event->now_us;
     self->wall_ms = event->wall_ms;
+    self->sender_nonce = event->kind == EVENT_MESSAGE ? event->message->origin.nonce : 0;
     if (self->wake_us != UINT64_MAX && self->now_us > self->wake_us + LATE_US) {
         failure_detector_late (&self->detector, self->now_us - self->wake_us, self->now_us);
         self->late_us = self->now_us;

@@ -78,8 +78,9 @@ struct gossip {
     settings_t settings;
     rng_t rng;
     uint64_t nonce;
-    bytes_t public_key; /* this node's; empty without CURVE */
-    uint64_t now_us;    /* of this step */
+    uint64_t sender_nonce; /* of the message that this step handles; or 0 */
+    bytes_t public_key;    /* this node's; empty without CURVE */
+    uint64_t now_us;       /* of this step */
     uint64_t wall_ms;
     uint64_t started_us;
     gossip_phase_t phase;

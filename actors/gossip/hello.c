@@ -191,6 +191,7 @@ static void s_send_refusal (const gossip_t *self, const hello_t *hello, bool fin
     hello_fill (self, &message->refusal.hello);
     message->refusal.message = bytes_copy (why, strlen (why));
     message->refusal.final = final;
+    message->refusal.nonce = self->sender_nonce;
     effects_send_endpoint (effects, hello->gossip, &message);
 }
 

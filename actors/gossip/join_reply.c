@@ -20,6 +20,9 @@ void join_reply_refusal (gossip_t *self, const message_t *message, effects_t *ef
     const refusal_t *refusal = &message->refusal;
     const hello_t *hello = &refusal->hello;
     char text[LIMIT_SENTENCE_BYTES];
+    /* A refusal goes to an endpoint, so it may reach the next process, whose cause is mended. */
+    if (refusal->final && refusal->nonce != 0 && refusal->nonce != self->nonce)
+        return;
     if (!hello_valid (hello) || join_merge_refused (self, refusal, effects))
         return;
     bootstrap_listen (self, hello, strangers_told (self, hello, message));

@@ -1,6 +1,7 @@
 /*  old_peers.c - see old_peers.h. */
 #include "old_peers.h"
 
+#include "actors/gossip/gossip_state.h"
 #include "core/capabilities.h"
 #include "membership.h"
 #include "slot_table.h"
@@ -17,10 +18,14 @@ bool old_peers_is_old (const node_t *node)
     return node->up && node->old_until_us > 0;
 }
 
+bool old_peers_is_refused (const node_t *node)
+{
+    return old_peers_is_old (node) && gossip_cluster (node->actors[ROLE_GOSSIP].core) == 0;
+}
+
 void old_peers_start (sim_t *sim, node_t *self)
 {
     self->old_until_us = 0;
-    /* The process must be a member, because a refusal ends one that joins. */
     bool may = sim->plan.upgrades && !sim->healed && !sim->faults_paused && self->life > 1 &&
                self->nonce / 2 % 2 == 0 && membership_has (self) && !self->clone &&
                !sim->plan.on[FAULT_WIPE] && !sim->plan.on[FAULT_RESTORE] &&

@@ -16,6 +16,8 @@ void old_peers_start (sim_t *sim, node_t *self);
 
 /*  Returns true if the node's process runs the old release. */
 bool old_peers_is_old (const node_t *node);
+/*  Returns true for an old process that has yet to join. The members' refusal ends it. */
+bool old_peers_is_refused (const node_t *node);
 
 /*  Call for each message that a role sends. It changes those of an old process. */
 void old_peers_sent (sim_t *sim, node_t *self, message_t *message);

@@ -90,6 +90,23 @@ static bool s_is_foldable (const search_t *search, uint32_t partition, const obj
             counter_share_newest_decided (&object->context, actor).actor != actor);
 }
 
+/*  Counts the shares that could be folded with this one. A fold has one expiry time. */
+static size_t s_count_alike (const search_t *search, uint32_t partition, const object_t *object,
+                             const sibling_t *share)
+{
+    key_expiries_t ends;
+    key_expiry_collect (object, &ends);
+    size_t count = 0;
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        const sibling_t *other = &object->siblings.items[i];
+        count += (other->flags & SIBLING_SHARE) && !(other->flags & SIBLING_MARK) &&
+                 bytes_equal (other->field, share->field) &&
+                 key_expiry_of (&ends, other) == key_expiry_of (&ends, share) &&
+                 s_is_foldable (search, partition, object, other);
+    }
+    return count;
+}
+
 /*  The part that a fold should have removed, or NULL. */
 static const char *s_unfolded (const search_t *search, uint32_t partition, const object_t *object)
 {
@@ -101,13 +118,14 @@ static const char *s_unfolded (const search_t *search, uint32_t partition, const
             const sibling_t *sibling = &object->siblings.items[i];
             if (sibling->flags == (SIBLING_FOLD | SIBLING_DELETED))
                 return "a plan";
-            if ((sibling->flags & (SIBLING_SHARE | SIBLING_MARK)) &&
-                bytes_equal (sibling->field, names_field (field)) &&
-                s_is_foldable (search, partition, object, sibling))
-                ++*(sibling->flags & SIBLING_MARK ? &marks : &shares);
+            if (!(sibling->flags & (SIBLING_SHARE | SIBLING_MARK)) ||
+                !bytes_equal (sibling->field, names_field (field)) ||
+                !s_is_foldable (search, partition, object, sibling))
+                continue;
+            ++*(sibling->flags & SIBLING_MARK ? &marks : &shares);
+            if (s_count_alike (search, partition, object, sibling) > search->records->shares_most)
+                return "shares of past actors";
         }
-        if (shares > search->records->shares_most)
-            return "shares of past actors";
         if (shares == 0 && marks > search->records->shares_most)
             return "marks of past actors";
     }

@@ -6,7 +6,7 @@
 #include "actors/coordinator/coordinator_state.h"
 #include "simulator/clocks.h"
 
-#define LATE_MS 5000   /* stands for the round trip to a member that has not answered yet */
+#define UNTIMED_MS 5000
 #define PROMISED_MS 50 /* beside a round trip */
 #define ROUNDING_MS 4
 
@@ -15,9 +15,19 @@ static int64_t s_error_ms (const sim_t *sim, const coordinator_t *coordinator)
     return (int64_t) (coordinator->time_ms - (sim->wall_ms + sim->now_us / 1000));
 }
 
-/*  Returns the largest error that docs/develop/consistency.md allows in the coordinator's time. */
-static int64_t s_allowed_ms (const sim_t *sim, const coordinator_t *coordinator)
+/*  Returns what stands for the round trip to a member that has not answered yet. No node can tell
+ *  that member's late report from a slow clock, so a time may be behind by the true delay. */
+static int64_t s_untimed_ms (const node_t *node, int64_t error_ms)
 {
+    int64_t delay_ms = (int64_t) (node->actors[ROLE_GOSSIP].probe_delay_us / 1000);
+    return error_ms < 0 && delay_ms > UNTIMED_MS ? delay_ms : UNTIMED_MS;
+}
+
+/*  Returns the largest error that docs/develop/consistency.md allows in the coordinator's time. */
+static int64_t s_allowed_ms (const sim_t *sim, const node_t *node)
+{
+    const coordinator_t *coordinator = node->actors[ROLE_COORDINATOR].core;
+    int64_t untimed_ms = s_untimed_ms (node, s_error_ms (sim, coordinator));
     if (coordinator->ring == NULL)
         return INT64_MAX;
     size_t count, known = 1;
@@ -28,7 +38,7 @@ static int64_t s_allowed_ms (const sim_t *sim, const coordinator_t *coordinator)
             ring_wall_ms (coordinator->ring, members[i].node, 0, coordinator->stepped_us) == 0)
             continue;
         int64_t trip_us = (int64_t) ring_distance_us (coordinator->ring, members[i].node);
-        int64_t late_ms = trip_us > 0 ? trip_us / 1000 : LATE_MS;
+        int64_t late_ms = trip_us > 0 ? trip_us / 1000 : untimed_ms;
         trip_ms = late_ms > trip_ms ? late_ms : trip_ms;
         known++;
     }
@@ -39,7 +49,7 @@ void wrong_clock_check (sim_t *sim, const node_t *node)
 {
     const coordinator_t *coordinator = node->actors[ROLE_COORDINATOR].core;
     int64_t error_ms = s_error_ms (sim, coordinator);
-    if (llabs (error_ms) > s_allowed_ms (sim, coordinator))
+    if (llabs (error_ms) > s_allowed_ms (sim, node))
         sim_fail (sim, "cluster-time",
                   "node%zu goes by a time that is %lld ms off, although most clocks are right",
                   node->index + 1, (long long) error_ms);
@@ -50,6 +60,6 @@ int64_t wrong_clock_excused_ms (const sim_t *sim, const node_t *node)
     if (clocks_wrong_count (sim) == 0)
         return 0;
     const coordinator_t *coordinator = node->actors[ROLE_COORDINATOR].core;
-    int64_t error_ms = s_error_ms (sim, coordinator), allowed_ms = s_allowed_ms (sim, coordinator);
+    int64_t error_ms = s_error_ms (sim, coordinator), allowed_ms = s_allowed_ms (sim, node);
     return error_ms > allowed_ms ? allowed_ms : error_ms < -allowed_ms ? -allowed_ms : error_ms;
 }

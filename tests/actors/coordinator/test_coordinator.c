@@ -288,6 +288,24 @@ Test (coordinator, more_than_in_flight_is_overloaded)
     rig_close (&rig);
 }
 
+Test (coordinator, waits_for_the_status_of_other_members_refuse_no_get)
+{
+    rig_t rig;
+    settings_t settings = drive_settings (1, 3, 2, 2);
+    settings.in_flight_count = 2;
+    rig_open_with (&rig, &settings, 3, 0);
+    request_t requests[] = {rig_request ("status"), rig_about ("get")};
+    GIVE_ADMIN (&requests[0], node, bytes_text ("node2"));
+    for (int i = 0; i < 6; i++) {
+        rig_ask (&rig, &requests[i / 3]);
+        if (i % 3 == 2)
+            rig_failure (&rig, "overloaded");
+        else
+            cr_assert_not (rig_answered (&rig), "request %d", i);
+    }
+    rig_close (&rig);
+}
+
 Test (coordinator, a_crowd_is_let_in_as_fast_as_it_is_served)
 {
     enum { MOST = 600 };

@@ -46,3 +46,22 @@ Test (joining, a_prompt_replacement_is_not_told_to_correct_its_address)
     cr_assert_not (mesh_said (&mesh, 2, "correct"), "%s", mesh.nodes[2].log);
     mesh_close (&mesh);
 }
+
+Test (joining, a_final_refusal_ends_only_the_process_that_it_answers)
+{
+    for (unsigned i = 0; i < 3; i++) {
+        mesh_t mesh;
+        mesh_open_cluster (&mesh, 2, 1);
+        mesh.lost[MESSAGE_ask_join] = true;
+        mesh_start (&mesh, 1);
+        mesh_run (&mesh, SECOND / 10);
+        const uint64_t own = mesh.nodes[1].nonce, nonces[] = {own + 1, own, 0 /* from 0.7.0 */};
+        message_t *message = message_new (MESSAGE_refusal);
+        hello_fill (mesh.nodes[0].drive.core, &message->refusal.hello);
+        message->refusal.final = true;
+        message->refusal.nonce = nonces[i];
+        mesh_tell (&mesh, 1, ROLE_GOSSIP, message);
+        cr_assert_eq (mesh.nodes[1].up, i == 0, "case %u", i);
+        mesh_close (&mesh);
+    }
+}
