@@ -7,23 +7,19 @@ import itertools
 import json
 import os
 import random
-import re
 import subprocess
 import unittest
-from pathlib import Path
 
 import harness
 import releases
 import samples
 from cluster import ClusterCase, ask
 from commands import ABSENT, DONE, environment
-from data_folders import verify
 from harness import wait_for
 from load import Load
 
 OLD, NEW = releases.LAST, harness.program()
 SECONDS = 120
-REPEATED_MINTS = 3  # Lost hints would make many more keys differ.
 
 
 def version(program):
@@ -47,10 +43,6 @@ class LastRelease(ClusterCase):
     def expect(self, nodes=None):
         """The replicas have equal bytes, and each node runs its program and serves all that was written."""
         self.nodes.wait_drained()
-        # A coordinator of 0.7.0 repeats a late mint, and may spread each result to another owner. A read mends that.
-        unequal = self.nodes.unequal(samples.keys(self.made.held))
-        for key in unequal if len(unequal) <= REPEATED_MINTS else ():
-            ask(self.nodes[0], SECONDS, op="get", key=key, r=self.nodes.options["n"])
         self.nodes.wait_equal(samples.keys(self.made.held), SECONDS)
         for node in nodes or self.nodes.nodes:
             self.client = self.client_of(node)
@@ -92,12 +84,12 @@ class LastRelease(ClusterCase):
     def test_a_rolling_upgrade_and_the_way_back(self):
         """Each node gets hints from the others, and each mixture of the two versions takes writes through both.
 
-        The way back is open while a member runs the last release."""
+        The way back is open also after all members have run this version."""
         cluster = self.begin(OLD, OLD, OLD)
         self.fill(cluster[0], "before")
         load = Load(cluster.nodes, random.Random(self.draw_seed()), rate=50)
         self.addCleanup(load.close)
-        for step, (program, index) in enumerate(((NEW, 0), (NEW, 1), (OLD, 0), (NEW, 2), (NEW, 0))):
+        for step, (program, index) in enumerate(((NEW, 0), (NEW, 1), (NEW, 2), (OLD, 0), (OLD, 1))):
             node, other = cluster[index], cluster[(index + 1) % 3]
 
             def write_hints():
@@ -111,35 +103,17 @@ class LastRelease(ClusterCase):
         releases.expect_unharmed(self, cluster, load)
         cluster.stop()
 
-    def test_the_last_release_refuses_packed_records_and_harms_none(self):
-        cluster = self.begin(OLD, NEW, n=2, r=2, w=2)
-        for node in cluster.nodes:
-            self.fill(node, node.name)
-        cluster.stop()
-        for node in cluster.nodes:
-            self.assertEqual(subprocess.run([OLD, "--verify", node.data], capture_output=True, check=False).returncode, 0)
-            node.program = NEW
-        cluster.start()
-        keys = (b"session%d" % number for number in itertools.count())
-
-        def is_packed(node):
-            key = next(keys)
-            ask(node, SECONDS, op="write", key=key, changes=[{"op": "put", "value": key * 10}], ttl=3600)
-            return any(re.search(rb"CW\x02\x1c.{28}\xc0\xd3", log.read_bytes(), re.S) for log in Path(node.data).glob("log.*"))
-        for node in cluster.nodes:
-            wait_for(lambda: is_packed(node), "a packed record", SECONDS, pause=0.1)
-        self.fill(cluster[0], "packed")
-        cluster[0].stop()
-        cluster[1].kill()
-        for node in cluster.nodes:
-            node.program = OLD
-            node.launch()
-            self.assertEqual(node.wait_end(SECONDS), 1)
-            self.assertIn("the data folder has keys in the format of a newer release", node.errors())
-            node.program = NEW
-            self.assertEqual(verify(node.data)[0], 0)
-        cluster.start()
-        self.expect()
+    def test_each_version_recovers_the_log_of_the_other(self):
+        cluster = self.begin(NEW, NEW, n=2, r=2, w=2)
+        for turn, program in enumerate((OLD, NEW)):
+            self.fill(cluster[0], "turn%d" % turn)
+            cluster[0].stop()
+            cluster[1].kill()
+            for node in cluster.nodes:
+                self.assertEqual(subprocess.run([program, "--verify", node.data], capture_output=True, check=False).returncode, 0)
+                node.program = program
+            cluster.start()
+            self.expect()
 
     def test_a_write_to_an_ended_key_shows_through_both_and_after_the_upgrade(self):
         cluster = self.begin(OLD, NEW, n=2, r=2, w=2)

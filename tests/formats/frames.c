@@ -152,6 +152,7 @@ int main (void)
         &status_reply_schema, &plan_reply_schema, &events_reply_schema, &backup_reply_schema,
         &stats_reply_schema, &export_record_schema, &add_reply_schema, &compact_reply_schema,
         &changes_reply_schema, &scrub_reply_schema, &user_reply_schema, &script_reply_schema,
+        &turn_reply_schema,
         /* of the monitor stream */
         &stats_schema, &member_event_schema, &peer_event_schema, &handoff_event_schema,
         &repair_event_schema, &transfer_event_schema, &store_event_schema, &log_event_schema};

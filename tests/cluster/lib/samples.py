@@ -45,7 +45,7 @@ class Samples:
 
     def fill(self, note, majority=True):
         """Writes all kinds, under keys that begin with `note`. Conditional writes need a `majority` of each key's owners."""
-        for part in self.values, self.fields, self.counts, self.ends, self.lifetimes, self.witnesses, self.extents:
+        for part in self.values, self.fields, self.counts, self.ends, self.lifetimes, self.renewals, self.witnesses, self.extents:
             part(note + "-")
         if majority:
             self.decisions(note + "-")
@@ -126,6 +126,18 @@ class Samples:
         self.do("add", at + "survivor", amount=3)
         self.do("delete", at + "survivor", context=read)
         self.held["count_ends"].update({at + "count-again": [3, None], at + "count-ending": [3, end], at + "survivor": [3, end]})
+
+    def renewals(self, at):
+        """A renewed session, whose packed record has its value in cells; a value after a delete, whose grace it notes."""
+        self.put(at + "packed", b"v" * 1024, ttl=3600)
+        self.do("expire", at + "packed", ttl=7200)
+        self.do("persist", at + "packed")
+        self.held["sizes"][at + "packed"] = 1024
+        self.do("delete", at + "reused", context=self.put(at + "reused", b"anna"))
+        self.put(at + "reused", b"anna")
+        end = far_end()
+        self.do("expire", at + "reused", ends=end)
+        self.held["key_ends"][at + "reused"] = end
 
     def witnesses(self, at):
         """Resent puts of a value and of a field, and one that was deleted afterwards."""

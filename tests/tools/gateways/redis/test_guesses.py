@@ -1,11 +1,8 @@
 #!/usr/bin/python3
 """test_guesses.py - conditional writes without a read, in the protocol and from `cartwheel redis`."""
 import os
-import unittest
 
 import harness
-import releases
-from cluster import ClusterCase
 from harness import wait_for
 from key_changes import Case, change
 from redis_gateway import RedisGateway, TappedGateway
@@ -157,28 +154,6 @@ class Guesses(Case):
             return guesses >= wrong + 5 and wrong >= 5
 
         wait_for(has_guessed_both_ways, "right and wrong guesses", 60)
-
-
-class LastRelease(ClusterCase):
-    @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
-    def test_no_guess_until_all_members_are_upgraded(self):
-        cluster = self.new_cluster(3, partitions=4)
-        old = cluster[2]
-        old.program, program = releases.LAST, old.program
-        cluster.start()
-        gateway = RedisGateway(self, cluster.nodes[:1])
-        wire = gateway.connect()
-
-        def count_guesses():
-            self.assertEqual([wire("SET", os.urandom(8), "me", "NX") for _ in range(40)], [b"OK"] * 40)
-            return gateway.figure("round_guesses")
-
-        self.assertEqual(count_guesses(), 0)
-        old.stop()
-        old.program = program
-        old.start()
-        cluster.wait_ready()
-        wait_for(count_guesses, "a guess", 60)
 
 
 if __name__ == "__main__":
