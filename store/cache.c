@@ -35,7 +35,6 @@
 #define FIRST_MUTEXES 1024u
 #define SMALL_PAGES 8192u /* the pool of so many mutexes grows in under 1 ms */
 #define SPARE_MUTEXES_MOST 65536u
-#define SMALL_BYTES (256 * MB) /* a larger size that was set gets all its mutexes at the start */
 
 #define BALLAST_BYTES_LEAST (256u << 10) /* more than any page of a database */
 #define BALLAST_BYTES_MOST (1u << 30)
@@ -284,11 +283,13 @@ int cache_new (cache_t **self_p, DB_ENV *env, const store_options_t *options, io
     if (self->automatic && bytes < PADDED_BYTES)
         bytes = bytes / 5 * 4;
     int error = env->set_cachesize (env, (uint32_t) (bytes >> 30), bytes & ((1u << 30) - 1), 1);
-    if (!error && (self->automatic || bytes <= SMALL_BYTES))
-        error = env->mutex_set_init (env, FIRST_MUTEXES);
-    if (!error && self->buckets > 0)
-        error = env->set_mp_tablesize (env, self->buckets);
-    return error || !self->automatic ? error : env->set_mp_mtxcount (env, BUCKET_MUTEXES);
+    if (error || !self->automatic)
+        return error;
+    /* Berkeley DB would make a mutex for each page that may ever be cached. If it is told how many
+     * to make, the hash table gets none unless their number is given too. */
+    error = env->mutex_set_init (env, FIRST_MUTEXES);
+    error = error ? error : env->set_mp_mtxcount (env, BUCKET_MUTEXES);
+    return error ? error : env->set_mp_tablesize (env, self->buckets);
 }
 
 int cache_start (cache_t *self)

@@ -24,13 +24,18 @@ static void s_begin (void)
     s_options = (store_options_t){.folder = s_root, .machine = s_root};
 }
 
-static void s_end (void)
+static void s_close (void)
 {
     cache_stop (s_cache);
     if (s_env)
         s_env->close (s_env, 0);
     s_env = NULL;
     cache_destroy (&s_cache);
+}
+
+static void s_end (void)
+{
+    s_close ();
     folder_remove (s_root);
 }
 
@@ -112,6 +117,20 @@ Test (cache, the_size_follows_the_limit_and_the_data)
     cr_assert_eq (cache_plan_bytes (&s_options), 64 * MB);
     s_options.cache_bytes = 200000 * MB;
     cr_assert_eq (cache_plan_bytes (&s_options), 200000 * MB);
+}
+
+Test (cache, the_hash_table_has_mutexes_at_each_size)
+{
+    static const uint64_t sizes[] = {STORE_CACHE_AUTO, MB, 64 * MB, 256 * MB, 257 * MB};
+    for (size_t i = 0; i < sizeof sizes / sizeof *sizes; i++) {
+        uint32_t count = 0;
+        fake_machine_set (s_root, 128, 128);
+        s_options.cache_bytes = sizes[i];
+        s_open ();
+        cr_assert_eq (s_env->get_mp_mtxcount (s_env, &count), 0);
+        cr_assert_gt (count, 0, "a cache of %u MB", (unsigned) (sizes[i] / MB));
+        s_close ();
+    }
 }
 
 Test (cache, it_grows_to_a_quarter_of_the_limit)
