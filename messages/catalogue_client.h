@@ -221,7 +221,19 @@
     F (U32, patterns, 0, UINT32_MAX) /* a hash of --relaxed and --exact; only for Redis */ \
     F (BOOL, borrows, 0, 1)          /* It reports only while a client is logged in. */  \
     F (BOOL, ended, 0, 1)                                                                \
-    F (U64, silent, 0, UINT64_MAX)   /* ms since its last report */
+    F (U64, silent, 0, UINT64_MAX)   /* ms since its last report */                      \
+    F (TEXT, given, 0, LIMIT_GATEWAY_OPTIONS_BYTES) /* the endpoints that it was given */ \
+    F (BOOL, adrift, 0, 1)           /* None of those answers as a member. */            \
+    F (BOOL, remembers, 0, 1)        /* It has stored the members for its next start. */ \
+    F (U64, requests, 0, UINT64_MAX) /* This and the next four count from its start. */  \
+    F (U64, errors, 0, UINT64_MAX)                                                       \
+    F (U64, overloaded, 0, UINT64_MAX) /* This and the next two are only for Redis. */   \
+    F (U64, refused, 0, UINT64_MAX)                                                      \
+    F (U64, merged, 0, UINT64_MAX)                                                       \
+    F (F64, request_rate, 0, 0)      /* a second, since the report before */             \
+    F (F64, error_rate, 0, 0)        /* likewise */                                      \
+    F (U64, p99, 0, UINT64_MAX)      /* us, in that time; 0: no request */               \
+    F (U64, damaged, 0, UINT64_MAX)  /* when a backup last found damage, in ms since 1970 */
 
 #define FIELDS_transfer(F, L, R)                      \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1) \
@@ -289,7 +301,10 @@
     L (follower_status, followers, LIMIT_FOLLOWERS_COUNT) \
     F (TEXT, security, 0, LIMIT_NAME_BYTES) /* "open", "certificates" or "secret" */ \
     F (U64, tokens, 0, UINT64_MAX)          /* of all users; only with a secret */ \
-    L (gateway_status, gateways, LIMIT_GATEWAYS_COUNT)
+    L (gateway_status, gateways, LIMIT_GATEWAYS_COUNT) \
+    F (U64, cpu_ms, 0, UINT64_MAX)      /* that the process has used */ \
+    F (U32, cpu_percent, 0, UINT32_MAX) /* of one processor, in the last monitor/interval */ \
+    F (BOOL, old_variable, 0, 1)        /* as in keyring; only if true */
 
 #define FIELDS_warning(F, L, R) F (TEXT, text, 0, LIMIT_SENTENCE_BYTES)
 

@@ -39,7 +39,9 @@
     F (U64, rss, 0, UINT64_MAX)       /* bytes */                                                  \
     F (U64, disk, 0, UINT64_MAX)      /* bytes that the data folder takes */                       \
     F (U64, disk_free, 0, UINT64_MAX) /* bytes left on its file system */                          \
-    F (U64, aside, 0, UINT64_MAX)     /* bytes of the data folder that were moved aside */
+    F (U64, aside, 0, UINT64_MAX)     /* bytes of the data folder that were moved aside */       \
+    F (U64, cpu_us, 0, UINT64_MAX)    /* that the process has used */                              \
+    F (U32, cpu_percent, 0, UINT32_MAX) /* of one processor, since the last measurement */
 
 #define FIELDS_READS(F) /* of the replica's cache and disk: in store_stats_reply, and in `stats` */ \
     F (U64, cache_hits, 0, UINT64_MAX)   /* as in store_cache_t */                                 \

@@ -33,7 +33,8 @@
     F (BOOL, two_lines, 0, 1) /* the secret still has the line of the former one */   \
     F (U16, spare, 0, UINT16_MAX) /* security/spare */                                \
     F (BIN, curve, 0, 16) /* for the runtime alone: the address of a curve_t */     \
-    F (TEXT, former_name, 0, 40) /* of what the change ends (core/secret_change.h) */
+    F (TEXT, former_name, 0, 40) /* of what the change ends (core/secret_change.h) */ \
+    F (BOOL, old_variable, 0, 1) /* $CARTWHEEL_SECRET has another secret than the one in use. */
 
 /*  gossip -> gossip: actors/gossip/secret_notice.h. The row is a signed USER_STAGE. */
 #define FIELDS_secret_finished(F, L, R) R (user_row, proof)
