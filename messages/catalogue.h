@@ -143,7 +143,7 @@
     F (U64, node, 1, UINT64_MAX)                                                           \
     R (stamp, stamp)
 
-/*  The steps of a conditional write's short path (actors/coordinator/short_path.h). */
+/*  The steps of a conditional write's short path (actors/coordinator/paxos/short_path.h). */
 typedef enum {
     SHORT_NONE,
     SHORT_PROMISE, /* It is a look, unless the key has the tag and no open ballot. */
@@ -218,14 +218,15 @@ typedef enum {
     FIELDS_FENCED (F, L) \
     TAIL_scan_reply (F, L, R)
 
-/* Coordinator -> another node's replica -> its coordinator: actors/coordinator/forward.h. */
+/* Coordinator -> another node's replica -> its coordinator:
+ * actors/coordinator/reports/forward.h. */
 #define FIELDS_forwarded(F, L, R)                                                  \
     F (U64, request, 0, UINT64_MAX)                                                \
     F (U64, node, 0, UINT64_MAX)          /* the sender; the replica sets it */    \
     F (BOOL, stats, 0, 1)                 /* it asks for `stats`, not `status` */  \
     F (BIN, reply, 0, LIMIT_CLIENT_BYTES) /* as for a client; empty in a request */
 
-/* It takes the same way: actors/coordinator/turns.h. */
+/* It takes the same way: actors/coordinator/paxos/turns.h. */
 #define FIELDS_turn(F, L, R)                                           \
     F (U64, request, 0, UINT64_MAX)                                    \
     F (U64, node, 0, UINT64_MAX) /* the sender; the replica sets it */ \

@@ -91,7 +91,7 @@
     F (BIN, ended, 0, LIMIT_STATE_BYTES) /* what `object` leaves out (core/key/expired_part.h) */ \
     F (BOOL, has_revision, 0, 1) /* the key has had a conditional write */ \
     F (BOOL, narrow, 0, 1) /* with `limit`: the context lacks the omitted fields' shares */ \
-    F (U64, guess_time, 0, INT64_MAX) /* us (actors/coordinator/guessed_write.h) */
+    F (U64, guess_time, 0, INT64_MAX) /* us (actors/coordinator/paxos/guessed_write.h) */
 
 #define FIELDS_write_reply(F, L, R) /* all writes but `add` */ \
     FIELDS_HEAD (F)                                      \

@@ -14,7 +14,7 @@
     F (BOOL, transfers_paused, 0, 1)                                               \
     F (U8, withheld, 0, UINT8_MAX) /* slices that the clients of this node need */ \
     F (U64, rate, 0, LIMIT_RATE_BYTES) /* a second: the floor for transfers and hints */ \
-    F (U64, unsent, 0, UINT64_MAX) /* writes that a remote slot may miss (coordinator/lag.h) */   \
+    F (U64, unsent, 0, UINT64_MAX) /* writes that a remote slot may miss (reports/lag.h) */   \
     F (BOOL, backlog, 0, 1) /* this node has REFUSES_COMPARISONS */
 
 /* Coordinator -> replica here: apply this mint to its `found` alone. A mint_reply has the result,

@@ -4,11 +4,11 @@
 
 /* clang-format off */
 
-#define FIELDS_MISSED(F) /* what does not serve a node: actors/coordinator/paths.h */ \
+#define FIELDS_MISSED(F) /* what does not serve a node: actors/coordinator/load/paths.h */ \
     F (U32, missed_count, 0, UINT32_MAX) /* members */ \
     F (U64, missed, 0, UINT64_MAX) /* the id of the one that stopped last */ \
     F (BOOL, starved, 0, 1) /* the cause of REFUSES_STALLED is a lack of CPU time */ \
-    F (U8, shortage, 0, UINT8_MAX) /* shortage_t of actors/coordinator/overload.h */
+    F (U8, shortage, 0, UINT8_MAX) /* shortage_t of actors/coordinator/load/overload.h */
 
 #define FIELDS_path_report(F, L, R) /* handoff -> coordinator -> gossip here, for its probes */ \
     F (U8, refuses, 0, UINT8_MAX) \

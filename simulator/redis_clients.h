@@ -4,7 +4,7 @@
  *  GET is a get of a majority, and SET such a get and a plain write with its context. Each other
  *  command is a decided get, and a conditional write with `merge`. One key is a tally, which also
  *  gets the plain increments of native clients. With plan.guesses, half of the conditional writes
- *  come without a read (actors/coordinator/guessed_write.h).
+ *  come without a read (actors/coordinator/paxos/guessed_write.h).
  */
 #ifndef CARTWHEEL_SIM_REDIS_CLIENTS_H
 #define CARTWHEEL_SIM_REDIS_CLIENTS_H

@@ -1,5 +1,5 @@
 /*  short_scenes.h - scenes (scene.h) on the short path of conditional writes
- *  (actors/coordinator/short_path.h).
+ *  (actors/coordinator/paxos/short_path.h).
  *
  *  Each function directs a story (stories.h). The owner of slot 0 is the home. It picks the peer
  *  that promises, so a scene that depends on this choice is played with each peer in turn.

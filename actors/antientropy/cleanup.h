@@ -10,7 +10,7 @@
  *  ring leaves records behind, so scans become rare while the ring stays and they find nothing.
  *
  *  If a new owner has lost its disk, such a record may be a write's last copy. So other regions lag
- *  until it is compared (coordinator/lag.h).
+ *  until it is compared (coordinator/reports/lag.h).
  */
 #ifndef CARTWHEEL_CLEANUP_H
 #define CARTWHEEL_CLEANUP_H

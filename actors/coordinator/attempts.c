@@ -5,7 +5,7 @@
 #include "core/hash.h"
 #include "crossing.h"
 #include "fence.h"
-#include "pings.h"
+#include "actors/coordinator/load/pings.h"
 
 #define FIRST_READ_US 50000u   /* the time-out of a peer that has not answered yet */
 #define FIRST_MINT_US 100000u  /* most mints are answered before they are flushed */

@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "lag.h"
-#include "paths.h"
+#include "actors/coordinator/reports/lag.h"
+#include "actors/coordinator/load/paths.h"
 #include "reply.h"
 
 #define TURN_US 1000000u

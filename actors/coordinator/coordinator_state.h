@@ -9,27 +9,27 @@
  *          and `repair` events; `bypass`, which a relay answers with another.
  *
  *  Each request is an operation_t in the table. coordinator.c has the table, the checks and the
- *  timers. Each op's state machine has a file: get.c, put.c with fanout.c, keys.c, inspect.c,
- *  report.c, delegate.c. They reach the replicas through attempts.c and fence.c. background.c
- *  controls background work. paths.c exchanges roots and roots_reply, and emits path_report.
+ *  timers. Each op's state machine has a file, such as get.c, put.c, paxos/proposer.c or
+ *  reports/report.c. They reach the replicas through attempts.c and fence.c. background.c controls
+ *  background work. load/paths.c exchanges roots and roots_reply, and emits path_report.
  */
 #ifndef CARTWHEEL_COORDINATOR_STATE_H
 #define CARTWHEEL_COORDINATOR_STATE_H
 
-#include "admission.h"
-#include "follower_list.h"
-#include "hedge.h"
+#include "actors/coordinator/load/admission.h"
+#include "actors/coordinator/reports/follower_list.h"
+#include "actors/coordinator/load/hedge.h"
 #include "kept_states.h"
 #include "operation.h"
 #include "core/wall_clocks.h"
 #include "core/quorum_rule.h"
 #include "core/role.h"
-#include "throttle.h"
-#include "peer_health.h"
-#include "statistics.h"
-#include "ring_survey.h"
-#include "top_keys.h"
-#include "turn_lines.h"
+#include "actors/coordinator/load/throttle.h"
+#include "actors/coordinator/load/peer_health.h"
+#include "actors/coordinator/reports/statistics.h"
+#include "actors/coordinator/reports/ring_survey.h"
+#include "actors/coordinator/reports/top_keys.h"
+#include "actors/coordinator/paxos/turn_lines.h"
 
 /*  The rows that were last sent to gossip. */
 typedef struct {

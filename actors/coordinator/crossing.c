@@ -1,7 +1,7 @@
 /*  crossing.c - see crossing.h. */
 #include "crossing.h"
 
-#include "memory_budget.h"
+#include "actors/coordinator/load/memory_budget.h"
 
 #define QUEUED_US 1000000u       /* A link is not clear if an unanswered state is this old, ... */
 #define QUEUED_BYTES (16u << 20) /* ... or if this many bytes are unanswered. */

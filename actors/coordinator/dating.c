@@ -4,7 +4,7 @@
 #include "core/hlc.h"
 #include "core/key/yielding.h"
 #include "edits.h"
-#include "memory_budget.h"
+#include "actors/coordinator/load/memory_budget.h"
 
 static int64_t s_lead_ms (const coordinator_t *self)
 {

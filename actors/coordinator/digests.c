@@ -2,7 +2,7 @@
 #include "digests.h"
 
 #include "core/hash.h"
-#include "memory_budget.h"
+#include "actors/coordinator/load/memory_budget.h"
 
 static bool s_awaits_source (const quorum_t *quorum)
 {

@@ -6,7 +6,7 @@
 #include "messages/memory.h"
 #include "core/capabilities.h"
 #include "core/key/changes.h"
-#include "memory_budget.h"
+#include "actors/coordinator/load/memory_budget.h"
 #include "reply.h"
 
 /*  The key's new end, as changes_t has it. */

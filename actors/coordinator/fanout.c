@@ -5,7 +5,7 @@
 #include "messages/memory.h"
 #include "overwrite.h"
 #include "crossing.h"
-#include "memory_budget.h"
+#include "actors/coordinator/load/memory_budget.h"
 #include "fence.h"
 #include "core/hash.h"
 #include "core/key/changes.h"

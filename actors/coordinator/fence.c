@@ -5,7 +5,7 @@
 
 #include "core/vote_rule.h"
 #include "messages/memory.h"
-#include "memory_budget.h"
+#include "actors/coordinator/load/memory_budget.h"
 
 #define BEHIND_US \
     20000u /* the next snapshot comes sooner, unless the rows were lost on their way to gossip: */

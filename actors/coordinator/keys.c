@@ -8,7 +8,7 @@
 #include "messages/memory.h"
 #include "messages/pack.h"
 #include "reply.h"
-#include "memory_budget.h"
+#include "actors/coordinator/load/memory_budget.h"
 #include "fence.h"
 #include "warmup.h"
 #include "core/hash.h"

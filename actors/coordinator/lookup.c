@@ -6,8 +6,8 @@
 #include "core/key/key_expiry.h"
 #include "attempts.h"
 #include "fence.h"
-#include "memory_budget.h"
-#include "pings.h"
+#include "actors/coordinator/load/memory_budget.h"
+#include "actors/coordinator/load/pings.h"
 
 #define AGAIN_US 100000u /* a read or its answer may be lost */
 

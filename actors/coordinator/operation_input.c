@@ -6,10 +6,10 @@
 #include "core/key/context.h"
 #include "edits.h"
 #include "floors.h"
-#include "proposer.h"
+#include "actors/coordinator/paxos/proposer.h"
 #include "reply.h"
 #include "sparing.h"
-#include "turns.h"
+#include "actors/coordinator/paxos/turns.h"
 
 bool operation_input_open_contexts (coordinator_t *self, const request_t *request,
                                     operation_t *operation, effects_t *effects)

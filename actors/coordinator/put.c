@@ -9,17 +9,17 @@
 #include "bypass.h"
 #include "fanout.h"
 #include "fence.h"
-#include "guessed_write.h"
+#include "actors/coordinator/paxos/guessed_write.h"
 #include "home.h"
-#include "key_queue.h"
+#include "actors/coordinator/paxos/key_queue.h"
 #include "lookup.h"
-#include "memory_budget.h"
+#include "actors/coordinator/load/memory_budget.h"
 #include "repeats.h"
 #include "floors.h"
 #include "reply.h"
 #include "restore.h"
-#include "stalls.h"
-#include "votes.h"
+#include "actors/coordinator/paxos/stalls.h"
+#include "actors/coordinator/paxos/votes.h"
 
 /*  Each of these enters a phase, or continues it. */
 typedef bool (phase_fn) (coordinator_t *self, operation_t *operation, uint64_t now_us,

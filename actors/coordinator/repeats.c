@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "core/key/witness.h"
-#include "memory_budget.h"
+#include "actors/coordinator/load/memory_budget.h"
 
 void repeats_describe (const coordinator_t *self, operation_t *operation,
                        const attempt_state_t *home, bool doubt, mint_t *mint)

@@ -8,8 +8,8 @@
 
 #include "messages/memory.h"
 #include "messages/secret_text.h"
-#include "memory_budget.h"
-#include "overload.h"
+#include "actors/coordinator/load/memory_budget.h"
+#include "actors/coordinator/load/overload.h"
 
 /*  The refusal for a client whose queue has no space for a large reply, as it reads too slowly. */
 static bytes_t s_instead (bytes_t id)

@@ -2,7 +2,7 @@
 #include "restore.h"
 
 #include "reply.h"
-#include "memory_budget.h"
+#include "actors/coordinator/load/memory_budget.h"
 #include "core/capabilities.h"
 #include "core/hlc.h"
 #include "core/key/object.h"

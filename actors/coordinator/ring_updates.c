@@ -4,7 +4,7 @@
 #include "core/capabilities.h"
 #include "core/replication.h"
 #include "fence.h"
-#include "proposer.h"
+#include "actors/coordinator/paxos/proposer.h"
 #include "warmup.h"
 
 /*  Attempts at unreachable nodes are down, and their operations go on at once. */

@@ -8,14 +8,14 @@
 #include "delegate.h"
 #include "fence.h"
 #include "get.h"
-#include "inspect.h"
+#include "actors/coordinator/reports/inspect.h"
 #include "keys.h"
-#include "proposer.h"
+#include "actors/coordinator/paxos/proposer.h"
 #include "put.h"
 #include "reply.h"
-#include "report.h"
+#include "actors/coordinator/reports/report.h"
 #include "script_op.h"
-#include "turns.h"
+#include "actors/coordinator/paxos/turns.h"
 #include "warmup.h"
 
 #define STATUS_US 250000u /* `status` has to answer also while the start hangs */

@@ -5,8 +5,9 @@
  *  or its hash waits for the flush in every durability (replica_acks), because a promise must
  *  survive a crash.
  *
- *  On the short path (actors/coordinator/short_path.h) the owners have rules of their own. A peer
- *  may decline a step. The replica of the coordinator's node promises and accepts in its dry mint.
+ *  On the short path (actors/coordinator/paxos/short_path.h) the owners have rules of their own. A
+ *  peer may decline a step. The replica of the coordinator's node promises and accepts in its dry
+ *  mint.
  */
 #ifndef CARTWHEEL_ACCEPTOR_H
 #define CARTWHEEL_ACCEPTOR_H

@@ -5,7 +5,7 @@
  *  a scrub rests for seconds, and a listing that waited with it would time out.
  *
  *  Requests of repair and handoff have no account, because their senders pace them
- *  (coordinator/throttle.h). They are only limited for each turn.
+ *  (coordinator/load/throttle.h). They are only limited for each turn.
  */
 #ifndef CARTWHEEL_REPLICA_BUDGET_H
 #define CARTWHEEL_REPLICA_BUDGET_H

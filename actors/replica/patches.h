@@ -4,7 +4,7 @@
  *  record. If the result has the hash of the home's new state, the owner merges that whole state as
  *  usual. Otherwise it refuses with STATUS_NOT_FOUND, and the coordinator sends the state itself.
  *  So a patch only compresses a message, and no rule about versions depends on it. The proposal and
- *  the commit of a conditional write travel in the same way (coordinator/votes.h).
+ *  the commit of a conditional write travel in the same way (coordinator/paxos/votes.h).
  */
 #ifndef CARTWHEEL_REPLICA_PATCHES_H
 #define CARTWHEEL_REPLICA_PATCHES_H

@@ -1,4 +1,4 @@
-/*  ping_answer.h - the answer to a coordinator's ping (coordinator/pings.h).
+/*  ping_answer.h - the answer to a coordinator's ping (coordinator/load/pings.h).
  *
  *  A ping is answered at once, so it overtakes the requests that wait for a page, a commit, a flush
  *  or a slot's next owner. The answer therefore names the oldest of them. It also says whether the

@@ -2,8 +2,9 @@
  *  CASPaxos, Rystsov 2018). docs/internals/algorithms.md has their reasons.
  *
  *  The owners only merge states (ballot.h), flush, and answer with the result. A coordinator
- *  (actors/coordinator/proposer.h) sends a majority a promise, then a proposal, then a commit. A
- *  proposal is the whole next state of the key. No reader sees it until its commit makes it data.
+ *  (actors/coordinator/paxos/proposer.h) sends a majority a promise, then a proposal, then a
+ *  commit. A proposal is the whole next state of the key. No reader sees it until its commit makes
+ *  it data.
  */
 #ifndef CARTWHEEL_PAXOS_H
 #define CARTWHEEL_PAXOS_H

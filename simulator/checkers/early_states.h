@@ -1,4 +1,4 @@
-/*  early_states.h - watches the writes of the short path (actors/coordinator/short_path.h).
+/*  early_states.h - watches the writes of the short path (actors/coordinator/paxos/short_path.h).
  *
  *  Checker `shown-early`: no message takes such a write out of its node before its flush. A power
  *  cut at that moment could make the owners choose two values, but seeds seldom draw one.

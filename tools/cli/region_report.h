@@ -1,9 +1,9 @@
 /*  region_report.h - what the loss of a region would cost, for `status`, `plan` and the page.
  *
- *  A node reports only how far the regions are behind itself (coordinator/lag.h). So a region's lag
- *  is the largest that any member reports. While a member of another region is silent, the lag is
- *  unknown: that member may hold writes for it. The lag is also unknown while a member has yet to
- *  learn that the region has replicas.
+ *  A node reports only how far the regions are behind itself (coordinator/reports/lag.h). So a
+ *  region's lag is the largest that any member reports. While a member of another region is silent,
+ *  the lag is unknown: that member may hold writes for it. The lag is also unknown while a member
+ *  has yet to learn that the region has replicas.
  */
 #ifndef CARTWHEEL_REGION_REPORT_H
 #define CARTWHEEL_REGION_REPORT_H

@@ -1,7 +1,7 @@
 /*  test_admission.c - admission of requests while a queue persists, and after it drains. */
 #include <criterion/criterion.h>
 
-#include "actors/coordinator/admission.h"
+#include "actors/coordinator/load/admission.h"
 
 #define MS 1000u
 #define MOST 4096u

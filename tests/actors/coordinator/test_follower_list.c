@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "actors/coordinator/follower_list.h"
+#include "actors/coordinator/reports/follower_list.h"
 
 #define SECOND_US UINT64_C (1000000)
 

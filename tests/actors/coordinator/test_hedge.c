@@ -1,7 +1,7 @@
 /*  test_hedge.c - hedged reads: when one more owner is asked, and how often. */
 #include <criterion/criterion.h>
 
-#include "actors/coordinator/hedge.h"
+#include "actors/coordinator/load/hedge.h"
 
 #define MS 1000u
 

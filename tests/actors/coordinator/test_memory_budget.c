@@ -1,7 +1,7 @@
 /*  test_memory_budget.c - the memory of requests in progress is bounded for replies of any size. */
 #include "coordinator_rig.h"
 
-#include "actors/coordinator/memory_budget.h"
+#include "actors/coordinator/load/memory_budget.h"
 
 #define MB ((uint64_t) 1 << 20)
 static const uint64_t ONE[] = {10};

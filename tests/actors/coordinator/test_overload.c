@@ -1,7 +1,7 @@
 /*  test_overload.c - which queues make a node refuse requests. simulator/burst.h has the bursts. */
 #include "coordinator_rig.h"
 
-#include "actors/coordinator/overload.h"
+#include "actors/coordinator/load/overload.h"
 
 #define ALL (NODE (1) | NODE (2) | NODE (3))
 

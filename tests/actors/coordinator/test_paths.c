@@ -1,7 +1,7 @@
 /*  test_paths.c - whether a stalled store is blamed on the disk, or on the CPU. */
 #include "coordinator_rig.h"
 
-#include "actors/coordinator/paths.h"
+#include "actors/coordinator/load/paths.h"
 
 static role_id_t s_runnable;
 

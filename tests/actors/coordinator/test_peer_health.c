@@ -1,7 +1,7 @@
 /*  test_peer_health.c - when the coordinator suspects a peer, and how that changes its requests. */
 #include "tests/core/drive.h"
 
-#include "actors/coordinator/peer_health.h"
+#include "actors/coordinator/load/peer_health.h"
 
 #define PEER 7u
 #define NOW_US (100000 * MS)

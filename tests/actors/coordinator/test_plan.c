@@ -6,7 +6,7 @@
 #include <msgpack.h>
 
 #include "core/claim.h"
-#include "actors/coordinator/plan.h"
+#include "actors/coordinator/reports/plan.h"
 
 #define PARTITIONS 64u
 #define WHY_BYTES 200u

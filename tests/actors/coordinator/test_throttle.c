@@ -1,7 +1,7 @@
 /*  test_throttle.c - background work yields to clients, and regains its share afterwards. */
 #include <criterion/criterion.h>
 
-#include "actors/coordinator/throttle.h"
+#include "actors/coordinator/load/throttle.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
 

@@ -2,7 +2,7 @@
 #include <criterion/criterion.h>
 #include <stdlib.h>
 
-#include "actors/coordinator/top_keys.h"
+#include "actors/coordinator/reports/top_keys.h"
 #include "core/hash.h"
 
 static top_keys_t s_top;

@@ -1,7 +1,7 @@
 /*  test_turn_lines.c - the order of turns, how they end, and their bounds. */
 #include <criterion/criterion.h>
 
-#include "actors/coordinator/turn_lines.h"
+#include "actors/coordinator/paxos/turn_lines.h"
 
 #define KEY 7u
 

@@ -1,9 +1,9 @@
 /*  guess.h - lets a round with a condition spare its read. It sends no requests.
  *
  *  The jobs run on a *guess*: the key as the reply to its last write has shown it, or else no key.
- *  Their write names that state, so the nodes check it (actors/coordinator/guessed_write.h). No
- *  reply leaves before its `ok`. If the jobs change nothing or depend on the time, the round reads.
- *  The refusal of a wrong guess usually shows the key, and then serves as the read.
+ *  Their write names that state, so the nodes check it (actors/coordinator/paxos/guessed_write.h).
+ *  No reply leaves before its `ok`. If the jobs change nothing or depend on the time, the round
+ *  reads. The refusal of a wrong guess usually shows the key, and then serves as the read.
  *
  *  A guess that gets no answer has an unknown outcome, whereas a read has none. So commands that
  *  may merge never guess, and the others only in a steady *flow*, in which a failure would meet

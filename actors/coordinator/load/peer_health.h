@@ -1,0 +1,136 @@
+/*  peer_health.h - how long the coordinator waits for each peer, and which peers it suspects to be
+ *  down.
+ *
+ *  A peer is suspected after three time-outs in a row, until it sends anything. This only changes
+ *  the order of requests, and has other replicas asked too. Gossip decides whether a node is down
+ *  (Dynamo 4.8.3); the coordinator asks it to check (`suspect`).
+ *
+ *  Requests that were in flight together miss their time-outs together. They count once, because
+ *  one pause may explain all of them. Answers that wait for a disk have a time-out of their own.
+ */
+#ifndef CARTWHEEL_PEER_HEALTH_H
+#define CARTWHEEL_PEER_HEALTH_H
+
+#include "core/rtt.h"
+#include "actors/coordinator/quorum.h"
+#include "core/rtt.h"
+
+#define PEER_HEALTH_MARGIN_US 20000u /* the least that a time-out has on top of the mean */
+#define PEER_HEALTH_PING_US 1000000u /* An older ping says nothing about a queue. */
+
+/*  A peer answers at once, or after a flush of its disk. */
+typedef enum { PEER_HEALTH_QUICK, PEER_HEALTH_FLUSH, PEER_HEALTH_KINDS } peer_health_kind_t;
+
+/*  This records whether requests reach a peer's store (paths.h). */
+typedef struct {
+    uint64_t nonce;         /* of the process that gossip reaches; 0: none */
+    bool awaited;           /* That process has not answered yet. */
+    unsigned silent_ticks;  /* since its last answer, while it is checked */
+    unsigned lost_ticks;    /* how long this node has reported the peer as missed */
+    unsigned dissent_ticks; /* how long the peer has missed a member that this node reaches */
+    uint64_t pinged_us;     /* since when a timely answer to a ping is awaited; 0: none is */
+    uint64_t slow_us;       /* when that answer was last overdue; 0: never */
+} path_t;
+
+typedef struct {
+    uint64_t request;
+    uint64_t end; /* the total bytes of states sent, including this request's */
+    uint64_t sent_us;
+} link_position_t;
+
+/*  The messages on their way to a peer (crossing.h). Zeroed: none. */
+typedef struct {
+    uint64_t crossed; /* bytes that have arrived or are lost */
+    link_position_t last;
+    link_position_t watched; /* This message is timed. Once it is answered, `last` replaces it. */
+    uint64_t large;          /* the last request with a large state, until it is answered; else 0 */
+} unanswered_t;
+
+/*  What pings have shown of a replica's queue (pings.h). Zeroed: nothing. */
+typedef struct {
+    uint64_t sent_us;    /* the last ping */
+    uint64_t open_us;    /* the ping that is under way; 0: none is */
+    uint64_t waited_us;  /* how long the replica has worked on earlier messages since then */
+    uint64_t delay_us;   /* `waited_us` of the last ping that was answered */
+    uint64_t drained_us; /* All messages sent before this time have arrived or are lost. */
+    uint64_t held;       /* This and the next two are from the last roots_reply. */
+    uint32_t parked_us;
+    bool disk_bound;
+    uint64_t heard_us; /* the replica's last message */
+    uint64_t asked_us; /* the first ping since then; 0: none */
+    uint64_t woke_us;  /* the end of its last silence */
+    uint64_t mute_us;  /* when it was last given up as the keeper of turns (turns.h) */
+} pings_t;
+
+typedef struct {
+    uint64_t node;
+    path_t path;
+    rtt_t rtt[PEER_HEALTH_KINDS];
+    /* The mean of its last few hundred acknowledgements. `rtt` follows a single group commit. */
+    double flush_us;
+    unsigned flushes;      /* how many that mean covers */
+    unsigned misses;       /* time-outs in a row since the peer's last message */
+    uint64_t missed_us;    /* when the last miss was counted */
+    uint64_t suspected_us; /* when gossip was last asked to check */
+    uint64_t back_us;      /* when gossip last reached it again; 0: it was never away */
+    uint64_t repaired;     /* keys repaired there since the last `repair` event */
+    uint64_t silent_us;    /* Until then, or its next answer, no bypass to it is awaited. */
+    unanswered_t link;
+    pings_t pings;
+} peer_entry_t;
+
+typedef struct {
+    peer_entry_t *items; /* sorted by node */
+    size_t count;
+} peer_health_t;
+
+void peer_health_clear (peer_health_t *self);
+
+/*  The entry of a peer, valid until the next call. It is made if there is none. NULL: there are
+ *  LIMIT_MEMBERS_COUNT entries. */
+peer_entry_t *peer_health_entry (peer_health_t *self, uint64_t node);
+
+/*  Returns the entry of a peer, or NULL if there is none. */
+peer_entry_t *peer_health_find (const peer_health_t *self, uint64_t node);
+
+/*  Records the answer to a ping. A ping needs no disk, so a suspected peer stays suspected. */
+peer_entry_t *peer_health_reached (peer_health_t *self, uint64_t node);
+/*  A message of the peer came, so it runs. Returns as peer_health_entry. */
+peer_entry_t *peer_health_heard (peer_health_t *self, uint64_t node);
+/*  The peer answered a request of this kind after `took_us`. */
+void peer_health_answer (peer_health_t *self, uint64_t node, peer_health_kind_t kind,
+                         uint64_t took_us);
+/*  The peer has not given a quick answer for so long. That can only raise its mean. */
+void peer_health_late (peer_health_t *self, uint64_t node, uint64_t waited_us);
+/*  Counts the time of an acknowledgement in `flush_us`, or the wait for one that is late. */
+void peer_health_note_flush (peer_entry_t *peer, uint64_t took_us);
+/*  A request that was sent at `sent_us` has timed out. Returns whether gossip should check the
+ *  peer. */
+bool peer_health_miss (peer_health_t *self, uint64_t node, uint64_t sent_us, uint64_t now_us);
+/*  Gossip reaches the peer again: its time-outs are forgotten. */
+void peer_health_reset (peer_health_t *self, uint64_t node);
+
+/*  The peer was away, and may lack recent writes for a while. */
+void peer_health_back (peer_health_t *self, uint64_t node, uint64_t now_us);
+
+bool peer_health_suspects (const peer_health_t *self, uint64_t node);
+/*  The peer's time-out; `first_us` if it has not given such an answer yet. */
+uint64_t peer_health_timeout (const peer_health_t *self, uint64_t node, peer_health_kind_t kind,
+                              uint64_t first_us);
+
+/*  Orders the slots of a new quorum. Last are suspected peers; before them, peers that may lack
+ *  data, because their slot is not READY or they are just back; before them, peers that are much
+ *  slower or farther than the fastest, by their times. Otherwise the order stays, so `own`, this
+ *  node, remains first unless one of these applies to it. `favourite` (0: none) is first of the
+ *  other healthy peers. */
+void peer_health_order (const peer_health_t *self, uint64_t own, uint64_t favourite,
+                        quorum_t *quorum, uint64_t now_us);
+
+/*  Returns true if each node of the quorum has acknowledged writes, none is silent since a
+ *  time-out, and none is much slower at that than all others. */
+bool peer_health_is_even (const peer_health_t *self, const quorum_t *quorum);
+
+/*  Drops the entries of nodes that are not members. */
+void peer_health_follow (peer_health_t *self, const ring_t *ring);
+
+#endif

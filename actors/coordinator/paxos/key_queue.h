@@ -1,0 +1,36 @@
+/*  key_queue.h - lets a coordinator run one conditional write of a key at a time, in the order of
+ *  their arrival. Each new ballot would otherwise defeat the one before it.
+ */
+#ifndef CARTWHEEL_KEY_QUEUE_H
+#define CARTWHEEL_KEY_QUEUE_H
+
+#include "actors/coordinator/coordinator_state.h"
+
+/*  Appends the write, unless it is in the queue. Returns true if it is the first of its key. */
+bool key_queue_enter (coordinator_t *self, operation_t *operation);
+
+/*  Lets a get's backoff end whenever a write of its key leaves the queue. The get has no place in
+ *  the order. Returns false, and does nothing, if the queue has no such write. */
+bool key_queue_watch (coordinator_t *self, operation_t *get);
+
+/*  Removes the operation, if it is in the queue. A write wakes the next one, and the gets. */
+void key_queue_leave (coordinator_t *self, operation_t *operation);
+
+/*  Sets `stale` in each later write of the key whose tag `revisions` has outdated, and wakes it. */
+void key_queue_outdate (coordinator_t *self, const operation_t *operation, bytes_t revisions);
+
+/*  Notes that another client writes the operation's key too. The note holds for a second, and is
+ *  not prolonged. So a write that keeps being refused begins a ballot each second, which shows it
+ *  to the winner's coordinator. */
+void key_queue_note_rival (coordinator_t *self, const operation_t *operation);
+bool key_queue_has_rival (coordinator_t *self, const operation_t *operation);
+
+/*  Keeps the key off the short path (short_path.h), for longer than the note of a rival holds. A
+ *  refusal on that path begins no ballot. */
+void key_queue_note_long (coordinator_t *self, const operation_t *operation);
+bool key_queue_is_long (coordinator_t *self, const operation_t *operation);
+
+/*  Returns true if a chosen write has met no sign that another client's write was refused. */
+bool key_queue_is_uncontested (coordinator_t *self, const operation_t *operation);
+
+#endif

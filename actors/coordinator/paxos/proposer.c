@@ -1,0 +1,559 @@
+/*  proposer.c - see proposer.h. A phase ends by entering the next one, or by answering the client.
+ */
+#include "proposer.h"
+
+#include <string.h>
+
+#include "actors/coordinator/attempts.h"
+#include "busy_keys.h"
+#include "condition.h"
+#include "core/key/changes.h"
+#include "core/hash.h"
+#include "core/key/object_codec.h"
+#include "decided_get.h"
+#include "actors/coordinator/fence.h"
+#include "actors/coordinator/get.h"
+#include "guessed_write.h"
+#include "actors/coordinator/home.h"
+#include "key_queue.h"
+#include "actors/coordinator/load/memory_budget.h"
+#include "messages/memory.h"
+#include "actors/coordinator/load/pings.h"
+#include "actors/coordinator/put.h"
+#include "actors/coordinator/reply.h"
+#include "short_path.h"
+#include "stalls.h"
+#include "turns.h"
+#include "votes.h"
+#include "actors/coordinator/warmup.h"
+
+#define BACKOFF_MIN_US 300u
+#define BACKOFF_DOUBLINGS_MAX 5u
+#define PATIENCE_US 50000u      /* A rival's proposal gets this time for its commit, plus ... */
+#define PATIENCE_ROUND_TRIPS 4u /* ... this many round trips. */
+#define SAVED_PATIENCE_US 5000u /* It replaces PATIENCE_US for a promise that may never be used. */
+#define WATCH_US 5000u /* A get looks this seldom while the end of a write here would wake it. */
+#define DRY_MINT_US 250000u /* After each such time, a ping shows whether the request is lost. */
+#define RECOVERY_US 5000000u
+#define PROPOSAL_MAX_BYTES (LIMIT_STATE_BYTES / LIMIT_REPLICAS)
+
+void proposer_take (coordinator_t *self, operation_t *operation, const request_t *request)
+{
+    if (!request->decided && !HAS (request, request, if_unchanged))
+        return;
+    paxos_part_t *paxos = operation->paxos = memory_new (1, sizeof *paxos);
+    operation->strict = operation->each = true;
+    paxos->asked_ms = self->time_ms;
+    if (request->decided)
+        return;
+    uint8_t drawn[LIMIT_PUT_ID_BYTES] = {0};
+    bool named = HAS (request, request, put_id);
+    if (!named)
+        bytes_write_number (drawn, rng_next (&self->rng), 8);
+    dot_t name = paxos_name_write (request->if_unchanged,
+                                   named ? request->put_id : bytes_view (drawn, sizeof drawn));
+    paxos->write = (paxos_write_t){.tag = paxos_decode_tag (request->if_unchanged),
+                                   .id = name.actor,
+                                   .doubtful = request->again,
+                                   .merges = request->merge};
+    if (request->merge)
+        paxos->context = operation_keep (operation, request->context);
+    guessed_write_take (operation, request);
+    bytes_clear (&operation->write.put_id);
+    operation->write.put_id = context_dot_as_id (name);
+}
+
+operation_t *proposer_new_recovery (coordinator_t *self, bytes_t key)
+{
+    if (self->stopping || self->used > self->settings.in_flight_count / 2)
+        return NULL;
+    operation_t *operation = operation_new (&self->spares, OP_GET);
+    operation->asked = OP_GET;
+    operation->key = operation_keep (operation, key);
+    operation->hash = hash_bytes (key);
+    operation->partition = ring_partition (self->settings.partitions, operation->hash);
+    operation->phase = PHASE_WAITING;
+    operation->began_us = operation->due_us = self->stepped_us;
+    operation->deadline_us = self->stepped_us + RECOVERY_US;
+    proposer_take (self, operation, &(request_t){.decided = true});
+    return operation;
+}
+
+/* ---- replies to the client ---- */
+
+/*  Ends a request that has no outcome. `why` is the first clause of the message. */
+static void s_give_up (coordinator_t *self, operation_t *operation, status_t status,
+                       const char *why, effects_t *effects)
+{
+    if (operation->paxos->proposed)
+        reply_failure (self, operation, effects, STATUS_UNKNOWN,
+                       "%s; the write may still take effect; send it again with the same put_id "
+                       "and tag, and with `again`",
+                       why);
+    else if (reply_overloaded (self, operation, effects))
+        return;
+    else if (operation->op == OP_GET)
+        reply_failure (self, operation, effects,
+                       status == STATUS_TIMEOUT ? status : STATUS_UNAVAILABLE,
+                       "%s; try again later, or read without `decided`", why);
+    else if (status == STATUS_UNAVAILABLE || status == STATUS_TIMEOUT)
+        reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
+                       "%s; nothing was written; try again later", why);
+    else if (status == STATUS_NOT_FOUND)
+        reply_failure (self, operation, effects, status, "the key has no value to renew");
+    else
+        reply_unminted (self, operation, status, effects);
+}
+
+/*  `state` is what a decided get would show now, or NULL. */
+static void s_answer_changed (coordinator_t *self, operation_t *operation, const object_t *state,
+                              effects_t *effects)
+{
+    if (operation->paxos->guessed) {
+        guessed_write_refuse (self, operation, state, effects);
+        return;
+    }
+    if (!operation->paxos->declined) /* The next refusal must leave a ballot (short_path.h). */
+        key_queue_note_rival (self, operation);
+    reply_failure (self, operation, effects, STATUS_CHANGED,
+                   "the key has changed since its tag was read, and nothing was written; get it "
+                   "again with `decided`");
+}
+
+static void s_answer_forgotten (coordinator_t *self, operation_t *operation, effects_t *effects)
+{
+    reply_failure (self, operation, effects, STATUS_UNKNOWN,
+                   "the key has changed so often or so long ago that the outcome of an earlier try "
+                   "is not known any more; get the key with `decided`");
+}
+
+/* ---- entering a phase ---- */
+
+static void s_begin_vote (coordinator_t *self, operation_t *operation, operation_phase_t phase,
+                          bytes_t state)
+{
+    votes_begin (self, operation, &state);
+    operation->phase = phase;
+    votes_spare (self, operation);
+    operation->paxos->entered_us = self->stepped_us;
+}
+
+static void s_look (coordinator_t *self, operation_t *operation)
+{
+    s_begin_vote (self, operation, PHASE_LOOK, bytes_view (NULL, 0));
+}
+
+static void s_promise (coordinator_t *self, operation_t *operation, const object_t *seen)
+{
+    paxos_part_t *paxos = operation->paxos;
+    uint64_t time_us = self->time_ms * 1000 + self->wall_us;
+    if (time_us < self->store_stats.purged_promise_us)
+        time_us = self->store_stats.purged_promise_us;
+    if (paxos->bounded && time_us <= paxos->write.tag.revision)
+        time_us = paxos->write.tag.revision + 1;
+    /* Only the first write of the key's queue may take a saved ballot. */
+    if (operation->op == OP_GET || !busy_keys_find (self, operation, &paxos->ballot) ||
+        ballot_compare (ballot_promised (seen), paxos->ballot) > 0)
+        paxos->ballot = paxos_next_ballot (seen, time_us, rng_next (&self->rng));
+    s_begin_vote (self, operation, PHASE_PROMISE, paxos_promise (paxos->ballot));
+}
+
+/*  Waits for a random time around `mean_us`. PHASE_LOOK follows. */
+static void s_back_off (coordinator_t *self, operation_t *operation, uint64_t mean_us)
+{
+    mean_us = mean_us > BACKOFF_MIN_US ? mean_us : BACKOFF_MIN_US;
+    key_queue_note_rival (self, operation);
+    votes_end (self, operation);
+    operation->phase = PHASE_BACKOFF;
+    operation->paxos->resume_us = self->stepped_us + mean_us / 2 + rng_below (&self->rng, mean_us);
+}
+
+/*  A higher ballot has defeated this one, and gets time to finish. */
+static void s_yield (coordinator_t *self, operation_t *operation)
+{
+    paxos_part_t *paxos = operation->paxos;
+    s_back_off (self, operation, (self->stepped_us - paxos->entered_us) << paxos->defeats);
+    paxos->defeats += paxos->defeats < BACKOFF_DOUBLINGS_MAX;
+}
+
+/*  `data` is as in object_data_encode. `is_new`: the value has a revision that is not known to be
+ *  committed. */
+static void s_propose (coordinator_t *self, operation_t *operation, const object_t *value,
+                       bytes_t data, bool is_new, effects_t *effects)
+{
+    paxos_part_t *paxos = operation->paxos;
+    bytes_t encoded = object_fits (value) ? object_data_encode (value, data) : bytes_view (NULL, 0);
+    memory_budget_drop (self, operation, &paxos->value);
+    memory_budget_keep (self, operation, &paxos->value, &encoded);
+    if (paxos->value.size == 0 || (is_new && paxos->value.size > PROPOSAL_MAX_BYTES)) {
+        s_give_up (self, operation, STATUS_TOO_LARGE, "the key is too large", effects);
+        return;
+    }
+    /* If a later look finds this proposal open, it must not wait for another request's commit. */
+    paxos->rival = paxos->ballot;
+    paxos->rival_us = 0;
+    busy_keys_spend (self, operation);
+    s_begin_vote (self, operation, PHASE_PROPOSE,
+                  is_new ? paxos_propose (paxos->ballot, paxos->value)
+                         : paxos_confirm (paxos->ballot, paxos->value));
+    bytes_t patch = votes_make_patch (operation, paxos->sent);
+    memory_budget_keep (self, operation, &paxos->patch, &patch);
+}
+
+/*  Has the replica here apply the write to `base`. */
+static void s_dry_mint (coordinator_t *self, operation_t *operation, const object_t *base,
+                        bytes_t data, effects_t *effects)
+{
+    message_t *message = condition_apply (self, operation, base, data);
+    effects_send_here (effects, ROLE_REPLICA, &message);
+    operation->phase = PHASE_DRY_MINT;
+    operation->paxos->entered_us = self->stepped_us;
+    operation->paxos->resume_us = self->stepped_us + DRY_MINT_US;
+}
+
+/*  Enters PHASE_REPLICATE for a write that is among the chosen revisions of `value`. Takes
+ *  ownership of `state`, which commits those revisions. */
+static void s_commit (coordinator_t *self, operation_t *operation, const object_t *value,
+                      bytes_t state)
+{
+    paxos_part_t *paxos = operation->paxos;
+    paxos->tag = revisions_find (value->revisions, paxos->write.id);
+    if (!paxos->minted) { /* The context of a dry mint holds only under its ballot. */
+        bytes_clear (&operation->seen.shares);
+        operation->seen = (seen_times_t){.fields = object_has_fields (value)};
+        operation->write.hlc = object_hlc (value);
+        context_clear (&operation->write.context);
+        changes_reply (value, &(context_t){0}, operation->write.put_id, &operation->write.context);
+    }
+    bytes_t patch = votes_make_patch (operation, state);
+    memory_budget_drop (self, operation, &paxos->found);
+    memory_budget_keep (self, operation, &operation->write.patch, &patch);
+    memory_budget_keep (self, operation, &operation->write.state, &state);
+    key_queue_leave (self, operation);
+    votes_begin (self, operation, &(bytes_t){0});
+    operation->phase = PHASE_REPLICATE;
+}
+
+/* ---- the end of a vote; `seen` is the merge of its answers ---- */
+
+/*  Returns true if the committed data decides the request, whatever becomes of an open proposal. */
+static bool s_settles (coordinator_t *self, operation_t *operation, const object_t *seen,
+                       const object_t *base, effects_t *effects)
+{
+    paxos_part_t *paxos = operation->paxos;
+    bool lags =
+        seen->proposal.size > 0 && revisions_last (seen->revisions) < paxos->write.tag.revision;
+    if (operation->op == OP_GET ? !decided_get_may_read (self, operation, seen, base) : lags)
+        return false;
+    key_queue_outdate (self, operation, seen->revisions);
+    if (operation->op == OP_GET)
+        get_answer (self, operation, seen, self->stepped_us, effects);
+    else
+        switch (condition_judge (self, operation, seen)) {
+        case PAXOS_DONE: s_commit (self, operation, seen, object_encode (seen)); return true;
+        case PAXOS_CHANGED:
+            s_answer_changed (
+                self, operation,
+                paxos->guessed && decided_get_may_read (self, operation, seen, base) ? seen : NULL,
+                effects);
+            break;
+        case PAXOS_FORGOTTEN: s_answer_forgotten (self, operation, effects); break;
+        case PAXOS_APPLY:
+        case PAXOS_OVERRULE: return false;
+        }
+    /* Without repair, a plain write that only a minority has gives each quorum a different tag. */
+    if (seen->proposal.size == 0)
+        get_repair (self, operation, self->stepped_us, effects);
+    return true;
+}
+
+static void s_on_look (coordinator_t *self, operation_t *operation, const object_t *seen)
+{
+    paxos_part_t *paxos = operation->paxos;
+    uint64_t now_us = self->stepped_us, round_trip_us = now_us - paxos->entered_us;
+    /* Any commit serves a get, so each new promise gets time to finish. */
+    bool reads = operation->op == OP_GET;
+    ballot_t rival = reads ? ballot_promised (seen) : ballot_accepted (seen);
+    if (ballot_compare (rival, paxos->rival) != 0) {
+        paxos->rival = rival;
+        paxos->rival_us = now_us;
+    }
+    uint64_t waited_us = now_us - paxos->rival_us;
+    uint64_t spent_us = reads ? now_us - operation->began_us : waited_us;
+    bool watches = reads && key_queue_watch (self, operation);
+    uint64_t patience_us =
+        !watches && paxos_has_saved_promise (seen) ? SAVED_PATIENCE_US : PATIENCE_US;
+    if ((reads || seen->proposal.size > 0) &&
+        waited_us < patience_us + PATIENCE_ROUND_TRIPS * round_trip_us &&
+        4 * spent_us < operation->deadline_us - operation->began_us)
+        s_back_off (self, operation, watches ? WATCH_US : waited_us / 4);
+    else
+        s_promise (self, operation, seen);
+}
+
+static void s_on_promise (coordinator_t *self, operation_t *operation, const object_t *seen,
+                          object_t *base, effects_t *effects)
+{
+    paxos_verdict_t verdict =
+        operation->op == OP_GET ? PAXOS_DONE : condition_judge (self, operation, base);
+    condition_note_ballots (operation, seen, base);
+    if (verdict == PAXOS_APPLY && object_fits (base)) {
+        /* Without a proposal, the base has the data that the owners have sent. */
+        bytes_t found = seen->proposal.size == 0 ? operation->paxos->found : (bytes_t){0};
+        s_dry_mint (self, operation, base, paxos_found_data (found), effects);
+        return;
+    }
+    /* A refusal leaves a saved ballot to the next write. */
+    if (busy_keys_is_unused (self, operation, operation->paxos->ballot) &&
+        s_settles (self, operation, seen, base, effects))
+        return;
+    /* An earlier try may still run, and a plain write may make its tag match again. An empty
+     * revision rules that out. */
+    if (verdict == PAXOS_OVERRULE &&
+        revisions_last (base->revisions) <= operation->paxos->write.tag.revision)
+        paxos_revise (base, operation->hash, self->time_ms, operation->paxos->ballot.us, 0);
+    s_propose (self, operation, base, (bytes_t){0}, !bytes_equal (base->revisions, seen->revisions),
+               effects);
+}
+
+static void s_on_chosen (coordinator_t *self, operation_t *operation, effects_t *effects)
+{
+    paxos_part_t *paxos = operation->paxos;
+    object_t value;
+    /* A write that is minted under this ballot is done, and its reply needs no siblings. */
+    bytes_t data = paxos->minted ? object_codec_outline (paxos->value, &value) : (bytes_t){0};
+    if (data.size == 0)
+        object_data_decode (paxos->value, &value, &data);
+    bool reads = operation->op == OP_GET;
+    unsigned stored = short_path_stored (operation);
+    paxos_verdict_t verdict = reads ? PAXOS_CHANGED : condition_judge (self, operation, &value);
+    ballot_t promise = verdict == PAXOS_DONE
+                           ? busy_keys_note_chosen (self, operation, paxos->previous)
+                           : paxos->ballot;
+    bytes_t state = paxos_commit_and_promise (paxos->ballot, &value, data, promise);
+    key_queue_outdate (self, operation, value.revisions);
+    if (verdict == PAXOS_DONE) {
+        s_commit (self, operation, &value, bytes_take (&state));
+        short_path_commit (self, operation, stored, effects);
+    } else {
+        votes_tell (self, operation, state, self->stepped_us, effects);
+        if (reads && decided_get_restarts (self, operation, &value))
+            s_look (self, operation);
+        else if (reads)
+            get_answer (self, operation, &value, self->stepped_us, effects);
+        else if (verdict == PAXOS_FORGOTTEN)
+            s_answer_forgotten (self, operation, effects);
+        else
+            s_answer_changed (self, operation,
+                              decided_get_restarts (self, operation, &value) ? NULL : &value,
+                              effects);
+    }
+    bytes_clear (&state);
+    object_clear (&value);
+}
+
+static void s_on_vote_end (coordinator_t *self, operation_t *operation, const object_t *seen,
+                           effects_t *effects)
+{
+    bool granted = ballot_compare (ballot_promised (seen), operation->paxos->ballot) == 0;
+    if (operation->phase >= PHASE_PROPOSE) {
+        if (granted)
+            s_on_chosen (self, operation, effects);
+        else
+            s_yield (self, operation);
+        return;
+    }
+    /* Without a proposal, the base borrows the lists of `seen`, and owns at most its revisions. */
+    bool borrows = seen->proposal.size == 0;
+    object_t base = paxos_committed (seen);
+    if (!borrows)
+        paxos_base (seen, &base);
+    operation->paxos->minted = false;
+    if (operation->phase == PHASE_PROMISE && granted)
+        s_on_promise (self, operation, seen, &base, effects);
+    else if (!s_settles (self, operation, seen, &base, effects)) {
+        if (operation->phase == PHASE_LOOK)
+            s_on_look (self, operation, seen);
+        else
+            s_yield (self, operation);
+    }
+    if (borrows)
+        bytes_clear (&base.revisions);
+    else
+        object_clear (&base);
+}
+
+static void s_on_dry_mint (coordinator_t *self, operation_t *operation, mint_reply_t *reply,
+                           effects_t *effects)
+{
+    paxos_part_t *paxos = operation->paxos;
+    object_t value;
+    bytes_t data;
+    if (reply->status != STATUS_OK || object_data_decode (reply->state, &value, &data) != 0) {
+        s_give_up (self, operation,
+                   reply->status != STATUS_OK ? (status_t) reply->status : STATUS_INTERNAL,
+                   "this node cannot apply the write", effects);
+        return;
+    }
+    home_keep_context (operation, reply);
+    paxos_revise (&value, operation->hash, self->time_ms, paxos->ballot.us, paxos->write.id);
+    s_propose (self, operation, &value, data, true, effects);
+    paxos->minted = paxos->proposed = paxos->write.doubtful = true;
+    object_data_release (&value);
+}
+
+/* ---- events ---- */
+
+/*  Returns true if the vote has ended. */
+static bool s_advance_vote (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                            effects_t *effects)
+{
+    votes_outcome_t outcome = votes_advance (self, operation, now_us, effects);
+    if (outcome == VOTES_ENOUGH) {
+        object_t seen;
+        bytes_t merged;
+        hedge_note (&self->vote_hedge, now_us - operation->paxos->entered_us);
+        /* A malformed answer becomes a refusal in get_merge, so the answers are counted again. */
+        get_merge (self, operation, &seen, &merged);
+        if (operation->phase == PHASE_PROMISE)
+            votes_note_found (self, operation, merged, &seen);
+        if (votes_advance (self, operation, now_us, effects) == VOTES_ENOUGH)
+            s_on_vote_end (self, operation, &seen, effects);
+        object_data_release (&seen);
+        bytes_clear (&merged);
+    } else if (outcome == VOTES_TOO_FEW && warmup_awaits_slots (self, operation, now_us))
+        s_back_off (self, operation, PATIENCE_US);
+    else if (outcome == VOTES_TOO_FEW)
+        s_give_up (self, operation, votes_refusal (operation),
+                   "the request needs a majority of the key's owners in the regions that vote, and "
+                   "too few are reachable and ready",
+                   effects);
+    return outcome != VOTES_AWAITED;
+}
+
+/*  Returns true if the write's turn has come. */
+static bool s_leave_queue (coordinator_t *self, operation_t *operation, effects_t *effects)
+{
+    ballot_t saved;
+    bool early = guessed_write_is_early (self, operation);
+    if (early && operation->paxos->write.doubtful)
+        s_answer_forgotten (self, operation, effects);
+    else if (early || operation->paxos->stale)
+        s_answer_changed (self, operation, NULL, effects);
+    else if (turns_defer (self, operation) || !key_queue_enter (self, operation))
+        return false;
+    else if (operation->paxos->write.doubtful ||
+             (key_queue_has_rival (self, operation) && !busy_keys_find (self, operation, &saved)))
+        s_look (self, operation); /* A needless promise would defeat a rival's ballot. */
+    else {
+        s_promise (self, operation, &(object_t){0});
+        short_path_try (self, operation);
+        if (guessed_write_must_look (self, operation))
+            s_look (self, operation);
+    }
+    return true;
+}
+
+/*  Returns true if the step has ended. A write that leaves the short path takes a higher ballot. */
+static bool s_advance_short (coordinator_t *self, operation_t *operation, effects_t *effects)
+{
+    ballot_t ballot = operation->paxos->ballot;
+    short_path_outcome_t outcome = short_path_advance (self, operation, effects);
+    if (outcome == SHORT_PATH_LEFT)
+        s_promise (self, operation, &(object_t){.promise_us = ballot.us, .promise_id = ballot.id});
+    else if (outcome == SHORT_PATH_VOTES)
+        return s_advance_vote (self, operation, self->stepped_us, effects);
+    return outcome != SHORT_PATH_AWAITED;
+}
+
+/*  Returns true if the late dry mint is lost. Otherwise it gets more time. */
+static bool s_lost_dry_mint (coordinator_t *self, operation_t *operation, effects_t *effects)
+{
+    operation->paxos->resume_us = self->stepped_us + DRY_MINT_US;
+    return pings_allow_repeat (self, ring_self (self->ring), operation->id,
+                               operation->paxos->entered_us, effects);
+}
+
+/*  Runs phases until one has to wait. */
+static bool s_run (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
+{
+    for (bool ended = true; ended && !operation->answered;)
+        switch ((int) operation->phase) {
+        case PHASE_QUEUED: ended = s_leave_queue (self, operation, effects); break;
+        case PHASE_BACKOFF:
+        case PHASE_DRY_MINT:
+            ended =
+                now_us >= operation->paxos->resume_us &&
+                (operation->phase == PHASE_BACKOFF || s_lost_dry_mint (self, operation, effects));
+            if (ended)
+                s_look (self, operation);
+            else
+                operation_wake (operation, operation->paxos->resume_us);
+            break;
+        case PHASE_SHORT_PROMISE:
+        case PHASE_SHORT_ACCEPT:
+        case PHASE_SHORT_DECIDE: ended = s_advance_short (self, operation, effects); break;
+        case PHASE_REPLICATE:
+            return put_replicate (self, operation, now_us, effects) ||
+                   (operation->answered && operation->paxos->at_peers);
+        default: ended = s_advance_vote (self, operation, now_us, effects);
+        }
+    if (operation->answered)
+        key_queue_leave (self, operation);
+    return operation->answered;
+}
+
+bool proposer_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                     effects_t *effects)
+{
+    self->statistics.gets += operation->op == OP_GET;
+    self->statistics.puts += operation->op == OP_PUT;
+    self->statistics.deletes += operation->op == OP_DELETE;
+    operation->phase = PHASE_QUEUED;
+    stalls_check (self, operation, effects);
+    if (operation->op == OP_GET && !operation->answered)
+        s_look (self, operation);
+    return s_run (self, operation, now_us, effects);
+}
+
+void proposer_follow (coordinator_t *self, operation_t *operation, uint64_t now_us)
+{
+    if (operation->phase <= PHASE_BACKOFF || short_path_may_accept (self, operation) ||
+        !fence_has_changed (self, operation))
+        return;
+    votes_end (self, operation);
+    operation->phase = PHASE_BACKOFF;
+    operation->paxos->resume_us = now_us;
+    operation_wake (operation, now_us);
+}
+
+bool proposer_reply (coordinator_t *self, operation_t *operation, message_t *message,
+                     uint64_t now_us, effects_t *effects)
+{
+    bool minted =
+        message->type == MESSAGE_mint_reply && message->from.node == ring_self (self->ring);
+    if (message->type == MESSAGE_replicate_reply && operation->quorum.count > 0)
+        votes_take (self, operation, message, now_us, effects);
+    else if (minted && operation->phase == PHASE_DRY_MINT)
+        s_on_dry_mint (self, operation, &message->mint_reply, effects);
+    else if (minted && operation->phase == PHASE_SHORT_ACCEPT)
+        short_path_take (self, operation, &message->mint_reply);
+    else
+        return false;
+    return s_run (self, operation, now_us, effects);
+}
+
+bool proposer_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                    effects_t *effects)
+{
+    attempts_note_overdue (self, operation, now_us, effects);
+    if (now_us >= operation->deadline_us)
+        s_give_up (self, operation, STATUS_TIMEOUT,
+                   operation->phase <= PHASE_BACKOFF
+                       ? "other conditional writes kept the key busy until the time-out"
+                       : "no majority of the key's owners answered within the time-out",
+                   effects);
+    else if (!short_path_may_accept (self, operation))
+        stalls_check (self, operation, effects);
+    return s_run (self, operation, now_us, effects);
+}

@@ -1,0 +1,40 @@
+/*  proposer.h - decided gets and conditional writes: the proposer of Paxos (core/key/paxos.h).
+ *
+ *      QUEUED -> LOOK -> PROMISE -> DRY_MINT -> PROPOSE -> REPLICATE (put.h)
+ *                 ^ BACKOFF <-'-------------------'
+ *
+ *  A look only reads, which suffices for most gets and refusals. A write to a key without recent
+ *  rivals begins with its promise. The replica here applies the write, by the rules of a plain one.
+ *  The commit of a write is a strict plain write, so it leaves hints for owners that are down.
+ *
+ *  A request that finds an open proposal waits for its commit, and so does a get that finds only a
+ *  promise. If none comes, the request proposes the base under its own ballot. So even a refused
+ *  write commits the ballot that it was promised. A change of any slot ends a ballot. The commit
+ *  of a busy key carries the next promise (busy_keys.h). Most writes without a rival take the
+ *  phases of short_path.h in place of PROMISE, DRY_MINT and PROPOSE.
+ */
+#ifndef CARTWHEEL_PROPOSER_H
+#define CARTWHEEL_PROPOSER_H
+
+#include "actors/coordinator/coordinator_state.h"
+
+/*  Each function that returns a bool says whether the operation is over and may be destroyed. */
+
+/*  Gives a new operation its `paxos`, if the request has `decided` or `if_unchanged`. */
+void proposer_take (coordinator_t *self, operation_t *operation, const request_t *request);
+
+/*  Returns a decided get without a client, which commits the open proposal of a key. It begins at
+ *  the next tick. Returns NULL if the node is busy. */
+operation_t *proposer_new_recovery (coordinator_t *self, bytes_t key);
+
+bool proposer_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                     effects_t *effects);
+bool proposer_reply (coordinator_t *self, operation_t *operation, message_t *message,
+                     uint64_t now_us, effects_t *effects);
+bool proposer_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                    effects_t *effects);
+
+/*  Call after a new snapshot, in place of fence_follow. */
+void proposer_follow (coordinator_t *self, operation_t *operation, uint64_t now_us);
+
+#endif

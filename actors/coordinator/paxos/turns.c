@@ -1,0 +1,174 @@
+/*  turns.c - see turns.h. */
+#include "turns.h"
+
+#include "actors/coordinator/attempts.h"
+#include "core/capabilities.h"
+#include "core/hash.h"
+#include "actors/coordinator/load/paths.h"
+#include "actors/coordinator/load/pings.h"
+#include "actors/coordinator/reply.h"
+#include "stalls.h"
+
+#define ASK_US 100000u     /* An ask is repeated at this interval. */
+#define SILENCE_US 400000u /* After this time without an answer, the next owner is the keeper. */
+#define DEFER_US 5000u
+
+void turns_read (operation_t *operation, const request_t *request)
+{
+    operation->turn.holder = request->holder;
+    operation->turn.step = bytes_equal (request->step, bytes_text ("keep"))  ? TURN_KEEP
+                           : bytes_equal (request->step, bytes_text ("end")) ? TURN_END
+                                                                             : TURN_ASK;
+}
+
+/*  The first byte of a connection's address has flags that differ between its requests. */
+static uint64_t s_client (const operation_t *operation)
+{
+    bytes_t client = operation->client;
+    return hash_bytes (client.size > 0 ? bytes_view (client.data + 1, client.size - 1) : client) |
+           1;
+}
+
+static void s_send (const coordinator_t *self, uint64_t node, turn_t turn, effects_t *effects)
+{
+    message_t *message = message_new (MESSAGE_turn);
+    message->turn = turn;
+    attempts_send (self, node, &message, effects);
+}
+
+/* ---- at the keeper ---- */
+
+/*  Gives a keeper's answer to the operation that has asked, if it still waits. */
+static void s_deliver (coordinator_t *self, uint64_t keeper, uint64_t request, turn_step_t answer)
+{
+    size_t place = request & ((1u << LIMIT_PLACE_BITS) - 1);
+    operation_t *ask = place < self->capacity ? self->table[place] : NULL;
+    if (ask == NULL || ask->id != request || ask->op != OP_TURN || ask->turn.keeper != keeper)
+        return;
+    ask->turn.step = (uint8_t) answer;
+    operation_wake (ask, self->stepped_us);
+    if (self->next_due_us > self->stepped_us)
+        self->next_due_us = self->stepped_us;
+}
+
+static void s_serve (coordinator_t *self, const turn_t *turn, uint64_t client, effects_t *effects)
+{
+    turn_place_t place = {.hash = turn->hash,
+                          .holder = turn->holder,
+                          .node = turn->node,
+                          .request = turn->request,
+                          .client = client,
+                          .way_us = 2 * ring_distance_us (self->ring, turn->node)};
+    turn_step_t answer =
+        turn_lines_step (&self->turn_lines, (turn_step_t) turn->step, &place, self->stepped_us);
+    if (answer <= TURN_END)
+        return;
+    if (place.node == ring_self (self->ring))
+        s_deliver (self, place.node, place.request, answer);
+    else
+        s_send (self, place.node, (turn_t){.request = place.request, .step = (uint8_t) answer},
+                effects);
+}
+
+void turns_take (coordinator_t *self, const turn_t *turn, effects_t *effects)
+{
+    if (self->ring == NULL || turn->node == 0 || turn->step > TURN_FULL)
+        return;
+    if (turn->step > TURN_END)
+        s_deliver (self, turn->node, turn->request, (turn_step_t) turn->step);
+    else
+        s_serve (self, turn, 0, effects);
+}
+
+bool turns_defer (coordinator_t *self, operation_t *write)
+{
+    if (self->turn_lines.count == 0 ||
+        !turn_lines_defers (&self->turn_lines, write->hash, s_client (write), self->stepped_us))
+        return false;
+    operation_wake (write, self->stepped_us + DEFER_US);
+    return true;
+}
+
+/* ---- at the client's node ---- */
+
+/*  One lost ping proves nothing, so a keeper is given up only by an ask that has waited for it. */
+static bool s_can_keep (coordinator_t *self, const turn_part_t *turn, uint64_t node,
+                        effects_t *effects)
+{
+    if (node == ring_self (self->ring))
+        return true;
+    if (!paths_serves (self, node) ||
+        CAPABILITIES_LACKING (ring_peer (self->ring, node)->capabilities, CAPABILITY_TURNS))
+        return false;
+    pings_send (self, node, ASK_US, effects);
+    peer_entry_t *peer = peer_health_find (&self->peer_health, node);
+    if (peer == NULL)
+        return false;
+    pings_t *pings = &peer->pings;
+    uint64_t since_us = turn->since_us > pings->heard_us ? turn->since_us : pings->heard_us;
+    if (node == turn->keeper &&
+        self->stepped_us >= since_us + SILENCE_US + ring_distance_us (self->ring, node))
+        pings->mute_us = self->stepped_us;
+    return pings->mute_us <= pings->heard_us;
+}
+
+/*  Returns the keeper, or 0. The key's hash rotates the owners as in route_homes. */
+static uint64_t s_find_keeper (coordinator_t *self, const operation_t *operation,
+                               effects_t *effects)
+{
+    uint64_t owners[LIMIT_N];
+    size_t count = 0;
+    for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++) {
+        const slot_t *row = ring_slot (self->ring, operation->partition, slot);
+        if (row->owner != 0 && row_stage (row) == STAGE_OPEN)
+            owners[count++] = row->owner;
+    }
+    for (size_t i = 0; i < count; i++) {
+        uint64_t node = owners[((operation->hash & 0xffff) + i) % count];
+        if (s_can_keep (self, &operation->turn, node, effects))
+            return node;
+    }
+    return 0;
+}
+
+static void s_pass_on (coordinator_t *self, const operation_t *operation, effects_t *effects)
+{
+    const turn_t turn = {.request = operation->id,
+                         .node = ring_self (self->ring),
+                         .hash = operation->hash,
+                         .holder = operation->turn.holder,
+                         .step = operation->turn.step};
+    if (operation->turn.keeper == turn.node)
+        s_serve (self, &turn, s_client (operation), effects);
+    else if (operation->turn.keeper != 0)
+        s_send (self, operation->turn.keeper, turn, effects);
+}
+
+bool turns_advance (coordinator_t *self, operation_t *operation, effects_t *effects)
+{
+    turn_part_t *turn = &operation->turn;
+    if (turn->step <= TURN_END) {
+        uint64_t keeper = s_find_keeper (self, operation, effects);
+        turn->since_us = keeper == turn->keeper ? turn->since_us : self->stepped_us;
+        turn->keeper = keeper;
+        if (turn->step == TURN_ASK &&
+            (turn->keeper == 0 || !stalls_has_majority (self, operation) ||
+             self->stepped_us >= operation->deadline_us))
+            turn->step = TURN_END;
+        s_pass_on (self, operation, effects);
+    }
+    if (turn->step == TURN_ASK && self->stopping)
+        reply_failure_for (self, operation, effects, REASON_ASK_ANOTHER,
+                           "this node is stopping; ask another one");
+    else if (turn->step == TURN_ASK)
+        operation_wake (operation, self->stepped_us + ASK_US);
+    else {
+        turn_reply_t reply = {0};
+        if (turn->step == TURN_FREE || turn->step == TURN_AWAITED) {
+            GIVE (turn_reply, &reply, granted, true);
+            GIVE (turn_reply, &reply, waited, turn->step == TURN_AWAITED);
+        }
+        REPLY (self, operation, turn_reply, &reply, STATUS_OK, effects);
+    }
+    return operation->answered;
+}

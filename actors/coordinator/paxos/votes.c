@@ -1,0 +1,293 @@
+/*  votes.c - see votes.h. */
+#include "votes.h"
+
+#include "actors/coordinator/attempts.h"
+#include "core/vote_rule.h"
+#include "actors/coordinator/digests.h"
+#include "actors/coordinator/fence.h"
+#include "actors/coordinator/load/memory_budget.h"
+#include "messages/patch.h"
+#include "actors/coordinator/load/paths.h"
+
+/*  A vote always waits for a flush, and gets this extra time. The usual time-outs are learned from
+ *  plain writes, which may wait for none. */
+#define FLUSH_US 100000u
+#define SLOW_BYTES 65536u /* An owner needs longer than a usual vote for such a state. */
+#define BYTES_A_US 32u    /* An owner gets one more microsecond for so many bytes of a proposal. */
+
+void votes_end (coordinator_t *self, operation_t *operation)
+{
+    memory_budget_drop (self, operation, &operation->paxos->sent);
+    memory_budget_drop (self, operation, &operation->paxos->patch);
+    for (size_t i = 0; i < operation->quorum.count; i++)
+        memory_budget_drop (self, operation, &operation->states[i]);
+    operation->quorum.count = 0;
+    operation->paxos->spared = 0;
+    operation_renumber (operation, ++self->generation);
+}
+
+void votes_note_found (coordinator_t *self, operation_t *operation, bytes_t state,
+                       const object_t *seen)
+{
+    memory_budget_drop (self, operation, &operation->paxos->found);
+    if (!settings_is_large (&self->settings,
+                            state.size - seen->proposal.size - seen->revisions.size))
+        return;
+    bytes_t base = paxos_patch_base (state, seen);
+    memory_budget_keep (self, operation, &operation->paxos->found, &base);
+}
+
+bytes_t votes_make_patch (const operation_t *operation, bytes_t state)
+{
+    bytes_t base = operation->paxos->found;
+    bool may_pay = base.size > 0 && state.size > 0 && state.size / 2 < base.size;
+    return may_pay ? patch_make (base, state, state.size / 2) : bytes_view (NULL, 0);
+}
+
+void votes_begin (coordinator_t *self, operation_t *operation, bytes_t *state)
+{
+    votes_end (self, operation);
+    memory_budget_keep (self, operation, &operation->paxos->sent, state);
+    fence_need (self, operation);
+    fence_open (self, operation);
+    quorum_init (&operation->quorum, self->ring, operation->partition, 0);
+}
+
+/* ---- counting ---- */
+
+static vote_rule_t s_rule (const coordinator_t *self, const operation_t *operation)
+{
+    partition_view_t view = voters_view (self->ring, operation->partition);
+    return vote_rule (&view, operation->given);
+}
+
+/*  Returns the slots whose owners have one of these results, without the spared ones. */
+static unsigned s_slots (const operation_t *operation, unsigned results)
+{
+    unsigned slots = 0;
+    for (size_t i = 0; i < operation->quorum.count; i++) {
+        const attempt_state_t *attempt = &operation->quorum.items[i];
+        if (!attempt->hint && (QUORUM_RESULT (attempt->result) & results))
+            slots |= 1u << attempt->slot;
+    }
+    return slots & ~operation->paxos->spared;
+}
+
+/*  Returns the slots whose owners have answered, or have no known fault that keeps them from it. */
+static unsigned s_expected (const coordinator_t *self, const operation_t *operation)
+{
+    unsigned slots = s_slots (operation, QUORUM_PENDING);
+    for (uint8_t slot = 0; slots >> slot != 0; slot++)
+        if (!paths_serves (self, ring_slot (self->ring, operation->partition, slot)->owner))
+            slots &= ~(1u << slot);
+    return slots | s_slots (operation, QUORUM_GOOD);
+}
+
+/*  Returns true if the attempts with these results are a quorum. */
+static bool s_is_quorum (const vote_rule_t *rule, const operation_t *operation, unsigned results)
+{
+    return vote_rule_decides (rule, s_slots (operation, results));
+}
+
+/*  Returns true if the answers are a quorum, and no further region is expected to agree. */
+static bool s_is_complete (const coordinator_t *self, const vote_rule_t *rule,
+                           const operation_t *operation)
+{
+    unsigned answered = s_slots (operation, QUORUM_READ);
+    return vote_rule_decides (rule, answered) &&
+           (rule->count == 1 || vote_rule_agreed (rule, answered) ==
+                                    vote_rule_agreed (rule, s_expected (self, operation)));
+}
+
+void votes_need_commit (const coordinator_t *self, operation_t *operation)
+{
+    quorum_t *quorum = &operation->quorum;
+    if (quorum->parts_count == 0)
+        return;
+    fence_need (self, operation);
+    vote_rule_t rule = s_rule (self, operation);
+    for (uint8_t i = 0; i < rule.count; i++) /* A slot in rebuild keeps a commit like any write. */
+        rule.regions[i].ready = rule.regions[i].slots;
+    unsigned expected = s_expected (self, operation), agreed = vote_rule_agreed (&rule, expected);
+    for (size_t i = 0; i < quorum->parts_count && vote_rule_decides (&rule, expected); i++)
+        if ((quorum->parts[i].slots & agreed) == 0) {
+            operation->need -= quorum->parts[i].need;
+            quorum->parts[i].need = 0;
+        }
+}
+
+/* ---- asking ---- */
+
+/*  Spares the owner if the others can still be a quorum. */
+static void s_try_sparing (const vote_rule_t *rule, operation_t *operation,
+                           const attempt_state_t *owner)
+{
+    unsigned before = operation->paxos->spared;
+    operation->paxos->spared |= 1u << owner->slot;
+    if (!s_is_quorum (rule, operation, QUORUM_PENDING))
+        operation->paxos->spared = before;
+}
+
+void votes_spare (coordinator_t *self, operation_t *operation)
+{
+    quorum_t *quorum = &operation->quorum;
+    /* Asking a spared owner later would cost a second round trip between regions. */
+    if (ring_has_regions (self->ring))
+        return;
+    vote_rule_t rule = s_rule (self, operation);
+    peer_health_order (&self->peer_health, ring_self (self->ring), 0, quorum, self->stepped_us);
+    for (size_t i = 0; i < quorum->count; i++)
+        if (quorum->items[i].node == self->late_voter)
+            s_try_sparing (&rule, operation, &quorum->items[i]);
+    for (size_t i = quorum->count; i-- > 0;)
+        s_try_sparing (&rule, operation, &quorum->items[i]);
+    operation->paxos->hedge_us =
+        self->stepped_us + operation->paxos->sent.size / BYTES_A_US +
+        hedge_begin_within (&self->vote_hedge, operation->deadline_us - operation->began_us);
+}
+
+/*  Lets the vote ask the spared owners too, once an asked owner is late or has refused. */
+static void s_hedge (coordinator_t *self, const vote_rule_t *rule, operation_t *operation,
+                     uint64_t now_us)
+{
+    paxos_part_t *paxos = operation->paxos;
+    if (now_us < paxos->hedge_us && s_is_quorum (rule, operation, QUORUM_READ | QUORUM_PENDING)) {
+        operation_wake (operation, paxos->hedge_us);
+        return;
+    }
+    paxos->spared = 0;
+    for (size_t i = 0; i < operation->quorum.count; i++) {
+        const attempt_state_t *owner = &operation->quorum.items[i];
+        if (!owner->asked || owner->digest != 0 || (QUORUM_RESULT (owner->result) & QUORUM_READ))
+            continue;
+        self->late_voter = owner->node;
+        /* A large state makes each owner late, so this node stays the source until it times out. */
+        if (owner->source && owner->node != ring_self (self->ring))
+            digests_hedge (operation);
+    }
+}
+
+/*  Counts the digests that have their state. The owners of the others become due again. */
+static void s_resolve (coordinator_t *self, operation_t *operation)
+{
+    for (attempt_state_t *owner; (owner = digests_resolve (self, operation)) != NULL;) {
+        owner->digest = 0;
+        owner->due_us = UINT64_MAX;
+    }
+}
+
+void votes_ask (coordinator_t *self, operation_t *operation, attempt_state_t *owner,
+                uint64_t now_us, effects_t *effects)
+{
+    const paxos_part_t *paxos = operation->paxos;
+    message_t *message =
+        attempts_replicate (self, operation, owner->node, owner->slot, paxos->sent, now_us);
+    message->replicate.vote = true;
+    attempts_set_deadline (self, operation, owner->node, &message->replicate.until_ms,
+                           &message->replicate.until_nonce);
+    fence_fill (self, operation, &message->replicate.versions);
+    if (operation->phase == PHASE_SHORT_PROMISE) {
+        message->replicate.step = SHORT_PROMISE;
+        message->replicate.if_revision = paxos->write.tag.revision;
+        message->replicate.if_digest = paxos->write.merges ? 0 : paxos->write.tag.digest;
+    } else if (operation->phase == PHASE_SHORT_DECIDE)
+        message->replicate.step = SHORT_DECIDE;
+    else if (operation->phase != PHASE_PROPOSE)
+        message->replicate.digest = digests_ask (operation, owner);
+    else if (paxos->patch.size > 0)
+        attempts_use_patch (self, owner, paxos->patch, &message->replicate);
+    attempts_ask (self, operation, owner, &message, now_us, effects);
+    if (paxos->sent.size > 0 && self->settings.durability != DURABILITY_BATCH)
+        owner->due_us += FLUSH_US;
+    if (owner->partial)
+        owner->due_us += paxos->sent.size / BYTES_A_US;
+}
+
+votes_outcome_t votes_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                               effects_t *effects)
+{
+    vote_rule_t rule = s_rule (self, operation);
+    s_resolve (self, operation);
+    if (s_is_complete (self, &rule, operation))
+        return VOTES_ENOUGH;
+    if (operation->paxos->spared != 0) {
+        s_hedge (self, &rule, operation, now_us);
+        s_resolve (self, operation);
+    }
+    if (!s_is_quorum (&rule, operation, QUORUM_READ | QUORUM_PENDING))
+        return VOTES_TOO_FEW;
+    for (size_t i = 0; i < operation->quorum.count; i++) {
+        attempt_state_t *owner = &operation->quorum.items[i];
+        if (owner->result == RESULT_PENDING && owner->due_us == UINT64_MAX &&
+            !(operation->paxos->spared >> owner->slot & 1))
+            votes_ask (self, operation, owner, now_us, effects);
+    }
+    return VOTES_AWAITED;
+}
+
+void votes_take (coordinator_t *self, operation_t *operation, message_t *message, uint64_t now_us,
+                 effects_t *effects)
+{
+    replicate_reply_t *reply = &message->replicate_reply;
+    attempt_state_t *owner = attempts_find (self, operation, message, reply->slot, now_us);
+    if (owner == NULL || (reply->digest != 0 && !owner->partial))
+        return;
+    bool stored = reply->result == RESULT_STORED;
+    if (!stored && reply->status == STATUS_NOT_FOUND) { /* The owner lacks the patch's base. */
+        memory_budget_drop (self, operation, &operation->paxos->patch);
+        if (owner->partial && owner->result == RESULT_PENDING)
+            fence_renew (owner);
+        return;
+    }
+    if (!stored && reply->status == STATUS_UNAVAILABLE) { /* The owner is asked again. */
+        fence_refused (self, operation, owner, reply->status, &reply->rows, now_us, effects);
+        return;
+    }
+    if (stored && !fence_counts (operation, owner, reply->version))
+        return;
+    /* A put that a full disk would refuse ends at its promise, so its outcome is certain. */
+    bool full = reply->status == STATUS_READ_ONLY && operation->phase == PHASE_PROMISE &&
+                operation->op == OP_PUT && !operation->paxos->write.doubtful;
+    owner->status = (status_t) reply->status;
+    owner->result = RESULT_REFUSED;
+    owner->digest = 0;
+    if (!stored || full || !memory_budget_has_room (self, operation, reply->state.size))
+        return;
+    if (reply->digest != 0) {
+        digests_hold (owner, reply->digest);
+        return;
+    }
+    /* The size explains why this node was late. Without it, the next large state would travel. */
+    if (reply->state.size >= SLOW_BYTES && self->late_voter == ring_self (self->ring))
+        self->late_voter = 0;
+    if (operation->phase == PHASE_SHORT_DECIDE)
+        attempts_learn (self, owner, PEER_HEALTH_FLUSH, message);
+    owner->result = reply->state.size > 0 ? RESULT_FOUND : RESULT_ABSENT;
+    bytes_t state = message_keep (message, &reply->state);
+    memory_budget_keep (self, operation, &operation->states[owner - operation->quorum.items],
+                        &state);
+}
+
+status_t votes_refusal (const operation_t *operation)
+{
+    for (size_t i = 0; i < operation->quorum.count; i++) {
+        const attempt_state_t *owner = &operation->quorum.items[i];
+        if (owner->result == RESULT_REFUSED &&
+            (owner->status == STATUS_READ_ONLY || owner->status == STATUS_TOO_LARGE))
+            return owner->status;
+    }
+    return STATUS_UNAVAILABLE;
+}
+
+void votes_tell (const coordinator_t *self, const operation_t *operation, bytes_t state,
+                 uint64_t now_us, effects_t *effects)
+{
+    for (size_t i = 0; i < operation->quorum.count; i++) {
+        const attempt_state_t *owner = &operation->quorum.items[i];
+        if (owner->result == RESULT_DOWN)
+            continue;
+        message_t *message =
+            attempts_replicate (self, operation, owner->node, owner->slot, state, now_us);
+        attempts_send (self, owner->node, &message, effects);
+    }
+}

@@ -1,0 +1,17 @@
+##  Makefile.inc - what operators ask of a node
+
+libcore_a_SOURCES += \
+	%D%/follower_list.c %D%/follower_list.h \
+	%D%/forward.c %D%/forward.h \
+	%D%/inspect.c %D%/inspect.h \
+	%D%/lag.c %D%/lag.h \
+	%D%/margins.c %D%/margins.h \
+	%D%/plan.c %D%/plan.h \
+	%D%/plan_state.h \
+	%D%/plan_votes.c \
+	%D%/plan_warnings.c \
+	%D%/purge_report.c %D%/purge_report.h \
+	%D%/report.c %D%/report.h \
+	%D%/ring_survey.c %D%/ring_survey.h \
+	%D%/statistics.c %D%/statistics.h \
+	%D%/top_keys.c %D%/top_keys.h

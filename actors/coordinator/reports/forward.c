@@ -1,0 +1,68 @@
+/*  forward.c - see forward.h. */
+#include "forward.h"
+
+#include "actors/coordinator/attempts.h"
+#include "actors/coordinator/reply.h"
+
+bool forward_is_needed (const coordinator_t *self, const operation_t *operation,
+                        const request_t *request)
+{
+    return (operation->op == OP_STATUS || operation->op == OP_STATS) && HAS_ADMIN (request, node) &&
+           !bytes_equal (request->admin.node, bytes_text (self->settings.name));
+}
+
+bool forward_begin (coordinator_t *self, operation_t *operation, bytes_t name, effects_t *effects)
+{
+    size_t count = 0;
+    const member_t *members = self->ring ? ring_members (self->ring, &count) : NULL;
+    uint64_t node = 0;
+    for (size_t i = 0; i < count; i++)
+        if (members[i].state <= MEMBER_LEAVING && bytes_equal (members[i].name, name) &&
+            (node == 0 || members[i].reachable))
+            node = members[i].node;
+    if (node == 0)
+        reply_failure_for (self, operation, effects, REASON_NO_SUCH_MEMBER,
+                           "node: no member has this name; `status` lists them");
+    else if (!ring_reachable (self->ring, node))
+        reply_failure (self, operation, effects, STATUS_NOT_FOUND,
+                       "that member is unreachable; ask it directly");
+    else {
+        operation->forward.to = node;
+        self->forwarded++;
+        message_t *message = message_new (MESSAGE_forwarded);
+        message->forwarded.request = operation->id;
+        message->forwarded.stats = operation->op == OP_STATS;
+        attempts_send (self, node, &message, effects);
+    }
+    return operation->answered;
+}
+
+bool forward_take (coordinator_t *self, operation_t *operation, const forwarded_t *answer,
+                   effects_t *effects)
+{
+    status_reply_t status;
+    keyed_stats_t stats;
+    if (operation->forward.to != answer->node)
+        return false;
+    if (operation->op == OP_STATUS &&
+        codec_decode (&status_reply_schema, answer->reply, &status, NULL) == 0) {
+        REPLY (self, operation, status_reply, &status, STATUS_OK, effects);
+        codec_clear (&status_reply_schema, &status);
+    } else if (operation->op == OP_STATS &&
+               codec_decode (&keyed_stats_schema, answer->reply, &stats, NULL) == 0) {
+        /* The other member did not know that this client's token may not see all keys. */
+        if (operation->user != NULL)
+            stats.has &= ~CODEC_BIT (keyed_stats, top_keys);
+        REPLY (self, operation, keyed_stats, &stats, STATUS_OK, effects);
+        codec_clear (&keyed_stats_schema, &stats);
+    }
+    return operation->answered;
+}
+
+bool forward_tick (coordinator_t *self, operation_t *operation, effects_t *effects)
+{
+    if (self->stepped_us >= operation->deadline_us)
+        reply_failure (self, operation, effects, STATUS_TIMEOUT,
+                       "that member did not answer in time; try again");
+    return operation->answered;
+}

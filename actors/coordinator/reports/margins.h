@@ -1,0 +1,15 @@
+/*  margins.h - what `status` says about the regions that vote, and about whole zones that may fail.
+ *  All of it comes from core/vote_rule.h and core/availability.h.
+ */
+#ifndef CARTWHEEL_MARGINS_H
+#define CARTWHEEL_MARGINS_H
+
+#include "actors/coordinator/coordinator_state.h"
+
+/*  Walks the partitions for these fields, also in the `regions` that `survey` already has. */
+void margins_survey (const coordinator_t *self, service_survey_t *survey);
+
+/*  Copies them into `status`, and into the `regions` that it already has. */
+void margins_report (const ring_t *ring, const service_survey_t *survey, status_reply_t *status);
+
+#endif

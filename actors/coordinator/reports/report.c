@@ -1,0 +1,518 @@
+/*  report.c - see report.h. */
+#include "report.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "messages/bundle.h"
+#include "messages/certificate.h"
+#include "messages/memory.h"
+#include "messages/pack.h"
+#include "actors/coordinator/permission.h"
+#include "purge_report.h"
+#include "actors/coordinator/reply.h"
+#include "lag.h"
+#include "margins.h"
+#include "actors/coordinator/load/paths.h"
+#include "plan.h"
+#include "actors/coordinator/warmup.h"
+#include "core/release.h"
+#include "core/replication.h"
+#include "core/wall_clocks.h"
+
+#define PROTOCOL 1
+#define PAUSABLE 3u /* kinds of background work */
+#define HASH_NAME "xxh3-64"
+#define STATS_WAIT_US 500000u  /* the wait for store_stats; then the previous ones are used */
+#define STATS_AGE_US 30000000u /* the age limit of that one: the disk then counts as dead */
+
+/*  The caller owns the text. */
+static bytes_t s_cluster_id (const ring_t *ring)
+{
+    char id[sizeof "0123456789abcdef"];
+    snprintf (id, sizeof id, "%016llx", (unsigned long long) ring_identity (ring)->cluster);
+    return bytes_copy (id, strlen (id));
+}
+
+void report_ping (coordinator_t *self, operation_t *operation, effects_t *effects)
+{
+    ping_reply_t pong = {0};
+    GIVE (ping_reply, &pong, node, bytes_text (self->settings.name));
+    GIVE (ping_reply, &pong, version, bytes_text (self->version));
+    GIVE (ping_reply, &pong, protocol, PROTOCOL);
+    GIVE (ping_reply, &pong, value_limit, self->settings.value_bytes);
+    GIVE (ping_reply, &pong, clock, self->stepped_us / 1000);
+    /* An export needs the node's time, and its token may not allow `stats`. */
+    if (self->access.keyring.stage != KEYS_NONE)
+        GIVE (ping_reply, &pong, time, self->wall_ms);
+    GIVE (ping_reply, &pong, bundles, BUNDLE_REQUESTS_COUNT);
+    GIVE (ping_reply, &pong, gateways, LIMIT_GATEWAYS_COUNT);
+    if (self->ring)
+        GIVE (ping_reply, &pong, cluster_id, s_cluster_id (self->ring));
+    if (operation->user != NULL && operation->user->prefixes.count > 0)
+        GIVE (ping_reply, &pong, prefixes, operation->user->prefixes);
+    REPLY (self, operation, ping_reply, &pong, STATUS_OK, effects);
+    bytes_clear (&pong.cluster_id);
+}
+
+/* ---- ring ---- */
+
+/*  Encodes the owners of each partition's local open slots, as indexes into the reply's `nodes`.
+ *  `places` has each member's index. Raises `n` to the longest list, which clients check. */
+static bytes_t s_owners (const ring_t *ring, const member_t *members, const size_t *places,
+                         uint8_t *n)
+{
+    const identity_t *identity = ring_identity (ring);
+    buffer_t buffer;
+    buffer_init (&buffer, SIZE_MAX);
+    pack_array (&buffer, identity->partitions);
+    for (uint32_t partition = 0; partition < identity->partitions; partition++) {
+        size_t indexes[LIMIT_N];
+        size_t filled = 0;
+        for (uint8_t slot = 0; slot < identity->n; slot++) {
+            const slot_t *row = ring_slot (ring, partition, slot);
+            const member_t *owner = ring_member (ring, row->owner);
+            if (owner != NULL && owner->state <= MEMBER_LEAVING && row_stage (row) == STAGE_OPEN &&
+                row->region == ring_local_region (ring, partition))
+                indexes[filled++] = places[owner - members];
+        }
+        *n = filled > *n ? (uint8_t) filled : *n;
+        pack_array (&buffer, filled);
+        for (size_t i = 0; i < filled; i++)
+            pack_uint (&buffer, indexes[i]);
+    }
+    return buffer_take (&buffer);
+}
+
+/*  A member's public key as text, or empty. The caller owns it. */
+static bytes_t s_key (const member_t *member)
+{
+    char text[CERTIFICATE_KEY_CHARS + 1];
+    if (member->public_key.size != LIMIT_PUBLIC_KEY_BYTES)
+        return bytes_view (NULL, 0);
+    certificate_encode (member->public_key.data, text);
+    return bytes_copy (text, CERTIFICATE_KEY_CHARS);
+}
+
+/*  The version of a member's program; empty if it has not reported one. */
+static bytes_t s_version (const coordinator_t *self, uint64_t node)
+{
+    return node == ring_self (self->ring) ? bytes_text (self->version)
+                                          : release_text (ring_release (self->ring, node));
+}
+
+void report_ring (coordinator_t *self, operation_t *operation, effects_t *effects)
+{
+    size_t count;
+    const member_t *members = ring_members (self->ring, &count);
+    ring_node_list_t peers = {.items = memory_new (count, sizeof (ring_node_t))};
+    size_t *places = memory_new (count, sizeof *places);
+    for (size_t i = 0; i < count; i++) {
+        if (members[i].state > MEMBER_LEAVING)
+            continue;
+        ring_node_t *peer = &peers.items[peers.count];
+        GIVE (ring_node, peer, name, bytes_lend (members[i].name));
+        GIVE (ring_node, peer, client, bytes_lend (members[i].client));
+        GIVE (ring_node, peer, zone, bytes_lend (members[i].zone));
+        if (ring_has_regions (self->ring))
+            GIVE (ring_node, peer, region, region_shown (members[i].region));
+        GIVE (ring_node, peer, weight, members[i].weight);
+        GIVE (ring_node, peer, state, bytes_text (member_state_name (members[i].state)));
+        if (members[i].public_key.size > 0)
+            GIVE (ring_node, peer, key, s_key (&members[i]));
+        bytes_t version = s_version (self, members[i].node);
+        if (version.size > 0)
+            GIVE (ring_node, peer, version, version);
+        places[i] = peers.count++;
+    }
+    ring_reply_t ring = {0};
+    GIVE (ring_reply, &ring, cluster, bytes_text (self->settings.cluster));
+    GIVE (ring_reply, &ring, cluster_id, s_cluster_id (self->ring));
+    GIVE (ring_reply, &ring, version, ring_version (self->ring));
+    GIVE (ring_reply, &ring, partitions, self->settings.partitions);
+    uint8_t n = self->rule.n;
+    GIVE (ring_reply, &ring, owners, s_owners (self->ring, members, places, &n));
+    GIVE (ring_reply, &ring, n, n);
+    GIVE (ring_reply, &ring, r, quorum_rule_at (&self->settings, n).r);
+    GIVE (ring_reply, &ring, w, quorum_rule_at (&self->settings, n).w);
+    GIVE (ring_reply, &ring, hash, bytes_text (HASH_NAME));
+    GIVE (ring_reply, &ring, nodes, peers);
+    if (ring_has_regions (self->ring))
+        GIVE (ring_reply, &ring, region, region_shown (ring_identity (self->ring)->region));
+    REPLY (self, operation, ring_reply, &ring, STATUS_OK, effects);
+    codec_clear (&ring_reply_schema, &ring);
+    free (places);
+}
+
+/* ---- plan ---- */
+
+void report_plan (coordinator_t *self, operation_t *operation, const request_t *request,
+                  effects_t *effects)
+{
+    plan_reply_t planned;
+    char why[LIMIT_SENTENCE_BYTES];
+    plan_disk_t disk = {.bytes = self->store_stats.bytes,
+                        .room = self->store_stats.room,
+                        .low = self->store_stats.disk_low,
+                        .keys = self->store_stats.keys};
+    if (!plan_make (self->ring, request, &self->settings, disk, &planned, why, sizeof why)) {
+        reply_failure (self, operation, effects, STATUS_BAD_REQUEST, "%s", why);
+        return;
+    }
+    REPLY (self, operation, plan_reply, &planned, STATUS_OK, effects);
+    codec_clear (&plan_reply_schema, &planned);
+}
+
+/* ---- status ---- */
+
+/*  Whether each other member has sent a message to this process, or had the time to be found
+ *  down. */
+static bool s_all_known (const coordinator_t *self, uint64_t now_us)
+{
+    size_t count;
+    const member_t *members = ring_members (self->ring, &count);
+    for (size_t i = 0; i < count; i++) {
+        if (members[i].state <= MEMBER_LEAVING && warmup_is_awaited (self, members[i].node, now_us))
+            return false;
+    }
+    return true;
+}
+
+static bool s_ready (coordinator_t *self, uint64_t now_us)
+{
+    if (self->ring == NULL || self->stopping)
+        return false;
+    const member_t *own = ring_member (self->ring, ring_self (self->ring));
+    return own != NULL && own->state == MEMBER_UP && ring_survey_slots (self)->ready &&
+           s_all_known (self, now_us);
+}
+
+/*  Whether another member advertises the same peer endpoint. One of the two then gets no
+ *  messages. */
+static bool s_contested (const member_t *members, size_t count, const member_t *one)
+{
+    for (size_t i = 0; i < count && one->peer.size > 0; i++)
+        if (members[i].node != one->node && members[i].state <= MEMBER_LEAVING &&
+            bytes_equal (members[i].peer, one->peer))
+            return true;
+    return false;
+}
+
+static member_status_list_t s_member_statuses (coordinator_t *self, uint8_t refuses)
+{
+    const ring_t *ring = self->ring;
+    size_t count = 0;
+    const member_t *members = ring ? ring_members (ring, &count) : NULL;
+    const member_load_t *loads = ring ? ring_survey_slots (self)->loads : NULL;
+    uint64_t median_ms = wall_clocks_median_ms (&self->clocks, self->wall_ms, self->stepped_us);
+    member_status_list_t statuses = {.items = memory_new (count, sizeof (member_status_t))};
+    for (size_t i = 0; i < count; i++) {
+        bool own = members[i].node == ring_self (ring);
+        if (members[i].state > MEMBER_LEAVING && !own)
+            continue; /* a former member */
+        member_status_t *member = &statuses.items[statuses.count++];
+        GIVE (member_status, member, name, bytes_lend (members[i].name));
+        GIVE (member_status, member, state, bytes_text (member_state_name (members[i].state)));
+        paths_describe (self, members[i].node, member);
+        GIVE (member_status, member, zone, bytes_lend (members[i].zone));
+        if (ring_has_regions (ring))
+            GIVE (member_status, member, region, region_shown (members[i].region));
+        GIVE (member_status, member, weight, members[i].weight);
+        GIVE (member_status, member, slots, loads[i].slots);
+        GIVE (member_status, member, client, bytes_lend (members[i].client));
+        GIVE (member_status, member, gossip, bytes_lend (members[i].gossip));
+        if (members[i].public_key.size > 0)
+            GIVE (member_status, member, key, s_key (&members[i]));
+        bytes_t version = s_version (self, members[i].node);
+        if (version.size > 0)
+            GIVE (member_status, member, version, version);
+        uint8_t lacks = own ? refuses : ring_refuses (ring, members[i].node);
+        GIVE (member_status, member, rebuilding, loads[i].rebuilding);
+        GIVE (member_status, member, disk_full, (lacks & REFUSES_WRITES) != 0);
+        GIVE (member_status, member, hints_full, (lacks & REFUSES_HINTS) != 0);
+        if (lacks & REFUSES_COPIES)
+            GIVE (member_status, member, disk_low, true);
+        if (lacks & REFUSES_REPAIR)
+            GIVE (member_status, member, counting, true);
+        GIVE (member_status, member, contested, s_contested (members, count, &members[i]));
+        uint64_t its_ms = ring_wall_ms (ring, members[i].node, self->wall_ms, self->stepped_us);
+        if (member->reachable && its_ms > 0 && (its_ms | median_ms) <= INT64_MAX)
+            GIVE (member_status, member, clock_offset, (int64_t) its_ms - (int64_t) median_ms);
+    }
+    return statuses;
+}
+
+/*  Anti-entropy's progress with a slot, or NULL. Its list has one slot a partition, in rising
+ *  order. */
+static const rebuilding_t *s_progress (const coordinator_t *self, slot_id_t id)
+{
+    const rebuilding_list_t *slots = &self->progress.slots;
+    size_t least = 0, most = slots->count;
+    while (least < most) {
+        size_t middle = (least + most) / 2;
+        if (slots->items[middle].id.partition < id.partition)
+            least = middle + 1;
+        else
+            most = middle;
+    }
+    bool found = least < slots->count && slots->items[least].id.partition == id.partition &&
+                 slots->items[least].id.slot == id.slot;
+    return found ? &slots->items[least] : NULL;
+}
+
+/*  Describes a slot that moves or is rebuilt. A rebuild is listed once anti-entropy reports it. */
+static bool s_transfer (const coordinator_t *self, busy_slot_t busy, transfer_t *transfer)
+{
+    slot_id_t id = busy.id;
+    const rebuilding_t *progress = s_progress (self, id);
+    const slot_t *row = ring_slot (self->ring, id.partition, id.slot);
+    if (progress == NULL && row->pending == 0)
+        return false;
+    if (transfer == NULL)
+        return true;
+    uint64_t from = row->pending != 0 ? row->owner : progress->from;
+    uint64_t to = row->pending != 0 ? row->pending : row->owner;
+    if (strcmp (busy.phase, "close") == 0) {
+        to = from;
+        from = row->owner;
+    }
+    GIVE (transfer, transfer, partition, id.partition);
+    GIVE (transfer, transfer, slot, id.slot);
+    GIVE (transfer, transfer, from, reply_node_name (self, from));
+    GIVE (transfer, transfer, to, reply_node_name (self, to));
+    GIVE (transfer, transfer, phase, bytes_text (busy.phase));
+    GIVE (transfer, transfer, done, progress != NULL ? progress->done : 0);
+    GIVE (transfer, transfer, total, progress != NULL ? progress->total : 0);
+    if (progress != NULL && progress->waits != 0)
+        GIVE (transfer, transfer, waits, reply_node_name (self, progress->waits));
+    return true;
+}
+
+/*  Counts those slots, and fills `transfers` unless it is NULL. It must have room for all. */
+static size_t s_transfers (coordinator_t *self, transfer_t *transfers)
+{
+    size_t count = 0;
+    const slots_survey_t *slots = self->ring != NULL ? ring_survey_slots (self) : NULL;
+    for (size_t i = 0; slots != NULL && i < slots->busy_count; i++)
+        count += s_transfer (self, slots->busy[i], transfers != NULL ? &transfers[count] : NULL);
+    return count;
+}
+
+/*  Fills in availability (availability.h) and paused work. `paused` has room for all kinds. */
+static void s_serve (coordinator_t *self, status_reply_t *status, label_t *paused)
+{
+    const settings_t *settings = &self->settings;
+    availability_t availability =
+        self->ring != NULL ? ring_survey_service (self)->availability : paths_availability (self);
+    GIVE (status_reply, status, confirmed, paths_confirmed (self));
+    GIVE (status_reply, status, partitions, settings->partitions);
+    GIVE (status_reply, status, n, self->rule.n);
+    GIVE (status_reply, status, r, self->rule.r);
+    GIVE (status_reply, status, w, self->rule.w);
+    if (self->ring != NULL) {
+        replication_t wanted = replication_of (self->ring);
+        GIVE (status_reply, status, replicas,
+              replication_in (&wanted, ring_local_region (self->ring, 0)));
+        GIVE (status_reply, status, steps, ring_survey_slots (self)->steps);
+        if (ring_survey_slots (self)->moves > 0)
+            GIVE (status_reply, status, moves, ring_survey_slots (self)->moves);
+    }
+    GIVE (status_reply, status, unreadable, availability.unreadable);
+    GIVE (status_reply, status, unwritable, availability.unwritable);
+    GIVE (status_reply, status, spare_reads, availability.spare_reads);
+    GIVE (status_reply, status, spare_writes, availability.spare_writes);
+    GIVE (status_reply, status, undecidable, availability.undecidable);
+    GIVE (status_reply, status, spare_votes, availability.spare_votes);
+    if (availability.sloppy > 0)
+        GIVE (status_reply, status, sloppy, availability.sloppy);
+    label_list_t list = {.items = paused};
+    if (self->allowance.hints_paused)
+        paused[list.count++].name = bytes_text ("hints");
+    if (self->allowance.anti_entropy_paused)
+        paused[list.count++].name = bytes_text ("anti_entropy");
+    if (self->allowance.transfers_paused)
+        paused[list.count++].name = bytes_text ("transfers");
+    GIVE (status_reply, status, paused, list);
+    GIVE (status_reply, status, rate, settings->repair_bytes);
+}
+
+/*  The further settings that `cartwheeld --join` needs. */
+static void s_shared_settings (const coordinator_t *self, status_reply_t *status)
+{
+    GIVE (status_reply, status, policy, bytes_text (policy_name (self->settings.policy)));
+    GIVE (status_reply, status, value_limit, self->settings.value_bytes);
+    GIVE (status_reply, status, siblings_limit, self->settings.siblings_count);
+    GIVE (status_reply, status, grace, self->settings.grace_s);
+    if (self->ring)
+        GIVE (status_reply, status, cluster_id, s_cluster_id (self->ring));
+}
+
+static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                      effects_t *effects)
+{
+    status_reply_t status = {0};
+    GIVE (status_reply, &status, node, bytes_text (self->settings.name));
+    GIVE (status_reply, &status, cluster, bytes_text (self->settings.cluster));
+    GIVE (status_reply, &status, version, self->ring ? ring_version (self->ring) : 0);
+    GIVE (status_reply, &status, uptime, (now_us - self->started_us) / 1000000);
+    GIVE (status_reply, &status, ready, s_ready (self, now_us));
+    GIVE (status_reply, &status, members,
+          s_member_statuses (self, ring_refused (&self->store_stats)));
+    GIVE (status_reply, &status, hints, self->store_stats.hints);
+    transfer_list_t transfers = {.count = s_transfers (self, NULL)};
+    transfers.items = memory_new (transfers.count, sizeof *transfers.items);
+    s_transfers (self, transfers.items);
+    GIVE (status_reply, &status, transfers, transfers);
+    GIVE (status_reply, &status, keys, self->store_stats.keys);
+    GIVE (status_reply, &status, bytes, self->store_stats.bytes);
+    if (self->store_stats.room > 0 || self->store_stats.disk_low)
+        GIVE (status_reply, &status, room, self->store_stats.room);
+    if (self->store_stats.counting)
+        GIVE (status_reply, &status, counted, self->store_stats.counted);
+    GIVE (status_reply, &status, near_limit, self->store_stats.near_limit);
+    GIVE (status_reply, &status, scrubbed, self->store_stats.scrubbed);
+    GIVE (status_reply, &status, followers,
+          follower_list_report (&self->followers, self->time_ms, now_us));
+    GIVE (status_reply, &status, gateways,
+          follower_list_report_gateways (&self->followers, now_us));
+    purge_report_fill (self, &status);
+    if (self->ring == NULL && self->obstacle[0] != '\0')
+        GIVE (status_reply, &status, obstacle, bytes_text (self->obstacle));
+    permission_report (self, &status);
+    if (self->settings.monitor[0])
+        GIVE (status_reply, &status, monitor, bytes_text (self->settings.monitor));
+    if (self->ring != NULL && ring_has_regions (self->ring))
+        GIVE (status_reply, &status, regions,
+              lag_regions (self, ring_survey_service (self), now_us));
+    if (self->ring != NULL)
+        margins_report (self->ring, ring_survey_service (self), &status);
+    s_shared_settings (self, &status);
+    s_serve (self, &status, memory_new (PAUSABLE, sizeof (label_t)));
+    REPLY (self, operation, status_reply, &status, STATUS_OK, effects);
+    codec_clear (&status_reply_schema, &status);
+}
+
+/* ---- stats ---- */
+
+static void s_peers (const coordinator_t *self, stats_t *stats)
+{
+    size_t count = 0;
+    const member_t *members = self->ring ? ring_members (self->ring, &count) : NULL;
+    for (size_t i = 0; i < count; i++) {
+        if (members[i].node == ring_self (self->ring) || members[i].state > MEMBER_LEAVING)
+            continue;
+        stats->peers_up += paths_serves (self, members[i].node);
+        stats->peers_down += !paths_serves (self, members[i].node);
+    }
+}
+
+static void s_gather (coordinator_t *self, stats_t *stats)
+{
+    statistics_report (&self->statistics, stats);
+    stats->node = bytes_text (self->settings.name);
+    stats->time = self->wall_ms;
+    stats->hints = self->store_stats.hints;
+    stats->hint_oldest = self->store_stats.hint_oldest;
+    stats->keys = self->store_stats.keys;
+    stats->tombstones = self->store_stats.tombstones;
+    stats->expiring = self->store_stats.expiring;
+    stats->expired = self->store_stats.expired;
+    stats->hints_stored = self->store_stats.hints_stored;
+    stats->hints_delivered = self->store_stats.hints_delivered;
+    stats->hints_refused = self->store_stats.hints_refused;
+    stats->hints_full = self->store_stats.hints_full;
+    stats->disk_full = self->store_stats.read_only;
+#define FROM_STORE(kind, name, least, most) stats->name = self->store_stats.name;
+    FIELDS_READS (FROM_STORE)
+#undef FROM_STORE
+    stats->paused = (uint8_t) (self->allowance.hints_paused + self->allowance.anti_entropy_paused +
+                               self->allowance.transfers_paused);
+    stats->anti_entropy_repairs = self->progress.repairs;
+    stats->anti_entropy_exchanges = self->progress.exchanges;
+    stats->transfers = s_transfers (self, NULL);
+    stats->in_flight = self->unanswered;
+    stats->in_flight_limit = admission_limit (&self->admission, self->stepped_us);
+    stats->allowance = self->allowance.slices;
+    stats->rss = self->host.rss;
+    stats->disk = self->host.disk;
+    stats->disk_free = self->host.disk_free;
+    s_peers (self, stats);
+}
+
+static bytes_t s_event (const stats_t *stats)
+{
+    buffer_t buffer;
+    buffer_init (&buffer, LIMIT_EVENT_BYTES);
+    codec_encode (&stats_schema, stats, &buffer);
+    return buffer_take (&buffer);
+}
+
+static void s_stats (coordinator_t *self, operation_t *operation, effects_t *effects)
+{
+    stats_t stats;
+    s_gather (self, &stats);
+    keyed_stats_t stats_reply = {0};
+#define STATS_F(kind, name, least, most) GIVE (keyed_stats, &stats_reply, name, stats.name);
+#define STATS_L(record, name, most)
+#define STATS_R(record, name) GIVE (keyed_stats, &stats_reply, name, stats.name);
+    FIELDS_STATS (STATS_F, STATS_L, STATS_R)
+#undef STATS_F
+#undef STATS_L
+#undef STATS_R
+    GIVE (keyed_stats, &stats_reply, stats, s_event (&stats));
+    GIVE (keyed_stats, &stats_reply, interval, self->settings.monitor_ms);
+    latency_histogram_list_t spreads;
+    statistics_durations (&self->statistics, &spreads);
+    GIVE (keyed_stats, &stats_reply, spreads, spreads);
+    if (operation->user == NULL)
+        GIVE (keyed_stats, &stats_reply, top_keys, top_keys_list (&self->top_keys));
+    REPLY (self, operation, keyed_stats, &stats_reply, STATUS_OK, effects);
+    codec_clear (&keyed_stats_schema, &stats_reply);
+}
+
+bool report_begin (operation_t *operation, effects_t *effects)
+{
+    message_t *message = message_new (MESSAGE_store_stats);
+    /* Only a request gets a short timer. The `stats` event has none, so an idle node can sleep. */
+    bool asked = operation->client.size > 0 || operation->forward.from != 0;
+    message->store_stats.request = operation->id;
+    message->store_stats.turn = !asked;
+    effects_send_here (effects, ROLE_REPLICA, &message);
+    if (asked) {
+        uint64_t half_us = (operation->deadline_us - operation->began_us) / 2;
+        operation_wake (operation,
+                        operation->began_us + (half_us < STATS_WAIT_US ? half_us : STATS_WAIT_US));
+    }
+    return false;
+}
+
+bool report_reply (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
+{
+    if (operation->client.size == 0 && operation->forward.from == 0) {
+        operation->answered = true;
+        uint64_t interval_us = self->settings.monitor_ms * (uint64_t) 1000;
+        if (now_us < self->turned_us + interval_us / 2) /* the last event was late, and is enough */
+            return true;
+        self->turned_us = now_us;
+        statistics_turn (&self->statistics);
+        stats_t stats;
+        s_gather (self, &stats);
+        effects_publish (effects, "stats", &stats_schema, &stats);
+    } else if (operation->op == OP_STATUS)
+        s_status (self, operation, now_us, effects);
+    else
+        s_stats (self, operation, effects);
+    return true;
+}
+
+bool report_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
+{
+    if (self->stats_came_us > 0 && now_us < self->stats_came_us + STATS_AGE_US)
+        return report_reply (self, operation, now_us, effects);
+    if (now_us < operation->deadline_us)
+        return false;
+    reply_failure (self, operation, effects, STATUS_TIMEOUT,
+                   "the node's storage did not answer in time; try again");
+    return true;
+}

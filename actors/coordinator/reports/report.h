@@ -1,0 +1,22 @@
+/*  report.h - a node's reports: ping, ring, plan, status, stats, and the `stats` event. */
+#ifndef CARTWHEEL_REPORT_H
+#define CARTWHEEL_REPORT_H
+
+#include "actors/coordinator/coordinator_state.h"
+
+/*  Answered at once from the coordinator's own state. */
+void report_ping (coordinator_t *self, operation_t *operation, effects_t *effects);
+void report_ring (coordinator_t *self, operation_t *operation, effects_t *effects);
+/*  The reply to `plan`: the effect of a change of the membership (plan.h). */
+void report_plan (coordinator_t *self, operation_t *operation, const request_t *request,
+                  effects_t *effects);
+
+/*  report_begin asks this node's replica for store_stats. report_reply then answers `status` or
+ *  `stats`, or publishes the event if the operation has no client. If a slow disk delays the
+ *  answer, report_tick uses the previous one. Each returns whether the operation is over. */
+bool report_begin (operation_t *operation, effects_t *effects);
+bool report_reply (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                   effects_t *effects);
+bool report_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects);
+
+#endif
