@@ -51,7 +51,7 @@ typedef struct {
     uint32_t idle_count;  /* 0: LIMIT_IDLE_COUNT; only tests set another value */
     uint32_t large_bytes; /* 0: LIMIT_LARGE_STATE_BYTES; only tests set another value */
     uint32_t kept_bytes;  /* 0: KEPT_STATES_MIN_BYTES of the coordinator; likewise */
-    uint32_t busy_count;  /* 0: ROW_COUNT of actors/coordinator/paxos/busy_keys.c; likewise */
+    uint32_t busy_count;  /* 0: ROW_COUNT of actors/coordinator/paxos/early_prepare.c; likewise */
     uint32_t expire_ms;   /* 0: EXPIRY_PERIOD_MS of actors/replica/expiry.h; likewise */
     uint32_t
         shares_count; /* 0: n + COUNTER_FOLD_SPARE_COUNT of core/key/counter_fold.h; likewise */

@@ -226,7 +226,7 @@ typedef enum {
     F (BOOL, stats, 0, 1)                 /* it asks for `stats`, not `status` */  \
     F (BIN, reply, 0, LIMIT_CLIENT_BYTES) /* as for a client; empty in a request */
 
-/* It takes the same way: actors/coordinator/paxos/turns.h. */
+/* It takes the same way: actors/coordinator/paxos/leases.h. */
 #define FIELDS_turn(F, L, R)                                           \
     F (U64, request, 0, UINT64_MAX)                                    \
     F (U64, node, 0, UINT64_MAX) /* the sender; the replica sets it */ \

@@ -35,7 +35,7 @@
 #include "ring_updates.h"
 #include "script_op.h"
 #include "actors/coordinator/paxos/stalls.h"
-#include "actors/coordinator/paxos/turns.h"
+#include "actors/coordinator/paxos/leases.h"
 #include "waiting.h"
 
 #define PAUSE_US 2000000u /* a longer gap between steps means that the process was paused */
@@ -74,7 +74,7 @@ static void coordinator_destroy (void **core_p)
     ring_survey_clear (&self->survey);
     ring_destroy (&self->ring);
     top_keys_clear (&self->top_keys);
-    turn_lines_clear (&self->turn_lines);
+    lease_queue_clear (&self->lease_queue);
     kept_states_clear (&self->kept_states);
     peer_health_clear (&self->peer_health);
     codec_clear (&repair_progress_schema, &self->progress);
@@ -395,7 +395,7 @@ static void s_message (coordinator_t *self, const event_t *event, effects_t *eff
     case MESSAGE_shelve_reply:    s_answered (self, message->shelve_reply.request, event, effects); break;
     case MESSAGE_bypass:          s_bypassed (self, event, effects); break;
     case MESSAGE_forwarded:       s_forwarded (self, message, effects); break;
-    case MESSAGE_turn:            if (message->from.node == 0) turns_take (self, &message->turn, effects); break;
+    case MESSAGE_turn:            if (message->from.node == 0) leases_take (self, &message->turn, effects); break;
     case MESSAGE_snapshot:
     case MESSAGE_peers:           ring_updates_take (self, event, effects); paths_take (self, message, effects); break;
     case MESSAGE_roots_reply:     s_pinged (self, message, effects); break;
@@ -423,7 +423,7 @@ static bool s_tick_one (coordinator_t *self, operation_t *operation, uint64_t no
     switch ((int) operation->op) {
     case OP_GET: return get_tick (self, operation, now_us, effects);
     case OP_PUT: case OP_DELETE: case OP_ADD: return put_tick (self, operation, now_us, effects);
-    case OP_TURN: return turns_advance (self, operation, effects);
+    case OP_TURN: return leases_advance (self, operation, effects);
     case OP_KEYS: return keys_tick (self, operation, now_us, effects);
     case OP_INSPECT: return inspect_tick (self, operation, now_us, effects);
     case OP_SCRIPT: return script_op_tick (self, operation, effects);

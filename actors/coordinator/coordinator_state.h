@@ -29,7 +29,7 @@
 #include "actors/coordinator/reports/statistics.h"
 #include "actors/coordinator/reports/ring_survey.h"
 #include "actors/coordinator/reports/top_keys.h"
-#include "actors/coordinator/paxos/turn_lines.h"
+#include "actors/coordinator/paxos/lease_queue.h"
 
 /*  The rows that were last sent to gossip. */
 typedef struct {
@@ -57,7 +57,7 @@ typedef struct {
     uint64_t long_us;    /* ... before this time. */
 } key_bucket_t;
 
-/*  The last conditional write of a key that this node has coordinated (busy_keys.h). */
+/*  The last conditional write of a key that this node has coordinated (early_prepare.h). */
 typedef struct {
     uint64_t hash; /* of the key */
     ballot_t chosen;
@@ -162,7 +162,7 @@ struct coordinator {
     follower_list_t followers;
     key_bucket_t key_buckets[KEY_BUCKETS_COUNT];
     busy_key_t busy_keys[KEY_BUCKETS_COUNT];
-    turn_lines_t turn_lines;
+    lease_queue_t lease_queue;
     kept_states_t kept_states;
 };
 

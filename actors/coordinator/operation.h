@@ -57,12 +57,12 @@ typedef enum {
     PHASE_WAITING,       /* It cannot begin until the node is ready for it (waiting.h). */
     PHASE_QUEUED,        /* An earlier conditional write of the key runs here (key_queue.h). */
     PHASE_BACKOFF,       /* Another coordinator gets time to finish its ballot. */
-    PHASE_LOOK,          /* The owners show their states. */
-    PHASE_PROMISE,       /* They promise the ballot. */
+    PHASE_READ,          /* The owners show their states. */
+    PHASE_PREPARE,       /* They promise the ballot. */
     PHASE_DRY_MINT,      /* The replica here applies the write to the base. */
-    PHASE_SHORT_PROMISE, /* One peer promises the ballot (short_path.h). */
+    PHASE_SHORT_PREPARE, /* One peer promises the ballot (short_path.h). */
     PHASE_SHORT_ACCEPT,  /* The replica here promises, applies the write, and accepts it. */
-    PHASE_PROPOSE,       /* The owners accept the proposal. */
+    PHASE_ACCEPT,        /* The owners accept the proposal. */
     PHASE_SHORT_DECIDE,  /* The peers accept it, and store it as data. */
     PHASE_LOOKUP,        /* The owners are asked when the key expires (lookup.h). */
     PHASE_TICKET,        /* A home is asked for the ticket of an increment (add.h). */
@@ -100,7 +100,7 @@ typedef struct {
     uint64_t request; /* the id of that member's operation */
 } forward_part_t;
 
-/*  The part that only `turn` has (turns.h). */
+/*  The part that only `turn` has (leases.h). */
 typedef struct {
     uint64_t holder;
     uint64_t keeper;   /* the node that is asked, ... */

@@ -9,7 +9,7 @@
 #include "actors/coordinator/paxos/proposer.h"
 #include "reply.h"
 #include "sparing.h"
-#include "actors/coordinator/paxos/turns.h"
+#include "actors/coordinator/paxos/leases.h"
 
 bool operation_input_open_contexts (coordinator_t *self, const request_t *request,
                                     operation_t *operation, effects_t *effects)
@@ -99,7 +99,7 @@ operation_t *operation_input_read (coordinator_t *self, op_t asked, const reques
     if (op == OP_GET)
         s_take_get (operation, request);
     else if (op == OP_TURN)
-        turns_read (operation, request);
+        leases_read (operation, request);
     else if (operation_writes (operation))
         s_take_write (self, operation, request, event->frame);
     if (HAS (request, request, ttl) || (op != OP_GET && operation->field.size > 0))

@@ -15,7 +15,7 @@
 #include "reply.h"
 #include "actors/coordinator/reports/report.h"
 #include "script_op.h"
-#include "actors/coordinator/paxos/turns.h"
+#include "actors/coordinator/paxos/leases.h"
 #include "warmup.h"
 
 #define STATUS_US 250000u /* `status` has to answer also while the start hangs */
@@ -70,7 +70,7 @@ static bool s_begin (coordinator_t *self, operation_t *operation, uint64_t now_u
     case OP_GET: return get_begin (self, operation, now_us, effects);
     case OP_KEYS: return keys_begin (self, operation, now_us, effects);
     case OP_INSPECT: return inspect_begin (self, operation, now_us, effects);
-    case OP_TURN: return turns_advance (self, operation, effects);
+    case OP_TURN: return leases_advance (self, operation, effects);
     case OP_STATUS: return report_begin (operation, effects);
     case OP_RING: report_ring (self, operation, effects); return true;
     case OP_PUT:

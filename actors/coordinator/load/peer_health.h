@@ -59,7 +59,7 @@ typedef struct {
     uint64_t heard_us; /* the replica's last message */
     uint64_t asked_us; /* the first ping since then; 0: none */
     uint64_t woke_us;  /* the end of its last silence */
-    uint64_t mute_us;  /* when it was last given up as the keeper of turns (turns.h) */
+    uint64_t mute_us;  /* when it was last given up as the keeper of turns (leases.h) */
 } pings_t;
 
 typedef struct {

@@ -1,7 +1,7 @@
 /*  decided_get.c - see decided_get.h. */
 #include "decided_get.h"
 
-#include "busy_keys.h"
+#include "early_prepare.h"
 #include "core/capabilities.h"
 #include "core/key/key_expiry.h"
 
@@ -23,7 +23,7 @@ bool decided_get_may_read (coordinator_t *self, const operation_t *operation, co
     if (paxos->floor == 0) {
         uint64_t next = revisions_last (base->revisions) + 1;
         paxos->awaited = ballot_promised (seen);
-        if (busy_keys_is_unused (self, operation, paxos->awaited))
+        if (early_prepare_is_unused (self, operation, paxos->awaited))
             paxos->awaited.id--; /* No ballot lies between the saved one and its predecessor. */
         paxos->floor = next > paxos->awaited.us ? next : paxos->awaited.us;
     }

@@ -1,7 +1,7 @@
 /*  guessed_write.c - see guessed_write.h. */
 #include "guessed_write.h"
 
-#include "busy_keys.h"
+#include "early_prepare.h"
 #include "core/key/key_expiry.h"
 #include "decided_get.h"
 #include "actors/coordinator/get.h"
@@ -29,8 +29,8 @@ bool guessed_write_is_early (const coordinator_t *self, const operation_t *opera
 
 bool guessed_write_must_look (coordinator_t *self, const operation_t *operation)
 {
-    return operation->paxos->guessed && operation->phase == PHASE_PROMISE &&
-           !busy_keys_is_unused (self, operation, operation->paxos->ballot);
+    return operation->paxos->guessed && operation->phase == PHASE_PREPARE &&
+           !early_prepare_is_unused (self, operation, operation->paxos->ballot);
 }
 
 paxos_verdict_t guessed_write_judge (const coordinator_t *self, const operation_t *operation,

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "actors/coordinator/attempts.h"
-#include "busy_keys.h"
+#include "early_prepare.h"
 #include "condition.h"
 #include "core/key/changes.h"
 #include "core/hash.h"
@@ -23,7 +23,7 @@
 #include "actors/coordinator/reply.h"
 #include "short_path.h"
 #include "stalls.h"
-#include "turns.h"
+#include "leases.h"
 #include "votes.h"
 #include "actors/coordinator/warmup.h"
 
@@ -140,7 +140,7 @@ static void s_begin_vote (coordinator_t *self, operation_t *operation, operation
 
 static void s_look (coordinator_t *self, operation_t *operation)
 {
-    s_begin_vote (self, operation, PHASE_LOOK, bytes_view (NULL, 0));
+    s_begin_vote (self, operation, PHASE_READ, bytes_view (NULL, 0));
 }
 
 static void s_promise (coordinator_t *self, operation_t *operation, const object_t *seen)
@@ -152,13 +152,13 @@ static void s_promise (coordinator_t *self, operation_t *operation, const object
     if (paxos->bounded && time_us <= paxos->write.tag.revision)
         time_us = paxos->write.tag.revision + 1;
     /* Only the first write of the key's queue may take a saved ballot. */
-    if (operation->op == OP_GET || !busy_keys_find (self, operation, &paxos->ballot) ||
+    if (operation->op == OP_GET || !early_prepare_find (self, operation, &paxos->ballot) ||
         ballot_compare (ballot_promised (seen), paxos->ballot) > 0)
         paxos->ballot = paxos_next_ballot (seen, time_us, rng_next (&self->rng));
-    s_begin_vote (self, operation, PHASE_PROMISE, paxos_promise (paxos->ballot));
+    s_begin_vote (self, operation, PHASE_PREPARE, paxos_promise (paxos->ballot));
 }
 
-/*  Waits for a random time around `mean_us`. PHASE_LOOK follows. */
+/*  Waits for a random time around `mean_us`. PHASE_READ follows. */
 static void s_back_off (coordinator_t *self, operation_t *operation, uint64_t mean_us)
 {
     mean_us = mean_us > BACKOFF_MIN_US ? mean_us : BACKOFF_MIN_US;
@@ -192,8 +192,8 @@ static void s_propose (coordinator_t *self, operation_t *operation, const object
     /* If a later look finds this proposal open, it must not wait for another request's commit. */
     paxos->rival = paxos->ballot;
     paxos->rival_us = 0;
-    busy_keys_spend (self, operation);
-    s_begin_vote (self, operation, PHASE_PROPOSE,
+    early_prepare_spend (self, operation);
+    s_begin_vote (self, operation, PHASE_ACCEPT,
                   is_new ? paxos_propose (paxos->ballot, paxos->value)
                          : paxos_confirm (paxos->ballot, paxos->value));
     bytes_t patch = votes_make_patch (operation, paxos->sent);
@@ -304,7 +304,7 @@ static void s_on_promise (coordinator_t *self, operation_t *operation, const obj
         return;
     }
     /* A refusal leaves a saved ballot to the next write. */
-    if (busy_keys_is_unused (self, operation, operation->paxos->ballot) &&
+    if (early_prepare_is_unused (self, operation, operation->paxos->ballot) &&
         s_settles (self, operation, seen, base, effects))
         return;
     /* An earlier try may still run, and a plain write may make its tag match again. An empty
@@ -328,7 +328,7 @@ static void s_on_chosen (coordinator_t *self, operation_t *operation, effects_t 
     unsigned stored = short_path_stored (operation);
     paxos_verdict_t verdict = reads ? PAXOS_CHANGED : condition_judge (self, operation, &value);
     ballot_t promise = verdict == PAXOS_DONE
-                           ? busy_keys_note_chosen (self, operation, paxos->previous)
+                           ? early_prepare_note_chosen (self, operation, paxos->previous)
                            : paxos->ballot;
     bytes_t state = paxos_commit_and_promise (paxos->ballot, &value, data, promise);
     key_queue_outdate (self, operation, value.revisions);
@@ -356,7 +356,7 @@ static void s_on_vote_end (coordinator_t *self, operation_t *operation, const ob
                            effects_t *effects)
 {
     bool granted = ballot_compare (ballot_promised (seen), operation->paxos->ballot) == 0;
-    if (operation->phase >= PHASE_PROPOSE) {
+    if (operation->phase >= PHASE_ACCEPT) {
         if (granted)
             s_on_chosen (self, operation, effects);
         else
@@ -369,10 +369,10 @@ static void s_on_vote_end (coordinator_t *self, operation_t *operation, const ob
     if (!borrows)
         paxos_base (seen, &base);
     operation->paxos->minted = false;
-    if (operation->phase == PHASE_PROMISE && granted)
+    if (operation->phase == PHASE_PREPARE && granted)
         s_on_promise (self, operation, seen, &base, effects);
     else if (!s_settles (self, operation, seen, &base, effects)) {
-        if (operation->phase == PHASE_LOOK)
+        if (operation->phase == PHASE_READ)
             s_on_look (self, operation, seen);
         else
             s_yield (self, operation);
@@ -415,7 +415,7 @@ static bool s_advance_vote (coordinator_t *self, operation_t *operation, uint64_
         hedge_note (&self->vote_hedge, now_us - operation->paxos->entered_us);
         /* A malformed answer becomes a refusal in get_merge, so the answers are counted again. */
         get_merge (self, operation, &seen, &merged);
-        if (operation->phase == PHASE_PROMISE)
+        if (operation->phase == PHASE_PREPARE)
             votes_note_found (self, operation, merged, &seen);
         if (votes_advance (self, operation, now_us, effects) == VOTES_ENOUGH)
             s_on_vote_end (self, operation, &seen, effects);
@@ -440,10 +440,10 @@ static bool s_leave_queue (coordinator_t *self, operation_t *operation, effects_
         s_answer_forgotten (self, operation, effects);
     else if (early || operation->paxos->stale)
         s_answer_changed (self, operation, NULL, effects);
-    else if (turns_defer (self, operation) || !key_queue_enter (self, operation))
+    else if (leases_defer (self, operation) || !key_queue_enter (self, operation))
         return false;
-    else if (operation->paxos->write.doubtful ||
-             (key_queue_has_rival (self, operation) && !busy_keys_find (self, operation, &saved)))
+    else if (operation->paxos->write.doubtful || (key_queue_has_rival (self, operation) &&
+                                                  !early_prepare_find (self, operation, &saved)))
         s_look (self, operation); /* A needless promise would defeat a rival's ballot. */
     else {
         s_promise (self, operation, &(object_t){0});
@@ -490,7 +490,7 @@ static bool s_run (coordinator_t *self, operation_t *operation, uint64_t now_us,
             else
                 operation_wake (operation, operation->paxos->resume_us);
             break;
-        case PHASE_SHORT_PROMISE:
+        case PHASE_SHORT_PREPARE:
         case PHASE_SHORT_ACCEPT:
         case PHASE_SHORT_DECIDE: ended = s_advance_short (self, operation, effects); break;
         case PHASE_REPLICATE:

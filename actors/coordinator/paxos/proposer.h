@@ -1,17 +1,17 @@
 /*  proposer.h - decided gets and conditional writes: the proposer of Paxos (core/key/paxos.h).
  *
- *      QUEUED -> LOOK -> PROMISE -> DRY_MINT -> PROPOSE -> REPLICATE (put.h)
+ *      QUEUED -> READ -> PREPARE -> DRY_MINT -> ACCEPT -> REPLICATE (put.h)
  *                 ^ BACKOFF <-'-------------------'
  *
- *  A look only reads, which suffices for most gets and refusals. A write to a key without recent
- *  rivals begins with its promise. The replica here applies the write, by the rules of a plain one.
+ *  READ is a *look*, which suffices for most gets and refusals. A write to a key without recent
+ *  rivals begins with PREPARE. The replica here applies the write, by the rules of a plain one.
  *  The commit of a write is a strict plain write, so it leaves hints for owners that are down.
  *
  *  A request that finds an open proposal waits for its commit, and so does a get that finds only a
  *  promise. If none comes, the request proposes the base under its own ballot. So even a refused
  *  write commits the ballot that it was promised. A change of any slot ends a ballot. The commit
- *  of a busy key carries the next promise (busy_keys.h). Most writes without a rival take the
- *  phases of short_path.h in place of PROMISE, DRY_MINT and PROPOSE.
+ *  of a busy key carries the next promise (early_prepare.h). Most writes without a rival take the
+ *  phases of short_path.h in place of PREPARE, DRY_MINT and ACCEPT.
  */
 #ifndef CARTWHEEL_PROPOSER_H
 #define CARTWHEEL_PROPOSER_H

@@ -2,7 +2,7 @@
 #include "short_path.h"
 
 #include "actors/coordinator/attempts.h"
-#include "busy_keys.h"
+#include "early_prepare.h"
 #include "condition.h"
 #include "core/capabilities.h"
 #include "actors/coordinator/fanout.h"
@@ -75,7 +75,7 @@ void short_path_try (coordinator_t *self, operation_t *operation)
     attempt_state_t *home = s_home (self, operation), *peer = NULL;
     /* With another durability, or with a saved promise, a vote waits for only two flushes. */
     if (home == NULL || self->settings.durability != DURABILITY_BATCH ||
-        busy_keys_is_unused (self, operation, paxos->ballot) || ring_has_regions (self->ring) ||
+        early_prepare_is_unused (self, operation, paxos->ballot) || ring_has_regions (self->ring) ||
         !settings_allow_short_path (&self->settings, operation->write.value.size) ||
         self->stepped_us >= operation->deadline_us || key_queue_is_long (self, operation) ||
         !s_has_steady_owners (self, operation) || !s_peers_know_steps (self, operation))
@@ -87,7 +87,7 @@ void short_path_try (coordinator_t *self, operation_t *operation)
     }
     if (peer == NULL)
         return;
-    operation->phase = PHASE_SHORT_PROMISE;
+    operation->phase = PHASE_SHORT_PREPARE;
     paxos->spared = ~(1u << peer->slot);
     paxos->resume_us = self->stepped_us + s_patience_us (self, peer->node);
 }
@@ -114,7 +114,7 @@ static short_path_outcome_t s_await (coordinator_t *self, operation_t *operation
     return SHORT_PATH_LEFT;
 }
 
-/* ---- PHASE_SHORT_PROMISE ---- */
+/* ---- PHASE_SHORT_PREPARE ---- */
 
 /*  Counts the peer's answer in a look, which asks the home too. */
 static short_path_outcome_t s_look (coordinator_t *self, operation_t *operation)
@@ -125,7 +125,7 @@ static short_path_outcome_t s_look (coordinator_t *self, operation_t *operation)
     memory_budget_drop (self, operation, &paxos->sent);
     paxos->spared &= ~(1u << s_home (self, operation)->slot);
     paxos->declined = true;
-    operation->phase = PHASE_LOOK;
+    operation->phase = PHASE_READ;
     return SHORT_PATH_VOTES;
 }
 
@@ -255,7 +255,7 @@ static short_path_outcome_t s_advance_decision (coordinator_t *self, operation_t
 short_path_outcome_t short_path_advance (coordinator_t *self, operation_t *operation,
                                          effects_t *effects)
 {
-    if (operation->phase == PHASE_SHORT_PROMISE)
+    if (operation->phase == PHASE_SHORT_PREPARE)
         return s_advance_promise (self, operation, effects);
     if (operation->phase == PHASE_SHORT_DECIDE)
         return s_advance_decision (self, operation);

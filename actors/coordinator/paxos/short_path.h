@@ -4,7 +4,7 @@
  *  It is the Paxos of proposer.h, with the same ballots and states. Of three owners, any two are a
  *  majority, and this node is one of them: the *home*.
  *
- *      SHORT_PROMISE  One peer promises, and shows its state.
+ *      SHORT_PREPARE  One peer promises, and shows its state.
  *      SHORT_ACCEPT   If the home has the same state, it promises, applies the write, and accepts.
  *      SHORT_DECIDE   Each peer that accepts makes a majority with the home, so it stores data.
  *      REPLICATE      With both peers, the client gets `ok`. The home's commit needs no flush.
@@ -23,7 +23,7 @@ typedef enum {
     SHORT_PATH_LEFT,  /* The caller begins a promise with a higher ballot. */
 } short_path_outcome_t;
 
-/*  Turns the new promise of a write's first try into PHASE_SHORT_PROMISE, if that is likely to pay.
+/*  Turns the new promise of a write's first try into PHASE_SHORT_PREPARE, if that is likely to pay.
  *  It needs three ready owners with similar disks, `durability = batch`, and no regions. */
 void short_path_try (coordinator_t *self, operation_t *operation);
 

@@ -158,7 +158,7 @@ void stalls_check (coordinator_t *self, operation_t *operation, effects_t *effec
 {
     stall_t stall = s_find_stall (self, operation, effects);
     /* A proposal and a commit need no replica here. */
-    if (stall == STALL_NONE || (stall == STALL_STORE && operation->phase >= PHASE_PROPOSE))
+    if (stall == STALL_NONE || (stall == STALL_STORE && operation->phase >= PHASE_ACCEPT))
         return;
     operation->late = stall == STALL_STORE;
     const char *why = stall == STALL_STORE ? "this node's store does not answer"

@@ -186,13 +186,13 @@ void votes_ask (coordinator_t *self, operation_t *operation, attempt_state_t *ow
     attempts_set_deadline (self, operation, owner->node, &message->replicate.until_ms,
                            &message->replicate.until_nonce);
     fence_fill (self, operation, &message->replicate.versions);
-    if (operation->phase == PHASE_SHORT_PROMISE) {
+    if (operation->phase == PHASE_SHORT_PREPARE) {
         message->replicate.step = SHORT_PROMISE;
         message->replicate.if_revision = paxos->write.tag.revision;
         message->replicate.if_digest = paxos->write.merges ? 0 : paxos->write.tag.digest;
     } else if (operation->phase == PHASE_SHORT_DECIDE)
         message->replicate.step = SHORT_DECIDE;
-    else if (operation->phase != PHASE_PROPOSE)
+    else if (operation->phase != PHASE_ACCEPT)
         message->replicate.digest = digests_ask (operation, owner);
     else if (paxos->patch.size > 0)
         attempts_use_patch (self, owner, paxos->patch, &message->replicate);
@@ -246,7 +246,7 @@ void votes_take (coordinator_t *self, operation_t *operation, message_t *message
     if (stored && !fence_counts (operation, owner, reply->version))
         return;
     /* A put that a full disk would refuse ends at its promise, so its outcome is certain. */
-    bool full = reply->status == STATUS_READ_ONLY && operation->phase == PHASE_PROMISE &&
+    bool full = reply->status == STATUS_READ_ONLY && operation->phase == PHASE_PREPARE &&
                 operation->op == OP_PUT && !operation->paxos->write.doubtful;
     owner->status = (status_t) reply->status;
     owner->result = RESULT_REFUSED;

@@ -24,6 +24,7 @@ unit_tests += %D%/unit
 	%D%/test_hedge.c \
 	%D%/test_kept_states.c \
 	%D%/test_keys.c \
+	%D%/test_lease_queue.c \
 	%D%/test_lookup.c \
 	%D%/test_memory_budget.c \
 	%D%/test_mint.c \
@@ -47,6 +48,5 @@ unit_tests += %D%/unit
 	%D%/test_stalls.c \
 	%D%/test_throttle.c \
 	%D%/test_top_keys.c \
-	%D%/test_turn_lines.c \
 	%D%/test_unready.c \
 	%D%/test_waiting.c

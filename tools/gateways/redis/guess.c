@@ -13,7 +13,7 @@
 #define FLOW_COUNT 16u /* So many replies to rounds that suit make a steady flow, ... */
 #define GAP_MS 100u    /* ... until such a pause. */
 /*  So soon after its last write, a key's guess has no bound, which would spoil a saved promise
- *  (actors/coordinator/paxos/busy_keys.h). */
+ *  (actors/coordinator/paxos/early_prepare.h). */
 #define FRESH_MS 100u
 #define ITEMS_COUNT 16u /* The nodes would not show a larger key. */
 

@@ -1,5 +1,5 @@
 /*  round_turn.h - gets a key's turn before a decided write, so that the gateways do not defeat each
- *  other (actors/coordinator/paxos/turns.h).
+ *  other (actors/coordinator/paxos/leases.h).
  *
  *  Only a key with *rivals* asks. It has them for ten seconds after a defeat, a wait for a turn, or
  *  a write that was not `uncontested`. Whatever the answer is, a round follows, for all commands

@@ -1,5 +1,5 @@
-/*  turn_lines.c - see turn_lines.h. */
-#include "turn_lines.h"
+/*  lease_queue.c - see lease_queue.h. */
+#include "lease_queue.h"
 
 #include <stdlib.h>
 
@@ -7,37 +7,37 @@
 
 #define WAITER_US 1000000u /* A waiter keeps its place although some of its asks are lost. */
 
-void turn_lines_clear (turn_lines_t *self)
+void lease_queue_clear (lease_queue_t *self)
 {
     free (self->items);
-    *self = (turn_lines_t){0};
+    *self = (lease_queue_t){0};
 }
 
 /*  Returns the index of the key's first place from `index` on, or the number of places. */
-static size_t s_find (const turn_lines_t *self, uint64_t hash, size_t index)
+static size_t s_find (const lease_queue_t *self, uint64_t hash, size_t index)
 {
     while (index < self->count && self->items[index].hash != hash)
         index++;
     return index;
 }
 
-static bool s_has_lapsed (const turn_place_t *place, uint64_t now_us)
+static bool s_has_lapsed (const lease_place_t *place, uint64_t now_us)
 {
     if (place->granted_us == 0)
         return now_us >= place->heard_us + WAITER_US + place->way_us;
-    return now_us >= place->heard_us + TURN_LEASE_US + place->way_us ||
-           now_us >= place->granted_us + TURN_MAX_US;
+    return now_us >= place->heard_us + LEASE_US + place->way_us ||
+           now_us >= place->granted_us + LEASE_MAX_US;
 }
 
 /*  Removes the places that have lapsed, and that of an asker who ends. Returns the asker's place,
  *  or NULL, and the length of its line. */
-static turn_place_t *s_sift (turn_lines_t *self, turn_step_t step, const turn_place_t *asker,
-                             uint64_t now_us, size_t *length)
+static lease_place_t *s_sift (lease_queue_t *self, turn_step_t step, const lease_place_t *asker,
+                              uint64_t now_us, size_t *length)
 {
-    turn_place_t *own = NULL;
+    lease_place_t *own = NULL;
     size_t kept = 0;
     for (size_t i = 0; i < self->count; i++) {
-        const turn_place_t *place = &self->items[i];
+        const lease_place_t *place = &self->items[i];
         bool asks = place->hash == asker->hash && place->holder == asker->holder;
         if (asks ? step == TURN_END : s_has_lapsed (place, now_us))
             continue;
@@ -49,11 +49,11 @@ static turn_place_t *s_sift (turn_lines_t *self, turn_step_t step, const turn_pl
     return own;
 }
 
-static void s_ask_again (turn_place_t *own, const turn_place_t *asker, uint64_t now_us)
+static void s_ask_again (lease_place_t *own, const lease_place_t *asker, uint64_t now_us)
 {
     bool repeats = own->node == asker->node && own->request == asker->request;
     if (own->granted_us > 0 && !repeats)
-        own->favoured_us = now_us + TURN_LEASE_US + asker->way_us;
+        own->favoured_us = now_us + LEASE_US + asker->way_us;
     own->node = asker->node;
     own->request = asker->request;
     own->client = asker->client;
@@ -61,25 +61,25 @@ static void s_ask_again (turn_place_t *own, const turn_place_t *asker, uint64_t 
     own->heard_us = now_us;
 }
 
-turn_step_t turn_lines_step (turn_lines_t *self, turn_step_t step, turn_place_t *asker,
-                             uint64_t now_us)
+turn_step_t lease_queue_step (lease_queue_t *self, turn_step_t step, lease_place_t *asker,
+                              uint64_t now_us)
 {
     size_t length = 0;
-    turn_place_t *own = s_sift (self, step, asker, now_us, &length);
+    lease_place_t *own = s_sift (self, step, asker, now_us, &length);
     if (step == TURN_ASK && own == NULL) {
-        if (length == TURN_LINE_COUNT || self->count == TURN_PLACES_COUNT)
+        if (length == LEASE_KEY_PLACES_COUNT || self->count == LEASE_PLACES_COUNT)
             return TURN_FULL;
         if (self->items == NULL)
-            self->items = memory_new (TURN_PLACES_COUNT, sizeof *self->items);
+            self->items = memory_new (LEASE_PLACES_COUNT, sizeof *self->items);
         own = &self->items[self->count++];
-        *own = (turn_place_t){.hash = asker->hash, .holder = asker->holder, .waited = length > 0};
+        *own = (lease_place_t){.hash = asker->hash, .holder = asker->holder, .waited = length > 0};
     }
     if (step == TURN_ASK)
         s_ask_again (own, asker, now_us);
     else if (own != NULL)
         own->heard_us = now_us;
     size_t index = s_find (self, asker->hash, 0);
-    turn_place_t *first = index < self->count ? &self->items[index] : NULL;
+    lease_place_t *first = index < self->count ? &self->items[index] : NULL;
     if (first == NULL || (first->granted_us > 0 && (first != own || step != TURN_ASK)))
         return step;
     if (first->granted_us == 0)
@@ -88,13 +88,13 @@ turn_step_t turn_lines_step (turn_lines_t *self, turn_step_t step, turn_place_t 
     return first->waited ? TURN_AWAITED : TURN_FREE;
 }
 
-bool turn_lines_is_awaited (const turn_lines_t *self, uint64_t hash)
+bool lease_queue_is_awaited (const lease_queue_t *self, uint64_t hash)
 {
     size_t second = s_find (self, hash, s_find (self, hash, 0) + 1);
     return second < self->count && self->items[second].client != 0;
 }
 
-bool turn_lines_defers (turn_lines_t *self, uint64_t hash, uint64_t client, uint64_t now_us)
+bool lease_queue_defers (lease_queue_t *self, uint64_t hash, uint64_t client, uint64_t now_us)
 {
     size_t first = s_find (self, hash, 0);
     if (first == self->count)

@@ -1,5 +1,5 @@
-/*  busy_keys.c - see busy_keys.h. */
-#include "busy_keys.h"
+/*  early_prepare.c - see early_prepare.h. */
+#include "early_prepare.h"
 
 /*  A key is busy after this many writes in a row. Any ballot of another request ends the row, so a
  *  get through another coordinator seldom meets a saved promise twice. */
@@ -20,8 +20,8 @@ static bool s_is_recent (const coordinator_t *self, ballot_t ballot)
     return time_us < ballot.us + SAVED_US && ballot.us < time_us + SAVED_US;
 }
 
-ballot_t busy_keys_note_chosen (coordinator_t *self, const operation_t *operation,
-                                ballot_t previous)
+ballot_t early_prepare_note_chosen (coordinator_t *self, const operation_t *operation,
+                                    ballot_t previous)
 {
     busy_key_t *entry = s_entry (self, operation);
     ballot_t ballot = operation->paxos->ballot;
@@ -33,7 +33,7 @@ ballot_t busy_keys_note_chosen (coordinator_t *self, const operation_t *operatio
                    ballot_compare (entry->chosen, previous) == 0 &&
                    operation->began_us < entry->chosen_us + GAP_US;
     unsigned row = follows ? entry->row + (entry->row < needed) : 1;
-    if (turn_lines_is_awaited (&self->turn_lines, operation->hash))
+    if (lease_queue_is_awaited (&self->lease_queue, operation->hash))
         row = needed;
     *entry = (busy_key_t){.hash = operation->hash,
                           .chosen = ballot,
@@ -44,23 +44,23 @@ ballot_t busy_keys_note_chosen (coordinator_t *self, const operation_t *operatio
     return entry->unused ? paxos_successor (ballot) : ballot;
 }
 
-bool busy_keys_find (coordinator_t *self, const operation_t *operation, ballot_t *ballot)
+bool early_prepare_find (coordinator_t *self, const operation_t *operation, ballot_t *ballot)
 {
     const busy_key_t *entry = s_entry (self, operation);
     *ballot = paxos_successor (entry->chosen);
-    return !operation->paxos->bounded && busy_keys_is_unused (self, operation, *ballot) &&
+    return !operation->paxos->bounded && early_prepare_is_unused (self, operation, *ballot) &&
            s_is_recent (self, *ballot);
 }
 
-bool busy_keys_is_unused (coordinator_t *self, const operation_t *operation, ballot_t ballot)
+bool early_prepare_is_unused (coordinator_t *self, const operation_t *operation, ballot_t ballot)
 {
     const busy_key_t *entry = s_entry (self, operation);
     return entry->unused && entry->hash == operation->hash &&
            ballot_compare (paxos_successor (entry->chosen), ballot) == 0;
 }
 
-void busy_keys_spend (coordinator_t *self, const operation_t *operation)
+void early_prepare_spend (coordinator_t *self, const operation_t *operation)
 {
-    if (busy_keys_is_unused (self, operation, operation->paxos->ballot))
+    if (early_prepare_is_unused (self, operation, operation->paxos->ballot))
         s_entry (self, operation)->unused = false;
 }

@@ -1,18 +1,18 @@
-/*  turn_lines.h - the clients that wait for turns on the keys of one keeper (turns.h); pure.
+/*  lease_queue.h - the clients that wait for turns on the keys of one keeper (leases.h); pure.
  *
  *  A key's *line* has its places in the order of their arrival, and the first one has the turn. A
  *  place lapses unless it is heard of again. No timer is needed for that, because each waiter keeps
  *  asking. Keys are known by their hashes, so a collision costs only time.
  */
-#ifndef CARTWHEEL_TURN_LINES_H
-#define CARTWHEEL_TURN_LINES_H
+#ifndef CARTWHEEL_LEASE_QUEUE_H
+#define CARTWHEEL_LEASE_QUEUE_H
 
 #include "messages/codec.h"
 
-#define TURN_LEASE_US 250000u /* A turn lapses after this time without a step of its holder, ... */
-#define TURN_MAX_US 3000000u  /* ... and after this time in any case. */
-#define TURN_LINE_COUNT 256u  /* places for one key */
-#define TURN_PLACES_COUNT 2048u /* for all keys */
+#define LEASE_US 250000u      /* A turn lapses after this time without a step of its holder, ... */
+#define LEASE_MAX_US 3000000u /* ... and after this time in any case. */
+#define LEASE_KEY_PLACES_COUNT 256u /* places for one key */
+#define LEASE_PLACES_COUNT 2048u    /* for all keys */
 
 /*  The `step` of a MESSAGE_turn. The first three are those of a request, the others answers. */
 typedef enum { TURN_ASK, TURN_KEEP, TURN_END, TURN_FREE, TURN_AWAITED, TURN_FULL } turn_step_t;
@@ -27,27 +27,27 @@ typedef struct {
     uint64_t granted_us;  /* 0: it waits */
     uint64_t favoured_us; /* Until then, the writes of other clients wait for that of the holder. */
     bool waited;
-} turn_place_t;
+} lease_place_t;
 
 /*  It begins zeroed. */
 typedef struct {
-    turn_place_t *items;
+    lease_place_t *items;
     size_t count;
-} turn_lines_t;
+} lease_queue_t;
 
-void turn_lines_clear (turn_lines_t *self);
+void lease_queue_clear (lease_queue_t *self);
 
 /*  Carries out a step of `asker`. Returns the answer that is due: TURN_FREE or TURN_AWAITED if a
  *  place gets the turn, at once or after a wait, and TURN_FULL if there is no room. `asker` is then
  *  that place. Otherwise it returns the step. A repeated ask is answered again. */
-turn_step_t turn_lines_step (turn_lines_t *self, turn_step_t step, turn_place_t *asker,
-                             uint64_t now_us);
+turn_step_t lease_queue_step (lease_queue_t *self, turn_step_t step, lease_place_t *asker,
+                              uint64_t now_us);
 
 /*  Returns true if the key's next turn goes to a client of this node. */
-bool turn_lines_is_awaited (const turn_lines_t *self, uint64_t hash);
+bool lease_queue_is_awaited (const lease_queue_t *self, uint64_t hash);
 
 /*  Takes a conditional write of `client`, and returns true if it has to wait. A holder that asks
  *  again was defeated by a writer without a turn. Its next write then goes first, for a lease. */
-bool turn_lines_defers (turn_lines_t *self, uint64_t hash, uint64_t client, uint64_t now_us);
+bool lease_queue_defers (lease_queue_t *self, uint64_t hash, uint64_t client, uint64_t now_us);
 
 #endif

@@ -1,5 +1,5 @@
-/*  turns.c - see turns.h. */
-#include "turns.h"
+/*  leases.c - see leases.h. */
+#include "leases.h"
 
 #include "actors/coordinator/attempts.h"
 #include "core/capabilities.h"
@@ -13,7 +13,7 @@
 #define SILENCE_US 400000u /* After this time without an answer, the next owner is the keeper. */
 #define DEFER_US 5000u
 
-void turns_read (operation_t *operation, const request_t *request)
+void leases_read (operation_t *operation, const request_t *request)
 {
     operation->turn.holder = request->holder;
     operation->turn.step = bytes_equal (request->step, bytes_text ("keep"))  ? TURN_KEEP
@@ -53,14 +53,14 @@ static void s_deliver (coordinator_t *self, uint64_t keeper, uint64_t request, t
 
 static void s_serve (coordinator_t *self, const turn_t *turn, uint64_t client, effects_t *effects)
 {
-    turn_place_t place = {.hash = turn->hash,
-                          .holder = turn->holder,
-                          .node = turn->node,
-                          .request = turn->request,
-                          .client = client,
-                          .way_us = 2 * ring_distance_us (self->ring, turn->node)};
+    lease_place_t place = {.hash = turn->hash,
+                           .holder = turn->holder,
+                           .node = turn->node,
+                           .request = turn->request,
+                           .client = client,
+                           .way_us = 2 * ring_distance_us (self->ring, turn->node)};
     turn_step_t answer =
-        turn_lines_step (&self->turn_lines, (turn_step_t) turn->step, &place, self->stepped_us);
+        lease_queue_step (&self->lease_queue, (turn_step_t) turn->step, &place, self->stepped_us);
     if (answer <= TURN_END)
         return;
     if (place.node == ring_self (self->ring))
@@ -70,7 +70,7 @@ static void s_serve (coordinator_t *self, const turn_t *turn, uint64_t client, e
                 effects);
 }
 
-void turns_take (coordinator_t *self, const turn_t *turn, effects_t *effects)
+void leases_take (coordinator_t *self, const turn_t *turn, effects_t *effects)
 {
     if (self->ring == NULL || turn->node == 0 || turn->step > TURN_FULL)
         return;
@@ -80,10 +80,10 @@ void turns_take (coordinator_t *self, const turn_t *turn, effects_t *effects)
         s_serve (self, turn, 0, effects);
 }
 
-bool turns_defer (coordinator_t *self, operation_t *write)
+bool leases_defer (coordinator_t *self, operation_t *write)
 {
-    if (self->turn_lines.count == 0 ||
-        !turn_lines_defers (&self->turn_lines, write->hash, s_client (write), self->stepped_us))
+    if (self->lease_queue.count == 0 ||
+        !lease_queue_defers (&self->lease_queue, write->hash, s_client (write), self->stepped_us))
         return false;
     operation_wake (write, self->stepped_us + DEFER_US);
     return true;
@@ -144,7 +144,7 @@ static void s_pass_on (coordinator_t *self, const operation_t *operation, effect
         s_send (self, operation->turn.keeper, turn, effects);
 }
 
-bool turns_advance (coordinator_t *self, operation_t *operation, effects_t *effects)
+bool leases_advance (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
     turn_part_t *turn = &operation->turn;
     if (turn->step <= TURN_END) {

@@ -1,7 +1,8 @@
-/*  turns.h - lets the gateways read and write a hot key one after another, instead of defeating
- *  each other. A *turn* is only advice: nothing is stored, and no request needs one.
+/*  leases.h - lets the gateways read and write a hot key one after another, instead of defeating
+ *  each other. The op `turn` gives a *turn*, an advisory lease: nothing is stored, and no request
+ *  needs one.
  *
- *  One owner is the key's *keeper*, and has its line (turn_lines.h). That is the first owner that
+ *  One owner is the key's *keeper*, and has its line (lease_queue.h). That is the first owner that
  *  answers, in an order that all regions share. In a single region, it is the node at which the
  *  gateways gather (client/owners.h). Any other node passes a request on, through the keeper's
  *  replica. It repeats an ask until the answer comes, so a message or the whole line may be lost.
@@ -9,21 +10,21 @@
  *  An ask ends without a turn at its deadline, if the line is full, if no owner can be the keeper,
  *  or if the key has no majority.
  */
-#ifndef CARTWHEEL_TURNS_H
-#define CARTWHEEL_TURNS_H
+#ifndef CARTWHEEL_LEASES_H
+#define CARTWHEEL_LEASES_H
 
 #include "actors/coordinator/coordinator_state.h"
 
 /*  Copies the arguments of a `turn`. */
-void turns_read (operation_t *operation, const request_t *request);
+void leases_read (operation_t *operation, const request_t *request);
 
 /*  Begins a `turn`, or handles its tick. Returns whether it is over. */
-bool turns_advance (coordinator_t *self, operation_t *operation, effects_t *effects);
+bool leases_advance (coordinator_t *self, operation_t *operation, effects_t *effects);
 
 /*  Takes a MESSAGE_turn from the replica here. */
-void turns_take (coordinator_t *self, const turn_t *turn, effects_t *effects);
+void leases_take (coordinator_t *self, const turn_t *turn, effects_t *effects);
 
 /*  Returns true if a conditional write has to let the holder's go first. It then gets a tick. */
-bool turns_defer (coordinator_t *self, operation_t *write);
+bool leases_defer (coordinator_t *self, operation_t *write);
 
 #endif
