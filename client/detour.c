@@ -1,6 +1,7 @@
 /*  detour.c - see detour.h. */
 #include "detour.h"
 
+#include <sodium.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
@@ -96,8 +97,9 @@ void detour_catch_up (cw_client_t *client)
 static void s_lead (cw_client_t *client, link_t *link, const directory_entry_t *entry,
                     uint64_t now_ms)
 {
+    bool keyed = entry && !sodium_is_zero (entry->key, sizeof entry->key);
     zmtp_redirect (link->zmtp, entry ? entry->endpoint : link->endpoint,
-                   entry ? entry->key : link->key);
+                   keyed ? entry->key : link->key);
     ticket_cache_drop (client, link);
     link->status.pending = false;
     bytes_clear (&link->status.answer);

@@ -11,24 +11,38 @@
 #include "messages/memory.h"
 #include "silence.h"
 
-#define ENTRIES_COUNT 16u
 #define RANKS_COUNT 4u
 
 struct directory {
+    directory_t *shared; /* itself, or the one that has the members and their lock */
     pthread_mutex_t lock;
-    char cluster[LIMIT_NAME_BYTES + 1]; /* the cluster's id; empty: not known yet */
-    char region[LIMIT_NAME_BYTES + 1];  /* of the first node that has answered */
-    size_t start;                       /* random, so that clients spread over the members */
-    size_t count;
-    directory_entry_t entries[ENTRIES_COUNT];
+    directory_members_t members;
+    bool heard; /* A node has answered, so the members are not merely recalled. */
+    bool adrift;
+    size_t start;      /* random, so that clients spread over the members */
     silence_t silence; /* It needs no lock. */
 };
 
 directory_t *directory_new (void)
 {
     directory_t *self = memory_new (1, sizeof *self);
+    self->shared = self;
     pthread_mutex_init (&self->lock, NULL);
     return self;
+}
+
+directory_t *directory_new_beside (directory_t *other)
+{
+    directory_t *self = directory_new ();
+    self->shared = other->shared;
+    return self;
+}
+
+/*  Locks and returns the directory that has the members. */
+static directory_t *s_lock (directory_t *self)
+{
+    pthread_mutex_lock (&self->shared->lock);
+    return self->shared;
 }
 
 void directory_destroy (directory_t **self_p)
@@ -56,7 +70,8 @@ static void s_copy (char *to, size_t size, bytes_t text)
     snprintf (to, size, "%.*s", (int) text.size, text.size ? (const char *) text.data : "");
 }
 
-static void s_add (directory_t *self, const cw_client_t *client, const member_status_t *member)
+static void s_add (directory_members_t *self, const cw_client_t *client,
+                   const member_status_t *member)
 {
     bytes_t host;
     uint16_t port;
@@ -73,25 +88,37 @@ static void s_add (directory_t *self, const cw_client_t *client, const member_st
     self->count++;
 }
 
+/*  Returns the row of the node that has answered, or NULL. */
+static const member_status_t *s_own_row (const status_reply_t *status)
+{
+    for (size_t i = 0; i < status->members.count; i++)
+        if (bytes_equal (status->members.items[i].name, status->node))
+            return &status->members.items[i];
+    return NULL;
+}
+
 static void s_fill (directory_t *self, const cw_client_t *client, const status_reply_t *status,
                     bool given)
 {
     const member_status_list_t *members = &status->members;
-    if (!bytes_equal (status->cluster_id, bytes_text (self->cluster))) {
-        s_copy (self->cluster, sizeof self->cluster, status->cluster_id);
+    const member_status_t *own = s_own_row (status);
+    directory_members_t *known = &self->members;
+    bool other = !bytes_equal (status->cluster_id, bytes_text (known->cluster));
+    if (other || !self->heard)
         self->start = (size_t) (client->id % UINT16_MAX);
-        for (size_t i = 0; i < members->count; i++)
-            if (bytes_equal (members->items[i].name, status->node))
-                s_copy (self->region, sizeof self->region, members->items[i].region);
-    }
-    self->count = 0;
+    if (own && given && (other || !self->heard))
+        s_copy (known->region, sizeof known->region, own->region);
+    s_copy (known->cluster, sizeof known->cluster, status->cluster_id);
+    self->heard = true;
+    self->adrift = !given || !own || bytes_equal (own->state, bytes_text ("left")) ||
+                   bytes_equal (own->state, bytes_text ("removed"));
+    known->count = 0;
     for (unsigned rank = 0; rank < RANKS_COUNT; rank++)
-        for (size_t i = 0; i < members->count && self->count < ENTRIES_COUNT; i++) {
+        for (size_t i = 0; i < members->count && known->count < DIRECTORY_ENTRIES_COUNT; i++) {
             const member_status_t *member = &members->items[(self->start + i) % members->count];
-            bool remote = !bytes_equal (member->region, bytes_text (self->region));
-            if (rank == 2u * !member->reachable + remote &&
-                !(given && bytes_equal (member->name, status->node)))
-                s_add (self, client, member);
+            bool remote = !bytes_equal (member->region, bytes_text (known->region));
+            if (rank == 2u * !member->reachable + remote && !(given && member == own))
+                s_add (known, client, member);
         }
 }
 
@@ -100,9 +127,9 @@ size_t directory_take (directory_t *self, const cw_client_t *client, bytes_t rep
     status_reply_t status;
     if (codec_decode (&status_reply_schema, reply, &status, NULL) != 0)
         return 0;
-    pthread_mutex_lock (&self->lock);
+    self = s_lock (self);
     bool ours = status.cluster_id.size > 0 &&
-                (given || bytes_equal (status.cluster_id, bytes_text (self->cluster)));
+                (given || bytes_equal (status.cluster_id, bytes_text (self->members.cluster)));
     if (ours)
         s_fill (self, client, &status, given);
     pthread_mutex_unlock (&self->lock);
@@ -113,21 +140,43 @@ size_t directory_take (directory_t *self, const cw_client_t *client, bytes_t rep
 
 bool directory_is_awaited (const cw_client_t *client)
 {
-    directory_t *self = client->directory;
     if (!client->gateway)
         return false;
-    pthread_mutex_lock (&self->lock);
-    bool empty = self->cluster[0] == '\0';
+    directory_t *self = s_lock (client->directory);
+    bool heard = self->heard;
     pthread_mutex_unlock (&self->lock);
-    return empty;
+    return !heard;
+}
+
+bool directory_is_adrift (directory_t *self)
+{
+    self = s_lock (self);
+    bool adrift = self->adrift;
+    pthread_mutex_unlock (&self->lock);
+    return adrift;
+}
+
+void directory_copy (directory_t *self, directory_members_t *members)
+{
+    self = s_lock (self);
+    *members = self->members;
+    pthread_mutex_unlock (&self->lock);
+}
+
+void directory_recall (directory_t *self, const directory_members_t *members)
+{
+    self = s_lock (self);
+    if (!self->heard)
+        self->members = *members;
+    pthread_mutex_unlock (&self->lock);
 }
 
 size_t directory_find (directory_t *self, size_t turn, directory_entry_t *entry)
 {
-    pthread_mutex_lock (&self->lock);
-    size_t count = self->count;
+    self = s_lock (self);
+    size_t count = self->members.count;
     if (entry && count > 0)
-        *entry = self->entries[turn % count];
+        *entry = self->members.entries[turn % count];
     pthread_mutex_unlock (&self->lock);
     return count;
 }

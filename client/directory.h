@@ -12,10 +12,22 @@ typedef struct directory directory_t;
 
 typedef struct {
     char endpoint[LIMIT_ENDPOINT_BYTES + 1];
-    uint8_t key[CW_KEY_BYTES]; /* with CURVE */
+    uint8_t key[CW_KEY_BYTES]; /* with CURVE; all zeros: the key of the given node */
 } directory_entry_t;
 
+#define DIRECTORY_ENTRIES_COUNT 16u
+
+typedef struct {
+    char cluster[LIMIT_NAME_BYTES + 1]; /* the cluster's id; empty: not known yet */
+    char region[LIMIT_NAME_BYTES + 1];  /* of the first node that has answered */
+    size_t count;
+    directory_entry_t entries[DIRECTORY_ENTRIES_COUNT]; /* without the given nodes */
+} directory_members_t;
+
 directory_t *directory_new (void);
+/*  Returns a directory with its own list of silent nodes. It shares the members with `other`, which
+ *  must outlive it. */
+directory_t *directory_new_beside (directory_t *other);
 void directory_destroy (directory_t **self_p);
 
 /*  Sets up a new client for the `cartwheel` command, so that even its first write has `until`
@@ -29,6 +41,13 @@ size_t directory_take (directory_t *self, const cw_client_t *client, bytes_t rep
 
 /*  Returns true if the client shares a gateway's directory, and no reply has filled that yet. */
 bool directory_is_awaited (const cw_client_t *client);
+
+/*  Returns true if the last reply came from a learned node, or from a given former member. */
+bool directory_is_adrift (directory_t *self);
+
+void directory_copy (directory_t *self, directory_members_t *members);
+/*  Takes the members that an earlier process has copied, unless a node has answered already. */
+void directory_recall (directory_t *self, const directory_members_t *members);
 
 /*  Returns the number of entries. If there are any and `entry` is not NULL, it receives the one at
  *  `turn` modulo that number. Reachable members come first, and among them the local ones. */

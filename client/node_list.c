@@ -50,3 +50,14 @@ char *node_list_complete (const char *list)
     free (copy);
     return (char *) whole.data;
 }
+
+bool node_list_has (const char *list, const char *endpoint)
+{
+    while (*(list += strspn (list, " "))) {
+        size_t size = strcspn (list, " ");
+        if (size == strlen (endpoint) && memcmp (list, endpoint, size) == 0)
+            return true;
+        list += size;
+    }
+    return false;
+}

@@ -15,5 +15,7 @@ bool node_list_parse_one (const char *text, endpoint_t *endpoint);
 /*  Returns the list as whole endpoints with one space between them. A word that is no node stays as
  *  it is. The caller frees the result. */
 char *node_list_complete (const char *list);
+/*  Returns true if such a completed list has the endpoint. */
+bool node_list_has (const char *list, const char *endpoint);
 
 #endif

@@ -166,6 +166,8 @@ void permission_report (const coordinator_t *self, status_reply_t *status)
     GIVE (status_reply, status, security, bytes_text (security));
     if (secret)
         GIVE (status_reply, status, tokens, self->access.tokens.count);
+    if (keyring->old_variable)
+        GIVE (status_reply, status, old_variable, true);
     if (!keyring->two_lines)
         return;
     const char *stage = keyring->stage == KEYS_OFFERED    ? "offered"

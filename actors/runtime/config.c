@@ -12,6 +12,7 @@
 #include "messages/endpoint.h"
 #include "messages/memory.h"
 #include "messages/text_file.h"
+#include "secure_folder.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -496,7 +497,7 @@ static void s_settle_seeds (loader_t *self)
 
 int config_find_secrets (const config_t *self, secrets_t *secrets, char *why)
 {
-    if (credentials_find_secrets (self->secret, secrets, why) != 0)
+    if (secure_folder_find_secrets (self, secrets, why) != 0)
         return -1;
     /* Certificates keep the node closed. secure_folder_check refuses a folder that had a secret. */
     if (secrets->current.kind != SECRET_NONE || !self->secret_named || self->curve)

@@ -204,14 +204,18 @@ static void s_tell (role_id_t role, const host_stats_t *host, effects_t *effects
 }
 
 /*  Sends the machine's measurements to coordinator and replica. */
-static void s_measure (monitor_t *self, effects_t *effects)
+static void s_measure (monitor_t *self, uint64_t now_us, effects_t *effects)
 {
+    uint64_t cpu_us = host_cpu_us (), over_us = now_us - self->measured_us;
     folder_usage_t usage = folder_usage (self->folder);
     const host_stats_t host = {
         .rss = host_rss (),
         .disk = usage.bytes,
         .disk_free = folder_free_bytes (self->folder),
         .aside = usage.aside_bytes,
+        .cpu_us = cpu_us,
+        .cpu_percent =
+            over_us > 0 ? (uint32_t) ((100 * (cpu_us - self->cpu_us) + over_us / 2) / over_us) : 0,
     };
     s_tell (ROLE_COORDINATOR, &host, effects);
     s_tell (ROLE_REPLICA, &host, effects);
@@ -238,7 +242,7 @@ static void monitor_step (void *core, const event_t *event, effects_t *effects)
     if (event->kind == EVENT_MESSAGE)
         s_message (self, event, effects);
     if (event->now_us >= self->due_us) {
-        s_measure (self, effects);
+        s_measure (self, event->now_us, effects);
         if (self->watched && event->now_us - self->last_stats_us <= self->silence_us)
             systemd_tell ("WATCHDOG=1");
         s_trim (self, event->now_us);

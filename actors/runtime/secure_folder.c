@@ -117,6 +117,22 @@ static bool s_has_ended (const user_row_list_t *stored, const secret_line_t *lin
     return ended;
 }
 
+int secure_folder_find_secrets (const config_t *config, secrets_t *secrets, char *why)
+{
+    secrets_t given;
+    char ignored[LIMIT_SENTENCE_BYTES];
+    if (credentials_find_secrets (config->secret, secrets, why) == 0)
+        return 0;
+    if (credentials_load_secrets (config->secret, secrets, ignored) != 0 ||
+        credentials_load_secrets (NULL, &given, ignored) != 0)
+        return -1;
+    user_row_list_t stored = {0};
+    secure_folder_read (config->data, &stored);
+    bool ended = s_has_ended (&stored, &given.current);
+    user_rows_shift (&stored, stored.count);
+    return ended ? 0 : -1;
+}
+
 /*  Returns the credentials that the usual ports would accept. */
 static const secret_line_t *s_served (const config_t *config, const secrets_t *secrets,
                                       const user_row_list_t *stored)

@@ -20,6 +20,10 @@ bool secure_folder_read (const char *folder, user_row_list_t *stored);
 /*  Returns the name by which the rows know these credentials. The caller clears it. */
 bytes_t secure_folder_name (const secret_line_t *line);
 
+/*  Works like credentials_find_secrets with the configured file. But if `secret finish` has ended
+ *  the variable's secret in this folder, the file wins. */
+int secure_folder_find_secrets (const config_t *config, secrets_t *secrets, char *why);
+
 /*  Appends the file's rows to `stored`. Returns 0 if the node may run with these secrets. Returns
  *  -1 with a sentence in `why` (LIMIT_SENTENCE_BYTES) if it would serve a secure folder openly or
  *  without its named secret, or accept credentials that a change of the secret has ended. */

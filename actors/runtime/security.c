@@ -54,6 +54,14 @@ static public_key_list_t s_list_of (const certificate_t *pair)
     return list;
 }
 
+static bool s_has_old_variable (const security_t *self)
+{
+    secrets_t given;
+    char why[LIMIT_SENTENCE_BYTES];
+    return credentials_load_secrets (NULL, &given, why) == 0 && given.current.kind != SECRET_NONE &&
+           !streq (given.current.text, self->secrets.current.text);
+}
+
 /*  Makes the keyring of self->secrets. The newest curve must be that of their last line. */
 static void s_make_keyring (security_t *self)
 {
@@ -73,7 +81,13 @@ static void s_make_keyring (security_t *self)
         .spare = (uint16_t) self->config->spare,
         .curve = bytes_copy (&curve, sizeof curve),
         .former_name = secure_folder_name (former),
+        .old_variable = s_has_old_variable (self),
     };
+    if (self->access->access.keyring.old_variable)
+        log_write (
+            self->log, "main", LEVEL_WARNING,
+            "CARTWHEEL_SECRET has an old secret, and a start with an empty data folder would "
+            "fail; delete the variable, because the file has the secret");
     if (former->kind != SECRET_KEYS)
         return;
     message_destroy (&self->allowed_keys);

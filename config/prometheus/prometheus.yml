@@ -13,7 +13,7 @@ scrape_configs:
         labels:
           cluster: demo
 
-  # Remove the next two jobs if you have no such process. No alert fires for their absence.
+  # The next two jobs are optional, and add details. No alert fires for their absence.
   - job_name: cartwheel-redis
     static_configs:
       - targets: ["127.0.0.1:7191"]     # the address in --metrics of each `cartwheel redis`

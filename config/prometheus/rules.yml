@@ -171,31 +171,40 @@ groups:
           summary: "The continuous backup at {{ $labels.instance }} is over five minutes behind, or its clock is wrong"
 
       - alert: CartwheelBackupDamaged
-        expr: time() - cartwheel_backup_damage_seconds < 86400
+        expr: |
+          time() - cartwheel_backup_damage_seconds < 86400
+            or (time() - cartwheel_backup_reported_damage_seconds < 86400 unless on (backup) cartwheel_backup_complete_seconds)
         labels: {severity: warning}
         annotations:
-          summary: "The continuous backup at {{ $labels.instance }} had a damaged or missing file within the last day"
+          summary: "The continuous backup at {{ or $labels.machine $labels.instance }} had a damaged or missing file within the last day"
 
       - alert: CartwheelRedisMerges
-        expr: increase(cartwheel_redis_merged_commands_total[10m]) > 0 # from `cartwheel redis --metrics`
+        # Here and below, the page has the counts of each gateway. If a gateway is scraped too, only its own count.
+        expr: |
+          increase(cartwheel_redis_merged_commands_total[10m]) > 0
+            or (increase(cartwheel_gateway_merged_commands_total[10m]) > 0 unless on (gateway, machine) last_over_time(cartwheel_redis_info[10m]))
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "The Redis gateway at {{ $labels.instance }} has merged commands, so replies may differ from those of one Redis; its log says why"
+          summary: "The Redis gateway at {{ or $labels.machine $labels.instance }} has merged commands, so replies may differ from those of one Redis; its log says why"
 
       - alert: CartwheelRedisOverloaded
-        expr: increase(cartwheel_redis_overloaded_total[10m]) > 0
+        expr: |
+          increase(cartwheel_redis_overloaded_total[10m]) > 0
+            or (increase(cartwheel_gateway_overloaded_total[10m]) > 0 unless on (gateway, machine) last_over_time(cartwheel_redis_info[10m]))
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "The Redis gateway at {{ $labels.instance }} has refused commands, because the cluster is overloaded"
+          summary: "The Redis gateway at {{ or $labels.machine $labels.instance }} has refused commands, because the cluster is overloaded"
 
       - alert: CartwheelRedisRefuses
-        expr: increase(cartwheel_redis_refused_total[1h]) > 0
+        expr: |
+          increase(cartwheel_redis_refused_total[1h]) > 0
+            or (increase(cartwheel_gateway_refused_total[1h]) > 0 unless on (gateway, machine) last_over_time(cartwheel_redis_info[1h]))
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "The Redis gateway at {{ $labels.instance }} has refused a command, and a library may hide that; its log says which and why"
+          summary: "The Redis gateway at {{ or $labels.machine $labels.instance }} has refused a command, and a library may hide that; its log says which and why"
 
       - alert: CartwheelKeyNearLimit
         expr: increase(cartwheel_near_limit_writes_total[1h]) > 0

@@ -22,6 +22,7 @@ EXTRA_DIST += \
 	%D%/lib/homes.py \
 	%D%/lib/hostile.py \
 	%D%/lib/http_gateway.py \
+	%D%/lib/installed.py \
 	%D%/lib/key_changes.py \
 	%D%/lib/key_states.py \
 	%D%/lib/load.py \

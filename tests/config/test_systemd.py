@@ -7,18 +7,12 @@ import glob
 import os
 import re
 import shutil
-import subprocess
-import tempfile
-import unittest
-from pathlib import Path
 
 import harness
+import installed
 import machine
-import network
 from harness import wait_for
-from pages import pattern
 from releases import BUILD
-from sources import SOURCE
 
 NODE = "cartwheel@node1"
 NODES = "db1", "db2", "db3"
@@ -35,24 +29,10 @@ INSTALL_PROMETHEUS = "; ".join([
 
 
 def setUpModule():
-    lacking = machine.lacking() or network.enter()
-    if lacking:
-        raise unittest.SkipTest(lacking)
-    wires = network.Network(4)
-    unittest.addModuleCleanup(wires.close)
-    with tempfile.TemporaryDirectory(prefix="cartwheel-package-") as folder:
-        subprocess.run(["bash", os.path.join(SOURCE, "tools/package"), BUILD, folder], stdout=subprocess.DEVNULL, check=True,
-                       env={**os.environ, "DPKG_DEB_COMPRESSOR_TYPE": "none"}, timeout=600)
-        for name, host in zip((*NODES, "ops"), wires.hosts):
-            one = MACHINES[name] = machine.Machine(*glob.glob(folder + "/cartwheel_*.deb"), name, host)
-            unittest.addModuleCleanup(one.close)
-            installed = one.run("dpkg --force-unsafe-io --install /root/package.deb")
-            assert installed.returncode == 0, installed.stdout
+    MACHINES.update(installed.boot(*NODES, "ops"))
 
 
-class Systemd(harness.Case):
-    options = None
-
+class Systemd(installed.Operator):
     def setUp(self):
         self.machine = MACHINES["db1"]
         self.addCleanup(self.clear)
@@ -61,14 +41,6 @@ class Systemd(harness.Case):
     def clear(self):
         for self.machine in MACHINES.values():
             self.sh("systemctl stop 'cartwheel*'; systemctl reset-failed; rm -rf /var/lib/cartwheel/* /var/lib/cartwheel-backup/* /etc/cartwheel/*")
-
-    def sh(self, script):
-        done = self.machine.run(script)
-        self.assertEqual(done.returncode, 0, done.returncode and "%s\n%s%s" % (script, done.stdout, self.journal()))
-        return done.stdout.strip()
-
-    def journal(self):
-        return self.machine.run("journalctl --sync; journalctl --no-hostname -n 30 -u 'cartwheel*'").stdout
 
     def configure(self, name):
         self.sh("sed 's|data = data/node1|data = /var/lib/cartwheel/%s|' /usr/share/doc/cartwheel/examples/node.cfg "
@@ -183,7 +155,7 @@ class Systemd(harness.Case):
 
     def test_the_guide(self):
         """production.md, behind firewalls that open only the ports which it names. One machine is both app and ops."""
-        page = Path(SOURCE, "docs/operate/production.md").read_text().replace("10.0.0.", "10.77.0.")
+        page = installed.read("production.md")
         ports = ", ".join(re.findall(r"^\| (\d+) \|", page, re.M))
         for one in MACHINES.values():
             self.addCleanup(one.host.unfilter, one.host.filter('iifname "eth0" tcp flags == syn tcp dport != { %s }' % ports))
@@ -194,14 +166,7 @@ class Systemd(harness.Case):
             page = page.replace("apt-get install prometheus", INSTALL_PROMETHEUS)
         else:
             page = re.sub(r"(?m)^ops# .*prometheus.*\n", "", page)
-        pasted = {}
-        for names, command, printed in re.findall(r"^([a-z0-9,]+)# (.*)\n((?![a-z0-9,]+#|```).*)?", page, re.M):
-            for name in names.replace("app", "ops").split(","):
-                self.machine = MACHINES[name]
-                said = self.sh(re.sub(r"cw[su]1_\.\.\.", lambda found: pasted[found[0]], command))
-                self.assertRegex(said, "(?m)^" + pattern(printed))
-                if printed.startswith("cw"):
-                    pasted[printed] = re.search(r"(?m)^cw[su]1_\S+", said)[0]
+        self.follow(page, MACHINES)
 
         def answers(port, request, words):
             ask = r"exec 3<>/dev/tcp/127.0.0.1/%d; printf '%s\r\n' >&3; cat <&3" % (port, request)
@@ -226,6 +191,7 @@ class Systemd(harness.Case):
         self.assertEqual([self.shown(name, "prometheus") for name in ("UnitFileState", "NRestarts")], ["enabled", "0"])
         for query, words in (("rules", '"name":"CartwheelNodeDown"'),
                              ("query?query=cartwheel_node_up", '"node":"db3"'),
+                             ("query?query=cartwheel_gateway_refused_total", '"machine":"ops"'),
                              ("query?query=cartwheel_backup_lag_seconds", '"backup":"shop","cluster":"shop"')):
             answers(9090, r"GET /api/v1/%s HTTP/1.0\r\n" % query, words)
 

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "tools/common/archive.h"
+#include "tools/cli/member_file.h"
 #include "tools/cli/key.h"
 #include "messages/memory.h"
 #include "tools/common/progress_bar.h"
@@ -414,6 +415,7 @@ static const option_t s_options[] = {
      .filled = true},
     {"--label", "NAME", "with --metrics, name this backup among others of the machine",
      .filled = true},
+    MEMBER_FILE_OPTION,
     {"--redis", "URL", "write the keys to this Redis, instead of a FILE", .once = true},
     REDIS_MOVE_OPTIONS,
     {0},

@@ -391,7 +391,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     if (moment_import_is_asked (options))
         return moment_import_run (options, client);
     const char *path = options->count ? options->arguments[0] : "-";
-    command_exit_t result = command_ask (NULL, client, "ping", NULL);
+    command_exit_t result = command_reach_cluster (client);
     if (result != COMMAND_DONE)
         return result;
     if (options_given (options, "--redis"))

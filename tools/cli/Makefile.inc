@@ -12,6 +12,8 @@ libtools_a_SOURCES += \
 	%D%/key_scan.c %D%/key_scan.h \
 	%D%/line_editor.c %D%/line_editor.h \
 	%D%/local_secret.c %D%/local_secret.h \
+	%D%/member_file.c %D%/member_file.h \
+	%D%/member_scout.c %D%/member_scout.h \
 	%D%/options.c %D%/options.h \
 	%D%/pipeline.c %D%/pipeline.h \
 	%D%/quantity.c %D%/quantity.h \

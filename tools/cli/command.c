@@ -1,6 +1,7 @@
 /*  command.c - see command.h. */
 #include "command.h"
 
+#include <glob.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -95,13 +96,39 @@ static command_exit_t s_exit (cw_status_t status)
     return COMMAND_REFUSED;
 }
 
-command_exit_t command_fail (const cw_client_t *client, cw_status_t status)
+/*  A machine that runs only services must not get a node: that would found an empty cluster. */
+static void s_advise (bool may_start)
+{
+    glob_t found = {0};
+    bool serves =
+        glob ("/etc/cartwheel/{backup,redis,http,web}-*.env", GLOB_BRACE, NULL, &found) == 0;
+    if (may_start && !serves)
+        command_say (
+            "start a node there with `cartwheeld`, or choose another node with --node HOST:PORT");
+    else
+        command_say ("name the cluster by a token in CARTWHEEL_TOKEN, or with --node HOST:PORT; a "
+                     "service has its token in %s",
+                     serves ? found.gl_pathv[0] : "a file like /etc/cartwheel/backup-NAME.env");
+    globfree (&found);
+}
+
+static command_exit_t s_fail (const cw_client_t *client, cw_status_t status, bool may_start)
 {
     command_say ("%s: %s", cw_status_name (status), cw_error (client));
     if (status == CW_NO_NODE && call_finds_nothing_at (client, OPTIONS_NODE))
-        command_say (
-            "start a node there with `cartwheeld`, or choose another node with --node HOST:PORT");
+        s_advise (may_start);
     return s_exit (status);
+}
+
+command_exit_t command_fail (const cw_client_t *client, cw_status_t status)
+{
+    return s_fail (client, status, true);
+}
+
+command_exit_t command_reach_cluster (cw_client_t *client)
+{
+    cw_status_t status = answer_ask (NULL, client, "ping", NULL);
+    return status == CW_OK ? COMMAND_DONE : s_fail (client, status, false);
 }
 
 command_exit_t command_ask (answer_t *answer, cw_client_t *client, const char *op,

@@ -61,6 +61,9 @@ extern const command_group_t command_groups[];
 
 /*  Prints the client's last error on standard error, and returns the matching exit status. */
 command_exit_t command_fail (const cw_client_t *client, cw_status_t status);
+/*  Pings a node, and fails like command_fail. But it never advises to start a node, because a
+ *  restore would then go into that new, empty cluster. */
+command_exit_t command_reach_cluster (cw_client_t *client);
 /*  Calls answer_ask. Returns COMMAND_DONE, or the result of command_fail. */
 command_exit_t command_ask (answer_t *answer, cw_client_t *client, const char *op,
                             const request_t *request);

@@ -24,6 +24,12 @@ bool contact_open (contact_t *self, const options_t *options, const char *endpoi
     return s_attach (self, connect_member (options, endpoint, &self->key, LIMIT_TIMEOUT_MS));
 }
 
+bool contact_open_cluster (contact_t *self, const options_t *options)
+{
+    *self = (contact_t){0};
+    return s_attach (self, connect_cluster (options));
+}
+
 void contact_close (contact_t *self)
 {
     while (self->busy) {

@@ -340,6 +340,7 @@ static int s_apply_token (options_t *self, cw_cluster_t *cluster, credentials_t 
         credentials_of_secrets (&secrets, token);
     self->spare = secrets.former.kind != SECRET_NONE ? spare : token->spare;
     token->spare = 0;
+    self->one_key = token->own.secret;
     if (token->own.secret)
         cluster_secure (cluster, token);
     return 0;
@@ -415,6 +416,12 @@ int options_resolve (options_t *self)
             return -1;
     }
     return self->command->local ? 0 : s_find_cluster (self);
+}
+
+bool options_discovers (const options_t *self)
+{
+    const char *discovery = getenv ("CARTWHEEL_DISCOVERY");
+    return !self->no_discovery && !(discovery && strcmp (discovery, "off") == 0);
 }
 
 void options_clear (options_t *self)

@@ -55,6 +55,7 @@ typedef struct {
     cw_certificate_t *certificate; /* --certificate; owned; NULL: without CURVE */
     cw_certificate_t *server_keys; /* each --server-key, one for each node; owned */
     size_t server_keys_count;
+    bool one_key; /* These keys are from a token or the secret, so all nodes have the same. */
     /* While the secret changes, a node also listens on its client port plus this offset
      * (security/spare). Unless it is 0, connect_cluster tries both ports. */
     uint16_t spare;
@@ -79,6 +80,8 @@ const struct command *options_find_command (int count, char *const words[]);
 /*  Reads the common options. Unless the command is local, missing endpoints and certificates come
  *  from cw_find_cluster. Returns 0, or prints the error and returns -1. */
 int options_resolve (options_t *self);
+/*  Returns false if --no-discovery or $CARTWHEEL_DISCOVERY keeps a service with its given nodes. */
+bool options_discovers (const options_t *self);
 void options_clear (options_t *self);
 
 /*  These read an option by name. They assert that the command has such a row. */

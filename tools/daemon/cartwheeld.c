@@ -39,8 +39,9 @@ enum { EXIT_DONE = 0, EXIT_FAILED = 1, EXIT_USAGE = 2, EXIT_DAMAGED = 3 };
 enum { EXIT_SETTINGS = 78 }; /* EX_CONFIG of sysexits.h; without --service it is EXIT_FAILED */
 
 typedef struct {
-    const char *file;          /* NULL: the default one */
-    const char *listen, *join; /* NULL: not given */
+    const char *file;   /* NULL: the default one */
+    const char *listen; /* NULL: not given */
+    join_hosts_t join;
     config_draft_t draft;
     bool environment; /* it has settings */
     bool verbose;
@@ -64,7 +65,8 @@ static void s_help (void)
            "which remembers --listen and --join. At first it serves this machine alone.\n\n"
            "      --listen ADDRESS[:PORT]\n"
            "                          listen there, on PORT (7101) and the next three\n"
-           "      --join HOST[:PORT]  join the cluster of the node at HOST\n"
+           "      --join HOST[:PORT]  join the cluster of the node at HOST; with several\n"
+           "                          hosts and commas between them, any one will do\n"
            "      --secure            encrypt, and serve only clients with a token; the first\n"
            "                          node makes a secret, and the others ask for it\n"
            "  -c, --config FILE       read the configuration from FILE\n"
@@ -100,26 +102,50 @@ static int s_verify (const char *folder)
     return result == 0 ? EXIT_DONE : EXIT_FAILED;
 }
 
-/*  Takes the argument of --listen or --join. False, with a message, if it is wrong. */
-static bool s_take_host (const char *option, const char **value)
+static bool s_is_host (const char *option, const char *text)
 {
     endpoint_t endpoint;
-    bool good = !*value && host_address_parse (optarg, &endpoint);
-    if (*value)
-        fprintf (stderr, "cartwheeld: %s is given twice; keep one\n", option);
-    else if (!good)
+    bool good = host_address_parse (text, &endpoint);
+    if (!good)
         fprintf (stderr,
                  "cartwheeld: %s: \"%s\" is not HOST[:PORT]; examples are 10.0.0.1, db1:7101 and "
                  "[fd00::1]:7101\n",
-                 option, optarg);
-    *value = optarg;
+                 option, text);
     return good;
+}
+
+/*  These take the argument of their option. They return false, with a message, if it is wrong. */
+static bool s_take_listen (arguments_t *arguments)
+{
+    if (arguments->listen) {
+        fputs ("cartwheeld: --listen is given twice; keep one\n", stderr);
+        return false;
+    }
+    arguments->listen = optarg;
+    return s_is_host ("--listen", optarg);
+}
+
+static bool s_take_join (join_hosts_t *hosts)
+{
+    for (const char *text = optarg;; text++) {
+        if (hosts->count == JOIN_HOSTS_COUNT) {
+            fprintf (stderr, "cartwheeld: --join: name at most %u hosts\n", JOIN_HOSTS_COUNT);
+            return false;
+        }
+        size_t size = strcspn (text, ",");
+        char *host = hosts->names[hosts->count++] = memory_text (text, size);
+        if (!s_is_host ("--join", host))
+            return false;
+        text += size;
+        if (!*text)
+            return true;
+    }
 }
 
 /*  Why the options cannot be combined, or NULL. */
 static const char *s_conflict (const arguments_t *arguments)
 {
-    bool hosts = arguments->listen || arguments->join;
+    bool hosts = arguments->listen || arguments->join.count > 0;
     if (arguments->salvage && (arguments->check || arguments->verify || arguments->save))
         return "--salvage cannot be combined with --check, --export or --verify";
     if (arguments->verify && arguments->file)
@@ -192,8 +218,7 @@ static int s_arguments (int argc, char **argv, arguments_t *arguments)
         case 's': config_draft_override (&arguments->draft, optarg, NULL); break;
         case 'l':
         case 'j':
-            if (!s_take_host (option == 'l' ? "--listen" : "--join",
-                              option == 'l' ? &arguments->listen : &arguments->join))
+            if (option == 'l' ? !s_take_listen (arguments) : !s_take_join (&arguments->join))
                 return EXIT_USAGE;
             break;
         case 'x': arguments->draft.secure = true; break;
@@ -244,7 +269,7 @@ static int s_configure (arguments_t *arguments, int signals, config_t **config, 
 {
     config_draft_t *draft = &arguments->draft;
     bool starts = !arguments->check && !arguments->save && !arguments->salvage;
-    bool hosts = arguments->listen || arguments->join;
+    bool hosts = arguments->listen || arguments->join.count > 0;
     if (arguments->file)
         config_draft_open (draft, arguments->file, NULL);
     else if (default_config_open (draft, hosts, why) != 0)
@@ -257,13 +282,14 @@ static int s_configure (arguments_t *arguments, int signals, config_t **config, 
     if (starts && !arguments->file && default_config_in_use (*config, why))
         return EXIT_FAILED;
     bool secures = starts && draft->secure;
-    if (secures && secure_option_obtain (*config, arguments->join != NULL, why) != 0)
+    int obtained = secures ? secure_option_obtain (*config, arguments->join.count > 0, why) : 0;
+    if (obtained < 0)
         return EXIT_SETTINGS;
     if (arguments->file)
-        return secures && secure_option_save (*config, why) != 0 ? EXIT_SETTINGS : -1;
+        return secures && secure_option_save (*config, obtained, why) != 0 ? EXIT_SETTINGS : -1;
     default_config_remember (draft, *config, hosts);
-    if (arguments->join) {
-        const join_option_t join = {.host = arguments->join,
+    if (arguments->join.count > 0) {
+        const join_option_t join = {.hosts = &arguments->join,
                                     .listens = arguments->listen != NULL,
                                     .waits = starts,
                                     .signals = signals};
@@ -274,7 +300,7 @@ static int s_configure (arguments_t *arguments, int signals, config_t **config, 
     *config = s_load (arguments);
     if (!*config || (starts && default_config_save (draft, *config, why) != 0))
         return EXIT_SETTINGS;
-    return secures && secure_option_save (*config, why) != 0 ? EXIT_SETTINGS : -1;
+    return secures && secure_option_save (*config, obtained, why) != 0 ? EXIT_SETTINGS : -1;
 }
 
 /*  Prints what would end a start, now that the file itself is right. */
@@ -450,5 +476,7 @@ int main (int argc, char **argv)
     if (status < 0)
         status = s_perform (&arguments);
     config_draft_clear (&arguments.draft);
+    while (arguments.join.count > 0)
+        free (arguments.join.names[--arguments.join.count]);
     return status == EXIT_SETTINGS && !arguments.service ? EXIT_FAILED : status;
 }

@@ -10,6 +10,7 @@
 #include "actors/gossip/identity.h"
 #include "actors/runtime/log.h"
 #include "actors/runtime/preflight.h"
+#include "actors/runtime/systemd.h"
 #include "core/region.h"
 #include "core/release.h"
 #include "listen_option.h"
@@ -23,6 +24,7 @@ typedef struct {
     const join_option_t *option;
     config_draft_t *draft;
     const config_t *config;
+    const char *host_name; /* of the host that was asked last */
     endpoint_t host;
     load_rows_reply_t rows;          /* of the data folder */
     status_reply_t status;           /* of the host */
@@ -183,7 +185,7 @@ static int s_take_seeds (joiner_t *self, char *why)
                                    HELLO_TEXT (member->gossip));
     }
     if (!*(given ? given : seeds)) {
-        snprintf (why, LIMIT_SENTENCE_BYTES, "--join %s: %s", self->option->host,
+        snprintf (why, LIMIT_SENTENCE_BYTES, "--join %s: %s", self->host_name,
                   given ? "cluster/seeds is set to nothing; leave it out"
                         : "that node reaches no member; name another");
         return -1;
@@ -199,7 +201,7 @@ static int s_configure (joiner_t *self, char *why)
     if (release_find_old (&self->status, old)) {
         if (member && !self->draft->fresh)
             return 0; /* It starts with its file, and gossip decides whether it waits. */
-        snprintf (why, LIMIT_SENTENCE_BYTES, "--join %s: %.750s", self->option->host,
+        snprintf (why, LIMIT_SENTENCE_BYTES, "--join %s: %.750s", self->host_name,
                   hello_clean (bytes_text (old), clean));
         return -1;
     }
@@ -208,7 +210,7 @@ static int s_configure (joiner_t *self, char *why)
             why, LIMIT_SENTENCE_BYTES,
             "--join %s: the folder %.400s belongs to another cluster. Save its keys with "
             "`cartwheeld --export FILE` if you need them, move the folder away, and start again",
-            self->option->host, self->config->data);
+            self->host_name, self->config->data);
         return -1;
     }
     if (member && !self->draft->fresh && !self->draft->borrowed)
@@ -224,28 +226,60 @@ static int s_configure (joiner_t *self, char *why)
     return s_take_seeds (self, why);
 }
 
-/*  Asks until the host answers. If the answer is `optional`, the result may be SILENT. */
+/*  Makes the i-th host the present one. Returns true if it is this node. */
+static bool s_choose_host (joiner_t *self, size_t i)
+{
+    self->host_name = self->option->hosts->names[i];
+    host_address_parse (self->host_name, &self->host);
+    bool placed = self->option->listens || (self->option->hosts->count > 1 && !self->draft->fresh);
+    return placed && (s_same (bytes_text (self->config->client), &self->host) ||
+                      s_same (bytes_text (self->config->settings.client), &self->host));
+}
+
+static void s_write_comment (const joiner_t *self, char comment[CONFIG_DRAFT_VALUE_BYTES])
+{
+    snprintf (comment, CONFIG_DRAFT_VALUE_BYTES, "#   Joined through %s, port %u.\n",
+              self->host.host, self->host.port);
+}
+
+/*  Asks each other host once, until one answers. `cause` says why the last one has not. Sets
+ *  `asked` unless each host is this node. */
+static member_query_t s_ask_each (joiner_t *self, bool logs, bool *asked, char *cause)
+{
+    member_query_t result = MEMBER_QUERY_SILENT;
+    for (size_t i = 0; i < self->option->hosts->count && result == MEMBER_QUERY_SILENT; i++) {
+        if (s_choose_host (self, i))
+            continue;
+        *asked = true;
+        result =
+            member_query (self->config, &self->host, self->option->signals, &self->status, cause);
+        if (result == MEMBER_QUERY_SILENT && logs)
+            log_print ("cartwheeld: waiting for %s: %s\n", self->host_name, cause);
+    }
+    return result;
+}
+
+/*  Asks until a host answers. If the answer is `optional`, the result may be SILENT. */
 static member_query_t s_ask (joiner_t *self, bool optional, char *why)
 {
-    const join_option_t *option = self->option;
-    bool itself =
-        option->listens && (s_same (bytes_text (self->config->client), &self->host) ||
-                            s_same (bytes_text (self->config->settings.client), &self->host));
     for (unsigned tries = 0;; tries++) {
         char cause[LIMIT_SENTENCE_BYTES] =
             "that is this node; name another, or leave out --join on the first node";
-        member_query_t result = itself ? MEMBER_QUERY_SILENT
-                                       : member_query (self->config, &self->host, option->signals,
-                                                       &self->status, cause);
+        bool asked = false, logs = self->option->waits && !optional && tries % QUIET_TRIES == 0;
+        member_query_t result = s_ask_each (self, logs, &asked, cause);
         if (result == MEMBER_QUERY_ANSWERED || result == MEMBER_QUERY_STOPPED ||
             (result == MEMBER_QUERY_SILENT && optional))
             return result;
-        if (result == MEMBER_QUERY_FAILED || itself || !option->waits) {
-            snprintf (why, LIMIT_SENTENCE_BYTES, "--join %s: %.750s", option->host, cause);
+        if (result == MEMBER_QUERY_FAILED || !asked || !self->option->waits) {
+            snprintf (why, LIMIT_SENTENCE_BYTES, "--join %s: %.750s", self->host_name, cause);
             return MEMBER_QUERY_FAILED;
         }
-        if (tries % QUIET_TRIES == 0)
-            log_print ("cartwheeld: waiting for %s: %s\n", option->host, cause);
+        if (!logs)
+            continue;
+        log_print ("cartwheeld: if all nodes have lost their data, they wait for each other: start "
+                   "one with --listen ADDRESS in place of --join, and restore the backup (see "
+                   "day-two.md)\n");
+        systemd_tell ("STATUS=waiting for a node of --join; see the log");
     }
 }
 
@@ -255,11 +289,13 @@ int join_option_apply (const join_option_t *option, config_draft_t *draft, const
     joiner_t self = {.option = option, .draft = draft, .config = config};
     char comment[CONFIG_DRAFT_VALUE_BYTES];
     why[0] = '\0';
-    host_address_parse (option->host, &self.host);
-    snprintf (comment, sizeof comment, "#   Joined through %s, port %u.\n", self.host.host,
-              self.host.port);
-    bool joined = !draft->borrowed && config->settings.seeds_count > 0 &&
-                  config_draft_has_comment (draft, comment);
+    bool joined = false;
+    for (size_t i = 0; i < option->hosts->count; i++) {
+        s_choose_host (&self, i);
+        s_write_comment (&self, comment);
+        joined = joined || (!draft->borrowed && config->settings.seeds_count > 0 &&
+                            config_draft_has_comment (draft, comment));
+    }
     if (joined && control_file_exists (config->data))
         return 0;
     int result = 0;
@@ -269,6 +305,7 @@ int join_option_apply (const join_option_t *option, config_draft_t *draft, const
         member_query_t answer = s_ask (&self, optional, why);
         if (answer == MEMBER_QUERY_ANSWERED) {
             result = s_configure (&self, why);
+            s_write_comment (&self, comment);
             config_draft_comment (draft, comment);
         } else if (answer != MEMBER_QUERY_SILENT)
             result = -1;

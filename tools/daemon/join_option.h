@@ -3,7 +3,7 @@
  *  This only edits the draft. Gossip then joins by cluster/seeds, as with any file. The seeds never
  *  include this node, so it cannot found a cluster by mistake.
  *
- *  A new node waits for the host. A member starts without it, so the option may stay in a service.
+ *  A new node waits for a host. A member starts without one, so the option may stay in a service.
  *  A comment in the file names the host, and spares a restart the question.
  */
 #ifndef CARTWHEEL_JOIN_OPTION_H
@@ -11,11 +11,18 @@
 
 #include "config_draft.h"
 
+#define JOIN_HOSTS_COUNT 16u
+
 typedef struct {
-    const char *host; /* it has passed host_address_parse */
-    bool listens;     /* --listen is given too */
-    bool waits;       /* until the host answers */
-    int signals;      /* a signalfd, or -1 */
+    char *names[JOIN_HOSTS_COUNT]; /* Each has passed host_address_parse. */
+    size_t count;
+} join_hosts_t;
+
+typedef struct {
+    const join_hosts_t *hosts; /* They are asked in turn, and this node may be among them. */
+    bool listens;              /* --listen is given too */
+    bool waits;                /* until a host answers */
+    int signals;               /* a signalfd, or -1 */
 } join_option_t;
 
 /*  `config` is the draft so far. Returns 0, or -1 with a sentence in `why` (LIMIT_SENTENCE_BYTES).

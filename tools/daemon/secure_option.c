@@ -38,7 +38,7 @@ static const char *s_prompt (void)
 int secure_option_obtain (const config_t *config, bool joins, char *why)
 {
     secrets_t secrets;
-    if (credentials_find_secrets (config->secret, &secrets, why) != 0)
+    if (secure_folder_find_secrets (config, &secrets, why) != 0)
         return -1;
     if (secrets.current.kind != SECRET_NONE)
         return 0;
@@ -53,15 +53,15 @@ int secure_option_obtain (const config_t *config, bool joins, char *why)
         return -1;
     } else if (credentials_parse_secrets (bytes_text (s_prompt ()), "--secure", &secrets, why) != 0)
         return -1;
-    return setenv (SECRET_VARIABLE, secrets.current.text, 1);
+    return setenv (SECRET_VARIABLE, secrets.current.text, 1) == 0 ? 1 : -1;
 }
 
-int secure_option_save (const config_t *config, char *why)
+static int s_save (const config_t *config, char *why)
 {
     secrets_t saved, used;
     atomic_file_t output;
     if (credentials_load_secrets (config->secret, &saved, why) != 0 ||
-        credentials_find_secrets (config->secret, &used, why) != 0)
+        secure_folder_find_secrets (config, &used, why) != 0)
         return -1;
     if (strcmp (saved.current.text, used.current.text) == 0 &&
         saved.former.kind == used.former.kind)
@@ -72,7 +72,15 @@ int secure_option_save (const config_t *config, char *why)
              used.current.text);
     int result = atomic_file_commit (&output, "", saved.current.kind == SECRET_NONE, why);
     if (result != 0 && errno == EEXIST) /* another node of this folder was faster */
-        result = credentials_find_secrets (config->secret, &used, why);
+        result = secure_folder_find_secrets (config, &used, why);
     atomic_file_discard (&output);
+    return result;
+}
+
+int secure_option_save (const config_t *config, bool obtained, char *why)
+{
+    int result = s_save (config, why);
+    if (result == 0 && obtained)
+        unsetenv (SECRET_VARIABLE);
     return result;
 }

@@ -372,6 +372,8 @@ static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_
         GIVE (status_reply, &status, counted, self->store_stats.counted);
     GIVE (status_reply, &status, near_limit, self->store_stats.near_limit);
     GIVE (status_reply, &status, scrubbed, self->store_stats.scrubbed);
+    GIVE (status_reply, &status, cpu_ms, self->host.cpu_us / 1000);
+    GIVE (status_reply, &status, cpu_percent, self->host.cpu_percent);
     GIVE (status_reply, &status, followers,
           follower_list_report (&self->followers, self->time_ms, now_us));
     GIVE (status_reply, &status, gateways,

@@ -168,4 +168,5 @@ class Machine:
             wait_for(lambda: "populated 0" in (self.cgroup / "cgroup.events").read_text(), "the machine's processes to end", SECONDS)
             for folder, _, _ in os.walk(self.cgroup, topdown=False):
                 os.rmdir(folder)
-        shutil.rmtree(self.folder)
+        if self.folder.exists():
+            shutil.rmtree(self.folder)

@@ -41,6 +41,18 @@ class Join(Machines):
         two.start()
         two.healthy(2)
 
+    def test_any_host_of_a_list_will_do(self):
+        one, two, three = self.machines(3)
+        hosts = "%s,%s" % (three.address, one.address)
+        two.start("--join", hosts, until="they wait for each other")
+        one.start("--listen", one.address, *SMALL)
+        two.says("Ctrl-C ends it")
+        two.healthy(2)
+        two.stop()
+        one.stop()
+        two.start("--join", two.address, "--join", hosts)
+        self.refused(three, 2, "is not HOST[:PORT]", "--join", hosts + ",")
+
     def test_regions(self):
         """A node takes the host's region unless it names one. It keeps it, also after a lost disk."""
         one, two, three = self.machines(3)

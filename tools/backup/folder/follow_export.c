@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <libgen.h>
 #include <stdlib.h>
 #include <sys/file.h>
 #include <sys/param.h>
@@ -16,6 +17,7 @@
 #include "tools/backup/shared/prefix_list.h"
 #include "messages/memory.h"
 #include "tools/cli/interrupt.h"
+#include "tools/cli/member_scout.h"
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
 #include "tools/cli/quantity.h"
@@ -28,6 +30,7 @@
 
 typedef struct {
     const options_t *options;
+    member_scout_t *scout;
     follower_t follower;
     backup_writer_t writer;
     backup_clock_t clock;
@@ -57,6 +60,8 @@ const char *follow_export_check (const options_t *options)
     if (!follows && (options_given (options, "--every") || options_given (options, "--metrics") ||
                      (options_given (options, "--keep") && !thins)))
         return "--every, --keep and --metrics require --follow";
+    if (!follows && options_given (options, "--state"))
+        return "--state requires --follow";
     if (!follows && !thins)
         return NULL;
     if (options->count > 0 || options_given (options, "--prefix") ||
@@ -246,6 +251,7 @@ static bool s_round (follow_export_t *self)
         self->complete_ms = 0;
     if (atomic_exchange (&self->upkeep.damaged, false))
         self->damage_ms = timestamp_now_ms ();
+    member_scout_note_damage (self->scout, self->damage_ms);
     s_write_metrics (self);
     s_tell (self);
     backup_upkeep_step (&self->upkeep, writer, s_earlier_clock_ms (self), s_copy_bytes (self));
@@ -328,6 +334,19 @@ static bool s_recover (follow_export_t *self)
     return !self->failed;
 }
 
+/*  The backup has the name of its label, or else of its folder. */
+static member_scout_t *s_new_scout (const options_t *options)
+{
+    const char *label = options_text (options, "--label");
+    char *path = memory_string (label ? label : options_text (options, "--follow"));
+    const char *name = basename (path);
+    char *address = print_format ("backup://%s", label ? label : name);
+    member_scout_t *scout = member_scout_new (options, name, address);
+    free (address);
+    free (path);
+    return scout;
+}
+
 command_exit_t follow_export_run (const options_t *options)
 {
     follow_export_t *self = memory_new (1, sizeof *self);
@@ -341,8 +360,9 @@ command_exit_t follow_export_run (const options_t *options)
     *follower = (follower_t){.every_ms = options_number (options, "--every") * 1000,
                              .changed = s_take_change,
                              .argument = &self->writer};
-    bool begun = follower_open (follower, options) && s_ask_time (self) &&
-                 backup_writer_lock (&self->writer) == 0 && s_resume (self) &&
+    self->scout = s_new_scout (options);
+    bool begun = follower_open (follower, member_scout_options (self->scout)) &&
+                 s_ask_time (self) && backup_writer_lock (&self->writer) == 0 && s_resume (self) &&
                  s_begin_metrics (self);
     if (begun) {
         follower->members.needs_all_keys = true;
@@ -362,6 +382,7 @@ command_exit_t follow_export_run (const options_t *options)
     if (result == COMMAND_DONE && (!begun || self->failed || *self->writer.why))
         result = COMMAND_REFUSED;
     follower_close (follower);
+    member_scout_destroy (&self->scout);
     backup_users_clear (&self->users);
     backup_writer_clear (&self->writer);
     bytes_clear (&self->writer.excluded);

@@ -347,7 +347,9 @@ static command_exit_t s_import (moment_import_t *self, cw_client_t *client)
     const options_t *options = self->options;
     bool exports = options_given (options, "--output");
     self->selection = key_selection_new (options, options_text (options, "--prefix"));
-    command_exit_t result = exports ? COMMAND_DONE : moment_restore_open (self, client);
+    command_exit_t result = exports ? COMMAND_DONE : command_reach_cluster (client);
+    if (!exports && result == COMMAND_DONE)
+        result = moment_restore_open (self, client);
     if (result == COMMAND_DONE)
         result = s_read_time (self);
     if (result == COMMAND_DONE)

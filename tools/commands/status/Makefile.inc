@@ -19,5 +19,6 @@ libtools_a_SOURCES += \
 	%D%/prefix_sample.c %D%/prefix_sample.h \
 	%D%/purge_note.c %D%/purge_note.h \
 	%D%/replacement.c %D%/replacement.h \
+	%D%/restart_note.c %D%/restart_note.h \
 	%D%/screen.c %D%/screen.h \
 	%D%/stream.c %D%/stream.h

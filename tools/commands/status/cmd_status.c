@@ -11,6 +11,8 @@
 #include "follower_note.h"
 #include "gateway_note.h"
 #include "messages/memory.h"
+#include "replacement.h"
+#include "restart_note.h"
 #include "tools/cli/region_report.h"
 #include "tools/cli/roll_call.h"
 #include "tools/common/print.h"
@@ -103,6 +105,7 @@ static void s_print (status_reply_t *status, const json_t *view)
             scrubbed ? ", last scrub " : "", scrubbed ? scrubbed : "");
     follower_note_print (stdout, json_object_get (view, "followers"));
     gateway_note_print (stdout, view);
+    restart_note_print (stdout, view);
     putchar ('\n');
     free (scrubbed);
     free (summary);
@@ -130,6 +133,13 @@ static void s_print_time (const status_reply_t *status, cw_client_t *client)
                 bytes_equal (member->state, bytes_text ("joining")) ||
                 bytes_equal (member->state, bytes_text ("leaving"));
     }
+    const member_status_t *awaited = replacement_find_awaited (status);
+    if (awaited) {
+        char *name = print_word (awaited->name);
+        printf ("\ntime remaining: unknown, until %s is back or removed\n", name);
+        free (name);
+        return;
+    }
     answer_t answer;
     if (!moves || status->rate == 0 || answer_ask (&answer, client, "plan", NULL) != CW_OK)
         return;
@@ -150,6 +160,7 @@ static json_t *s_describe (status_reply_t *status, bytes_t reply, const json_t *
     json_object_del (view, "id");
     if (followers)
         json_object_set_new (view, "followers", followers);
+    restart_note_add (view, view, replies);
     gateway_note_add (view, replies);
     if (status->regions.count > 0) {
         region_report_mark (view, status);
@@ -272,7 +283,8 @@ const command_t command_status = {
     .help = "The first line has the state and the faults. The second says what another failure "
             "would do. Each line that begins with `backup:` says how far behind a continuous "
             "backup is, or that there is none. Each line that begins with `gateway:` has a Redis "
-            "or HTTP gateway. A "
+            "or HTTP gateway. A line with `warning:` names a node or service that may not start "
+            "again. A "
             "table of the members and their data transfers follows. It is the view of the node "
             "that answers, but `healthy` also needs that no other member has hints. VERSION is `-` "
             "if the answering node does not know which release "

@@ -19,13 +19,25 @@ static const char *s_text (const json_t *row, const char *name)
     return text ? text : "";
 }
 
-static json_t *s_merge (const json_t *view, const json_t *replies)
+json_t *gateway_note_merge_services (const json_t *view, const json_t *replies)
 {
     json_t *rows =
         follower_note_merge_rows (view, replies, (row_kind_t){"gateways", "address", STOPPED_MS});
     for (size_t i = json_array_size (rows); i-- > 0;) {
         const json_t *row = json_array_get (rows, i);
         if (s_is (row, "ended") || (s_is (row, "borrows") && s_is (row, "stopped")))
+            json_array_remove (rows, i);
+    }
+    return rows;
+}
+
+json_t *gateway_note_merge (const json_t *view, const json_t *replies)
+{
+    json_t *rows = gateway_note_merge_services (view, replies);
+    for (size_t i = json_array_size (rows); i-- > 0;) {
+        bytes_t address = bytes_text (s_text (json_array_get (rows, i), "address"));
+        if (bytes_begin (address, bytes_text ("web:")) ||
+            bytes_begin (address, bytes_text ("backup:")))
             json_array_remove (rows, i);
     }
     return rows;
@@ -47,7 +59,7 @@ static const char *s_warn (const json_t *gateways)
 
 void gateway_note_add (json_t *document, const json_t *replies)
 {
-    json_t *gateways = s_merge (document, replies);
+    json_t *gateways = gateway_note_merge (document, replies);
     const char *warning = s_warn (gateways);
     if (gateways)
         json_object_set_new (document, "gateways", gateways);

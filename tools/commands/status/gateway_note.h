@@ -9,6 +9,11 @@
 #include <jansson.h>
 #include <stdio.h>
 
+/*  Return a new array with the latest report of each gateway, or NULL, as follower_note_merge does.
+ *  The second also has the pages and backups that report (tools/cli/member_scout.h). */
+json_t *gateway_note_merge (const json_t *view, const json_t *replies);
+json_t *gateway_note_merge_services (const json_t *view, const json_t *replies);
+
 /*  Sets `gateways` in the document, which may be a reply to `status`, as follower_note_merge would.
  *  It leaves out a gateway that has ended, and a silent one that needs a client's token to report.
  *  If the running gateways differ in their patterns, it also sets `gateways_warning`. */

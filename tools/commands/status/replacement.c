@@ -32,3 +32,38 @@ bool replacement_note (FILE *out, const status_reply_t *status)
     }
     return true;
 }
+
+/*  Returns a running member that joins and needs slots of this one, or NULL. */
+static const member_status_t *s_find_waiter (const status_reply_t *status,
+                                             const member_status_t *owner)
+{
+    for (size_t i = 0; !owner->reachable && owner->slots > 0 && i < status->members.count; i++) {
+        const member_status_t *member = &status->members.items[i];
+        if (member->reachable && bytes_equal (member->state, bytes_text ("joining")) &&
+            bytes_equal (member->region, owner->region))
+            return member;
+    }
+    return NULL;
+}
+
+const member_status_t *replacement_find_awaited (const status_reply_t *status)
+{
+    for (size_t i = 0; i < status->members.count; i++)
+        if (s_find_waiter (status, &status->members.items[i]))
+            return &status->members.items[i];
+    return NULL;
+}
+
+void replacement_note_wait (FILE *out, const status_reply_t *status)
+{
+    const member_status_t *owner = replacement_find_awaited (status);
+    if (!owner || s_may_be_replaced (owner))
+        return;
+    char *name = print_word (owner->name),
+         *waiter = print_word (s_find_waiter (status, owner)->name);
+    fprintf (out, "; the join of %s waits for %s", waiter, name);
+    if (owner->fault.size == 0)
+        fprintf (out, ": start it, or run `cartwheel remove %s` if it will never return", name);
+    free (waiter);
+    free (name);
+}

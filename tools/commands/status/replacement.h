@@ -1,7 +1,10 @@
-/*  replacement.h - the advice of `status` for a new member at the address of a dead one.
+/*  replacement.h - the advice of `status` for a new member beside a dead one.
  *
  *  Two members with one advertise/peer are `contested`. If both run, one has a wrong setting. If
  *  one is down, the other is usually its replacement under a new name, whose setting is right.
+ *
+ *  Only a slot's owner gives it away. So a new member stays `joining` while an owner in its region
+ *  is down, at whatever address.
  */
 #ifndef CARTWHEEL_REPLACEMENT_H
 #define CARTWHEEL_REPLACEMENT_H
@@ -13,5 +16,10 @@
 /*  Writes "; " and the command that removes it, for each member that seems replaced. Returns false
  *  instead if running members share an address. */
 bool replacement_note (FILE *out, const status_reply_t *status);
+
+/*  Returns a member that a join waits for, or NULL. */
+const member_status_t *replacement_find_awaited (const status_reply_t *status);
+/*  Writes "; ", that member and the ways to end the wait, unless replacement_note names it. */
+void replacement_note_wait (FILE *out, const status_reply_t *status);
 
 #endif

@@ -31,6 +31,8 @@ int stream_begin (stream_t *self, const char *endpoint, const cw_certificate_t *
     *self = (stream_t){.zmtp = zmtp_new_sub (endpoint, own, node)};
     if (!self->zmtp)
         return -1;
+    if (own && node)
+        memcpy (self->key, node, CW_KEY_BYTES);
     self->endpoint = memory_string (endpoint);
     return 0;
 }

@@ -15,6 +15,7 @@
 typedef struct {
     char *endpoint;
     zmtp_t *zmtp;
+    uint8_t key[CW_KEY_BYTES]; /* the node's, with CURVE */
     const char *const *topics; /* borrowed; with no topics, all events arrive */
     size_t topics_count;
     uint64_t number; /* of the connection that has the subscriptions */

@@ -35,6 +35,7 @@ static const option_t s_options[] = {
     LOGINS_OPTION,
     LISTENER_TLS_OPTIONS ("HTTPS"),
     OPTIONS_NO_DISCOVERY,
+    MEMBER_FILE_OPTION,
     {0},
 };
 
@@ -43,7 +44,7 @@ const command_t command_http = {
     .summary = "Serve keys over HTTP",
     .help = "Use GET, PUT and DELETE on /keys/KEY. GET /keys lists keys, and POST /keys takes "
             "many requests at once. /openapi.json describes the whole API.\n\n"
-            "The server keeps no state, so you can run several. On SIGTERM it finishes open "
+            "The server stores no keys, so you can run several. On SIGTERM it finishes open "
             "requests and exits. If other machines can reach the address, a token is required.",
     .example = "  cartwheel http --node tcp://127.0.0.1:7101\n"
                "  curl -T photo.jpg http://127.0.0.1:7190/keys/photo\n",

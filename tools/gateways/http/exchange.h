@@ -36,6 +36,7 @@ struct exchange {
     bool logs_in; /* The request is not routed yet, because its token is being checked. */
     bool whole;
     bool asleep;
+    uint64_t began_us;
     uint64_t waited_ms;   /* for this server, before it began */
     uint64_t deadline_ms; /* its time-out, counted from its arrival; 0: it has not begun */
     /* The request. */

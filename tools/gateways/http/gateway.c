@@ -290,8 +290,20 @@ static void s_begin (exchange_t *self)
         exchange_fail (self, CW_OVERLOADED, EXCHANGE_LATE);
 }
 
+/*  Probes are left out, so that an idle gateway shows no load. */
+static void s_count (const exchange_t *self)
+{
+    gateway_t *gateway = self->gateway;
+    if (self->input.on & ON_PROBE)
+        return;
+    gateway->counts.requests++;
+    gateway->counts.errors += self->code >= MHD_HTTP_INTERNAL_SERVER_ERROR;
+    histogram_add (&gateway->latencies, clock_now_us () - self->began_us);
+}
+
 static enum MHD_Result s_send (exchange_t *self)
 {
+    s_count (self);
     if (self->gateway->ends)
         exchange_add_header (self, MHD_HTTP_HEADER_CONNECTION, "close");
     if (!self->response)
@@ -315,6 +327,7 @@ enum MHD_Result gateway_handle (void *argument, struct MHD_Connection *connectio
         self->gateway = argument;
         self->gateway->exchanges++;
         self->connection = connection;
+        self->began_us = clock_now_us ();
         self->socket = http_server_socket (connection);
         self->http_1_0 = !strcmp (version, MHD_HTTP_VERSION_1_0);
     }
@@ -464,6 +477,7 @@ void gateway_serve (gateway_t *self, int signals)
     items[CLIENTS] = (struct pollfd){.fd = http_server_descriptor (&self->http), .events = POLLIN};
     uint64_t until_ms = UINT64_MAX;
     while (!self->ends || self->asleep || (s_has_clients (self) && clock_now_ms () < until_ms)) {
+        announcer_measure (self->announcer, self->counts, &self->latencies);
         announcer_tend (self->announcer, self->exchanges > 0);
         size_t count = STORE + gateway_poll (self, items + STORE);
         items[SIGNALS].revents = 0;

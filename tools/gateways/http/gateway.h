@@ -35,10 +35,12 @@ typedef struct gateway {
     announcer_t *announcer; /* NULL in `cartwheel web` */
     request_t ping;         /* for GET /ping */
     watches_t watches;
-    size_t exchanges; /* requests in progress */
-    size_t asleep;    /* how many of them wait for the store */
-    size_t held;      /* bytes of values that they hold */
-    bool ends;        /* the server accepts no more connections */
+    announcer_counts_t counts;
+    histogram_t latencies; /* since the last report */
+    size_t exchanges;      /* requests in progress */
+    size_t asleep;         /* how many of them wait for the store */
+    size_t held;           /* bytes of values that they hold */
+    bool ends;             /* the server accepts no more connections */
 } gateway_t;
 
 /*  Binds `listen`. Returns COMMAND_DONE, or prints the error and returns the exit status. Always

@@ -1,5 +1,6 @@
 /*  cmd_redis.c - `cartwheel redis`: serves keys over the Redis protocol until it is interrupted. */
 #include "redis_server.h"
+#include "tools/cli/member_file.h"
 #include "tools/gateways/shared/listener.h"
 #include "tools/gateways/shared/logins.h"
 
@@ -45,6 +46,7 @@ static const option_t s_options[] = {
      .help = "address at which clients reach this gateway (default: that of --listen)"},
     LISTENER_TLS_OPTIONS ("TLS"),
     OPTIONS_NO_DISCOVERY,
+    MEMBER_FILE_OPTION,
     {0},
 };
 

@@ -165,6 +165,7 @@ static bool s_step (connection_t *self)
         uint64_t took_us = clock_now_us () - job->began_us;
         caller->service->figures.command_us += took_us;
         slow_log_count (&caller->service->slow_log, took_us);
+        histogram_add (&caller->service->latencies, took_us);
         TAILQ_REMOVE (&caller->jobs, job, sibling);
         self->count--;
         job_destroy (&job);

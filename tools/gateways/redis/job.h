@@ -9,6 +9,7 @@
 
 #include <sys/queue.h>
 
+#include "core/histogram.h"
 #include "tools/common/redis_layout.h"
 #include "tools/gateways/redis/lua/cpu_meter.h"
 #include "merge_log.h"
@@ -37,6 +38,7 @@ typedef struct {
     unsigned max_wait_ms; /* --max-wait, or 0 */
     unsigned port;
     const struct sentinel *sentinel; /* with --sentinel; else NULL */
+    gateway_status_t identity;       /* as the nodes list this gateway; owned */
     uint64_t began_ms;
     uint64_t woke_ms; /* the end of the last time that the gateway stood still (connection.h) */
     uint64_t ends_ms; /* since when the gateway accepts no connections; 0: it does */
@@ -61,6 +63,7 @@ typedef struct {
         uint64_t commands, command_us, refused, rounds, writes, conflicts, unavailable, unknown;
         uint64_t merged, resent, overloaded, abandoned, turns, guesses, wrong_guesses, held_bytes;
     } figures;
+    histogram_t latencies; /* of the commands since the last report to a node */
 } service_t;
 
 /*  A connection, as its commands see it. */

@@ -137,8 +137,27 @@ bool redis_report_info (job_t *job)
     return true;
 }
 
+static void s_write_label (const char *start, bytes_t value, buffer_t *text)
+{
+    buffer_print (text, "%s=\"", start);
+    for (size_t i = 0; i < value.size; i++)
+        buffer_print (text, "%s%c", strchr ("\"\\", value.data[i]) ? "\\" : "", value.data[i]);
+    buffer_print (text, "\"");
+}
+
+/*  By these labels, the alerts leave out what `cartwheel web` says of the same gateway. */
+static void s_write_identity (const service_t *service, buffer_t *text)
+{
+    buffer_print (text, "# HELP cartwheel_redis_info Always 1, with the gateway's names.\n"
+                        "# TYPE cartwheel_redis_info gauge\n");
+    s_write_label ("cartwheel_redis_info{gateway", service->identity.address, text);
+    s_write_label (",machine", service->identity.name, text);
+    buffer_print (text, "} 1\n");
+}
+
 static void s_write_metrics (const service_t *service, buffer_t *text)
 {
+    s_write_identity (service, text);
     for (const figure_t *figure = s_figures; figure->name; figure++) {
         const char *name = figure->metric;
         buffer_print (text, "# HELP cartwheel_redis_%s %s\n", name, figure->help);

@@ -152,6 +152,14 @@ static void s_on_tick (int descriptor, short what, void *argument)
 {
     (void) descriptor, (void) what;
     redis_server_t *self = argument;
+    const struct redis_figures *figures = &self->service.figures;
+    const announcer_counts_t counts = {.requests = figures->commands,
+                                       .errors = figures->unavailable + figures->unknown +
+                                                 figures->overloaded + figures->refused,
+                                       .overloaded = figures->overloaded,
+                                       .refused = figures->refused,
+                                       .merged = figures->merged};
+    announcer_measure (self->announcer, counts, &self->service.latencies);
     announcer_tend (self->announcer, self->service.figures.connections > 0);
     if (self->metrics.daemon)
         http_server_run (&self->metrics);
@@ -326,6 +334,7 @@ static command_exit_t s_begin (redis_server_t *self, const options_t *options)
     service->workers = workers_new (options, LIMIT_REDIS_THREADS_COUNT);
     if (!service->workers)
         return COMMAND_REFUSED;
+    announcer_describe (&service->identity, options, &self->listener);
     service->logins = logins_new (options, service->workers);
     self->announcer =
         announcer_new (options, &self->listener, s_only_users (service) ? service->logins : NULL);
@@ -375,6 +384,7 @@ static void s_end (redis_server_t *self)
     workers_destroy (&self->service.workers);
     logins_destroy (&self->service.logins);
     codec_clear (&ping_reply_schema, &self->survey.found.pong);
+    codec_clear (&gateway_status_schema, &self->service.identity);
     free (self->service.key_count);
     script_cache_clear (&self->service.scripts);
     slow_log_clear (&self->service.slow_log);

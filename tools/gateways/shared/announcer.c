@@ -1,11 +1,8 @@
 /*  announcer.c - see announcer.h. */
 #include "announcer.h"
 
-#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
-#include <unistd.h>
 
 #include "client/directory.h"
 #include "client/dispatcher.h"
@@ -26,10 +23,13 @@ struct announcer {
     uint64_t attempts;     /* for logins_in_use */
     const login_t *lender; /* of the last report; not held, so only its slot counts */
     uint64_t serial;       /* of the login whose token `borrowed` has */
+    uint64_t measured_ms;
     /* These belong to the task while it runs. */
+    member_file_t members;
     cw_client_t *borrowed;
     gateway_status_t report;
     bool asks;     /* A plain ping precedes the report. */
+    bool seeks;    /* The client's discovery is on. */
     bool answered; /* A node has said whether it takes reports, ... */
     bool wanted;   /* ... and it does. */
     bool listed;   /* The last report has arrived. */
@@ -50,16 +50,6 @@ static bool s_is_among (const char *name, const char *const *names)
     return *names != NULL;
 }
 
-/*  Takes ownership of the text, which is ASCII. If it is too long, it ends with dots. */
-static bytes_t s_fit (char *text, size_t max_bytes)
-{
-    bytes_t fitted = bytes_copy (text, MIN (strlen (text), max_bytes));
-    if (strlen (text) > max_bytes)
-        memset (fitted.data + max_bytes - 3, '.', 3);
-    free (text);
-    return fitted;
-}
-
 static char *s_list_options (const options_t *options)
 {
     buffer_t text;
@@ -74,9 +64,9 @@ static char *s_list_options (const options_t *options)
                       value ? " " : "", value ? value : "");
         free (value);
     }
-    char *ascii = print_ascii (buffer_view (&text), false);
+    char *list = memory_text (text.data, text.size);
     buffer_clear (&text);
-    return ascii;
+    return list;
 }
 
 /*  Returns a hash of the option's values. Their order and their repeats do not change it. */
@@ -93,21 +83,16 @@ static uint64_t s_hash_values (const options_t *options, const char *name)
     return sum;
 }
 
-static void s_describe (gateway_status_t *report, const options_t *options,
-                        const listener_t *listener)
+void announcer_describe (gateway_status_t *report, const options_t *options,
+                         const listener_t *listener)
 {
-    char host[HOST_NAME_MAX + 1] = "";
-    gethostname (host, HOST_NAME_MAX);
     char *address = print_format ("%s%s://%s", options->command->name,
                                   listener->certificate ? "s" : "", listener->text);
-    GIVE (gateway_status, report, name,
-          s_fit (print_ascii (bytes_text (*host ? host : "-"), false), LIMIT_USER_NAME_BYTES));
-    GIVE (gateway_status, report, address,
-          s_fit (print_ascii (bytes_text (address), false), LIMIT_ENDPOINT_BYTES));
+    char *list = s_list_options (options);
+    member_file_introduce (options, address, report);
+    GIVE (gateway_status, report, options, member_file_fit (list, LIMIT_GATEWAY_OPTIONS_BYTES));
+    free (list);
     free (address);
-    GIVE (gateway_status, report, version, bytes_text (cw_version ()));
-    GIVE (gateway_status, report, options,
-          s_fit (s_list_options (options), LIMIT_GATEWAY_OPTIONS_BYTES));
     if (strcmp (options->command->name, "redis") == 0)
         GIVE (gateway_status, report, patterns,
               (uint32_t) (s_hash_values (options, "--relaxed") +
@@ -135,8 +120,14 @@ static void s_run (task_t *task, cw_client_t *client)
 {
     announcer_t *self = (announcer_t *) task;
     client = self->borrowed ? self->borrowed : client;
-    if (!self->options.no_discovery)
-        cw_set_discovery (client, self->asks || !self->listed);
+    member_file_save (&self->members);
+    member_file_report (&self->members, &self->report);
+    /* The call would also end the detour of a client that is adrift. */
+    if (options_discovers (&self->options) &&
+        !(self->report.adrift && self->listed && self->seeks)) {
+        self->seeks = self->asks || !self->listed || self->report.adrift;
+        cw_set_discovery (client, self->seeks);
+    }
     self->listed = false;
     if ((self->asks && s_ping (self, client, NULL) != CW_OK) || !self->wanted)
         return;
@@ -168,8 +159,10 @@ announcer_t *announcer_new (const options_t *options, const listener_t *listener
 {
     announcer_t *self = memory_new (1, sizeof *self);
     *self = (announcer_t){.options = *options, .lenders = lenders};
-    self->options.directory = options->directory ? directory_new () : NULL;
-    s_describe (&self->report, options, listener);
+    self->options.directory = options->directory ? directory_new_beside (options->directory) : NULL;
+    self->measured_ms = clock_now_ms ();
+    member_file_open (&self->members, &self->options, options->command->name);
+    announcer_describe (&self->report, options, listener);
     if (lenders)
         GIVE (gateway_status, &self->report, borrows, true);
     self->worker = workers_new (&self->options, 1);
@@ -188,6 +181,28 @@ static void s_borrow (announcer_t *self)
     cw_destroy (&self->borrowed);
     self->borrowed = login ? connect_user (&self->options, &login->token) : NULL;
     self->serial = login ? login->serial : 0;
+}
+
+void announcer_measure (announcer_t *self, announcer_counts_t counts, histogram_t *latencies)
+{
+    gateway_status_t *report = &self->report;
+    uint64_t now_ms = clock_now_ms ();
+    if (self->due_ms == UINT64_MAX || now_ms < self->measured_ms + EVERY_MS)
+        return;
+    double seconds = (double) (now_ms - self->measured_ms) / 1000;
+    self->measured_ms = now_ms;
+    GIVE (gateway_status, report, request_rate,
+          (double) (counts.requests - report->requests) / seconds);
+    GIVE (gateway_status, report, error_rate, (double) (counts.errors - report->errors) / seconds);
+    GIVE (gateway_status, report, requests, counts.requests);
+    GIVE (gateway_status, report, errors, counts.errors);
+    GIVE (gateway_status, report, p99, histogram_percentile (latencies, 99));
+    histogram_clear (latencies);
+    if (!HAS (gateway_status, report, patterns))
+        return;
+    GIVE (gateway_status, report, overloaded, counts.overloaded);
+    GIVE (gateway_status, report, refused, counts.refused);
+    GIVE (gateway_status, report, merged, counts.merged);
 }
 
 void announcer_tend (announcer_t *self, bool has_clients)
@@ -226,6 +241,8 @@ void announcer_destroy (announcer_t **self_p)
         s_submit (self, false);
     s_wait (self);
     workers_destroy (&self->worker);
+    member_file_save (&self->members);
+    member_file_close (&self->members);
     cw_destroy (&self->borrowed);
     directory_destroy (&self->options.directory);
     codec_clear (&gateway_status_schema, &self->report);

@@ -7,12 +7,15 @@
  *
  *  The requests have a thread of their own, so they neither wait for clients' work nor delay it.
  *  They have their own list of silent nodes too, so that their short time-out steers no client.
+ *  That thread also saves the members for the gateway's next start (member_file.h).
  */
 #ifndef CARTWHEEL_PRESENCE_H
 #define CARTWHEEL_PRESENCE_H
 
+#include "core/histogram.h"
 #include "listener.h"
 #include "logins.h"
+#include "tools/cli/member_file.h"
 
 typedef struct announcer announcer_t;
 
@@ -23,6 +26,17 @@ announcer_t *announcer_new (const options_t *options, const listener_t *listener
 /*  Reports the gateway's end, unless it has lenders. */
 void announcer_destroy (announcer_t **self_p);
 
+/*  Fills in what does not change while the gateway runs. The caller clears the report. */
+void announcer_describe (gateway_status_t *report, const options_t *options,
+                         const listener_t *listener);
+
+/*  Since the gateway's start. Only a Redis gateway has the last three. */
+typedef struct {
+    uint64_t requests, errors, overloaded, refused, merged;
+} announcer_counts_t;
+
+/*  Call this before each announcer_tend. It empties `latencies` when it takes them for a report. */
+void announcer_measure (announcer_t *self, announcer_counts_t counts, histogram_t *latencies);
 /*  Starts the next report if it is due. Call it once a second or more often. `has_clients` says
  *  whether a client is being served now. */
 void announcer_tend (announcer_t *self, bool has_clients);

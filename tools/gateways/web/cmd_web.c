@@ -10,11 +10,14 @@
 
 #include "tools/cli/command.h"
 #include "tools/cli/interrupt.h"
+#include "tools/cli/member_scout.h"
+#include "tools/common/print.h"
 #include "server.h"
 
 #define WEB_TICK_MS 200 /* for changes that no socket signals, such as a new connection */
 
-static void s_serve (server_t *server, poller_t *poller, events_t *events, int signals)
+static void s_serve (server_t *server, poller_t *poller, events_t *events, member_scout_t *scout,
+                     int signals)
 {
     enum { SIGNALS, BROWSERS, OTHERS };
     struct pollfd items[OTHERS + 2 * LIMIT_WEB_NODES_COUNT + GATEWAY_POLL_COUNT];
@@ -23,6 +26,9 @@ static void s_serve (server_t *server, poller_t *poller, events_t *events, int s
     items[BROWSERS] =
         (struct pollfd){.fd = http_server_descriptor (&gateway->http), .events = POLLIN};
     do {
+        bytes_t status = member_scout_take_status (scout);
+        poller_meet (poller, status);
+        bytes_clear (&status);
         poller_work (poller);
         events_work (events, poller);
         server_work (server);
@@ -63,7 +69,11 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
                              ? ""
                              : "; anyone who can reach that address can view it without a password",
                          access.operate ? "; the token allows changes of keys and members" : "");
-            s_serve (&server, &poller, &events, signals);
+            char *address = print_format ("web://%s", server.proxy.gateway.http.listener.text);
+            member_scout_t *scout = member_scout_new (options, "web", address);
+            s_serve (&server, &poller, &events, scout, signals);
+            member_scout_destroy (&scout);
+            free (address);
         }
         close (signals);
     }
@@ -82,6 +92,7 @@ static const option_t s_options[] = {
     {"--monitor", "ENDPOINT",
      .help = "take events only from this endpoint, a node's listen/monitor (default: "
              "$CARTWHEEL_MONITOR, or all nodes)"},
+    MEMBER_FILE_OPTION,
     {0},
 };
 

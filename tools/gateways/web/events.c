@@ -52,11 +52,15 @@ void events_end (events_t *self)
 
 /* ---- choosing the streams ---- */
 
-static bool s_watched (const poller_t *poller, const char *endpoint)
+/*  A node gets another key with a new secret or certificate, and its stream then begins anew. */
+static bool s_watched (const poller_t *poller, const stream_t *stream)
 {
-    for (size_t i = 0; i < poller->count; i++)
-        if (poller->targets[i]->stream && !strcmp (poller->targets[i]->stream, endpoint))
+    for (size_t i = 0; i < poller->count; i++) {
+        const target_t *target = poller->targets[i];
+        if (target->stream && !strcmp (target->stream, stream->endpoint) &&
+            !memcmp (target->contact.key.public_key, stream->key, CW_KEY_BYTES))
             return true;
+    }
     return false;
 }
 
@@ -72,7 +76,7 @@ static void s_follow (events_t *self, const poller_t *poller)
 {
     size_t kept = 0;
     for (size_t i = 0; i < self->count; i++)
-        if (s_watched (poller, self->followed[i].endpoint))
+        if (s_watched (poller, &self->followed[i]))
             self->followed[kept++] = self->followed[i];
         else
             stream_end (&self->followed[i]);

@@ -257,6 +257,12 @@ static void s_regions (FILE *out, const poller_t *poller)
     json_decref (regions);
 }
 
+static const char *s_text (const json_t *row, const char *name)
+{
+    const char *text = json_string_value (json_object_get (row, name));
+    return text ? text : "";
+}
+
 /*  This has the labels of a follower in place of `node`. */
 static void s_backups (FILE *out, const poller_t *poller)
 {
@@ -265,15 +271,80 @@ static void s_backups (FILE *out, const poller_t *poller)
             "Age of the oldest write that the backup may lack.");
     for (size_t i = 0; i < json_array_size (followers); i++) {
         const json_t *row = json_array_get (followers, i), *lag = json_object_get (row, "lag");
-        const char *name = json_string_value (json_object_get (row, "name"));
-        const char *folder = json_string_value (json_object_get (row, "folder"));
         fputs ("cartwheel_backup_lag_seconds{backup=", out);
-        s_quote (out, name ? name : "");
+        s_quote (out, s_text (row, "name"));
         fputs (",folder=", out);
-        s_quote (out, folder ? folder : "");
+        s_quote (out, s_text (row, "folder"));
         fprintf (out, "} %.3f\n", lag ? json_number_value (lag) / 1e3 : INCOMPLETE_LAG_S);
     }
     json_decref (followers);
+}
+
+/*  These have the labels of a gateway in place of `node`. */
+static void s_gateways (FILE *out, const poller_t *poller)
+{
+    static const struct {
+        const char *name, *field;
+        double unit;
+        const char *help;
+    } metrics[] = {
+        {"gateway_requests_total", "requests", 1, "Commands or requests that it has answered."},
+        {"gateway_errors_total", "errors", 1, "Those that it or the cluster could not serve."},
+        {"gateway_latency_seconds", "p99", 1e6, "The p99 of its last report, or 0."},
+        {"gateway_overloaded_total", "overloaded", 1, "Redis commands that had waited too long."},
+        {"gateway_refused_total", "refused", 1, "Redis commands that it does not serve."},
+        {"gateway_merged_commands_total", "merged", 1, "Redis commands that it has merged."},
+    };
+    json_t *rows = report_services (poller, true);
+    for (size_t i = 0; i < sizeof metrics / sizeof *metrics; i++) {
+        s_head (out, metrics[i].name, metrics[i].unit > 1 ? "gauge" : "counter", metrics[i].help);
+        for (size_t k = 0; k < json_array_size (rows); k++) {
+            const json_t *row = json_array_get (rows, k);
+            const json_t *value = json_object_get (row, metrics[i].field);
+            if (!value)
+                continue;
+            fprintf (out, "cartwheel_%s{gateway=", metrics[i].name);
+            s_quote (out, s_text (row, "address"));
+            fputs (",machine=", out);
+            s_quote (out, s_text (row, "name"));
+            fprintf (out, "} %.*f\n", metrics[i].unit > 1 ? 6 : 0,
+                     json_number_value (value) / metrics[i].unit);
+        }
+    }
+    json_decref (rows);
+}
+
+static void s_damage (FILE *out, const poller_t *poller)
+{
+    json_t *rows = report_services (poller, false);
+    s_head (out, "backup_reported_damage_seconds", "gauge",
+            "When the backup has found a damaged or missing file, if within the last day.");
+    for (size_t i = 0; i < json_array_size (rows); i++) {
+        const json_t *row = json_array_get (rows, i);
+        const char *name = strstr (s_text (row, "address"), "://");
+        double time_ms = json_number_value (json_object_get (row, "damaged"));
+        if (!name || time_ms <= 0)
+            continue;
+        fputs ("cartwheel_backup_reported_damage_seconds{backup=", out);
+        s_quote (out, name + strlen ("://"));
+        fputs (",machine=", out);
+        s_quote (out, s_text (row, "name"));
+        fprintf (out, "} %.3f\n", time_ms / 1e3);
+    }
+    json_decref (rows);
+}
+
+static void s_cpu (FILE *out, const poller_t *poller)
+{
+    const target_t *target;
+    s_head (out, "cpu_seconds_total", "counter", "CPU time of the node's process.");
+    for (size_t i = 0; (target = s_each (poller, &i));) {
+        const json_t *used_ms = json_object_get (target->status, "cpu_ms");
+        if (!used_ms)
+            continue;
+        s_sample (out, "cpu_seconds_total", target);
+        fprintf (out, "} %.3f\n", json_number_value (used_ms) / 1e3);
+    }
 }
 
 static void s_errors (FILE *out, const poller_t *poller)
@@ -391,6 +462,9 @@ char *report_metrics (const poller_t *poller)
     s_overloads (out, poller);
     s_regions (out, poller);
     s_backups (out, poller);
+    s_damage (out, poller);
+    s_gateways (out, poller);
+    s_cpu (out, poller);
     s_errors (out, poller);
     s_latency (out, poller);
     s_spreads (out, poller);

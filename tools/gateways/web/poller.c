@@ -136,7 +136,8 @@ static bool s_is_gone (const target_t *target)
 bool poller_shows (const poller_t *self, const target_t *target)
 {
     bool before = true;
-    if (s_is_gone (target))
+    /* A token may have the addresses of machines that were replaced long ago. */
+    if (s_is_gone (target) || (!target->name && !target->refusal && poller_view_source (self)))
         return false;
     for (size_t i = 0; target->name && i < self->count; i++) {
         const target_t *other = self->targets[i];
@@ -282,6 +283,13 @@ static void s_meet_members (poller_t *self, const json_t *status)
     }
 }
 
+void poller_meet (poller_t *self, bytes_t reply)
+{
+    json_t *status = reply.size > 0 && !poller_view_source (self) ? print_json (reply) : NULL;
+    s_meet_members (self, status);
+    json_decref (status);
+}
+
 static void s_take_status (poller_t *self, target_t *target, contact_t *contact)
 {
     status_reply_t *condition = &contact->answer.status;
@@ -327,6 +335,11 @@ static void s_take_stats (target_t *target, json_t *stats)
                      (double) (failed - s_number (target->stats, "failed")));
     history_add (&target->history, clock_now_ms (), HISTORY_HINTS,
                  (double) s_number (stats, "hints"));
+    history_add (&target->history, clock_now_ms (), HISTORY_MEMORY,
+                 (double) s_number (stats, "rss"));
+    if (json_object_get (target->status, "cpu_percent"))
+        history_add (&target->history, clock_now_ms (), HISTORY_CPU,
+                     (double) s_number (target->status, "cpu_percent"));
     double puts = s_rate (target->stats, stats, "puts");
     double deletes = s_rate (target->stats, stats, "deletes");
     double adds = s_rate (target->stats, stats, "adds");

@@ -67,6 +67,9 @@ typedef struct {
 int poller_begin (poller_t *self, const options_t *options);
 void poller_end (poller_t *self);
 
+/*  If no node answers, starts polling the members in this reply to `status`, which may be empty. */
+void poller_meet (poller_t *self, bytes_t reply);
+
 /*  Returns the entry of the named member in a reply to `status`, or NULL. */
 json_t *poller_member (const json_t *view, const char *name);
 

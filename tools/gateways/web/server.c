@@ -93,11 +93,6 @@ static char *s_ring (const poller_t *poller)
     return s_dump (report_ring_reply (poller));
 }
 
-static char *s_history (const poller_t *poller)
-{
-    return s_dump (report_history (poller));
-}
-
 static const struct {
     const char *path;
     const char *type;
@@ -105,7 +100,6 @@ static const struct {
 } s_reports[] = {
     {"/api/status", "application/json", s_status},
     {"/api/ring", "application/json", s_ring},
-    {"/api/history", "application/json", s_history},
     {"/metrics", "text/plain; version=0.0.4; charset=utf-8", report_metrics},
 };
 
@@ -124,6 +118,17 @@ static enum MHD_Result s_feed (server_t *self, struct MHD_Connection *connection
         return s_send (connection, MHD_HTTP_OK, "text/event-stream", response);
     return s_say (connection, MHD_HTTP_SERVICE_UNAVAILABLE,
                   "Too many browser tabs follow the events; close some.");
+}
+
+static enum MHD_Result s_history (const server_t *self, struct MHD_Connection *connection)
+{
+    static const char *const names[HISTORY_SPANS_COUNT] = {"minutes", "hour", "day"};
+    const char *name = MHD_lookup_connection_value (connection, MHD_GET_ARGUMENT_KIND, "span");
+    for (history_span_t span = 0; span < HISTORY_SPANS_COUNT; span++)
+        if (!name || !strcmp (name, names[span]))
+            return s_send_text (connection, MHD_HTTP_OK, "application/json",
+                                s_dump (report_history (self->poller, span)));
+    return s_say (connection, MHD_HTTP_BAD_REQUEST, "The span must be minutes, hour or day.");
 }
 
 static enum MHD_Result s_inspect (server_t *self, struct MHD_Connection *connection, void **state)
@@ -160,6 +165,8 @@ static enum MHD_Result s_find (server_t *self, struct MHD_Connection *connection
         return poller_view_source (self->poller)
                    ? s_say (connection, MHD_HTTP_OK, "A node answers.")
                    : s_say (connection, MHD_HTTP_SERVICE_UNAVAILABLE, "No node answers.");
+    if (!strcmp (path, "/api/history"))
+        return s_history (self, connection);
     if (!strcmp (path, "/api/events"))
         return s_feed (self, connection);
     if (!strcmp (path, "/api/inspect"))

@@ -11,6 +11,7 @@
 #include "tools/cli/region_report.h"
 #include "tools/commands/status/follower_note.h"
 #include "tools/commands/status/gateway_note.h"
+#include "tools/commands/status/restart_note.h"
 
 static const char *s_health_name (health_t health)
 {
@@ -90,6 +91,14 @@ json_t *report_followers (const poller_t *poller)
     return followers;
 }
 
+json_t *report_services (const poller_t *poller, bool gateways)
+{
+    json_t *replies = s_replies (poller);
+    json_t *rows = (gateways ? gateway_note_merge : gateway_note_merge_services) (NULL, replies);
+    json_decref (replies);
+    return rows;
+}
+
 json_t *report_regions (const poller_t *poller)
 {
     const target_t *source = poller_view_source (poller);
@@ -118,13 +127,12 @@ static json_t *s_node (const poller_t *poller, const target_t *target, const jso
 {
     static const char *const of_member[] = {"state", "region",     "zone",     "weight",
                                             "slots", "rebuilding", "overload", NULL};
-    static const char *const of_status[] = {"ready",       "uptime",        "version",
-                                            "hints",       "keys",          "unreadable",
-                                            "unwritable",  "spare_reads",   "spare_writes",
-                                            "paused",      "expiry_waits",  "n",
-                                            "steps",       "purge_overdue", "undecidable",
-                                            "spare_votes", "scrubbed",      "security",
-                                            "secret",      "tokens",        NULL};
+    static const char *const of_status[] = {
+        "ready",        "uptime",      "version",     "hints",         "keys",
+        "unreadable",   "unwritable",  "spare_reads", "spare_writes",  "paused",
+        "expiry_waits", "n",           "steps",       "purge_overdue", "undecidable",
+        "spare_votes",  "scrubbed",    "security",    "secret",        "tokens",
+        "cpu_ms",       "cpu_percent", NULL};
     bool answers = poller_answers (target);
     uint64_t now_ms = clock_now_ms ();
     json_t *node = json_object ();
@@ -243,6 +251,7 @@ json_t *report_status (const poller_t *poller)
         json_object_set_new (json, "followers", followers);
     json_t *replies = s_replies (poller);
     gateway_note_add (json, replies);
+    restart_note_add (json, view, replies);
     json_decref (replies);
     json_object_set_new (json, "transfers", poller_transfers (poller));
     json_object_set_new (json, "progress",
@@ -258,7 +267,7 @@ json_t *report_ring_reply (const poller_t *poller)
     return ring;
 }
 
-json_t *report_history (const poller_t *poller)
+json_t *report_history (const poller_t *poller, history_span_t span)
 {
     json_t *json = json_object ();
     json_t *nodes = json_object ();
@@ -267,9 +276,11 @@ json_t *report_history (const poller_t *poller)
     for (size_t i = 0; i < count; i++)
         if (shown[i]->name)
             json_object_set_new (nodes, shown[i]->name,
-                                 history_json (&shown[i]->history, clock_now_ms ()));
+                                 history_json (&shown[i]->history, span, clock_now_ms ()));
     free (shown);
-    json_object_set_new (json, "step", json_integer (HISTORY_STEP_MS));
+    json_object_set_new (json, "step", json_integer (history_step_ms (span)));
+    json_object_set_new (json, "age",
+                         json_integer ((json_int_t) (clock_now_ms () % history_step_ms (span))));
     json_object_set_new (json, "nodes", nodes);
     return json;
 }

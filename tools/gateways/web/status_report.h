@@ -12,7 +12,9 @@ json_t *report_status (const poller_t *poller);
 /*  /api/ring: the reply to `ring` of the node whose view is shown, or null. */
 json_t *report_ring_reply (const poller_t *poller);
 /*  /api/history: rates and latencies of each node over the last ten minutes. */
-json_t *report_history (const poller_t *poller);
+json_t *report_history (const poller_t *poller, history_span_t span);
+/*  The latest report of each gateway, or of each service (gateway_note.h); may be NULL. */
+json_t *report_services (const poller_t *poller, bool gateways);
 
 /*  /metrics, in Prometheus' text format. The caller frees it. */
 char *report_metrics (const poller_t *poller);

@@ -1,4 +1,4 @@
-/*  time_series.h - a node's last ten minutes in steps of five seconds. */
+/*  time_series.h - a node's last ten minutes, hour and day, in a fixed 45 KB. */
 #ifndef CARTWHEEL_TIME_SERIES_H
 #define CARTWHEEL_TIME_SERIES_H
 
@@ -7,16 +7,19 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define HISTORY_STEP_MS 5000u
-#define HISTORY_STEPS_COUNT 120u
+#define HISTORY_STEPS_COUNT 145u /* of the longest ring */
+
+typedef enum { HISTORY_MINUTES, HISTORY_HOUR, HISTORY_DAY, HISTORY_SPANS_COUNT } history_span_t;
 
 typedef enum {
     HISTORY_READS,  /* per second; a step has the mean */
     HISTORY_WRITES, /* likewise */
+    HISTORY_CPU,    /* percent of one processor; likewise */
     HISTORY_ERRORS, /* replies; a step has the sum, so that a single one shows */
     HISTORY_READ,   /* us, 99th percentile; from here on a step has the largest */
     HISTORY_WRITE,  /* likewise */
     HISTORY_HINTS,
+    HISTORY_MEMORY, /* bytes */
     HISTORY_COUNT
 } history_series_t;
 
@@ -25,16 +28,22 @@ typedef struct {
     unsigned count[HISTORY_COUNT]; /* 0: not known */
 } history_point_t;
 
-/*  Initialise with {0}. */
 typedef struct {
     uint64_t step; /* the newest, in steps since the clock's beginning */
-    history_point_t points[HISTORY_STEPS_COUNT]; /* step n at n % HISTORY_STEPS_COUNT */
+    history_point_t points[HISTORY_STEPS_COUNT]; /* step n at n modulo the span's steps */
+} history_ring_t;
+
+/*  Initialise with {0}. */
+typedef struct {
+    history_ring_t rings[HISTORY_SPANS_COUNT];
 } history_t;
 
-/*  Adds a value to the step of `now_ms`. */
+unsigned history_step_ms (history_span_t span);
+
+/*  Adds a value to the step of `now_ms` in each span. */
 void history_add (history_t *self, uint64_t now_ms, history_series_t series, double value);
 
 /*  A map of arrays that end with the last complete step before `now_ms`. Gaps are null. */
-json_t *history_json (const history_t *self, uint64_t now_ms);
+json_t *history_json (const history_t *self, history_span_t span, uint64_t now_ms);
 
 #endif

@@ -144,6 +144,11 @@ Test (health, degraded)
          "node3 is down. ...",
          .members =
              {[2] = {.state = TEXT ("up"), .contested = true}, [3] = UP (.contested = true)}},
+        {HEALTH_DEGRADED,
+         "degraded: ...not node3; the join of node4 waits for node3: start it, or run `cartwheel "
+         "remove node3` if it will never return",
+         "node3 is down. ...",
+         .members = {[2] = {.state = TEXT ("up"), .slots = 256}, [3] = IS ("joining")}},
         {HEALTH_DEGRADED, "degraded: ...the disk is full on node3...",
          "node3 has a full disk. One failure stops writes.", .members[2] = UP (.disk_full = true),
          .no_spare_writes = true},

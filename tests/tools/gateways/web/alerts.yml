@@ -342,3 +342,27 @@ tests:
         exp_samples:
           - {labels: '{alertname="CartwheelNotReady"}', value: 1}
           - {labels: '{alertname="CartwheelNoneToSpare"}', value: 1}
+
+  # The page reports three gateways. One of them is scraped too, and one is quiet.
+  - interval: 1m
+    input_series:
+      - series: 'cartwheel_gateway_refused_total{instance="page", gateway="redis://a", machine="app1"}'
+        values: 0x10 1x20
+      - series: 'cartwheel_gateway_refused_total{instance="page", gateway="redis://a", machine="app2"}'
+        values: 0x10 1x20
+      - series: 'cartwheel_gateway_refused_total{instance="page", gateway="redis://a", machine="app3"}'
+        values: 0x30
+      - series: 'cartwheel_redis_refused_total{instance="scraped"}'
+        values: 0x10 1x20
+      - series: 'cartwheel_redis_info{instance="scraped", gateway="redis://a", machine="app2"}'
+        values: 1x30
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CartwheelRedisRefuses
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: page, gateway: "redis://a", machine: app1}
+            exp_annotations:
+              summary: "The Redis gateway at app1 has refused a command, and a library may hide that; its log says which and why"
+          - exp_labels: {severity: warning, instance: scraped}
+            exp_annotations:
+              summary: "The Redis gateway at scraped has refused a command, and a library may hide that; its log says which and why"

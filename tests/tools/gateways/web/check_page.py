@@ -114,7 +114,11 @@ class Page(harness.Case):
         seen = browser.look(until=ready, texts=["#node-rows th", "#legend button", "#plots figcaption"])
         self.assertEqual(seen["texts"]["#node-rows th"], ["node1", "node2", "node3"])
         self.assertEqual(seen["texts"]["#legend button"], ["node1", "node2", "node3"])
-        self.assertEqual(len(seen["texts"]["#plots figcaption"]), 6)
+        self.assertEqual(len(seen["texts"]["#plots figcaption"]), 8)
+        seen = browser.do(texts=["#cache-rows [data-label='Memory']", "#cache-rows [data-label='CPU, %']"])
+        self.assertRegex(" ".join(sum(seen.values(), [])), r"^([\d.]+ [MG]B ){3}\d+ \d+ \d+$")
+        for label, title, errors in ("Hour", "Last hour", "30 s"), ("Day", "Last 24 hours", "10 min"), ("Minutes", "minute", "5 s"):
+            browser.do("#spans >> text=" + label, then={"#charts-title": title, "#plots figure:nth-child(3)": "Errors in " + errors})
         light = seen["ground"]
         # Uses only the keyboard. Typed input must appear as plain text everywhere.
         browser.look(again=True, tab="#key", type="key7", then={"#key-note": "Partition"}, texts=["#key-rows tr"])
@@ -327,6 +331,8 @@ class Operating(ClusterCase):
         seen = do("#edit-cancel", "#cluster-tab", "#prefixes-start", picture="gateways-prefixes", texts=["#gateway-rows code", "#prefix-rows th"],
                   then={"#gateways-warning": "The Redis gateways differ", "#prefixes-note": "This is an estimate from 5 keys"})
         self.assertCountEqual(seen["#gateway-rows code"], ["--timeout 30000 --exact 'stock:*'", "--timeout 30000 --relaxed 'cache:*' --no-merge"])
+        cells = ["#gateway-rows tr:first-child [data-label='%s']" % label for label in ("Requests/s", "Errors/s", "p99, ms")]
+        self.assertRegex(" ".join(sum(do(texts=cells).values(), [])), r"^\d+ \d+ (–|[\d.]+)$")
         self.assertLessEqual({"name", "best database 3", "All"}, set(seen["#prefix-rows th"]))
         do("#prefix-rows >> text=best", then={"#prefix-rows tr:last-child": "All with best database 3"})
 

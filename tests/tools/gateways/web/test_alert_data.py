@@ -38,7 +38,9 @@ class AlertData(harness.Case):
         flip_bit(follower.files()[0])
         follower.launch()
         wait_for(lambda: follower.metric("damage") > 0, "the metric of damage", 60)
-        RedisGateway(self, cluster.nodes, "--metrics", listen).connect()("PING")
+        RedisGateway(self, cluster.nodes, "--metrics", listen).connect().pipeline([["PING"], ["LPUSH", "list", "a"]])
+        wait_for(lambda: re.search(r"(?m)^cartwheel_gateway_refused_total.* 1$", scrape()), "the gateway's refusal", 60)
+        wait_for(lambda: "\ncartwheel_backup_reported_damage_seconds{" in scrape(), "the follower's report", 60)
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open("http://%s/metrics" % listen) as page:
             targets = {"cartwheel": scrape(), "cartwheel-redis": page.read().decode(), "cartwheel-backup": follower.metrics.read_text()}
 
@@ -50,6 +52,12 @@ class AlertData(harness.Case):
             read = {name.removesuffix("_bucket") for name in re.findall(r"cartwheel_\w+", text)}
             self.assertTrue(read or any('up{job="%s"}' % job in text for job in jobs), alert)
             self.assertEqual(read - served, set(), alert)
+            if alert.startswith("CartwheelRedis") or alert == "CartwheelBackupDamaged":
+                self.assertTrue(read & set(parse_metrics(targets["cartwheel"])[0]), "the page alone has no data for " + alert)
+        manual = pathlib.Path(SOURCE, "docs/reference/metrics.md").read_text()
+        self.assertEqual(*(set(re.findall(r"cartwheel_gateway_\w+", text)) for text in (manual, targets["cartwheel"])))
+        [labels] = re.findall(r"(?m)^cartwheel_redis_info(\{.*\}) 1$", targets["cartwheel-redis"])
+        self.assertIn("cartwheel_gateway_errors_total%s 1\n" % labels, targets["cartwheel"])
 
 
 if __name__ == "__main__":

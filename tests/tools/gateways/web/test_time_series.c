@@ -28,12 +28,40 @@ Test (time_series, a_step_has_the_mean_the_sum_or_the_largest)
         for (unsigned i = 0; i < COUNT_OF (values); i++)
             history_add (&history, BEGIN_MS + 2000 * i, series, values[i]);
     EACH_ROW (row, cases) {
-        json_t *all = history_json (&history, BEGIN_MS + row->after_ms);
+        json_t *all = history_json (&history, HISTORY_MINUTES, BEGIN_MS + row->after_ms);
         cases_take_json (json_incref (json_object_get (all, row->name)));
         cases_expect (row->name, row->wanted);
         json_decref (all);
     }
     history_add (&history, BEGIN_MS + 600000, HISTORY_READS, 4);
-    cases_take_json (history_json (&history, BEGIN_MS + 605000));
+    cases_take_json (history_json (&history, HISTORY_MINUTES, BEGIN_MS + 605000));
     cases_expect ("ten minutes later", "{'reads':[null,...,null,4],...");
+}
+
+Test (time_series, an_hour_and_a_day_keep_a_peak_until_they_have_passed)
+{
+    static const struct {
+        history_span_t span;
+        unsigned after_min;
+        const char *wanted;
+    } cases[] = {
+        {HISTORY_HOUR, 1, "[null,...,null,900,null]"},
+        {HISTORY_HOUR, 60, "[900,null,...,null]"},
+        {HISTORY_HOUR, 61, "[null,null,...,null]"},
+        {HISTORY_DAY, 10, "[null,...,null,900]"},
+        {HISTORY_DAY, 24 * 60, "[900,null,...,null]"},
+        {HISTORY_DAY, 24 * 60 + 10, "[null,null,...,null]"},
+    };
+    static history_t history;
+    const uint64_t begin_ms = 600000;
+    history_add (&history, begin_ms, HISTORY_READ, 900);
+    history_add (&history, begin_ms + 20000, HISTORY_READ, 5);
+    EACH_ROW (row, cases) {
+        uint64_t now_ms = begin_ms + 60000 * row->after_min;
+        history_add (&history, now_ms, HISTORY_HINTS, 0);
+        json_t *all = history_json (&history, row->span, now_ms);
+        cases_take_json (json_incref (json_object_get (all, "read_p99")));
+        cases_expect (row->wanted, row->wanted);
+        json_decref (all);
+    }
 }

@@ -122,7 +122,7 @@ class Cluster3(ClusterCase):
                      os.path.join(SOURCE, "docs/reference/metrics.md")):
             with open(path) as file:
                 text = file.read()
-            named = set(re.findall(r"cartwheel_(?!region_|backup_|redis_)[a-z_]+", text))  # the others have their own tests
+            named = set(re.findall(r"cartwheel_(?!region_|backup_|redis_|gateway_)[a-z_]+", text))  # the others have their own tests
             self.assertTrue(named and named <= served, "%s: %s" % (path, named - served))
             if path.endswith(".json"):
                 json.loads(text)

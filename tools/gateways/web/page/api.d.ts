@@ -27,6 +27,8 @@ interface NodeStatus {
     security?: 'open' | 'certificates' | 'secret';
     secret?: string;
     tokens?: number;
+    cpu_ms?: number;
+    cpu_percent?: number;
     n?: number;
     steps?: number;
     hints?: number;
@@ -75,6 +77,9 @@ interface Gateway {
     address: string;
     version?: string;
     options?: string;
+    request_rate?: number;
+    error_rate?: number;
+    p99?: number;
     silent: number;
     stopped: boolean;
 }
@@ -100,6 +105,7 @@ interface Status {
     followers?: Follower[];
     gateways?: Gateway[];
     gateways_warning?: string;
+    restart_warnings?: string[];
     transfers: Transfer[];
     progress: {total: number, left: number, seconds: number, seconds_left: number | null} | null;
 }
@@ -139,10 +145,11 @@ interface Ring {
     owners?: number[][];
 }
 
-type Series = 'reads' | 'writes' | 'errors' | 'read_p99' | 'write_p99' | 'hints';
+type Series = 'reads' | 'writes' | 'errors' | 'read_p99' | 'write_p99' | 'hints' | 'cpu' | 'memory';
 
 interface Samples {
     step: number;
+    age: number;
     nodes: Record<string, Record<Series, (number | null)[]>>;
 }
 

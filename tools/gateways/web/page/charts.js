@@ -1,7 +1,7 @@
-/*  charts.js - rates, errors, latencies and hints of the last minutes. A pointer, a finger or the
+/*  charts.js - the nodes' figures over the last minutes, hour or day. A pointer, a finger or the
  *  arrow keys show each node's figure at one time. */
-import {$, assign, draw, make, paint, tag} from './dom.js';
-import {clock, known, latency, whole} from './format.js';
+import {$, assign, button, draw, make, paint, tag} from './dom.js';
+import {clock, known, latency, size, span, whole} from './format.js';
 import {ask} from './request.js';
 
 /**
@@ -14,10 +14,21 @@ import {ask} from './request.js';
 const SUM = {unit: whole, all: values => values.reduce((sum, one) => sum + one), word: 'all'};
 /** @type {Measure} */
 const TIME = {unit: us => `${latency(us)} ms`, all: values => Math.max(...values), word: 'worst'};
+/** @type {Measure} */
+const CPU = {...TIME, unit: percent => `${whole(percent)} %`};
+/** @type {Measure} */
+const BYTES = {...TIME, unit: size, word: 'most'};
+
+const SPANS = [{name: 'minutes', label: 'Minutes', title: '', minutes: 0},
+    {name: 'hour', label: 'Hour', title: 'Last hour', minutes: 60},
+    {name: 'day', label: 'Day', title: 'Last 24 hours', minutes: 1440}];
+const FETCH_MS = 5000;
 
 /** @type {Samples} */
-let history = {step: 1000, nodes: {}};
-let fetched = 0; // time of the last fetch
+let history = {step: 1000, age: 0, nodes: {}};
+let ended = 0; // when its last step ended
+let chosen = SPANS[0];
+let shown = chosen; // the span of `history`
 /** @type {string | null} */
 let only = null;
 
@@ -39,6 +50,7 @@ const line = (values, most) => values.map((value, index) => {
 
 class Chart {
     now = make('strong');
+    caption = make('span');
     most = make('div', {class: 'most'});
     ago = make('span');
     svg = draw('svg', {preserveAspectRatio: 'none', role: 'img'});
@@ -57,7 +69,7 @@ class Chart {
         this.title = title;
         this.measure = measure;
         const plot = make('div', {class: 'plot', tabindex: 0}, this.svg, this.cursor, this.tip);
-        $('plots').append(make('figure', {}, make('figcaption', {}, title, this.now), this.most,
+        $('plots').append(make('figure', {}, make('figcaption', {}, this.caption, this.now), this.most,
             plot, make('div', {class: 'times'}, this.ago, make('span', {}, 'now'))));
         plot.onpointermove = plot.onpointerdown = event => {
             const box = plot.getBoundingClientRect();
@@ -92,7 +104,7 @@ class Chart {
         this.tip.style.setProperty('--at', this.cursor.style.left);
         this.tip.classList.toggle('before', index > this.last / 2);
         this.tip.replaceChildren(
-            make('time', {}, clock(fetched - (this.last - index + 1) * history.step)),
+            make('time', {}, clock(ended - (this.last - index + 1) * history.step)),
             ...this.rows.flatMap(row => [tag(row.name), make('b', {}, this.figure(index, [row]))]));
         if (this.rows.length > 1)
             this.tip.append(make('span', {}, this.measure.word), make('b', {}, this.figure(index)));
@@ -107,12 +119,15 @@ class Chart {
             .map(([name, node]) => ({name, values: node[this.series].slice(-steps)}));
         const values = this.rows.flatMap(row => row.values).filter(known);
         const most = ceiling(Math.max(0, ...values)), now = this.figure(this.last);
+        const title = this.series === 'errors' ? `${this.title} in ${span(history.step / 1000)}`
+            : this.title;
+        this.caption.textContent = title;
         this.now.textContent = now;
         this.now.classList.toggle('bad', this.series === 'errors' && /[1-9]/.test(now));
         this.most.textContent = values.length ? this.measure.unit(most) : '\u00a0';
-        this.ago.textContent = `${minutes} min ago`;
+        this.ago.textContent = `${minutes < 60 ? `${minutes} min` : `${minutes / 60} h`} ago`;
         assign(this.svg, {viewBox: `0 0 ${this.last} 100`,
-            'aria-label': `${this.title}, now ${now}, at most ${this.measure.unit(most)}`});
+            'aria-label': `${title}, now ${now}, at most ${this.measure.unit(most)}`});
         this.svg.replaceChildren(...this.rows.map(row =>
             paint(draw('path', {d: line(row.values, most)}), row.name)));
         this.point(this.share);
@@ -122,19 +137,23 @@ class Chart {
 const charts = [
     new Chart('reads', 'Reads per second', SUM),
     new Chart('writes', 'Writes per second', SUM),
-    new Chart('errors', 'Errors in 5 s', SUM),
+    new Chart('errors', 'Errors', SUM),
     new Chart('read_p99', 'Read p99', TIME),
     new Chart('write_p99', 'Write p99', TIME),
     new Chart('hints', 'Hints to deliver', SUM),
+    new Chart('cpu', 'CPU', CPU),
+    new Chart('memory', 'Memory', BYTES),
 ];
 
-/** Limits the time axis to the known history, so that new charts are not empty. */
+/** Limits the axis of the minutes to the known history, so that new charts are not empty. */
 function show ()
 {
     const steps = Math.max(0, ...Object.values(history.nodes).flatMap(node => Object.values(node))
         .filter(row => row.some(known)).map(row => row.length - row.findIndex(known)));
-    const minutes = [1, 2, 5].find(minutes => minutes * 60000 >= steps * history.step) || 10;
-    $('charts-title').textContent = minutes === 1 ? 'Last minute' : `Last ${minutes} minutes`;
+    const minutes = shown.minutes ||
+        [1, 2, 5].find(minutes => minutes * 60000 >= steps * history.step) || 10;
+    $('charts-title').textContent =
+        shown.title || (minutes === 1 ? 'Last minute' : `Last ${minutes} minutes`);
     charts.forEach(chart => chart.show(minutes));
 }
 
@@ -145,14 +164,28 @@ export function singleInCharts (name)
     show();
 }
 
+async function fetchHistory ()
+{
+    const asked = chosen;
+    /** @type {Samples | null} */
+    const reply = await ask(`/api/history?span=${asked.name}`).catch(() => null);
+    if (!reply || asked !== chosen)
+        return;
+    history = reply;
+    ended = Date.now() - reply.age;
+    shown = asked;
+    show();
+}
+
+$('spans').append(...SPANS.map(one => button(one.label, () => {
+    chosen = one;
+    [...$('spans').children].forEach((other, index) =>
+        other.setAttribute('aria-pressed', String(SPANS[index] === one)));
+    fetchHistory();
+}, {'aria-pressed': String(one === chosen)})));
+
 export async function followHistory ()
 {
-    /** @type {Samples | null} */
-    const reply = await ask('/api/history').catch(() => null);
-    if (reply) {
-        history = reply;
-        fetched = Date.now();
-        show();
-    }
-    setTimeout(followHistory, history.step);
+    await fetchHistory();
+    setTimeout(followHistory, FETCH_MS);
 }

@@ -72,8 +72,11 @@ const nodeRow = node => !node.answers ? row(node, stateCell(node), silence(node,
         cell('Disk free', size(node.stats?.disk_free)));
 
 /** @param {NodeStatus} node */
-const cacheRow = node => !node.answers ? row(node, silence(node, 9))
-    : row(node, cell('Cache used', size(node.stats?.cache_used)),
+const cacheRow = node => !node.answers ? row(node, silence(node, 12))
+    : row(node, cell('CPU, %', whole(node.cpu_percent)),
+        cell('CPU time', known(node.cpu_ms) ? span(Math.floor(node.cpu_ms / 1000)) : '–'),
+        cell('Memory', size(node.stats?.rss)),
+        cell('Cache used', size(node.stats?.cache_used)),
         cell('Cache size', size(node.stats?.cache_size)),
         cell('Hits, %', node.hit_percent?.toFixed(1) ?? '–'),
         cell('Disk waits/s', whole(node.waits)),
@@ -104,7 +107,7 @@ function byRegion (nodes, rowOf, colspan)
 export function showNodes (nodes)
 {
     $('node-rows').replaceChildren(...byRegion(nodes, nodeRow, 16));
-    $('cache-rows').replaceChildren(...byRegion(nodes, cacheRow, 10));
+    $('cache-rows').replaceChildren(...byRegion(nodes, cacheRow, 13));
     $('member-rows').replaceChildren(...byRegion(nodes, memberRow, 8));
     [...$('legend').children].forEach((one, index) =>
         one.classList.toggle('silent', !nodes[index].answers));

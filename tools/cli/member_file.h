@@ -1,0 +1,52 @@
+/*  member_file.h - keeps the members that a service has learned, for its next start.
+ *
+ *  A token has the addresses of its day, and machines get replaced. The file only fills the
+ *  service's directory (client/directory.h), whose rules stay: a given node wins, and any other has
+ *  to name the same cluster. Only a token proves which cluster is meant. Without one, the file
+ *  counts only while one of the given addresses is the same.
+ *
+ *      given ENDPOINT        for each given node
+ *      cluster ID
+ *      region NAME           only with regions
+ *      node ENDPOINT [KEY]   for each other member; with certificates, its public key in Z85
+ */
+#ifndef CARTWHEEL_MEMBER_FILE_H
+#define CARTWHEEL_MEMBER_FILE_H
+
+#include "messages/codec.h"
+#include "options.h"
+
+#define MEMBER_FILE_OPTION                                                                \
+    {                                                                                     \
+        "--state", "FOLDER",                                                              \
+            "remember the members there, for the next start (default: $STATE_DIRECTORY)", \
+            .filled = true                                                                \
+    }
+
+/*  One thread at a time may use it. */
+typedef struct {
+    const options_t *options;
+    char *path;  /* NULL: nothing is remembered */
+    char *saved; /* what the file has, or NULL */
+    bool fails;  /* The log has said that the file cannot be written. */
+} member_file_t;
+
+/*  Reads NAME.members of the state folder into `options->directory`. Damage draws a warning.
+ *  The command must have MEMBER_FILE_OPTION. */
+void member_file_open (member_file_t *self, const options_t *options, const char *name);
+void member_file_close (member_file_t *self);
+
+/*  Writes the file if the directory has changed. That waits for the disk. A failure draws a
+ *  warning, and the next call tries again. */
+void member_file_save (member_file_t *self);
+
+/*  Gives a service's report its `name`, `address`, `version` and `given`. The caller clears it. */
+void member_file_introduce (const options_t *options, const char *address,
+                            gateway_status_t *report);
+/*  Sets `adrift` and `remembers` in that report. */
+void member_file_report (const member_file_t *self, gateway_status_t *report);
+
+/*  Returns the text in ASCII. If it is too long, it ends with dots. The caller clears it. */
+bytes_t member_file_fit (const char *text, size_t max_bytes);
+
+#endif

@@ -1,0 +1,77 @@
+/*  restart_note.c - see restart_note.h. */
+#include "restart_note.h"
+
+#include <string.h>
+
+#include "client/node_list.h"
+#include "gateway_note.h"
+
+static const char *s_text (const json_t *map, const char *name)
+{
+    const char *text = json_string_value (json_object_get (map, name));
+    return text ? text : "";
+}
+
+/*  A service is also adrift while its given member is down. The health tells of that. */
+static bool s_names_member (const json_t *view, const char *given)
+{
+    const json_t *members = json_object_get (view, "members");
+    for (size_t i = 0; i < json_array_size (members); i++) {
+        const json_t *member = json_array_get (members, i);
+        const char *state = s_text (member, "state");
+        if (strcmp (state, "left") != 0 && strcmp (state, "removed") != 0 &&
+            node_list_has (given, s_text (member, "client")))
+            return true;
+    }
+    return false;
+}
+
+static void s_note_service (json_t *warnings, const json_t *view, const json_t *row)
+{
+    if (!json_is_true (json_object_get (row, "adrift")) ||
+        json_is_true (json_object_get (row, "stopped")) ||
+        s_names_member (view, s_text (row, "given")))
+        return;
+    json_array_append_new (
+        warnings,
+        json_sprintf ("%s on %s reaches no member at its given addresses (%s), so %s; give it a "
+                      "new token from `cartwheel user rotate`, or another --node",
+                      s_text (row, "address"), s_text (row, "name"), s_text (row, "given"),
+                      json_is_true (json_object_get (row, "remembers"))
+                          ? "its next start depends on the members that it remembers"
+                          : "it would not serve after a restart"));
+}
+
+static void s_note_node (json_t *warnings, const json_t *reply)
+{
+    if (json_is_true (json_object_get (reply, "old_variable")))
+        json_array_append_new (
+            warnings,
+            json_sprintf ("%s has an old secret in CARTWHEEL_SECRET, so it would not start "
+                          "with an empty data folder; delete that variable, as in "
+                          "/etc/cartwheel/node.env, and restart the node",
+                          s_text (reply, "node")));
+}
+
+void restart_note_add (json_t *document, const json_t *view, const json_t *replies)
+{
+    json_t *warnings = json_array (), *services = gateway_note_merge_services (view, replies);
+    json_t *all = (json_t *) replies;
+    s_note_node (warnings, view);
+    for (void *at = json_object_iter (all); at; at = json_object_iter_next (all, at))
+        if (strcmp (s_text (json_object_iter_value (at), "node"), s_text (view, "node")) != 0)
+            s_note_node (warnings, json_object_iter_value (at));
+    for (size_t i = 0; i < json_array_size (services); i++)
+        s_note_service (warnings, view, json_array_get (services, i));
+    if (json_array_size (warnings) > 0)
+        json_object_set (document, "restart_warnings", warnings);
+    json_decref (services);
+    json_decref (warnings);
+}
+
+void restart_note_print (FILE *out, const json_t *document)
+{
+    const json_t *warnings = json_object_get (document, "restart_warnings");
+    for (size_t i = 0; i < json_array_size (warnings); i++)
+        fprintf (out, "warning: %s\n", json_string_value (json_array_get (warnings, i)));
+}
