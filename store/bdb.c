@@ -446,6 +446,26 @@ static int s_compact (store_t *base, store_compaction_t *job)
     return s_probed (self, "compacting", error);
 }
 
+/*  Checks the folder, and runs recovery. `end` gets the end of the log before that. */
+static int s_recover (bdb_t *self, store_options_t *options, lsn_t *end)
+{
+    self->watermark.file = control_file_open (self->folder);
+    if (self->watermark.file < 0 && errno != ENOENT)
+        return errno;
+    if (self->watermark.file < 0)
+        copy_on_write_disable (self->folder);
+    int error = environment_find_log_end (self->folder, end);
+    if (!error)
+        error = recovery_check_folder (self->folder, self->watermark.file, environment_files,
+                                       STORE_DATABASES, *end, self->failure.said);
+    if (!error)
+        error = environment_prepare (self->folder, *end);
+    if (error)
+        return error;
+    prefetch_start (options, self->watermark.file);
+    return s_environment_open (self, options);
+}
+
 static int s_open (bdb_t *self, store_options_t *options)
 {
     lsn_t end = {0, 0};
@@ -455,17 +475,7 @@ static int s_open (bdb_t *self, store_options_t *options)
     vfs_install (true, options->overlay);
     if (!options->overlay)
         repack_tidy (self->folder);
-    self->watermark.file = control_file_open (self->folder);
-    int error = self->watermark.file < 0 && errno != ENOENT ? errno : 0;
-    if (!error && self->watermark.file < 0)
-        copy_on_write_disable (self->folder);
-    if (!error)
-        error = recovery_check_folder (self->folder, self->watermark.file, environment_files,
-                                       STORE_DATABASES, &end, self->failure.said);
-    if (!error)
-        prefetch_start (options, self->watermark.file);
-    if (!error)
-        error = s_environment_open (self, options);
+    int error = s_recover (self, options, &end);
     if (!error && !options->overlay)
         log_ahead_resume (self->env, self->folder);
     vfs_install (false, options->overlay);

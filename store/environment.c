@@ -2,12 +2,10 @@
 #include "environment.h"
 
 #include <errno.h>
-#include <limits.h>
-#include <stdio.h>
 #include <stdlib.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
+#include "diagnosis.h"
+#include "folder.h"
 #include "steady_clock.h"
 #include "log_files.h"
 
@@ -40,27 +38,36 @@ static int s_set (DB_ENV *env)
     return error ? error : env->set_lg_max (env, LOG_FILES_BYTES);
 }
 
-/*  Truncates the log file at the end of the log. After a power cut, valid old records can follow a
- *  hole there. If a new record ended exactly where an old one begins, the next recovery would
- *  replay the old one. */
-static int s_log_trim (DB_ENV *env, const char *folder)
+int environment_find_log_end (const char *folder, lsn_t *end)
 {
+    DB_ENV *env;
     DB_LOG_STAT *log;
-    int error = env->log_flush (env, NULL);
-    if (!error)
-        error = env->log_stat (env, &log, 0);
+    *end = (lsn_t){0, 0};
+    if (log_files_last (folder) == 0) /* the open would begin a log */
+        return 0;
+    int error = db_env_create (&env, 0);
     if (error)
         return error;
-    char path[PATH_MAX];
-    snprintf (path, sizeof path, "%s/log.%010u", folder, log->st_cur_file);
-    off_t end = (off_t) log->st_cur_offset;
-    free (log);
-    struct stat status;
-    if (stat (path, &status))
-        return errno == ENOENT ? 0 : errno;
-    if (status.st_size <= end)
+    env->set_errcall (env, diagnosis_ignore); /* recovery reports the same errors */
+    if (s_set (env) == 0 &&
+        env->open (env, folder, DB_CREATE | DB_PRIVATE | DB_INIT_LOG, FILE_MODE) == 0 &&
+        env->log_stat (env, &log, 0) == 0) {
+        *end = (lsn_t){log->st_cur_file, log->st_cur_offset};
+        free (log);
+    }
+    env->close (env, 0);
+    return 0;
+}
+
+int environment_prepare (const char *folder, lsn_t end)
+{
+    if (end.file == 0)
         return 0;
-    return truncate (path, end) ? errno : 0;
+    int error = log_files_settle (folder, end);
+    for (int i = 0; i < STORE_DATABASES && !error; i++)
+        if (folder_sync_file (folder, environment_files[i]) && errno != ENOENT)
+            error = errno;
+    return error ? error : folder_sync (folder) ? errno : 0;
 }
 
 int environment_open (DB_ENV *env, store_options_t *options)
@@ -74,7 +81,7 @@ int environment_open (DB_ENV *env, store_options_t *options)
                            DB_INIT_MPOOL,
                        FILE_MODE);
     options->recovery_us = steady_clock_us () - start_us;
-    return error ? error : s_log_trim (env, options->folder);
+    return error ? error : env->log_flush (env, NULL);
 }
 
 int environment_open_database (DB_ENV *env, DB **databases, store_database_t database,

@@ -7,10 +7,20 @@
 
 #include <db.h>
 
+#include "control_file.h"
 #include "store.h"
 
 /*  The names of the databases' files. */
 extern const char *const environment_files[STORE_DATABASES];
+
+/*  Finds the end of the log, at which recovery will append. Its file is 0 if there is no log, or if
+ *  that cannot be read: recovery reports why. */
+int environment_find_log_end (const char *folder, lsn_t *end);
+
+/*  Cuts the log at that end, and syncs all files. Berkeley DB takes all that it can read for
+ *  durable, but a killed process leaves its writes in the kernel's cache. Recovery would write pages
+ *  that are ahead of the log on disk, and its checkpoint would skip the pages that look current. */
+int environment_prepare (const char *folder, lsn_t end);
 
 /*  Opens a new handle on the folder of `options`, and runs recovery. Sets `recovery_us`. */
 int environment_open (DB_ENV *env, store_options_t *options);

@@ -105,6 +105,17 @@ uint64_t folder_free_bytes (const char *folder)
     return statvfs (folder, &disk) ? INT64_MAX : (uint64_t) disk.f_bavail * disk.f_frsize;
 }
 
+int folder_sync_file (const char *folder, const char *name)
+{
+    int file = folder_open (folder, name, O_RDONLY);
+    if (file < 0)
+        return -1;
+    int result = fdatasync (file), error = errno;
+    close (file);
+    errno = error;
+    return result;
+}
+
 int folder_sync (const char *folder)
 {
     int file = file_limit_open (folder, O_RDONLY | O_DIRECTORY, 0);

@@ -51,6 +51,8 @@ bool folder_empty (const char *folder);
  *  it does not tell, so that a failed call does not look like a full disk. */
 uint64_t folder_free_bytes (const char *folder);
 
+/*  Syncs the content of a file. Returns 0, or -1 with errno. */
+int folder_sync_file (const char *folder, const char *name);
 /*  Syncs the names in a folder. Returns 0, or -1 with errno. */
 int folder_sync (const char *folder);
 /*  The same for the folder that contains `path`. */

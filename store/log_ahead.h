@@ -25,7 +25,7 @@ bool log_ahead_is_due (off_t end, size_t size);
  *  copied on write. Returns 0 or an errno. */
 int log_ahead_fill (int file, const char *path, off_t end);
 
-/*  Fills the current stretch after an open, which has flushed the log and cut it at its end. An
+/*  Fills the current stretch after an open, which has cut the log at its end and flushed it. An
  *  error loses nothing then, and is ignored. */
 void log_ahead_resume (DB_ENV *env, const char *folder);
 

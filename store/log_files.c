@@ -1,12 +1,14 @@
 /*  log_files.c - see log_files.h. */
 #include "log_files.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
@@ -29,6 +31,46 @@
 
 #define PIECE_BYTES (1024 * 1024)
 #define PIECE_PAUSE_NS 5000000
+
+#define PREFIX "log."
+
+log_name_t log_files_name (uint32_t number)
+{
+    log_name_t name;
+    snprintf (name.text, sizeof name.text, PREFIX "%010u", number);
+    return name;
+}
+
+uint32_t log_files_last (const char *folder)
+{
+    uint32_t last = 0;
+    DIR *entries = opendir (folder);
+    for (struct dirent *entry; entries && (entry = readdir (entries)) != NULL;) {
+        if (strncmp (entry->d_name, PREFIX, strlen (PREFIX)) != 0)
+            continue;
+        uint32_t number = (uint32_t) strtoul (entry->d_name + strlen (PREFIX), NULL, 10);
+        if (number > last && strcmp (entry->d_name, log_files_name (number).text) == 0)
+            last = number;
+    }
+    if (entries)
+        closedir (entries);
+    return last;
+}
+
+int log_files_settle (const char *folder, lsn_t end)
+{
+    char path[PATH_MAX];
+    for (uint32_t last; (last = log_files_last (folder)) > end.file;)
+        if (folder_path (folder, log_files_name (last).text, path) || unlink (path))
+            return errno;
+    if (folder_path (folder, log_files_name (end.file).text, path) ||
+        truncate (path, (off_t) end.offset))
+        return errno;
+    for (uint32_t number = end.file; number > 0; number--)
+        if (folder_sync_file (folder, log_files_name (number).text))
+            return errno == ENOENT ? 0 : errno;
+    return 0;
+}
 
 /*  The current log file and its free bytes. Returns 0 or an error. */
 static int s_look (DB_ENV *env, uint32_t *file, uint32_t *left)
@@ -94,7 +136,7 @@ int log_files_measure (DB_ENV *env, const char *folder, uint64_t *bytes, uint64_
     while (file-- > 1) {
         char path[PATH_MAX];
         struct stat status;
-        snprintf (path, sizeof path, "%s/log.%010u", folder, file);
+        folder_path (folder, log_files_name (file).text, path);
         if (stat (path, &status))
             break;
         *older += (uint64_t) status.st_size;

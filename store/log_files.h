@@ -1,4 +1,4 @@
-/*  log_files.h - the rotation and removal of log files.
+/*  log_files.h - the names, the rotation and the removal of log files.
  *
  *  If a record does not fit, Berkeley DB flushes the log file and starts a new one, in the writer's
  *  thread. All replicas take the same writes and reach that point together. On a busy disk all
@@ -11,7 +11,23 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "control_file.h"
+
 #define LOG_FILES_BYTES (32u * 1024 * 1024)
+
+typedef struct {
+    char text[16];
+} log_name_t;
+
+/*  The name of a file of the log. */
+log_name_t log_files_name (uint32_t number);
+/*  The highest number of a file in the folder; 0 if there is none, or the folder is unreadable. */
+uint32_t log_files_last (const char *folder);
+
+/*  Removes all that lies behind `end`, and syncs the rest. After a power cut, valid records can
+ *  follow a hole. If a new record ended exactly where one of those begins, the next recovery would
+ *  replay it. The log must not be open. Returns 0 or an errno. */
+int log_files_settle (const char *folder, lsn_t end);
 
 /*  Starts the next file if the current one is nearly full. Call it after each flush, from a thread
  *  that may block. `before` and `mark` are the ends of the previous flush and of this one, in the

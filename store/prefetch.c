@@ -10,6 +10,7 @@
 #include "log_record.h"
 #include "page.h"
 #include "folder.h"
+#include "log_files.h"
 
 #define CHUNK_BYTES (128u << 10) /* the kernel cuts a longer request */
 #define MEMBERS_BYTES_MOST (256u << 20)
@@ -46,7 +47,7 @@ typedef void (record_fn) (work_t *self, const uint8_t *head);
 static FILE *s_open_log (const char *folder, lsn_t at)
 {
     char path[PATH_MAX];
-    snprintf (path, sizeof path, "%s/log.%010u", folder, at.file);
+    folder_path (folder, log_files_name (at.file).text, path);
     FILE *log = fopen (path, "re");
     if (log)
         fseek (log, (long) at.offset, SEEK_SET);

@@ -9,6 +9,8 @@
 
 #include "control_file.h"
 #include "environment.h"
+#include "folder.h"
+#include "log_files.h"
 
 bool presence_of_folder (const char *folder)
 {
@@ -40,7 +42,7 @@ bool presence_of_log (const char *folder, const watermark_t *watermark)
     uint32_t last = (uint32_t) (watermark->mark >> 32);
     for (uint32_t number = first > 0 ? first : 1; number <= last; number++) {
         char path[PATH_MAX];
-        snprintf (path, sizeof path, "%s/log.%010u", folder, number);
+        folder_path (folder, log_files_name (number).text, path);
         if (access (path, F_OK) && errno == ENOENT)
             return false;
     }

@@ -7,17 +7,15 @@
 #include <limits.h>
 #include <stdarg.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "control_file.h"
 #include "messages/limits.h"
 #include "diagnosis.h"
+#include "log_files.h"
 #include "page.h"
 #include "folder.h"
-
-#define FILE_MODE 0640
 
 /*  Reports damage as Berkeley DB would: with a message and DB_RUNRECOVERY. */
 __attribute__ ((format (printf, 2, 3))) static int s_tell (char *said, const char *format, ...)
@@ -58,38 +56,16 @@ int recovery_check_meta (const char *folder, const char *name, char *said)
 /*  Checks the log file in which recovery starts. */
 static int s_find_log (const char *folder, lsn_t checkpoint, char *said)
 {
-    char name[32];
     if (checkpoint.file == 0)
         return 0;
-    snprintf (name, sizeof name, "log.%010u", checkpoint.file);
-    return s_find (folder, name, (off_t) checkpoint.offset + 1, said);
-}
-
-/*  Finds the end of the log, before recovery appends to it. */
-static int s_log_end (const char *folder, lsn_t *end)
-{
-    DB_ENV *env;
-    DB_LOG_STAT *log;
-    int error = db_env_create (&env, 0);
-    if (error)
-        return error;
-    env->set_errcall (env, diagnosis_ignore); /* recovery reports the same errors */
-    error = env->open (env, folder, DB_CREATE | DB_PRIVATE | DB_INIT_LOG, FILE_MODE);
-    if (!error)
-        error = env->log_stat (env, &log, 0);
-    if (!error) {
-        *end = (lsn_t){log->st_cur_file, log->st_cur_offset};
-        free (log);
-    }
-    env->close (env, 0);
-    return error;
+    return s_find (folder, log_files_name (checkpoint.file).text, (off_t) checkpoint.offset + 1,
+                   said);
 }
 
 int recovery_check_folder (const char *folder, int control_file, const char *const *databases,
-                           size_t count, lsn_t *end, char *said)
+                           size_t count, lsn_t end, char *said)
 {
     int error = 0;
-    *end = (lsn_t){0, 0};
     for (size_t i = 0; i < count && !error; i++)
         error = recovery_check_meta (folder, databases[i], said);
     if (control_file < 0)
@@ -100,11 +76,11 @@ int recovery_check_folder (const char *folder, int control_file, const char *con
     if (error || !control_file_read (control_file, &flushed))
         return error;
     error = s_find_log (folder, flushed.checkpoint, said);
-    if (error || s_log_end (folder, end))
+    if (error || end.file == 0)
         return error;
-    if (end->file > flushed.end.file ||
-        (end->file == flushed.end.file && end->offset >= flushed.end.offset))
+    if (end.file > flushed.end.file ||
+        (end.file == flushed.end.file && end.offset >= flushed.end.offset))
         return 0;
-    return s_tell (said, "the log ends at %u/%u and " DIAGNOSIS_SHORT " %u/%u", end->file,
-                   end->offset, flushed.end.file, flushed.end.offset);
+    return s_tell (said, "the log ends at %u/%u and " DIAGNOSIS_SHORT " %u/%u", end.file,
+                   end.offset, flushed.end.file, flushed.end.offset);
 }

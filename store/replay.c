@@ -13,6 +13,7 @@
 
 #include "control_file.h"
 #include "diagnosis.h"
+#include "folder.h"
 #include "io_error.h"
 #include "log_files.h"
 #include "log_record.h"
@@ -60,7 +61,7 @@ static void s_check (work_t *self, bool done)
 /*  Reads a file of the log in place of the one before. False if there is none. */
 static bool s_log_read (work_t *self, uint32_t number, log_file_t *log)
 {
-    snprintf (log->path, sizeof log->path, "%s/log.%010u", self->shadow, number);
+    folder_path (self->shadow, log_files_name (number).text, log->path);
     int file = open (log->path, O_RDONLY | O_CLOEXEC);
     s_check (self, file >= 0 || errno == ENOENT);
     off_t size = file < 0 ? 0 : lseek (file, 0, SEEK_END);
@@ -124,7 +125,7 @@ static void s_log_remove (work_t *self, uint32_t number, int step)
 {
     char path[PATH_MAX];
     do {
-        snprintf (path, sizeof path, "%s/log.%010u", self->shadow, number);
+        folder_path (self->shadow, log_files_name (number).text, path);
         number += (uint32_t) step;
     } while (unlink (path) == 0);
     s_check (self, errno == ENOENT);

@@ -2,10 +2,13 @@
  *  was moved aside.
  */
 #include "bdb_rig.h"
+#include "kernel.h"
 
 #include <sys/stat.h>
+#include <sys/syscall.h>
 
 #include "store/folder.h"
+#include "store/log_files.h"
 
 /* ---- names ---- */
 
@@ -53,6 +56,64 @@ Test (recovery_check, a_flush_puts_the_name_of_a_new_log_on_disk)
     cr_assert (put_off, "a write makes a log, and the flush puts its name on disk");
     store_destroy (&store);
     free (data);
+    folder_remove (folder);
+}
+
+/* ---- what a killed process has left in the kernel's cache ---- */
+
+static char s_synced[4096]; /* the paths that were synced before the first write */
+static bool s_written;
+
+static int s_fdatasync (int file)
+{
+    char link[64];
+    size_t used = strlen (s_synced);
+    snprintf (link, sizeof link, "/proc/self/fd/%d", file);
+    cr_assert (s_written || readlink (link, s_synced + used, sizeof s_synced - used - 1) > 0);
+    return 0;
+}
+
+static ssize_t s_write (int file, const void *data, size_t size)
+{
+    s_written = true;
+    return syscall (SYS_write, file, data, size);
+}
+
+static ssize_t s_pwrite (int file, const void *data, size_t size, off_t offset)
+{
+    s_written = true;
+    return syscall (SYS_pwrite64, file, data, size, offset);
+}
+
+Test (recovery_check, all_files_are_synced_before_recovery_writes)
+{
+    char folder[FOLDER_PATH_BYTES];
+    bdb_rig_make_killed (folder);
+    kernel = (kernel_t){.fdatasync = s_fdatasync, .write = s_write, .pwrite = s_pwrite};
+    store_t *store = bdb_rig_open (folder);
+    kernel = (kernel_t){0};
+    cr_assert (s_written);
+    cr_assert_not_null (strstr (s_synced, "log.0000000001"), "%s", s_synced);
+    for (int i = 0; i < STORE_DATABASES; i++)
+        cr_assert_not_null (strstr (s_synced, bdb_file_name ((store_database_t) i)), "%s",
+                            s_synced);
+    store_destroy (&store);
+    folder_remove (folder);
+}
+
+Test (recovery_check, a_next_log_whose_first_block_was_lost_is_removed)
+{
+    char folder[FOLDER_PATH_BYTES];
+    size_t size;
+    bdb_rig_make_killed (folder);
+    uint8_t *log = folder_read (folder, "log.0000000001", &size);
+    memset (log, 0, 4096);
+    folder_write (folder, "log.0000000002", log, size);
+    store_t *store = bdb_rig_open (folder);
+    cr_assert_eq (log_files_last (folder), 1);
+    cr_assert (bdb_rig_readable (store, "after the recovery"));
+    store_destroy (&store);
+    free (log);
     folder_remove (folder);
 }
 
