@@ -277,6 +277,7 @@ static void s_copy_log (struct backup *self)
         s_fail (self, CONTROL_FILE_NAME, errno);
         return;
     }
+    flushed.salt = 0; /* The log grew during its copy, which may have notes behind a hole. */
     int error = control_file_write (copy, flushed);
     if (!error && (fsync (copy) || folder_sync (self->folder)))
         error = errno;

@@ -148,7 +148,9 @@ static int s_commit (store_t *base)
     /* WRITE_NOSYNC hands the log to the kernel. NOSYNC leaves it in the log buffer until the flush
      * that precedes the acknowledgement. */
     uint32_t how = self->durability == DURABILITY_BATCH ? DB_TXN_NOSYNC : DB_TXN_WRITE_NOSYNC;
-    int error = btrees_commit (self->trees, how);
+    int error = watermark_log (&self->watermark);
+    if (!error)
+        error = btrees_commit (self->trees, how);
     if (!error)
         error = checkpoint_stall (&self->pages, store_written (base));
     if (error)

@@ -12,8 +12,10 @@
 /*  The file's content. It is smaller than a sector, so it cannot be torn. */
 typedef struct {
     char magic[8];
-    control_file_t flushed;
+    lsn_t end;
+    lsn_t checkpoint;
     uint64_t checksum; /* of the bytes before it */
+    uint64_t salt;     /* releases before 0.9.0 neither read nor write it */
 } content_t;
 
 static const char s_magic[8] = "CWflush1";
@@ -34,7 +36,7 @@ int control_file_create (const char *folder)
     int file = folder_open (folder, CONTROL_FILE_NAME, O_RDWR | O_CREAT);
     if (file < 0)
         return -1;
-    int error = control_file_write (file, (control_file_t){{0, 0}, {0, 0}});
+    int error = control_file_write (file, (control_file_t){0});
     if (!error && fsync (file) == 0 && folder_sync (folder) == 0)
         return file;
     if (!error)
@@ -46,18 +48,19 @@ int control_file_create (const char *folder)
 
 bool control_file_read (int file, control_file_t *flushed)
 {
-    content_t content;
-    if (pread (file, &content, sizeof content, 0) != sizeof content ||
+    content_t content = {0};
+    if (pread (file, &content, sizeof content, 0) < (ssize_t) offsetof (content_t, salt) ||
         memcmp (content.magic, s_magic, sizeof s_magic) != 0 ||
         content.checksum != XXH3_64bits (&content, offsetof (content_t, checksum)))
         return false;
-    *flushed = content.flushed;
+    *flushed = (control_file_t){content.end, content.checkpoint, content.salt};
     return true;
 }
 
 int control_file_write (int file, control_file_t flushed)
 {
-    content_t content = {.flushed = flushed};
+    content_t content = {
+        .end = flushed.end, .checkpoint = flushed.checkpoint, .salt = flushed.salt};
     memcpy (content.magic, s_magic, sizeof s_magic);
     content.checksum = XXH3_64bits (&content, offsetof (content_t, checksum));
     ssize_t written = pwrite (file, &content, sizeof content, 0);

@@ -2,7 +2,8 @@
  *
  *  Recovery takes damage in the log for its end, and would drop acknowledged writes. So each flush
  *  records its end here, and a shorter log is known to be damaged. A flush does not sync this file:
- *  a power cut may leave an older position, never a newer one.
+ *  a power cut may leave an older position, never a newer one. Notes in the log make up for that
+ *  (watermark.h).
  *
  *  The file is created after the databases. If it exists, a missing database is damage and not a
  *  first start. The same holds for the log file of the last checkpoint.
@@ -24,6 +25,7 @@ typedef struct {
 typedef struct {
     lsn_t end;        /* the log before it is on disk */
     lsn_t checkpoint; /* where recovery starts; file 0: none yet */
+    uint64_t salt;    /* of the notes in the log; 0: they do not count */
 } control_file_t;
 
 bool control_file_exists (const char *folder);

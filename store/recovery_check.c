@@ -16,6 +16,7 @@
 #include "log_files.h"
 #include "page.h"
 #include "folder.h"
+#include "watermark.h"
 
 /*  Reports damage as Berkeley DB would: with a message and DB_RUNRECOVERY. */
 __attribute__ ((format (printf, 2, 3))) static int s_tell (char *said, const char *format, ...)
@@ -73,7 +74,7 @@ int recovery_check_folder (const char *folder, int control_file, const char *con
     for (size_t i = 0; i < count && !error; i++)
         error = s_find (folder, databases[i], 1, said);
     control_file_t flushed;
-    if (error || !control_file_read (control_file, &flushed))
+    if (error || !watermark_read (folder, control_file, &flushed))
         return error;
     error = s_find_log (folder, flushed.checkpoint, said);
     if (error || end.file == 0)

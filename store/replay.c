@@ -21,6 +21,7 @@
 #include "overlay.h"
 #include "page.h"
 #include "vfs.h"
+#include "watermark.h"
 
 #define FILE_MODE 0600
 #define PAGE_BYTES_USUAL 4096u
@@ -299,7 +300,7 @@ int replay_shadow (const char *shadow, uint64_t cache_bytes, replay_t *result)
     control_file_t flushed = {0};
     *result = (replay_t){.consistent = UINT64_MAX};
     int file = control_file_open (shadow);
-    bool known = file >= 0 && control_file_read (file, &flushed);
+    bool known = file >= 0 && watermark_read (shadow, file, &flushed);
     if (file >= 0)
         close (file);
     uint64_t log_end = s_prepare_log (&self, known ? &flushed : NULL);

@@ -1,4 +1,11 @@
-/*  watermark.h - the durable end of the log, kept for store_mark and in the control file.
+/*  watermark.h - the durable end of the log, kept for store_mark, in the control file and in the log.
+ *
+ *  A power cut can leave the control file half a minute behind. So the next commit after a flush
+ *  also logs a note of the durable end, which costs no flush of its own. A bad record before a noted
+ *  end is damage, and not a torn write. Recovery skips the notes, as it does all debug records.
+ *
+ *  Behind a bad record, notes can only be found by their text, and the log has clients' values too.
+ *  So a note has a checksum with a random salt, which only the control file knows.
  *
  *  Flushes and checkpoints end in any order, in different threads. One lock covers reading the
  *  positions and writing them. Otherwise a slow flush could record an old checkpoint whose log has
@@ -11,11 +18,15 @@
 #include <pthread.h>
 #include <stdint.h>
 
+#include "control_file.h"
+
 typedef struct {
     DB_ENV *env;
     int file;              /* the control file; -1: there is none yet */
     uint64_t checkpoint;   /* position of the last one: file << 32 | offset */
     _Atomic uint64_t mark; /* in the same form: the log before it is on disk */
+    uint64_t logged;       /* the mark of the last note */
+    uint64_t salt;         /* of this process */
     pthread_mutex_t lock;  /* guards the control file and `checkpoint` */
 } watermark_t;
 
@@ -28,5 +39,12 @@ int watermark_note (watermark_t *self);
 /*  Records the last checkpoint too, and syncs the control file. Only then may older logs be
  *  removed. Returns 0 or an error. */
 int watermark_note_checkpoint (watermark_t *self);
+
+/*  Logs a note if the mark has risen since the last one. Only the thread that commits calls it.
+ *  Returns 0 or an error. */
+int watermark_log (watermark_t *self);
+
+/*  Works as control_file_read, and raises `flushed->end` to the highest note in the folder's log. */
+bool watermark_read (const char *folder, int control_file, control_file_t *flushed);
 
 #endif

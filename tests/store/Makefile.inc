@@ -33,4 +33,5 @@ unit_tests += %D%/unit
 	%D%/test_scrub.c \
 	%D%/test_slabs.c \
 	%D%/test_store.c \
-	%D%/test_stub.c
+	%D%/test_stub.c \
+	%D%/test_watermark.c

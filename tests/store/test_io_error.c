@@ -66,9 +66,9 @@ static ssize_t s_write (int file, const void *data, size_t size)
 static ssize_t s_pwrite (int file, const void *data, size_t size, off_t offset)
 {
     static control_file_t last;
-    control_file_t note;
+    control_file_t note = {0};
     if (size == 8 + sizeof note + 8 && memcmp (data, "CWflush1", 8) == 0) {
-        memcpy (&note, (const char *) data + 8, sizeof note);
+        memcpy (&note, (const char *) data + 8, 2 * sizeof (lsn_t));
         sched_yield (); /* whoever looked before others may write after them */
         s_older +=
             note.checkpoint.offset < last.checkpoint.offset || note.end.offset < last.end.offset;
