@@ -45,6 +45,7 @@ libstore_a_SOURCES = \
 	%D%/room.h \
 	%D%/salvage.c %D%/salvage.h \
 	%D%/scrub.c %D%/scrub.h \
+	%D%/settings_check.c %D%/settings_check.h \
 	%D%/slabs.c %D%/slabs.h \
 	%D%/space.c %D%/space.h \
 	%D%/steady_clock.h \

@@ -456,7 +456,7 @@ static int s_recover (bdb_t *self, store_options_t *options, lsn_t *end)
         return errno;
     if (self->watermark.file < 0)
         copy_on_write_disable (self->folder);
-    int error = environment_find_log_end (self->folder, end);
+    int error = environment_find_log_end (self->folder, end, self->failure.said);
     if (!error)
         error = recovery_check_folder (self->folder, self->watermark.file, environment_files,
                                        STORE_DATABASES, *end, self->failure.said);

@@ -37,6 +37,9 @@ static const diagnosis_t s_causes[] = {
     {DIAGNOSIS_GONE, NULL, "or a file in it was deleted, moved or replaced while the node ran",
      "put it back or restore a backup, and start again; if other nodes have copies, they fill an "
      "empty folder"},
+    {DIAGNOSIS_SETTING, NULL, "is not served, because a setting of Berkeley DB is unsafe",
+     "if the folder has a file DB_CONFIG, remove that setting from it; otherwise use the Berkeley "
+     "DB 5.3 of your distribution"},
     {EWOULDBLOCK, NULL, "is in use by another cartwheeld",
      "stop that one first, or give this node a folder of its own (node/data)"},
     {ENOSPC, "No space left", "is on a disk that has no space left", s_space},
@@ -145,10 +148,10 @@ bool diagnosis_explain (char *sentence, const char *folder, const char *doing, i
     const diagnosis_t *damage = cause ? NULL : s_find_damage (doing, error, said);
     if (!cause)
         cause = damage ? damage : &s_other;
+    error = error == DIAGNOSIS_GONE ? ENOENT : error == DIAGNOSIS_SETTING ? EINVAL : error;
     snprintf (sentence, LIMIT_SENTENCE_BYTES,
               "the folder `%.300s` %s; %s (error while %s: %s%s%.400s)", folder, cause->what,
-              cause->remedy, doing, db_strerror (error == DIAGNOSIS_GONE ? ENOENT : error),
-              said[0] ? "; " : "", said);
+              cause->remedy, doing, db_strerror (error), said[0] ? "; " : "", said);
     return damage != NULL;
 }
 

@@ -13,6 +13,8 @@
 #define DIAGNOSIS_PIECES (-1000)
 /* This error means that an open file was deleted, moved or replaced (presence.h). */
 #define DIAGNOSIS_GONE (-1001)
+/* This error means that Berkeley DB has an unsafe setting (settings_check.h). */
+#define DIAGNOSIS_SETTING (-1002)
 
 /*  Writes the message to `sentence` (LIMIT_SENTENCE_BYTES). `doing` is the activity, such as
  *  "opening". `error` is an errno or an error of Berkeley DB, and `said` is Berkeley DB's own

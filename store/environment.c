@@ -2,15 +2,20 @@
 #include "environment.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "diagnosis.h"
 #include "folder.h"
 #include "steady_clock.h"
 #include "log_files.h"
+#include "messages/limits.h"
+#include "settings_check.h"
 
 #define LOG_BUFFER_BYTES (256u * 1024)
 #define FILE_MODE 0640
+#define OPEN_FLAGS \
+    (DB_CREATE | DB_RECOVER | DB_PRIVATE | DB_THREAD | DB_INIT_TXN | DB_INIT_LOG | DB_INIT_MPOOL)
 
 const char *const environment_files[STORE_DATABASES] = {
     [STORE_DATA] = "data.db",
@@ -38,10 +43,30 @@ static int s_set (DB_ENV *env)
     return error ? error : env->set_lg_max (env, LOG_FILES_BYTES);
 }
 
-int environment_find_log_end (const char *folder, lsn_t *end)
+static void s_keep_message (const DB_ENV *env, const char *prefix, const char *sentence)
+{
+    (void) prefix;
+    snprintf (env->app_private, LIMIT_SENTENCE_BYTES, "%s", sentence);
+}
+
+static int s_read_log_end (DB_ENV *env, lsn_t *end, char *said)
+{
+    DB_LOG_STAT *log;
+    env->app_private = said;
+    env->set_errcall (env, s_keep_message);
+    int error = settings_check_log (env);
+    if (!error)
+        error = env->log_stat (env, &log, 0);
+    if (error)
+        return error;
+    *end = (lsn_t){log->st_cur_file, log->st_cur_offset};
+    free (log);
+    return 0;
+}
+
+int environment_find_log_end (const char *folder, lsn_t *end, char *said)
 {
     DB_ENV *env;
-    DB_LOG_STAT *log;
     *end = (lsn_t){0, 0};
     if (log_files_last (folder) == 0) /* the open would begin a log */
         return 0;
@@ -50,13 +75,10 @@ int environment_find_log_end (const char *folder, lsn_t *end)
         return error;
     env->set_errcall (env, diagnosis_ignore); /* recovery reports the same errors */
     if (s_set (env) == 0 &&
-        env->open (env, folder, DB_CREATE | DB_PRIVATE | DB_INIT_LOG, FILE_MODE) == 0 &&
-        env->log_stat (env, &log, 0) == 0) {
-        *end = (lsn_t){log->st_cur_file, log->st_cur_offset};
-        free (log);
-    }
+        env->open (env, folder, DB_CREATE | DB_PRIVATE | DB_INIT_LOG, FILE_MODE) == 0)
+        error = s_read_log_end (env, end, said);
     env->close (env, 0);
-    return 0;
+    return error;
 }
 
 int environment_prepare (const char *folder, lsn_t end)
@@ -76,11 +98,9 @@ int environment_open (DB_ENV *env, store_options_t *options)
     if (error)
         return error;
     uint64_t start_us = steady_clock_us ();
-    error = env->open (env, options->folder,
-                       DB_CREATE | DB_RECOVER | DB_PRIVATE | DB_THREAD | DB_INIT_TXN | DB_INIT_LOG |
-                           DB_INIT_MPOOL,
-                       FILE_MODE);
+    error = env->open (env, options->folder, OPEN_FLAGS, FILE_MODE);
     options->recovery_us = steady_clock_us () - start_us;
+    error = error ? error : settings_check_environment (env, OPEN_FLAGS);
     return error ? error : env->log_flush (env, NULL);
 }
 
@@ -97,7 +117,7 @@ int environment_open_database (DB_ENV *env, DB **databases, store_database_t dat
     if (!error)
         error = db->open (db, NULL, environment_files[database], NULL, DB_BTREE,
                           DB_AUTO_COMMIT | DB_CREATE | DB_THREAD, FILE_MODE);
-    return error;
+    return error ? error : settings_check_database (db);
 }
 
 /*  The flag is in db.h, but not in the manual. */

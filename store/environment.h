@@ -1,6 +1,6 @@
 /*  environment.h - Berkeley DB's environment and the databases in it: settings, opening, closing.
  *
- *  The functions return 0 or an error of Berkeley DB.
+ *  The functions return 0 or an error of Berkeley DB. Each open ends with settings_check.h.
  */
 #ifndef CARTWHEEL_ENVIRONMENT_H
 #define CARTWHEEL_ENVIRONMENT_H
@@ -14,8 +14,9 @@
 extern const char *const environment_files[STORE_DATABASES];
 
 /*  Finds the end of the log, at which recovery will append. Its file is 0 if there is no log, or if
- *  that cannot be read: recovery reports why. */
-int environment_find_log_end (const char *folder, lsn_t *end);
+ *  that cannot be read: recovery reports why. `said` (LIMIT_SENTENCE_BYTES) gets the message of
+ *  an error. */
+int environment_find_log_end (const char *folder, lsn_t *end, char *said);
 
 /*  Cuts the log at that end, and syncs all files. Berkeley DB takes all that it can read for
  *  durable, but a killed process leaves its writes in the kernel's cache. Recovery would write pages

@@ -31,6 +31,7 @@ unit_tests += %D%/unit
 	%D%/test_reserve.c \
 	%D%/test_salvage.c \
 	%D%/test_scrub.c \
+	%D%/test_settings_check.c \
 	%D%/test_slabs.c \
 	%D%/test_store.c \
 	%D%/test_stub.c \
