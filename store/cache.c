@@ -32,9 +32,8 @@
 #define CHAIN_PAGES_MOST 16u /* each of them can cost a search 0.25 us */
 #define BUCKET_MUTEXES 128u
 
-#define FIRST_MUTEXES 1024u
-#define SMALL_PAGES 8192u /* the pool of so many mutexes grows in under 1 ms */
-#define SPARE_MUTEXES_MOST 65536u
+#define SPARE_MUTEXES 1024u /* beside those for the pages of the present data */
+#define FAST_PAGES 1024u    /* a cache that has gained so many since a look grows fast */
 
 #define BALLAST_BYTES_LEAST (256u << 10) /* more than any page of a database */
 #define BALLAST_BYTES_MOST (1u << 30)
@@ -47,15 +46,12 @@
 struct cache {
     DB_ENV *env;
     io_error_t *io_error;
-    char *folder;
     char *machine; /* store_options_t; or NULL */
     bool automatic;
     uint64_t bytes;
     uint32_t buckets;
-    uint64_t pages;   /* held at the last look; slightly more */
-    uint64_t due_us;  /* of the next look */
-    DB_ENV *donor;    /* of mutexes; or NULL */
-    uint64_t donated; /* their number */
+    uint64_t pages;  /* held at the last look; slightly more */
+    uint64_t due_us; /* of the next look */
     DB_MPOOLFILE *ballast[BALLAST_COUNT];
     size_t ballast_count;
     uint64_t ballast_bytes; /* of those files */
@@ -85,12 +81,16 @@ static uint64_t s_automatic_bytes (const char *machine)
                     machine_strict (machine) ? FLOOR_BYTES_MOST : SIZE_MAX / LIMIT_SHARE);
 }
 
-/*  Returns the size. `buckets` gets 0 for Berkeley DB's own choice. */
-static uint64_t s_plan (const store_options_t *options, uint32_t *buckets)
+typedef struct {
+    uint64_t bytes;
+    uint32_t buckets; /* these two only for an automatic cache */
+    uint32_t mutexes;
+} plan_t;
+
+static plan_t s_plan (const store_options_t *options)
 {
-    *buckets = 0;
     if (options->cache_bytes != STORE_CACHE_AUTO)
-        return s_clamp (options->cache_bytes, BYTES_LEAST, UINT64_MAX);
+        return (plan_t){.bytes = s_clamp (options->cache_bytes, BYTES_LEAST, UINT64_MAX)};
     char path[PATH_MAX];
     struct stat status;
     snprintf (path, sizeof path, "%s/%s", options->folder, bdb_file_name (STORE_DATA));
@@ -99,15 +99,17 @@ static uint64_t s_plan (const store_options_t *options, uint32_t *buckets)
     uint64_t page = options->page_bytes ? options->page_bytes : PAGE_BYTES;
     uint64_t wanted = s_clamp (bytes / page / 2, 0, BUCKETS_LEAST);
     wanted = s_clamp (data / page / CHAIN_PAGES, wanted, BUCKETS_MOST);
-    for (*buckets = 32; *buckets < wanted;) /* Berkeley DB takes a prime near a power of two */
-        *buckets *= 2;
-    return s_clamp (bytes, 0, (uint64_t) *buckets * CHAIN_PAGES_MOST * page);
+    uint32_t buckets = 32;
+    while (buckets < wanted) /* Berkeley DB takes a prime near a power of two */
+        buckets *= 2;
+    return (plan_t){.bytes = s_clamp (bytes, 0, (uint64_t) buckets * CHAIN_PAGES_MOST * page),
+                    .buckets = buckets,
+                    .mutexes = (uint32_t) s_clamp (data / page + SPARE_MUTEXES, 0, INT32_MAX)};
 }
 
 uint64_t cache_plan_bytes (const store_options_t *options)
 {
-    uint32_t buckets;
-    return s_plan (options, &buckets);
+    return s_plan (options).bytes;
 }
 
 uint64_t cache_bytes (const cache_t *self)
@@ -118,7 +120,6 @@ uint64_t cache_bytes (const cache_t *self)
 /* ---- growth; after an error of Berkeley DB, the next look tries again ---- */
 
 typedef struct {
-    uint64_t spare_mutexes;
     uint64_t page_bytes;    /* with the header */
     uint64_t ballast_bytes; /* also dropped ballast, which stays until it is evicted */
     uint64_t room_bytes;    /* that the cache has not allocated, at least */
@@ -132,8 +133,8 @@ static bool s_measure (cache_t *self, usage_t *usage)
     DB_MPOOL_FSTAT **files;
     if (self->env->mutex_stat (self->env, &mutexes, 0))
         return false;
-    *usage = (usage_t){.spare_mutexes = mutexes->st_mutex_free, .page_bytes = HEADER_BYTES};
-    self->pages = mutexes->st_mutex_cnt + self->donated - mutexes->st_mutex_free;
+    *usage = (usage_t){.page_bytes = HEADER_BYTES};
+    self->pages = mutexes->st_mutex_inuse;
     free (mutexes);
     if (self->env->memp_stat (self->env, NULL, &files, 0))
         return false;
@@ -200,28 +201,6 @@ static void s_drop_ballast (cache_t *self)
     self->ballast_bytes = 0;
 }
 
-/*  In a private environment a mutex is a pointer, and freeing one adds it to the pool. */
-static void s_refill_mutexes (cache_t *self, const usage_t *usage)
-{
-    uint64_t room = usage->room_bytes + usage->ballast_bytes - self->ballast_bytes;
-    uint64_t wanted = s_clamp (room / usage->page_bytes + FIRST_MUTEXES, 0,
-                               s_clamp (self->pages, 0, SPARE_MUTEXES_MOST));
-    if (self->pages < SMALL_PAGES || usage->spare_mutexes >= wanted)
-        return;
-    if (!self->donor && db_env_create (&self->donor, 0) == 0 &&
-        self->donor->open (self->donor, self->folder, DB_CREATE | DB_PRIVATE | DB_THREAD, 0)) {
-        self->donor->close (self->donor, 0);
-        self->donor = NULL;
-    }
-    for (uint64_t i = usage->spare_mutexes; i < wanted && self->donor; i++) {
-        db_mutex_t mutex;
-        if (self->donor->mutex_alloc (self->donor, 0, &mutex) ||
-            self->env->mutex_free (self->env, mutex))
-            return;
-        self->donated++;
-    }
-}
-
 /*  Returns the time until the next look: before the nodes can have used what they may. */
 static uint64_t s_look (cache_t *self, unsigned left_share)
 {
@@ -237,8 +216,7 @@ static uint64_t s_look (cache_t *self, unsigned left_share)
             s_clamp (memory.limit_bytes / FLOOR_SHARE, FLOOR_BYTES_LEAST, FLOOR_BYTES_MOST));
     else if (surplus >= memory.limit_bytes / RESUME_SHARE)
         s_drop_ballast (self);
-    s_refill_mutexes (self, &usage);
-    if (self->pages > before + FIRST_MUTEXES)
+    if (self->pages > before + FAST_PAGES)
         return PAUSE_US_LEAST;
     if (surplus == 0 && usage.ballast_bytes == self->ballast_bytes) /* there is no room to grow */
         return PAUSE_US_MOST;
@@ -274,10 +252,11 @@ int cache_new (cache_t **self_p, DB_ENV *env, const store_options_t *options, io
     cache_t *self = *self_p = memory_new (1, sizeof *self);
     self->env = env;
     self->io_error = io_error;
-    self->folder = memory_string (options->folder);
     self->machine = options->machine ? memory_string (options->machine) : NULL;
     self->automatic = options->cache_bytes == STORE_CACHE_AUTO;
-    self->bytes = s_plan (options, &self->buckets);
+    const plan_t plan = s_plan (options);
+    self->bytes = plan.bytes;
+    self->buckets = plan.buckets;
     self->due_us = steady_clock_us () + PAUSE_US_LEAST;
     uint64_t bytes = self->bytes;
     if (self->automatic && bytes < PADDED_BYTES)
@@ -287,7 +266,7 @@ int cache_new (cache_t **self_p, DB_ENV *env, const store_options_t *options, io
         return error;
     /* Berkeley DB would make a mutex for each page that may ever be cached. If it is told how many
      * to make, the hash table gets none unless their number is given too. */
-    error = env->mutex_set_init (env, FIRST_MUTEXES);
+    error = env->mutex_set_init (env, plan.mutexes);
     error = error ? error : env->set_mp_mtxcount (env, BUCKET_MUTEXES);
     return error ? error : env->set_mp_tablesize (env, self->buckets);
 }
@@ -328,9 +307,6 @@ void cache_destroy (cache_t **self_p)
     cache_t *self = *self_p;
     if (!self)
         return;
-    if (self->donor) /* the environment has closed the ballast */
-        self->donor->close (self->donor, 0);
-    free (self->folder);
     free (self->machine);
     free (self);
     *self_p = NULL;

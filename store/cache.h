@@ -7,8 +7,8 @@
  *    available, ballast takes the cache's unused room: huge pages of temporary files. They count
  *    toward the size, but are never touched, and so take no memory. The cache does not shrink.
  *  - The hash table. It is sized for the data that is there, and bounds the size in turn.
- *  - A pool of mutexes, one for each page. An empty pool grows by half while a request waits. So
- *    the thread refills it in time, with mutexes of a second environment.
+ *  - A pool of mutexes, one for each page. It too is sized for the data that is there. An empty
+ *    pool grows by half, while a request waits.
  */
 #ifndef CARTWHEEL_CACHE_H
 #define CARTWHEEL_CACHE_H

@@ -164,13 +164,13 @@ Test (cache, it_reaches_its_floor_without_available_memory)
     cr_assert (held >= 14 && held <= 18, "%u MB", (unsigned) held);
 }
 
-Test (cache, mutexes_are_there_before_pages_need_them)
+Test (cache, the_present_data_has_its_mutexes_from_the_start)
 {
     fake_machine_set (s_root, 1024, 1024);
+    s_make_data (68 * MB);
     s_open ();
-    s_use (36);
-    AWAIT (s_mutexes ().st_mutex_free >= 32 * MB_PAGES);
     uint32_t made = s_mutexes ().st_mutex_cnt;
+    cr_assert_lt (made, 80 * MB_PAGES);
     cr_assert_eq (s_use (68), 68);
     cr_assert_eq (s_mutexes ().st_mutex_cnt, made);
 }
