@@ -5,6 +5,7 @@ test_programs += %D%/fail_points %D%/kill_store %D%/wound
 %C%_fail_points_SOURCES = %D%/fail_points.c $(cartwheeld_SOURCES)
 %C%_fail_points_LDADD = $(cartwheeld_LDADD)
 %C%_fail_points_LDFLAGS = -Wl,--wrap=transport_send -Wl,--wrap=transport_next
+%C%_kill_store_SOURCES = %D%/kill_store.c tests/store/pauses.c
 %C%_kill_store_LDADD = $(node_libraries)
 %C%_wound_LDADD = $(node_libraries)
 

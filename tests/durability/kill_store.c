@@ -9,7 +9,8 @@
  *
  *  Values differ in size, and a few fill many pages. Each batch also changes or deletes earlier
  *  records, so pages are split, joined, freed and reused. Flushes and checkpoints run in their own
- *  threads, as in a node. One compaction follows another, by a copy or in place.
+ *  threads, as in a node. One compaction follows another, by a copy or in place. FIRST
+ *  also chooses the size of the cache, and seeds the pauses of the threads.
  */
 #include <pthread.h>
 #include <stdio.h>
@@ -19,6 +20,7 @@
 #include "messages/limits.h"
 #include "store/record.h"
 #include "store/store.h"
+#include "tests/store/pauses.h"
 #include "tests/store/session.h"
 
 #define VALUE_BYTES_MOST 40000u
@@ -93,13 +95,13 @@ static bytes_t s_session (uint8_t *data, uint64_t number)
     return result;
 }
 
-static store_t *s_open (const char *folder, durability_t durability)
+static store_t *s_open (const char *folder, durability_t durability, uint64_t cache_bytes)
 {
     char why[LIMIT_SENTENCE_BYTES];
     store_options_t options = {
         .folder = folder,
         .durability = durability,
-        .cache_bytes = 1u << 20, /* small, so that pages are written at any time */
+        .cache_bytes = cache_bytes,
         .page_bytes = 4096,
         .checkpoint_bytes = 1u << 20,
     };
@@ -224,7 +226,10 @@ static void s_write (const char *folder, durability_t durability, uint64_t numbe
 {
     syncer_t syncer = {.lock = PTHREAD_MUTEX_INITIALIZER, .changed = PTHREAD_COND_INITIALIZER};
     pthread_t threads[2];
-    store_t *store = syncer.store = s_open (folder, durability);
+    /* Half of the runs have the small cache, with which pages are written at any time. */
+    uint64_t cache_bytes = (uint64_t[]) PAUSES_CACHES[s_mix (number + 4) % 4 % 3];
+    store_t *store = syncer.store = s_open (folder, durability, cache_bytes);
+    pauses_begin (number);
     if (pthread_create (&threads[0], NULL, s_sync, &syncer) ||
         pthread_create (&threads[1], NULL, s_checkpoint, &syncer))
         s_die (store, "thread");
@@ -300,7 +305,7 @@ static void s_check_churned (store_t *store, uint64_t number)
 
 static void s_read (const char *folder, uint64_t acked)
 {
-    store_t *store = s_open (folder, DURABILITY_BATCH);
+    store_t *store = s_open (folder, DURABILITY_BATCH, 1u << 20);
     uint64_t number = 0, all = 0;
     store_insist (store, true);
     for (store_scrub_t scrub = {0}; !scrub.ended;)

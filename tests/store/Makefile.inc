@@ -6,6 +6,7 @@ unit_tests += %D%/unit
 	%D%/fake_machine.h \
 	%D%/folder.h \
 	%D%/kernel.c %D%/kernel.h \
+	%D%/pauses.c %D%/pauses.h \
 	%D%/session.h \
 	%D%/test_backup.c \
 	%D%/test_bdb.c \

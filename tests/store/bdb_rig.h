@@ -8,17 +8,20 @@
 #include <sys/wait.h>
 
 #include "messages/limits.h"
+#include "pauses.h"
 #include "store/store.h"
 
 static char
     bdb_rig_why[LIMIT_SENTENCE_BYTES]; /* of the last open; each test is a process of its own */
+
+static uint64_t bdb_rig_cache_bytes = 1u << 20;
 
 static inline store_t *bdb_rig_try (const char *folder)
 {
     store_options_t options = {
         .folder = folder,
         .durability = DURABILITY_BATCH,
-        .cache_bytes = 1u << 20,
+        .cache_bytes = bdb_rig_cache_bytes,
         .page_bytes = 4096,
     };
     return bdb_open (&options, bdb_rig_why);
@@ -31,6 +34,31 @@ static inline store_t *bdb_rig_open (const char *folder)
     cr_assert_str_eq (bdb_rig_why, "");
     return store;
 }
+
+static inline void bdb_rig_run_paused (void (*test) (void), size_t cache)
+{
+    bdb_rig_cache_bytes = (uint64_t[]) PAUSES_CACHES[cache];
+    pauses_begin (cache);
+    test ();
+    cr_assert_gt (pauses_end (), 0);
+}
+
+/*  A test with several threads. They are paused at random, with each kind of cache. */
+#define CONCURRENT_TEST(suite, name)             \
+    static void s_##name (void);                 \
+    Test (suite, name)                           \
+    {                                            \
+        bdb_rig_run_paused (s_##name, 0);        \
+    }                                            \
+    Test (suite, name##_with_a_large_cache)      \
+    {                                            \
+        bdb_rig_run_paused (s_##name, 1);        \
+    }                                            \
+    Test (suite, name##_with_an_automatic_cache) \
+    {                                            \
+        bdb_rig_run_paused (s_##name, 2);        \
+    }                                            \
+    static void s_##name (void)
 
 /*  A slice of a compaction, which waits for the disk if it must. */
 static inline int bdb_rig_compact (store_t *store, store_compaction_t *job)

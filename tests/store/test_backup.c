@@ -71,14 +71,15 @@ static bool s_see (void *argument, bytes_t key, bytes_t value)
     return true;
 }
 
-Test (backup, a_copy_under_writes_is_of_one_moment)
+CONCURRENT_TEST (backup, a_copy_under_writes_is_of_one_moment)
 {
     char folder[FOLDER_PATH_BYTES], place[FOLDER_PATH_BYTES];
     folder_make (folder);
     folder_make (place);
     store_t *store = bdb_rig_open (folder);
     s_write_all (store, 1);
-    for (int copies = 0, round = 2; copies < 4; copies++) {
+    int most = bdb_rig_cache_bytes == 1u << 20 ? 4 : 1; /* only that cache evicts during a copy */
+    for (int copies = 0, round = 2; copies < most; copies++) {
         run_t run = {.store = store};
         snprintf (run.folder, sizeof run.folder, "%s/copy%d", place, copies);
         int first = round;

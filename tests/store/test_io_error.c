@@ -202,7 +202,7 @@ static void *s_flush_on (void *store)
     return store;
 }
 
-Test (io_error, the_note_of_the_log_never_says_less_than_before, .timeout = 60)
+CONCURRENT_TEST (io_error, the_note_of_the_log_never_says_less_than_before)
 {
     char folder[FOLDER_PATH_BYTES];
     store_t *store = s_open (folder);

@@ -3,7 +3,7 @@
  *  Random calls are compared with a model: a sorted array of keys, each with its current and its
  *  committed value. Seeds are fixed, so a failure repeats.
  */
-#include "folder.h"
+#include "bdb_rig.h"
 
 #include <pthread.h>
 #include <stdatomic.h>
@@ -26,7 +26,7 @@ static void s_open (rig_t *rig)
     store_options_t options = {
         .folder = rig->folder,
         .durability = rig->durability,
-        .cache_bytes = 1u << 20,
+        .cache_bytes = bdb_rig_cache_bytes,
         .page_bytes = rig->page_bytes,
     };
     rig->store = bdb_open (&options, why);
@@ -558,4 +558,12 @@ CONTRACT (flushes_and_checkpoints_run_beside)
         s_random_scan (rig, model, i, true);
     s_model_clear (model);
     free (model);
+}
+
+CONCURRENT_TEST (store_bdb, paused_flushes_and_checkpoints_run_beside)
+{
+    rig_t rig;
+    s_rig_init (&rig, true, DURABILITY_BATCH);
+    s_flushes_and_checkpoints_run_beside (&rig);
+    s_rig_destroy (&rig);
 }
