@@ -43,14 +43,20 @@ bool identity_takes_n (const identity_t *identity, uint8_t n)
     return identity->n > 0 && identity->first_n <= identity->n && (changed || identity->n == n);
 }
 
+bool identity_is_readable (const identity_t *identity, char *why)
+{
+    if (CAPABILITIES_LACKING (CAPABILITIES_KNOWN, identity->used) == 0)
+        return true;
+    snprintf (why, LIMIT_SENTENCE_BYTES,
+              "the data folder has keys in the format of a newer release: start that release");
+    return false;
+}
+
 bool identity_agrees (const identity_t *identity, const settings_t *settings, char *why)
 {
     char text[LIMIT_SENTENCE_BYTES];
-    if (CAPABILITIES_LACKING (CAPABILITIES_KNOWN, identity->used) != 0) {
-        snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "the data folder has keys in the format of a newer release: start that release");
+    if (!identity_is_readable (identity, why))
         return false;
-    }
     if (!bytes_equal (identity->node_name, bytes_text (settings->name)))
         return s_disagree (why, "node", hello_clean (identity->node_name, text), settings->name);
     if (!bytes_equal (identity->cluster_name, bytes_text (settings->cluster)))

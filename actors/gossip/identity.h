@@ -7,8 +7,12 @@
 #include "messages/codec.h"
 #include "core/settings.h"
 
-/*  Whether the settings match the permanent ones of the folder's node and cluster. If not, `why`
- *  (LIMIT_SENTENCE_BYTES) says which setting differs, and what to do. */
+/*  Whether this release knows the formats that the folder's cluster uses. If not, `why`
+ *  (LIMIT_SENTENCE_BYTES) says what to do. */
+bool identity_is_readable (const identity_t *identity, char *why);
+
+/*  Whether that holds, and the settings match the permanent ones of the folder's node and
+ *  cluster. If not, `why` (LIMIT_SENTENCE_BYTES) says which setting differs, and what to do. */
 bool identity_agrees (const identity_t *identity, const settings_t *settings, char *why);
 
 /*  Whether a configuration may have this n: it is the founder's, or `replicas` has been used. */

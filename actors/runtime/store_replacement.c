@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "actors/gossip/identity.h"
 #include "actors/replica/metadata_store.h"
 #include "core/quorum_rule.h"
 #include "host.h"
@@ -120,8 +121,9 @@ static bool s_has_all_members (const salvage_report_t *report)
     return report->gaps[STORE_MEMBERS] == 0 && !report->log_lost;
 }
 
-/*  Decides what to copy. Returns -1 if a row passes its page's checksum, and cannot be decoded. */
-static int s_plan (salvage_work_t *self)
+/*  Decides what to copy. Returns -1 if a row passes its page's checksum, and cannot be decoded.
+ *  So it does for a newer format, whose records would all be copied as damaged. */
+static int s_plan (salvage_work_t *self, char *why)
 {
     const salvage_report_t *report = &self->report;
     const settings_t *settings = &self->config->settings;
@@ -136,23 +138,28 @@ static int s_plan (salvage_work_t *self)
     ring_t *ring = ring_new (&(snapshot_t){.identity = rows.identity, .slots = rows.slots});
     self->shared = self->others && quorum_rule_least (ring, settings).n > 1;
     ring_destroy (&ring);
+    bool readable = identity_is_readable (&rows.identity, why);
     codec_clear (&load_rows_reply_schema, &rows);
     bool outdated = self->shared && report->log_lost;
     self->copy.rows = !salvage_lost_rows (report) && !outdated;
     self->copy.users = self->listed; /* A gap might be the removal of one. */
     self->copy.records =
         !outdated || host_wall_ms () / 1000 < report->checkpoint_s + settings->grace_s;
-    return rc == STORE_OK || !self->copy.rows ? 0 : -1;
+    if (!readable)
+        return -1;
+    if (rc == STORE_OK || !self->copy.rows)
+        return 0;
+    return s_refuse (why,
+                     "the folder `%.300s` is damaged, or of another version: its cluster "
+                     "metadata cannot be read; " ADVICE_EXPORT,
+                     self->config->data);
 }
 
 static int s_check_plan (salvage_work_t *self, bool accept_loss, char *why)
 {
     const char *folder = self->config->data;
-    if (s_plan (self) != 0)
-        return s_refuse (why,
-                         "the folder `%.300s` is damaged, or of another version: its cluster "
-                         "metadata cannot be read; " ADVICE_EXPORT,
-                         folder);
+    if (s_plan (self, why) != 0)
+        return -1;
     if (!self->shared && !accept_loss &&
         (salvage_lost_keys (&self->report) || salvage_lost_rows (&self->report)))
         return s_refuse (

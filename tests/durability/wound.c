@@ -4,6 +4,8 @@
  *      changes the last byte of each record, or of the records of KEY, and prints their number
  *  wound FOLDER charter BYTE
  *      replaces the record of the node's identity with that one byte, and prints 1
+ *  wound FOLDER newer
+ *      records a capability of a later release as used, and prints 1
  *
  *  The folder's node must be stopped.
  */
@@ -11,8 +13,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/capabilities.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "store/identity_row.h"
 #include "store/record.h"
 #include "store/store.h"
 
@@ -61,9 +65,27 @@ static int s_replace_charter (store_t *store, const char *number, wound_t *self)
     return rc == STORE_OK ? store_commit (store) : rc;
 }
 
+static int s_use_newer_format (store_t *store, wound_t *self)
+{
+    bytes_t row;
+    identity_t identity;
+    buffer_t newer;
+    if (store_get (store, STORE_MEMBERS, bytes_text ("charter"), &row) != STORE_OK ||
+        identity_row_decode (row, &identity, NULL) != 0)
+        return STORE_FAILED;
+    identity.used |= ~CAPABILITIES_KNOWN;
+    buffer_init (&newer, SIZE_MAX);
+    identity_row_encode (&identity, true, &newer);
+    codec_clear (&identity_schema, &identity);
+    int rc = store_put (store, STORE_MEMBERS, bytes_text ("charter"), buffer_view (&newer));
+    buffer_clear (&newer);
+    self->count = 1;
+    return rc == STORE_OK ? store_commit (store) : rc;
+}
+
 int main (int argc, char **argv)
 {
-    char why[LIMIT_SENTENCE_BYTES] = "wound FOLDER data|hints [KEY], or wound FOLDER charter BYTE";
+    char why[LIMIT_SENTENCE_BYTES] = "wound FOLDER data [KEY] | hints [KEY] | charter BYTE | newer";
     if (argc < 3) {
         fprintf (stderr, "%s\n", why);
         return 2;
@@ -79,6 +101,8 @@ int main (int argc, char **argv)
     int rc = STORE_FAILED;
     if (store != NULL && argc > 3 && strcmp (argv[2], "charter") == 0)
         rc = s_replace_charter (store, argv[3], &self);
+    else if (store != NULL && strcmp (argv[2], "newer") == 0)
+        rc = s_use_newer_format (store, &self);
     else if (store != NULL)
         rc = s_strike (store, hints ? STORE_HINTS : STORE_DATA, &self);
     if (rc != STORE_OK) {
