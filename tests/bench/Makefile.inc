@@ -43,8 +43,8 @@ CLEANFILES += %D%/stalls$(EXEEXT)
 EXTRA_PROGRAMS += %D%/space
 %C%_space_LDADD = $(node_libraries)
 CLEANFILES += %D%/space$(EXEEXT)
-EXTRA_PROGRAMS += %D%/slow_disk
-CLEANFILES += %D%/slow_disk$(EXEEXT) %D%/clock_shift.so
+test_programs += %D%/slow_disk
+CLEANFILES += %D%/clock_shift.so
 EXTRA_DIST += \
 	%D%/README.md \
 	%D%/antientropy.py \

@@ -86,10 +86,10 @@ class Cgroup:
 
 
 class Disk:
-    """`disk` is the folder of the slow disk. `folder` is an ordinary one."""
+    """`disk` is the folder of the slow disk. `folder` is an ordinary one. A `volatile` disk can lose its power."""
 
-    def __init__(self, stack: contextlib.ExitStack, disk_bytes: int) -> None:
-        self.stack = stack
+    def __init__(self, stack: contextlib.ExitStack, disk_bytes: int, volatile: bool = False, sector_bytes: int = PAGE_BYTES) -> None:
+        self.stack, self.sector_bytes = stack, sector_bytes
         self.folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="cartwheel-large-")))
         self.disk, image = self.folder / "disk", self.folder / "image"
         self.disk.mkdir()
@@ -98,18 +98,33 @@ class Disk:
         self.server = self.spawn(BUILD / "tests/bench/slow_disk", image, disk_bytes >> 20,
                                  stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         self.latency(0)
+        if volatile:
+            self.command("cache")
         stack.callback(run, "umount", "--lazy", image)
         with contextlib.suppress(PermissionError):  # a real disk does not wait for a processor
             os.setpriority(os.PRIO_PROCESS, self.server.pid, -10)
-        device = run("losetup", "--find", "--show", "--direct-io=on", "--sector-size", PAGE_BYTES, image)
+        run("mkfs.ext4", "-q", "-F", "-b", PAGE_BYTES, "-N", 16384, "-E", "nodiscard,lazy_itable_init=0,lazy_journal_init=0", image)
+        self.mount()
+        stack.callback(run, "umount", self.disk)
+
+    def mount(self) -> None:
+        device = run("losetup", "--find", "--show", "--direct-io=on", "--sector-size", self.sector_bytes, self.folder / "image")
         try:
-            run("mkfs.ext4", "-q", "-N", 16384, "-E", "nodiscard,lazy_itable_init=0,lazy_journal_init=0", device)
             run("mount", device, self.disk)
-            stack.callback(run, "umount", self.disk)
         finally:
             run("losetup", "--detach", device)  # the kernel defers it until the disk is unmounted
         self.device = Path("/sys/block") / Path(device).name
         (self.device / "queue/read_ahead_kb").write_text("128")  # as on most disks
+
+    def cut_power(self, flushes: int, percent: int, seed: int) -> None:
+        """Cuts it in place of that flush from now on; 0: at once. This share of the unflushed sectors stays."""
+        self.command(f"cut {flushes} {self.sector_bytes} {percent} {seed}")
+
+    def reboot(self) -> None:
+        """Mounts what a power cut has left. No process may use the disk."""
+        run("umount", self.disk)
+        self.command("on")
+        self.mount()
 
     def spawn(self, *words: object, limit: Optional[Cgroup] = None, **more: Any) -> "subprocess.Popen[Any]":
         """In a session of its own, so that Ctrl-C does not end it out of order."""
@@ -127,9 +142,12 @@ class Disk:
 
     def writes(self) -> int:
         """The requests to write so far."""
+        return self.command(str(self.latency_us))
+
+    def command(self, line: str) -> int:
         assert self.server.stdin is not None and self.server.stdout is not None
         with contextlib.suppress(BrokenPipeError):
-            os.write(self.server.stdin.fileno(), b"%d\n" % self.latency_us)
+            os.write(self.server.stdin.fileno(), line.encode() + b"\n")
         return int(self.server.stdout.readline() or sys.exit("the slow disk has ended"))
 
     def pages_read(self) -> float:

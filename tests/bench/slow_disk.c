@@ -5,10 +5,18 @@
  *  It mounts itself over FILE, by the kernel's FUSE protocol. A loop device with direct I/O on that
  *  file is then a block device with latency, like a cloud volume. The delay lies below the page
  *  cache, so it is the same for threads, readahead and io_uring, and for any program. All transfers
- *  share 500 MB/s. A write is durable when it is answered.
+ *  share 500 MB/s.
  *
- *  Each line of standard input sets the latency, in us. The answer comes once it holds, and is
- *  the number of writes so far. The program ends with its standard input.
+ *  Each line of standard input is a command. The answer comes once it holds, and is the number of
+ *  writes so far. The program ends with its standard input.
+ *
+ *      NUMBER                          sets the latency, in us
+ *      cache                           gives the blank disk a volatile cache, which a flush empties;
+ *                                      without one, a write is durable when it is answered
+ *      cut FLUSHES BYTES PERCENT SEED  cuts the power in place of that flush from now on; 0: at once.
+ *                                      Each piece of BYTES in the cache stays by that chance.
+ *                                      All further requests fail
+ *      on                              brings the power back
  */
 #include <fcntl.h>
 #include <errno.h>
@@ -29,6 +37,7 @@
 
 #define TRANSFER_BYTES (1u << 20) /* of one request */
 #define WAITING_COUNT 4096u       /* far more than the queue of a loop device holds */
+#define CACHED_COUNT 65536u       /* writes; a full cache is emptied */
 #define BYTE_NS 2u
 #define SECOND_NS 1000000000u
 
@@ -41,6 +50,13 @@ typedef struct {
 } job_t;
 
 typedef struct {
+    unsigned flushes; /* until it comes; 0: none is planned */
+    unsigned piece_bytes;
+    unsigned percent;
+    unsigned seed;
+} cut_t;
+
+typedef struct {
     int fuse;
     uint8_t *bytes;
     uint64_t size;
@@ -49,6 +65,11 @@ typedef struct {
     job_t jobs[WAITING_COUNT]; /* a ring, in the order of arrival */
     uint64_t first, end;
     unsigned long long writes;
+    uint8_t *durable; /* `bytes` without the cached writes; NULL: there is no cache */
+    job_t cached[CACHED_COUNT];
+    size_t cached_count;
+    cut_t cut;
+    bool off;
     uint64_t request[(TRANSFER_BYTES + FUSE_MIN_READ_BUFFER) / 8];
 } disk_t;
 
@@ -77,13 +98,61 @@ static void s_finish_first (disk_t *self)
         s_reply (self, job->unique, 0, self->bytes + job->offset, job->size);
 }
 
+/* ---- the volatile cache ---- */
+
+static uint8_t *s_map (uint64_t size)
+{
+    void *bytes = mmap (NULL, size, PROT_READ | PROT_WRITE,
+                        MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+    if (bytes != MAP_FAILED)
+        return bytes;
+    perror ("slow_disk");
+    exit (1);
+}
+
+/*  Copies the places of the cached writes, and forgets them. */
+static void s_empty_cache (disk_t *self, uint8_t *to, const uint8_t *from)
+{
+    for (const job_t *job = self->cached; job < self->cached + self->cached_count; job++)
+        memcpy (to + job->offset, from + job->offset, job->size);
+    self->cached_count = 0;
+}
+
+static void s_cut_power (disk_t *self)
+{
+    cut_t *cut = &self->cut;
+    for (const job_t *job = self->cached; job < self->cached + self->cached_count; job++)
+        for (uint64_t at = job->offset; at + cut->piece_bytes <= job->offset + job->size;
+             at += cut->piece_bytes)
+            if ((unsigned) rand_r (&cut->seed) % 100 < cut->percent)
+                memcpy (self->durable + at, self->bytes + at, cut->piece_bytes);
+    s_empty_cache (self, self->bytes, self->durable);
+    cut->flushes = 0;
+    self->off = true;
+}
+
+/*  Returns 0 or an errno. */
+static int s_flush (disk_t *self)
+{
+    if (self->cut.flushes > 0 && --self->cut.flushes == 0)
+        s_cut_power (self);
+    s_empty_cache (self, self->durable, self->bytes);
+    return self->off ? EIO : 0;
+}
+
+/* ---- requests ---- */
+
 /*  `data`: of a write; NULL for a read. */
 static void s_begin (disk_t *self, job_t job, const void *data)
 {
-    if (job.offset + job.size > self->size) {
+    if (job.offset + job.size > self->size || self->off) {
         s_reply (self, job.unique, EIO, NULL, 0);
         return;
     }
+    if (self->cached_count == CACHED_COUNT)
+        s_empty_cache (self, self->durable, self->bytes);
+    if (data != NULL && self->durable)
+        self->cached[self->cached_count++] = job;
     if (data != NULL)
         memcpy (self->bytes + job.offset, data, job.size);
     if (self->end - self->first == WAITING_COUNT)
@@ -127,7 +196,7 @@ static void s_serve (disk_t *self)
     case FUSE_GETATTR:
     case FUSE_SETATTR: s_reply (self, unique, 0, &file, sizeof file); break;
     case FUSE_OPEN: s_reply (self, unique, 0, &opened, sizeof opened); break;
-    case FUSE_FSYNC:
+    case FUSE_FSYNC: s_reply (self, unique, s_flush (self), NULL, 0); break;
     case FUSE_FLUSH:
     case FUSE_RELEASE: s_reply (self, unique, 0, NULL, 0); break;
     case FUSE_FORGET:
@@ -137,13 +206,30 @@ static void s_serve (disk_t *self)
     }
 }
 
-/*  Whether standard input goes on. */
-static bool s_take_latency (disk_t *self)
+static void s_plan_cut (disk_t *self, char *text)
 {
-    char line[32];
+    unsigned *numbers[] = {&self->cut.flushes, &self->cut.piece_bytes, &self->cut.percent,
+                           &self->cut.seed};
+    for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++)
+        *numbers[i] = (unsigned) strtoul (text, &text, 10);
+    if (self->cut.flushes == 0)
+        s_cut_power (self);
+}
+
+/*  Whether standard input goes on. */
+static bool s_take_command (disk_t *self)
+{
+    char line[64];
     if (fgets (line, sizeof line, stdin) == NULL)
         return false;
-    self->latency_ns = strtoull (line, NULL, 10) * 1000;
+    if (strcmp (line, "cache\n") == 0)
+        self->durable = s_map (self->size);
+    else if (strncmp (line, "cut ", 4) == 0)
+        s_plan_cut (self, line + 4);
+    else if (strcmp (line, "on\n") == 0)
+        self->off = false;
+    else
+        self->latency_ns = strtoull (line, NULL, 10) * 1000;
     return printf ("%llu\n", self->writes) >= 0 && fflush (stdout) == 0;
 }
 
@@ -163,7 +249,7 @@ static void s_run (disk_t *self)
             s_serve (self);
         else if (errno == ENODEV) /* it is unmounted, and no longer open */
             return;
-        else if (ppoll (items, 2, &wait, NULL) > 0 && items[1].revents && !s_take_latency (self))
+        else if (ppoll (items, 2, &wait, NULL) > 0 && items[1].revents && !s_take_command (self))
             return;
     }
 }
@@ -177,13 +263,11 @@ int main (int count, char **words)
         return 2;
     }
     disk.size = strtoull (words[2], NULL, 10) << 20;
-    disk.bytes = mmap (NULL, disk.size, PROT_READ | PROT_WRITE,
-                       MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+    disk.bytes = s_map (disk.size);
     disk.fuse = open ("/dev/fuse", O_RDWR | O_NONBLOCK);
     snprintf (options, sizeof options, "fd=%d,rootmode=100000,user_id=0,group_id=0,allow_other",
               disk.fuse);
-    if (disk.bytes == MAP_FAILED || disk.fuse < 0 ||
-        mount ("slow_disk", words[1], "fuse", 0, options) != 0) {
+    if (disk.fuse < 0 || mount ("slow_disk", words[1], "fuse", 0, options) != 0) {
         perror ("slow_disk");
         return 1;
     }

@@ -32,6 +32,7 @@ class Writer(test_kill.Writer):
     """One client of one node. Once the killing has begun a write may also be refused, and is not known to be there."""
     dying = False
     twins = 0
+    failures = "unavailable", "unknown", "timeout"
 
     def take(self):
         done = 0
@@ -39,7 +40,7 @@ class Writer(test_kill.Writer):
             reply = unpack(self.socket.recv_multipart()[1])
             flight = self.flights.pop(reply["id"])
             if reply["status"] != "ok":
-                assert self.dying and reply["status"] in ("unavailable", "unknown", "timeout"), reply
+                assert self.dying and reply["status"] in self.failures, reply
                 continue  # its chain stays busy until it is checked
             done += 1
             if isinstance(flight, test_kill.Chain):
