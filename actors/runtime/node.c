@@ -1,10 +1,13 @@
 /*  node.c - see node.h. */
 #include "node.h"
 
+#include <fcntl.h>
+
 #include "messages/memory.h"
 #include "store/copy_on_write.h"
 #include "store/folder.h"
 #include "store/machine.h"
+#include "store/page.h"
 #include "store/salvage.h"
 #include "actor.h"
 #include "unclean_stop.h"
@@ -21,6 +24,8 @@
 /*  libzmq closes sockets in the background, so a renewed node may have to wait for its ports. */
 #define PORTS_MS 5000
 #define PORTS_PAUSE_MS 50
+
+#define WHOLE_PAGE_BYTES 4096u /* the most that common disks write at once */
 
 struct node {
     const config_t *config;
@@ -114,6 +119,25 @@ static int s_open_store (node_t *self, char *why)
     self->recovery_us = options.recovery_us;
     self->damaged = options.damaged;
     return self->store ? 0 : -1;
+}
+
+static void s_warn_of_files (node_t *self)
+{
+    const config_t *config = self->config;
+    char warning[LIMIT_SENTENCE_BYTES];
+    if (copy_on_write_warning (config->data, warning))
+        node_log (self, LEVEL_WARNING, "%s", warning);
+    int file = folder_open (config->data, bdb_file_name (STORE_DATA), O_RDONLY);
+    uint32_t page_bytes = file < 0 ? 0 : page_size_of (file); /* fixed when the folder was made */
+    if (file >= 0)
+        close (file);
+    if (page_bytes > WHOLE_PAGE_BYTES || config->page_bytes > WHOLE_PAGE_BYTES)
+        node_log (
+            self, LEVEL_WARNING,
+            "a power cut can tear pages above 4KB, and this node then loses the keys on them; "
+            "store/page is %u bytes, and the folder's pages have %u: set store/page = 4KB%s",
+            config->page_bytes, page_bytes,
+            page_bytes > WHOLE_PAGE_BYTES ? ", and rebuild the node in an empty folder" : "");
 }
 
 static bool s_is_damaged (const node_t *self)
@@ -252,9 +276,8 @@ node_t *node_new (const config_t *config, const char *version, char *why)
     }
     if (good && s_begin_patiently (self, why) != 0)
         good = s_is_damaged (self) && node_renew (self, why) == 0;
-    char warning[LIMIT_SENTENCE_BYTES];
-    if (good && config->engine == ENGINE_BDB && copy_on_write_warning (config->data, warning))
-        node_log (self, LEVEL_WARNING, "%s", warning);
+    if (good && config->engine == ENGINE_BDB)
+        s_warn_of_files (self);
     if (!good) {
         self->failed = true;
         node_destroy (&self, NULL);

@@ -11,11 +11,13 @@ import subprocess
 import harness
 from cluster import ClusterCase, ask, seeds_all
 from commands import REFUSED, Ran
+from data_folders import wound
 from export_files import archive
 from harness import Node, wait_for
 from test_damage import PAGE, change, data, overwrite, read
 
 KEYS = 600
+SECTOR = 512
 WHOLE_SECONDS = 90
 
 
@@ -96,6 +98,42 @@ class Several(ClusterCase):
             overwrite(data(node.data), at, bytes(PAGE))
         self.start_salvaged(cluster)
         self.expect_all(cluster)
+
+    def tear_pages(self, *names):
+        """The power fails while each node writes a page of one of these files, each with other keys. Only its first sector
+        reaches the disk."""
+        cluster = self.begin().start()
+        for _, reply in cluster.bulk(cluster[0], ({"op": "put", "key": b"new-%d" % number, "value": b"v" * 50} for number in range(KEYS))):
+            self.assertEqual(reply["status"], "ok", reply)
+        gone = set()
+        for node in cluster.nodes:
+            node.pause()
+        for node, name in zip(cluster.nodes, names):
+            before = shutil.copytree(node.data, node.data + ".before")
+            node.resume()
+            node.stop()
+            for at in range(PAGE, os.path.getsize(os.path.join(before, name)), PAGE):
+                old, new = (read(os.path.join(folder, name), at, PAGE) for folder in (before, node.data))
+                keys = set(re.findall(rb"(?:key|new)-\d+", old + new))
+                if old[:SECTOR] != new[:SECTOR] and old[SECTOR:] != new[SECTOR:] and not keys & gone and (keys or name != "data.db"):
+                    break
+            else:
+                self.fail("the checkpoint has written no such page of " + name)
+            gone |= keys
+            overwrite(os.path.join(before, name), at, new[:SECTOR])
+            shutil.rmtree(node.data)
+            os.rename(before, node.data)
+        self.start_salvaged(cluster)
+        self.expect_all(cluster)
+        for request, reply in cluster.bulk(cluster[0], ({"op": "get", "key": key} for key in (b"new-%d" % number for number in range(KEYS)))):
+            self.assertEqual(reply.get("values"), [b"v" * 50], request)
+        cluster.wait_equal([b"new-%d" % number for number in range(KEYS)], WHOLE_SECONDS)
+
+    def test_another_torn_page_on_each_node(self):
+        self.tear_pages("data.db", "data.db", "data.db")
+
+    def test_torn_pages_of_keys_and_of_members(self):
+        self.tear_pages("members.db", "data.db", "members.db")
 
     def test_many_damaged_records_on_each_node(self):
         cluster = self.begin()
@@ -232,6 +270,16 @@ class One(harness.Case):
             self.assertEqual(harness.run("--salvage", "--config", node.config)[0], 0)
             self.assertEqual(node.start().client.op("get", key=b"cart")["values"], [b"milk"])
 
+    def test_a_folder_of_a_newer_format_stays_as_it_is(self):
+        with Node() as node:
+            node.client.op("put", key=b"cart", value=b"milk")
+            wound(node, "newer")
+            before = read(data(node.data), 0, -1)
+            status, _, said = harness.run("--salvage", "--config", node.config)
+            self.assertEqual(status, 1, said)
+            self.assertIn("the format of a newer release: start that release", said)
+            self.assertEqual((asides(node), read(data(node.data), 0, -1)), ([], before))
+
     def test_another_number_of_partitions(self):
         status, _, said = harness.run("--salvage", "--config", self.one.config, "--set", "cluster/partitions=64")
         self.assertEqual(status, 1, said)
@@ -248,6 +296,18 @@ class One(harness.Case):
                              capture_output=True, text=True, timeout=60, check=False)
         self.assertEqual(ran.returncode, 1, ran)
         self.assertRegex(ran.stderr.splitlines()[-1], "is damaged.*make room.*`cartwheeld --export`")
+
+
+class LargePages(harness.Case):
+    options = None
+
+    def test_a_start_warns_of_pages_that_can_tear(self):
+        """The size of a folder's pages stays, whatever the setting says later."""
+        def warnings(node, page):
+            return node.restart(settings={"store/page": page}).errors().count("a power cut can tear")
+        with Node(start=False) as small, Node(start=False) as large:
+            self.assertEqual([warnings(small, "4KB"), warnings(small, "8KB")], [0, 1])
+            self.assertEqual([warnings(large, "8KB"), warnings(large, "4KB")], [1, 2])
 
 
 if __name__ == "__main__":
