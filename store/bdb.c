@@ -489,9 +489,6 @@ static int s_open (bdb_t *self, store_options_t *options)
         error = environment_reopen_database (self->env, self->databases, (store_database_t) i);
     if (!error)
         error = btrees_open (&self->trees, self->env, self->databases);
-    /* An earlier process may have been killed before it synced the name of a new file. */
-    if (!error && folder_sync (self->folder))
-        error = errno;
     if (!error && self->watermark.file < 0) {
         self->watermark.file = control_file_create (self->folder);
         error = self->watermark.file < 0 ? errno : 0;

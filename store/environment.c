@@ -83,9 +83,7 @@ int environment_find_log_end (const char *folder, lsn_t *end, char *said)
 
 int environment_prepare (const char *folder, lsn_t end)
 {
-    if (end.file == 0)
-        return 0;
-    int error = log_files_settle (folder, end);
+    int error = end.file > 0 ? log_files_settle (folder, end) : 0;
     for (int i = 0; i < STORE_DATABASES && !error; i++)
         if (folder_sync_file (folder, environment_files[i]) && errno != ENOENT)
             error = errno;

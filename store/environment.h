@@ -18,9 +18,9 @@ extern const char *const environment_files[STORE_DATABASES];
  *  an error. */
 int environment_find_log_end (const char *folder, lsn_t *end, char *said);
 
-/*  Cuts the log at that end, and syncs all files. Berkeley DB takes all that it can read for
- *  durable, but a killed process leaves its writes in the kernel's cache. Recovery would write pages
- *  that are ahead of the log on disk, and its checkpoint would skip the pages that look current. */
+/*  Cuts the log at that end, and syncs all files and their names. Berkeley DB takes all that it can
+ *  read for durable, but a killed process leaves its writes in the kernel's cache. Recovery would
+ *  write pages ahead of the log on disk, and its checkpoint would skip those that look current. */
 int environment_prepare (const char *folder, lsn_t end);
 
 /*  Opens a new handle on the folder of `options`, and runs recovery. Sets `recovery_us`. */

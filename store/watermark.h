@@ -1,8 +1,8 @@
-/*  watermark.h - the durable end of the log, kept for store_mark, in the control file and in the log.
+/*  watermark.h - the durable end of the log, for store_mark, in the control file and in the log.
  *
  *  A power cut can leave the control file half a minute behind. So the next commit after a flush
- *  also logs a note of the durable end, which costs no flush of its own. A bad record before a noted
- *  end is damage, and not a torn write. Recovery skips the notes, as it does all debug records.
+ *  also logs a note of the durable end, which costs no flush of its own. A bad record before a
+ *  noted end is damage, and not a torn write. Recovery skips notes, as it does all debug records.
  *
  *  Behind a bad record, notes can only be found by their text, and the log has clients' values too.
  *  So a note has a checksum with a random salt, which only the control file knows.
@@ -44,7 +44,7 @@ int watermark_note_checkpoint (watermark_t *self);
  *  Returns 0 or an error. */
 int watermark_log (watermark_t *self);
 
-/*  Works as control_file_read, and raises `flushed->end` to the highest note in the folder's log. */
+/*  Works as control_file_read, and raises `flushed->end` to the highest note in the log. */
 bool watermark_read (const char *folder, int control_file, control_file_t *flushed);
 
 #endif

@@ -7,16 +7,8 @@
  *  cache, so it is the same for threads, readahead and io_uring, and for any program. All transfers
  *  share 500 MB/s.
  *
- *  Each line of standard input is a command. The answer comes once it holds, and is the number of
- *  writes so far. The program ends with its standard input.
- *
- *      NUMBER                          sets the latency, in us
- *      cache                           gives the blank disk a volatile cache, which a flush empties;
- *                                      without one, a write is durable when it is answered
- *      cut FLUSHES BYTES PERCENT SEED  cuts the power in place of that flush from now on; 0: at once.
- *                                      Each piece of BYTES in the cache stays by that chance.
- *                                      All further requests fail
- *      on                              brings the power back
+ *  Each line of standard input is a command (s_take_command). The answer comes once it holds, and
+ *  is the number of writes so far. The program ends with its standard input.
  */
 #include <fcntl.h>
 #include <errno.h>
@@ -216,7 +208,14 @@ static void s_plan_cut (disk_t *self, char *text)
         s_cut_power (self);
 }
 
-/*  Whether standard input goes on. */
+/*  Returns whether standard input goes on. The commands are:
+ *      NUMBER   sets the latency, in us
+ *      cache    gives the blank disk a volatile cache, which a flush empties; without one, a write
+ *               is durable when it is answered
+ *      cut FLUSHES BYTES PERCENT SEED
+ *               cuts the power in place of that flush from now on; 0: at once. Each piece of BYTES
+ *               in the cache stays by that chance. All further requests fail
+ *      on       brings the power back */
 static bool s_take_command (disk_t *self)
 {
     char line[64];
