@@ -233,7 +233,12 @@
     F (F64, request_rate, 0, 0)      /* a second, since the report before */             \
     F (F64, error_rate, 0, 0)        /* likewise */                                      \
     F (U64, p99, 0, UINT64_MAX)      /* us, in that time; 0: no request */               \
-    F (U64, damaged, 0, UINT64_MAX)  /* when a backup last found damage, in ms since 1970 */
+    F (U64, damaged, 0, UINT64_MAX)  /* when a backup last found damage, in ms since 1970 */ \
+    F (TEXT, group, 0, LIMIT_NAME_BYTES) /* --sentinel-group; the next four come with it */ \
+    F (TEXT, announced, 0, LIMIT_ENDPOINT_BYTES) /* where clients reach it */            \
+    F (TEXT, sentinel, 0, LIMIT_ENDPOINT_BYTES)  /* where they reach its Sentinel */     \
+    F (U64, instance, 0, INT64_MAX) /* a random number of its process */                 \
+    F (U64, user, 0, INT64_MAX) /* who has reported; the node sets it (permission.h) */
 
 #define FIELDS_transfer(F, L, R)                      \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1) \
@@ -304,7 +309,8 @@
     L (gateway_status, gateways, LIMIT_GATEWAYS_COUNT) \
     F (U64, cpu_ms, 0, UINT64_MAX)      /* that the process has used */ \
     F (U32, cpu_percent, 0, UINT32_MAX) /* of one processor, in the last monitor/interval */ \
-    F (BOOL, old_variable, 0, 1)        /* as in keyring; only if true */
+    F (BOOL, old_variable, 0, 1)        /* as in keyring; only if true */ \
+    F (U64, user, 0, INT64_MAX) /* who asks, as in gateway_status */
 
 #define FIELDS_warning(F, L, R) F (TEXT, text, 0, LIMIT_SENTENCE_BYTES)
 

@@ -149,7 +149,8 @@ static bool s_begin (coordinator_t *self, const request_t *request, operation_t 
     if (operation->op == OP_CHANGES && operation->user == NULL) /* A backup reads all keys. */
         follower_list_note (&self->followers, request, now_us);
     if (HAS_ADMIN (request, gateway) &&
-        !follower_list_note_gateway (&self->followers, request->admin.gateway, now_us)) {
+        !follower_list_note_gateway (&self->followers, request->admin.gateway, operation->asker,
+                                     now_us)) {
         reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
                        "gateway: an encoded map with `name` and `address` is needed");
         return true;
@@ -203,7 +204,7 @@ static void s_start (coordinator_t *self, op_t op, const request_t *request, con
         return;
     }
     operation_t *operation = operation_input_read (self, op, request, event);
-    permission_attach (operation, user);
+    permission_attach (operation, user, event->key);
     size_t in_progress =
         self->unanswered - (forward_is_needed (self, operation, request) ? 0 : self->forwarded);
     bool allowed = admission_allows (&self->admission, in_progress, event->asked, event->now_us);

@@ -204,6 +204,7 @@ typedef struct operation {
     /* The request. */
     bool explain;
     user_row_t *user; /* the client's token, if permission_attach has kept it; else NULL */
+    uint64_t asker;   /* of `ping` and `status`: see permission_attach */
     bytes_t client;   /* the reply's address; empty: an internal operation */
     bytes_t reply_id; /* RAW: the request's id, or empty */
     bytes_t request;  /* The frame is kept if it is decoded again after a wait (waiting.h). */

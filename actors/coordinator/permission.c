@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "core/hash.h"
 #include "messages/credentials.h"
 #include "messages/key_list.h"
 #include "messages/memory.h"
@@ -180,9 +181,11 @@ void permission_report (const coordinator_t *self, status_reply_t *status)
 
 /* ---- replies that name keys ---- */
 
-void permission_attach (operation_t *operation, const user_row_t *user)
+void permission_attach (operation_t *operation, const user_row_t *user, bytes_t key)
 {
     permission_rule_t rule = s_rules[operation->asked];
+    if (rule == RULE_ANYONE)
+        operation->asker = (user != NULL ? hash_bytes (user->name) : ~hash_bytes (key)) >> 1;
     if (rule != RULE_LIST && rule != RULE_MONITOR && operation->asked != OP_PING)
         return;
     if (user == NULL ||

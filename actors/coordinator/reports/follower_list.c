@@ -75,12 +75,15 @@ follower_status_list_t follower_list_report (const follower_list_t *self, uint64
     return rows;
 }
 
-bool follower_list_note_gateway (follower_list_t *self, bytes_t report, uint64_t now_us)
+bool follower_list_note_gateway (follower_list_t *self, bytes_t report, uint64_t user,
+                                 uint64_t now_us)
 {
     gateway_status_t row;
     if (codec_decode (&gateway_status_schema, report, &row, NULL) != 0 || row.name.size == 0 ||
         row.address.size == 0)
         return false;
+    if (row.group.size > 0 || HAS (gateway_status, &row, user))
+        GIVE (gateway_status, &row, user, user);
     listed_follower_t *entry =
         s_enter (self->gateways, LIMIT_GATEWAYS_COUNT, row.name, row.address, now_us);
     gateway_status_t *kept = &self->reports[entry - self->gateways];

@@ -39,8 +39,9 @@ follower_status_list_t follower_list_report (const follower_list_t *self, uint64
                                              uint64_t now_us);
 
 /*  These do the same for gateways. The first returns false if the encoded report is malformed.
- *  The rows of the second own their texts. */
-bool follower_list_note_gateway (follower_list_t *self, bytes_t report, uint64_t now_us);
+ *  `user` replaces what the report says of that. The rows of the second own their texts. */
+bool follower_list_note_gateway (follower_list_t *self, bytes_t report, uint64_t user,
+                                 uint64_t now_us);
 gateway_status_list_t follower_list_report_gateways (const follower_list_t *self, uint64_t now_us);
 
 #endif

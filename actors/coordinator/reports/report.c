@@ -378,6 +378,8 @@ static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_
           follower_list_report (&self->followers, self->time_ms, now_us));
     GIVE (status_reply, &status, gateways,
           follower_list_report_gateways (&self->followers, now_us));
+    if (operation->asker != 0) /* Another member has forwarded the request otherwise. */
+        GIVE (status_reply, &status, user, operation->asker);
     purge_report_fill (self, &status);
     if (self->ring == NULL && self->obstacle[0] != '\0')
         GIVE (status_reply, &status, obstacle, bytes_text (self->obstacle));

@@ -61,10 +61,11 @@ static bool s_note_gateway (follower_list_t *list, const char *address, uint64_t
     GIVE (gateway_status, &report, name, bytes_text ("host"));
     GIVE (gateway_status, &report, address, bytes_text (address));
     GIVE (gateway_status, &report, silent, 99);
+    GIVE (gateway_status, &report, user, 99);
     buffer_t encoded;
     buffer_init (&encoded, LIMIT_GATEWAY_REPORT_BYTES);
     codec_encode (&gateway_status_schema, &report, &encoded);
-    bool noted = follower_list_note_gateway (list, buffer_view (&encoded), now_us);
+    bool noted = follower_list_note_gateway (list, buffer_view (&encoded), 7, now_us);
     buffer_clear (&encoded);
     return noted;
 }
@@ -74,7 +75,7 @@ Test (follower_list, gateways_are_bounded_displace_no_follower_and_stay_for_an_h
     follower_list_t list = {0};
     s_note (&list, "/backup", 1, 0);
     cr_assert_not (s_note_gateway (&list, "", 0));
-    cr_assert_not (follower_list_note_gateway (&list, bytes_text ("\xc1"), 0));
+    cr_assert_not (follower_list_note_gateway (&list, bytes_text ("\xc1"), 7, 0));
     for (unsigned i = 0; i <= LIMIT_GATEWAYS_COUNT; i++) {
         char address[16];
         snprintf (address, sizeof address, ":%u", i);
@@ -86,6 +87,7 @@ Test (follower_list, gateways_are_bounded_displace_no_follower_and_stay_for_an_h
     cr_assert (bytes_equal (status.gateways.items[0].address, bytes_text (":0")));
     cr_assert (bytes_equal (status.gateways.items[1].address, bytes_text (":64")));
     cr_assert_eq (status.gateways.items[0].silent, 1999);
+    cr_assert_eq (status.gateways.items[0].user, 7, "the node names the user");
     codec_clear (&status_reply_schema, &status);
     uint64_t later_us = FOLLOWER_LIST_KEEP_GATEWAY_US + SECOND_US;
     cr_assert_eq (follower_list_report_gateways (&list, later_us).count, 0);

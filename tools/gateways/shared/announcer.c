@@ -171,6 +171,16 @@ announcer_t *announcer_new (const options_t *options, const listener_t *listener
     return self;
 }
 
+void announcer_name_group (announcer_t *self, const char *group, const char *announced,
+                           const char *sentinel, uint64_t instance)
+{
+    gateway_status_t *report = &self->report;
+    GIVE (gateway_status, report, group, member_file_fit (group, LIMIT_NAME_BYTES));
+    GIVE (gateway_status, report, announced, member_file_fit (announced, LIMIT_ENDPOINT_BYTES));
+    GIVE (gateway_status, report, sentinel, member_file_fit (sentinel, LIMIT_ENDPOINT_BYTES));
+    GIVE (gateway_status, report, instance, instance);
+}
+
 /*  Takes the token of a client that is logged in. After a failure, another token has its turn. */
 static void s_borrow (announcer_t *self)
 {

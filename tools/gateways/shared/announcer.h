@@ -37,6 +37,12 @@ typedef struct {
 
 /*  Call this before each announcer_tend. It empties `latencies` when it takes them for a report. */
 void announcer_measure (announcer_t *self, announcer_counts_t counts, histogram_t *latencies);
+
+/*  Adds the fields of a Sentinel group (gateway_status) to the report. Call it before the first
+ *  announcer_tend. */
+void announcer_name_group (announcer_t *self, const char *group, const char *announced,
+                           const char *sentinel, uint64_t instance);
+
 /*  Starts the next report if it is due. Call it once a second or more often. `has_clients` says
  *  whether a client is being served now. */
 void announcer_tend (announcer_t *self, bool has_clients);
