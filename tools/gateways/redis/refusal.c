@@ -30,17 +30,18 @@ static const struct {
     {"zdiff* zinter* zunion* zrangestore zmpop",
      "each command has one sorted set; read them with ZRANGE, and combine them in the application"},
     {"zlexcount z*rangebylex", VERB_NO_LEX},
-    {"xack* xadd x*claim xdel* xgroup xinfo xlen xpending x*range xread* xsetid xtrim",
+    {"xack* xadd xcfgset x*claim xdel* xgroup xinfo xlen xpending x*range xread* xsetid xtrim",
      "streams need one order of all writes; keep them in Redis or a message broker"},
     {"[gs]etbit bit* pf*",
      "changes to the bits of a value would overwrite each other; use a set or a hash"},
     {"sdiffstore sinterstore sunionstore smove",
      "a write is atomic on one key only; read the members, and then add them with SADD"},
     {"config", "the settings are in the files of the nodes; see `man cartwheel.cfg`"},
-    {"copy delex delifeq dump h*expire* hgetdel h[gs]etex hpersist h*ttl lcs migrate move "
+    {"copy digest dump hotkeys h*expire* hgetdel h[gs]etex hpersist h*ttl lcs migrate move "
      "msetex object randomkey restore sintercard sort sort_ro substr "
      "swapdb touch wait waitaof ?*.?* acl bgrewriteaof bgsave debug failover lastsave "
-     "memory monitor psync replicaof save shutdown slaveof sync zrandmember geo*",
+     "memory monitor psync replicaof save shutdown slaveof sync zrandmember geo* "
+     "vadd vcard vdim vemb v[gs]etattr vinfo vismember vlinks vrandmember vrange vrem vsim",
      NOT_SERVED},
 };
 
@@ -78,6 +79,8 @@ bool refusal_is_probe (const action_t *action)
         return !s_is_among (second, "caching kill pause reply setname tracking unblock unpause");
     if (resp_is (name, "subscribe")) /* StackExchange.Redis listens for a new master. */
         return action->count == 2 && resp_is (second, "__booksleeve_masterchanged");
+    if (resp_is (name, "pfcount")) /* redis_exporter tries it on each string that it watches. */
+        return action->count == 2;
     return s_is_among (name, "cluster command latency module readonly readwrite role sentinel");
 }
 

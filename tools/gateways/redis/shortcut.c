@@ -104,7 +104,7 @@ request_t shortcut_make_check (const round_t *round)
 static verb_needs_t s_needs (const action_t *action)
 {
     for (size_t i = 3; action->verb->shortcut == SHORTCUT_REPLACE && i < action->count; i++)
-        if (resp_is (action->words[i], "get"))
+        if (resp_is (action->words[i], "get") || resp_is (action->words[i], "ifeq"))
             return NEEDS_ALL;
     return action->verb->needs;
 }

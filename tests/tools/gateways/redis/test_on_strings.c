@@ -160,6 +160,32 @@ Test (on_strings, a_counter_adds_to_a_fraction)
     REDIS_RIG_RUN (cases);
 }
 
+Test (on_strings, a_write_may_depend_on_the_value)
+{
+    static const redis_case_t cases[] = {
+        {"=a @5000", "SET k b IFEQ a", "+OK", "delete, put b persist"},
+        {"=a", "SET k b ifeq a PX 10 GET", "$1 a", "delete, put b for 10"},
+        {"=10+5", "SET k b IFEQ 15", "+OK", "delete, put b persist"},
+        {"=a", "SET k b IFEQ ab\nSET k b IFEQ nx GET\nSET k b IFEQ ifne", "$-1 $1 a $-1", ""},
+        {"", "SET k b IFEQ ''\nDELIFEQ k ''\nDELEX k IFEQ ''", "$-1 :0 :0", ""},
+        {"=a", "DELIFEQ k b\nDELEX k IFEQ b", ":0 :0", ""},
+        {"=a", "DELIFEQ k a\nEXISTS k", ":1 :0", "delete"},
+        {"=a", "DELEX k ifeq a", ":1", "delete"},
+        {"a=1", "SET k b IFEQ 1", WRONG_TYPE, ""},
+        {"a=1", "DELIFEQ k 1", WRONG_TYPE, ""},
+        {"a=1", "DELEX k IFEQ 1", WRONG_TYPE, ""},
+        {"=a", "SET k b IFEQ", SYNTAX, ""},
+        {"=a", "SET k b IFEQ a XX", SYNTAX, ""},
+        {"=a", "GETEX k IFEQ a", SYNTAX, ""},
+        {"=a", "DELEX k NX XX", SYNTAX, ""},
+        {"=a", "SET k b IFNE c", "-NOPERM ...'IFNE'...", ""},
+        {"=a", "SET k b EX 1 IFDNE 0", "-NOPERM ...'IFDNE'...", ""},
+        {"=a", "DELEX k IFDEQ 0", "-NOPERM ...'IFDEQ'...", ""},
+        {"=a", "DELEX k", "-NOPERM ...DEL", ""},
+    };
+    REDIS_RIG_RUN (cases);
+}
+
 Test (on_strings, setrange)
 {
     static const redis_case_t cases[] = {

@@ -44,6 +44,16 @@ class Races(ClusterCase):
             race(wires, (["RENAME", *self.rng.sample(["r0", "r1", "r2"], 2)] for _ in wires))
             self.assertEqual(self.one("EXISTS", "r0", "r1", "r2"), 1)
 
+    def test_one_holder_releases_a_lock_by_its_value(self):
+        key, gateways = self.new_key(), [RedisGateway(self, [node]) for node in self.cluster.nodes[:2]]
+        wires = [gateway.connect() for gateway in gateways * 3]
+        wires[0]("SET", key, "anna")
+        self.assertEqual(list(map(plain, race(wires, [["SET", key, "bo", "IFEQ", "anna"]] * 6))).count(b"OK"), 1)
+        self.assertEqual(sum(map(plain, race(wires, [["DELIFEQ", key, "bo"], ["DELEX", key, "IFEQ", "bo"]] * 3))), 1)
+        replies = wires[0].pipeline([["PFCOUNT", key], ["SET", key, "v", "IFNE", "x"], ["DIGEST", key], ["PFADD", key, "v"]])
+        self.assertEqual([text[:7] for _, text in replies], [b"NOPERM "] * 4)
+        self.assertEqual(gateways[0].figure("refused_commands"), 3)
+
     def test_a_script_runs_at_each_gateway(self):
         def load(number):
             return self.one("SCRIPT", "LOAD", "return redis.call('incrby', KEYS[1], %d)" % number)

@@ -9,13 +9,23 @@
 static const bytes_t s_own = {0}; /* the name of a string's item */
 
 /*  The options of SET and GETEX. The first four are in the order of the variants of a time. */
-static const char *const s_options[] = {"ex",      "px", "exat", "pxat", "keepttl",
-                                        "persist", "nx", "xx",   "get",  NULL};
-enum { TIMES = 15, KEEPTTL = 16, PERSIST = 32, NX = 64, XX = 128, GET = 256 };
+static const char *const s_options[] = {"ex", "px",  "exat", "pxat", "keepttl", "persist", "nx",
+                                        "xx", "get", "ifeq", "ifne", "ifdeq",   "ifdne",   NULL};
+enum {
+    TIMES = 15,
+    KEEPTTL = 16,
+    PERSIST = 32,
+    NX = 64,
+    XX = 128,
+    GET = 256,
+    IFEQ = 512,
+    OTHER_IFS = 1024 | 2048 | 4096
+};
 
 typedef struct {
     int given;
-    size_t time; /* the word that has it; 0: none */
+    size_t time;   /* the word that has it; 0: none */
+    size_t wanted; /* the word behind IFEQ */
     int variant;
     int64_t ends_ms;
 } set_options_t;
@@ -32,10 +42,18 @@ static bool s_read_options (action_t *self, size_t word, int allowed, set_option
             options->time = ++word;
             options->variant = i;
         }
+        if ((1 << i) & IFEQ)
+            options->wanted = ++word;
+        if (((1 << i) & OTHER_IFS) && (allowed & IFEQ) && word + 1 < self->count)
+            return resp_error (&self->reply,
+                               RESP_REFUSED "the option '%.*s' is not supported by Cartwheel: use "
+                                            "IFEQ, or a script",
+                               RESP_QUOTE (self->words[word]));
     }
     int given = options->given, ends = given & (TIMES | KEEPTTL | PERSIST);
+    int conditions = given & (NX | XX | IFEQ);
     if (word > self->count || (given & ~allowed) || (ends & (ends - 1)) ||
-        ((given & NX) && (given & XX)))
+        (conditions & (conditions - 1)))
         return resp_error (&self->reply, RESP_SYNTAX);
     return true;
 }
@@ -50,6 +68,13 @@ static bool s_read_end (action_t *self, const key_copy_t *key, set_options_t *op
 static void s_get (action_t *self, key_copy_t *key)
 {
     action_show (self, key_copy_find (key, s_own));
+}
+
+static bool s_equals (const key_copy_t *key, bytes_t wanted)
+{
+    uint8_t room[RESP_DIGITS_BYTES];
+    return key->type == KEY_STRING &&
+           bytes_equal (key_copy_show (key_copy_find (key, s_own), room), wanted);
 }
 
 static void s_store (key_copy_t *key, bytes_t value, const set_options_t *options)
@@ -68,10 +93,11 @@ static void s_store (key_copy_t *key, bytes_t value, const set_options_t *option
 static void s_set_with (action_t *self, key_copy_t *key, bytes_t value, set_options_t options)
 {
     if (!s_read_end (self, key, &options) ||
-        ((options.given & GET) && !action_check_type (self, key, KEY_STRING)) ||
+        ((options.given & (GET | IFEQ)) && !action_check_type (self, key, KEY_STRING)) ||
         !action_check_size (self, value.size))
         return;
-    bool stores = !(options.given & (key->type == KEY_NONE ? XX : NX));
+    bool stores = options.given & IFEQ ? s_equals (key, self->words[options.wanted])
+                                       : !(options.given & (key->type == KEY_NONE ? XX : NX));
     if (options.given & GET)
         s_get (self, key);
     else if (self->verb->variant == NX)
@@ -88,7 +114,7 @@ static void s_set_with (action_t *self, key_copy_t *key, bytes_t value, set_opti
 static void s_set (action_t *self, key_copy_t *key)
 {
     set_options_t options;
-    if (!s_read_options (self, 3, TIMES | KEEPTTL | NX | XX | GET, &options))
+    if (!s_read_options (self, 3, TIMES | KEEPTTL | NX | XX | GET | IFEQ, &options))
         return;
     options.given |= self->verb->variant;
     s_set_with (self, key, self->words[2], options);
@@ -116,6 +142,27 @@ static void s_getdel (action_t *self, key_copy_t *key)
 {
     s_get (self, key);
     key_copy_remove (key, s_own);
+}
+
+/*  The last word is the value that the key must have. */
+static void s_delifeq (action_t *self, key_copy_t *key)
+{
+    bool equal = s_equals (key, self->words[self->count - 1]);
+    resp_integer (&self->reply, equal);
+    if (equal)
+        key_copy_delete (key);
+}
+
+static void s_delex (action_t *self, key_copy_t *key)
+{
+    set_options_t options;
+    if (self->count == 2)
+        resp_error (&self->reply,
+                    RESP_REFUSED "DELEX without IFEQ is not supported by Cartwheel: use DEL");
+    else if (self->count != 4)
+        resp_error (&self->reply, RESP_ARITY, self->verb->name);
+    else if (s_read_options (self, 2, IFEQ, &options) && action_check_type (self, key, KEY_STRING))
+        s_delifeq (self, key);
 }
 
 static void s_strlen (action_t *self, key_copy_t *key)
@@ -216,6 +263,8 @@ const verb_t on_strings[] = {
     {"setnx", 3, s_set, .variant = NX, .conditional = true, .needs = NEEDS_HEAD},
     {"getset", 3, s_set, .variant = GET, .conditional = true},
     {"getdel", 2, s_getdel, KEY_STRING, .conditional = true},
+    {"delifeq", 3, s_delifeq, KEY_STRING, .conditional = true},
+    {"delex", -2, .run = s_delex, .conditional = true},
     {"append", 3, s_append, KEY_STRING, .conditional = true},
     {"setrange", 4, .run = s_setrange, .conditional = true},
     {"incrbyfloat", 3, s_incrbyfloat, KEY_STRING, .conditional = true},

@@ -73,7 +73,7 @@ bool action_is_conditional (const action_t *self)
 {
     for (size_t i = 3; i < self->count && resp_is (self->words[0], "set"); i++)
         if (resp_is (self->words[i], "nx") || resp_is (self->words[i], "xx") ||
-            resp_is (self->words[i], "get"))
+            resp_is (self->words[i], "get") || resp_is (self->words[i], "ifeq"))
             return true;
     return self->verb->conditional;
 }

@@ -103,7 +103,7 @@ const bytes_t *action_key (const action_t *self, size_t i);
 bool action_has_several_keys (const action_t *self);
 /*  Returns whether its verb `only_reads`, or it is a GETEX without options. */
 bool action_only_reads (const action_t *self);
-/*  Returns whether its verb is `conditional`, or it is a SET with NX, XX or GET. */
+/*  Returns whether its verb is `conditional`, or it is a SET with NX, XX, GET or IFEQ. */
 bool action_is_conditional (const action_t *self);
 action_class_t action_class (const action_t *self);
 /*  Replies with what the item shows, or with null. */
