@@ -132,6 +132,12 @@ void resp_text (resp_t *self, const char *text)
     resp_bulk (self, bytes_text (text));
 }
 
+void resp_texts (resp_t *self, const char *const *texts)
+{
+    while (*texts)
+        resp_text (self, *texts++);
+}
+
 void resp_verbatim (resp_t *self, bytes_t text)
 {
     const char *format = self->three ? "txt:" : "";

@@ -33,6 +33,8 @@ void resp_integer (resp_t *self, int64_t number);
 void resp_score (resp_t *self, double score);
 void resp_bulk (resp_t *self, bytes_t bytes);
 void resp_text (resp_t *self, const char *text);
+/*  Writes the texts before the first NULL. */
+void resp_texts (resp_t *self, const char *const *texts);
 /*  Lines that redis-cli shows as they are. */
 void resp_verbatim (resp_t *self, bytes_t text);
 void resp_null (resp_t *self);

@@ -47,7 +47,7 @@ class Wire:
             return kind, None
         if kind in "$=":
             return kind, self.file.read(int(rest) + 2)[:-2]
-        if kind in "*~%":
+        if kind in "*~%>":
             return kind, [self.receive() for _ in range(int(rest) * (2 if kind == "%" else 1))]
         return kind, int(rest) if kind == ":" else rest
 
@@ -73,6 +73,16 @@ class Wire:
                     content = set(content) if kind == b"set" else dict(zip(content[::2], content[1::2]))
                 found[database, key] = content, self("PEXPIRETIME", key)
         return found
+
+
+def answer(address, *command):
+    """The reply on a connection of its own, or None if that is refused, closed or silent for 2 s."""
+    wire = Wire.__new__(Wire)
+    try:
+        with socket.create_connection(address, 2) as wire.socket, wire.socket.makefile("rb") as wire.file:
+            return wire(*command)
+    except (OSError, AssertionError):
+        return None
 
 
 def listens(address):

@@ -22,7 +22,8 @@ class RedisGateway:
         self.case, self.merges = case, merges
         self.address = harness.host_port(harness.free_endpoints(1)[0])
         named = [word for node in nodes for word in ("--node", node.client_endpoint)]
-        self.process = start("redis", "--listen", "%s:%d" % self.address, "--timeout", "30000", *named, *options, **process)
+        self.launch = lambda: start("redis", "--listen", "%s:%d" % self.address, "--timeout", "30000", *named, *options, **process)
+        self.process = self.launch()
         case.addCleanup(self.stop)
         self.greeting = self.process.stderr.readline().decode()
         case.assertIn("://%s:%d serves" % self.address, self.greeting)
@@ -30,10 +31,16 @@ class RedisGateway:
     def stop(self):
         self.process.terminate()
         said = self.process.communicate(timeout=SECONDS)[1].decode()
-        others = [line for line in said.splitlines() if not line.startswith(("cartwheel: refused ", "cartwheel: the cluster has several regions"))
+        others = [line for line in said.splitlines() if not line.startswith(("cartwheel: refused ", "cartwheel: the cluster has several regions",
+                                                                                 "cartwheel: clients are "))
                   and not (self.merges and " merged, " in line)]
         self.case.assertEqual((self.process.returncode, others), (DONE, []), said)
         return said
+
+    def restart(self):
+        self.stop()
+        self.process = self.launch()
+        self.case.assertIn(b" serves", self.process.stderr.readline())
 
     def connect(self):
         return Wire(self.case, self.address)

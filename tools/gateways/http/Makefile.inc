@@ -8,6 +8,7 @@ libtools_a_SOURCES += \
 	%D%/count.c \
 	%D%/exchange.c %D%/exchange.h \
 	%D%/gateway.c %D%/gateway.h \
+	%D%/health_checks.c %D%/health_checks.h \
 	%D%/input.c %D%/input.h \
 	%D%/key_ttl.c \
 	%D%/list_keys.c \

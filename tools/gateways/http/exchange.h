@@ -13,6 +13,7 @@
 #include "input.h"
 #include "tools/gateways/shared/logins.h"
 #include "tools/gateways/shared/multiplexer.h"
+#include "tools/gateways/shared/seat.h"
 #include "messages/bytes.h"
 #include "tag.h"
 #include "tools/cli/decided.h"
@@ -54,6 +55,7 @@ struct exchange {
     bool named;    /* it has an Idempotency-Key */
     bool proceeds; /* the verdict of a worker thread on a write */
     listing_t listing;
+    seat_t seat;         /* of a /ready that waits */
     struct patch *patch; /* of a PATCH, until its response */
                          /* The response. */
     unsigned code;       /* 0: there is none yet */

@@ -33,32 +33,6 @@ static void s_show_description (exchange_t *self)
     exchange_answer (self, MHD_HTTP_OK, "application/json", openapi, openapi_size);
 }
 
-static void s_pinged (order_t *order)
-{
-    if (order->call.status == CW_TIMEOUT && order->reply.size == 0) /* A silent node is a 503. */
-        order->call.status = CW_NO_NODE;
-    if (order->call.status == CW_OK) {
-        json_t *json = print_json (order->reply);
-        json_object_del (json, "id");
-        json_object_del (json, "clock");
-        json_object_del (json, "prefixes");
-        exchange_write_json ((exchange_t *) order, json);
-    }
-    exchange_show_text (&order->task);
-}
-
-/*  A ping waits for no thread, and for no room in the window. */
-static void s_ping (exchange_t *self)
-{
-    gateway_t *gateway = self->gateway;
-    GIVE (request, &gateway->ping, op, bytes_text ("ping"));
-    self->order.request = &gateway->ping;
-    self->order.raw = true;
-    self->order.call.options.timeout_ms = gateway->options->timeout_ms;
-    self->order.done = s_pinged;
-    multiplexer_start (gateway->multiplexer, &self->order);
-}
-
 static const gateway_route_t s_routes[] = {
     {"/keys/", "GET", object_begin, ON_GET},
     {"/keys/", "HEAD", object_begin, ON_GET},
@@ -72,9 +46,13 @@ static const gateway_route_t s_routes[] = {
     {"/keys", "GET", listing_begin, ON_LIST},
     {"/keys", "POST", bulk_begin, ON_BULK},
     {"/watch", "GET", watches_begin, ON_WATCH},
-    {"/ping", "GET", s_ping, ON_INFO | ON_PROBE},
-    {"/ping", "HEAD", s_ping, ON_INFO | ON_PROBE},
-    {"/ping", "OPTIONS", s_ping, ON_INFO | ON_PROBE}, /* the default of HAProxy's checks */
+    {"/ping", "GET", health_checks_ping, ON_INFO | ON_PROBE},
+    {"/ping", "HEAD", health_checks_ping, ON_INFO | ON_PROBE},
+    {"/ping", "OPTIONS", health_checks_ping,
+     ON_INFO | ON_PROBE}, /* the default of HAProxy's checks */
+    {"/ready", "GET", health_checks_ready, ON_INFO | ON_PROBE},
+    {"/ready", "HEAD", health_checks_ready, ON_INFO | ON_PROBE},
+    {"/ready", "OPTIONS", health_checks_ready, ON_INFO | ON_PROBE},
     {"/openapi.json", "GET", s_show_description, ON_INFO | ON_PROBE},
     {0},
 };
@@ -139,8 +117,8 @@ static void s_route (exchange_t *self, const char *path, const char *method)
     }
     if (!allowed[0]) {
         exchange_refuse (self, MHD_HTTP_NOT_FOUND, "no_such_path",
-                         "unknown path; the paths are /keys/KEY, /keys, /ttl/KEY, /watch, /ping "
-                         "and /openapi.json");
+                         "unknown path; the paths are /keys/KEY, /keys, /ttl/KEY, /watch, /ping, "
+                         "/ready and /openapi.json");
         return;
     }
     char *sentence = print_format ("this path does not take that method; use %s", allowed);
@@ -487,6 +465,7 @@ void gateway_serve (gateway_t *self, int signals)
               (int) http_server_timeout_ms (&self->http, most_ms));
         multiplexer_cork (self->multiplexer, true);
         gateway_work (self, items + STORE);
+        health_checks_work (self);
         watches_work (&self->watches, items + count, self->ends);
         http_server_run (&self->http);
         multiplexer_cork (self->multiplexer, false);
@@ -502,6 +481,7 @@ void gateway_end (gateway_t *self)
 {
     http_server_end (&self->http);
     watches_clear (&self->watches);
+    health_checks_clear (&self->checks);
     announcer_destroy (&self->announcer);
     gateway_disconnect (self);
     if (self->token)

@@ -9,6 +9,7 @@
 #include "tools/gateways/shared/http_server.h"
 #include "tools/gateways/shared/announcer.h"
 #include "exchange.h"
+#include "health_checks.h"
 #include "watches.h"
 
 /*  This message explains CW_OVERLOADED while `gateway_t.held` exceeds its limit. */
@@ -34,6 +35,7 @@ typedef struct gateway {
     multiplexer_t *multiplexer;
     announcer_t *announcer; /* NULL in `cartwheel web` */
     request_t ping;         /* for GET /ping */
+    health_checks_t checks;
     watches_t watches;
     announcer_counts_t counts;
     histogram_t latencies; /* since the last report */

@@ -5,6 +5,8 @@ libtools_a_SOURCES += \
 	%D%/connection.c %D%/connection.h \
 	%D%/fairness.c %D%/fairness.h \
 	%D%/flight.c %D%/flight.h \
+	%D%/group_peer.c %D%/group_peer.h \
+	%D%/group_search.c %D%/group_search.h \
 	%D%/guess.c %D%/guess.h \
 	%D%/intake.c %D%/intake.h \
 	%D%/job.c %D%/job.h \
@@ -30,9 +32,11 @@ libtools_a_SOURCES += \
 	%D%/rounds.c %D%/rounds.h \
 	%D%/scan_page.c %D%/scan_page.h \
 	%D%/sentinel.c %D%/sentinel.h \
+	%D%/sentinel_group.c %D%/sentinel_group.h \
 	%D%/shared_scripts.c %D%/shared_scripts.h \
 	%D%/shortcut.c %D%/shortcut.h \
 	%D%/slow_log.c %D%/slow_log.h \
+	%D%/subscriptions.c %D%/subscriptions.h \
 	%D%/survey.c %D%/survey.h \
 	%D%/watched_key.c %D%/watched_key.h
 tools_libraries += $(CJSON_LIBS) $(BITOP_LIBS) $(LUA_LIBS)

@@ -37,11 +37,16 @@ static const option_t s_options[] = {
     {"--slowlog", "MS", "keep commands that take this long for SLOWLOG", .least = 1,
      .most = 3600000, .preset = "100"},
     {"--allow-flush", .help = "allow FLUSHDB and FLUSHALL, which delete keys in the whole cluster"},
-    {"--metrics", "ADDRESS:PORT", .help = "serve /metrics for Prometheus on this address"},
+    {"--metrics", "ADDRESS:PORT",
+     .help = "serve /metrics for Prometheus, and /ready for load balancers, on this address"},
     {"--sentinel", "ADDRESS:PORT",
      .help = "answer on this address as a Sentinel that names this gateway as master, so that "
              "clients fail over between gateways"},
     {"--sentinel-name", "NAME", "name of that master", .preset = "mymaster", .filled = true},
+    {"--sentinel-group", "NAME",
+     "name one master together with the other gateways of this group, list them as Sentinels and "
+     "replicas, and publish each failover",
+     .filled = true},
     {"--sentinel-announce", "HOST:PORT",
      .help = "address at which clients reach this gateway (default: that of --listen)"},
     LISTENER_TLS_OPTIONS ("TLS"),

@@ -14,6 +14,7 @@
 #include "intake.h"
 #include "messages/memory.h"
 #include "rounds.h"
+#include "subscriptions.h"
 #include "tools/gateways/shared/listener.h"
 
 #define INPUT_BYTES 65536u       /* read ahead of the parser */
@@ -46,6 +47,7 @@ typedef struct connection {
     size_t held_bytes;  /* of its buffers, as counted in `sum` */
     uint64_t *sum;      /* `stranger_bytes` before AUTH, then `figures.held_bytes` */
     uint64_t behind_ms; /* since when it has had input that is not parsed; 0: it has none */
+    uint64_t opened_ms;
     uint64_t active_ms; /* of its last input or reply, or else of its start */
     bool answered;      /* It has had a reply. */
     bool more;          /* The last read may have left input in the socket. */
@@ -263,6 +265,7 @@ static void s_destroy (connection_t *self)
     login_hold (&self->caller.login, NULL);
     bytes_clear (&self->caller.name);
     watched_key_clear (&self->caller.watched);
+    subscriptions_clear (&self->caller);
     evbuffer_free (self->input);
     evbuffer_free (self->replies);
     self->caller.service->figures.connections--;
@@ -411,6 +414,7 @@ void connections_accept (connections_t *self, int socket, bool asks_sentinel)
                                             .stranger = service->guarded,
                                             .window = FIRST_WINDOW_COUNT},
                                  .connections = self,
+                                 .opened_ms = clock_now_ms (),
                                  .active_ms = clock_now_ms (),
                                  .sum = &self->stranger_bytes,
                                  .socket = wrapped,
@@ -529,9 +533,27 @@ void connections_tend (connections_t *self)
 
 void connections_send_away (connections_t *self)
 {
+    uint64_t now_ms = clock_now_ms ();
     for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link))
-        if (!one->caller.asks_sentinel)
-            s_end (one, false);
+        if (one->caller.asks_sentinel || now_ms >= one->opened_ms + LISTENER_GRACE_MS)
+            s_end (one, one->caller.asks_sentinel);
+}
+
+void connections_publish (connections_t *self, const char *channel, const char *text)
+{
+    for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link)) {
+        if (one->caller.channels == 0 || one->caller.quits)
+            continue;
+        resp_t messages = {.buffer.maximum = LIMIT_REDIS_REPLY_BYTES, .three = one->caller.three};
+        subscriptions_write (&one->caller, channel, text, &messages);
+        /* A subscriber that does not read loses its connection, and so learns of the gap. */
+        if (one->caller.unsent_bytes > INPUT_BYTES ||
+            (messages.buffer.size > 0 &&
+             evbuffer_add (one->replies, messages.buffer.data, messages.buffer.size)))
+            s_end (one, true);
+        buffer_clear (&messages.buffer);
+        caller_wake (&one->caller);
+    }
 }
 
 void connections_close (connections_t *self)

@@ -39,9 +39,11 @@ void connections_begin_pass (connections_t *self);
 void connections_work (connections_t *self);
 /*  Ends the connections that have had their time: by `leaves_ms`, or as the gateway stops. */
 void connections_tend (connections_t *self);
-/*  Closes each connection of the data port when its replies are sent, so that its client asks the
- *  Sentinels again. */
+/*  Closes the connections of the Sentinel's port at once, and the others when their replies are
+ *  sent, so that clients ask another Sentinel. A new one has a moment for PING or INFO. */
 void connections_send_away (connections_t *self);
+/*  Sends an event to the connections that have subscribed to it. */
+void connections_publish (connections_t *self, const char *channel, const char *text);
 /*  Closes all sockets. Each connection ends with its jobs. */
 void connections_close (connections_t *self);
 

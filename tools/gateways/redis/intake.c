@@ -5,6 +5,7 @@
 #include "refusal.h"
 #include "rounds.h"
 #include "sentinel.h"
+#include "sentinel_group.h"
 
 static bool s_is_complete (job_t *self)
 {
@@ -240,6 +241,9 @@ static bool s_find_verb (job_t *job)
     const verb_t *verb = verb_find_for_data (action->words[0]);
     for (size_t i = 0; !verb && i < sizeof tables / sizeof *tables; i++)
         verb = verb_find (tables[i], action->words[0]);
+    if (!verb && caller->service->group && action->count == 4 &&
+        resp_is (action->words[0], "sentinel") && resp_is (action->words[1], "peer"))
+        verb = &sentinel_group_question;
     if (caller->stranger && !(verb && verb->open))
         return resp_error (&action->reply, "NOAUTH Authentication required.");
     bool subcommand = verb && verb->subcommands && action->count > 1;

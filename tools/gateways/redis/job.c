@@ -46,6 +46,21 @@ bool service_has_node (const service_t *self, bool for_user)
     return self->cluster.reach == REACH_NODE || (for_user && self->cluster.refusal[0]);
 }
 
+readiness_state_t service_readiness (const service_t *self)
+{
+    if (self->readiness.state != READINESS_BLIND)
+        return self->readiness.state;
+    if (self->cluster.reach == REACH_UNKNOWN)
+        return READINESS_UNKNOWN;
+    return service_has_node (self, true) ? READINESS_READY : READINESS_UNREADY;
+}
+
+const char *service_explain (const service_t *self)
+{
+    return self->readiness.state == READINESS_UNREADY ? self->readiness.why
+                                                      : survey_explain (&self->cluster);
+}
+
 bool service_is_tight (const service_t *self)
 {
     return self->figures.held_bytes > LIMIT_REDIS_HELD_BYTES / 4;
@@ -165,8 +180,10 @@ void job_suspend (job_t *self, job_list_t *list)
 
 void job_resume_all (job_list_t *list)
 {
-    for (job_t *job; (job = TAILQ_FIRST (list));) {
-        TAILQ_REMOVE (list, job, waiting);
+    job_list_t due = TAILQ_HEAD_INITIALIZER (due); /* A job may suspend itself again. */
+    TAILQ_CONCAT (&due, list, waiting);
+    for (job_t *job; (job = TAILQ_FIRST (&due));) {
+        TAILQ_REMOVE (&due, job, waiting);
         job->running--;
         job_advance (job);
     }

@@ -19,6 +19,7 @@
 #include "slow_log.h"
 #include "survey.h"
 #include "tools/gateways/shared/logins.h"
+#include "tools/gateways/shared/readiness.h"
 #include "watched_key.h"
 
 #define JOB_PIPELINE_COUNT 16u /* So many open commands make a pipeline (lanes.h). */
@@ -39,14 +40,18 @@ typedef struct {
     unsigned port;
     const struct sentinel *sentinel; /* with --sentinel; else NULL */
     gateway_status_t identity;       /* as the nodes list this gateway; owned */
+    struct sentinel_group *group;    /* with --sentinel-group; else NULL */
     uint64_t began_ms;
     uint64_t woke_ms; /* the end of the last time that the gateway stood still (connection.h) */
     uint64_t ends_ms; /* since when the gateway accepts no connections; 0: it does */
     cluster_facts_t cluster;
-    job_list_t pings; /* PINGs that wait for the first survey (survey.h) */
+    readiness_t readiness; /* only with --sentinel or --metrics */
+    job_list_t pings;      /* PINGs and questions to the Sentinel that wait for the first facts */
     workers_t *workers;
-    size_t listings;   /* that the workers have */
-    size_t turn_steps; /* requests of round_turn.h that are under way */
+    size_t listings;     /* that the workers have */
+    size_t renewals;     /* of scripts, that are under way (shared_scripts.h) */
+    uint64_t renewal_ms; /* The next one begins no earlier. */
+    size_t turn_steps;   /* requests of round_turn.h that are under way */
     struct rounds *rounds;
     struct multiplexer *multiplexer;             /* NULL: scripts are not shared */
     struct key_count *key_count;                 /* owned; NULL until INFO needs it */
@@ -74,15 +79,16 @@ typedef struct caller {
     login_t *login; /* held; NULL: the connection uses the gateway's own credentials */
     bytes_t name;   /* owned */
     unsigned database;
-    bool three;         /* it speaks RESP3 */
-    bool stranger;      /* it has yet to give the password */
-    bool asks_sentinel; /* It has come to the port of --sentinel. */
-    size_t channels;    /* to which it has subscribed there */
-    uint64_t leaves_ms; /* when it is closed for that; 0: never */
-    bool counts_keys;   /* It has asked for the number of databases, so a bare INFO counts. */
-    bool quits;         /* no further command is read */
-    job_list_t jobs;    /* that have started, in the order of their replies */
-    job_t *multi;       /* collects the commands between MULTI and EXEC */
+    bool three;                         /* it speaks RESP3 */
+    bool stranger;                      /* it has yet to give the password */
+    bool asks_sentinel;                 /* It has come to the port of --sentinel. */
+    struct subscription *subscriptions; /* there; owned (subscriptions.h) */
+    size_t channels;                    /* their number */
+    uint64_t leaves_ms;                 /* when it is closed for that; 0: never */
+    bool counts_keys; /* It has asked for the number of databases, so a bare INFO counts. */
+    bool quits;       /* no further command is read */
+    job_list_t jobs;  /* that have started, in the order of their replies */
+    job_t *multi;     /* collects the commands between MULTI and EXEC */
     watched_key_t watched;
     size_t script_reads, script_writes; /* open requests of shared_scripts.h */
     size_t request_bytes, reply_bytes;  /* that its jobs hold */
@@ -185,6 +191,10 @@ void job_finish (job_t *self);
 /*  Returns true if a node answers. It may refuse the gateway's own credentials, if the question is
  *  `for_user` who has a token. */
 bool service_has_node (const service_t *self, bool for_user);
+/*  Returns whether the gateway serves. A blind one goes by service_has_node. */
+readiness_state_t service_readiness (const service_t *self);
+/*  Returns why it does not. */
+const char *service_explain (const service_t *self);
 /*  Returns true if the connections hold so much memory that they must be slowed. */
 bool service_is_tight (const service_t *self);
 

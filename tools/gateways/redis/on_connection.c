@@ -7,6 +7,7 @@
 #include "messages/memory.h"
 #include "tools/gateways/redis/commands/pattern.h"
 #include "redis_report.h"
+#include "sentinel_group.h"
 
 #define CONFIG_PATTERNS_COUNT 256u /* for CONFIG GET; more than Redis has settings */
 
@@ -34,7 +35,7 @@ static bool s_echo (job_t *self)
     return true;
 }
 
-/*  Health checks and load balancers send PING, so it fails while no node answers. */
+/*  Health checks send PING, so it fails while no node answers. */
 static bool s_ping (job_t *self)
 {
     service_t *service = self->caller->service;
@@ -59,9 +60,20 @@ static bool s_time (job_t *self)
     return true;
 }
 
+/*  Clients check that a replica which a Sentinel has listed calls itself so. */
 static bool s_role (job_t *self)
 {
     resp_t *reply = &self->action.reply;
+    const sentinel_group_t *group = self->caller->service->group;
+    if (sentinel_group_follows (group)) {
+        const endpoint_t *master = &sentinel_group_master (group)->data;
+        resp_array (reply, 5);
+        resp_texts (reply, (const char *[]){"slave", master->host, NULL});
+        resp_integer (reply, master->port);
+        resp_text (reply, "connected");
+        resp_integer (reply, 0);
+        return true;
+    }
     resp_array (reply, 3);
     resp_text (reply, "master");
     resp_integer (reply, 0);
@@ -186,12 +198,6 @@ static bool s_take_hello_options (job_t *self)
     return good;
 }
 
-static void s_texts (resp_t *reply, const char *const *texts)
-{
-    while (*texts)
-        resp_text (reply, *texts++);
-}
-
 static bool s_hello (job_t *self)
 {
     resp_t *reply = &self->action.reply;
@@ -206,12 +212,16 @@ static bool s_hello (job_t *self)
         return s_fail (self, "NOAUTH send AUTH first, or HELLO 3 AUTH default PASSWORD");
     reply->three = self->caller->three = version == 3;
     resp_map (reply, 7);
-    s_texts (reply, (const char *[]){"server", "redis", "version", REDIS_VERSION, "proto", NULL});
+    resp_texts (reply,
+                (const char *[]){"server", "redis", "version", REDIS_VERSION, "proto", NULL});
     resp_integer (reply, version);
     resp_text (reply, "id");
     resp_integer (reply, (int64_t) self->caller->id);
     const char *mode = self->caller->asks_sentinel ? "sentinel" : "standalone";
-    s_texts (reply, (const char *[]){"mode", mode, "role", "master", "modules", NULL});
+    bool follows =
+        !self->caller->asks_sentinel && sentinel_group_follows (self->caller->service->group);
+    resp_texts (reply, (const char *[]){"mode", mode, "role", follows ? "replica" : "master",
+                                        "modules", NULL});
     resp_array (reply, 0);
     return true;
 }
@@ -293,7 +303,8 @@ static bool s_config_get (job_t *self)
     for (unsigned i = 0; i < COUNT; i++) {
         if (!(wanted >> i & 1))
             continue;
-        s_texts (&self->action.reply, (const char *[]){settings[i].name, settings[i].value, NULL});
+        resp_texts (&self->action.reply,
+                    (const char *[]){settings[i].name, settings[i].value, NULL});
         if (settings[i].option)
             s_write_patterns (&self->action.reply, service->options, settings[i].option);
     }

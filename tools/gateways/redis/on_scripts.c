@@ -18,7 +18,7 @@ static script_cache_t *s_cache (const job_t *self)
 
 /*  Returns the script from the cache, or NULL after an error. The nodes get a new script, and with
  *  `again` also a known one, which they may have lost. */
-static const cached_script_t *s_load (job_t *self, bytes_t source, bool again)
+static cached_script_t *s_load (job_t *self, bytes_t source, bool again)
 {
     script_cache_t *cache = s_cache (self);
     if (source.size > LIMIT_SCRIPT_BYTES) {
@@ -27,12 +27,12 @@ static const cached_script_t *s_load (job_t *self, bytes_t source, bool again)
         return NULL;
     }
     script_digest_t digest = script_cache_digest (source);
-    const cached_script_t *script = script_cache_find (cache, bytes_text (digest.text));
+    cached_script_t *script = script_cache_find (cache, bytes_text (digest.text));
     bool fresh = !script && script_check (&cache->sandbox, &self->action, source);
     if (fresh)
         script = script_cache_add (cache, source);
     if (fresh || (script && again))
-        shared_scripts_load (self->caller, script->source);
+        shared_scripts_load (self->caller, script);
     return script;
 }
 
@@ -62,7 +62,7 @@ static bool s_check_key_count (action_t *action)
 static bool s_start (job_t *self)
 {
     action_t *action = &self->action;
-    const cached_script_t *script;
+    cached_script_t *script;
     if (!s_check_key_count (action))
         return false;
     if (action->verb->variant == BY_DIGEST) {
@@ -71,6 +71,8 @@ static bool s_start (job_t *self)
             resp_error (&action->reply, "NOSCRIPT No matching script. Please use EVAL.");
     } else
         script = s_load (self, action->words[1], false);
+    if (script)
+        shared_scripts_renew (self->caller, script);
     if (script && action_key (action, 0)) {
         self->script = bytes_share (script->source);
         return true;

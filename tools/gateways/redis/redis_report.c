@@ -6,6 +6,7 @@
 
 #include "client/clock.h"
 #include "key_count.h"
+#include "sentinel_group.h"
 
 #define TEXT_BYTES 65536u
 #define SCRAPERS_COUNT 16u
@@ -73,7 +74,7 @@ static const struct {
     {"persistence", "# Persistence\r\nloading:0\r\n"},
     {"stats", "# Stats\r\n"},
     {"refusals", "# Refusals\r\n"},
-    {"replication", "# Replication\r\nrole:master\r\nconnected_slaves:0\r\n"},
+    {"replication", "# Replication\r\n"},
     {"cluster", "# Cluster\r\ncluster_enabled:0\r\n"},
     {"keyspace", "# Keyspace\r\n"},
 };
@@ -108,6 +109,19 @@ static void s_write_lists (const job_t *job, const char *section, buffer_t *text
             buffer_print (text, "db%u:keys=%" PRIu64 ",expires=0,avg_ttl=0\r\n", i, keys[i]);
 }
 
+static void s_write_role (const sentinel_group_t *group, buffer_t *text)
+{
+    if (sentinel_group_follows (group)) {
+        const endpoint_t *master = &sentinel_group_master (group)->data;
+        buffer_print (text,
+                      "role:slave\r\nmaster_host:%s\r\nmaster_port:%u\r\nmaster_link_status:up\r\n"
+                      "master_sync_in_progress:0\r\nslave_read_only:0\r\n",
+                      master->host, master->port);
+    } else
+        buffer_print (text, "role:master\r\n");
+    buffer_print (text, "connected_slaves:0\r\n");
+}
+
 bool redis_report_info (job_t *job)
 {
     const service_t *service = job->caller->service;
@@ -130,6 +144,8 @@ bool redis_report_info (job_t *job)
         for (const figure_t *figure = s_figures; figure->name; figure++)
             if (!strcmp (figure->section, s_sections[i].name))
                 buffer_print (&text, "%s:%" PRIu64 "\r\n", figure->name, s_value (service, figure));
+        if (!strcmp (s_sections[i].name, "replication"))
+            s_write_role (service->group, &text);
         s_write_lists (job, s_sections[i].name, &text);
     }
     resp_verbatim (&action->reply, buffer_view (&text));
@@ -188,7 +204,12 @@ static unsigned s_write_page (const service_t *service, const char *path, buffer
         buffer_print (text, "%s\n", serves ? "a node answers" : survey_explain (&service->cluster));
         return serves ? MHD_HTTP_OK : MHD_HTTP_SERVICE_UNAVAILABLE;
     }
-    buffer_print (text, "unknown path; the paths are /metrics and /ping\n");
+    if (!strcmp (path, "/ready")) {
+        bool ready = service_readiness (service) == READINESS_READY;
+        buffer_print (text, "%s\n", ready ? "the gateway serves" : service_explain (service));
+        return ready ? MHD_HTTP_OK : MHD_HTTP_SERVICE_UNAVAILABLE;
+    }
+    buffer_print (text, "unknown path; the paths are /metrics, /ping and /ready\n");
     return MHD_HTTP_NOT_FOUND;
 }
 

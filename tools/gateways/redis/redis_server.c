@@ -10,6 +10,7 @@
 #include "redis_report.h"
 #include "rounds.h"
 #include "sentinel.h"
+#include "sentinel_group.h"
 #include "tools/cli/interrupt.h"
 #include "tools/gateways/shared/auth.h"
 #include "tools/gateways/shared/announcer.h"
@@ -44,9 +45,10 @@ typedef struct {
     struct event *events[EVENTS_COUNT];
     struct pollfd items[MULTIPLEXER_POLL_COUNT];
     watch_t watches[MULTIPLEXER_POLL_COUNT];
-    bool regions;  /* The log has said what holds with regions. */
-    bool had_node; /* after the last survey */
-    bool refused;  /* It has said that the nodes refuse the gateway. */
+    bool regions; /* The log has said what holds with regions. */
+    bool away;    /* With --sentinel: it cannot serve, and sends its clients away. */
+    bool refused; /* It has said that the nodes refuse the gateway. */
+    command_exit_t result;
 } redis_server_t;
 
 /* ---- events ---- */
@@ -56,7 +58,11 @@ static void s_on_accept (struct evconnlistener *acceptor, int socket, struct soc
 {
     (void) address, (void) size;
     redis_server_t *self = argument;
-    connections_accept (&self->connections, socket, acceptor == self->acceptors[PORT_SENTINEL]);
+    bool asks_sentinel = acceptor == self->acceptors[PORT_SENTINEL];
+    if (asks_sentinel && self->away)
+        close (socket);
+    else
+        connections_accept (&self->connections, socket, asks_sentinel);
 }
 
 /*  Without a free descriptor the listener stays readable, so it rests until the next tick. */
@@ -94,12 +100,21 @@ static bool s_only_users (const service_t *service)
     return service->logins && !service->password;
 }
 
+/*  A gateway of a group reports as its own user, even if all its clients have tokens. */
+static bool s_borrows (const service_t *service)
+{
+    return s_only_users (service) && !options_given (service->options, "--sentinel-group");
+}
+
 static void s_survey (redis_server_t *self)
 {
     service_t *service = &self->service;
     login_t *login = service->logins ? logins_newest (service->logins) : NULL;
-    if (service->ends_ms == 0)
-        survey_tend (&self->survey, service->workers, login);
+    if (service->ends_ms > 0)
+        return;
+    survey_tend (&self->survey, service->workers, login);
+    if (service->sentinel || self->metrics.daemon)
+        readiness_tend (&service->readiness, service->workers, s_borrows (service), login);
 }
 
 /*  Returns what holds with regions, if the log has yet to say it. Otherwise returns "". */
@@ -120,6 +135,14 @@ static void s_report_refusal (redis_server_t *self)
     const cluster_facts_t *cluster = &self->service.cluster;
     if (cluster->refusal[0] && !self->refused)
         command_say ("%s", cluster->refusal);
+    /* Only the nodes can tell that the cluster is secure. */
+    if (cluster->refusal[0] && cluster->partitions == 0 && self->service.group &&
+        !self->service.options->certificate && self->service.ends_ms == 0) {
+        command_say (SENTINEL_NEEDS_CREDENTIALS);
+        self->result = COMMAND_USAGE;
+        s_stop_accepting (self);
+        self->service.ends_ms = clock_now_ms ();
+    }
     self->refused = cluster->refusal[0] || (self->refused && cluster->reach != REACH_NODE);
 }
 
@@ -127,10 +150,17 @@ static void s_report_refusal (redis_server_t *self)
 static void s_step_down (redis_server_t *self)
 {
     const service_t *service = &self->service;
-    bool has_node = service_has_node (service, service->logins != NULL);
-    if (service->sentinel && self->had_node && !has_node)
+    readiness_state_t readiness = service_readiness (service);
+    bool away = service->sentinel && readiness == READINESS_UNREADY;
+    if (away && !self->away)
+        command_say ("clients are sent away: %s", service_explain (service));
+    else if (self->away && !away)
+        command_say ("clients are served again");
+    self->away = away;
+    if (away)
         connections_send_away (&self->connections);
-    self->had_node = has_node;
+    if (service->group)
+        sentinel_group_tend (service->group);
 }
 
 static void s_on_workers (int descriptor, short what, void *argument)
@@ -144,8 +174,7 @@ static void s_on_workers (int descriptor, short what, void *argument)
     const char *news = s_regions_news (argument);
     if (news[0])
         command_say ("the cluster has several regions%s", news);
-    if (service->cluster.reach != REACH_UNKNOWN)
-        job_resume_all (&service->pings);
+    job_resume_all (&service->pings);
 }
 
 static void s_on_tick (int descriptor, short what, void *argument)
@@ -166,6 +195,7 @@ static void s_on_tick (int descriptor, short what, void *argument)
     for (size_t i = 0; i < PORTS_COUNT && self->acceptors[i]; i++)
         evconnlistener_enable (self->acceptors[i]);
     s_survey (self);
+    s_step_down (self);
     uint64_t ends_ms = self->service.ends_ms;
     if (ends_ms > 0 && clock_now_ms () >= ends_ms + FINISH_MS)
         connections_close (&self->connections);
@@ -229,7 +259,8 @@ static void s_serve (redis_server_t *self, int signals)
     if (self->metrics.daemon)
         events[ON_METRICS] =
             s_watch (self, http_server_descriptor (&self->metrics), EV_READ, s_on_tick, self);
-    while (service->ends_ms == 0 || service->figures.connections > 0 || service->turn_steps > 0) {
+    while (service->ends_ms == 0 || service->figures.connections > 0 || service->turn_steps > 0 ||
+           service->renewals > 0) {
         s_watch_nodes (self);
         long wait_ms = service->sentinel ? JOB_FAILOVER_MS / 2 : LOOK_MS;
         wait_ms = rounds_wait_ms (service->rounds, service->overdrawn ? 0 : wait_ms);
@@ -320,6 +351,18 @@ static command_exit_t s_listen (redis_server_t *self, const options_t *options)
                : COMMAND_DONE;
 }
 
+static void s_await_facts (service_t *service)
+{
+    uint64_t until_ms = clock_now_ms () + SURVEY_MS;
+    for (uint64_t now_ms;
+         (now_ms = clock_now_ms ()) < until_ms &&
+         (service->cluster.reach == REACH_UNKNOWN || service->readiness.due_ms == UINT64_MAX);) {
+        poll (&(struct pollfd){.fd = workers_descriptor (service->workers), .events = POLLIN}, 1,
+              (int) (until_ms - now_ms));
+        workers_collect (service->workers);
+    }
+}
+
 static command_exit_t s_begin (redis_server_t *self, const options_t *options)
 {
     service_t *service = self->connections.service = &self->service;
@@ -337,8 +380,11 @@ static command_exit_t s_begin (redis_server_t *self, const options_t *options)
     announcer_describe (&service->identity, options, &self->listener);
     service->logins = logins_new (options, service->workers);
     self->announcer =
-        announcer_new (options, &self->listener, s_only_users (service) ? service->logins : NULL);
+        announcer_new (options, &self->listener, s_borrows (service) ? service->logins : NULL);
     if (!self->announcer)
+        return COMMAND_REFUSED;
+    if (self->sentinel.group && !(service->group = sentinel_group_new (
+                                      &self->connections, connections_publish, self->announcer)))
         return COMMAND_REFUSED;
     service->guarded = service->password || options_given (options, "--users");
     self->survey.options = options;
@@ -347,16 +393,15 @@ static command_exit_t s_begin (redis_server_t *self, const options_t *options)
     service->multiplexer = self->multiplexer;
     service->rounds = rounds_new (service, self->multiplexer);
     service->no_merge = options_given (options, "--no-merge");
+    service->readiness.options = options;
+    service->readiness.decides = service->no_merge && !options_given (options, "--relaxed");
     service->max_wait_ms = options_number (options, "--max-wait");
     service->slow_log.min_us = 1000 * (uint64_t) options_number (options, "--slowlog");
     /* Commands may have waited in an inherited socket, as they do while a gateway stands still. */
     self->connections.pass_ms = service->woke_ms = clock_now_ms ();
     s_survey (self);
     multiplexer_learn (self->multiplexer);
-    poll (&(struct pollfd){.fd = workers_descriptor (service->workers), .events = POLLIN}, 1,
-          SURVEY_MS);
-    workers_collect (service->workers);
-    s_step_down (self);
+    s_await_facts (service);
     command_say ("%s://%s serves the keys of %s until Ctrl-C%s%s",
                  self->connections.tls ? "rediss" : "redis", self->listener.text,
                  options->endpoints,
@@ -364,6 +409,7 @@ static command_exit_t s_begin (redis_server_t *self, const options_t *options)
                  : service->password ? "; clients need the password"
                                      : "",
                  s_regions_news (self));
+    s_step_down (self);
     return COMMAND_DONE;
 }
 
@@ -374,14 +420,16 @@ static void s_end (redis_server_t *self)
     for (size_t i = 0; i < MULTIPLEXER_POLL_COUNT; i++)
         s_unwatch (&self->watches[i].event);
     s_stop_accepting (self);
-    if (self->connections.base)
-        event_base_free (self->connections.base);
     SSL_CTX_free (self->connections.tls);
     http_server_end (&self->metrics);
     announcer_destroy (&self->announcer);
     rounds_destroy (&self->service.rounds);
     multiplexer_destroy (&self->multiplexer);
     workers_destroy (&self->service.workers);
+    sentinel_group_destroy (&self->service.group);
+    if (self->connections.base)
+        event_base_free (self->connections.base);
+    readiness_forget (&self->service.readiness);
     logins_destroy (&self->service.logins);
     codec_clear (&ping_reply_schema, &self->survey.found.pong);
     codec_clear (&gateway_status_schema, &self->service.identity);
@@ -399,6 +447,7 @@ command_exit_t redis_server_run (const options_t *options)
     command_exit_t result = s_begin (self, options);
     if (result == COMMAND_DONE)
         s_serve (self, signals);
+    result = result == COMMAND_DONE ? self->result : result;
     s_end (self);
     free (self);
     close (signals);

@@ -1,8 +1,9 @@
 /*  sentinel.h - --sentinel: a second port, on which the gateway answers as a Redis Sentinel.
  *
- *  It names this gateway as the master, while that reaches a node. Each gateway is a true master,
- *  so nothing is elected, and gateways need not know each other. A client fails over by asking the
- *  next Sentinel of its own list.
+ *  It names this gateway as the master, and a client fails over by asking the next Sentinel of its
+ *  own list. With --sentinel-group it names the group's master, and lists the other gateways
+ *  (sentinel_group.h). A gateway that cannot serve closes the port's connections, because Lettuce
+ *  and Ruby ask their next Sentinel only then.
  *
  *  The port tells only an address, so it needs no password. It checks one if it gets one.
  */
@@ -12,10 +13,16 @@
 #include "job.h"
 #include "tools/gateways/shared/listener.h"
 
+#define SENTINEL_NEEDS_CREDENTIALS                                                            \
+    "in a secure cluster, --sentinel-group needs credentials of the gateway's own; give all " \
+    "gateways of the group a token of one user, in $CARTWHEEL_TOKEN"
+
 typedef struct sentinel {
     listener_t listener;
     const char *name;  /* of the master */
     endpoint_t master; /* If it is a wildcard, a client is told the address that it has reached. */
+    const char *group; /* or NULL */
+    endpoint_t announced; /* with a group: where clients reach this port */
 } sentinel_t;
 
 /*  Reads the options, also if --sentinel is not among them. `data` is the listener of --listen.

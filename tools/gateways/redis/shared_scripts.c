@@ -8,11 +8,17 @@
 #include "messages/memory.h"
 #include "tools/gateways/shared/multiplexer.h"
 
+/*  A renewal reaches every member, so these bound them: for one script, and for all of a gateway. */
+#define RENEW_MS 2000u
+#define RENEW_PAUSE_MS 20u
+#define RENEW_MS_BYTES 256u /* So many bytes of a source prolong the pause by 1 ms. */
+#define RENEWALS_COUNT 16u
+
 typedef struct {
     order_t order; /* It must be the first member. */
     request_t request;
-    caller_t *caller;
-    size_t *open;      /* the connection's count that includes this errand */
+    caller_t *caller;  /* that waits; NULL for a renewal */
+    size_t *open;      /* the count that includes this errand */
     uint64_t until_ms; /* A fetch asks for no further script after this time. */
     size_t count;      /* of digests that are left; the last is under way */
     script_digest_t digests[];
@@ -22,7 +28,9 @@ static void s_end (order_t *order)
 {
     errand_t *self = (errand_t *) order;
     --*self->open;
-    caller_wake (self->caller);
+    if (self->caller)
+        caller_wake (self->caller);
+    login_hold (&order->login, NULL);
     bytes_clear (&self->request.value);
     free (self);
 }
@@ -38,9 +46,9 @@ static errand_t *s_new (caller_t *caller, size_t *open, const char *action, size
     errand_t *self = memory_new (1, sizeof *self + digests * sizeof *self->digests);
     self->order = (order_t){.call.options.timeout_ms = service->options->timeout_ms,
                             .request = &self->request,
-                            .login = caller->login,
                             .raw = true,
                             .done = s_end};
+    login_hold (&self->order.login, caller->login);
     self->caller = caller;
     self->open = open;
     self->until_ms = clock_now_ms () + (uint64_t) service->options->timeout_ms;
@@ -57,13 +65,33 @@ static void s_send (errand_t *self)
     multiplexer_start (self->caller->service->multiplexer, &self->order);
 }
 
-void shared_scripts_load (caller_t *caller, bytes_t source)
+static errand_t *s_load (caller_t *caller, size_t *open, cached_script_t *script)
 {
-    errand_t *self = s_new (caller, &caller->script_writes, "load", 0);
+    errand_t *self = s_new (caller, open, "load", 0);
     if (!self)
-        return;
-    GIVE (request, &self->request, value, bytes_share (source));
+        return NULL;
+    script->shared_ms = clock_now_ms ();
+    GIVE (request, &self->request, value, bytes_share (script->source));
     s_send (self);
+    return self;
+}
+
+void shared_scripts_load (caller_t *caller, cached_script_t *script)
+{
+    s_load (caller, &caller->script_writes, script);
+}
+
+void shared_scripts_renew (caller_t *caller, cached_script_t *script)
+{
+    service_t *service = caller->service;
+    uint64_t now_ms = clock_now_ms ();
+    if (now_ms < script->shared_ms + RENEW_MS || now_ms < service->renewal_ms ||
+        service->renewals == RENEWALS_COUNT)
+        return;
+    service->renewal_ms = now_ms + RENEW_PAUSE_MS + script->source.size / RENEW_MS_BYTES;
+    errand_t *self = s_load (caller, &service->renewals, script);
+    if (self)
+        self->caller = NULL;
 }
 
 void shared_scripts_flush (caller_t *caller)
@@ -83,7 +111,7 @@ static void s_fetched (order_t *order)
     if (status == CW_OK && codec_decode (&script_reply_schema, order->reply, &reply, NULL) == 0) {
         script_digest_t digest = script_cache_digest (reply.value);
         if (!script_cache_find (cache, bytes_text (digest.text)))
-            script_cache_add (cache, reply.value);
+            script_cache_add (cache, reply.value)->shared_ms = clock_now_ms ();
         codec_clear (&script_reply_schema, &reply);
     }
     if (--self->count > 0 && (status == CW_OK || status == CW_NOT_FOUND) &&

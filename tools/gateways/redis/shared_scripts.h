@@ -12,7 +12,10 @@
 
 /*  Brings those of the scripts into the gateway's cache that it lacks, and a node has. */
 void shared_scripts_fetch (caller_t *caller, const bytes_t *digests, size_t count);
-void shared_scripts_load (caller_t *caller, bytes_t source);
+void shared_scripts_load (caller_t *caller, cached_script_t *script);
+/*  Takes a script that is about to run. Every few seconds the nodes get it again, since a restart
+ *  empties their memory. No reply waits for that. */
+void shared_scripts_renew (caller_t *caller, cached_script_t *script);
 /*  Lets the nodes forget the scripts that the connection's user has loaded. */
 void shared_scripts_flush (caller_t *caller);
 

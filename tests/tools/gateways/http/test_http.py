@@ -30,10 +30,12 @@ from sources import SOURCE
 
 TOKEN = "0123456789abcdef-a.b"
 METHODS = {"/keys/{key}": ("get", "head", "put", "delete", "post", "patch"), "/ttl/{key}": ("get", "put", "delete"),
-           "/keys": ("get", "post"), "/watch": ("get",), "/ping": ("get", "head", "options"), "/openapi.json": ("get",)}
+           "/keys": ("get", "post"), "/watch": ("get",), "/ping": ("get", "head", "options"),
+           "/ready": ("get", "head", "options"), "/openapi.json": ("get",)}
 # An answer that takes a server with hundreds of MB of values under way.
 RARE = {("/keys", "post", 503)}
 RARE |= {("/watch", "get", code) for code in (200, 503)}  # test_follow.py gets these.
+RARE |= {("/ready", method, code) for method in METHODS["/ready"] for code in (500, 504)}  # as /ping, if the nodes refuse the token
 
 
 class Told(FakeNode):
@@ -140,6 +142,7 @@ class Http(ClusterCase):
     def test_health_checks(self):
         for method in ("GET", "HEAD", "OPTIONS"):
             self.expect(200, method, "/ping")
+            self.expect(200, method, "/ready")
             with contextlib.closing(self.http.connect()) as line:
                 line.send(b"%s /ping HTTP/1.0\r\n\r\n" % method.encode())
                 self.assertIn(b" 200 ", line.sock.makefile("rb").readline())
@@ -342,6 +345,8 @@ class Http(ClusterCase):
         node = Told()
         self.addCleanup(node.end)
         with Gateway(node.endpoint) as told:
+            node.script = ["unavailable"]
+            self.assertEqual([told.ask(method, "/ready")[0] for method in ("GET", "HEAD", "OPTIONS")], [503] * 3)
             for status, code in codes.items():
                 node.script = [status]
                 for method, path in (("GET", "/keys/k"), ("HEAD", "/keys/k"), ("GET", "/keys?after=AAAAAQAAAAA"), ("GET", "/ping"),

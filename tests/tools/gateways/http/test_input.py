@@ -101,7 +101,7 @@ class Input(GatewayCase):
             for method in set(methods) - {"parameters", "head"}:
                 rows = [shared[one["$ref"].split("/")[-1]] if "$ref" in one else one
                         for one in methods[method].get("parameters", [])]
-                if path in ("/ping", "/openapi.json"):
+                if path in ("/ping", "/ready", "/openapi.json"):
                     self.assertEqual(rows, [])
                     continue
                 message = self.refused("zzz", method.upper(), path.replace("{key}", "k") + "?zzz=1")

@@ -2,6 +2,7 @@
 """test_scripts.py - the sandbox and the cache of scripts. test_replies.py compares their replies."""
 import harness
 from real_redis import encode
+from redis_gateway import RedisGateway
 from test_gateway import MIB, Base
 
 SLOW_COUNT = 20
@@ -83,6 +84,14 @@ class Scripts(Base):
             for number in range(count):
                 self.assertEqual(wire.pipeline([["EVAL", "--%d" % number + " " * size, 0], ["EVALSHA", used, 0]])[1], (":", 1))
             self.fails("^NOSCRIPT", ["EVALSHA", unused, 0])
+
+    def test_a_script_that_runs_outlasts_a_restart_of_the_nodes(self):
+        node = self.enterContext(harness.Node(engine="memory", partitions=4))
+        one, other = (RedisGateway(self, [node]).connect() for _ in range(2))
+        digest = one("SCRIPT", "LOAD", "return 7")
+        node.restart()
+        harness.wait_for(lambda: one("EVALSHA", digest, 0) == 7 and other("SCRIPT", "EXISTS", digest) == [1], "the script", pause=0.1)
+        self.assertEqual(other("EVALSHA", digest, 0), 7)
 
 
 if __name__ == "__main__":

@@ -10,7 +10,7 @@ import harness
 from certificates import make_pair
 from commands import USAGE, Ran, environment
 from harness import wait_for
-from real_redis import SECONDS, Wire, encode
+from real_redis import SECONDS, Wire, answer, encode
 from redis_gateway import RedisGateway
 
 WHERE = "SENTINEL", "get-master-addr-by-name", "mymaster"
@@ -56,7 +56,10 @@ class Sentinel(harness.Case):
         self.assertEqual((ask(*WHERE), ask(*WHERE[:2], "shop")), (None, [b"db.example", b"7000"]))
         self.assertIn("No such master", self.error(ask, "SENTINEL", "MASTER", "mymaster"))
         for words, advice in ((["--sentinel-name", "shop"], "require --sentinel"), (["--sentinel", "0.0.0.0:1"], "the same address"),
-                              (["--sentinel", "127.0.0.1:1", "--sentinel-announce", "db"], "must be HOST:PORT")):
+                              (["--sentinel", "127.0.0.1:1", "--sentinel-announce", "db"], "must be HOST:PORT"),
+                              (["--sentinel-group", "shop"], "requires --sentinel"),
+                              (["--sentinel", "127.0.0.1:1", "--sentinel-group", "g", "--sentinel-announce", "0.0.0.0:1"], "name a host"),
+                              (["--sentinel", "127.0.0.1:1", "--sentinel-group", "g", "--users"], "credentials of the gateway's own")):
             ran = Ran("redis", "--listen", "%s:%d" % self.gateway.address, "--node", self.node.client_endpoint, *words)
             self.assertEqual((ran.status, advice in ran.err), (USAGE, True), ran)
 
@@ -84,18 +87,19 @@ class Sentinel(harness.Case):
     def test_without_a_node_it_sends_clients_away(self):
         node = harness.Node(**self.options)
         self.addCleanup(node.close)
-        ask = self.serve("--timeout", "1000", node=node)
+        self.serve("--timeout", "1000", node=node)
 
         def connect():
             wire = self.gateway.connect()
             wire.socket.sendall(b"PING\r\n")
             return wire.file.readline() == b"+PONG\r\n" and wire
-        wire = wait_for(connect, "a node", SECONDS, pause=0.1)
+        wait_for(lambda: answer(self.port, *WHERE), "a node", SECONDS, pause=0.1)
+        ask, wire = Wire(self, self.port), wait_for(connect, "a node", SECONDS, pause=0.1)
         node.kill()
         self.assertEqual(wire.file.read(), b"")
-        self.assertEqual((ask("SENTINEL", "MASTERS"), self.error(ask, *WHERE).split()[0]), ([], "IDONTKNOW"))
+        self.assertEqual((ask.file.read(), Wire(self, self.port).file.read()), (b"", b""))
         node.start()
-        wait_for(lambda: ask("SENTINEL", "MASTERS"), "the master", SECONDS, pause=0.1)
+        wait_for(lambda: answer(self.port, *WHERE) == self.master, "the master", SECONDS, pause=0.1)
 
     def test_a_gateway_that_wakes_up_undoes_no_write(self):
         """The pause is far shorter than the gateway's time-out."""

@@ -16,7 +16,7 @@ script_digest_t script_cache_digest (bytes_t source)
     return digest;
 }
 
-static const cached_script_t *s_move_to_front (script_cache_t *self, size_t at)
+static cached_script_t *s_move_to_front (script_cache_t *self, size_t at)
 {
     cached_script_t script = self->scripts[at];
     memmove (self->scripts + 1, self->scripts, at * sizeof script);
@@ -30,7 +30,7 @@ static void s_drop_last (script_cache_t *self)
     bytes_clear (&self->scripts[self->count].source);
 }
 
-const cached_script_t *script_cache_find (script_cache_t *self, bytes_t digest)
+cached_script_t *script_cache_find (script_cache_t *self, bytes_t digest)
 {
     for (size_t i = 0; i < self->count; i++)
         if (resp_is (digest, self->scripts[i].digest.text))
@@ -38,14 +38,14 @@ const cached_script_t *script_cache_find (script_cache_t *self, bytes_t digest)
     return NULL;
 }
 
-const cached_script_t *script_cache_add (script_cache_t *self, bytes_t source)
+cached_script_t *script_cache_add (script_cache_t *self, bytes_t source)
 {
     while (self->count == LIMIT_SCRIPTS_COUNT || self->bytes + source.size > LIMIT_SCRIPTS_BYTES)
         s_drop_last (self);
     self->bytes += source.size;
-    self->scripts[self->count] =
-        (cached_script_t){script_cache_digest (source),
-                          bytes_own_to_share (memory_text (source.data, source.size), source.size)};
+    self->scripts[self->count] = (cached_script_t){
+        .digest = script_cache_digest (source),
+        .source = bytes_own_to_share (memory_text (source.data, source.size), source.size)};
     return s_move_to_front (self, self->count++);
 }
 

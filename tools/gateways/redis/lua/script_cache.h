@@ -16,6 +16,7 @@ typedef struct {
 typedef struct {
     script_digest_t digest;
     bytes_t source;
+    uint64_t shared_ms; /* for shared_scripts.h: when the nodes last got it; at first 0 */
 } cached_script_t;
 
 /*  A zeroed cache is empty. The script that was used last comes first. */
@@ -28,9 +29,9 @@ typedef struct {
 script_digest_t script_cache_digest (bytes_t source);
 /*  Returns NULL if there is no such script. The result is valid until the next call, and
  *  bytes_share keeps its source for longer. */
-const cached_script_t *script_cache_find (script_cache_t *self, bytes_t digest);
+cached_script_t *script_cache_find (script_cache_t *self, bytes_t digest);
 /*  Copies a source of LIMIT_SCRIPT_BYTES at most, which the cache does not have. */
-const cached_script_t *script_cache_add (script_cache_t *self, bytes_t source);
+cached_script_t *script_cache_add (script_cache_t *self, bytes_t source);
 void script_cache_clear (script_cache_t *self);
 
 #endif

@@ -1,0 +1,81 @@
+/*  health_checks.c - see health_checks.h. */
+#include "health_checks.h"
+
+#include "gateway.h"
+#include "tools/common/print.h"
+
+#define LOOKS_MS 60000u
+
+static void s_pinged (order_t *order)
+{
+    if (order->call.status == CW_TIMEOUT && order->reply.size == 0) /* A silent node is a 503. */
+        order->call.status = CW_NO_NODE;
+    if (order->call.status == CW_OK) {
+        json_t *json = print_json (order->reply);
+        json_object_del (json, "id");
+        json_object_del (json, "clock");
+        json_object_del (json, "prefixes");
+        exchange_write_json ((exchange_t *) order, json);
+    }
+    exchange_show_text (&order->task);
+}
+
+void health_checks_ping (exchange_t *self)
+{
+    gateway_t *gateway = self->gateway;
+    GIVE (request, &gateway->ping, op, bytes_text ("ping"));
+    self->order.request = &gateway->ping;
+    self->order.raw = true;
+    self->order.call.options.timeout_ms = gateway->options->timeout_ms;
+    self->order.done = s_pinged;
+    multiplexer_start (gateway->multiplexer, &self->order);
+}
+
+static void s_answer (exchange_t *exchange, const readiness_t *readiness)
+{
+    if (readiness->state == READINESS_BLIND)
+        health_checks_ping (exchange);
+    else if (readiness->state == READINESS_READY)
+        exchange_answer_json (exchange, MHD_HTTP_OK, json_pack ("{s:s}", "status", "ok"));
+    else {
+        exchange_refuse (exchange, MHD_HTTP_SERVICE_UNAVAILABLE, "unavailable", readiness->why);
+        exchange_add_header (exchange, MHD_HTTP_HEADER_RETRY_AFTER, "1");
+    }
+}
+
+void health_checks_ready (exchange_t *exchange)
+{
+    gateway_t *gateway = exchange->gateway;
+    health_checks_t *self = &gateway->checks;
+    self->readiness.options = gateway->options;
+    self->until_ms = clock_now_ms () + LOOKS_MS;
+    login_hold (&self->login, exchange->order.login);
+    exchange->seat.connection = exchange;
+    seat_move (&exchange->seat, &self->waiting);
+    health_checks_work (gateway);
+}
+
+void health_checks_work (gateway_t *gateway)
+{
+    health_checks_t *self = &gateway->checks;
+    if (self->until_ms == 0)
+        return;
+    if (self->waiting.count == 0 && self->readiness.due_ms != UINT64_MAX &&
+        clock_now_ms () >= self->until_ms) {
+        health_checks_clear (self);
+        return;
+    }
+    readiness_tend (&self->readiness, gateway->workers, self->login != NULL, self->login);
+    while (self->waiting.count > 0 && self->readiness.state != READINESS_UNKNOWN) {
+        exchange_t *exchange = TAILQ_FIRST (&self->waiting.all)->connection;
+        seat_move (&exchange->seat, NULL);
+        s_answer (exchange, &self->readiness);
+    }
+}
+
+void health_checks_clear (health_checks_t *self)
+{
+    readiness_forget (&self->readiness);
+    login_hold (&self->login, NULL);
+    self->until_ms = 0;
+}

@@ -1,0 +1,289 @@
+/*  sentinel_group.c - see sentinel_group.h. */
+#include "sentinel_group.h"
+
+#include <inttypes.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <sys/param.h>
+#include <time.h>
+
+#include "core/hash.h"
+#include "group_peer.h"
+#include "messages/memory.h"
+#include "sentinel.h"
+#include "tools/common/print.h"
+
+#define PEERS_COUNT (LIMIT_GATEWAYS_COUNT - 1)
+#define SEARCH_MS 1000u
+#define FORGET_MS 60000u /* for a gateway that neither answers nor reports */
+
+struct sentinel_group {
+    group_search_t search; /* must be the first member */
+    uint64_t search_ms;    /* when the next one is due; UINT64_MAX while one runs */
+    connections_t *connections;
+    sentinel_group_publish_fn *publish;
+    const char *name; /* of the master */
+    group_wires_t wires;
+    group_member_t own, master;
+    uint64_t rank; /* 0: this gateway does not serve */
+    group_peer_t *peers[PEERS_COUNT];
+    size_t count;
+    uint64_t awake_ms; /* the last sign that this process runs */
+    bool searched, known, warned;
+};
+
+/* ---- events ---- */
+
+void sentinel_group_write_id (const group_member_t *member, char id[SENTINEL_GROUP_ID_BYTES])
+{
+    snprintf (id, SENTINEL_GROUP_ID_BYTES, "%040" PRIx64, member->instance);
+}
+
+/*  Takes ownership of the text. */
+static void s_publish (sentinel_group_t *self, const char *channel, char *text)
+{
+    self->publish (self->connections, channel, text);
+    free (text);
+}
+
+/*  Publishes that a gateway has begun or ceased to serve, for each of its two ports. */
+static void s_tell_of (sentinel_group_t *self, const group_member_t *member, bool serves)
+{
+    const endpoint_t *master = &self->master.data, *data = &member->data;
+    char id[SENTINEL_GROUP_ID_BYTES];
+    sentinel_group_write_id (member, id);
+    char *of = print_format ("%s %s %u", self->name, master->host, master->port);
+    s_publish (self, serves ? "+slave" : "+sdown",
+               member->instance == self->master.instance
+                   ? print_format ("master %s", of)
+                   : print_format ("slave %s:%u %s %u @ %s", data->host, data->port, data->host,
+                                   data->port, of));
+    s_publish (self, serves ? "+sentinel" : "+sdown",
+               print_format ("sentinel %s %s %u @ %s", id, member->sentinel.host,
+                             member->sentinel.port, of));
+    free (of);
+}
+
+/* ---- the master ---- */
+
+/*  The time orders gateways that begin together, or do not know each other yet. */
+static uint64_t s_new_rank (const sentinel_group_t *self)
+{
+    struct timespec now;
+    clock_gettime (CLOCK_REALTIME, &now);
+    uint64_t rank = (uint64_t) now.tv_sec * 1000 + (uint64_t) now.tv_nsec / 1000000;
+    for (size_t i = 0; i < self->count; i++)
+        rank = MAX (rank, self->peers[i]->rank);
+    return MIN (rank + 1, INT64_MAX);
+}
+
+static const group_member_t *s_choose (const sentinel_group_t *self)
+{
+    const group_member_t *best = &self->own;
+    uint64_t rank = self->rank > 0 ? self->rank : UINT64_MAX;
+    for (size_t i = 0; i < self->count; i++) {
+        const group_peer_t *peer = self->peers[i];
+        if (peer->rank > 0 &&
+            (peer->rank < rank || (peer->rank == rank && peer->member.instance < best->instance))) {
+            best = &peer->member;
+            rank = peer->rank;
+        }
+    }
+    return best;
+}
+
+/*  After a pause of this process, the others have passed it over, and their answers are unread. */
+static void s_note_pause (sentinel_group_t *self)
+{
+    uint64_t now_ms = clock_now_ms ();
+    if (now_ms >= self->awake_ms + GROUP_PEER_DOWN_MS) {
+        self->rank = 0;
+        for (size_t i = 0; i < self->count; i++)
+            self->peers[i]->asked_ms = self->peers[i]->asked_ms > 0 ? now_ms : 0;
+    }
+    self->awake_ms = now_ms;
+}
+
+/*  Brings the rank and the master up to date, and publishes what has changed. */
+static void s_review (void *argument)
+{
+    sentinel_group_t *self = argument;
+    service_t *service = self->connections->service;
+    s_note_pause (self);
+    bool tried = self->searched;
+    for (size_t i = 0; i < self->count; i++) {
+        group_peer_t *peer = self->peers[i];
+        tried = tried && peer->tried;
+        if (peer->named != (peer->rank > 0))
+            s_tell_of (self, &peer->member, peer->rank > 0);
+        peer->named = peer->rank > 0;
+    }
+    bool wakes = tried && !self->known;
+    self->known |= tried;
+    if (!self->known || service->ends_ms > 0 || service_readiness (service) != READINESS_READY)
+        self->rank = 0;
+    else if (self->rank == 0)
+        self->rank = s_new_rank (self);
+    const group_member_t *best = s_choose (self);
+    endpoint_t old = self->master.data;
+    self->master = *best;
+    if (!endpoint_same (&old, &best->data))
+        s_publish (self, "+switch-master",
+                   print_format ("%s %s %u %s %u", self->name, old.host, old.port, best->data.host,
+                                 best->data.port));
+    if (wakes)
+        job_resume_all (&service->pings);
+}
+
+static bool s_is_number (bytes_t word, uint64_t wanted)
+{
+    int64_t number;
+    return resp_read_integer (word, &number) && (uint64_t) number == wanted;
+}
+
+static bool s_answer (job_t *job)
+{
+    sentinel_group_t *self = job->caller->service->group;
+    action_t *action = &job->action;
+    s_note_pause (self);
+    if (!s_is_number (action->words[2], self->own.instance) ||
+        !s_is_number (action->words[3], self->wires.scope))
+        resp_error (&action->reply, "ERR this is another gateway, or one of another region");
+    else
+        resp_integer (&action->reply, (int64_t) self->rank);
+    return true;
+}
+
+const verb_t sentinel_group_question = {"sentinel", 4, .advance = s_answer, .keys = KEYS_NONE,
+                                        .open = true};
+
+/* ---- the peers ---- */
+
+static void s_drop (sentinel_group_t *self, size_t index)
+{
+    group_peer_close (self->peers[index]);
+    free (self->peers[index]);
+    self->peers[index] = self->peers[--self->count];
+}
+
+static void s_note (sentinel_group_t *self, const group_member_t *member, uint64_t now_ms)
+{
+    size_t i = 0;
+    while (i < self->count && self->peers[i]->member.instance != member->instance)
+        i++;
+    if (i == PEERS_COUNT || member->instance == self->own.instance)
+        return;
+    if (i == self->count) {
+        group_peer_t *peer = self->peers[self->count++] = memory_new (1, sizeof *peer);
+        *peer = (group_peer_t){.member = *member, .wires = &self->wires};
+        group_peer_tend (peer, now_ms);
+    }
+    self->peers[i]->listed_ms = now_ms;
+}
+
+static void s_searched (task_t *task)
+{
+    sentinel_group_t *self = (sentinel_group_t *) task;
+    uint64_t now_ms = clock_now_ms ();
+    self->wires.scope = (hash_bytes (bytes_text (self->name)) + 3 * self->search.region) >> 1;
+    for (size_t i = 0; i < self->search.count; i++)
+        s_note (self, &self->search.found[i], now_ms);
+    if (self->search.old && !self->warned)
+        command_say ("--sentinel-group needs nodes of 0.9.0; until they are upgraded, this gateway "
+                     "may name only itself");
+    self->warned |= self->search.old;
+    self->searched = true;
+    self->search_ms = now_ms + SEARCH_MS;
+    s_review (self);
+}
+
+void sentinel_group_tend (sentinel_group_t *self)
+{
+    s_review (self);
+    const service_t *service = self->connections->service;
+    uint64_t now_ms = clock_now_ms ();
+    for (size_t i = self->count; i-- > 0;)
+        if (self->peers[i]->rank == 0 && now_ms >= self->peers[i]->listed_ms + FORGET_MS)
+            s_drop (self, i);
+        else
+            group_peer_tend (self->peers[i], now_ms);
+    if (now_ms >= self->search_ms && service->ends_ms == 0) {
+        self->search_ms = UINT64_MAX;
+        group_search_start (&self->search, service->workers);
+    }
+}
+
+bool sentinel_group_is_known (const sentinel_group_t *self)
+{
+    return self->known;
+}
+
+const group_member_t *sentinel_group_master (const sentinel_group_t *self)
+{
+    return &self->master;
+}
+
+bool sentinel_group_follows (const sentinel_group_t *self)
+{
+    return self && self->master.instance != self->own.instance;
+}
+
+size_t sentinel_group_list (const sentinel_group_t *self,
+                            const group_member_t *members[LIMIT_GATEWAYS_COUNT])
+{
+    size_t count = 0;
+    members[count++] = &self->own;
+    for (size_t i = 0; i < self->count; i++)
+        if (self->peers[i]->rank > 0)
+            members[count++] = &self->peers[i]->member;
+    return count;
+}
+
+/* ---- start and stop ---- */
+
+sentinel_group_t *sentinel_group_new (connections_t *connections,
+                                      sentinel_group_publish_fn *publish, announcer_t *announcer)
+{
+    const service_t *service = connections->service;
+    const sentinel_t *sentinel = service->sentinel;
+    SSL_CTX *tls = connections->tls ? SSL_CTX_new (TLS_client_method ()) : NULL;
+    if (connections->tls && !tls) {
+        listener_fail_tls ();
+        return NULL;
+    }
+    sentinel_group_t *self = memory_new (1, sizeof *self);
+    self->search.task.done = s_searched;
+    self->search.options = service->options;
+    self->search.group = sentinel->group;
+    self->connections = connections;
+    self->publish = publish;
+    self->name = sentinel->name;
+    self->wires = (group_wires_t){.base = connections->base,
+                                  .tls = tls,
+                                  .resolver = resolver_new (),
+                                  .changed = s_review,
+                                  .argument = self};
+    self->own = (group_member_t){.data = sentinel->master, .sentinel = sentinel->announced};
+    randombytes_buf (&self->own.instance, sizeof self->own.instance);
+    self->own.instance >>= 1;
+    self->master = self->own;
+    char data[ENDPOINT_TEXT_BYTES], port[ENDPOINT_TEXT_BYTES];
+    endpoint_write (data, bytes_text (self->own.data.host), self->own.data.port);
+    endpoint_write (port, bytes_text (self->own.sentinel.host), self->own.sentinel.port);
+    announcer_name_group (announcer, sentinel->group, data + strlen ("tcp://"),
+                          port + strlen ("tcp://"), self->own.instance);
+    return self;
+}
+
+void sentinel_group_destroy (sentinel_group_t **self_p)
+{
+    sentinel_group_t *self = *self_p;
+    if (!self)
+        return;
+    while (self->count > 0)
+        s_drop (self, 0);
+    resolver_destroy (&self->wires.resolver);
+    SSL_CTX_free (self->wires.tls);
+    free (self);
+    *self_p = NULL;
+}

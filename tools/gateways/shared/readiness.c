@@ -1,0 +1,175 @@
+/*  readiness.c - see readiness.h. */
+#include "readiness.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "messages/memory.h"
+#include "tools/cli/region_report.h"
+#include "tools/cli/roll_call.h"
+
+#define EVERY_MS 1000u
+#define RETRY_MS 250u     /* after a failed look */
+#define PATIENCE_MS 4000u /* It outlasts the default time-out, so one late reply is not enough. */
+
+/* ---- one node's view ---- */
+
+static bool s_is_starved (const member_status_t *member)
+{
+    return bytes_equal (member->fault, bytes_text ("cpu"));
+}
+
+/*  Returns true if enough members are reached for a read or a write, in `region` unless it is NULL.
+ *  `r` and `w` are the cluster's, for `n` replicas. */
+static bool s_has_quorum (const readiness_t *self, const status_reply_t *status,
+                          const bytes_t *region, uint32_t n, uint32_t r, uint32_t w)
+{
+    uint32_t readers = 0, writers = 0;
+    bool starved = false;
+    for (size_t i = 0; i < status->members.count; i++) {
+        const member_status_t *member = &status->members.items[i];
+        bool counts = (member->reachable || s_is_starved (member)) &&
+                      (!region || bytes_equal (member->region, *region));
+        readers += counts;
+        writers += counts && !member->disk_full;
+        starved |= s_is_starved (member);
+    }
+    r = MAX (self->options->r ? self->options->r : r, self->decides ? (n + 1) / 2 : 1);
+    w = MAX (self->options->w ? self->options->w : w, self->decides ? n / 2 + 1 : 1);
+    /* Without fallbacks, those members must also own a partition together. */
+    if ((self->decides || self->options->strict) && MIN (r, w) >= status->r && !starved &&
+        status->unreadable == status->partitions)
+        return false;
+    return readers >= r || writers >= w;
+}
+
+bool readiness_serves (const readiness_t *self, const status_reply_t *status)
+{
+    bytes_t own = region_report_own (status);
+    bool has_replicas = false; /* Otherwise the node's region uses those of another one. */
+    for (size_t i = 0; i < status->regions.count; i++) {
+        const region_status_t *region = &status->regions.items[i];
+        bool local = bytes_equal (region->name, own);
+        uint32_t majority = region->n / 2 + 1;
+        has_replicas |= local && region->n > 0;
+        if (self->options->quorum == CW_QUORUM_EACH && !local && region->n > 0 &&
+            !s_has_quorum (self, status, &region->name, region->n, majority, majority))
+            return false;
+    }
+    return s_has_quorum (self, status, has_replicas ? &own : NULL, status->n, status->r, status->w);
+}
+
+static bool s_is_member (const status_reply_t *status)
+{
+    for (size_t i = 0; i < status->members.count; i++) {
+        const member_status_t *member = &status->members.items[i];
+        if (bytes_equal (member->name, status->node))
+            return !bytes_equal (member->state, bytes_text ("left")) &&
+                   !bytes_equal (member->state, bytes_text ("removed"));
+    }
+    return false;
+}
+
+/* ---- in the worker thread ---- */
+
+static bool s_any_given_serves (const readiness_t *self)
+{
+    options_t options = *self->options;
+    cw_certificate_t own, server = {0};
+    if (self->task.login) {
+        const credentials_t *token = &self->task.login->token;
+        memcpy (own.public_key, token->own.public_key, CW_KEY_BYTES);
+        memcpy (own.secret_key, token->own.secret_key, CW_KEY_BYTES);
+        memcpy (server.public_key, token->server, CW_KEY_BYTES);
+        options.certificate = &own;
+        options.server_keys = &server;
+        options.server_keys_count = 1;
+        options.spare = token->spare;
+    }
+    options.directory = NULL;
+    roll_call_t call = {.options = &options};
+    char *list = memory_string (options.endpoints), *state = NULL;
+    for (char *word = strtok_r (list, " ", &state); word; word = strtok_r (NULL, " ", &state)) {
+        const uint8_t *key = connect_server_key (&options, call.count);
+        roll_call_add (&call, bytes_text (word), word,
+                       key ? key : connect_server_key (&options, 0));
+    }
+    free (list);
+    roll_call_run (&call, "status", ROLL_CALL_BRIEF_MS);
+    bool serves = false;
+    for (size_t i = 0; i < call.count; i++) {
+        const contact_t *contact = &call.members[i]->contact;
+        serves |= call.members[i]->answered ? s_is_member (&contact->answer.status) &&
+                                                  readiness_serves (self, &contact->answer.status)
+                                            : contact->status == CW_OVERLOADED;
+    }
+    roll_call_clear (&call);
+    return serves;
+}
+
+static void s_look (task_t *task, cw_client_t *client)
+{
+    readiness_t *self = (readiness_t *) task;
+    answer_t answer;
+    self->look.began_ms = clock_now_ms ();
+    cw_status_t status = answer_ask (&answer, client, "status", NULL);
+    bool serves = status == CW_OVERLOADED;
+    bool refused = status == CW_FORBIDDEN || call_was_turned_away (client, status);
+    if (status != CW_OK)
+        snprintf (self->look.why, sizeof self->look.why, "%s: %.400s",
+                  refused ? "the nodes refuse this gateway" : "no node answers", cw_error (client));
+    else {
+        snprintf (self->look.why, sizeof self->look.why,
+                  "the nodes of this gateway reach too few members to serve any key; check them "
+                  "with `cartwheel status`");
+        /* Requests for keys leave a node that is no member, and so does one for the ring. */
+        serves = s_is_member (&answer.status) ? readiness_serves (self, &answer.status)
+                                              : answer_ask (NULL, client, "ring", NULL) == CW_OK;
+        serves = serves || s_any_given_serves (self);
+    }
+    answer_clear (&answer);
+    self->look.state = serves ? READINESS_READY : READINESS_UNREADY;
+    if (refused && options_given (self->options, "--users"))
+        self->look.state = READINESS_BLIND;
+}
+
+/* ---- in the gateway's thread ---- */
+
+static void s_done (task_t *task)
+{
+    readiness_t *self = (readiness_t *) task;
+    uint64_t now_ms = clock_now_ms ();
+    bool failed = self->look.state == READINESS_UNREADY;
+    bool repeats = failed && self->failing_ms > 0; /* The gateway itself may have stood still. */
+    if (!repeats)
+        self->failing_ms = failed ? self->look.began_ms : 0;
+    if (!failed || self->state != READINESS_READY ||
+        (repeats && now_ms >= self->failing_ms + PATIENCE_MS))
+        self->state = self->look.state;
+    memcpy (self->why, self->look.why, sizeof self->why);
+    login_hold (&self->lender, failed ? task->login : NULL);
+    self->due_ms = now_ms + (failed && self->state == READINESS_READY ? RETRY_MS : EVERY_MS);
+}
+
+void readiness_tend (readiness_t *self, workers_t *workers, bool borrows, login_t *login)
+{
+    if (clock_now_ms () < self->due_ms)
+        return;
+    login = !borrows ? NULL : self->lender ? self->lender : login;
+    if (borrows && !login) {
+        self->state = READINESS_BLIND;
+        return;
+    }
+    self->due_ms = UINT64_MAX;
+    self->task = (task_t){.run = s_look, .done = s_done, .login = login};
+    workers_submit (workers, &self->task);
+}
+
+void readiness_forget (readiness_t *self)
+{
+    self->state = READINESS_UNKNOWN;
+    self->failing_ms = 0;
+    login_hold (&self->lender, NULL);
+}
