@@ -11,10 +11,12 @@ EXTRA_DIST += \
 	%D%/flask_shop.py.in \
 	%D%/limits.mjs.in \
 	%D%/limits.php.in \
+	%D%/predis.php.in \
 	%D%/rails_shop.rb.in \
 	%D%/sentinel.mjs.in \
 	%D%/sentinel.php.in \
 	%D%/sentinel.py.in \
+	%D%/sentinel.rb.in \
 	%D%/shop.php.in
 
 # Express comes from npm, into the build folder; node-redis needs Node.js 20.

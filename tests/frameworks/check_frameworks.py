@@ -8,6 +8,7 @@ The applications named `limits` have no recipe. A path below /limit/ lets 5 requ
 next number of a counter that needs mutual exclusion. One below /refused/ shows what a library does after a refusal.
 """
 import concurrent.futures
+import contextlib
 import json
 import os
 import re
@@ -15,6 +16,7 @@ import shlex
 import subprocess
 import sys
 import tempfile
+import threading
 import urllib.error
 import urllib.request
 
@@ -22,7 +24,7 @@ import harness
 from cluster import ClusterCase
 from commands import DONE, REFUSED, Ran, start
 from real_redis import SECONDS, RealRedis, Wire, listens
-from redis_gateway import LOOSE, RedisGateway
+from redis_gateway import LOOSE, RedisGateway, TappedGateway
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 MOVING_WINDOW = """import limits, sys
@@ -51,19 +53,20 @@ def fetch(url):
 class Frameworks(ClusterCase):
     shape = None
 
-    def start(self, title, nodes, name, command):
+    def start(self, title, nodes, name, command, new_gateway=None):
         """Returns the gateway, and the address of the application."""
-        options, recipe = re.search(r"### %s\n.*?```sh\ncartwheel redis(.*?)```\n```\w+\n(.*?)```" % title,
-                                    read("../../docs/redis/redis-libraries.md"), re.S).groups()
-        gateway = RedisGateway(self, nodes, *shlex.split(options))
+        section = re.search(r"### %s\n(.*?)(?=\n##|\Z)" % title, read("../../docs/redis/redis-libraries.md"), re.S)[1]
+        options, recipe = re.search(r"```sh\ncartwheel redis(.*?)```\n```\w+\n(.*?)```", section, re.S).groups()
+        files = re.findall(r"`(\w+\.\w+)` beside[^\n]*\n\n```\w+\n(.*?)```", section, re.S)
+        gateway = new_gateway(*shlex.split(options)) if new_gateway else RedisGateway(self, nodes, *shlex.split(options))
         self.assertIn("127.0.0.1:6379", recipe)
         recipe = recipe.replace("127.0.0.1:6379", "%s:%d" % gateway.address)
-        return gateway, self.launch(gateway, nodes, name, command, recipe)
+        return gateway, self.launch(gateway, nodes, name, command, recipe, files)
 
-    def launch(self, gateway, nodes, name, command, recipe=""):
+    def launch(self, gateway, nodes, name, command, recipe="", files=()):
         folder = tempfile.mkdtemp(dir=nodes[0].folder)
         os.symlink(os.environ["NODE_PATH"], os.path.join(folder, "node_modules"))
-        for path, text in (name, read(name + ".in").replace("RECIPE\n", recipe)), ("recipe", recipe):
+        for path, text in (name, read(name + ".in").replace("RECIPE\n", recipe)), ("recipe", recipe), *files:
             with open(os.path.join(folder, path), "w") as file:
                 file.write(text)
         return self.serve(gateway, folder, "%s %s" % (command, name))
@@ -79,6 +82,7 @@ class Frameworks(ClusterCase):
         return address
 
     def follow(self, title, name, command):
+        self.burst(title, name, command)
         cluster = self.new_cluster(3, partitions=4)
         cluster.start()
         gateway, address = self.start(title, cluster.nodes, name, command)
@@ -100,6 +104,48 @@ class Frameworks(ClusterCase):
         cluster.wait_ready()
         cluster[1].kill()
         visit("/", 1)
+
+    def burst(self, title, name, command):
+        """The node refuses keys as in a burst: during a whole page, or only until the page's first command has failed. Then the gateway is away."""
+        cluster = self.new_cluster(1, partitions=4)
+        cluster.start()
+        taps, refusing, ends = [], threading.Event(), threading.Event()
+
+        def new_gateway(*options):
+            taps.append(TappedGateway(self, cluster[0], "--timeout", "3000", *options, merges=True))
+            return taps[0].gateway
+        gateway, address = self.start(title, cluster.nodes, name, command, new_gateway)
+        [tap], browser = taps, urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPCookieProcessor())
+        tap.answers = lambda request: refusing.is_set() and "key" in request and "overloaded"
+
+        def relay():
+            while not ends.is_set():
+                if tap.relay.poll(10):
+                    tap.pass_on()
+        pool = self.enterContext(concurrent.futures.ThreadPoolExecutor())
+        self.addCleanup(ends.set)
+        pool.submit(relay)
+
+        def visit(path):
+            with contextlib.suppress(urllib.error.HTTPError), browser.open("http://%s:%d%s" % (*address, path), timeout=SECONDS) as reply:
+                return reply.read()
+        self.assertEqual([visit("/") for _ in range(3)], [b"1", b"2", b"3"])
+        for path, whole in ("/look", True), ("/", True), ("/look", False), ("/", False):
+            before = gateway.figure("overloaded_commands")
+            refusing.set()
+            page = pool.submit(visit, path)
+            harness.wait_for(lambda: gateway.figure("overloaded_commands") > before, "a refused command", SECONDS)
+            if whole:
+                page.result()
+            refusing.clear()
+            page.result()
+            self.assertIn(visit("/look"), (b"3", b"4") if path == "/" and not whole else (b"3",), (path, whole))
+        visits = visit("/look")
+        gateway.process.terminate()
+        gateway.process.wait(SECONDS)
+        visit("/")
+        gateway.restart()
+        harness.wait_for(lambda: visit("/look") == visits, "the session after an outage", SECONDS)
 
     def contend(self, name, command, *paths):
         """Two copies of the application have a gateway each."""
