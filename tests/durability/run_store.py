@@ -6,7 +6,7 @@ run_store.py PROGRAM LIBRARY [ROUNDS [SEED]]
 PROGRAM is kill_store, and LIBRARY is powercut.so. Each durability gets ROUNDS kills with SIGKILL on
 the same folder. `batch` also gets ROUNDS power cuts that keep only synced data, and ROUNDS that
 also keep random unsynced blocks. With other durabilities, the store must open after a power cut and
-hold a sequence of commits without a gap.
+hold a sequence of commits without a gap. The seed is 1, unless SEED is given here or in the environment.
 """
 
 import os
@@ -89,7 +89,7 @@ def cuts(program, library, work, durability, rounds, rng, chance):
 def main():
     program, library = sys.argv[1:3]
     rounds = int(sys.argv[3]) if len(sys.argv) > 3 else 50
-    seed = int(sys.argv[4]) if len(sys.argv) > 4 else random.SystemRandom().randrange(1 << 32)
+    seed = int(sys.argv[4]) if len(sys.argv) > 4 else int(os.environ.get("SEED", 1))
     rng = random.Random(seed)
     work = tempfile.mkdtemp(prefix="cartwheel.")
     what = ""

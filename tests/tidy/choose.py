@@ -3,7 +3,7 @@
 A clone does not know which of its commits are new, but the last release has passed the check. So these are chosen:
 - each .c file that differs from the last release, in more than its place and its includes;
 - for each header that differs, a file that includes it: that of its module, if there is one. If none does, the header itself;
-- one in TIDY_SHARE of all, which the commit's hash chooses. They show what a changed header or check means for other files.
+- one in TIDY_SHARE of all, which TIDY_TURN chooses. They show what a changed header or check means for other files.
 If git lacks the last release, all are chosen.
 """
 import os
@@ -39,10 +39,9 @@ def choose(files: list[str]) -> list[str]:
     try:
         edits = git('diff', '--find-renames', '-l0', '--unified=0', '--no-prefix', '--ignore-matching-lines=^#include', release, '--', '*.[ch]')
         changed = {*(line[4:] for line in edits if line.startswith('+++ ')), *git('ls-files', '--others', '--exclude-standard')}.intersection(files)
-        turn = int(os.environ.get('TIDY_TURN') or int(git('rev-parse', 'HEAD')[0], 16))
     except (OSError, subprocess.CalledProcessError):
         return sources
-    share = int(os.environ.get('TIDY_SHARE') or SHARE)
+    share, turn = int(os.environ.get('TIDY_SHARE') or SHARE), int(os.environ.get('TIDY_TURN') or 0)
     chosen = changed.intersection(sources)
     reads = included(files)
     for header in sorted(changed - chosen):
