@@ -5,6 +5,9 @@
 
 #include "messages/memory.h"
 
+/*  A client turns to learned members only if all given nodes have failed within a few seconds. */
+#define CLUSTER_TRY_MS 400u
+
 static bool s_attach (contact_t *self, cw_client_t *client)
 {
     self->client = client;
@@ -47,7 +50,9 @@ void contact_ask (contact_t *self, const char *op, const request_t *request, uin
 {
     answer_clear (&self->answer);
     self->call = answer_prepare (&self->answer, op, request);
-    self->job = (dispatch_t){.timeout_ms = timeout_ms, .try_ms = timeout_ms};
+    bool brief = !self->endpoint && timeout_ms > CLUSTER_TRY_MS;
+    self->job =
+        (dispatch_t){.timeout_ms = timeout_ms, .try_ms = brief ? CLUSTER_TRY_MS : timeout_ms};
     self->asked_us = clock_now_us ();
     self->busy = true;
     dispatcher_start (self->dispatcher, &self->job);

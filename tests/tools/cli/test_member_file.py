@@ -12,7 +12,7 @@ from commands import Ran, environment, start
 from following import Follower
 from harness import wait_for
 from real_redis import Wire
-from web_gateway import Web, parse_metrics
+from web_gateway import Web, absent_node, parse_metrics
 
 SECONDS = 90
 
@@ -60,8 +60,9 @@ class MemberFile(ClusterCase):
         old, new = self.new_shop(2, b"milk").nodes
         state = "--state", str(self.state)
         gateway, forgetful = self.gateway(old), self.gateway(old, "--state", str(self.state / "absent"))
-        follower = self.enterContext(Follower([old], *state))
-        with Web(old, more=state):
+        given = old, absent_node(), absent_node()  # as in a token
+        follower = self.enterContext(Follower(given, *state))
+        with Web(*given, more=state):
             for name in "redis", "web", "backup":
                 self.remembers(name, new)
         follower.kill()
@@ -80,7 +81,7 @@ class MemberFile(ClusterCase):
 
         def warned():
             return sorted((line.split(":")[0], "it remembers" in line) for line in status().get("restart_warnings", []))
-        with Web(old, more=state) as web:
+        with Web(*given, more=state) as web:
             self.assertEqual([node["name"] for node in web.wait_state("healthy")["nodes"]], [new.name])
             self.assertEqual(list(parse_metrics(web.ask("/metrics")[2].decode())[0]["cartwheel_node_up"].values()), [1])
             self.wait(lambda: warned() == [("backup", True), ("redis", False), ("redis", True), ("web", True)], "the warnings")
@@ -96,7 +97,7 @@ class MemberFile(ClusterCase):
         gateway.stop()
         file = self.state / "redis.members"
         remembered = file.read_text()
-        nobody = types.SimpleNamespace(client_endpoint=harness.free_endpoints(1)[0])
+        nobody = absent_node()
 
         def fails(node, *options):
             gateway = self.gateway(node, "--timeout", "1000", *options)

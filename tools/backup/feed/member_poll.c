@@ -8,6 +8,7 @@
 
 #include "tools/backup/shared/whole_key.h"
 #include "client/call.h"
+#include "client/directory.h"
 #include "messages/memory.h"
 #include "tools/cli/connect.h"
 #include "tools/common/print.h"
@@ -17,6 +18,7 @@
 #define VIEW_MS 900u      /* A view that is younger than this is used again. */
 #define SILENT_MS 200u    /* The wait for a member that was silent is this time, ... */
 #define SILENT_TRIPS 8u   /* ... plus this many round trips, which a new connection needs. */
+#define RECALL_TRIES 3u   /* further requests of a start that depends on remembered members */
 #define PAGES_COUNT 1000u /* A member with more pages in one poll is missed. */
 
 static cw_status_t s_fail (member_poll_t *self, cw_status_t status, const char *why)
@@ -300,6 +302,15 @@ cw_client_t *member_poll_client (member_poll_t *self)
     return self->asker;
 }
 
+/*  Returns true if the client knows members, and no given node has answered. Dead given nodes can
+ *  take most of a request's time. */
+static bool s_needs_detour (const member_poll_t *self)
+{
+    directory_t *directory = self->options->directory;
+    return directory && directory_find (directory, 0, NULL) > 0 &&
+           (directory_is_awaited (self->client) || directory_is_adrift (directory));
+}
+
 cw_status_t member_poll_open (member_poll_t *self, const options_t *options)
 {
     *self = (member_poll_t){.options = options,
@@ -314,6 +325,8 @@ cw_status_t member_poll_open (member_poll_t *self, const options_t *options)
         return s_fail (self, CW_UNAVAILABLE, "no connection can be opened");
     answer_t answer;
     cw_status_t status = answer_ask (&answer, self->client, "status", NULL);
+    for (unsigned i = 0; i < RECALL_TRIES && status == CW_NO_NODE && s_needs_detour (self); i++)
+        status = answer_ask (&answer, self->client, "status", NULL);
     if (status != CW_OK)
         return s_fail_as (self, status, self->client);
     const status_reply_t *view = &answer.status;

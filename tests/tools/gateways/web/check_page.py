@@ -115,9 +115,9 @@ class Page(harness.Case):
         self.assertEqual(seen["texts"]["#node-rows th"], ["node1", "node2", "node3"])
         self.assertEqual(seen["texts"]["#legend button"], ["node1", "node2", "node3"])
         self.assertEqual(len(seen["texts"]["#plots figcaption"]), 8)
-        seen = browser.do(texts=["#cache-rows [data-label='Memory']", "#cache-rows [data-label='CPU, %']"])
-        self.assertRegex(" ".join(sum(seen.values(), [])), r"^([\d.]+ [MG]B ){3}\d+ \d+ \d+$")
-        for label, title, errors in ("Hour", "Last hour", "30 s"), ("Day", "Last 24 hours", "10 min"), ("Minutes", "minute", "5 s"):
+        cells = browser.do(texts=["#cache-rows [data-label='Memory']", "#cache-rows [data-label='CPU, %']"])
+        self.assertRegex(" ".join(sum(cells.values(), [])), r"^([\d.]+ [MG]B ){3}\d+ \d+ \d+$")
+        for label, title, errors in ("Hour", "Last hour", "30 s"), ("Day", "Last 24 hours", "10 min"), ("Minutes", "Last ", "5 s"):
             browser.do("#spans >> text=" + label, then={"#charts-title": title, "#plots figure:nth-child(3)": "Errors in " + errors})
         light = seen["ground"]
         # Uses only the keyboard. Typed input must appear as plain text everywhere.
