@@ -64,7 +64,7 @@ const command_t command_redis = {
             "gateways. Otherwise SET NX, WATCH and scripts get TRYAGAIN, and other writes merge. "
             "Lists, streams and pub/sub are refused. The guide redis.md lists the commands and "
             "the differences.\n\n"
-            "The gateway keeps no state, so you can run several. On SIGTERM it finishes open "
+            "The gateway stores no keys, so you can run several. On SIGTERM it finishes open "
             "commands and exits. If other machines can reach the address, a password is required.",
     .example = "  cartwheel redis --node tcp://127.0.0.1:7101\n"
                "  redis-cli set session:17 alice ex 3600\n",
