@@ -77,6 +77,7 @@ EXTRA_DIST += \
 	%D%/node/package-lock.json \
 	%D%/node/package.json \
 	%D%/node/prepare.js \
+	%D%/node/prior.js \
 	%D%/node/reasons.js \
 	%D%/node/reply.js \
 	%D%/node/sums.js \
@@ -104,6 +105,7 @@ EXTRA_DIST += \
 	%D%/python/cartwheel/names.py \
 	%D%/python/cartwheel/nodes.py \
 	%D%/python/cartwheel/py.typed \
+	%D%/python/cartwheel/prior.py \
 	%D%/python/cartwheel/reasons.py \
 	%D%/python/cartwheel/ring.py \
 	%D%/python/cartwheel/short.py \

@@ -4,7 +4,7 @@
 
 #include "cartwheel.h"
 #include "clock.h"
-#include "messages/codec.h"
+#include "messages/absence.h"
 
 typedef struct call {
     request_t request;                 /* without id and timeout, which each try sets */
@@ -12,6 +12,7 @@ typedef struct call {
     bool keyed;                        /* concerns request.key, so the key's homes are preferred */
     int timeout_ms;                    /* 0: the client's */
     struct replace *replace;           /* for dispatcher_call: as in dispatch_t */
+    absence_t *absence;                /* likewise: of a job with `before_write`; else NULL */
     const schema_t *schema;            /* of the reply */
     bool (*check) (const void *reply); /* tests for required fields; may be NULL */
     void *reply;     /* out: points into `frame`; clear it after CW_OK and CW_NOT_FOUND */

@@ -66,6 +66,18 @@ static void s_note_served (const dispatch_t *job, cw_client_t *client, bytes_t r
         usual_node_leave (client, now_ms);
 }
 
+/*  A blocking call stays with the node that knows most, where the write is likely to pass. */
+static void s_take_absence (dispatch_t *job, cw_client_t *client, bytes_t reply)
+{
+    absence_t absence = absence_read (reply);
+    job->told = absence.level != ABSENCE_UNSAID;
+    if (!job->told || absence.level < job->absence.level)
+        return;
+    job->absence = absence;
+    if (job->share_ms > 0)
+        node_order_served (client, job->link, (bytes_t){0});
+}
+
 bool dispatch_take_reply (dispatch_t *job, cw_client_t *client, cw_status_t status,
                           const write_reply_t *head, bytes_t reply, const char *message)
 {
@@ -79,10 +91,13 @@ bool dispatch_take_reply (dispatch_t *job, cw_client_t *client, cw_status_t stat
         dispatch_refuse (job, CW_UNAVAILABLE, REASON_OLDER_MEMBER, COUNTER_OLDER_NODE);
     else
         dispatch_refuse (job, status, refusal_reason (reply, NULL), message);
+    job->told = false;
+    if (job->before_write && status == CW_UNAVAILABLE)
+        s_take_absence (job, client, reply);
     /* Each node would refuse this write, and its caller may have another way. */
     bool futile = job->resend.conditional && job->status == CW_UNAVAILABLE &&
                   job->reason == REASON_OLDER_MEMBER;
-    return call_settles (job->status, job->write) || futile;
+    return call_settles (job->status, job->write) || futile || job->absence.level == ABSENCE_LIKELY;
 }
 
 /* ---- the next try ---- */
@@ -110,6 +125,7 @@ void dispatch_begin (dispatch_t *job, cw_client_t *client, size_t nodes, bool pe
                         .given = (uint32_t) (job->link % client->given),
                         .replace = job->replace,
                         .pace = job->pace,
+                        .before_write = job->before_write,
                         .is_withdrawn = job->is_withdrawn,
                         .deadline_ms = now_ms + job->timeout_ms,
                         .links = (uint32_t) client->given,
@@ -131,8 +147,11 @@ bool dispatch_withdraws (dispatch_t *job)
 request_t *dispatch_prepare (dispatch_t *job, cw_client_t *client, data_request_t *prepared)
 {
     request_t *request = &prepared->call.request;
-    if (job->replace)
+    if (job->replace) {
         replace_prepare (job->replace, prepared);
+        job->before_write =
+            job->replace->read.best_effort && job->replace->phase == REPLACE_READING;
+    }
     counter_prepare (&job->counter, client, prepared);
     job->doubtful |= resend_prepare (&job->resend, client, request);
     job->write = HAS (request, request, put_id) || HAS (request, request, ticket) ||
@@ -289,6 +308,22 @@ static uint32_t s_skip_silent (dispatch_t *job, const cw_client_t *client)
     return others > 0 ? others : job->nodes;
 }
 
+/*  A node has told the key's absence, but another one may be on the large side of a network
+ *  partition. Each is asked once at most, and the write keeps most of the time. */
+static dispatch_step_t s_seek_better (dispatch_t *job, const cw_client_t *client, uint64_t now_ms)
+{
+    if (job->link < job->links)
+        job->asked |= node_order_bit (job->link % job->nodes);
+    job->rerouted = true;
+    size_t next = s_choose (job, client, job->link + 1, true, now_ms);
+    bool hopeful = !(job->asked & node_order_bit (next % job->nodes)) &&
+                   !node_order_is_avoided (client, next, now_ms) &&
+                   !silence_holds (client, &client->links[next]);
+    bool early = job->timeout_ms == 0 || now_ms + job->timeout_ms / 3 * 2 < job->deadline_ms;
+    return hopeful && early && job->tries <= client->given + EXTRA_NODES_COUNT ? DISPATCH_RETRY
+                                                                               : DISPATCH_END;
+}
+
 /*  Decides what follows a failed try. `in_doubt` says that the try may have stored something. */
 static dispatch_step_t s_plan (dispatch_t *job, cw_client_t *client, bool in_doubt, bool slow,
                                const char *reason, uint64_t now_ms)
@@ -307,6 +342,8 @@ static dispatch_step_t s_plan (dispatch_t *job, cw_client_t *client, bool in_dou
         node_order_failed (client, job->link, reason, now_ms);
         homes_doubt (client);
     }
+    if (job->absence.level != ABSENCE_UNSAID)
+        return s_seek_better (job, client, now_ms);
     /* A failure at an owner uses up no try at another given node. */
     if (job->owner_ms && (job->link >= job->links || !job->gathers)) {
         job->refusals = 0;
@@ -348,6 +385,8 @@ static dispatch_step_t s_spare_nodes (const dispatch_t *job, cw_client_t *client
 
 dispatch_step_t dispatch_after_refusal (dispatch_t *job, cw_client_t *client, uint64_t now_ms)
 {
+    if (job->told)
+        return s_seek_better (job, client, now_ms);
     /* A node that took most of the try is slow or starting, and is asked again. So is one that has
      * timed out in a try that was shorter than `share_ms`. */
     bool late = job->status == CW_TIMEOUT || job->status == CW_UNKNOWN;

@@ -36,7 +36,12 @@ typedef struct dispatch {
     replace_t *replace;   /* makes a write read its context first; else NULL */
     dispatch_pace_t pace; /* A batch needs none. */
     bool (*is_withdrawn) (struct dispatch *job); /* asked before each try; may be NULL */
+    /* This get only prepares a write, so it need not succeed. Once a refusal has told its
+     * `absence`, it asks no node that has failed lately. A `replace` sets this by itself. */
+    bool before_write;
+    absence_t absence; /* the strongest that a refusal has told */
     /* Internal: */
+    bool told; /* The last reply has an absence, so its node has not failed. */
     TAILQ_ENTRY (dispatch) queue;
     uint64_t deadline_ms;
     uint32_t links, nodes; /* how many the job may use; link i leads to node i % nodes */

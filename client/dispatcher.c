@@ -403,8 +403,8 @@ static bool s_conclude (dispatcher_t *self, dispatch_t *job, dispatch_outcome_t 
     outcome->message = self->message;
     outcome->decoded = good && self->prepared->call.schema ? self->prepared : NULL;
     TAILQ_REMOVE (&self->ended, job, queue);
-    int pause_ms = job->replace ? replace_take (job->replace, &outcome->status, &outcome->decoded,
-                                                self->message)
+    int pause_ms = job->replace ? replace_take (job->replace, &outcome->status, job->absence,
+                                                &outcome->decoded, self->message)
                                 : -1;
     if (pause_ms < 0) {
         outcome->reason = reason_for (job->reason, (status_t) outcome->status);
@@ -576,8 +576,8 @@ cw_status_t dispatcher_call (cw_client_t *client, call_t *call)
                          .items = &(struct pollfd){.revents = POLLIN},
                          .count = 1,
                          .blocks = true};
-    int timeout_ms = call->timeout_ms > 0 ? call->timeout_ms : client->timeout_ms;
-    dispatch_t job = {.timeout_ms = (uint32_t) timeout_ms, .replace = call->replace};
+    dispatch_t job = {.replace = call->replace, .before_write = call->absence != NULL};
+    job.timeout_ms = (uint32_t) (call->timeout_ms > 0 ? call->timeout_ms : client->timeout_ms);
     dispatch_outcome_t outcome;
     s_init (&self, client, &(dispatcher_options_t){.argument = call});
     dispatcher_start (&self, &job);
@@ -592,6 +592,8 @@ cw_status_t dispatcher_call (cw_client_t *client, call_t *call)
     buffer_clear (&self.buffer);
     call->frame = outcome.decoded ? outcome.decoded->call.frame : (bytes_t){0};
     client->reason = outcome.reason;
+    if (call->absence)
+        *call->absence = job.absence;
     if (outcome.status == CW_NOT_FOUND)
         data_say_missing (client, false);
     return outcome.status;

@@ -1,18 +1,37 @@
 /*  prior_read.c - see prior_read.h. */
 #include "prior_read.h"
 
+static bool s_only_adds (prior_purpose_t purpose)
+{
+    return purpose != PRIOR_FOR_DELETE && purpose != PRIOR_FOR_REWRITE;
+}
+
+static prior_verdict_t s_judge_reply (prior_read_t read, bool found, bool no_owner)
+{
+    bool adds = s_only_adds (read.purpose);
+    if (no_owner && (!adds || (read.lowered && read.purpose != PRIOR_FOR_PUT)))
+        return PRIOR_REFUSE;
+    if (found)
+        return PRIOR_WRITE;
+    if (read.lowered)
+        return adds ? PRIOR_WRITE_BLIND : PRIOR_DOUBT;
+    return read.purpose == PRIOR_FOR_DELETE ? PRIOR_NOTHING : PRIOR_WRITE;
+}
+
 prior_verdict_t prior_read_judge (prior_read_t read, cw_status_t status, bool no_owner)
 {
-    if (status == CW_OK || status == CW_NOT_FOUND) {
-        if (no_owner && read.purpose != PRIOR_FOR_PUT)
-            return PRIOR_REFUSE;
-        return status == CW_OK || read.purpose != PRIOR_FOR_DELETE ? PRIOR_WRITE : PRIOR_NOTHING;
-    }
+    if (status == CW_OK || status == CW_NOT_FOUND)
+        return s_judge_reply (read, status == CW_OK, no_owner);
     if (status == CW_INTERNAL && read.over_damage)
         return PRIOR_WRITE_BLIND;
     if ((status != CW_UNAVAILABLE && status != CW_TIMEOUT) || !read.best_effort)
         return PRIOR_FAIL;
-    if (!read.lowered)
+    /* Under last-write-wins, the merge of an incomplete read would drop what that has missed. */
+    if (read.purpose == PRIOR_FOR_UPDATE && !read.absence.siblings)
+        return PRIOR_FAIL;
+    if (read.absence.level >= ABSENCE_DOUBTFUL)
+        return s_only_adds (read.purpose) ? PRIOR_WRITE_BLIND : PRIOR_FAIL;
+    if (read.absence.level != ABSENCE_NO_OWNER && !read.lowered)
         return PRIOR_AGAIN_WITH_ONE;
     return read.purpose == PRIOR_FOR_PUT ? PRIOR_WRITE_BLIND : PRIOR_FAIL;
 }
@@ -27,5 +46,11 @@ prior_purpose_t prior_read_purpose (cw_op_t op, const cw_call_options_t *with)
     for (size_t i = 0; i < with->changes_count; i++)
         if (with->changes[i].op == CW_DELETE)
             return PRIOR_FOR_REWRITE;
-    return op == CW_DELETE ? PRIOR_FOR_DELETE : PRIOR_FOR_PUT;
+    return op == CW_DELETE ? PRIOR_FOR_DELETE : op == CW_WRITE ? PRIOR_FOR_FIELDS : PRIOR_FOR_PUT;
+}
+
+bool prior_read_is_best_effort (prior_purpose_t purpose, const cw_options_t *options, bool keep_ttl)
+{
+    return s_only_adds (purpose) && options->r == 0 && !options->strict &&
+           options->floor.size == 0 && !keep_ttl;
 }

@@ -3,6 +3,10 @@
 
 #include <stdio.h>
 
+/*  If no node has explained why a read has failed, the job needs so much time to go on. A write
+ *  with less would only turn the failure into `unknown`. */
+#define GO_ON_MS 200u
+
 void replace_init (replace_t *self, const cw_call_t *write, const cw_call_options_t *with)
 {
     self->get = (cw_call_t){.op = CW_GET, .key = write->key, .options = write->options};
@@ -10,6 +14,8 @@ void replace_init (replace_t *self, const cw_call_t *write, const cw_call_option
     self->times = with->keep_ttl;
     self->fields = write->op != CW_PUT && !with->field.size && self->condition != REPLACE_SAME;
     self->read.purpose = prior_read_purpose (write->op, with);
+    self->read.best_effort |=
+        prior_read_is_best_effort (self->read.purpose, &write->options, with->keep_ttl);
     /* A condition cannot be checked without a complete read. */
     if (self->condition != REPLACE_ANY)
         self->read.over_damage = self->read.best_effort = false;
@@ -52,16 +58,21 @@ static bool s_take_read (replace_t *self, cw_status_t *status, const get_reply_t
     prior_verdict_t verdict =
         prior_read_judge (self->read, *status, got && prior_read_lacks_owner (got, false));
     bytes_clear (&self->context);
-    if (got)
+    if (got && verdict != PRIOR_WRITE_BLIND)
         self->context = bytes_copy (got->context.data, got->context.size);
     self->siblings = got ? got->values.count : 0;
-    self->found = *status;
-    self->unread = verdict == PRIOR_WRITE_BLIND && *status != CW_INTERNAL;
-    if (verdict == PRIOR_REFUSE) {
+    self->found = !got && self->read.absence.level >= ABSENCE_DOUBTFUL ? CW_NOT_FOUND : *status;
+    self->unread =
+        verdict == PRIOR_WRITE_BLIND && self->found != CW_NOT_FOUND && *status != CW_INTERNAL;
+    if (verdict == PRIOR_REFUSE || verdict == PRIOR_DOUBT) {
         *status = CW_UNAVAILABLE;
-        snprintf (message, CALL_MESSAGE_CHARS, PRIOR_READ_REFUSAL);
+        snprintf (message, CALL_MESSAGE_CHARS,
+                  verdict == PRIOR_REFUSE ? PRIOR_READ_REFUSAL : PRIOR_READ_DOUBT);
         return false;
     }
+    uint64_t margin_ms = self->read.absence.level == ABSENCE_UNSAID ? GO_ON_MS : 0;
+    if (!got && self->shares_time && clock_now_ms () + margin_ms >= self->hot.deadline_ms)
+        return false;
     if (verdict == PRIOR_AGAIN_WITH_ONE)
         self->read.lowered = true;
     else if (got && !s_meets_condition (self)) {
@@ -77,11 +88,12 @@ static bool s_take_read (replace_t *self, cw_status_t *status, const get_reply_t
     return self->phase == REPLACE_READING || self->phase == REPLACE_WRITING;
 }
 
-int replace_take (replace_t *self, cw_status_t *status, data_request_t **decoded,
+int replace_take (replace_t *self, cw_status_t *status, absence_t absence, data_request_t **decoded,
                   char message[CALL_MESSAGE_CHARS])
 {
     int pause_ms;
     if (self->phase == REPLACE_READING) {
+        self->read.absence = absence;
         pause_ms =
             s_take_read (self, status, *decoded ? &(*decoded)->reply.got : NULL, message) ? 0 : -1;
         data_conclude (*decoded, NULL, NULL);

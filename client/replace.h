@@ -22,7 +22,7 @@ typedef enum {
 
 typedef struct replace {
     /* Set by the caller: */
-    prior_read_t read; /* only `over_damage` and `best_effort`; a condition turns both off */
+    prior_read_t read; /* `over_damage`, and `best_effort` to force it; a condition ends both */
     hot_key_t hot;     /* without a deadline, nothing is repeated */
     bool shares_time;  /* all requests end by that deadline; else each has the job's time-out */
     bool holds;        /* The job ends after its read, in the phase REPLACE_HELD. */
@@ -32,7 +32,7 @@ typedef struct replace {
     bool (*is_abandoned) (const struct replace *self);
     /* Results, of the last read: */
     replace_phase_t phase;
-    bool unread; /* too few replicas have answered, so the write leaves siblings */
+    bool unread; /* No owner has answered, so the write leaves siblings */
     cw_status_t found;
     size_t siblings;
     bytes_t context; /* The caller frees it after the job. */
@@ -49,7 +49,7 @@ void replace_init (replace_t *self, const cw_call_t *write, const cw_call_option
 void replace_prepare (replace_t *self, data_request_t *prepared);
 /*  Takes the outcome of a request, and consumes the reply to a read. Returns the pause before the
  *  next request in ms, or -1 if the job ends. It may change the status and the message then. */
-int replace_take (replace_t *self, cw_status_t *status, data_request_t **decoded,
+int replace_take (replace_t *self, cw_status_t *status, absence_t absence, data_request_t **decoded,
                   char message[CALL_MESSAGE_CHARS]);
 
 #endif

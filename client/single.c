@@ -7,14 +7,8 @@
 #include "dispatcher.h"
 #include "write.h"
 
-cw_status_t single_run (cw_client_t *self, cw_call_t what, cw_call_options_t more,
-                        cw_result_t *result)
-{
-    return single_replace (self, what, more, NULL, result);
-}
-
-cw_status_t single_replace (cw_client_t *self, cw_call_t what, cw_call_options_t more,
-                            replace_t *replace, cw_result_t *result)
+static cw_status_t s_run (cw_client_t *self, cw_call_t what, cw_call_options_t more,
+                          replace_t *replace, absence_t *absence, cw_result_t *result)
 {
     uint8_t drawn[CW_PUT_ID_BYTES];
     data_request_t prepared;
@@ -38,6 +32,7 @@ cw_status_t single_replace (cw_client_t *self, cw_call_t what, cw_call_options_t
             GIVE (request, &prepared.call.request, changes, changes);
         prepared.call.increments = what.op == CW_ADD;
         prepared.call.replace = replace;
+        prepared.call.absence = absence;
         if (replace)
             replace_init (replace, &what, &more);
         status = dispatcher_call (self, &prepared.call);
@@ -51,6 +46,26 @@ cw_status_t single_replace (cw_client_t *self, cw_call_t what, cw_call_options_t
     /* Cleared this late because the options may point into the result. */
     data_conclude (prepared.call.frame.data ? &prepared : NULL, result, more.fields);
     return status;
+}
+
+cw_status_t single_run (cw_client_t *self, cw_call_t what, cw_call_options_t more,
+                        cw_result_t *result)
+{
+    return s_run (self, what, more, NULL, NULL, result);
+}
+
+cw_status_t single_replace (cw_client_t *self, cw_call_t what, cw_call_options_t more,
+                            replace_t *replace, cw_result_t *result)
+{
+    return s_run (self, what, more, replace, NULL, result);
+}
+
+cw_status_t single_read_before (cw_client_t *self, cw_call_t get, cw_call_options_t more,
+                                prior_read_t *read, cw_result_t *result)
+{
+    if (read->lowered)
+        get.options.r = 1;
+    return s_run (self, get, more, NULL, read->best_effort ? &read->absence : NULL, result);
 }
 
 cw_call_t single_call (cw_op_t op, const void *key, size_t key_size, const cw_options_t *options)

@@ -27,6 +27,7 @@ typedef struct {
     const cw_put_options_t *with;
     hot_key_t hot;     /* has the deadline */
     cw_result_t seen;  /* the last read */
+    bool partial;      /* It lacks its quorum, so it is no answer for the caller. */
     cw_result_t wrote; /* the last put that was acknowledged */
     unsigned rounds;   /* puts that were acknowledged */
 } update_t;
@@ -43,16 +44,46 @@ static cw_status_t s_set_remaining_time (update_t *self)
     return CW_OK;
 }
 
-/*  Returns whether a write may follow. */
-static bool s_read (update_t *self, cw_status_t *status)
+static bool s_lacks_owner (const cw_result_t *seen)
+{
+    get_reply_t got;
+    if (codec_decode (&get_reply_schema, bytes_view (seen->reply.data, seen->reply.size), &got,
+                      NULL) != 0)
+        return false;
+    bool lacks = got.no_owner;
+    codec_clear (&get_reply_schema, &got);
+    return lacks;
+}
+
+static prior_verdict_t s_ask (update_t *self, prior_read_t *read, cw_status_t *status)
 {
     cw_call_t call = single_call (CW_GET, self->key, self->key_size, &self->options);
     if (self->rounds)
         call.options.floor = self->wrote.context;
     const cw_call_options_t more = single_put_options (self->with);
-    const cw_call_options_t read = {.field = more.field, .times = more.keep_ttl};
-    *status = single_run (self->client, call, read, &self->seen);
-    return *status == CW_OK || *status == CW_NOT_FOUND;
+    const cw_call_options_t get = {.field = more.field, .times = more.keep_ttl};
+    read->best_effort = prior_read_is_best_effort (read->purpose, &call.options, more.keep_ttl);
+    *status = single_read_before (self->client, call, get, read, &self->seen);
+    return prior_read_judge (*read, *status, read->lowered && s_lacks_owner (&self->seen));
+}
+
+/*  Returns whether a write may follow. */
+static bool s_read (update_t *self, cw_status_t *status)
+{
+    prior_read_t read = {.purpose = PRIOR_FOR_UPDATE};
+    prior_verdict_t verdict = s_ask (self, &read, status);
+    if (verdict == PRIOR_AGAIN_WITH_ONE) {
+        read.lowered = true;
+        if ((*status = s_set_remaining_time (self)) != CW_OK)
+            return false;
+        verdict = s_ask (self, &read, status);
+    }
+    self->partial = read.lowered || verdict == PRIOR_WRITE_BLIND;
+    if (verdict == PRIOR_REFUSE)
+        *status = call_fail (self->client, CW_UNAVAILABLE, PRIOR_READ_REFUSAL);
+    if (verdict == PRIOR_WRITE_BLIND)
+        cw_result_clear (&self->seen);
+    return verdict == PRIOR_WRITE || verdict == PRIOR_WRITE_BLIND;
 }
 
 /*  Calls the merge function. Returns true if the value or its expiry changes; the caller then puts
@@ -100,7 +131,7 @@ static cw_status_t s_round (update_t *self, bool *more)
         return status;
     cw_bytes_t merged;
     if (!s_merge (self, &merged))
-        return status;
+        return self->partial ? call_fail (self->client, CW_UNAVAILABLE, PRIOR_READ_DOUBT) : status;
     status = s_set_remaining_time (self);
     if (status == CW_OK)
         status = s_write (self, merged);

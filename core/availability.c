@@ -54,7 +54,7 @@ static void s_look (const ring_t *ring, uint32_t partition, const ability_t *abi
                     stand_ins_t stand_ins, quorum_rule_t rule, availability_t *availability)
 {
     uint8_t r = rule.r, w = rule.w;
-    size_t count, filled = 0, reading = 0, writing = stand_ins.writes;
+    size_t count, filled = 0, reading = 0, owning = 0, writing = stand_ins.writes;
     const member_t *members = ring_members (ring, &count);
     for (uint8_t i = 0; i < ring_identity (ring)->n; i++) {
         const slot_t *slot = ring_slot (ring, partition, i);
@@ -64,6 +64,7 @@ static void s_look (const ring_t *ring, uint32_t partition, const ability_t *abi
         const ability_t *ability = &abilities[owner - members];
         filled++;
         reading += ability->reads && slot->phase == SLOT_READY;
+        owning += ability->writes;
         writing += ability->writes;
         writing -= ability->stands_in; /* an owner is no fallback for its own partition */
         stand_ins.reads -= ability->assists;
@@ -72,6 +73,7 @@ static void s_look (const ring_t *ring, uint32_t partition, const ability_t *abi
         reading > 0 && reading < r && reading + stand_ins.reads >= r && filled >= r;
     availability->unreadable += reading < r;
     availability->unwritable += writing < w || filled < w; /* a slot is acknowledged once */
+    availability->ownerless += owning == 0 && writing >= w && filled >= w;
     s_least (&availability->spare_reads, reading < r ? 0 : reading - r);
     s_least (&availability->spare_writes, writing < w || filled < w ? 0 : writing - w);
 }

@@ -15,6 +15,7 @@ typedef struct {
     uint64_t unreadable; /* partitions with too few nodes for a read */
     uint64_t unwritable; /* likewise for a write */
     uint64_t sloppy;     /* unreadable ones in which an owner and fallbacks still find a value */
+    uint64_t ownerless;  /* writeable ones in which only fallbacks take the write */
     /* How many more nodes may fail, whichever they are, before a partition is unreadable. */
     uint64_t spare_reads;
     uint64_t spare_writes; /* likewise */

@@ -1,6 +1,7 @@
 ##  Makefile.inc - the files of messages/
 
 libmessages_a_SOURCES = \
+	%D%/absence.c %D%/absence.h \
 	%D%/bundle.c %D%/bundle.h \
 	%D%/bytes.c %D%/bytes.h \
 	%D%/catalogue.h \

@@ -21,7 +21,10 @@
     F (TEXT, region, 0, LIMIT_NAME_BYTES) /* as in get_reply */             \
     F (TEXT, reason, 0, LIMIT_NAME_BYTES) /* reason.h */                    \
     F (U64, limit, 0, UINT64_MAX) /* the one that the reason names */     \
-    F (BOOL, late, 0, 1) /* A majority of the key's owners is alive. */
+    F (BOOL, late, 0, 1) /* A majority of the key's owners is alive. */     \
+    F (TEXT, absence, 0, LIMIT_NAME_BYTES) /* absence.h, as the next two */ \
+    F (BOOL, siblings, 0, 1)                                                \
+    F (U64, now, 0, UINT64_MAX)
 
 #define FIELDS_turn_reply(F, L, R) \
     FIELDS_OUTCOME (F)             \
@@ -310,7 +313,8 @@
     F (U64, cpu_ms, 0, UINT64_MAX)      /* that the process has used */ \
     F (U32, cpu_percent, 0, UINT32_MAX) /* of one processor, in the last monitor/interval */ \
     F (BOOL, old_variable, 0, 1)        /* as in keyring; only if true */ \
-    F (U64, user, 0, INT64_MAX) /* who asks, as in gateway_status */
+    F (U64, user, 0, INT64_MAX) /* who asks, as in gateway_status */ \
+    F (U64, ownerless, 0, UINT64_MAX)   /* partitions that only fallbacks write */
 
 #define FIELDS_warning(F, L, R) F (TEXT, text, 0, LIMIT_SENTENCE_BYTES)
 
@@ -326,7 +330,9 @@
     F (U64, undecidable, 0, UINT64_MAX) /* partitions, at least for a while */ \
     L (label, voters, LIMIT_REGIONS) /* the regions that would vote */ \
     F (U8, votes_needed, 0, LIMIT_N + 1) /* of these */ \
-    F (U64, seconds, 0, UINT64_MAX) /* until all slots are filled, at repair/rate; 0: not known */
+    F (U64, seconds, 0, UINT64_MAX) /* until all slots are filled, at repair/rate; 0: not known */ \
+    F (U64, unwritable, 0, UINT64_MAX) /* right after a loss, as in `status` */ \
+    F (U64, ownerless, 0, UINT64_MAX)  /* likewise */
 
 #define FIELDS_events_reply(F, L, R) /* the reply to `events` */ \
     FIELDS_HEAD (F)                                              \

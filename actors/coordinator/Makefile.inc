@@ -35,6 +35,7 @@ libcore_a_SOURCES += \
 	%D%/script_op.c %D%/script_op.h \
 	%D%/selection.c %D%/selection.h \
 	%D%/sparing.c %D%/sparing.h \
+	%D%/unconfirmed.c %D%/unconfirmed.h \
 	%D%/waiting.c %D%/waiting.h \
 	%D%/warmup.c %D%/warmup.h
 

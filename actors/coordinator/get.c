@@ -2,8 +2,6 @@
 #include "get.h"
 #include "attempts.h"
 
-#include <string.h>
-
 #include "messages/memory.h"
 #include "background.h"
 #include "overwrite.h"
@@ -80,7 +78,7 @@ bool get_take (coordinator_t *self, operation_t *operation, message_t *message, 
 
 void get_merge (coordinator_t *self, operation_t *operation, object_t *object, bytes_t *merged)
 {
-    memset (object, 0, sizeof *object);
+    *object = (object_t){0};
     *merged = bytes_view (NULL, 0);
     for (size_t i = 0; i < operation->quorum.count; i++) {
         bytes_t state = operation->states[i];
@@ -472,6 +470,8 @@ static void s_try_answer (coordinator_t *self, operation_t *operation, uint64_t 
     bool unconfirmed = quorum_count (quorum, QUORUM_READ, true) < operation->need &&
                        view_is_empty (&object, field, s_time_ms (self, operation));
     unconfirmed = unconfirmed || !s_knows_enough (operation); /* a state could not be read */
+    operation->get.unconfirmed = unconfirmed;
+    operation->get.stale = stale;
     bool waits = stale || operation->get.awaits_owners;
     if (waits || unconfirmed)
         s_ask_all (self, operation, now_us, effects);

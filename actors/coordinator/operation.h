@@ -84,6 +84,8 @@ typedef struct {
     bool has_digests;
     bool expects_kept;  /* It asks each owner for a digest (kept_states.h). */
     bool awaits_owners; /* The reply waits for each owner that is up. */
+    bool unconfirmed;   /* The answers have no value, and fewer than r are from owners. */
+    bool stale;         /* They miss the floor, or may lack fields. */
     context_t floor;
     uint64_t floor_hlc, floor_expires_ms; /* from its seen_times_t */
     size_t floor_exceptions;              /* as sent; `wait_for` may hide them in `floor` */

@@ -10,6 +10,7 @@
 #include "messages/secret_text.h"
 #include "actors/coordinator/load/memory_budget.h"
 #include "actors/coordinator/load/overload.h"
+#include "unconfirmed.h"
 
 /*  The refusal for a client whose queue has no space for a large reply, as it reads too slowly. */
 static bytes_t s_instead (bytes_t id)
@@ -116,6 +117,8 @@ static void s_refuse (coordinator_t *self, bytes_t client, bytes_t id, effects_t
         GIVE (error_reply, &failure, ticket, bytes_lend (operation->add.next_ticket));
     if (operation != NULL && operation->late)
         GIVE (error_reply, &failure, late, true);
+    if (operation != NULL && status == STATUS_UNAVAILABLE && reason == REASON_NONE)
+        unconfirmed_describe (self, operation, &failure);
     if (operation != NULL && operation->explain)
         GIVE (error_reply, &failure, explain, reply_explain (self, operation, self->stepped_us));
     GIVE (error_reply, &failure, clock, self->stepped_us / 1000);

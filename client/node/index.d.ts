@@ -255,7 +255,9 @@ export class Client {
 
   /** Replaces the value of a key or of its `field`: reads it, then puts with the context of that
    *  read. A value that another client or promise writes in between remains as a sibling. Use
-   *  `update` for keys with concurrent writers. After `unknown`, call again. */
+   *  `update` for keys with concurrent writers. Without `r`, `strict` and `keepTtl`, it writes even
+   *  if too few owners answer the read; what that has missed stays as a sibling. After `unknown`,
+   *  call again. */
   set (key: Bytes, value: Bytes, options?: SetOptions): Promise<Answer>;
 
   /** Removes a key with all its fields, or only `field`. It reads first, so a concurrent write

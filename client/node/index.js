@@ -16,6 +16,7 @@ import { CartwheelError } from "./error.js";
 import { bothSpellings, countPresent, deletesOf, drain, idsOf, mapOf, putsOfMap, putsOfSet, setOf } from "./fields.js";
 import { now, pause, WRITES } from "./link.js";
 import { Nodes } from "./nodes.js";
+import { ABSENCE, readBefore } from "./prior.js";
 import { reasonOf } from "./reasons.js";
 import { answerOf, replyOf, requireOwner, toBuffer } from "./reply.js";
 import { summed } from "./sums.js";
@@ -151,10 +152,13 @@ class Call {
       }
       if (this.#again(reply, sent)) continue;
       this.#unanswered = 0;
+      const absence = this.#request[ABSENCE];
+      const told = absence?.take(reply, link, this.#nodes);
       if (reach > 1) {
-        this.#nodes.failed(link, reply ? `${this.#status}: ${this.#message}` : sent || silent ? "no answer" : "no connection");
+        if (!told) this.#nodes.failed(link, reply ? `${this.#status}: ${this.#message}` : sent || silent ? "no answer" : "no connection");
         link = this.#nodes.next(link, asked, this.#homes);
       }
+      if (absence?.ends(!asked.has(link) && now() >= link.avoidedUntil && deadline - now() > this.#timeout * 2 / 3)) break;
       const spares = this.#shed > 0 && !this.#doubtful && this.#turns.isCrowded;
       if ((spares || this.#inconclusive >= reach + this.#doubtful) && !await this.#slowDown(deadline - margin)) break;
     }
@@ -283,7 +287,7 @@ export class Client {
   async set (key, value, options = {}, ...surplus) {
     checkOptions("set", options, surplus);
     const request = putRequest(key, value, options);
-    const done = await this.#inOneTurn(request, options, (left) => this.#overwrite(key, seenBy(options), left,
+    const done = await this.#inOneTurn(request, options, (left) => this.#overwrite(key, seenBy(options), "put", left,
       (context) => this.#run({ ...request, context }, left())));
     return replyOf({ ...done, values: [request.value] });
   }
@@ -317,11 +321,11 @@ export class Client {
   /*  Reads, and calls `write` with the context. If other writers have filled the key with siblings
    *  meanwhile, it reads again. A busy node may report that as `unknown`. A key that is full of
    *  other fields gets the same refusal, but its context stays the same. */
-  async #overwrite (key, options, left, write) {
+  async #overwrite (key, options, purpose, left, write) {
     const deadline = now() + left();
     for (let ms = SHED_MS, unchanged = 0, last, doubt; ; ms = Math.min(2 * ms, SHED_MS_MOST)) {
       try {
-        const { context } = await this.#get(key, { ...options, timeout: left() });
+        const { seen: { context } } = await readBefore((given) => this.#get(key, given), options, purpose, left);
         unchanged = last?.equals(context) ? unchanged + 1 : 0;
         last = context;
         return await write(context);
@@ -356,7 +360,7 @@ export class Client {
     checkOptions("setFields", options, surplus);
     const puts = putsOfMap(fields, options.ttl);
     const putIds = new Map();
-    await this.#overwrite(key, { ...options, fields: true }, () => this.#checked(options.timeout),
+    await this.#overwrite(key, { ...options, fields: true }, "fields", () => this.#checked(options.timeout),
       (context) => this.#drain(key, puts, options, context, putIds));
   }
 
@@ -448,6 +452,7 @@ export class Client {
   // These three pick their options from those of any call.
   async #get (key, options) {
     const request = getRequest(key, options);
+    if (options[ABSENCE]) request[ABSENCE] = options[ABSENCE];
     const toCount = countTypeOf(options);
     const sums = flagOf("sum", options.sum ?? false);
     const reply = await this.#send(request, this.#checked(options.timeout));
@@ -526,13 +531,17 @@ export class Client {
     // A put id belongs to one value, so only the first round uses the caller's.
     for (let round = 1; round <= ROUNDS; round++, putId = undefined) {
       try {
-        const seen = await this.#get(key, { ...options, ...seenBy(options), floor, timeout: left() });
+        const { seen, failure } = await readBefore((given) => this.#get(key, given),
+          { ...options, ...seenBy(options), floor }, "update", left);
         if (wrote !== null && seen.values.length <= 1) return seen;
         const made = await merge([...seen.values]) ?? null;
         const merged = made === null ? null : bytesOf("what merge returns", made);
         const same = seen.values.length === 1 && merged !== null && Buffer.compare(merged, seen.values[0]) === 0;
         // With a ttl, an unchanged value is written too.
-        if (merged === null || (same && !options.ttl)) return seen;
+        if (merged === null || (same && !options.ttl)) {
+          if (failure) throw failure; // That read is no answer for the caller.
+          return seen;
+        }
         const done = await this.#put(key, merged, { ...options, context: seen.context, putId, timeout: left() });
         wrote = replyOf({ ...done, values: [merged] });
         floor = done.context;

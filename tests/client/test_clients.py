@@ -407,26 +407,34 @@ class Faked(Clients):
                     self.carry_out(case, None if change is None else {**case["ring"], **change})
 
     def check_prior_read(self, language, call, given, row):
-        read = {"status": row["status"], **({row["says"]: True} if "says" in row else {}),
-                **({"fields": [{"name": b"f", "values": [b"v"]}]} if row["status"] == "ok" else {"values": []})}
-        node = FakeNode([read, "ok"])
+        read = {name: row[name] for name in ("status", "absence", "siblings") if name in row}
+        read.update({row["says"]: True} if "says" in row else {})
+        read.update({"fields": [{"name": b"f", "values": [b"v"]}]} if row["status"] == "ok" else {"values": []})
+        before = [{"status": "unavailable", "absence": "unread", "siblings": True}] if "lowered" in row.get("with", ()) else []
+        node = FakeNode([*before, read, "ok"])
         try:
             CALLERS[language].connect([node.endpoint], False, 3 * SECONDS * 1000)
             CALLERS[language].send(call, key=b"key", **given)
             answer = self.serve({language: CALLERS[language]}, {language: [node]}, {language: []})[language]
         finally:
             node.close()
-        later = [one.get("fields", False) if one["op"] == "get" else one["context"] for one in node.requests[1:]]
-        self.assertEqual((answer["status"], later), {
-            "write": ("ok", [b"c"]), "nothing": ("not_found", []), "refuse": ("unavailable", []),
-            "fail": (row["status"], [])}[row["verdict"]])
+        later = [one.get("r") if one["op"] == "get" else one.get("context", b"") for one in node.requests[1 + len(before):]]
+        self.assertEqual((answer["status"], later[:1] if call == "update" else later), {
+            "write": ("ok", [b"c"]), "write blind": ("ok", [b""]), "again with one": ("ok", [1, b"c"]),
+            "nothing": ("not_found", []), "refuse": ("unavailable", []), "fail": (row["status"], [])}[row["verdict"]])
 
     def test_prior_reads(self):
         def calls(row, language):
-            if "with" in row:
+            options = row.get("with", ())
+            own = {} if "best_effort" in options else {"r": 2}
+            if "over_damage" in options or (options and row["for"] == "delete"):
                 return []
-            if row["for"] == "put":
-                return [("set", {"value": b"v"})]
+            if row["for"] in ("put", "update"):
+                return [("set" if row["for"] == "put" else "update", {"value": b"new", **own})]
+            if row["for"] == "fields" and language == "C":
+                return [("overwrite", {"changes": [{"op": "put", "field": b"f", "value": b"v"}], **own})]
+            if row["for"] == "fields":
+                return [("set_fields", {"entries": [[b"f".hex(), b"v".hex()]], **own})]
             if row["for"] == "delete":
                 return [("remove", {"field": b"f"}), ("remove", {})]
             if language == "C":

@@ -23,14 +23,30 @@ static bool s_has (const json_t *row, const char *option)
     return false;
 }
 
+static absence_t s_absence (const json_t *row)
+{
+    const char *name = json_string_value (json_object_get (row, "absence"));
+    error_reply_t refusal = {0};
+    buffer_t frame = {.maximum = LIMIT_SMALL_REPLY_BYTES};
+    GIVE (error_reply, &refusal, absence, bytes_text (name ? name : ""));
+    GIVE (error_reply, &refusal, siblings, json_is_true (json_object_get (row, "siblings")));
+    cr_assert_eq (codec_encode (&error_reply_schema, &refusal, &frame), 0);
+    absence_t absence = absence_read (buffer_view (&frame));
+    buffer_clear (&frame);
+    return absence;
+}
+
 static prior_verdict_t s_judge (const json_t *row)
 {
     const prior_read_t read = {.purpose = s_is (row, "for", "put")      ? PRIOR_FOR_PUT
+                                          : s_is (row, "for", "fields") ? PRIOR_FOR_FIELDS
+                                          : s_is (row, "for", "update") ? PRIOR_FOR_UPDATE
                                           : s_is (row, "for", "delete") ? PRIOR_FOR_DELETE
                                                                         : PRIOR_FOR_REWRITE,
                                .over_damage = s_has (row, "over_damage"),
                                .best_effort = s_has (row, "best_effort"),
-                               .lowered = s_has (row, "lowered")};
+                               .lowered = s_has (row, "lowered"),
+                               .absence = s_absence (row)};
     const get_reply_t reply = {.stale = s_is (row, "says", "stale"),
                                .no_owner = s_is (row, "says", "no_owner")};
     cw_status_t status = CW_OK;
@@ -41,8 +57,8 @@ static prior_verdict_t s_judge (const json_t *row)
 
 Test (prior_read, follows_the_table)
 {
-    static const char *const verdicts[] = {"fail",  "refuse",      "nothing",
-                                           "write", "write blind", "again with one"};
+    static const char *const verdicts[] = {"fail",        "refuse",         "nothing", "write",
+                                           "write blind", "again with one", "doubt"};
     char path[PATH_MAX];
     const char *source = getenv ("CARTWHEEL_SOURCE");
     snprintf (path, sizeof path, "%s/tests/client/cases.json", source ? source : "..");
@@ -74,7 +90,7 @@ Test (prior_read, a_write_with_a_condition_fails_with_its_read)
             data_request_t *decoded = NULL;
             char message[CALL_MESSAGE_CHARS] = "";
             replace_init (&replace, &(cw_call_t){.op = CW_PUT}, &(cw_call_options_t){0});
-            cr_assert_eq (replace_take (&replace, &status, &decoded, message),
+            cr_assert_eq (replace_take (&replace, &status, (absence_t){0}, &decoded, message),
                           condition == REPLACE_ANY ? 0 : -1);
             cr_assert_eq (status, failures[i]);
         }

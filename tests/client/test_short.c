@@ -49,7 +49,7 @@ Test (short, a_set_in_doubt_reads_again_too_and_never_claims_that_nothing_was_st
 {
     for (int fails = 0; fails < 2; fails++) {
         server_t *server = server_new (STEPS (STEP_OK, STEP_UNKNOWN, STEP_TOO_MANY_SIBLINGS,
-                                              fails ? STEP_UNAVAILABLE : STEP_OK));
+                                              fails ? STEP_FORBIDDEN : STEP_OK));
         cw_client_t *client = cw_new (server->endpoint, PATIENCE_MS);
         cr_expect_eq (cw_set (client, "key", 3, "milk", 4), fails ? CW_UNKNOWN : CW_OK);
         cw_destroy (&client);
@@ -79,11 +79,12 @@ Test (short, nothing_is_read_behind_the_options_of_an_older_program)
     server_destroy (&server);
 }
 
-Test (short, what_cannot_be_read_is_not_replaced)
+Test (short, what_cannot_be_read_is_neither_removed_nor_set_strictly)
 {
     server_t *server = server_new (STEPS (STEP_UNAVAILABLE, STEP_UNAVAILABLE));
     cw_client_t *client = cw_new (server->endpoint, PATIENCE_MS);
-    cr_expect_eq (cw_set (client, "key", 3, "milk", 4), CW_UNAVAILABLE);
+    const cw_options_t strict = {.strict = true};
+    cr_expect_eq (cw_set_with (client, "key", 3, "milk", 4, &strict, NULL, NULL), CW_UNAVAILABLE);
     cr_expect_eq (cw_remove_key (client, "key", 3), CW_UNAVAILABLE);
     cw_destroy (&client);
     server_stop (server);

@@ -44,6 +44,7 @@ static void s_expect (scene_t scene, availability_t wanted)
     cr_assert_eq (found.unreadable, wanted.unreadable);
     cr_assert_eq (found.sloppy, wanted.sloppy);
     cr_assert_eq (found.unwritable, wanted.unwritable);
+    cr_assert_eq (found.ownerless, wanted.ownerless);
     cr_assert_eq (found.spare_reads, wanted.spare_reads);
     cr_assert_eq (found.spare_writes, wanted.spare_writes);
 }
@@ -118,4 +119,8 @@ Test (availability, one_owner_and_a_fallback_still_find_values)
     scene.refuses[1] = scene.refuses[5] = REFUSES_HINTS; /* a read needs no room */
     /* Partitions 0 and 2 have one owner left, 1 has none, and 3 has two. */
     s_expect (scene, (availability_t){.unreadable = 3, .sloppy = 2, .unwritable = 3});
+    scene = s_scene (5);
+    members = scene.snapshot->snapshot.members.items;
+    members[1].reachable = members[2].reachable = members[3].reachable = false;
+    s_expect (scene, (availability_t){.unreadable = 3, .sloppy = 2, .ownerless = 1});
 }

@@ -190,6 +190,7 @@ static bool s_regions (plan_t *self, const request_t *request, char *why, size_t
             const member_t *member = &self->members.items[i];
             bool remains = plan_remains_in (self, i, region->id);
             region->members += remains;
+            region->serving += remains && member->reachable && self->fates[i] == FATE_STAYS;
             region->silent &= !(remains && member->reachable);
             if (self->fates[i] == FATE_LEAVES && region_id (member->region) == region->id)
                 leaver = member;
@@ -290,7 +291,7 @@ static void s_count_partition (plan_t *self, uint32_t partition)
 {
     const uint64_t *wanted = self->target + (size_t) partition * self->wanted.n;
     const slot_t *rows = ring_slot (self->ring, partition, 0);
-    bool below_r = false, below_w = false;
+    bool below_r = false, below_w = false, unwritable = false, ownerless = false;
     s_count_copies (self, rows);
     for (uint8_t i = 0; i < self->wanted.count; wanted += self->regions[i++].rule.n) {
         plan_region_t *region = &self->regions[i];
@@ -305,10 +306,14 @@ static void s_count_partition (plan_t *self, uint32_t partition)
             continue;
         below_r |= health.after < region->rule.r || (self->loses && health.reading < now.r);
         below_w |= health.after < region->rule.w || (self->loses && health.writing < now.w);
+        unwritable |= health.writing < now.w && region->serving < now.w;
+        ownerless |= health.writing == 0 && now.w > 0;
         region->crowded += s_is_crowded (self, wanted, region->rule.n);
     }
     self->below_r += below_r;
     self->below_w += below_w;
+    self->unwritable += unwritable;
+    self->ownerless += ownerless && !unwritable;
 }
 
 /* ---- estimates ---- */
@@ -386,6 +391,10 @@ static void s_tell (plan_t *self, plan_disk_t disk)
     GIVE (plan_reply, planned, below_r, self->below_r);
     GIVE (plan_reply, planned, below_w, self->below_w);
     GIVE (plan_reply, planned, lost, self->lost);
+    if (self->loses) {
+        GIVE (plan_reply, planned, unwritable, self->unwritable);
+        GIVE (plan_reply, planned, ownerless, self->ownerless);
+    }
     planned->has |= CODEC_BIT (plan_reply, warnings);
 }
 

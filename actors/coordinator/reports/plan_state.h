@@ -22,6 +22,7 @@ typedef struct {
     uint32_t id;
     quorum_rule_t rule;
     size_t members;
+    size_t serving;   /* those of them that are members already, and reachable */
     bool silent;      /* none of them is reachable, but one of another such region is */
     uint64_t crowded; /* partitions with two replicas in one named zone */
 } plan_region_t;
@@ -43,6 +44,8 @@ typedef struct {
     uint64_t gains;   /* slots that this node would get */
     uint64_t below_r; /* partitions */
     uint64_t below_w;
+    uint64_t unwritable; /* right after a loss, with the help of fallbacks */
+    uint64_t ownerless;  /* further partitions that only fallbacks would write then */
     uint64_t lost;
     uint64_t unsettled; /* slots that move or are rebuilt at present */
     plan_reply_t *planned;

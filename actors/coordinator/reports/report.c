@@ -320,6 +320,7 @@ static void s_serve (coordinator_t *self, status_reply_t *status, label_t *pause
     }
     GIVE (status_reply, status, unreadable, availability.unreadable);
     GIVE (status_reply, status, unwritable, availability.unwritable);
+    GIVE (status_reply, status, ownerless, availability.ownerless);
     GIVE (status_reply, status, spare_reads, availability.spare_reads);
     GIVE (status_reply, status, spare_writes, availability.spare_writes);
     GIVE (status_reply, status, undecidable, availability.undecidable);

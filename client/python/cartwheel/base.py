@@ -11,7 +11,7 @@ import zmq
 from . import cluster, short, sums, tokens
 from .arguments import Add, Bytes, Delete, Get, Put, Quorum, Request, checked, flag, seconds
 from .atomic import change
-from .calls import Merge, Reply, Steps, T, about_key, ask, update
+from .calls import Merge, Reply, Steps, T, about_key, ask
 from .certificate import read_public, read_secret
 from .engine import Engine
 from .fields import remove_names
@@ -111,7 +111,7 @@ class Base:
                 raise ValueError("put_id: an atomic update cannot be repeated")
             return change(self._nodes, *_requests(get, put), lambda seen: merge(list(seen.values)),
                           self._seconds(timeout), time.monotonic())
-        return update(self._nodes, *_requests(get, put), merge, self._seconds(timeout), time.monotonic())
+        return short.update(self._nodes, *_requests(get, put), merge, self._seconds(timeout), time.monotonic())
 
     def _set(self, get: Get, put: Put, timeout: Optional[float]) -> Steps[Reply]:
         return short.replace(self._nodes, *_requests(get, put), self._seconds(timeout), time.monotonic())

@@ -17,7 +17,7 @@ from typing import Any, Callable, Dict, Generator, List, Optional, Sequence, Set
 
 import msgpack  # type: ignore[import]
 
-from .arguments import Bytes, given, to_bytes
+from .arguments import Bytes, given
 from .diagnosis import NO_NODE
 from .discovery import suits
 from .link import WRITES, Answer, Link, Map, Try, lacks_descriptors
@@ -37,7 +37,6 @@ SHED = 0.02          # seconds before retrying nodes that shed load; doubles wit
 SHED_MOST = 0.5      # the longest such pause
 WARY = 4.0           # A round of `overloaded` is remembered so long.
 CROWDED = 2.0        # After a second round, one such refusal speaks for all nodes so long.
-ROUNDS = 4           # maximum puts of one update; the next update merges remaining siblings
 
 SETTLED = frozenset(("bad_request", "bad_context", "too_large", "too_many_siblings", "forbidden",
                      "changed"))
@@ -46,6 +45,9 @@ FINAL = frozenset(("bad_context", "too_large", "internal"))
 # Statuses of an add after which a retry can help.
 OPEN = frozenset(("unknown", "unavailable", "overloaded", "read_only"))
 STATUSES = SETTLED | {"ok", "not_found", "unavailable", "timeout", "unknown", "overloaded", "read_only", "internal"}
+# What the refusal of a get may say about its key, from weak to strong (messages/absence.h).
+ABSENCES = ("unread", "no_owner", "doubtful", "likely")
+UNSAID, UNREAD, NO_OWNER, DOUBTFUL, LIKELY = range(5)
 
 Merge = Callable[[List[bytes]], Optional[Bytes]]
 T = TypeVar("T")
@@ -187,7 +189,8 @@ def _sentence(text: object) -> str:
 class Call:
     """One call with its retries and failovers."""
 
-    def __init__(self, nodes: Nodes, request: Map, timeout: float, began: float = math.inf) -> None:
+    def __init__(self, nodes: Nodes, request: Map, timeout: float, began: float = math.inf,
+                 before_write: bool = False) -> None:
         self.nodes, self.request, self.timeout = nodes, request, timeout
         self.began = began  # before any wait in a queue
         self.write = request["op"] in WRITES or "ticket" in request
@@ -204,6 +207,8 @@ class Call:
         # Unanswered tries at this node, and replies in this round that were not final.
         self.unanswered = self.inconclusive = 0
         self.shed = 0                            # how many were `overloaded`
+        # A get that only prepares a write keeps the strongest `absence` of its refusals.
+        self.before_write, self.absence, self.siblings = before_write, UNSAID, False
 
     def steps(self) -> Steps[Map]:
         now = time.monotonic()
@@ -247,9 +252,15 @@ class Call:
             if self.again(answer):
                 continue
             self.unanswered = 0
+            told = self.take_absence(answer.reply or {}, link)
             if reach > 1:
-                self.nodes.failed(link, now, self.describe(answer))
+                if not told:
+                    self.nodes.failed(link, now, self.describe(answer))
                 link = self.nodes.next(link, asked, self.homes, now)
+            # Another node may be on the large side of a network partition, but the write needs time too.
+            if self.absence and (self.absence == LIKELY or link in asked or now < link.avoided_until or
+                                 deadline - now < self.timeout * 2 / 3):
+                break
             crowded = now < self.nodes.crowded
             if self.inconclusive >= reach + self.doubtful or (crowded and self.shed and not self.doubtful):
                 if 2 * self.shed < self.inconclusive or not (yield from self.slow_down(link, pause, deadline - margin)):
@@ -257,6 +268,16 @@ class Call:
                 now, pause = time.monotonic(), min(2 * pause, SHED_MOST)
                 self.inconclusive = self.shed = 0
         raise self.error(link)
+
+    def take_absence(self, reply: Map, link: Link) -> bool:
+        """Returns whether the reply has one. The client stays with the node that knows most."""
+        if not self.before_write or self.status != "unavailable" or reply.get("absence") not in ABSENCES:
+            return False
+        level = ABSENCES.index(reply["absence"]) + 1
+        if level >= self.absence:
+            self.absence, self.siblings = level, reply.get("siblings") is True
+            self.nodes.served(link)
+        return True
 
     def slow_down(self, link: Link, pause: float, deadline: float) -> Steps[bool]:
         """Pauses after a round in which most nodes shed load. Returns whether another round follows.
@@ -498,40 +519,3 @@ def _counted(nodes: Nodes, request: Map, timeout: float, began: float = math.inf
             ticket = None
         yield rest(nodes, until)
         pause, queued = 2 * pause, math.inf
-
-
-def update(nodes: Nodes, get: Map, put: Map, merge: Merge, timeout: float, began: float) -> Steps[Reply]:
-    """Reads, merges, writes over the versions read, and reads again to check for siblings.
-
-    A put succeeds even if another client wrote concurrently; only the next read shows that. If
-    all writers merge alike, they reach equal values, which count as one. An unchanged value is
-    written only with a `ttl`."""
-    deadline = (time.monotonic() if nodes.insist else began) + timeout
-    wrote: Optional[Reply] = None
-
-    def left() -> float:
-        seconds = deadline + nodes.waited - time.monotonic()
-        if seconds <= 0:
-            raise CartwheelError("timeout", "the time limit passed before the write was sent; nothing was stored")
-        return seconds
-    for more in reversed(range(ROUNDS)):
-        try:
-            seen: Reply = yield from about_key(nodes, get, left())
-            if wrote is not None and len(seen.values) <= 1:
-                return seen
-            merged = merge(list(seen.values))
-            if merged is None or (not put.get("ttl") and [to_bytes(merged)] == seen.values):
-                return seen
-            value = to_bytes(merged)
-            done = yield from about_key(nodes, {**put, "value": value, "context": seen.context}, left())
-        except CartwheelError as error:
-            if wrote is not None:
-                return wrote  # an acknowledged put is a success, even if a later request fails
-            if error.status != "too_many_siblings" or not more:
-                raise
-        else:
-            wrote = Reply([value], done.context, done.acks)
-            get = {**get, "floor": done.context}
-        put = {**put, "put_id": None}  # a put_id belongs to one value
-    assert wrote is not None  # the last round raised otherwise
-    return wrote

@@ -88,8 +88,9 @@ class Client(Base):
         """Replaces the value of a key or of its `field`: reads it, then puts with that context.
 
         A value that another client writes in between remains as a sibling. Use `update` for keys
-        with concurrent writers. `ttl`, `keep_ttl`, `r` and `w` are as in `put` and `get`. After
-        `unknown`, call again."""
+        with concurrent writers. `ttl`, `keep_ttl`, `r` and `w` are as in `put` and `get`. Without
+        `r`, `strict` and `keep_ttl`, it writes even if too few owners answer the read; what that
+        has missed stays as a sibling. After `unknown`, call again."""
         put = Put(key, value, None, None, w, strict, ttl=ttl, field=field, keep_ttl=keep_ttl,
                   quorum=quorum)
         get = Get(key, None, r, strict, field=field, quorum=quorum)

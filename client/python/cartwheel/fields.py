@@ -92,7 +92,7 @@ def write_mapping(nodes: Nodes, get: Get, put: Put, fields: FieldMapping,
     values = {_name(name): value for name, value in fields.items()}
     changes = [Change.put(value, field=name, ttl=put.ttl) for name, value in values.items()]
     writer = _Writer(nodes, put, timeout)
-    yield from overwrite(nodes, replace(get, fields=True).request(),
+    yield from overwrite(nodes, replace(get, fields=True).request(), "fields",
                          lambda context: writer.drain(changes, context), lambda: timeout)
 
 

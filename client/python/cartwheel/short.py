@@ -1,4 +1,4 @@
-"""short.py - common operations as single calls: set, remove, exists, a key's end, and keys.
+"""short.py - common operations as single calls: set, update, remove, exists, a key's end, and keys.
 
 Set and remove read first, then replace exactly the versions read. A value that another client
 writes in between survives, so no acknowledged write is lost (docs/develop/keys.md, Set and
@@ -11,9 +11,11 @@ import random
 import time
 from typing import Callable, List, Optional, Tuple
 
-from .calls import SHED, SHED_MOST, CartwheelError, Reply, Steps, T, about_key, ask, complete, rest
+from .arguments import to_bytes
+from .calls import SHED, SHED_MOST, CartwheelError, Merge, Reply, Steps, T, about_key, ask, complete, rest
 from .link import Map
 from .nodes import Nodes
+from .prior import Purpose, read_before
 
 KEY_BYTES = 1024
 NAME_BYTES = 255
@@ -21,6 +23,7 @@ MEMBER = b"\xffs"  # The Redis gateway puts it before the name of a set's member
 
 CROWDED = ("too_many_siblings", "unknown")
 UNCHANGED = 5  # after so many further refusals with the same context, a key counts as full
+ROUNDS = 4     # maximum puts of one update; the next update merges remaining siblings
 
 
 def countdown(nodes: Nodes, timeout: float, began: float) -> Callable[[], float]:
@@ -35,7 +38,7 @@ def countdown(nodes: Nodes, timeout: float, began: float) -> Callable[[], float]
     return left
 
 
-def overwrite(nodes: Nodes, get: Map, write: Callable[[bytes], Steps[T]],
+def overwrite(nodes: Nodes, get: Map, purpose: Purpose, write: Callable[[bytes], Steps[T]],
               left: Callable[[], float]) -> Steps[T]:
     """Reads, and calls `write` with the context.
 
@@ -46,7 +49,7 @@ def overwrite(nodes: Nodes, get: Map, write: Callable[[bytes], Steps[T]],
     context, doubt = None, None
     while True:
         try:
-            refused, context = context, (yield from about_key(nodes, get, left())).context
+            refused, context = context, (yield from read_before(nodes, get, purpose, left))[0].context
             unchanged = unchanged + 1 if context == refused else 0
             return (yield from write(context))
         except CartwheelError as error:
@@ -62,8 +65,41 @@ def replace(nodes: Nodes, get: Map, put: Map, timeout: float, began: float) -> S
     """Reads the key, and puts the value over the versions read."""
     left, put = countdown(nodes, timeout, began), complete(put)
     done = yield from overwrite(
-        nodes, get, lambda context: about_key(nodes, {**put, "context": context}, left()), left)
+        nodes, get, "put", lambda context: about_key(nodes, {**put, "context": context}, left()), left)
     return Reply([put["value"]], done.context, done.acks)
+
+
+def update(nodes: Nodes, get: Map, put: Map, merge: Merge, timeout: float, began: float) -> Steps[Reply]:
+    """Reads, merges, writes over the versions read, and reads again to check for siblings.
+
+    A put succeeds even if another client wrote concurrently; only the next read shows that. If
+    all writers merge alike, they reach equal values, which count as one. An unchanged value is
+    written only with a `ttl`."""
+    left = countdown(nodes, timeout, began)
+    wrote: Optional[Reply] = None
+    for more in reversed(range(ROUNDS)):
+        try:
+            seen, failure = yield from read_before(nodes, get, "update", left)
+            if wrote is not None and len(seen.values) <= 1:
+                return seen
+            merged = merge(list(seen.values))
+            if merged is None or (not put.get("ttl") and [to_bytes(merged)] == seen.values):
+                if failure is not None:  # That read is no answer for the caller.
+                    raise failure
+                return seen
+            value = to_bytes(merged)
+            done = yield from about_key(nodes, {**put, "value": value, "context": seen.context}, left())
+        except CartwheelError as error:
+            if wrote is not None:
+                return wrote  # an acknowledged put is a success, even if a later request fails
+            if error.status != "too_many_siblings" or not more:
+                raise
+        else:
+            wrote = Reply([value], done.context, done.acks)
+            get = {**get, "floor": done.context}
+        put = {**put, "put_id": None}  # a put_id belongs to one value
+    assert wrote is not None  # the last round raised otherwise
+    return wrote
 
 
 def require_owner(seen: Reply) -> Reply:

@@ -48,5 +48,6 @@ unit_tests += %D%/unit
 	%D%/test_stalls.c \
 	%D%/test_throttle.c \
 	%D%/test_top_keys.c \
+	%D%/test_unconfirmed.c \
 	%D%/test_unready.c \
 	%D%/test_waiting.c

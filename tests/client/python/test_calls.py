@@ -3,7 +3,7 @@ import pickle
 import unittest
 from unittest import mock
 
-from cartwheel import calls
+from cartwheel import calls, short
 from cartwheel.arguments import Add, Get, Put
 from cartwheel.calls import CartwheelError, Times
 from scripted import SILENT, STORED, TIMEOUT, Run, found, new_nodes, refusal, run
@@ -75,7 +75,7 @@ class Calls(unittest.TestCase):
         for replies, values in (([two, STORED, found(b"ab")], [b"ab"]), ([found(b"a")], [b"a"]),
                                 ([two, STORED, found(b"ab", b"c"), STORED, found(b"abc")], [b"abc"]),
                                 ([two, STORED, UNAVAILABLE], [b"ab"]), (4 * [two, STORED], [b"ab"])):
-            done = run(calls.update, GET, PUT, b"".join, replies=replies)
+            done = run(short.update, GET, PUT, b"".join, replies=replies)
             self.assertEqual(done.end.values, values)
             self.assertLessEqual({one["context"] for one in done.requests if one["op"] == "put"}, {b"read"})
         self.assertEqual(done.sent("floor")[:3], [None, None, b"stored"])

@@ -10,6 +10,7 @@
 #include "tools/cli/command.h"
 #include "tools/cli/vote_report.h"
 #include "messages/memory.h"
+#include "tools/commands/status/outlook.h"
 #include "tools/common/print.h"
 #include "plan_region.h"
 #include "replicas_request.h"
@@ -105,7 +106,7 @@ static void s_print_loads (const loads_t *loads)
                 fullest, fullest);
 }
 
-static void s_print_verdict (const plan_reply_t *planned, bool regions)
+static void s_print_verdict (const plan_reply_t *planned, bool regions, uint32_t partitions)
 {
     puts (planned->lost          ? "Data would be lost."
           : planned->below_r     ? "Some keys would have too few replicas for a read."
@@ -113,6 +114,10 @@ static void s_print_verdict (const plan_reply_t *planned, bool regions)
           : planned->undecidable ? "No data is at risk, and plain reads and writes continue."
           : regions              ? "No partition is at risk, and local reads and writes continue."
                                  : "No data is at risk, and reads and writes continue.");
+    if (planned->below_r + planned->below_w > 0 && HAS (plan_reply, planned, ownerless)) {
+        outlook_describe_new_keys (stdout, partitions, planned->unwritable, planned->ownerless);
+        putchar ('\n');
+    }
     if (planned->undecidable > 0)
         puts ("Conditional writes (locks) would stop.");
     if (planned->voters.count > 0 && regions) {
@@ -125,14 +130,14 @@ static void s_print_verdict (const plan_reply_t *planned, bool regions)
     putchar ('\n');
 }
 
-static void s_print_parts (const plan_reply_t *planned, const loads_t *loads)
+static void s_print_parts (const plan_reply_t *planned, const loads_t *loads, uint32_t partitions)
 {
     char *bytes = print_bytes (planned->bytes);
     printf ("%" PRIu64 " slots would move, about %s\n", planned->moves, bytes);
     free (bytes);
     printf ("partitions at risk: %" PRIu64 " below r, %" PRIu64 " below w, %" PRIu64 " lost\n",
             planned->below_r, planned->below_w, planned->lost);
-    s_print_verdict (planned, loads->regions);
+    s_print_verdict (planned, loads->regions, partitions);
     s_print_loads (loads);
     if (planned->seconds > 0) {
         char *time = print_duration (planned->seconds);
@@ -156,7 +161,7 @@ static command_exit_t s_print (const plan_reply_t *planned, const status_reply_t
     s_read_now (&loads, condition);
     bool good = s_read_after (&loads, &unpacked, planned->load) == 0;
     if (good)
-        s_print_parts (planned, &loads);
+        s_print_parts (planned, &loads, condition->partitions);
     free (loads.items);
     msgpack_unpacked_destroy (&unpacked);
     return good ? COMMAND_DONE : command_fail_reply ("`load` is not a map of names to slots");

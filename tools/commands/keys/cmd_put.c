@@ -41,8 +41,7 @@ static cw_status_t s_replace (const options_t *options, cw_client_t *client, byt
                       .key = {key.data, key.size},
                       .value = {value.data ? (const void *) value.data : "", value.size},
                       .options = {.r = options->r, .w = options->w, .strict = options->strict}};
-    replace_t replace = {.read = {.over_damage = true,
-                                  .best_effort = !options->strict && !options->r && !more.keep_ttl},
+    replace_t replace = {.read.over_damage = true,
                          .hot = {.deadline_ms = call_deadline_ms (client, 0), .repeatable = true}};
     cw_status_t status =
         options_given (options, "--if-absent")

@@ -13,6 +13,22 @@ uint64_t outlook_unread (const status_reply_t *status)
     return status->unreadable > status->sloppy ? status->unreadable - status->sloppy : 0;
 }
 
+void outlook_describe_new_keys (FILE *out, uint64_t all, uint64_t unwritable, uint64_t ownerless)
+{
+    uint64_t lacking = unwritable + ownerless;
+    if (unwritable >= all) {
+        fputs ("No key can be written.", out);
+        return;
+    }
+    fputs ("New keys can still be written", out);
+    if (lacking > 0)
+        fprintf (out, " in %" PRIu64 " of %" PRIu64 " partitions",
+                 all > lacking ? all - lacking : 0, all);
+    if (ownerless > 0)
+        fprintf (out, ", and by `set` or `put` in %" PRIu64 " more", ownerless);
+    fputc ('.', out);
+}
+
 /*  Writes which requests fail now. Returns false if none does. */
 static bool s_describe_failures (FILE *out, const status_reply_t *status)
 {
@@ -27,6 +43,11 @@ static bool s_describe_failures (FILE *out, const status_reply_t *status)
                  all ? "" : " for some keys");
     else if (status->sloppy > 0)
         fputs ("Some reads fail, and others may show old values.", out);
+    if (status->unreadable > 0 && writes < status->partitions &&
+        HAS (status_reply, status, ownerless)) {
+        fputc (' ', out);
+        outlook_describe_new_keys (out, status->partitions, writes, status->ownerless);
+    }
     if (status->undecidable <= writes)
         return plain;
     fputs (plain ? " " : "", out);

@@ -4,10 +4,15 @@
 #ifndef CARTWHEEL_OUTLOOK_H
 #define CARTWHEEL_OUTLOOK_H
 
+#include <stdio.h>
+
 #include "messages/codec.h"
 
 /*  Returns the partitions in which not even fallbacks help a get. */
 uint64_t outlook_unread (const status_reply_t *status);
+
+/*  Writes the sentence that says where new keys can be written. The counts are partitions. */
+void outlook_describe_new_keys (FILE *out, uint64_t all, uint64_t unwritable, uint64_t ownerless);
 
 /*  Returns the sentences, which the caller frees. `more`: a node of this region has failed already.
  *  `any`: it does not matter which node fails next. */

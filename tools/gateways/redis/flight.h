@@ -21,6 +21,8 @@ typedef struct {
     uint64_t sent_us; /* of the present request */
     bytes_t frame;
     get_reply_t read;
+    absence_level_t absence; /* If `read` lacks its quorum, how far it can be trusted; else 0. */
+    bool lowered;            /* The read asks only one node (doubtful_read.h). */
     key_details_t details;
     bool detailed;
     bool passes; /* It has begun while the key waited for its turn. */

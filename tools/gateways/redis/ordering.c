@@ -135,7 +135,7 @@ uint32_t ordering_r (const service_t *service, method_t method)
 void ordering_describe_read (const flight_t *flight, request_t *get)
 {
     const service_t *service = flight->round->rounds->service;
-    uint32_t r = s_r (service, flight->method);
+    uint32_t r = flight->lowered ? 1 : s_r (service, flight->method);
     if (r > 0)
         GIVE (request, get, r, r);
     if (service->options->strict || flight->method != METHOD_MERGING)

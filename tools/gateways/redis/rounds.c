@@ -4,9 +4,9 @@
 #include <czmq.h>
 #include <sys/param.h>
 
-#include "client/prior_read.h"
 #include "client/value_limit.h"
 #include "tools/common/redis_layout.h"
+#include "doubtful_read.h"
 #include "guess.h"
 #include "lanes.h"
 #include "last_write.h"
@@ -60,6 +60,7 @@ static void s_send (flight_t *self, cw_op_t op, int timeout_ms, void (*done) (or
     self->order.call =
         (cw_call_t){.op = op, .options = {.timeout_ms = timeout_ms, .put_id = self->put_id}};
     self->order.request = &self->request;
+    self->order.before_write = op == CW_GET && doubtful_read_is_allowed (self);
     if (!self->done) {
         self->first.lane = self->round->lane;
         self->first.kind = op != CW_GET            ? PACE_WRITE
@@ -365,16 +366,6 @@ static int64_t s_now_ms (const flight_t *self)
                                                                 : zclock_time ();
 }
 
-/*  Returns true if only fallbacks have answered, and the copy is not a string. A newer string hides
- *  all that the read has missed, but another type or a delete does not. */
-static bool s_is_refused (const flight_t *self)
-{
-    const prior_read_t read = {.purpose = self->copy.type == KEY_STRING ? PRIOR_FOR_PUT
-                                                                        : PRIOR_FOR_REWRITE};
-    bool no_owner = prior_read_lacks_owner (&self->read, self->round->floor.size > 0);
-    return prior_read_judge (read, CW_OK, no_owner) == PRIOR_REFUSE;
-}
-
 /*  Reads the key again with `decided`, and lets the jobs run again. */
 static void s_decide (flight_t *self)
 {
@@ -406,10 +397,8 @@ static void s_run (flight_t *self)
         s_widen (self);
         return;
     }
-    if (s_is_refused (self)) {
-        flight_fail (self, FATE_AGAIN, PRIOR_READ_NO_OWNER);
+    if (!doubtful_read_admit (self))
         return;
-    }
     const job_t *first = TAILQ_FIRST (&self->round->waiting);
     /* A stale read may lack the job's earlier write, which would then stay as a sibling. */
     if (self->read.stale && first && first->stored) {
@@ -423,12 +412,13 @@ static void s_run (flight_t *self)
     }
     self->copy.folds = self->round->folds;
     bool ran = flight_take (self, &self->copy);
-    if (!ran || s_is_refused (self)) {
+    const char *doubt = doubtful_read_check (self);
+    if (!ran || doubt) {
         if (flight_has_several_units (self)) { /* Halve the round, so that only one unit fails. */
             self->round->units = flight_put_back (self) / 2;
             flight_land (self);
         } else if (ran)
-            flight_fail (self, FATE_AGAIN, PRIOR_READ_NO_OWNER);
+            flight_fail (self, FATE_AGAIN, doubt);
         else
             flight_fail (
                 self, FATE_REFUSED,
@@ -466,9 +456,12 @@ static void s_got (order_t *order)
         self->read = got->reply.got;
         self->frame = got->call.frame;
         self->read_ms = self->method == METHOD_DECIDED ? clock_now_ms () : 0;
+        doubtful_read_take_reply (self);
     }
-    if (got)
+    if (got || doubtful_read_take_refusal (self))
         s_run (self);
+    else if (doubtful_read_lower (self))
+        s_read (self);
     else if (order->call.status == CW_OVERLOADED)
         s_on_shed (self);
     else if (order->call.status == CW_BAD_REQUEST &&

@@ -144,6 +144,7 @@ void multiplexer_start (multiplexer_t *self, order_t *order)
     order->job = (dispatch_t){.timeout_ms = (uint32_t) order->call.options.timeout_ms,
                               .replace = order->call.op == CW_GET ? NULL : order->replace,
                               .is_withdrawn = order->is_withdrawn ? s_is_withdrawn : NULL,
+                              .before_write = order->before_write,
                               .pace = order->pace};
     if (order->pace == PACE_SHEDS)
         order->pace = PACE_BEGUN;

@@ -24,6 +24,7 @@ typedef struct order {
     login_t *login;       /* held by the caller; NULL: use the gateway's own credentials */
     replace_t *replace;   /* as in dispatch_t; a get ignores it */
     dispatch_pace_t pace; /* as in dispatch_t; PACE_SHEDS holds only for the first start */
+    bool before_write;    /* as in dispatch_t */
     bool raw;             /* `request` has any op, and its reply is not decoded. */
     void (*done) (struct order *self);
     bool (*is_withdrawn) (const struct order *self); /* as in dispatch_t */

@@ -26,6 +26,29 @@ Test (outlook, conditional_writes_count_among_the_writes)
               "Conditional writes (locks) fail: repair the link, or remove ...");
 }
 
+Test (outlook, it_says_where_new_keys_can_be_written)
+{
+    static const struct {
+        uint64_t sloppy, unwritable, ownerless;
+        const char *wanted;
+    } cases[] = {
+        {2, 0, 0,
+         "Some reads fail, and others may show old values. New keys can still be written."},
+        {1, 0, 1, "... still be written in 3 of 4 partitions, and by `set` or `put` in 1 more."},
+        {2, 2, 0, "Writes fail for some keys. New keys can still be written in 2 of 4 partitions."},
+        {2, 4, 0, "Writes fail."},
+    };
+    for (size_t i = 0; i < COUNT_OF (cases); i++) {
+        status_reply_t status = {.partitions = 4,
+                                 .unreadable = 2,
+                                 .sloppy = cases[i].sloppy,
+                                 .unwritable = cases[i].unwritable};
+        GIVE (status_reply, &status, ownerless, cases[i].ownerless);
+        cases_take (outlook_describe (&status, false, false));
+        cases_expect (cases[i].wanted, cases[i].wanted);
+    }
+}
+
 Test (outlook, it_names_zones_that_may_fail_or_have_failed)
 {
     label_t zones[] = {{bytes_text ("a")}, {bytes_text ("b")}, {bytes_text ("c")}};

@@ -5,6 +5,7 @@ unit_tests += %D%/unit
 	%D%/redis_rig.c %D%/redis_rig.h \
 	%D%/rounds_rig.c %D%/rounds_rig.h \
 	%D%/test_connection.c \
+	%D%/test_doubtful_read.c \
 	%D%/test_fairness.c \
 	%D%/test_guess.c \
 	%D%/test_key_copy.c \

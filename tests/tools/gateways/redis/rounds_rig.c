@@ -185,8 +185,21 @@ static order_t *s_take (size_t index)
     return order;
 }
 
+static absence_t s_absence (const char *text)
+{
+    static const char *const names[] = {"no_owner", "doubtful", "likely"};
+    for (size_t i = 0; i < COUNT_OF (names); i++)
+        if (!strcmp (text, names[i]))
+            return (absence_t){(absence_level_t) (ABSENCE_NO_OWNER + i), true, RIG_NOW_MS};
+    return (absence_t){0};
+}
+
 static void s_answer (order_t *order, const char *text)
 {
+    bool hinted = !strncmp (text, "hinted ", 7);
+    text += hinted ? 7 : 0;
+    order->job.absence = s_absence (text);
+    text = order->job.absence.level != ABSENCE_UNSAID ? "unavailable" : text;
     data_request_t decoded;
     data_request_init (&decoded, &order->call);
     decoded.call.request = *order->request;
@@ -207,6 +220,8 @@ static void s_answer (order_t *order, const char *text)
         decoded.reply.got = s_key (text);
     else if (order->call.status == CW_OK)
         s_give_written (order, &decoded, text);
+    if (hinted)
+        decoded.reply.got.no_owner = true;
     bool good = order->call.status == CW_OK || order->call.status == CW_NOT_FOUND;
     order->decoded = good ? &decoded : NULL;
     order->done (order);
@@ -395,6 +410,9 @@ void rounds_rig_run (const rounds_case_t *cases, size_t count)
         snprintf (step, sizeof step, "redis %.*s", size, row->story);
         cr_assert (command_line_parse (&line, step));
         line.options.timeout_ms = (int) options_number (&line.options, "--timeout");
+        line.options.r = options_number (&line.options, "--r");
+        line.options.w = options_number (&line.options, "--w");
+        line.options.strict = options_given (&line.options, "--strict");
         s_begin (&line.options);
         const char *at = row->story + (size > 0 ? size + 2 : 0);
         while (*at) {

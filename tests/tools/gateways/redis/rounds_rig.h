@@ -18,6 +18,8 @@
  *                        which gives the key the tag 99.
  *      <- ok shows =5    The reply shows this key. So may that of `changed`.
  *      <- late timeout   It fails although the key has a majority.
+ *      <- likely         A get is `unavailable` with this absence; also `doubtful` and `no_owner`.
+ *      <- hinted =5      Only fallbacks have answered it.
  *      <- contested      A write is `ok`, but not `uncontested`.
  *      <- granted        A turn comes at once; `waited`: after others; `ok`: not at all.
  *      <-2 ok            The second oldest does.

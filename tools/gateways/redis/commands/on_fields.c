@@ -241,10 +241,10 @@ static void s_random (action_t *self, key_copy_t *key)
 }
 
 const verb_t on_fields[] = {
-    {"hset", -4, .run = s_hset, .blind = true, .needs = NEEDS_PAIRS},
-    {"hmset", -4, s_hset, .variant = SAYS_OK, .blind = true, .needs = NEEDS_PAIRS},
+    {"hset", -4, .run = s_hset, .creates = true, .blind = true, .needs = NEEDS_PAIRS},
+    {"hmset", -4, s_hset, .variant = SAYS_OK, .creates = true, .blind = true, .needs = NEEDS_PAIRS},
     {"hsetnx", 4, s_hsetnx, KEY_HASH, .conditional = true, .needs = NEEDS_PAIRS},
-    {"hincrby", 4, .run = s_hincrby, .needs = NEEDS_PAIRS},
+    {"hincrby", 4, .run = s_hincrby, .creates = true, .needs = NEEDS_PAIRS},
     {"hincrbyfloat", 4, .run = s_hincrbyfloat, .conditional = true, .needs = NEEDS_PAIRS},
     {"hdel", -3, s_remove, .type = KEY_HASH, .blind = true, .needs = NEEDS_NAMES},
     {"hget", 3, s_hget, .type = KEY_HASH, .needs = NEEDS_NAMES, .only_reads = true},
@@ -258,7 +258,7 @@ const verb_t on_fields[] = {
     {"hvals", 2, s_list, KEY_HASH, .variant = VALUES, .needs = NEEDS_ITEMS, .only_reads = true},
     {"hscan", -3, s_scan, .variant = NAMES | VALUES, .only_reads = true},
     {"hrandfield", -2, s_random, .variant = KEY_HASH, .needs = NEEDS_ITEMS, .only_reads = true},
-    {"sadd", -3, s_sadd, .type = KEY_SET, .blind = true, .needs = NEEDS_NAMES},
+    {"sadd", -3, s_sadd, .type = KEY_SET, .creates = true, .blind = true, .needs = NEEDS_NAMES},
     {"srem", -3, s_remove, .type = KEY_SET, .blind = true, .needs = NEEDS_NAMES},
     {"sismember", 3, s_has, .type = KEY_SET, .needs = NEEDS_NAMES, .only_reads = true},
     {"smismember", -3, s_has, KEY_SET, .variant = AS_ARRAY, .needs = NEEDS_NAMES,

@@ -133,7 +133,7 @@ static void s_zcard (action_t *self, key_copy_t *key)
     resp_integer (&self->reply, (int64_t) (key->count + key->omitted));
 }
 
-#define ZADD s_zadd, KEY_ZSET, .checks_type = true, .needs = NEEDS_SCORED
+#define ZADD s_zadd, KEY_ZSET, .checks_type = true, .creates = true, .needs = NEEDS_SCORED
 
 /*  Returns the row of a ZADD or ZINCRBY, which says whether it merges. */
 static const verb_t *s_choose (const action_t *self)

@@ -66,6 +66,7 @@ typedef struct verb {
     bool checks_type; /* `run` checks `type`, after the arguments. */
     bool conditional; /* It never merges, unless its key matches a --relaxed. */
     bool blind;       /* It only sets, deletes or expires. */
+    bool creates;     /* It adds or increments items, and makes the key if that is missing. */
     bool only_reads;  /* It changes no key. */
     size_t renews;    /* With at most so many words, it is a renewal. */
     bool one_key;     /* It is refused if it names different keys. */

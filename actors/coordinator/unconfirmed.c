@@ -1,0 +1,63 @@
+/*  unconfirmed.c - see unconfirmed.h. */
+#include "unconfirmed.h"
+
+#include "messages/absence.h"
+
+/*  Other regions do not count, because a local read does not ask them. */
+static bool s_reaches_most (const ring_t *ring, uint32_t region)
+{
+    size_t count, all = 0, reached = 0;
+    const member_t *members = ring_members (ring, &count);
+    for (const member_t *member = members; member < members + count; member++) {
+        if (member->state > MEMBER_LEAVING || region_id (member->region) != region)
+            continue;
+        all++;
+        reached += ring_reachable (ring, member->node);
+    }
+    return 2 * reached > all;
+}
+
+/*  Returns true if the owner's data comes from a backup, or its folder may be an older copy. */
+static bool s_is_behind (const ring_t *ring, uint32_t partition, const attempt_state_t *owner)
+{
+    return !slot_is_whole (ring_slot (ring, partition, owner->slot)) ||
+           (owner->node == ring_self (ring) && ring_may_be_older (ring, partition));
+}
+
+static absence_level_t s_grade (const ring_t *ring, const operation_t *operation)
+{
+    const quorum_t *quorum = &operation->quorum;
+    bool present = false, whole = false;
+    if (!operation->get.unconfirmed || quorum_count (quorum, QUORUM_READ, false) < operation->need)
+        return ABSENCE_UNREAD;
+    for (const attempt_state_t *owner = quorum->items; owner < quorum->items + quorum->count;
+         owner++) {
+        if (owner->hint || quorum_is_far (quorum, owner->slot))
+            continue;
+        bool answered = QUORUM_RESULT (owner->result) & QUORUM_READ;
+        /* An owner that is being rebuilt answers no read, but it takes the write. */
+        present |= answered || (owner->unready && ring_reachable (ring, owner->node));
+        whole |= answered && !s_is_behind (ring, operation->partition, owner);
+    }
+    if (whole && !operation->get.stale && quorum->parts_count == 0 &&
+        s_reaches_most (ring, ring_local_region (ring, operation->partition)))
+        return ABSENCE_LIKELY;
+    return present ? ABSENCE_DOUBTFUL : ABSENCE_NO_OWNER;
+}
+
+void unconfirmed_describe (const coordinator_t *self, const operation_t *operation,
+                           error_reply_t *refusal)
+{
+    const quorum_t *quorum = &operation->quorum;
+    if (operation->asked != OP_GET || operation->strict || operation->paxos != NULL ||
+        operation->late || quorum->count == 0 || self->ring == NULL)
+        return;
+    for (size_t i = 0; i < quorum->count; i++)
+        if (quorum->items[i].result == RESULT_REFUSED &&
+            quorum->items[i].status == STATUS_OVERLOADED)
+            return;
+    absence_give ((absence_t){.level = s_grade (self->ring, operation),
+                              .siblings = self->settings.policy == POLICY_SIBLINGS,
+                              .now_ms = self->time_ms},
+                  refusal);
+}

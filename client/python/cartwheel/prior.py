@@ -1,0 +1,49 @@
+"""prior.py - the read that gives a write its context, by the rule of client/prior_read.h."""
+from __future__ import annotations
+
+from typing import Callable, Literal, Optional, Tuple
+
+from .arguments import given
+from .calls import DOUBTFUL, NO_OWNER, UNSAID, Call, CartwheelError, Reply, Steps, to_reply
+from .link import Map
+from .nodes import Nodes
+
+GO_ON = 0.2  # seconds: with less time, a write would only turn an unexplained failure into `unknown`
+
+Purpose = Literal["put", "fields", "update"]
+
+
+def _has_time(left: Callable[[], float], seconds: float) -> bool:
+    try:
+        return left() > seconds
+    except CartwheelError:
+        return False
+
+
+def read_before(nodes: Nodes, get: Map, purpose: Purpose,
+                left: Callable[[], float]) -> Steps[Tuple[Reply, Optional[CartwheelError]]]:
+    """Returns what the write replaces, and the read's error if the write goes ahead despite that.
+
+    If fewer than r owners have found nothing, the reply has no context. With `times`, the write
+    has `keep_ttl`."""
+    best_effort = not any(get.get(name) for name in ("r", "strict", "floor", "times"))
+    failure = None
+    while True:
+        lowered = failure is not None
+        call = Call(nodes, given({**get, "r": 1} if lowered else get), left(), before_write=best_effort)
+        try:
+            seen = to_reply((yield from call.steps()))
+        except CartwheelError as error:
+            if (not best_effort or error.status not in ("unavailable", "timeout") or
+                    (purpose == "update" and not call.siblings) or
+                    not _has_time(left, GO_ON if call.absence == UNSAID else 0)):
+                raise
+            failure = error
+            if call.absence < NO_OWNER and not lowered:
+                continue
+            if call.absence < DOUBTFUL and purpose != "put":
+                raise
+            return Reply(), failure
+        if failure is not None and purpose != "put" and (seen.no_owner or seen.stale):
+            raise failure
+        return (seen if seen.found or not lowered else Reply()), failure
