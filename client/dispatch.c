@@ -160,7 +160,6 @@ request_t *dispatch_prepare (dispatch_t *job, cw_client_t *client, data_request_
     job->once = job->resend.conditional || HAS (request, request, ticket);
     job->persists |= job->counter.needed && job->pace == PACE_SHEDS; /* as in a blocking call */
     job->gathers = owners_gathers (client, request);
-    job->guesses = HAS (request, request, guess);
     job->turn = HAS (request, request, holder);
     job->key = bytes_lend (request->key);
     if (job->turn)
@@ -504,7 +503,7 @@ cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client,
         job->reason = REASON_NONE;
     else
         s_explain (job, s_telling_link (job, client), doubt, message);
-    if (job->gathers && !job->guesses && job->status == CW_CHANGED)
+    if (job->gathers && job->status == CW_CHANGED)
         owners_note_rival (client, route_digest (job->key), job->began_ms);
     /* No code runs between two blocking calls, so a due `status` or `ring` is sent now. */
     if (job->share_ms > 0 && served && !job->pinned)

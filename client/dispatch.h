@@ -69,7 +69,6 @@ typedef struct dispatch {
     bool rerouted;          /* A try has failed, so later tries go to the given nodes. */
     bytes_t key;            /* borrowed from the request */
     bool gathers;           /* as owners_gathers says */
-    bool guesses;           /* The request has `guess`, so `changed` is no sign of a rival. */
     bool turn;              /* The request is a step of a turn, which needs no disk. */
     /* It has failed for want of time, and not of a majority. So the last refusal has said, or none
      * has come although most nodes answer pings. */

@@ -44,7 +44,7 @@
 #define CAPABILITY_SCRIPTS 33554432u     /* the replica keeps scripts of gateways; never `used` */
 #define CAPABILITY_TURNS 67108864u       /* it keeps turns for other nodes; never `used` */
 #define CAPABILITY_SHORT_PATH 134217728u /* the steps of short_step_t; never `used` */
-#define CAPABILITY_GUESSES 268435456u    /* it takes guessed writes; never `used` */
+/*  268435456u stays unused: nodes of 0.8.0 offer guesses while all members report it. */
 
 /*  The capabilities of 0.6.0, the oldest release with which this program forms a cluster. */
 #define CAPABILITIES_REQUIRED                                                              \
@@ -57,7 +57,7 @@
     (CAPABILITIES_REQUIRED | CAPABILITY_REFUSES_OLD | CAPABILITY_DECIDED_ADDS |         \
      CAPABILITY_BYPASSES | CAPABILITY_BRIEF | CAPABILITY_VOTERS | CAPABILITY_LAST_USE | \
      CAPABILITY_PACKED | CAPABILITY_SPARES | CAPABILITY_TURNS | CAPABILITY_SCRIPTS |    \
-     CAPABILITY_SHORT_PATH | CAPABILITY_GUESSES)
+     CAPABILITY_SHORT_PATH)
 
 #define CAPABILITIES_SAY(known, used) ((uint64_t) (used) << 32 | (known))
 #define CAPABILITIES_USED(said) ((uint32_t) ((said) >> 32))

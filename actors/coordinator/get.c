@@ -223,14 +223,6 @@ static bool s_show (const coordinator_t *self, const operation_t *operation,
     return found;
 }
 
-void get_view (const coordinator_t *self, const operation_t *operation, const object_t *object,
-               get_reply_t *got)
-{
-    object_t data = ballot_strip (object);
-    bool found = s_show (self, operation, &(selection_t){.whole = &data, .shown = &data}, got);
-    GIVE (get_reply, got, status, bytes_text (status_name (found ? STATUS_OK : STATUS_NOT_FOUND)));
-}
-
 /*  `kept` is NULL, unless `object` is its state. */
 static void s_answer (coordinator_t *self, operation_t *operation, const object_t *object,
                       kept_state_t *kept, bool stale, uint64_t now_us, effects_t *effects)
@@ -257,10 +249,6 @@ static void s_answer (coordinator_t *self, operation_t *operation, const object_
     if (operation->paxos != NULL)
         REPLY_TAG (get_reply, &got,
                    paxos_tag (object, operation->hash, s_time_ms (self, operation)));
-    uint64_t guess_us =
-        operation->paxos != NULL && operation->get.redis ? decided_get_guess_us (self) : 0;
-    if (guess_us > 0)
-        GIVE (get_reply, &got, guess_time, guess_us);
     if (object->revisions.size > 0)
         GIVE (get_reply, &got, has_revision, true);
     if (operation->get.whole && ballot_any (object)) {

@@ -39,10 +39,6 @@ void get_repair (coordinator_t *self, operation_t *operation, uint64_t now_us, e
 /*  Returns what the context of a read at `time_ms` says about the key, without its shares. `field`
  *  is that of the request. */
 seen_times_t get_seen (const object_t *object, bytes_t field, uint64_t time_ms);
-/*  Gives `got` the status, values and context for a get without a floor. They borrow from
- *  `object`. */
-void get_view (const coordinator_t *self, const operation_t *operation, const object_t *object,
-               get_reply_t *got);
 /*  Sends the client its reply, with the values of `object`. */
 void get_answer (coordinator_t *self, operation_t *operation, const object_t *object,
                  uint64_t now_us, effects_t *effects);

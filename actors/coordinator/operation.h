@@ -168,8 +168,6 @@ typedef struct {
     paxos_write_t write;
     bytes_t context;        /* the client's sealed context, if `write.merges` is set */
     struct operation *next; /* in the bucket of key_queue.h */
-    bool guessed, bounded;  /* as in guessed_write.h; the bound is the revision of the tag */
-    bool shows;             /* The write's `ok` shows the key. */
     bool stale;             /* The key has changed while the write was queued. */
     bool proposed;          /* This operation has proposed its write under some ballot. */
     bool minted;            /* It has done so under the current ballot. */

@@ -9,7 +9,6 @@
 #include "bypass.h"
 #include "fanout.h"
 #include "fence.h"
-#include "actors/coordinator/paxos/guessed_write.h"
 #include "home.h"
 #include "actors/coordinator/paxos/key_queue.h"
 #include "lookup.h"
@@ -57,8 +56,6 @@ static void s_answer (coordinator_t *self, operation_t *operation, size_t acks, 
         REPLY_TAG (write_reply, &written, operation->paxos->tag);
     if (operation->paxos != NULL && key_queue_is_uncontested (self, operation))
         GIVE (write_reply, &written, uncontested, true);
-    if (operation->paxos != NULL)
-        guessed_write_conclude (self, operation, &written);
     if (overwrite_has_replaced (self, operation))
         GIVE (write_reply, &written, replaced, true);
     GIVE (write_reply, &written, acks, (uint32_t) acks);

@@ -49,7 +49,7 @@ static bool s_has_tag (const replicate_t *promise, place_t place, const merging_
                        uint64_t time_ms)
 {
     uint64_t last = revisions_last (merging->local.revisions);
-    if (promise->if_digest == 0 || last > promise->if_revision) /* A guess names only a bound. */
+    if (promise->if_digest == 0 || last != promise->if_revision)
         return last == promise->if_revision;
     object_t whole; /* `local` may lack its siblings. */
     object_decode (merging->record.object, &whole);

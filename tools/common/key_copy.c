@@ -258,7 +258,6 @@ void key_copy_restore (key_copy_t *self, key_copy_t *saved)
 {
     s_drop_items (self);
     free (self->items);
-    saved->timed = self->timed;
     saved->kept = self->kept;
     saved->kept_count = self->kept_count;
     saved->kept_bytes = self->kept_bytes;
@@ -397,7 +396,6 @@ void key_copy_end (key_copy_t *self, int64_t ends_ms, bool relative)
     bool shortened = ends_ms > max_ms && ends_ms != KEY_COPY_NEVER;
     self->ends_ms = shortened ? max_ms : ends_ms;
     self->relative = relative || shortened;
-    self->timed |= !relative && ends_ms != KEY_COPY_NEVER;
     self->renewed = true;
     self->changes++;
     if (ends_ms <= self->now_ms)

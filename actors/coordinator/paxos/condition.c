@@ -5,7 +5,6 @@
 #include "core/key/key_expiry.h"
 #include "actors/coordinator/dating.h"
 #include "actors/coordinator/get.h"
-#include "guessed_write.h"
 #include "actors/coordinator/home.h"
 #include "votes.h"
 
@@ -26,8 +25,6 @@ static bool s_has_expired (const coordinator_t *self, const operation_t *operati
 paxos_verdict_t condition_judge (const coordinator_t *self, const operation_t *operation,
                                  const object_t *state)
 {
-    if (operation->paxos->guessed)
-        return guessed_write_judge (self, operation, state);
     paxos_write_t write = operation->paxos->write;
     revision_tag_t tag = {.revision = revisions_last (state->revisions)};
     bool follows = tag.revision == write.tag.revision;

@@ -2,7 +2,6 @@
 #include "decided_get.h"
 
 #include "early_prepare.h"
-#include "core/capabilities.h"
 #include "core/key/key_expiry.h"
 
 bool decided_get_restarts (const coordinator_t *self, const operation_t *operation,
@@ -30,11 +29,4 @@ bool decided_get_may_read (coordinator_t *self, const operation_t *operation, co
     bool closed =
         paxos_is_closed (seen, paxos->awaited) || revisions_last (seen->revisions) >= paxos->floor;
     return closed && !decided_get_restarts (self, operation, seen);
-}
-
-uint64_t decided_get_guess_us (const coordinator_t *self)
-{
-    /* A resend may go to any member. With regions, each guess would begin with a look. */
-    bool offers = ring_supports (self->ring, CAPABILITY_GUESSES) && !ring_has_regions (self->ring);
-    return offers ? self->time_ms * 1000 + self->wall_us : 0;
 }

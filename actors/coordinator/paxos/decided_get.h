@@ -17,7 +17,4 @@ bool decided_get_restarts (const coordinator_t *self, const operation_t *operati
 bool decided_get_may_read (coordinator_t *self, const operation_t *operation, const object_t *seen,
                            const object_t *base);
 
-/*  Returns the `guess_time` for a reply, or 0 if no guess may replace a get (guessed_write.h). */
-uint64_t decided_get_guess_us (const coordinator_t *self);
-
 #endif

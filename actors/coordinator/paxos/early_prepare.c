@@ -48,8 +48,7 @@ bool early_prepare_find (coordinator_t *self, const operation_t *operation, ball
 {
     const busy_key_t *entry = s_entry (self, operation);
     *ballot = paxos_successor (entry->chosen);
-    return !operation->paxos->bounded && early_prepare_is_unused (self, operation, *ballot) &&
-           s_is_recent (self, *ballot);
+    return early_prepare_is_unused (self, operation, *ballot) && s_is_recent (self, *ballot);
 }
 
 bool early_prepare_is_unused (coordinator_t *self, const operation_t *operation, ballot_t ballot)

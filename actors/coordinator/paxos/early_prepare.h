@@ -18,8 +18,7 @@
 ballot_t early_prepare_note_chosen (coordinator_t *self, const operation_t *operation,
                                     ballot_t previous);
 
-/*  Returns true if the key has an unused ballot that is recent enough for a write, and sets it.
- *  A guess with a bound gets none, as its ballot must lie beyond that bound (guessed_write.h). */
+/*  Returns true if the key has an unused ballot that is recent enough for a write, and sets it. */
 bool early_prepare_find (coordinator_t *self, const operation_t *operation, ballot_t *ballot);
 
 /*  Returns true if this coordinator has saved the ballot, and has proposed nothing under it. */

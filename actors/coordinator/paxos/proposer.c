@@ -13,7 +13,6 @@
 #include "decided_get.h"
 #include "actors/coordinator/fence.h"
 #include "actors/coordinator/get.h"
-#include "guessed_write.h"
 #include "actors/coordinator/home.h"
 #include "key_queue.h"
 #include "actors/coordinator/load/memory_budget.h"
@@ -58,7 +57,11 @@ void proposer_take (coordinator_t *self, operation_t *operation, const request_t
                                    .merges = request->merge};
     if (request->merge)
         paxos->context = operation_keep (operation, request->context);
-    guessed_write_take (operation, request);
+    /* A gateway of 0.8.0 may still send a guess. Only its resend can have taken effect. */
+    if (HAS (request, request, guess)) {
+        paxos->write.tag.revision = PAXOS_GUESSED;
+        paxos->stale = !request->again;
+    }
     bytes_clear (&operation->write.put_id);
     operation->write.put_id = context_dot_as_id (name);
 }
@@ -105,14 +108,8 @@ static void s_give_up (coordinator_t *self, operation_t *operation, status_t sta
         reply_unminted (self, operation, status, effects);
 }
 
-/*  `state` is what a decided get would show now, or NULL. */
-static void s_answer_changed (coordinator_t *self, operation_t *operation, const object_t *state,
-                              effects_t *effects)
+static void s_answer_changed (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
-    if (operation->paxos->guessed) {
-        guessed_write_refuse (self, operation, state, effects);
-        return;
-    }
     if (!operation->paxos->declined) /* The next refusal must leave a ballot (short_path.h). */
         key_queue_note_rival (self, operation);
     reply_failure (self, operation, effects, STATUS_CHANGED,
@@ -122,9 +119,12 @@ static void s_answer_changed (coordinator_t *self, operation_t *operation, const
 
 static void s_answer_forgotten (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
-    reply_failure (self, operation, effects, STATUS_UNKNOWN,
-                   "the key has changed so often or so long ago that the outcome of an earlier try "
-                   "is not known any more; get the key with `decided`");
+    reply_failure (
+        self, operation, effects, STATUS_UNKNOWN,
+        operation->paxos->write.tag.revision == PAXOS_GUESSED
+            ? "an earlier try of this guess may have taken effect; get the key with `decided`"
+            : "the key has changed so often or so long ago that the outcome of an earlier try "
+              "is not known any more; get the key with `decided`");
 }
 
 /* ---- entering a phase ---- */
@@ -149,8 +149,6 @@ static void s_promise (coordinator_t *self, operation_t *operation, const object
     uint64_t time_us = self->time_ms * 1000 + self->wall_us;
     if (time_us < self->store_stats.purged_promise_us)
         time_us = self->store_stats.purged_promise_us;
-    if (paxos->bounded && time_us <= paxos->write.tag.revision)
-        time_us = paxos->write.tag.revision + 1;
     /* Only the first write of the key's queue may take a saved ballot. */
     if (operation->op == OP_GET || !early_prepare_find (self, operation, &paxos->ballot) ||
         ballot_compare (ballot_promised (seen), paxos->ballot) > 0)
@@ -251,12 +249,7 @@ static bool s_settles (coordinator_t *self, operation_t *operation, const object
     else
         switch (condition_judge (self, operation, seen)) {
         case PAXOS_DONE: s_commit (self, operation, seen, object_encode (seen)); return true;
-        case PAXOS_CHANGED:
-            s_answer_changed (
-                self, operation,
-                paxos->guessed && decided_get_may_read (self, operation, seen, base) ? seen : NULL,
-                effects);
-            break;
+        case PAXOS_CHANGED: s_answer_changed (self, operation, effects); break;
         case PAXOS_FORGOTTEN: s_answer_forgotten (self, operation, effects); break;
         case PAXOS_APPLY:
         case PAXOS_OVERRULE: return false;
@@ -344,9 +337,7 @@ static void s_on_chosen (coordinator_t *self, operation_t *operation, effects_t 
         else if (verdict == PAXOS_FORGOTTEN)
             s_answer_forgotten (self, operation, effects);
         else
-            s_answer_changed (self, operation,
-                              decided_get_restarts (self, operation, &value) ? NULL : &value,
-                              effects);
+            s_answer_changed (self, operation, effects);
     }
     bytes_clear (&state);
     object_clear (&value);
@@ -435,11 +426,8 @@ static bool s_advance_vote (coordinator_t *self, operation_t *operation, uint64_
 static bool s_leave_queue (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
     ballot_t saved;
-    bool early = guessed_write_is_early (self, operation);
-    if (early && operation->paxos->write.doubtful)
-        s_answer_forgotten (self, operation, effects);
-    else if (early || operation->paxos->stale)
-        s_answer_changed (self, operation, NULL, effects);
+    if (operation->paxos->stale)
+        s_answer_changed (self, operation, effects);
     else if (leases_defer (self, operation) || !key_queue_enter (self, operation))
         return false;
     else if (operation->paxos->write.doubtful || (key_queue_has_rival (self, operation) &&
@@ -448,8 +436,6 @@ static bool s_leave_queue (coordinator_t *self, operation_t *operation, effects_
     else {
         s_promise (self, operation, &(object_t){0});
         short_path_try (self, operation);
-        if (guessed_write_must_look (self, operation))
-            s_look (self, operation);
     }
     return true;
 }

@@ -120,8 +120,7 @@ static short_path_outcome_t s_await (coordinator_t *self, operation_t *operation
 static short_path_outcome_t s_look (coordinator_t *self, operation_t *operation)
 {
     paxos_part_t *paxos = operation->paxos;
-    if (!paxos->guessed) /* The write that follows a wrong guess has no rival. */
-        key_queue_note_long (self, operation);
+    key_queue_note_long (self, operation);
     memory_budget_drop (self, operation, &paxos->sent);
     paxos->spared &= ~(1u << s_home (self, operation)->slot);
     paxos->declined = true;
@@ -189,12 +188,8 @@ static short_path_outcome_t s_advance_promise (coordinator_t *self, operation_t 
     bool fails = peer->result != RESULT_PENDING || peer->behind;
     if (!fails && !peer->asked)
         votes_ask (self, operation, peer, self->stepped_us, effects);
-    short_path_outcome_t outcome =
-        fails ? s_leave (self, operation)
-              : s_await (self, operation, peer->node, operation->paxos->resume_us);
-    /* A guess may well be wrong, and an ordinary promise would be stored even then. */
-    return outcome == SHORT_PATH_LEFT && operation->paxos->guessed ? s_look (self, operation)
-                                                                   : outcome;
+    return fails ? s_leave (self, operation)
+                 : s_await (self, operation, peer->node, operation->paxos->resume_us);
 }
 
 /* ---- PHASE_SHORT_ACCEPT ---- */

@@ -8,7 +8,6 @@ libtools_a_SOURCES += \
 	%D%/flight.c %D%/flight.h \
 	%D%/group_peer.c %D%/group_peer.h \
 	%D%/group_search.c %D%/group_search.h \
-	%D%/guess.c %D%/guess.h \
 	%D%/intake.c %D%/intake.h \
 	%D%/job.c %D%/job.h \
 	%D%/key_count.c %D%/key_count.h \

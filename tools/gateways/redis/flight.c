@@ -115,7 +115,7 @@ void flight_note_wait (const flight_t *self)
         root = job->root;
         slow_log_note_wait (job, wait, self->sent_us, now_us);
         job->root->waits.requests++;
-        job->root->waits.defeats += self->order.call.status == CW_CHANGED && !self->guess;
+        job->root->waits.defeats += self->order.call.status == CW_CHANGED;
     }
 }
 

@@ -27,9 +27,7 @@ typedef struct {
     bool detailed;
     bool passes; /* It has begun while the key waited for its turn. */
     shortcut_t shortcut;
-    bool suits; /* Its jobs may run on a guess. */
-    int *guess; /* If `read` is a guess, this is the debt of its kind (guess.h); else NULL. */
-    bool wide;  /* Read the whole key, as a narrow read was refused or not enough. */
+    bool wide; /* Read the whole key, as a narrow read was refused or not enough. */
     key_copy_t copy;
     job_list_t taken; /* the jobs that have run */
     uint8_t put_id[CW_PUT_ID_BYTES];

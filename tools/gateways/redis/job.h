@@ -66,7 +66,8 @@ typedef struct {
     struct redis_figures {
         uint64_t connections, accepted, rejected, evicted, malformed, wrong_passwords;
         uint64_t commands, command_us, refused, rounds, writes, conflicts, unavailable, unknown;
-        uint64_t merged, resent, overloaded, abandoned, turns, guesses, wrong_guesses, held_bytes;
+        uint64_t merged, resent, overloaded, abandoned, turns, held_bytes;
+        uint64_t guesses; /* always 0; INFO and the metrics keep its names */
     } figures;
     histogram_t latencies; /* of the commands since the last report to a node */
 } service_t;
@@ -145,12 +146,12 @@ struct job {
 
     struct round *round; /* for which it waits */
     TAILQ_ENTRY (job) waiting;
-    bool ordered;      /* Its write depends on its read (ordering.h). */
-    bool follows_read; /* An earlier command of its MULTI only reads the key. */
-    bool second;       /* It waits for its second try. */
-    bool missed;       /* A write without a read (shortcut.h, guess.h) was not enough for it. */
-    bool stored;       /* An earlier write for this job may have been stored. */
-    bool holds;        /* it reserves its key for its parent, until rounds_release */
+    bool ordered;                 /* Its write depends on its read (ordering.h). */
+    bool follows_read;            /* An earlier command of its MULTI only reads the key. */
+    bool second;                  /* It waits for its second try. */
+    bool missed;                  /* A write without a read (shortcut.h) was not enough for it. */
+    bool stored;                  /* An earlier write for this job may have been stored. */
+    bool holds;                   /* it reserves its key for its parent, until rounds_release */
     uint8_t tag[LIMIT_TAG_BYTES]; /* If it holds its key, this is the tag of its decided write. */
 
     /* Internal: */

@@ -3,7 +3,6 @@
 
 #include <sys/param.h>
 
-#include "guess.h"
 #include "ordering.h"
 #include "shortcut.h"
 
@@ -26,7 +25,6 @@ void last_write_remember (flight_t *flight, const write_reply_t *written)
     round->wait_for =
         r + written->acks <= service->cluster.n ? s_wait_for (&flight->request) : NULL;
     round->merged = flight->method == METHOD_MERGING;
-    guess_note_written (flight, written);
     if (written->context.size > 0)
         shortcut_keep_floor (round, written->context, flight->read.narrow);
     else if (flight->copy.ends_ms == KEY_COPY_NEVER)

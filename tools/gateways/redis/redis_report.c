@@ -57,10 +57,9 @@ static const figure_t s_figures[] = {
      "Decided writes that another writer has defeated."},
     {AT (turns), "stats", "round_turns", "turns_total",
      "Turns that the gateway has got on keys that others write too."},
-    {AT (guesses), "stats", "round_guesses", "guesses_total",
-     "Decided writes that were sent without a read."},
-    {AT (wrong_guesses), "stats", "round_wrong_guesses", "wrong_guesses_total",
-     "Those of them that were refused, so that their commands ran again."},
+    {AT (guesses), "stats", "round_guesses", "guesses_total", "Always 0 since release 0.9.0."},
+    {AT (guesses), "stats", "round_wrong_guesses", "wrong_guesses_total",
+     "Always 0 since release 0.9.0."},
     {0},
 };
 

@@ -53,14 +53,6 @@ void round_set_floor (round_t *round, bytes_t context)
     round->floor_until_ms = 0;
 }
 
-void round_set_shown (round_t *round, bytes_t shown)
-{
-    round->rounds->floor_bytes += shown.size - round->last.shown.size;
-    bytes_clear (&round->last.shown);
-    if (shown.size > 0)
-        round->last.shown = bytes_copy (shown.data, shown.size);
-}
-
 void round_tend (round_t *round)
 {
     if (round->busy)
@@ -70,7 +62,6 @@ void round_tend (round_t *round)
         lanes_add (round);
     else if (round->users == 0 && !round->holder) {
         round_set_floor (round, (bytes_t){0});
-        round_set_shown (round, (bytes_t){0});
         LIST_REMOVE (round, bucket);
         login_hold (&round->login, NULL);
         free (round);

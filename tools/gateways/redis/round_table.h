@@ -12,7 +12,6 @@
 #define FLYING_BYTES (16u << 20) /* that all rounds are expected to move; more would time out */
 #define CONTESTS_COUNT 4096u
 #define OUTAGES_COUNT 4096u
-#define DEBTS_COUNT 4096u
 
 /*  How a round reads and writes (ordering.h), from weak to strong. */
 typedef enum { METHOD_MERGING, METHOD_MAJORITY, METHOD_DECIDED } method_t;
@@ -33,20 +32,6 @@ typedef struct {
     LIST_ENTRY (round) link;
 } round_turn_t;
 
-/*  What guess.h knows of a key's last write. */
-typedef struct {
-    uint64_t revision, written_ms; /* 0: it was not decided */
-    bytes_t shown;                 /* as in its reply, or empty; owned */
-    int *debt;                     /* of the kind of command that has asked for `shown` */
-} round_last_t;
-
-/*  The part of guess.h that all keys share. */
-typedef struct {
-    uint64_t time_us, heard_ms; /* the last `guess_time`, and when it came */
-    unsigned replies;           /* that have had one, without a pause or a failure between them */
-    int debts[DEBTS_COUNT];
-} guesses_t;
-
 typedef struct round {
     rounds_t *rounds;
     login_t *login; /* Each login has its own rounds, so no job sees another user's read. */
@@ -60,7 +45,6 @@ typedef struct round {
     size_t units;        /* the most for the next round; fewer after a refusal */
     unsigned repeats;
     round_turn_t turn;
-    round_last_t last;
     bool folds;              /* one node's share of a count may be at its limit */
     bool lacks_adds;         /* An older member has refused conditional increments. */
     bool relaxed;            /* A pattern of --relaxed matches the key. */
@@ -82,7 +66,6 @@ typedef struct {
     uint64_t hash;
     fairness_t fairness;
     uint64_t resume_ms; /* No decided round of the key begins before this time. */
-    bool filled;        /* The key existed at its last decided round. */
 } contest_t;
 
 typedef struct {
@@ -108,7 +91,6 @@ struct rounds {
     /* Until these times, a partition counts as lacking a majority for plain or decided reads. */
     uint64_t outages[2][OUTAGES_COUNT];
     uint64_t outage_ms; /* the latest of them */
-    guesses_t guesses;
     contest_t contests[CONTESTS_COUNT];
     /* Each decided round takes an entry of `contests`, so the keys with rivals have their own. */
     rival_t rivals[CONTESTS_COUNT];
@@ -122,8 +104,6 @@ struct rounds {
 
 /*  Consumes the context. */
 void round_set_floor (round_t *round, bytes_t context);
-/*  Copies `shown`. */
-void round_set_shown (round_t *round, bytes_t shown);
 /*  Makes the key due if it has jobs, or frees it if nothing needs it. */
 void round_tend (round_t *round);
 /*  Points a place in a caller's floors to another key, or to none. */

@@ -7,7 +7,6 @@
 #include "client/value_limit.h"
 #include "tools/common/redis_layout.h"
 #include "doubtful_read.h"
-#include "guess.h"
 #include "lanes.h"
 #include "last_write.h"
 #include "messages/memory.h"
@@ -32,7 +31,6 @@ static void s_answered (order_t *order)
     if (served || status == CW_OVERLOADED)
         rounds->heard_ms = now_ms;
     flight_note_wait (self);
-    guess_note_outcome (self);
     self->done (order);
 }
 
@@ -142,7 +140,6 @@ static void s_checked (order_t *order)
 
 static void s_written (order_t *order);
 static void s_read (flight_t *self);
-static void s_run (flight_t *self);
 
 /*  Returns true if a first try has failed so that a second one may succeed. */
 static bool s_has_second_try (const flight_t *self)
@@ -219,24 +216,6 @@ static bool s_repeats (flight_t *self, cw_status_t status, bool overtaken)
     return TAILQ_EMPTY (&self->taken);
 }
 
-/*  Returns true if a read must follow a guess that has failed. The jobs may need no write at all,
- *  unless this one is in doubt. After a long wait, the read would fail too. */
-static bool s_reads_after_guess (const flight_t *self, cw_status_t status)
-{
-    fate_t fate = job_fate (status, true);
-    uint64_t half_ms = (uint64_t) self->round->rounds->service->options->timeout_ms / 2;
-    bool lost = status == CW_UNAVAILABLE || status == CW_TIMEOUT || status == CW_NO_NODE;
-    return fate != FATE_UNKNOWN && (!lost || clock_now_ms () < self->began_ms + half_ms);
-}
-
-static void s_drop_guess (flight_t *self, bool refused)
-{
-    if (guess_drop (self, refused))
-        s_run (self);
-    else
-        s_read (self);
-}
-
 static void s_on_refusal (flight_t *self, cw_status_t status)
 {
     fate_t fate = job_fate (status, true);
@@ -246,9 +225,7 @@ static void s_on_refusal (flight_t *self, cw_status_t status)
     bool overtaken = status == CW_NOT_FOUND || full;
     /* A plain write that is refused for a limit would be refused again. */
     bool second = s_has_second_try (self) && (decided || (fate != FATE_REFUSED && !overtaken));
-    if (self->guess && s_reads_after_guess (self, status))
-        s_drop_guess (self, status == CW_CHANGED);
-    else if (decided && (status == CW_CHANGED || status == CW_NOT_FOUND))
+    if (decided && (status == CW_CHANGED || status == CW_NOT_FOUND))
         s_on_defeat (self);
     else if (s_repeats (self, status, overtaken))
         flight_land (self);
@@ -330,23 +307,17 @@ static void s_write (flight_t *self)
     if (writer)
         self->copy.tail = redis_layout_tail (writer->database, *action_key (&writer->action, 0));
     if (!writer || !key_copy_write (&self->copy, options->timeout_ms, &self->request)) {
-        if (self->guess && !TAILQ_EMPTY (&self->taken)) /* Only a write proves a guess. */
-            s_drop_guess (self, false);
-        else
-            flight_land (self);
+        flight_land (self);
         return;
     }
     bool conditional = HAS (request, &self->request, if_unchanged);
-    if (conditional)
-        guess_describe_write (self, &self->request);
-    if (conditional && !self->guess && s_yields (self)) {
+    if (conditional && s_yields (self)) {
         GIVE (request, &self->request, merge, true);
         GIVE (request, &self->request, context, bytes_lend (self->read.context));
     }
     if (self->frame.size >= BYTES_SHARED_LEAST && (conditional || self->request.context.size > 0))
         s_free_frame (self);
-    if (!self->guess) /* Earlier replies do not depend on the write. */
-        flight_finish (self, writer->root);
+    flight_finish (self, writer->root); /* Earlier replies do not depend on the write. */
     bytes_write_number (rounds->put_id + 8, bytes_read_number (rounds->put_id + 8, 8) + 1, 8);
     memcpy (self->put_id, rounds->put_id, sizeof self->put_id);
     GIVE (request, &self->request, put_id, bytes_view (self->put_id, sizeof self->put_id));
@@ -499,18 +470,6 @@ static void s_read (flight_t *self)
     s_send (self, CW_GET, options->timeout_ms, s_got);
 }
 
-static void s_run_on_guess (flight_t *self)
-{
-    key_copy_init (&self->copy, &self->read, self->details, s_now_ms (self));
-    self->copy.folds = self->round->folds;
-    bool ran = flight_take (self, &self->copy);
-    ordering_condition (self);
-    if (ran && !self->copy.timed && !key_copy_needs_details (&self->copy))
-        s_write (self);
-    else
-        s_drop_guess (self, false);
-}
-
 static void s_begin (flight_t *self)
 {
     if (self->round->floor_until_ms > 0 && self->round->floor_until_ms <= self->began_ms)
@@ -518,10 +477,7 @@ static void s_begin (flight_t *self)
     ordering_recall (self);
     self->shortcut = shortcut_choose (self->round, self->early, self->method);
     if (self->shortcut == SHORTCUT_NONE) {
-        if (guess_begin (self))
-            s_run_on_guess (self);
-        else
-            s_read (self);
+        s_read (self);
         return;
     }
     self->read.has_value = true;

@@ -7,7 +7,6 @@ unit_tests += %D%/unit
 	%D%/test_connection.c \
 	%D%/test_doubtful_read.c \
 	%D%/test_fairness.c \
-	%D%/test_guess.c \
 	%D%/test_key_copy.c \
 	%D%/test_lanes.c \
 	%D%/test_on_expiry.c \

@@ -1,4 +1,5 @@
-/*  rounds_rig.c - see rounds_rig.h. The linker leads the gateway's calls to the `__wrap_` functions.
+/*  rounds_rig.c - see rounds_rig.h. The linker leads the gateway's calls to the `__wrap_`
+ *  functions.
  */
 #include "rounds_rig.h"
 
@@ -18,7 +19,6 @@
 #define STEP_BYTES 2048u
 #define BEGIN_US UINT64_C (1000000000)
 #define TICK_MS 500
-#define FLOW_COUNT 16u
 
 typedef struct {
     service_t service;
@@ -29,7 +29,7 @@ typedef struct {
     size_t open_count;
     order_t *others[ORDERS_COUNT];
     size_t others_sent, others_answered;
-    bool serves, moved, guesses;
+    bool serves, moved;
     uint64_t now_us;
     uint64_t holder; /* of the last ask for a turn */
 } rig_t;
@@ -65,8 +65,6 @@ void __wrap_multiplexer_start (multiplexer_t *self, order_t *order)
     cases_take (redis_rig_show_changes (request));
     if (HAS (request, request, if_unchanged))
         cases_note (" if %" PRIu64, bytes_read_number (request->if_unchanged.data, 8));
-    if (HAS (request, request, guess))
-        cases_note (request->guess > 0 ? " or older guess" : " guess");
     cases_note ("%s%s%s%s%s\n", request->decided ? " decided" : "", request->merge ? " merge" : "",
                 request->replace ? " replace" : "", request->again ? " again" : "",
                 request->strict ? "" : " sloppy");
@@ -88,11 +86,6 @@ uint64_t __wrap_clock_now_ms (void)
     return __wrap_clock_now_us () / 1000;
 }
 
-static uint64_t s_guess_time (void)
-{
-    return s_rig.guesses ? RIG_NOW_MS * 1000 + s_rig.now_us - BEGIN_US : 0;
-}
-
 static get_reply_t s_key (const char *text)
 {
     uint8_t tag[LIMIT_TAG_BYTES] = {0};
@@ -105,37 +98,7 @@ static get_reply_t s_key (const char *text)
     GIVE (get_reply, &got, tag, bytes_copy (tag, sizeof tag));
     GIVE (get_reply, &got, revision, bytes_read_number (tag, 8));
     GIVE (get_reply, &got, now, RIG_NOW_MS);
-    GIVE (get_reply, &got, guess_time, s_guess_time ());
     return got;
-}
-
-/*  Gives a write's reply the key that follows ` shows ` in the text, if any. */
-static void s_give_shown (write_reply_t *reply, const char *text)
-{
-    const char *key = strstr (text, " shows ");
-    GIVE (write_reply, reply, guess_time, s_guess_time ());
-    if (!key)
-        return;
-    get_reply_t got = s_key (key + strlen (" shows "));
-    buffer_t frame = {.maximum = STEP_BYTES};
-    got.has |= CODEC_BIT (get_reply, values) | CODEC_BIT (get_reply, fields) |
-               CODEC_BIT (get_reply, ends) | CODEC_BIT (get_reply, ttl_ms);
-    cr_assert_eq (codec_encode (&get_reply_schema, &got, &frame), 0);
-    GIVE (write_reply, reply, shown, buffer_take (&frame));
-    codec_clear (&get_reply_schema, &got);
-}
-
-static void s_give_changed (order_t *order, const char *text)
-{
-    write_reply_t reply = {0};
-    buffer_t frame = {.maximum = STEP_BYTES};
-    s_give_shown (&reply, text);
-    cr_assert_eq (codec_encode (&write_reply_schema, &reply, &frame), 0);
-    order->reply = buffer_view (&frame);
-    order->decoded = NULL;
-    order->done (order);
-    buffer_clear (&frame);
-    bytes_clear (&reply.shown);
 }
 
 /*  The client library reads the reply to a write, as it would that of a node. */
@@ -144,8 +107,7 @@ static void s_give_written (order_t *order, data_request_t *decoded, const char 
     static const uint8_t tag[LIMIT_TAG_BYTES] = {[7] = 99};
     write_reply_t reply = {0};
     bool contested = !strcmp (status, "contested");
-    s_give_shown (&reply, status);
-    status = contested || reply.shown.size > 0 ? "ok" : status;
+    status = contested ? "ok" : status;
     GIVE (write_reply, &reply, status, bytes_text (status));
     if (!strcmp (status, "ok")) {
         GIVE (write_reply, &reply, context, bytes_text ("written"));
@@ -161,7 +123,6 @@ static void s_give_written (order_t *order, data_request_t *decoded, const char 
     order->call.status = call_read (&decoded->call, &reply, buffer_view (&frame), message);
     snprintf (order->why, sizeof order->why, "%.200s", message);
     buffer_clear (&frame);
-    bytes_clear (&reply.shown);
 }
 
 static void s_give_turn (order_t *order, const char *text)
@@ -212,8 +173,8 @@ static void s_answer (order_t *order, const char *text)
             order->call.status = status;
     order->reason = reason_find (bytes_text (text + word.size + (text[word.size] == ' ')));
     snprintf (order->why, sizeof order->why, "(%.200s)", text);
-    if (order->raw || order->call.status == CW_CHANGED) {
-        (order->raw ? s_give_turn : s_give_changed) (order, text);
+    if (order->raw) {
+        s_give_turn (order, text);
         return;
     }
     if (order->call.status == CW_OK && order->call.op == CW_GET)
@@ -295,17 +256,6 @@ static void s_crowd (bool serves)
     s_rig.serves = serves;
 }
 
-static void s_flow (void)
-{
-    s_rig.guesses = true;
-    for (size_t i = 0; i < FLOW_COUNT; i++) {
-        s_say (&s_rig.clients[NAMED_COUNT], "GETDEL other");
-        s_pass ();
-        cr_assert_lt (s_rig.others_answered, s_rig.others_sent);
-        s_answer (s_rig.others[s_rig.others_answered++], "none");
-    }
-}
-
 static void s_leave (int *client)
 {
     if (*client > 0)
@@ -345,14 +295,12 @@ static bool s_step (const char *step)
         s_rig.now_us += 1000 * strtoull (step + 7, NULL, 10);
     else if (!strcmp (step, "busy") || !strcmp (step, "stuck"))
         s_crowd (*step == 'b');
-    else if (!strcmp (step, "flow"))
-        s_flow ();
     else if (!strcmp (step, "stops"))
         s_rig.service.ends_ms = s_rig.now_us / 1000;
     else if (!strcmp (step, "regions"))
         s_rig.service.cluster.regions = true;
     else if (!strcmp (step, "older"))
-        s_rig.service.cluster.tells_late = s_rig.guesses = false;
+        s_rig.service.cluster.tells_late = false;
     else if (!strcmp (step + 1, " leaves"))
         s_leave (&s_rig.clients[*step - 'a']);
     else

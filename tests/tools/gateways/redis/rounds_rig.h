@@ -10,13 +10,11 @@
  *      regions           The cluster gets a second region.
  *      stops             The gateway gets SIGTERM.
  *      older             Its nodes run 0.7.0.
- *      flow              Another client sends so many conditions that the gateway may guess.
  *      a> INCR k         The client `a` sends inline commands, with a LF between them.
  *      a leaves          It closes its connection.
  *      <- tag 7 =5       The oldest open request is answered with a key as in redis_rig.h.
  *      <- changed        It ends with this status, and perhaps a reason. `ok` is for a write,
  *                        which gives the key the tag 99.
- *      <- ok shows =5    The reply shows this key. So may that of `changed`.
  *      <- late timeout   It fails although the key has a majority.
  *      <- likely         A get is `unavailable` with this absence; also `doubtful` and `no_owner`.
  *      <- hinted =5      Only fallbacks have answered it.
@@ -31,7 +29,6 @@
  *  All else that happens must stand in the story, in its order. `...` stands for any text:
  *
  *      -> get k decided  The gateway sends a request. `sloppy` means that it lacks `strict`.
- *      ... if 0 guess    A write is a guess. With `or older`, it has a bound.
  *      -> turn k ask     It sends a step of a turn. `ask again` has the name of the last ask.
  *      a< :6             A client gets replies, with a blank for each CRLF.
  *      moved 1           The gateway has tried to move to another node; 0: it has not.

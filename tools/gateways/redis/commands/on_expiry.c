@@ -32,7 +32,6 @@ static void s_expire (action_t *self, key_copy_t *key)
         return;
     int met = (key->ends_ms == KEY_COPY_NEVER ? NX | LT : XX) | (ends_ms > key->ends_ms ? GT : 0) |
               (ends_ms < key->ends_ms ? LT : 0);
-    key->timed |= (given & (GT | LT)) != 0;
     if (key->type == KEY_NONE || (given & ~met))
         resp_integer (&self->reply, 0);
     else {
@@ -51,7 +50,6 @@ static void s_persist (action_t *self, key_copy_t *key)
 static void s_ttl (action_t *self, key_copy_t *key)
 {
     int64_t time_ms = key->ends_ms - (self->verb->variant & TIME_AT ? 0 : key->now_ms);
-    key->timed |= key->ends_ms != KEY_COPY_NEVER;
     if (key->ends_ms == KEY_COPY_NEVER)
         resp_integer (&self->reply, key->type == KEY_NONE ? -2 : -1);
     else

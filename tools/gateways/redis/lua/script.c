@@ -131,11 +131,9 @@ static void s_dispatch (lua_State *lua, script_t *self, action_t *call)
                         RESP_QUOTE (call->words[0]));
     if (is_time ? call->count > 1 : !verb_takes (call->verb, call->count))
         resp_error (&call->reply, "ERR Wrong number of args calling Redis command from script");
-    else if (is_time) {
+    else if (is_time)
         resp_time (&call->reply);
-        if (self->key)
-            self->key->timed = true;
-    } else {
+    else {
         bool declared = self->key != NULL;
         for (size_t i = 0; declared && (name = action_key (call, i)); i++)
             declared = bytes_equal (*name, self->action->words[3]);
