@@ -265,13 +265,15 @@ bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request, 
     link_t *link = &client->links[job->link];
     bool large = value_limit_bytes (request) >= VALUE_LIMIT_LEAST_BYTES;
     bool timed = job->write && (client->greets || dispatch_restores (request));
-    if (large ? !greeting_is_answered (link) : timed && greeting_is_due (link)) {
+    if ((large ? !greeting_is_answered (link) : timed && greeting_is_due (link)) ||
+        greeting_precedes_get (link, request)) {
         greeting_send (link);
         return false;
     }
     uint8_t id[LINK_ID_BYTES];
     envelope_id (client, request, id);
     envelope_quorum (client, request);
+    greeting_state_intent (link, request);
     resend_set_again (&job->resend, client, request, job->doubtful);
     envelope_limit (request, job->write, link, now_ms, until_ms);
     buffer_trim (buffer);

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "messages/request.h"
 #include "route.h"
 
 #define AGAIN_MS 1000u /* then a greeting without an answer is repeated */
@@ -22,6 +23,20 @@ bool greeting_is_due (const link_t *link)
     return link_clock (link, clock_now_ms ()) == 0 && !greeting_is_answered (link);
 }
 
+bool greeting_precedes_get (const link_t *link, const request_t *get)
+{
+    bool is_known = greeting_is_answered (link) && (link->bundle_count > 0 || !link->provisional);
+    return !is_known && !get->overrules && request_implies_overrules (get);
+}
+
+void greeting_state_intent (const link_t *link, request_t *get)
+{
+    get->has &= ~CODEC_BIT (request, overrules);
+    if ((get->overrules || request_implies_overrules (get)) && greeting_is_answered (link) &&
+        link->overrules)
+        GIVE (request, get, overrules, get->overrules);
+}
+
 bool greeting_take (link_t *link, bytes_t frame)
 {
     ping_reply_t pong;
@@ -33,6 +48,7 @@ bool greeting_take (link_t *link, bytes_t frame)
         link->measured = link_number (link);
         link->value_bytes = HAS (ping_reply, &pong, value_limit) ? pong.value_limit : UINT64_MAX;
         link->bundle_count = pong.bundles;
+        link->overrules = pong.overrules;
         link->name = route_digest (pong.node);
         link->cluster = route_digest (pong.cluster_id);
         link->provisional = bytes_equal (pong.status, bytes_text ("overloaded")) ||

@@ -42,7 +42,8 @@
     F (U32, bundles, 0, UINT32_MAX) /* max requests in a bundle */       \
     F (TEXT, cluster_id, 0, LIMIT_NAME_BYTES) /* as in `status` */ \
     L (key_name, prefixes, LIMIT_PREFIXES_COUNT) /* of the client's user, if it has any */ \
-    F (U32, gateways, 0, UINT32_MAX) /* max gateways that the node lists */
+    F (U32, gateways, 0, UINT32_MAX) /* max gateways that the node lists */ \
+    F (BOOL, overrules, 0, 1) /* A get takes the field of this name. */
 
 #define FIELDS_attempt(F, L, R) /* one replica that was asked */ \
     F (TEXT, node, 0, LIMIT_NAME_BYTES)                          \

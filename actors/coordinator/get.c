@@ -148,7 +148,7 @@ static void s_give_context (const operation_t *operation, const selection_t *sel
     context_t shown = object->context;
     if (!whole)
         context_restrict (&object->context, operation->field, &shown);
-    seen.redis = operation->get.redis;
+    seen.overrules = operation->get.overrules;
     /* Without fields, or if the key is over, any write removes the shares of all fields. */
     if (seen.fields && !seen.over && selection_exceeds_limit (selection))
         GIVE (get_reply, got, narrow, true);

@@ -8,7 +8,6 @@
 #include "floors.h"
 #include "actors/coordinator/paxos/proposer.h"
 #include "reply.h"
-#include "sparing.h"
 #include "actors/coordinator/paxos/leases.h"
 
 bool operation_input_open_contexts (coordinator_t *self, const request_t *request,
@@ -48,7 +47,8 @@ static void s_take_get (operation_t *operation, const request_t *request)
     get->fields = get->whole || get->only || request->fields || (ttl && request->field.size == 0);
     get->times = request->times || ttl;
     get->newest = request->newest;
-    get->redis = sparing_is_redis_read (request);
+    get->overrules = HAS (request, request, overrules) ? request->overrules
+                                                       : request_implies_overrules (request);
 }
 
 static void s_take_write (const coordinator_t *self, operation_t *operation,

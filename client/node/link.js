@@ -102,7 +102,7 @@ export class Link {
   // reply adds one.
   #window = Infinity;
   #aheadMs = null; // upper bound of the node's clock minus ours; null: unknown
-  #limit = null; // promise of the node's limit on values, for this connection
+  #pong = null; // promise of the answer to a ping, for this connection
   // For the next add, by key. They end with the connection, because its node may have ended.
   #tickets = new Map();
 
@@ -177,7 +177,7 @@ export class Link {
   #drop () {
     this.#connection?.close();
     // The next connection may reach a node with another limit or clock.
-    this.#connection = this.#quiet = this.#limit = this.#aheadMs = this.#named = null;
+    this.#connection = this.#quiet = this.#pong = this.#aheadMs = this.#named = null;
     this.#greetAt = 0;
     this.#tickets.clear();
     this.silent = false;
@@ -259,22 +259,25 @@ export class Link {
     }
   }
 
-  /*  Like #send, but first asks for the node's limit if the value is large. A frame far over the
-   *  limit makes the node disconnect, which loses all requests in flight. */
+  /*  Like #send, but first pings if the request depends on the node. A frame far over the limit on
+   *  values makes the node disconnect, which loses all requests in flight. A get with three options
+   *  counts as a Redis gateway's unless it has `overrules`, which a node of 0.8.0 refuses. */
   async #try (request, until) {
     const size = request.op === "write"
       ? encode(request).length + ENVELOPE_BYTES : request.value?.length ?? 0;
-    if (size >= LARGE_BYTES) {
-      const asked = this.#limit ??= this.#send({ op: "ping" }, until);
-      const answer = await asked;
-      if (!answer?.reply) {
-        if (this.#limit === asked) this.#limit = null;
-        return answer && { sent: false, silent: true };
-      }
-      const reply = excessOf(request.op, size, answer.reply.value_limit ?? Infinity);
-      if (reply) return { sent: false, reply };
+    const ambiguous = request.newest && request.fields && request.times;
+    if (size < LARGE_BYTES && !ambiguous) return this.#send(request, until);
+    const asked = this.#pong ??= this.#send({ op: "ping" }, until);
+    const answer = await asked;
+    if (answer?.reply?.status !== "ok" && this.#pong === asked) this.#pong = null;
+    if (!answer?.reply) return answer && { sent: false, silent: true };
+    if (ambiguous) {
+      if (answer.reply.status !== "ok") return answer;
+      if (this.#pong !== asked) return null; // The connection has ended.
+      return this.#send(answer.reply.overrules === true ? { ...request, overrules: false } : request, until);
     }
-    return this.#send(request, until);
+    const reply = excessOf(request.op, size, answer.reply.value_limit ?? Infinity);
+    return reply ? { sent: false, reply } : this.#send(request, until);
   }
 
   /*  Sends a request and waits for its reply. Returns null if there is no connection. */

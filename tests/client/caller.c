@@ -1,7 +1,7 @@
 /*  caller.c - lets the client tests drive libcartwheel, with one line of JSON for each request.
  *
- *  tests/cluster/lib/callers.py defines the requests. The callers for other languages in this folder
- *  take the same ones. Bytes are hexadecimal, and times are milliseconds.
+ *  tests/cluster/lib/callers.py defines the requests. The callers for other languages in this
+ *  folder take the same ones. Bytes are hexadecimal, and times are milliseconds.
  */
 #include <errno.h>
 #include <jansson.h>
@@ -190,6 +190,7 @@ static cw_status_t s_call_key (cw_client_t *client, const char *what, const json
     const cw_get_options_t get = {.size = sizeof get,
                                   .field = field,
                                   .fields = s_flag (request, "fields") ? fields : NULL,
+                                  .times = s_flag (request, "times"),
                                   .newest = s_flag (request, "newest"),
                                   .decided = s_flag (request, "decided"),
                                   .sum = s_flag (request, "sum")};

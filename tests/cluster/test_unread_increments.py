@@ -15,6 +15,7 @@ import harness
 import releases
 import ways
 from cluster import ClusterCase, ask
+from harness import wait_for
 from http_gateway import Gateway
 from redis_gateway import RedisGateway
 
@@ -61,6 +62,20 @@ class Race(ClusterCase):
         self.assertIsNone(self.between)
         return self.wire(*get)
 
+    def callers(self, *nodes):
+        """Yields the name of each client library, and its caller with a client of these nodes."""
+        for name, command in callers.commands().items():
+            with contextlib.closing(callers.Caller(command)) as caller:
+                caller.connect([node.client_endpoint for node in nodes])
+                yield name, caller
+
+    def total(self, caller, key):
+        """Reads with the options of a Redis gateway, and writes 100 into the field `f`."""
+        read = caller.call("get", key=key, fields=True, times=True, newest=True)
+        self.assertEqual(read["status"], "ok", read)
+        written = caller.call("write", key=key, context=read["context"], changes=[{"op": "put", "field": b"f", "value": b"100"}])
+        self.assertEqual(written["status"], "ok", written)
+
     def expect_sets_to_win(self, program):
         wire = RedisGateway(self, [self.relay], "--no-discovery", executable=releases.command_of(program)).connect()
         self.assertEqual(self.race(lambda key: wire("SET", key, 100)), b"100")
@@ -103,6 +118,22 @@ class OneVersion(Race):
                     with self.subTest(name, operation=operation, given=given):
                         self.assertEqual(self.race(lambda key: call(way, operation, key, given), field), wanted)
 
+    def test_the_options_of_a_clients_read_change_nothing(self):
+        for name, caller in self.callers(self.relay):
+            for _ in "the first call", "a later call":
+                self.assertEqual(self.race(lambda key: self.total(caller, key), b"f"), b"107", name)
+
+    def test_only_a_get_without_overrules_is_judged_by_its_form(self):
+        client = self.client_of(self.relay)
+
+        def write(key, options):
+            context = client.op("get", key=key, **options)["context"]
+            client.op("write", key=key, context=context, changes=[{"op": "put", "value": b"100"}])
+        for form, implied in (({}, b"107"), ({"fields": True, "times": True, "newest": True}, b"100"),
+                              ({"only": [b""], "prefixes": [b"p"], "newest": True}, b"100")):
+            for said, wanted in ({}, implied), ({"overrules": False}, b"107"), ({"overrules": True}, b"100"):
+                self.assertEqual(self.race(lambda key: write(key, {**form, **said})), wanted, (form, said))
+
     def test_it_stays_after_further_writes(self):
         client = self.client_of(self.relay)
 
@@ -139,6 +170,27 @@ class TwoVersions(Race):
             read = ask(cluster[0], op="get", key=key, fields=True, times=True, newest=True)
             ask(self.relay, op="write", key=key, context=read["context"], changes=[{"op": "delete"}, {"op": "put", "value": b"100"}])
         self.assertEqual(self.race(set_key), b"100")
+
+    def test_clients_follow_their_node_from_release_to_release(self):
+        cluster = self.new_cluster(1, partitions=4).start()
+        node = cluster[0]
+        gateway = RedisGateway(self, [node]).connect()
+        with contextlib.ExitStack() as stack:
+            found = {name: stack.enter_context(contextlib.closing(callers.Caller(command))) for name, command in callers.commands().items()}
+            for caller in found.values():
+                caller.connect([node.client_endpoint])
+            for program, wanted in (harness.program(), b"107"), (releases.LAST, b"100"), (harness.program(), b"107"):
+                node.stop()
+                node.program = program
+                cluster.start()
+                for name, caller in found.items():
+                    key = self.new_key()
+                    wait_for(lambda: gateway.pipeline([["HGET", key, "f"]])[0][0] != "-", "the gateway's node")
+                    gateway("HINCRBY", key, "f", 1000)
+                    read = caller.call("get", key=key, fields=True, times=True, newest=True)
+                    gateway("HINCRBY", key, "f", 7)
+                    caller.call("write", key=key, context=read["context"], changes=[{"op": "put", "field": b"f", "value": b"100"}])
+                    self.assertEqual(gateway("HGET", key, "f"), wanted, name)
 
     def test_the_last_release_reads_it(self):
         cluster = self.new_cluster(1, partitions=4).start()

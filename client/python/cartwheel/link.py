@@ -79,6 +79,7 @@ class Try:
     patience: float = 0.0  # if set, a time-out that restarts at the sending and with each reply
     weight: int = 0        # bytes that count as in flight
     sent_ms: int = 0
+    stage: str = ""        # of a get that needs `overrules`: "asking" by a ping, or "telling"
 
 
 @dataclass(frozen=True)
@@ -117,6 +118,7 @@ class Link:
     aligned: bool = True   # Each receive has brought two frames, as `_align` requires.
     reached: bool = False  # this socket has connected at least once
     ahead_ms: Optional[int] = None  # upper bound of the node's clock minus ours; None: unknown
+    overrules: bool = False  # The node's last ping has offered this field of a get.
     address: str = ""      # the endpoint that the socket connects to
     missed: float = math.inf  # since when calls have found the link without a connection
     refuses_until: float = 0.0  # After `ask_another`, the node counts as failed until then.
@@ -277,16 +279,28 @@ class Link:
         if self.ahead_ms is not None and one.request["op"] in WRITES:
             # The node does not execute a write that arrives later.
             one.request["until"] = one.sent_ms + self.ahead_ms + timeout
-        try:
-            self.socket.send_multipart((b"", msgpack.packb(one.request)), zmq.DONTWAIT)
-        except zmq.Again:
+        # Without `overrules`, a node takes such a get for a Redis gateway's. A node of 0.8.0 refuses
+        # the field, and ZeroMQ reconnects unnoticed. So each get asks until a ping offers it.
+        ambiguous = one.request.get("newest") and one.request.get("fields") and one.request.get("times")
+        if not self._transmit(one, "" if not ambiguous else "telling" if self.overrules else "asking"):
             return False
         one.id = identity  # set last: an empty id marks an unsent try
         self.sent[identity] = one
         return True
 
+    def _transmit(self, one: Try, stage: str) -> bool:
+        assert self.socket is not None
+        request, one.stage = one.request, stage
+        if stage:
+            request = {**request, "overrules": False} if stage == "telling" else {"op": "ping", "id": request["id"]}
+        try:
+            self.socket.send_multipart((b"", msgpack.packb(request)), zmq.DONTWAIT)
+        except zmq.Again:
+            return False
+        return True
+
     def receive(self) -> Optional[Tuple[Try, Map]]:
-        """Receives one message. Returns its try and reply, or None if it is malformed or late."""
+        """Receives one message. Returns its try and reply, or None if it ends no try."""
         assert self.socket is not None
         try:
             frames = self.socket.recv_multipart(zmq.DONTWAIT)
@@ -303,6 +317,11 @@ class Link:
         clock = reply.get("clock")
         if isinstance(clock, int):  # an upper bound: the node read it after the sending
             self.ahead_ms = clock - one.sent_ms
+        if one.stage and reply.get("status") == ("ok" if one.stage == "asking" else "bad_request"):
+            self.overrules = reply.get("overrules") is True
+            self.sent[one.id] = one
+            self._transmit(one, "telling" if self.overrules else "")
+            return None
         return one, reply
 
 

@@ -460,6 +460,7 @@ static void s_read (flight_t *self)
         if (self->wide || shortcut_needs_times (round, self->early))
             GIVE (request, request, times, true);
         GIVE (request, request, newest, true);
+        GIVE (request, request, overrules, true);
     }
     if (self->method == METHOD_DECIDED && !self->detailed)
         GIVE (request, request, decided, true);
