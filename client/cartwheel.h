@@ -454,8 +454,7 @@ size_t cw_counts (const cw_result_t *result, int64_t *counts, size_t room);
  *  owns the tag. A write that passes it as `if_unchanged` returns CW_CHANGED if the key has changed
  *  since. After CW_UNKNOWN, repeat that write with the same put_id. Other results give an empty
  *  tag, which a write refuses. A conditional cw_write needs no changes if it sets the expiry time.
- *  Its CW_ADD is repeated like the other changes. While a member runs
- *  0.6.0, such a write is CW_UNAVAILABLE with the reason `older_member`. */
+ *  Its CW_ADD is repeated like the other changes. */
 cw_bytes_t cw_tag (const cw_result_t *result);
 /*  Returns the revision that came with the tag, or 0. Each conditional write of a key raises it. */
 uint64_t cw_revision (const cw_result_t *result);

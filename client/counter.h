@@ -12,8 +12,6 @@
     "the add was counted once or not at all, and no node can say which; do not add it again"
 /*  If the fetch of a ticket ends as `unknown`, the caller gets CW_UNAVAILABLE with this message. */
 #define COUNTER_NO_TICKET "no owner of this key answered in time; nothing was counted; try again"
-#define COUNTER_OLDER_NODE \
-    "a conditional write with an add needs 0.7.0 on all members: upgrade them; nothing was stored"
 
 /*  Whether the request has no ticket, and must not be sent twice without one. A conditional
  *  write needs none. */

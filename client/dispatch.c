@@ -87,17 +87,12 @@ bool dispatch_take_reply (dispatch_t *job, cw_client_t *client, cw_status_t stat
         s_note_served (job, client, head->region);
     else if (status == CW_UNKNOWN && job->counter.needed && !job->write)
         dispatch_refuse (job, CW_UNAVAILABLE, REASON_NONE, COUNTER_NO_TICKET);
-    else if (status == CW_BAD_REQUEST && refusal_reason_lacks_adds (head->message))
-        dispatch_refuse (job, CW_UNAVAILABLE, REASON_OLDER_MEMBER, COUNTER_OLDER_NODE);
     else
         dispatch_refuse (job, status, refusal_reason (reply, NULL), message);
     job->told = false;
     if (job->before_write && status == CW_UNAVAILABLE)
         s_take_absence (job, client, reply);
-    /* Each node would refuse this write, and its caller may have another way. */
-    bool futile = job->resend.conditional && job->status == CW_UNAVAILABLE &&
-                  job->reason == REASON_OLDER_MEMBER;
-    return call_settles (job->status, job->write) || futile || job->absence.level == ABSENCE_LIKELY;
+    return call_settles (job->status, job->write) || job->absence.level == ABSENCE_LIKELY;
 }
 
 /* ---- the next try ---- */

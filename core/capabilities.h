@@ -7,7 +7,7 @@
  *  bits in the low half, the used bits in the high half.
  *
  *  A node without CAPABILITIES_REQUIRED is refused (actors/gossip/old_release.h), so no code asks
- *  whether a member has one of those. They are still reported and recorded as used: nodes of 0.6.0
+ *  whether a member has one of those. They are still reported and recorded as used: nodes of 0.8.0
  *  read them, and they keep older programs away from a folder that those would misread.
  */
 #ifndef CARTWHEEL_CAPABILITIES_H
@@ -28,8 +28,8 @@
 #define CAPABILITY_DELTAS 4096u  /* messages carry less than whole states; never `used` */
 /*  Records in extents (store/extents.h), and writes beyond LIMIT_OLDER_CHANGES_COUNT. */
 #define CAPABILITY_LARGE_KEYS 32768u
-#define CAPABILITY_REFUSES_OLD 65536u /* it refuses releases before 0.6.0; never `used` */
-/*  Increments in conditional writes. An older owner would fold their share. */
+#define CAPABILITY_REFUSES_0_5 65536u /* it refuses releases before 0.6.0; never `used` */
+/*  Increments in conditional writes. */
 #define CAPABILITY_DECIDED_ADDS 131072u
 /*  A relay serves bypasses, and zones order the fallbacks; never `used`. */
 #define CAPABILITY_BYPASSES 262144u
@@ -45,19 +45,22 @@
 #define CAPABILITY_TURNS 67108864u       /* it keeps turns for other nodes; never `used` */
 #define CAPABILITY_SHORT_PATH 134217728u /* the steps of short_step_t; never `used` */
 /*  268435456u stays unused: nodes of 0.8.0 offer guesses while all members report it. */
+#define CAPABILITY_REFUSES_OLD 536870912u /* it refuses releases before 0.8.0; never `used` */
 
-/*  The capabilities of 0.6.0, the oldest release with which this program forms a cluster. */
-#define CAPABILITIES_REQUIRED                                                              \
-    (CAPABILITY_TYPES | CAPABILITY_BUNDLES | CAPABILITY_HEARTBEATS | CAPABILITY_CHANGES |  \
-     CAPABILITY_REPLICAS | CAPABILITY_REGIONS | CAPABILITY_LIFETIMES | CAPABILITY_OUTBOX | \
-     CAPABILITY_PAXOS | CAPABILITY_USERS | CAPABILITY_DELTAS | CAPABILITY_LARGE_KEYS)
+/*  The capabilities of 0.8.0, the oldest release with which this program forms a cluster. */
+#define CAPABILITIES_REQUIRED                                                                    \
+    (CAPABILITY_TYPES | CAPABILITY_BUNDLES | CAPABILITY_HEARTBEATS | CAPABILITY_CHANGES |        \
+     CAPABILITY_REPLICAS | CAPABILITY_REGIONS | CAPABILITY_LIFETIMES | CAPABILITY_OUTBOX |       \
+     CAPABILITY_PAXOS | CAPABILITY_USERS | CAPABILITY_DELTAS | CAPABILITY_LARGE_KEYS |           \
+     CAPABILITY_REFUSES_0_5 | CAPABILITY_DECIDED_ADDS | CAPABILITY_BYPASSES | CAPABILITY_BRIEF | \
+     CAPABILITY_VOTERS | CAPABILITY_LAST_USE | CAPABILITY_PACKED | CAPABILITY_SPARES |           \
+     CAPABILITY_TURNS | CAPABILITY_SCRIPTS | CAPABILITY_SHORT_PATH)
+
+/*  While this one is in use, members of 0.8.0 refuse the releases before it too. */
+#define CAPABILITY_EXCLUDES_OLD CAPABILITY_PACKED
 
 /*  The capabilities of this program. */
-#define CAPABILITIES_KNOWN                                                              \
-    (CAPABILITIES_REQUIRED | CAPABILITY_REFUSES_OLD | CAPABILITY_DECIDED_ADDS |         \
-     CAPABILITY_BYPASSES | CAPABILITY_BRIEF | CAPABILITY_VOTERS | CAPABILITY_LAST_USE | \
-     CAPABILITY_PACKED | CAPABILITY_SPARES | CAPABILITY_TURNS | CAPABILITY_SCRIPTS |    \
-     CAPABILITY_SHORT_PATH)
+#define CAPABILITIES_KNOWN (CAPABILITIES_REQUIRED | CAPABILITY_REFUSES_OLD)
 
 #define CAPABILITIES_SAY(known, used) ((uint64_t) (used) << 32 | (known))
 #define CAPABILITIES_USED(said) ((uint32_t) ((said) >> 32))

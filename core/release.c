@@ -54,18 +54,22 @@ uint32_t release_of_old (uint64_t capabilities)
 {
     if (CAPABILITIES_LACKING (capabilities, CAPABILITIES_REQUIRED) == 0)
         return 0;
-    return release_parse (capabilities & CAPABILITY_CHANGES ? "0.5.0"
-                          : capabilities & CAPABILITY_TYPES ? "0.4.0"
-                                                            : "0.3.0");
+    return release_parse (capabilities & CAPABILITY_BRIEF     ? "0.7.0"
+                          : capabilities & CAPABILITY_PAXOS   ? "0.6.0"
+                          : capabilities & CAPABILITY_CHANGES ? "0.5.0"
+                          : capabilities & CAPABILITY_TYPES   ? "0.4.0"
+                                                              : "0.3.0");
 }
 
 void release_explain (bytes_t node, bytes_t version, char *why)
 {
+    bool twice = release_of_version (version) < release_parse ("0.6.0");
+    const char *next = twice ? "0.6.0" : "0.8.0";
     snprintf (why, LIMIT_SENTENCE_BYTES,
-              "%.*s runs %.*s, which forms no cluster with releases after 0.6.0: upgrade it to "
-              "0.6.0 first, or stop all nodes and start them with the new version",
+              "%.*s runs %.*s, which forms no cluster with releases after %s: upgrade it to "
+              "%s first%s, or stop all nodes and start them with the new version",
               (int) node.size, (const char *) node.data, (int) version.size,
-              (const char *) version.data);
+              (const char *) version.data, next, next, twice ? " and then to 0.8.0" : "");
 }
 
 bool release_find_old (const status_reply_t *status, char *why)

@@ -305,13 +305,6 @@ const member_t *ring_lacking (const ring_t *self, uint32_t capabilities, bool *a
     return NULL;
 }
 
-bool ring_supports (const ring_t *self, uint32_t capabilities)
-{
-    bool asked;
-    return CAPABILITIES_LACKING (self->table.identity.used, capabilities) == 0 ||
-           ring_lacking (self, capabilities, &asked) == NULL;
-}
-
 uint64_t ring_wall_ms (const ring_t *self, uint64_t node, uint64_t wall_ms, uint64_t now_us)
 {
     if (node == ring_self (self))

@@ -94,9 +94,6 @@ uint8_t ring_refused (const store_stats_reply_t *stats);
 const member_t *ring_lacking (const ring_t *self, uint32_t capabilities, bool *asked);
 /*  The first member that this node cannot reach, or NULL. */
 const member_t *ring_unreachable (const ring_t *self);
-/*  Returns true if the capabilities are in use, or no member lacks them. So the result is true even
- *  if this node is cut off, and has not heard of their first use. */
-bool ring_supports (const ring_t *self, uint32_t capabilities);
 /*  The time on a member's wall clock, by its last report; 0: unknown. `wall_ms` is this node's. */
 uint64_t ring_wall_ms (const ring_t *self, uint64_t node, uint64_t wall_ms, uint64_t now_us);
 /*  The newest stamp of `node` (nonce 0: none yet), and its age in ms. For `ring_self` the stamp is
@@ -106,9 +103,9 @@ stamp_t ring_stamp (const ring_t *self, uint64_t node, uint64_t now_us, uint32_t
 /*  A member's rank in the rendezvous order of a partition, lowest first. Equal on all nodes. */
 uint64_t ring_score (uint32_t partition, uint64_t node);
 /*  The region's members that own no slot of the partition, in the order in which they stand in
- *  for `slot`. Members that share a zone with the owner of another slot come last, once all have
- *  CAPABILITY_BYPASSES. Otherwise the order is by rendezvous, so that a dead node's load spreads
- *  (Dynamo 4.6). Returns their number, at most `most`. */
+ *  for `slot`. Members that share a zone with the owner of another slot come last. Otherwise
+ *  the order is by rendezvous, so that a dead node's load spreads (Dynamo 4.6). Returns their
+ *  number, at most `most`. */
 size_t ring_fallbacks (const ring_t *self, uint32_t partition, uint8_t slot, uint32_t region,
                        uint64_t *nodes, size_t most);
 

@@ -49,7 +49,6 @@ static bool s_shares_zone (const ring_t *self, uint32_t partition, uint8_t slot,
 size_t ring_fallbacks (const ring_t *self, uint32_t partition, uint8_t slot, uint32_t region,
                        uint64_t *nodes, size_t most)
 {
-    bool by_zone = ring_supports (self, CAPABILITY_BYPASSES);
     size_t known;
     const member_t *members = ring_members (self, &known);
     size_t count = 0;
@@ -59,10 +58,10 @@ size_t ring_fallbacks (const ring_t *self, uint32_t partition, uint8_t slot, uin
         if (member->state > MEMBER_UP || region_id (member->region) != region ||
             ring_slot_of (self, partition, member->node) >= 0)
             continue;
-        candidates[count++] = (candidate_node_t){
-            .shares_zone = by_zone && s_shares_zone (self, partition, slot, member),
-            .score = ring_score (partition, member->node),
-            .node = member->node};
+        candidates[count++] =
+            (candidate_node_t){.shares_zone = s_shares_zone (self, partition, slot, member),
+                               .score = ring_score (partition, member->node),
+                               .node = member->node};
     }
     qsort (candidates, count, sizeof *candidates, s_by_score);
     if (count > most)

@@ -96,7 +96,7 @@
     F (BOOL, several, 0, 1) /* `value` is an encoded `changes`, which is carried out instead */ \
     F (U64, looked_ms, 0, UINT64_MAX) /* the coordinator's time, if it has read the key ... */ \
     F (BIN, found, 0, LIMIT_STATE_BYTES) /* ... and found this state (coordinator/lookup.h) */ \
-    F (BOOL, confirmed, 0, 1) /* r owners have answered that read; only 0.6.0 uses it */ \
+    F (BOOL, confirmed, 0, 1) /* unused since 0.9.0 */ \
     FIELDS_LIFETIME (F) /* of the client's context */ \
     F (U64, begun_ms, 0, UINT64_MAX) /* no try of this put is older; 0: not said */ \
     F (U64, lease_ms, 0, UINT64_MAX) /* The home uses its own context until then (its clock). */   \
@@ -122,7 +122,7 @@
     F (I64, sum, 0, INT64_MAX)             /* an add: the count, as this home knows it */ \
     F (BIN, ticket, 0, LIMIT_TICKET_BYTES) /* for the next add to this key */ \
     L (count, counts, LIMIT_CHANGES_COUNT) /* as `sum`, for each add of several changes */ \
-    F (BOOL, over, 0, 1) /* from 0.6.0 beside an older member: not now, and not remembered */ \
+    F (BOOL, over, 0, 1) /* unused since 0.9.0 */ \
     FIELDS_LIFETIME (F) /* for the client's context */ \
     F (BIN, shares, 0, LIMIT_READ_SHARES_BYTES) /* for that context; empty: as in the mint */ \
     F (BIN, patch, 0, LIMIT_STATE_BYTES) /* from the previous state to `state`; may be empty */  \

@@ -279,7 +279,7 @@
     F (U64, spare_votes, 0, UINT64_MAX) /* as spare_reads, for those */                           \
     F (U8, votes_needed, 0, LIMIT_N + 1) /* of the regions that vote; the most of any partition */ \
     F (U64, unsettled, 0, UINT64_MAX) /* partitions whose voters have yet to change */            \
-    F (TEXT, voters_wait, 0, LIMIT_NAME_BYTES) /* for the upgrade of that member */               \
+    F (TEXT, voters_wait, 0, LIMIT_NAME_BYTES) /* only nodes before 0.9.0 send it */               \
     L (label, spare_zones, LIMIT_MEMBERS_COUNT) /* each may fail as a whole */                    \
     F (BOOL, confirmed, 0, 1) /* the other members say that they reach this node */ \
     F (U64, moves, 0, UINT64_MAX) /* slots that move between any nodes; only if over 0 */ \

@@ -158,7 +158,7 @@
     F (BIN, after, 0, LIMIT_KEY_BYTES)                                                   \
     F (U32, looked, 0, UINT32_MAX) /* at so many records */                          \
     F (BOOL, goes_on, 0, 1)        /* another reply follows */                           \
-    F (BOOL, by_age, 0, 1)         /* all members can purge by age */                    \
+    F (BOOL, by_age, 0, 1)         /* unused since 0.9.0 */                              \
     F (U64, promise_us, 0, LIMIT_PROMISE_US) /* for the `purge` */
 
 /* ---- slots on the move (actors/gossip/transfers.h) ---- */

@@ -6,7 +6,7 @@
 typedef enum {
     PURGE_CAUSE_SLOW,    /* None of the others is known. */
     PURGE_CAUSE_HINTS,   /* This node keeps old hints. */
-    PURGE_CAUSE_RELEASE, /* A member runs 0.6.0, which cannot purge by age. */
+    PURGE_CAUSE_RELEASE, /* Only a node of 0.8.0 says so, beside a member of 0.6.0. */
     PURGE_CAUSE_PAUSED,  /* An operator has paused anti-entropy here. */
     PURGE_CAUSE_MOVE,    /* The key's partition moves or is rebuilt. */
     PURGE_CAUSE_CLOCK,   /* The clock of a member is far behind. */

@@ -6,7 +6,6 @@
 
 #include "messages/memory.h"
 
-#define RECORD_BYTES 64u   /* charged to the rate limit for each record searched, beside 0.6.0 */
 #define REPLY_US 2000000u  /* a request without an answer is sent again, ... */
 #define TRIES_COUNT 5u     /* ... so often in all */
 #define ROUND_US 5000000u  /* for all answers to CLEAR; under the margin of LIMIT_PURGE_WAIT_MS */
@@ -502,14 +501,10 @@ void purge_found (purges_t *self, list_tombstones_reply_t *reply, means_t *means
 {
     if (!purge_pass_take (&self->pass, reply, means->now_us))
         return;
-    self->by_age = reply->by_age;
-    if (!self->by_age)
-        rate_limit_spend (&means->in_flight->rate_limit, RECORD_BYTES * (size_t) reply->looked,
-                          means->now_us);
     if (reply->entries.count == 0)
         return;
     self->found = true;
-    if (reply->by_age && s_leads (means->ring, reply->partition, true))
+    if (s_leads (means->ring, reply->partition, true))
         s_begin_batch (self, reply, true, means);
     if (s_room (self, false) > 0 && s_leads (means->ring, reply->partition, false))
         s_begin_batch (self, reply, false, means);
@@ -518,11 +513,9 @@ void purge_found (purges_t *self, list_tombstones_reply_t *reply, means_t *means
 /*  Asks the replica here for the next keys, if the search is due and the limits allow it. */
 static void s_search (purges_t *self, means_t *means)
 {
-    size_t room = s_room (self, self->by_age);
+    size_t room = s_room (self, true);
     uint64_t number = self->pass.number;
-    if (room == 0 ||
-        !(self->by_age || rate_limit_is_free (&means->in_flight->rate_limit, means->now_us)) ||
-        !purge_pass_is_due (&self->pass, means))
+    if (room == 0 || !purge_pass_is_due (&self->pass, means))
         return;
     if (self->pass.number != number)
         self->found = self->count > 0;

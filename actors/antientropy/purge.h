@@ -30,7 +30,6 @@ typedef struct {
     size_t bytes;     /* of their keys */
     size_t aged;      /* batches by age */
     size_t window;    /* So many of those may be under way. It shrinks if answers are late. */
-    bool by_age;      /* as the last search has said */
     bool paused;      /* by an operator */
     bool open;        /* all members are in reach and known */
     uint64_t shut_us; /* when `open` became false */

@@ -175,8 +175,7 @@ static bool s_withholds (coordinator_t *self, const operation_t *operation,
         return true;
     }
     attempt->carried_us = 0;
-    /* A large message gets one more time-out: a relay may have just passed it on, and a node of
-     * 0.7.0 does not say that it waits for a flush. */
+    /* A large message gets one more time-out: a relay may have just passed it on. */
     return attempt->queued;
 }
 

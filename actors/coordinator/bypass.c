@@ -2,7 +2,6 @@
 #include "bypass.h"
 
 #include "attempts.h"
-#include "core/capabilities.h"
 #include "fanout.h"
 
 #define BYPASS_US 200000u  /* A bypass has this time in addition to the owner's own time-out. */
@@ -47,7 +46,7 @@ static void s_begin (coordinator_t *self, const operation_t *operation, attempt_
     owner->bypassed = true;
     if (owner->node != ring_self (self->ring)) {
         uint64_t relay = s_relay (self, &operation->quorum);
-        if (relay == 0 || !ring_supports (self->ring, CAPABILITY_BYPASSES))
+        if (relay == 0)
             return;
         s_send (self, operation, owner, relay, effects);
         if (!owner->asked)

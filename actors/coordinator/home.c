@@ -5,7 +5,6 @@
 #include "attempts.h"
 #include "overwrite.h"
 #include "fence.h"
-#include "lookup.h"
 #include "repeats.h"
 #include "sparing.h"
 
@@ -62,13 +61,11 @@ void home_ask (coordinator_t *self, operation_t *operation, attempt_state_t *hom
     home_describe (operation, mint);
     mint->slot = home->slot;
     mint->hint = home->hint;
-    mint->spares = sparing_applies (self, operation);
+    mint->spares = sparing_applies (operation);
     mint->stamp = attempts_stamp (self, operation, home->node, now_us, &mint->patience_ms);
     mint->looked_ms = operation->write.lookup.done_ms;
-    if (mint->looked_ms > 0) {
+    if (mint->looked_ms > 0)
         mint->found = bytes_share (operation->write.lookup.found);
-        mint->confirmed = lookup_is_quorum (operation);
-    }
     for (size_t i = 0; i < operation->quorum.count; i++)
         mint->state_wanted |= operation->quorum.items[i].slot != home->slot;
     if (!home->hint)

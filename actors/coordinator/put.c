@@ -438,10 +438,6 @@ static bool s_on_mint_reply (coordinator_t *self, operation_t *operation, messag
     attempt_state_t *home = attempts_find (self, operation, message, reply->slot, now_us);
     if (home == NULL || !home->minting)
         return false;
-    /* A home of 0.6.0 refuses so until gossip has told it to leave an old member out. It does not
-     * remember the refusal, so the mint counts as unanswered, and is repeated. */
-    if (reply->over)
-        return false;
     if (reply->status != STATUS_OK) {
         bool fenced =
             fence_refused (self, operation, home, reply->status, &reply->rows, now_us, effects);

@@ -4,7 +4,6 @@
 #include <sodium.h>
 
 #include "attempts.h"
-#include "core/capabilities.h"
 #include "core/hash.h"
 #include "core/sha1.h"
 #include "reply.h"
@@ -31,13 +30,10 @@ static void s_ask_others (coordinator_t *self, operation_t *operation, bytes_t s
     size_t count;
     const member_t *members = ring_members (self->ring, &count);
     operation->script.spread = true;
-    for (const member_t *member = members; member < members + count; member++) {
-        uint64_t known = ring_peer (self->ring, member->node)->capabilities;
+    for (const member_t *member = members; member < members + count; member++)
         if (member->node != ring_self (self->ring) && member->state <= MEMBER_LEAVING &&
-            ring_reachable (self->ring, member->node) &&
-            ((known != 0 ? known : member->capabilities) & CAPABILITY_SCRIPTS))
+            ring_reachable (self->ring, member->node))
             s_ask (self, operation, member->node, source, effects);
-    }
 }
 
 /*  Fills in the action and the digest. Returns NULL, or what is wrong with the request. */

@@ -4,7 +4,7 @@
  *  name from the users, and no listing, export or backup has to hide them. Nothing repairs them
  *  either: a client that misses a script loads it again, as after a restart of Redis.
  *
- *  `load` and `flush` go to all reachable members that have CAPABILITY_SCRIPTS. `get` asks this
+ *  `load` and `flush` go to all reachable members. `get` asks this
  *  node, and after a miss all others. The coordinator computes the digest itself, so no client can
  *  put a source under another one's name.
  */

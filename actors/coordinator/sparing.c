@@ -1,12 +1,10 @@
 /*  sparing.c - see sparing.h. */
 #include "sparing.h"
 
-#include "core/capabilities.h"
-
-bool sparing_applies (const coordinator_t *self, const operation_t *operation)
+bool sparing_applies (const operation_t *operation)
 {
     bool native =
         operation->asked == OP_PUT || (operation->asked == OP_WRITE && !operation->seen.overrules &&
                                        !operation->write.overwrite.wanted);
-    return native && operation->write.has_context && ring_supports (self->ring, CAPABILITY_SPARES);
+    return native && operation->write.has_context;
 }

@@ -10,9 +10,9 @@
 #ifndef CARTWHEEL_SPARING_H
 #define CARTWHEEL_SPARING_H
 
-#include "coordinator_state.h"
+#include "operation.h"
 
 /*  Returns true if the values of this plain write spare the increments that it has not read. */
-bool sparing_applies (const coordinator_t *self, const operation_t *operation);
+bool sparing_applies (const operation_t *operation);
 
 #endif

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/capabilities.h"
 #include "gossip_state.h"
 #include "messages/memory.h"
 
@@ -107,17 +106,6 @@ static void s_save (gossip_t *self)
 
 /* ---- other members ---- */
 
-bool last_use_is_known_to (const member_t *member)
-{
-    return member != NULL && (member->capabilities & CAPABILITY_LAST_USE);
-}
-
-static bool s_listens (const gossip_t *self, const watched_peer_t *peer)
-{
-    return peer->reachable &&
-           last_use_is_known_to (cluster_state_member (&self->table, peer->node));
-}
-
 /*  Sends a question, or else all times. */
 static void s_send (const gossip_t *self, uint64_t node, token_uses_t said, effects_t *effects)
 {
@@ -162,7 +150,7 @@ static void s_repeat (const gossip_t *self, effects_t *effects)
 {
     for (size_t i = 0; i < self->detector.count; i++) {
         const watched_peer_t *peer = &self->detector.items[i];
-        if (s_listens (self, peer) && !last_use_has_answered (self, peer->node))
+        if (peer->reachable && !last_use_has_answered (self, peer->node))
             s_send (self, peer->node, (token_uses_t){.asks = self->last_use.question}, effects);
     }
 }
@@ -185,7 +173,7 @@ void last_use_beat (gossip_t *self, bool asks, effects_t *effects)
         return;
     const watched_peer_t *peer =
         &self->detector.items[rng_below (&self->rng, self->detector.count)];
-    if (!s_listens (self, peer))
+    if (!peer->reachable)
         return;
     s_send (self, peer->node, (token_uses_t){.asks = 0}, effects);
     own->fresh = false;

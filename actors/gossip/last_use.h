@@ -41,8 +41,6 @@ void last_use_beat (gossip_t *self, bool asks, effects_t *effects);
 /*  Asks all reachable members for their times. */
 void last_use_ask (gossip_t *self, effects_t *effects);
 bool last_use_has_answered (const gossip_t *self, uint64_t node);
-/*  Returns true if the member can answer. Those of 0.6.0 cannot. */
-bool last_use_is_known_to (const member_t *member);
 /*  Returns the token's last use in ms since 1970, or 0 if none is known. */
 uint64_t last_use_find (const gossip_t *self, bytes_t key);
 

@@ -101,12 +101,12 @@ bool old_release_refuses (gossip_t *self, const message_t *message, effects_t *e
     return true;
 }
 
-/* ---- members of 0.6.0 ---- */
+/* ---- members of 0.8.0 ---- */
 
 void old_release_beat (gossip_t *self)
 {
     bool old = false, passes = false;
-    for (size_t i = 0; i < self->detector.count && !(self->used & CAPABILITY_LIFETIMES); i++) {
+    for (size_t i = 0; i < self->detector.count && !(self->used & CAPABILITY_EXCLUDES_OLD); i++) {
         const watched_peer_t *peer = &self->detector.items[i];
         const member_t *row = cluster_state_member (&self->table, peer->node);
         if (peer->reachable)
@@ -116,5 +116,5 @@ void old_release_beat (gossip_t *self)
                    (row != NULL && release_of_old (row->capabilities) != 0);
     }
     if (old && passes)
-        upgrade_use (self, CAPABILITY_LIFETIMES);
+        upgrade_use (self, CAPABILITY_EXCLUDES_OLD);
 }

@@ -10,15 +10,12 @@
 #define ANSWER_US 1000000u /* A member that runs answers a greeting within this time. */
 #define GONE_US 3000000u   /* An old node that is silent for so long has stopped. */
 
-/*  A release before 0.6.0 cannot be a member while one of these is in use. */
-#define EXCLUSIVE (CAPABILITY_LIFETIMES | CAPABILITY_PAXOS | CAPABILITY_LARGE_KEYS)
-
 /*  Whether the capabilities of a node that serves, or has served, show that its cluster has left
  *  the old releases behind. */
 static bool s_has_moved_on (uint64_t capabilities)
 {
     return (capabilities & CAPABILITY_REFUSES_OLD) ||
-           (CAPABILITIES_USED (capabilities) & EXCLUSIVE);
+           (CAPABILITIES_USED (capabilities) & CAPABILITY_EXCLUDES_OLD);
 }
 
 void old_wait_resume (gossip_t *self)
@@ -62,5 +59,5 @@ bool old_wait_renew (gossip_t *self, const char *why)
 void old_wait_demand (hello_t *hello)
 {
     if (hello->cluster == 0)
-        hello->capabilities |= CAPABILITIES_SAY (0, CAPABILITY_LIFETIMES);
+        hello->capabilities |= CAPABILITIES_SAY (0, CAPABILITY_EXCLUDES_OLD);
 }

@@ -1,10 +1,10 @@
-/*  old_wait.h - keeps this node out of a cluster in which a release before 0.6.0 runs.
+/*  old_wait.h - keeps this node out of a cluster in which a release before 0.8.0 runs.
  *
  *  A member that is started with this program too early waits while an old member answers. It has
  *  not served then, so its folder still suits the former program.
  *
  *  It does not wait once the cluster has *moved on*: this node or another has served with this
- *  program, or a capability of 0.6.0 is in use. So an old member that returns by mistake stops no
+ *  program, or a capability of 0.8.0 is in use. So an old member that returns by mistake stops no
  *  other. old_release.h refuses it.
  */
 #ifndef CARTWHEEL_OLD_WAIT_H
@@ -32,7 +32,7 @@ bool old_wait_lasts (const gossip_t *self);
 /*  Returns the sentence about the old node that keeps this one out of its cluster, or "". */
 const char *old_wait_obstacle (const gossip_t *self);
 
-/*  Changes the hello of a request to join, so that a member of 0.6.0 refuses the request while its
+/*  Changes the hello of a request to join, so that a member of 0.8.0 refuses the request while its
  *  cluster has an old member. */
 void old_wait_demand (hello_t *hello);
 

@@ -107,13 +107,8 @@ void replicas_ask (gossip_t *self, const admin_t *admin, effects_t *effects)
         admin_reply (admin->request, STATUS_BAD_REQUEST, why, effects);
         return;
     }
-    if (admin->deciding.size > 0 && !upgrade_adopt (self, CAPABILITY_VOTERS)) {
-        admin_reply (admin->request, STATUS_BAD_REQUEST,
-                     "a deciding region needs release 0.7.0 on all members: upgrade them first; "
-                     "nothing was changed",
-                     effects);
-        return;
-    }
+    if (admin->deciding.size > 0)
+        upgrade_use (self, CAPABILITY_VOTERS);
     if (known.time == 0 && replication_compare (&known, &wanted) == 0) {
         admin_reply (admin->request, STATUS_OK, "", effects);
         return;

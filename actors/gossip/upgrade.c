@@ -40,11 +40,10 @@ static const member_t *s_lacking (const gossip_t *self, uint32_t capabilities, u
     return NULL;
 }
 
-bool upgrade_adopt (gossip_t *self, uint32_t wanted)
+void upgrade_adopt (gossip_t *self, uint32_t wanted)
 {
     if (gossip_cluster (self) != 0 && s_lacking (self, wanted, ANSWER_US) == NULL)
         upgrade_use (self, wanted & CAPABILITIES_KNOWN);
-    return (wanted & ~self->used) == 0;
 }
 
 bool upgrade_refuse (gossip_t *self, const hello_t *hello, effects_t *effects)

@@ -21,9 +21,8 @@ bool upgrade_hear (gossip_t *self, const heartbeat_t *beat);
 /*  The capabilities are in use from now on. */
 void upgrade_use (gossip_t *self, uint32_t capabilities);
 
-/*  A request needs these capabilities. They come into use if all members know them. Returns
- *  true if they are in use. */
-bool upgrade_adopt (gossip_t *self, uint32_t wanted);
+/*  A request needs these capabilities. They come into use if all members know them. */
+void upgrade_adopt (gossip_t *self, uint32_t wanted);
 
 /*  Whether the sender's capabilities forbid one cluster, because one program would lose data of the
  *  other. The sender is told. */

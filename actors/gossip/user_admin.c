@@ -360,8 +360,7 @@ static bool s_find_pending (const gossip_t *self, bool lists, user_reply_t *repl
         if (member == NULL || (lists ? last_use_has_answered : user_sync_agrees) (self, peer->node))
             continue;
         pending.items[pending.count++].name = bytes_lend (member->name);
-        awaited |= lists ? peer->reachable && last_use_is_known_to (member)
-                         : peer->reachable || !peer->settled;
+        awaited |= peer->reachable || (!lists && !peer->settled);
     }
     GIVE (user_reply, reply, pending, pending);
     return awaited;

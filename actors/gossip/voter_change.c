@@ -74,8 +74,9 @@ static bool s_follow (gossip_t *self, const partition_view_t *view, const replic
     if (author == NULL || author->owner != self->node || author->pending != 0 ||
         !voters_are_due (view, wanted, self->table.identity.first_region, &next))
         return true;
-    if (!s_may_begin (self, view, wanted, next) || !upgrade_adopt (self, CAPABILITY_VOTERS))
+    if (!s_may_begin (self, view, wanted, next))
         return false;
+    upgrade_use (self, CAPABILITY_VOTERS);
     s_write (self, *cluster_state_newest_slot (&self->table, author->partition, author->slot),
              next);
     return true;

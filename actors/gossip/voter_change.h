@@ -6,8 +6,6 @@
  *  A vote needs each region until the change ends. So the author begins only if all owners are
  *  reachable, the partition is still, and the new voters have their slots and room for writes. It
  *  does not wait if `remove` has taken the voters, because no vote succeeds then.
- *
- *  Release 0.6.0 would close a voter's last slot, so the first record waits for CAPABILITY_VOTERS.
  */
 #ifndef CARTWHEEL_VOTER_CHANGE_H
 #define CARTWHEEL_VOTER_CHANGE_H

@@ -18,8 +18,7 @@ void aging_follow (replica_t *self)
     const member_t *slow;
     aging->peers_ms = wall_clocks_slowest_ms (self->ring, UINT64_MAX, self->now_us, &slow);
     aging->peers_us = self->now_us;
-    aging->by_age = ring_supports (self->ring, CAPABILITY_BRIEF);
-    self->records.brief_ms = aging->by_age ? self->settings.grace_s * 1000 : 0;
+    self->records.brief_ms = self->settings.grace_s * 1000;
 }
 
 /*  `offset_ms` is the clock's distance from the steady one after its last jump. */

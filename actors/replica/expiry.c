@@ -58,17 +58,14 @@ static int s_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
 
 static uint64_t s_period_ms (const replica_t *self)
 {
-    if (self->settings.expire_ms > 0)
-        return self->settings.expire_ms;
-    return self->aging.by_age ? EXPIRY_PERIOD_MS : EXPIRY_OLDER_PERIOD_MS;
+    return self->settings.expire_ms > 0 ? self->settings.expire_ms : EXPIRY_PERIOD_MS;
 }
 
 uint64_t expiry_keys_until_ms (const replica_t *self, uint64_t wall_ms)
 {
     const member_t *slow;
     uint64_t slowest_ms = wall_clocks_slowest_ms (self->ring, wall_ms, self->now_us, &slow);
-    uint64_t wait_ms = self->aging.by_age ? LIMIT_PURGE_AGE_MS : s_period_ms (self);
-    return slowest_ms > wait_ms ? slowest_ms - wait_ms : 0;
+    return slowest_ms > LIMIT_PURGE_AGE_MS ? slowest_ms - LIMIT_PURGE_AGE_MS : 0;
 }
 
 int expiry_end_key (replica_t *self, const purge_task_t *task)

@@ -14,7 +14,6 @@
 #include "replica_state.h"
 
 #define EXPIRY_PERIOD_MS 60000u
-#define EXPIRY_OLDER_PERIOD_MS 600000u /* while a member runs 0.6.0, which has this period */
 
 /*  Returns the time up to which expired keys may be removed: one period before the slowest clock. A
  *  purge removes them (purge.h), because an owner may have missed a renewal. */

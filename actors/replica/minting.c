@@ -238,7 +238,7 @@ static void s_use_extents (const replica_t *self, const minting_t *minting, effe
 /*  Likewise packed records, for a key that expires: 0.7.0 cannot open the folder then. */
 static void s_use_packing (const replica_t *self, const key_writer_t *writer, effects_t *effects)
 {
-    if (writer->note > 0 && ring_supports (self->ring, CAPABILITY_PACKED))
+    if (writer->note > 0)
         replica_use (self, CAPABILITY_PACKED, effects);
 }
 

@@ -1,7 +1,6 @@
 /*  overdue.c - see overdue.h. */
 #include "overdue.h"
 
-#include "core/capabilities.h"
 #include "expiry.h"
 #include "messages/purge_cause.h"
 
@@ -44,24 +43,16 @@ static finding_t s_find_blocker (const replica_t *self, uint64_t wall_ms)
     return (finding_t){PURGE_CAUSE_SLOW, 0};
 }
 
-/*  A member that runs 0.6.0, or NULL. */
-static const member_t *s_older_member (const replica_t *self)
-{
-    bool asked;
-    return ring_lacking (self->ring, CAPABILITY_BRIEF, &asked);
-}
-
 static finding_t s_find_cause (const replica_t *self, uint64_t wall_ms)
 {
     finding_t blocker = s_find_blocker (self, wall_ms);
-    const member_t *older = s_older_member (self);
     if (blocker.member != 0)
         return blocker;
     if (!ring_calm (self->ring, self->overdue.found.partition))
         return (finding_t){PURGE_CAUSE_MOVE, 0};
     if (hints_oldest_s (&self->hints, wall_ms) >= OVERDUE_TOLERATED_S)
         return (finding_t){PURGE_CAUSE_HINTS, 0};
-    return older != NULL ? (finding_t){PURGE_CAUSE_RELEASE, older->node} : blocker;
+    return blocker;
 }
 
 /* ---- a pass ---- */
@@ -71,7 +62,7 @@ static uint64_t s_delay_s (const replica_t *self, due_kind_t kind)
 {
     if (kind == DUE_AGED)
         return self->settings.grace_s;
-    return (self->overdue.beside_older ? EXPIRY_OLDER_PERIOD_MS : EXPIRY_PERIOD_MS) / 1000;
+    return EXPIRY_PERIOD_MS / 1000;
 }
 
 /*  Selects the leaves that may have waited longer than all records that the pass has found. */
@@ -169,7 +160,6 @@ static void s_begin_pass (replica_t *self, uint64_t wall_ms)
     overdue->blocked = s_find_blocker (self, wall_ms).member != 0;
     if (!overdue->blocked && overdue->found.waited_s == 0 && self->now_us < last_us + SELDOM_US)
         return;
-    overdue->beside_older = s_older_member (self) != NULL;
     overdue->now_s = s_now_ms (self, wall_ms) / 1000;
     overdue->longest = (overdue_wait_t){0};
     overdue->row = overdue->leaf = 0;

@@ -125,8 +125,7 @@ static int s_search_one (void *argument, place_t place, const stored_t *header)
     int rc = misdated ? s_date (search, place) : STORE_OK;
     const replica_t *self = search->replica;
     bool old = dated && !misdated && since_ms <= search->before_ms &&
-               (!self->aging.by_age || aging_is_old (self, header, search->wall_ms)) &&
-               !s_is_held (search, place, header);
+               aging_is_old (self, header, search->wall_ms) && !s_is_held (search, place, header);
     if (old && header->live == 0)
         s_propose (search, place, (purge_entry_t){.hash = header->hash});
     else if (rc == STORE_OK && header->live > 0)
@@ -140,8 +139,6 @@ static int s_search_ended (void *argument, place_t place, const stored_t *header
 {
     search_t *search = argument;
     const replica_t *self = search->replica;
-    if (header->live == 0 && !self->aging.by_age) /* a member has gone back to 0.6.0 */
-        return s_date (search, place);
     /* `used` is current: each member has reported it with its clock since the key expired. */
     uint32_t used = ring_identity (self->ring)->used;
     purge_entry_t entry = {.aim = header->live > 0 ? PURGE_ENDS : PURGE_FORGETS,
@@ -171,11 +168,11 @@ static bool s_may_find (const search_t *search, due_kind_t kind, uint32_t partit
     due_span_t span = kind == DUE_KEYS ? s_ended (search, partition) : search->span;
     if (!due_any (&self->records.due, kind, partition, span))
         return false;
-    if (kind == DUE_KEYS && self->aging.by_age)
+    if (kind == DUE_KEYS)
         return ring_slot_of (self->ring, partition, ring_self (self->ring)) >= 0;
     if (partition / 8 < search->busy.size && search->busy.data[partition / 8] >> partition % 8 & 1)
         return false;
-    return (kind == DUE_KEYS || census->tombstones + census->wide > 0) &&
+    return census->tombstones + census->wide > 0 &&
            ring_first (self->ring, partition) == ring_self (self->ring);
 }
 
@@ -238,7 +235,6 @@ static int s_slice (replica_t *self, list_tombstones_t *query, list_tombstones_r
                     uint64_t wall_ms, effects_t *effects)
 {
     reply->ended = true;
-    reply->by_age = self->aging.by_age;
     if (self->ring == NULL || !self->records.counted ||
         self->records.tombstones + self->records.wide + self->records.ending == 0)
         return STORE_OK;

@@ -55,7 +55,6 @@ typedef struct {
 
 /*  The state of aging.h. */
 typedef struct {
-    bool by_age;                 /* All members can purge by age. */
     uint64_t peers_ms, peers_us; /* the slowest clock of the others, and when; 0: one is unknown */
     uint64_t wall_ms;            /* of the present event */
     uint64_t wall_offset_ms, slowest_offset_ms;
@@ -124,8 +123,7 @@ typedef struct {
 typedef struct {
     bool passing;           /* A pass is under way. It began ... */
     uint64_t now_s;         /* ... at this time of the wall clock, ... */
-    bool blocked;           /* ... while a member blocked all purges, ... */
-    bool beside_older;      /* ... or ran 0.6.0. */
+    bool blocked;           /* ... while a member blocked all purges. */
     uint32_t row;           /* its position: a partition and a kind, ... */
     uint32_t leaf;          /* ... and the next leaf there */
     overdue_wait_t longest; /* so far */

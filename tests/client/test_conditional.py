@@ -13,7 +13,6 @@ from concurrent.futures import ThreadPoolExecutor
 
 import callers
 import harness
-import releases
 from cartwheel import Client, Delete, Get, Put
 from cluster import ClusterCase
 from commands import ABSENT, DONE, PROGRAM, USAGE, Ran
@@ -53,19 +52,6 @@ class Conditional(ClusterCase):
                          if_unchanged=caller.call("get", key=key, decided=True)["tag"])
             statuses = [caller.call("write", **write, again=again)["status"] for again in (False, True)]
             self.assertEqual((statuses, caller.call("get", key=key, decided=True)["count"]), (["ok", "ok"], 3), language)
-
-    def test_an_older_member_refuses_increments(self):
-        if not releases.OLDEST_PEER:
-            self.skipTest(releases.NO_OLDEST_PEER)
-        cluster = self.new_cluster(2, durability="none")
-        cluster[1].program = releases.OLDEST_PEER
-        with contextlib.closing(callers.Caller(callers.commands()["C"])) as caller:
-            for node in cluster.start().nodes:
-                caller.connect([node.client_endpoint], timeout=CALL_MS)
-                tag = caller.call("get", key=b"k", decided=True)["tag"]
-                refusal = caller.call("write", key=b"k", changes=[{"op": "add", "amount": 1}], if_unchanged=tag)
-                self.assertEqual((refusal["status"], refusal["reason"]), ("unavailable", "older_member"))
-                self.assertEqual(caller.call("get", key=b"k", decided=True)["tag"], tag)
 
     def test_each_library(self):
         def call(status, what, **given):

@@ -1,34 +1,28 @@
 #!/usr/bin/python3
-"""test_reasons.py - real nodes send each reason, and those of 0.6.0 send the sentences that the clients translate.
+"""test_reasons.py - real nodes send each reason, with the words that older clients look for.
 
 `older_member` is left out: each member that may run beside this release has all of its features.
 """
-import json
-import re
-import subprocess
 import unittest
-from pathlib import Path
 
 import callers
 import harness
-import releases
-from cartwheel.reasons import STATUS_OF, reason_of
+from cartwheel.reasons import STATUS_OF
 from cluster import ask
 from commands import REFUSED, Ran
 from harness import Node, wait_for
 from secure import SECONDS, Secure, TokenClient, new_secret
-from sources import SOURCE
 
-SENTENCES = json.loads(Path(SOURCE, "tests/client/cases.json").read_text(encoding="utf-8"))["refusals of 0.6.0"]
+# Released clients up to 0.6.0 search a message for these words.
+WORDS = {"ask_another": "ask another", "unknown_token": "this token is unknown, or was removed",
+         "no_such_member": "there is no member named|node: no member has this name",
+         "siblings_limit": r"the setting limits/siblings allows only \d+$"}
 
 
-class ThisRelease(unittest.TestCase):
-    program = harness.program()
-
+class Reasons(unittest.TestCase):
     def start(self, **options):
         node = Node(start=False, **options)
         self.addCleanup(node.close)
-        node.program = self.program
         node.launch()
         wait_for(lambda: ask(node, op="ping"), "the client port", SECONDS)
         return node
@@ -38,8 +32,7 @@ class ThisRelease(unittest.TestCase):
 
     def expect(self, reply, reason, limit=None):
         self.assertEqual((reply["status"], reply.get("reason"), reply.get("limit")), (STATUS_OF[reason], reason, limit), reply)
-        words = {name: reply[name] for name in ("status", "message")}
-        self.assertEqual(reason_of(words), reason, "released clients look for the words that this message had")
+        self.assertRegex(reply["message"], WORDS[reason])
 
     def expect_of_clients(self, node, reason, call, **fields):
         for language, command in callers.commands().items():
@@ -81,7 +74,6 @@ class ThisRelease(unittest.TestCase):
 
     def test_a_token_that_was_removed(self):
         with Secure(1, n=1, r=1, w=1) as cluster:
-            cluster[0].program = self.program
             cluster.give(new_secret())
             cluster.up()
             client = TokenClient(cluster[0].client_endpoint, cluster.must("user", "add", "shop"))
@@ -89,29 +81,6 @@ class ThisRelease(unittest.TestCase):
             self.assertEqual(client.op("ping")["status"], "ok")
             cluster.must("user", "remove", "shop")
             self.expect(client.op("get", key=b"key"), "unknown_token")
-
-
-@unittest.skipUnless(releases.OLDEST_PEER, releases.NO_OLDEST_PEER)
-class OldestPeer(ThisRelease):
-    program = releases.OLDEST_PEER
-
-    def expect(self, reply, reason, limit=None):
-        self.assertNotIn("reason", reply, "the oldest peer sends reasons, so the clients' tables of sentences can go")
-        self.assertEqual(reason_of(reply), reason, reply)
-        self.assertIn(re.sub(r"\d+", "", reply["message"]), [re.sub(r"\d+", "", row["reply"]["message"]) for row in SENTENCES])
-
-    def test_its_program_has_each_sentence_of_the_table(self):
-        program = Path(self.program).read_bytes()
-        for row in SENTENCES:
-            for part in re.split(r"node9|writes with over 4096 changes|\d+", row["reply"]["message"]):
-                self.assertTrue(part.encode() in program, part)
-
-    def test_its_command_reads_a_refusal_with_a_reason(self):
-        with Node() as node:
-            done = subprocess.run([releases.command_of(self.program), "--node", node.client_endpoint, "remove", "node9", "--lose-data"],
-                                  capture_output=True, text=True, timeout=SECONDS, check=False)
-        self.assertEqual(done.returncode, REFUSED)
-        self.assertRegex(done.stderr, "bad_request: there is no member named node9\n.*to delete a key")
 
 
 if __name__ == "__main__":

@@ -54,8 +54,3 @@ Test (refusal_reason, is_read_whatever_the_message_says)
 {
     s_check ("refusals");
 }
-
-Test (refusal_reason, is_derived_from_a_sentence_of_the_last_release)
-{
-    s_check ("refusals of 0.6.0");
-}

@@ -24,7 +24,6 @@ import certificates
 import clock_shift
 import disk
 import harness
-import releases
 import secure
 from advised import KEYS, SECONDS, Operator
 from cluster import ask
@@ -187,13 +186,12 @@ class Status(Operator):
 
 
 class Purges(Operator):
-    def begin_overdue(self, program):
-        """node1 runs the program. It is paused, and has hints of keys that expire. Returns the cluster, and a function
+    def begin_overdue(self):
+        """node1 is paused, and has hints of keys that expire. Returns the cluster, and a function
         that lets time leap until the `status` of a node has the words."""
         cluster = self.new_cluster(2, r=1, w=1)
         library, shift = (pathlib.Path(cluster[0].folder, name) for name in ("shift.so", "shift"))
         subprocess.run(["cc", "-shared", "-fPIC", "-o", library, "-xc", "-"], input=clock_shift.SHIFT, text=True, check=True)
-        cluster[0].program = program
         for node in cluster.nodes:
             node.environment = {"LD_PRELOAD": str(library), "SHIFT_LINK": str(shift), "SHIFT_SUSPENDS": "yes"}
         self.fill(cluster.start()[0])
@@ -222,19 +220,11 @@ class Purges(Operator):
 
     def test_purges_that_do_not_keep_up(self):
         """A node knows only its own pauses, so it blames the load."""
-        cluster, later = self.begin_overdue(None)
+        cluster, later = self.begin_overdue()
         paused, other = cluster.nodes
         later(other, "add nodes, unless another node names a cause")
         later(paused, "because anti-entropy is paused")
         self.paste(paused, self.sees(paused, "paused here"))
-        self.expect_purged(cluster)
-
-    @unittest.skipUnless(releases.OLDEST_PEER, releases.NO_OLDEST_PEER)
-    def test_purges_beside_an_older_release(self):
-        cluster, later = self.begin_overdue(releases.OLDEST_PEER)
-        later(cluster[1], "node1 runs an older release, which stops purges: upgrade it")
-        cluster[0].program = None
-        cluster[0].restart()
         self.expect_purged(cluster)
 
 

@@ -174,21 +174,14 @@ class Faults(ClusterCase):
         self.assertEqual(ran.status, DONE, ran)
         return ran.out.decode() + ran.err
 
-    def test_the_decision_outlives_an_upgrade_a_move_and_a_removal(self):
+    def test_the_decision_outlives_a_move_and_a_removal(self):
         cluster = self.new_cluster(1, partitions=4, settings={"node/region": "eu"}).start()
         near, remote = cluster[0], cluster.add(settings={"node/region": "us"})
-        remote.program = releases.OLDEST_PEER or remote.program
         cluster.set_seeds()
         remote.start()
         cluster.wait_ready()
         with self.appending(cluster.nodes) as go_on:
-            said = self.said(near, "replicas", "us=1")
-            if releases.OLDEST_PEER:
-                self.assertIn("need each region until %s is upgraded" % remote.name, said)
-                remote.stop()
-                remote.program = near.program
-                remote.start()
-                wait_for(lambda: "(locks) need eu;" in self.said(near, "status"), "the first voters", SECONDS)
+            self.said(near, "replicas", "us=1")
             go_on()
             self.assertIn("(locks) need us;", self.said(near, "replicas", "--deciding", "us"))
         self.assertRegex(self.said(near, "plan", "cut", "--region", "us"), r"eu: .*\(locks\) stop\n.*us: .*\(locks\) continue\n")

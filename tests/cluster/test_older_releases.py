@@ -7,7 +7,6 @@ with this version, and their running nodes are refused.
 import os
 import re
 import subprocess
-import unittest
 
 import harness
 import releases
@@ -148,28 +147,6 @@ class OlderReleases(ClusterCase):
             else:
                 wait_for(lambda: "node2 runs 0.5.0" in joiner.errors(), "the refusal", SECONDS)
             self.assertEqual(list(cluster.reach(cluster[0])), ["node1"])
-
-    @unittest.skipUnless(releases.OLDEST_PEER, releases.NO_OLDEST_PEER)
-    def test_beside_0_6_0_an_old_member_keeps_this_version_out_or_is_left_out(self):
-        old = self.program("0.5.0")
-        cluster = self.begin(releases.OLDEST_PEER, releases.OLDEST_PEER, old)
-        joiner = cluster.add()
-        cluster.set_seeds()
-        joiner.launch()
-        self.assertEqual(joiner.wait_end(SECONDS), 1)
-        self.assertIn("the member node3 runs a release", joiner.errors())
-        cluster.nodes.remove(joiner)
-        self.launch(cluster[1], None)
-        self.expect_named("node3", "0.5.0", by=cluster[1])
-        self.assertFalse(ask(cluster[1], op="status")["ready"])
-        cluster[2].stop()
-        cluster.wait_ready(cluster[:2])
-        for node in cluster[1], cluster[0]:
-            self.write(node, node.name.encode(), ttl=3600)
-        self.launch(cluster[2], old)
-        wait_for(lambda: "refused node3" in cluster[0].errors(), "the refusal by 0.6.0", SECONDS)
-        self.launch(cluster[2], None)
-        self.expect_everywhere(cluster, b"node1", b"node2")
 
 
 if __name__ == "__main__":

@@ -368,8 +368,9 @@ Test (ring, fallbacks_are_the_others_in_an_order_of_the_partitions_own)
     ring_destroy (&ring);
 }
 
-/*  Returns the first fallback of a slot. Nodes 1 to 3 are the owners, and 4 to 6 share their zones. */
-static uint64_t s_first_fallback (uint8_t slot, uint32_t capabilities)
+/*  Returns the first fallback of a slot. Nodes 1 to 3 are the owners, and 4 to 6 share their
+ *  zones. */
+static uint64_t s_first_fallback (uint8_t slot)
 {
     static const char *const zones[] = {"a", "b", "c"};
     settings_t settings = drive_settings (1, 3, 2, 2);
@@ -378,7 +379,6 @@ static uint64_t s_first_fallback (uint8_t slot, uint32_t capabilities)
         member_t *member = &message->snapshot.members.items[i];
         bytes_clear (&member->zone);
         member->zone = bytes_text (zones[i % 3]);
-        member->capabilities = capabilities;
     }
     ring_t *ring = ring_new (&message->snapshot);
     uint64_t nodes[6];
@@ -390,11 +390,8 @@ static uint64_t s_first_fallback (uint8_t slot, uint32_t capabilities)
 
 Test (ring, a_fallback_in_the_zone_of_another_owner_comes_last)
 {
-    uint32_t older = CAPABILITIES_KNOWN & ~CAPABILITY_BYPASSES;
-    for (uint8_t slot = 0; slot < 3; slot++) {
-        cr_assert_eq (s_first_fallback (slot, CAPABILITIES_KNOWN), 4u + slot);
-        cr_assert_eq (s_first_fallback (slot, older), s_first_fallback (0, older), "as in 0.6.0");
-    }
+    for (uint8_t slot = 0; slot < 3; slot++)
+        cr_assert_eq (s_first_fallback (slot), 4u + slot);
 }
 
 Test (ring, states_have_names)
@@ -413,8 +410,10 @@ Test (ring, a_member_lacks_only_capabilities_beyond_the_required_ones)
         message->snapshot.members.items[1].capabilities = knows ? CAPABILITIES_KNOWN : 0;
         ring_t *ring = ring_new (&message->snapshot);
         message_destroy (&message);
-        cr_assert (ring_supports (ring, CAPABILITIES_REQUIRED));
-        cr_assert_eq (ring_supports (ring, CAPABILITIES_KNOWN), knows, "its row counts");
+        bool asked;
+        cr_assert_null (ring_lacking (ring, CAPABILITIES_REQUIRED, &asked));
+        cr_assert_eq (ring_lacking (ring, CAPABILITIES_KNOWN, &asked) == NULL, knows,
+                      "its row counts");
         ring_destroy (&ring);
     }
 }

@@ -408,7 +408,7 @@ void key_copy_make_conditional (key_copy_t *self, bool sums)
 {
     self->conditional = true;
     for (item_t *item = self->items; item < self->items + self->count; item++)
-        if (item->added && sums && (item->valued || item->put || self->lacks_adds))
+        if (item->added && sums && (item->valued || item->put))
             s_rewrite (self, item, 0);
 }
 

@@ -40,7 +40,6 @@ typedef struct {
     int64_t ends_ms; /* later than `now_ms` */
     size_t changes;  /* grows with each change */
     bool folds;      /* set by the caller: an add first moves the count into the value */
-    bool lacks_adds; /* set by the caller: a member takes no conditional increments */
     bytes_t tail;    /* set by the caller to the result of redis_layout_tail */
     size_t kept_bytes;
     const get_reply_t *read;

@@ -1,8 +1,6 @@
 /*  key_queue.c - see key_queue.h. */
 #include "key_queue.h"
 
-#include "core/capabilities.h"
-
 #define RIVAL_US 1000000u
 
 static key_bucket_t *s_bucket (coordinator_t *self, const operation_t *operation)
@@ -113,7 +111,5 @@ bool key_queue_has_rival (coordinator_t *self, const operation_t *operation)
 
 bool key_queue_is_uncontested (coordinator_t *self, const operation_t *operation)
 {
-    /* A member without this capability prolongs its notes, and so may never show a ballot. */
-    return operation->paxos->unrivalled && !key_queue_has_rival (self, operation) &&
-           ring_supports (self->ring, CAPABILITY_DECIDED_ADDS);
+    return operation->paxos->unrivalled && !key_queue_has_rival (self, operation);
 }

@@ -2,7 +2,6 @@
 #include "leases.h"
 
 #include "actors/coordinator/attempts.h"
-#include "core/capabilities.h"
 #include "core/hash.h"
 #include "actors/coordinator/load/paths.h"
 #include "actors/coordinator/load/pings.h"
@@ -97,8 +96,7 @@ static bool s_can_keep (coordinator_t *self, const turn_part_t *turn, uint64_t n
 {
     if (node == ring_self (self->ring))
         return true;
-    if (!paths_serves (self, node) ||
-        CAPABILITIES_LACKING (ring_peer (self->ring, node)->capabilities, CAPABILITY_TURNS))
+    if (!paths_serves (self, node))
         return false;
     pings_send (self, node, ASK_US, effects);
     peer_entry_t *peer = peer_health_find (&self->peer_health, node);

@@ -4,7 +4,6 @@
 #include "actors/coordinator/attempts.h"
 #include "early_prepare.h"
 #include "condition.h"
-#include "core/capabilities.h"
 #include "actors/coordinator/fanout.h"
 #include "actors/coordinator/fence.h"
 #include "actors/coordinator/home.h"
@@ -32,20 +31,6 @@ static attempt_state_t *s_home (const coordinator_t *self, operation_t *operatio
         if (operation->quorum.items[i].node == ring_self (self->ring))
             return &operation->quorum.items[i];
     return NULL;
-}
-
-/*  An older node would store a commit without a check. A message carries the stamp of the process
- *  that has reported these capabilities, and any other process refuses it. */
-static bool s_peers_know_steps (const coordinator_t *self, const operation_t *operation)
-{
-    for (size_t i = 0; i < operation->quorum.count; i++) {
-        uint64_t node = operation->quorum.items[i].node;
-        if (node != ring_self (self->ring) &&
-            CAPABILITIES_LACKING (ring_peer (self->ring, node)->capabilities,
-                                  CAPABILITY_SHORT_PATH))
-            return false;
-    }
-    return true;
 }
 
 static bool s_has_steady_owners (const coordinator_t *self, const operation_t *operation)
@@ -78,7 +63,7 @@ void short_path_try (coordinator_t *self, operation_t *operation)
         early_prepare_is_unused (self, operation, paxos->ballot) || ring_has_regions (self->ring) ||
         !settings_allow_short_path (&self->settings, operation->write.value.size) ||
         self->stepped_us >= operation->deadline_us || key_queue_is_long (self, operation) ||
-        !s_has_steady_owners (self, operation) || !s_peers_know_steps (self, operation))
+        !s_has_steady_owners (self, operation))
         return;
     for (size_t i = 0; i < operation->quorum.count; i++) {
         attempt_state_t *owner = &operation->quorum.items[i];
@@ -235,8 +220,6 @@ unsigned short_path_stored (const operation_t *operation)
 /*  One peer's answer ends the vote. The other is worth a wait, as it spares the home's flush. */
 static short_path_outcome_t s_advance_decision (coordinator_t *self, operation_t *operation)
 {
-    if (!s_peers_know_steps (self, operation))
-        return s_leave (self, operation);
     for (size_t i = 0; short_path_stored (operation) != 0 && i < operation->quorum.count; i++) {
         const attempt_state_t *peer = &operation->quorum.items[i];
         uint64_t until_us = operation->paxos->entered_us + s_patience_us (self, peer->node);

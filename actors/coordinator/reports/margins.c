@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/capabilities.h"
 #include "core/vote_rule.h"
 #include "messages/memory.h"
 #include "actors/coordinator/load/paths.h"
@@ -61,10 +60,6 @@ static void s_report_regions (const ring_t *ring, const service_survey_t *survey
     }
     GIVE (status_reply, status, votes_needed, survey->votes_needed);
     GIVE (status_reply, status, unsettled, survey->unsettled);
-    bool asked = false;
-    const member_t *older = ring_lacking (ring, CAPABILITY_VOTERS, &asked);
-    if (status->unsettled > 0 && !ring_supports (ring, CAPABILITY_VOTERS) && !asked)
-        GIVE (status_reply, status, voters_wait, bytes_lend (older->name));
 }
 
 /* ---- zones ---- */

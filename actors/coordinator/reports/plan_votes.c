@@ -1,7 +1,6 @@
 /*  plan_votes.c - what a plan says about conditional writes; see plan_state.h. */
 #include "plan_state.h"
 
-#include "core/capabilities.h"
 #include "core/vote_rule.h"
 #include "messages/memory.h"
 
@@ -28,8 +27,7 @@ static fates_t s_fates (const plan_t *self, const partition_view_t *view)
 }
 
 /*  Returns the rows that the partition would have at the end, in `rows`. */
-static partition_view_t s_view_after (const plan_t *self, uint32_t partition, bool recorded,
-                                      slot_t rows[LIMIT_N])
+static partition_view_t s_view_after (const plan_t *self, uint32_t partition, slot_t rows[LIMIT_N])
 {
     const uint64_t *owners = self->target + (size_t) partition * self->wanted.n;
     partition_view_t view = {
@@ -41,8 +39,7 @@ static partition_view_t s_view_after (const plan_t *self, uint32_t partition, bo
     voters_t record =
         voters_choose (&view, &self->wanted, ring_identity (self->ring)->first_region);
     record.term = 2;
-    if (recorded)
-        voters_raise (&rows[0], record);
+    voters_raise (&rows[0], record);
     return view;
 }
 
@@ -60,13 +57,12 @@ static void s_name_voters (plan_t *self, const partition_view_t *view, const vot
 
 void plan_count_votes (plan_t *self)
 {
-    bool recorded = ring_supports (self->ring, CAPABILITY_VOTERS);
     bool regions = ring_has_regions (self->ring), forgets = false;
     uint64_t meanwhile = 0, afterwards = 0;
     for (uint32_t partition = 0; partition < ring_identity (self->ring)->partitions; partition++) {
         slot_t rows[LIMIT_N];
         partition_view_t now = voters_view (self->ring, partition);
-        partition_view_t after = s_view_after (self, partition, recorded, rows);
+        partition_view_t after = s_view_after (self, partition, rows);
         vote_rule_t rule_now = vote_rule (&now, 0), rule_after = vote_rule (&after, 0);
         fates_t fates = s_fates (self, &now);
         if (!vote_rule_decides (&rule_after, s_fates (self, &after).able))

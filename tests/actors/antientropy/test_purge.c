@@ -13,21 +13,19 @@ typedef struct {
     uint64_t step_us[PURGE_STEP_COUNT]; /* when, the last time */
     uint32_t searched;                  /* the partition of the last search, ... */
     uint8_t busy;                       /* ... and the first bits of those that it left out */
-    bool by_age;                        /* all members can purge by age */
     bool prunes;                        /* the key has entries to prune, and is no tombstone */
     uint8_t verdict;                    /* of node 2 at a step that it refuses */
     bool has_hints;                     /* a member that is no owner wants the keys */
-    bool endless;                       /* the search never leaves partition 1 */
+    bool endless;                       /* the search of partition 1 gets no valid reply */
 } purging_t;
 
 static message_t *s_search (purging_t *self, const list_tombstones_t *query)
 {
     message_t *message = message_new (MESSAGE_list_tombstones_reply);
-    message->list_tombstones_reply.request = query->request;
+    if (!self->endless || query->partition == 0)
+        message->list_tombstones_reply.request = query->request;
     message->list_tombstones_reply.ended = !self->endless;
     message->list_tombstones_reply.next = self->endless;
-    message->list_tombstones_reply.looked = self->endless ? 10000 : 0;
-    message->list_tombstones_reply.by_age = self->by_age;
     self->searched = query->partition;
     self->busy = query->busy.data[0];
     if (!self->list_tombstones || self->busy != 0)
@@ -224,35 +222,20 @@ Test (purge, a_pass_that_breaks_off_goes_on_where_it_was)
     rig_t *rig = &purging.rig;
     rig_open (rig, 2, 3, 3);
     rig->others = s_answer;
-    rig_allow (rig, 1, false, false); /* the rate limit lets time pass between the searches */
     rig_start (rig);
     rig_run (rig, 7 * SECOND);
     cr_assert_eq (purging.searched, 0, "a pass is spread over 15 s");
-    rig_run (rig, 8 * SECOND);
+    rig_run (rig, 3 * SECOND);
     cr_assert_eq (purging.searched, 1);
     rig_allow (rig, 1, true, false);
     purging.endless = false;
     purging.searched = UINT32_MAX;
     rig_allow (rig, 1, false, false);
-    rig_run (rig, 5 * SECOND);
+    rig_run (rig, 6 * SECOND);
     cr_assert_eq (purging.searched, 1);
     rig_run (rig, 15 * SECOND);
     cr_assert_eq (purging.searched, 0);
     rig_close (rig);
-}
-
-Test (purge, a_tombstone_stays_while_a_member_cannot_purge_by_age)
-{
-    purging_t purging = {.list_tombstones = true};
-    rig_open (&purging.rig, 1, 3, 3);
-    purging.rig.others = s_answer;
-    rig_start (&purging.rig);
-    rig_run (&purging.rig, 100 * SECOND);
-    s_expect (&purging, "");
-    purging.by_age = true;
-    rig_run (&purging.rig, 20 * SECOND);
-    s_expect (&purging, "F1 F2 F3 D2 D3 D1 ");
-    rig_close (&purging.rig);
 }
 
 /*  Three nodes that purge by age, of which `n` own the partition. */
@@ -260,7 +243,7 @@ static void s_open_aged (purging_t *self, uint8_t n)
 {
     rig_open (&self->rig, 1, n, 3);
     self->rig.others = s_answer;
-    self->list_tombstones = self->by_age = true;
+    self->list_tombstones = true;
     rig_start (&self->rig);
     rig_run (&self->rig, SECOND);
 }

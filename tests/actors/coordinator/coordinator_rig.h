@@ -265,6 +265,28 @@ static inline void rig_from (rig_t *rig, uint64_t node, message_t *message)
     drive_message (&rig->drive, node == 1 ? 0 : node, ROLE_REPLICA, message);
 }
 
+/*  Answers the bypasses of this step: their relays do not reach the owners either. */
+static inline void rig_fail_bypasses (rig_t *rig)
+{
+    bypass_t asked[LIMIT_N];
+    uint64_t relays[LIMIT_N];
+    size_t count = drive_sent_count (&rig->drive, MESSAGE_bypass);
+    cr_assert (count > 0 && count <= LIMIT_N);
+    for (size_t i = 0; i < count; i++) {
+        const effect_t *effect = drive_sent (&rig->drive, MESSAGE_bypass, i);
+        asked[i] = effect->message->bypass;
+        asked[i].body = (bytes_t){0};
+        relays[i] = effect->to.node;
+    }
+    for (size_t i = 0; i < count && !rig_answered (rig); i++) {
+        message_t *message = message_new (MESSAGE_bypass);
+        message->bypass = asked[i];
+        rig_from (rig, relays[i], message);
+    }
+    if (!rig_answered (rig))
+        drive_tick (&rig->drive, 0);
+}
+
 /*  The slot version in a node's reply: 0 if the node is a fallback for the slot. With several
  *  partitions, each node counts as the owner. */
 static inline uint64_t rig_version (const rig_t *rig, uint64_t node, uint8_t slot)

@@ -33,7 +33,8 @@ static unsigned s_bypasses (rig_t *rig, uint64_t relay, message_type_t type)
     return owners;
 }
 
-/*  Delivers the relay's answer. Takes `reply`; NULL says that the relay does not reach the owner. */
+/*  Delivers the relay's answer. Takes `reply`; NULL says that the relay does not reach the
+ *  owner. */
 static void s_return (rig_t *rig, uint64_t relay, uint64_t owner, message_t *reply)
 {
     rig_from (rig, relay, message_wrap (reply, rig->request, (uint8_t) (owner - 1), owner));
@@ -148,16 +149,5 @@ Test (bypass, owners_get_half_of_a_short_time_out)
     get_reply_t got;
     rig_reply (&rig, &get_reply_schema, &got, "ok");
     codec_clear (&get_reply_schema, &got);
-    rig_close (&rig);
-}
-
-Test (bypass, none_is_sent_while_a_member_lacks_the_capability)
-{
-    rig_t rig;
-    uint64_t fallbacks[2];
-    s_open (&rig, CUT, CAPABILITIES_KNOWN & ~CAPABILITY_BYPASSES, fallbacks);
-    s_put_with_hint (&rig, fallbacks[0]);
-    put_written (&rig, 2);
-    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_bypass), 0);
     rig_close (&rig);
 }

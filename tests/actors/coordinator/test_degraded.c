@@ -97,6 +97,7 @@ Test (degraded, a_fallbacks_value_counts_toward_r)
     cr_assert_not (rig_answered (&rig));
     bytes_t milk = s_milk ();
     rig_found_hint (&rig, fallbacks[0], 1, s_milk ());
+    rig_fail_bypasses (&rig);
     s_got (&rig, "ok");
     cr_assert_eq (rig_asked (&rig, MESSAGE_replicate), NODE (1), "owners are mended, never hints");
     cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_replicate), 1);
@@ -113,6 +114,7 @@ Test (degraded, a_fallbacks_absence_counts_where_an_owner_has_a_value)
     rig_found_hint (&rig, fallbacks[0], 1, bytes_view (NULL, 0));
     cr_assert_not (rig_answered (&rig));
     rig_found (&rig, 1, s_milk ());
+    rig_fail_bypasses (&rig);
     s_got (&rig, "ok");
     cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_replicate), 0);
     rig_close (&rig);
@@ -126,6 +128,7 @@ Test (degraded, that_there_is_no_value_takes_r_owners)
     s_get (&rig, 2, false);
     rig_absent (&rig, 1);
     rig_found_hint (&rig, fallbacks[0], 1, bytes_view (NULL, 0));
+    rig_fail_bypasses (&rig);
     cr_assert_not (rig_answered (&rig));
     cr_assert_eq (rig_hinted (&rig, MESSAGE_read, 2), fallbacks[1], "one may hold it yet");
     rig_found_hint (&rig, fallbacks[1], 2, bytes_view (NULL, 0));
@@ -136,6 +139,7 @@ Test (degraded, that_there_is_no_value_takes_r_owners)
     s_get (&rig, 2, false);
     rig_absent (&rig, 1);
     rig_found_hint (&rig, fallbacks[0], 1, object_encode (&tombstone));
+    rig_fail_bypasses (&rig);
     cr_assert_not (rig_answered (&rig));
     rig_found_hint (&rig, fallbacks[1], 2, bytes_view (NULL, 0));
     rig_failure (&rig, "unavailable");
@@ -216,6 +220,7 @@ Test (degraded, a_fallback_that_refuses_is_passed_over)
     rig_from (&rig, fallbacks[0], message);
     cr_assert_eq (rig_hinted (&rig, MESSAGE_read, 2), fallbacks[1]);
     rig_found_hint (&rig, fallbacks[1], 2, bytes_view (NULL, 0));
+    rig_fail_bypasses (&rig);
     s_got (&rig, "ok");
     rig_close (&rig);
 }
@@ -352,6 +357,7 @@ Test (degraded, who_is_found_down_is_replaced_at_once)
     cr_assert_eq (rig_hinted (&rig, MESSAGE_read, 2), fallbacks[0]);
     rig_found (&rig, 2, s_milk ());
     rig_found_hint (&rig, fallbacks[0], 2, bytes_view (NULL, 0));
+    rig_fail_bypasses (&rig);
     s_got (&rig, "ok");
     rig_close (&rig);
 }

@@ -27,6 +27,8 @@ Test (fanout, fallbacks_stand_in_for_the_down_in_order_and_count)
         rig_stored_for (&rig, fallbacks[1], 2, STATUS_OK);
         cr_assert_not (rig_answered (&rig), "two of three, or no owner");
         rig_stored (&rig, 1, STATUS_OK);
+        if (!strict)
+            rig_fail_bypasses (&rig);
         put_written (&rig, strict ? 1 : 3);
         cr_assert_eq (rig.drive.effects.count, 1);
         rig_stored_for (&rig, fallbacks[1], 2, STATUS_OK);
@@ -204,6 +206,7 @@ Test (fanout, a_silent_owner_has_its_whole_time_out_first)
     cr_assert_eq (put_spread (&rig), NODE (3), "it is sent to again");
     cr_assert_eq (rig_hinted (&rig, STATES, 2), fallbacks[0]);
     rig_stored_for (&rig, fallbacks[0], 2, STATUS_OK);
+    rig_fail_bypasses (&rig);
     put_written (&rig, 3);
     rig_stored (&rig, 3, STATUS_OK);
     rig_silent (&rig);
@@ -257,6 +260,7 @@ Test (fanout, after_three_time_outs_it_is_suspected_accused_and_not_waited_for)
         suspected += drive_sent_count (&rig.drive, MESSAGE_suspect);
         cr_assert_eq (suspected, i == 2);
         rig_stored_for (&rig, fallbacks[0], 2, STATUS_OK);
+        rig_fail_bypasses (&rig);
         put_written (&rig, 3);
     }
     put_begun (&rig, 3);
@@ -310,6 +314,7 @@ Test (fanout, who_is_found_down_is_not_waited_for_any_longer)
     cr_assert_eq (put_spread (&rig), 0);
     cr_assert_eq (rig_hinted (&rig, STATES, 2), fallbacks[0]);
     rig_stored_for (&rig, fallbacks[0], 2, STATUS_OK);
+    rig_fail_bypasses (&rig);
     put_written (&rig, 3);
     rig_close (&rig);
 }
@@ -478,6 +483,7 @@ Test (fanout, explain_names_fallbacks_and_hints)
     rig_stored (&rig, 1, STATUS_OK);
     rig_stored (&rig, 2, STATUS_OK);
     rig_stored_for (&rig, fallbacks[0], 2, STATUS_OK);
+    rig_fail_bypasses (&rig);
     write_reply_t written;
     rig_reply (&rig, &write_reply_schema, &written, "ok");
     cr_assert_eq (written.explain.count, 4);

@@ -395,6 +395,7 @@ Test (fence, hints_stay_when_a_slot_changes)
     s_hear (&rig, 2, 3, SLOT_REBUILD, 5);
     cr_assert_eq (put_spread (&rig), 0, "the hint is for whoever owns the slot");
     rig_stored (&rig, 2, STATUS_OK);
+    rig_fail_bypasses (&rig);
     put_written (&rig, 3);
     rig_close (&rig);
 }

@@ -32,23 +32,6 @@ static void s_begin_lookup (rig_t *rig)
     cr_assert_eq (rig_asked (rig, MESSAGE_mint), 0);
 }
 
-Test (lookup, a_home_of_0_6_0_that_finds_the_key_expired_is_asked_again)
-{
-    rig_t rig;
-    s_open (&rig, CAPABILITY_TYPES | CAPABILITY_CHANGES);
-    put_ask (&rig, 1);
-    put_mint (&rig, 1);
-    message_t *message = message_new (MESSAGE_mint_reply);
-    message->mint_reply =
-        (mint_reply_t){.request = rig.request, .status = STATUS_UNAVAILABLE, .over = true};
-    rig_from (&rig, 1, message);
-    while (!(rig_asked (&rig, MESSAGE_mint) & NODE (1))) {
-        cr_assert_not (rig_answered (&rig));
-        rig_tick (&rig);
-    }
-    rig_close (&rig);
-}
-
 Test (lookup, the_home_gets_the_state_of_r_owners)
 {
     rig_t rig;
@@ -60,7 +43,7 @@ Test (lookup, the_home_gets_the_state_of_r_owners)
     rig_close (&rig);
 }
 
-Test (lookup, the_home_learns_that_owners_were_silent)
+Test (lookup, the_write_goes_on_although_owners_are_silent)
 {
     rig_t rig;
     s_begin_lookup (&rig);
@@ -69,7 +52,6 @@ Test (lookup, the_home_learns_that_owners_were_silent)
         rig_tick (&rig);
     }
     cr_assert_gt (put_mint (&rig, 1)->looked_ms, 0);
-    cr_assert_not (put_mint (&rig, 1)->confirmed);
     rig_close (&rig);
 }
 

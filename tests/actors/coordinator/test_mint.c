@@ -253,6 +253,7 @@ Test (mint, where_no_home_is_reachable_a_fallback_mints)
     for (uint8_t i = 0; i < 3; i++)
         if (holders[i] != 0 && holders[i] != minter)
             rig_stored_for (&rig, holders[i], i, STATUS_OK);
+    rig_fail_bypasses (&rig);
     cr_assert (rig_answered (&rig));
     rig_close (&rig);
 }

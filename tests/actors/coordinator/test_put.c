@@ -428,6 +428,7 @@ Test (put, a_hint_is_not_settled_and_a_slots_new_owner_is_what_counts)
     uint64_t fallbacks[2];
     put_open_lacking (&rig, NODE (3), fallbacks);
     rig_stored_for (&rig, fallbacks[0], 2, STATUS_OK);
+    rig_fail_bypasses (&rig);
     put_written (&rig, 3);
     cr_assert_eq (s_settled (&rig), 0);
     rig_close (&rig);

@@ -88,12 +88,13 @@ Test (repeats, a_delete_after_a_sloppy_read_of_the_first_try_removes_the_twin)
     rig_t rig;
     uint64_t fallbacks[2];
     rig_open_five (&rig, NODE (2) | NODE (3), fallbacks);
-    s_peers (&rig, 5, NODE (2) | NODE (3), CAPABILITIES_KNOWN & ~CAPABILITY_BYPASSES);
+    s_peers (&rig, 5, NODE (2) | NODE (3), CAPABILITIES_KNOWN);
     sibling_t value = {.dot = {10, 1}, .put_id = PUT_ID};
     object_t one = {.context.vv = {&value.dot, 1}, .siblings = {&value, 1}}, twin, deleted, merged;
     rig_get (&rig);
     rig_found (&rig, 1, object_encode (&one));
     rig_found_hint (&rig, fallbacks[0], 1, bytes_view (NULL, 0));
+    rig_fail_bypasses (&rig);
     get_reply_t got;
     rig_reply (&rig, &get_reply_schema, &got, "ok");
     context_t seen = rig_context (got.context), reply;

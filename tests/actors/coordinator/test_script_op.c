@@ -79,16 +79,6 @@ Test (script_op, a_get_asks_the_others_after_a_miss)
     rig_close (&rig);
 }
 
-Test (script_op, older_members_are_not_asked)
-{
-    rig_t rig;
-    s_open (&rig, CAPABILITIES_KNOWN & ~CAPABILITY_SCRIPTS);
-    cr_assert_eq (s_ask (&rig, "load", "abc", NULL), 1);
-    s_answer (&rig, 0, NULL);
-    s_expect (&rig, "ok", "");
-    rig_close (&rig);
-}
-
 Test (script_op, no_client_chooses_the_name_of_a_source)
 {
     static const char *const wrong[][3] = {

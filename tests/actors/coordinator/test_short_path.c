@@ -15,7 +15,7 @@ static void s_set_flush (rig_t *rig, uint64_t node, uint64_t mean_us)
     peer->flushes = mean_us > 0;
 }
 
-static void s_open_with (rig_t *rig, durability_t durability, uint32_t capabilities)
+static void s_open_with (rig_t *rig, durability_t durability)
 {
     settings_t settings = drive_settings (1, 3, 2, 2);
     settings.durability = durability;
@@ -23,7 +23,7 @@ static void s_open_with (rig_t *rig, durability_t durability, uint32_t capabilit
     message_t *snapshot = drive_snapshot (&rig->settings, 3);
     snapshot->snapshot.identity.used = CAPABILITIES_REQUIRED & ~CAPABILITY_REGIONS;
     drive_message (&rig->drive, 0, ROLE_GOSSIP, snapshot);
-    rig_peers_with (rig, 3, 0, 100000, capabilities);
+    rig_peers_with (rig, 3, 0, 100000, CAPABILITIES_KNOWN);
     for (uint64_t node = 1; node <= 3; node++) {
         s_set_flush (rig, node, FLUSH_US);
         rig_pong (rig, node, rig->drive.now_us, 0);
@@ -32,7 +32,7 @@ static void s_open_with (rig_t *rig, durability_t durability, uint32_t capabilit
 
 static void s_open (rig_t *rig)
 {
-    s_open_with (rig, DURABILITY_BATCH, CAPABILITIES_KNOWN);
+    s_open_with (rig, DURABILITY_BATCH);
 }
 
 /*  Returns the first state that the last step has sent, and notes its request. */
@@ -195,26 +195,12 @@ Test (short_path, a_refused_write_costs_two_reads_and_the_next_one_shows_a_ballo
     rig_close (&rig);
 }
 
-Test (short_path, a_peer_that_returns_to_the_last_release_gets_no_step)
+Test (short_path, it_needs_three_owners_that_are_up_and_flush_alike)
 {
-    rig_t rig;
-    s_open (&rig);
-    bytes_t promise = s_promise (&rig);
-    s_accept (&rig, STATUS_OK);
-    rig_peers_with (&rig, 3, 0, 100000, CAPABILITIES_KNOWN & ~CAPABILITY_SHORT_PATH);
-    rig_tick (&rig);
-    cr_assert_eq (s_sent (&rig)->step, SHORT_NONE);
-    bytes_clear (&promise);
-    rig_close (&rig);
-}
-
-Test (short_path, it_needs_three_new_owners_that_are_up_and_flush_alike)
-{
-    enum { OLD_PEERS, PERIODIC, DOWN, SLOW, UNKNOWN_DISK, ALL_SLOW, CASES_COUNT };
+    enum { PERIODIC, DOWN, SLOW, UNKNOWN_DISK, ALL_SLOW, CASES_COUNT };
     for (int obstacle = 0; obstacle < CASES_COUNT; obstacle++) {
         rig_t rig;
-        s_open_with (&rig, obstacle == PERIODIC ? DURABILITY_PERIODIC : DURABILITY_BATCH,
-                     CAPABILITIES_KNOWN & ~(obstacle == OLD_PEERS ? CAPABILITY_SHORT_PATH : 0));
+        s_open_with (&rig, obstacle == PERIODIC ? DURABILITY_PERIODIC : DURABILITY_BATCH);
         if (obstacle == DOWN)
             rig_peers_with (&rig, 3, 1u << 3, 100000, CAPABILITIES_KNOWN);
         if (obstacle == SLOW || obstacle == UNKNOWN_DISK)

@@ -252,15 +252,6 @@ Test (aged_purge, the_first_brief_tombstone_brings_the_capability_into_use)
     s_wait (&rig, AGE_S);
     cr_assert_not (s_is_found (&rig));
     cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_use_capabilities), 1);
-
-    s_hear (&rig, CAPABILITIES_REQUIRED, 0); /* A member has gone back to 0.6.0. */
-    rig.drive.wall_ms += 3600000;
-    s_hear (&rig, CAPABILITIES_REQUIRED, 0);
-    cr_assert_not (s_is_found (&rig));
-    rig.drive.wall_ms += DAY_S * 1000 - 1000;
-    cr_assert_not (s_is_found (&rig));
-    rig.drive.wall_ms += 1000;
-    cr_assert (s_is_found (&rig), "it has had the whole grace");
     rig_close (&rig);
 }
 

@@ -95,7 +95,7 @@ static purge_entry_t s_find (rig_t *rig)
     uint64_t ends_ms = rig->drive.wall_ms;
     s_end_key (rig, 2, ends_ms);
     rig->drive.wall_ms += HOUR_MS;
-    s_store_stats (rig, true, ends_ms + EXPIRY_OLDER_PERIOD_MS - 10000);
+    s_store_stats (rig, true, ends_ms + LIMIT_PURGE_AGE_MS - 10000);
     cr_assert_eq (rig_purge_found (rig).key.size, 0, "the slowest clock counts");
     cr_assert_eq (s_store_stats (rig, false, rig->drive.wall_ms).expiry_waits, AWAY);
     store_stats_reply_t stats = s_store_stats (rig, true, rig->drive.wall_ms);

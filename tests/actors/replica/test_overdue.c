@@ -20,8 +20,7 @@
 
 typedef struct {
     rig_t rig;
-    bool down; /* of the third node, as the next two */
-    bool older;
+    bool down; /* of the third node, as the next one */
     int64_t ahead_s;
     int64_t own_ahead_s; /* this node's clock, against the others */
     uint32_t keys;       /* that were made */
@@ -47,11 +46,10 @@ static void s_tell_peers (scene_t *scene)
     message->peers.peers = (peer_status_list_t){.items = peers, .count = 2};
     peers[0] = (peer_status_t){
         .node = PEER, .reachable = true, .wall_ms = wall_ms, .capabilities = CAPABILITIES_KNOWN};
-    peers[1] =
-        (peer_status_t){.node = THIRD,
-                        .reachable = !scene->down,
-                        .wall_ms = wall_ms + (uint64_t) scene->ahead_s * 1000,
-                        .capabilities = scene->older ? CAPABILITIES_REQUIRED : CAPABILITIES_KNOWN};
+    peers[1] = (peer_status_t){.node = THIRD,
+                               .reachable = !scene->down,
+                               .wall_ms = wall_ms + (uint64_t) scene->ahead_s * 1000,
+                               .capabilities = CAPABILITIES_KNOWN};
     drive_message (&scene->rig.drive, 0, ROLE_GOSSIP, message);
 }
 
@@ -199,16 +197,15 @@ Test (overdue, an_old_backlog_is_reported_only_when_it_stops_shrinking)
     rig_close (&scene.rig);
 }
 
-Test (overdue, names_an_older_member_hints_a_move_and_a_slow_clock)
+Test (overdue, names_hints_a_move_and_a_slow_clock)
 {
     scene_t scene;
     row_t row;
     s_open (&scene);
     s_store (&scene, &row, LED, 1);
     s_skip (&scene, DAY_S);
-    scene.older = true;
     store_stats_reply_t stats = s_after (&scene, NOTICED_S);
-    cr_expect (stats.purge_cause == PURGE_CAUSE_RELEASE && stats.purge_member == THIRD);
+    cr_expect (stats.purge_cause == PURGE_CAUSE_SLOW && stats.purge_member == 0);
 
     message_t *hint = rig_replicate ((uint64_t[]){7}, 1, "milk");
     hint->replicate.hint = true;

@@ -128,7 +128,7 @@ Test (sweep, the_search_reads_the_leaves_of_old_tombstones)
     cr_assert_eq (s_search (&rig, 0), 0);
     cr_assert_eq (search->looked, looked, "the times were raised");
     s_replica (&rig)->settings.grace_s = 1;
-    rig.drive.wall_ms += 1000;
+    rig.drive.wall_ms += LIMIT_PURGE_AGE_MS;
     cr_assert_eq (s_search (&rig, 0), 3800, "a shorter grace period holds at once");
     rig_close (&rig);
 }

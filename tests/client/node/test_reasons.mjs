@@ -8,7 +8,7 @@ const read = (path) => readFileSync(new URL(path, import.meta.url), "utf8");
 
 test("the tables", () => {
   const cases = JSON.parse(read("../cases.json"));
-  for (const { reply, reason } of [...cases.refusals, ...cases["refusals of 0.6.0"]]) assert.equal(reasonOf(reply), reason, JSON.stringify(reply));
+  for (const { reply, reason } of cases.refusals) assert.equal(reasonOf(reply), reason, JSON.stringify(reply));
 });
 
 test("the list is that of the nodes", () => {

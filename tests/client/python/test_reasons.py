@@ -11,7 +11,7 @@ from sources import SOURCE
 class Reasons(unittest.TestCase):
     def test_the_tables(self):
         cases = json.loads(Path(SOURCE, "tests/client/cases.json").read_text(encoding="utf-8"))
-        for row in cases["refusals"] + cases["refusals of 0.6.0"]:
+        for row in cases["refusals"]:
             self.assertEqual(reason_of(row["reply"]), row.get("reason"), row)
 
     def test_the_list_is_that_of_the_nodes_and_of_the_manual(self):

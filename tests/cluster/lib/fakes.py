@@ -10,7 +10,8 @@ GREETED = 20
 GATHERED = 100
 # The refusals of a `write` by a node of 0.4.0, and by a later one beside it.
 OLDER = {"0.4.0": {"status": "bad_request", "message": "op: `write` is not an operation"},
-         "mixed": {"status": "unavailable", "message": "writes with several changes need support on all members"}}
+         "mixed": {"status": "unavailable", "message": "writes with several changes need support on all members",
+                   "reason": "older_member"}}
 
 
 def pack(fields):

@@ -14,8 +14,6 @@ def built(target):
 
 
 LAST = os.environ.get("CARTWHEEL_OLD") or built("last-release")
-OLDEST_PEER = built("release-0.6.0")  # the oldest release whose running nodes this version accepts
-NO_OLDEST_PEER = "release 0.6.0 is not built: make release-0.6.0"
 
 
 def command_of(program):

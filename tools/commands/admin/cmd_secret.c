@@ -28,7 +28,7 @@ static command_exit_t s_ask (const options_t *options, const member_status_t *me
                                    : command_fail_reply ("a member has no endpoint");
     if (result != COMMAND_DONE)
         command_say (
-            "the change has stopped at %.*s. Each member must run 0.6.0 or later, have had "
+            "the change has stopped at %.*s. Each member must have had "
             "SIGHUP with both lines, and have the same security/spare; then run this again",
             (int) member->name.size, member->name.data);
     cw_destroy (&client);
@@ -79,32 +79,6 @@ static command_exit_t s_step (const options_t *options, const status_reply_t *st
 
 /* ---- users without a new token ---- */
 
-/*  Returns true if the list tells which tokens are old. That of a node of 0.6.0 does not. */
-static bool s_tells_tokens (const user_status_list_t *users)
-{
-    return users->count == 0 || HAS (user_status, &users->items[0], uses);
-}
-
-/*  Gets the list of users from the first member that tells their tokens, or else from the last. */
-static command_exit_t s_list_users (const options_t *options, const status_reply_t *status,
-                                    uint16_t spare, answer_t *answer)
-{
-    for (size_t i = 0;; answer_clear (answer)) {
-        command_exit_t result =
-            s_ask (options, &status->members.items[i], spare, "user", "list", answer);
-        if (result != COMMAND_DONE || ++i == status->members.count ||
-            s_tells_tokens (&answer->user.users))
-            return result;
-    }
-}
-
-static void s_name_user (const user_status_t *user, const char *fate, json_t *names)
-{
-    json_array_append_new (names, print_json_bytes (user->name));
-    command_say ("the user %.*s has no token under the new secret, %s", (int) user->name.size,
-                 user->name.data, fate);
-}
-
 static void s_name_locked_out (const user_status_list_t *users, json_t *names)
 {
     for (size_t i = 0; i < users->count; i++) {
@@ -112,26 +86,13 @@ static void s_name_locked_out (const user_status_list_t *users, json_t *names)
         bool survives = false;
         for (size_t k = 0; k < user->uses.count; k++)
             survives = survives || !user->uses.items[k].former;
-        if (!survives)
-            s_name_user (user, "so the change locks it out until `cartwheel user rotate`", names);
+        if (survives)
+            continue;
+        json_array_append_new (names, print_json_bytes (user->name));
+        command_say ("the user %.*s has no token under the new secret, so the change locks it out "
+                     "until `cartwheel user rotate`",
+                     (int) user->name.size, user->name.data);
     }
-}
-
-/*  If all members run 0.6.0, only a list after the change shows which users it has dropped. */
-static void s_name_dropped (const options_t *options, const status_reply_t *status,
-                            const user_status_list_t *before, json_t *names)
-{
-    answer_t after = {.user = {0}};
-    command_exit_t result = s_list_users (options, status, 0, &after);
-    for (size_t i = 0; result == COMMAND_DONE && i < before->count; i++) {
-        bool survives = false;
-        for (size_t k = 0; k < after.user.users.count; k++)
-            survives |= bytes_equal (after.user.users.items[k].name, before->items[i].name);
-        if (!survives)
-            s_name_user (&before->items[i], "and nodes of 0.6.0 have dropped it; add it again",
-                         names);
-    }
-    answer_clear (&after);
 }
 
 /* ---- the command ---- */
@@ -149,17 +110,14 @@ static command_exit_t s_finish (const options_t *options, cw_client_t *client)
     answer_t users = {.user = {0}};
     json_t *names = json_array ();
     if (result == COMMAND_DONE)
-        result = s_list_users (options, status, status->spare, &users);
-    bool told = result == COMMAND_DONE && s_tells_tokens (&users.user.users);
-    if (told)
+        result = s_ask (options, &status->members.items[0], status->spare, "user", "list", &users);
+    if (result == COMMAND_DONE)
         s_name_locked_out (&users.user.users, names);
     key_step_t step;
     bool force = options_given (options, "--force");
     for (size_t i = 0;
          result == COMMAND_DONE && secret_change_step (i, status->members.count, force, &step); i++)
         result = s_step (options, status, &step);
-    if (result == COMMAND_DONE && !told)
-        s_name_dropped (options, status, &users.user.users, names);
     answer_clear (&users);
     answer_clear (&answer);
     if (options->json)

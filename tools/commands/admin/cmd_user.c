@@ -90,8 +90,8 @@ static command_exit_t s_list (const options_t *options, cw_client_t *client,
     if (result != COMMAND_DONE)
         return result;
     json_t *users = json_array ();
-    json_t *pending = s_report_pending (
-        options, &answer.user, "is down or runs 0.6.0, so the list may lack uses of tokens there");
+    json_t *pending = s_report_pending (options, &answer.user,
+                                        "is down, so the list may lack uses of tokens there");
     table_begin (&table, (const char *const[]){"NAME", "ROLE", "TOKENS", "DATABASE", "PREFIXES",
                                                "LAST USED", NULL});
     for (size_t i = 0; i < answer.user.users.count; i++) {

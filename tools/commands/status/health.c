@@ -332,7 +332,7 @@ static void s_note_paths (FILE *out, const view_t *view)
         fputs (": check the peer and gossip ports between them", out);
 }
 
-/*  Names the first member that runs a release before 0.6.0, with the way to upgrade. */
+/*  Names the first member that runs a release before 0.8.0, with the way to upgrade. */
 static void s_note_releases (FILE *out, const view_t *view)
 {
     char why[LIMIT_SENTENCE_BYTES] = "";
@@ -345,7 +345,7 @@ static void s_note_releases (FILE *out, const view_t *view)
         print_escaped (out, bytes_text (why), false);
     }
     if (count > 1)
-        s_name (out, view, "; releases before 0.6.0 run on ", s_is_old);
+        s_name (out, view, "; releases before 0.8.0 run on ", s_is_old);
 }
 
 /*  Writes the problems other than unreachable members, each after "; ". */

@@ -48,7 +48,7 @@ static void s_write_overdue (FILE *out, const status_reply_t *status)
 
 void purge_note_write (FILE *out, const status_reply_t *status)
 {
-    /* These words stand for the first minutes, and for nodes of 0.6.0. */
+    /* These words stand for the first minutes. */
     if (status->expiry_waits.size > 0 &&
         !bytes_equal (status->expiry_waits, status->purge_member)) {
         fputs ("; expired values stay on disk while ", out);

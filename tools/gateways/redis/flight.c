@@ -141,7 +141,7 @@ void flight_land (flight_t *self)
     if (!TAILQ_EMPTY (&self->taken)) {
         round->repeats = 0;
         round->defeated_ms = self->passes ? round->defeated_ms : 0;
-        round->folds = round->lacks_adds = round->unreadable = false;
+        round->folds = round->unreadable = false;
         round->units = MIN (2 * round->units, UNITS_COUNT);
     }
     round_turn_land (round);

@@ -103,7 +103,6 @@ void ordering_condition (flight_t *flight)
         decided |= job->changed && s_is_decided (job, false);
         sums |= job->changed && job->root->conditional;
     }
-    flight->copy.lacks_adds = flight->round->lacks_adds;
     if (decided)
         key_copy_make_conditional (&flight->copy, sums);
 }
@@ -231,8 +230,6 @@ void ordering_give_way (flight_t *flight, fate_t fate, bool merges, const char *
     round_t *round = flight->round;
     service_t *service = round->rounds->service;
     bool doubt = fate == FATE_UNKNOWN;
-    bool older = !doubt && flight->order.reason == REASON_OLDER_MEMBER;
-    round->lacks_adds |= older;
     /* Only the jobs of a write share its doubt or its refusal. */
     size_t count = fate == FATE_AGAIN || TAILQ_EMPTY (&flight->taken) ? flight->early : 0;
     for (job_t *job = TAILQ_FIRST (&flight->taken); job; job = TAILQ_NEXT (job, waiting)) {
@@ -243,9 +240,6 @@ void ordering_give_way (flight_t *flight, fate_t fate, bool merges, const char *
     flight_put_back (flight);
     for (job_t *job = TAILQ_FIRST (&round->waiting), *next; count-- > 0; job = next) {
         next = TAILQ_NEXT (job, waiting);
-        /* An older member has refused only the increments, so no condition fails for it. */
-        if (older && job->root->conditional)
-            continue;
         bool goes_on = (merges || doubt) && !service->no_merge && !job->root->conditional &&
                        !job->root->in_doubt;
         /* The doubt about another job's write is no sign of a lost majority. */

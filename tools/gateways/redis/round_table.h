@@ -46,7 +46,6 @@ typedef struct round {
     unsigned repeats;
     round_turn_t turn;
     bool folds;              /* one node's share of a count may be at its limit */
-    bool lacks_adds;         /* An older member has refused conditional increments. */
     bool relaxed;            /* A pattern of --relaxed matches the key. */
     bool exact;              /* One of --exact does. */
     bool unreadable;         /* A read was refused, so only a SET without a read can succeed. */
@@ -85,7 +84,6 @@ struct rounds {
     size_t mean_bytes; /* of the recent reads and writes */
     size_t floor_bytes;
     unsigned pause;                  /* So many further rounds of SETs read first. */
-    uint64_t unlimited_ms;           /* Until then gets have no `limit`. */
     uint64_t seed;                   /* of the table, since strangers may choose keys */
     uint8_t put_id[CW_PUT_ID_BYTES]; /* random; its second half counts */
     /* Until these times, a partition counts as lacking a majority for plain or decided reads. */
@@ -95,7 +93,6 @@ struct rounds {
     /* Each decided round takes an entry of `contests`, so the keys with rivals have their own. */
     rival_t rivals[CONTESTS_COUNT];
     uint64_t rival_ms;         /* the latest of their times */
-    uint64_t turnless_ms;      /* Until then, no key asks for a turn. */
     uint64_t holder;           /* the name of the last turn; it begins at random */
     uint64_t searches;         /* for readers that may pass */
     LIST_HEAD (, round) turns; /* the keys that have asked */

@@ -7,8 +7,7 @@
 #include "messages/memory.h"
 
 #define RIVAL_MS 10000u
-#define OLDER_NODE_MS 10000u /* No turn is asked for so long after a node knew none. */
-#define KEEP_MS 80u          /* a third of the lease */
+#define KEEP_MS 80u /* a third of the lease */
 /*  A line that moves serves its commands later, but a round without a turn would defeat others. */
 #define ASK_TIMEOUTS 2
 
@@ -31,7 +30,7 @@ bool round_turn_is_wanted (const round_t *round)
 {
     const rounds_t *rounds = round->rounds;
     uint64_t now_ms = rounds->rival_ms > 0 ? clock_now_ms () : 0;
-    if (now_ms >= rounds->rival_ms || now_ms < rounds->turnless_ms)
+    if (now_ms >= rounds->rival_ms)
         return false;
     uint64_t hash = round_hash (round);
     const rival_t *rival = &rounds->rivals[hash % CONTESTS_COUNT];
@@ -72,8 +71,6 @@ static void s_answered (order_t *order)
     turn_reply_t reply = {0};
     if (order->call.status == CW_OK)
         codec_decode (&turn_reply_schema, order->reply, &reply, NULL);
-    if (order->call.status == CW_BAD_REQUEST)
-        round->rounds->turnless_ms = clock_now_ms () + OLDER_NODE_MS;
     if (reply.waited)
         round_turn_note_rival (round);
     round->rounds->service->figures.turns += reply.granted;

@@ -12,7 +12,7 @@
 #include "round_table.h"
 
 void round_turn_note_rival (const round_t *round);
-/*  Returns true if the key has rivals, and the nodes may know of turns. */
+/*  Returns true if the key has rivals. */
 bool round_turn_is_wanted (const round_t *round);
 /*  Asks for the turn, unless an ask is under way or has its answer. The key is then due again. */
 void round_turn_ask (round_t *round);

@@ -16,7 +16,7 @@
 
 #define REPEATS_COUNT 8u /* of a round whose write another writer has overtaken */
 #define OLD_NODE \
-    "a node runs a release before 0.6.0; upgrade it, or run the gateway of that release"
+    "a node runs a release before 0.8.0; upgrade it, or run the gateway of that release"
 
 /* ---- requests ---- */
 
@@ -151,7 +151,7 @@ static bool s_has_second_try (const flight_t *self)
 /*  Returns true if a request has failed although its key has a majority. */
 static bool s_is_late (const flight_t *self)
 {
-    return self->order.job.late && self->round->rounds->service->cluster.tells_late;
+    return self->order.job.late;
 }
 
 /*  Ends a first try whose request has failed. */
@@ -159,7 +159,7 @@ static void s_give_way (flight_t *self)
 {
     cw_status_t status = self->order.call.status;
     bool reads = self->order.call.op == CW_GET;
-    /* A decided write also gets these statuses on a busy key, and from an older member. */
+    /* A decided write also gets these statuses on a busy key. */
     if ((status == CW_UNAVAILABLE || status == CW_TIMEOUT) && !s_is_late (self) &&
         !HAS (request, &self->request, if_unchanged))
         ordering_note_outage (self->round,
@@ -435,9 +435,6 @@ static void s_got (order_t *order)
         s_read (self);
     else if (order->call.status == CW_OVERLOADED)
         s_on_shed (self);
-    else if (order->call.status == CW_BAD_REQUEST &&
-             shortcut_drop_limit (self->round, &self->request))
-        s_send (self, CW_GET, order->call.options.timeout_ms, s_got);
     else if (order->call.status == CW_BAD_REQUEST && self->round->rounds->service->cluster.old)
         flight_fail (self, FATE_REFUSED, OLD_NODE);
     else if (s_has_second_try (self))

@@ -14,7 +14,6 @@
 #define NAMES_COUNT 1024u /* of one get */
 #define SHARES_COUNT 64u  /* of other fields; so many in a context cost less than a second read */
 #define FLOOR_BYTES 2048u /* A larger floor is kept without its shares. */
-#define OLDER_NODE_MS 10000u
 
 /*  The longest keys have a field for their tail (redis_layout.h), which a round has to see. */
 static bool s_may_have_tail (const round_t *round)
@@ -137,7 +136,7 @@ bool shortcut_narrow (const round_t *round, size_t count, request_t *get)
 {
     const job_t *first = TAILQ_FIRST (&round->waiting), *job = first;
     size_t words = 0;
-    bool limits = clock_now_ms () >= round->rounds->unlimited_ms;
+    bool limits = true;
     for (size_t i = 0; i < count; i++, job = TAILQ_NEXT (job, waiting)) {
         verb_needs_t needs = s_needs (&job->action);
         words += needs == NEEDS_HEAD ? 0 : job->action.count - 2;
@@ -155,15 +154,6 @@ bool shortcut_narrow (const round_t *round, size_t count, request_t *get)
     GIVE (request, get, prefixes, redis_layout_prefixes ());
     if (limits)
         GIVE (request, get, limit, SHARES_COUNT);
-    return true;
-}
-
-bool shortcut_drop_limit (round_t *round, request_t *get)
-{
-    if (!HAS (request, get, limit))
-        return false;
-    round->rounds->unlimited_ms = clock_now_ms () + OLDER_NODE_MS;
-    get->has &= ~CODEC_BIT (request, limit);
     return true;
 }
 

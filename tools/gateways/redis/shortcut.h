@@ -29,9 +29,6 @@ bool shortcut_needs_times (const round_t *round, size_t count);
 /*  Gives a get `only` and `prefixes`, which codec_clear frees. Returns false, and gives it nothing,
  *  if the jobs need the whole key. */
 bool shortcut_narrow (const round_t *round, size_t count, request_t *get);
-/*  Takes a get that a node has refused as malformed, as 0.6.0 does if it has a `limit`. Returns
- *  true if it had one. This get then has none, and neither have those of the next seconds. */
-bool shortcut_drop_limit (round_t *round, request_t *get);
 /*  Makes the context of a write the key's floor. `narrow`: that of its read was narrow. Each get
  *  carries the floor and needs no shares, so a large floor loses them. */
 void shortcut_keep_floor (round_t *round, bytes_t context, bool narrow);

@@ -13,7 +13,6 @@
 #include "messages/endpoint.h"
 #include "messages/memory.h"
 
-#define LATE_RELEASE 8000u
 #define PING_MS 1000u
 #define RING_MS 10000u
 #define RETRY_MS 200u
@@ -126,7 +125,6 @@ static void s_run (task_t *task, cw_client_t *client)
     if (status == CW_OK) {
         found->value_bytes = answer.ping.value_limit ? answer.ping.value_limit : LIMIT_VALUE_BYTES;
         found->old = release_is_old_version (answer.ping.version);
-        found->tells_late = release_of_version (answer.ping.version) >= LATE_RELEASE;
     }
     /* A token's rights never change, so the first answer stays. */
     if (!task->login && answer.ping.prefixes.count > 0 && found->pong.prefixes.count == 0)

@@ -17,8 +17,7 @@ typedef struct {
     uint32_t partitions, n, r, w; /* 0 until then */
     bool regions;                 /* More than one region has replicas. */
     reach_t reach;                /* by the last ping */
-    bool old;                     /* That node runs a release before 0.6.0. */
-    bool tells_late;              /* Its refusals can have `late`. */
+    bool old;                     /* That node runs a release before 0.8.0. */
     ping_reply_t pong; /* with the `prefixes` of the gateway's own token, if it has any; owned */
     char refusal[CALL_MESSAGE_CHARS]; /* why the nodes turn the gateway away; else empty */
 } cluster_facts_t;

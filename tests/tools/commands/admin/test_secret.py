@@ -192,10 +192,10 @@ class Secret(harness.Case):
         self.assertIn("node1 answers at the address of node2", ran.err)
         self.assertEqual(json.loads(cluster.must("status", "--json"))["secret"], "offered")
 
-    @unittest.skipUnless(releases.OLDEST_PEER, releases.NO_OLDEST_PEER)
-    def test_a_member_of_the_oldest_release_takes_part(self):
+    @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
+    def test_a_member_of_the_last_release_takes_part(self):
         cluster = self.enterContext(Secure(2))
-        cluster[1].program = releases.OLDEST_PEER
+        cluster[1].program = releases.LAST
         cluster.up()
         cluster.give("open", new_secret())
         tokens = [cluster.must("user", "add", "app%d" % node, node=node) for node in (0, 1)]
@@ -203,15 +203,9 @@ class Secret(harness.Case):
         for node, token in zip((1, 0), tokens):
             cluster.must("put", "cart", str(node), "--w", "2", node=node, token=token)
             self.assertEqual(cluster.must("get", "cart", node=1 - node, token=token), str(node))
-        self.assertIn("node2 is down or runs 0.6.0", cluster.run("user", "list").err)
         cluster.give(cluster.secret.split()[1], new_secret())
         self.assertIn("the user app1 has no token", cluster.run("secret", "finish", "--force", node=1).err)
         cluster.must("get", "cart", token=cluster.must("user", "rotate", "app1", node=1))
-        cluster[0].stop()
-        cluster[0].program = releases.OLDEST_PEER
-        cluster.give(cluster.secret.split()[1], new_secret())
-        cluster.up()
-        self.assertIn("app1 has no token under the new secret, and nodes of 0.6.0 have dropped it", cluster.run("secret", "finish", "--force").err)
 
 
 if __name__ == "__main__":

@@ -214,7 +214,7 @@ Test (health, an_old_release_is_named_with_the_way_to_upgrade)
          "degraded: ...not node2; node2 runs 0.5.0, ...upgrade it to 0.6.0 first...",
          "node2 is down. ...", .members[1] = {.state = TEXT ("up"), .version = TEXT ("0.5.0")}},
         {HEALTH_FINE, "healthy: cluster three, 3 of 3 nodes reachable", CALM,
-         .members[1] = UP (.version = TEXT ("0.6.0"))},
+         .members[1] = UP (.version = TEXT ("0.8.0"))},
         {HEALTH_NOT_READY, "not ready: node1 waits, because node2 runs 0.5.0", "...",
          .status.obstacle = TEXT ("node2 runs 0.5.0"), .unready = true},
     };

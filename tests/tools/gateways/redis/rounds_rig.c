@@ -299,8 +299,6 @@ static bool s_step (const char *step)
         s_rig.service.ends_ms = s_rig.now_us / 1000;
     else if (!strcmp (step, "regions"))
         s_rig.service.cluster.regions = true;
-    else if (!strcmp (step, "older"))
-        s_rig.service.cluster.tells_late = false;
     else if (!strcmp (step + 1, " leaves"))
         s_leave (&s_rig.clients[*step - 'a']);
     else
@@ -324,7 +322,6 @@ static void s_begin (const options_t *options)
     service->slow_log.min_us = 1000 * (uint64_t) options_number (options, "--slowlog");
     service->cluster = (cluster_facts_t){
         LIMIT_VALUE_BYTES, .partitions = 64, .n = 3, .r = 2, .w = 2, .reach = REACH_NODE};
-    service->cluster.tells_late = true;
     STAILQ_INIT (&service->woken);
     service->rounds = rounds_new (service, NULL);
 }

@@ -9,7 +9,6 @@
  *      --no-merge        As the first step, these are the options of the gateway.
  *      regions           The cluster gets a second region.
  *      stops             The gateway gets SIGTERM.
- *      older             Its nodes run 0.7.0.
  *      a> INCR k         The client `a` sends inline commands, with a LF between them.
  *      a leaves          It closes its connection.
  *      <- tag 7 =5       The oldest open request is answered with a key as in redis_rig.h.

@@ -1,9 +1,7 @@
 #!/usr/bin/python3
 """test_ordering.py - a key behaves as in one Redis through several gateways, and says so when it cannot."""
-import unittest
 
 import harness
-import releases
 from cluster import ClusterCase, ask
 from harness import wait_for
 from real_redis import SECONDS, encode, plain
@@ -169,14 +167,6 @@ class SecondTry(ClusterCase):
                 tap(line)
             self.assertEqual({shown(request) for request in tap.requests}, set(DECIDED), line)
 
-    def test_a_script_writes_its_sum_if_an_older_member_refuses_increments(self):
-        def changes(request):
-            return [change["op"] for change in request.get("changes", ())]
-        tap = TappedGateway(self, self.cluster[0])
-        tap.answers, tap.refusal = lambda request: "unavailable" if "add" in changes(request) else None, {"reason": "older_member"}
-        self.assertEqual(tap("EVAL return(redis.call('INCR',KEYS[1])) 1 older"), 1)
-        self.assertEqual([op for request in tap.requests for op in changes(request)][-2:], ["add", "put"])
-
     def test_neither_defeats_nor_lateness_make_a_write_merge(self):
         tap = TappedGateway(self, self.cluster[0], "--timeout", "1000")
         wait_for(lambda: tap("PING") == b"PONG", "the survey")
@@ -185,27 +175,6 @@ class SecondTry(ClusterCase):
             with self.assertRaisesRegex(AssertionError, "TRYAGAIN|outcome is unknown"):  # A busy machine may miss the time-out.
                 tap("SADD busy 1")
         self.assertEqual(tap.gateway.figure("merged_commands"), 0)
-
-
-class OldestPeer(ClusterCase):
-    @unittest.skipUnless(releases.OLDEST_PEER, releases.NO_OLDEST_PEER)
-    def test_increments_merge_in_few_rounds_until_all_members_are_upgraded(self):
-        cluster = self.new_cluster(3, partitions=4)
-        old = cluster[2]
-        old.program, program = releases.OLDEST_PEER, old.program
-        cluster.start()
-        gateway = RedisGateway(self, cluster.nodes, merges=True)
-        wire = gateway.connect()
-        self.assertEqual((wire("SADD", "set", "a"), wire("DEL", "set"), gateway.figure("merged_commands")), (1, 1, 0))
-        replies = wire.pipeline(commands("INCR k;EXPIRE k 900") * 200 + [["SETNX", "k", 1]])
-        self.assertEqual([plain(reply) for reply in replies], [*(one for i in range(200) for one in (i + 1, 1)), 0])
-        self.assertLess(gateway.figure("rounds"), 100)
-        self.assertGreaterEqual(gateway.figure("merged_commands"), 200)
-        old.stop()
-        old.program = program
-        old.start()
-        cluster.wait_ready()
-        wait_for(lambda: gateway.figure("merged_commands") == (wire("INCR", "k") and gateway.figure("merged_commands")), "a decision")
 
 
 class Regions(ClusterCase):

@@ -71,8 +71,6 @@ Test (round_turn, a_round_runs_without_a_turn_if_it_gets_none)
     static const rounds_case_t cases[] = {
         {"it is not granted", ASKS "<- ok | " WRITE "+500 | <- ok | a< :6"},
         {"a time-out", ASKS "+6000 | <- timeout | " WRITE "<- ok | a< :6 | merged 0"},
-        {"an older node is not asked again",
-         ASKS "<- bad_request | " WRITE "<- changed | " WRITE "<- ok | a< :6"},
     };
     ROUNDS_RIG_RUN (cases);
 }

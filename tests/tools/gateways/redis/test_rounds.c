@@ -165,8 +165,6 @@ Test (rounds, lateness_merges_nothing)
         {"a decided write", INCR_K "<- late unavailable | a< -TRYAGAIN ... | merged 0"},
         {"a SET",
          SET_K "<- late unknown | a< -ERR the outcome is unknown... | " INCR_K "<- ok | a< :6"},
-        {"older nodes cannot tell", "older | a> DEL k | -> get k decided | <- late timeout | "
-                                    "-> get k sloppy | <- none | a< :0 | merged 1"},
     };
     ROUNDS_RIG_RUN (cases);
 }

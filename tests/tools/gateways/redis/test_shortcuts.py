@@ -132,14 +132,7 @@ class Shortcuts(Case):
         self.assertEqual(ask("SET floor text"), b"OK")
         self.assertIn(b"f199", ask.requests[-1]["context"])
 
-    def test_a_node_of_0_6_0_gets_no_limit(self):
-        ask = TappedGateway(self, self.cluster[0])
-        ask.unknown = ("limit",)
-        self.count_many("older")
-        self.assertEqual(ask("HINCRBY older f7 1"), 2)
-        self.assertEqual(["limit" in request for request in ask.requests[:2]], [True, False])
-
-    def test_a_node_before_0_6_0_is_named_as_the_cause_of_its_refusal(self):
+    def test_a_node_before_0_8_0_is_named_as_the_cause_of_its_refusal(self):
         ask = TappedGateway(self, self.cluster[0])
         ask.unknown, ask.version = ("replace", "only"), "0.5.0"
 
@@ -147,7 +140,7 @@ class Shortcuts(Case):
             """The gateway learns the version by its next ping."""
             with self.assertRaises(AssertionError) as refusal:
                 ask(command)
-            return "a release before 0.6.0" in str(refusal.exception)
+            return "a release before 0.8.0" in str(refusal.exception)
 
         for command in "SET old 1", "EXISTS old":
             wait_for(lambda: is_named(command), "the refusal of " + command, 30)
