@@ -6,7 +6,8 @@ owners      One gateway is given one node, in clusters of each size of CLUSTERS 
 spread      GATEWAYS (9) have the same list of three nodes, and get pipelines of 100. Each round starts new
             gateways, which choose anew.
 contention  Each of three durable nodes has a gateway, and a fourth one is 10 ms away from its node. CLIENTS (4)
-            of each increment one key by a script, for RUN_SECONDS (10).
+            of each increment one key by a script, for RUN_SECONDS (10), and so does a native client by
+            conditional writes. BENCH_BEFORE follows this build.
 flash-sale  GATEWAYS (10) get RATE (400) DECRs of one key a second, whether or not earlier ones were answered. That
             lasts RUN_SECONDS (10) for each of FLUSHES (3 20 100), in ms, and for this build and BENCH_BEFORE.
 
@@ -16,6 +17,7 @@ this build. It is a `cartwheeld` with its `cartwheel` beside it. A figure is the
 import asyncio
 import concurrent.futures
 import contextlib
+import math
 import os
 import random
 import resource
@@ -29,6 +31,7 @@ from pathlib import Path
 from churn_rig import programs
 from cluster import Cluster
 from commands import environment
+from harness import Client
 from redis_gateway import INCREMENT, RedisGateway, delay
 
 SIZES = [int(word) for word in os.environ.get("CLUSTERS", "3 12").split()]
@@ -140,14 +143,29 @@ def contention():
             latencies.append(1000 * (time.monotonic() - began))
         return latencies
 
-    with scope() as case, concurrent.futures.ThreadPoolExecutor(4 * CLIENTS) as pool:
-        cluster = case.enterContext(Cluster(3, durability="batch"))
-        gateways = {node.name: RedisGateway(case, [node]) for node in cluster.nodes}
-        gateways["distant"] = RedisGateway(case, [delay(case, cluster[0])])
-        runs = {name: pool.map(increment, [gateway.connect() for _ in range(CLIENTS)]) for name, gateway in gateways.items()}
-        times = {name: sum(run, []) for name, run in runs.items()}
-    table(("gateway", "commands a second", "p50, ms", "slowest, ms"),
-          [(name, *map(round, (len(ms) / RUN_SECONDS, statistics.median(ms), max(ms)))) for name, ms in times.items()])
+    def update(client):
+        """Likewise for a native client, which tries again 10 ms after each defeat."""
+        latencies, began, end = [], time.monotonic(), time.monotonic() + RUN_SECONDS
+        while time.monotonic() < end:
+            tag = client.op("get", key=b"hot", decided=True)["tag"]
+            if client.op("write", key=b"hot", if_unchanged=tag, changes=[{"op": "add", "amount": 1}])["status"] == "ok":
+                latencies.append(1000 * (time.monotonic() - began))
+                began = time.monotonic()
+            time.sleep(0.01)
+        return latencies or [math.inf]
+
+    rows = []
+    for build, program in programs().items():
+        with scope() as case, concurrent.futures.ThreadPoolExecutor(4 * CLIENTS + 1) as pool:
+            nodes, command = start_nodes(case, program, 3, durability="batch"), program.with_name("cartwheel")
+            gateways = {node.name: RedisGateway(case, [node], executable=command) for node in nodes}
+            gateways["distant"] = RedisGateway(case, [delay(case, nodes[0])], "--no-discovery", executable=command)
+            runs = {name: pool.map(increment, [gateway.connect() for _ in range(CLIENTS)]) for name, gateway in gateways.items()}
+            runs["native"] = pool.map(update, [case.enterContext(contextlib.closing(Client(nodes[1].client_endpoint)))])
+            for name, run in runs.items():
+                ms = sum(run, [])
+                rows.append((build, name, sum(map(math.isfinite, ms)) / RUN_SECONDS, statistics.median(ms), max(ms)))
+    table(("build", "writer", "commands a second", "p50, ms", "slowest, ms"), rows)
 
 
 async def sell(addresses):

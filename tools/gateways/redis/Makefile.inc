@@ -4,7 +4,6 @@ libtools_a_SOURCES += \
 	%D%/cmd_redis.c \
 	%D%/connection.c %D%/connection.h \
 	%D%/doubtful_read.c %D%/doubtful_read.h \
-	%D%/fairness.c %D%/fairness.h \
 	%D%/flight.c %D%/flight.h \
 	%D%/group_peer.c %D%/group_peer.h \
 	%D%/group_search.c %D%/group_search.h \

@@ -92,28 +92,15 @@ void rounds_forget (caller_t *caller)
         round_use (&caller->floors[i], NULL);
 }
 
-/* ---- pauses (fairness.h) ---- */
+/* ---- pauses ---- */
 
 uint64_t round_hash (const round_t *round)
 {
     return XXH3_64bits_withSeed (round->key.data, round->key.size, round->rounds->seed);
 }
 
-contest_t *round_contest (const round_t *round)
+bool round_rests (round_t *round)
 {
-    uint64_t hash = round_hash (round);
-    contest_t *contest = &round->rounds->contests[hash % CONTESTS_COUNT];
-    if (contest->hash != hash)
-        *contest = (contest_t){.hash = hash};
-    return contest;
-}
-
-bool round_rests (round_t *round, method_t method)
-{
-    if (method == METHOD_DECIDED && round->turn.phase == TURN_NONE) {
-        uint64_t resume_ms = round_contest (round)->resume_ms;
-        round->resume_ms = MAX (round->resume_ms, resume_ms);
-    }
     if (round->resume_ms == 0 || round->resume_ms <= clock_now_ms ())
         return false;
     TAILQ_INSERT_TAIL (&round->rounds->resting, round, due);

@@ -3,14 +3,13 @@
 #ifndef CARTWHEEL_ROUND_TABLE_H
 #define CARTWHEEL_ROUND_TABLE_H
 
-#include "fairness.h"
 #include "pace.h"
 #include "rounds.h"
 
 #define BUCKETS_COUNT 65536u
 #define UNITS_COUNT 4096u        /* of one round */
 #define FLYING_BYTES (16u << 20) /* that all rounds are expected to move; more would time out */
-#define CONTESTS_COUNT 4096u
+#define RIVALS_COUNT 4096u
 #define OUTAGES_COUNT 4096u
 
 /*  How a round reads and writes (ordering.h), from weak to strong. */
@@ -60,15 +59,12 @@ typedef struct round {
     bytes_t key;             /* as stored; it follows the struct */
 } round_t;
 
-/*  The wins and defeats on one key. They outlast its round, as connections may be short. */
+/*  What round_turn.h knows of a key's other writers. It outlasts the key's round, as connections
+ *  may be short. */
 typedef struct {
     uint64_t hash;
-    fairness_t fairness;
-    uint64_t resume_ms; /* No decided round of the key begins before this time. */
-} contest_t;
-
-typedef struct {
-    uint64_t hash, until_ms;
+    uint64_t until_ms; /* So long, the key asks for turns, ... */
+    uint64_t gaps_ms;  /* ... and leaves gaps. */
 } rival_t;
 
 struct rounds {
@@ -89,10 +85,9 @@ struct rounds {
     /* Until these times, a partition counts as lacking a majority for plain or decided reads. */
     uint64_t outages[2][OUTAGES_COUNT];
     uint64_t outage_ms; /* the latest of them */
-    contest_t contests[CONTESTS_COUNT];
-    /* Each decided round takes an entry of `contests`, so the keys with rivals have their own. */
-    rival_t rivals[CONTESTS_COUNT];
+    rival_t rivals[RIVALS_COUNT];
     uint64_t rival_ms;         /* the latest of their times */
+    uint64_t lead_ms;          /* the cluster's time minus that of clock_now_ms, modulo 2^64 */
     uint64_t holder;           /* the name of the last turn; it begins at random */
     uint64_t searches;         /* for readers that may pass */
     LIST_HEAD (, round) turns; /* the keys that have asked */
@@ -106,10 +101,8 @@ void round_tend (round_t *round);
 /*  Points a place in a caller's floors to another key, or to none. */
 void round_use (round_t **place, round_t *round);
 uint64_t round_hash (const round_t *round);
-/*  Returns the key's entry in `contests`. After a hash collision, it displaces another key's. */
-contest_t *round_contest (const round_t *round);
-/*  Returns whether the key must pause before such a round. If so, it will be due again. */
-bool round_rests (round_t *round, method_t method);
+/*  Returns whether the key must pause. If so, it will be due again. */
+bool round_rests (round_t *round);
 /*  Makes the keys due whose pause is over. */
 void round_table_wake (rounds_t *self);
 /*  Returns the time until that or a lane is due, and `max_ms` at most. */

@@ -7,7 +7,10 @@
 #include "messages/memory.h"
 
 #define RIVAL_MS 10000u
-#define KEEP_MS 80u /* a third of the lease */
+#define PERIOD_MS 500u
+#define GAP_MS (PERIOD_MS / 10)
+#define GAPS_MS 2000u /* A writer that keeps losing shows itself each second. */
+#define KEEP_MS 80u   /* a third of the lease */
 /*  A line that moves serves its commands later, but a round without a turn would defeat others. */
 #define ASK_TIMEOUTS 2
 
@@ -18,12 +21,31 @@ typedef struct {
     round_t *round; /* by round_use */
 } step_t;
 
-void round_turn_note_rival (const round_t *round)
+static rival_t *s_note_rival (const round_t *round)
 {
     rounds_t *rounds = round->rounds;
     uint64_t hash = round_hash (round);
+    rival_t *rival = &rounds->rivals[hash % RIVALS_COUNT];
     rounds->rival_ms = clock_now_ms () + RIVAL_MS;
-    rounds->rivals[hash % CONTESTS_COUNT] = (rival_t){hash, rounds->rival_ms};
+    *rival = (rival_t){hash, rounds->rival_ms, rival->hash == hash ? rival->gaps_ms : 0};
+    return rival;
+}
+
+void round_turn_note_collision (const round_t *round, uint64_t lead_ms)
+{
+    s_note_rival (round)->gaps_ms = clock_now_ms () + GAPS_MS;
+    round->rounds->lead_ms = lead_ms;
+}
+
+/*  Lets the key rest in its new turn, if that has come in a gap. */
+static void s_leave_gap (round_t *round)
+{
+    const rounds_t *rounds = round->rounds;
+    uint64_t hash = round_hash (round), now_ms = clock_now_ms ();
+    const rival_t *rival = &rounds->rivals[hash % RIVALS_COUNT];
+    uint64_t left_ms = PERIOD_MS - (now_ms + rounds->lead_ms) % PERIOD_MS;
+    if (rival->hash == hash && now_ms < rival->gaps_ms && left_ms <= GAP_MS)
+        round->resume_ms = MAX (round->resume_ms, now_ms + left_ms);
 }
 
 bool round_turn_is_wanted (const round_t *round)
@@ -33,7 +55,7 @@ bool round_turn_is_wanted (const round_t *round)
     if (now_ms >= rounds->rival_ms)
         return false;
     uint64_t hash = round_hash (round);
-    const rival_t *rival = &rounds->rivals[hash % CONTESTS_COUNT];
+    const rival_t *rival = &rounds->rivals[hash % RIVALS_COUNT];
     return rival->hash == hash && now_ms < rival->until_ms;
 }
 
@@ -72,7 +94,9 @@ static void s_answered (order_t *order)
     if (order->call.status == CW_OK)
         codec_decode (&turn_reply_schema, order->reply, &reply, NULL);
     if (reply.waited)
-        round_turn_note_rival (round);
+        s_note_rival (round);
+    if (round->turn.defeats == 0) /* After a defeat, the keeper holds other writes back. */
+        s_leave_gap (round);
     round->rounds->service->figures.turns += reply.granted;
     round->turn.phase = TURN_ANSWERED;
     round->turn.keep_ms = reply.granted ? clock_now_ms () + KEEP_MS : 0;
@@ -107,7 +131,6 @@ static void s_give_back (round_t *round)
 
 bool round_turn_note_defeat (round_t *round)
 {
-    round_turn_note_rival (round);
     if (round->turn.phase != TURN_RUNS)
         return false;
     round->turn.phase = TURN_DEFEATED;

@@ -5,13 +5,19 @@
  *  a write that was not `uncontested`. Whatever the answer is, a round follows, for all commands
  *  that have come meanwhile. The gateway renews the turn while that round lasts, and then gives it
  *  back. After a defeat it asks again under the same name, and so keeps the turn.
+ *
+ *  Native clients take no turns, and would always be defeated. So for two seconds after a
+ *  collision, the key has *gaps*: a gateway whose turn comes in the last tenth of a half second
+ *  holds it idle until that ends. The others wait in line. Gaps go by the cluster's time, so that
+ *  they coincide.
  */
 #ifndef CARTWHEEL_ROUND_TURN_H
 #define CARTWHEEL_ROUND_TURN_H
 
 #include "round_table.h"
 
-void round_turn_note_rival (const round_t *round);
+/*  Takes a defeat, or a write that was not `uncontested`. `lead_ms` is as in struct rounds. */
+void round_turn_note_collision (const round_t *round, uint64_t lead_ms);
 /*  Returns true if the key has rivals. */
 bool round_turn_is_wanted (const round_t *round);
 /*  Asks for the turn, unless an ask is under way or has its answer. The key is then due again. */

@@ -88,23 +88,13 @@ static void s_on_shed (flight_t *self)
     flight_land (self);
 }
 
-static void s_note_win (const flight_t *self, bool uncontested)
-{
-    if (!uncontested)
-        round_turn_note_rival (self->round);
-    contest_t *contest = round_contest (self->round);
-    uint64_t now_ms = clock_now_ms (), cluster_ms = self->read.now + (now_ms - self->read_ms);
-    contest->resume_ms = now_ms + fairness_note_win (&contest->fairness, cluster_ms,
-                                                     now_ms - self->began_ms, uncontested);
-}
-
 /*  Another writer came between the read and the write. The jobs run again until the time-out. */
 static void s_on_defeat (flight_t *self)
 {
     round_t *round = self->round;
     service_t *service = round->rounds->service;
     service->figures.conflicts++;
-    fairness_note_defeat (&round_contest (round)->fairness);
+    round_turn_note_collision (round, self->read.now - self->read_ms);
     /* The wait for a turn does not count against the time for the tries in it. */
     if (round_turn_note_defeat (round) || round->defeated_ms == 0)
         round->defeated_ms = self->began_ms;
@@ -252,8 +242,8 @@ static void s_written (order_t *order)
     service->figures.resent += !decided && order->job.doubtful;
     if (status == CW_OK)
         last_write_remember (self, &order->decoded->reply.written);
-    if (status == CW_OK && decided)
-        s_note_win (self, order->decoded->reply.written.uncontested);
+    if (status == CW_OK && decided && !order->decoded->reply.written.uncontested)
+        round_turn_note_collision (round, self->read.now - self->read_ms);
     bool missed = shortcut_has_missed (round, self->shortcut, order);
     data_conclude (order->decoded, NULL, NULL);
     if (missed && status == CW_OK) {
@@ -528,7 +518,7 @@ void rounds_send (rounds_t *self)
             round_tend (round);
             continue;
         }
-        if (!round->busy || round_rests (round, method))
+        if (!round->busy || round_rests (round))
             continue;
         early = s_plan_turn (round, early, &method);
         round->busy = early > 0;

@@ -6,7 +6,6 @@ unit_tests += %D%/unit
 	%D%/rounds_rig.c %D%/rounds_rig.h \
 	%D%/test_connection.c \
 	%D%/test_doubtful_read.c \
-	%D%/test_fairness.c \
 	%D%/test_key_copy.c \
 	%D%/test_lanes.c \
 	%D%/test_on_expiry.c \

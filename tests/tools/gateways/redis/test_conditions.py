@@ -136,6 +136,26 @@ class Conditions(ClusterCase):
         places = sum(near, places)
         self.assertEqual(sorted(places), list(range(1, len(places) + 1)))
 
+    def test_a_native_writer_does_not_starve(self):
+        stop = threading.Event()
+
+        def press(wire):
+            return len([wire("EVAL", INCREMENT, 1, "shared") for _ in iter(stop.is_set, True)])
+
+        def add(client):
+            tag = client.op("get", key=b"shared", decided=True, timeout=10000)["tag"]
+            return client.op("write", key=b"shared", if_unchanged=tag, changes=[{"op": "add", "amount": 1}], timeout=10000)["status"] == "ok"
+
+        with concurrent.futures.ThreadPoolExecutor(6) as pool:
+            added = pool.map(press, self.wires)
+            try:
+                wait_for(lambda: self.client.op("get", key=b"shared")["status"] == "ok", "the first increment")
+                for client in self.clients:
+                    wait_for(lambda: add(client), "a native write", SECONDS, pause=0.01)
+            finally:
+                stop.set()
+        self.assertEqual(int(self.wires[0]("GET", "shared")), sum(added) + len(self.clients))
+
     def test_plain_writes_do_not_starve_a_condition(self):
         distant, stop = RedisGateway(self, [delay(self, self.cluster[2])], "--no-discovery").connect(), threading.Event()
 

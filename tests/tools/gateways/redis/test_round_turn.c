@@ -66,6 +66,21 @@ Test (round_turn, a_turn_ends_with_its_round)
     ROUNDS_RIG_RUN (cases);
 }
 
+Test (round_turn, a_collision_makes_gaps_for_writers_without_turns)
+{
+    static const rounds_case_t cases[] = {
+        {"the turn is held idle",
+         ASKS "+460 | <- granted | +30 | +10 | " WRITE "<- ok | " ENDS "a< :6 | <- ok"},
+        {"not before the gap", ASKS "+440 | <- granted | " WRITE "<- ok | " ENDS "a< :6 | <- ok"},
+        {"not after two seconds",
+         ASKS "+2460 | <- waited | " WRITE "<- ok | " ENDS "a< :6 | <- ok"},
+        {"not in a defeated turn",
+         HOLDS WRITE "<- changed | -> turn k ask again | +460 | <- granted | " WRITE "<- ok | " ENDS
+                     "a< :6 | <- ok"},
+    };
+    ROUNDS_RIG_RUN (cases);
+}
+
 Test (round_turn, a_round_runs_without_a_turn_if_it_gets_none)
 {
     static const rounds_case_t cases[] = {
