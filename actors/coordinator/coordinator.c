@@ -55,6 +55,7 @@ static void *coordinator_create (const setup_t *setup)
     self->generation = rng_next (&self->rng);
     self->rule = quorum_rule_least (NULL, &self->settings);
     self->next_due_us = UINT64_MAX;
+    self->key_queue.due_us = &self->next_due_us;
     statistics_init (&self->statistics);
     admission_init (&self->admission, self->settings.in_flight_count);
     background_init (self, 0);

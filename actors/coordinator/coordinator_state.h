@@ -29,6 +29,9 @@
 #include "actors/coordinator/reports/statistics.h"
 #include "actors/coordinator/reports/ring_survey.h"
 #include "actors/coordinator/reports/top_keys.h"
+#include "actors/coordinator/load/overload.h"
+#include "actors/coordinator/paxos/early_prepare.h"
+#include "actors/coordinator/paxos/key_queue.h"
 #include "actors/coordinator/paxos/lease_queue.h"
 
 /*  The rows that were last sent to gossip. */
@@ -46,36 +49,6 @@ typedef struct {
     uint64_t peer; /* the last of the r owners that the first read asked */
     bool ask_all;
 } read_group_t;
-
-/*  A bucket lists the conditional writes whose key hashes have the same low bits (key_queue.h). */
-#define KEY_BUCKETS_COUNT 256u
-typedef struct {
-    operation_t *first;
-    uint64_t rival_hash; /* The key with this hash had two writers ... */
-    uint64_t rival_us;   /* ... at this time. */
-    uint64_t long_hash;  /* The key with this hash does not take the short path ... */
-    uint64_t long_us;    /* ... before this time. */
-} key_bucket_t;
-
-/*  The last conditional write of a key that this node has coordinated (early_prepare.h). */
-typedef struct {
-    uint64_t hash; /* of the key */
-    ballot_t chosen;
-    uint64_t chosen_us;
-    unsigned row; /* So many writes have followed each other closely. */
-    bool unused;  /* The successor of `chosen` is saved, and has no proposal yet. */
-} busy_key_t;
-
-/*  The state of overload.h. */
-typedef struct {
-    uint64_t busy_us;       /* In so much recent time with many requests in progress, ... */
-    uint64_t replies;       /* ... so many were answered before their deadline. */
-    uint64_t counted_us;    /* when `busy_us` was last brought up to date */
-    uint64_t busy_until_us; /* when it last grew */
-    uint64_t until_us;      /* The lower limits hold until then. */
-    uint64_t refused_us;    /* the last refusal; 0: none */
-    bool disk;              /* A disk was its cause. */
-} overload_t;
 
 /*  This node's part of paths.h. */
 typedef struct {
@@ -160,8 +133,8 @@ struct coordinator {
     ring_survey_t survey;
     top_keys_t top_keys;
     follower_list_t followers;
-    key_bucket_t key_buckets[KEY_BUCKETS_COUNT];
-    busy_key_t busy_keys[KEY_BUCKETS_COUNT];
+    key_queue_t key_queue;
+    early_prepare_t early_prepare;
     lease_queue_t lease_queue;
     kept_states_t kept_states;
 };

@@ -54,7 +54,8 @@ static void s_answer (coordinator_t *self, operation_t *operation, size_t acks, 
         GIVE (write_reply, &written, counts, add_read_counts (self, operation));
     if (operation->paxos != NULL)
         REPLY_TAG (write_reply, &written, operation->paxos->tag);
-    if (operation->paxos != NULL && key_queue_is_uncontested (self, operation))
+    if (operation->paxos != NULL &&
+        key_queue_is_uncontested (&self->key_queue, operation, self->stepped_us))
         GIVE (write_reply, &written, uncontested, true);
     if (overwrite_has_replaced (self, operation))
         GIVE (write_reply, &written, replaced, true);

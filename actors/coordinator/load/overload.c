@@ -37,11 +37,11 @@ static void s_count_time (overload_t *self, size_t unanswered, uint64_t now_us)
     self->counted_us = now_us;
 }
 
-void overload_note_reply (coordinator_t *self, const operation_t *operation)
+void overload_note_reply (overload_t *self, size_t unanswered, uint64_t deadline_us,
+                          uint64_t now_us)
 {
-    s_count_time (&self->overload, self->unanswered, self->stepped_us);
-    self->overload.replies +=
-        self->unanswered >= BUSY_COUNT && self->stepped_us < operation->deadline_us;
+    s_count_time (self, unanswered, now_us);
+    self->replies += unanswered >= BUSY_COUNT && now_us < deadline_us;
 }
 
 /*  Returns how many owners in this region have to answer the request. */
@@ -126,10 +126,9 @@ void overload_note_full (coordinator_t *self)
     s_note_refusal (self, disk);
 }
 
-shortage_t overload_shortage (const coordinator_t *self)
+shortage_t overload_shortage (const overload_t *self, uint64_t now_us)
 {
-    const overload_t *overload = &self->overload;
-    if (overload->refused_us == 0 || self->stepped_us > overload->refused_us + REPORTED_US)
+    if (self->refused_us == 0 || now_us > self->refused_us + REPORTED_US)
         return SHORTAGE_NONE;
-    return overload->disk ? SHORTAGE_DISK : SHORTAGE_CPU;
+    return self->disk ? SHORTAGE_DISK : SHORTAGE_CPU;
 }

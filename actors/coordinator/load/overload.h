@@ -12,7 +12,21 @@
 #ifndef CARTWHEEL_OVERLOAD_H
 #define CARTWHEEL_OVERLOAD_H
 
-#include "actors/coordinator/coordinator_state.h"
+#include "core/event.h"
+#include "actors/coordinator/operation.h"
+
+typedef struct coordinator coordinator_t;
+
+/*  It begins zeroed. */
+typedef struct {
+    uint64_t busy_us;       /* In so much recent time with many requests in progress, ... */
+    uint64_t replies;       /* ... so many were answered before their deadline. */
+    uint64_t counted_us;    /* when `busy_us` was last brought up to date */
+    uint64_t busy_until_us; /* when it last grew */
+    uint64_t until_us;      /* The lower limits hold until then. */
+    uint64_t refused_us;    /* the last refusal; 0: none */
+    bool disk;              /* A disk was its cause. */
+} overload_t;
 
 /*  Probes carry these numbers. */
 typedef enum { SHORTAGE_NONE, SHORTAGE_CPU, SHORTAGE_DISK } shortage_t;
@@ -22,11 +36,12 @@ typedef enum { SHORTAGE_NONE, SHORTAGE_CPU, SHORTAGE_DISK } shortage_t;
 bool overload_refuses (coordinator_t *self, op_t op, const request_t *request, const event_t *event,
                        effects_t *effects);
 /*  Call for each reply to a client's operation, while that counts as unanswered. */
-void overload_note_reply (coordinator_t *self, const operation_t *operation);
+void overload_note_reply (overload_t *self, size_t unanswered, uint64_t deadline_us,
+                          uint64_t now_us);
 /*  Call when limits/in_flight refuses a request. */
 void overload_note_full (coordinator_t *self);
 
 /*  Returns what this node has lacked, if it has refused requests in the last seconds. */
-shortage_t overload_shortage (const coordinator_t *self);
+shortage_t overload_shortage (const overload_t *self, uint64_t now_us);
 
 #endif

@@ -184,7 +184,7 @@ static void s_report (coordinator_t *self, bool always, effects_t *effects)
     if (!always && refuses == paths->report.refuses)
         return;
     paths->report.refuses = refuses;
-    paths->report.shortage = (uint8_t) overload_shortage (self);
+    paths->report.shortage = (uint8_t) overload_shortage (&self->overload, self->stepped_us);
     message_t *message = message_new (MESSAGE_path_report);
     message->path_report = paths->report;
     effects_send_here (effects, ROLE_GOSSIP, &message);
@@ -308,8 +308,9 @@ void paths_describe (const coordinator_t *self, uint64_t node, member_status_t *
     GIVE (member_status, member, reachable, paths_serves (self, node));
     if (!member->reachable && ring_reachable (self->ring, node))
         GIVE (member_status, member, fault, bytes_text (s_fault (self, node)));
-    uint8_t shortage = node == ring_self (self->ring) ? (uint8_t) overload_shortage (self)
-                                                      : ring_peer (self->ring, node)->shortage;
+    uint8_t shortage = node == ring_self (self->ring)
+                           ? (uint8_t) overload_shortage (&self->overload, self->stepped_us)
+                           : ring_peer (self->ring, node)->shortage;
     if (member->reachable && shortage != SHORTAGE_NONE)
         GIVE (member_status, member, overload,
               bytes_text (shortage == SHORTAGE_DISK ? "disk" : "cpu"));

@@ -22,7 +22,7 @@ bool decided_get_may_read (coordinator_t *self, const operation_t *operation, co
     if (paxos->floor == 0) {
         uint64_t next = revisions_last (base->revisions) + 1;
         paxos->awaited = ballot_promised (seen);
-        if (early_prepare_is_unused (self, operation, paxos->awaited))
+        if (early_prepare_is_unused (&self->early_prepare, operation, paxos->awaited))
             paxos->awaited.id--; /* No ballot lies between the saved one and its predecessor. */
         paxos->floor = next > paxos->awaited.us ? next : paxos->awaited.us;
     }

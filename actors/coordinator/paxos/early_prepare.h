@@ -11,20 +11,45 @@
 #ifndef CARTWHEEL_EARLY_PREPARE_H
 #define CARTWHEEL_EARLY_PREPARE_H
 
-#include "actors/coordinator/coordinator_state.h"
+#include "actors/coordinator/operation.h"
 
-/*  Notes that the write's ballot is chosen, and that `previous` was the last one before it. Returns
+#define BUSY_KEYS_COUNT 256u
+
+/*  The last conditional write of a key that this node has coordinated. */
+typedef struct {
+    uint64_t hash; /* of the key */
+    ballot_t chosen;
+    uint64_t chosen_us;
+    unsigned row; /* So many writes have followed each other closely. */
+    bool unused;  /* The successor of `chosen` is saved, and has no proposal yet. */
+} busy_key_t;
+
+/*  It begins zeroed. */
+typedef struct {
+    busy_key_t keys[BUSY_KEYS_COUNT];
+} early_prepare_t;
+
+/*  The circumstances of a chosen write. */
+typedef struct {
+    uint64_t now_us;
+    uint64_t time_ms;    /* the cluster's */
+    unsigned busy_count; /* as in settings_t */
+    bool awaited;        /* A client of this node has the key's next turn. */
+} early_prepare_win_t;
+
+/*  Notes that the write's ballot is chosen. Returns
  *  the promise for its commit: a saved ballot if the key is busy, and otherwise the write's own. */
-ballot_t early_prepare_note_chosen (coordinator_t *self, const operation_t *operation,
-                                    ballot_t previous);
+ballot_t early_prepare_note_chosen (early_prepare_t *self, const operation_t *operation,
+                                    early_prepare_win_t win);
 
 /*  Returns true if the key has an unused ballot that is recent enough for a write, and sets it. */
-bool early_prepare_find (coordinator_t *self, const operation_t *operation, ballot_t *ballot);
+bool early_prepare_find (early_prepare_t *self, const operation_t *operation, uint64_t time_ms,
+                         ballot_t *ballot);
 
 /*  Returns true if this coordinator has saved the ballot, and has proposed nothing under it. */
-bool early_prepare_is_unused (coordinator_t *self, const operation_t *operation, ballot_t ballot);
+bool early_prepare_is_unused (early_prepare_t *self, const operation_t *operation, ballot_t ballot);
 
 /*  Forgets the operation's ballot, if that is a saved one. Call it before each proposal. */
-void early_prepare_spend (coordinator_t *self, const operation_t *operation);
+void early_prepare_spend (early_prepare_t *self, const operation_t *operation);
 
 #endif

@@ -3,9 +3,9 @@
 
 #define RIVAL_US 1000000u
 
-static key_bucket_t *s_bucket (coordinator_t *self, const operation_t *operation)
+static key_bucket_t *s_bucket (key_queue_t *self, const operation_t *operation)
 {
-    return &self->key_buckets[operation->hash % KEY_BUCKETS_COUNT];
+    return &self->buckets[operation->hash % KEY_BUCKETS_COUNT];
 }
 
 /*  Returns the first write of the operation's key from `other` on, or NULL. */
@@ -17,7 +17,7 @@ static operation_t *s_find (operation_t *other, const operation_t *operation)
 }
 
 /*  Returns the link to the operation, or the empty link at the end of its bucket. */
-static operation_t **s_link (coordinator_t *self, const operation_t *operation)
+static operation_t **s_link (key_queue_t *self, const operation_t *operation)
 {
     operation_t **link = &s_bucket (self, operation)->first;
     while (*link != NULL && *link != operation)
@@ -25,24 +25,24 @@ static operation_t **s_link (coordinator_t *self, const operation_t *operation)
     return link;
 }
 
-static void s_wake (coordinator_t *self, operation_t *operation)
+static void s_wake (key_queue_t *self, operation_t *operation, uint64_t now_us)
 {
     if (operation == NULL ||
         operation->phase != (operation->op == OP_GET ? PHASE_BACKOFF : PHASE_QUEUED))
         return;
-    operation->paxos->resume_us = self->stepped_us;
-    operation_wake (operation, self->stepped_us);
-    if (self->next_due_us > self->stepped_us)
-        self->next_due_us = self->stepped_us;
+    operation->paxos->resume_us = now_us;
+    operation_wake (operation, now_us);
+    if (*self->due_us > now_us)
+        *self->due_us = now_us;
 }
 
-bool key_queue_enter (coordinator_t *self, operation_t *operation)
+bool key_queue_enter (key_queue_t *self, operation_t *operation)
 {
     *s_link (self, operation) = operation;
     return s_find (s_bucket (self, operation)->first, operation) == operation;
 }
 
-bool key_queue_watch (coordinator_t *self, operation_t *get)
+bool key_queue_watch (key_queue_t *self, operation_t *get)
 {
     if (s_find (s_bucket (self, get)->first, get) == NULL)
         return false;
@@ -50,7 +50,7 @@ bool key_queue_watch (coordinator_t *self, operation_t *get)
     return true;
 }
 
-void key_queue_leave (coordinator_t *self, operation_t *operation)
+void key_queue_leave (key_queue_t *self, operation_t *operation, uint64_t now_us)
 {
     operation_t **link = s_link (self, operation);
     if (*link == NULL)
@@ -60,13 +60,14 @@ void key_queue_leave (coordinator_t *self, operation_t *operation)
     if (operation->op == OP_GET)
         return;
     operation_t *first = s_bucket (self, operation)->first;
-    s_wake (self, s_find (first, operation));
+    s_wake (self, s_find (first, operation), now_us);
     for (operation_t *other = first; other != NULL; other = other->paxos->next)
         if (other->op == OP_GET && other->hash == operation->hash)
-            s_wake (self, other);
+            s_wake (self, other, now_us);
 }
 
-void key_queue_outdate (coordinator_t *self, const operation_t *operation, bytes_t revisions)
+void key_queue_outdate (key_queue_t *self, const operation_t *operation, bytes_t revisions,
+                        uint64_t now_us)
 {
     revision_tag_t tag = {.revision = revisions_last (revisions)};
     for (operation_t *other = s_find (operation->paxos->next, operation); other != NULL;
@@ -75,41 +76,41 @@ void key_queue_outdate (coordinator_t *self, const operation_t *operation, bytes
         if (tag.revision > write->tag.revision &&
             paxos_judge (write, revisions, tag) == PAXOS_CHANGED) {
             other->paxos->stale = true;
-            s_wake (self, other);
+            s_wake (self, other, now_us);
         }
     }
 }
 
-void key_queue_note_rival (coordinator_t *self, const operation_t *operation)
+void key_queue_note_rival (key_queue_t *self, const operation_t *operation, uint64_t now_us)
 {
     key_bucket_t *bucket = s_bucket (self, operation);
-    if (key_queue_has_rival (self, operation))
+    if (key_queue_has_rival (self, operation, now_us))
         return;
     bucket->rival_hash = operation->hash;
-    bucket->rival_us = self->stepped_us;
-    key_queue_note_long (self, operation);
+    bucket->rival_us = now_us;
+    key_queue_note_long (self, operation, now_us);
 }
 
-void key_queue_note_long (coordinator_t *self, const operation_t *operation)
+void key_queue_note_long (key_queue_t *self, const operation_t *operation, uint64_t now_us)
 {
     key_bucket_t *bucket = s_bucket (self, operation);
     bucket->long_hash = operation->hash;
-    bucket->long_us = self->stepped_us + 2ull * RIVAL_US;
+    bucket->long_us = now_us + 2ull * RIVAL_US;
 }
 
-bool key_queue_is_long (coordinator_t *self, const operation_t *operation)
+bool key_queue_is_long (key_queue_t *self, const operation_t *operation, uint64_t now_us)
 {
     const key_bucket_t *bucket = s_bucket (self, operation);
-    return bucket->long_hash == operation->hash && self->stepped_us < bucket->long_us;
+    return bucket->long_hash == operation->hash && now_us < bucket->long_us;
 }
 
-bool key_queue_has_rival (coordinator_t *self, const operation_t *operation)
+bool key_queue_has_rival (key_queue_t *self, const operation_t *operation, uint64_t now_us)
 {
     const key_bucket_t *bucket = s_bucket (self, operation);
-    return bucket->rival_hash == operation->hash && self->stepped_us - bucket->rival_us < RIVAL_US;
+    return bucket->rival_hash == operation->hash && now_us - bucket->rival_us < RIVAL_US;
 }
 
-bool key_queue_is_uncontested (coordinator_t *self, const operation_t *operation)
+bool key_queue_is_uncontested (key_queue_t *self, const operation_t *operation, uint64_t now_us)
 {
-    return operation->paxos->unrivalled && !key_queue_has_rival (self, operation);
+    return operation->paxos->unrivalled && !key_queue_has_rival (self, operation, now_us);
 }

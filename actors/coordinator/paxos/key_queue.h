@@ -4,33 +4,49 @@
 #ifndef CARTWHEEL_KEY_QUEUE_H
 #define CARTWHEEL_KEY_QUEUE_H
 
-#include "actors/coordinator/coordinator_state.h"
+#include "actors/coordinator/operation.h"
+
+/*  A bucket lists the conditional writes whose key hashes have the same low bits. */
+#define KEY_BUCKETS_COUNT 256u
+typedef struct {
+    operation_t *first;
+    uint64_t rival_hash; /* The key with this hash had two writers ... */
+    uint64_t rival_us;   /* ... at this time. */
+    uint64_t long_hash;  /* The key with this hash does not take the short path ... */
+    uint64_t long_us;    /* ... before this time. */
+} key_bucket_t;
+
+typedef struct {
+    key_bucket_t buckets[KEY_BUCKETS_COUNT];
+    uint64_t *due_us; /* Its owner sets this to the time of the next tick, which a wake lowers. */
+} key_queue_t;
 
 /*  Appends the write, unless it is in the queue. Returns true if it is the first of its key. */
-bool key_queue_enter (coordinator_t *self, operation_t *operation);
+bool key_queue_enter (key_queue_t *self, operation_t *operation);
 
 /*  Lets a get's backoff end whenever a write of its key leaves the queue. The get has no place in
  *  the order. Returns false, and does nothing, if the queue has no such write. */
-bool key_queue_watch (coordinator_t *self, operation_t *get);
+bool key_queue_watch (key_queue_t *self, operation_t *get);
 
 /*  Removes the operation, if it is in the queue. A write wakes the next one, and the gets. */
-void key_queue_leave (coordinator_t *self, operation_t *operation);
+void key_queue_leave (key_queue_t *self, operation_t *operation, uint64_t now_us);
 
 /*  Sets `stale` in each later write of the key whose tag `revisions` has outdated, and wakes it. */
-void key_queue_outdate (coordinator_t *self, const operation_t *operation, bytes_t revisions);
+void key_queue_outdate (key_queue_t *self, const operation_t *operation, bytes_t revisions,
+                        uint64_t now_us);
 
 /*  Notes that another client writes the operation's key too. The note holds for a second, and is
  *  not prolonged. So a write that keeps being refused begins a ballot each second, which shows it
  *  to the winner's coordinator. */
-void key_queue_note_rival (coordinator_t *self, const operation_t *operation);
-bool key_queue_has_rival (coordinator_t *self, const operation_t *operation);
+void key_queue_note_rival (key_queue_t *self, const operation_t *operation, uint64_t now_us);
+bool key_queue_has_rival (key_queue_t *self, const operation_t *operation, uint64_t now_us);
 
 /*  Keeps the key off the short path (short_path.h), for longer than the note of a rival holds. A
  *  refusal on that path begins no ballot. */
-void key_queue_note_long (coordinator_t *self, const operation_t *operation);
-bool key_queue_is_long (coordinator_t *self, const operation_t *operation);
+void key_queue_note_long (key_queue_t *self, const operation_t *operation, uint64_t now_us);
+bool key_queue_is_long (key_queue_t *self, const operation_t *operation, uint64_t now_us);
 
 /*  Returns true if a chosen write has met no sign that another client's write was refused. */
-bool key_queue_is_uncontested (coordinator_t *self, const operation_t *operation);
+bool key_queue_is_uncontested (key_queue_t *self, const operation_t *operation, uint64_t now_us);
 
 #endif

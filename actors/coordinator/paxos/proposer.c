@@ -111,7 +111,7 @@ static void s_give_up (coordinator_t *self, operation_t *operation, status_t sta
 static void s_answer_changed (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
     if (!operation->paxos->declined) /* The next refusal must leave a ballot (short_path.h). */
-        key_queue_note_rival (self, operation);
+        key_queue_note_rival (&self->key_queue, operation, self->stepped_us);
     reply_failure (self, operation, effects, STATUS_CHANGED,
                    "the key has changed since its tag was read, and nothing was written; get it "
                    "again with `decided`");
@@ -150,7 +150,8 @@ static void s_promise (coordinator_t *self, operation_t *operation, const object
     if (time_us < self->store_stats.purged_promise_us)
         time_us = self->store_stats.purged_promise_us;
     /* Only the first write of the key's queue may take a saved ballot. */
-    if (operation->op == OP_GET || !early_prepare_find (self, operation, &paxos->ballot) ||
+    if (operation->op == OP_GET ||
+        !early_prepare_find (&self->early_prepare, operation, self->time_ms, &paxos->ballot) ||
         ballot_compare (ballot_promised (seen), paxos->ballot) > 0)
         paxos->ballot = paxos_next_ballot (seen, time_us, rng_next (&self->rng));
     s_begin_vote (self, operation, PHASE_PREPARE, paxos_promise (paxos->ballot));
@@ -160,7 +161,7 @@ static void s_promise (coordinator_t *self, operation_t *operation, const object
 static void s_back_off (coordinator_t *self, operation_t *operation, uint64_t mean_us)
 {
     mean_us = mean_us > BACKOFF_MIN_US ? mean_us : BACKOFF_MIN_US;
-    key_queue_note_rival (self, operation);
+    key_queue_note_rival (&self->key_queue, operation, self->stepped_us);
     votes_end (self, operation);
     operation->phase = PHASE_BACKOFF;
     operation->paxos->resume_us = self->stepped_us + mean_us / 2 + rng_below (&self->rng, mean_us);
@@ -190,7 +191,7 @@ static void s_propose (coordinator_t *self, operation_t *operation, const object
     /* If a later look finds this proposal open, it must not wait for another request's commit. */
     paxos->rival = paxos->ballot;
     paxos->rival_us = 0;
-    early_prepare_spend (self, operation);
+    early_prepare_spend (&self->early_prepare, operation);
     s_begin_vote (self, operation, PHASE_ACCEPT,
                   is_new ? paxos_propose (paxos->ballot, paxos->value)
                          : paxos_confirm (paxos->ballot, paxos->value));
@@ -227,7 +228,7 @@ static void s_commit (coordinator_t *self, operation_t *operation, const object_
     memory_budget_drop (self, operation, &paxos->found);
     memory_budget_keep (self, operation, &operation->write.patch, &patch);
     memory_budget_keep (self, operation, &operation->write.state, &state);
-    key_queue_leave (self, operation);
+    key_queue_leave (&self->key_queue, operation, self->stepped_us);
     votes_begin (self, operation, &(bytes_t){0});
     operation->phase = PHASE_REPLICATE;
 }
@@ -243,7 +244,7 @@ static bool s_settles (coordinator_t *self, operation_t *operation, const object
         seen->proposal.size > 0 && revisions_last (seen->revisions) < paxos->write.tag.revision;
     if (operation->op == OP_GET ? !decided_get_may_read (self, operation, seen, base) : lags)
         return false;
-    key_queue_outdate (self, operation, seen->revisions);
+    key_queue_outdate (&self->key_queue, operation, seen->revisions, self->stepped_us);
     if (operation->op == OP_GET)
         get_answer (self, operation, seen, self->stepped_us, effects);
     else
@@ -273,7 +274,7 @@ static void s_on_look (coordinator_t *self, operation_t *operation, const object
     }
     uint64_t waited_us = now_us - paxos->rival_us;
     uint64_t spent_us = reads ? now_us - operation->began_us : waited_us;
-    bool watches = reads && key_queue_watch (self, operation);
+    bool watches = reads && key_queue_watch (&self->key_queue, operation);
     uint64_t patience_us =
         !watches && paxos_has_saved_promise (seen) ? SAVED_PATIENCE_US : PATIENCE_US;
     if ((reads || seen->proposal.size > 0) &&
@@ -297,7 +298,7 @@ static void s_on_promise (coordinator_t *self, operation_t *operation, const obj
         return;
     }
     /* A refusal leaves a saved ballot to the next write. */
-    if (early_prepare_is_unused (self, operation, operation->paxos->ballot) &&
+    if (early_prepare_is_unused (&self->early_prepare, operation, operation->paxos->ballot) &&
         s_settles (self, operation, seen, base, effects))
         return;
     /* An earlier try may still run, and a plain write may make its tag match again. An empty
@@ -307,6 +308,17 @@ static void s_on_promise (coordinator_t *self, operation_t *operation, const obj
         paxos_revise (base, operation->hash, self->time_ms, operation->paxos->ballot.us, 0);
     s_propose (self, operation, base, (bytes_t){0}, !bytes_equal (base->revisions, seen->revisions),
                effects);
+}
+
+/*  Returns the promise for the write's commit. */
+static ballot_t s_note_chosen (coordinator_t *self, const operation_t *operation)
+{
+    early_prepare_win_t win = {.now_us = self->stepped_us,
+                               .time_ms = self->time_ms,
+                               .busy_count = self->settings.busy_count,
+                               .awaited =
+                                   lease_queue_is_awaited (&self->lease_queue, operation->hash)};
+    return early_prepare_note_chosen (&self->early_prepare, operation, win);
 }
 
 static void s_on_chosen (coordinator_t *self, operation_t *operation, effects_t *effects)
@@ -320,11 +332,9 @@ static void s_on_chosen (coordinator_t *self, operation_t *operation, effects_t 
     bool reads = operation->op == OP_GET;
     unsigned stored = short_path_stored (operation);
     paxos_verdict_t verdict = reads ? PAXOS_CHANGED : condition_judge (self, operation, &value);
-    ballot_t promise = verdict == PAXOS_DONE
-                           ? early_prepare_note_chosen (self, operation, paxos->previous)
-                           : paxos->ballot;
+    ballot_t promise = verdict == PAXOS_DONE ? s_note_chosen (self, operation) : paxos->ballot;
     bytes_t state = paxos_commit_and_promise (paxos->ballot, &value, data, promise);
-    key_queue_outdate (self, operation, value.revisions);
+    key_queue_outdate (&self->key_queue, operation, value.revisions, self->stepped_us);
     if (verdict == PAXOS_DONE) {
         s_commit (self, operation, &value, bytes_take (&state));
         short_path_commit (self, operation, stored, effects);
@@ -428,10 +438,11 @@ static bool s_leave_queue (coordinator_t *self, operation_t *operation, effects_
     ballot_t saved;
     if (operation->paxos->stale)
         s_answer_changed (self, operation, effects);
-    else if (leases_defer (self, operation) || !key_queue_enter (self, operation))
+    else if (leases_defer (self, operation) || !key_queue_enter (&self->key_queue, operation))
         return false;
-    else if (operation->paxos->write.doubtful || (key_queue_has_rival (self, operation) &&
-                                                  !early_prepare_find (self, operation, &saved)))
+    else if (operation->paxos->write.doubtful ||
+             (key_queue_has_rival (&self->key_queue, operation, self->stepped_us) &&
+              !early_prepare_find (&self->early_prepare, operation, self->time_ms, &saved)))
         s_look (self, operation); /* A needless promise would defeat a rival's ballot. */
     else {
         s_promise (self, operation, &(object_t){0});
@@ -485,7 +496,7 @@ static bool s_run (coordinator_t *self, operation_t *operation, uint64_t now_us,
         default: ended = s_advance_vote (self, operation, now_us, effects);
         }
     if (operation->answered)
-        key_queue_leave (self, operation);
+        key_queue_leave (&self->key_queue, operation, self->stepped_us);
     return operation->answered;
 }
 

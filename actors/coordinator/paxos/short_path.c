@@ -60,9 +60,11 @@ void short_path_try (coordinator_t *self, operation_t *operation)
     attempt_state_t *home = s_home (self, operation), *peer = NULL;
     /* With another durability, or with a saved promise, a vote waits for only two flushes. */
     if (home == NULL || self->settings.durability != DURABILITY_BATCH ||
-        early_prepare_is_unused (self, operation, paxos->ballot) || ring_has_regions (self->ring) ||
+        early_prepare_is_unused (&self->early_prepare, operation, paxos->ballot) ||
+        ring_has_regions (self->ring) ||
         !settings_allow_short_path (&self->settings, operation->write.value.size) ||
-        self->stepped_us >= operation->deadline_us || key_queue_is_long (self, operation) ||
+        self->stepped_us >= operation->deadline_us ||
+        key_queue_is_long (&self->key_queue, operation, self->stepped_us) ||
         !s_has_steady_owners (self, operation))
         return;
     for (size_t i = 0; i < operation->quorum.count; i++) {
@@ -79,7 +81,7 @@ void short_path_try (coordinator_t *self, operation_t *operation)
 
 static short_path_outcome_t s_leave (coordinator_t *self, operation_t *operation)
 {
-    key_queue_note_long (self, operation);
+    key_queue_note_long (&self->key_queue, operation, self->stepped_us);
     return SHORT_PATH_LEFT;
 }
 
@@ -105,7 +107,7 @@ static short_path_outcome_t s_await (coordinator_t *self, operation_t *operation
 static short_path_outcome_t s_look (coordinator_t *self, operation_t *operation)
 {
     paxos_part_t *paxos = operation->paxos;
-    key_queue_note_long (self, operation);
+    key_queue_note_long (&self->key_queue, operation, self->stepped_us);
     memory_budget_drop (self, operation, &paxos->sent);
     paxos->spared &= ~(1u << s_home (self, operation)->slot);
     paxos->declined = true;

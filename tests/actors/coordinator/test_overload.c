@@ -35,13 +35,19 @@ static void s_load (rig_t *rig, unsigned busy, unsigned prompt)
     }
 }
 
+static shortage_t s_shortage (const rig_t *rig)
+{
+    const coordinator_t *coordinator = rig->drive.core;
+    return overload_shortage (&coordinator->overload, coordinator->stepped_us);
+}
+
 Test (overload, queues_at_a_quorum_refuse_what_cannot_wait)
 {
     rig_t rig;
     s_load (&rig, NODE (1) | NODE (3), NODE (2));
     cr_assert (s_is_refused (&rig, 1000));
     cr_assert_not (s_is_refused (&rig, LIMIT_TIMEOUT_MS), "a batch that can wait is served");
-    cr_assert_eq (overload_shortage (rig.drive.core), SHORTAGE_CPU);
+    cr_assert_eq (s_shortage (&rig), SHORTAGE_CPU);
     request_t ping = rig_request ("ping");
     rig_ask (&rig, &ping);
     error_reply_t head;
@@ -59,7 +65,7 @@ Test (overload, a_queue_for_pages_blames_the_disk)
         rig_from (&rig, node, pong);
     }
     cr_assert (s_is_refused (&rig, 1000));
-    cr_assert_eq (overload_shortage (rig.drive.core), SHORTAGE_DISK);
+    cr_assert_eq (s_shortage (&rig), SHORTAGE_DISK);
     rig_close (&rig);
 }
 
@@ -72,7 +78,7 @@ Test (overload, slow_flushes_a_pause_and_one_slow_node_are_none)
         rig_absent (&rig, 2); /* A pause ends. */
         rig_absent (&rig, 3);
         cr_assert_not (s_is_refused (&rig, 1000));
-        cr_assert_eq (overload_shortage (rig.drive.core), SHORTAGE_NONE);
+        cr_assert_eq (s_shortage (&rig), SHORTAGE_NONE);
         rig_close (&rig);
     }
 }
