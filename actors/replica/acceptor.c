@@ -1,6 +1,8 @@
 /*  acceptor.c - see acceptor.h. */
 #include "acceptor.h"
 
+#include <assert.h>
+
 #include "core/capabilities.h"
 #include "core/key/decider.h"
 #include "core/key/paxos.h"
@@ -81,6 +83,7 @@ status_t acceptor_decline (replica_t *self, const message_t *message, const merg
                            message_t **reply_p, effects_t *effects)
 {
     replicate_reply_t *reply = &(*reply_p)->replicate_reply;
+    assert (message->replicate.step == SHORT_PROMISE || message->replicate.step == SHORT_DECIDE);
     status_t status = s_find_obstacle (self, &merging->record);
     if (message->replicate.step == SHORT_DECIDE)
         reply->state = paxos_promise (ballot_promised (&merging->local));
@@ -250,6 +253,7 @@ void acceptor_dry_mint (replica_t *self, const event_t *event, effects_t *effect
         reply->status = (uint8_t) s_accept (self, event, &minting.result, &reply->state, effects);
     else if (reply->status == STATUS_OK)
         reply->state = object_encode (&minting.result);
+    assert (reply->status == STATUS_OK || reply->state.size == 0); /* A refusal proposes nothing. */
     context_own (&reply->context);
     if (reply->status == STATUS_OK && accepts)
         commit_queue_add (&self->flushes, event->message->from, &message, false);
@@ -275,6 +279,7 @@ static bool s_may_forget (const replica_t *self, uint64_t promise_us, uint64_t w
         above_us = (promise_us / PROMISE_STEP_US + 2) * PROMISE_STEP_US;
     else if (promise_us >= self->purged_promise_us + PROMISE_STEP_US || above_us > LIMIT_PROMISE_US)
         return false;
+    assert (above_us > promise_us); /* So no later ballot of this key can be lower. */
     *purged_us = above_us > *purged_us ? above_us : *purged_us;
     return true;
 }

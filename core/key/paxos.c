@@ -1,6 +1,7 @@
 /*  paxos.c - see paxos.h. */
 #include "paxos.h"
 
+#include <assert.h>
 #include <string.h>
 
 #include "core/hash.h"
@@ -49,6 +50,7 @@ bytes_t paxos_encode_tag (revision_tag_t tag)
 
 revision_tag_t paxos_decode_tag (bytes_t bytes)
 {
+    assert (bytes.size == LIMIT_TAG_BYTES);
     return (revision_tag_t){bytes_read_number (bytes.data, 8),
                             bytes_read_number (bytes.data + 8, 8)};
 }
@@ -105,6 +107,7 @@ static object_t s_accepted (ballot_t ballot, ballot_t promise, object_t object, 
 
 bytes_t paxos_propose (ballot_t ballot, bytes_t value)
 {
+    assert (value.size > 0); /* An empty proposal would read as a commit. */
     object_t state = s_accepted (ballot, ballot, (object_t){0}, value);
     return object_encode (&state);
 }
@@ -128,6 +131,8 @@ bytes_t paxos_commit (ballot_t ballot, bytes_t value)
 bytes_t paxos_commit_and_promise (ballot_t ballot, const object_t *value, bytes_t data,
                                   ballot_t promise)
 {
+    assert (ballot_compare (promise, ballot) == 0 ||
+            ballot_compare (promise, paxos_successor (ballot)) == 0);
     object_t state = s_accepted (ballot, promise, *value, bytes_view (NULL, 0));
     return object_data_encode (&state, data);
 }
@@ -160,6 +165,7 @@ bool paxos_is_closed (const object_t *seen, ballot_t ballot)
 
 dot_t paxos_name_write (bytes_t tag, bytes_t put_id)
 {
+    assert (tag.size == LIMIT_TAG_BYTES && put_id.size == LIMIT_PUT_ID_BYTES);
     uint8_t name[LIMIT_TAG_BYTES + LIMIT_PUT_ID_BYTES];
     memcpy (name, tag.data, LIMIT_TAG_BYTES);
     memcpy (name + LIMIT_TAG_BYTES, put_id.data, LIMIT_PUT_ID_BYTES);

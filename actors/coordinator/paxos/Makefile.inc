@@ -7,6 +7,7 @@ libcore_a_SOURCES += \
 	%D%/key_queue.c %D%/key_queue.h \
 	%D%/lease_queue.c %D%/lease_queue.h \
 	%D%/leases.c %D%/leases.h \
+	%D%/phases.c %D%/phases.h \
 	%D%/proposer.c %D%/proposer.h \
 	%D%/short_path.c %D%/short_path.h \
 	%D%/stalls.c %D%/stalls.h \

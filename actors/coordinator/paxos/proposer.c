@@ -2,6 +2,7 @@
  */
 #include "proposer.h"
 
+#include <assert.h>
 #include <string.h>
 
 #include "actors/coordinator/attempts.h"
@@ -20,6 +21,7 @@
 #include "actors/coordinator/load/pings.h"
 #include "actors/coordinator/put.h"
 #include "actors/coordinator/reply.h"
+#include "phases.h"
 #include "short_path.h"
 #include "stalls.h"
 #include "leases.h"
@@ -34,6 +36,8 @@
 #define WATCH_US 5000u /* A get looks this seldom while the end of a write here would wake it. */
 #define DRY_MINT_US 250000u /* After each such time, a ping shows whether the request is lost. */
 #define RECOVERY_US 5000000u
+_Static_assert(WATCH_US <= SAVED_PATIENCE_US && SAVED_PATIENCE_US < PATIENCE_US,
+               "a get looks again before its patience ends");
 #define PROPOSAL_MAX_BYTES (LIMIT_STATE_BYTES / LIMIT_REPLICAS)
 
 void proposer_take (coordinator_t *self, operation_t *operation, const request_t *request)
@@ -133,7 +137,7 @@ static void s_begin_vote (coordinator_t *self, operation_t *operation, operation
                           bytes_t state)
 {
     votes_begin (self, operation, &state);
-    operation->phase = phase;
+    phases_enter (operation, phase);
     votes_spare (self, operation);
     operation->paxos->entered_us = self->stepped_us;
 }
@@ -163,7 +167,7 @@ static void s_back_off (coordinator_t *self, operation_t *operation, uint64_t me
     mean_us = mean_us > BACKOFF_MIN_US ? mean_us : BACKOFF_MIN_US;
     key_queue_note_rival (&self->key_queue, operation, self->stepped_us);
     votes_end (self, operation);
-    operation->phase = PHASE_BACKOFF;
+    phases_enter (operation, PHASE_BACKOFF);
     operation->paxos->resume_us = self->stepped_us + mean_us / 2 + rng_below (&self->rng, mean_us);
 }
 
@@ -205,7 +209,7 @@ static void s_dry_mint (coordinator_t *self, operation_t *operation, const objec
 {
     message_t *message = condition_apply (self, operation, base, data);
     effects_send_here (effects, ROLE_REPLICA, &message);
-    operation->phase = PHASE_DRY_MINT;
+    phases_enter (operation, PHASE_DRY_MINT);
     operation->paxos->entered_us = self->stepped_us;
     operation->paxos->resume_us = self->stepped_us + DRY_MINT_US;
 }
@@ -230,7 +234,7 @@ static void s_commit (coordinator_t *self, operation_t *operation, const object_
     memory_budget_keep (self, operation, &operation->write.state, &state);
     key_queue_leave (&self->key_queue, operation, self->stepped_us);
     votes_begin (self, operation, &(bytes_t){0});
-    operation->phase = PHASE_REPLICATE;
+    phases_enter (operation, PHASE_REPLICATE);
 }
 
 /* ---- the end of a vote; `seen` is the merge of its answers ---- */
@@ -324,6 +328,7 @@ static ballot_t s_note_chosen (coordinator_t *self, const operation_t *operation
 static void s_on_chosen (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
     paxos_part_t *paxos = operation->paxos;
+    assert (phases_is_accepting (operation));
     object_t value;
     /* A write that is minted under this ballot is done, and its reply needs no siblings. */
     bytes_t data = paxos->minted ? object_codec_outline (paxos->value, &value) : (bytes_t){0};
@@ -357,7 +362,7 @@ static void s_on_vote_end (coordinator_t *self, operation_t *operation, const ob
                            effects_t *effects)
 {
     bool granted = ballot_compare (ballot_promised (seen), operation->paxos->ballot) == 0;
-    if (operation->phase >= PHASE_ACCEPT) {
+    if (phases_is_accepting (operation)) {
         if (granted)
             s_on_chosen (self, operation, effects);
         else
@@ -506,7 +511,7 @@ bool proposer_begin (coordinator_t *self, operation_t *operation, uint64_t now_u
     self->statistics.gets += operation->op == OP_GET;
     self->statistics.puts += operation->op == OP_PUT;
     self->statistics.deletes += operation->op == OP_DELETE;
-    operation->phase = PHASE_QUEUED;
+    phases_enter (operation, PHASE_QUEUED);
     stalls_check (self, operation, effects);
     if (operation->op == OP_GET && !operation->answered)
         s_look (self, operation);
@@ -515,11 +520,11 @@ bool proposer_begin (coordinator_t *self, operation_t *operation, uint64_t now_u
 
 void proposer_follow (coordinator_t *self, operation_t *operation, uint64_t now_us)
 {
-    if (operation->phase <= PHASE_BACKOFF || short_path_may_accept (self, operation) ||
+    if (phases_is_waiting (operation) || short_path_may_accept (self, operation) ||
         !fence_has_changed (self, operation))
         return;
     votes_end (self, operation);
-    operation->phase = PHASE_BACKOFF;
+    phases_enter (operation, PHASE_BACKOFF);
     operation->paxos->resume_us = now_us;
     operation_wake (operation, now_us);
 }
@@ -546,7 +551,7 @@ bool proposer_tick (coordinator_t *self, operation_t *operation, uint64_t now_us
     attempts_note_overdue (self, operation, now_us, effects);
     if (now_us >= operation->deadline_us)
         s_give_up (self, operation, STATUS_TIMEOUT,
-                   operation->phase <= PHASE_BACKOFF
+                   phases_is_waiting (operation)
                        ? "other conditional writes kept the key busy until the time-out"
                        : "no majority of the key's owners answered within the time-out",
                    effects);

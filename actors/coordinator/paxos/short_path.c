@@ -1,6 +1,8 @@
 /*  short_path.c - see short_path.h. */
 #include "short_path.h"
 
+#include <assert.h>
+
 #include "actors/coordinator/attempts.h"
 #include "early_prepare.h"
 #include "condition.h"
@@ -10,6 +12,7 @@
 #include "key_queue.h"
 #include "actors/coordinator/load/memory_budget.h"
 #include "actors/coordinator/load/paths.h"
+#include "phases.h"
 #include "votes.h"
 
 #define OWNERS_COUNT 3u
@@ -74,7 +77,7 @@ void short_path_try (coordinator_t *self, operation_t *operation)
     }
     if (peer == NULL)
         return;
-    operation->phase = PHASE_SHORT_PREPARE;
+    phases_enter (operation, PHASE_SHORT_PREPARE);
     paxos->spared = ~(1u << peer->slot);
     paxos->resume_us = self->stepped_us + s_patience_us (self, peer->node);
 }
@@ -111,7 +114,7 @@ static short_path_outcome_t s_look (coordinator_t *self, operation_t *operation)
     memory_budget_drop (self, operation, &paxos->sent);
     paxos->spared &= ~(1u << s_home (self, operation)->slot);
     paxos->declined = true;
-    operation->phase = PHASE_READ;
+    phases_enter (operation, PHASE_READ);
     return SHORT_PATH_VOTES;
 }
 
@@ -133,10 +136,10 @@ static void s_ask_home (coordinator_t *self, operation_t *operation, const objec
     dry->accepted_us = paxos->previous.us;
     dry->accepted_id = paxos->previous.id;
     dry->accept_until_us = until_us < operation->deadline_us ? until_us : operation->deadline_us;
-    operation->phase = PHASE_SHORT_ACCEPT;
     paxos->entered_us = self->stepped_us;
     paxos->resume_us = dry->accept_until_us;
     paxos->proposed = paxos->write.doubtful = true;
+    phases_enter (operation, PHASE_SHORT_ACCEPT);
     /* If a later look finds this proposal open, it must not wait for another request's commit. */
     paxos->rival = paxos->ballot;
     paxos->rival_us = 0;
@@ -189,6 +192,7 @@ bool short_path_may_accept (const coordinator_t *self, const operation_t *operat
 void short_path_take (coordinator_t *self, operation_t *operation, mint_reply_t *reply)
 {
     paxos_part_t *paxos = operation->paxos;
+    assert (operation->phase == PHASE_SHORT_ACCEPT && paxos->proposed);
     paxos->resume_us = 0;
     if (reply->status != STATUS_OK) { /* An ordinary vote finds the reason, if it still holds. */
         paxos->proposed = paxos->write.doubtful = false;
@@ -202,8 +206,8 @@ void short_path_take (coordinator_t *self, operation_t *operation, mint_reply_t 
     bytes_t value = bytes_take (&reply->state), commit = paxos_commit (paxos->ballot, value);
     memory_budget_keep (self, operation, &paxos->value, &value);
     votes_begin (self, operation, &commit);
-    operation->phase = PHASE_SHORT_DECIDE;
     paxos->minted = true;
+    phases_enter (operation, PHASE_SHORT_DECIDE);
     paxos->entered_us = self->stepped_us;
     s_home (self, operation)->result = RESULT_ABSENT; /* It has accepted, and shows no state. */
 }
@@ -239,6 +243,7 @@ short_path_outcome_t short_path_advance (coordinator_t *self, operation_t *opera
         return s_advance_promise (self, operation, effects);
     if (operation->phase == PHASE_SHORT_DECIDE)
         return s_advance_decision (self, operation);
+    assert (operation->phase == PHASE_SHORT_ACCEPT);
     uint64_t until_us = operation->paxos->resume_us;
     return until_us == 0 ? s_leave (self, operation)
                          : s_await (self, operation, ring_self (self->ring), until_us);
@@ -249,6 +254,7 @@ short_path_outcome_t short_path_advance (coordinator_t *self, operation_t *opera
 void short_path_commit (coordinator_t *self, operation_t *operation, unsigned stored,
                         effects_t *effects)
 {
+    assert (operation->phase == PHASE_REPLICATE);
     unsigned count = 0;
     for (size_t i = 0; i < operation->quorum.count; i++) {
         attempt_state_t *peer = &operation->quorum.items[i];

@@ -4,6 +4,7 @@
 #include "core/vote_rule.h"
 #include "actors/coordinator/load/paths.h"
 #include "actors/coordinator/load/pings.h"
+#include "phases.h"
 #include "actors/coordinator/reply.h"
 
 #define CHECK_US 100000u   /* A request is late after this time, and is then checked so often. */
@@ -157,8 +158,9 @@ static stall_t s_find_stall (coordinator_t *self, operation_t *operation, effect
 void stalls_check (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
     stall_t stall = s_find_stall (self, operation, effects);
+    bool has_proposal = phases_is_accepting (operation) || operation_is_minted (operation);
     /* A proposal and a commit need no replica here. */
-    if (stall == STALL_NONE || (stall == STALL_STORE && operation->phase >= PHASE_ACCEPT))
+    if (stall == STALL_NONE || (stall == STALL_STORE && has_proposal))
         return;
     operation->late = stall == STALL_STORE;
     const char *why = stall == STALL_STORE ? "this node's store does not answer"

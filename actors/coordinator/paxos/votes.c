@@ -1,6 +1,8 @@
 /*  votes.c - see votes.h. */
 #include "votes.h"
 
+#include <assert.h>
+
 #include "actors/coordinator/attempts.h"
 #include "core/vote_rule.h"
 #include "actors/coordinator/digests.h"
@@ -8,6 +10,7 @@
 #include "actors/coordinator/load/memory_budget.h"
 #include "messages/patch.h"
 #include "actors/coordinator/load/paths.h"
+#include "phases.h"
 
 /*  A vote always waits for a flush, and gets this extra time. The usual time-outs are learned from
  *  plain writes, which may wait for none. */
@@ -180,6 +183,8 @@ void votes_ask (coordinator_t *self, operation_t *operation, attempt_state_t *ow
                 uint64_t now_us, effects_t *effects)
 {
     const paxos_part_t *paxos = operation->paxos;
+    assert (phases_is_voting (operation));
+    assert (!owner->hint && owner->result == RESULT_PENDING && !(paxos->spared >> owner->slot & 1));
     message_t *message =
         attempts_replicate (self, operation, owner->node, owner->slot, paxos->sent, now_us);
     message->replicate.vote = true;
@@ -206,6 +211,7 @@ void votes_ask (coordinator_t *self, operation_t *operation, attempt_state_t *ow
 votes_outcome_t votes_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
                                effects_t *effects)
 {
+    assert (phases_is_voting (operation) && operation->phase != PHASE_SHORT_PREPARE);
     vote_rule_t rule = s_rule (self, operation);
     s_resolve (self, operation);
     if (s_is_complete (self, &rule, operation))

@@ -1,6 +1,7 @@
 /*  rounds.c - see rounds.h. */
 #include "rounds.h"
 
+#include <assert.h>
 #include <czmq.h>
 #include <sys/param.h>
 
@@ -55,6 +56,9 @@ static void s_send (flight_t *self, cw_op_t op, int timeout_ms, void (*done) (or
         ordering_describe_read (self, &self->request);
     else
         ordering_describe_write (self, &self->request);
+    assert (self->round->busy && rounds->flights > 0);
+    assert (op == CW_GET || !TAILQ_EMPTY (&self->taken));
+    assert (!HAS (request, &self->request, if_unchanged) || self->method == METHOD_DECIDED);
     self->order.call =
         (cw_call_t){.op = op, .options = {.timeout_ms = timeout_ms, .put_id = self->put_id}};
     self->order.request = &self->request;
@@ -438,6 +442,7 @@ static void s_read (flight_t *self)
     const round_t *round = self->round;
     const options_t *options = round->rounds->service->options;
     request_t *request = &self->request;
+    assert (TAILQ_EMPTY (&self->taken)); /* No job runs before its read. */
     flight_clear_request (self);
     GIVE (request, request, op, bytes_text ("get"));
     if (self->detailed || self->wide || !shortcut_narrow (round, self->early, request))
@@ -476,6 +481,7 @@ static void s_begin (flight_t *self)
 static void s_launch (round_t *round, size_t early, method_t method)
 {
     rounds_t *rounds = round->rounds;
+    assert (early > 0 && round->turn.phase != TURN_RUNS); /* A turn serves one round. */
     job_t *job = TAILQ_FIRST (&round->waiting);
     for (size_t i = 0; i < early; i++, job = TAILQ_NEXT (job, waiting))
         job->root->begun = job->caller->begun = true;
