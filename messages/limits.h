@@ -80,6 +80,11 @@
 /* After this time, no earlier message is accepted; with a margin. */
 #define LIMIT_PURGE_WAIT_MS (LIMIT_MESSAGE_AGE_MS + 10000u)
 #define LIMIT_PURGE_AGE_MS 60000u /* that wait on a wall clock, with a margin for its drift */
+_Static_assert(LIMIT_PURGE_AGE_MS > LIMIT_PURGE_WAIT_MS, "an age proves the wait");
+#define LIMIT_TURN_MS 250u   /* A turn on a hot key lapses so long after its holder's last step. */
+#define LIMIT_RIVAL_MS 1000u /* A conditional writer that keeps losing shows itself so often. */
+#define LIMIT_REPLACE_WAIT_MS \
+    200u /* The resend of a write with `replace` takes at least so long. */
 #define LIMIT_PROMISE_US (UINT64_MAX / 4) /* the highest purged promise that a node takes */
 #define LIMIT_IDLE_COUNT 32u /* entries of a context that no sibling needs; more are compacted */
 /*  A state of this size no longer fits into its leaf page in the store. Nodes send its hash or a
@@ -114,8 +119,8 @@
 #define LIMIT_BACKLOG_BYTES (4u * 1024 * 1024) /* their bytes; a single one may be larger */
 #define LIMIT_PARKED_COUNT 16384u              /* messages that wait for the disk ... */
 #define LIMIT_PARKED_BYTES (256u << 20)        /* ... their bytes ... */
-#define LIMIT_PARKED_MS 10000u /* ... and how long; within the margin of LIMIT_PURGE_WAIT_MS */
-#define LIMIT_SLICES_COUNT 64u /* the full allowance of background work */
+#define LIMIT_PARKED_MS (LIMIT_PURGE_WAIT_MS - LIMIT_MESSAGE_AGE_MS) /* ... and how long */
+#define LIMIT_SLICES_COUNT 64u        /* the full allowance of background work */
 #define LIMIT_RATE_BYTES (1ull << 40) /* a second: the highest repair/rate */
 
 /* Requests. */

@@ -7,6 +7,7 @@
 #define GAP_US 100000u /* A longer pause between two writes ends the row too. */
 /*  A saved ballot has the time of its predecessor. After this time, a write draws a new one. */
 #define SAVED_US 1000000u
+_Static_assert(GAP_US < SAVED_US, "the next write of a row finds its saved ballot");
 
 static busy_key_t *s_entry (early_prepare_t *self, const operation_t *operation)
 {

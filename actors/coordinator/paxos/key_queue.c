@@ -1,7 +1,7 @@
 /*  key_queue.c - see key_queue.h. */
 #include "key_queue.h"
 
-#define RIVAL_US 1000000u
+#define RIVAL_US (LIMIT_RIVAL_MS * 1000ull)
 
 static key_bucket_t *s_bucket (key_queue_t *self, const operation_t *operation)
 {

@@ -5,8 +5,6 @@
 
 #include "messages/memory.h"
 
-#define WAITER_US 1000000u /* A waiter keeps its place although some of its asks are lost. */
-
 void lease_queue_clear (lease_queue_t *self)
 {
     free (self->items);
@@ -24,7 +22,7 @@ static size_t s_find (const lease_queue_t *self, uint64_t hash, size_t index)
 static bool s_has_lapsed (const lease_place_t *place, uint64_t now_us)
 {
     if (place->granted_us == 0)
-        return now_us >= place->heard_us + WAITER_US + place->way_us;
+        return now_us >= place->heard_us + LEASE_WAITER_US + place->way_us;
     return now_us >= place->heard_us + LEASE_US + place->way_us ||
            now_us >= place->granted_us + LEASE_MAX_US;
 }

@@ -8,11 +8,13 @@
 #define CARTWHEEL_LEASE_QUEUE_H
 
 #include "messages/codec.h"
+#include "messages/limits.h"
 
-#define LEASE_US 250000u      /* A turn lapses after this time without a step of its holder, ... */
-#define LEASE_MAX_US 3000000u /* ... and after this time in any case. */
-#define LEASE_KEY_PLACES_COUNT 256u /* places for one key */
-#define LEASE_PLACES_COUNT 2048u    /* for all keys */
+#define LEASE_US (LIMIT_TURN_MS * 1000ull) /* without a step of the holder */
+#define LEASE_MAX_US 3000000u              /* in any case */
+#define LEASE_WAITER_US 1000000u           /* A waiter keeps its place for so long after an ask. */
+#define LEASE_KEY_PLACES_COUNT 256u        /* places for one key */
+#define LEASE_PLACES_COUNT 2048u           /* for all keys */
 
 /*  The `step` of a MESSAGE_turn. The first three are those of a request, the others answers. */
 typedef enum { TURN_ASK, TURN_KEEP, TURN_END, TURN_FREE, TURN_AWAITED, TURN_FULL } turn_step_t;

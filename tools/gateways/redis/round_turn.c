@@ -9,8 +9,10 @@
 #define RIVAL_MS 10000u
 #define PERIOD_MS 500u
 #define GAP_MS (PERIOD_MS / 10)
-#define GAPS_MS 2000u /* A writer that keeps losing shows itself each second. */
-#define KEEP_MS 80u   /* a third of the lease */
+#define GAPS_MS (2 * LIMIT_RIVAL_MS)
+#define KEEP_MS 80u
+_Static_assert(3 * KEEP_MS <= LIMIT_TURN_MS, "a turn outlasts a lost renewal");
+_Static_assert(GAP_MS < KEEP_MS && GAPS_MS < RIVAL_MS, "a gap lies within one turn");
 /*  A line that moves serves its commands later, but a round without a turn would defeat others. */
 #define ASK_TIMEOUTS 2
 

@@ -8,9 +8,9 @@
 
 /*  A missed `replace` costs further requests, so this many rounds read first after it. */
 #define PAUSE_COUNT 8u
-/*  With a shorter time-out, `replace` is not used. Its resend takes at least 200 ms, and each try
- *  has only a quarter of the time-out. */
-#define TIMEOUT_MIN_MS 1000
+/*  With a shorter time-out, `replace` is not used. Its resend must fit into one try, which has only
+ *  a quarter of the time-out. */
+#define TIMEOUT_MIN_MS (5 * (int) LIMIT_REPLACE_WAIT_MS)
 #define NAMES_COUNT 1024u /* of one get */
 #define SHARES_COUNT 64u  /* of other fields; so many in a context cost less than a second read */
 #define FLOOR_BYTES 2048u /* A larger floor is kept without its shares. */
