@@ -172,6 +172,27 @@ class RedisWithScripts(Redis):
         return {"status": "changed"} if is_decided(given) and content is None else super().answer(operation, given, kind, content)
 
 
+def master_of(group):
+    """The address that the first Sentinel which answers names, or None."""
+    named = next(filter(None, (real_redis.answer(one.sentinel, "SENTINEL", "get-master-addr-by-name", "mymaster") for one in group)), None)
+    return named and (named[0].decode(), int(named[1]))
+
+
+class RedisBySentinel(RedisWithScripts):
+    """Asks the Sentinels before each connection."""
+
+    def __init__(self, group):
+        super().__init__(None)
+        self.group = group
+
+    def connect(self):
+        if self.socket is None:
+            self.address = master_of(self.group)
+            if self.address is None:
+                raise ConnectionRefusedError("no Sentinel names a master")
+        super().connect()
+
+
 class Http:
     """One connection to the gateway, for a class of ways.py."""
 
@@ -234,6 +255,8 @@ def open_all(stack, rig):
     kinds = (*WITH_TAGS, "ranking")
     found = [("%s/%d" % (gateway.name, number), closing(kind(gateway.address)), kinds)
              for gateway in rig.redis for number, kind in ((1, Redis), (2, RedisWithScripts))]
+    if rig.group:
+        found += [("sentinel/%d" % number, closing(RedisBySentinel(rig.group[::step])), kinds) for number, step in ((1, 1), (2, -1))]
     if rig.story.production:
         return found
     found += [("http/%d" % number, closing(Http(rig.gateways[-1].address, ways.Http)), WITH_CONTEXTS) for number in (1, 2)]

@@ -11,6 +11,7 @@ import struct
 import subprocess
 
 import disk
+from clients import master_of
 from history import BREAK, FAST_CLOCK, FIRST_PAGE, KILL, STOP, WRONG_CLOCK, Mark
 from rig import DISK_BYTES, PORTS
 from users import TTL_SECONDS
@@ -84,6 +85,16 @@ class KillGateway(Kill):
 
     def take(self):
         return super().take([one for one in self.rig.gateways if one not in self.rig.held])
+
+    def begin(self):
+        """The master of the group gets the signal too, and starts again at once as a replica."""
+        text, named = super().begin(), master_of(self.rig.group)
+        for gateway in self.rig.group:
+            if gateway.address == named:
+                self.halt(gateway, self.number)
+                gateway.launch()
+                text += ", and so does the master " + gateway.name
+        return text
 
 
 class StopGateway(KillGateway):

@@ -134,8 +134,20 @@ class Rig:
             gateway.words += ["--exact", "*%s*" % EXACT]
         for gateway in self.gateways[1:] if self.exact else ():  # That release also takes a socket.
             gateway.port = stack.enter_context(socket.create_server(gateway.address, backlog=socket.SOMAXCONN))
-        for gateway in self.gateways:
+        self.group = [] if story.production or story.upgrade else self.new_group(program, options)
+        for gateway in (*self.gateways, *self.group):
             stack.callback(gateway.kill)
+
+    def new_group(self, program, options):
+        """Two further Redis gateways of one region, for users who fail over by Sentinel."""
+        if "--sentinel-group" not in subprocess.check_output([program, "redis", "--help"], text=True):
+            return []
+        group = [Gateway(name, options + node_options(self.endpoints(turn)), program, self.folder)
+                 for turn, name in ((0, "redis11"), (2, "redis12"))]
+        for gateway in group:
+            gateway.sentinel = harness.host_port(harness.free_endpoints(1)[0])
+            gateway.words += ["--sentinel", "%s:%d" % gateway.sentinel, "--sentinel-group", "torture"]
+        return group
 
     def equip(self, stack, node, region, program):
         node.program, node.region = program, region
@@ -179,10 +191,10 @@ class Rig:
             node.launch()
         if self.secret:
             self.give_tokens()
-        for gateway in self.gateways:
+        for gateway in (*self.gateways, *self.group):
             gateway.launch()
         self.wait_healthy()
-        self.need(lambda: all(listens(one.address) for one in self.gateways), "gateway-never-listens")
+        self.need(lambda: all(listens(one.address) for one in (*self.gateways, *self.group)), "gateway-never-listens")
         for node in self.nodes:  # so that none founds a cluster after it has lost its folder
             node.settings["cluster/seeds"] = " ".join(one.gossip for one in self.nodes if one is not node)
 
@@ -198,7 +210,7 @@ class Rig:
 
     def stop(self):
         self.supervise()
-        running = [*self.gateways, *self.members]
+        running = [*self.gateways, *self.group, *self.members]
         for one in running:
             one.process.terminate()
         for one in running:
@@ -231,13 +243,13 @@ class Rig:
     # ---- waiting ----
 
     def supervise(self):
-        for one in (*self.members, *self.gateways):
+        for one in (*self.members, *self.gateways, *self.group):
             if one in self.held or one.process is None or one.alive():
                 continue
             status = one.process.returncode
             text = "%s has ended by itself with %d" % (one.name, status)
             self.history.tell(text)
-            if one in self.gateways:
+            if isinstance(one, Gateway):
                 self.findings.append(Finding("gateway-ends", text))
             elif status < 0 or one not in self.excused:
                 self.findings.append(Finding("node-crashes" if status < 0 else "node-ends", text))
@@ -321,6 +333,6 @@ class Rig:
             (shutil.rmtree if entry.is_dir() else os.unlink)(entry.path)
 
     def keep_logs(self, folder):
-        for one in (*self.nodes, *self.gateways):
+        for one in (*self.nodes, *self.gateways, *self.group):
             if os.path.exists(one.log):
                 shutil.copy(one.log, os.path.join(folder, one.name + ".log"))
