@@ -141,6 +141,7 @@ class Sentinel(ClusterCase):
         self.cluster.start()
         folder = self.enterContext(tempfile.TemporaryDirectory())
         os.symlink(os.environ["NODE_PATH"], os.path.join(folder, "node_modules"))
+        options += re.search(r"`(--max-wait) (\d+)`", read("docs/redis/redis-libraries.md")).groups()
         self.options = [*options, *(word for node in self.cluster.nodes for word in ("--node", node.client_endpoint))]
         variables = environment(HOSTS=" ".join(host.address for host in self.net.hosts), PASSWORD=PASSWORD)
         self.tls = {}
