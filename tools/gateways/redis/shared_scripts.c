@@ -8,7 +8,7 @@
 #include "messages/memory.h"
 #include "tools/gateways/shared/multiplexer.h"
 
-/*  A renewal reaches every member, so these bound them: for one script, and for all of a gateway. */
+/*  A renewal reaches every member, so these bound them for one script, and for a gateway. */
 #define RENEW_MS 2000u
 #define RENEW_PAUSE_MS 20u
 #define RENEW_MS_BYTES 256u /* So many bytes of a source prolong the pause by 1 ms. */
