@@ -22,6 +22,7 @@ EXTRA_DIST += \
 	%D%/sale.py \
 	%D%/short_lived.py \
 	%D%/users.py \
+	%D%/visitors.py \
 	%D%/wrong_folders.py
 
 torture_command = MAKE='$(MAKE)' BINDIR='$(bindir)' LIBDIR='$(libdir)' $(watch) $(SHELL_FOR_TESTS) $(srcdir)/%D%/run

@@ -121,6 +121,15 @@ class Round:
         self.end(faults[0])
         self.late += self.history.now() - began
 
+    def shortage(self, faults, _rng):
+        began = self.history.now()
+        self.rig.wait_healthy()
+        self.begin(faults[0])
+        faults[0].check([user for user in self.crowd.users if user not in self.crowd.rushers])
+        self.end(faults[0])
+        self.rig.wait_healthy()
+        self.late += self.history.now() - began
+
     def lull(self, _faults, _rng):
         began = self.history.now()
         self.rig.wait_healthy()

@@ -8,6 +8,7 @@
     single   a healthy cluster gets one fault, of one node or gateway
     hot      all racers use one key, while a gateway's connections break, or it is restarted or killed; several times
     peak     all are up, but slow, overloaded or paused; or a flash sale
+    shortage two of five nodes are dead, or two of three zones cut off, while new visitors arrive
     lull     no fault, until the keys that have expired so far are purged
 
 Faults come from shuffled decks, so that a round repeats none before it has had all. The plan does
@@ -21,8 +22,9 @@ import random
 import faults as f
 import overload
 import sale
+import visitors
 import wrong_folders
-from rig import STORIES
+from rig import STORIES, ZONES
 
 PASSING = (f.Kill, f.Stop, f.KillGateway, f.Pause, f.Clock, f.Split, f.OneWay, f.PeerPort, f.GossipPort,
            f.ClientPort, f.Resets, f.Slow, f.Frozen, f.Full)
@@ -51,7 +53,7 @@ class Episode:
 
 
 def story_of(seed):
-    return STORIES[seed % len(STORIES)]
+    return ZONES if seed % (2 * len(STORIES)) == len(STORIES) else STORIES[seed % len(STORIES)]
 
 
 def has_peaks(seed):
@@ -104,6 +106,8 @@ def draw(seed, seconds):
         episodes.insert(place, Episode("hot", own.sample(HOT, len(HOT)), own.random()))
     if story.sells:  # A second region has its replicas after the first episode.
         episodes.insert(int(regions), Episode("peak", [sale.Sale], seed))
+    if story.zones or story.name == "five":  # It comes first, while the cluster has its first members.
+        episodes.insert(0, Episode("shortage", [visitors.OneZone if story.zones else visitors.TwoDead], seed))
     if has_lull:
         episodes.insert(len(episodes) // 2, Episode("lull", [], 0))
     return [Episode("peak", [fault], seed) for fault in overload.ALL if has_peaks(seed)] + episodes

@@ -48,6 +48,7 @@ class Story:
     upgrade: bool = False
     production: bool = False  # secure nodes, three Redis gateways with the default time-out, and all users of libraries.py
     alone: bool = False  # one node or gateway at a time has a fault
+    zones: int = 0  # among which the machines take turns
 
     @property
     def sells(self):
@@ -61,6 +62,7 @@ STORMS = Story("production-storms", ("default",) * 5, production=True)
 STORIES = (Story("three", ("default",) * 3), Story("five", ("default",) * 5),
            Story("regions", ("eu",) * 3 + ("us",) * 3), Story("upgrade", ("default",) * 3, upgrade=True),
            *(PRODUCTION, STORMS) * 3, PRODUCTION)
+ZONES = Story("zones", ("default",) * 6, zones=3)  # It has every other turn of the first story.
 
 
 class Stuck(Exception):
@@ -158,6 +160,8 @@ class Rig:
             file.write(struct.pack("q", 0))
         if region != "default":
             node.settings["node/region"] = region
+        if self.story.zones:
+            node.settings["node/zone"] = "zone%d" % (self.nodes.index(node) % self.story.zones)
         if self.story.production:
             del node.settings["request/timeout"]
         node.environment = {

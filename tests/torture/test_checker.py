@@ -7,6 +7,7 @@ import faults
 import overload
 import plan
 import sale
+import visitors
 import wrong_folders
 from history import BASE, BREAK, DONE, FAST_CLOCK, FIRST_PAGE, LIMIT, MAX_ADDS, READ, REFUSED, REMOVE, UNKNOWN, WRITE, Mark, Operation, adds_in
 
@@ -157,11 +158,11 @@ class Plans(unittest.TestCase):
         seeds = range(plan.FIRST_SEED, plan.FIRST_SEED + plan.SHORT_ROUNDS)
         drawn = {one for seed in seeds for episode in plan.draw(seed, plan.SHORT_SECONDS) for one in episode.faults}
         self.assertEqual(drawn, {one for one in vars(faults).values() if isinstance(one, type) and "name" in vars(one)}
-                         - {faults.Fault} | {*wrong_folders.ALL, sale.Sale})
+                         - {faults.Fault} | {*wrong_folders.ALL, sale.Sale, visitors.TwoDead})
 
     def test_other_seeds_have_the_peaks(self):
         drawn = {one for seed in range(20) for episode in plan.draw(seed, plan.SHORT_SECONDS) for one in episode.faults}
-        self.assertLessEqual(set(overload.ALL), drawn)
+        self.assertLessEqual({*overload.ALL, visitors.OneZone}, drawn)
 
 
 if __name__ == "__main__":
