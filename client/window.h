@@ -15,7 +15,7 @@
 typedef struct {
     double size, max;     /* in requests */
     uint64_t shrunk_ms;   /* Requests that began until then say nothing about the present size. */
-    uint64_t refused_ms;  /* when window_refuses last did; 0: never */
+    uint64_t refusing_ms; /* Until then, the patience is short. */
     uint64_t quick_ms[2]; /* the time of a read and a write without a queue, plus 1; 0: unknown */
 } window_t;
 
@@ -39,8 +39,9 @@ void window_take_refusal (window_t *self, const window_sample_t *sample);
 /*  A slow disk causes time-outs at any size, so they leave more of the window than refusals do. */
 void window_take_timeout (window_t *self, const window_sample_t *sample);
 
-/*  Returns how long a request with this time-out may wait for room, if it may be refused. While
- *  requests are refused, that is short: the others then still have their time. */
+/*  Returns how long a request with this time-out may wait for room, if it may be refused. For two
+ *  seconds after a refusal, that is short: the others then still have their time. Refusals in those
+ *  seconds do not prolong them, or a busy pool of workers would be refused for ever. */
 uint64_t window_patience_ms (const window_t *self, uint64_t timeout_ms, uint64_t now_ms);
 /*  Returns true, and notes it, if the request has waited that long. */
 bool window_refuses (window_t *self, uint64_t waited_ms, uint64_t timeout_ms, uint64_t now_ms);

@@ -73,5 +73,6 @@ Test (window, after_a_refusal_requests_wait_only_briefly)
     cr_expect (!window_refuses (&window, 2000, 3000, 5000));
     cr_expect (window_refuses (&window, 2001, 3000, 5000));
     cr_expect (window_refuses (&window, 200, 3000, 5999));
-    cr_expect (!window_refuses (&window, 200, 3000, 6999));
+    cr_expect (window_refuses (&window, 200, 3000, 6999));
+    cr_expect (!window_refuses (&window, 200, 3000, 7000), "brief waits prolong nothing");
 }

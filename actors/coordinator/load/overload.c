@@ -10,6 +10,7 @@
 #define TIMEOUT_MIN_US 500000u  /* A shorter time-out is a client's search for a fast node. */
 #define LASTS_US 1000000u       /* after the last refusal */
 #define REPORTED_US 5000000u    /* likewise, for `status` */
+#define TIGHT_US 3000000u       /* of the lower limits on the wait */
 #define MANY_REQUESTS_COUNT 16u /* A client with so many in progress is refused before others. */
 
 /*  The limits, of which three are percentages of a request's time-out. */
@@ -107,13 +108,16 @@ bool overload_refuses (coordinator_t *self, op_t op, const request_t *request, c
         (uint64_t) (HAS (request, request, timeout) ? request->timeout : self->settings.timeout_ms);
     uint64_t percent_us = (timeout_us > TIMEOUT_MIN_US ? timeout_us : TIMEOUT_MIN_US) / 100;
     const shares_t *shares = event->now_us < overload->until_us ? &s_lasts : &s_begins;
-    unsigned share = event->asked >= MANY_REQUESTS_COUNT ? shares->wait_heavy : shares->wait;
+    const shares_t *waits = event->now_us < overload->tight_us ? shares : &s_begins;
+    unsigned share = event->asked >= MANY_REQUESTS_COUNT ? waits->wait_heavy : waits->wait;
     uint64_t delay_us = shares->delay * percent_us;
     delay_us = delay_us > shares->delay_min_us ? delay_us : shares->delay_min_us;
     uint64_t owner = s_find_queue (self, op, request, delay_us, effects);
     if (owner == 0 || wait_us < share * percent_us)
         return false;
     overload->until_us = event->now_us + LASTS_US;
+    if (waits == &s_begins)
+        overload->tight_us = event->now_us + TIGHT_US;
     s_note_refusal (self, pings_blame_disk (self, owner));
     return true;
 }

@@ -8,6 +8,10 @@
  *  Overload begins when requests near their time-out. From then on the limits are lower, so that
  *  writes with several round trips finish too. It ends a second after the last refusal. All limits
  *  are shares of the request's own time-out, so a batch that can wait is served.
+ *
+ *  Every three seconds, requests may wait as long as before the overload, or a pool of workers
+ *  between both limits would be refused for ever. The limit on queues stays low, because pings show
+ *  a new queue too late to stop a flood.
  */
 #ifndef CARTWHEEL_OVERLOAD_H
 #define CARTWHEEL_OVERLOAD_H
@@ -23,7 +27,8 @@ typedef struct {
     uint64_t replies;       /* ... so many were answered before their deadline. */
     uint64_t counted_us;    /* when `busy_us` was last brought up to date */
     uint64_t busy_until_us; /* when it last grew */
-    uint64_t until_us;      /* The lower limits hold until then. */
+    uint64_t until_us;      /* The lower limits hold until then, ... */
+    uint64_t tight_us;      /* ... and those on the wait only until this time. */
     uint64_t refused_us;    /* the last refusal; 0: none */
     bool disk;              /* A disk was its cause. */
 } overload_t;

@@ -7,6 +7,7 @@
 #define PATIENCE_UNITS 10u
 #define PAUSE_UNITS 5u
 #define CATCH_UP_UNITS 20u /* The backlog of a pause has so long to drain. */
+#define REFUSING_MS 1000u  /* The patience is short for so long. */
 #define REST_MIN_MS 20u
 #define REST_MAX_UNITS 5u
 #define SHED_TIMEOUTS 10u /* A pipeline's command fails if the nodes shed it for so long. */
@@ -108,7 +109,8 @@ static bool s_is_excess (const job_t *root, bool stands, uint64_t now_ms)
     rounds_t *rounds = service->rounds;
     if (now_ms <= root->began_us / 1000 + s_patience_ms (rounds, now_ms))
         return false;
-    rounds->refusing_ms = now_ms + PATIENCE_UNITS * rounds->pace.unit_ms;
+    if (!s_is_refusing (rounds, now_ms))
+        rounds->refusing_ms = now_ms + REFUSING_MS;
     return true;
 }
 

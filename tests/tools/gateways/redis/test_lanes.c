@@ -12,6 +12,9 @@ Test (lanes, excess_is_refused_after_a_second)
          "busy | a> INCR k | +290 | moved 0 | +30 | moved 1 | +670 | +30 | a" OVERLOADED},
         {"further commands wait briefly, for a second",
          "busy | +1020 | +500 | busy | a> GET k | +90 | +30 | a" OVERLOADED},
+        {"their refusals do not prolong that second",
+         "busy | +1020 | +800 | busy | a> GET k | +120 | a" OVERLOADED
+         " | +100 | busy | a> GET k | +500"},
         {"then they wait as before", "busy | +1020 | +1900 | busy | a> GET k | +990"},
         {"a MULTI is refused whole", "busy | a> MULTI\nSET k 1\nSET j 1\nEXEC | "
                                      "a< +OK +QUEUED +QUEUED | +1020 | a" OVERLOADED},
