@@ -82,7 +82,8 @@ bool dispatch_take_reply (dispatch_t *job, cw_client_t *client, cw_status_t stat
                           const write_reply_t *head, bytes_t reply, const char *message)
 {
     job->status = status;
-    job->late = status != CW_OK && status != CW_NOT_FOUND && refusal_reason_is_late (reply);
+    if (status != CW_OVERLOADED) /* That refusal says nothing about a majority. */
+        job->late = status != CW_OK && status != CW_NOT_FOUND && refusal_reason_is_late (reply);
     if (status == CW_OK || status == CW_NOT_FOUND)
         s_note_served (job, client, head->region);
     else if (status == CW_UNKNOWN && job->counter.needed && !job->write)

@@ -71,7 +71,7 @@ typedef struct dispatch {
     bool gathers;           /* as owners_gathers says */
     bool turn;              /* The request is a step of a turn, which needs no disk. */
     /* It has failed for want of time, and not of a majority. So the last refusal has said, or none
-     * has come although most nodes answer pings. */
+     * has come although most nodes answer pings. `overloaded` does not count as a refusal here. */
     bool late;
     bool may_leave;  /* The job has another node to go to, if this try's node falls silent. */
     bool catches_up; /* This try repeats a brief one at a slow node, and has double time. */

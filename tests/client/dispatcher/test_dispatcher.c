@@ -205,6 +205,21 @@ Test (dispatcher, a_write_in_doubt_returns_to_its_node_and_a_refusal_leaves_it_u
     s_end ();
 }
 
+Test (dispatcher, overloaded_does_not_say_whether_a_majority_is_missing)
+{
+    const act_t firsts[] = {SWALLOWS, DOUBTS}; /* Only the second says that it is. */
+    for (size_t i = 0; i < 2; i++) {
+        s_begin (0, "a b", s_users[0]);
+        model.nodes[0] = (node_t){.acts = {firsts[i], SHEDS}, .change_ms = model.now_ms + 100};
+        model.nodes[1].acts[1] = SHEDS;
+        task_t *put = s_start (0, CW_PUT);
+        s_run (UINT64_MAX);
+        cr_expect_eq (put->call.status, CW_UNKNOWN);
+        cr_expect_eq (put->job.late, firsts[i] == SWALLOWS);
+        s_end ();
+    }
+}
+
 Test (dispatcher, a_write_in_doubt_at_one_node_twice_goes_to_the_other)
 {
     s_begin (0, "a b", s_users[0]);
