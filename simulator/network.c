@@ -72,8 +72,9 @@ bool network_admits (sim_t *sim, actor_t *actor, const letter_t *letter)
         return false;
     }
     bool probe = head.type == MESSAGE_probe || head.type == MESSAGE_probe_reply;
-    if (probe && sim->now_us - letter->sent_us > actor->probe_delay_us)
-        actor->probe_delay_us = sim->now_us - letter->sent_us;
+    uint64_t delay_us = sim->now_us - letter->sent_us;
+    if (probe && !sim->plan.prepared && delay_us > actor->probe_delay_us[letter->sender])
+        actor->probe_delay_us[letter->sender] = delay_us;
     return true;
 }
 

@@ -57,11 +57,12 @@ typedef struct {
     uint64_t tick_us;          /* the deadline of its timer; UINT64_MAX: none */
     uint64_t alarm_us;         /* when its ACTION_TICK is due; UINT64_MAX: none is queued */
     uint32_t restless;         /* steps in a row that did nothing and requested a tick at once */
-    uint64_t probe_delay_us;   /* the longest time that a probe or its reply took to get here */
     uint64_t cluster;          /* this and `node`: from its last snapshot; 0 before the first */
     uint64_t node;
     route_t routes[SIM_ROUTES];
     size_t routes_count;
+    /* By node: the longest time that one of its probes or replies took to get here. */
+    uint64_t probe_delay_us[SIM_NODES];
 } actor_t;
 
 /*  A node's view of the ring, as checkers/ownership.h observes it in the node's messages. */

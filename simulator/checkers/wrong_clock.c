@@ -16,10 +16,15 @@ static int64_t s_error_ms (const sim_t *sim, const coordinator_t *coordinator)
 }
 
 /*  Returns what stands for the round trip to a member that has not answered yet. No node can tell
- *  that member's late report from a slow clock, so a time may be behind by the true delay. */
-static int64_t s_untimed_ms (const node_t *node, int64_t error_ms)
+ *  that member's late report from a slow clock, so a time may be behind by that report's delay. */
+static int64_t s_untimed_ms (const node_t *node, uint64_t member, int64_t error_ms)
 {
-    int64_t delay_ms = (int64_t) (node->actors[ROLE_GOSSIP].probe_delay_us / 1000);
+    const actor_t *coordinator = &node->actors[ROLE_COORDINATOR];
+    const uint64_t *delays_us = node->actors[ROLE_GOSSIP].probe_delay_us;
+    int64_t delay_ms = 0;
+    for (size_t i = 0; i < coordinator->routes_count; i++)
+        if (coordinator->routes[i].id == member)
+            delay_ms = (int64_t) (delays_us[coordinator->routes[i].node] / 1000);
     return error_ms < 0 && delay_ms > UNTIMED_MS ? delay_ms : UNTIMED_MS;
 }
 
@@ -27,7 +32,7 @@ static int64_t s_untimed_ms (const node_t *node, int64_t error_ms)
 static int64_t s_allowed_ms (const sim_t *sim, const node_t *node)
 {
     const coordinator_t *coordinator = node->actors[ROLE_COORDINATOR].core;
-    int64_t untimed_ms = s_untimed_ms (node, s_error_ms (sim, coordinator));
+    int64_t error_ms = s_error_ms (sim, coordinator);
     if (coordinator->ring == NULL)
         return INT64_MAX;
     size_t count, known = 1;
@@ -38,7 +43,8 @@ static int64_t s_allowed_ms (const sim_t *sim, const node_t *node)
             ring_wall_ms (coordinator->ring, members[i].node, 0, coordinator->stepped_us) == 0)
             continue;
         int64_t trip_us = (int64_t) ring_distance_us (coordinator->ring, members[i].node);
-        int64_t late_ms = trip_us > 0 ? trip_us / 1000 : untimed_ms;
+        int64_t late_ms =
+            trip_us > 0 ? trip_us / 1000 : s_untimed_ms (node, members[i].node, error_ms);
         trip_ms = late_ms > trip_ms ? late_ms : trip_ms;
         known++;
     }
