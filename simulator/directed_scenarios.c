@@ -341,3 +341,14 @@ bool directed_wrong_folders (scenario_t *self)
     scenario_pace (self);
     return true;
 }
+
+void directed_narrow (scenario_t *plan, rng_t *rng)
+{
+    plan->link_bytes = (uint32_t) scenario_magnitude (rng, 256u << 10, 16u << 20);
+    plan->remote_bytes = (uint32_t) scenario_magnitude (rng, 128u << 10, 4u << 20);
+    plan->queue_bytes = (uint32_t) scenario_magnitude (rng, 16u << 10, LIMIT_PEER_BYTES / 16);
+    plan->settings.timeout_ms = 2000;
+    scenario_set_fault (plan, FAULT_SLOW_LINK,
+                        scenario_magnitude (rng, 1000000, 8000000) * (plan->purges ? 10 : 1),
+                        PLAN_SHORT_US / 2);
+}

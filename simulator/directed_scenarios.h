@@ -49,4 +49,7 @@ bool directed_wrong_folders (scenario_t *self);
  *  key's owners, at least through another node. */
 bool directed_bridged (scenario_t *self);
 
+/*  Gives the links a bandwidth, and the connections queues that can fill within a run. */
+void directed_narrow (scenario_t *plan, rng_t *rng);
+
 #endif

@@ -45,6 +45,9 @@ static bool s_members (scenario_t *plan)
 /* ---- stories that combine others ---- */
 
 /*  Draws what the clients do, and whether lost disks are salvaged. Of 16 plans, `plain` keep the
+/*  With `hosts`, it returns the story on which `conditional`, `deltas` or `redis` builds. */
+static const story_t *s_choose (uint64_t seed, bool hosts);
+
  *  clients that read and write values. */
 static bool s_draw_clients (scenario_t *plan, unsigned plain)
 {
@@ -147,18 +150,6 @@ static bool s_short_lived (scenario_t *plan)
     return true;
 }
 
-/*  Gives the links a bandwidth, and the connections queues that can fill within a run. */
-static void s_narrow (scenario_t *plan, rng_t *rng)
-{
-    plan->link_bytes = (uint32_t) scenario_magnitude (rng, 256u << 10, 16u << 20);
-    plan->remote_bytes = (uint32_t) scenario_magnitude (rng, 128u << 10, 4u << 20);
-    plan->queue_bytes = (uint32_t) scenario_magnitude (rng, 16u << 10, LIMIT_PEER_BYTES / 16);
-    plan->settings.timeout_ms = 2000;
-    scenario_set_fault (plan, FAULT_SLOW_LINK,
-                        scenario_magnitude (rng, 1000000, 8000000) * (plan->purges ? 10 : 1),
-                        PLAN_SHORT_US / 2);
-}
-
 /*  Clients write larger values through narrow links, in one region or several. */
 static bool s_congestion (scenario_t *plan)
 {
@@ -173,7 +164,7 @@ static bool s_congestion (scenario_t *plan)
         scenario_pace (plan);
     plan->keys_count = 20;
     plan->value_bytes = (uint32_t) scenario_magnitude (&rng, 1000, 8000);
-    s_narrow (plan, &rng);
+    directed_narrow (plan, &rng);
     return true;
 }
 
@@ -246,7 +237,7 @@ static bool s_mix (scenario_t *plan)
     default: resize_scenarios_regions (plan, PLOT_RESIZE); break;
     }
     if (rng_below (&rng, 3) == 0)
-        s_narrow (plan, &rng);
+        directed_narrow (plan, &rng);
     plan->redis = rng_below (&rng, 4) == 0 && s_may_serve_redis (plan);
     return true;
 }
@@ -284,7 +275,7 @@ static void s_vary_ballots (scenario_t *plan)
 /*  Conditional writes run beside any other story. */
 static bool s_conditional (scenario_t *plan)
 {
-    const story_t *story = stories_of_seed (plan->seed);
+    const story_t *story = s_choose (plan->seed, true);
     if (story->direct != s_conditional)
         stories_draw (story, plan->seed, plan->ops_given ? plan->ops_count : 0, plan);
     plan->locks = true;
@@ -296,7 +287,7 @@ static bool s_conditional (scenario_t *plan)
  *  whose messages overtake each other, and whose clocks differ a little. */
 static bool s_redis (scenario_t *plan)
 {
-    const story_t *story = stories_of_seed (plan->seed);
+    const story_t *story = s_choose (plan->seed, true);
     if (plan->seed % 2 == 0) {
         directed_fields (plan);
         plan->skewed = plan->on[FAULT_REORDER] = true;
@@ -316,7 +307,7 @@ static bool s_redis (scenario_t *plan)
 /*  Runs any other story, and sends nearly all states as digests and patches, like large ones. */
 static bool s_deltas (scenario_t *plan)
 {
-    const story_t *story = stories_of_seed (plan->seed);
+    const story_t *story = s_choose (plan->seed, true);
     if (story->direct == s_deltas)
         story = stories_find ("mix");
     stories_draw (story, plan->seed, plan->ops_given ? plan->ops_count : 0, plan);
@@ -426,7 +417,7 @@ static bool s_old_peer (scenario_t *plan)
 
 /* ---- the table ---- */
 
-/*  The turns add up to a prime, so each story meets each trait of scenario.c. */
+/*  The kept seeds of `conditional`, `deltas` and `redis` depend on these weights. */
 static const story_t s_stories[] = {
     {"plain", 6, s_plain},
     {"bridged", 1, directed_bridged},
@@ -548,21 +539,42 @@ const story_t *stories_find (const char *name)
     return NULL;
 }
 
-unsigned stories_period (void)
+static unsigned s_turns (size_t index, bool hosts)
+{
+    unsigned weight = s_stories[index].weight;
+    return hosts ? weight : weight > 0 ? 2 * weight : 1;
+}
+
+/*  Returns the sum of the turns or the next prime, so each story meets each trait of scenario.c. */
+static unsigned s_period (bool hosts)
 {
     unsigned period = 0;
     for (size_t i = 0; stories_at (i); i++)
-        period += s_stories[i].turns;
+        period += s_turns (i, hosts);
+    for (unsigned divisor = 2; divisor < period; divisor++)
+        if (period % divisor == 0)
+            period++, divisor = 1;
     return period;
 }
 
 const story_t *stories_of_seed (uint64_t seed)
+/*  The first story also gets the turns that are left over. */
+static const story_t *s_choose (uint64_t seed, bool hosts)
 {
-    uint64_t turn = seed % stories_period () * STRIDE % stories_period ();
-    const story_t *story = s_stories;
-    for (; turn >= story->turns; story++)
-        turn -= story->turns;
-    return story;
+    uint64_t turn = seed % s_period (hosts) * STRIDE % s_period (hosts);
+    for (size_t i = 0; stories_at (i); turn -= s_turns (i++, hosts))
+        if (turn < s_turns (i, hosts))
+            return &s_stories[i];
+    return s_stories;
+}
+
+unsigned stories_period (void)
+{
+    return s_period (false);
+}
+
+{
+    return s_choose (seed, false);
 }
 
 void stories_draw (const story_t *story, uint64_t seed, uint32_t ops_count, scenario_t *plan)

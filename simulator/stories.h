@@ -10,7 +10,9 @@
 
 typedef struct {
     const char *name;
-    unsigned turns; /* Of stories_period consecutive seeds, this many default to the story. */
+    /* Of stories_period consecutive seeds, twice this many default to the story. With 0, one does,
+     * and no other story builds on this one. */
+    unsigned weight;
     bool (*direct) (scenario_t *plan); /* false: the plan does not suit the story */
 } story_t;
 

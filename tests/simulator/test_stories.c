@@ -13,12 +13,14 @@ Test (stories, any_period_of_seeds_has_the_turns_of_each_story)
             unsigned turns = 0;
             for (unsigned k = 0; k < stories_period (); k++)
                 turns += stories_of_seed (firsts[f] + k) == stories_at (i);
-            cr_assert (turns == stories_at (i)->turns, "%s", stories_at (i)->name);
+            cr_assert (turns > 0 && turns >= 2 * stories_at (i)->weight, "%s",
+                       stories_at (i)->name);
         }
 }
 
 Test (stories, the_period_is_a_prime)
 {
+    cr_assert_leq (stories_period (), 200, "docs/internals/simulation.md names this bound");
     for (unsigned divisor = 2; divisor < stories_period (); divisor++)
         cr_assert (stories_period () % divisor != 0);
 }
