@@ -16,6 +16,9 @@ libsimulator_a_SOURCES += \
 	%D%/duplicate_name.c %D%/duplicate_name.h \
 	%D%/event_loop.c \
 	%D%/faults.c %D%/faults.h \
+	%D%/gateway_link.c %D%/gateway_link.h \
+	%D%/gateway_state.h \
+	%D%/gateways.c %D%/gateways.h \
 	%D%/history.c %D%/history.h \
 	%D%/lock_clients.c %D%/lock_clients.h \
 	%D%/names.c %D%/names.h \
@@ -26,6 +29,7 @@ libsimulator_a_SOURCES += \
 	%D%/queue.c %D%/queue.h \
 	%D%/random_clients.c %D%/random_clients.h \
 	%D%/read_scenes.c %D%/read_scenes.h \
+	%D%/redis_burst.c %D%/redis_burst.h \
 	%D%/redis_clients.c %D%/redis_clients.h \
 	%D%/region_operator.c %D%/region_operator.h \
 	%D%/resize_scenarios.c %D%/resize_scenarios.h \

@@ -18,6 +18,7 @@
 #define COUNTERS_COUNT 64u
 #define GOODPUT_PERCENT 70u
 #define LIGHT_PERCENT 30u
+#define POOL_PERCENT 42u /* of the time-out, that a worker of the pool waits */
 #define SLOWDOWN 30u
 #define SENT_ON_US 800000u
 
@@ -29,6 +30,7 @@ typedef struct burst {
     uint32_t statuses[STATUS_COUNT]; /* ... are counted here. */
     uint32_t first_node;             /* Clients ask no node before this one. */
     bool closed;                     /* Each reply is followed by a new request. */
+    uint32_t workers;                /* A get follows each reply while fewer requests are open. */
 } burst_t;
 
 bool burst_direct (scenario_t *plan)
@@ -80,6 +82,28 @@ static void s_send_any (sim_t *sim)
             (uint32_t) scenario_between (&self->rng, self->first_node, sim->plan.nodes_count - 1));
 }
 
+/*  Sends a get to the first node. */
+static void s_send_get (sim_t *sim)
+{
+    char key[32];
+    request_t request = {0};
+    GIVE (request, &request, op, bytes_text ("get"));
+    GIVE (request, &request, key, names_burst (sim->burst->sent % COUNTERS_COUNT, key, sizeof key));
+    s_send (sim, &request, 0);
+}
+
+void burst_send_put (sim_t *sim, uint32_t key, size_t node)
+{
+    char name[32];
+    request_t request = {0};
+    GIVE (request, &request, op, bytes_text ("put"));
+    GIVE (request, &request, key, names_burst (key, name, sizeof name));
+    GIVE (request, &request, value, bytes_text ("milk"));
+    letter_t *letter = side_requests_letter (&request, key, CONNECTION_BYTES);
+    sim_after (sim, 100,
+               (action_t){.kind = ACTION_ARRIVE, .who = (uint32_t) node, .letter = letter});
+}
+
 bool burst_has (bytes_t connection)
 {
     return connection.size == CONNECTION_BYTES;
@@ -96,6 +120,8 @@ void burst_answer (sim_t *sim, bytes_t connection, bytes_t frame)
         self->statuses[status == STATUS_NOT_FOUND ? STATUS_OK : status]++;
     if (self->closed)
         s_send_any (sim);
+    else if (self->sent - self->answered < self->workers)
+        s_send_get (sim);
 }
 
 /*  Begins a new count, of the replies to requests from number `first` on. */
@@ -236,6 +262,41 @@ static void s_play_stall (sim_t *sim)
         sim->nodes[i].deaf_to = NULL;
 }
 
+/*  Runs a pool of this size, and returns how many of its requests have failed. */
+static uint32_t s_run_pool (sim_t *sim, uint32_t workers, uint64_t length_us)
+{
+    burst_t *self = sim->burst;
+    s_count_from (self, 0);
+    uint32_t answered = self->answered;
+    for (; self->workers < workers; self->workers++)
+        s_send_get (sim);
+    self->workers = workers;
+    sim_pass (sim, sim->now_us + length_us, false);
+    uint32_t failed = self->answered - answered - self->statuses[STATUS_OK];
+    trace_say (&sim->trace, sim->now_us, "burst: %u workers; %u gets are served, and %u fail",
+               workers, self->statuses[STATUS_OK], failed);
+    return failed;
+}
+
+/*  The pool's wait lies between the limits that begin and end an overload. */
+static void s_play_pool (sim_t *sim)
+{
+    burst_t *self = sim->burst;
+    self->answered = self->sent;
+    s_run_pool (sim, WORKERS_COUNT, SECOND_US);
+    uint32_t size = self->statuses[STATUS_OK] * POOL_PERCENT / 100;
+    if (s_run_pool (sim, size, 2 * SECOND_US) == 0) {
+        s_run_pool (sim, 2 * size, SECOND_US);
+        s_run_pool (sim, size, 5 * SECOND_US);
+        uint32_t failed = s_run_pool (sim, size, SECOND_US);
+        if (failed > 0)
+            sim_fail (sim, "recovers", "5 s after the burst, %u gets of %u workers fail", failed,
+                      size);
+    }
+    self->workers = 0;
+    s_await_replies (sim);
+}
+
 void burst_play (sim_t *sim)
 {
     sim->burst = memory_new (1, sizeof *sim->burst);
@@ -253,6 +314,8 @@ void burst_play (sim_t *sim)
     settle_await_peace (sim);
     s_play_stall (sim);
     settle_await_peace (sim);
+    sim_pass (sim, sim->now_us + 5 * SECOND_US, false);
+    s_play_pool (sim);
     free (sim->burst);
     sim->burst = NULL;
 }

@@ -5,7 +5,8 @@
  *
  *  - `goodput`: under three to five times its capacity, the cluster completes 70 % of that capacity
  *    in time, and `status` names the overload.
- *  - `recovers`: 5 s after the burst, a light load is served without a failure.
+ *  - `recovers`: 5 s after the burst, a light load is served without a failure. So is a pool of
+ *    workers that was before, although it keeps the nodes busy.
  *  - `no-overload`: nothing is refused beside one slow node, or while all flushes pause.
  *  - `sent-on`: a node with a silent replica, or without its peers, ends a conditional write
  *    within 0.8 s.
@@ -20,6 +21,10 @@ bool burst_direct (scenario_t *plan);
 
 /*  Call at rest. */
 void burst_play (sim_t *sim);
+
+/*  Sends a node a put of the key with this number. Call it only while burst_play does not run, so
+ *  that the reply is ignored. */
+void burst_send_put (sim_t *sim, uint32_t key, size_t node);
 
 /*  Returns true if the connection belongs to one of these clients. */
 bool burst_has (bytes_t connection);

@@ -14,6 +14,7 @@ typedef struct {
     role_id_t role;     /* the mailbox that it is for */
     size_t sender;      /* node that sent the frame */
     uint64_t sent_us;   /* when it did */
+    uint32_t asked;     /* request: the unanswered ones of its connection */
 } letter_t;
 
 letter_t *letter_new (role_id_t role);
@@ -31,6 +32,7 @@ typedef enum {
     ACTION_CLIENT,   /* client `who` continues, if its turn is still `life` */
     ACTION_LOCK,     /* likewise for a client of lock_clients.h */
     ACTION_REDIS,    /* likewise for a client of redis_clients.h */
+    ACTION_GATEWAY,  /* gateway `who` has an event, if its process is `life` */
     ACTION_REPLY,    /* `letter` reaches its client */
     ACTION_DEADLINE, /* attempt `life` must have been answered */
     ACTION_PROOF,    /* the second process of a node must have ended */

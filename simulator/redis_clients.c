@@ -2,13 +2,11 @@
 #include "redis_clients.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "clocks.h"
-#include "core/hash.h"
-#include "core/key/paxos.h"
+#include "gateways.h"
 #include "messages/memory.h"
 #include "names.h"
 #include "side_requests.h"
@@ -16,23 +14,16 @@
 #include "simulator/checkers/one_redis.h"
 #include "simulator/checkers/replies.h"
 
-#define BURST_COUNT 3u /* commands of each client */
-#define TRIES_MAX 5u
-#define ROUNDS_MAX 12u      /* reads of one command */
-#define RESEND_US 20000000u /* after the read */
+#define BURST_COUNT 3u      /* commands of each client */
 #define CONNECTION_BYTES 5u /* Each kind of client has another length. */
+#define STRIKES_ONE_IN 48u  /* So many commands begin between two faults of gateways. */
+#define PAUSE_MAX_US 5000000u
+#define REPLY_MAX_US 60000000u /* after the faults */
 
 typedef struct {
-    uint64_t turn; /* An action or a reply of an earlier turn is ignored. */
+    uint64_t turn; /* An action or a node's reply of an earlier turn is ignored. */
     unsigned key, left;
-    redis_command_t *command; /* NULL: it rests */
-    unsigned rounds, tries;   /* reads of that command; writes since the last read */
-    uint64_t read_us;
-    status_t status;      /* of the last request; STATUS_NO_NODE until its reply */
-    bytes_t context, tag; /* of the last read; owned */
-    uint64_t guess_us;    /* the last `guess_time` */
-    bytes_t shown;        /* by the last `ok` of a write; owned */
-    unsigned shown_key;
+    redis_command_t *command; /* It waits for the reply to this one; NULL: it does not. */
 } redis_client_t;
 
 typedef struct redis_clients {
@@ -40,6 +31,7 @@ typedef struct redis_clients {
     redis_client_t items[REDIS_CLIENTS_COUNT];
     uint64_t burst_us; /* The clients that rest begin again together, at this time. */
     unsigned key;      /* They then race for this key. */
+    bool merges;       /* The gateways may merge. */
 } redis_clients_t;
 
 static bool s_one_in (sim_t *sim, uint64_t count)
@@ -52,9 +44,14 @@ static uint32_t s_index (const sim_t *sim, const redis_client_t *client)
     return (uint32_t) (client - sim->redis_clients->items);
 }
 
-static unsigned s_number (const sim_t *sim, const redis_client_t *client)
+static uint32_t s_gateway (const sim_t *sim, const redis_client_t *client)
 {
-    return (unsigned) (client->command - sim->redis->keys[client->key].commands);
+    return s_index (sim, client) % sim->gateways->count;
+}
+
+static bool s_is_native (const redis_command_t *command)
+{
+    return command->verb == REDIS_ADD || command->verb == REDIS_LOOK;
 }
 
 static void s_wake (sim_t *sim, redis_client_t *client, uint64_t delay_us)
@@ -64,7 +61,27 @@ static void s_wake (sim_t *sim, redis_client_t *client, uint64_t delay_us)
         (action_t){.kind = ACTION_REDIS, .who = s_index (sim, client), .life = ++client->turn});
 }
 
-/* ---- requests ---- */
+/*  Ends the client's command. The next one follows soon, or later after a failure. */
+static void s_end (sim_t *sim, redis_client_t *client, redis_fate_t fate)
+{
+    redis_command_t *command = client->command;
+    bool fails = fate == REDIS_VOID || fate == REDIS_UNSURE;
+    command->fate = fate;
+    command->ended_us = fails ? 0 : sim->now_us;
+    trace_say (&sim->trace, sim->now_us,
+               "redis-%u: command %td, %s %" PRId64 ", ends %s%s, and has seen %" PRId64,
+               client->key, command - sim->redis->keys[client->key].commands,
+               one_redis_verb (command->verb), command->argument,
+               !fails               ? "well"
+               : fate == REDIS_VOID ? "void"
+                                    : "in doubt",
+               command->merged ? " and merged" : "", command->seen.value + command->seen.count);
+    client->command = NULL;
+    uint64_t max_us = fails ? 1000000 : s_one_in (sim, 4) ? 20000 : 500;
+    s_wake (sim, client, scenario_magnitude (&sim->redis_clients->rng, 10, max_us));
+}
+
+/* ---- native requests ---- */
 
 static const node_t *s_draw_node (sim_t *sim)
 {
@@ -75,151 +92,161 @@ static const node_t *s_draw_node (sim_t *sim)
     return node->up ? node : &sim->nodes[rng_below (rng, sim->plan.nodes_count)];
 }
 
-static void s_send (sim_t *sim, redis_client_t *client, op_t op, request_t *request)
+static void s_ask_node (sim_t *sim, redis_client_t *client, op_t op)
 {
-    rng_t *rng = &sim->redis_clients->rng;
     const node_t *node = s_draw_node (sim);
     char name[32];
-    GIVE (request, request, op, bytes_text (op_name (op)));
-    GIVE (request, request, key, names_redis (client->key, name, sizeof name));
-    if (client->command->verb <= REDIS_ADD)
-        side_requests_use_majority (sim, request, op != OP_GET);
-    if (op != OP_GET)
-        side_requests_limit (sim, node, request);
-    bool impatient = !node->up || (op == OP_WRITE && s_one_in (sim, 12));
-    s_wake (sim, client,
-            impatient ? scenario_magnitude (rng, 200, 100000)
-                      : node->settings.timeout_ms * UINT64_C (1000) + SIM_SLACK_US);
-    client->status = STATUS_NO_NODE;
+    request_t request = {0};
+    GIVE (request, &request, op, bytes_text (op_name (op)));
+    GIVE (request, &request, key, names_redis (client->key, name, sizeof name));
+    if (op == OP_ADD) {
+        GIVE (request, &request, amount, client->command->argument);
+        side_requests_use_majority (sim, &request, true);
+        side_requests_limit (sim, node, &request);
+        client->command->fate = REDIS_UNSURE;
+    } else if (op == OP_GET) {
+        GIVE (request, &request, fields, true);
+        GIVE (request, &request, newest, true);
+        GIVE (request, &request, decided, true);
+    }
+    s_wake (sim, client, node->up ? node->settings.timeout_ms * 1000ull + SIM_SLACK_US : 1000);
     letter_t *letter = side_requests_letter (
-        request, client->turn * REDIS_CLIENTS_COUNT + s_index (sim, client), CONNECTION_BYTES);
-    trace_bytes (&sim->trace, sim->now_us, letter->frame,
-                 "%s: command %u, %s %" PRId64 ", sends a %s to node%zu", name,
-                 s_number (sim, client), one_redis_verb (client->command->verb),
-                 client->command->argument, op_name (op), node->index + 1);
-    sim_after (sim, scenario_between (rng, 10, 300),
+        &request, client->turn * REDIS_CLIENTS_COUNT + s_index (sim, client), CONNECTION_BYTES);
+    sim_after (sim, scenario_between (&sim->redis_clients->rng, 10, 300),
                (action_t){.kind = ACTION_ARRIVE, .who = (uint32_t) node->index, .letter = letter});
 }
 
-static void s_begin_round (const sim_t *sim, redis_client_t *client)
+bool redis_clients_have (bytes_t connection)
 {
-    client->command->fate = REDIS_VOID;
-    client->rounds++;
-    client->tries = 0;
-    client->read_us = sim->now_us;
-    client->command->guessed = false;
+    return connection.size == CONNECTION_BYTES;
 }
 
-static void s_read (sim_t *sim, redis_client_t *client)
+void redis_clients_answer (sim_t *sim, bytes_t connection, bytes_t frame)
 {
-    request_t request = {0};
-    GIVE (request, &request, fields, true); /* as a gateway asks (coordinator/sparing.h) */
-    GIVE (request, &request, times, true);
-    GIVE (request, &request, newest, true);
-    if (client->command->verb > REDIS_ADD)
-        GIVE (request, &request, decided, true);
-    s_begin_round (sim, client);
-    s_send (sim, client, OP_GET, &request);
-}
-
-static change_t *s_change (request_t *request, const char *op)
-{
-    change_t *change = &request->changes.items[request->changes.count++];
-    GIVE (change, change, op, bytes_text (op));
-    return change;
-}
-
-static void s_list_changes (const redis_command_t *command, char text[24], request_t *request)
-{
-    if (command->verb == REDIS_INCR) {
-        change_t *add = s_change (request, "add");
-        GIVE (change, add, amount, command->argument);
-        return;
-    }
-    s_change (request, "delete");
-    if (command->verb != REDIS_DEL && command->verb != REDIS_GETDEL) {
-        snprintf (text, 24, "%" PRId64, command->argument);
-        change_t *put = s_change (request, "put");
-        GIVE (change, put, value, bytes_text (text));
-    }
-}
-
-static void s_offer_guess (const sim_t *sim, const redis_client_t *client, request_t *write)
-{
-    GIVE (request, write, show, true);
-    if (!client->command->guessed)
-        return;
-    write->has &= ~(CODEC_BIT (request, merge) | CODEC_BIT (request, context));
-    GIVE (request, write, guess, s_number (sim, client) % 3 == 0 ? 0 : client->guess_us);
-}
-
-static void s_write (sim_t *sim, redis_client_t *client)
-{
+    uint64_t number = bytes_read_number (connection.data, connection.size);
+    redis_client_t *client = &sim->redis_clients->items[number % REDIS_CLIENTS_COUNT];
     redis_command_t *command = client->command;
-    uint8_t id[LIMIT_PUT_ID_BYTES] = {(uint8_t) s_number (sim, client), (uint8_t) client->rounds};
-    change_t changes[2] = {{0}};
-    char text[24];
-    request_t request = {0};
-    command->fate = REDIS_UNSURE;
-    if (client->tries++ == 0)
-        command->wrote_us = sim->now_us;
-    if (command->verb == REDIS_ADD) {
-        GIVE (request, &request, amount, command->argument);
-        s_send (sim, client, OP_ADD, &request);
+    status_t status = replies_status (frame);
+    get_reply_t got; /* The reply to an add is decoded like that of a get. */
+    if (client->turn != number / REDIS_CLIENTS_COUNT || command == NULL)
+        return;
+    if (status == STATUS_COUNT || status == STATUS_BAD_REQUEST ||
+        codec_decode (&get_reply_schema, frame, &got, NULL) != 0) {
+        sim_fail (sim, "contract", "a request about redis-%u is answered wrongly", client->key);
         return;
     }
-    GIVE (request, &request, changes, ((change_list_t){changes, 0}));
-    s_list_changes (command, text, &request);
-    GIVE (request, &request, put_id, bytes_view (id, sizeof id));
-    GIVE (request, &request, context, bytes_lend (client->context));
-    if (command->verb > REDIS_ADD) {
-        GIVE (request, &request, if_unchanged, bytes_lend (client->tag));
-        GIVE (request, &request, merge, true);
-    }
-    if (client->tries > 1)
-        GIVE (request, &request, again, true);
-    if (sim->plan.guesses && HAS (request, &request, if_unchanged))
-        s_offer_guess (sim, client, &request);
-    s_send (sim, client, OP_WRITE, &request);
-}
-
-/* ---- guesses ---- */
-
-static void s_note_read (redis_client_t *client, const get_reply_t *got)
-{
-    redis_command_t *command = client->command;
-    command->seen = (redis_string_t){.has_value = got->values.count > 0,
-                                     .has_count = HAS (get_reply, got, count),
-                                     .count = got->count};
-    for (size_t i = 0; got->values.count > 0 && i < got->values.items[0].bytes.size; i++)
-        command->seen.value = command->seen.value * 10 + got->values.items[0].bytes.data[i] - '0';
-    bytes_clear (&client->context);
-    bytes_clear (&client->tag);
-    client->context = bytes_copy (got->context.data, got->context.size);
-    client->tag = bytes_copy (got->tag.data, got->tag.size);
-}
-
-/*  Sends the command's write without a read. Returns false if it would change nothing. */
-static bool s_guess (sim_t *sim, redis_client_t *client)
-{
-    char name[32];
-    get_reply_t got = {0};
-    uint64_t hash = hash_bytes (names_redis (client->key, name, sizeof name));
-    if (client->shown.size > 0 && client->shown_key == client->key)
-        codec_decode (&get_reply_schema, client->shown, &got, NULL);
-    else
-        GIVE (get_reply, &got, tag, paxos_encode_tag ((revision_tag_t){.digest = hash}));
-    s_note_read (client, &got);
+    sim->score.statuses[status]++;
+    command->seen = (redis_string_t){.has_value = got.values.count > 0,
+                                     .has_count = HAS (get_reply, &got, count),
+                                     .count = got.count};
+    if (got.values.count > 0)
+        command->seen.value = one_redis_number (got.values.items[0].bytes);
     codec_clear (&get_reply_schema, &got);
-    if (!one_redis_writes (client->command->verb, client->command->seen))
-        return false;
-    s_begin_round (sim, client);
-    client->command->guessed = true;
-    s_write (sim, client);
-    return true;
+    if (status == STATUS_OK || status == STATUS_NOT_FOUND)
+        s_end (sim, client, command->verb == REDIS_ADD ? REDIS_WRITTEN : REDIS_READ);
+    else
+        s_end (sim, client, status == STATUS_UNAVAILABLE ? REDIS_VOID : command->fate);
+}
+
+/* ---- commands ---- */
+
+static void s_ask_gateway (sim_t *sim, const redis_client_t *client)
+{
+    const redis_command_t *command = client->command;
+    uint32_t gateway = s_gateway (sim, client), number = s_index (sim, client);
+    const char *verb = one_redis_verb (command->verb);
+    char name[32];
+    names_redis (client->key, name, sizeof name);
+    if (command->verb == REDIS_SETXX)
+        gateways_send (sim, gateway, number, "SET %s %" PRId64 " XX", name, command->argument);
+    else if (command->verb == REDIS_INCR)
+        gateways_send (sim, gateway, number, "INCRBY %s %" PRId64, name, command->argument);
+    else if (command->verb == REDIS_SET || command->verb == REDIS_SETNX)
+        gateways_send (sim, gateway, number, "%s %s %" PRId64, verb, name, command->argument);
+    else
+        gateways_send (sim, gateway, number, "%s %s", verb, name);
+}
+
+/*  Returns the string that a command has found, as far as its reply shows it. */
+static redis_string_t s_seen (const redis_command_t *command, bytes_t reply)
+{
+    const uint8_t *line_end = memchr (reply.data, '\n', reply.size);
+    const uint8_t *digits = (reply.data[0] == '$' ? line_end : reply.data) + 1;
+    int64_t number =
+        one_redis_number (bytes_view (digits, reply.size - (size_t) (digits - reply.data)));
+    bool exists = !bytes_equal (reply, bytes_text ("$-1\r\n"));
+    if (command->verb == REDIS_DEL || command->verb == REDIS_SETNX)
+        return (redis_string_t){.has_value = (number == 1) == (command->verb == REDIS_DEL)};
+    if (command->verb == REDIS_INCR) {
+        number -= command->argument;
+        exists = number != 0;
+    }
+    int64_t count = number % REDIS_VALUES_APART;
+    return (redis_string_t){exists, count > 0, number - count, count};
+}
+
+/*  A merged write may be missing at a majority, and has no place in the order of its key. An
+ *  increment of the tally must still count once at most. */
+static void s_note_merge (sim_t *sim, const redis_client_t *client)
+{
+    client->command->merged = true;
+    sim->redis->keys[client->key].forfeit |=
+        client->key != REDIS_TALLY && client->command->wrote_us > 0;
+}
+
+static void s_listen (sim_t *sim, const gateway_news_t *news)
+{
+    redis_client_t *client = &sim->redis_clients->items[news->client];
+    redis_command_t *command = client->command;
+    bool fails = news->reply.data[0] == '-';
+    if (!fails)
+        command->seen = s_seen (command, news->reply);
+    if (!news->ends) {
+        command->fate = REDIS_UNSURE;
+        command->wrote_us = sim->now_us;
+        return;
+    }
+    if (news->merged)
+        s_note_merge (sim, client);
+    if (news->merged && (scenario_calm (&sim->plan) || !sim->redis_clients->merges))
+        sim_fail (sim, "needless-merge", "a command on redis-%u has merged", client->key);
+    bool refused = bytes_begin (news->reply, bytes_text ("-TRYAGAIN ")) ||
+                   bytes_begin (news->reply, bytes_text ("-NOPERM "));
+    if (fails && !refused && command->wrote_us == 0)
+        sim_fail (sim, "contract", "a command that has not written gets %.*s",
+                  (int) news->reply.size - 2, (const char *) news->reply.data);
+    if (refused)
+        s_end (sim, client, REDIS_VOID);
+    else if (fails || one_redis_writes (command->verb, command->seen))
+        s_end (sim, client, fails || news->merged ? REDIS_UNSURE : REDIS_WRITTEN);
+    else
+        s_end (sim, client, news->merged ? REDIS_VOID : REDIS_READ);
 }
 
 /* ---- a client's next step ---- */
+
+/*  Pauses or kills a gateway. Nothing tells whether the open writes of a killed one have merged. */
+static void s_strike (sim_t *sim)
+{
+    redis_clients_t *self = sim->redis_clients;
+    uint32_t gateway = (uint32_t) rng_below (&self->rng, sim->gateways->count);
+    fault_t fault = s_one_in (sim, 2) ? FAULT_PAUSE : FAULT_KILL;
+    if (!sim->plan.on[fault] || sim->healed)
+        return;
+    sim->score.faults[fault]++;
+    if (fault == FAULT_PAUSE) {
+        gateways_pause (sim, gateway, scenario_magnitude (&self->rng, 1000, PAUSE_MAX_US));
+        return;
+    }
+    gateways_restart (sim, gateway);
+    for (redis_client_t *one = self->items; one < self->items + REDIS_CLIENTS_COUNT; one++) {
+        if (one->command == NULL || s_is_native (one->command) || s_gateway (sim, one) != gateway)
+            continue;
+        if (self->merges)
+            s_note_merge (sim, one);
+        s_end (sim, one, one->command->fate);
+    }
+}
 
 static redis_verb_t s_draw_verb (sim_t *sim, unsigned key)
 {
@@ -235,17 +262,16 @@ static redis_verb_t s_draw_verb (sim_t *sim, unsigned key)
 static void s_begin (sim_t *sim, redis_client_t *client, redis_verb_t verb)
 {
     redis_key_t *key = &sim->redis->keys[client->key];
-    int64_t number = key->count++;
+    unsigned number = key->count++;
     client->command = &key->commands[number];
     *client->command = (redis_command_t){
-        .verb = verb, .argument = (number + 1) * REDIS_VALUES_APART, .began_us = sim->now_us};
+        .verb = verb, .argument = one_redis_value (number), .began_us = sim->now_us};
     if (verb == REDIS_ADD || verb == REDIS_INCR)
         client->command->argument = client->key == REDIS_TALLY ? INT64_C (1) << 2 * number : 1;
-    client->rounds = client->tries = 0;
-    if (verb > REDIS_ADD && verb != REDIS_LOOK && sim->plan.guesses && client->guess_us > 0 &&
-        s_one_in (sim, 2) && s_guess (sim, client))
-        return;
-    (verb == REDIS_ADD ? s_write : s_read) (sim, client);
+    if (s_is_native (client->command))
+        s_ask_node (sim, client, verb == REDIS_ADD ? OP_ADD : OP_GET);
+    else
+        s_ask_gateway (sim, client);
 }
 
 /*  The last command of a key is left for redis_clients_finish. */
@@ -259,131 +285,51 @@ static void s_rest (sim_t *sim, redis_client_t *client)
     redis_clients_t *self = sim->redis_clients;
     if (self->burst_us <= sim->now_us) {
         self->burst_us = sim->now_us + scenario_wait (&self->rng, 8 * side_requests_pace_us (sim));
-        if (s_is_full (sim, sim->redis->used - 1))
+        if (s_is_full (sim, sim->redis->used - 1) || sim->redis->keys[sim->redis->used - 1].forfeit)
             one_redis_open_key (sim);
         self->key = s_one_in (sim, 4) ? REDIS_TALLY : sim->redis->used - 1;
     }
-    client->command = NULL;
     client->key = self->key;
     client->left = self->key == REDIS_TALLY ? s_one_in (sim, 2) : BURST_COUNT;
     s_wake (sim, client, self->burst_us - sim->now_us + scenario_magnitude (&self->rng, 10, 5000));
 }
 
-/*  Returns true if the command goes on with another request. */
-static bool s_continue (sim_t *sim, redis_client_t *client)
-{
-    const redis_command_t *command = client->command;
-    bool reads =
-        client->tries == 0 ? client->status != STATUS_OK : client->status == STATUS_CHANGED;
-    bool may_write = client->tries < TRIES_MAX && sim->now_us < client->read_us + RESEND_US;
-    if (command->ended_us > 0 || command->verb == REDIS_ADD ||
-        (reads ? client->rounds == ROUNDS_MAX : !may_write))
-        return false;
-    (reads ? s_read : s_write) (sim, client);
-    return true;
-}
-
 void redis_clients_act (sim_t *sim, uint32_t number, uint64_t turn)
 {
     redis_client_t *client = &sim->redis_clients->items[number];
-    if (client->turn != turn || sim->clients_left == 0 ||
-        (client->command != NULL && s_continue (sim, client)))
+    if (client->turn != turn)
+        return;
+    client->command = NULL; /* A node has not answered in time, if there is one. */
+    if (sim->clients_left == 0)
         return;
     if (client->left == 0 || s_is_full (sim, client->key)) {
         s_rest (sim, client);
         return;
     }
+    if (s_one_in (sim, STRIKES_ONE_IN))
+        s_strike (sim);
     client->left--;
     s_begin (sim, client, s_draw_verb (sim, client->key));
-}
-
-/* ---- replies ---- */
-
-static void s_take_read (sim_t *sim, redis_client_t *client, const get_reply_t *got)
-{
-    redis_command_t *command = client->command;
-    s_note_read (client, got);
-    client->status = STATUS_OK;
-    if (one_redis_writes (command->verb, command->seen))
-        return;
-    command->fate = REDIS_READ;
-    command->ended_us = sim->now_us;
-}
-
-/*  Takes what a reply says for guesses. The key that a refusal shows counts as a decided read. */
-static void s_take_shown (sim_t *sim, redis_client_t *client, bytes_t frame)
-{
-    write_reply_t reply;
-    get_reply_t got;
-    if (codec_decode (&write_reply_schema, frame, &reply, NULL) != 0)
-        return;
-    client->guess_us = reply.guess_time > 0 ? reply.guess_time : client->guess_us;
-    if (reply.shown.size > 0 && codec_decode (&get_reply_schema, reply.shown, &got, NULL) != 0)
-        sim_fail (sim, "contract", "a reply shows redis-%u in a wrong form", client->key);
-    else if (reply.shown.size > 0) {
-        bytes_clear (&client->shown);
-        client->shown = bytes_copy (reply.shown.data, reply.shown.size);
-        client->shown_key = client->key;
-        if (client->status == STATUS_CHANGED) {
-            s_begin_round (sim, client);
-            s_take_read (sim, client, &got);
-        }
-        codec_clear (&get_reply_schema, &got);
-    }
-    codec_clear (&write_reply_schema, &reply);
-}
-
-bool redis_clients_have (bytes_t connection)
-{
-    return connection.size == CONNECTION_BYTES;
-}
-
-void redis_clients_answer (sim_t *sim, bytes_t connection, bytes_t frame)
-{
-    uint64_t number = bytes_read_number (connection.data, connection.size);
-    redis_client_t *client = &sim->redis_clients->items[number % REDIS_CLIENTS_COUNT];
-    redis_command_t *command = client->command;
-    status_t status = replies_status (frame);
-    get_reply_t got; /* A write's reply is decoded like that of a get. */
-    if (client->turn != number / REDIS_CLIENTS_COUNT)
-        return;
-    if (status == STATUS_COUNT || status == STATUS_BAD_REQUEST ||
-        codec_decode (&get_reply_schema, frame, &got, NULL) != 0) {
-        sim_fail (sim, "contract", "a request about redis-%u is answered wrongly", client->key);
-        return;
-    }
-    sim->score.statuses[status]++;
-    client->status = status;
-    if (client->tries == 0 && (status == STATUS_OK || status == STATUS_NOT_FOUND))
-        s_take_read (sim, client, &got);
-    else if (status == STATUS_OK) {
-        command->fate = REDIS_WRITTEN;
-        command->ended_us = sim->now_us;
-    } else if (status == STATUS_CHANGED || (status == STATUS_UNAVAILABLE && client->tries == 1))
-        command->fate = REDIS_VOID;
-    s_take_shown (sim, client, frame);
-    trace_bytes (&sim->trace, sim->now_us, frame,
-                 "redis-%u: command %u gets %s, and has seen %" PRId64 " + %" PRId64, client->key,
-                 s_number (sim, client), status_name (status), command->seen.value,
-                 command->seen.count);
-    bool fails = client->status != STATUS_OK && status != STATUS_CHANGED;
-    s_wake (sim, client,
-            scenario_magnitude (&sim->redis_clients->rng, 10,
-                                fails               ? 1000000
-                                : s_one_in (sim, 4) ? 20000
-                                                    : 500));
-    codec_clear (&get_reply_schema, &got);
 }
 
 /* ---- start and end ---- */
 
 void redis_clients_start (sim_t *sim)
 {
+    /* Without `each`, the writes of two regions have no order. */
+    static const char *const options[] = {"--quorum each", "--quorum each --no-merge",
+                                          "--quorum each --no-merge --no-discovery",
+                                          "--quorum each --no-merge --exact redis-*[05]"};
     redis_clients_t *self = sim->redis_clients = memory_new (1, sizeof *self);
     sim->redis = memory_new (1, sizeof *sim->redis);
     rng_seed (&self->rng, sim->plan.seed ^ 0x7265646973);
     for (size_t i = 0; sim->plan.skewed && i < sim->plan.nodes_count; i++)
         clocks_set (&sim->nodes[i], ((int64_t) (i % 3) - 1) * REDIS_SKEW_MS);
+    size_t choice = rng_below (&self->rng, sizeof options / sizeof *options);
+    size_t skipped = sim->plan.regions_count > 0 ? 0 : strlen (options[0]);
+    self->merges = choice == 0;
+    gateways_start (sim, (uint32_t) scenario_between (&self->rng, 2, GATEWAYS_MAX_COUNT),
+                    options[choice] + skipped, s_listen);
     one_redis_open_key (sim); /* the tally */
     one_redis_open_key (sim);
     for (unsigned i = 0; i < REDIS_CLIENTS_COUNT; i++)
@@ -392,25 +338,23 @@ void redis_clients_start (sim_t *sim)
 
 static void s_await (sim_t *sim, const redis_client_t *client)
 {
-    uint64_t until_us = sim->now_us + sim->plan.settings.timeout_ms * 1000ull + SIM_SLACK_US;
-    while (client->status == STATUS_NO_NODE && !sim->failed && sim->now_us < until_us)
+    uint64_t until_us = sim->now_us + REPLY_MAX_US;
+    while (client->command != NULL && !sim->failed && sim->now_us < until_us)
         sim_pass (sim, sim->now_us + 10000, false);
+    if (client->command != NULL)
+        sim_fail (sim, "answered", "a command on redis-%u gets no reply", client->key);
 }
 
 void redis_clients_finish (sim_t *sim)
 {
     redis_client_t *client = sim->redis_clients->items;
+    for (unsigned i = 0; i < REDIS_CLIENTS_COUNT; i++)
+        s_await (sim, &client[i]);
+    gateways_stop (sim);
     for (client->key = 0; client->key < sim->redis->used && !sim->failed; client->key++) {
         s_begin (sim, client, REDIS_LOOK);
         s_await (sim, client);
-        char name[32];
-        request_t inspect = {0}; /* Only a read finds a damaged record. */
-        GIVE (request, &inspect, op, bytes_text (op_name (OP_INSPECT)));
-        GIVE (request, &inspect, key, names_redis (client->key, name, sizeof name));
-        sim_after (sim, 1,
-                   (action_t){.kind = ACTION_ARRIVE,
-                              .who = (uint32_t) s_draw_node (sim)->index,
-                              .letter = side_requests_letter (&inspect, 0, CONNECTION_BYTES)});
+        s_ask_node (sim, client, OP_INSPECT); /* Only a read finds a damaged record. */
     }
     sim_pass (sim, sim->now_us + sim->plan.settings.timeout_ms * 1000ull, false);
     one_redis_check (sim);
@@ -418,11 +362,6 @@ void redis_clients_finish (sim_t *sim)
 
 void redis_clients_clear (sim_t *sim)
 {
-    for (unsigned i = 0; sim->redis_clients != NULL && i < REDIS_CLIENTS_COUNT; i++) {
-        bytes_clear (&sim->redis_clients->items[i].context);
-        bytes_clear (&sim->redis_clients->items[i].tag);
-        bytes_clear (&sim->redis_clients->items[i].shown);
-    }
     free (sim->redis_clients);
     free (sim->redis);
 }

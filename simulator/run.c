@@ -8,6 +8,9 @@
 #include "simulator/checkers/membership.h"
 #include "burst.h"
 #include "random_clients.h"
+#include "gateway_link.h"
+#include "gateways.h"
+#include "redis_burst.h"
 #include "redis_clients.h"
 #include "disk_faults.h"
 #include "settle.h"
@@ -81,6 +84,7 @@ static void s_act (sim_t *self, action_t *action)
     case ACTION_REPLY: random_clients_receive (self, action->letter); break;
     case ACTION_LOCK: lock_clients_act (self, action->who, action->life); break;
     case ACTION_REDIS: redis_clients_act (self, action->who, action->life); break;
+    case ACTION_GATEWAY: gateways_act (self, action); break;
     case ACTION_DEADLINE: random_clients_deadline (self, (uint32_t) action->life); break;
     case ACTION_RECONFIG: operator_act (self, action->who, action->life); break;
     case ACTION_PROOF: disk_faults_end_clone (self, action->life); break;
@@ -103,7 +107,8 @@ static void s_taken (sim_t *self, const node_t *node, bytes_t connection)
 {
     if (!lock_clients_have (connection) && !redis_clients_have (connection) &&
         !secret_operator_has (connection) && !burst_has (connection) &&
-        !turn_clients_have (connection) && !scene_has (connection))
+        !gateway_link_has (connection) && !turn_clients_have (connection) &&
+        !scene_has (connection))
         random_clients_taken (self, node, connection);
 }
 
@@ -113,6 +118,8 @@ static void s_answered (sim_t *self, const node_t *node, bytes_t connection, byt
         lock_clients_answer (self, connection, frame);
     else if (redis_clients_have (connection))
         redis_clients_answer (self, connection, frame);
+    else if (gateway_link_has (connection))
+        gateway_link_answer (self, connection, frame);
     else if (secret_operator_has (connection))
         secret_operator_answer (self, connection, frame);
     else if (scene_has (connection))
@@ -190,6 +197,7 @@ void sim_destroy (sim_t **self_p)
     sim_t *self = *self_p;
     if (!self)
         return;
+    gateways_stop (self);
     ownership_clear (self);
     lost_disks_clear (self);
     slot_acks_clear (self);
@@ -295,6 +303,8 @@ void sim_run (sim_t *self)
         user_operator_conclude (self);
     if (!self->failed && self->plan.burst)
         burst_play (self);
+    if (!self->failed && self->plan.redis_burst)
+        redis_burst_play (self);
     if (!self->failed && self->plan.turns)
         turn_clients_play (self);
     if (!self->failed)

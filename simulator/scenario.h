@@ -131,6 +131,7 @@ typedef struct {
     uint32_t sluggish_us;
     uint32_t service_us; /* a replica's time for one message; 0: none (service_times.h) */
     bool burst;          /* burst.h */
+    bool redis_burst;    /* redis_burst.h */
     bool turns;          /* turn_clients.h */
     bool reads_off;      /* clients do not read, so only anti-entropy repairs */
     uint32_t rest_us;    /* a client's pause after one operation in 32; 0: none */
@@ -147,8 +148,7 @@ typedef struct {
     bool blind;          /* the clients of the shop also write with `replace` */
     bool secrets;        /* with `tokens`: secret_operator.h */
     bool locks;          /* further clients make conditional writes (lock_clients.h) */
-    bool redis;          /* further clients act as Redis gateways (redis_clients.h) */
-    bool guesses;        /* with `redis`: they guess */
+    bool redis;          /* further clients use Redis gateways (redis_clients.h) */
     bool skewed;         /* with `redis`: the clocks differ by some ms */
     uint32_t deletes;    /* of 100 operations on keys, at most */
     uint32_t stall_us;   /* the longest pause of a single thread; 0: only whole processes pause */

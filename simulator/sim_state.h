@@ -423,18 +423,22 @@ struct sim {
     history_t history;
     client_t *clients;   /* plan.clients_count, and then the client of settle.h */
     struct users *users; /* in place of random_clients.h; NULL: none */
-    struct counter_clients *counter_clients; /* likewise, if plan.counts */
-    struct shop_clients *shop_clients;       /* likewise, if plan.shop */
-    struct shop_key *shop;                   /* their history, by key; NULL: none */
-    struct lock_clients *lock_clients;       /* beside any of those, if plan.locks */
-    struct lock_history *locks;              /* their history; NULL: none */
-    struct redis_clients *redis_clients;     /* likewise, if plan.redis */
-    struct redis_history *redis;             /* their history; NULL: none */
-    struct scene *scene;                     /* while scene.h plays; else NULL */
-    struct token_history *tokens;            /* if plan.tokens; else NULL */
-    struct burst *burst;                     /* while burst.h plays; else NULL */
-    struct sent_set *sent;                   /* likewise (checkers/needless_repeats.h) */
-    struct turn_clients *turn_clients;       /* while turn_clients.h plays; else NULL */
+    struct counter_clients *counter_clients;       /* likewise, if plan.counts */
+    struct shop_clients *shop_clients;             /* likewise, if plan.shop */
+    struct shop_key *shop;                         /* their history, by key; NULL: none */
+    struct lock_clients *lock_clients;             /* beside any of those, if plan.locks */
+    struct lock_history *locks;                    /* their history; NULL: none */
+    struct redis_clients *redis_clients;           /* likewise, if plan.redis */
+    struct redis_history *redis;                   /* their history; NULL: none */
+    struct redis_burst *redis_burst;               /* while redis_burst.h plays; else NULL */
+    struct gateways *gateways;                     /* while one of those two has any; else NULL */
+    const struct gateway_program *gateway_program; /* The caller sets it for such plans. */
+    uint64_t gateway_serial;                       /* numbers their processes and connections */
+    struct scene *scene;                           /* while scene.h plays; else NULL */
+    struct token_history *tokens;                  /* if plan.tokens; else NULL */
+    struct burst *burst;                           /* while burst.h plays; else NULL */
+    struct sent_set *sent;                         /* likewise (checkers/needless_repeats.h) */
+    struct turn_clients *turn_clients;             /* while turn_clients.h plays; else NULL */
     uint32_t ops_left;
     uint32_t clients_left;
     bool healed;             /* faults are over */

@@ -10,6 +10,7 @@
 #include "count_scenes.h"
 #include "faults.h"
 #include "read_scenes.h"
+#include "redis_burst.h"
 #include "redis_clients.h"
 #include "directed_scenarios.h"
 #include "purge_scenes.h"
@@ -44,10 +45,10 @@ static bool s_members (scenario_t *plan)
 
 /* ---- stories that combine others ---- */
 
-/*  Draws what the clients do, and whether lost disks are salvaged. Of 16 plans, `plain` keep the
 /*  With `hosts`, it returns the story on which `conditional`, `deltas` or `redis` builds. */
 static const story_t *s_choose (uint64_t seed, bool hosts);
 
+/*  Draws what the clients do, and whether lost disks are salvaged. Of 16 plans, `plain` keep the
  *  clients that read and write values. */
 static bool s_draw_clients (scenario_t *plan, unsigned plain)
 {
@@ -297,7 +298,6 @@ static bool s_redis (scenario_t *plan)
     } else if (story->direct != s_redis)
         stories_draw (story, plan->seed, plan->ops_given ? plan->ops_count : 0, plan);
     plan->redis = true;
-    plan->guesses = plan->seed % 3 != 0;
     if (plan->plot >= PLOT_CUTS) /* Their decisions wait for the link beside the other requests. */
         plan->settings.in_flight_count += 2 * REDIS_CLIENTS_COUNT;
     s_vary_ballots (plan);
@@ -444,6 +444,7 @@ static const story_t s_stories[] = {
     {"lost-giver", 1, directed_lost_giver},
     {"sluggish", 1, directed_sluggish},
     {"burst", 0, burst_direct},
+    {"redis-burst", 0, redis_burst_direct},
     {"turns", 0, turn_clients_direct},
     {"salvage", 2, directed_salvage},
     {"fields", 1, directed_fields},
@@ -557,7 +558,6 @@ static unsigned s_period (bool hosts)
     return period;
 }
 
-const story_t *stories_of_seed (uint64_t seed)
 /*  The first story also gets the turns that are left over. */
 static const story_t *s_choose (uint64_t seed, bool hosts)
 {
@@ -573,6 +573,7 @@ unsigned stories_period (void)
     return s_period (false);
 }
 
+const story_t *stories_of_seed (uint64_t seed)
 {
     return s_choose (seed, false);
 }

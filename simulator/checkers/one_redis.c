@@ -25,6 +25,19 @@ const char *one_redis_verb (redis_verb_t verb)
     return names[verb];
 }
 
+int64_t one_redis_value (unsigned number)
+{
+    return ((int64_t) number + 1) * REDIS_VALUES_APART;
+}
+
+int64_t one_redis_number (bytes_t text)
+{
+    int64_t number = 0;
+    for (size_t i = 0; i < text.size && text.data[i] >= '0' && text.data[i] <= '9'; i++)
+        number = number * 10 + text.data[i] - '0';
+    return number;
+}
+
 static int64_t s_shown (redis_string_t string)
 {
     return string.has_value || string.has_count ? string.value + string.count : ABSENT;
@@ -214,7 +227,7 @@ static bool s_is_fresh (const sim_t *sim, const redis_key_t *key, const redis_co
 
 static void s_check_tally (sim_t *sim, const redis_key_t *key, const redis_command_t *read)
 {
-    uint64_t rest = (uint64_t) read->seen.count;
+    uint64_t rest = (uint64_t) (read->seen.value + read->seen.count);
     for (unsigned i = 0; i < key->count; i++, rest >>= 2) {
         const redis_command_t *one = &key->commands[i];
         bool must = one->fate == REDIS_WRITTEN && one->ended_us < read->began_us;
@@ -261,7 +274,7 @@ void one_redis_check (sim_t *sim)
             continue;
         for (const redis_command_t *one = key->commands; one < key->commands + key->count; one++) {
             bool has_read = one->fate == REDIS_READ || (s_is_write (one) && one->verb > REDIS_ADD);
-            has_read &= !one->guessed || one->fate == REDIS_WRITTEN;
+            has_read &= !one->merged;
             sim->score.commands += one->fate != REDIS_VOID;
             if (number == REDIS_TALLY && has_read)
                 s_check_tally (sim, key, one);
@@ -308,9 +321,18 @@ void one_redis_watch (sim_t *sim, const node_t *node, const message_t *message)
         return;
     if (node->clock_ms > REDIS_SKEW_MS || node->clock_ms < -REDIS_SKEW_MS)
         sim->redis->misled_us = sim->now_us;
-    if (message == NULL || message->type != MESSAGE_mint || message->mint.put_id.size == 0)
+    if (message == NULL || message->type != MESSAGE_mint || !message->mint.several)
         return;
     uint32_t key = names_redis_number (message->mint.key);
-    if (key < REDIS_KEYS_COUNT && key != REDIS_TALLY)
-        sim->redis->keys[key].commands[message->mint.put_id.data[0] % REDIS_COMMANDS_COUNT].mints++;
+    changes_t changes;
+    if (key >= REDIS_KEYS_COUNT ||
+        codec_decode (&changes_schema, message->mint.value, &changes, NULL) != 0)
+        return;
+    redis_key_t *its = &sim->redis->keys[key];
+    for (size_t i = 0; i < changes.edits.count; i++) {
+        int64_t value = one_redis_number (changes.edits.items[i].value);
+        for (unsigned number = 0; number < its->count; number++)
+            its->commands[number].mints += value == one_redis_value (number);
+    }
+    codec_clear (&changes_schema, &changes);
 }

@@ -50,7 +50,7 @@ typedef struct {
     redis_fate_t fate;
     int64_t argument;    /* the new value, or the amount */
     redis_string_t seen; /* by its last read, from which its reply follows */
-    bool guessed;        /* `seen` is a guess, and holds only if the write takes effect. */
+    bool merged;         /* It has had no majority, so `seen` may be old. */
     uint64_t began_us, wrote_us, ended_us;
     unsigned mints; /* of a SET: those that homes have taken */
 } redis_command_t;
@@ -58,7 +58,7 @@ typedef struct {
 typedef struct {
     redis_command_t commands[REDIS_COMMANDS_COUNT];
     unsigned count;
-    bool forfeit; /* A majority of its owners may have lost a write. */
+    bool forfeit; /* A majority of its owners may have lost a write, or a write has merged. */
 } redis_key_t;
 
 typedef struct redis_history {
@@ -72,11 +72,16 @@ const char *one_redis_verb (redis_verb_t verb);
 /*  Returns true if the command changes a key that it finds as `seen`. */
 bool one_redis_writes (redis_verb_t verb, redis_string_t seen);
 
+/*  Returns the value that the command with this number writes. */
+int64_t one_redis_value (unsigned number);
+/*  Reads decimal digits up to the first other byte. */
+int64_t one_redis_number (bytes_t text);
+
 /*  Takes the next unused key, if there is one. */
 void one_redis_open_key (sim_t *sim);
 
 /*  These functions note a node's step, and its loss of data. They do nothing without plan.redis.
- *  The first byte of a write's put_id is the number of its command. */
+ *  The value of a SET tells the number of its command. */
 void one_redis_watch (sim_t *sim, const node_t *node, const message_t *message);
 void one_redis_lose (sim_t *sim, bool only_unflushed);
 

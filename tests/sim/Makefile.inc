@@ -1,9 +1,12 @@
 ##  Makefile.inc - the simulator as a program, and the mistakes that it has to find
 
 test_programs += %D%/sim
-%C%_sim_SOURCES = %D%/main.c
+%C%_sim_SOURCES = \
+	%D%/gateway_machine.c %D%/gateway_machine.h \
+	%D%/gateway_process.c %D%/gateway_process.h \
+	%D%/main.c
 %C%_sim_CPPFLAGS = $(AM_CPPFLAGS) -DKNOWN_FAILURES='"$(abs_srcdir)/tests/known-failures"'
-%C%_sim_LDADD = libsimulator.a $(node_libraries)
+%C%_sim_LDADD = $(tools_libraries) $(node_libraries)
 EXTRA_DIST += %D%/broken \
 	%D%/README.md \
 	%D%/broken.sh \
@@ -38,6 +41,7 @@ soak.all.needs = $(soak.sim.needs) $(soak.torture.needs) tests/durability/fail_p
 # Each deliberate mistake in broken/ must be caught by the checker that it names; BROKEN: those
 # alone.
 broken.sim = CC='$(CC) $(INSTRUMENT)' WHOLE='$(%C%_sim_OBJECTS) $(filter %.a,$(%C%_sim_LDADD))' \
+	INCLUDES='$(filter-out -I$(top_srcdir),$(AM_CPPFLAGS))' \
 	LIBS='$(filter-out %.a,$(%C%_sim_LDADD)) -lm -lpthread' $(SHELL_FOR_TESTS) $(srcdir)/%D%/broken.sh $(BROKEN)
 broken.sim.needs = %D%/sim$(EXEEXT)
 .PHONY: sim

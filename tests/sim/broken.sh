@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 #  broken.sh - proves that the simulator's checkers work. Each patch in broken/ is one deliberate
-#  mistake in core/, an actor or a simulated gateway. The checker that its header names must find
+#  mistake in a node, the Redis gateway or the C client. The checker that its header names must find
 #  it, on its own, within a few hundred seeds. A header may name a file of unit tests instead.
 #
 #      make broken [BROKEN='NAME ...']        all of them, or those named
 #
 #  It compiles the patched files in a temporary folder. CC, CFLAGS and SEEDS may be set. make sets
-#  WHOLE to the objects and libraries of the unpatched simulator, and LIBS to the other libraries.
+#  WHOLE to the objects and libraries of the unpatched simulator, LIBS to the other libraries, and
+#  INCLUDES to the flags for their headers.
 #  Exit status: 0 if each mistake is caught, and the unpatched build passes all checkers.
 set -euo pipefail
 
@@ -19,6 +20,7 @@ cc=${CC:-cc}
 read -r -a flags <<<"${CFLAGS:--O1}"
 read -r -a whole <<<"${WHOLE:?run make broken in the build folder}"
 read -r -a libs <<<"${LIBS:-}"
+read -r -a includes <<<"${INCLUDES:-}"
 work=$(mktemp -d "${TMPDIR:-/tmp}/cartwheel-broken.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 
@@ -27,7 +29,7 @@ compile () {
     local file
     mkdir -p "$2"
     while read -r file; do
-        $cc -std=c11 -D_GNU_SOURCE "${flags[@]}" -I "$1" -c "$1/$file" -o "$2/${file//\//_}.o" || return 1
+        $cc -std=c11 -D_GNU_SOURCE "${flags[@]}" -I "$1" "${includes[@]}" -c "$1/$file" -o "$2/${file//\//_}.o" || return 1
     done < <(sed -n 's|^+++ b/\([^[:space:]]*\.c\).*|\1|p' "$3")
 }
 
@@ -38,13 +40,17 @@ link () {
     $cc "${flags[@]}" -o "$program" "$@" "${libs[@]}"
 }
 
-#  plant TREE ROOT: fills TREE with copies of ROOT's core/, actors/ and simulator/, and links to the rest.
+#  plant TREE PATCH: fills TREE with copies of the top folders that PATCH changes, and links to the rest.
 plant () {
-    local tree=$1
-    rm -rf "$tree"
-    mkdir -p "$tree"
-    cp -r "$2/core" "$2/actors" "$2/simulator" "$tree/"
-    ln -s "$root/messages" "$root/store" "$root/tests" "$tree/"
+    local folder
+    mkdir -p "$1"
+    for folder in actors client core messages simulator store tests tools; do
+        if grep -q "^+++ b/$folder/" "$2"; then
+            tar -C "$root" --exclude=node_modules -c "$folder" | tar -C "$1" -x
+        else
+            ln -s "$root/$folder" "$1/"
+        fi
+    done
 }
 
 #  try_unit NAME FILE OBJECT ...: one of the unit tests in FILE must fail with these objects.
@@ -73,7 +79,7 @@ try () {
     most=$(sed -n 's/^seeds: //p' "$patch") # of a mistake that takes long to show
     most=${most:-$seeds}
     first=$(sed -n 's/^first: //p' "$patch") # of a rare mistake: a seed that found it
-    plant "$tree" "$work/whole"
+    plant "$tree" "$patch"
     if ! patch --directory="$tree" --strip=1 --fuzz=0 --silent --no-backup-if-mismatch <"$patch" >"$own.log"; then
         echo "FAILED $name: the patch does not fit the sources any more"
         sed 's/^/    /' "$own.log"
@@ -113,8 +119,6 @@ try () {
     echo "caught $name by $checker at seed $seed of $story"
     rm -rf "$own"
 }
-
-plant "$work/whole" "$root"
 
 names=("$@")
 if [ ${#names[@]} -eq 0 ]; then

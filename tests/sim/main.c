@@ -8,6 +8,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "gateway_process.h"
 #include "simulator/run.h"
 #include "simulator/stories.h"
 #include "simulator/transfer_faults.h"
@@ -144,6 +145,7 @@ static sim_t *s_new (run_t run, const options_t *options, totals_t *totals, bool
     scenario_t plan;
     stories_draw (run.story, run.seed, options->ops, &plan);
     sim_t *sim = sim_new_planned (&plan, verbose);
+    sim->gateway_program = &gateway_process_program;
     sim->only = options->checker;
     sim->trace.muted = !options->verbose && !options->hashes && !s_runs_twice (options, totals);
     if (options->schedule > 0) {

@@ -7,11 +7,13 @@
 #define PATIENCE_UNITS 10u
 #define PAUSE_UNITS 5u
 #define CATCH_UP_UNITS 20u /* The backlog of a pause has so long to drain. */
-#define REFUSING_MS 1000u  /* The patience is short for so long. */
 #define REST_MIN_MS 20u
 #define REST_MAX_UNITS 5u
 #define SHED_TIMEOUTS 10u /* A pipeline's command fails if the nodes shed it for so long. */
 #define LOOK_MS 10
+/*  The patience is short for so long. If its own refusals prolonged that time, a pool of workers
+ *  that needs more patience would be refused for ever. */
+#define REFUSING_MS 1000u
 
 /* ---- the lanes ---- */
 

@@ -3,8 +3,7 @@
  *  A key waits in the lane of its commands until pace.h admits it. With the default time-out:
  *
  *  - After 300 ms the gateway moves to another node, as only its own may be slow.
- *  - After 1 s a command is refused. For the next second, others wait only 100 ms. Their refusals
- *    do not prolong that second, or a pool of workers that needs more would be refused for ever.
+ *  - After 1 s a command is refused. For exactly one second, others then wait only 100 ms.
  *  - Half a second without any answer is a *pause* of the cluster, and no overload. Commands then
  *    wait for the whole time-out, unless refusals have begun.
  *  - A pipeline is not refused, nor any connection for which a round has begun since it was idle.

@@ -1,0 +1,63 @@
+/*  gateway_state.h - a Redis gateway in the simulator, and the program that it runs.
+ *
+ *  `cartwheel simulate` contains the simulator, so the simulator can neither call the gateway's
+ *  code nor replace its clock and sockets. A program that can, such as tests/sim/sim, puts a
+ *  gateway_program_t into the run. It cannot include sim_state.h, where some names clash.
+ */
+#ifndef CARTWHEEL_SIM_GATEWAY_STATE_H
+#define CARTWHEEL_SIM_GATEWAY_STATE_H
+
+#include <sys/queue.h>
+
+#include "core/rng.h"
+#include "messages/bytes.h"
+
+#define GATEWAYS_MAX_COUNT 4u
+
+/*  What a gateway says about a client's command. */
+typedef struct {
+    uint32_t client;
+    bytes_t reply; /* in RESP2; borrowed */
+    bool ends;   /* If false, a write is under way, and the command gets `reply` after its `ok`. */
+    bool merged; /* With `ends`: the command has had a second try, without a majority. */
+} gateway_news_t;
+
+struct sim;
+
+typedef void gateway_listener_fn (struct sim *sim, const gateway_news_t *news);
+
+typedef struct {
+    struct sim *sim;
+    uint32_t index;
+    const struct node
+        *site;            /* The gateway shares this node's place in the network, and its cuts. */
+    const char *options;  /* of `cartwheel redis`, with blanks between the words */
+    uint64_t value_bytes; /* limits/value of the nodes */
+    gateway_listener_fn *listener;
+    struct gateway_process *process; /* of the program */
+    uint64_t life;                   /* differs for each process of a run */
+    uint64_t ahead_us;               /* the offset of its clock from `now_us` */
+    rng_t rng;                       /* all randomness of its process */
+    bool ends;                       /* It is being killed, so nothing leaves it. */
+    uint64_t alarm_us;               /* of its next pass without an event */
+    uint64_t paused_until_us;
+    LIST_HEAD (, gateway_link) links;
+} sim_gateway_t;
+
+typedef struct gateways {
+    sim_gateway_t items[GATEWAYS_MAX_COUNT];
+    uint32_t count;
+} gateways_t;
+
+typedef struct gateway_program {
+    /*  Sets `process`. The process reaches the nodes by gateway_link.h. */
+    void (*start) (sim_gateway_t *gateway, const char *endpoints);
+    /*  Frees the process, which has `ends`. It may advance `ahead_us` until its requests fail. */
+    void (*stop) (sim_gateway_t *gateway);
+    /*  Takes an inline command, with its line feed, of a client that has no other one open. */
+    void (*receive) (sim_gateway_t *gateway, uint32_t client, bytes_t command);
+    /*  Runs one pass of the event loop. Returns the ms until the next one is due. */
+    long (*pass) (sim_gateway_t *gateway);
+} gateway_program_t;
+
+#endif

@@ -1,0 +1,130 @@
+/*  gateways.c - see gateways.h. */
+#include "gateways.h"
+
+#include <assert.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "messages/memory.h"
+
+#define GIVEN_MAX_COUNT 3u
+#define COMMAND_BYTES 128u
+#define PASS_US 50u                          /* the least time between two passes of a loop */
+#define UPTIME_MAX_US UINT64_C (86400000000) /* of a gateway's machine */
+#define ALARM UINT32_MAX /* the `what` of the timer; that of a command is its client */
+
+static void s_set_alarm (sim_gateway_t *self, uint64_t at_us)
+{
+    if (at_us >= self->alarm_us)
+        return;
+    self->alarm_us = at_us;
+    sim_after (
+        self->sim, at_us - self->sim->now_us,
+        (action_t){.kind = ACTION_GATEWAY, .who = self->index, .what = ALARM, .life = self->life});
+}
+
+static void s_start (sim_gateway_t *self)
+{
+    sim_t *sim = self->sim;
+    char endpoints[GIVEN_MAX_COUNT * (LIMIT_ENDPOINT_BYTES + 1) + 1];
+    size_t size = 0, nodes = MIN (sim->plan.first_count, PLAN_NODES);
+    bool alone = rng_below (&self->rng, 4) == 0 || strstr (self->options, "--no-discovery");
+    size_t given = alone ? 1 : MIN (nodes, GIVEN_MAX_COUNT);
+    for (size_t i = 0; i < given; i++)
+        size +=
+            (size_t) snprintf (endpoints + size, sizeof endpoints - size, "%s%s", i > 0 ? " " : "",
+                               sim->nodes[(self->index + i) % nodes].settings.client);
+    trace_say (&sim->trace, sim->now_us, "gateway%u starts with %s %s", self->index + 1, endpoints,
+               self->options);
+    self->site = &sim->nodes[self->index % nodes];
+    self->life = ++sim->gateway_serial;
+    self->ahead_us = rng_below (&self->rng, UPTIME_MAX_US);
+    self->alarm_us = UINT64_MAX;
+    self->paused_until_us = 0;
+    self->ends = false;
+    self->value_bytes = sim->plan.settings.value_bytes;
+    sim->gateway_program->start (self, endpoints);
+    s_set_alarm (self, sim->now_us + PASS_US);
+}
+
+static void s_stop (sim_gateway_t *self)
+{
+    self->ends = true;
+    self->sim->gateway_program->stop (self);
+    assert (LIST_EMPTY (&self->links));
+}
+
+void gateways_start (sim_t *sim, uint32_t count, const char *options, gateway_listener_fn *listener)
+{
+    assert (sim->gateway_program != NULL && sim->gateways == NULL && count <= GATEWAYS_MAX_COUNT);
+    sim->gateways = memory_new (1, sizeof *sim->gateways);
+    sim->gateways->count = count;
+    for (uint32_t i = 0; i < count; i++) {
+        sim_gateway_t *self = &sim->gateways->items[i];
+        *self = (sim_gateway_t){.sim = sim, .index = i, .options = options, .listener = listener};
+        rng_seed (&self->rng, (sim->plan.seed ^ 0x67617465776179) + sim->gateway_serial);
+        s_start (self);
+    }
+}
+
+void gateways_stop (sim_t *sim)
+{
+    for (uint32_t i = 0; sim->gateways != NULL && i < sim->gateways->count; i++)
+        s_stop (&sim->gateways->items[i]);
+    free (sim->gateways);
+    sim->gateways = NULL;
+}
+
+void gateways_restart (sim_t *sim, uint32_t gateway)
+{
+    trace_say (&sim->trace, sim->now_us, "gateway%u is killed", gateway + 1);
+    s_stop (&sim->gateways->items[gateway]);
+    s_start (&sim->gateways->items[gateway]);
+}
+
+void gateways_pause (sim_t *sim, uint32_t gateway, uint64_t length_us)
+{
+    trace_say (&sim->trace, sim->now_us, "gateway%u is paused", gateway + 1);
+    sim->gateways->items[gateway].paused_until_us = sim->now_us + length_us;
+}
+
+void gateways_send (sim_t *sim, uint32_t gateway, uint32_t client, const char *format, ...)
+{
+    char text[COMMAND_BYTES];
+    va_list arguments;
+    va_start (arguments, format);
+    size_t size = (size_t) vsnprintf (text, sizeof text, format, arguments);
+    va_end (arguments);
+    assert (size < sizeof text && client != ALARM);
+    trace_say (&sim->trace, sim->now_us, "client %u of gateway%u: %s", client, gateway + 1, text);
+    text[size] = '\n';
+    letter_t *letter = letter_new (ROLE_COORDINATOR);
+    letter->frame = bytes_copy (text, size + 1);
+    sim_after (sim, scenario_between (&sim->rng_network, 10, 300),
+               (action_t){.kind = ACTION_GATEWAY,
+                          .who = gateway,
+                          .what = client,
+                          .life = sim->gateways->items[gateway].life,
+                          .letter = letter});
+}
+
+void gateways_act (sim_t *sim, const action_t *action)
+{
+    sim_gateway_t *self = sim->gateways != NULL ? &sim->gateways->items[action->who] : NULL;
+    if (self == NULL || self->life != action->life ||
+        (action->what == ALARM && self->alarm_us != sim->now_us))
+        return;
+    if (action->what == ALARM)
+        self->alarm_us = UINT64_MAX;
+    if (action->letter != NULL)
+        sim->gateway_program->receive (self, action->what, action->letter->frame);
+    if (sim->now_us < self->paused_until_us) {
+        s_set_alarm (self, self->paused_until_us);
+        return;
+    }
+    uint64_t wait_us = 1000 * (uint64_t) sim->gateway_program->pass (self);
+    s_set_alarm (self, sim->now_us + MAX (wait_us, PASS_US));
+}

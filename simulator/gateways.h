@@ -1,0 +1,31 @@
+/*  gateways.h - runs Redis gateways (gateway_state.h) beside the nodes, and carries the commands of
+ *  their clients. A client is a number, and sends its next command only after a reply.
+ */
+#ifndef CARTWHEEL_SIM_GATEWAYS_H
+#define CARTWHEEL_SIM_GATEWAYS_H
+
+#include "gateway_state.h"
+#include "sim_state.h"
+
+/*  Starts `count` gateways. Gateway i stands beside node i, and is given that node or up to three.
+ *  With --no-discovery it knows only that node, so a key's writes have several proposers.
+ *  `options` must outlive them. No other gateways may run. */
+void gateways_start (sim_t *sim, uint32_t count, const char *options,
+                     gateway_listener_fn *listener);
+/*  Kills all gateways, if any run. */
+void gateways_stop (sim_t *sim);
+
+/*  Sends an inline command. */
+void gateways_send (sim_t *sim, uint32_t gateway, uint32_t client, const char *format, ...)
+    __attribute__ ((format (printf, 4, 5)));
+
+/*  Kills a gateway, and starts it again. Its open commands get no reply. Do not call this from the
+ *  listener. */
+void gateways_restart (sim_t *sim, uint32_t gateway);
+/*  Stops a gateway for a while, as SIGSTOP does. */
+void gateways_pause (sim_t *sim, uint32_t gateway, uint64_t length_us);
+
+/*  Handles an ACTION_GATEWAY. */
+void gateways_act (sim_t *sim, const action_t *action);
+
+#endif

@@ -1,0 +1,179 @@
+/*  redis_burst.c - see redis_burst.h. */
+#include "redis_burst.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "burst.h"
+#include "gateways.h"
+#include "messages/memory.h"
+#include "names.h"
+#include "settle.h"
+#include "simulator/checkers/one_redis.h"
+
+#define SECOND_US UINT64_C (1000000)
+#define GATEWAYS_COUNT 3u
+#define FIRST_WORKERS_COUNT 48u /* They measure the capacity. */
+#define WORKERS_MAX_COUNT 8192u /* Higher numbers are the clients of the sale. */
+#define ARTICLES_COUNT 4u       /* Their keys have the lowest numbers. */
+#define SALE_US (8 * SECOND_US)
+#define SALE_PERCENT 10u /* of the capacity */
+#define NUMBERS_COUNT 4096u
+
+typedef struct redis_burst {
+    rng_t rng;
+    uint32_t keys;    /* Each command but those of buyers has a new key. */
+    uint32_t workers; /* Those with a lower number go on after a reply. */
+    uint32_t open;    /* commands */
+    uint32_t served, failed;
+    bool sold[ARTICLES_COUNT][NUMBERS_COUNT];
+} redis_burst_t;
+
+bool redis_burst_direct (scenario_t *plan)
+{
+    if (plan->settings.policy != POLICY_SIBLINGS || plan->purges || !burst_direct (plan))
+        return false;
+    plan->burst = false;
+    plan->redis_burst = true;
+    return true;
+}
+
+/* ---- the clients ---- */
+
+static void s_send (sim_t *sim, uint32_t client, const char *verb, uint32_t key, const char *rest)
+{
+    char name[32];
+    names_burst (key, name, sizeof name);
+    sim->redis_burst->open++;
+    gateways_send (sim, client < WORKERS_MAX_COUNT ? 0 : client % GATEWAYS_COUNT, client, "%s %s%s",
+                   verb, name, rest);
+}
+
+static void s_work (sim_t *sim, uint32_t client)
+{
+    s_send (sim, client, "EXISTS", sim->redis_burst->keys++, "");
+}
+
+/*  A buyer's number tells the article. */
+static void s_check_number (sim_t *sim, uint32_t client, bytes_t reply)
+{
+    int64_t number = one_redis_number (bytes_view (reply.data + 1, reply.size - 1));
+    bool *sold = &sim->redis_burst->sold[client % ARTICLES_COUNT][number % NUMBERS_COUNT];
+    if (*sold)
+        sim_fail (sim, "one-redis", "two buyers get the number %" PRId64, number);
+    *sold = true;
+}
+
+static void s_listen (sim_t *sim, const gateway_news_t *news)
+{
+    redis_burst_t *self = sim->redis_burst;
+    if (!news->ends)
+        return;
+    trace_bytes (&sim->trace, sim->now_us, news->reply, "client %u gets %.*s", news->client,
+                 (int) news->reply.size - 2, (const char *) news->reply.data);
+    self->open--;
+    ++*(news->reply.data[0] == '-' ? &self->failed : &self->served);
+    if (news->merged)
+        sim_fail (sim, "needless-merge", "with all nodes up, the command of client %u has merged",
+                  news->client);
+    if (news->client >= WORKERS_MAX_COUNT && news->reply.data[0] == ':')
+        s_check_number (sim, news->client, news->reply);
+    if (news->client < self->workers)
+        s_work (sim, news->client);
+}
+
+/*  Counts the replies of this time alone. */
+static void s_watch (sim_t *sim, uint64_t length_us)
+{
+    redis_burst_t *self = sim->redis_burst;
+    self->served = self->failed = 0;
+    sim_pass (sim, sim->now_us + length_us, false);
+    trace_say (&sim->trace, sim->now_us, "burst: %u workers; %u commands are served, and %u fail",
+               self->workers, self->served, self->failed);
+}
+
+/*  Adds workers, one after another. */
+static void s_grow (sim_t *sim, uint32_t workers, uint64_t apart_us)
+{
+    redis_burst_t *self = sim->redis_burst;
+    while (self->workers < workers && self->workers < WORKERS_MAX_COUNT) {
+        s_work (sim, self->workers++);
+        sim_pass (sim, sim->now_us + apart_us, false);
+    }
+}
+
+static void s_await_replies (sim_t *sim)
+{
+    redis_burst_t *self = sim->redis_burst;
+    self->workers = 0;
+    for (unsigned i = 0; i < 600 && self->open > 0; i++)
+        sim_pass (sim, sim->now_us + SECOND_US / 10, false);
+    if (self->open > 0)
+        sim_fail (sim, "answered", "%u commands get no reply", self->open);
+}
+
+/* ---- the acts ---- */
+
+/*  Returns the reads that the cluster serves in a second. */
+static uint32_t s_play_pool (sim_t *sim)
+{
+    redis_burst_t *self = sim->redis_burst;
+    s_grow (sim, FIRST_WORKERS_COUNT, SECOND_US / 100);
+    s_watch (sim, SECOND_US);
+    uint32_t capacity = self->served;
+    uint32_t size = capacity * (uint32_t) scenario_between (&self->rng, 30, 60) / 100;
+    s_grow (sim, size, SECOND_US / 200);
+    size = self->workers;
+    s_watch (sim, 2 * SECOND_US);
+    if (self->failed > 0)
+        sim_fail (sim, "no-overload", "%u commands of %u workers fail", self->failed, size);
+    s_grow (sim, 5 * size, 10);
+    s_watch (sim, 2 * SECOND_US);
+    if (self->failed == 0)
+        sim_fail (sim, "reached", "%u workers are no overload", self->workers);
+    self->workers = size;
+    s_watch (sim, 5 * SECOND_US);
+    s_watch (sim, 2 * SECOND_US);
+    if (self->failed > 0)
+        sim_fail (sim, "recovers", "5 s after the burst, %u of %u commands of the pool fail",
+                  self->failed, self->failed + self->served);
+    s_await_replies (sim);
+    return capacity;
+}
+
+static void s_play_sale (sim_t *sim, uint32_t capacity)
+{
+    redis_burst_t *self = sim->redis_burst;
+    uint64_t times = scenario_between (&self->rng, 1, 3); /* A put costs more than a read. */
+    uint32_t client = WORKERS_MAX_COUNT;
+    for (uint64_t end_us = sim->now_us + SALE_US; sim->now_us < end_us && !sim->failed;) {
+        burst_send_put (sim, self->keys++, rng_below (&self->rng, sim->plan.nodes_count));
+        if (rng_below (&self->rng, 100 * times) < SALE_PERCENT) {
+            if (rng_below (&self->rng, 2) == 0)
+                s_send (sim, client, "INCR", client % ARTICLES_COUNT, "");
+            else
+                s_send (sim, client, "SET", self->keys++, " alice");
+            client++;
+        }
+        sim_pass (sim, sim->now_us + scenario_wait (&self->rng, SECOND_US / (times * capacity)),
+                  false);
+    }
+    s_await_replies (sim);
+}
+
+void redis_burst_play (sim_t *sim)
+{
+    redis_burst_t *self = sim->redis_burst = memory_new (1, sizeof *self);
+    rng_seed (&self->rng, sim->plan.seed ^ 0x7065616b);
+    self->keys = ARTICLES_COUNT;
+    gateways_start (sim, GATEWAYS_COUNT, "", s_listen);
+    sim_pass (sim, sim->now_us + SECOND_US, false);
+    uint32_t capacity = s_play_pool (sim);
+    if (capacity > 0)
+        s_play_sale (sim, capacity);
+    gateways_stop (sim);
+    free (self);
+    sim->redis_burst = NULL;
+    sim_pass (sim, sim->now_us + 5 * SECOND_US, false);
+    settle_await_peace (sim);
+}

@@ -1,0 +1,23 @@
+/*  redis_burst.h - a peak day behind Redis gateways (gateways.h), on the nodes of burst.h.
+ *
+ *  First a pool of workers keeps the nodes busy through one gateway. Each waits for its reply, for
+ *  0.3 to 0.6 s. For two seconds, five times as many come. Then native puts arrive at several times
+ *  the capacity, beside a sale through three gateways. Checkers:
+ *
+ *  - `no-overload`: before the burst, no command of the pool fails.
+ *  - `recovers`: from 5 s after the burst, none fails.
+ *  - `needless-merge`: no command merges, because all nodes are up.
+ *  - `one-redis`: no two buyers get the same number.
+ */
+#ifndef CARTWHEEL_SIM_REDIS_BURST_H
+#define CARTWHEEL_SIM_REDIS_BURST_H
+
+#include "sim_state.h"
+
+/*  Directs the story `redis-burst`. */
+bool redis_burst_direct (scenario_t *plan);
+
+/*  Call at rest. */
+void redis_burst_play (sim_t *sim);
+
+#endif

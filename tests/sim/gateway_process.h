@@ -1,0 +1,14 @@
+/*  gateway_process.h - the code of `cartwheel redis` as a process of the simulator.
+ *
+ *  The parser, the commands, the lanes, the rounds, the multiplexer and the C client's dispatcher
+ *  are the product's, and run on gateway_machine.h. This module stands for the rest: the sockets of
+ *  clients, the event loop, and the survey's thread. A client sends one command at a time.
+ */
+#ifndef CARTWHEEL_GATEWAY_PROCESS_H
+#define CARTWHEEL_GATEWAY_PROCESS_H
+
+#include "simulator/gateway_state.h"
+
+extern const gateway_program_t gateway_process_program;
+
+#endif
