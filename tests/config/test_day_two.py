@@ -51,12 +51,11 @@ class DayTwo(installed.Operator):
         self.wait("ops", r"exec 3<>/dev/tcp/127.0.0.1/7180; printf 'GET %s HTTP/1.0\r\nHost: localhost\r\n\r\n' >&3; cat <&3" % path, what, fits)
 
     def catch_up(self):
-        """Returns a time that the backup can restore."""
-        for _ in range(2):  # The first moment may lie in a gap.
-            moment = self.on("ops", "date +%s")
-            self.wait("ops", "test $(sed -n 's/^cartwheel_backup_complete.* //p' /var/lib/cartwheel-backup/shop.prom | cut -d. -f1) -gt " + moment,
-                      "a whole round of the backup")
-        return self.on("ops", "date -u -d @%s +%%FT%%TZ" % moment)
+        """Waits until the backup has all writes so far. Returns a time after that round."""
+        now = float(self.on("ops", "date +%s.%N"))
+        self.wait("ops", "grep ^cartwheel_backup_complete /var/lib/cartwheel-backup/shop.prom", "a whole round of the backup",
+                  lambda said: float(said.split()[-1]) > now + 1)
+        return self.on("ops", "date -u -d '1 second' +%FT%T.%3NZ")
 
     def restart_all(self, *nodes):
         """The services start while the nodes are down, as after a power cut."""
@@ -131,6 +130,7 @@ class DayTwo(installed.Operator):
 
         self.on("db4", "cartwheel --timeout 20000 put cart:anna milk")
         moment = self.catch_up()
+        self.catch_up()
         self.on("db4", "cartwheel --timeout 20000 put cart:anna nothing")
         said = MACHINES["ops"].run("cartwheel import /var/lib/cartwheel-backup/shop --at end --merge").stdout
         self.assertIn("has its token in /etc/cartwheel/backup-shop.env", said)
