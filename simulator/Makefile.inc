@@ -20,6 +20,7 @@ libsimulator_a_SOURCES += \
 	%D%/gateway_state.h \
 	%D%/gateways.c %D%/gateways.h \
 	%D%/history.c %D%/history.h \
+	%D%/last_owner.c %D%/last_owner.h \
 	%D%/lock_clients.c %D%/lock_clients.h \
 	%D%/names.c %D%/names.h \
 	%D%/network.c %D%/network.h \

@@ -431,6 +431,7 @@ struct sim {
     struct redis_clients *redis_clients;           /* likewise, if plan.redis */
     struct redis_history *redis;                   /* their history; NULL: none */
     struct redis_burst *redis_burst;               /* while redis_burst.h plays; else NULL */
+    struct last_owner *last_owner;                 /* while that scene plays */
     struct gateways *gateways;                     /* while one of those two has any; else NULL */
     const struct gateway_program *gateway_program; /* The caller sets it for such plans. */
     uint64_t gateway_serial;                       /* numbers their processes and connections */

@@ -9,6 +9,7 @@
 #include "burst.h"
 #include "count_scenes.h"
 #include "faults.h"
+#include "last_owner.h"
 #include "read_scenes.h"
 #include "redis_burst.h"
 #include "redis_clients.h"
@@ -525,6 +526,7 @@ static const story_t s_stories[] = {
     {"count-homes", 0, count_scenes_homes},
     {"read-hinted", 0, read_scenes_hinted},
     {"count-twin", 0, count_scenes_twin},
+    {"last-owner", 0, last_owner_direct},
 };
 
 const story_t *stories_at (size_t index)
