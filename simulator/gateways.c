@@ -31,6 +31,7 @@ static void s_start (sim_gateway_t *self)
     sim_t *sim = self->sim;
     char endpoints[GIVEN_MAX_COUNT * (LIMIT_ENDPOINT_BYTES + 1) + 1];
     size_t size = 0, nodes = MIN (sim->plan.first_count, PLAN_NODES);
+    assert (nodes > 0);
     bool alone = rng_below (&self->rng, 4) == 0 || strstr (self->options, "--no-discovery");
     size_t given = alone ? 1 : MIN (nodes, GIVEN_MAX_COUNT);
     for (size_t i = 0; i < given; i++)

@@ -317,17 +317,17 @@ void redis_clients_act (sim_t *sim, uint32_t number, uint64_t turn)
 void redis_clients_start (sim_t *sim)
 {
     /* Without `each`, the writes of two regions have no order. */
-    static const char *const options[] = {"--quorum each", "--quorum each --no-merge",
-                                          "--quorum each --no-merge --no-discovery",
-                                          "--quorum each --no-merge --exact redis-*[05]"};
+    static const char *const options[] = {
+        "--quorum each", "--quorum each --no-merge --no-discovery", "--quorum each --no-merge",
+        "--quorum each", "--quorum each --no-merge --exact redis-*[05]"};
     redis_clients_t *self = sim->redis_clients = memory_new (1, sizeof *self);
     sim->redis = memory_new (1, sizeof *sim->redis);
     rng_seed (&self->rng, sim->plan.seed ^ 0x7265646973);
     for (size_t i = 0; sim->plan.skewed && i < sim->plan.nodes_count; i++)
         clocks_set (&sim->nodes[i], ((int64_t) (i % 3) - 1) * REDIS_SKEW_MS);
-    size_t choice = rng_below (&self->rng, sizeof options / sizeof *options);
+    size_t choice = sim->plan.seed / 2 % (sizeof options / sizeof *options);
     size_t skipped = sim->plan.regions_count > 0 ? 0 : strlen (options[0]);
-    self->merges = choice == 0;
+    self->merges = strstr (options[choice], "--no-merge") == NULL;
     gateways_start (sim, (uint32_t) scenario_between (&self->rng, 2, GATEWAYS_MAX_COUNT),
                     options[choice] + skipped, s_listen);
     one_redis_open_key (sim); /* the tally */
