@@ -217,7 +217,7 @@ class Join(Machines):
     def test_refusals(self):
         one, = self.machines(1)
         one.host.ip("addr", "add", "192.0.2.1/32", "dev", "lo")
-        for text in "", "a b", "10.77.0", "10.77.0.1:0", "10.77.0.1:70000", "http://a", "a,b", "a" * 300:
+        for text in "", "a b", "10.77.0", "10.77.0.1:0", "10.77.0.1:70000", "http://a", "a,,b", "a" * 300:
             self.refused(one, 2, "is not HOST[:PORT]", "--join", text)
         self.refused(one, 2, "given twice", "--listen", one.address, "--listen", one.address)
         self.refused(one, 2, "cannot be combined", "--listen", one.address, "--config", "file")
