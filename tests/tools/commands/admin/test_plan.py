@@ -22,7 +22,7 @@ class Fields(harness.Case):
 
     def plan(self, **change):
         reply = self.ok("plan", **change)
-        self.assertEqual(set(reply) - {"id"}, FIELDS)
+        self.assertEqual(set(reply) - {"id"}, FIELDS | ({"unwritable", "ownerless"} if "lose" in change else set()))
         for name in ("moves", "bytes", "below_r", "below_w", "lost"):
             self.assertTrue(type(reply[name]) is int and reply[name] >= 0, name)
         for name, slots in reply["load"].items():
@@ -57,7 +57,7 @@ class Fields(harness.Case):
         reply = self.plan(lose=["node1"])
         self.assertEqual((reply["lost"], reply["below_r"], reply["below_w"], reply["moves"]),
                          (PARTITIONS, PARTITIONS, PARTITIONS, 0))
-        self.assertEqual(reply["load"], {})
+        self.assertEqual((reply["load"], reply["unwritable"], reply["ownerless"]), ({}, PARTITIONS, 0))
         self.assertTrue(any("lost" in warning for warning in reply["warnings"]))
 
     def test_refusals_name_the_field(self):
