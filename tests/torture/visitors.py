@@ -50,8 +50,6 @@ class Shortage:
                 self.visit(user)
 
     def check(self, users):
-        # A gateway with --sentinel sends its clients away while no key has r owners.
-        users = [user for user in users if not isinstance(user.way, clients.RedisBySentinel)]
         self.wait_noticed()
         with concurrent.futures.ThreadPoolExecutor(len(users)) as pool:
             list(pool.map(self.arrive, users))
