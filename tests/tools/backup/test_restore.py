@@ -3,7 +3,6 @@
 import json
 import pathlib
 import shutil
-import time
 
 import harness
 import test_follow
@@ -70,7 +69,7 @@ class Restoring(test_follow.Case):
         self.command(target, "import", file, "--database", "3")
         self.assertEqual(self.contents(target), [line for line in good if b'"a"' not in line])
         said = Ran("import", follower.path, "--at", "1 hour ago", "--output", file, env=environment(TZ="XST-5:30"))
-        self.assertRegex(said.err, r"--at means .* XST \(\+0530\), which is %s.*\n.*begins after" % time.strftime("%Y"))
+        self.assertRegex(said.err, r"--at means .* XST \(\+0530\), which is \d{4}-.*Z\n.*begins after")
 
 
 class Users(test_follow.Case):
