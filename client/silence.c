@@ -108,6 +108,8 @@ void silence_take_reply (cw_client_t *client, link_t *link, uint64_t took_ms, ui
 
 void silence_take_message (cw_client_t *client, link_t *link, uint64_t now_ms)
 {
+    if (!link->detour.away) /* The checking client has the same given nodes. */
+        link->watch.number = link_number (link);
     if (!silence_is_checked (client, link))
         s_end (client, link, now_ms);
 }
@@ -178,7 +180,7 @@ void silence_watch (cw_client_t *client, link_t *link, uint64_t began_ms, size_t
         atomic_store (&client->silence->is_checked, true);
     s_take_answer (link);
     if (s_has_new_connection (link))
-        s_end (client, link, now_ms);
+        silence_take_message (client, link, now_ms);
     if (s_is_listed (client, link))
         s_recheck (client, link, now_ms);
     else if (now_ms < silence_due_ms (client, link, began_ms))

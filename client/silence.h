@@ -34,8 +34,8 @@ void silence_note (cw_client_t *client, link_t *link);
 
 /*  Records the reply to a try, which ends a silence. */
 void silence_take_reply (cw_client_t *client, link_t *link, uint64_t took_ms, uint64_t now_ms);
-/*  Records any message. It may have arrived long ago, between two blocking calls.
- *  So it ends a silence only if no other client checks the node. */
+/*  Records any message, or the end of a handshake. It may have arrived long ago, between two
+ *  blocking calls. So it ends a silence only if no other client checks the node. */
 void silence_take_message (cw_client_t *client, link_t *link, uint64_t now_ms);
 /*  Records that bytes have come. They may be part of a large reply, behind which a ping waits. */
 void silence_hear (link_t *link, uint64_t now_ms);
