@@ -69,8 +69,8 @@ Test (old_release, a_member_that_comes_back_with_one_is_named_and_left_out)
                                               s_as_0_7_0};
     const char *const said[] = {"node3 runs 0.3.0", "node3 runs 0.4.0",
                                 "upgrade it to 0.6.0 first and then to 0.8.0", "node3 runs 0.6.0",
-                                "node3 runs 0.7.0, which forms no cluster with releases after "
-                                "0.8.0: upgrade it to 0.8.0 first, or"};
+                                ("node3 runs 0.7.0, which forms no cluster with releases after "
+                                 "0.8.0: upgrade it to 0.8.0 first, or")};
     for (size_t i = 0; i < 5; i++) {
         mesh_t mesh;
         mesh_open_cluster (&mesh, 3, 3);
