@@ -61,6 +61,9 @@ static void s_tell_of (sentinel_group_t *self, const group_member_t *member, boo
     s_publish (self, serves ? "+sentinel" : "+sdown",
                print_format ("sentinel %s %s %u @ %s", id, member->sentinel.host,
                              member->sentinel.port, of));
+    /* Until the gateways have found each other, each names itself. So any may have clients. */
+    if (!serves && member->instance != self->master.instance)
+        s_publish (self, "+reset-master", print_format ("master %s", of));
     free (of);
 }
 

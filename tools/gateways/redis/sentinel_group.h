@@ -5,7 +5,7 @@
  *  pause, or an outage of its nodes. The master is the lowest rank among those that answer. So
  *  gateways that reach each other agree, and one that returns takes no clients back.
  *
- *  The events are those of Redis: +switch-master, +slave, +sentinel and +sdown.
+ *  The events are those of Redis: +switch-master, +reset-master, +slave, +sentinel and +sdown.
  */
 #ifndef CARTWHEEL_SENTINEL_GROUP_H
 #define CARTWHEEL_SENTINEL_GROUP_H

@@ -69,8 +69,15 @@ class Group(ClusterCase):
         self.assertIs(self.agree(*group), second)
 
         second.process.terminate()
-        self.agree(*(one for one in group if one is not second))
+        rest = [one for one in group if one is not second]
+        third = self.agree(*rest)
         self.assertEqual(first.figure("refused_commands"), 0)
+
+        # A client may have asked the other one before it knew the group.
+        channel = Wire(self, third.sentinel)
+        channel("SUBSCRIBE", "+reset-master")
+        next(one for one in rest if one is not third).process.terminate()
+        self.assertEqual(plain(channel.receive()), [b"message", b"+reset-master", b" ".join([b"master mymaster", *words(third.address)])])
 
     def test_a_group_has_one_user(self):
         cluster = self.enterContext(Secure(1, engine="memory"))
