@@ -41,6 +41,7 @@ bool detour_suits (const cw_client_t *client, const request_t *request)
 static void s_ask (cw_client_t *client, link_t *link, uint64_t now_ms)
 {
     link->detour.asked = link_number (link);
+    link->detour.asked_ms = now_ms;
     client->learn_ms = now_ms + AGE_MS;
     inquiry_send (client, link, &link->status, "status");
 }
@@ -66,8 +67,8 @@ static void s_take_answer (cw_client_t *client, link_t *link, uint64_t now_ms)
 {
     if (!link->status.answer.data)
         return;
-    size_t members =
-        directory_take (client->directory, client, link->status.answer, !link->detour.away);
+    size_t members = directory_take (client->directory, client, link->status.answer,
+                                     link->detour.asked_ms, !link->detour.away);
     bytes_clear (&link->status.answer);
     client->learn_ms += MAX (members * AGE_MEMBER_MS, AGE_MS) - AGE_MS;
     if (client->gateway && members <= 1) {

@@ -19,6 +19,7 @@ struct directory {
     directory_members_t members;
     bool heard; /* A node has answered, so the members are not merely recalled. */
     bool adrift;
+    uint64_t asked_ms; /* when the members were asked for */
     size_t start;      /* random, so that clients spread over the members */
     silence_t silence; /* It needs no lock. */
 };
@@ -122,7 +123,8 @@ static void s_fill (directory_t *self, const cw_client_t *client, const status_r
         }
 }
 
-size_t directory_take (directory_t *self, const cw_client_t *client, bytes_t reply, bool given)
+size_t directory_take (directory_t *self, const cw_client_t *client, bytes_t reply,
+                       uint64_t asked_ms, bool given)
 {
     status_reply_t status;
     if (codec_decode (&status_reply_schema, reply, &status, NULL) != 0)
@@ -130,8 +132,10 @@ size_t directory_take (directory_t *self, const cw_client_t *client, bytes_t rep
     self = s_lock (self);
     bool ours = status.cluster_id.size > 0 &&
                 (given || bytes_equal (status.cluster_id, bytes_text (self->members.cluster)));
-    if (ours)
+    if (ours && asked_ms >= self->asked_ms) {
+        self->asked_ms = asked_ms;
         s_fill (self, client, &status, given);
+    }
     pthread_mutex_unlock (&self->lock);
     size_t members = ours ? status.members.count : 0;
     codec_clear (&status_reply_schema, &status);

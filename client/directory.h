@@ -36,8 +36,10 @@ void directory_destroy (directory_t **self_p);
 void directory_lend (directory_t *self, cw_client_t *client);
 
 /*  Takes a reply to `status`, of a `given` node or a learned one. Returns the number of members, or
- *  0 if the reply does not name the client's cluster. */
-size_t directory_take (directory_t *self, const cw_client_t *client, bytes_t reply, bool given);
+ *  0 if the reply does not name the client's cluster. A blocking client may read its reply much
+ *  later. So one that was asked for before the last taken reply changes nothing. */
+size_t directory_take (directory_t *self, const cw_client_t *client, bytes_t reply,
+                       uint64_t asked_ms, bool given);
 
 /*  Returns true if the client shares a gateway's directory, and no reply has filled that yet. */
 bool directory_is_awaited (const cw_client_t *client);

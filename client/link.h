@@ -26,6 +26,7 @@ typedef struct {
 typedef struct {
     bool away;           /* The link leads to a learned member, not to its given node. */
     uint64_t asked;      /* number of the connection that carried the last `status` */
+    uint64_t asked_ms;   /* when that was sent */
     uint64_t proven;     /* the same, once a member has named our cluster on it; else 0 */
     uint64_t refused;    /* number of the connection that brought `ask_another`; else 0 */
     uint64_t since_ms;   /* when the link began to connect to this address */

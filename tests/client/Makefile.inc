@@ -5,6 +5,7 @@ unit_tests += %D%/unit
 	%D%/quiet_clock.c %D%/quiet_clock.h \
 	%D%/server.c %D%/server.h \
 	%D%/test_client.c \
+	%D%/test_directory.c \
 	%D%/test_failover.c \
 	%D%/test_homes.c \
 	%D%/test_many.c \
