@@ -39,7 +39,9 @@ static bool s_echo (job_t *self)
 static bool s_ping (job_t *self)
 {
     service_t *service = self->caller->service;
-    if (service->cluster.reach == REACH_UNKNOWN) {
+    /* With --sentinel, a gateway that turns out not to be ready closes this connection. */
+    if (service->cluster.reach == REACH_UNKNOWN ||
+        (service->sentinel && service_readiness (service) != READINESS_READY)) {
         job_suspend (self, &service->pings);
         return false;
     }
