@@ -22,7 +22,7 @@ class Fields(harness.Case):
 
     def plan(self, **change):
         reply = self.ok("plan", **change)
-        self.assertEqual(set(reply) - {"id"}, FIELDS | ({"unwritable", "ownerless"} if "lose" in change else set()))
+        self.assertEqual(set(reply) - {"id"}, FIELDS | ({"unwritable", "ownerless"} if change.get("lose") else set()))
         for name in ("moves", "bytes", "below_r", "below_w", "lost"):
             self.assertTrue(type(reply[name]) is int and reply[name] >= 0, name)
         for name, slots in reply["load"].items():
