@@ -47,11 +47,11 @@ class FakeNode:
             self.socket.bind(self.endpoint)
 
     def serve(self):
-        """Takes one request that has come. Returns whether it counts: `ring` does not."""
+        """Takes one request that has come. Returns whether it counts: that for a given `ring` does not."""
         client, delimiter, body = self.socket.recv_multipart()
         assert delimiter == b"", "a request has an empty delimiter"
         request = harness.unpack(body)
-        if request["op"] == "ring":
+        if request["op"] == "ring" and self.ring is not None:
             self.socket.send_multipart((client, b"", pack({**self.ring, "id": request["id"]})))
             return False
         counts = request["op"] not in self.background

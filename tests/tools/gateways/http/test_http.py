@@ -41,7 +41,7 @@ RARE |= {("/ready", method, code) for method in METHODS["/ready"] for code in (5
 class Told(FakeNode):
     """Answers in a thread of its own; the test changes `script` as it goes."""
 
-    background = ("ping", "status")  # A gateway sends them by itself.
+    background = ("ping", "ring", "status")  # A gateway sends them by itself.
 
     def __init__(self):
         super().__init__(["ok"])
@@ -344,8 +344,8 @@ class Http(ClusterCase):
         more = {"too_many_siblings": 409, "read_only": 507, "unknown": 504, "too_large": 413, "bad_context": 412}
         node = Told()
         self.addCleanup(node.end)
+        node.script = ["unavailable"]
         with Gateway(node.endpoint) as told:
-            node.script = ["unavailable"]
             self.assertEqual([told.ask(method, "/ready")[0] for method in ("GET", "HEAD", "OPTIONS")], [503] * 3)
             for status, code in codes.items():
                 node.script = [status]
