@@ -9,8 +9,8 @@
 /* ---- inspection ---- */
 
 /*  The reply to one of the calls below: a well-formed MessagePack map, nested at most 8 deep. Read
- *  it with any MessagePack library; protocol.md, Requests, lists its fields. Initialise with
- *  {0}; each call frees the previous reply. */
+ *  it with any MessagePack library; protocol.md and gateway-protocol.md list its fields. Initialise
+ *  with {0}; each call frees the previous reply. */
 typedef struct {
     const void *data;
     size_t size;

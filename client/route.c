@@ -176,7 +176,7 @@ void route_clear (route_t *self)
 
 /* ---- a key ---- */
 
-/*  The partition is the top bits of the hash (docs/reference/protocol.md, The other ops). */
+/*  The partition is the top bits of the hash (protocol.md, Listings and the ring). */
 static uint32_t s_partition (const route_t *self, uint64_t hash)
 {
     uint32_t partition = 0;

@@ -1,5 +1,5 @@
 /*  admin_request.h - an operator's requests about the membership: join, leave, remove
- *  (docs/reference/protocol.md, Requests).
+ *  (docs/internals/gateway-protocol.md).
  */
 #ifndef CARTWHEEL_ADMIN_REQUEST_H
 #define CARTWHEEL_ADMIN_REQUEST_H

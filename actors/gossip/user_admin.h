@@ -1,4 +1,4 @@
-/*  user_admin.h - an operator's requests `user` and `secret` (docs/reference/protocol.md).
+/*  user_admin.h - an operator's requests `user` and `secret` (gateway-protocol.md).
  *
  *  A change is answered when it is on the disks of this node and of each reachable member. Before
  *  the operator's time-out, the wait for members ends, and the reply names those that are missing.
