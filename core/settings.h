@@ -60,7 +60,15 @@ typedef struct {
     uint32_t scrub_s;      /* store/scrub; 0: it is not repeated */
     uint64_t repair_bytes; /* repair/rate, a second; 0: no floor */
     uint32_t monitor_ms;
+    uint8_t shards;  /* node/shards */
+    uint8_t sharers; /* shards that divide the memory, disk and rate; 0: this process runs alone */
 } settings_t;
+
+/*  Returns this process's part of an amount that all shards of its node share. */
+static inline uint64_t settings_share (const settings_t *self, uint64_t amount)
+{
+    return self->sharers > 1 ? amount / self->sharers : amount;
+}
 
 /*  Returns true if a hash or a patch may stand for a state of this size. */
 static inline bool settings_is_large (const settings_t *self, size_t bytes)

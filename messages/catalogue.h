@@ -427,6 +427,7 @@ typedef enum {
     MESSAGE (dry_mint, ARRAY)              \
     MESSAGE (decide, ARRAY)                \
     MESSAGE (path_report, ARRAY) \
+    MESSAGE (shard_report, ARRAY) \
     MESSAGE (no_cluster, ARRAY)
 
 #define MESSAGE_TRAVELS_LAST MESSAGE_shelve_reply /* the last of those that travel between nodes */

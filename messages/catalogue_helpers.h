@@ -41,7 +41,15 @@
     F (U64, disk_free, 0, UINT64_MAX) /* bytes left on its file system */                          \
     F (U64, aside, 0, UINT64_MAX)     /* bytes of the data folder that were moved aside */       \
     F (U64, cpu_us, 0, UINT64_MAX)    /* that the process has used */                              \
-    F (U32, cpu_percent, 0, UINT32_MAX) /* of one processor, since the last measurement */
+    F (U32, cpu_percent, 0, UINT32_MAX) /* of one processor, since the last measurement */ \
+    F (U8, advised_shards, 0, LIMIT_SHARDS_COUNT) /* 0: more shards would not help */
+
+#define FIELDS_shard_report(F, L, R) /* gossip -> monitor: for the supervisor of shards */ \
+    F (BOOL, member, 0, 1)         /* The next three hold only if it is in a cluster. */  \
+    F (U8, state, 0, UINT8_MAX)    /* member_state_t */                                   \
+    F (U64, shards, 0, UINT64_MAX) /* a bit for each further shard that is a member */    \
+    F (U64, layout, 0, UINT64_MAX) /* a hash of the slots that the node's shards own */   \
+    F (BOOL, data, 0, 1)           /* it may hold a record */
 
 #define FIELDS_READS(F) /* of the replica's cache and disk: in store_stats_reply, and in `stats` */ \
     F (U64, cache_hits, 0, UINT64_MAX)   /* as in store_cache_t */                                 \

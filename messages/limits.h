@@ -49,6 +49,7 @@
 #define LIMIT_PARTITIONS_COUNT 65536u
 #define LIMIT_SLOTS_COUNT (LIMIT_PARTITIONS_COUNT * LIMIT_N)
 #define LIMIT_MEMBERS_COUNT 4096u
+#define LIMIT_SHARDS_COUNT 64u /* of one node; a set of them is a uint64_t */
 #define LIMIT_MESH_COUNT 10u /* up to so many members, each probes and connects to all others */
 #define LIMIT_NAME_BYTES 255u
 #define LIMIT_ENDPOINT_BYTES 255u
