@@ -35,6 +35,13 @@ static atomic_bool s_started[PAGES_MOST]; /* by RWF_NOWAIT or by advice */
 static atomic_uint s_depth, s_depth_most; /* of such pages that no thread has waited for yet */
 static atomic_uint s_unannounced; /* pages whose read began only when a thread waited for it */
 
+static unsigned s_starts; /* of reads, by the store's own thread */
+
+static bool s_cachestat (off_t offset)
+{
+    return s_cached[offset / PAGE % PAGES_MOST];
+}
+
 static int s_mincore (unsigned char *present)
 {
     *present = s_arrives;
@@ -73,6 +80,7 @@ static ssize_t s_pread_nowait (int file, void *data, size_t size, off_t offset)
         return syscall (SYS_pread64, file, data, size, offset);
     if (s_refusal == EAGAIN)
         s_start_read (offset);
+    s_starts += gettid () == getpid ();
     errno = s_refusal;
     return -1;
 }
@@ -124,6 +132,7 @@ static void s_open (int refusal, uint32_t keys, uint32_t size)
     folder_make (s_folder);
     kernel = (kernel_t){.pread = s_pread, .pwrite = s_pwrite, .pread_nowait = s_pread_nowait};
     kernel.mincore = s_mincore;
+    kernel.cachestat = s_cachestat;
     rng_seed (&s_rng, 1);
     s_refusal = refusal;
     s_store = bdb_rig_open (s_folder);
@@ -260,6 +269,55 @@ Test (probes, a_file_system_need_not_have_nowait)
     s_gets_never_wait (EOPNOTSUPP);
 }
 
+static atomic_int s_now_s;
+
+static int s_clock_gettime (clockid_t clock, struct timespec *now)
+{
+    (void) clock;
+    *now = (struct timespec){.tv_sec = s_now_s};
+    return 0;
+}
+
+/*  Gets 1,000 random keys. Before each get, the kernel loses all pages with a chance of
+ *  `cold` in 4, and else has all. Returns the waits of the gets that have found all. */
+static unsigned s_get_some_cold (unsigned cold)
+{
+    unsigned needless = 0;
+    s_starts = 0;
+    for (uint32_t i = 0; i < 1000; i++) {
+        bool cached = rng_below (&s_rng, 4) >= cold;
+        for (size_t page = 0; page < 4096; page++)
+            s_cached[page] = cached;
+        s_now_s++; /* The marks of earlier reads end. */
+        unsigned rounds = s_check ((uint32_t) rng_below (&s_rng, KEYS), 0);
+        needless += cached ? rounds : 0;
+    }
+    return needless;
+}
+
+Test (probes, readers_start_the_reads_and_get_no_page_that_is_in_memory)
+{
+    s_open (EAGAIN, KEYS, 1100);
+    kernel.clock_gettime = s_clock_gettime;
+    for (unsigned cold = 4; cold >= 2; cold--) {
+        cr_assert_eq (s_get_some_cold (cold), 0);
+        cr_assert_lt (s_starts, 50);
+    }
+    kernel.clock_gettime = NULL;
+}
+
+Test (probes, without_cachestat_they_do_while_nearly_all_pages_are_missing)
+{
+    s_open (EAGAIN, KEYS, 1100);
+    kernel.clock_gettime = s_clock_gettime;
+    kernel.cachestat = NULL;
+    s_get_some_cold (4);
+    cr_assert_lt (s_starts, 150);
+    cr_assert_lt (s_get_some_cold (0), 100);
+    cr_assert_eq (s_get_some_cold (1), 0);
+    kernel.clock_gettime = NULL;
+}
+
 Test (probes, a_reader_follows_the_pages_of_a_large_value)
 {
     s_open (EOPNOTSUPP, 50, VALUE_MOST);
@@ -293,15 +351,6 @@ Test (probes, the_reads_of_large_values_in_one_job_overlap)
 Test (probes, they_overlap_without_nowait_too)
 {
     s_large_values_overlap (EOPNOTSUPP);
-}
-
-static atomic_int s_now_s;
-
-static int s_clock_gettime (clockid_t clock, struct timespec *now)
-{
-    (void) clock;
-    *now = (struct timespec){.tv_sec = s_now_s};
-    return 0;
 }
 
 /*  A page that cannot be read never stays in memory, and only a wait shows its error. */
