@@ -5,9 +5,8 @@
  *  ticket. Readers never call Berkeley DB and hand over no bytes, so they need none of its locks,
  *  and what they read may be outdated. A later probe meets any error.
  *
- *  A probe asks the kernel with RWF_NOWAIT. That also starts the read, which is dear. So while many
- *  pages are missing, it first looks (cachestat.h), or else guesses, and readers start the reads.
- *  Without that flag, or if the disk has a long queue, each page outside store/cache goes to them.
+ *  A probe asks the kernel with RWF_NOWAIT, which also starts the read. While many pages are
+ *  missing, it leaves that to the readers. Without the flag, they get each page beyond store/cache.
  *
  *  The kernel protects pages that were read twice. So a reader reads a request's page, and only
  *  waits for most of a scan's. A transfer then evicts fewer of the clients' pages.
