@@ -20,6 +20,7 @@
 #include "control_file.h"
 #include "copy_on_write.h"
 #include "folder.h"
+#include "log_files.h"
 #include "recovery_check.h"
 
 #define FOLDER_MODE 0750
@@ -209,7 +210,7 @@ static void s_check_log (struct backup *self, const char *name, int file, contro
         s_refuse (self, STATUS_INTERNAL, "%.64s cannot be read: %s", name, strerror (errno));
         return;
     }
-    uint32_t number = (uint32_t) strtoul (name + strlen ("log."), NULL, 10);
+    uint32_t number = log_files_number (name);
     if (!backup_check_log (&self->check, number, bytes_view (data, size), flushed))
         s_refuse (self, STATUS_INTERNAL,
                   "%.64s is damaged; restart the node, which repairs that, "
@@ -267,8 +268,7 @@ static void s_copy_log (struct backup *self)
     if (self->status != STATUS_OK)
         return;
     char text[64];
-    int size = snprintf (text, sizeof text, "%" PRIu64 "\n",
-                         (uint64_t) flushed.end.file << 32 | flushed.end.offset);
+    int size = snprintf (text, sizeof text, "%" PRIu64 "\n", lsn_to_mark (flushed.end));
     if (s_open (self, FOLDER_COPIED) == 0)
         s_write (self, text, (size_t) size, 0);
     s_close (self);

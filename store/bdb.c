@@ -498,7 +498,7 @@ static int s_open (bdb_t *self, store_options_t *options)
     if (!error)
         error = s_release_logs (self, false); /* recovery has made a checkpoint */
     if (!error && end.file > 0)               /* the open's own records do not raise the mark */
-        atomic_store (&self->watermark.mark, (uint64_t) end.file << 32 | end.offset);
+        atomic_store (&self->watermark.mark, lsn_to_mark (end));
     uint64_t copied = error ? 0 : backup_mark (self->folder, !options->overlay);
     if (copied > 0 && copied < atomic_load (&self->watermark.mark))
         atomic_store (&self->watermark.mark, copied);

@@ -22,6 +22,17 @@ typedef struct {
     uint32_t offset;
 } lsn_t;
 
+/*  A position as one number, in the form of store_mark. Later positions have higher marks. */
+static inline uint64_t lsn_to_mark (lsn_t lsn)
+{
+    return (uint64_t) lsn.file << 32 | lsn.offset;
+}
+
+static inline lsn_t lsn_from_mark (uint64_t mark)
+{
+    return (lsn_t){(uint32_t) (mark >> 32), (uint32_t) mark};
+}
+
 typedef struct {
     lsn_t end;        /* the log before it is on disk */
     lsn_t checkpoint; /* where recovery starts; file 0: none yet */

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
@@ -41,17 +42,20 @@ log_name_t log_files_name (uint32_t number)
     return name;
 }
 
+uint32_t log_files_number (const char *name)
+{
+    if (strncmp (name, PREFIX, strlen (PREFIX)) != 0)
+        return 0;
+    uint32_t number = (uint32_t) strtoul (name + strlen (PREFIX), NULL, 10);
+    return strcmp (name, log_files_name (number).text) == 0 ? number : 0;
+}
+
 uint32_t log_files_last (const char *folder)
 {
     uint32_t last = 0;
     DIR *entries = opendir (folder);
-    for (struct dirent *entry; entries && (entry = readdir (entries)) != NULL;) {
-        if (strncmp (entry->d_name, PREFIX, strlen (PREFIX)) != 0)
-            continue;
-        uint32_t number = (uint32_t) strtoul (entry->d_name + strlen (PREFIX), NULL, 10);
-        if (number > last && strcmp (entry->d_name, log_files_name (number).text) == 0)
-            last = number;
-    }
+    for (struct dirent *entry; entries && (entry = readdir (entries)) != NULL;)
+        last = MAX (last, log_files_number (entry->d_name));
     if (entries)
         closedir (entries);
     return last;

@@ -21,6 +21,8 @@ typedef struct {
 
 /*  The name of a file of the log. */
 log_name_t log_files_name (uint32_t number);
+/*  The number in such a name; 0 if it is the name of another file. */
+uint32_t log_files_number (const char *name);
 /*  The highest number of a file in the folder; 0 if there is none, or the folder is unreadable. */
 uint32_t log_files_last (const char *folder);
 

@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "folder.h"
+#include "log_files.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
 #include "diagnosis.h"
@@ -97,8 +98,8 @@ static int s_mirror_all (const overlay_t *self)
     if (!entries)
         return errno;
     for (struct dirent *entry; !error && (entry = readdir (entries)) != NULL;)
-        if (s_ends (entry->d_name, ".db") || strncmp (entry->d_name, "log.", 4) == 0 ||
-            strcmp (entry->d_name, "flushed") == 0 || strcmp (entry->d_name, "copied") == 0)
+        if (s_ends (entry->d_name, ".db") || log_files_number (entry->d_name) > 0 ||
+            strcmp (entry->d_name, CONTROL_FILE_NAME) == 0 || strcmp (entry->d_name, "copied") == 0)
             error = s_mirror (self, entry->d_name);
     closedir (entries);
     return error;

@@ -38,8 +38,8 @@ bool presence_of_files (const char *folder, const watermark_t *watermark, DB *co
 
 bool presence_of_log (const char *folder, const watermark_t *watermark)
 {
-    uint32_t first = (uint32_t) (watermark->checkpoint >> 32);
-    uint32_t last = (uint32_t) (watermark->mark >> 32);
+    uint32_t first = lsn_from_mark (watermark->checkpoint).file;
+    uint32_t last = lsn_from_mark (watermark->mark).file;
     for (uint32_t number = first > 0 ? first : 1; number <= last; number++) {
         char path[PATH_MAX];
         folder_path (folder, log_files_name (number).text, path);

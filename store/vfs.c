@@ -18,6 +18,7 @@
 #include "file_limit.h"
 #include "folder.h"
 #include "log_ahead.h"
+#include "log_files.h"
 #include "overlay.h"
 #include "page.h"
 #include "probes.h"
@@ -31,7 +32,7 @@ static _Thread_local unsigned s_pages_read;
 static bool s_is_log (const char *path)
 {
     const char *slash = strrchr (path, '/');
-    return strncmp (slash ? slash + 1 : path, "log.", 4) == 0;
+    return log_files_number (slash ? slash + 1 : path) > 0;
 }
 
 /*  Defers the sync of a new log's name to the file's first sync. The replica creates logs, and must

@@ -26,16 +26,6 @@ typedef struct {
     char text[NOTE_BYTES + 1];
 } note_t;
 
-static uint64_t s_mark_of (lsn_t lsn)
-{
-    return (uint64_t) lsn.file << 32 | lsn.offset;
-}
-
-static lsn_t s_lsn_of (uint64_t mark)
-{
-    return (lsn_t){(uint32_t) (mark >> 32), (uint32_t) mark};
-}
-
 void watermark_init (watermark_t *self)
 {
     self->file = -1;
@@ -54,7 +44,7 @@ void watermark_clear (watermark_t *self)
 
 static void s_raise_mark (watermark_t *self, lsn_t end)
 {
-    uint64_t reached = s_mark_of (end);
+    uint64_t reached = lsn_to_mark (end);
     if (atomic_load (&self->mark) < reached)
         atomic_store (&self->mark, reached);
 }
@@ -68,7 +58,7 @@ static int s_note (watermark_t *self)
         return error;
     const control_file_t flushed = {
         .end = {log->st_disk_file, log->st_disk_offset},
-        .checkpoint = s_lsn_of (self->checkpoint),
+        .checkpoint = lsn_from_mark (self->checkpoint),
         .salt = self->salt,
     };
     free (log);
@@ -93,7 +83,7 @@ int watermark_note_checkpoint (watermark_t *self)
     if (error)
         return error;
     pthread_mutex_lock (&self->lock);
-    self->checkpoint = (uint64_t) stat->st_last_ckp.file << 32 | stat->st_last_ckp.offset;
+    self->checkpoint = lsn_to_mark ((lsn_t){stat->st_last_ckp.file, stat->st_last_ckp.offset});
     error = s_note (self);
     pthread_mutex_unlock (&self->lock);
     free (stat);
@@ -128,9 +118,9 @@ static void s_search_piece (const char *at, const char *end, control_file_t *flu
         note_t found = {0};
         memcpy (found.text, at++, NOTE_BYTES);
         uint64_t mark = strtoull (found.text + TAG_BYTES, NULL, 16);
-        if (mark > s_mark_of (flushed->end) &&
+        if (mark > lsn_to_mark (flushed->end) &&
             strcmp (found.text, s_note_of (mark, flushed->salt).text) == 0)
-            flushed->end = s_lsn_of (mark);
+            flushed->end = lsn_from_mark (mark);
     }
 }
 
