@@ -17,7 +17,10 @@
  *  with each further stay. */
 #define STAY_MS 2000u
 #define STAY_DOUBLINGS 3u
-#define FRESH_MS 3000u /* A failed attempt to connect is remembered for this time. */
+/*  A failed attempt to connect is remembered for this time, and for as long as no node serves. A
+ *  blocking call tends only the link of its try, and may never reach all given nodes within it. */
+#define FRESH_MS 3000u
+#define UNTIL_SERVED UINT64_MAX
 /*  The directory is refreshed after AGE_MS, or after AGE_MEMBER_MS per member if that is longer. */
 #define AGE_MS 10000u
 #define AGE_MEMBER_MS 1000u
@@ -46,9 +49,19 @@ static void s_ask (cw_client_t *client, link_t *link, uint64_t now_ms)
     inquiry_send (client, link, &link->status, "status");
 }
 
+static void s_end_outage (cw_client_t *client)
+{
+    for (size_t i = 0; i < client->given; i++) {
+        link_detour_t *one = &client->links[i].detour;
+        if (one->down_ms == UNTIL_SERVED)
+            one->down_ms = one->looked_ms + FRESH_MS;
+    }
+}
+
 static void s_begin_stay (cw_client_t *client, link_t *link, uint64_t now_ms)
 {
     link_detour_t *self = &link->detour;
+    s_end_outage (client);
     if (self->stays == 0 && client->log) {
         char sentence[LIMIT_SENTENCE_BYTES];
         snprintf (sentence, sizeof sentence, "%s: all given nodes fail; another member serves",
@@ -143,6 +156,7 @@ static bool s_tend_given (cw_client_t *client, link_t *link, bool busy, uint64_t
     uint64_t number = link_number (link);
     if (number != 0 && !s_is_useless (client, link)) {
         self->looked_ms = self->down_ms = 0;
+        s_end_outage (client);
         /* Only a gateway asks before a reply about a key has brought the node's clock. */
         bool lost = client->gateway && link->status.pending && self->asked != number;
         if ((lost || now_ms >= client->learn_ms) && (client->gateway || link->timed == number))
@@ -150,8 +164,9 @@ static bool s_tend_given (cw_client_t *client, link_t *link, bool busy, uint64_t
         return true;
     }
     if (number == 0) {
+        /* After a pause, the node gets the initial time: a short call must outlast the attempt. */
         if (now_ms > self->looked_ms + FRESH_MS)
-            self->since_ms = now_ms;
+            self->since_ms = now_ms + CONNECT_MS - MAX (self->connect_ms, CONNECT_MS);
         self->looked_ms = now_ms;
         /* A link that has just returned from a working member leaves a closed port at once. */
         bool closed = self->stays > 0 && self->turn == 0 && zmtp_is_refused (link->zmtp);
@@ -159,7 +174,7 @@ static bool s_tend_given (cw_client_t *client, link_t *link, bool busy, uint64_t
         if (s_has_time (self, now_ms) && !closed && !silent)
             return false;
     }
-    self->down_ms = now_ms + FRESH_MS;
+    self->down_ms = UNTIL_SERVED;
     directory_entry_t entry;
     size_t count = directory_find (client->directory, self->turn, &entry);
     if (count == 0 || !s_do_all_fail (client, now_ms))

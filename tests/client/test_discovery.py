@@ -139,6 +139,19 @@ class Faked(Case):
         given.mode = "serves"
         self.until("given")
 
+    def test_rare_calls_find_a_member_after_an_outage(self) -> None:
+        """The outage has raised the time for connecting, so that no call outlasts it at all given nodes."""
+        given, dead = self.start("given"), harness.free_endpoints(2)
+        for caller in self.callers.values():
+            caller.connect([given.endpoint, *dead], timeout=SHORT_MS)
+        self.until("given")
+        self.until("given")
+        given.close()
+        for _ in range(10):
+            self.expect("no_node")
+        self.start("near")
+        wait_for(lambda: self.each() == {"near"}, "all to be served by near", SECONDS, pause=3.1)
+
     def test_a_late_reply_ends_a_silence(self) -> None:
         self.callers = {"C": self.callers["C"]}
         given = self.learn(100)

@@ -70,15 +70,6 @@ static void s_round (member_scout_t *self)
     GIVE (gateway_status, &self->report, damaged, self->damaged_ms);
     pthread_mutex_unlock (&self->lock);
     bool tells = self->report.adrift || timestamp_now_ms () < self->report.damaged + DAMAGE_MS;
-    /* After an outage, a client tries each address so rarely that it never finds all given nodes
-     * down at once. A new one begins with all of them. */
-    if (self->contact.status != CW_OK) {
-        contact_close (&self->contact);
-        if (!contact_open_cluster (&self->contact, &self->options)) {
-            self->contact.status = CW_NO_NODE;
-            return;
-        }
-    }
     /* Any request makes the client learn the members when that is due. */
     contact_ask (&self->contact, tells || self->listed ? "status" : "ping", NULL, ASK_MS);
     if (!s_await (self) || !(tells || self->listed))
