@@ -14,6 +14,7 @@ libcore_a_SOURCES += \
 	%D%/histogram.c %D%/histogram.h \
 	%D%/hlc.c %D%/hlc.h \
 	%D%/in_flight.c %D%/in_flight.h \
+	%D%/machine.c %D%/machine.h \
 	%D%/memory_share.h \
 	%D%/merkle.c %D%/merkle.h \
 	%D%/quorum_rule.c %D%/quorum_rule.h \

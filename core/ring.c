@@ -8,6 +8,7 @@
 #include "messages/memory.h"
 #include "capabilities.h"
 #include "hash.h"
+#include "machine.h"
 
 /*  The nodes that a slot's row names. */
 typedef struct {
@@ -19,6 +20,7 @@ typedef struct {
 typedef struct {
     uint64_t node;
     size_t row;
+    uint64_t machine; /* as ring_machine returns it */
 } seat_t;
 
 struct ring {
@@ -182,17 +184,24 @@ static void s_seat (ring_t *self)
 {
     const member_list_t *members = &self->table.members;
     self->seats = memory_new (members->count, sizeof *self->seats);
+    bool spreads = machine_spread_time (members) != 0;
     for (size_t i = 0; i < members->count; i++)
-        self->seats[i] = (seat_t){.node = members->items[i].node, .row = i};
+        self->seats[i] = (seat_t){.node = members->items[i].node,
+                                  .row = i,
+                                  .machine = spreads ? machine_id (&members->items[i]) : 0};
     qsort (self->seats, members->count, sizeof *self->seats, s_by_node);
+}
+
+static const seat_t *s_find (const ring_t *self, uint64_t node)
+{
+    const seat_t key = {.node = node};
+    return bsearch (&key, self->seats, self->table.members.count, sizeof key, s_by_node);
 }
 
 /*  The index of the member's row; the number of rows if it has none. */
 static size_t s_row (const ring_t *self, uint64_t node)
 {
-    const seat_t key = {.node = node};
-    const seat_t *seat =
-        bsearch (&key, self->seats, self->table.members.count, sizeof key, s_by_node);
+    const seat_t *seat = s_find (self, node);
     return seat != NULL ? seat->row : self->table.members.count;
 }
 
@@ -486,6 +495,12 @@ bytes_t ring_name (const ring_t *self, uint64_t node)
 {
     const member_t *member = ring_member (self, node);
     return member != NULL ? bytes_lend (member->name) : bytes_text ("");
+}
+
+uint64_t ring_machine (const ring_t *self, uint64_t node)
+{
+    const seat_t *seat = s_find (self, node);
+    return seat != NULL ? seat->machine : 0;
 }
 
 unsigned ring_partition_bits (uint32_t partitions)

@@ -103,9 +103,9 @@ stamp_t ring_stamp (const ring_t *self, uint64_t node, uint64_t now_us, uint32_t
 /*  A member's rank in the rendezvous order of a partition, lowest first. Equal on all nodes. */
 uint64_t ring_score (uint32_t partition, uint64_t node);
 /*  The region's members that own no slot of the partition, in the order in which they stand in
- *  for `slot`. Members that share a zone with the owner of another slot come last. Otherwise
- *  the order is by rendezvous, so that a dead node's load spreads (Dynamo 4.6). Returns their
- *  number, at most `most`. */
+ *  for `slot`. Members that share a zone with the owner of another slot come later, and those
+ *  that share its ring_machine last. Otherwise the order is by rendezvous, so that a dead node's
+ *  load spreads (Dynamo 4.6). Returns their number, at most `most`. */
 size_t ring_fallbacks (const ring_t *self, uint32_t partition, uint8_t slot, uint32_t region,
                        uint64_t *nodes, size_t most);
 
@@ -145,8 +145,11 @@ const member_t *ring_members (const ring_t *self, size_t *count);
 const member_t *ring_member (const ring_t *self, uint64_t node);
 /*  The member's name, borrowed; empty if there is no such member. */
 bytes_t ring_name (const ring_t *self, uint64_t node);
-/*  Whether a vacant slot of the partition can be filled: a member of its region that is joining or
- *  up owns none of its slots. */
+/*  The member's machine_id. Returns 0 if it is no member, or if the cluster does not spread its
+ *  replicas over machines (machine.h). */
+uint64_t ring_machine (const ring_t *self, uint64_t node);
+/*  Whether a vacant slot of the partition can be filled: a node of its region that is joining or up
+ *  owns none of its slots, in any of its shards. */
 bool ring_fillable (const ring_t *self, uint32_t partition, uint32_t region);
 
 /*  How many of a key hash's top bits name its partition: log2 (Q). */

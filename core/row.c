@@ -60,8 +60,8 @@ static bool s_factors_valid (const member_t *row)
 
 bool row_member_valid (const member_t *row)
 {
-    const bytes_t texts[] = {row->name,   row->client, row->peer,
-                             row->gossip, row->zone,   row->region};
+    const bytes_t texts[] = {row->name, row->client, row->peer,    row->gossip,
+                             row->zone, row->region, row->machine, row->shard_of};
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++)
         if (!bytes_printable (texts[i]))
             return false;
@@ -70,7 +70,8 @@ bool row_member_valid (const member_t *row)
            row->version < ROW_VERSION_MOST && row->joined < ROW_VERSION_MOST &&
            row->left < ROW_VERSION_MOST && row->boots < ROW_VERSION_MOST &&
            s_exclusions_valid (&row->exclusions) && row->replicas_time < ROW_VERSION_MOST &&
-           s_factors_valid (row) &&
+           s_factors_valid (row) && row->spread_time < ROW_VERSION_MOST &&
+           (row->shard == 0) == (row->shard_of.size == 0) &&
            (row->public_key.size == 0 || row->public_key.size == LIMIT_PUBLIC_KEY_BYTES);
 }
 

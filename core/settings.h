@@ -24,6 +24,9 @@ typedef struct {
     char name[LIMIT_NAME_BYTES + 1]; /* node/name */
     char zone[LIMIT_NAME_BYTES + 1];
     char region[LIMIT_NAME_BYTES + 1];
+    char machine[LIMIT_NAME_BYTES + 1];  /* empty: the host of `peer` */
+    char shard_of[LIMIT_NAME_BYTES + 1]; /* the node's name, unless this is its first shard */
+    uint8_t shard;                       /* its number in that node, from 0 */
     double weight;
     char client[LIMIT_ENDPOINT_BYTES + 1]; /* the endpoints that this node advertises */
     char peer[LIMIT_ENDPOINT_BYTES + 1];

@@ -310,6 +310,7 @@ typedef enum {
     RECORD (ring_node, MAP)           \
     RECORD (ring_reply, MAP)          \
     RECORD (member_status, MAP)       \
+    RECORD (machine_status, MAP)      \
     RECORD (region_status, MAP)       \
     RECORD (follower_status, MAP)     \
     RECORD (gateway_status, MAP)      \

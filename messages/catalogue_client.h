@@ -158,7 +158,9 @@
     F (TEXT, state, 0, LIMIT_NAME_BYTES)                                \
     F (TEXT, key, 0, LIMIT_NAME_BYTES) /* public, in Z85; with CURVE */ \
     F (TEXT, version, 0, LIMIT_NAME_BYTES) /* of its program, if known */ \
-    F (TEXT, region, 0, LIMIT_NAME_BYTES) /* only in a cluster with regions */
+    F (TEXT, region, 0, LIMIT_NAME_BYTES) /* only in a cluster with regions */ \
+    F (TEXT, machine, 0, LIMIT_ENDPOINT_BYTES) /* core/machine.h */     \
+    F (TEXT, shard_of, 0, LIMIT_NAME_BYTES) /* the node, if this is not its first shard */
 
 #define FIELDS_ring_reply(F, L, R)                 \
     FIELDS_HEAD (F)                                \
@@ -195,7 +197,16 @@
     F (TEXT, gossip, 0, LIMIT_ENDPOINT_BYTES) \
     F (TEXT, region, 0, LIMIT_NAME_BYTES) /* as in ring_node */                           \
     F (BOOL, disk_low, 0, 1) /* it takes no copies of slots; only if true */ \
-    F (TEXT, overload, 0, LIMIT_NAME_BYTES) /* "cpu" or "disk", while it refuses requests */
+    F (TEXT, overload, 0, LIMIT_NAME_BYTES) /* "cpu" or "disk", while it refuses requests */ \
+    F (TEXT, machine, 0, LIMIT_ENDPOINT_BYTES) /* These two are as in ring_node. */ \
+    F (TEXT, shard_of, 0, LIMIT_NAME_BYTES)
+
+#define FIELDS_machine_status(F, L, R) /* the machines in `status` */                      \
+    F (BOOL, spread, 0, 1) /* Replicas are spread over machines. */                        \
+    /* Partitions with several replicas on one machine, in a region with enough machines. */ \
+    F (U64, crowded, 0, UINT64_MAX)                                                        \
+    F (TEXT, most_crowded, 0, LIMIT_ENDPOINT_BYTES) /* the machine with most of those */ \
+    F (U8, advised_shards, 0, UINT8_MAX) /* the node/shards that this node's load suggests */
 
 #define FIELDS_region_status(F, L, R) /* a region in `status` */                        \
     F (TEXT, name, 0, LIMIT_NAME_BYTES)                                                 \
@@ -315,7 +326,8 @@
     F (U32, cpu_percent, 0, UINT32_MAX) /* of one processor, in the last monitor/interval */ \
     F (BOOL, old_variable, 0, 1)        /* as in keyring; only if true */ \
     F (U64, user, 0, INT64_MAX) /* who asks, as in gateway_status */ \
-    F (U64, ownerless, 0, UINT64_MAX)   /* partitions that only fallbacks write */
+    F (U64, ownerless, 0, UINT64_MAX)   /* partitions that only fallbacks write */ \
+    R (machine_status, machines) /* This is the last of 64 possible fields. */
 
 #define FIELDS_warning(F, L, R) F (TEXT, text, 0, LIMIT_SENTENCE_BYTES)
 

@@ -27,7 +27,12 @@
     /* The newest `replicas` that it knows (core/replication.h), and its Lamport time. */ \
     F (U64, replicas_time, 0, UINT64_MAX)                                                  \
     L (factor, replicas, LIMIT_REGIONS)                                                    \
-    F (TEXT, region, 0, LIMIT_NAME_BYTES) /* empty: the default one (core/region.h) */
+    F (TEXT, region, 0, LIMIT_NAME_BYTES) /* empty: the default one (core/region.h) */     \
+    /* The rest is for core/machine.h. A node of 0.8.0 passes a row on without it. */      \
+    F (TEXT, machine, 0, LIMIT_NAME_BYTES)  /* node/machine; empty: the host of `peer` */  \
+    F (U64, spread_time, 0, UINT64_MAX)     /* Lamport time; 0: it knows of none */        \
+    F (TEXT, shard_of, 0, LIMIT_NAME_BYTES) /* the node's name; empty in its first shard */ \
+    F (U8, shard, 0, UINT8_MAX)             /* its number in that node, from 0 */
 #define FIELDS_member(F, L, R)                                                                 \
     F (U64, node, 0, UINT64_MAX) /* random, drawn with the data folder */                      \
     F (TEXT, name, 1, LIMIT_NAME_BYTES)                                                        \
@@ -185,7 +190,7 @@
 
 #define FIELDS_admin(F, L, R) /* coordinator -> gossip here: an operator's request */ \
     F (U64, request, 0, UINT64_MAX)                                                   \
-    F (U8, op, 0, UINT8_MAX) /* op_t: join, leave, remove, replicas */                \
+    F (U8, op, 0, UINT8_MAX) /* op_t: join, leave, remove, replicas, spread */        \
     F (TEXT, seed, 0, LIMIT_ENDPOINT_BYTES)                                           \
     F (TEXT, node, 0, LIMIT_NAME_BYTES)                                               \
     F (U32, patience_ms, 0, UINT32_MAX) /* how long the operator waits; 0: unknown */ \

@@ -9,7 +9,8 @@
     F (TEXT, name, 1, LIMIT_NAME_BYTES) \
     F (TEXT, zone, 0, LIMIT_NAME_BYTES) \
     F (F64, weight, 0, 0)               \
-    F (TEXT, region, 1, LIMIT_NAME_BYTES)
+    F (TEXT, region, 1, LIMIT_NAME_BYTES) \
+    F (TEXT, machine, 1, LIMIT_NAME_BYTES)
 
 #define FIELDS_region_replicas(F, L, R) \
     F (TEXT, name, 1, LIMIT_NAME_BYTES) \
@@ -47,7 +48,8 @@
     F (TEXT, role, 1, LIMIT_NAME_BYTES)                    \
     F (TEXT, public_key, 40, 40) /* in Z85 */              \
     F (TEXT, deciding, 1, LIMIT_NAME_BYTES) /* a region */ \
-    F (BIN, gateway, 1, LIMIT_GATEWAY_REPORT_BYTES) /* an encoded gateway_status */
+    F (BIN, gateway, 1, LIMIT_GATEWAY_REPORT_BYTES) /* an encoded gateway_status */ \
+    F (BOOL, spread, 0, 1)
 
 #define FIELDS_request(F, L, R)                                   \
     F (TEXT, op, 0, LIMIT_NAME_BYTES)                             \

@@ -35,7 +35,7 @@ const op_fields_t op_table_admin[OP_COUNT] = {
     [OP_PING] = {0, ADMIN (gateway)},
     [OP_STATUS] = {0, ADMIN (node)},
     [OP_STATS] = {0, ADMIN (node)},
-    [OP_PLAN] = {0, LISTS | ADMIN (n) | ADMIN (regions) | ADMIN (deciding)},
+    [OP_PLAN] = {0, LISTS | ADMIN (n) | ADMIN (regions) | ADMIN (deciding) | ADMIN (spread)},
     [OP_JOIN] = {0, ADMIN (seed)},
     [OP_LEAVE] = {0, ADMIN (cancel)},
     [OP_REMOVE] = {ADMIN (node), ADMIN (replicated)},
@@ -63,7 +63,7 @@ const char *op_name (op_t op)
 bool op_reconfigures (op_t op)
 {
     return op == OP_JOIN || op == OP_LEAVE || op == OP_REMOVE || op == OP_REPLICAS ||
-           op == OP_USER || op == OP_SECRET;
+           op == OP_SPREAD || op == OP_USER || op == OP_SECRET;
 }
 
 bool op_guarded (op_t op)

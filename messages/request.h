@@ -40,7 +40,8 @@
     OP (USER, user) \
     OP (SECRET, secret) \
     OP (TURN, turn) \
-    OP (SCRIPT, script)
+    OP (SCRIPT, script) \
+    OP (SPREAD, spread)
 
 #define OP(upper, lower) OP_##upper,
 typedef enum { OPS (OP) OP_COUNT } op_t;

@@ -162,7 +162,7 @@ static bool s_begin (coordinator_t *self, const request_t *request, operation_t 
     case OP_PING: report_ping (self, operation, effects); return true;
     case OP_BACKGROUND: background_set (self, operation, request, effects); return true;
     case OP_STATUS: case OP_JOIN: case OP_LEAVE: case OP_REMOVE: case OP_REPLICAS:
-    case OP_USER: case OP_SECRET:
+    case OP_SPREAD: case OP_USER: case OP_SECRET:
         return waiting_begin (self, operation, now_us, effects);
     case OP_BACKUP: case OP_EVENTS: case OP_COMPACT: case OP_SCRUB: case OP_CHANGES:
         return delegate_send (operation, request, effects);
@@ -430,7 +430,7 @@ static bool s_tick_one (coordinator_t *self, operation_t *operation, uint64_t no
     case OP_INSPECT: return inspect_tick (self, operation, now_us, effects);
     case OP_SCRIPT: return script_op_tick (self, operation, effects);
     case OP_JOIN: case OP_LEAVE: case OP_REMOVE: case OP_REPLICAS:
-    case OP_USER: case OP_SECRET:
+    case OP_SPREAD: case OP_USER: case OP_SECRET:
         return delegate_change_tick (self, operation, now_us, effects);
     case OP_BACKUP: case OP_EVENTS: case OP_COMPACT: case OP_SCRUB: case OP_CHANGES:
         return delegate_tick (self, operation, now_us, effects);

@@ -49,6 +49,7 @@ void incarnation_renew (gossip_t *self)
     bool changed = s_renew (&own.client, bytes_text (self->settings.client));
     changed |= s_renew (&own.peer, bytes_text (self->settings.peer));
     changed |= s_renew (&own.zone, bytes_text (self->settings.zone));
+    changed |= s_renew (&own.machine, bytes_text (self->settings.machine));
     changed |= s_renew (&own.public_key, self->public_key);
     changed |= own.weight < self->settings.weight || own.weight > self->settings.weight;
     changed |= own.boots != self->boots || own.nonce != self->nonce;

@@ -22,6 +22,7 @@
 static const config_table_row_t s_rows[] = {
     ROW ("node", "name", TEXT, settings.name, .required = true, .example = "node1"),
     ROW ("node", "data", PATH, data, .required = true, .example = "/var/lib/cartwheel/node1"),
+    ROW ("node", "machine", TEXT, settings.machine, .initial = ""),
     ROW ("node", "zone", TEXT, settings.zone, .initial = ""),
     ROW ("node", "region", TEXT, settings.region, .initial = "default"),
     ROW ("node", "weight", WEIGHT, settings.weight, .initial = "1.0", .least = 1, .most = 10000),

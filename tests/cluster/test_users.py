@@ -64,6 +64,7 @@ RULES = {
     "leave": ((), {"cancel": True}),
     "remove": ((), {"node": "nobody"}),
     "replicas": ((), {"n": 2}),
+    "spread": ((), {}),
     "background": ((), {"work": "all", "state": "run"}),
     "backup": ((), {"folder": "/dev/null/backup"}),
     "user": ((), {"action": "list"}),
