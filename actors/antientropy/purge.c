@@ -8,11 +8,13 @@
 
 #define REPLY_US 2000000u  /* a request without an answer is sent again, ... */
 #define TRIES_COUNT 5u     /* ... so often in all */
-#define ROUND_US 5000000u  /* for all answers to CLEAR; under the margin of LIMIT_PURGE_WAIT_MS */
+#define ROUND_US 5000000u  /* for all answers to CLEAR */
 #define AGAIN_US 5000000u  /* between two such rounds */
 #define LIFE_US 100000000u /* of a batch, after PREPARE */
 #define SHUT_US 60000000u  /* a member that is unreachable for so long is logged, ... */
 #define TOLD_US 600000000u /* ... once in this time */
+_Static_assert(ROUND_US < (LIMIT_PURGE_WAIT_MS - LIMIT_MESSAGE_AGE_MS) * 1000,
+               "a round ends within the margin of the wait");
 #define WINDOW_LEAST 4u
 /*  These batches have twice as many keys as a node has requests of clients by default. */
 #define WINDOW_MOST 64u

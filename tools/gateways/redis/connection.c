@@ -25,10 +25,10 @@
 #define LOGIN_BYTES 2048u           /* Past that limit, one that holds more than this is closed. */
 #define FREE_BYTES 4096u            /* Requests up to this size need no turn (connection.h). */
 #define TURNS_COUNT 16u
-#define TURN_MS 1000u           /* A turn ends after this silence, unless the store is at work. */
-#define TURN_MS_BYTES 16u       /* So many bytes of input prolong a turn by 1 ms. */
-#define PIPELINE_BYTES 512u     /* So much input behind an open command makes a pipeline too. */
-#define STANDSTILL_MIN_MS 1000u /* An idle loop sleeps for half of this. */
+#define TURN_MS 1000u       /* A turn ends after this silence, unless the store is at work. */
+#define TURN_MS_BYTES 16u   /* So many bytes of input prolong a turn by 1 ms. */
+#define PIPELINE_BYTES 512u /* So much input behind an open command makes a pipeline too. */
+#define STANDSTILL_MIN_MS (2 * CONNECTION_TICK_MS)
 #define KEEPALIVE_S 300
 #define LINGER_S 5
 

@@ -19,6 +19,8 @@
 #include "job.h"
 #include "tools/gateways/shared/seat.h"
 
+#define CONNECTION_TICK_MS 500 /* the longest sleep of an idle event loop */
+
 typedef struct {
     service_t *service;
     struct event_base *base;

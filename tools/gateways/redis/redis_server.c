@@ -15,8 +15,7 @@
 #include "tools/gateways/shared/auth.h"
 #include "tools/gateways/shared/announcer.h"
 
-#define LOOK_MS 500      /* between two ticks */
-#define END_LOOK_MS 50   /* the same while the gateway stops */
+#define END_LOOK_MS 50   /* between two ticks while the gateway stops */
 #define SURVEY_MS 500    /* the wait for the first survey */
 #define FINISH_MS 10000u /* for slow clients at shutdown */
 #define BACKLOG_COUNT 4096
@@ -216,7 +215,8 @@ static struct event *s_watch (redis_server_t *self, int descriptor, int what,
 {
     struct event *event = event_new (self->connections.base, descriptor,
                                      (short) (what | EV_PERSIST), callback, argument);
-    event_add (event, descriptor < 0 ? &(struct timeval){.tv_usec = LOOK_MS * 1000} : NULL);
+    event_add (event,
+               descriptor < 0 ? &(struct timeval){.tv_usec = CONNECTION_TICK_MS * 1000} : NULL);
     return event;
 }
 
@@ -262,10 +262,10 @@ static void s_serve (redis_server_t *self, int signals)
     while (service->ends_ms == 0 || service->figures.connections > 0 || service->turn_steps > 0 ||
            service->renewals > 0) {
         s_watch_nodes (self);
-        long wait_ms = service->sentinel ? JOB_FAILOVER_MS / 2 : LOOK_MS;
+        long wait_ms = service->sentinel ? JOB_FAILOVER_MS / 2 : CONNECTION_TICK_MS;
         wait_ms = rounds_wait_ms (service->rounds, service->overdrawn ? 0 : wait_ms);
         wait_ms = multiplexer_wait_ms (self->multiplexer, wait_ms);
-        if (wait_ms < LOOK_MS)
+        if (wait_ms < CONNECTION_TICK_MS)
             event_add (events[ON_DUE], &(struct timeval){.tv_usec = wait_ms * 1000});
         event_base_loop (self->connections.base, EVLOOP_ONCE);
         connections_begin_pass (&self->connections);
