@@ -116,6 +116,7 @@ struct coordinator {
     hedge_t hedge;
     hedge_t vote_hedge;  /* the hedge delay of Paxos votes (votes.h) */
     uint64_t late_voter; /* the owner that was last late in a vote, or refused it */
+    uint64_t vote_us;    /* about the longest time of the recent votes that wait for a flush */
     read_group_t reads;
     uint64_t repairs;    /* that the budget of read repair has left */
     uint64_t repairs_us; /* when that was */

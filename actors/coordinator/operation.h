@@ -181,7 +181,8 @@ typedef struct {
     bool unrivalled;     /* The key's last ballot has made a revision, so no write was refused. */
     ballot_t previous;   /* The promise of `ballot` has found this one accepted. */
     ballot_t rival;      /* The request waits for the commit of this ballot, ... */
-    uint64_t rival_us;   /* ... since then. */
+    uint64_t rival_us;   /* ... since then, or since its proposal showed. */
+    bool rival_proposes; /* That proposal has shown. */
     uint64_t entered_us; /* when the current vote began */
     unsigned spared;     /* The vote does not ask these slots (a bit each) ... */
     uint64_t hedge_us;   /* ... before this time. */

@@ -4,6 +4,7 @@
 
 #include <assert.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "actors/coordinator/attempts.h"
 #include "early_prepare.h"
@@ -34,7 +35,8 @@
 #define PATIENCE_ROUND_TRIPS 4u /* ... this many round trips. */
 #define SAVED_PATIENCE_US 5000u /* It replaces PATIENCE_US for a promise that may never be used. */
 #define WATCH_US 5000u /* A get looks this seldom while the end of a write here would wake it. */
-#define DRY_MINT_US 250000u /* After each such time, a ping shows whether the request is lost. */
+#define DRY_MINT_US 250000u    /* After each such time, a ping shows whether the request is lost. */
+#define OLD_BALLOT_US 2000000u /* A ballot may be saved for a second, and then needs two votes. */
 #define RECOVERY_US 5000000u
 _Static_assert(WATCH_US <= SAVED_PATIENCE_US && SAVED_PATIENCE_US < PATIENCE_US,
                "a get looks again before its patience ends");
@@ -265,26 +267,47 @@ static bool s_settles (coordinator_t *self, operation_t *operation, const object
     return true;
 }
 
+/*  Returns the time since the rival's last step. Any commit serves a get, so each new promise gets
+ *  time to finish. */
+static uint64_t s_follow_rival (paxos_part_t *paxos, const object_t *seen, bool reads,
+                                uint64_t now_us)
+{
+    ballot_t rival = reads ? ballot_promised (seen) : ballot_accepted (seen);
+    bool proposes = ballot_compare (ballot_accepted (seen), rival) == 0;
+    bool is_new = ballot_compare (rival, paxos->rival) != 0;
+    if (is_new || (proposes && !paxos->rival_proposes && paxos->rival_us > 0)) {
+        paxos->rival = rival;
+        paxos->rival_us = now_us;
+        paxos->rival_proposes = proposes;
+    }
+    return now_us - paxos->rival_us;
+}
+
+/*  Returns the time that a step of this ballot gets for the owners' disks. An old ballot gets none,
+ *  so even requests with short time-outs close it in the end. */
+static uint64_t s_flush_patience_us (const coordinator_t *self, ballot_t ballot)
+{
+    uint64_t time_us = self->time_ms * 1000;
+    uint64_t age_us = time_us > ballot.us ? time_us - ballot.us : ballot.us - time_us;
+    return age_us < OLD_BALLOT_US ? votes_patience_us (self) : 0;
+}
+
 static void s_on_look (coordinator_t *self, operation_t *operation, const object_t *seen)
 {
     paxos_part_t *paxos = operation->paxos;
     uint64_t now_us = self->stepped_us, round_trip_us = now_us - paxos->entered_us;
-    /* Any commit serves a get, so each new promise gets time to finish. */
     bool reads = operation->op == OP_GET;
-    ballot_t rival = reads ? ballot_promised (seen) : ballot_accepted (seen);
-    if (ballot_compare (rival, paxos->rival) != 0) {
-        paxos->rival = rival;
-        paxos->rival_us = now_us;
-    }
-    uint64_t waited_us = now_us - paxos->rival_us;
+    uint64_t waited_us = s_follow_rival (paxos, seen, reads, now_us);
     uint64_t spent_us = reads ? now_us - operation->began_us : waited_us;
     bool watches = reads && key_queue_watch (&self->key_queue, operation);
     uint64_t patience_us =
         !watches && paxos_has_saved_promise (seen) ? SAVED_PATIENCE_US : PATIENCE_US;
-    if ((reads || seen->proposal.size > 0) &&
-        waited_us < patience_us + PATIENCE_ROUND_TRIPS * round_trip_us &&
-        4 * spent_us < operation->deadline_us - operation->began_us)
-        s_back_off (self, operation, watches ? WATCH_US : waited_us / 4);
+    bool patient = waited_us < patience_us + PATIENCE_ROUND_TRIPS * round_trip_us &&
+                   4 * spent_us < operation->deadline_us - operation->began_us;
+    /* A short time-out is no reason to defeat a rival, as an own ballot needs the disks too. */
+    bool flushes = waited_us < s_flush_patience_us (self, paxos->rival);
+    if ((reads || seen->proposal.size > 0) && (patient || flushes))
+        s_back_off (self, operation, watches ? WATCH_US : MIN (waited_us, PATIENCE_US) / 4);
     else
         s_promise (self, operation, seen);
 }
@@ -418,7 +441,7 @@ static bool s_advance_vote (coordinator_t *self, operation_t *operation, uint64_
     if (outcome == VOTES_ENOUGH) {
         object_t seen;
         bytes_t merged;
-        hedge_note (&self->vote_hedge, now_us - operation->paxos->entered_us);
+        votes_note_end (self, operation);
         /* A malformed answer becomes a refusal in get_merge, so the answers are counted again. */
         get_merge (self, operation, &seen, &merged);
         if (operation->phase == PHASE_PREPARE)

@@ -2,6 +2,7 @@
 #include "votes.h"
 
 #include <assert.h>
+#include <sys/param.h>
 
 #include "actors/coordinator/attempts.h"
 #include "core/vote_rule.h"
@@ -17,6 +18,9 @@
 #define FLUSH_US 100000u
 #define SLOW_BYTES 65536u /* An owner needs longer than a usual vote for such a state. */
 #define BYTES_A_US 32u    /* An owner gets one more microsecond for so many bytes of a proposal. */
+#define RISE_US 25000u    /* `vote_us` at most doubles, plus this, so one pause counts little. */
+#define FALL_VOTES 16u    /* It falls by this share of the difference. */
+#define RIVAL_FACTOR 3u   /* A rival's vote may have to wait for another flush before its own. */
 
 void votes_end (coordinator_t *self, operation_t *operation)
 {
@@ -54,6 +58,25 @@ void votes_begin (coordinator_t *self, operation_t *operation, bytes_t *state)
     fence_need (self, operation);
     fence_open (self, operation);
     quorum_init (&operation->quorum, self->ring, operation->partition, 0);
+}
+
+/* ---- the time of a vote ---- */
+
+void votes_note_end (coordinator_t *self, const operation_t *operation)
+{
+    uint64_t took_us = self->stepped_us - operation->paxos->entered_us;
+    hedge_note (&self->vote_hedge, took_us);
+    if (operation->phase == PHASE_READ)
+        return;
+    if (took_us > self->vote_us)
+        self->vote_us = MIN (took_us, 2 * self->vote_us + RISE_US);
+    else
+        self->vote_us -= (self->vote_us - took_us) / FALL_VOTES;
+}
+
+uint64_t votes_patience_us (const coordinator_t *self)
+{
+    return RIVAL_FACTOR * self->vote_us;
 }
 
 /* ---- counting ---- */

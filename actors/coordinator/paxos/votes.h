@@ -46,6 +46,11 @@ votes_outcome_t votes_advance (coordinator_t *self, operation_t *operation, uint
 void votes_take (coordinator_t *self, operation_t *operation, message_t *message, uint64_t now_us,
                  effects_t *effects);
 
+/*  Takes the end of a vote that has enough answers, and learns from its time. */
+void votes_note_end (coordinator_t *self, const operation_t *operation);
+/*  Returns how long one vote of a living rival may take, by the recent votes of this node. */
+uint64_t votes_patience_us (const coordinator_t *self);
+
 /*  Sets how many acknowledgements the commit needs, by the same rules. Call before each count. */
 void votes_need_commit (const coordinator_t *self, operation_t *operation);
 

@@ -1,4 +1,5 @@
 /*  test_proposer.c - the votes that count, the order of writes on one key, and abandoned ballots. */
+#include "actors/coordinator/coordinator_state.h"
 #include "coordinator_rig.h"
 
 #include "core/capabilities.h"
@@ -424,6 +425,20 @@ Test (proposer, a_get_ends_although_promises_without_a_commit_keep_coming)
     get_reply_t reply;
     rig_reply (&owners.rig, &get_reply_schema, &reply, "not_found");
     codec_clear (&get_reply_schema, &reply);
+    s_close (&owners);
+}
+
+Test (proposer, on_slow_disks_a_get_closes_only_a_ballot_that_is_old)
+{
+    owners_t owners;
+    s_open (&owners);
+    ((coordinator_t *) owners.rig.drive.core)->vote_us = 60000000;
+    s_hide_lock (&owners, (ballot_t){owners.rig.drive.wall_ms * 1000, 1});
+    s_ask_decided (&owners);
+    s_expect (&owners, "timeout");
+    cr_assert_eq (owners.stores, 0);
+    owners.rig.drive.wall_ms += 2000;
+    s_expect_absent_for_good (&owners);
     s_close (&owners);
 }
 
