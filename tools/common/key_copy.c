@@ -2,6 +2,7 @@
 #include "key_copy.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "core/key/counter_mark.h"
 #include "core/key/key_expiry.h"
@@ -176,6 +177,8 @@ static void s_load (key_copy_t *self, const field_values_t *field, bool joins)
     item_t *item = s_insert (self, name);
     if (field->values.count > 0)
         item->value = bytes_lend (field->values.items[0].bytes);
+    if (field->times.count > 0 && field->times.items[0].ends < INT64_MAX)
+        item->ends_ms = (int64_t) field->times.items[0].ends;
     item->valued |= field->values.count > 0;
     item->count = field->count;
     item->plain |= plain;
@@ -268,8 +271,9 @@ void key_copy_restore (key_copy_t *self, key_copy_t *saved)
 /*  The first count of a string has to end with the value. */
 bool key_copy_needs_details (const key_copy_t *self)
 {
-    return self->mixed || (self->type == KEY_STRING && self->items[0].added && !self->renewed &&
-                           self->ends_ms != KEY_COPY_NEVER && !HAS (get_reply, self->read, count));
+    return self->mixed || self->wants_ends ||
+           (self->type == KEY_STRING && self->items[0].added && !self->renewed &&
+            self->ends_ms != KEY_COPY_NEVER && !HAS (get_reply, self->read, count));
 }
 
 key_details_t key_copy_details (bytes_t state, int64_t now_ms)
@@ -291,6 +295,40 @@ key_details_t key_copy_details (bytes_t state, int64_t now_ms)
     details.value_ends = key_expiry_time (&object) == UINT64_MAX;
     object_clear (&object);
     return details;
+}
+
+uint64_t key_copy_find_own_ends (get_reply_t *read, bytes_t state, int64_t now_ms)
+{
+    object_t object;
+    uint64_t key_ms = read->ends > 0 ? read->ends : UINT64_MAX;
+    if (object_decode (state, &object))
+        return key_ms;
+    view_items_t all = view_items (&object, (uint64_t) now_ms);
+    for (size_t i = 0; i < read->fields.count; i++) {
+        field_values_t *field = &read->fields.items[i];
+        if (field->times.count == 0 || field->values.count == 0)
+            continue;
+        /* The state may be newer than the read, and lack the value. */
+        value_times_t *times = field->times.items;
+        times->ends = times->ends == read->ends ? 0 : times->ends;
+        view_items_t own = view_items_of (all, field->name);
+        for (const view_item_t *item = own.items; item < own.items + own.count; item++)
+            if (!item->is_counter && bytes_equal (item->value, field->values.items[0].bytes)) {
+                times->ends = item->own_ms;
+                key_ms = MAX (key_ms, item->key_ms);
+            }
+    }
+    free (all.items);
+    object_clear (&object);
+    return key_ms;
+}
+
+int64_t key_copy_own_end (key_copy_t *self)
+{
+    self->wants_ends = self->type != KEY_STRING && self->ends_ms != KEY_COPY_NEVER;
+    if (!self->wants_ends || self->details.ends_ms == 0)
+        return self->ends_ms;
+    return (int64_t) MIN (self->details.ends_ms, KEY_COPY_NEVER);
 }
 
 /* ---- changes ---- */
@@ -329,6 +367,22 @@ void key_copy_put (key_copy_t *self, key_type_t type, bytes_t name, bytes_t valu
     item_t *item = s_insert (self, name);
     item->plain |= type == KEY_SET && !key_copy_name_fits (type, name); /* RENAME brings those. */
     s_replace (item, value);
+}
+
+static int64_t s_ttl_s (const key_copy_t *self, int64_t ends_ms)
+{
+    return MIN ((ends_ms - self->now_ms + 500) / 1000, LIMIT_TTL_S);
+}
+
+void key_copy_put_until (key_copy_t *self, key_type_t type, bytes_t name, bytes_t value,
+                         int64_t ends_ms)
+{
+    if (ends_ms > 0 && s_ttl_s (self, ends_ms) <= 0) {
+        bytes_clear (&value);
+        return;
+    }
+    key_copy_put (self, type, name, value);
+    s_insert (self, name)->ends_ms = ends_ms;
 }
 
 static bool s_count_fits (int64_t count, int64_t amount)
@@ -458,6 +512,8 @@ static void s_write_items (key_copy_t *self, int timeout_ms, request_t *request)
             change_t *put =
                 s_change (request, "put", key_copy_stored_name (room, type, item->name));
             GIVE (change, put, value, bytes_lend (item->value));
+            if (item->ends_ms > 0)
+                GIVE (change, put, ttl, (uint32_t) s_ttl_s (self, item->ends_ms));
         }
         if (item->added) {
             change_t *add =

@@ -16,11 +16,12 @@ typedef enum { KEY_NONE, KEY_STRING, KEY_HASH, KEY_SET, KEY_ZSET } key_type_t;
 
 typedef struct {
     bytes_t name;
-    bytes_t value;  /* "0" if there is only a count */
-    int64_t count;  /* with `amount` */
-    int64_t amount; /* to add in the store */
-    bool kept;      /* it was read, and has not been removed since */
-    bool valued;    /* it was read with a value */
+    bytes_t value;   /* "0" if there is only a count */
+    int64_t count;   /* with `amount` */
+    int64_t amount;  /* to add in the store */
+    int64_t ends_ms; /* the own expiry time of a field's value; 0: none is known */
+    bool kept;       /* it was read, and has not been removed since */
+    bool valued;     /* it was read with a value */
     bool put, added;
     bool plain; /* This member of a set is stored under its own name. */
 } item_t;
@@ -29,6 +30,7 @@ typedef struct {
 typedef struct {
     key_type_t newest; /* the type of the newest version */
     bool value_ends;   /* the key has no end, so an end in the reply is a value's `ttl` */
+    uint64_t ends_ms;  /* the result of key_copy_find_own_ends; 0: it was not called */
 } key_details_t;
 
 typedef struct {
@@ -41,6 +43,8 @@ typedef struct {
     size_t changes;  /* grows with each change */
     bool folds;      /* set by the caller: an add first moves the count into the value */
     bytes_t tail;    /* set by the caller to the result of redis_layout_tail */
+    /* Set by the caller: a conditional write replaces only what this context covers; or NULL. */
+    const bytes_t *covered;
     size_t kept_bytes;
     const get_reply_t *read;
     struct ranking *ranking; /* of ranking.h, or NULL; each change frees it */
@@ -50,12 +54,13 @@ typedef struct {
     bool conditional;
     key_details_t details;
     size_t capacity;
-    bool mixed;    /* the store has several types */
-    bool edited;   /* an item has changed */
-    bool wiped;    /* all that was read is removed */
-    bool emptied;  /* That was the removal of the last items, and no delete of the key. */
-    bool renewed;  /* the end is set */
-    bool relative; /* it was given as a time from now, so the node's clock decides */
+    bool wants_ends; /* key_copy_own_end needs the details */
+    bool mixed;      /* the store has several types */
+    bool edited;     /* an item has changed */
+    bool wiped;      /* all that was read is removed */
+    bool emptied;    /* That was the removal of the last items, and no delete of the key. */
+    bool renewed;    /* the end is set */
+    bool relative;   /* it was given as a time from now, so the node's clock decides */
 } key_copy_t;
 
 /*  `read` answers a get with `times` and `newest`, and with `fields` or as in shortcut_narrow. If
@@ -76,6 +81,12 @@ void key_copy_make_conditional (key_copy_t *self, bool sums);
 bool key_copy_needs_details (const key_copy_t *self);
 /*  The details, from the `object` of a get with `whole`. */
 key_details_t key_copy_details (bytes_t state, int64_t now_ms);
+/*  A get shows the earlier of a value's own expiry time and the key's. From the same `object`, this
+ *  gives the fields of `read` their own times. Returns that of the key; UINT64_MAX: it has none. */
+uint64_t key_copy_find_own_ends (get_reply_t *read, bytes_t state, int64_t now_ms);
+/*  Returns the key's expiry time without those of its fields, which the items have. Both may need
+ *  the details. The copy is unchanged since a read of all fields. */
+int64_t key_copy_own_end (key_copy_t *self);
 
 const char *key_copy_type_name (key_type_t type);
 /*  Returns the field of such an item, as a view of `name` or of `room`. It is empty for a string,
@@ -95,6 +106,10 @@ bytes_t key_copy_fold (const key_copy_t *self, const item_t *item);
 
 /*  These two create the key and the item. The key has no other type. An owned value is consumed. */
 void key_copy_put (key_copy_t *self, key_type_t type, bytes_t name, bytes_t value);
+/*  Like key_copy_put, for a field with its own expiry time; 0: none. The store rounds that to whole
+ *  seconds from now, and if those are 0, nothing is put. key_copy_end must follow. */
+void key_copy_put_until (key_copy_t *self, key_type_t type, bytes_t name, bytes_t value,
+                         int64_t ends_ms);
 /*  The item shows an integer or a score, and the sum does not overflow. */
 void key_copy_add (key_copy_t *self, key_type_t type, bytes_t name, int64_t amount);
 /*  Returns whether there was such an item. The key goes with its last one. */

@@ -36,7 +36,7 @@ void rename_plan_advance (rename_plan_t *self, rename_outcome_t outcome, bool la
     else if (outcome == RENAME_DONE)
         self->step++;
     else if (outcome == RENAME_CHANGED && !late)
-        self->step = step == RENAME_REMOVE ? RENAME_COPY : RENAME_READ_TARGET;
+        self->step = step == RENAME_REMOVE ? RENAME_READ_SOURCE : RENAME_READ_TARGET;
     else
         s_give_up (self, outcome);
 }

@@ -17,7 +17,7 @@ typedef enum {
     RENAME_READ_TARGET,
     RENAME_READ_SOURCE,
     RENAME_COPY,   /* writes the target, if it is unchanged since the last step on it */
-    RENAME_REMOVE, /* deletes the source, if it is unchanged; else reads it */
+    RENAME_REMOVE, /* deletes the source, if it is unchanged */
     RENAME_UNDO,   /* writes what RENAME_READ_TARGET has found, on the condition of RENAME_COPY */
     RENAME_END
 } rename_step_t;

@@ -2,10 +2,13 @@
 #include "renaming.h"
 
 #include "client/clock.h"
+#include "core/key/paxos.h"
 #include "messages/memory.h"
 #include "refusal.h"
 #include "rename_plan.h"
 #include "rounds.h"
+
+#define KEYS_COUNT 2u
 
 typedef struct {
     bytes_t name;
@@ -18,13 +21,17 @@ typedef struct {
     bool decided;
     uint64_t until_ms;
     side_t source, target;
-    job_t *child; /* of the present step; NULL: none has begun */
+    job_t *child;     /* of the present step; NULL: none has begun */
+    unsigned changes; /* how often other writers have made it repeat a step */
+    unsigned turns;   /* So many keys have yet to get their turn before that. */
+    bool yields;      /* The present step leaves plain writes in place. */
+    bytes_t covered;  /* the context of the source's dump */
 } renaming_t;
 
 /* ---- dumps ---- */
 
-/*  A key travels as the reply of one child and an argument of the next: this head, and then each
- *  name and value after its size. The dump of no key is empty. */
+/*  A key travels as the reply of one child and an argument of the next: this head, the context, and
+ *  then the *body*. The dump of no key is empty. Bytes follow their size. */
 typedef struct {
     key_type_t type;
     int64_t ends_ms;
@@ -44,17 +51,37 @@ static bytes_t s_unpack (bytes_t dump, size_t *at)
     return bytes_view (dump.data + *at - size, size);
 }
 
-static void s_dump (buffer_t *dump, const key_copy_t *key)
+/*  The body has the time of a string's write, and each item's expiry time, name and value. */
+static void s_dump_body (buffer_t *dump, const key_copy_t *key)
 {
-    dump_head_t head = {key->type, key->ends_ms};
-    if (key->type != KEY_NONE)
-        buffer_append (dump, &head, sizeof head);
-    for (size_t i = 0; i < key->count; i++) {
-        bytes_t value = key_copy_fold (key, &key->items[i]);
-        s_pack (dump, key->items[i].name);
+    uint64_t written_ms = key->read->times.count > 0 ? key->read->times.items[0].written : 0;
+    buffer_append (dump, &written_ms, sizeof written_ms);
+    for (const item_t *item = key->items; item < key->items + key->count; item++) {
+        bytes_t value = key_copy_fold (key, item);
+        buffer_append (dump, &item->ends_ms, sizeof item->ends_ms);
+        s_pack (dump, item->name);
         s_pack (dump, value);
         bytes_clear (&value);
     }
+}
+
+static void s_dump (buffer_t *dump, key_copy_t *key)
+{
+    if (key->type == KEY_NONE)
+        return;
+    dump_head_t head = {key->type, key_copy_own_end (key)};
+    buffer_append (dump, &head, sizeof head);
+    s_pack (dump, key->read->context);
+    s_dump_body (dump, key);
+}
+
+/*  Returns the body of a dump that is not empty. */
+static bytes_t s_open_dump (bytes_t dump, dump_head_t *head, bytes_t *context)
+{
+    size_t at = sizeof *head;
+    memcpy (head, dump.data, sizeof *head);
+    *context = s_unpack (dump, &at);
+    return bytes_view (dump.data + at, dump.size - at);
 }
 
 static void s_restore (key_copy_t *key, bytes_t dump)
@@ -63,19 +90,58 @@ static void s_restore (key_copy_t *key, bytes_t dump)
     key_copy_delete (key);
     if (dump.size == 0)
         return;
-    memcpy (&head, dump.data, sizeof head);
-    for (size_t at = sizeof head; at < dump.size;) {
-        bytes_t name = s_unpack (dump, &at);
-        key_copy_put (key, head.type, name, s_unpack (dump, &at));
+    bytes_t body = s_open_dump (dump, &head, &(bytes_t){0});
+    for (size_t at = sizeof (uint64_t); at < body.size;) {
+        int64_t ends_ms;
+        memcpy (&ends_ms, body.data + at, sizeof ends_ms);
+        at += sizeof ends_ms;
+        bytes_t name = s_unpack (body, &at);
+        key_copy_put_until (key, head.type, name, s_unpack (body, &at), ends_ms);
     }
-    key_copy_end (key, head.ends_ms, false);
+    if (key->type != KEY_NONE)
+        key_copy_end (key, head.ends_ms, false);
+}
+
+/*  Returns true if the key differs from its dump only in the expiry time. Sets the dump's context. */
+static bool s_is_renewed (key_copy_t *key, bytes_t dump, bytes_t *context)
+{
+    dump_head_t head;
+    buffer_t present;
+    bytes_t body = s_open_dump (dump, &head, context);
+    if (key_copy_own_end (key) == head.ends_ms)
+        return false;
+    buffer_init (&present, SIZE_MAX);
+    s_dump_body (&present, key);
+    bool same = bytes_equal (buffer_view (&present), body);
+    buffer_clear (&present);
+    return same;
 }
 
 /* ---- the children; their arguments are a key, a tag or nothing, and a dump ---- */
 
+static renaming_t *s_renaming (const action_t *child)
+{
+    return ((const job_t *) child)->parent->state;
+}
+
+/*  Returns true if the key is busy, and only plain writes have changed it since the child's tag. */
+static bool s_may_yield (const action_t *child, const key_copy_t *key)
+{
+    return s_renaming (child)->changes > 0 &&
+           key->read->revision == paxos_decode_tag (child->words[2]).revision;
+}
+
 static void s_reserve (action_t *self, key_copy_t *key)
 {
     (void) self, (void) key;
+}
+
+static void s_touch (action_t *self, key_copy_t *key)
+{
+    (void) self;
+    key->covered = &key->read->context;
+    if (key->type != KEY_NONE)
+        key_copy_end (key, key_copy_own_end (key), false);
 }
 
 static void s_read (action_t *self, key_copy_t *key)
@@ -87,16 +153,27 @@ static void s_read (action_t *self, key_copy_t *key)
 
 static void s_write (action_t *self, key_copy_t *key)
 {
-    if (self->words[2].size == 0 || bytes_equal (key->read->tag, self->words[2]))
+    renaming_t *renaming = s_renaming (self);
+    bool same = self->words[2].size == 0 || bytes_equal (key->read->tag, self->words[2]);
+    renaming->yields = !same && renaming->plan.step == RENAME_COPY && s_may_yield (self, key);
+    if (renaming->yields)
+        key->covered = &key->read->context;
+    if (same || renaming->yields)
         s_restore (key, self->words[3]);
 }
 
+/*  It has a reply unless the source is missing. */
 static void s_remove (action_t *self, key_copy_t *key)
 {
-    if (key->type != KEY_NONE && bytes_equal (key->read->tag, self->words[2]))
+    bytes_t *covered = &s_renaming (self)->covered;
+    if (key->type == KEY_NONE)
+        return;
+    resp_integer (&self->reply, 1);
+    bool same = bytes_equal (key->read->tag, self->words[2]);
+    if (!same && s_may_yield (self, key) && !s_is_renewed (key, self->words[3], covered))
+        key->covered = covered;
+    if (same || key->covered)
         key_copy_delete (key);
-    else
-        s_read (self, key);
 }
 
 static void s_delete (action_t *self, key_copy_t *key)
@@ -107,8 +184,8 @@ static void s_delete (action_t *self, key_copy_t *key)
 }
 
 static const verb_t s_reserving = {.run = s_reserve, .needs = NEEDS_HEAD, .only_reads = true},
-                    s_reading = {.run = s_read, .only_reads = true}, s_writing = {.run = s_write},
-                    s_removing = {.run = s_remove},
+                    s_touching = {.run = s_touch}, s_reading = {.run = s_read, .only_reads = true},
+                    s_writing = {.run = s_write}, s_removing = {.run = s_remove},
                     s_deleting = {.run = s_delete, .needs = NEEDS_HEAD};
 
 static job_t *s_new_child (job_t *job, const verb_t *verb, const side_t *side, const job_t *reader)
@@ -137,6 +214,33 @@ static side_t *s_side (renaming_t *self)
     return step == RENAME_READ_SOURCE || step == RENAME_REMOVE ? &self->source : &self->target;
 }
 
+static const side_t *s_ordered (const renaming_t *self, bool lower)
+{
+    bool source = (bytes_compare (self->source.name, self->target.name) < 0) == lower;
+    return source ? &self->source : &self->target;
+}
+
+/*  The plan's next step reads the key that has changed, so it gets the tag of a touch. */
+static void s_start_turn (job_t *job, renaming_t *self)
+{
+    const side_t *side = s_ordered (self, self->turns == KEYS_COUNT);
+    bool touches = self->changes > 1 && side == s_side (self);
+    rounds_keep_turn (job, side->name);
+    self->child = s_new_child (job, touches ? &s_touching : &s_reserving, side, NULL);
+    rounds_start_job (self->child);
+}
+
+static void s_end_turn (job_t *job, renaming_t *self)
+{
+    bool fails = self->child->fate != FATE_GOOD;
+    s_drop_child (&self->child);
+    self->turns = fails ? 0 : self->turns - 1;
+    if (fails)
+        rename_plan_advance (&self->plan, RENAME_FAILED, true);
+    else if (self->changes == 1) /* The wait for the turns does not count against the tries. */
+        self->until_ms = clock_now_ms () + (uint64_t) job->caller->service->options->timeout_ms;
+}
+
 static void s_start_step (job_t *job, renaming_t *self)
 {
     rename_step_t step = self->plan.step;
@@ -144,9 +248,9 @@ static void s_start_step (job_t *job, renaming_t *self)
                          : step != RENAME_REMOVE    ? &s_writing
                          : self->decided            ? &s_removing
                                                     : &s_deleting;
-    const job_t *reader = step == RENAME_COPY   ? self->source.reader
-                          : step == RENAME_UNDO ? self->target.reader
-                                                : NULL;
+    const job_t *reader = step <= RENAME_READ_SOURCE ? NULL
+                          : step == RENAME_UNDO      ? self->target.reader
+                                                     : self->source.reader;
     self->child = s_new_child (job, verb, s_side (self), reader);
     rounds_start_job (self->child);
 }
@@ -170,13 +274,20 @@ static void s_end_step (renaming_t *self)
     rename_outcome_t outcome = s_judge_step (self);
     if (self->child->fate == FATE_GOOD)
         memcpy (side->tag, self->child->tag, sizeof side->tag);
-    if (self->child->action.verb == &s_writing)
+    /* That tag includes the plain writes, which an undo would remove. No key has this one. */
+    if (self->plan.step == RENAME_COPY && self->yields)
+        memset (side->tag, 0xff, sizeof side->tag);
+    if (self->child->action.verb != &s_reading)
         s_drop_child (&self->child);
     else {
         s_drop_child (&side->reader);
         side->reader = self->child;
     }
     rename_plan_advance (&self->plan, outcome, clock_now_ms () >= self->until_ms);
+    if (outcome == RENAME_CHANGED && self->plan.step <= RENAME_READ_SOURCE) {
+        self->changes++;
+        self->turns = KEYS_COUNT;
+    }
 }
 
 static void s_begin (job_t *job)
@@ -190,8 +301,7 @@ static void s_begin (job_t *job)
     self->plan.step = self->decided ? RENAME_READ_TARGET : RENAME_READ_SOURCE;
     if (self->decided) /* It is a root, since a MULTI takes it only on relaxed keys. */
         job->conditional = job->watches = true;
-    const side_t *lower =
-        bytes_compare (self->source.name, self->target.name) < 0 ? &self->source : &self->target;
+    const side_t *lower = s_ordered (self, true);
     if (lower != s_side (self))
         rounds_start_job (s_new_child (job, &s_reserving, lower, NULL));
 }
@@ -228,14 +338,19 @@ bool renaming_advance (job_t *job)
     }
     if (job->fate != FATE_GOOD && !(self->decided && self->child))
         self->plan = (rename_plan_t){.step = RENAME_END, .outcome = RENAME_FAILED};
+    else if (self->turns > 0)
+        s_end_turn (job, self);
     else if (self->child)
         s_end_step (self);
-    if (self->plan.step != RENAME_END) {
-        s_start_step (job, self);
-        return false;
+    if (self->plan.step == RENAME_END) {
+        s_conclude (job, self);
+        return true;
     }
-    s_conclude (job, self);
-    return true;
+    if (self->turns > 0)
+        s_start_turn (job, self);
+    else
+        s_start_step (job, self);
+    return false;
 }
 
 static void s_keep (action_t *self, key_copy_t *key)

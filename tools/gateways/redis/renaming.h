@@ -4,7 +4,14 @@
  *  they compare nothing, and a failure is not undone.
  *
  *  The job holds both keys against this gateway's other jobs. It takes the lower one first, so that
- *  no two wait for each other.
+ *  no two wait for each other. If another writer changes a key, that key is *busy*:
+ *
+ *  - The job takes the turns of both keys, in the same order, and keeps them to its end.
+ *  - A gateway that knows no rival takes no turns. So from the second change on, the job also
+ *    *touches* the key: it writes the same expiry time again, and collides with that gateway.
+ *  - Plain writes never take turns, so the steps yield to them. What they have stored since the
+ *    source was read stays under the old name, as if they had come after the RENAME. A renewal alone
+ *    would be lost there, so it still makes the job copy again.
  */
 #ifndef CARTWHEEL_RENAMING_H
 #define CARTWHEEL_RENAMING_H

@@ -1,6 +1,7 @@
 /*  round_table.c - see round_table.h. */
 #include "round_table.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <sys/param.h>
 #include <xxhash.h>
@@ -151,11 +152,20 @@ void rounds_start_job (job_t *job)
     round_tend (job->round);
 }
 
+void rounds_keep_turn (job_t *job, bytes_t key)
+{
+    round_t *round = s_open (job, key);
+    assert (round->holder == job);
+    round->keeps_turn = true;
+}
+
 void rounds_release (job_t *job, bytes_t key)
 {
     round_t *round = s_open (job, key);
-    if (round->holder == job)
+    if (round->holder == job) {
         round->holder = NULL;
+        round->keeps_turn = false;
+    }
     round_tend (round);
 }
 

@@ -44,6 +44,7 @@ typedef struct round {
     size_t units;        /* the most for the next round; fewer after a refusal */
     unsigned repeats;
     round_turn_t turn;
+    bool keeps_turn;         /* The holder does, from one of its rounds to the next. */
     bool folds;              /* one node's share of a count may be at its limit */
     bool relaxed;            /* A pattern of --relaxed matches the key. */
     bool exact;              /* One of --exact does. */

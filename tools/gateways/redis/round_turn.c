@@ -141,7 +141,9 @@ bool round_turn_note_defeat (round_t *round)
 
 void round_turn_land (round_t *round)
 {
-    if (round->turn.phase == TURN_RUNS)
+    if (round->turn.phase == TURN_RUNS && round->keeps_turn)
+        round->turn.phase = TURN_ANSWERED;
+    else if (round->turn.phase == TURN_RUNS)
         s_give_back (round);
 }
 
@@ -154,7 +156,7 @@ void round_turn_tend (rounds_t *rounds)
 {
     for (round_t *round = LIST_FIRST (&rounds->turns), *next; round; round = next) {
         next = LIST_NEXT (round, turn.link);
-        if (round->turn.phase != TURN_ASKED && !round->busy)
+        if (round->turn.phase != TURN_ASKED && !round->busy && !round->keeps_turn)
             s_give_back (round);
         else if (s_is_held (round) && round->turn.keep_ms <= clock_now_ms ()) {
             round->turn.keep_ms = clock_now_ms () + KEEP_MS;

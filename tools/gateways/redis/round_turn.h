@@ -4,7 +4,8 @@
  *  Only a key with *rivals* asks. It has them for ten seconds after a defeat, a wait for a turn, or
  *  a write that was not `uncontested`. Whatever the answer is, a round follows, for all commands
  *  that have come meanwhile. The gateway renews the turn while that round lasts, and then gives it
- *  back. After a defeat it asks again under the same name, and so keeps the turn.
+ *  back. After a defeat it asks again under the same name, and so keeps the turn. A RENAME may keep
+ *  it over several rounds.
  *
  *  Native clients take no turns, and would always be defeated. So for two seconds after a
  *  collision, the key has *gaps*: a gateway whose turn comes in the last tenth of a half second
@@ -24,7 +25,7 @@ bool round_turn_is_wanted (const round_t *round);
 void round_turn_ask (round_t *round);
 /*  Takes a defeat. Returns true if it is the first one since the key has asked. */
 bool round_turn_note_defeat (round_t *round);
-/*  Takes the end of a round. Unless that was defeated, it gives the turn back. */
+/*  Takes the end of a round. It gives the turn back, unless it was defeated or keeps the turn. */
 void round_turn_land (round_t *round);
 
 /*  Renews the turns that are due, and gives back those for which no round has begun. */

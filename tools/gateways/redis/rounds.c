@@ -305,9 +305,10 @@ static void s_write (flight_t *self)
         return;
     }
     bool conditional = HAS (request, &self->request, if_unchanged);
-    if (conditional && s_yields (self)) {
+    const bytes_t *covered = s_yields (self) ? &self->read.context : self->copy.covered;
+    if (conditional && covered) {
         GIVE (request, &self->request, merge, true);
-        GIVE (request, &self->request, context, bytes_lend (self->read.context));
+        GIVE (request, &self->request, context, bytes_lend (*covered));
     }
     if (self->frame.size >= BYTES_SHARED_LEAST && (conditional || self->request.context.size > 0))
         s_free_frame (self);
@@ -415,7 +416,9 @@ static void s_got (order_t *order)
     data_request_t *got = order->decoded;
     s_note_size (self, got ? got->call.frame.size : 0);
     if (got && self->detailed) {
-        self->details = key_copy_details (got->reply.got.object, s_now_ms (self));
+        bytes_t state = got->reply.got.object;
+        self->details = key_copy_details (state, s_now_ms (self));
+        self->details.ends_ms = key_copy_find_own_ends (&self->read, state, s_now_ms (self));
         data_conclude (got, NULL, NULL);
     } else if (got) {
         self->read = got->reply.got;
@@ -503,6 +506,10 @@ static void s_launch (round_t *round, size_t early, method_t method)
 /*  Like ordering_plan, but the writers of a key with rivals wait for its turn. */
 static size_t s_plan_turn (round_t *round, size_t early, method_t *method)
 {
+    if (round->keeps_turn && round->turn.phase != TURN_ANSWERED) {
+        round_turn_ask (round);
+        return 0;
+    }
     bool waits = round->turn.phase == TURN_ASKED ||
                  (round->turn.phase != TURN_ANSWERED && round_turn_is_wanted (round));
     if (!waits || !ordering_expects_decision (round, early, *method))

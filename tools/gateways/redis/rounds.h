@@ -25,6 +25,8 @@ void rounds_send (rounds_t *self);
 /*  Returns the time until rounds_send is due, and `max_ms` at most. */
 long rounds_wait_ms (const rounds_t *self, long max_ms);
 
+/*  The job holds the key. Its next round waits for the key's turn, and it keeps that turn. */
+void rounds_keep_turn (job_t *job, bytes_t key);
 /*  Frees a key that a child of this job holds, if one does. */
 void rounds_release (job_t *job, bytes_t key);
 /*  Goes on with jobs that had to wait until the client reads, or for its next slice. */

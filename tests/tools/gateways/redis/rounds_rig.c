@@ -31,7 +31,7 @@ typedef struct {
     size_t others_sent, others_answered;
     bool serves, moved;
     uint64_t now_us;
-    uint64_t holder; /* of the last ask for a turn */
+    uint64_t holders[UINT8_MAX + 1]; /* of the last ask for a turn, by the first byte of its key */
 } rig_t;
 
 static rig_t s_rig;
@@ -54,10 +54,11 @@ void __wrap_multiplexer_start (multiplexer_t *self, order_t *order)
     s_rig.open[s_rig.open_count++] = order;
     if (HAS (request, request, step)) {
         bool asks = bytes_equal (request->step, bytes_text ("ask"));
-        cr_assert (asks || request->holder == s_rig.holder);
+        uint64_t *holder = &s_rig.holders[request->key.data[0]];
+        cr_assert (asks || request->holder == *holder);
         cases_note ("-> turn %.*s %.*s%s\n", SHOWN (request->key), SHOWN (request->step),
-                    asks && request->holder == s_rig.holder ? " again" : "");
-        s_rig.holder = request->holder;
+                    asks && request->holder == *holder ? " again" : "");
+        *holder = request->holder;
         return;
     }
     cases_note ("-> %.*s %.*s%s", SHOWN (request->op), SHOWN (request->key),
@@ -92,6 +93,8 @@ static get_reply_t s_key (const char *text)
     char *rest = NULL;
     if (!strncmp (text, "tag ", 4))
         bytes_write_number (tag, strtoull (text + 4, &rest, 10), 8);
+    if (rest && *rest == '.')
+        bytes_write_number (tag + 8, strtoull (rest + 1, &rest, 10), 8);
     text = rest ? rest + (*rest == ' ') : text;
     get_reply_t got = redis_rig_read (strcmp (text, "none") != 0 ? text : "");
     GIVE (get_reply, &got, status, bytes_text (strcmp (text, "none") != 0 ? "ok" : "not_found"));

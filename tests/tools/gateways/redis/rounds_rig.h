@@ -12,6 +12,7 @@
  *      a> INCR k         The client `a` sends inline commands, with a LF between them.
  *      a leaves          It closes its connection.
  *      <- tag 7 =5       The oldest open request is answered with a key as in redis_rig.h.
+ *      <- tag 7.1 =5     Likewise, after a plain write: the revision is still 7.
  *      <- changed        It ends with this status, and perhaps a reason. `ok` is for a write,
  *                        which gives the key the tag 99.
  *      <- late timeout   It fails although the key has a majority.

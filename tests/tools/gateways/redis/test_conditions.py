@@ -47,6 +47,21 @@ class Conditions(ClusterCase):
             taken += int(self.wires[0]("GETDEL", "batch") or 0)
         self.assertEqual(taken + int(self.wires[0]("GET", "tally") or 0), 40)
 
+    def test_a_rename_keeps_the_expiry_of_each_field(self):
+        def left(key, **field):
+            reply = ask(self.cluster[0], op="ttl", key=key, r=3, **field)
+            return round(reply["ttl_ms"] / 10**6) * 1000 if "ttl_ms" in reply else None
+
+        relaxed = RedisGateway(self, self.cluster.nodes, "--relaxed", "*").connect()
+        for wire, ttls, key_ttl in itertools.product((self.wires[0], relaxed), ([2000, None], [2000], [2000, 9000]), (None, 5000)):
+            old, new = self.new_key(), self.new_key()
+            changes = [{"op": "put", "field": str(ttl), "value": "4711", **({"ttl": ttl} if ttl else {})} for ttl in ttls]
+            ask(self.cluster[0], op="write", key=old, changes=changes, w=3, **({"ttl": key_ttl} if key_ttl else {}))
+            self.assertEqual((wire("RENAME", old, new), wire("HSET", new, "later", 1)), (b"OK", 1))
+            self.assertEqual(left(new), key_ttl, ttls)
+            wire("PERSIST", new)
+            self.assertEqual([left(new, field=str(ttl)) for ttl in ttls], ttls, key_ttl)
+
     def test_one_winner(self):
         for _ in range(10):
             key = self.new_key()

@@ -9,6 +9,14 @@
 #define REMOVE COPIED "<- tag 2 =5 | -> write s delete if 2 | "
 #define NO_TURN "-> turn s ask | <- ok | "
 #define UNDO "-> get d decided | <- tag 99 =5 | -> write d delete, put old persist if 99 | "
+#define TURNS                                                                                      \
+    "-> turn d ask | <- granted | -> get d decided | <- tag 99 =5 | -> turn s ask | <- granted | " \
+    "-> get s decided | <- tag 3 =6 | "
+#define COPY_AGAIN                                                        \
+    "-> get s decided | <- tag 3 =6 | -> get d decided | <- tag 99 =5 | " \
+    "-> write d delete, put 6 persist if 99 | <- ok | -> get s decided | "
+#define BUSY COPIED "<- tag 3 =6 | " TURNS COPY_AGAIN
+#define ENDS(reply) "-> turn s end | -> turn d end | a< " reply " | <- ok | <- ok"
 
 Test (renaming, removes_the_source_only_if_the_target_has_its_state)
 {
@@ -18,12 +26,11 @@ Test (renaming, removes_the_source_only_if_the_target_has_its_state)
          "a> RENAME d s | -> get d decided | <- tag 1 | -> get s decided | <- tag 2 | "
          "-> get d decided | <- tag 1 | a< -ERR no such key"},
         {"a write to the source",
-         REMOVE "<- changed | " NO_TURN "-> get s decided | <- tag 3 =6 | -> get d decided | "
-                "<- tag 99 =5 | -> write d delete, put 6 persist if 99 | <- ok | " NO_TURN
-                "-> get s decided | <- tag 3 =6 | -> write s delete if 3 | <- ok | a< +OK"},
+         REMOVE "<- changed | " NO_TURN "-> get s decided | <- tag 3 =6 | " TURNS COPY_AGAIN
+                "<- tag 3 =6 | -> write s delete if 3 | <- ok | " ENDS ("+OK")},
         {"a write to the target",
-         READ "<- tag 4 =5 | -> get d decided | <- tag 4 =5 | -> get s decided | <- tag 3 | "
-              "a< -ERR no such key"},
+         READ "<- tag 4 =5 | " TURNS "-> get d decided | <- tag 4 =5 | -> get s decided | "
+              "<- tag 3 | " ENDS ("-ERR no such key")},
         {"another rename wins", COPIED "<- tag 3 | " UNDO "<- ok | a< -ERR no such key"},
         {"the source expires", COPIED "<- tag 2 | " UNDO "<- ok | a< -ERR no such key"},
         {"the winner has the same target",
@@ -49,6 +56,27 @@ Test (renaming, tryagain_means_that_nothing_has_changed)
         {"the copy cannot be undone", COPIED "<- tag 3 | " UNDO "<- unavailable | a< -UNKNOWN ..."},
         {"it was written since",
          REMOVE "<- unavailable | -> get d decided | <- tag 100 =7 | a< -UNKNOWN ..."},
+    };
+    ROUNDS_RIG_RUN (cases);
+}
+
+Test (renaming, gets_a_busy_key_from_writers_without_turns)
+{
+    static const rounds_case_t cases[] = {
+        {"a plain write stays",
+         BUSY "<- tag 3.1 =7 | -> write s delete if 3 merge | <- ok | " ENDS ("+OK")},
+        {"a renewal is copied",
+         BUSY "<- tag 3.1 =6 @9000 | -> get d decided | <- unavailable | " UNDO
+              "<- ok | " ENDS ("-TRYAGAIN ...")},
+        {"a gateway learns of its rival",
+         BUSY "<- tag 4 =7 | -> get d decided | <- tag 99 =6 | -> get s decided | <- tag 4 =7 | "
+              "-> write s persist if 4 merge | <- ok | -> get s decided | <- tag 5 | " UNDO
+              "<- ok | " ENDS ("-ERR no such key")},
+        {"a copy over plain writes is not undone",
+         READ "<- tag 1.1 =a | " TURNS "-> get d decided | <- tag 1.2 =b | -> get s decided | "
+              "<- tag 2 =5 | -> get d decided | <- tag 1.3 =c | "
+              "-> write d delete, put 5 persist if 1 merge | <- ok | -> get s decided | "
+              "<- unavailable | -> get d decided | <- tag 99 =5 | " ENDS ("-UNKNOWN ...")},
     };
     ROUNDS_RIG_RUN (cases);
 }
