@@ -4,6 +4,7 @@ libsimulator_a_SOURCES += \
 	%D%/ballot_scenes.c %D%/ballot_scenes.h \
 	%D%/bottleneck.c %D%/bottleneck.h \
 	%D%/burst.c %D%/burst.h \
+	%D%/busy_key.c %D%/busy_key.h \
 	%D%/clocks.c %D%/clocks.h \
 	%D%/cluster_merge.c %D%/cluster_merge.h \
 	%D%/cold_reads.c %D%/cold_reads.h \

@@ -7,6 +7,7 @@
 #include "simulator/checkers/old_peers.h"
 #include "ballot_scenes.h"
 #include "burst.h"
+#include "busy_key.h"
 #include "count_scenes.h"
 #include "faults.h"
 #include "last_owner.h"
@@ -527,6 +528,8 @@ static const story_t s_stories[] = {
     {"read-hinted", 0, read_scenes_hinted},
     {"count-twin", 0, count_scenes_twin},
     {"last-owner", 0, last_owner_direct},
+    {"busy-readers", 0, busy_key_readers},
+    {"busy-rename", 0, busy_key_rename},
 };
 
 const story_t *stories_at (size_t index)
