@@ -57,6 +57,7 @@ EXTRA_DIST += \
 	%D%/redis_cost.py \
 	%D%/redis_move.py \
 	%D%/region_locks.py \
+	%D%/region_sale.py \
 	%D%/copies.c \
 	%D%/disk_writes.py \
 	%D%/disturbance.py \
@@ -229,6 +230,8 @@ bench.idle.needs = %D%/idle$(EXEEXT)
 
 # Conditional writes in regions: their pause after a cut, and their cost beside BENCH_BEFORE.
 bench.region_locks = $(bench_python) $(srcdir)/%D%/region_locks.py
+# The buyers of one key in two regions, by the number of gateways.
+bench.region_sale = $(bench_python) $(srcdir)/%D%/region_sale.py
 
 bench.churn = $(bench_python) $(srcdir)/%D%/churn.py
 bench.churn.needs = all %D%/churn_load$(EXEEXT) %D%/clock_shift.so

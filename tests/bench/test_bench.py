@@ -31,6 +31,7 @@ SMALL = {"BENCH_ROUNDS": "1", "BENCH_SECONDS": "0.05", "BENCH_REQUESTS": "1000",
          "PHASES": "hints moves"}  # a checkpoint comes after minutes of writes
 OWN = {"link": {"LOADS": "10", "SIZE": "10000"},  # Its LOADS are per cent of a link.
        "region-locks": {"CUTS": "1"},
+       "region-sale": {"GATEWAY_COUNTS": "2", "RATE": "50"},
        "follow": {"PARTS": "size restore", "SESSIONS": "100", "LIVE_KEYS": "1000"},
        "churn": {"MINUTES": "0.1"},
        "peak": {"BENCH_BEFORE": ""},
