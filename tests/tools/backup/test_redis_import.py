@@ -2,6 +2,7 @@
 """test_redis_import.py - `cartwheel import --redis` from a real or a replayed Redis, read back by a native client."""
 import os
 import random
+import re
 import signal
 import socketserver
 import threading
@@ -11,6 +12,7 @@ import unittest
 import harness
 from commands import ABSENT, DONE, REFUSED, USAGE, Ran, start
 from real_redis import REDIS, SECONDS, RealRedis, Wire, encode
+from redis_gateway import RedisGateway
 
 MIB = 1 << 20
 
@@ -43,6 +45,7 @@ class ReplayedRedis:
                  ends: bytes = b"*3\r\n:3600000\r\n:-1\r\n:-2") -> None:
         replies = {b"INFO": b"$%d\r\n%s\r\n" % (len(info) + 2, info), b"SCAN 0 COUNT 128": b"*2\r\n$1\r\n0\r\n*1\r\n$1\r\nh",
                    b"TYPE h": b"+hash", b"HLEN h": b":3", b"PTTL h": b":-1",
+                   b"MEMORY USAGE h SAMPLES 0": b":90",
                    b"HGETALL h": encode(["token", 1, b"\xff", 2, "gone", 3])[:-2],
                    b"HPTTL h FIELDS 3 token \xff gone": ends}
 
@@ -77,6 +80,21 @@ class FromNewerServers(harness.Case):
         self.copy(DONE, REDIS_8, b"*3\r\n:400000000000\r\n:-2\r\n:-2")
         self.assertEqual(self.hours_left(), {b"token": [10 * 365 * 24]})
         self.assertIn("imported 0 keys", self.copy(DONE, REDIS_8, b"*3" + 3 * b"\r\n:-2"))
+
+    def test_a_dry_run_names_hashes_whose_fields_expire_and_the_commands_that_the_gateway_lacks(self) -> None:
+        def look(*replies: bytes) -> str:
+            ran = Ran("--node", self.node.client_endpoint, "--timeout", "10000", "import", "--dry-run",
+                      "--redis", ReplayedRedis(self, *replies).address)
+            self.assertEqual((ran.status, "1 key can move" in ran.err), (DONE, True), ran)
+            return ran.out.decode()
+        self.assertNotIn("expire", look(REDIS_8, b"*3" + 3 * b"\r\n:-1") + look(REDIS_7, b"-ERR unknown command 'HPTTL'"))
+        said = look(VALKEY_9)
+        self.assertIn('key "h": has fields that expire\nwarning: 1 hash has', said)
+        lacking = re.findall(r"\bH[A-Z]+", said)
+        self.assertLessEqual({"HEXPIRE", "HTTL", "HPERSIST", "HGETEX", "HSETEX"}, set(lacking))
+        gateway = RedisGateway(self, [self.node]).connect()
+        for command in lacking:
+            self.assertIn("'%s' is not supported" % command, str(gateway.pipeline([(command, "h", "FIELDS", 1, "token")])))
 
     def test_an_expiry_that_cannot_be_copied_is_reported(self) -> None:
         for info, ends, said in ((REDIS_8, b"-ERR unknown command 'HPTTL'", "refuses HPTTL"),

@@ -87,6 +87,51 @@ bool redis_look_advise (redis_move_t *move, key_census_t *census, FILE *file)
     return true;
 }
 
+/* ---- hashes whose fields expire ---- */
+
+/*  The gateway keeps these times, but an application can neither read nor set them there. */
+#define FIELD_EXPIRY_COMMANDS                                                                      \
+    "HEXPIRE, HPEXPIRE, HEXPIREAT, HPEXPIREAT, HPERSIST, HTTL, HPTTL, HEXPIRETIME, HPEXPIRETIME, " \
+    "HGETEX and HSETEX"
+
+typedef struct {
+    key_table_t groups; /* `shared` of each is the name of its first hash. */
+    key_group_t rest;
+    uint64_t count;
+} expiring_t;
+
+static void s_note_expiring (expiring_t *self, const redis_key_t *key)
+{
+    key_group_t *group = key_groups_find (&self->groups, &self->rest, key->database, key->name, 0);
+    if (group->keys++ == 0 && group != &self->rest)
+        group->shared = bytes_copy (key->name.data, key->name.size);
+    self->count++;
+}
+
+/*  Names one hash of each prefix. */
+static void s_print_expiring (const expiring_t *self, FILE *file)
+{
+    if (self->count == 0)
+        return;
+    size_t position = 0;
+    for (const key_row_t *row; (row = key_table_next (&self->groups, &position));) {
+        const key_group_t *group = row->data;
+        char *text =
+            redis_move_describe (&(redis_key_t){.database = group->database, .name = group->shared},
+                                 "has fields that expire");
+        fputs (text, file);
+        if (group->keys > 1)
+            fprintf (file, ", like %" PRIu64 " more with its prefix", group->keys - 1);
+        fputc ('\n', file);
+        free (text);
+    }
+    fprintf (file,
+             "warning: %" PRIu64 " %s fields that expire. They move with their times, but the "
+             "gateway lacks " FIELD_EXPIRY_COMMANDS ". If the application uses these commands, "
+             "leave such keys in Redis with --exclude\n",
+             self->count, self->count == 1 ? "hash has" : "hashes have");
+}
+
 /* ---- the table ---- */
 
 /*  Takes ownership of the two texts. */
@@ -129,6 +174,7 @@ command_exit_t redis_look_run (redis_move_t *move)
     FILE *file = move->options.json ? stderr : stdout;
     key_census_t census = {0};
     redis_page_t page = {0};
+    expiring_t expiring = {0};
     uint64_t moving = 0, staying = 0;
     move->redis.only_looks = true;
     redis_move_begin_progress (move, "reading Redis");
@@ -140,6 +186,8 @@ command_exit_t redis_look_run (redis_move_t *move)
                 key_census_count (&census, key);
             if (stays)
                 key_census_keep (&census, key, key->refusal);
+            if (moves && redis_key_has_field_expiry (key))
+                s_note_expiring (&expiring, key);
             moving += moves;
             staying += stays;
         }
@@ -150,12 +198,14 @@ command_exit_t redis_look_run (redis_move_t *move)
     if (redis_move_check_link (move, redis_source_link (move->source)))
         s_print_groups (&census, file);
     if (!move->why && redis_look_advise (move, &census, file)) {
+        s_print_expiring (&expiring, file);
         char *keys = print_count (moving, "key");
         fflush (file);
         fprintf (stderr, "%s can move, and %" PRIu64 " cannot; nothing was written\n", keys,
                  staying);
         free (keys);
     }
+    key_groups_clear (&expiring.groups);
     key_census_clear (&census);
     return redis_move_report (move);
 }
