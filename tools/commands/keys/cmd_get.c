@@ -283,7 +283,8 @@ static const option_t s_options[] = {
     {"--sum", .help = "add each count to a value that is a number, as Redis clients see it"},
     {"--newest", .help = "of siblings, print only the one that was written last"},
     {"--times", .help = "before each value, print when it was written and when it expires"},
-    {"--decided", .help = "read linearizably; print the tag and revision on standard error"},
+    {"--decided", .help = "read what a majority of the owners agrees on; print the tag and "
+                          "revision on standard error"},
     {"--raw", .help = "print the value without a newline"},
     {"--ascii", .help = "with --json, escape non-ASCII bytes as \\xNN, as 0.3.0 did"},
     {KEY_DATABASE_OPTION},

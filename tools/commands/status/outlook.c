@@ -67,10 +67,11 @@ static void s_describe_spares (FILE *out, const status_reply_t *status, bool mor
     } else if (spare > 0)
         fprintf (out, "One %sfailure can stop conditional writes (locks).", more ? "more " : "");
     else
-        fprintf (out, "One %sfailure %s %s.", more ? "more " : "", any ? "stops" : "can stop",
+        fprintf (out, "One %sfailure %s %s%s.", more ? "more " : "", any ? "stops" : "can stop",
                  writes == 0  ? reads == 0 ? "reads and writes" : "writes"
                  : votes == 0 ? "reads and conditional writes"
-                              : "reads");
+                              : "reads",
+                 status->regions.count > 1 ? " in this region" : "");
     if (status->spare_zones.count == 0)
         return;
     fputs (" Zone ", out);

@@ -18,7 +18,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
                      http_server_scheme (&gateway.http), gateway.http.listener.text,
                      options->endpoints,
                      gateway.users   ? "; requests need a token"
-                     : gateway.token ? "; requests need the token"
+                     : gateway.token ? "; requests need the password"
                                      : "");
         gateway_serve (&gateway, signals);
     }
@@ -30,8 +30,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 static const option_t s_options[] = {
     {"--listen", "ADDRESS:PORT", "address to serve on", .preset = "127.0.0.1:7190"},
     {"--token", "FILE",
-     .help = "file with the token that clients must send as `Authorization: Bearer TOKEN` "
-             "(default: the token in $CARTWHEEL_HTTP_TOKEN)"},
+     .help = "file with the password that clients must send as `Authorization: Bearer PASSWORD` "
+             "(default: the password in $CARTWHEEL_HTTP_TOKEN)"},
     LOGINS_OPTION,
     LISTENER_TLS_OPTIONS ("HTTPS"),
     OPTIONS_NO_DISCOVERY,
@@ -45,7 +45,7 @@ const command_t command_http = {
     .help = "Use GET, PUT and DELETE on /keys/KEY. GET /keys lists keys, and POST /keys takes "
             "many requests at once. /openapi.json describes the whole API.\n\n"
             "The server stores no keys, so you can run several. On SIGTERM it finishes open "
-            "requests and exits. If other machines can reach the address, a token is required.",
+            "requests and exits. If other machines can reach the address, a password is required.",
     .example = "  cartwheel http --node tcp://127.0.0.1:7101\n"
                "  curl -T photo.jpg http://127.0.0.1:7190/keys/photo\n",
     .options = s_options,

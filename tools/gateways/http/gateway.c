@@ -148,9 +148,8 @@ static void s_logged_in (void *argument)
     if (self->attempt.verdict == LOGIN_LATER)
         exchange_fail (self, CW_UNAVAILABLE, LOGINS_LATER);
     else if (self->attempt.verdict == LOGIN_WRONG)
-        exchange_refuse_token (
-            self,
-            "the token is missing or wrong; send it in the header Authorization: Bearer TOKEN");
+        exchange_refuse_token (self, "the password or token is missing or wrong; send it in the "
+                                     "header Authorization: Bearer ...");
     else if (self->attempt.verdict == LOGIN_GOOD) {
         login_hold (&self->order.login, self->attempt.login);
         exchange_resume (self);
@@ -167,7 +166,7 @@ static bool s_admits (exchange_t *self)
     if (!gateway->token && !gateway->users && !http_server_is_own_host (&gateway->http, host)) {
         exchange_refuse (self, MHD_HTTP_MISDIRECTED_REQUEST, "misdirected",
                          "the Host header must be this server's address, localhost, or the name in "
-                         "--listen; with a token, any name is accepted");
+                         "--listen; with a password, any name is accepted");
         return false;
     }
     if (http_server_is_cross_site (exchange_header (self, "Sec-Fetch-Site")) ||

@@ -8,9 +8,9 @@
 
 #define NAME_BYTES 32u
 
-#define NOT_SERVED                                                                               \
-    "the gateway serves strings, counters, hashes, sets and sorted sets; `man cartwheel` lists " \
-    "the commands"
+#define NOT_SERVED                                                                            \
+    "the gateway serves strings, counters, hashes, sets and sorted sets; the guide redis.md " \
+    "lists the commands"
 
 #define ONE_CONDITION "a condition holds for one key only; use SET NX, or the fields of a hash"
 

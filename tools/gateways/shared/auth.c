@@ -14,7 +14,7 @@
 
 const secret_t auth_token = {"token", "CARTWHEEL_HTTP_TOKEN", true};
 
-/*  Strips the line end. Refuses a token that is too short, or that a header cannot carry. */
+/*  Strips the line end. Refuses a password that is too short, or that a header cannot carry. */
 static int s_take (const secret_t *secret, bool may_be_short, const char *file, char *text,
                    char **token)
 {
@@ -27,13 +27,12 @@ static int s_take (const secret_t *secret, bool may_be_short, const char *file, 
         return 0;
     }
     if (may_be_short)
-        command_say ("the %s in %s%s is empty", secret->name, file ? "" : "$",
+        command_say ("the password in %s%s is empty", file ? "" : "$",
                      file ? file : secret->variable);
     else
-        command_say ("the %s in %s%s must have at least %u characters%s; "
+        command_say ("the password in %s%s must have at least %u characters%s; "
                      "create one with `openssl rand -hex 32`%s",
-                     secret->name, file ? "" : "$", file ? file : secret->variable,
-                     SECRET_LINE_MIN_CHARS,
+                     file ? "" : "$", file ? file : secret->variable, SECRET_LINE_MIN_CHARS,
                      secret->in_header ? ", and only letters, digits and -._~+/=" : "",
                      secret->in_header ? "" : ", or add --short-password");
     return -1;
@@ -55,7 +54,7 @@ static int s_read (const secret_t *secret, bool may_be_short, const char *file, 
     FILE *stream = fopen (file, "re");
     if (!stream || fstat (fileno (stream), &status) ||
         !secret_line_read (stream, text, sizeof text)) {
-        command_say ("--%s %s cannot be read: %s", secret->name, file,
+        command_say ("--%s %s cannot be read: %s", secret->option, file,
                      errno ? strerror (errno) : "it is empty");
         if (stream)
             fclose (stream);
@@ -63,8 +62,9 @@ static int s_read (const secret_t *secret, bool may_be_short, const char *file, 
     }
     fclose (stream);
     if (S_ISREG (status.st_mode) && (status.st_mode & (S_IROTH | S_IWOTH | S_IWGRP))) {
-        command_say ("other users can read or change the %s in %s; create a new one, with mode 600",
-                     secret->name, file);
+        command_say ("other users can read or change the password in %s; create a new one, with "
+                     "mode 600",
+                     file);
         return -1;
     }
     return s_take (secret, may_be_short, file, text, token);
@@ -77,10 +77,9 @@ static int s_require (const secret_t *secret, bool may_be_short, const char *fil
         return -1;
     if (*text || !listener || listener->local)
         return 0;
-    const char *name = secret->name;
-    command_say ("a %s is required, because other machines can reach %s: run `openssl rand -hex 32 "
-                 ">%s; chmod 600 %s`, then add --%s %s",
-                 name, listener->text, name, name, name, name);
+    command_say ("a password is required, because other machines can reach %s: run `openssl rand "
+                 "-hex 32 >password; chmod 600 password`, then add --%s password",
+                 listener->text, secret->option);
     return -1;
 }
 

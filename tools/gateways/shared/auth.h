@@ -1,4 +1,4 @@
-/*  auth.h - reads the token or password that a gateway's clients must give. */
+/*  auth.h - reads the password that a gateway's clients must give. */
 #ifndef CARTWHEEL_AUTH_H
 #define CARTWHEEL_AUTH_H
 
@@ -6,11 +6,11 @@
 
 /*  A kind of secret. */
 typedef struct {
-    const char *name;     /* also of the option that names its file */
+    const char *option;   /* that names its file, without the dashes */
     const char *variable; /* of the environment, which has it if there is no file */
     bool in_header;       /* it has only characters that an HTTP header can carry */
 } secret_t;
-extern const secret_t auth_token;
+extern const secret_t auth_token; /* the password of `http` and `web`, whose option is --token */
 
 /*  Reads a secret. The caller frees `text`, which is NULL if there is none. It is required if other
  *  machines can reach `listener`, which may be NULL. Prints any error, and returns -1 then. */

@@ -68,7 +68,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
                          server.proxy.gateway.http.listener.local
                              ? ""
                              : "; anyone who can reach that address can view it without a password",
-                         access.operate ? "; the token allows changes of keys and members" : "");
+                         access.operate ? "; the password allows changes of keys and members" : "");
             char *address = print_format ("web://%s", server.proxy.gateway.http.listener.text);
             member_scout_t *scout = member_scout_new (options, "web", address);
             s_serve (&server, &poller, &events, scout, signals);
@@ -85,7 +85,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 
 static const option_t s_options[] = {
     {"--listen", "ADDRESS:PORT", "address to serve on", .preset = "127.0.0.1:7180"},
-    {"--token", "FILE", .help = "file with the token that the page asks for"},
+    {"--token", "FILE", .help = "file with the password that the page asks for"},
     {"--operate", .help = "let the page write keys and change the members; requires --token or "
                           "$CARTWHEEL_HTTP_TOKEN"},
     LISTENER_TLS_OPTIONS ("HTTPS"),
@@ -101,8 +101,8 @@ const command_t command_web = {
     .summary = "Serve a status page and Prometheus metrics",
     .help = "The page is at /, the metrics are at /metrics, and the status as JSON is at "
             "/api/status. The other members are found through --node. Press Ctrl-C to stop.\n\n"
-            "Showing keys and values requires a token, except on a loopback address without "
-            "--certificate. The page is read-only without --operate.",
+            "Showing keys and values requires the password of --token, except on a loopback "
+            "address in an open cluster. The page is read-only without --operate.",
     .example = "  cartwheel web --listen 127.0.0.1:8080 --node tcp://127.0.0.1:7101\n",
     .options = s_options,
     .offline = true,

@@ -79,7 +79,7 @@ static bool s_may_read (exchange_t *exchange)
                            !s_is_forwarded (exchange)))
         return true;
     exchange_refuse (exchange, MHD_HTTP_FORBIDDEN, "no_token",
-                     "keys and values need a token here: start cartwheel web with --token FILE");
+                     "keys and values need a password here: start cartwheel web with --token FILE");
     return false;
 }
 
@@ -233,8 +233,8 @@ int proxy_begin (proxy_t *self, const options_t *options, proxy_access_t access,
         return -1;
     if (!access.operate || self->gateway.token)
         return 0;
-    command_say ("--operate needs a token: run `openssl rand -hex 32 >token; chmod 600 token`, "
-                 "then add --token token");
+    command_say ("--operate needs a password: run `openssl rand -hex 32 >password; chmod 600 "
+                 "password`, then add --token password");
     return -1;
 }
 

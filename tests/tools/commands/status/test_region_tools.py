@@ -99,7 +99,7 @@ class Regions(ClusterCase):
             self.assertNotRegex(said, "refused|0 lost")
             self.assertRegex(said, r"region us has been silent for \d")
         self.command("replicas us=0")
-        self.says("^healthy: [^;]*\n")
+        self.says("^healthy: [^;]*; each write needs both nodes[^;]*\n")
 
     def test_closed_client_ports(self):
         def hide(node):

@@ -98,7 +98,7 @@ class Guards(WebCase):
         ran = Ran("web", "--operate", "--node", self.cluster[0].client_endpoint,
                   "--listen", "%s:%d" % (harness.address(), free_port()))
         self.assertEqual(ran.status, USAGE)
-        self.assertIn("needs a token", ran.err)
+        self.assertIn("needs a password", ran.err)
         self.operate(self.cluster[0])
         self.expect(READS + CHANGES, 401)
         self.expect(READS + CHANGES, 401, {"Authorization": "Bearer " + TOKEN[::-1]})

@@ -1,4 +1,4 @@
-/*  access.js - asks for the token, and shows the parts of the page that the server allows. */
+/*  access.js - asks for the password, and shows the parts of the page that the server allows. */
 import {$, input, onSubmit, say} from './dom.js';
 import {refused, send, setToken} from './request.js';
 
@@ -20,7 +20,7 @@ export function beginAccess (entered)
     onSubmit('token-form', 'access-note', async () => {
         setToken(input('token').value.trim());
         await enter().catch(error => {
-            throw refused(error, 401) ? new Error('That is not the token of this server.') : error;
+            throw refused(error, 401) ? new Error('That is not the password of this server.') : error;
         });
         input('token').value = '';
         $('lock').hidden = false;
@@ -31,7 +31,7 @@ export function beginAccess (entered)
         const locked = refused(error, 401);
         $('access').hidden = false;
         $('token-form').hidden = !locked;
-        say('access-note', locked ? 'Enter the token from the --token file.' : error.message);
+        say('access-note', locked ? 'Enter the password from the --token file.' : error.message);
         if (!locked && !refused(error, 403))
             setTimeout(attempt, RETRY_MS);
     });
