@@ -25,8 +25,9 @@ def blocks(page):
 
 
 def program_with(word):
-    found = [text for kind, text in blocks("reference/protocol.md") if kind == "python" and word in text]
-    assert len(found) == 1, "docs/reference/protocol.md has %d programs with %s, not one" % (len(found), word)
+    pages = "reference/protocol.md", "internals/backup-formats.md"
+    found = [text for page in pages for kind, text in blocks(page) if kind == "python" and word in text]
+    assert len(found) == 1, "%s have %d programs with %s, not one" % (pages, len(found), word)
     return found[0]
 
 
