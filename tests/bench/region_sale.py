@@ -2,7 +2,7 @@
 """region_sale.py - how long the buyers of one exact key wait in two regions, by the number of gateways.
 
 Each region has three nodes and half of the gateways. Buyers come as in `flash-sale` of owners.py, with its RATE and
-RUN_SECONDS. Environment: GATEWAY_COUNTS (4 6 25 28 100), and ROUND_TRIPS (40) between the regions, in ms.
+RUN_SECONDS. Environment: GATEWAY_COUNTS (4 6 25 28), and ROUND_TRIPS (40) between the regions, in ms.
 """
 import asyncio
 import collections
@@ -22,7 +22,7 @@ from owners import scope, sell, table
 from redis_gateway import RedisGateway
 from region_locks import NODES, ip, start
 
-COUNTS = [int(word) for word in os.environ.get("GATEWAY_COUNTS", "4 6 25 28 100").split()]
+COUNTS = [int(word) for word in os.environ.get("GATEWAY_COUNTS", "4 6 25 28").split()]
 ROUND_TRIPS = [int(word) for word in os.environ.get("ROUND_TRIPS", "40").split()]
 TUNSETIFF, IFF_TAP, IFF_NO_PI = 0x400454CA, 0x0002, 0x1000
 
