@@ -98,11 +98,16 @@ static int s_plan_names (const char *const *names, size_t count, label_list_t *l
     return 0;
 }
 
-static int s_plan_candidates (const cw_candidate_t *nodes, size_t count, const char *region,
-                              candidate_list_t *list)
+/*  NULL passes too. */
+static bool s_is_name (const char *text)
 {
-    if (count > LIMIT_CANDIDATES_COUNT ||
-        (region && (!*region || strlen (region) > LIMIT_NAME_BYTES)))
+    return !text || (*text && strlen (text) <= LIMIT_NAME_BYTES);
+}
+
+static int s_plan_candidates (const cw_candidate_t *nodes, size_t count, const char *region,
+                              const char *machine, candidate_list_t *list)
+{
+    if (count > LIMIT_CANDIDATES_COUNT || !s_is_name (region) || !s_is_name (machine))
         return -1;
     list->items = memory_new (count, sizeof *list->items);
     for (; list->count < count; list->count++) {
@@ -117,6 +122,8 @@ static int s_plan_candidates (const cw_candidate_t *nodes, size_t count, const c
             GIVE (candidate, candidate, zone, bytes_text (node->zone));
         if (region)
             GIVE (candidate, candidate, region, bytes_text (region));
+        if (machine)
+            GIVE (candidate, candidate, machine, bytes_text (machine));
         if (node->weight != 0)
             GIVE (candidate, candidate, weight, node->weight);
     }
@@ -125,17 +132,17 @@ static int s_plan_candidates (const cw_candidate_t *nodes, size_t count, const c
 
 cw_status_t cw_plan (cw_client_t *self, const cw_plan_t *plan, cw_reply_t *reply)
 {
-    return admin_plan (self, plan, NULL, reply);
+    return admin_plan (self, plan, NULL, NULL, reply);
 }
 
 cw_status_t admin_plan (cw_client_t *self, const cw_plan_t *plan, const char *region,
-                        cw_reply_t *reply)
+                        const char *machine, cw_reply_t *reply)
 {
     assert (self && plan && reply);
     call_t call = {0};
     request_t *request = &call.request;
     cw_status_t status;
-    if (s_plan_candidates (plan->join, plan->join_count, region, &request->admin.join) ||
+    if (s_plan_candidates (plan->join, plan->join_count, region, machine, &request->admin.join) ||
         s_plan_names (plan->leave, plan->leave_count, &request->admin.leave) ||
         s_plan_names (plan->lose, plan->lose_count, &request->admin.lose)) {
         cw_reply_clear (reply);

@@ -9,8 +9,9 @@
 cw_status_t admin_ask (cw_client_t *self, const char *op, const request_t *request,
                        cw_reply_t *reply);
 
-/*  Like cw_plan. New nodes are in `region`; NULL: in that of the node that answers. */
+/*  Like cw_plan. New nodes are in `region`; NULL: in that of the node that answers. They
+ *  are on `machine`; NULL: each on one of its own. */
 cw_status_t admin_plan (cw_client_t *self, const cw_plan_t *plan, const char *region,
-                        cw_reply_t *reply);
+                        const char *machine, cw_reply_t *reply);
 
 #endif

@@ -1,6 +1,7 @@
 ##  Makefile.inc - what the five actors share
 
 libcore_a_SOURCES += \
+	%D%/aligned_slots.c %D%/aligned_slots.h \
 	%D%/apportion.c %D%/apportion.h \
 	%D%/assignment.c %D%/assignment.h \
 	%D%/availability.c %D%/availability.h \
@@ -8,13 +9,15 @@ libcore_a_SOURCES += \
 	%D%/bytes_map.c %D%/bytes_map.h \
 	%D%/capabilities.h \
 	%D%/claim.c %D%/claim.h \
+	%D%/claim_shares.c \
+	%D%/claim_state.h \
 	%D%/effects.c %D%/effects.h \
 	%D%/event.h \
 	%D%/hash.c %D%/hash.h \
 	%D%/histogram.c %D%/histogram.h \
 	%D%/hlc.c %D%/hlc.h \
 	%D%/in_flight.c %D%/in_flight.h \
-	%D%/machine.c %D%/machine.h \
+	%D%/machines.c %D%/machines.h \
 	%D%/memory_share.h \
 	%D%/merkle.c %D%/merkle.h \
 	%D%/quorum_rule.c %D%/quorum_rule.h \

@@ -7,11 +7,14 @@
 
 void assignment_init (assignment_t *self, uint32_t partitions, uint8_t n, uint32_t count)
 {
-    *self = (assignment_t){.partitions = partitions, .n = n, .count = count};
+    *self = (assignment_t){.partitions = partitions, .n = n, .count = count, .machine_most = 1};
     size_t places = assignment_places (self);
     self->owners = memory_new (places, sizeof *self->owners);
     self->zones = memory_new (count, sizeof *self->zones);
+    self->machines = memory_new (count, sizeof *self->machines);
     self->firsts = memory_new (count, sizeof *self->firsts);
+    for (uint32_t who = 0; who < count; who++)
+        self->machines[who] = who;
     for (size_t place = 0; place < places; place++)
         self->owners[place] = ASSIGNMENT_NOBODY;
 }
@@ -21,6 +24,7 @@ void assignment_clear (assignment_t *self)
     assignment_forget (self);
     free (self->owners);
     free (self->zones);
+    free (self->machines);
     free (self->firsts);
     *self = (assignment_t){0};
 }
@@ -44,17 +48,38 @@ uint32_t assignment_in_zone (const assignment_t *self, uint32_t partition, uint3
     return count;
 }
 
+bool assignment_crowds (const assignment_t *self, uint32_t partition, uint32_t who)
+{
+    const uint32_t *row = assignment_row (self, partition);
+    uint32_t count = 0;
+    for (uint8_t slot = 0; slot < self->n && who != ASSIGNMENT_NOBODY; slot++)
+        count += row[slot] != ASSIGNMENT_NOBODY && self->machines[row[slot]] == self->machines[who];
+    return count > self->machine_most;
+}
+
+static bool s_is_settled (const assignment_t *self, uint32_t partition, uint32_t who)
+{
+    for (uint8_t slot = 0; slot < self->n; slot++)
+        if (self->settled[(size_t) partition * self->n + slot] == who)
+            return true;
+    return false;
+}
+
 bool assignment_may (const assignment_t *self, uint32_t partition, uint32_t who, uint32_t gone)
 {
     const uint32_t *row = assignment_row (self, partition);
-    uint32_t neighbours = 0;
+    uint32_t in_zone = 0, on_machine = 0;
     for (uint8_t slot = 0; slot < self->n; slot++) {
         if (row[slot] == who)
             return false;
-        neighbours += row[slot] != ASSIGNMENT_NOBODY && row[slot] != gone &&
-                      self->zones[row[slot]] == self->zones[who];
+        if (row[slot] == ASSIGNMENT_NOBODY || row[slot] == gone)
+            continue;
+        in_zone += self->zones[row[slot]] == self->zones[who];
+        on_machine += self->machines[row[slot]] == self->machines[who];
     }
-    return neighbours < self->zone_most;
+    return in_zone < self->zone_most && on_machine < self->machine_most &&
+           (self->settled == NULL || !s_is_settled (self, partition, gone) ||
+            s_is_settled (self, partition, who));
 }
 
 /*  ---- the cache of first places ---- */

@@ -1,5 +1,6 @@
 /*  assignment.h - the owners of all slots while a claim is computed, and which holder may take
- *  which slot. A holder has at most one slot of a partition, and a zone at most `zone_most`.
+ *  which slot. A holder has at most one slot of a partition, a zone at most `zone_most`, and a
+ *  machine at most `machine_most`.
  *
  *  The search for a chain of holders often asks for the first slot that one holder may take from
  *  another. With many slots, a scan for each question takes seconds in all. So the answers are
@@ -17,16 +18,20 @@
 typedef struct {
     uint32_t partitions;
     uint8_t n;
-    uint32_t *owners; /* place = partition * n + slot: a holder, or ASSIGNMENT_NOBODY */
-    uint32_t count;   /* holders */
-    uint32_t *zones;  /* of each holder */
-    /* The most replicas of a partition in one zone; call assignment_forget after a change. */
-    uint32_t zone_most;
+    uint32_t *owners;   /* place = partition * n + slot: a holder, or ASSIGNMENT_NOBODY */
+    uint32_t count;     /* holders */
+    uint32_t *zones;    /* of each holder */
+    uint32_t *machines; /* likewise */
+    /* Call assignment_forget after a change of the next three. */
+    uint32_t zone_most;    /* the most replicas of a partition in one zone */
+    uint32_t machine_most; /* likewise */
+    /* NULL, or earlier owners, borrowed. One of them then gives its slot only to another. */
+    const uint32_t *settled;
     /* The cache, by taker and then by holder: no earlier place may be taken; NULL: not computed. */
     uint32_t **firsts;
 } assignment_t;
 
-/*  Makes all slots vacant, and puts each holder in zone 0. */
+/*  Makes all slots vacant, and puts each holder in zone 0, on a machine of its own. */
 void assignment_init (assignment_t *self, uint32_t partitions, uint8_t n, uint32_t count);
 void assignment_clear (assignment_t *self);
 
@@ -36,6 +41,8 @@ size_t assignment_places (const assignment_t *self);
 
 /*  How many replicas of the partition are in the zone. */
 uint32_t assignment_in_zone (const assignment_t *self, uint32_t partition, uint32_t zone);
+/*  Whether the machine of `who`, which may be ASSIGNMENT_NOBODY, has too many of them. */
+bool assignment_crowds (const assignment_t *self, uint32_t partition, uint32_t who);
 /*  Whether `who` may hold a slot of the partition after `gone` (a holder, or ASSIGNMENT_NOBODY) has
  *  given its slot up. */
 bool assignment_may (const assignment_t *self, uint32_t partition, uint32_t who, uint32_t gone);

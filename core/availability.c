@@ -12,13 +12,34 @@ typedef struct {
     bool writes;    /* and has room on its disk */
     bool stands_in; /* and takes hints */
     bool assists;   /* it answers reads as a fallback */
+    bool covered;   /* a member on its ring_machine stands in */
 } ability_t;
 
 /*  The number of possible fallbacks. */
 typedef struct {
     size_t reads;
     size_t writes;
+    size_t machines; /* of those for writes; 0 unless the cluster spreads its replicas */
 } stand_ins_t;
+
+/*  Sets `covered`, and returns the number of such machines. */
+static size_t s_cover (const ring_t *ring, ability_t *abilities)
+{
+    size_t count, covered = 0;
+    const member_t *members = ring_members (ring, &count);
+    uint64_t *machines = memory_new (count, sizeof *machines);
+    for (size_t i = 0; i < count; i++)
+        machines[i] = ring_machine (ring, members[i].node);
+    for (size_t i = 0; i < count; i++) {
+        if (machines[i] == 0 || !abilities[i].stands_in || abilities[i].covered)
+            continue;
+        covered++;
+        for (size_t k = 0; k < count; k++)
+            abilities[k].covered |= machines[k] == machines[i];
+    }
+    free (machines);
+    return covered;
+}
 
 /*  The ability of each member, in the ring's order; the caller frees the array. */
 static ability_t *s_abilities (const ring_t *ring, uint8_t refuses, availability_counts_fn *counts,
@@ -41,6 +62,7 @@ static ability_t *s_abilities (const ring_t *ring, uint8_t refuses, availability
         stand_ins->reads += ability->assists;
         stand_ins->writes += ability->stands_in;
     }
+    stand_ins->machines = s_cover (ring, abilities);
     return abilities;
 }
 
@@ -68,7 +90,10 @@ static void s_look (const ring_t *ring, uint32_t partition, const ability_t *abi
         writing += ability->writes;
         writing -= ability->stands_in; /* an owner is no fallback for its own partition */
         stand_ins.reads -= ability->assists;
+        stand_ins.machines += ability->writes && !ability->covered;
     }
+    if (filled > 0 && quorum_rule_counts_machines (ring, partition, rule.slots))
+        writing = stand_ins.machines;
     availability->sloppy +=
         reading > 0 && reading < r && reading + stand_ins.reads >= r && filled >= r;
     availability->unreadable += reading < r;

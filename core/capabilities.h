@@ -46,7 +46,7 @@
 #define CAPABILITY_SHORT_PATH 134217728u /* the steps of short_step_t; never `used` */
 /*  268435456u stays unused: nodes of 0.8.0 offer guesses while all members report it. */
 #define CAPABILITY_REFUSES_OLD 536870912u /* it refuses releases before 0.8.0; never `used` */
-/*  The claim and the quorums of writes know machines and shards (machine.h). */
+/*  The claim and the quorums of writes know machines and shards (machines.h). */
 #define CAPABILITY_MACHINES 1024u
 
 /*  The capabilities of 0.8.0, the oldest release with which this program forms a cluster. */

@@ -1,149 +1,30 @@
-/*  claim.c - see claim.h. A fold over the membership log; each join and each leave is one step:
+/*  claim.c - see claim.h. A fold over the membership log; each join and each leave is one step,
+ *  and so is the beginning of the spreading. Until then, each member counts as a machine.
  *
- *  - share: computes how many slots each member should hold. Slots are divided by weight among the
- *    zones, then among the members of each, up to their capacity. Integers give the same result on
- *    every machine.
+ *  - share: computes how many slots each member should hold (claim_shares.c).
  *  - fill: gives each vacant slot to the member that is furthest below its share.
- *  - spread: moves replicas out of a zone that holds more of a partition than necessary.
+ *  - spread: moves replicas out of a zone, then a machine, that holds too many of a partition.
  *  - shift: members below their share take slots from members above it. If that is not possible
  *    directly, slots move along the shortest chain of members.
  *
  *  A slot keeps its number when its owner changes. Each member visits the partitions in an order of
  *  its own, so it shares its partitions evenly with all other members.
  */
-#include "claim.h"
+#include "claim_state.h"
 
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "messages/memory.h"
-#include "assignment.h"
+#include "aligned_slots.h"
 #include "hash.h"
-#include "apportion.h"
+#include "machines.h"
 #include "ring.h"
 
 #define PASSES 4           /* of s_shift: one member's gain can open a chain for another */
 #define UNITS (1ull << 32) /* the largest weight; the others are scaled to it */
 #define WEIGHT_MOST 1e9
-#define NOBODY ASSIGNMENT_NOBODY
-
-/*  A member, in the order of joining. */
-typedef struct {
-    uint64_t node;
-    const member_t *member; /* in the list of the current call */
-    uint64_t units;         /* its weight, as a whole number */
-    uint32_t zone;
-    bool here; /* joined, and not left yet */
-    uint32_t held;
-    uint32_t share;
-} holder_t;
-
-/*  An entry of the membership log. */
-typedef struct {
-    uint64_t at; /* Lamport time */
-    uint64_t node;
-    bool leaves;
-    size_t row;   /* in the list of the current call */
-    uint32_t who; /* the holder */
-} member_change_t;
-
-/*  A hop of a search for a chain: `holder` hands `place` to `to`. */
-typedef struct {
-    uint32_t to; /* NOBODY: not reached yet */
-    size_t place;
-} hop_t;
-
-/*  A slot that one holder could hand over. */
-typedef struct {
-    size_t place;
-    uint32_t holder;
-} giver_t;
-
-struct claim {
-    uint32_t partitions;
-    uint8_t n;
-    member_change_t *changes; /* the log */
-    size_t changes_count;
-    size_t done; /* entries that are folded */
-    holder_t *holders;
-    size_t count;
-    uint32_t zones;          /* their number; zones are numbered from 0 */
-    uint32_t *by_zone;       /* the holders, zone by zone */
-    size_t *zone_first;      /* each zone's start in `by_zone`, and one entry for the end */
-    assignment_t assignment; /* the owner of each slot, as an index in `holders` */
-    uint64_t *weights;       /* scratch of apportion: of zones or holders */
-    uint32_t *rooms;
-    uint32_t *parts;
-    hop_t *hops; /* scratch of a search: one for each holder */
-    uint32_t *queue;
-    giver_t *givers;
-};
-
-/* ---- shares ---- */
-
-/*  Counts the current members of each zone into `rooms`. Returns their total. */
-static uint32_t s_count_here (claim_t *self)
-{
-    uint32_t here = 0;
-    memset (self->rooms, 0, self->zones * sizeof *self->rooms);
-    for (size_t i = 0; i < self->count; i++) {
-        here += self->holders[i].here;
-        self->rooms[self->holders[i].zone] += self->holders[i].here;
-    }
-    return here;
-}
-
-/*  The fewest replicas of a partition that one zone must be allowed to hold, so that all have a
- *  place. With n zones that is 1. */
-static uint32_t s_zone_most (const claim_t *self, uint32_t replicas)
-{
-    for (uint32_t most = 1;; most++) {
-        uint32_t places = 0;
-        for (uint32_t zone = 0; zone < self->zones; zone++)
-            places += self->rooms[zone] < most ? self->rooms[zone] : most;
-        if (places >= replicas)
-            return most;
-    }
-}
-
-/*  Divides `total` slots among the members of the zone. */
-static void s_share_zone (claim_t *self, uint32_t zone, uint64_t total)
-{
-    const uint32_t *ours = self->by_zone + self->zone_first[zone];
-    size_t count = self->zone_first[zone + 1] - self->zone_first[zone];
-    for (size_t i = 0; i < count; i++) {
-        const holder_t *holder = &self->holders[ours[i]];
-        self->weights[i] = holder->here ? holder->units : 0;
-        self->rooms[i] = self->partitions;
-    }
-    apportion (self->weights, self->rooms, self->parts, count, total);
-    for (size_t i = 0; i < count; i++)
-        self->holders[ours[i]].share = self->parts[i];
-}
-
-static void s_share (claim_t *self)
-{
-    uint32_t here = s_count_here (self);
-    uint32_t replicas = here < self->n ? here : self->n;
-    self->assignment.zone_most = s_zone_most (self, replicas);
-    for (uint32_t zone = 0; zone < self->zones; zone++) {
-        uint32_t most = self->rooms[zone] < self->assignment.zone_most ? self->rooms[zone]
-                                                                       : self->assignment.zone_most;
-        self->rooms[zone] = most * self->partitions;
-        self->weights[zone] = 0;
-    }
-    for (size_t i = 0; i < self->count; i++)
-        if (self->holders[i].here)
-            self->weights[self->holders[i].zone] += self->holders[i].units;
-    apportion (self->weights, self->rooms, self->parts, self->zones,
-               (uint64_t) replicas * self->partitions);
-    uint32_t *totals = memory_new (self->zones, sizeof *totals);
-    memcpy (totals, self->parts, self->zones * sizeof *totals);
-    for (uint32_t zone = 0; zone < self->zones; zone++)
-        s_share_zone (self, zone, totals[zone]);
-    free (totals);
-}
 
 /* ---- orders that differ from member to member ---- */
 
@@ -212,6 +93,18 @@ static uint32_t s_neediest (const claim_t *self, uint32_t partition, uint32_t go
     return best;
 }
 
+/*  Likewise, but it crowds a machine if the zones leave no other way. */
+static uint32_t s_taker (claim_t *self, uint32_t partition, uint32_t gone)
+{
+    uint32_t who = s_neediest (self, partition, gone), most = self->assignment.machine_most;
+    if (who != NOBODY || !self->spreads)
+        return who;
+    self->assignment.machine_most = self->n;
+    who = s_neediest (self, partition, gone);
+    self->assignment.machine_most = most;
+    return who;
+}
+
 /* ---- steps ---- */
 
 static void s_fill (claim_t *self)
@@ -222,7 +115,7 @@ static void s_fill (claim_t *self)
         for (uint8_t slot = 0; slot < self->n; slot++) {
             size_t place = (size_t) partition * self->n + slot;
             uint32_t who = self->assignment.owners[place] == NOBODY
-                               ? s_neediest (self, partition, NOBODY)
+                               ? s_taker (self, partition, NOBODY)
                                : NOBODY;
             if (who != NOBODY)
                 s_give (self, place, who);
@@ -243,18 +136,63 @@ static bool s_spread_one (claim_t *self, uint32_t partition)
         if (worst < 0 || s_surplus (self, row[slot]) > s_surplus (self, row[worst]))
             worst = slot;
     }
-    uint32_t who = worst < 0 ? NOBODY : s_neediest (self, partition, row[worst]);
+    uint32_t who = worst < 0 ? NOBODY : s_taker (self, partition, row[worst]);
     if (who == NOBODY)
         return false;
     s_give (self, (size_t) partition * self->n + (size_t) worst, who);
     return true;
 }
 
+/*  Moves one replica of the partition off a machine that holds too many. Returns whether it did. */
+static bool s_separate_one (claim_t *self, uint32_t partition)
+{
+    const uint32_t *row = assignment_row (&self->assignment, partition);
+    uint32_t taker = NOBODY;
+    uint8_t worst = 0;
+    for (uint8_t slot = 0; slot < self->n; slot++) {
+        if (!assignment_crowds (&self->assignment, partition, row[slot]) ||
+            (taker != NOBODY && s_surplus (self, row[slot]) <= s_surplus (self, row[worst])))
+            continue;
+        uint32_t who = s_neediest (self, partition, row[slot]);
+        if (who != NOBODY) {
+            taker = who;
+            worst = slot;
+        }
+    }
+    if (taker != NOBODY)
+        s_give (self, (size_t) partition * self->n + worst, taker);
+    return taker != NOBODY;
+}
+
+/*  Likewise after another replica has made way. Only machines in several zones need that. */
+static bool s_separate_by_two (claim_t *self, uint32_t partition)
+{
+    const uint32_t *row = assignment_row (&self->assignment, partition);
+    bool crowded = false;
+    for (uint8_t slot = 0; slot < self->n; slot++)
+        crowded |= assignment_crowds (&self->assignment, partition, row[slot]);
+    for (uint8_t slot = 0; crowded && slot < self->n; slot++)
+        for (uint32_t who = 0, gone = row[slot]; who < self->count; who++) {
+            if (!self->holders[who].here ||
+                !assignment_may (&self->assignment, partition, who, gone))
+                continue;
+            s_give (self, (size_t) partition * self->n + slot, who);
+            if (s_separate_one (self, partition))
+                return true;
+            s_give (self, (size_t) partition * self->n + slot, gone);
+        }
+    return false;
+}
+
 static void s_spread (claim_t *self)
 {
-    for (uint32_t partition = 0; partition < self->partitions; partition++)
+    for (uint32_t partition = 0; partition < self->partitions; partition++) {
         for (uint8_t rounds = 0; rounds < self->n && s_spread_one (self, partition); rounds++)
             ;
+        for (uint8_t rounds = 0; rounds < self->n && self->spreads; rounds++)
+            if (!s_separate_one (self, partition) && !s_separate_by_two (self, partition))
+                break;
+    }
 }
 
 /*  Lets `who` take slots from holders that are above their share. */
@@ -355,7 +293,30 @@ static void s_shift (claim_t *self)
     assignment_forget (&self->assignment); /* the next step may have other zones */
 }
 
-/*  Folds one entry of the log. */
+static void s_use_machines (claim_t *self)
+{
+    self->spreads = true;
+    for (size_t i = 0; i < self->count; i++)
+        self->assignment.machines[i] = self->holders[i].machine;
+}
+
+/*  Folds the beginning of the spreading. Only crowded slots move: the shift may choose other givers
+ *  and takers for them, but adds no move. The next join or leave evens out the rest. */
+static void s_begin_spreading (claim_t *self)
+{
+    size_t places = assignment_places (&self->assignment);
+    uint32_t *before = memory_new (places, sizeof *before);
+    memcpy (before, self->assignment.owners, places * sizeof *before);
+    s_use_machines (self);
+    claim_share (self);
+    s_spread (self);
+    self->assignment.settled = before;
+    s_shift (self);
+    self->assignment.settled = NULL;
+    free (before);
+}
+
+/*  Folds a join or a leave. */
 static void s_step (claim_t *self, uint32_t who, bool leaves)
 {
     size_t places = (size_t) self->partitions * self->n;
@@ -363,7 +324,7 @@ static void s_step (claim_t *self, uint32_t who, bool leaves)
     for (size_t place = 0; leaves && place < places; place++)
         if (self->assignment.owners[place] == who)
             s_give (self, place, NOBODY);
-    s_share (self);
+    claim_share (self);
     s_fill (self);
     s_spread (self);
     s_shift (self);
@@ -384,9 +345,12 @@ static int s_change_order (const void *a, const void *b)
 /*  Builds the log from the members, and the holders in the order of the log. */
 static void s_log (claim_t *self, const member_list_t *members)
 {
+    if (machines_spread_time (members) != 0)
+        self->changes[self->changes_count++] =
+            (member_change_t){.at = machines_spread_time (members)};
     for (size_t i = 0; i < members->count; i++) {
         const member_t *member = &members->items[i];
-        if (member->node == 0)
+        if (member->node == 0 || member->shard > 0)
             continue;
         self->changes[self->changes_count++] =
             (member_change_t){.at = member->joined, .node = member->node, .row = i};
@@ -404,7 +368,7 @@ static void s_log (claim_t *self, const member_list_t *members)
     for (size_t i = 0; i < self->changes_count; i++) {
         member_change_t *change = &self->changes[i];
         const member_t *member = &members->items[change->row];
-        if (!change->leaves) {
+        if (change->node != 0 && !change->leaves) {
             holders[change->row] = (uint32_t) self->count;
             self->holders[self->count++] = (holder_t){.node = member->node, .member = member};
         }
@@ -460,13 +424,25 @@ static void s_number_zones (claim_t *self)
         self->holders[i].zone = first == i ? self->zones++ : self->holders[first].zone;
         self->assignment.zones[i] = self->holders[i].zone;
     }
-    self->zone_first = memory_new (self->zones + 2, sizeof *self->zone_first);
+    size_t *next = memory_new (self->zones + 1, sizeof *next); /* each zone's place in `by_zone` */
     for (size_t i = 0; i < self->count; i++)
-        self->zone_first[self->holders[i].zone + 2]++;
-    for (uint32_t zone = 2; zone <= self->zones; zone++)
-        self->zone_first[zone] += self->zone_first[zone - 1];
+        next[self->holders[i].zone + 1]++;
+    for (uint32_t zone = 1; zone < self->zones; zone++)
+        next[zone] += next[zone - 1];
     for (uint32_t i = 0; i < self->count; i++)
-        self->by_zone[self->zone_first[self->holders[i].zone + 1]++] = i;
+        self->by_zone[next[self->holders[i].zone]++] = i;
+    free (next);
+}
+
+static void s_number_machines (claim_t *self)
+{
+    uint64_t *ids = memory_new (self->count, sizeof *ids);
+    for (uint32_t i = 0; i < self->count; i++) {
+        ids[i] = machines_id (self->holders[i].member);
+        while (ids[self->holders[i].machine] != ids[i])
+            self->holders[i].machine++;
+    }
+    free (ids);
 }
 
 /*  ---- continuing an earlier fold ---- */
@@ -476,7 +452,6 @@ static void s_clear (claim_t *self)
     free (self->changes);
     free (self->holders);
     free (self->by_zone);
-    free (self->zone_first);
     assignment_clear (&self->assignment);
     free (self->weights);
     free (self->rooms);
@@ -492,7 +467,7 @@ static claim_t s_read (const claim_t *before, const member_list_t *members)
     size_t count = members->count;
     claim_t self = {.partitions = before->partitions,
                     .n = before->n,
-                    .changes = memory_new (2 * count, sizeof (member_change_t)),
+                    .changes = memory_new (2 * count + 1, sizeof (member_change_t)),
                     .holders = memory_new (count, sizeof (holder_t)),
                     .by_zone = memory_new (count, sizeof (uint32_t)),
                     .weights = memory_new (count, sizeof (uint64_t)),
@@ -505,6 +480,7 @@ static claim_t s_read (const claim_t *before, const member_list_t *members)
     assignment_init (&self.assignment, self.partitions, self.n, (uint32_t) self.count);
     s_weigh (&self);
     s_number_zones (&self);
+    s_number_machines (&self);
     return self;
 }
 
@@ -519,7 +495,8 @@ static bool s_continues (const claim_t *self, const claim_t *before)
     for (size_t i = 0; i < before->count; i++)
         if (self->holders[i].node != before->holders[i].node ||
             self->holders[i].units != before->holders[i].units ||
-            self->holders[i].zone != before->holders[i].zone)
+            self->holders[i].zone != before->holders[i].zone ||
+            (before->spreads && self->holders[i].machine != before->holders[i].machine))
             return false;
     return true;
 }
@@ -530,6 +507,8 @@ static void s_take_over (claim_t *self, claim_t *before)
     self->assignment.owners = before->assignment.owners;
     before->assignment.owners = NULL;
     self->done = before->done;
+    if (before->spreads)
+        s_use_machines (self);
     for (size_t i = 0; i < before->count; i++) {
         self->holders[i].here = before->holders[i].here;
         self->holders[i].held = before->holders[i].held;
@@ -562,11 +541,15 @@ void claim_follow (claim_t *self, const member_list_t *members, uint64_t *owners
     s_clear (self);
     *self = now;
     for (; self->done < self->changes_count; self->done++)
-        s_step (self, self->changes[self->done].who, self->changes[self->done].leaves);
+        if (self->changes[self->done].node == 0)
+            s_begin_spreading (self);
+        else
+            s_step (self, self->changes[self->done].who, self->changes[self->done].leaves);
     for (size_t place = 0; place < (size_t) self->partitions * self->n; place++)
         owners[place] = self->assignment.owners[place] == NOBODY
                             ? 0
                             : self->holders[self->assignment.owners[place]].node;
+    aligned_slots_deal (self->partitions, self->n, members, owners);
 }
 
 void claim_target (uint32_t partitions, uint8_t n, const member_list_t *members, uint64_t *owners)

@@ -4,7 +4,10 @@
  *
  *  The members are folded in the order in which they joined. Each step moves as few slots as it
  *  can, and gives every node its share by weight as far as that is feasible. While there are enough
- *  zones, the replicas of a partition stay in distinct zones.
+ *  zones, the replicas of a partition stay in distinct zones. Once the cluster spreads them over
+ *  machines (machines.h), the same holds for those. Zones come first, and weights last.
+ *
+ *  The fold knows only the first shard of a node. aligned_slots.h then deals its slots to all.
  */
 #ifndef CARTWHEEL_CLAIM_H
 #define CARTWHEEL_CLAIM_H

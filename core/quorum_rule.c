@@ -52,3 +52,20 @@ quorum_rule_t quorum_rule_least (const ring_t *ring, const settings_t *settings)
     }
     return quorum_rule_at (settings, least);
 }
+
+bool quorum_rule_counts_machines (const ring_t *ring, uint32_t partition, unsigned slots)
+{
+    uint64_t machines[LIMIT_N];
+    size_t count = 0;
+    for (uint8_t slot = 0; slots >> slot != 0; slot++) {
+        if (!(slots >> slot & 1))
+            continue;
+        uint64_t machine = ring_machine (ring, ring_slot (ring, partition, slot)->owner);
+        for (size_t i = 0; i < count; i++)
+            machine = machines[i] == machine ? 0 : machine;
+        if (machine == 0)
+            return false;
+        machines[count++] = machine;
+    }
+    return true;
+}

@@ -33,4 +33,8 @@ quorum_rule_t quorum_rule (const ring_t *ring, const settings_t *settings, uint3
  *  settings'. */
 quorum_rule_t quorum_rule_least (const ring_t *ring, const settings_t *settings);
 
+/*  Returns true if the cluster spreads its replicas, and each of these slots (a bit each) has an
+ *  owner on a machine of its own. The members of a machine then count once for w. */
+bool quorum_rule_counts_machines (const ring_t *ring, uint32_t partition, unsigned slots);
+
 #endif

@@ -8,7 +8,7 @@
 #include "messages/memory.h"
 #include "capabilities.h"
 #include "hash.h"
-#include "machine.h"
+#include "machines.h"
 
 /*  The nodes that a slot's row names. */
 typedef struct {
@@ -184,11 +184,11 @@ static void s_seat (ring_t *self)
 {
     const member_list_t *members = &self->table.members;
     self->seats = memory_new (members->count, sizeof *self->seats);
-    bool spreads = machine_spread_time (members) != 0;
+    bool spreads = machines_spread_time (members) != 0;
     for (size_t i = 0; i < members->count; i++)
         self->seats[i] = (seat_t){.node = members->items[i].node,
                                   .row = i,
-                                  .machine = spreads ? machine_id (&members->items[i]) : 0};
+                                  .machine = spreads ? machines_id (&members->items[i]) : 0};
     qsort (self->seats, members->count, sizeof *self->seats, s_by_node);
 }
 

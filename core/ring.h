@@ -145,8 +145,8 @@ const member_t *ring_members (const ring_t *self, size_t *count);
 const member_t *ring_member (const ring_t *self, uint64_t node);
 /*  The member's name, borrowed; empty if there is no such member. */
 bytes_t ring_name (const ring_t *self, uint64_t node);
-/*  The member's machine_id. Returns 0 if it is no member, or if the cluster does not spread its
- *  replicas over machines (machine.h). */
+/*  The member's machines_id. Returns 0 if it is no member, or if the cluster does not spread its
+ *  replicas over machines (machines.h). */
 uint64_t ring_machine (const ring_t *self, uint64_t node);
 /*  Whether a vacant slot of the partition can be filled: a node of its region that is joining or up
  *  owns none of its slots, in any of its shards. */

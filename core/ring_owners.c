@@ -10,6 +10,7 @@
 
 typedef struct {
     bool shares_zone;
+    bool shares_machine;
     uint64_t score;
     uint64_t node;
 } candidate_node_t;
@@ -25,6 +26,8 @@ uint64_t ring_score (uint32_t partition, uint64_t node)
 static int s_by_score (const void *a, const void *b)
 {
     const candidate_node_t *one = a, *other = b;
+    if (one->shares_machine != other->shares_machine)
+        return one->shares_machine ? 1 : -1;
     if (one->shares_zone != other->shares_zone)
         return one->shares_zone ? 1 : -1;
     if (one->score != other->score)
@@ -46,6 +49,17 @@ static bool s_shares_zone (const ring_t *self, uint32_t partition, uint8_t slot,
     return false;
 }
 
+/*  Likewise for its ring_machine. */
+static bool s_shares_machine (const ring_t *self, uint32_t partition, uint8_t slot, uint64_t node)
+{
+    uint64_t machine = ring_machine (self, node);
+    for (uint8_t other = 0; other < ring_identity (self)->n && machine != 0; other++)
+        if (other != slot &&
+            ring_machine (self, ring_slot (self, partition, other)->owner) == machine)
+            return true;
+    return false;
+}
+
 size_t ring_fallbacks (const ring_t *self, uint32_t partition, uint8_t slot, uint32_t region,
                        uint64_t *nodes, size_t most)
 {
@@ -58,10 +72,11 @@ size_t ring_fallbacks (const ring_t *self, uint32_t partition, uint8_t slot, uin
         if (member->state > MEMBER_UP || region_id (member->region) != region ||
             ring_slot_of (self, partition, member->node) >= 0)
             continue;
-        candidates[count++] =
-            (candidate_node_t){.shares_zone = s_shares_zone (self, partition, slot, member),
-                               .score = ring_score (partition, member->node),
-                               .node = member->node};
+        candidates[count++] = (candidate_node_t){
+            .shares_zone = s_shares_zone (self, partition, slot, member),
+            .score = ring_score (partition, member->node),
+            .node = member->node,
+            .shares_machine = s_shares_machine (self, partition, slot, member->node)};
     }
     qsort (candidates, count, sizeof *candidates, s_by_score);
     if (count > most)
@@ -81,6 +96,18 @@ bool ring_is_ahead (const ring_t *self, uint32_t partition, const slot_version_l
     return false;
 }
 
+/*  Returns true if the member, or another shard of its node, owns a slot of the partition. */
+static bool s_holds (const ring_t *self, uint32_t partition, const member_t *first)
+{
+    for (uint8_t slot = 0; slot < ring_identity (self)->n; slot++) {
+        const member_t *owner = ring_member (self, ring_slot (self, partition, slot)->owner);
+        if (owner == first ||
+            (owner != NULL && owner->shard > 0 && bytes_equal (owner->shard_of, first->name)))
+            return true;
+    }
+    return false;
+}
+
 bool ring_fillable (const ring_t *self, uint32_t partition, uint32_t region)
 {
     size_t known;
@@ -88,7 +115,7 @@ bool ring_fillable (const ring_t *self, uint32_t partition, uint32_t region)
     for (size_t i = 0; i < known; i++) {
         const member_t *member = &members[i];
         if (member->state <= MEMBER_UP && region_id (member->region) == region &&
-            ring_slot_of (self, partition, member->node) < 0)
+            member->shard == 0 && !s_holds (self, partition, member))
             return true;
     }
     return false;

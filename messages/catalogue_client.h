@@ -159,7 +159,7 @@
     F (TEXT, key, 0, LIMIT_NAME_BYTES) /* public, in Z85; with CURVE */ \
     F (TEXT, version, 0, LIMIT_NAME_BYTES) /* of its program, if known */ \
     F (TEXT, region, 0, LIMIT_NAME_BYTES) /* only in a cluster with regions */ \
-    F (TEXT, machine, 0, LIMIT_ENDPOINT_BYTES) /* core/machine.h */     \
+    F (TEXT, machine, 0, LIMIT_ENDPOINT_BYTES) /* core/machines.h */     \
     F (TEXT, shard_of, 0, LIMIT_NAME_BYTES) /* the node, if this is not its first shard */
 
 #define FIELDS_ring_reply(F, L, R)                 \

@@ -23,6 +23,8 @@ libsimulator_a_SOURCES += \
 	%D%/history.c %D%/history.h \
 	%D%/last_owner.c %D%/last_owner.h \
 	%D%/lock_clients.c %D%/lock_clients.h \
+	%D%/machine_faults.c %D%/machine_faults.h \
+	%D%/machine_story.c %D%/machine_story.h \
 	%D%/names.c %D%/names.h \
 	%D%/network.c %D%/network.h \
 	%D%/node_settings.c %D%/node_settings.h \

@@ -15,6 +15,7 @@
 #include "simulator/checkers/lost_disks.h"
 #include "network.h"
 #include "sim_node.h"
+#include "simulator/checkers/one_machine.h"
 #include "simulator/checkers/ownership.h"
 #include "simulator/checkers/inventory.h"
 #include "simulator/checkers/read_quorum.h"
@@ -90,12 +91,21 @@ static bool s_outlives (const sim_t *sim, const node_t *node)
     return sim->plan.nodes_count == 1;
 }
 
+/*  Returns true if no disk is lost, except on the node's machine. */
+static bool s_is_confined (const sim_t *sim, const node_t *node)
+{
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        if (sim->nodes[i].lost && !one_machine_has_both (node, &sim->nodes[i]))
+            return false;
+    return true;
+}
+
 bool disk_faults_may_lose (const sim_t *sim, const node_t *node)
 {
     if (node->clone || node->lost || !sim->observed.founded || node->standing != STANDING_IN ||
         sim->observed.nodes[node->index] == 0 || !s_outlives (sim, node))
         return false;
-    return sim->plan.reckless ? lost_disks_intact (sim) > 2 : lost_disks_whole (sim);
+    return sim->plan.reckless ? lost_disks_intact (sim) > 2 : s_is_confined (sim, node);
 }
 
 /*  Says what a node keeps when it copies its store into a new one. */

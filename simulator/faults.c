@@ -4,6 +4,7 @@
 #include "clocks.h"
 #include "disk_faults.h"
 #include "simulator/checkers/lost_disks.h"
+#include "machine_faults.h"
 #include "sim_node.h"
 #include "stub_roles.h"
 #include "network.h"
@@ -168,6 +169,8 @@ void faults_strike (sim_t *sim, fault_t fault, uint64_t fault_epoch)
     if (!node->up)
         return;
     sim->changed_us = sim->now_us;
+    if (machine_faults_strike (sim, node, fault))
+        return;
     trace_say (&sim->trace, sim->now_us, "node%zu is struck by %s", node->index + 1,
                fault_name (fault));
     /* Kills and cuts are counted when they take effect, the other faults here. */

@@ -57,6 +57,22 @@ static void s_set_endpoints (node_t *self)
               self->index + 1);
 }
 
+/*  Puts node i on machine i modulo their number. */
+static void s_place (const sim_t *sim, node_t *node)
+{
+    settings_t *settings = &node->settings;
+    size_t count = sim->plan.machines_count;
+    if (count == 0)
+        return;
+    snprintf (settings->machine, sizeof settings->machine, "machine%zu", node->index % count + 1);
+    snprintf (settings->zone, sizeof settings->zone, "zone%zu",
+              node->index % count % sim->plan.zones_count);
+    settings->shard = sim->plan.sharded ? (uint8_t) (node->index / count) : 0;
+    if (settings->shard > 0)
+        snprintf (settings->shard_of, sizeof settings->shard_of, "node%zu",
+                  node->index % count + 1);
+}
+
 /*  Uses the operator's own settings. */
 static void s_configure (node_t *self, const settings_t *own)
 {
@@ -85,6 +101,7 @@ static void s_invent (sim_t *sim, node_t *self)
     snprintf (self->settings.name, sizeof self->settings.name, "node%zu", index + 1);
     snprintf (self->settings.zone, sizeof self->settings.zone, "zone%zu",
               index % sim->plan.zones_count);
+    s_place (sim, self);
     self->settings.summary_bytes = index % 2 == 0 ? SUMMARY_BYTES : 0;
     s_set_endpoints (self);
     s_list_seeds (sim, self);

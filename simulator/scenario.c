@@ -476,7 +476,7 @@ bool scenario_loses (const scenario_t *self)
 
 bool scenario_reconfigures (const scenario_t *self)
 {
-    return self->reconfigs_count > 0 || self->first_n > 0;
+    return self->reconfigs_count > 0 || self->first_n > 0 || self->machines_count > 0;
 }
 
 bool scenario_expels (const scenario_t *self)

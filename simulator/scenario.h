@@ -109,6 +109,8 @@ typedef struct {
     uint32_t nodes_count; /* in all */
     uint32_t first_count; /* the nodes that found the cluster; the others join it */
     uint32_t zones_count;
+    uint32_t machines_count; /* machine_story.h; 0: all nodes have one host, and fail alone */
+    bool sharded;            /* The further nodes of a machine are shards of its first. */
     seeding_t seeding;
     uint32_t start_us; /* the nodes start within this time */
     uint32_t early_us; /* timed faults strike for this long before the cluster is complete */

@@ -11,6 +11,7 @@
 #include "count_scenes.h"
 #include "faults.h"
 #include "last_owner.h"
+#include "machine_story.h"
 #include "read_scenes.h"
 #include "redis_burst.h"
 #include "redis_clients.h"
@@ -530,6 +531,7 @@ static const story_t s_stories[] = {
     {"last-owner", 0, last_owner_direct},
     {"busy-readers", 0, busy_key_readers},
     {"busy-rename", 0, busy_key_rename},
+    {"machines", 0, machine_story_direct},
 };
 
 const story_t *stories_at (size_t index)

@@ -45,6 +45,15 @@ bool attempts_open (coordinator_t *self, operation_t *operation, effects_t *effe
                        "needs each; try again later, or with the quorum `local`");
         return false;
     }
+    if (quorum->by_machine && !operation->strict) {
+        reply_failure (
+            self, operation, effects, STATUS_UNAVAILABLE,
+            "too few machines that hold this key, or could stand in, are reachable (%zu; "
+            "the request needs %u), and the nodes of a machine count once; try again "
+            "when more machines are up, or with a smaller w",
+            able, operation->need);
+        return false;
+    }
     bool refused = quorum_count (quorum, QUORUM_RESULT (RESULT_REFUSED), true) > 0;
     reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
                    "too few nodes that hold this %s%s are reachable%s (%zu; the request needs %u); "

@@ -82,7 +82,7 @@ static attempt_state_t *s_here (coordinator_t *self, operation_t *operation, uin
     const attempt_state_t *owner = quorum_slot (&operation->quorum, slot);
     if (attempts_counts_on (self, owner) || quorum_find (&operation->quorum, slot, own) != NULL)
         return NULL;
-    return quorum_add (&operation->quorum, slot, own, true);
+    return quorum_add_hint (&operation->quorum, self->ring, slot, own);
 }
 
 /*  Asks fallbacks for a slot until an answer of one is awaited. */

@@ -106,6 +106,8 @@ void fence_need (const coordinator_t *self, operation_t *operation)
     quorum->far = serving & ~(unsigned) rule.slots;
     quorum->ignored =
         ~(writes || operation->each || operation->op == OP_INSPECT ? serving : rule.slots);
+    quorum->by_machine =
+        writes && quorum_rule_counts_machines (self->ring, operation->partition, rule.slots);
     quorum->parts_count = quorum->first = 0;
     if (quorum->far != 0 || ring_has_regions (self->ring))
         s_add_parts (self, operation, rule.slots);
@@ -140,6 +142,7 @@ void fence_fill (const coordinator_t *self, const operation_t *operation,
 void fence_admit (const coordinator_t *self, const operation_t *operation, attempt_state_t *attempt)
 {
     const slot_t *row = ring_slot (self->ring, operation->partition, attempt->slot);
+    attempt->machine = ring_machine (self->ring, attempt->node);
     attempt->unready = row->phase != SLOT_READY;
     attempt->result = RESULT_PENDING;
     if (!ring_reachable (self->ring, attempt->node))
@@ -155,6 +158,7 @@ void fence_renew (attempt_state_t *attempt)
 {
     *attempt = (attempt_state_t){.slot = attempt->slot,
                                  .node = attempt->node,
+                                 .machine = attempt->machine,
                                  .hint = attempt->hint,
                                  .unready = attempt->unready,
                                  .setbacks = attempt->setbacks,

@@ -77,6 +77,12 @@ static const char *s_retry_fields (const operation_t *operation)
     return operation->op == OP_ADD ? "ticket" : "put_id and context";
 }
 
+/*  Names what counts toward w. */
+static const char *s_units (const operation_t *operation)
+{
+    return operation->quorum.by_machine ? "machines" : "nodes";
+}
+
 /*  Tells the client that too few owners answered the lookup. */
 static void s_answer_unread (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
@@ -345,9 +351,9 @@ static bool s_count_acks (coordinator_t *self, operation_t *operation, uint64_t 
     else if (acks < operation->need &&
              quorum_count (quorum, QUORUM_STORED | QUORUM_PENDING, operation->strict) <= acks)
         reply_failure (self, operation, effects, STATUS_UNKNOWN,
-                       "only %zu of w=%u nodes stored the write, and no other can; it may become "
+                       "only %zu of w=%u %s stored the write, and no other can; it may become "
                        "visible; send it again with the same %s",
-                       acks, operation->need, s_retry_fields (operation));
+                       acks, operation->need, s_units (operation), s_retry_fields (operation));
     return operation->answered && s_settle (self, operation, now_us, effects);
 }
 
@@ -499,9 +505,9 @@ static bool s_on_deadline (coordinator_t *self, operation_t *operation, uint64_t
     throttle_note (&self->throttle, FOREGROUND_WRITE, now_us - operation->began_us);
     if (!home_minted_nothing (operation))
         reply_failure (self, operation, effects, STATUS_UNKNOWN,
-                       "only %zu of w=%u nodes confirmed within %llu ms; it may become visible; "
+                       "only %zu of w=%u %s confirmed within %llu ms; it may become visible; "
                        "send it again with the same %s",
-                       acks, operation->need,
+                       acks, operation->need, s_units (operation),
                        (unsigned long long) ((now_us - operation->began_us) / 1000),
                        s_retry_fields (operation));
     else if (operation->phase == PHASE_LOOKUP)

@@ -21,6 +21,7 @@ void quorum_init (quorum_t *self, const ring_t *ring, uint32_t partition, uint64
         attempt->unready = row->phase != SLOT_READY;
         if (!ring_reachable (ring, row->owner))
             attempt->result = RESULT_DOWN;
+        attempt->machine = ring_machine (ring, row->owner);
     }
 }
 
@@ -78,32 +79,61 @@ static bool s_used (const quorum_t *self, uint64_t node)
     return false;
 }
 
-/*  How many reachable fallbacks are left; `first` is the next one for the slot. */
+/*  Returns true if an attempt on the machine has succeeded, or is within its time-out. */
+static bool s_uses_machine (const quorum_t *self, uint64_t machine)
+{
+    for (size_t i = 0; i < self->count && machine != 0; i++) {
+        const attempt_state_t *attempt = &self->items[i];
+        if (attempt->machine == machine && ((QUORUM_RESULT (attempt->result) & QUORUM_GOOD) ||
+                                            (attempt->result == RESULT_PENDING && !attempt->late)))
+            return true;
+    }
+    return false;
+}
+
+/*  How many of the reachable fallbacks that are left could count. `first` gets the next one for the
+ *  slot, or 0. */
 static size_t s_unused (const quorum_t *self, const ring_t *ring, uint8_t slot, uint64_t *first)
 {
-    size_t members, unused = 0;
+    size_t members, unused = 0, fresh = 0;
     ring_members (ring, &members);
     uint64_t *nodes = memory_new (members, sizeof *nodes);
+    uint64_t machines[LIMIT_N]; /* of those, the ones that the request does not use */
     size_t count = ring_fallbacks (ring, self->partition, slot,
                                    ring_local_region (ring, self->partition), nodes, members);
-    for (size_t i = count; i > 0; i--) {
-        if (!ring_reachable (ring, nodes[i - 1]) || s_used (self, nodes[i - 1]))
+    *first = 0;
+    for (size_t i = 0; i < count; i++) {
+        if (!ring_reachable (ring, nodes[i]) || s_used (self, nodes[i]))
             continue;
-        *first = nodes[i - 1];
-        unused++;
+        uint64_t machine = ring_machine (ring, nodes[i]);
+        bool again = fresh == LIMIT_N || s_uses_machine (self, machine);
+        for (size_t k = 0; k < fresh && !again; k++)
+            again = machines[k] == machine;
+        if (unused++ == 0 || (fresh == 0 && !again))
+            *first = nodes[i];
+        if (!again)
+            machines[fresh++] = machine;
     }
     free (nodes);
-    return unused;
+    return self->by_machine ? fresh : unused;
 }
 
 attempt_state_t *quorum_add_fallback (quorum_t *self, const ring_t *ring, uint8_t slot)
 {
     uint64_t node;
     /* The last places are for hints at this node itself. */
-    if (quorum_is_far (self, slot) || self->count >= LIMIT_ATTEMPTS_COUNT - LIMIT_N ||
-        s_unused (self, ring, slot, &node) == 0)
+    if (quorum_is_far (self, slot) || self->count >= LIMIT_ATTEMPTS_COUNT - LIMIT_N)
         return NULL;
-    return quorum_add (self, slot, node, true);
+    s_unused (self, ring, slot, &node);
+    return node != 0 ? quorum_add_hint (self, ring, slot, node) : NULL;
+}
+
+attempt_state_t *quorum_add_hint (quorum_t *self, const ring_t *ring, uint8_t slot, uint64_t node)
+{
+    attempt_state_t *attempt = quorum_add (self, slot, node, true);
+    if (attempt != NULL)
+        attempt->machine = ring_machine (ring, node);
+    return attempt;
 }
 
 /* ---- counting ---- */
@@ -117,6 +147,13 @@ static bool s_owns_first (const quorum_t *self, uint64_t node)
             quorum_is_first (self, self->items[i].slot))
             return true;
     return false;
+}
+
+/*  Returns the id of what counts once: the attempt's machine, or its node. */
+static uint64_t s_unit (const quorum_t *self, const attempt_state_t *attempt)
+{
+    bool by_machine = self->by_machine && !quorum_is_far (self, attempt->slot);
+    return by_machine && attempt->machine != 0 ? attempt->machine : attempt->node;
 }
 
 /*  Counts the attempts of `set` (a bit each) with distinct slots and nodes. Owners come first, so
@@ -134,11 +171,11 @@ static size_t s_distinct_in (const quorum_t *self, uint32_t set, unsigned among)
                 continue;
             bool again = attempt->hint && s_owns_first (self, attempt->node);
             for (size_t j = 0; j < count && !again; j++)
-                again = nodes[j] == attempt->node;
+                again = nodes[j] == s_unit (self, attempt);
             if (again)
                 continue;
             slots |= 1u << attempt->slot;
-            nodes[count++] = attempt->node; /* no more than there are slots */
+            nodes[count++] = s_unit (self, attempt); /* no more than there are slots */
         }
     return count;
 }

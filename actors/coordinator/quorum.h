@@ -6,6 +6,9 @@
  *  Fallbacks are taken in the order of ring_fallbacks, each for one slot. bypass.h says when they
  *  count.
  *
+ *  If a write's owners are each on a machine of their own, no machine counts twice either. So a
+ *  fallback on a machine that the request has not used yet is preferred.
+ *
  *  Fallbacks stand in for slots of the local region only. If a quorum has parts, each counts up to
  *  its own need, so the sum of the needs is reached only when all are met.
  */
@@ -16,6 +19,7 @@
 
 typedef struct {
     uint64_t node;
+    uint64_t machine; /* its ring_machine; for a remote slot it may be 0 */
     uint8_t slot;
     bool hint; /* a fallback: its hint for the slot is meant, not the slot itself */
     bool asked;
@@ -58,6 +62,7 @@ typedef struct {
     unsigned ignored; /* a bit for each slot that is not asked: it does not serve, or is far */
     unsigned far;     /* likewise for those that serve outside the local region */
     unsigned first;   /* the needed slots of `far` that are opening as their region's first */
+    bool by_machine;  /* Of the local attempts, those on one machine count once. */
     size_t count;
     size_t parts_count; /* 0: the local region alone counts */
     attempt_state_t items[LIMIT_ATTEMPTS_COUNT];
@@ -83,6 +88,8 @@ attempt_state_t *quorum_find (quorum_t *self, uint8_t slot, uint64_t node);
 
 /*  Another attempt for a slot, PENDING and not asked. NULL when there are LIMIT_ATTEMPTS_COUNT. */
 attempt_state_t *quorum_add (quorum_t *self, uint8_t slot, uint64_t node, bool hint);
+/*  Likewise for a hint of a local slot. */
+attempt_state_t *quorum_add_hint (quorum_t *self, const ring_t *ring, uint8_t slot, uint64_t node);
 /*  Adds an attempt for the slot at the next reachable, unused fallback. NULL if there is none. */
 attempt_state_t *quorum_add_fallback (quorum_t *self, const ring_t *ring, uint8_t slot);
 

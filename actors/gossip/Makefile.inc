@@ -38,6 +38,7 @@ libcore_a_SOURCES += \
 	%D%/salvaged.c %D%/salvaged.h \
 	%D%/secret_notice.c %D%/secret_notice.h \
 	%D%/slot_phase.c %D%/slot_phase.h \
+	%D%/spread.c %D%/spread.h \
 	%D%/stop_notice.c %D%/stop_notice.h \
 	%D%/strangers.c %D%/strangers.h \
 	%D%/timers.c %D%/timers.h \

@@ -101,11 +101,12 @@ static void s_join (gossip_t *self, const admin_t *admin, effects_t *effects)
     bootstrap_seek (self, admin->seed, effects);
 }
 
-/*  Whether the member could take this node's place: any can, unless this region has replicas. */
+/*  Whether the member could take this node's place: any first shard can, unless this region
+ *  has replicas. */
 static bool s_may_succeed (const gossip_t *self, const replication_t *wanted, const member_t *row)
 {
-    return gossip_is_near (self, row) ||
-           replication_in (wanted, region_id (gossip_region (self))) == 0;
+    return row->shard == 0 && (gossip_is_near (self, row) ||
+                               replication_in (wanted, region_id (gossip_region (self))) == 0);
 }
 
 /*  Whether such a member stays. */
@@ -177,6 +178,7 @@ static bool s_owes_data (const gossip_t *self)
     size_t others = 0;
     for (size_t i = 0; i < table->members_count; i++)
         others += table->members[i].newest.state <= MEMBER_UP &&
+                  table->members[i].newest.shard == 0 &&
                   gossip_is_near (self, &table->members[i].newest);
     if (others < replication_in (&wanted, region))
         return false;
@@ -239,6 +241,8 @@ void admin_request_take (gossip_t *self, const message_t *message, effects_t *ef
         removal_vote_ask (self, admin, effects);
     else if (admin->op == OP_REPLICAS)
         replicas_ask (self, admin, effects);
+    else if (admin->op == OP_SPREAD)
+        spread_ask (self, admin, effects);
     else if (admin->op == OP_USER || admin->op == OP_SECRET)
         user_admin_take (self, admin, effects);
     else

@@ -207,7 +207,11 @@ static bool s_member_wins (const member_t *row, const member_t *over)
         return row->state > over->state;
     if (row->joined != over->joined)
         return row->joined > over->joined;
-    return row->boots != over->boots ? row->boots > over->boots : row->nonce > over->nonce;
+    if (row->boots != over->boots)
+        return row->boots > over->boots;
+    /* A node of 0.8.0 passes a row on without its machine. */
+    return row->nonce != over->nonce ? row->nonce > over->nonce
+                                     : row->machine.size > over->machine.size;
 }
 
 /* ---- exclusions ---- */

@@ -170,6 +170,8 @@ static void s_take_effect (gossip_t *self, const persist_rows_t *persist, const 
     admin_request_follow (self, effects);
     removal_vote_tell (self, effects);
     replicas_follow (self, effects);
+    if (persist->members.count > 0)
+        spread_follow (self, effects);
     if (!first)
         return;
     self->beat_us = self->now_us;
@@ -386,6 +388,7 @@ static void s_work (gossip_t *self, effects_t *effects)
     removal_vote_tick (self, effects);
     if (self->phase == GOSSIP_HALTED)
         return;
+    spread_tick (self, effects);
     placement_apply (self, effects);
     s_flush (self, effects);
     if (gossip_cluster (self) != 0 && announce_is_late (self))
@@ -411,6 +414,7 @@ static uint64_t s_wake (const gossip_t *self)
                                user_sync_wake (self),
                                user_admin_wake (self),
                                stop_notice_wake (self),
+                               spread_wake (self),
                                self->persist.flight == NULL ? self->placement.due_us : UINT64_MAX,
                                s_laden (self) ? self->persist.next_us : UINT64_MAX,
                                self->announce.peers_late ? self->announce.peers_us : UINT64_MAX,

@@ -34,6 +34,7 @@
 #include "removal_vote.h"
 #include "replicas.h"
 #include "slot_phase.h"
+#include "spread.h"
 #include "stop_notice.h"
 #include "transfers.h"
 #include "user_admin.h"
@@ -113,6 +114,7 @@ struct gossip {
     removal_drain_t drain;
     placement_apply_t placement;
     replicas_t replicas;
+    spread_t spread;
     departure_t departure;
     slot_doubt_t doubt;
     transfers_t transfers;

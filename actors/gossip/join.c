@@ -171,6 +171,7 @@ static void s_enter (gossip_t *self, const ask_join_t *ask, bool member)
         row.replicas_time = 0; /* that of another cluster */
         row.replicas = (factor_list_t){0};
         row.joined = cluster_state_time (&self->table) + 1;
+        spread_admit (self, &row);
     }
     if (cluster_state_offer_member (&self->table, &row) &&
         self->join.awaiting_welcome_count < JOIN_REQUESTS)
@@ -397,7 +398,7 @@ static void s_decide (gossip_t *self, const message_t *message, effects_t *effec
         s_answer_inquiry (self, &ask->hello, effects);
         return;
     }
-    if (upgrade_refuse (self, &ask->hello, effects))
+    if (upgrade_refuse (self, &ask->hello, effects) || spread_refuses (self, ask, effects))
         return;
     const member_t *row = cluster_state_member (&self->table, ask->hello.node);
     if (row == NULL && cluster_state_find (&self->table, ask->hello.node) != NULL)

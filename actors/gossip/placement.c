@@ -5,7 +5,8 @@
 #include <string.h>
 
 #include "messages/memory.h"
-#include "core/ring.h"
+#include "core/capabilities.h"
+#include "core/machines.h"
 
 /*  A row that is written by force is this many versions ahead of the former one, and up to twice as
  *  many. */
@@ -267,6 +268,37 @@ static bool s_misplaced (const share_t *share, uint8_t slot)
     return true;
 }
 
+static bool s_share_machine (const cluster_state_t *table, uint64_t node, uint64_t other)
+{
+    const member_t *one = cluster_state_member (table, node);
+    const member_t *two = cluster_state_member (table, other);
+    return one != NULL && two != NULL && machines_id (one) == machines_id (two);
+}
+
+/*  The missing members get the vacant slots in their order, and then the misplaced ones. This
+ *  orders them so that a slot stays on its machine if it can. Otherwise a machine could get one
+ *  slot of the partition before it has given another away. */
+static void s_pair (share_t *share, const cluster_state_t *table)
+{
+    uint64_t givers[LIMIT_N] = {0};
+    bool paired[LIMIT_N] = {false};
+    size_t count = 0;
+    for (uint8_t slot = 0; slot < share->count && !share->waits; slot++)
+        count += share->rows[slot].owner == 0;
+    for (uint8_t slot = 0; slot < share->count; slot++)
+        if (share->rows[slot].pending == 0 && s_misplaced (share, slot))
+            givers[count++] = share->rows[slot].owner;
+    for (uint8_t i = 0; i < count && i < share->missing_count; i++)
+        for (uint8_t k = 0; k < share->missing_count && !paired[i]; k++) {
+            uint64_t taker = share->missing[k];
+            if (paired[k] || !s_share_machine (table, givers[i], taker))
+                continue;
+            share->missing[k] = share->missing[i];
+            share->missing[i] = taker;
+            paired[i] = true;
+        }
+}
+
 /*  Whether the slot is to be rebuilt at a node that has another slot of the partition. That happens
  *  if two owners that did not know of each other gave it one each. The node's store has the data of
  *  both, so one of them can go. */
@@ -486,6 +518,8 @@ void placement_make (placement_t *self, const cluster_state_t *table, const uint
             share_t share;
             s_share (&share, &all, i);
             share.waits = !empty_moves && s_waits (table, partition);
+            if (table->identity.used & CAPABILITY_MACHINES)
+                s_pair (&share, table);
             uint8_t next = s_plan_vacant (self, &share, node, phase);
             s_plan_unwanted (self, &share, node);
             s_plan_surplus (self, &share, node);

@@ -99,7 +99,7 @@ void placement_apply (gossip_t *self, effects_t *effects)
     placement_t plan;
     placement_make (&plan, &self->table, self->placement.target, self->node, !gossip_data (self),
                     placement_apply_leaves (self), s_founding (self) ? SLOT_READY : SLOT_REBUILD);
-    bool settled = plan.vacant + plan.misplaced == 0;
+    bool settled = plan.vacant + plan.misplaced == 0 && !self->spread.holds;
     self->announce.ring_late |= settled != self->placement.settled;
     self->placement.settled = settled;
     s_come_up (self, &plan);

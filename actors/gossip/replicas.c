@@ -28,7 +28,7 @@ static void s_write (gossip_t *self, const member_t *own, replication_t replicat
     codec_clear (&member_schema, &row);
 }
 
-/*  The region's members up to that state. `name` gets the region's name, if it has had one. */
+/*  The region's nodes up to that state. `name` gets the region's name, if it has had one. */
 static size_t s_count_members (const cluster_state_t *table, uint32_t region, member_state_t state,
                                bytes_t *name)
 {
@@ -38,7 +38,7 @@ static size_t s_count_members (const cluster_state_t *table, uint32_t region, me
         if (region_id (row->region) != region)
             continue;
         *name = region_shown (row->region);
-        count += row->state <= state;
+        count += row->state <= state && row->shard == 0;
     }
     return count;
 }

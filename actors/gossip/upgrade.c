@@ -40,9 +40,14 @@ static const member_t *s_lacking (const gossip_t *self, uint32_t capabilities, u
     return NULL;
 }
 
+const member_t *upgrade_lacking (const gossip_t *self, uint32_t capabilities)
+{
+    return s_lacking (self, capabilities, ANSWER_US);
+}
+
 void upgrade_adopt (gossip_t *self, uint32_t wanted)
 {
-    if (gossip_cluster (self) != 0 && s_lacking (self, wanted, ANSWER_US) == NULL)
+    if (gossip_cluster (self) != 0 && upgrade_lacking (self, wanted) == NULL)
         upgrade_use (self, wanted & CAPABILITIES_KNOWN);
 }
 

@@ -21,6 +21,9 @@ bool upgrade_hear (gossip_t *self, const heartbeat_t *beat);
 /*  The capabilities are in use from now on. */
 void upgrade_use (gossip_t *self, uint32_t capabilities);
 
+/*  Returns a member that is not known to have these capabilities, or NULL. */
+const member_t *upgrade_lacking (const gossip_t *self, uint32_t capabilities);
+
 /*  A request needs these capabilities. They come into use if all members know them. */
 void upgrade_adopt (gossip_t *self, uint32_t wanted);
 

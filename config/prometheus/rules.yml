@@ -25,7 +25,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.node }} does not answer; others serve its keys and keep hints for it"
+          summary: "{{ $labels.node }}{{ if $labels.machine }} on {{ $labels.machine }}{{ end }} does not answer; others serve its keys and keep hints for it"
 
       - alert: CartwheelUnavailable
         expr: cartwheel_partitions_unreadable > 0 or cartwheel_partitions_unwritable > 0
@@ -67,7 +67,11 @@ groups:
           summary: "Background work at {{ $labels.node }} has been paused for an hour: was it forgotten?"
 
       - alert: CartwheelQuorumAtRisk
-        expr: count by (job, instance, region) (cartwheel_node_up == 0 unless on (job, instance, node) cartwheel_node_refuses == 1) > 1
+        # The nodes of a machine count once, if they have that label.
+        expr: |
+          count by (job, instance, region) (
+            count by (job, instance, region, machine) (cartwheel_node_up{machine!=""} == 0 unless on (job, instance, node) cartwheel_node_refuses == 1)
+            or (cartwheel_node_up{machine=""} == 0 unless on (job, instance, node) cartwheel_node_refuses == 1)) > 1
         for: 30s
         labels: {severity: critical}
         annotations:

@@ -24,6 +24,7 @@ libsimulator_a_SOURCES += \
 	%D%/merkle_trees.c %D%/merkle_trees.h \
 	%D%/needless_repeats.c %D%/needless_repeats.h \
 	%D%/old_peers.c %D%/old_peers.h \
+	%D%/one_machine.c %D%/one_machine.h \
 	%D%/one_redis.c %D%/one_redis.h \
 	%D%/one_server.c %D%/one_server.h \
 	%D%/open_regions.c %D%/open_regions.h \

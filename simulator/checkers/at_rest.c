@@ -227,7 +227,7 @@ void at_rest_check (sim_t *sim)
     if (!sim->failed && r <= membership_count (sim)) /* else there is no listing */
         s_check_listing (sim, live);
     if (!sim->failed && scenario_reconfigures (&sim->plan) && sim->plan.regions_count == 0 &&
-        !sim->plan.own) {
+        !sim->plan.own && !sim->plan.sharded) {
         operator_dismiss (sim);
         if (!sim->failed && sim->plan.retreats)
             operator_shrink (sim);

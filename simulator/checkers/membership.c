@@ -9,6 +9,7 @@
 #include "core/ring.h"
 #include "slot_rows.h"
 #include "messages/memory.h"
+#include "one_machine.h"
 #include "slot_table.h"
 
 bool membership_has (const node_t *node)
@@ -98,7 +99,8 @@ bool membership_complete (const sim_t *sim)
             continue;
         if (!sim->nodes[i].up || view->cluster == 0 || view->cluster != first->cluster ||
             replication_compare (&view->replication, &first->replication) != 0 || !view->settled ||
-            view->up_count != count || view->known_count != count)
+            view->up_count != count || view->known_count != count ||
+            one_machine_is_late (sim, &sim->nodes[i]))
             return false;
         for (size_t k = 0; k < slot_table_places (sim); k++)
             if (view->slots[k].owner != first->slots[k].owner ||
@@ -159,14 +161,15 @@ static unsigned s_owners (const sim_t *sim, size_t partition, const uint64_t *ta
     return owners;
 }
 
-/*  With a single zone, each node must have its share. */
+/*  With a single zone and no machines, each node must have its share. */
 static void s_check_loads (sim_t *sim, const uint32_t *loads, uint32_t share)
 {
     uint32_t count = membership_count (sim);
+    bool even = sim->plan.zones_count == 1 && sim->plan.machines_count == 0;
     assert (count > 0); /* one member always stays */
     for (uint32_t i = 0; i < sim->plan.nodes_count; i++) {
         bool fair = loads[i] >= share / count && loads[i] <= (share + count - 1) / count;
-        if (membership_has (&sim->nodes[i]) ? sim->plan.zones_count == 1 && !fair : loads[i] > 0)
+        if (membership_has (&sim->nodes[i]) ? even && !fair : loads[i] > 0)
             sim_fail (sim, "one-owner", "node%u owns %u of %u slots, and there are %u nodes", i + 1,
                       loads[i], share, count);
     }
@@ -227,6 +230,7 @@ void membership_check_shares (sim_t *sim)
     }
     if (membership_near (sim, membership_first (sim)) == count)
         s_check_loads (sim, loads, settings->partitions * each);
+    one_machine_check_replicas (sim);
     free (target);
 }
 

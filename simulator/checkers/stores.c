@@ -13,6 +13,7 @@
 #include "store/record.h"
 #include "simulator/names.h"
 #include "inventory.h"
+#include "one_machine.h"
 #include "slot_table.h"
 #include "ttl.h"
 
@@ -334,7 +335,7 @@ void stores_check_durable (sim_t *sim, uint32_t index)
 {
     const past_write_t *change = &sim->history.changes[index];
     holders_t holders;
-    uint32_t owners = 0, copies = 0;
+    uint32_t owners = 0, copies = 0, holding = 0;
     history_touch (&sim->history);
     if (sim->plan.settings.durability != DURABILITY_BATCH || change->remove ||
         set_has (sim->history.touched, index) || ttl_is_gone (sim, change))
@@ -342,6 +343,7 @@ void stores_check_durable (sim_t *sim, uint32_t index)
     s_find_holders (sim, change, &holders);
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         owners += holders.own[i] != 0;
+        holding |= (uint32_t) ((holders.own[i] | holders.hints[i]) != 0) << i;
         copies +=
             (uint32_t) (holders.own[i] != 0) + (uint32_t) __builtin_popcount (holders.hints[i]);
     }
@@ -359,4 +361,6 @@ void stores_check_durable (sim_t *sim, uint32_t index)
         sim_fail (sim, "durable",
                   "put %u of key-%u was answered ok with w=%u, and %u disks have it", index,
                   change->key, change->w, counted);
+    else
+        one_machine_check_acks (sim, index, holding);
 }

@@ -9,6 +9,7 @@ unit_tests += %D%/unit
 	%D%/test_claim.c \
 	%D%/test_histogram.c \
 	%D%/test_hlc.c \
+	%D%/test_machines.c \
 	%D%/test_merkle.c \
 	%D%/test_replication.c \
 	%D%/test_ring.c \

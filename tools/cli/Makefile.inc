@@ -14,6 +14,7 @@ libtools_a_SOURCES += \
 	%D%/local_secret.c %D%/local_secret.h \
 	%D%/member_file.c %D%/member_file.h \
 	%D%/member_scout.c %D%/member_scout.h \
+	%D%/node_view.c %D%/node_view.h \
 	%D%/options.c %D%/options.h \
 	%D%/pipeline.c %D%/pipeline.h \
 	%D%/quantity.c %D%/quantity.h \

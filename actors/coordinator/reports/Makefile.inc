@@ -1,6 +1,7 @@
 ##  Makefile.inc - what operators ask of a node
 
 libcore_a_SOURCES += \
+	%D%/crowding.c %D%/crowding.h \
 	%D%/follower_list.c %D%/follower_list.h \
 	%D%/forward.c %D%/forward.h \
 	%D%/inspect.c %D%/inspect.h \

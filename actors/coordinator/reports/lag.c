@@ -145,7 +145,7 @@ region_status_list_t lag_regions (const coordinator_t *self, const service_surve
     region_status_list_t list = {.items = memory_new (count, sizeof *list.items)};
     for (const member_t *member = members; member < members + count; member++) {
         uint32_t region = region_id (member->region);
-        bool active = member->state <= MEMBER_LEAVING;
+        bool active = member->state <= MEMBER_LEAVING && member->shard == 0;
         if (!active && replication_in (&wanted, region) == 0)
             continue;
         region_status_t *status = list.items;

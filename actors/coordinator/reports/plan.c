@@ -15,6 +15,7 @@
 #include "messages/pack.h"
 #include "core/claim.h"
 #include "core/hash.h"
+#include "core/machines.h"
 #include "core/rate_limit.h"
 #include "plan_state.h"
 
@@ -54,22 +55,50 @@ static uint64_t s_time (const plan_t *self)
     return time < UINT64_MAX ? time + 1 : time;
 }
 
+/*  Returns true if the name covers the member. `found` is the result of s_find. */
+static bool s_is_named (const plan_t *self, size_t index, bytes_t name, size_t found,
+                        bool by_machine)
+{
+    const member_t *member = &self->members.items[index];
+    if (self->fates[index] == FATE_GONE || self->fates[index] == FATE_JOINS)
+        return false;
+    return bytes_equal (member->name, name) ? index == found
+                                            : machines_is_named (member, name, by_machine);
+}
+
+/*  Gives the fate to the members that the name covers. Returns their number, or SIZE_MAX if the
+ *  one of that name has a fate already. */
+static size_t s_doom (plan_t *self, bytes_t name, fate_t fate, uint64_t time, bool by_machine)
+{
+    size_t found = s_find (self, name, fate), count = 0;
+    for (size_t i = 0; i < self->members.count; i++) {
+        member_t *member = &self->members.items[i];
+        if (!s_is_named (self, i, name, found, by_machine))
+            continue;
+        if (self->fates[i] != FATE_STAYS && i == found && member->shard == 0)
+            return SIZE_MAX;
+        if (member->state <= MEMBER_UP || member->left == 0)
+            member->left = time;
+        member->state = fate == FATE_LOST ? MEMBER_REMOVED : MEMBER_LEAVING;
+        self->fates[i] = fate;
+        count++;
+    }
+    return count;
+}
+
 static bool s_depart (plan_t *self, const label_list_t *names, const char *field, fate_t fate,
                       char *why, size_t size)
 {
     uint64_t time = s_time (self);
     for (size_t i = 0; i < names->count; i++) {
-        size_t found = s_find (self, names->items[i].name, fate);
-        if (found == PLAN_NOBODY || self->fates[found] == FATE_JOINS)
-            return s_wrong (why, size, field, names->items[i].name,
+        const label_t *label = &names->items[i];
+        size_t count = s_doom (self, label->name, fate, time, false);
+        count = count > 0 ? count : s_doom (self, label->name, fate, time, true);
+        if (count == 0)
+            return s_wrong (why, size, field, label->name,
                             "is not a member; `cartwheel status` lists the members");
-        if (self->fates[found] != FATE_STAYS)
-            return s_wrong (why, size, field, names->items[i].name, "is named twice");
-        member_t *member = &self->members.items[found];
-        if (member->state <= MEMBER_UP || member->left == 0)
-            member->left = time;
-        member->state = fate == FATE_LOST ? MEMBER_REMOVED : MEMBER_LEAVING;
-        self->fates[found] = fate;
+        if (count == SIZE_MAX)
+            return s_wrong (why, size, field, label->name, "is named twice");
     }
     return true;
 }
@@ -104,6 +133,7 @@ static bool s_arrive (plan_t *self, const candidate_list_t *candidates, char *wh
             (member_t){.node = s_invent_id (self, candidate->name),
                        .name = bytes_lend (candidate->name),
                        .zone = bytes_lend (candidate->zone),
+                       .machine = bytes_lend (candidate->machine),
                        .region = region_stored (HAS (candidate, candidate, region)
                                                     ? candidate->region
                                                     : ring_identity (self->ring)->region),
@@ -139,6 +169,9 @@ static bool s_members (plan_t *self, const request_t *request, char *why, size_t
         self->fates[i] = members[i].state <= MEMBER_LEAVING ? FATE_STAYS : FATE_GONE;
     }
     self->members.count = known;
+    if (request->admin.spread && machines_spread_time (&self->members) == 0)
+        for (uint64_t i = 0, time = s_time (self); i < known; i++)
+            self->members.items[i].spread_time = time;
     self->loses = request->admin.lose.count > 0;
     if (!s_depart (self, &request->admin.lose, "lose", FATE_LOST, why, size) ||
         !s_arrive (self, &request->admin.join, why, size) ||
@@ -188,7 +221,7 @@ static bool s_regions (plan_t *self, const request_t *request, char *why, size_t
                             .silent = true};
         for (size_t i = 0; i < self->members.count; i++) {
             const member_t *member = &self->members.items[i];
-            bool remains = plan_remains_in (self, i, region->id);
+            bool remains = plan_remains_in (self, i, region->id) && member->shard == 0;
             region->members += remains;
             region->serving += remains && member->reachable && self->fates[i] == FATE_STAYS;
             region->silent &= !(remains && member->reachable);
@@ -272,19 +305,21 @@ static void s_count_target (plan_t *self, uint32_t partition, const uint64_t *wa
     self->gains += wanted[slot] == ring_self (self->ring);
 }
 
-/*  Whether two owners of the partition would be in the same named zone. */
-static bool s_is_crowded (const plan_t *self, const uint64_t *wanted, uint8_t n)
+/*  Counts the partition if two of its owners would share a named zone, or a machine. */
+static void s_count_crowded (const plan_t *self, const uint64_t *wanted, plan_region_t *region)
 {
-    for (uint8_t i = 0; i < n; i++)
+    bool zone = false, machine = false;
+    for (uint8_t i = 0; i < region->rule.n; i++)
         for (uint8_t k = 0; k < i; k++) {
             size_t one = plan_seat (self, wanted[i]), other = plan_seat (self, wanted[k]);
             if (one == PLAN_NOBODY || other == PLAN_NOBODY)
                 continue;
-            bytes_t zone = self->members.items[one].zone;
-            if (zone.size > 0 && bytes_equal (zone, self->members.items[other].zone))
-                return true;
+            const member_t *a = &self->members.items[one], *b = &self->members.items[other];
+            zone |= a->zone.size > 0 && bytes_equal (a->zone, b->zone);
+            machine |= bytes_equal (machines_of (a), machines_of (b));
         }
-    return false;
+    region->crowded += zone;
+    region->on_one_machine += machine;
 }
 
 static void s_count_partition (plan_t *self, uint32_t partition)
@@ -308,7 +343,7 @@ static void s_count_partition (plan_t *self, uint32_t partition)
         below_w |= health.after < region->rule.w || (self->loses && health.writing < now.w);
         unwritable |= health.writing < now.w && region->serving < now.w;
         ownerless |= health.writing == 0 && now.w > 0;
-        region->crowded += s_is_crowded (self, wanted, region->rule.n);
+        s_count_crowded (self, wanted, region);
     }
     self->below_r += below_r;
     self->below_w += below_w;

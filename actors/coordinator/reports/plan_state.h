@@ -21,10 +21,11 @@ typedef struct {
 typedef struct {
     uint32_t id;
     quorum_rule_t rule;
-    size_t members;
-    size_t serving;   /* those of them that are members already, and reachable */
-    bool silent;      /* none of them is reachable, but one of another such region is */
-    uint64_t crowded; /* partitions with two replicas in one named zone */
+    size_t members;          /* Further shards do not count. */
+    size_t serving;          /* those of them that are members already, and reachable */
+    bool silent;             /* none of them is reachable, but one of another such region is */
+    uint64_t crowded;        /* partitions with two replicas in one named zone */
+    uint64_t on_one_machine; /* likewise */
 } plan_region_t;
 
 typedef struct {

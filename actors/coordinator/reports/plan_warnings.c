@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "core/machines.h"
 #include "messages/memory.h"
 
 #define NAMES_COUNT 3u    /* nodes in one sentence */
@@ -102,28 +103,52 @@ static void s_warn_of_zones (plan_t *self, const plan_region_t *region)
                    (unsigned long long) region->crowded);
 }
 
+/*  A cluster on one machine is meant for trials, and gets no warning. */
+static void s_warn_of_machines (plan_t *self, const plan_region_t *region)
+{
+    size_t machines = machines_count (&self->members, region->id).machines;
+    if (region->on_one_machine == 0 || machines < 2)
+        return;
+    plan_warn (self, "partitions with several replicas on one machine: %llu, %s",
+               (unsigned long long) region->on_one_machine,
+               machines < region->rule.n ? "because there are fewer machines than n"
+               : machines_spread_time (&self->members) != 0 ? "because zones come first"
+                                                            : "until you run `cartwheel spread`");
+}
+
+/*  Returns the slots that a node would have, with those of its further shards. */
+static double s_node_load (const plan_t *self, size_t first)
+{
+    uint64_t load = self->load[first];
+    for (size_t i = 0; i < self->members.count; i++)
+        if (self->members.items[i].shard > 0 &&
+            bytes_equal (self->members.items[i].shard_of, self->members.items[first].name))
+            load += self->load[i];
+    return (double) load;
+}
+
 /*  Warns of members that would hold fewer slots than their weight asks for. */
 static void s_warn_of_weights (plan_t *self, const plan_region_t *region)
 {
     double weights = 0, slots = 0;
     for (size_t i = 0; i < self->members.count; i++)
         if (plan_remains_in (self, i, region->id) && self->members.items[i].weight > 0) {
-            weights += self->members.items[i].weight;
+            weights += self->members.items[i].shard == 0 ? self->members.items[i].weight : 0;
             slots += (double) self->load[i];
         }
     names_t names = {.text = ""};
     for (size_t i = 0; i < self->members.count; i++) {
         double fair = slots / weights * self->members.items[i].weight;
-        if (plan_remains_in (self, i, region->id) &&
-            (double) self->load[i] + 1 < fair * (1 - WEIGHT_SLACK))
+        if (plan_remains_in (self, i, region->id) && self->members.items[i].shard == 0 &&
+            s_node_load (self, i) + 1 < fair * (1 - WEIGHT_SLACK))
             s_name (&names, self->members.items[i].name);
     }
     if (names.count > 0)
         plan_warn (
             self,
             "the weight of %s cannot be met: a node holds at most one replica of each key, and "
-            "spreading replicas over zones takes priority",
-            s_names (&names));
+            "spreading replicas over zones%s takes priority",
+            s_names (&names), machines_spread_time (&self->members) != 0 ? " and machines" : "");
 }
 
 static void s_warn_of_region (plan_t *self, const plan_region_t *region)
@@ -146,6 +171,7 @@ static void s_warn_of_region (plan_t *self, const plan_region_t *region)
     else {
         s_warn_of_members (self, region);
         s_warn_of_zones (self, region);
+        s_warn_of_machines (self, region);
         s_warn_of_weights (self, region);
     }
     self->subject = (bytes_t){0};

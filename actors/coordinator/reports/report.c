@@ -12,11 +12,13 @@
 #include "actors/coordinator/permission.h"
 #include "purge_report.h"
 #include "actors/coordinator/reply.h"
+#include "crowding.h"
 #include "lag.h"
 #include "margins.h"
 #include "actors/coordinator/load/paths.h"
 #include "plan.h"
 #include "actors/coordinator/warmup.h"
+#include "core/machines.h"
 #include "core/release.h"
 #include "core/replication.h"
 #include "core/wall_clocks.h"
@@ -118,6 +120,9 @@ void report_ring (coordinator_t *self, operation_t *operation, effects_t *effect
         GIVE (ring_node, peer, zone, bytes_lend (members[i].zone));
         if (ring_has_regions (self->ring))
             GIVE (ring_node, peer, region, region_shown (members[i].region));
+        GIVE (ring_node, peer, machine, machines_of (&members[i]));
+        if (members[i].shard > 0)
+            GIVE (ring_node, peer, shard_of, bytes_lend (members[i].shard_of));
         GIVE (ring_node, peer, weight, members[i].weight);
         GIVE (ring_node, peer, state, bytes_text (member_state_name (members[i].state)));
         if (members[i].public_key.size > 0)
@@ -208,7 +213,9 @@ static member_status_list_t s_member_statuses (coordinator_t *self, uint8_t refu
     const member_load_t *loads = ring ? ring_survey_slots (self)->loads : NULL;
     uint64_t median_ms = wall_clocks_median_ms (&self->clocks, self->wall_ms, self->stepped_us);
     member_status_list_t statuses = {.items = memory_new (count, sizeof (member_status_t))};
-    for (size_t i = 0; i < count; i++) {
+    size_t *order = ring ? crowding_interleave (ring) : NULL;
+    for (size_t turn = 0; turn < count; turn++) {
+        size_t i = order[turn];
         bool own = members[i].node == ring_self (ring);
         if (members[i].state > MEMBER_LEAVING && !own)
             continue; /* a former member */
@@ -219,6 +226,9 @@ static member_status_list_t s_member_statuses (coordinator_t *self, uint8_t refu
         GIVE (member_status, member, zone, bytes_lend (members[i].zone));
         if (ring_has_regions (ring))
             GIVE (member_status, member, region, region_shown (members[i].region));
+        GIVE (member_status, member, machine, machines_of (&members[i]));
+        if (members[i].shard > 0)
+            GIVE (member_status, member, shard_of, bytes_lend (members[i].shard_of));
         GIVE (member_status, member, weight, members[i].weight);
         GIVE (member_status, member, slots, loads[i].slots);
         GIVE (member_status, member, client, bytes_lend (members[i].client));
@@ -241,6 +251,7 @@ static member_status_list_t s_member_statuses (coordinator_t *self, uint8_t refu
         if (member->reachable && its_ms > 0 && (its_ms | median_ms) <= INT64_MAX)
             GIVE (member_status, member, clock_offset, (int64_t) its_ms - (int64_t) median_ms);
     }
+    free (order);
     return statuses;
 }
 
@@ -315,6 +326,7 @@ static void s_serve (coordinator_t *self, status_reply_t *status, label_t *pause
         replication_t wanted = replication_of (self->ring);
         GIVE (status_reply, status, replicas,
               replication_in (&wanted, ring_local_region (self->ring, 0)));
+        GIVE (status_reply, status, machines, ring_survey_slots (self)->machines);
         GIVE (status_reply, status, steps, ring_survey_slots (self)->steps);
         if (ring_survey_slots (self)->moves > 0)
             GIVE (status_reply, status, moves, ring_survey_slots (self)->moves);

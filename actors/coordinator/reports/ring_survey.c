@@ -5,6 +5,7 @@
 
 #include "messages/memory.h"
 #include "core/replication.h"
+#include "crowding.h"
 #include "margins.h"
 #include "actors/coordinator/load/paths.h"
 
@@ -87,6 +88,7 @@ const slots_survey_t *ring_survey_slots (coordinator_t *self)
                                .ready = (ring_settled (ring) || s_far_is_vacant (ring)) &&
                                         s_slots_ready (ring),
                                .steps = replication_steps (ring),
+                               .machines = crowding_survey (ring),
                                .loads = s_loads (ring, members, count)};
     for (uint32_t partition = 0; partition < ring_identity (ring)->partitions; partition++)
         for (uint8_t slot = 0; slot < ring_identity (ring)->n; slot++) {

@@ -25,10 +25,11 @@ typedef struct {
 
 typedef struct {
     bool known;
-    bool ready;           /* The ring is settled, and this node's slots answer reads. */
-    uint64_t steps;       /* replication_steps */
-    uint64_t moves;       /* slots that have a next owner */
-    member_load_t *loads; /* in the members' order */
+    bool ready;                /* The ring is settled, and this node's slots answer reads. */
+    uint64_t steps;            /* replication_steps */
+    uint64_t moves;            /* slots that have a next owner */
+    machine_status_t machines; /* crowding_survey */
+    member_load_t *loads;      /* in the members' order */
     busy_slot_t *busy;
     size_t busy_count;
 } slots_survey_t;

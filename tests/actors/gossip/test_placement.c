@@ -3,6 +3,7 @@
  */
 #include "tests/core/drive.h"
 
+#include "core/capabilities.h"
 #include "core/claim.h"
 #include "actors/gossip/placement.h"
 
@@ -59,6 +60,27 @@ Test (placement, a_founder_gives_away_what_is_vacant)
     placement_make (&plan, &table, target, 1, false, false, SLOT_REBUILD);
     cr_assert_eq (plan.assigned.items[1].phase, SLOT_REBUILD, "not at once, later on");
     placement_clear (&plan);
+    cluster_state_clear (&table);
+}
+
+Test (placement, a_slot_moves_within_its_machine_if_it_can)
+{
+    cluster_state_t table = s_table (1);
+    cluster_state_use (&table, CAPABILITY_MACHINES);
+    static const char *const machines[] = {"a", "b", "c", "d", "a", "b"};
+    for (uint64_t node = 1; node <= NODES; node++)
+        cluster_state_load_member (
+            &table, &(member_t){.node = node, .machine = bytes_text (machines[node - 1])});
+    for (uint8_t slot = 0; slot < N; slot++)
+        s_own (&table, 0, slot, slot + 1);
+    const uint64_t target[] = {6, 4, 5}, takers[] = {5, 6, 4};
+    for (uint64_t node = 1; node <= N; node++) {
+        placement_t plan;
+        placement_make (&plan, &table, target, node, false, false, SLOT_READY);
+        cr_assert_eq (plan.moves.count, 1);
+        cr_assert_eq (plan.moves.items[0].pending, takers[node - 1]);
+        placement_clear (&plan);
+    }
     cluster_state_clear (&table);
 }
 

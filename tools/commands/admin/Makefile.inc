@@ -11,6 +11,7 @@ libtools_a_SOURCES += \
 	%D%/cmd_remove.c \
 	%D%/cmd_replicas.c \
 	%D%/cmd_secret.c \
+	%D%/cmd_spread.c \
 	%D%/cmd_user.c \
 	%D%/plan_region.c %D%/plan_region.h \
 	%D%/replicas_request.c %D%/replicas_request.h \

@@ -8,6 +8,7 @@
 #include "room_check.h"
 #include "safety_check.h"
 #include "tools/cli/command.h"
+#include "tools/cli/node_view.h"
 #include "transfer_progress.h"
 #include "tools/common/print.h"
 
@@ -63,10 +64,10 @@ static command_exit_t s_look (leaving_t *leaving, cw_client_t *client)
         bool listed = own != NULL; /* it stays listed for a while after leaving */
         leaving->left = !listed || bytes_equal (own->state, bytes_text ("left"));
         leaving->stays = listed && bytes_equal (own->state, bytes_text ("up"));
-        leaving->members = answer.status.members.count - listed;
+        leaving->members = node_view_count_nodes (&answer.status) - listed;
         if (!leaving->left && !leaving->stays &&
             transfer_progress_show (&leaving->progress,
-                                    (reading_t){.slots = own->slots,
+                                    (reading_t){.slots = node_view_sum (&answer.status, own).slots,
                                                 .moving = answer.status.transfers.count,
                                                 .keys = answer.status.keys,
                                                 .version = answer.status.version}))
@@ -90,12 +91,36 @@ static command_exit_t s_cancel (const options_t *options, cw_client_t *client)
     return COMMAND_DONE;
 }
 
+/*  A node leaves with all its shards, and the first one leads them. */
+static command_exit_t s_check_shard (cw_client_t *client)
+{
+    answer_t answer;
+    command_exit_t result = command_ask (&answer, client, "status", NULL);
+    const member_status_t *own = s_own (&answer.status);
+    for (size_t i = 0; own != NULL && i < answer.status.members.count; i++) {
+        const member_status_t *first = &answer.status.members.items[i];
+        if (!bytes_equal (first->name, own->shard_of))
+            continue;
+        char *name = print_word (first->name), *endpoint = print_word (first->client);
+        command_say ("this is a shard of %s: for the whole node, use --node %s; for fewer shards, "
+                     "lower node/shards and restart it",
+                     name, endpoint);
+        free (endpoint);
+        free (name);
+        result = COMMAND_REFUSED;
+    }
+    answer_clear (&answer);
+    return result;
+}
+
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     if (options_given (options, "--cancel"))
         return s_cancel (options, client);
     bool loses = false;
-    command_exit_t result = safety_check_confirm (options, client, NULL, &loses);
+    command_exit_t result = s_check_shard (client);
+    if (result == COMMAND_DONE)
+        result = safety_check_confirm (options, client, NULL, &loses);
     if (result != COMMAND_DONE)
         return result;
     if (!room_check_passes (options, client, NULL))

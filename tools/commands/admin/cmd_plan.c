@@ -8,6 +8,7 @@
 
 #include "client/admin.h"
 #include "tools/cli/command.h"
+#include "tools/cli/node_view.h"
 #include "tools/cli/vote_report.h"
 #include "messages/memory.h"
 #include "tools/commands/status/outlook.h"
@@ -48,15 +49,25 @@ static void s_read_now (loads_t *self, const status_reply_t *condition)
         if (bytes_equal (fellow->state, bytes_text ("left")) ||
             bytes_equal (fellow->state, bytes_text ("removed")))
             continue;
-        load_t *load = s_load (self, fellow->name);
-        load->now = fellow->slots;
+        load_t *load = s_load (self, node_view_name (fellow));
+        load->now += fellow->slots;
         load->is = true;
     }
 }
 
+/*  Returns the name of the member's node. */
+static bytes_t s_node_of (const status_reply_t *condition, bytes_t name)
+{
+    for (size_t i = 0; i < condition->members.count; i++)
+        if (bytes_equal (condition->members.items[i].name, name))
+            return node_view_name (&condition->members.items[i]);
+    return name;
+}
+
 /*  Reads the planned slots, a map by name. Returns -1 if it is malformed. The client library has
  *  checked the reply, so it is safe for msgpack-c. */
-static int s_read_after (loads_t *self, msgpack_unpacked *unpacked, bytes_t raw)
+static int s_read_after (loads_t *self, const status_reply_t *condition, msgpack_unpacked *unpacked,
+                         bytes_t raw)
 {
     if (msgpack_unpack_next (unpacked, (const char *) raw.data, raw.size, NULL) !=
             MSGPACK_UNPACK_SUCCESS ||
@@ -67,8 +78,9 @@ static int s_read_after (loads_t *self, msgpack_unpacked *unpacked, bytes_t raw)
         const msgpack_object *name = &map->ptr[i].key, *slots = &map->ptr[i].val;
         if (name->type != MSGPACK_OBJECT_STR || slots->type != MSGPACK_OBJECT_POSITIVE_INTEGER)
             return -1;
-        load_t *load = s_load (self, bytes_view (name->via.str.ptr, name->via.str.size));
-        load->after = slots->via.u64;
+        load_t *load = s_load (
+            self, s_node_of (condition, bytes_view (name->via.str.ptr, name->via.str.size)));
+        load->after += slots->via.u64;
         load->would_be = true;
     }
     return 0;
@@ -159,7 +171,7 @@ static command_exit_t s_print (const plan_reply_t *planned, const status_reply_t
     msgpack_unpacked unpacked;
     msgpack_unpacked_init (&unpacked);
     s_read_now (&loads, condition);
-    bool good = s_read_after (&loads, &unpacked, planned->load) == 0;
+    bool good = s_read_after (&loads, condition, &unpacked, planned->load) == 0;
     if (good)
         s_print_parts (planned, &loads, condition->partitions);
     free (loads.items);
@@ -192,7 +204,8 @@ static cw_status_t s_join (const options_t *options, cw_client_t *client, size_t
         nodes[i].weight = s_weight (s_value_for (options, "--weight", i));
     }
     cw_plan_t plan = {.join = nodes, .join_count = names};
-    cw_status_t status = admin_plan (client, &plan, options_nth (options, "--region", 0), reply);
+    cw_status_t status = admin_plan (client, &plan, options_nth (options, "--region", 0),
+                                     options_nth (options, "--machine", 0), reply);
     free (nodes);
     return status;
 }
@@ -206,6 +219,13 @@ static cw_status_t s_replicas (const options_t *options, cw_client_t *client, cw
         status = admin_ask (client, "plan", &request, reply);
     request_clear (&request);
     return status;
+}
+
+static cw_status_t s_spread (cw_client_t *client, cw_reply_t *reply)
+{
+    request_t request = {0};
+    GIVE_ADMIN (&request, spread, true);
+    return admin_ask (client, "plan", &request, reply);
 }
 
 /*  Prints the plan beside the members' current slots. */
@@ -243,8 +263,13 @@ static const char *s_check (const options_t *options)
     bool replicas = !strcmp (change, "replicas");
     bool lose = !strcmp (change, "lose"), cut = !strcmp (change, "cut");
     size_t regions = options_given (options, "--region");
-    if (!join && !replicas && !lose && !cut && strcmp (change, "leave") != 0)
-        return "the change must be join, leave, lose, cut or replicas";
+    bool spread = !strcmp (change, "spread");
+    if (!join && !replicas && !lose && !cut && !spread && strcmp (change, "leave") != 0)
+        return "the change must be join, leave, lose, cut, replicas or spread";
+    if (spread && names)
+        return "plan spread takes no NAME";
+    if (options_given (options, "--machine") > join)
+        return "--machine applies only to plan join, once";
     if (cut && (names || !regions))
         return "plan cut takes --region, and no NAME";
     if (!lose && !cut && regions > join)
@@ -252,7 +277,7 @@ static const char *s_check (const options_t *options)
     bool decides = options_given (options, "--deciding");
     if (decides && !replicas)
         return "--deciding applies only to plan replicas";
-    if (!names && !decides && (join || !regions))
+    if (!names && !decides && !spread && (join || !regions))
         return replicas ? "N is missing" : "NAME is missing";
     if (!join && (zones || weights))
         return "--zone and --weight apply only to plan join";
@@ -280,6 +305,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         plan = (cw_plan_t){.lose = options->arguments + 1, .lose_count = names};
     cw_status_t status = join                           ? s_join (options, client, names, &reply)
                          : !strcmp (change, "replicas") ? s_replicas (options, client, &reply)
+                         : !strcmp (change, "spread")   ? s_spread (client, &reply)
                          : options_given (options, "--region")
                              ? plan_region_lose (options, client, &reply)
                              : cw_plan (client, &plan, &reply);
@@ -293,6 +319,7 @@ static const option_t s_options[] = {
      .help =
          "region of the new nodes; with `lose` or `cut`, a whole region that fails or is cut off"},
     {"--deciding", "REGION", .help = "with `replicas`, the region that is to decide"},
+    {"--machine", "MACHINE", .help = "machine of the new nodes, if they share one with others"},
     {"--zone", "ZONE", .help = "zone of a new node"},
     {"--weight", "WEIGHT", .help = "a new node's relative share of the data, 0.01 to 100"},
     {0},
@@ -300,18 +327,19 @@ static const option_t s_options[] = {
 
 const command_t command_plan = {
     .name = "plan",
-    .synopsis = "join|leave|lose NAME ... | replicas N | cut",
+    .synopsis = "join|leave|lose NAME ... | replicas N | cut | spread",
     .summary = "Preview the effect of adding or losing nodes",
     .help =
         "The plan shows how much data would move, and whether reads or writes would fail. Nothing "
         "is changed. Use `join` for new nodes, `leave` for members that hand over their data, and "
-        "`lose` for members that fail permanently. `replicas` tries another number of copies.\n\n"
+        "`lose` for members that fail permanently. `replicas` tries another number of copies, and "
+        "`spread` the command of that name. With `leave` and `lose`, NAME may be a machine.\n\n"
         "Sizes and times are estimates, based on the data and the setting repair/rate of the node "
         "that answers. Give --zone and --weight once for all nodes, or once for each NAME.",
     .example = "  cartwheel plan join node4 --zone rack-b --weight 2\n"
                "  cartwheel plan lose node1 node2\n",
     .options = s_options,
-    .words = "join leave lose cut replicas",
+    .words = "join leave lose cut replicas spread",
     .least = 1,
     .most = LIMIT_MEMBERS_COUNT + 1,
     .json = true,

@@ -8,6 +8,7 @@
 #include "messages/credentials.h"
 #include "tools/cli/command.h"
 #include "tools/cli/user_report.h"
+#include "tools/cli/node_view.h"
 #include "tools/common/print.h"
 #include "tools/common/redis_layout.h"
 
@@ -150,7 +151,8 @@ static command_exit_t s_change (const options_t *options, cw_client_t *client,
 }
 
 /*  Returns the token's text, which the caller frees. For its addresses, members of the connected
- *  node's region are preferred, and then members that are up. */
+ *  node's region are preferred, then those on further machines, and then those that are up. A
+ *  further shard is not named, because the number of shards may change. */
 static char *s_token (const status_reply_t *status, const uint8_t *server, const uint8_t *secret)
 {
     const member_status_list_t *members = &status->members;
@@ -160,13 +162,21 @@ static char *s_token (const status_reply_t *status, const uint8_t *server, const
     size_t own = 0;
     while (own + 1 < members->count && !bytes_equal (members->items[own].name, status->node))
         own++;
-    for (unsigned rank = 0; rank < 4; rank++)
+    const member_status_t *named[NODES_COUNT];
+    for (unsigned rank = 0; rank < 8; rank++)
         for (size_t i = 0; i < members->count && nodes.count < NODES_COUNT; i++) {
             const member_status_t *member = &members->items[(own + i) % members->count];
             bool up = member->reachable && bytes_equal (member->state, bytes_text ("up"));
-            if (rank == 2u * !bytes_equal (member->region, members->items[own].region) + !up &&
-                member->client.size > 0)
-                items[nodes.count++].endpoint = member->client;
+            bool remote = !bytes_equal (member->region, members->items[own].region);
+            bool shares = false, fits = member->client.size > 0 && node_view_leads (status, member);
+            for (size_t k = 0; k < nodes.count; k++) {
+                shares |= node_view_share_machine (named[k], member);
+                fits &= named[k] != member;
+            }
+            if (!fits || rank != 4u * remote + 2u * shares + !up)
+                continue;
+            named[nodes.count] = member;
+            items[nodes.count++].endpoint = member->client;
         }
     GIVE (user_token, &token, server, bytes_view (server, CW_KEY_BYTES));
     GIVE (user_token, &token, secret, bytes_view (secret, CW_KEY_BYTES));

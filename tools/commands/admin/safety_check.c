@@ -12,6 +12,7 @@
 #include "room_check.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
+#include "tools/cli/node_view.h"
 #include "tools/cli/region_report.h"
 #include "tools/cli/roll_call.h"
 
@@ -24,6 +25,7 @@ typedef struct {
     bool own;          /* it is the node that the client is connected to */
     bool dead;         /* that node cannot reach it */
     bool answers;      /* that node can reach it */
+    bool runs;         /* it can reach another member that the name covers */
     bool silent;       /* a member does not reply, and the node has not noticed yet */
     bool told;         /* it is already leaving */
     char *down;        /* members that do not answer, "node2, node3" */
@@ -51,7 +53,7 @@ static void s_clear (safety_check_t *self)
 static const region_status_t *s_region (const safety_check_t *self, const status_reply_t *condition)
 {
     for (size_t i = 0; i < condition->members.count && condition->regions.count > 1; i++)
-        if (bytes_equal (condition->members.items[i].name, bytes_text (self->name)))
+        if (node_view_is_named (condition, &condition->members.items[i], bytes_text (self->name)))
             return region_report_find (condition, condition->members.items[i].region);
     return NULL;
 }
@@ -73,21 +75,23 @@ static void s_note_region (safety_check_t *self, const status_reply_t *condition
     json_decref (replies);
 }
 
-static void s_note (safety_check_t *self, const member_status_t *fellow,
+static void s_note (safety_check_t *self, const status_reply_t *view, const member_status_t *fellow,
                     const region_status_t *region)
 {
     char *name = print_text (fellow->name, false);
-    bool it = !strcmp (name, self->name);
+    bool namesake = !strcmp (name, self->name);
+    bool it = namesake || node_view_is_named (view, fellow, bytes_text (self->name));
     bool stays = bytes_equal (fellow->state, bytes_text ("up")) ||
                  bytes_equal (fellow->state, bytes_text ("joining"));
-    if (it) { /* if two members share the name, the dead one is removed */
+    self->runs |= it && !namesake && fellow->reachable;
+    if (namesake) { /* if two members share the name, the dead one is removed */
         self->answers = fellow->reachable && !self->dead;
         self->dead |= !fellow->reachable;
         self->told |= self->leaves && !stays;
     }
-    self->staying += !it && stays && fellow->reachable &&
+    self->staying += !it && stays && fellow->reachable && fellow->shard_of.size == 0 &&
                      (!region || bytes_equal (region->name, fellow->region));
-    if (!fellow->reachable) {
+    if (!fellow->reachable && node_view_leads (view, fellow)) {
         char *longer = print_format ("%s%s%s", self->down, *self->down ? ", " : "", name);
         free (self->down);
         self->down = longer;
@@ -156,7 +160,7 @@ static cw_status_t s_look (safety_check_t *self, cw_client_t *client, const char
     self->down = memory_string ("");
     const region_status_t *region = s_region (self, view);
     for (size_t i = 0; i < view->members.count; i++)
-        s_note (self, &view->members.items[i], region);
+        s_note (self, view, &view->members.items[i], region);
     status = s_ask (self, client, view);
     if (status == CW_OK && region)
         s_note_region (self, view, region);
@@ -192,7 +196,7 @@ static harm_t s_judge (const safety_check_t *self)
  *  be sent: the member could die in between. */
 static bool s_is_refused (const safety_check_t *self)
 {
-    return (self->answers || self->cut) && !self->leaves;
+    return (self->answers || self->runs || self->cut) && !self->leaves;
 }
 
 /* ---- warnings and confirmation ---- */
@@ -310,7 +314,7 @@ command_exit_t safety_check_confirm (const options_t *options, cw_client_t *clie
         if (!foretold)
             s_foretell (&self);
         foretold = true;
-        if (harm <= agreed && !self.cut)
+        if (harm <= agreed && !self.cut && (self.leaves || !self.runs))
             break;
         result = s_ask_user (&self, harm);
         if (result != COMMAND_DONE)
@@ -359,5 +363,23 @@ void safety_check_clear (risk_t *risk)
 cw_status_t safety_check_remove (cw_client_t *client, const char *name, bool loses,
                                  cw_reply_t *reply)
 {
-    return (loses ? cw_remove : cw_remove_replicated) (client, name, reply);
+    answer_t answer;
+    const status_reply_t *view = &answer.status;
+    cw_status_t status = answer_ask (&answer, client, "status", NULL);
+    size_t count = 0;
+    /* First shards go first, so that no slot is assigned to a dead shard of the same node. */
+    for (size_t i = 0; i < 2 * view->members.count && status == CW_OK; i++) {
+        const member_status_t *member = &view->members.items[i % view->members.count];
+        if ((member->shard_of.size == 0) != (i < view->members.count) ||
+            !node_view_is_named (view, member, bytes_text (name)) ||
+            (count > 0 && bytes_equal (member->name, bytes_text (name))))
+            continue;
+        char *own =
+            print_format ("%.*s", (int) member->name.size, (const char *) member->name.data);
+        status = (loses ? cw_remove : cw_remove_replicated) (client, own, reply);
+        free (own);
+        count++;
+    }
+    answer_clear (&answer);
+    return count > 0 ? status : (loses ? cw_remove : cw_remove_replicated) (client, name, reply);
 }

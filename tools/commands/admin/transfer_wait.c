@@ -11,6 +11,7 @@
 #include "messages/memory.h"
 #include "tools/common/print.h"
 #include "replicas_request.h"
+#include "tools/cli/node_view.h"
 #include "tools/cli/region_report.h"
 #include "tools/cli/roll_call.h"
 #include "tools/cli/vote_report.h"
@@ -38,6 +39,7 @@ typedef struct {
     roll_call_t all;
     transfer_progress_t progress;
     bool own;                /* only slots that move to the connected node count */
+    bool planned;            /* slots that have not begun to move count too */
     const request_t *wanted; /* of a change of n; else NULL */
 } transfer_wait_t;
 
@@ -146,7 +148,7 @@ static uint64_t s_lacking (const status_reply_t *condition, uint64_t slots)
         if (!bytes_equal (fellow->region, region))
             continue;
         all += (double) fellow->slots;
-        weights += fellow->weight;
+        weights += fellow->shard_of.size == 0 ? fellow->weight : 0;
         if (bytes_equal (fellow->name, condition->node))
             own = fellow->weight;
     }
@@ -163,14 +165,14 @@ static command_exit_t s_look (transfer_wait_t *self, cw_client_t *client, outloo
         return self->wanted && status != CW_FORBIDDEN ? COMMAND_LATE
                                                       : command_fail (client, status);
     outlook->reading.version = view->version;
-    outlook->members = view->members.count;
+    outlook->members = node_view_count_nodes (view);
     outlook->replicas = view->replicas;
     outlook->over = true;
     s_add (self, outlook, view);
     for (size_t i = 0; i < view->members.count; i++) {
         const member_status_t *fellow = &view->members.items[i];
         if (bytes_equal (fellow->name, view->node))
-            outlook->slots = fellow->slots;
+            outlook->slots = node_view_sum (view, fellow).slots;
         if (fellow->disk_full)
             s_obstruct (outlook, fellow->name, "whose disk is full: free some space");
         if (fellow->disk_low)
@@ -180,7 +182,7 @@ static command_exit_t s_look (transfer_wait_t *self, cw_client_t *client, outloo
     }
     s_ask_others (self, view, outlook);
     /* Moves of a member that is down do not begin, and no command waits for them. */
-    if (outlook->over && outlook->unasked && outlook->missing[0] == 0)
+    if (self->planned || (outlook->over && outlook->unasked && outlook->missing[0] == 0))
         s_add_moves (client, outlook);
     if (self->own) {
         outlook->reading.slots = s_lacking (view, outlook->slots);
@@ -210,10 +212,9 @@ static void s_explain (transfer_wait_t *self, const outlook_t *outlook)
     free (line);
 }
 
-static command_exit_t s_follow (const options_t *options, cw_client_t *client, const char *what,
-                                bool own, transfer_wait_result_t *followed)
+static command_exit_t s_follow (transfer_wait_t self, cw_client_t *client, const char *what,
+                                transfer_wait_result_t *followed)
 {
-    transfer_wait_t self = {.all.options = options, .own = own};
     transfer_progress_begin (&self.progress, what);
     command_exit_t result = COMMAND_DONE;
     for (bool over = false; !over && result == COMMAND_DONE;) {
@@ -240,13 +241,20 @@ static command_exit_t s_follow (const options_t *options, cw_client_t *client, c
 command_exit_t transfer_wait_rebuild (const options_t *options, cw_client_t *client,
                                       transfer_wait_result_t *followed)
 {
-    return s_follow (options, client, "rebuilding", false, followed);
+    return s_follow ((transfer_wait_t){.all.options = options}, client, "rebuilding", followed);
 }
 
 command_exit_t transfer_wait_join (const options_t *options, cw_client_t *client,
                                    transfer_wait_result_t *followed)
 {
-    return s_follow (options, client, "joining", true, followed);
+    return s_follow ((transfer_wait_t){.all.options = options, .own = true}, client, "joining",
+                     followed);
+}
+
+command_exit_t transfer_wait_spread (const options_t *options, cw_client_t *client)
+{
+    return s_follow ((transfer_wait_t){.all.options = options, .planned = true}, client,
+                     "spreading", &(transfer_wait_result_t){0});
 }
 
 /* ---- a change of n ---- */

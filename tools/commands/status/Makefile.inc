@@ -15,6 +15,7 @@ libtools_a_SOURCES += \
 	%D%/gateway_note.c %D%/gateway_note.h \
 	%D%/health.c %D%/health.h \
 	%D%/key_ranking.c %D%/key_ranking.h \
+	%D%/machine_note.c %D%/machine_note.h \
 	%D%/outlook.c %D%/outlook.h \
 	%D%/prefix_sample.c %D%/prefix_sample.h \
 	%D%/purge_note.c %D%/purge_note.h \

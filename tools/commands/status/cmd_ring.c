@@ -51,6 +51,21 @@ static bool s_count_partition (void *argument, size_t partition, const uint64_t 
     return true;
 }
 
+static bytes_t s_node_name (const ring_node_t *node)
+{
+    return node->shard_of.size > 0 ? node->shard_of : node->name;
+}
+
+/*  Returns the member's part of its node's weight: the shards divide that. */
+static double s_weight (const ring_node_list_t *nodes, size_t index)
+{
+    size_t shards = 1;
+    for (size_t i = 0; i < nodes->count; i++)
+        shards += nodes->items[i].shard_of.size > 0 && s_stays (&nodes->items[i]) &&
+                  bytes_equal (nodes->items[i].shard_of, s_node_name (&nodes->items[index]));
+    return nodes->items[index].weight / (double) shards;
+}
+
 /*  Chooses the nodes to show, and adds up their weights. */
 static void s_choose (tally_ring_t *tally)
 {
@@ -62,7 +77,7 @@ static void s_choose (tally_ring_t *tally)
                 tally->total == 0 || (tally->slots[k] > 0 &&
                                       bytes_equal (nodes->items[k].region, nodes->items[i].region));
         if (tally->shown[i] && s_stays (&nodes->items[i]))
-            tally->weight += nodes->items[i].weight;
+            tally->weight += s_weight (nodes, i);
     }
 }
 
@@ -70,7 +85,7 @@ static double s_fair (const tally_ring_t *tally, size_t node)
 {
     if (tally->weight <= 0 || !s_stays (&tally->rings->nodes.items[node]))
         return 0;
-    return (double) tally->total * tally->rings->nodes.items[node].weight / tally->weight;
+    return (double) tally->total * s_weight (&tally->rings->nodes, node) / tally->weight;
 }
 
 static int s_by_name (const void *left, const void *right)

@@ -10,9 +10,11 @@
 #include "catch_up.h"
 #include "follower_note.h"
 #include "gateway_note.h"
+#include "machine_note.h"
 #include "messages/memory.h"
 #include "replacement.h"
 #include "restart_note.h"
+#include "tools/cli/node_view.h"
 #include "tools/cli/region_report.h"
 #include "tools/cli/roll_call.h"
 #include "tools/common/print.h"
@@ -28,25 +30,37 @@ static int s_by_name (const void *left, const void *right)
 
 static void s_print_members (const status_reply_t *status)
 {
-    static const char *const titles[] = {"NODE",    "STATE",  "REACHABLE", "REGION",  "ZONE",
-                                         ">WEIGHT", ">SLOTS", "CLIENT",    "VERSION", NULL};
+    static const char *const titles[] = {"NODE",    "STATE",   "REACHABLE", "REGION",
+                                         "ZONE",    ">WEIGHT", ">SLOTS",    "CLIENT",
+                                         "VERSION", "MACHINE", ">SHARDS",   NULL};
     table_t table;
     table_begin (&table, titles);
     for (size_t i = 0; i < status->members.count; i++) {
         const member_status_t *member = &status->members.items[i];
-        table_add (&table, print_text (member->name, false));
-        bool down = !member->reachable && bytes_equal (member->state, bytes_text ("up"));
+        if (!node_view_leads (status, member))
+            continue;
+        node_sum_t sum = node_view_sum (status, member);
+        bool whole = sum.reachable == sum.shards;
+        table_add (&table, print_text (node_view_name (member), false));
+        bool down = sum.reachable == 0 && bytes_equal (member->state, bytes_text ("up"));
         table_add (&table, down ? memory_string ("down") : print_text (member->state, false));
-        table_add (&table, memory_string (member->reachable ? "yes" : "no"));
+        table_add (&table, memory_string (whole ? "yes" : sum.reachable ? "partly" : "no"));
         table_add (&table, print_text (member->region, false));
         table_add (&table,
                    member->zone.size ? print_text (member->zone, false) : memory_string ("-"));
         table_add (&table, print_format ("%.4g", member->weight));
-        table_add (&table, print_format ("%" PRIu64, member->slots));
+        table_add (&table, print_format ("%" PRIu64, sum.slots));
         table_add (&table, print_text (member->client, false));
         table_add (&table, member->version.size ? print_text (member->version, false)
                                                 : memory_string ("-"));
+        table_add (&table, print_text (member->machine, false));
+        table_add (&table, whole ? print_format ("%zu", sum.shards)
+                                 : print_format ("%zu/%zu", sum.reachable, sum.shards));
     }
+    if (!status->machines.spread && status->machines.crowded == 0)
+        table_drop (&table, "MACHINE");
+    if (node_view_count_nodes (status) == status->members.count)
+        table_drop (&table, ">SHARDS");
     if (status->regions.count == 0)
         table_drop (&table, "REGION");
     table_print (&table, stdout);
@@ -103,6 +117,7 @@ static void s_print (status_reply_t *status, const json_t *view)
             ", about %s here, %s for others, %s%s%s\n",
             node, status->uptime, status->version, keys, hints, transfers,
             scrubbed ? ", last scrub " : "", scrubbed ? scrubbed : "");
+    machine_note_print (stdout, status);
     follower_note_print (stdout, json_object_get (view, "followers"));
     gateway_note_print (stdout, view);
     restart_note_print (stdout, view);

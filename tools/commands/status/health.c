@@ -8,9 +8,11 @@
 
 #include "core/release.h"
 #include "messages/memory.h"
+#include "machine_note.h"
 #include "purge_note.h"
 #include "replacement.h"
 #include "tools/common/print.h"
+#include "tools/cli/node_view.h"
 #include "tools/cli/region_report.h"
 #include "tools/cli/vote_report.h"
 #include "outlook.h"
@@ -22,7 +24,7 @@
 /*  A summary of a reply to `status`. */
 typedef struct {
     const status_reply_t *status_reply;
-    const member_status_t **sorted; /* the current members, sorted by name; owned */
+    const member_status_t **sorted; /* one member for each node, sorted by name; owned */
     size_t members;
     size_t reached;
     size_t joining;
@@ -41,33 +43,6 @@ static bool s_is (const member_status_t *member, const char *state)
 static bool s_is_skewed (const member_status_t *member)
 {
     return llabs (member->clock_offset) > LIMIT_CLOCK_MS;
-}
-
-static int s_by_name (const void *left, const void *right)
-{
-    const member_status_t *const *one = left, *const *other = right;
-    return bytes_compare ((*one)->name, (*other)->name);
-}
-
-static view_t s_view (const status_reply_t *status)
-{
-    view_t view = {.status_reply = status,
-                   .sorted = memory_new (status->members.count + 1, sizeof *view.sorted)};
-    for (size_t i = 0; i < status->members.count; i++) {
-        const member_status_t *member = &status->members.items[i];
-        if (s_is (member, "left") || s_is (member, "removed"))
-            continue;
-        view.sorted[view.members++] = member;
-        view.reached += member->reachable;
-        view.missing += HAS (member_status, member, misses);
-        view.joining += s_is (member, "joining");
-        view.leaving += s_is (member, "leaving");
-    }
-    const region_status_t *own = region_report_find (status, region_report_own (status));
-    view.near = own && own->n > 0 ? own->nodes : view.members;
-    view.near_reached = own && own->n > 0 ? own->reachable : view.reached;
-    qsort (view.sorted, view.members, sizeof *view.sorted, s_by_name);
-    return view;
 }
 
 /*  The member of that name, or NULL. */
@@ -170,6 +145,47 @@ static const struct {
     {s_is_joining, HEALTH_MOVING, "is joining", "are joining"},
     {s_is_leaving, HEALTH_MOVING, "is leaving", "are leaving"},
 };
+#define TROUBLES_COUNT (sizeof s_troubles / sizeof *s_troubles)
+
+static int s_by_name (const void *left, const void *right)
+{
+    const member_status_t *const *one = left, *const *other = right;
+    return bytes_compare ((*one)->name, (*other)->name);
+}
+
+/*  Returns the shard with the node's worst trouble, which is the first one if that has it too. */
+static const member_status_t *s_worst_shard (const status_reply_t *status,
+                                             const member_status_t *lead)
+{
+    for (size_t i = 0; i < TROUBLES_COUNT && !s_troubles[i].belongs (lead); i++)
+        for (size_t k = 0; k < status->members.count; k++)
+            if (node_view_includes (lead, &status->members.items[k]) &&
+                s_troubles[i].belongs (&status->members.items[k]))
+                return &status->members.items[k];
+    return lead;
+}
+
+static view_t s_view (const status_reply_t *status)
+{
+    view_t view = {.status_reply = status,
+                   .sorted = memory_new (status->members.count + 1, sizeof *view.sorted)};
+    for (size_t i = 0; i < status->members.count; i++) {
+        const member_status_t *member = &status->members.items[i];
+        if (s_is (member, "left") || s_is (member, "removed") || !node_view_leads (status, member))
+            continue;
+        member = s_worst_shard (status, member);
+        view.sorted[view.members++] = member;
+        view.reached += member->reachable;
+        view.missing += HAS (member_status, member, misses);
+        view.joining += s_is (member, "joining");
+        view.leaving += s_is (member, "leaving");
+    }
+    const region_status_t *own = region_report_find (status, region_report_own (status));
+    view.near = own && own->n > 0 ? own->nodes : view.members;
+    view.near_reached = own && own->n > 0 ? own->reachable : view.reached;
+    qsort (view.sorted, view.members, sizeof *view.sorted, s_by_name);
+    return view;
+}
 
 /*  The health that the members' worst trouble means. Sets `words` to a sentence about it, or to
  *  NULL; the caller frees it. */
@@ -187,13 +203,14 @@ static health_t s_trouble (const view_t *view, char **words)
         return HEALTH_DEGRADED;
     }
     bytes_t zone = outlook_failed_zone (view->status_reply);
-    if (zone.size > 0) {
-        char *name = print_text (zone, false);
-        *words = print_format ("Zone %s is down or cut off. ", name);
+    bytes_t failed = zone.size > 0 ? zone : machine_note_find_failed (view->status_reply);
+    if (failed.size > 0) {
+        char *name = print_text (failed, false);
+        *words = print_format ("%s %s is down or cut off. ", zone.size ? "Zone" : "Machine", name);
         free (name);
         return HEALTH_DEGRADED;
     }
-    for (size_t i = 0; i < sizeof s_troubles / sizeof *s_troubles; i++) {
+    for (size_t i = 0; i < TROUBLES_COUNT; i++) {
         size_t count = 0, last = 0;
         for (size_t j = 0; j < view->members; j++)
             if (s_troubles[i].belongs (view->sorted[j]))
@@ -400,6 +417,7 @@ static void s_note (FILE *out, const view_t *view)
                    ? "; the old way in stays open until `cartwheel secret finish`"
                    : "; the secret is changed: delete its first line, and send SIGHUP",
                out);
+    machine_note_write (out, status);
     health_note_replicas (out, status);
 }
 

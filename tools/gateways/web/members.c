@@ -113,8 +113,9 @@ static bool s_plan (member_change_t *self, cw_client_t *client)
         [CHANGE_LEAVE] = {.leave = &self->node.name, .leave_count = 1},
         [CHANGE_REMOVE] = {.lose = &self->node.name, .lose_count = 1},
     };
-    return s_went (self, client,
-                   admin_plan (client, &plans[self->kind], self->region, &self->risk.forecast));
+    return s_went (
+        self, client,
+        admin_plan (client, &plans[self->kind], self->region, NULL, &self->risk.forecast));
 }
 
 /*  Replaces it by the worst plan of all members. Returns whether to send the order. */

@@ -132,9 +132,30 @@ static const target_t *s_each (const poller_t *poller, size_t *at)
     return NULL;
 }
 
+/*  Returns the status that names the machines, if each replica of a key can have its own. Else a
+ *  machine is not what fails, and the result is NULL. */
+static const json_t *s_machines_view (const poller_t *poller)
+{
+    const target_t *source = poller_view_source (poller);
+    const json_t *view = source ? source->status : NULL,
+                 *members = json_object_get (view, "members");
+    json_t *names = json_object ();
+    for (size_t i = 0; i < json_array_size (members); i++) {
+        const char *name =
+            json_string_value (json_object_get (json_array_get (members, i), "machine"));
+        json_object_set_new (names, name ? name : "", json_true ());
+    }
+    bool apart =
+        json_is_true (json_object_get (json_object_get (view, "machines"), "spread")) &&
+        (json_int_t) json_object_size (names) >= json_integer_value (json_object_get (view, "n"));
+    json_decref (names);
+    return apart ? view : NULL;
+}
+
 static void s_up (FILE *out, const poller_t *poller)
 {
     s_head (out, "node_up", "gauge", "Whether the node, its peer port and its disk answer.");
+    const json_t *view = s_machines_view (poller);
     for (size_t i = 0; i < poller->count; i++)
         if (poller_shows (poller, poller->targets[i])) {
             const char *region = report_region (poller, poller->targets[i]->name);
@@ -142,6 +163,12 @@ static void s_up (FILE *out, const poller_t *poller)
             if (region) {
                 fputs (",region=", out);
                 s_quote (out, region);
+            }
+            const json_t *machine =
+                json_object_get (poller_member (view, poller->targets[i]->name), "machine");
+            if (json_is_string (machine)) {
+                fputs (",machine=", out);
+                s_quote (out, json_string_value (machine));
             }
             fprintf (out, "} %d\n",
                      poller_answers (poller->targets[i]) &&

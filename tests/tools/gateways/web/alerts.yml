@@ -153,6 +153,22 @@ tests:
             exp_annotations:
               summary: "The cluster cannot lose region eu: no other region has all its replicas ready"
 
+  # The nodes of one machine are down. From the fifth minute on, another machine is too.
+  - interval: 1m
+    input_series:
+      - series: 'cartwheel_node_up{job="cartwheel", instance="web", node="db1", machine="a"}'
+        values: 0x10
+      - series: 'cartwheel_node_up{job="cartwheel", instance="web", node="db1#2", machine="a"}'
+        values: 0x10
+      - series: 'cartwheel_node_up{job="cartwheel", instance="web", node="db2", machine="b"}'
+        values: 1x4 0x5
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="CartwheelQuorumAtRisk"})
+        eval_time: 4m
+      - expr: count(ALERTS{alertname="CartwheelQuorumAtRisk", alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [{labels: '{}', value: 1}]
+
   # Two nodes refuse the page's token. Neither is down.
   - interval: 1m
     input_series:

@@ -12,6 +12,8 @@ interface NodeStatus {
     state?: string;
     region?: string;
     zone?: string;
+    machine?: string;
+    shard_of?: string;
     weight?: number;
     slots?: number;
     rebuilding?: number;

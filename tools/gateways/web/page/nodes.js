@@ -86,6 +86,7 @@ const cacheRow = node => !node.answers ? row(node, silence(node, 12))
 /** @param {NodeStatus} node */
 const memberRow = node => row(node, stateCell(node), releaseCell(node),
     make('td', {class: 'whole'}, node.client), cell('Zone', node.zone || '–', ''),
+    cell('Machine', node.machine || '–', ''),
     cell('Weight', String(node.weight ?? '–')), cell('Slots', whole(node.slots)),
     cell('Uptime', known(node.uptime) ? span(node.uptime) : '–'));
 
@@ -108,7 +109,7 @@ export function showNodes (nodes)
 {
     $('node-rows').replaceChildren(...byRegion(nodes, nodeRow, 16));
     $('cache-rows').replaceChildren(...byRegion(nodes, cacheRow, 13));
-    $('member-rows').replaceChildren(...byRegion(nodes, memberRow, 8));
+    $('member-rows').replaceChildren(...byRegion(nodes, memberRow, 9));
     [...$('legend').children].forEach((one, index) =>
         one.classList.toggle('silent', !nodes[index].answers));
     // Nodes may differ in their monitor/interval, of which the latencies are.

@@ -1,0 +1,15 @@
+/*  crowding.h - what `status` says about machines (core/machines.h). */
+#ifndef CARTWHEEL_CROWDING_H
+#define CARTWHEEL_CROWDING_H
+
+#include "core/ring.h"
+
+/*  Finds the partitions with several replicas on one machine, in regions with enough machines. The
+ *  result borrows from the ring. */
+machine_status_t crowding_survey (const ring_t *ring);
+
+/*  Returns the indexes of the ring's members, for the caller to free, with the machines in turn.
+ *  Clients of all releases keep a run of neighbours in `status`, and so know several machines. */
+size_t *crowding_interleave (const ring_t *ring);
+
+#endif

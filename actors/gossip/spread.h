@@ -1,0 +1,44 @@
+/*  spread.h - begins to spread replicas over machines (core/machines.h).
+ *
+ *  The beginning is an entry of the membership log: a Lamport time in a member's row. Each member
+ *  copies the earliest into its own row, and so also repeats its machine, which a node of 0.8.0 may
+ *  have dropped. From then on CAPABILITY_MACHINES is in use, and 0.8.0 cannot take part.
+ *
+ *  So it begins only when all members have that capability, and for one of three causes: an
+ *  operator's `spread`, the join of a further shard, or an empty cluster in which a region has
+ *  enough machines for its replicas, one of them with several members.
+ */
+#ifndef CARTWHEEL_GOSSIP_SPREAD_H
+#define CARTWHEEL_GOSSIP_SPREAD_H
+
+#include "core/effects.h"
+
+typedef struct gossip gossip_t;
+
+typedef struct {
+    bool waits; /* an operator's request waits until it is recorded */
+    uint64_t request;
+    bool wanted; /* by the members, if the cluster is empty */
+    /* It seems so, but reports are up to 2 s old. So all members are probed once more. */
+    uint64_t probe_us; /* at this time; 0: it does not seem so */
+    bool probed;
+    bool holds; /* Their answers are awaited, so the slots do not count as settled. */
+} spread_t;
+
+/*  Refuses the request, or writes the time into this node's row. The reply waits until the other
+ *  members have copied it. */
+void spread_ask (gossip_t *self, const admin_t *admin, effects_t *effects);
+
+/*  Returns true if the sender is a further shard that may not join yet. It is told why. */
+bool spread_refuses (gossip_t *self, const ask_join_t *ask, effects_t *effects);
+/*  Sets the time in the row of a member that this node admits. */
+void spread_admit (gossip_t *self, member_t *row);
+
+/*  Rows of members have taken effect. Copies the time into this node's row, and replies. */
+void spread_follow (gossip_t *self, effects_t *effects);
+/*  Begins in an empty cluster, as soon as all members have said that it is empty. */
+void spread_tick (gossip_t *self, effects_t *effects);
+/*  Returns when the next tick is due. */
+uint64_t spread_wake (const gossip_t *self);
+
+#endif

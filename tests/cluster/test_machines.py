@@ -1,0 +1,112 @@
+#!/usr/bin/python3
+"""test_machines.py - nodes that share machines: where the replicas go, what counts for w, and the operator's commands.
+"""
+import json
+import unittest
+
+import harness
+import releases
+from cluster import ClusterCase, ask
+from commands import DONE, REFUSED, Ran
+from harness import wait_for
+
+PARTITIONS = 64  # so many that two of five nodes share one
+
+
+def run(node, *arguments):
+    return Ran("--node", node.client_endpoint, "--timeout", "20000", *arguments)
+
+
+def crowded(node):
+    """The slots whose machine has another slot of the partition."""
+    ring = ask(node, op="ring")
+    return sum(len(row) - len({ring["nodes"][index]["machine"] for index in row}) for row in ring["owners"])
+
+
+class Machines(ClusterCase):
+    def grow(self, cluster, machines):
+        """Adds a node on each of these machines, which are letters."""
+        first = len(cluster.nodes)
+        for machine in machines:
+            cluster.add(settings={"node/machine": machine})
+        cluster.set_seeds()
+        for node in cluster.nodes[first:]:
+            node.launch()
+        return cluster.wait_ready()
+
+    def begin(self, machines):
+        return self.grow(self.new_cluster(0, n=3, r=2, w=2, partitions=PARTITIONS), machines)
+
+    def test_an_empty_cluster_spreads_unasked_and_a_machine_counts_once(self):
+        cluster = self.begin("abca")
+        wait_for(lambda: all(ask(node, op="status")["machines"] == {"spread": True, "crowded": 0} for node in cluster.nodes),
+                 "the spreading")
+        cluster.wait_ready()
+        self.assertEqual(crowded(cluster[0]), 0)
+        listed = [member["machine"] for member in ask(cluster[0], op="status")["members"]]
+        self.assertEqual(sorted(listed[:3]), ["a", "b", "c"])
+        cluster.stop(cluster.nodes[1:3])
+        for node in cluster.nodes[1:3]:
+            cluster.wait_down(node)
+        refusal = ask(cluster[0], op="put", key=b"k", value=b"v")
+        self.assertEqual(refusal["status"], "unavailable")
+        self.assertIn("the nodes of a machine count once", refusal["message"])
+        self.assertEqual(ask(cluster[0], op="status")["unwritable"], PARTITIONS)
+        self.assertEqual(ask(cluster[0], op="put", key=b"k", value=b"v", w=1)["status"], "ok")
+
+    def test_a_cluster_with_data_waits_for_the_command_and_can_lose_a_machine(self):
+        cluster = self.begin("abc")
+        keys = [b"key%d" % number for number in range(40)]
+        for _, reply in cluster.bulk(cluster[0], [{"op": "put", "key": key, "value": key, "w": 3} for key in keys]):
+            self.assertEqual(reply["status"], "ok")
+        self.grow(cluster, "ad")
+        wait_for(lambda: ask(cluster[0], op="plan")["moves"] == 0, "the joins", 60)
+        before = crowded(cluster[0])
+        self.assertGreater(before, 0)
+        status = run(cluster[0], "status", "--check")
+        self.assertEqual(status.status, DONE, status)
+        self.assertRegex(status.out.decode(), "%d of %d partitions have several replicas on one machine, such as a: .*spread" % (before, PARTITIONS))
+        self.assertEqual(json.loads(run(cluster[0], "--json", "plan", "spread").out)["moves"], before)
+        for _ in range(2):
+            self.assertIn(b"spread over 4 machines", run(cluster[1], "spread").out)
+        self.assertEqual(crowded(cluster[0]), 0)
+        self.assertIn(b"no node can go back to 0.8.0", run(cluster[0], "status").out)
+
+        self.assertIn(b"No data is at risk", run(cluster[1], "plan", "lose", "a").out)
+        cluster.kill([cluster[0]])
+        cluster.wait_down(cluster[0])
+        self.assertIn("a is still running", run(cluster[1], "remove", "a").err)
+        cluster.kill([cluster[3]])
+        cluster.wait_down(cluster[3])
+        self.assertIn(b"Machine a is down", run(cluster[1], "status").out)
+        self.assertIn(b"3 members are left", run(cluster[1], "remove", "a").out)
+        for request, reply in cluster.bulk(cluster[1], [{"op": "get", "key": key} for key in keys]):
+            self.assertEqual(reply["values"], [request["key"]])
+
+    @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
+    def test_a_member_of_the_last_release_holds_the_spreading_back(self):
+        cluster = self.new_cluster(0, n=3, r=2, w=2)
+        old = cluster.add()
+        old.program = releases.LAST
+        cluster.set_seeds()
+        cluster.start()
+        self.assertEqual(ask(old, op="put", key=b"k", value=b"v", w=1)["status"], "ok")
+        self.grow(cluster, "aab")
+        for node in old, cluster[1]:
+            refused = run(node, "spread")
+            self.assertEqual(refused.status, REFUSED, refused)
+            self.assertIn("upgrade all members first", refused.err)
+        old.program = None
+        old.restart()
+        cluster.wait_ready()
+        self.assertIn(b"spread over 3 machines", run(old, "spread").out)
+        self.assertEqual([crowded(node) for node in cluster.nodes], [0] * 4)
+        old.stop()
+        old.program = releases.LAST
+        old.launch()
+        self.assertNotEqual(old.wait_end(), 0)
+        self.assertIn("newer release", old.story())
+
+
+if __name__ == "__main__":
+    harness.main()

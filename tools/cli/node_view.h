@@ -1,0 +1,32 @@
+/*  node_view.h - the nodes and machines in a reply to `status`, which lists each shard as a member
+ *  (core/machines.h). Nodes of 0.8.0 name neither, so each member is then a node and a machine.
+ */
+#ifndef CARTWHEEL_NODE_VIEW_H
+#define CARTWHEEL_NODE_VIEW_H
+
+#include "messages/codec.h"
+
+/*  A view of the name of the node that the member is, or is a shard of. */
+bytes_t node_view_name (const member_status_t *member);
+/*  Returns true if the member stands for its node: it is the first shard, or that one is gone and
+ *  this is the first that is listed. */
+bool node_view_leads (const status_reply_t *status, const member_status_t *member);
+/*  Returns true if `member` is that one, or another shard of its node. */
+bool node_view_includes (const member_status_t *lead, const member_status_t *member);
+
+typedef struct {
+    size_t shards;
+    size_t reachable; /* of those */
+    uint64_t slots;
+} node_sum_t;
+
+node_sum_t node_view_sum (const status_reply_t *status, const member_status_t *lead);
+
+size_t node_view_count_nodes (const status_reply_t *status);
+size_t node_view_count_machines (const status_reply_t *status);
+bool node_view_share_machine (const member_status_t *one, const member_status_t *other);
+
+/*  Returns true if an operator's `name` covers the member, by the rule of machines_is_named. */
+bool node_view_is_named (const status_reply_t *status, const member_status_t *member, bytes_t name);
+
+#endif

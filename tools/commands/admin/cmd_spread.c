@@ -1,0 +1,85 @@
+/*  cmd_spread.c - `cartwheel spread`: puts the replicas of each key on different machines. */
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "room_check.h"
+#include "tools/cli/command.h"
+#include "tools/cli/node_view.h"
+#include "transfer_wait.h"
+#include "tools/common/print.h"
+
+static command_exit_t s_begin (const options_t *options, cw_client_t *client)
+{
+    answer_t answer;
+    command_exit_t result = command_ask (&answer, client, "status", NULL);
+    bool old = result == COMMAND_DONE && answer.status.members.count > 0 &&
+               !HAS (status_reply, &answer.status, machines);
+    answer_clear (&answer);
+    if (old)
+        command_say ("this node runs a release before 0.9.0: upgrade all members first; nothing "
+                     "was changed");
+    if (result != COMMAND_DONE)
+        return result;
+    request_t change = {0};
+    GIVE_ADMIN (&change, spread, true);
+    if (old || !room_check_passes (options, client, &change))
+        return COMMAND_REFUSED;
+    return command_ask (NULL, client, "spread", NULL);
+}
+
+static command_exit_t s_show (const options_t *options, cw_client_t *client)
+{
+    answer_t answer;
+    command_exit_t result = command_ask (&answer, client, "status", NULL);
+    if (result != COMMAND_DONE)
+        return result;
+    size_t machines = node_view_count_machines (&answer.status);
+    if (options->json)
+        print_json_line (json_pack ("{s:b, s:I, s:I}", "spread", true, "machines",
+                                    (json_int_t) machines, "crowded",
+                                    (json_int_t) answer.status.machines.crowded),
+                         stdout, 2);
+    else
+        printf ("replicas are spread over %zu machine%s; no node can go back to 0.8.0\n", machines,
+                machines == 1 ? "" : "s");
+    if (answer.status.machines.crowded > 0)
+        command_say ("warning: %" PRIu64
+                     " partitions keep several replicas on one machine, because "
+                     "zones come first; give the nodes of a machine one zone",
+                     answer.status.machines.crowded);
+    answer_clear (&answer);
+    return COMMAND_DONE;
+}
+
+static command_exit_t s_run (const options_t *options, cw_client_t *client)
+{
+    command_exit_t result = s_begin (options, client);
+    if (result != COMMAND_DONE)
+        return result;
+    result = transfer_wait_spread (options, client);
+    if (result == COMMAND_DONE)
+        return s_show (options, client);
+    command_say ("slots go on moving in the background; `cartwheel status` shows the progress");
+    return result;
+}
+
+static const option_t s_options[] = {
+    {ROOM_CHECK_OPTION, .help = ROOM_CHECK_HELP},
+    {0},
+};
+
+const command_t command_spread = {
+    .name = "spread",
+    .summary = "Keep the copies of each key on different machines",
+    .help = "Use it if a machine runs several nodes. A node's machine is the host of its "
+            "advertise/peer, unless node/machine names it. Only slots that share a machine move, "
+            "while clients go on; `cartwheel plan spread` shows how many. From then on, the nodes "
+            "of a machine count once for w.\n\n"
+            "The command is safe to interrupt and to repeat, but cannot be undone: no node can go "
+            "back to 0.8.0. The exit status is 3 if a member is down or runs a release before "
+            "0.9.0, or if a disk is too small.",
+    .example = "  cartwheel spread\n",
+    .options = s_options,
+    .json = true,
+    .run = s_run,
+};
