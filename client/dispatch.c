@@ -278,7 +278,7 @@ bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request, 
         dispatch_refuse (job, CW_TOO_LARGE,
                          request->changes.count > 0 ? REASON_OVERSIZED_WRITE : REASON_NONE,
                          message);
-    else if (codec_encode (&request_schema, request, buffer))
+    else if (greeting_encode (link, request, buffer))
         dispatch_refuse (job, CW_BAD_REQUEST, REASON_NONE,
                          "a field of the request is out of range");
     return true;

@@ -25,6 +25,8 @@ bool greeting_is_due (const link_t *link)
 
 bool greeting_precedes_get (const link_t *link, const request_t *get)
 {
+    if (HAS (request, get, ranks) && !greeting_is_answered (link))
+        return true;
     bool is_known = greeting_is_answered (link) && (link->bundle_count > 0 || !link->provisional);
     return !is_known && !get->overrules && request_implies_overrules (get);
 }
@@ -35,6 +37,17 @@ void greeting_state_intent (const link_t *link, request_t *get)
     if ((get->overrules || request_implies_overrules (get)) && greeting_is_answered (link) &&
         link->overrules)
         GIVE (request, get, overrules, get->overrules);
+}
+
+int greeting_encode (const link_t *link, const request_t *request, buffer_t *buffer)
+{
+    if (!HAS (request, request, ranks) || link->ranks)
+        return codec_encode (&request_schema, request, buffer);
+    request_t whole = *request;
+    whole.has &= ~(CODEC_BIT (request, ranks) | CODEC_BIT (request, only) |
+                   CODEC_BIT (request, prefixes) | CODEC_BIT (request, limit));
+    GIVE (request, &whole, fields, true);
+    return codec_encode (&request_schema, &whole, buffer);
 }
 
 bool greeting_take (link_t *link, bytes_t frame)
@@ -49,6 +62,7 @@ bool greeting_take (link_t *link, bytes_t frame)
         link->value_bytes = HAS (ping_reply, &pong, value_limit) ? pong.value_limit : UINT64_MAX;
         link->bundle_count = pong.bundles;
         link->overrules = pong.overrules;
+        link->ranks = pong.ranks;
         link->name = route_digest (pong.node);
         link->cluster = route_digest (pong.cluster_id);
         link->provisional = bytes_equal (pong.status, bytes_text ("overloaded")) ||

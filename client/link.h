@@ -83,7 +83,7 @@ typedef struct {
     uint64_t measured;      /* number of the connection on which the node answered one */
     uint64_t value_bytes;   /* its limit on values */
     uint32_t bundle_count;  /* the node's max number of requests in a bundle; 0: no bundles */
-    bool overrules;         /* A get may have the field of this name. */
+    bool overrules, ranks;  /* A get may have the fields of these names. */
     bool provisional;       /* The node was starting or overloaded, so its answer lacks facts. */
     uint64_t name, cluster; /* route_digest of its name, and of its cluster's id */
     /* For homes.c: */

@@ -292,6 +292,7 @@ typedef enum {
     RECORD (label, BARE)              \
     RECORD (warning, BARE)            \
     RECORD (change, MAP)              \
+    RECORD (rank_span, MAP)           \
     RECORD (admin_request, FLAT)      \
     RECORD (request, MAP)             \
     RECORD (attempt, MAP)             \

@@ -43,7 +43,8 @@
     F (TEXT, cluster_id, 0, LIMIT_NAME_BYTES) /* as in `status` */ \
     L (key_name, prefixes, LIMIT_PREFIXES_COUNT) /* of the client's user, if it has any */ \
     F (U32, gateways, 0, UINT32_MAX) /* max gateways that the node lists */ \
-    F (BOOL, overrules, 0, 1) /* A get takes the field of this name. */
+    F (BOOL, overrules, 0, 1) /* A get takes the field of this name. */ \
+    F (BOOL, ranks, 0, 1) /* likewise */
 
 #define FIELDS_attempt(F, L, R) /* one replica that was asked */ \
     F (TEXT, node, 0, LIMIT_NAME_BYTES)                          \
@@ -64,7 +65,8 @@
     F (DATA, name, 0, LIMIT_FIELD_BYTES)    \
     L (value, values, LIMIT_SIBLINGS_COUNT) \
     F (I64, count, 0, INT64_MAX) /* where something was counted */ \
-    L (value_times, times, LIMIT_SIBLINGS_COUNT)
+    L (value_times, times, LIMIT_SIBLINGS_COUNT) \
+    F (U32, rank, 0, LIMIT_SIBLINGS_COUNT) /* with `ranks` */
 
 #define FIELDS_DECIDED(F) /* of a decided get or a conditional write (core/key/paxos.h) */ \
     F (BIN, tag, LIMIT_TAG_BYTES, LIMIT_TAG_BYTES)                                     \

@@ -25,6 +25,15 @@
     F (U32, ttl, 1, LIMIT_TTL_S)                  \
     F (I64, amount, 0, LIMIT_COUNT_MOST)
 
+#define FIELDS_rank_span(F, L, R) /* of a get; core/key/field_order.h */ \
+    F (I64, first, 0, LIMIT_RANK)                                        \
+    F (I64, last, 0, LIMIT_RANK)                                         \
+    F (U32, margin, 0, LIMIT_RANK)                                       \
+    F (F64, min, 0, 0)                                                   \
+    F (F64, max, 0, 0)                                                   \
+    F (DATA, field, 1, LIMIT_FIELD_BYTES)                                \
+    F (F64, add, 0, 0)
+
 /*  The fields that only operators' ops have. Those that they share with other ops, such as `limit`
  *  and `merge`, are in `request`. */
 #define FIELDS_admin_request(F, L, R)                      \
@@ -101,6 +110,7 @@
     F (TEXT, step, 1, LIMIT_NAME_BYTES)                           \
     F (U64, guess, 0, INT64_MAX) /* us since 1970 */              \
     F (BOOL, show, 0, 1)                                          \
-    F (BOOL, overrules, 0, 1)
+    F (BOOL, overrules, 0, 1)                                     \
+    L (rank_span, ranks, LIMIT_RANK_SPANS_COUNT)
 
 #endif

@@ -50,7 +50,7 @@
 #define LIMIT_SLOTS_COUNT (LIMIT_PARTITIONS_COUNT * LIMIT_N)
 #define LIMIT_MEMBERS_COUNT 4096u
 #define LIMIT_SHARDS_COUNT 64u /* of one node; a set of them is a uint64_t */
-#define LIMIT_MESH_COUNT 10u /* up to so many members, each probes and connects to all others */
+#define LIMIT_MESH_COUNT 10u   /* up to so many members, each probes and connects to all others */
 #define LIMIT_NAME_BYTES 255u
 #define LIMIT_ENDPOINT_BYTES 255u
 #define LIMIT_SENTENCE_BYTES 1024u
@@ -132,10 +132,12 @@ _Static_assert(LIMIT_PURGE_AGE_MS > LIMIT_PURGE_WAIT_MS, "an age proves the wait
 #define LIMIT_GATEWAYS_COUNT 64u  /* gateways that one node lists */
 #define LIMIT_GATEWAY_OPTIONS_BYTES 512u
 #define LIMIT_GATEWAY_REPORT_BYTES 4096u
-#define LIMIT_ERASED_COUNT 1024u   /* deleted keys that go with one record of an export */
-#define LIMIT_SCAN_RECORDS 10000u  /* read by one `scan` */
-#define LIMIT_CANDIDATES_COUNT 64u /* new nodes in a `plan` */
-#define LIMIT_WARNINGS_COUNT 64u   /* of a plan: a few kinds, each one sentence */
+#define LIMIT_ERASED_COUNT 1024u    /* deleted keys that go with one record of an export */
+#define LIMIT_SCAN_RECORDS 10000u   /* read by one `scan` */
+#define LIMIT_RANK_SPANS_COUNT 256u /* of a get */
+#define LIMIT_RANK 1000000u         /* in those, either way; no key has so many fields */
+#define LIMIT_CANDIDATES_COUNT 64u  /* new nodes in a `plan` */
+#define LIMIT_WARNINGS_COUNT 64u    /* of a plan: a few kinds, each one sentence */
 #define LIMIT_NESTING_DEPTH 8u
 #define LIMIT_REQUEST_ITEMS \
     (10 * LIMIT_CHANGES_COUNT)               /* MessagePack values in one client request */

@@ -9,7 +9,7 @@
 const op_fields_t op_table[OP_COUNT] = {
     [OP_GET] = {BIT (key), READS | BIT (shorten) | BIT (whole) | BIT (field) | BIT (fields) |
                                BIT (times) | BIT (newest) | BIT (decided) | BIT (only) |
-                               BIT (prefixes) | BIT (limit) | BIT (overrules)},
+                               BIT (prefixes) | BIT (limit) | BIT (overrules) | BIT (ranks)},
     [OP_PUT] = {BIT (key) | BIT (value), BASES | BIT (ttl) | BIT (keep_ttl) | BIT (field) | WRITES},
     [OP_DELETE] = {BIT (key) | BIT (context), BASES | BIT (field) | WRITES},
     [OP_KEYS] = {BIT (partition), BIT (quorum) | BIT (after) | BIT (limit) | BIT (prefix) |

@@ -366,6 +366,26 @@ static int s_read_changes (reading_t *self, msgpack_object value)
     return 0;
 }
 
+/*  The request owns the list, even after an error. */
+static int s_read_ranks (reading_t *self, msgpack_object value)
+{
+    rank_span_list_t *spans = &self->request->ranks;
+    if (value.type != MSGPACK_OBJECT_ARRAY || value.via.array.size > LIMIT_RANK_SPANS_COUNT)
+        return s_wrong (self, "ranks: an array of up to %u maps is needed", LIMIT_RANK_SPANS_COUNT);
+    spans->count = value.via.array.size;
+    spans->items = memory_new (spans->count, sizeof *spans->items);
+    char why[LIMIT_SENTENCE_BYTES];
+    reading_t item = {.why = why, .size = sizeof why};
+    for (size_t i = 0; i < spans->count; i++) {
+        rank_span_t *span = &spans->items[i];
+        if (s_read_map (&item, &rank_span_schema, value.via.array.ptr[i], span, &span->has) != 0)
+            return s_wrong (self, "ranks[%zu]: %s", i, why);
+        if (HAS (rank_span, span, add) && !HAS (rank_span, span, field))
+            return s_wrong (self, "ranks[%zu]: add: it needs `field`", i);
+    }
+    return 0;
+}
+
 /*  Fields that take one of a few words. */
 static int s_check_word (reading_t *self, const field_t *field, const void *member)
 {
@@ -399,6 +419,8 @@ static int s_read_field (reading_t *self, const msgpack_object_kv *pair)
     request->admin.has |= named.admin ? named.bit : 0;
     if (member == &request->changes)
         return s_read_changes (self, pair->val);
+    if (member == &request->ranks)
+        return s_read_ranks (self, pair->val);
     if (member == &request->admin.regions)
         return s_read_regions (self, pair->val);
     if (field->kind == KIND_LIST)
@@ -449,7 +471,7 @@ static int s_check_shortcuts (reading_t *self)
     if (HAS (request, request, only))
         return s_at_most_one (self, request->has &
                                         (BIT (only) | BIT (field) | BIT (fields) | BIT (whole)));
-    uint64_t stray = request->has & (BIT (prefixes) | BIT (limit));
+    uint64_t stray = request->has & (BIT (prefixes) | BIT (limit) | BIT (ranks));
     if (self->op == OP_GET && stray != 0)
         return s_wrong (self, "%s: `get` has no such field without `only`",
                         request_schema.fields[__builtin_ctzll (stray)].name);

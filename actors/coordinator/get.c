@@ -241,7 +241,7 @@ static void s_answer (coordinator_t *self, operation_t *operation, const object_
         kept->facts.last_ms = key_expiry_last (object, NULL);
     }
     selection_t selection;
-    selection_open (&selection, operation, &data, kept);
+    selection_open (&selection, operation, &data, kept, s_time_ms (self, operation));
     bool found = s_show (self, operation, &selection, &got);
     selection_close (&selection);
     if (widened)

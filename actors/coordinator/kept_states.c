@@ -49,6 +49,7 @@ static void s_drop (kept_states_t *self, kept_state_t *kept)
     self->bytes -= kept->bytes;
     bytes_clear (&kept->shares);
     s_clear_prefixes (&kept->facts);
+    field_order_clear (&kept->facts.order);
     field_map_clear (&kept->map);
     object_clear (&kept->object);
     bytes_clear (&kept->state);
@@ -154,7 +155,8 @@ static uint64_t s_index_bytes (const object_t *object, uint64_t state_bytes)
     for (size_t i = 0; i < context->scopes.count; i++)
         dots += context->scopes.items[i].vv.count + context->scopes.items[i].ex.count;
     return object->siblings.count * sizeof (sibling_t) + dots * sizeof (dot_t) +
-           context->scopes.count * sizeof (scope_t) + field_map_bytes (object) + PREFIXES_BYTES +
+           context->scopes.count * sizeof (scope_t) + field_map_bytes (object) +
+           field_order_bytes (object) + PREFIXES_BYTES +
            (object_has (object, KINDS_COUNTED | KIND_MARK) ? shares_bytes : 0);
 }
 
@@ -210,6 +212,7 @@ bool kept_state_renew_facts (kept_state_t *self, uint64_t time_ms)
     if (facts->from_ms <= time_ms && time_ms < facts->until_ms)
         return false;
     s_clear_prefixes (facts);
+    field_order_clear (&facts->order);
     *facts = (kept_facts_t){.until_ms = UINT64_MAX};
     key_expiries_t ends;
     key_expiry_collect (&self->object, &ends);

@@ -15,7 +15,7 @@
 #ifndef CARTWHEEL_KEPT_STATES_H
 #define CARTWHEEL_KEPT_STATES_H
 
-#include "core/key/field_map.h"
+#include "core/key/field_order.h"
 #include "core/settings.h"
 #include "operation.h"
 
@@ -32,7 +32,8 @@ typedef struct {
     bool counted;               /* The following members are valid. */
     key_name_list_t prefixes;   /* owned */
     count_t counts[1 + LIMIT_PREFIXES_COUNT];
-    uint64_t hidden; /* as in reader_view_t */
+    uint64_t hidden;     /* as in reader_view_t */
+    field_order_t order; /* once a get has needed it */
 } kept_facts_t;
 
 typedef struct kept_state {

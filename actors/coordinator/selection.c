@@ -6,8 +6,24 @@
 #include "messages/memory.h"
 #include "core/key/counter_mark.h"
 
+/*  Returns the part for these names and the request's `ranks`. */
+static sibling_list_t s_pick (selection_t *self, key_name_list_t names, uint64_t time_ms)
+{
+    self->own_order = (field_order_t){0};
+    self->order = NULL;
+    if (!HAS (request, &self->request, ranks))
+        return field_map_pick (self->map, names);
+    self->order = self->kept != NULL ? &self->kept->facts.order : &self->own_order;
+    if (self->order->map == NULL)
+        field_order_init (self->order, self->map, time_ms);
+    names = field_order_pick (self->order, names, self->request.ranks);
+    sibling_list_t part = field_map_pick (self->map, names);
+    free (names.items);
+    return part;
+}
+
 void selection_open (selection_t *self, const operation_t *operation, const object_t *whole,
-                     kept_state_t *kept)
+                     kept_state_t *kept, uint64_t time_ms)
 {
     self->shown = self->whole = whole;
     self->kept = kept;
@@ -24,7 +40,7 @@ void selection_open (selection_t *self, const operation_t *operation, const obje
     if (kept == NULL)
         field_map_init (&self->own_map, whole);
     self->map = kept != NULL ? &kept->map : &self->own_map;
-    self->part = (object_t){.siblings = field_map_pick (self->map, names)};
+    self->part = (object_t){.siblings = s_pick (self, names, time_ms)};
     self->shown = &self->part;
 }
 
@@ -35,6 +51,7 @@ void selection_close (selection_t *self)
     free (self->part.siblings.items);
     if (self->kept == NULL)
         field_map_clear (&self->own_map);
+    field_order_clear (&self->own_order);
     request_clear (&self->request);
 }
 
@@ -98,8 +115,13 @@ bool selection_show (const selection_t *self, reader_view_t *view, get_reply_t *
         s_omit_value (got);
     s_count_all (self, view, omitted);
     view_fields (&self->part, view, &got->fields);
-    for (size_t i = 0; i < got->fields.count; i++)
-        field_map_tally (got->fields.items[i].name, self->request.prefixes, -1, omitted);
+    for (size_t i = 0; i < got->fields.count; i++) {
+        field_values_t *field = &got->fields.items[i];
+        field_map_tally (field->name, self->request.prefixes, -1, omitted);
+        if (self->order != NULL)
+            GIVE (field_values, field, rank,
+                  (uint32_t) field_order_rank (self->order, field->name));
+    }
     return got->has_value || omitted[0].count > 0;
 }
 

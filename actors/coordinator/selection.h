@@ -1,7 +1,8 @@
 /*  selection.h - the versions from which the reply to a get is made.
  *
- *  A get with `only` shows the named fields, and counts the others. It works on a part of the state
- *  (core/key/field_map.h), and so does each get from a kept state (kept_states.h).
+ *  A get with `only` shows the named fields and those of its `ranks`, and counts the others. It
+ *  works on a part of the state (core/key/field_map.h), and so does each get from a kept state
+ *  (kept_states.h).
  */
 #ifndef CARTWHEEL_SELECTION_H
 #define CARTWHEEL_SELECTION_H
@@ -17,10 +18,13 @@ typedef struct {
     request_t request;
     field_map_t own_map;
     const field_map_t *map;
+    field_order_t own_order;
+    field_order_t *order; /* NULL without `ranks` */
 } selection_t;
 
+/*  `time_ms` is the time of the get, at which the facts of `kept` hold. */
 void selection_open (selection_t *self, const operation_t *operation, const object_t *whole,
-                     kept_state_t *kept);
+                     kept_state_t *kept, uint64_t time_ms);
 void selection_close (selection_t *self);
 
 /*  Returns key_expiry_last of the whole key. */

@@ -15,6 +15,7 @@ libcore_a_SOURCES += \
 	%D%/expired_part.c %D%/expired_part.h \
 	%D%/field_index.c %D%/field_index.h \
 	%D%/field_map.c %D%/field_map.h \
+	%D%/field_order.c %D%/field_order.h \
 	%D%/import_expiry.c %D%/import_expiry.h \
 	%D%/import_fold.c %D%/import_fold.h \
 	%D%/import_plan.c %D%/import_plan.h \
@@ -26,6 +27,7 @@ libcore_a_SOURCES += \
 	%D%/object_idle.c \
 	%D%/paxos.c %D%/paxos.h \
 	%D%/revisions.c %D%/revisions.h \
+	%D%/score.c %D%/score.h \
 	%D%/short_context.c %D%/short_context.h \
 	%D%/sibling.c %D%/sibling.h \
 	%D%/state_draft.c %D%/state_draft.h \

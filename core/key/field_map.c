@@ -51,6 +51,11 @@ void field_map_clear (field_map_t *self)
     *self = (field_map_t){0};
 }
 
+uint32_t field_map_find (const field_map_t *self, bytes_t field)
+{
+    return *s_place (self, field);
+}
+
 /*  Appends the siblings of one field, from its first one on. */
 static void s_append (const field_map_t *self, uint32_t link, sibling_list_t *list)
 {

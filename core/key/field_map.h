@@ -26,6 +26,8 @@ void field_map_clear (field_map_t *self);
 /*  Returns the memory of a map of this object. */
 size_t field_map_bytes (const object_t *object);
 
+/*  Returns the link to the first sibling of a field. */
+uint32_t field_map_find (const field_map_t *self, bytes_t field);
 /*  Returns the part for these names, which may repeat. The caller frees the list, whose items
  *  borrow. */
 sibling_list_t field_map_pick (const field_map_t *self, key_name_list_t names);

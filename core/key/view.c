@@ -139,6 +139,12 @@ static void s_show (sibling_list_t group, shown_t shown)
     s_count (group, &shown);
 }
 
+void view_group (sibling_list_t group, const key_expiries_t *ends, reader_view_t *view,
+                 field_values_t *field)
+{
+    s_show (group, (shown_t){view, ends, field});
+}
+
 void view_field (const object_t *object, bytes_t name, reader_view_t *view, field_values_t *field)
 {
     const sibling_list_t *siblings = &object->siblings;

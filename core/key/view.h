@@ -11,7 +11,7 @@
 #ifndef CARTWHEEL_VIEW_H
 #define CARTWHEEL_VIEW_H
 
-#include "object.h"
+#include "key_expiry.h"
 
 /* ---- fields ---- */
 
@@ -26,6 +26,9 @@ typedef struct {
 /*  The values of a field in the order of their versions, and its count. They borrow from the
  *  object; the caller clears `field`. A key that has ended has none. */
 void view_field (const object_t *object, bytes_t name, reader_view_t *view, field_values_t *field);
+/*  Likewise from copies of the field's siblings, which it changes, into a zeroed `field`. */
+void view_group (sibling_list_t group, const key_expiries_t *ends, reader_view_t *view,
+                 field_values_t *field);
 /*  Likewise all fields that have a value or a count, into an empty list, by their names. */
 void view_fields (const object_t *object, reader_view_t *view, field_values_list_t *fields);
 

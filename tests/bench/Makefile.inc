@@ -54,6 +54,7 @@ EXTRA_DIST += \
 	%D%/churn_rig.py \
 	%D%/client.py \
 	%D%/clock_shift.c \
+	%D%/ranking.py \
 	%D%/redis_cost.py \
 	%D%/redis_move.py \
 	%D%/region_locks.py \
@@ -203,6 +204,9 @@ bench.flash_sale.needs = all %D%/slow_flush.so
 # The Redis gateway's commands as ratios to BENCH_BEFORE, another cartwheeld with its cartwheel
 # beside it. Takes about three minutes.
 bench.redis_cost = $(bench_python) $(srcdir)/%D%/redis_cost.py . $$(test -z '$(BENCH_BEFORE)' || dirname '$(BENCH_BEFORE)')
+
+# One busy sorted set beside Redis, and beside BENCH_BEFORE if that is given.
+bench.ranking = $(bench_python) $(srcdir)/%D%/ranking.py . $$(test -z '$(BENCH_BEFORE)' || dirname '$(BENCH_BEFORE)')
 
 # A live move of KEYS keys from Redis and back. A million take some minutes.
 bench.redis_move = $(bench_python) $(srcdir)/%D%/redis_move.py $${KEYS:-100000}

@@ -143,6 +143,8 @@ class Side:
             stack.callback(gateway.kill)
             gateway.stderr.readline()
             self.pids.append(gateway.pid)
+
+    def fill_keys(self):
         self.fill(64, [("SET", "session %d" % key, VALUE, "EX", 86400) for key in range(KEYS)])
         self.fill(64, [("SET", "plain %d" % key, VALUE) for key in range(KEYS)])
         self.fill(64, [("INCR", "count %d" % key) for key in range(KEYS)])
@@ -243,6 +245,8 @@ def main():
         raise SystemExit(__doc__)
     with contextlib.ExitStack() as stack:
         sides = [Side(stack, build) for build in sys.argv[1:]]
+        for side in sides:
+            side.fill_keys()
         head("ratio", "at most", "CPU µs", "before", "bytes sent", "before", "bytes written", "before")
         for name, (bound, clients, draw) in LOADS.items():
             if re.search(ONLY, name):

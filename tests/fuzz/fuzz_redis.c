@@ -67,14 +67,14 @@ static void s_check_score (bytes_t word)
     redis_score_bound_t bound;
     bool bounds = redis_score_read_bound (word, &bound);
     assert (!bounds || !isnan (bound.score));
-    if (!redis_score_read (word, &score))
+    if (!score_read (word, &score))
         return;
     assert (bounds && !bound.open && bound.score == score);
-    assert (redis_score_read (redis_score_print (room, score), &back) && back == score);
-    assert (redis_score_read (redis_score_value (room, score), &back) && back == score);
+    assert (score_read (redis_score_print (room, score), &back) && back == score);
+    assert (score_read (redis_score_value (room, score), &back) && back == score);
 }
 
-static void s_check_ranking (const key_copy_t *key)
+static void s_check_ranking (key_copy_t *key)
 {
     const ranking_t *ranking = key->ranking;
     assert (!ranking || ranking->count == key->count);
@@ -82,7 +82,7 @@ static void s_check_ranking (const key_copy_t *key)
         double score;
         assert (ranking_find (key, ranking->members[i].name, &score));
         assert (score == ranking->members[i].score &&
-                ranking_place (ranking, ranking->members[i]) == i);
+                ranking_place (key, ranking->members[i]) == i);
     }
 }
 

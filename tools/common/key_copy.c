@@ -115,7 +115,7 @@ bytes_t key_copy_fold (const key_copy_t *self, const item_t *item)
     uint8_t room[RESP_DIGITS_BYTES];
     char digits[REDIS_SCORE_BYTES];
     bytes_t sum = self->type == KEY_ZSET
-                      ? redis_score_value (digits, redis_score_sum (item->value, item->count))
+                      ? redis_score_value (digits, score_sum (item->value, item->count))
                       : key_copy_show (item, room);
     return bytes_copy (sum.data, sum.size);
 }

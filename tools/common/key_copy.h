@@ -45,6 +45,7 @@ typedef struct {
     bytes_t tail;    /* set by the caller to the result of redis_layout_tail */
     /* Set by the caller: a conditional write replaces only what this context covers; or NULL. */
     const bytes_t *covered;
+    bool lacking; /* A command has needed omitted items, so its reply and changes are void. */
     size_t kept_bytes;
     const get_reply_t *read;
     struct ranking *ranking; /* of ranking.h, or NULL; each change frees it */

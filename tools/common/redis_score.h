@@ -1,12 +1,12 @@
 /*  redis_score.h - the scores of Redis's sorted sets, and the bounds of their ranges; pure.
  *
- *  A score is a double, and never NaN. It is stored as a value in digits, plus a counter that takes
- *  the whole increments. Texts are read and printed as by Redis 7.0.
+ *  A score is stored as a value in digits, plus a counter that takes the whole increments
+ *  (core/key/score.h). Texts are read and printed as by Redis 7.0.
  */
 #ifndef CARTWHEEL_REDIS_SCORE_H
 #define CARTWHEEL_REDIS_SCORE_H
 
-#include "messages/bytes.h"
+#include "core/key/score.h"
 
 #define REDIS_SCORE_BYTES 32u
 
@@ -15,12 +15,8 @@ typedef struct {
     bool open; /* The range excludes this score. */
 } redis_score_bound_t;
 
-/*  Refuses blanks, NaN, and a number that would round to 0 or to infinity. */
-bool redis_score_read (bytes_t text, double *score);
 /*  `(` makes a bound open. Redis is lenient here: an empty bound is 0, and any number rounds. */
 bool redis_score_read_bound (bytes_t text, redis_score_bound_t *bound);
-/*  Returns the score of a stored member. A value that is no score counts as 0. */
-double redis_score_sum (bytes_t value, int64_t count);
 /*  Returns true if a counter can take this increment exactly. */
 bool redis_score_is_whole (double amount);
 

@@ -51,6 +51,7 @@ void report_ping (coordinator_t *self, operation_t *operation, effects_t *effect
     GIVE (ping_reply, &pong, bundles, BUNDLE_REQUESTS_COUNT);
     GIVE (ping_reply, &pong, gateways, LIMIT_GATEWAYS_COUNT);
     GIVE (ping_reply, &pong, overrules, true);
+    GIVE (ping_reply, &pong, ranks, true);
     if (self->ring)
         GIVE (ping_reply, &pong, cluster_id, s_cluster_id (self->ring));
     if (operation->user != NULL && operation->user->prefixes.count > 0)

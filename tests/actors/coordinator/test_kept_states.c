@@ -2,6 +2,7 @@
 #include "coordinator_rig.h"
 
 #include <stdio.h>
+#include <sys/param.h>
 
 #include "core/key/counter_mark.h"
 #include "core/key/key_expiry.h"
@@ -288,7 +289,7 @@ static bytes_t s_draw_state (rng_t *rng, uint64_t now_ms)
         else if (kind <= 3)
             version = counter_share_make (&any, any.dot);
         else {
-            version.value = s_name (rng_below (rng, 3));
+            version.value = bytes_view (&"059"[rng_below (rng, 3)], 1);
             version.put_id = bytes_view (ids[rng_below (rng, 3)], LIMIT_PUT_ID_BYTES);
             version.ends = rng_below (rng, 3) > 0 ? s_draw_time (rng, now_ms) : 0;
         }
@@ -342,11 +343,37 @@ static void s_check_counts (const request_t *request, const get_reply_t *got, by
     object_clear (&object);
 }
 
+/*  Compares the ranks of a reply with the scores that a reader of all fields sees. */
+static void s_check_ranks (const rank_span_t *span, const get_reply_t *got, bytes_t state,
+                           uint64_t time_ms)
+{
+    object_t object;
+    get_reply_t all = {0};
+    ranked_t members[DRAWN_FIELDS_COUNT];
+    cr_assert_eq (object_decode (state, &object), 0);
+    view_fields (&object, &(reader_view_t){.wall_ms = time_ms, .newest = true}, &all.fields);
+    for (size_t i = 0; i < all.fields.count; i++) {
+        const field_values_t *field = &all.fields.items[i];
+        bytes_t value = field->values.count > 0 ? field->values.items[0].bytes : bytes_text ("");
+        members[i] = (ranked_t){score_sum (value, field->count), field->name};
+    }
+    qsort (members, all.fields.count, sizeof *members, score_compare);
+    size_t first = (size_t) span->first, end = MIN ((size_t) span->last + 1, all.fields.count);
+    cr_assert_eq (got->fields.count, end > first ? end - first : 0);
+    for (size_t i = 0; i < got->fields.count; i++) {
+        const field_values_t *field = &got->fields.items[i];
+        cr_assert (field->rank >= first && field->rank < end);
+        cr_assert (bytes_equal (members[field->rank].name, field->name));
+    }
+    codec_clear (&get_reply_schema, &all);
+    object_clear (&object);
+}
+
 static void s_compare (rig_t *keeping, rig_t *plain, rng_t *rng, bytes_t state)
 {
     key_name_t names[] = {{s_name (rng_below (rng, DRAWN_FIELDS_COUNT))}, {bytes_text ("")}};
     key_name_t prefixes[] = {{bytes_text ("a")}, {bytes_text ("b")}, {bytes_text ("a")}};
-    uint64_t kind = rng_below (rng, 6), time_ms = s_draw_time (rng, plain->drive.wall_ms);
+    uint64_t kind = rng_below (rng, 8), time_ms = s_draw_time (rng, plain->drive.wall_ms);
     bool covers;
     request_t request = rig_about (kind < 2 ? "ttl" : "get");
     GIVE (request, &request, floor, s_draw_floor (rng, state, time_ms, &covers));
@@ -360,13 +387,22 @@ static void s_compare (rig_t *keeping, rig_t *plain, rng_t *rng, bytes_t state)
               ((key_name_list_t){prefixes + rng_below (rng, 2), rng_below (rng, 3)}));
         GIVE (request, &request, limit, 1 + (uint32_t) rng_below (rng, 4));
     }
+    rank_span_t span = {0};
+    if (kind >= 6) {
+        GIVE (rank_span, &span, first, (int64_t) rng_below (rng, 3));
+        GIVE (rank_span, &span, last, (int64_t) rng_below (rng, DRAWN_FIELDS_COUNT));
+        GIVE (request, &request, ranks, ((rank_span_list_t){&span, 1}));
+        request.only.count = 0;
+    }
     s_serve (keeping, &request, &state);
     cr_assert_eq (s_serve (plain, &request, &state), NODE (1));
     bytes_t reply = drive_effect (&plain->drive, EFFECT_REPLY)->frame;
     cr_assert (bytes_equal (drive_effect (&keeping->drive, EFFECT_REPLY)->frame, reply));
     get_reply_t got;
     cr_assert_eq (codec_decode (&get_reply_schema, reply, &got, NULL), 0);
-    if (kind >= 3) {
+    if (kind >= 6)
+        s_check_ranks (&span, &got, state, time_ms);
+    else if (kind >= 3) {
         s_check_counts (&request, &got, state, time_ms);
         cr_assert_eq (got.covered, covers);
     }

@@ -7,7 +7,7 @@ static void s_score (const char *text)
 {
     char reply[REDIS_SCORE_BYTES], value[REDIS_SCORE_BYTES];
     double score;
-    if (!redis_score_read (bytes_text (text), &score))
+    if (!score_read (bytes_text (text), &score))
         return;
     redis_score_print (reply, score);
     redis_score_value (value, score);
@@ -34,9 +34,11 @@ Test (redis_score, scores)
         {"nan", ""},
         {"1e999", ""},
         {"1e-999", ""},
+        {"0xep-9999", ""},
+        {"0.0e-999", "0 0 whole"},
     };
     CASES_RUN (cases, s_score);
-    cr_assert_not (redis_score_read (bytes_view ("1\0", 2), &(double){0}));
+    cr_assert_not (score_read (bytes_view ("1\0", 2), &(double){0}));
 }
 
 static void s_bound (const char *text)

@@ -152,7 +152,7 @@ static void s_take_parts (const redis_source_t *self, redis_key_t *key, const re
         bytes_t value = step == 2 ? redis_link_bytes (reply->element[i + 1]) : bytes_view (NULL, 0);
         char digits[REDIS_SCORE_BYTES];
         if (key->type->kind == REDIS_LAYOUT_ZSET) /* Each release of Redis prints other digits. */
-            value = redis_score_value (digits, redis_score_sum (value, 0));
+            value = redis_score_value (digits, score_sum (value, 0));
         *bytes += value.size;
         if (field.size > 0)
             s_add (self, key, field, value);

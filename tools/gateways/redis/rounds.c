@@ -378,6 +378,10 @@ static void s_run (flight_t *self)
     }
     self->copy.folds = self->round->folds;
     bool ran = flight_take (self, &self->copy);
+    if (self->copy.lacking && narrow) {
+        s_widen (self);
+        return;
+    }
     const char *doubt = doubtful_read_check (self);
     if (!ran || doubt) {
         if (flight_has_several_units (self)) { /* Halve the round, so that only one unit fails. */

@@ -108,12 +108,17 @@ static verb_needs_t s_needs (const action_t *action)
     return action->verb->needs;
 }
 
+static bool s_has_names (verb_needs_t needs)
+{
+    return needs != NEEDS_HEAD && needs != NEEDS_RANKS;
+}
+
 static void s_add_names (const action_t *action, key_name_list_t *names)
 {
     verb_needs_t needs = action->verb->needs;
     key_type_t type = action->verb->type == KEY_NONE ? KEY_HASH : action->verb->type;
     for (size_t i = needs == NEEDS_SCORED ? 3 + action->count % 2 : 2;
-         needs != NEEDS_HEAD && i < action->count; i += needs == NEEDS_NAMES ? 1 : 2) {
+         s_has_names (needs) && i < action->count; i += needs == NEEDS_NAMES ? 1 : 2) {
         uint8_t room[LIMIT_FIELD_BYTES];
         bytes_t name = key_copy_stored_name (room, type, action->words[i]);
         if (name.size == 0) /* The name is too long to be stored. */
@@ -127,9 +132,30 @@ bool shortcut_needs_times (const round_t *round, size_t count)
 {
     for (const job_t *job = TAILQ_FIRST (&round->waiting); count-- > 0;
          job = TAILQ_NEXT (job, waiting))
-        if (job->action.verb->needs != NEEDS_ITEMS)
+        if (job->action.verb->needs != NEEDS_ITEMS &&
+            !(job->action.verb->plan && job->action.verb->only_reads))
             return true;
     return false;
+}
+
+/*  Gives the get `ranks` if the jobs need any. Returns false if they need the whole key. */
+static bool s_give_ranks (const job_t *job, size_t count, request_t *get)
+{
+    rank_plan_t plan = {0};
+    for (; count-- > 0; job = TAILQ_NEXT (job, waiting)) {
+        if (!job->action.verb->plan)
+            continue;
+        action_t action = job->action;
+        action.reply = (resp_t){0}; /* It has no room for errors. */
+        action.verb->plan (&action, &plan);
+    }
+    bool narrow = !plan.whole;
+    if (narrow && plan.ranks) {
+        GIVE (request, get, ranks, plan.spans);
+        plan.spans = (rank_span_list_t){0};
+    }
+    rank_plan_clear (&plan);
+    return narrow;
 }
 
 bool shortcut_narrow (const round_t *round, size_t count, request_t *get)
@@ -139,13 +165,13 @@ bool shortcut_narrow (const round_t *round, size_t count, request_t *get)
     bool limits = true;
     for (size_t i = 0; i < count; i++, job = TAILQ_NEXT (job, waiting)) {
         verb_needs_t needs = s_needs (&job->action);
-        words += needs == NEEDS_HEAD ? 0 : job->action.count - 2;
+        words += s_has_names (needs) ? job->action.count - 2 : 0;
         /* Such a command may well delete the key. */
         limits = limits && (needs != NEEDS_HEAD || action_class (&job->action) <= ACTION_RENEWAL);
         if (needs == NEEDS_ALL || needs == NEEDS_ITEMS || words > NAMES_COUNT)
             return false;
     }
-    if (s_may_have_tail (round))
+    if (s_may_have_tail (round) || !s_give_ranks (first, count, get))
         return false;
     key_name_list_t names = {0};
     for (job = first; count-- > 0; job = TAILQ_NEXT (job, waiting))

@@ -3,7 +3,8 @@
  *  A round of plain EXPIREs is one `expire`. On a relaxed key, a round of plain SETs is one write
  *  with `replace`. Other keys cannot use that, because such a SET is sometimes stored twice.
  *  Their jobs run on a copy that presumes a string. If the reply does not bear that out, they run
- *  again in a round that reads. Other rounds read only the items that their commands name.
+ *  again in a round that reads. Other rounds read only the items that their commands name,
+ *  and the ranks that they need.
  *
  *  If a key has many counters, the context of such a read is *narrow*: it lacks the shares of the
  *  other items. It must not delete the key, or a concurrent increment would bring back their sums.
@@ -26,8 +27,8 @@ request_t shortcut_make_check (const round_t *round);
 
 /*  Returns false if a get may leave out `times`. */
 bool shortcut_needs_times (const round_t *round, size_t count);
-/*  Gives a get `only` and `prefixes`, which codec_clear frees. Returns false, and gives it nothing,
- *  if the jobs need the whole key. */
+/*  Gives a get `only`, `prefixes` and `ranks`, which codec_clear frees. Returns false, and gives it
+ *  nothing, if the jobs need the whole key. */
 bool shortcut_narrow (const round_t *round, size_t count, request_t *get);
 /*  Makes the context of a write the key's floor. `narrow`: that of its read was narrow. Each get
  *  carries the floor and needs no shares, so a large floor loses them. */

@@ -32,6 +32,9 @@ static void s_choose_with (const char *text, const options_t *options)
         cases_note ("%s", shortcut_needs_times (&round, count) ? "all" : "all but times");
     for (size_t i = 0; i < get.only.count; i++)
         cases_note (" %.*s", SHOWN (get.only.items[i].bytes));
+    for (size_t i = 0; i < get.ranks.count; i++)
+        cases_note (" %d..%d+%u", (int) get.ranks.items[i].first, (int) get.ranks.items[i].last,
+                    get.ranks.items[i].margin);
     codec_clear (&request_schema, &get);
 }
 
@@ -58,7 +61,13 @@ Test (shortcut, reads_only_what_the_commands_need)
         {"sadd k a", "head \xffsa"},
         {"zadd k 1 a 2 b;zincrby k 1 c", "head \xffza \xffzb \xffzc"},
         {"zadd k ch 1 a;zmscore k b c", "head \xffza \xffzb \xffzc"},
-        {"zrange k 0 1;zrank k a", "all but times"},
+        {"zrange k 0 1;zrank k a", "head \xffza 0..1+0"},
+        {"zrevrange k 0 9;zrem k a b;zrange k 0 9 rev", "head \xffza \xffzb -10..-1+2"},
+        {"zpopmin k 3;zpopmax k", "head 0..2+0 -1..-1+3"},
+        {"zrange k x 1;zrange k 0 1 wrong", "head"},
+        {"zrange k 0 -1", "all but times"},
+        {"zrangebyscore k -inf inf", "all but times"},
+        {"zrange k 0 1;zscan k 0", "all but times"},
         {"set k v get", "all"},
         {"ttl k;incr k", "all"},
         {"get k;hgetall k", "all but times"},

@@ -8,5 +8,6 @@ libtools_a_SOURCES += \
 	%D%/on_scores.c \
 	%D%/on_strings.c \
 	%D%/pattern.c %D%/pattern.h \
+	%D%/rank_plan.c %D%/rank_plan.h \
 	%D%/ranking.c %D%/ranking.h \
 	%D%/verb.c %D%/verb.h

@@ -48,7 +48,7 @@ static bool s_check_words (action_t *self, int given, size_t first)
         return resp_error (&self->reply,
                            "ERR INCR option supports a single increment-element pair");
     for (size_t word = first; word < self->count; word += 2)
-        if (!redis_score_read (self->words[word], &(double){0}))
+        if (!score_read (self->words[word], &(double){0}))
             return resp_error (&self->reply, NO_SCORE);
     return true;
 }
@@ -66,7 +66,7 @@ static void s_increment (action_t *self, key_copy_t *key, int given)
 {
     bytes_t name = self->words[self->count - 1];
     double amount, before;
-    redis_score_read (self->words[self->count - 2], &amount);
+    score_read (self->words[self->count - 2], &amount);
     bool found = ranking_find (key, name, &before);
     double after = found ? before + amount : amount;
     if (!s_admits (given, found, before, after))
@@ -98,7 +98,7 @@ static void s_zadd (action_t *self, key_copy_t *key)
     }
     for (; word < self->count; word += 2) {
         double before, after;
-        redis_score_read (self->words[word], &after);
+        score_read (self->words[word], &after);
         bool found = ranking_find (key, self->words[word + 1], &before);
         if (!s_admits (given, found, before, after))
             continue;
@@ -130,10 +130,27 @@ static void s_zscore (action_t *self, key_copy_t *key)
 
 static void s_zcard (action_t *self, key_copy_t *key)
 {
-    resp_integer (&self->reply, (int64_t) (key->count + key->omitted));
+    resp_integer (&self->reply, (int64_t) ranking_count (key));
 }
 
-#define ZADD s_zadd, KEY_ZSET, .checks_type = true, .creates = true, .needs = NEEDS_SCORED
+static void s_plan_zadd (action_t *self, rank_plan_t *plan)
+{
+    size_t word;
+    double score;
+    int given = s_read_options (self, &word);
+    for (; word + 1 < self->count && score_read (self->words[word], &score); word += 2)
+        rank_plan_move (plan, self->words[word + 1], score, given & INCR);
+}
+
+static void s_plan_zrem (action_t *self, rank_plan_t *plan)
+{
+    for (size_t i = 2; i < self->count; i++)
+        rank_plan_move (plan, self->words[i], 0, false);
+}
+
+#define ZADD                                                                       \
+    s_zadd, KEY_ZSET, .checks_type = true, .creates = true, .needs = NEEDS_SCORED, \
+                      .plan = s_plan_zadd
 
 /*  Returns the row of a ZADD or ZINCRBY, which says whether it merges. */
 static const verb_t *s_choose (const action_t *self)
@@ -143,7 +160,7 @@ static const verb_t *s_choose (const action_t *self)
     static const verb_t whole_increment = {"zadd", -4, ZADD};
     double amount;
     int given = s_read_options (self, &(size_t){0});
-    bool fraction = (given & INCR) && redis_score_read (self->words[self->count - 2], &amount) &&
+    bool fraction = (given & INCR) && score_read (self->words[self->count - 2], &amount) &&
                     !redis_score_is_whole (amount);
     if (fraction || (given & (NX | XX | GT | LT)))
         return &conditions[self->verb->variant == INCR];
@@ -153,7 +170,7 @@ static const verb_t *s_choose (const action_t *self)
 const verb_t on_scores[] = {
     {"zadd", -4, ZADD, .blind = true, .choose = s_choose},
     {"zincrby", 4, ZADD, .variant = INCR, .choose = s_choose},
-    {"zrem", -3, s_zrem, KEY_ZSET, .blind = true, .needs = NEEDS_NAMES},
+    {"zrem", -3, s_zrem, KEY_ZSET, .blind = true, .needs = NEEDS_NAMES, .plan = s_plan_zrem},
     {"zscore", 3, s_zscore, KEY_ZSET, .needs = NEEDS_NAMES, .only_reads = true},
     {"zmscore", -3, s_zscore, KEY_ZSET, .variant = AS_ARRAY, .needs = NEEDS_NAMES,
      .only_reads = true},

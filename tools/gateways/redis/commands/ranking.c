@@ -5,16 +5,11 @@
 #include <sys/param.h>
 
 #include "messages/memory.h"
+#include "tools/common/redis_layout.h"
 
 static ranked_t s_ranked (const item_t *item)
 {
-    return (ranked_t){redis_score_sum (item->value, item->count), item->name};
-}
-
-static int s_compare (const void *one, const void *other)
-{
-    const ranked_t *a = one, *b = other;
-    return a->score < b->score ? -1 : a->score > b->score ? 1 : bytes_compare (a->name, b->name);
+    return (ranked_t){score_sum (item->value, item->count), item->name};
 }
 
 static ranking_t *s_resize (ranking_t *self, size_t capacity)
@@ -33,42 +28,111 @@ bool ranking_find (const key_copy_t *key, bytes_t name, double *score)
     return item != NULL;
 }
 
-const ranking_t *ranking_of (key_copy_t *key)
+size_t ranking_count (const key_copy_t *key)
+{
+    return key->count + key->omitted;
+}
+
+static bool s_read_landmark (const field_values_t *field, ranked_t *landmark)
+{
+    bytes_t value = field->values.count > 0 ? field->values.items[0].bytes : (bytes_t){0};
+    landmark->score = score_sum (value, field->count);
+    return redis_layout_read_field (field->name, &landmark->name) == REDIS_LAYOUT_ZSET &&
+           HAS (field_values, field, rank);
+}
+
+/*  Gives the ranking the landmarks of the read, unless their ranks contradict their scores. */
+static void s_find_landmarks (ranking_t *self, key_copy_t *key)
+{
+    field_values_list_t fields = key->read->fields;
+    ranked_t *landmarks = memory_new (fields.count, sizeof *landmarks);
+    size_t *omitted = memory_new (fields.count, sizeof *omitted);
+    key_copy_keep (key, landmarks, 0);
+    key_copy_keep (key, omitted, 0);
+    self->landmarks = landmarks;
+    self->omitted = omitted;
+    for (size_t i = 0; i < fields.count; i++)
+        if (!s_read_landmark (&fields.items[i], &landmarks[i]))
+            return;
+    qsort (landmarks, fields.count, sizeof *landmarks, score_compare);
+    for (size_t i = 0; i < fields.count; i++) {
+        ranked_t landmark;
+        s_read_landmark (&fields.items[i], &landmark);
+        size_t place = score_count_before (landmarks, fields.count, landmark, false);
+        omitted[place] = fields.items[i].rank - place;
+    }
+    for (size_t i = 0; i < fields.count; i++)
+        if (omitted[i] > (i + 1 < fields.count ? omitted[i + 1] : key->omitted))
+            return;
+    self->landmarks_count = fields.count;
+}
+
+static ranking_t *s_ranking (key_copy_t *key)
 {
     if (key->ranking)
         return key->ranking;
     ranking_t *self = key->ranking = s_resize (NULL, key->count + 1);
     for (self->count = 0; self->count < key->count; self->count++)
         self->members[self->count] = s_ranked (&key->items[self->count]);
-    qsort (self->members, self->count, sizeof (ranked_t), s_compare);
+    qsort (self->members, self->count, sizeof (ranked_t), score_compare);
+    self->landmarks_count = 0;
+    if (key->omitted > 0)
+        s_find_landmarks (self, key);
     return self;
 }
 
-/*  Counts the members before `limit`. With `ties`, all that have its score count too. */
-static size_t s_count_before (const ranking_t *self, ranked_t limit, bool ties)
+/*  Returns the least number of members before `limit`, with `ties` as in score_count_before. It is
+ *  `exact` unless the limit lies among omitted members. */
+static size_t s_count_before (key_copy_t *key, ranked_t limit, bool ties, bool *exact)
 {
-    size_t first = 0;
+    const ranking_t *self = s_ranking (key);
+    size_t next = score_count_before (self->landmarks, self->landmarks_count, limit, ties);
+    bool inner = next < self->landmarks_count;
+    size_t least = next > 0 ? self->omitted[next - 1] : 0;
+    size_t most = inner ? self->omitted[next] : key->omitted;
+    if (inner && score_compare (&self->landmarks[next], &limit) == 0)
+        least = most;
+    *exact = least == most;
+    return least + score_count_before (self->members, self->count, limit, ties);
+}
+
+static size_t s_count_exactly (key_copy_t *key, ranked_t limit, bool ties)
+{
+    bool exact;
+    size_t count = s_count_before (key, limit, ties, &exact);
+    key->lacking |= !exact;
+    return count;
+}
+
+size_t ranking_place (key_copy_t *key, ranked_t member)
+{
+    return s_count_exactly (key, member, false);
+}
+
+ranks_t ranking_between (key_copy_t *key, redis_score_bound_t min, redis_score_bound_t max)
+{
+    size_t first = s_count_exactly (key, (ranked_t){.score = min.score}, min.open);
+    size_t end = s_count_exactly (key, (ranked_t){.score = max.score}, !max.open);
+    return (ranks_t){first, MAX (first, end)};
+}
+
+const ranked_t *ranking_members (key_copy_t *key, ranks_t ranks)
+{
+    const ranking_t *self = s_ranking (key);
+    size_t first = 0, count = ranks.end - ranks.first;
+    bool exact;
     for (size_t end = self->count; first < end;) {
         size_t middle = (first + end) / 2;
-        const ranked_t *member = &self->members[middle];
-        if (ties ? member->score <= limit.score : s_compare (member, &limit) < 0)
+        if (s_count_before (key, self->members[middle], false, &exact) < ranks.first)
             first = middle + 1;
         else
             end = middle;
     }
-    return first;
-}
-
-size_t ranking_place (const ranking_t *self, ranked_t member)
-{
-    return s_count_before (self, member, false);
-}
-
-ranks_t ranking_between (const ranking_t *self, redis_score_bound_t min, redis_score_bound_t max)
-{
-    size_t first = s_count_before (self, (ranked_t){.score = min.score}, min.open);
-    size_t end = s_count_before (self, (ranked_t){.score = max.score}, !max.open);
-    return (ranks_t){first, MAX (first, end)};
+    if (count > 0 &&
+        (first + count > self->count || ranking_place (key, self->members[first]) != ranks.first ||
+         ranking_place (key, self->members[first + count - 1]) != ranks.end - 1))
+        key->lacking = true;
+    return key->lacking ? NULL : self->members + first;
 }
 
 /* ---- changes ---- */
@@ -88,7 +152,7 @@ static ranking_t *s_begin_change (key_copy_t *key, bytes_t name)
     const item_t *item = self ? key_copy_find (key, name) : NULL;
     key->ranking = NULL;
     if (item) {
-        size_t place = ranking_place (self, s_ranked (item));
+        size_t place = score_count_before (self->members, self->count, s_ranked (item), false);
         s_cut (self, (ranks_t){place, place + 1});
     }
     return self;
@@ -100,7 +164,7 @@ static void s_end_change (key_copy_t *key, bytes_t name, ranking_t *self)
     const item_t *item = self ? key_copy_find (key, name) : NULL;
     if (item) {
         ranked_t member = s_ranked (item);
-        size_t place = ranking_place (self, member);
+        size_t place = score_count_before (self->members, self->count, member, false);
         if (self->count == self->capacity)
             self = s_resize (self, 2 * self->capacity);
         memmove (self->members + place + 1, self->members + place,
@@ -136,13 +200,16 @@ bool ranking_remove (key_copy_t *key, bytes_t name)
 
 void ranking_remove_ranks (key_copy_t *key, ranks_t ranks)
 {
-    if (ranks.first == ranks.end)
+    const ranked_t *members = ranking_members (key, ranks);
+    size_t count = ranks.end - ranks.first;
+    if (!members || count == 0)
         return;
     ranking_t *self = key->ranking;
     bool *marked = memory_new (key->count, sizeof *marked);
-    for (size_t rank = ranks.first; rank < ranks.end; rank++)
-        marked[key_copy_find (key, self->members[rank].name) - key->items] = true;
-    s_cut (self, ranks);
+    for (size_t i = 0; i < count; i++)
+        marked[key_copy_find (key, members[i].name) - key->items] = true;
+    size_t first = (size_t) (members - self->members);
+    s_cut (self, (ranks_t){first, first + count});
     key->ranking = NULL;
     key_copy_remove_marked (key, marked);
     key->ranking = self;

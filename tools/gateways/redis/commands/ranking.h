@@ -1,8 +1,12 @@
 /*  ranking.h - the members of a sorted set in the order of their scores; pure.
  *
- *  The nodes keep fields by name, so the gateway sorts its copy. It does so once for all commands
- *  of a round: the copy keeps the ranking, and the changes below keep it in order. Any other change
- *  of the copy drops it.
+ *  The gateway sorts its copy once for all commands of a round: the copy keeps the ranking, and the
+ *  changes below keep it in order. Any other change of the copy drops it.
+ *
+ *  The read may have left members out, and given the ranks of the others. Those *landmarks* tell
+ *  how many omitted members lie between each two of them. No command changes an omitted member, so
+ *  that holds for the whole round. If a function needs to look into such a gap, it sets the copy's
+ *  `lacking`, and the round reads the whole key.
  */
 #ifndef CARTWHEEL_RANKING_H
 #define CARTWHEEL_RANKING_H
@@ -10,38 +14,31 @@
 #include "tools/common/key_copy.h"
 #include "tools/common/redis_score.h"
 
-typedef struct {
-    double score;
-    bytes_t name;
-} ranked_t;
-
 /*  It is one block of heap memory. */
 typedef struct ranking {
+    const ranked_t *landmarks; /* in order; the copy owns them, and `omitted` */
+    const size_t *omitted;     /* for each landmark, the omitted members before it */
+    size_t landmarks_count;
     size_t count, capacity;
-    ranked_t members[]; /* by score, and then by name */
+    ranked_t members[]; /* of the copy, in order */
 } ranking_t;
-
-/*  These are the ranks from `first` to before `end`, which is never less. */
-typedef struct {
-    size_t first, end;
-} ranks_t;
 
 /*  Each function takes the copy of a sorted set, or of an absent key. */
 
 /*  Returns false if there is no such member. */
 bool ranking_find (const key_copy_t *key, bytes_t name, double *score);
-/*  The copy must have been read whole. The ranking is valid until the next change. */
-const ranking_t *ranking_of (key_copy_t *key);
+size_t ranking_count (const key_copy_t *key);
 /*  Returns how many members precede this one. */
-size_t ranking_place (const ranking_t *self, ranked_t member);
-ranks_t ranking_between (const ranking_t *self, redis_score_bound_t min, redis_score_bound_t max);
+size_t ranking_place (key_copy_t *key, ranked_t member);
+ranks_t ranking_between (key_copy_t *key, redis_score_bound_t min, redis_score_bound_t max);
+/*  Returns the members of these ranks, until the next change; or NULL if the copy is `lacking`. */
+const ranked_t *ranking_members (key_copy_t *key, ranks_t ranks);
 
 /*  These two create the key and the member. An amount is whole, and goes into the counter. */
 void ranking_put (key_copy_t *key, bytes_t name, double score);
 void ranking_add (key_copy_t *key, bytes_t name, double amount);
 /*  Returns whether there was such a member. */
 bool ranking_remove (key_copy_t *key, bytes_t name);
-/*  The ranks are those of ranking_of. */
 void ranking_remove_ranks (key_copy_t *key, ranks_t ranks);
 
 #endif

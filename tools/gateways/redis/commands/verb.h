@@ -7,6 +7,7 @@
 #ifndef CARTWHEEL_VERB_H
 #define CARTWHEEL_VERB_H
 
+#include "rank_plan.h"
 #include "tools/common/key_copy.h"
 
 #define VERB_NO_LEX "ranges by name are not served; use ZSCAN with MATCH, or ranges by score"
@@ -40,14 +41,15 @@ enum { TIME_MS = 1, TIME_AT = 2 };
 /*  A command needs these parts of its key. NEEDS_HEAD is the type, the expiry time and the number
  *  of items. NEEDS_NAMES adds the item of each further word, and NEEDS_PAIRS of each second word.
  *  NEEDS_SCORED counts those pairs from the last word. NEEDS_ITEMS is all but the times, for a
- *  command that changes nothing. */
+ *  command that changes nothing. NEEDS_RANKS adds to the head what its `plan` says. */
 typedef enum {
     NEEDS_ALL,
     NEEDS_HEAD,
     NEEDS_NAMES,
     NEEDS_PAIRS,
     NEEDS_SCORED,
-    NEEDS_ITEMS
+    NEEDS_ITEMS,
+    NEEDS_RANKS
 } verb_needs_t;
 
 /*  This kind of write can serve a command without a read (shortcut.h). */
@@ -76,6 +78,7 @@ typedef struct verb {
     bool open;        /* it needs no password */
     verb_keys_t keys;
     verb_needs_t needs;
+    void (*plan) (action_t *self, rank_plan_t *plan); /* if it uses or changes a set's order */
     shortcut_t shortcut;
     void (*arrive) (struct job *job);  /* runs when the command is read, also in a MULTI */
     bool (*prepare) (struct job *job); /* runs before the round; false: the reply is complete */
