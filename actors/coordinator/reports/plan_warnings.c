@@ -103,17 +103,22 @@ static void s_warn_of_zones (plan_t *self, const plan_region_t *region)
                    (unsigned long long) region->crowded);
 }
 
-/*  A cluster on one machine is meant for trials, and gets no warning. */
+/*  A new node counts as a machine of its own, unless the plan names one. That may be wrong, so
+ *  before the spreading only a cluster that has enough machines already gets a warning. */
 static void s_warn_of_machines (plan_t *self, const plan_region_t *region)
 {
     size_t machines = machines_count (&self->members, region->id).machines;
-    if (region->on_one_machine == 0 || machines < 2)
+    member_list_t now;
+    now.items = (member_t *) ring_members (self->ring, &now.count);
+    bool spreads = machines_spread_time (&self->members) != 0;
+    if (region->on_one_machine == 0 ||
+        (!spreads && machines_count (&now, region->id).machines < region->rule.n))
         return;
     plan_warn (self, "partitions with several replicas on one machine: %llu, %s",
                (unsigned long long) region->on_one_machine,
                machines < region->rule.n ? "because there are fewer machines than n"
-               : machines_spread_time (&self->members) != 0 ? "because zones come first"
-                                                            : "until you run `cartwheel spread`");
+               : spreads                 ? "because zones come first"
+                                         : "until you run `cartwheel spread`");
 }
 
 /*  Returns the slots that a node would have, with those of its further shards. */

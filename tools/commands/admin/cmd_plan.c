@@ -327,11 +327,12 @@ static const option_t s_options[] = {
 
 const command_t command_plan = {
     .name = "plan",
-    .synopsis = "join|leave|lose NAME ... | replicas N | cut | spread",
+    .synopsis = "CHANGE [NAME ... | N]",
     .summary = "Preview the effect of adding or losing nodes",
     .help =
         "The plan shows how much data would move, and whether reads or writes would fail. Nothing "
-        "is changed. Use `join` for new nodes, `leave` for members that hand over their data, and "
+        "is changed. CHANGE is join, leave, lose, cut, replicas or spread. Use `join` for new "
+        "nodes, `leave` for members that hand over their data, and "
         "`lose` for members that fail permanently. `replicas` tries another number of copies, and "
         "`spread` the command of that name. With `leave` and `lose`, NAME may be a machine.\n\n"
         "Sizes and times are estimates, based on the data and the setting repair/rate of the node "
