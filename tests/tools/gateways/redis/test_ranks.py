@@ -51,6 +51,12 @@ def draw_command(draw):
     return name, "best", *words
 
 
+def essence(reply):
+    """Of an error only the code counts, because Redis adds a script's line to its text."""
+    kind, content = reply
+    return kind, content.split()[0] if kind == "-" else list(map(essence, content)) if isinstance(content, list) else content
+
+
 @unittest.skipUnless(REDIS, "needs redis-tools")
 class Replies(ClusterCase):
     shape = None
@@ -66,8 +72,7 @@ class Replies(ClusterCase):
             if number % 50 == 0:
                 commands = [("MULTI",), ("ZREVRANGE", "best", 0, 2), ("DEL", "best"), *FILL, ("ZRANK", "best", "m9"), ("EXEC",)]
             for command, wanted, got in zip(commands, original.pipeline(commands), copy.pipeline(commands)):
-                if wanted[0] != "-" or got[0] != "-":
-                    self.assertEqual(got, wanted, "SEED=%d: %s in %s" % (seed, command, commands))
+                self.assertEqual(essence(got), essence(wanted), "SEED=%d: %s in %s" % (seed, command, commands))
         self.assertEqual(copy.dump(), original.dump())
 
     def test_random_rounds(self):
