@@ -8,6 +8,9 @@
 #include "fragments.h"
 #include "poll.h"
 
+_Static_assert(LIMIT_IDLE_REQUESTS_US > LIMIT_TIMEOUT_MS * 1000,
+               "no connection closes while a request waits for its answer");
+
 #define RECONNECT_MS 100
 #define RECONNECT_MS_MOST 1000
 #define CONNECT_MS 2000           /* the kernel would try a machine without power for two minutes */

@@ -9,9 +9,6 @@
 #include "frame_sizes.h"
 #include "poll.h"
 
-_Static_assert(LIMIT_IDLE_REQUESTS_US > LIMIT_TIMEOUT_MS * 1000,
-               "no connection closes while a request waits for its answer");
-
 #define SPARE_DEALERS (2 * LIMIT_SEEDS_COUNT) /* to seeds and to joining nodes */
 
 struct transport {

@@ -4,7 +4,6 @@
 
 #include <assert.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "actors/coordinator/attempts.h"
 #include "early_prepare.h"
@@ -306,8 +305,9 @@ static void s_on_look (coordinator_t *self, operation_t *operation, const object
                    4 * spent_us < operation->deadline_us - operation->began_us;
     /* A short time-out is no reason to defeat a rival, as an own ballot needs the disks too. */
     bool flushes = waited_us < s_flush_patience_us (self, paxos->rival);
+    uint64_t pause_us = (waited_us < PATIENCE_US ? waited_us : PATIENCE_US) / 4;
     if ((reads || seen->proposal.size > 0) && (patient || flushes))
-        s_back_off (self, operation, watches ? WATCH_US : MIN (waited_us, PATIENCE_US) / 4);
+        s_back_off (self, operation, watches ? WATCH_US : pause_us);
     else
         s_promise (self, operation, seen);
 }

@@ -102,7 +102,7 @@ static void s_restore (key_copy_t *key, bytes_t dump)
         key_copy_end (key, head.ends_ms, false);
 }
 
-/*  Returns true if the key differs from its dump only in the expiry time. Sets the dump's context. */
+/*  Returns true if only the expiry time differs from the dump's. Sets the dump's context. */
 static bool s_is_renewed (key_copy_t *key, bytes_t dump, bytes_t *context)
 {
     dump_head_t head;

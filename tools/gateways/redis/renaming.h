@@ -10,8 +10,8 @@
  *  - A gateway that knows no rival takes no turns. So from the second change on, the job also
  *    *touches* the key: it writes the same expiry time again, and collides with that gateway.
  *  - Plain writes never take turns, so the steps yield to them. What they have stored since the
- *    source was read stays under the old name, as if they had come after the RENAME. A renewal alone
- *    would be lost there, so it still makes the job copy again.
+ *    source was read stays under the old name, as if they had come after the RENAME. A renewal
+ *    alone would be lost there, so it still makes the job copy again.
  */
 #ifndef CARTWHEEL_RENAMING_H
 #define CARTWHEEL_RENAMING_H
