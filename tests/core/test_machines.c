@@ -6,6 +6,7 @@
 #include "core/claim.h"
 #include "core/hash.h"
 #include "core/machines.h"
+#include "core/ring.h"
 #include "core/rng.h"
 
 #define MEMBERS 24
