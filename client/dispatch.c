@@ -181,6 +181,9 @@ uint32_t dispatch_time_ms (const dispatch_t *job)
     uint32_t time_ms = job->owner_ms ? job->owner_ms : job->try_ms;
     if (job->gathers)
         return MAX (job->timeout_ms, time_ms);
+    /* The resend of a large value would only wait behind the first try. */
+    if (job->share_ms == 0)
+        time_ms = MAX (time_ms, MIN (time_ms + dispatch_upload_ms (job), job->timeout_ms / 2));
     if (job->catches_up)
         return 2 * time_ms;
     return job->brief_ms ? MIN (job->brief_ms + dispatch_upload_ms (job), time_ms) : time_ms;

@@ -59,7 +59,7 @@ typedef struct dispatch {
     reason_t reason;   /* likewise */
     counter_t counter;
     resend_t resend;
-    uint32_t bytes;         /* of the request and its expected reply */
+    uint32_t bytes;         /* of the request, its expected reply, and the write after it */
     uint32_t refusals;      /* that came at once */
     uint32_t slow_refusals; /* that took most of a try */
     cw_status_t status;     /* of the last reply; CW_NO_NODE: no node was reached */

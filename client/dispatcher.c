@@ -26,9 +26,8 @@
 #include "usual_node.h"
 #include "value_limit.h"
 
-#define BATCH_COUNT 256u        /* jobs of a batch that are held or in flight */
+#define BATCH_COUNT 256u        /* places (window.h) for the jobs of a batch */
 #define WINDOW_COUNT 4096u      /* the same for other jobs with a pace */
-#define BATCH_BYTES (4u << 20)  /* their bytes; one job may exceed it */
 #define ANSWER_BYTES (1u << 20) /* assumed size of a read's reply, at first */
 #define PAUSE_MS 20u            /* after all nodes have failed; doubles until a job succeeds */
 #define PAUSE_MS_MOST 320u
@@ -49,7 +48,6 @@ struct dispatcher {
     queue_t ready, paused, ended;
     size_t pending;
     lobby_t lobby;
-    uint64_t bytes;        /* of the jobs that are held or flying */
     uint64_t answer_bytes; /* expected size of a read's reply, from recent ones */
     uint64_t batch_ms;     /* the deadline of a batch */
     uint64_t expiry_ms;    /* no try times out earlier */
@@ -114,7 +112,7 @@ static void s_end_try (dispatcher_t *self, queue_t *from, queue_t *to, dispatch_
     try_queue_t *tries = s_try_queue (self, job);
     tries->flying_count -= from == &tries->flying;
     self->lobby.tries--;
-    self->bytes -= job->bytes;
+    self->lobby.bytes -= job->bytes;
     s_move (from, to, job);
 }
 
@@ -187,8 +185,7 @@ static void s_dispatch (dispatcher_t *self)
             s_move (&self->ready, &self->ended, job);
             continue;
         }
-        if (!lobby_has_room (&self->lobby, job) ||
-            (self->options.batch && self->bytes >= BATCH_BYTES))
+        if (!lobby_has_room (&self->lobby, job))
             return;
         request_t *request = s_prepare (self, job);
         if (self->blocks) {
@@ -200,11 +197,12 @@ static void s_dispatch (dispatcher_t *self)
             dispatch_choose (job, self->client, request, self->options.connections > 0, self->count,
                              now_ms);
         job->bytes = (uint32_t) (value_limit_bytes (request) + request->context.size +
+                                 replace_coming_bytes (job->replace) +
                                  (job->write || job->counter.needed ? 0 : self->answer_bytes));
         job->began_ms = now_ms;
         job->until_ms = now_ms + dispatch_time_ms (job);
         self->lobby.tries++;
-        self->bytes += job->bytes;
+        self->lobby.bytes += job->bytes;
         queue_t *held = &s_try_queue (self, job)->held;
         s_move (&self->ready, held, job);
         if (job != TAILQ_FIRST (held) || !s_send (self, job, request, now_us))

@@ -28,7 +28,8 @@ void lobby_add (lobby_t *self, dispatch_t *job, queue_t *ready)
 
 bool lobby_has_room (const lobby_t *self, const dispatch_t *job)
 {
-    return job->pace == PACE_NONE || window_has_room (&self->window, self->tries);
+    return job->pace == PACE_NONE ||
+           window_has_room (&self->window, window_places (self->tries, self->bytes));
 }
 
 static uint64_t s_came_ms (const dispatch_t *job)
@@ -79,14 +80,15 @@ void lobby_take (lobby_t *self, const dispatch_t *job, cw_status_t status, uint6
     const window_sample_t sample = {.began_ms = job->began_ms,
                                     .ended_ms = MAX (now_ms, job->began_ms),
                                     .limit_ms = MAX (job->try_ms, dispatch_time_ms (job)),
-                                    .flying = self->tries,
+                                    .flying = window_places (self->tries, self->bytes),
+                                    .bytes = job->bytes,
                                     .write = job->write};
     if (status == CW_OVERLOADED || status == CW_NO_NODE)
         window_take_refusal (&self->window, &sample);
     else if (status == CW_TIMEOUT || status == CW_UNKNOWN)
         window_take_timeout (&self->window, &sample);
-    else if (status != CW_OK && status != CW_NOT_FOUND)
-        return;
+    else if ((status != CW_OK && status != CW_NOT_FOUND) || replace_coming_bytes (job->replace) > 0)
+        return; /* A read says nothing of the room for the write after it. */
     else if (job->pace == PACE_YIELDS && job->key.size > 0) /* A listing is slow by itself. */
         window_take_delay (&self->window, &sample);
     else

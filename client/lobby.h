@@ -12,7 +12,8 @@
 typedef struct {
     window_t window;
     queue_t waiting;
-    size_t tries; /* jobs that are held or flying; the dispatcher counts them */
+    size_t tries;   /* jobs that are held or flying; the dispatcher counts them ... */
+    uint64_t bytes; /* ... and their bytes */
 } lobby_t;
 
 void lobby_init (lobby_t *self, size_t max);

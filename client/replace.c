@@ -19,6 +19,12 @@ void replace_init (replace_t *self, const cw_call_t *write, const cw_call_option
     /* A condition cannot be checked without a complete read. */
     if (self->condition != REPLACE_ANY)
         self->read.over_damage = self->read.best_effort = false;
+    self->value_bytes = write->value.size;
+}
+
+size_t replace_coming_bytes (const replace_t *self)
+{
+    return self && self->phase == REPLACE_READING ? self->value_bytes : 0;
 }
 
 void replace_prepare (replace_t *self, data_request_t *prepared)

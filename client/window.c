@@ -3,6 +3,7 @@
 
 #include <sys/param.h>
 
+#define PLACE_BYTES 16384u
 #define MIN_COUNT 2.0      /* after refusals */
 #define SLOW_COUNT 16.0    /* after time-outs */
 #define QUEUE_MS 100u      /* A reply has waited if it takes this, beyond twice the quickest. */
@@ -14,15 +15,21 @@ void window_init (window_t *self, size_t max)
     *self = (window_t){.size = (double) max, .max = (double) max};
 }
 
+size_t window_places (size_t count, uint64_t bytes)
+{
+    return MAX (count, (size_t) (bytes / PLACE_BYTES));
+}
+
 bool window_has_room (const window_t *self, size_t flying)
 {
     return (double) flying + 1 <= self->size;
 }
 
-static void s_grow (window_t *self, uint64_t took_ms, uint64_t limit_ms)
+static void s_grow (window_t *self, uint64_t bytes, uint64_t took_ms, uint64_t limit_ms)
 {
     double step = 4 * took_ms <= limit_ms ? 1 : 2 * took_ms <= limit_ms ? 0.125 : 0;
-    self->size = MIN (self->size + MAX (step, 1 / self->size), self->max);
+    double places = (double) window_places (1, bytes);
+    self->size = MIN (self->size + places * MAX (step, MIN (places / self->size, 1)), self->max);
 }
 
 static void s_shrink (window_t *self, const window_sample_t *sample, double min)
@@ -35,7 +42,7 @@ static void s_shrink (window_t *self, const window_sample_t *sample, double min)
 
 void window_take_success (window_t *self, const window_sample_t *sample)
 {
-    s_grow (self, sample->ended_ms - sample->began_ms, sample->limit_ms);
+    s_grow (self, sample->bytes, sample->ended_ms - sample->began_ms, sample->limit_ms);
 }
 
 void window_take_delay (window_t *self, const window_sample_t *sample)
@@ -45,8 +52,8 @@ void window_take_delay (window_t *self, const window_sample_t *sample)
     *quick_ms = *quick_ms > 0 ? MIN (*quick_ms, took_ms) : took_ms;
     uint64_t bound_ms = 2 * *quick_ms + QUEUE_MS;
     if (took_ms <= bound_ms)
-        s_grow (self, took_ms - *quick_ms, bound_ms - *quick_ms);
-    else if ((double) sample->flying > MIN_COUNT)
+        s_grow (self, sample->bytes, took_ms - *quick_ms, bound_ms - *quick_ms);
+    else if ((double) sample->flying > MIN_COUNT * (double) window_places (1, sample->bytes))
         s_shrink (self, sample, MIN_COUNT);
     else /* This client has made no queue, so the cluster has become slower. */
         *quick_ms += (took_ms - *quick_ms) / 4;

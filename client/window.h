@@ -4,6 +4,8 @@
  *  grows with each reply. It grows fast while replies come well within their time. It begins wide
  *  open, so it costs nothing before the first failure. The module reads no clock.
  *  client/python/cartwheel/turns.py and client/node/turns.js have the same rules.
+ *
+ *  Here the window also bounds bytes: a request takes a *place* for each 16 KB, and one at least.
  */
 #ifndef CARTWHEEL_CLIENT_WINDOW_H
 #define CARTWHEEL_CLIENT_WINDOW_H
@@ -13,7 +15,7 @@
 #include <stdint.h>
 
 typedef struct {
-    double size, max;     /* in requests */
+    double size, max;     /* in places */
     uint64_t shrunk_ms;   /* Requests that began until then say nothing about the present size. */
     uint64_t refusing_ms; /* Until then, the patience is short. */
     uint64_t quick_ms[2]; /* the time of a read and a write without a queue, plus 1; 0: unknown */
@@ -23,11 +25,15 @@ typedef struct {
 typedef struct {
     uint64_t began_ms, ended_ms;
     uint64_t limit_ms; /* the time that it was given */
-    size_t flying;     /* requests in flight, including this one */
+    size_t flying;     /* window_places of the requests in flight, including this one */
+    uint64_t bytes;    /* of this one */
     bool write;
 } window_sample_t;
 
 void window_init (window_t *self, size_t max);
+/*  Returns the places that so many requests take, with so many bytes in all. */
+size_t window_places (size_t count, uint64_t bytes);
+/*  The last request that begins may exceed the window. */
 bool window_has_room (const window_t *self, size_t flying);
 
 void window_take_success (window_t *self, const window_sample_t *sample);

@@ -38,6 +38,7 @@ libsimulator_a_SOURCES += \
 	%D%/region_operator.c %D%/region_operator.h \
 	%D%/resize_scenarios.c %D%/resize_scenarios.h \
 	%D%/run.c %D%/run.h \
+	%D%/scarcity.c %D%/scarcity.h \
 	%D%/scenario.c %D%/scenario.h %D%/scenario_changes.c %D%/scenario_print.c \
 	%D%/scene.c %D%/scene.h \
 	%D%/secret_operator.c %D%/secret_operator.h \

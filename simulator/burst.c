@@ -57,10 +57,16 @@ bool burst_direct (scenario_t *plan)
 
 /* ---- the clients ---- */
 
+void burst_send (sim_t *sim, const request_t *request, uint32_t number, size_t node)
+{
+    letter_t *letter = side_requests_letter (request, number, CONNECTION_BYTES);
+    sim_after (sim, 100,
+               (action_t){.kind = ACTION_ARRIVE, .who = (uint32_t) node, .letter = letter});
+}
+
 static void s_send (sim_t *sim, const request_t *request, uint32_t node)
 {
-    letter_t *letter = side_requests_letter (request, sim->burst->sent++, CONNECTION_BYTES);
-    sim_after (sim, 100, (action_t){.kind = ACTION_ARRIVE, .who = node, .letter = letter});
+    burst_send (sim, request, sim->burst->sent++, node);
 }
 
 /*  Sends a get, an increment, or a put of a new key. */
@@ -99,9 +105,7 @@ void burst_send_put (sim_t *sim, uint32_t key, size_t node)
     GIVE (request, &request, op, bytes_text ("put"));
     GIVE (request, &request, key, names_burst (key, name, sizeof name));
     GIVE (request, &request, value, bytes_text ("milk"));
-    letter_t *letter = side_requests_letter (&request, key, CONNECTION_BYTES);
-    sim_after (sim, 100,
-               (action_t){.kind = ACTION_ARRIVE, .who = (uint32_t) node, .letter = letter});
+    burst_send (sim, &request, key, node);
 }
 
 bool burst_has (bytes_t connection)

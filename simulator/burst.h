@@ -22,6 +22,8 @@ bool burst_direct (scenario_t *plan);
 /*  Call at rest. */
 void burst_play (sim_t *sim);
 
+/*  Sends a node a request, on the connection with this number. */
+void burst_send (sim_t *sim, const request_t *request, uint32_t number, size_t node);
 /*  Sends a node a put of the key with this number. Call it only while burst_play does not run, so
  *  that the reply is ignored. */
 void burst_send_put (sim_t *sim, uint32_t key, size_t node);

@@ -201,6 +201,8 @@ void gateway_link_send (gateway_link_t *self, bytes_t message)
         return;
     uint64_t at_us = sim->now_us + s_travel_us (self);
     self->up_us = MAX (self->up_us, at_us);
+    if (sim->plan.uplink_bytes > 0)
+        self->up_us += message.size * 1000000 / sim->plan.uplink_bytes;
     if (self->up_us >= self->broken_us)
         return;
     if (!bundle_is_bundle (message))

@@ -92,6 +92,34 @@ void gateways_pause (sim_t *sim, uint32_t gateway, uint64_t length_us)
     sim->gateways->items[gateway].paused_until_us = sim->now_us + length_us;
 }
 
+static void s_post (sim_t *sim, uint32_t gateway, uint32_t client, bytes_t command)
+{
+    letter_t *letter = letter_new (ROLE_COORDINATOR);
+    letter->frame = command;
+    sim_after (sim, scenario_between (&sim->rng_network, 10, 300),
+               (action_t){.kind = ACTION_GATEWAY,
+                          .who = gateway,
+                          .what = client,
+                          .life = sim->gateways->items[gateway].life,
+                          .letter = letter});
+}
+
+void gateways_send_words (sim_t *sim, uint32_t gateway, uint32_t client, const bytes_t *words,
+                          size_t count)
+{
+    char head[32];
+    buffer_t command;
+    buffer_init (&command, LIMIT_PEER_FRAME_BYTES);
+    buffer_append (&command, head, (size_t) snprintf (head, sizeof head, "*%zu\r\n", count));
+    for (size_t i = 0; i < count; i++) {
+        buffer_append (&command, head,
+                       (size_t) snprintf (head, sizeof head, "$%zu\r\n", words[i].size));
+        buffer_append (&command, words[i].data, words[i].size);
+        buffer_append (&command, "\r\n", 2);
+    }
+    s_post (sim, gateway, client, buffer_take (&command));
+}
+
 void gateways_send (sim_t *sim, uint32_t gateway, uint32_t client, const char *format, ...)
 {
     char text[COMMAND_BYTES];
@@ -102,14 +130,7 @@ void gateways_send (sim_t *sim, uint32_t gateway, uint32_t client, const char *f
     assert (size < sizeof text && client != ALARM);
     trace_say (&sim->trace, sim->now_us, "client %u of gateway%u: %s", client, gateway + 1, text);
     text[size] = '\n';
-    letter_t *letter = letter_new (ROLE_COORDINATOR);
-    letter->frame = bytes_copy (text, size + 1);
-    sim_after (sim, scenario_between (&sim->rng_network, 10, 300),
-               (action_t){.kind = ACTION_GATEWAY,
-                          .who = gateway,
-                          .what = client,
-                          .life = sim->gateways->items[gateway].life,
-                          .letter = letter});
+    s_post (sim, gateway, client, bytes_copy (text, size + 1));
 }
 
 void gateways_act (sim_t *sim, const action_t *action)

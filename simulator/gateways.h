@@ -18,6 +18,10 @@ void gateways_stop (sim_t *sim);
 /*  Sends an inline command. */
 void gateways_send (sim_t *sim, uint32_t gateway, uint32_t client, const char *format, ...)
     __attribute__ ((format (printf, 4, 5)));
+/*  Sends a command of any size. The words `HTTP KEY VALUE` stand for a PUT of the HTTP
+ *  gateway, whose reply is `+OK` or an error. */
+void gateways_send_words (sim_t *sim, uint32_t gateway, uint32_t client, const bytes_t *words,
+                          size_t count);
 
 /*  Kills a gateway, and starts it again. Its open commands get no reply. Do not call this from the
  *  listener. */

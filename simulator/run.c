@@ -31,6 +31,7 @@
 #include "stub_roles.h"
 #include "simulator/checkers/ownership.h"
 #include "region_operator.h"
+#include "scarcity.h"
 #include "scene.h"
 #include "secret_operator.h"
 #include "simulator/checkers/tokens.h"
@@ -124,6 +125,8 @@ static void s_answered (sim_t *self, const node_t *node, bytes_t connection, byt
         secret_operator_answer (self, connection, frame);
     else if (scene_has (connection))
         scene_answer (self, connection, frame);
+    else if (burst_has (connection) && self->scarcity != NULL)
+        scarcity_answer (self, connection, frame);
     else if (burst_has (connection))
         burst_answer (self, connection, frame);
     else if (turn_clients_have (connection))
@@ -305,6 +308,8 @@ void sim_run (sim_t *self)
         burst_play (self);
     if (!self->failed && self->plan.redis_burst)
         redis_burst_play (self);
+    if (!self->failed && self->plan.scarcity)
+        scarcity_play (self);
     if (!self->failed && self->plan.turns)
         turn_clients_play (self);
     if (!self->failed)

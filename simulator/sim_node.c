@@ -500,13 +500,6 @@ static event_t s_open (sim_t *sim, node_t *self, letter_t *letter)
     return (event_t){.kind = EVENT_MESSAGE, .message = letter->message};
 }
 
-/*  When the role runs again, after a pause of its process or of its thread. */
-static uint64_t s_still_until_us (const node_t *self, const actor_t *actor)
-{
-    return actor->stalled_until_us > self->paused_until_us ? actor->stalled_until_us
-                                                           : self->paused_until_us;
-}
-
 /*  Steps the letter, unless it is refused or parked. Returns as s_step. */
 static bool s_deliver (sim_t *sim, node_t *self, role_id_t role, letter_t *letter)
 {
@@ -538,15 +531,19 @@ void sim_node_read (sim_t *sim, node_t *self)
 void sim_node_wake (sim_t *sim, node_t *self, role_id_t role)
 {
     actor_t *actor = &self->actors[role];
-    uint64_t until_us = s_still_until_us (self, actor);
+    uint64_t until_us = service_times_still_us (self, actor);
     if (until_us > sim->now_us) {
         s_wake_after (sim, self, role, until_us - sim->now_us + s_scheduling (sim));
         return;
     }
     actor->woken = false;
-    if (!s_unpark (sim, self, role))
+    bool late = service_times_end_late (sim, role);
+    bool ends =
+        late && (actor->count == 0 || rng_below (&sim->rng_nodes, sim->plan.batch_count) == 0);
+    if ((ends && !s_step (sim, self, role, (event_t){.kind = EVENT_DRAINED})) ||
+        !s_unpark (sim, self, role))
         return;
-    size_t batch = scenario_between (&sim->rng_nodes, 1, sim->plan.batch_count);
+    size_t batch = late ? 1 : scenario_between (&sim->rng_nodes, 1, sim->plan.batch_count);
     if (batch > actor->count)
         batch = actor->count;
     for (size_t i = 0; i < batch; i++) {
@@ -559,10 +556,10 @@ void sim_node_wake (sim_t *sim, node_t *self, role_id_t role)
             return;
     }
     uint64_t commits = store_sequence (self->store);
-    if (!s_step (sim, self, role, (event_t){.kind = EVENT_DRAINED}))
+    if (!late && !s_step (sim, self, role, (event_t){.kind = EVENT_DRAINED}))
         return;
     service_times_charge (sim, self, role, batch, store_sequence (self->store) != commits);
-    if (actor->count > 0 && !actor->woken)
+    if ((actor->count > 0 || (late && batch > 0)) && !actor->woken)
         s_wake_after (sim, self, role, s_scheduling (sim));
 }
 
@@ -572,7 +569,7 @@ void sim_node_tick (sim_t *sim, node_t *self, role_id_t role)
     if (actor->alarm_us != sim->now_us)
         return; /* a newer alarm replaced this one */
     actor->alarm_us = UINT64_MAX;
-    uint64_t until_us = s_still_until_us (self, actor);
+    uint64_t until_us = service_times_still_us (self, actor);
     if (until_us > sim->now_us && actor->tick_us < until_us)
         actor->tick_us = until_us;
     if (actor->tick_us > sim->now_us)

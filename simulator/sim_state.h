@@ -188,6 +188,8 @@ struct node {
     unsigned disputes; /* replies with roots that differed from its store */
     bool flushing;
     bool flush_again;
+    uint64_t flush_written;    /* store_written at the start of the last flush */
+    uint64_t batch_written;    /* likewise at the end of the last batch */
     uint64_t flush_sequence;   /* commits that the running flush covers */
     uint64_t sent[ROLE_COUNT]; /* messages to other nodes, by the role that sent them */
     rng_t rng_reads;           /* cold_reads.h */
@@ -438,6 +440,7 @@ struct sim {
     uint64_t gateway_serial;                       /* numbers their processes and connections */
     struct scene *scene;                           /* while scene.h plays; else NULL */
     struct token_history *tokens;                  /* if plan.tokens; else NULL */
+    struct scarcity *scarcity;                     /* while scarcity.h plays; else NULL */
     struct burst *burst;                           /* while burst.h plays; else NULL */
     struct sent_set *sent;                         /* likewise (checkers/needless_repeats.h) */
     struct turn_clients *turn_clients;             /* while turn_clients.h plays; else NULL */

@@ -14,6 +14,7 @@
 #include "machine_story.h"
 #include "read_scenes.h"
 #include "redis_burst.h"
+#include "scarcity.h"
 #include "redis_clients.h"
 #include "directed_scenarios.h"
 #include "purge_scenes.h"
@@ -448,6 +449,7 @@ static const story_t s_stories[] = {
     {"sluggish", 1, directed_sluggish},
     {"burst", 0, burst_direct},
     {"redis-burst", 0, redis_burst_direct},
+    {"scarcity", 0, scarcity_direct},
     {"turns", 0, turn_clients_direct},
     {"salvage", 2, directed_salvage},
     {"fields", 1, directed_fields},

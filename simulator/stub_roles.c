@@ -2,6 +2,7 @@
 #include "stub_roles.h"
 
 #include "messages/skim.h"
+#include "service_times.h"
 #include "sim_node.h"
 #include "simulator/checkers/early_states.h"
 #include "simulator/checkers/merkle_trees.h"
@@ -20,6 +21,7 @@ static void s_send (sim_t *sim, node_t *self, role_id_t from, role_id_t to, mess
 static void s_begin_flush (sim_t *sim, node_t *self)
 {
     uint64_t length = scenario_between (&sim->rng_nodes, 1, sim->plan.flush_us);
+    length += service_times_flush_us (sim, self);
     if (self->slow_until_us > sim->now_us) {
         length += rng_below (&sim->rng_nodes, sim->plan.length_us[FAULT_SLOW_DISK]);
         sim->score.faults[FAULT_SLOW_DISK]++;

@@ -23,7 +23,8 @@
 /* if a tick is so late, this node was suspended: that says nothing about others */
 #define LAG_US 100000u
 #define LAG_GRACE_US 20000u
-#define STAMP_SLACK_MS 500u /* the age of a stamp lacks the time that it was on its way */
+#define LOADED_LOOK_US 50000u /* between two checks of a write at a loaded replica */
+#define STAMP_SLACK_MS 500u   /* the age of a stamp lacks the time that it was on its way */
 
 bool attempts_open (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
@@ -325,6 +326,9 @@ attempt_state_t *attempts_find (const coordinator_t *self, operation_t *operatio
 void attempts_learn (coordinator_t *self, const attempt_state_t *attempt, peer_health_kind_t kind,
                      const message_t *reply)
 {
+    peer_entry_t *peer = peer_health_find (&self->peer_health, attempt->node);
+    if (peer != NULL && kind == PEER_HEALTH_FLUSH)
+        peer->pings.stored_us = self->stepped_us;
     if (!attempt->bypassed || message_bypass_origin (reply) == 0)
         peer_health_answer (&self->peer_health, attempt->node, kind, attempt->took_us);
 }
@@ -389,6 +393,10 @@ bool attempts_overdue (coordinator_t *self, const operation_t *operation, attemp
     if (!operation->answered && excused_us > half_us)
         excused_us = half_us; /* another node needs time to stand in */
     uint64_t look_us = crossing_wait_us (self, operation, attempt, now_us);
+    if (look_us == 0 && crossing_is_behind (self, operation, attempt, now_us)) {
+        pings_send (self, attempt->node, PEER_HEALTH_MARGIN_US / 2, effects);
+        look_us = now_us + LOADED_LOOK_US;
+    }
     excused_us = look_us > 0 ? look_us : excused_us;
     if (now_us < excused_us) {
         attempt->due_us = excused_us;

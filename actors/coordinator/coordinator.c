@@ -224,6 +224,7 @@ static void s_start (coordinator_t *self, op_t op, const request_t *request, con
         return;
     }
     self->unanswered++;
+    overload_note_start (&self->overload, operation, self->usual_bytes);
     memory_budget_open (self, operation);
     if (s_begin (self, request, operation, event->now_us, effects)) {
         s_leave (self, operation);

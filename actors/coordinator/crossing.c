@@ -2,6 +2,7 @@
 #include "crossing.h"
 
 #include "actors/coordinator/load/memory_budget.h"
+#include "actors/coordinator/load/pings.h"
 
 #define QUEUED_US 1000000u       /* A link is not clear if an unanswered state is this old, ... */
 #define QUEUED_BYTES (16u << 20) /* ... or if this many bytes are unanswered. */
@@ -87,6 +88,16 @@ static bool s_needs_room (const coordinator_t *self)
     return self->stopping || self->giants > 0 || memory_budget_is_half_full (self);
 }
 
+bool crossing_is_behind (const coordinator_t *self, const operation_t *operation,
+                         const attempt_state_t *attempt, uint64_t now_us)
+{
+    return operation_writes (operation) && operation->paxos == NULL && attempt->relay == 0 &&
+           attempt->result == RESULT_PENDING && !attempt->late &&
+           now_us <
+               (operation->answered ? operation->began_us + WAIT_US : operation->deadline_us) &&
+           !s_needs_room (self) && pings_show_loaded (self, operation, attempt);
+}
+
 bool crossing_give_up (coordinator_t *self, operation_t *operation, uint64_t now_us)
 {
     bool any = false;
@@ -142,7 +153,8 @@ bool crossing_lingers (const coordinator_t *self, operation_t *operation, uint64
         return false;
     for (size_t i = 0; i < operation->quorum.count; i++) {
         const attempt_state_t *attempt = &operation->quorum.items[i];
-        if (s_was_sent (attempt) && ring_is_distant (self->ring, attempt->node) &&
+        if (((s_was_sent (attempt) && ring_is_distant (self->ring, attempt->node)) ||
+             crossing_is_behind (self, operation, attempt, now_us)) &&
             !quorum_has (&operation->quorum, attempt->slot, QUORUM_STORED)) {
             operation_wake (operation, end_us);
             return true;

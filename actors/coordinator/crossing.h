@@ -33,8 +33,12 @@ void crossing_hear (unanswered_t *link, uint64_t request);
  *  client waits for it. Otherwise returns 0. */
 uint64_t crossing_wait_us (const coordinator_t *self, const operation_t *operation,
                            const attempt_state_t *attempt, uint64_t now_us);
-/*  Returns true if an answered write should outlive its deadline, because neither a distant owner
- *  nor a hint for that owner has stored the state yet. */
+/*  Returns true if a write should wait on for an owner of any distance, because it is behind other
+ *  bytes there (pings_show_loaded). Once it is answered, it waits as long as for a link. */
+bool crossing_is_behind (const coordinator_t *self, const operation_t *operation,
+                         const attempt_state_t *attempt, uint64_t now_us);
+/*  Returns true if an answered write should outlive its deadline, because a distant or loaded
+ *  owner has not stored the state yet, and no hint for that owner has. */
 bool crossing_lingers (const coordinator_t *self, operation_t *operation, uint64_t now_us);
 
 /*  Returns a bit for each remote slot whose outbox entry has one of `results` (QUORUM_RESULT). */

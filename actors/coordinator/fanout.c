@@ -6,6 +6,7 @@
 #include "overwrite.h"
 #include "crossing.h"
 #include "actors/coordinator/load/memory_budget.h"
+#include "actors/coordinator/load/pings.h"
 #include "fence.h"
 #include "core/hash.h"
 #include "core/key/changes.h"
@@ -258,11 +259,15 @@ void fanout_end (coordinator_t *self, operation_t *operation, uint64_t now_us, e
     if (operation->write.state.size == 0)
         return;
     unsigned kept = crossing_outbox (self, operation, ~0u);
+    /* Such a write has promised no copy, and its hints would make the next ones fail too. */
+    bool failed = operation->paxos == NULL && !operation->answered &&
+                  quorum_count (&operation->quorum, QUORUM_STORED, false) < operation->need;
     for (uint8_t slot = 0; slot < LIMIT_N; slot++) {
         const attempt_state_t *owner = quorum_slot (&operation->quorum, slot);
         const attempt_state_t *here = quorum_find (&operation->quorum, slot, own);
         if (owner == NULL || quorum_has (&operation->quorum, slot, QUORUM_STORED) ||
-            (here != NULL && !here->minting) || (kept >> slot & 1))
+            (here != NULL && !here->minting) || (kept >> slot & 1) ||
+            (failed && pings_show_loaded (self, operation, owner)))
             continue;
         kept |= ring_outbox_slots (self->ring, operation->partition, slot) & operation->quorum.far;
         message_t *message =

@@ -233,12 +233,13 @@ typedef struct operation {
     uint32_t edition;           /* It counts how often `versions` has changed. */
 
     /* Its memory (memory_budget.h). */
-    uint64_t kept;      /* bytes of the request, and of the states that it holds */
-    uint64_t expected;  /* the estimate of `kept`, made before any state arrived */
-    uint64_t bytes;     /* The budget is charged the larger of `kept` and `expected`. */
-    bool giant;         /* It holds far more than other operations. */
-    bool starved;       /* A state arrived for which there was no room. */
-    uint64_t key_bytes; /* the largest state or value that it has seen (top_keys.h) */
+    uint64_t kept;       /* bytes of the request, and of the states that it holds */
+    uint64_t expected;   /* the estimate of `kept`, made before any state arrived */
+    uint64_t bytes;      /* The budget is charged the larger of `kept` and `expected`. */
+    bool giant;          /* It holds far more than other operations. */
+    bool starved;        /* A state arrived for which there was no room. */
+    uint64_t work_bytes; /* that overload.h counts for it */
+    uint64_t key_bytes;  /* the largest state or value that it has seen (top_keys.h) */
     forward_part_t forward;
     uint64_t large_bytes; /* the size of the first large state that it has read; 0: none */
     size_t room_used;

@@ -77,8 +77,7 @@ static void s_done (coordinator_t *self, operation_t *operation)
     memory_budget_settle (self, operation);
     if (operation->client.size == 0)
         return;
-    overload_note_reply (&self->overload, self->unanswered, operation->deadline_us,
-                         self->stepped_us);
+    overload_note_reply (&self->overload, self->unanswered, operation, self->stepped_us);
     self->unanswered--;
     self->forwarded -= operation->forward.to != 0;
 }

@@ -21,6 +21,7 @@ libcore_a_SOURCES += \
 	%D%/expiry.c %D%/expiry.h \
 	%D%/folding.c %D%/folding.h \
 	%D%/gathering.c %D%/gathering.h \
+	%D%/flush_queue.c %D%/flush_queue.h \
 	%D%/hints.c %D%/hints.h \
 	%D%/jobs.c %D%/jobs.h \
 	%D%/key_limits.c %D%/key_limits.h \

@@ -4,7 +4,7 @@
 #include "replica_state.h"
 
 #define FREQUENT_US 1000000u /* between two pings */
-#define WINDOW_US 2000000u   /* Older commits count half. */
+#define WINDOW_US 2000000u   /* Older batches count half. */
 #define SEARCHED_COUNT 4096u /* replies at the head of a queue, where the oldest are */
 
 /*  Lowers `held` to the request of the message, if that belongs to the sender of the ping. */
@@ -63,19 +63,26 @@ static void s_note_parked (void *argument, const message_t *message, uint64_t si
     search->count++;
 }
 
-static bool s_is_disk_bound (commit_times_t *self, uint64_t now_us)
+static void s_describe_work (work_times_t *self, uint64_t now_us, roots_reply_t *reply)
 {
     if (now_us >= self->until_us) {
         self->since_us = now_us;
-        self->commits_us = 0;
+        self->busy_us = self->commits_us = 0;
     } else if (now_us - self->since_us > WINDOW_US) {
         self->since_us += (now_us - self->since_us) / 2;
+        self->busy_us /= 2;
         self->commits_us /= 2;
     }
     if (now_us < self->pinged_us + FREQUENT_US)
         self->until_us = now_us + FREQUENT_US;
     self->pinged_us = now_us;
-    return 2 * self->commits_us > now_us - self->since_us;
+    reply->disk_bound = 2 * self->commits_us > now_us - self->since_us;
+    reply->idle = 2 * self->busy_us < now_us - self->since_us;
+}
+
+static uint32_t s_clamp (uint64_t time_us)
+{
+    return time_us < UINT32_MAX ? (uint32_t) time_us : UINT32_MAX;
 }
 
 void ping_answer_send (replica_t *self, const message_t *ping, effects_t *effects)
@@ -87,9 +94,11 @@ void ping_answer_send (replica_t *self, const message_t *ping, effects_t *effect
     reply->roots_reply.request = ping->roots.request;
     reply->roots_reply.held = search.held;
     /* On average, the messages of a queue have half of their wait behind them. */
-    uint64_t parked_us = search.count > 0 ? 2 * search.waits_us / search.count : 0;
-    reply->roots_reply.parked_us = parked_us < UINT32_MAX ? (uint32_t) parked_us : UINT32_MAX;
-    reply->roots_reply.disk_bound = s_is_disk_bound (&self->commit_times, self->now_us);
+    reply->roots_reply.parked_us =
+        s_clamp (search.count > 0 ? 2 * search.waits_us / search.count : 0);
+    reply->roots_reply.flush_us =
+        s_clamp (flush_queue_delay_us (&self->flush_queue, store_written (self->store)));
+    s_describe_work (&self->work_times, self->now_us, &reply->roots_reply);
     effects_send (effects, ping->from, &reply);
     const member_t *own = self->ring ? ring_member (self->ring, ring_self (self->ring)) : NULL;
     if (ping->from.node != 0 && own != NULL && own->state == MEMBER_JOINING) {
@@ -98,17 +107,23 @@ void ping_answer_send (replica_t *self, const message_t *ping, effects_t *effect
     }
 }
 
-void ping_answer_note_step (commit_times_t *self, uint64_t now_us)
+void ping_answer_note_step (work_times_t *self, const event_t *event)
 {
-    if (self->began_us != 0)
-        self->commits_us += now_us - self->began_us;
-    self->began_us = 0;
+    uint64_t took_us = self->began_us != 0 ? event->now_us - self->began_us : 0;
+    self->busy_us += took_us;
+    self->commits_us += self->committed ? took_us : 0;
+    self->committed = false;
+    self->open |= event->kind == EVENT_MESSAGE;
+    self->began_us = self->open && event->now_us < self->until_us ? event->now_us : 0;
 }
 
-void ping_answer_note_commit (commit_times_t *self, uint64_t now_us, effects_t *effects)
+void ping_answer_note_end (work_times_t *self, bool committed, uint64_t now_us, effects_t *effects)
 {
-    if (now_us >= self->until_us)
+    bool worked = self->open || committed;
+    self->open = false;
+    if (!worked || now_us >= self->until_us)
         return;
     self->began_us = now_us;
+    self->committed = committed;
     effects_wake (effects, now_us); /* A role has no clock, so the next step ends the time. */
 }

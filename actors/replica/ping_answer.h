@@ -1,30 +1,34 @@
 /*  ping_answer.h - the answer to a coordinator's ping (coordinator/load/pings.h).
  *
  *  A ping is answered at once, so it overtakes the requests that wait for a page, a commit, a flush
- *  or a slot's next owner. The answer therefore names the oldest of them. It also says whether the
- *  disk is what keeps the replica busy.
+ *  or a slot's next owner. The answer therefore names the oldest of them. It also says how long a
+ *  write would wait for the disk, and what keeps the replica busy.
  */
 #ifndef CARTWHEEL_PING_ANSWER_H
 #define CARTWHEEL_PING_ANSWER_H
 
 #include "core/effects.h"
+#include "core/event.h"
 
 struct replica;
 
-/*  Commits are timed only while pings are frequent, since that costs a tick for each. */
+/*  Batches are timed only while pings are frequent, since that costs a tick for each. */
 typedef struct {
     uint64_t pinged_us;
-    uint64_t until_us;   /* Commits are timed until then. */
-    uint64_t began_us;   /* of the commit in the last step; 0: there was none */
+    uint64_t until_us;   /* Batches are timed until then. */
+    uint64_t began_us;   /* of the last step, if it was part of a batch; else 0 */
+    bool committed;      /* That step has committed writes. */
+    bool open;           /* A batch has begun. */
     uint64_t since_us;   /* In the time since then, ... */
-    uint64_t commits_us; /* ... commits have taken this long. */
-} commit_times_t;
+    uint64_t busy_us;    /* ... batches have taken this long, ... */
+    uint64_t commits_us; /* ... and their commits this long. */
+} work_times_t;
 
 void ping_answer_send (struct replica *replica, const message_t *ping, effects_t *effects);
 
 /*  Call at the beginning of each step. */
-void ping_answer_note_step (commit_times_t *self, uint64_t now_us);
-/*  Call in a step that has committed writes. */
-void ping_answer_note_commit (commit_times_t *self, uint64_t now_us, effects_t *effects);
+void ping_answer_note_step (work_times_t *self, const event_t *event);
+/*  Call in the step that ends a batch. */
+void ping_answer_note_end (work_times_t *self, bool committed, uint64_t now_us, effects_t *effects);
 
 #endif

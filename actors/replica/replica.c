@@ -209,6 +209,7 @@ static void s_ask_flush (replica_t *self, uint64_t now_us, effects_t *effects)
     if (!later) {
         self->flush_asked = wanted;
         self->flush_asked_us = now_us;
+        flush_queue_begin (&self->flush_queue, store_written (self->store), now_us);
     }
 }
 
@@ -222,8 +223,8 @@ static void s_drained (replica_t *self, uint64_t now_us, effects_t *effects)
         replica_halt (self, effects);
         return;
     }
-    if (store_sequence (self->store) != before)
-        ping_answer_note_commit (&self->commit_times, now_us, effects);
+    ping_answer_note_end (&self->work_times, store_sequence (self->store) != before, now_us,
+                          effects);
     commit_queue_commit (&self->acks, store_sequence (self->store));
     commit_queue_commit (&self->flushes, store_sequence (self->store));
     if (self->rows_open)
@@ -240,6 +241,9 @@ static void s_synced (replica_t *self, uint64_t sequence, effects_t *effects)
     if (sequence > self->flushed)
         self->flushed = sequence;
     self->flush_told_us = 0;
+    flush_queue_end (&self->flush_queue, store_written (self->store), self->now_us);
+    if (self->flush_asked > self->flushed) /* The syncer has begun the next flush. */
+        flush_queue_begin (&self->flush_queue, store_written (self->store), self->now_us);
     unflushed_follow (self);
     s_release (self, effects);
 }
@@ -481,7 +485,7 @@ static void replica_step (void *core, const event_t *event, effects_t *effects)
     self->now_us = event->now_us;
     if (self->started_us == 0)
         self->started_us = event->now_us;
-    ping_answer_note_step (&self->commit_times, event->now_us);
+    ping_answer_note_step (&self->work_times, event);
     aging_watch (self, event->wall_ms);
     if (event->kind == EVENT_TICK)
         s_end_turn (self, event, effects);

@@ -21,6 +21,7 @@
 #include "pruning.h"
 #include "damage.h"
 #include "commit_queue.h"
+#include "flush_queue.h"
 #include "hints.h"
 #include "parking.h"
 #include "records.h"
@@ -190,7 +191,8 @@ typedef struct replica {
     bool headers_first;     /* The last read that accepted a digest got one (read_answer.h). */
     uint64_t probed_digest; /* the hash that read_answer_probe found for the next read, or 0 */
     parking_t parking;
-    commit_times_t commit_times;
+    work_times_t work_times;
+    flush_queue_t flush_queue;
     budget_t budget;
     bool jobs_wait;      /* The jobs of jobs.h wait for a read. */
     unsigned job_tries;  /* This many of their turns in a row have ended with STORE_COLD. */

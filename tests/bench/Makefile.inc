@@ -143,7 +143,7 @@ bench.disk_writes.needs = all %D%/slow_disk$(EXEEXT)
 # and the plot on the page of benchmarks.
 CLEANFILES += bench-peak.svg
 bench.peak = $(bench_python) $(srcdir)/%D%/peak.py
-bench.peak.needs = all %D%/slow.so
+bench.peak.needs = all %D%/slow.so %D%/slow_flush.so
 
 # Each budget and whether it is met, as a table in Markdown. BENCH_KEYS and BENCH_OPERATIONS are
 # 10000000 in the full size.

@@ -6,7 +6,7 @@ It prints a table, and draws bench-peak.svg. With WRITE=1 it also replaces both 
 Environment: CARTWHEEL is the node's program, and BENCH_BEFORE another one; each has its `cartwheel` beside it. SECONDS (3)
 is the length of a step, and all other lengths follow it. ROUNDS (4) is the number of trials with a killed node. SLOW (400)
 is the microseconds that slow.c adds to each read of the store, so that the clients can offer five times the capacity.
-Raise it if they are reported to be late.
+Raise it if they are reported to be late. LOG_RATE (2000000) is the bytes a second of each node's log, for the large values.
 """
 import contextlib
 import gc
@@ -25,16 +25,19 @@ from unittest import mock
 
 import scale
 from churn_plot import COLOURS, GAP_X, GAP_Y, GRID, HEIGHT, LEFT, SHADE, TOP, WIDTH, marks, text
-from peak_load import TIMEOUT_SECONDS, Clients, Native, Result, Shop
+from peak_load import MIX, TIMEOUT_SECONDS, Clients, Native, Result, Shop
 from pump import percentile
 
 SECONDS = float(os.environ.get("SECONDS", "3"))
 ROUNDS = int(os.environ.get("ROUNDS", "4"))
 SLOW = int(os.environ.get("SLOW", "400"))
-NATIVE, SHOP = "gets and puts", "the shop's mix"
+LOG_RATE = int(os.environ.get("LOG_RATE", "2000000"))
+NATIVE, SHOP, LARGE, POOL = "gets and puts", "the shop's mix", "`SET`s of 100 KB", "a pool of workers"
 NODES, GATEWAYS, PARTITIONS, CLIENTS = 3, 3, 256, 64
 FACTORS = (0.5, 1, 2, 3, 5)
 BURST = ((0.5, SECONDS / 3), (3, SECONDS * 4 / 3), (0.5, SECONDS * 2))  # times the capacity, and for how long
+LONG_SECONDS, REST_SECONDS = 4 * SECONDS, SECONDS * 5 / 3  # of the bursts of LARGE and POOL, and after them
+POOL_WAIT_SECONDS, LARGE_CLIENTS = 0.4, 4
 BURST_POINTS = 22
 PROMISE_SECONDS, PROMISE_SHARE = 0.3, 0.999
 PATIENCE_SECONDS = min(TIMEOUT_SECONDS, SECONDS)  # for the last replies of a load
@@ -53,6 +56,12 @@ class Figures(NamedTuple):
     steps: dict[float, Window]  # by the factor
     burst: dict[float, Window]  # by the time
     killed: float
+
+
+class Recovery(NamedTuple):
+    capacity: float
+    during: float  # the completed rate in the second half of the burst
+    after: float  # the share of the requests that are completed after the rest
 
 
 def window(results: Sequence[Result], start: float, end: float) -> Window:
@@ -81,16 +90,19 @@ def start_gateways(stack: contextlib.ExitStack, program: Path, nodes: Sequence[s
 @contextlib.contextmanager
 def rig(program: Path, load: str, slow_us: int) -> Iterator[tuple[list[scale.Node], Clients]]:
     """Yields new nodes, and clients whose connections are made. So no run inherits the backlog of another."""
-    library = Path(os.environ.get("CARTWHEEL_BUILD", "."), "tests/bench/slow.so").resolve()
-    slow = {"LD_PRELOAD": str(library), "CARTWHEEL_SLOW": str(slow_us)} if slow_us else {}
+    folder = Path(os.environ.get("CARTWHEEL_BUILD", "."), "tests/bench").resolve()
+    slow = {"LD_PRELOAD": str(folder / "slow.so"), "CARTWHEEL_SLOW": str(slow_us)} if slow_us else {}
+    if load == LARGE:
+        slow = {"LD_PRELOAD": str(folder / "slow_flush.so"), "CARTWHEEL_FLUSH": "2", "CARTWHEEL_LOG_RATE": str(LOG_RATE)}
     with contextlib.ExitStack() as stack:
         start = stack.enter_context(scale.cluster(NODES, PARTITIONS))
         with mock.patch.dict(os.environ, slow, CARTWHEEL=str(program)):
             nodes = [start() for _ in range(NODES)]
         scale.await_agreement(nodes, lambda: time.sleep(0.05))
-        clients = Native([node.endpoint for node in nodes]) if load == NATIVE else Shop(start_gateways(stack, program, nodes))
+        clients = Native([node.endpoint for node in nodes]) if load == NATIVE else Shop(
+            start_gateways(stack, program, nodes), ["page"] if load == LARGE else MIX)
         stack.callback(clients.close)
-        clients.closed_loop(CLIENTS, SECONDS / 15)
+        clients.closed_loop(LARGE_CLIENTS if load == LARGE else CLIENTS, SECONDS / 15)
         yield nodes, clients
     gc.collect()
 
@@ -135,6 +147,22 @@ def measure(program: Path, load: str) -> Figures:
     width = sum(seconds for _, seconds in BURST) / BURST_POINTS
     burst = {(index + 0.5) * width: window(results, index * width, (index + 1) * width) for index in range(BURST_POINTS)}
     return Figures(most, steps, burst, rate_while_killed(program, load))
+
+
+def measure_recovery(program: Path, load: str) -> Recovery:
+    """Large values come as an open loop. The pool keeps the nodes busy before and after its burst too."""
+    with rig(program, load, SLOW) as (_, clients):
+        if load == LARGE:
+            most = max(1, window(clients.closed_loop(LARGE_CLIENTS, 2 * SECONDS), SECONDS / 2, 2 * SECONDS).rate)
+            results = clients.open_loop([(most / 3, SECONDS), (3 * most, LONG_SECONDS), (most / 3, REST_SECONDS + SECONDS)],
+                                        PATIENCE_SECONDS)
+        else:
+            most = capacity(clients, SECONDS * 2 / 3)
+            workers = 1 + int(most * POOL_WAIT_SECONDS)
+            results = clients.pool([(workers, SECONDS), (5 * workers, LONG_SECONDS), (workers, REST_SECONDS + SECONDS)])
+    end = SECONDS + LONG_SECONDS
+    after = [one.completed for one in results if one.due >= end + REST_SECONDS]
+    return Recovery(most, window(results, end - LONG_SECONDS / 2, end).rate, sum(after) / max(1, len(after)))
 
 
 def draw_panel(title: str, unit: str, lines: Sequence[Line], shaded: Sequence[float] = ()) -> Iterator[str]:
@@ -184,7 +212,7 @@ def draw(found: dict[str, dict[str, Figures]]) -> str:
     return "\n".join(parts) + "\n</svg>\n"
 
 
-def table(found: dict[str, dict[str, Figures]]) -> str:
+def table(found: dict[str, dict[str, Figures]], recoveries: dict[tuple[str, str], Recovery]) -> str:
     heads = ["capacity, a second", *(f"completed at {factor:g} ×" for factor in FACTORS), "p99.9 at 3 ×, ms",
              "full speed, a node killed: a second"]
     lines = ["| offered load | version | " + " | ".join(heads) + " |", "| --- | --- |" + " ---: |" * len(heads)]
@@ -193,6 +221,10 @@ def table(found: dict[str, dict[str, Figures]]) -> str:
             cells = [f"{one.capacity:,.0f}", *(f"{100 * step.rate / one.capacity:.0f} %" for step in one.steps.values()),
                      f"{one.steps[3].tail_ms:,.0f}" if one.steps[3].rate else "", f"{one.killed:,.0f}" if one.killed else "none found"]
             lines.append("| " + " | ".join([load, name, *cells]) + " |")
+    lines += ["", f"| burst | version | capacity, a second | completed in it | served {REST_SECONDS:.2g} s after it |",
+              "| --- | --- | ---: | ---: | ---: |"]
+    lines += [f"| {load} | {name} | {one.capacity:,.0f} | {100 * one.during / one.capacity:.0f} % | {100 * one.after:.0f} % |"
+              for (load, name), one in recoveries.items()]
     note = (f"One run with steps of {SECONDS:g} s and `SLOW={SLOW}`: {time.strftime('%Y-%m-%d')}, {os.cpu_count()} cores, "
             f"load average {os.getloadavg()[0]:.1f}.")
     return "\n".join([*lines, "", textwrap.fill(note, 100)])
@@ -225,10 +257,11 @@ def main() -> None:
         for name, path in programs.items():
             print(f"{load}, {name}", flush=True)
             builds[name] = measure(path, load)
-    print("", table(found), sep="\n")
+    recoveries = {(load, name): measure_recovery(path, load) for load in (LARGE, POOL) for name, path in programs.items()}
+    print("", table(found, recoveries), sep="\n")
     Path("bench-peak.svg").write_text(draw(found), encoding="utf-8")
     if os.environ.get("WRITE") == "1":
-        write_page(table(found))
+        write_page(table(found, recoveries))
 
 
 if __name__ == "__main__":

@@ -28,6 +28,7 @@ LIVES: dict[str, Sequence[Sequence[str]]] = {
     "cart": [("HINCRBY", "K", "milk", "1"), RENEW, SHOW, ("HSET", "K", "tea", "5"), ("HINCRBY", "K", "milk", "2"), SHOW, ("DEL", "K"), SHOW],
     "limit": [("EVAL", LIMITER, "1", "K")] * 5,
     "lock": [("SET", "K", "holder", "NX", "PX", "600000"), ("SET", "K", "rival", "NX", "PX", "600000"), ("EVAL", UNLOCK, "1", "K", "holder")],
+    "page": [("SET", "K", "." * 100_000, "EX", "600")],
 }
 MIX = "session limit session cart session limit session cart session lock".split()
 
@@ -96,11 +97,17 @@ class Clients(abc.ABC):
 
     def closed_loop(self, clients: int, seconds: float) -> list[Result]:
         """Each client waits for its reply before it sends again."""
-        self.began = time.monotonic()
-        while self.now() < seconds:
-            for _ in range(clients - len(self.open)):
-                self.begin(self.now())
-            self.collect()
+        return self.pool([(clients, seconds)])
+
+    def pool(self, phases: Sequence[tuple[int, float]]) -> list[Result]:
+        """A phase is a number of such clients and its seconds."""
+        self.began, end = time.monotonic(), 0.0
+        for clients, seconds in phases:
+            end += seconds
+            while self.now() < end:
+                for _ in range(clients - len(self.open)):
+                    self.begin(self.now())
+                self.collect()
         return self.finish(TIMEOUT_SECONDS)
 
     def open_loop(self, phases: Sequence[tuple[float, float]], patience: float,
@@ -204,8 +211,9 @@ class Shop(Clients):
     """Each command takes a connection from a pool without a limit. After a time-out it closes that connection, as Redis
     clients do. A key has one command at a time, and a command that has failed is the key's next one again."""
 
-    def __init__(self, addresses: Sequence[tuple[str, int]]) -> None:
+    def __init__(self, addresses: Sequence[tuple[str, int]], mix: Sequence[str] = MIX) -> None:
         super().__init__()
+        self.mix = mix
         self.poller = select.epoll()
         self.pools: dict[tuple[str, int], list[Visit]] = {address: [] for address in addresses}
         self.visits: dict[int, Visit] = {}  # by descriptor
@@ -219,7 +227,7 @@ class Shop(Clients):
             self.visits[pool[0].socket.fileno()] = pool[0]
             self.poller.register(pool[0].socket, select.EPOLLIN | select.EPOLLOUT | select.EPOLLET)
         visit = self.sent[number] = pool.pop()
-        visit.number, visit.kind, visit.received = number, MIX[number % len(MIX)], b""
+        visit.number, visit.kind, visit.received = number, self.mix[number % len(self.mix)], b""
         visit.key, visit.step = self.idle[visit.kind].pop() if self.idle[visit.kind] else (number, 0)
         words = [f"{visit.kind}:{visit.key:010}" if word == "K" else word for word in LIVES[visit.kind][visit.step]]
         visit.unsent = (f"*{len(words)}\r\n" + "".join(f"${len(word)}\r\n{word}\r\n" for word in words)).encode()

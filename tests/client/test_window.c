@@ -47,6 +47,20 @@ Test (window, quick_replies_open_it_fast_and_slow_ones_slowly)
     }
 }
 
+Test (window, large_requests_take_and_gain_places_by_their_bytes)
+{
+    cr_expect_eq (window_places (100, 100000), 100);
+    cr_expect_eq (window_places (2, 2 << 20), 128);
+    window_t window;
+    window_init (&window, 4096);
+    window_sample_t sample = s_sample (1000, 100, window_places (4, 4 << 20));
+    sample.bytes = 1 << 20;
+    window_take_refusal (&window, &sample);
+    cr_expect_eq (s_room (&window), window_places (2, 2 << 20));
+    window_take_success (&window, &sample);
+    cr_expect_eq (s_room (&window), window_places (3, 3 << 20));
+}
+
 Test (window, work_that_yields_shrinks_for_a_queue_but_not_for_a_slow_disk)
 {
     window_t window;

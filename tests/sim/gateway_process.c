@@ -37,6 +37,7 @@ typedef struct gateway_process {
     connections_t loop;           /* It has no sockets, and only notices a standstill. */
     redis_connection_t **clients; /* by their numbers; NULL: not connected */
     size_t clients_count;
+    size_t http_count;                    /* open calls */
     TAILQ_HEAD (, redis_connection) busy; /* those with an open command */
     struct pollfd items[MULTIPLEXER_POLL_COUNT];
 } process_t;
@@ -76,6 +77,56 @@ static void s_survey (process_t *self)
     multiplexer_start (self->service.multiplexer, &self->survey);
 }
 
+/* ---- the calls of the HTTP gateway, as in its single_key.c ---- */
+
+typedef struct {
+    order_t order; /* must be the first member */
+    replace_t replace;
+    words_t words;
+    uint8_t put_id[CW_PUT_ID_BYTES];
+    process_t *process;
+    uint32_t client;
+} http_call_t;
+
+static void s_end_http (order_t *order)
+{
+    http_call_t *self = (http_call_t *) order;
+    sim_gateway_t *gateway = self->process->gateway;
+    const gateway_news_t news = {
+        .client = self->client,
+        .reply = bytes_text (order->call.status == CW_OK ? "+OK\r\n" : "-ERR\r\n"),
+        .ends = true};
+    if (!gateway->ends)
+        gateway->listener (gateway->sim, &news);
+    self->process->http_count--;
+    cw_result_clear (&order->call.result);
+    bytes_clear (&self->replace.context);
+    free (self->words.items);
+    free (self);
+}
+
+static void s_begin_http (process_t *process, uint32_t client, words_t words)
+{
+    http_call_t *self = memory_new (1, sizeof *self);
+    *self = (http_call_t){.words = words, .process = process, .client = client};
+    order_t *order = &self->order;
+    bytes_write_number (self->put_id, rng_next (&process->gateway->rng), sizeof (uint64_t));
+    *order = (order_t){
+        .call = {.op = CW_PUT,
+                 .key = {words.items[1].data, words.items[1].size},
+                 .value = {words.items[2].data, words.items[2].size},
+                 .options = {.timeout_ms = process->options.timeout_ms, .put_id = self->put_id}},
+        .replace = &self->replace,
+        .pace = PACE_SHEDS,
+        .done = s_end_http};
+    self->replace.read.over_damage = self->replace.read.best_effort = true;
+    self->replace.hot.deadline_ms = clock_now_ms () + (uint64_t) process->options.timeout_ms;
+    self->replace.hot.repeatable = true;
+    replace_init (&self->replace, &order->call, &order->with);
+    process->http_count++;
+    multiplexer_start (process->service.multiplexer, order);
+}
+
 /* ---- clients ---- */
 
 static redis_connection_t *s_connect (process_t *self, uint32_t client)
@@ -108,9 +159,14 @@ static void s_receive (sim_gateway_t *gateway, uint32_t client, bytes_t command)
     resp_parser_feed (&parser, command, &connection->words);
     resp_parser_clear (&parser);
     assert (connection->words.count > 0);
-    connection->arrived_ms = clock_now_ms ();
-    TAILQ_INSERT_TAIL (&gateway->process->busy, connection, busy);
-    caller_wake (&connection->caller);
+    if (bytes_equal (connection->words.items[0], bytes_text ("HTTP"))) {
+        s_begin_http (gateway->process, client, connection->words);
+        connection->words = (words_t){0};
+    } else {
+        connection->arrived_ms = clock_now_ms ();
+        TAILQ_INSERT_TAIL (&gateway->process->busy, connection, busy);
+        caller_wake (&connection->caller);
+    }
     gateway_machine_enter (NULL);
 }
 
@@ -232,7 +288,8 @@ static void s_stop (sim_gateway_t *gateway)
     service_t *service = &self->service;
     do
         gateway->ahead_us += 1000 * (uint64_t) (1 + s_pass (gateway));
-    while (!TAILQ_EMPTY (&self->busy) || service->turn_steps > 0 || self->survey_ms == UINT64_MAX);
+    while (!TAILQ_EMPTY (&self->busy) || service->turn_steps > 0 || self->http_count > 0 ||
+           self->survey_ms == UINT64_MAX);
     gateway->ahead_us += 1000 * (uint64_t) self->options.timeout_ms;
     s_pass (gateway); /* It frees the keys that rest. */
     gateway_machine_enter (gateway);

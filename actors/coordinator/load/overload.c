@@ -4,7 +4,10 @@
 #include "core/hash.h"
 #include "pings.h"
 
-#define BUSY_COUNT 16u          /* With fewer requests in progress, none is refused. */
+#define BUSY_COUNT 16u          /* With fewer requests in progress, none is refused, ... */
+#define BUSY_BYTES 65536u       /* ... unless several have so many bytes together, ... */
+#define SLOW_COUNT 4u           /* ... or there are so many, and a recent write has taken ... */
+#define SLOW_SHARE 4u           /* ... this share of its time-out. */
 #define WINDOW_US 1000000u      /* Older replies count half. */
 #define PING_US 50000u          /* From this wait on, owners are pinged at this interval. */
 #define TIMEOUT_MIN_US 500000u  /* A shorter time-out is a client's search for a fast node. */
@@ -25,24 +28,68 @@ static const shares_t s_begins = {
     .wait = 60, .wait_heavy = 60, .delay = 20, .delay_min_us = 200000};
 static const shares_t s_lasts = {.wait = 40, .wait_heavy = 33, .delay = 3};
 
+static bool s_is_heavy (const overload_t *self, size_t unanswered)
+{
+    return unanswered > 1 && self->bytes >= BUSY_BYTES;
+}
+
+static bool s_is_busy (const overload_t *self, size_t unanswered)
+{
+    return unanswered >= BUSY_COUNT || s_is_heavy (self, unanswered) ||
+           (unanswered >= SLOW_COUNT && self->counted_us < self->slow_us);
+}
+
 /*  Adds the time since the last call, if the node was busy in it. */
 static void s_count_time (overload_t *self, size_t unanswered, uint64_t now_us)
 {
-    if (unanswered >= BUSY_COUNT) {
+    if (s_is_busy (self, unanswered)) {
         self->busy_us += now_us - self->counted_us;
         self->busy_until_us = now_us;
     } else if (now_us > self->busy_until_us + WINDOW_US)
-        self->busy_us = self->replies = 0;
-    for (; self->busy_us > WINDOW_US; self->busy_us /= 2)
+        self->busy_us = self->replies = self->replied_bytes = 0;
+    for (; self->busy_us > WINDOW_US; self->busy_us /= 2) {
         self->replies /= 2;
+        self->replied_bytes /= 2;
+    }
     self->counted_us = now_us;
 }
 
-void overload_note_reply (overload_t *self, size_t unanswered, uint64_t deadline_us,
+void overload_note_start (overload_t *self, operation_t *operation, uint64_t usual_bytes)
+{
+    operation->work_bytes = operation->op == OP_GET ? usual_bytes : operation->kept;
+    self->bytes += operation->work_bytes;
+}
+
+void overload_note_reply (overload_t *self, size_t unanswered, const operation_t *operation,
                           uint64_t now_us)
 {
     s_count_time (self, unanswered, now_us);
-    self->replies += unanswered >= BUSY_COUNT && now_us < deadline_us;
+    if (s_is_busy (self, unanswered) && now_us < operation->deadline_us) {
+        self->replies++;
+        self->replied_bytes +=
+            operation->op == OP_GET ? operation->key_bytes : operation->work_bytes;
+    }
+    if (operation_writes (operation) && operation->paxos == NULL &&
+        SLOW_SHARE * (now_us - operation->began_us) > operation->deadline_us - operation->began_us)
+        self->slow_us = now_us + WINDOW_US;
+    self->bytes -= operation->work_bytes;
+}
+
+/*  Returns how long the requests in progress will take. Quick reads may hide slow writes from their
+ *  number, but hardly from their bytes. */
+static uint64_t s_wait_us (const overload_t *self, size_t unanswered, bool write)
+{
+    uint64_t by_count_us = unanswered * self->busy_us / (self->replies + 1);
+    if (!s_is_heavy (self, unanswered) && !(write && self->counted_us < self->slow_us))
+        return by_count_us;
+    uint64_t by_bytes_us =
+        self->bytes * self->busy_us / (1 + self->replied_bytes + self->bytes / unanswered);
+    return by_bytes_us > by_count_us ? by_bytes_us : by_count_us;
+}
+
+static bool s_needs_flush (op_t op)
+{
+    return op != OP_GET && op != OP_TTL;
 }
 
 /*  Returns how many owners in this region have to answer the request. */
@@ -72,7 +119,7 @@ static uint64_t s_find_queue (coordinator_t *self, op_t op, const request_t *req
             region_id (owner->region) != ring_local_region (ring, partition))
             continue;
         pings_send (self, row->owner, PING_US, effects);
-        if (pings_delay_us (self, row->owner) >= limit_us)
+        if (pings_delay_us (self, row->owner, s_needs_flush (op)) >= limit_us)
             queued = row->owner;
         else
             prompt += !peer_health_suspects (&self->peer_health, row->owner);
@@ -80,16 +127,38 @@ static uint64_t s_find_queue (coordinator_t *self, op_t op, const request_t *req
     /* The replica here applies each conditional write, whether or not it is an owner. */
     if (HAS (request, request, if_unchanged)) {
         pings_send (self, ring_self (ring), PING_US, effects);
-        if (pings_delay_us (self, ring_self (ring)) >= limit_us)
+        if (pings_delay_us (self, ring_self (ring), false) >= limit_us)
             return ring_self (ring);
     }
     return prompt < s_need (self, op, request) ? queued : 0;
 }
 
-static void s_note_refusal (coordinator_t *self, bool disk)
+/*  Returns the owner whose queue is the reason to refuse a request that would wait too long, or 0.
+ *  Before pings show a long queue, a few large values have made it too long. Such a queue is also
+ *  often empty for a moment, so it counts for a while. */
+static uint64_t s_find_cause (coordinator_t *self, op_t op, const request_t *request,
+                              uint64_t percent_us, effects_t *effects)
+{
+    overload_t *overload = &self->overload;
+    uint64_t now_us = self->stepped_us;
+    bool heavy = s_is_heavy (overload, self->unanswered);
+    const shares_t *shares = heavy || now_us < overload->until_us ? &s_lasts : &s_begins;
+    uint64_t delay_us = shares->delay * percent_us;
+    delay_us = delay_us > shares->delay_min_us ? delay_us : shares->delay_min_us;
+    uint64_t owner = s_find_queue (self, op, request, delay_us, effects);
+    if (!heavy || !s_needs_flush (op))
+        return owner;
+    if (owner != 0) {
+        overload->queued = owner;
+        overload->queued_us = now_us + LASTS_US;
+    }
+    return now_us < overload->queued_us ? overload->queued : 0;
+}
+
+static void s_note_refusal (coordinator_t *self, shortage_t shortage)
 {
     self->overload.refused_us = self->stepped_us;
-    self->overload.disk = disk;
+    self->overload.shortage = shortage;
 }
 
 bool overload_refuses (coordinator_t *self, op_t op, const request_t *request, const event_t *event,
@@ -97,42 +166,46 @@ bool overload_refuses (coordinator_t *self, op_t op, const request_t *request, c
 {
     overload_t *overload = &self->overload;
     s_count_time (overload, self->unanswered, event->now_us);
-    if (self->unanswered < BUSY_COUNT || overload->busy_us < PING_US / 2 || self->ring == NULL ||
-        !HAS (request, request, key) || op == OP_INSPECT || op == OP_TURN)
+    if (!s_is_busy (overload, self->unanswered) || overload->busy_us < PING_US / 2 ||
+        self->ring == NULL || !HAS (request, request, key) || op == OP_INSPECT || op == OP_TURN)
         return false;
-    uint64_t wait_us = self->unanswered * overload->busy_us / (overload->replies + 1);
-    if (wait_us < PING_US)
+    uint64_t wait_us = s_wait_us (overload, self->unanswered, s_needs_flush (op));
+    if (wait_us < PING_US && event->now_us >= overload->slow_us)
         return false;
     uint64_t timeout_us =
         1000 *
         (uint64_t) (HAS (request, request, timeout) ? request->timeout : self->settings.timeout_ms);
     uint64_t percent_us = (timeout_us > TIMEOUT_MIN_US ? timeout_us : TIMEOUT_MIN_US) / 100;
-    const shares_t *shares = event->now_us < overload->until_us ? &s_lasts : &s_begins;
-    const shares_t *waits = event->now_us < overload->tight_us ? shares : &s_begins;
-    unsigned share = event->asked >= MANY_REQUESTS_COUNT ? waits->wait_heavy : waits->wait;
-    uint64_t delay_us = shares->delay * percent_us;
-    delay_us = delay_us > shares->delay_min_us ? delay_us : shares->delay_min_us;
-    uint64_t owner = s_find_queue (self, op, request, delay_us, effects);
-    if (owner == 0 || wait_us < share * percent_us)
+    bool tight = event->now_us < overload->until_us && event->now_us < overload->tight_us;
+    const shares_t *waits = tight ? &s_lasts : &s_begins;
+    uint64_t limit_us =
+        percent_us * (event->asked >= MANY_REQUESTS_COUNT ? waits->wait_heavy : waits->wait);
+    uint64_t owner = s_find_cause (self, op, request, percent_us, effects);
+    /* The queues alone may be too long for a write. */
+    if (owner != 0 && wait_us < limit_us && s_needs_flush (op) &&
+        s_find_queue (self, op, request, limit_us, effects) != 0)
+        wait_us = limit_us;
+    if (owner == 0 || wait_us < limit_us)
         return false;
     overload->until_us = event->now_us + LASTS_US;
-    if (waits == &s_begins)
+    if (!tight)
         overload->tight_us = event->now_us + TIGHT_US;
-    s_note_refusal (self, pings_blame_disk (self, owner));
+    s_note_refusal (self, pings_blame (self, owner, s_needs_flush (op)));
     return true;
 }
 
 void overload_note_full (coordinator_t *self)
 {
     const store_stats_reply_t *stats = &self->store_stats;
-    bool disk = self->paths.disk_ticks > 1 || 2 * stats->disk_waiting > self->unanswered ||
-                (self->ring != NULL && pings_blame_disk (self, ring_self (self->ring)));
-    s_note_refusal (self, disk);
+    bool disk =
+        self->paths.disk_ticks > 1 || 2 * stats->disk_waiting > self->unanswered ||
+        (self->ring != NULL && pings_blame (self, ring_self (self->ring), true) == SHORTAGE_DISK);
+    s_note_refusal (self, disk ? SHORTAGE_DISK : SHORTAGE_CPU);
 }
 
 shortage_t overload_shortage (const overload_t *self, uint64_t now_us)
 {
     if (self->refused_us == 0 || now_us > self->refused_us + REPORTED_US)
         return SHORTAGE_NONE;
-    return self->disk ? SHORTAGE_DISK : SHORTAGE_CPU;
+    return self->shortage;
 }

@@ -1,9 +1,12 @@
 /*  overload.h - refuses the requests for keys that would not finish in their time.
  *
  *  A request would take as long as this node needs to answer those in progress (Little's law).
- *  That alone is no reason to refuse it: slow flushes, distance, a dead node or a pause make
+ *  That time is reckoned by their number and by their bytes, and the longer one counts.
+ *  It alone is no reason to refuse it: slow flushes, distance, a dead node or a pause make
  *  requests long too, and refusals would not shorten them. So pings must also show a standing queue
  *  at so many owners of the key that the others are no quorum (pings.h).
+ *
+ *  A write is also refused if those queues alone, with that of the disk, exceed its limit.
  *
  *  Overload begins when requests near their time-out. From then on the limits are lower, so that
  *  writes with several round trips finish too. It ends a second after the last refusal. All limits
@@ -21,27 +24,34 @@
 
 typedef struct coordinator coordinator_t;
 
+/*  Probes carry these numbers. */
+typedef enum { SHORTAGE_NONE, SHORTAGE_CPU, SHORTAGE_DISK, SHORTAGE_LINK } shortage_t;
+
 /*  It begins zeroed. */
 typedef struct {
-    uint64_t busy_us;       /* In so much recent time with many requests in progress, ... */
-    uint64_t replies;       /* ... so many were answered before their deadline. */
+    uint64_t bytes;         /* of the requests in progress */
+    uint64_t busy_us;       /* In so much recent time with much work in progress, ... */
+    uint64_t replies;       /* ... so many requests were answered before their deadline, ... */
+    uint64_t replied_bytes; /* ... with so many bytes. */
     uint64_t counted_us;    /* when `busy_us` was last brought up to date */
     uint64_t busy_until_us; /* when it last grew */
+    uint64_t slow_us;       /* Until then, few requests are much work too. */
+    uint64_t queued;        /* The last owner with a queue of large values ... */
+    uint64_t queued_us;     /* ... counts as such until then. */
     uint64_t until_us;      /* The lower limits hold until then, ... */
     uint64_t tight_us;      /* ... and those on the wait only until this time. */
     uint64_t refused_us;    /* the last refusal; 0: none */
-    bool disk;              /* A disk was its cause. */
+    shortage_t shortage;    /* its cause */
 } overload_t;
-
-/*  Probes carry these numbers. */
-typedef enum { SHORTAGE_NONE, SHORTAGE_CPU, SHORTAGE_DISK } shortage_t;
 
 /*  Returns true if the request has to be refused. Call for each request, before it counts as
  *  unanswered. */
 bool overload_refuses (coordinator_t *self, op_t op, const request_t *request, const event_t *event,
                        effects_t *effects);
+/*  Call when an operation begins to count as unanswered. */
+void overload_note_start (overload_t *self, operation_t *operation, uint64_t usual_bytes);
 /*  Call for each reply to a client's operation, while that counts as unanswered. */
-void overload_note_reply (overload_t *self, size_t unanswered, uint64_t deadline_us,
+void overload_note_reply (overload_t *self, size_t unanswered, const operation_t *operation,
                           uint64_t now_us);
 /*  Call when limits/in_flight refuses a request. */
 void overload_note_full (coordinator_t *self);

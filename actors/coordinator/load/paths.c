@@ -313,7 +313,9 @@ void paths_describe (const coordinator_t *self, uint64_t node, member_status_t *
                            : ring_peer (self->ring, node)->shortage;
     if (member->reachable && shortage != SHORTAGE_NONE)
         GIVE (member_status, member, overload,
-              bytes_text (shortage == SHORTAGE_DISK ? "disk" : "cpu"));
+              bytes_text (shortage == SHORTAGE_DISK   ? "disk"
+                          : shortage == SHORTAGE_LINK ? "link"
+                                                      : "cpu"));
     if (member->reachable && s_dissents (self, node)) {
         const member_t *missed = s_disputed (self, node);
         GIVE (member_status, member, misses, reply_node_name (self, missed ? missed->node : 0));

@@ -53,13 +53,16 @@ typedef struct {
     uint64_t waited_us;  /* how long the replica has worked on earlier messages since then */
     uint64_t delay_us;   /* `waited_us` of the last ping that was answered */
     uint64_t drained_us; /* All messages sent before this time have arrived or are lost. */
-    uint64_t held;       /* This and the next two are from the last roots_reply. */
+    uint64_t held;       /* This and the next four are from the last roots_reply. */
     uint32_t parked_us;
+    uint32_t flush_us;
     bool disk_bound;
-    uint64_t heard_us; /* the replica's last message */
-    uint64_t asked_us; /* the first ping since then; 0: none */
-    uint64_t woke_us;  /* the end of its last silence */
-    uint64_t mute_us;  /* when it was last given up as the keeper of turns (leases.h) */
+    bool idle;
+    uint64_t heard_us;  /* the replica's last message */
+    uint64_t stored_us; /* its last acknowledgement of a write */
+    uint64_t asked_us;  /* the first ping since then; 0: none */
+    uint64_t woke_us;   /* the end of its last silence */
+    uint64_t mute_us;   /* when it was last given up as the keeper of turns (leases.h) */
 } pings_t;
 
 typedef struct {

@@ -6,6 +6,9 @@
 #define GAP_MAX_US 150000u    /* A longer time without any answer counts only so much as work. */
 #define BUSY_US 100000u       /* A replica counts as busy for so long after an answer, ... */
 #define ALIVE_US 250000u      /* ... and as alive for so long. */
+#define LOADED_US 600000u     /* between two answers of a loaded replica, beside its flush */
+#define BUSY_FACTOR 4u    /* of a flush over the queue of a busy replica, if the disk is to blame */
+#define LARGE_BYTES 8192u /* Smaller writes are part of the usual response time. */
 
 static uint64_t s_min (uint64_t one, uint64_t other)
 {
@@ -34,7 +37,8 @@ void pings_send (coordinator_t *self, uint64_t node, uint64_t interval_us, effec
     pings_t *pings = &peer->pings;
     uint64_t now_us = self->stepped_us;
     if (now_us >= pings->sent_us + PEER_HEALTH_PING_US)
-        pings->open_us = pings->waited_us = pings->delay_us = pings->parked_us = 0;
+        pings->open_us = pings->waited_us = pings->delay_us = pings->parked_us = pings->flush_us =
+            0;
     if (pings->open_us != 0)
         interval_us = s_min (peer_health_timeout (&self->peer_health, node, PEER_HEALTH_QUICK,
                                                   PEER_HEALTH_MARGIN_US) +
@@ -75,7 +79,9 @@ void pings_take (coordinator_t *self, uint64_t node, const roots_reply_t *reply)
     pings->drained_us = sent_us;
     pings->held = reply->held;
     pings->parked_us = reply->parked_us;
+    pings->flush_us = reply->flush_us;
     pings->disk_bound = reply->disk_bound;
+    pings->idle = reply->idle;
     if (pings->open_us == 0 || sent_us < pings->open_us)
         return;
     pings->delay_us = s_min (pings->waited_us, now_us - sent_us);
@@ -105,19 +111,44 @@ uint64_t pings_show_busy (const coordinator_t *self, uint64_t node, uint64_t sen
     return busy ? pings->heard_us + BUSY_US : 0;
 }
 
-uint64_t pings_delay_us (const coordinator_t *self, uint64_t node)
+bool pings_show_loaded (const coordinator_t *self, const operation_t *operation,
+                        const attempt_state_t *attempt)
+{
+    const pings_t *pings = s_find (self, attempt->node);
+    uint64_t sent_us = attempt->carried_us, now_us = self->stepped_us;
+    if ((operation->work_bytes < LARGE_BYTES && pings->flush_us == 0) || sent_us == 0 ||
+        pings_show_gone (self, attempt->node, operation->id, sent_us))
+        return false;
+    /* A replica whose disk hangs still answers all but writes. */
+    uint64_t worked_us = attempt->minting ? pings->heard_us : pings->stored_us;
+    if (worked_us <= sent_us && !operation->answered &&
+        2 * now_us >= operation->began_us + operation->deadline_us)
+        return false; /* Another node needs time to stand in. */
+    return now_us < (worked_us > sent_us ? worked_us : sent_us) + LOADED_US + pings->flush_us;
+}
+
+uint64_t pings_delay_us (const coordinator_t *self, uint64_t node, bool write)
 {
     const pings_t *pings = s_find (self, node);
     if (self->stepped_us >= pings->sent_us + PEER_HEALTH_PING_US)
         return 0;
     uint64_t delay_us = pings->waited_us > pings->delay_us ? pings->waited_us : pings->delay_us;
-    return delay_us - s_min (delay_us, ring_distance_us (self->ring, node)) + pings->parked_us;
+    return delay_us - s_min (delay_us, ring_distance_us (self->ring, node)) + pings->parked_us +
+           (write ? pings->flush_us : 0);
 }
 
-bool pings_blame_disk (const coordinator_t *self, uint64_t node)
+shortage_t pings_blame (const coordinator_t *self, uint64_t node, bool write)
 {
     const pings_t *pings = s_find (self, node);
-    return pings->disk_bound || 2 * (uint64_t) pings->parked_us > pings_delay_us (self, node);
+    uint64_t delay_us = pings_delay_us (self, node, false);
+    /* A busy replica hears late of its flushes, so they only seem long. */
+    bool flushes = write && pings->flush_us > (pings->idle ? 1 : BUSY_FACTOR) * delay_us;
+    if (pings->disk_bound || flushes || 2 * (uint64_t) pings->parked_us > delay_us)
+        return SHORTAGE_DISK;
+    /* If the replica waits for messages, they queue on their way, or for a processor. */
+    bool far = pings->idle && node != ring_self (self->ring) && !self->paths.report.starved &&
+               2 * pings_delay_us (self, ring_self (self->ring), false) < delay_us;
+    return far ? SHORTAGE_LINK : SHORTAGE_CPU;
 }
 
 uint64_t pings_silence_us (const coordinator_t *self, uint64_t node)

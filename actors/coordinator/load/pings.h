@@ -33,12 +33,16 @@ bool pings_allow_repeat (coordinator_t *self, uint64_t node, uint64_t request, u
 /*  If the replica has answered others since `sent_us`, and may not have reached a message of that
  *  time, returns when it should answer the next one. Otherwise returns 0. */
 uint64_t pings_show_busy (const coordinator_t *self, uint64_t node, uint64_t sent_us);
+/*  Returns true if the replica is *loaded*: it stores other writes, may still have this one, and
+ *  either that is large or the disk has a queue. A hint would only add to the bytes. */
+bool pings_show_loaded (const coordinator_t *self, const operation_t *operation,
+                        const attempt_state_t *attempt);
 
-/*  Returns how long a message waits for the node's replica, apart from distance and flushes. It is
- *  0 without recent pings. */
-uint64_t pings_delay_us (const coordinator_t *self, uint64_t node);
-/*  Returns true if the replica's disk is the cause of that delay. */
-bool pings_blame_disk (const coordinator_t *self, uint64_t node);
+/*  Returns how long a message waits for the node's replica, apart from distance and the usual
+ *  time of a flush. A write also waits for the bytes before it. It is 0 without recent pings. */
+uint64_t pings_delay_us (const coordinator_t *self, uint64_t node, bool write);
+/*  Returns the cause of that delay. */
+shortage_t pings_blame (const coordinator_t *self, uint64_t node, bool write);
 
 /*  Returns how long the replica has sent nothing in spite of pings, or 0 if none is recent. */
 uint64_t pings_silence_us (const coordinator_t *self, uint64_t node);

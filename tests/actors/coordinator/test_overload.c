@@ -69,6 +69,25 @@ Test (overload, a_queue_for_pages_blames_the_disk)
     rig_close (&rig);
 }
 
+Test (overload, a_queue_of_bytes_at_the_disks_refuses_only_writes)
+{
+    rig_t rig;
+    s_load (&rig, 0, ALL);
+    for (uint64_t node = 2; node <= 3; node++) {
+        message_t *pong = message_new (MESSAGE_roots_reply);
+        pong->roots_reply = (roots_reply_t){.request = rig.drive.now_us, .flush_us = 400 * MS};
+        rig_from (&rig, node, pong);
+    }
+    cr_assert_not (s_is_refused (&rig, 1000));
+    request_t put = rig_about ("put");
+    GIVE (request, &put, value, bytes_text ("milk"));
+    GIVE (request, &put, timeout, 1000);
+    rig_ask (&rig, &put);
+    rig_failure (&rig, "overloaded");
+    cr_assert_eq (s_shortage (&rig), SHORTAGE_DISK);
+    rig_close (&rig);
+}
+
 Test (overload, slow_flushes_a_pause_and_one_slow_node_are_none)
 {
     const unsigned cases[][2] = {{0, ALL}, {0, 0}, {NODE (1), NODE (2) | NODE (3)}};

@@ -37,6 +37,7 @@ Test (ping_answer, the_disk_is_blamed_if_commits_take_most_of_the_time)
             drive_tick (&rig.drive, (100 - commit_ms) * MS);
         }
         cr_assert_eq (s_ping (&rig, PEER).disk_bound, commit_ms > 50);
+        cr_assert_eq (s_ping (&rig, PEER).idle, commit_ms < 50);
         rig_close (&rig);
     }
 }

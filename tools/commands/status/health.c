@@ -11,6 +11,7 @@
 #include "machine_note.h"
 #include "purge_note.h"
 #include "replacement.h"
+#include "shortage.h"
 #include "tools/common/print.h"
 #include "tools/cli/node_view.h"
 #include "tools/cli/region_report.h"
@@ -70,14 +71,6 @@ static bool s_is_starved (const member_status_t *member)
 {
     return bytes_equal (member->fault, bytes_text ("cpu"));
 }
-static bool s_overloads_cpu (const member_status_t *member)
-{
-    return bytes_equal (member->overload, bytes_text ("cpu"));
-}
-static bool s_overloads_disk (const member_status_t *member)
-{
-    return bytes_equal (member->overload, bytes_text ("disk"));
-}
 static bool s_has_closed_port (const member_status_t *member)
 {
     return bytes_equal (member->fault, bytes_text ("peer port"));
@@ -131,9 +124,12 @@ static const struct {
     {s_has_closed_port, HEALTH_DEGRADED, "does not answer at its peer port",
      "do not answer at their peer port"},
     {s_is_missing, HEALTH_DEGRADED, "is down", "are down"},
-    {s_overloads_disk, HEALTH_DEGRADED, "is overloaded, and refuses requests: disks are too slow",
+    {shortage_is_disk, HEALTH_DEGRADED, "is overloaded, and refuses requests: disks are too slow",
      "are overloaded, and refuse requests: disks are too slow"},
-    {s_overloads_cpu, HEALTH_DEGRADED, "is overloaded, and refuses requests: CPU time is short",
+    {shortage_is_link, HEALTH_DEGRADED,
+     "is overloaded, and refuses requests: the network is too slow",
+     "are overloaded, and refuse requests: the network is too slow"},
+    {shortage_is_cpu, HEALTH_DEGRADED, "is overloaded, and refuses requests: CPU time is short",
      "are overloaded, and refuse requests: CPU time is short"},
     {s_misses, HEALTH_DEGRADED, "does not reach all members", "do not reach all members"},
     {s_has_full_disk, HEALTH_DEGRADED, "has a full disk", "have a full disk"},
@@ -372,9 +368,11 @@ static void s_note (FILE *out, const view_t *view)
 {
     const status_reply_t *status = view->status_reply;
     s_note_releases (out, view);
-    if (s_name (out, view, "; overloaded: requests are refused on ", s_overloads_disk) > 0)
+    if (s_name (out, view, "; overloaded: requests are refused on ", shortage_is_disk) > 0)
         fputs (", because disks are too slow: add memory, faster disks or nodes", out);
-    if (s_name (out, view, "; overloaded: requests are refused on ", s_overloads_cpu) > 0)
+    if (s_name (out, view, "; overloaded: requests are refused on ", shortage_is_link) > 0)
+        fputs (", because the network is too slow: add bandwidth or nodes", out);
+    if (s_name (out, view, "; overloaded: requests are refused on ", shortage_is_cpu) > 0)
         fputs (", because CPU time is short: add processors or nodes", out);
     s_note_paths (out, view);
     if (s_name (out, view, "; the disk is full on ", s_has_full_disk) > 0)

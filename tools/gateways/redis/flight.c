@@ -119,6 +119,25 @@ void flight_note_wait (const flight_t *self)
     }
 }
 
+void flight_note_load (const flight_t *self)
+{
+    pace_t *pace = &self->round->rounds->pace;
+    const dispatch_t *job = &self->order.job;
+    if (self->load_bytes == 0 || !job->write)
+        return;
+    const window_sample_t sample = {.began_ms = self->sent_us / 1000,
+                                    .ended_ms = clock_now_ms (),
+                                    .limit_ms = job->try_ms,
+                                    .flying = pace_load_places (pace),
+                                    .bytes = self->load_bytes};
+    if (self->order.call.status == CW_OVERLOADED)
+        window_take_refusal (&pace->load_window, &sample);
+    else if (job->doubtful)
+        window_take_timeout (&pace->load_window, &sample);
+    else if (self->order.call.status == CW_OK)
+        window_take_success (&pace->load_window, &sample);
+}
+
 void flight_clear_request (flight_t *self)
 {
     if (self->request.changes.count > 0 || HAS (request, &self->request, only))
@@ -146,6 +165,7 @@ void flight_land (flight_t *self)
     }
     round_turn_land (round);
     flight_finish (self, NULL);
+    pace_close_load (&round->rounds->pace, self->load_bytes);
     free (self);
     round->rounds->flights--;
     round->busy = false;

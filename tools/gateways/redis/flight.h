@@ -13,6 +13,7 @@ typedef struct {
     order_t order;
     void (*done) (order_t *order); /* takes the outcome of that order */
     pace_request_t first;
+    uint64_t load_bytes; /* as in pace.h */
     round_t *round;
     request_t request;
     size_t early; /* how many jobs belong to the round; all came before its read */
@@ -46,6 +47,8 @@ bool flight_has_several_units (const flight_t *self);
 void flight_finish (flight_t *self, const job_t *root);
 /*  Tells the jobs how long they have waited for the request that has just ended (slow_log.h). */
 void flight_note_wait (const flight_t *self);
+/*  Tells the window of bytes how the write of a load has ended. */
+void flight_note_load (const flight_t *self);
 void flight_clear_request (flight_t *self);
 void flight_clear_read (flight_t *self);
 /*  Finishes the taken jobs, frees the flight, and makes the key due if jobs wait. */

@@ -17,10 +17,25 @@
 
 /* ---- the lanes ---- */
 
+static uint64_t s_load_bytes (const job_t *job)
+{
+    uint64_t bytes = 0;
+    for (size_t i = 0; i < job->action.count; i++)
+        bytes += job->action.words[i].size;
+    return bytes >= PACE_LOAD_BYTES ? bytes : 0;
+}
+
+uint64_t lanes_load_bytes (const round_t *round)
+{
+    return TAILQ_EMPTY (&round->waiting) ? 0 : s_load_bytes (TAILQ_FIRST (&round->waiting));
+}
+
 static lane_t s_lane (const job_t *job)
 {
     bool many = job->parent && job->parent->running >= JOB_PIPELINE_COUNT && job->root->begun;
-    return job->caller->pipelines || many ? LANE_BULK : LANE_SINGLE;
+    if (job->caller->pipelines || many)
+        return LANE_BULK;
+    return lanes_load_bytes (job->round) > 0 ? LANE_LOADS : LANE_SINGLE;
 }
 
 static void s_insert (round_t *round, lane_t lane)
@@ -50,7 +65,7 @@ void lanes_join (const job_t *job)
     round_t *round = job->round;
     if (round->due_ms > 0 && s_lane (job) < round->lane) {
         s_remove (round);
-        s_insert (round, LANE_SINGLE);
+        s_insert (round, s_lane (job));
     }
 }
 
@@ -172,7 +187,8 @@ round_t *lanes_next (rounds_t *rounds)
     for (size_t i = 0; i < LANES_COUNT; i++) {
         lane_t lane = rounds->turn++ % LANES_COUNT;
         round_t *round = TAILQ_FIRST (&rounds->due[lane]);
-        if (!round || !pace_admits (&rounds->pace, lane, now_ms))
+        if (!round || (!pace_admits_load (&rounds->pace) && lanes_load_bytes (round) > 0) ||
+            !pace_admits (&rounds->pace, lane, now_ms))
             continue;
         s_remove (round);
         s_sift (round, false, now_ms);
@@ -184,7 +200,7 @@ round_t *lanes_next (rounds_t *rounds)
 static void s_tend_lane (rounds_t *rounds, lane_t lane, uint64_t now_ms)
 {
     uint64_t max_wait_ms = rounds->service->max_wait_ms;
-    uint64_t patience_ms = lane == LANE_SINGLE ? s_patience_ms (rounds, now_ms) : UINT32_MAX;
+    uint64_t patience_ms = lane != LANE_BULK ? s_patience_ms (rounds, now_ms) : UINT32_MAX;
     uint64_t wait_ms = max_wait_ms > 0 ? MIN (max_wait_ms, patience_ms) : patience_ms;
     round_t *round = TAILQ_FIRST (&rounds->due[lane]);
     if (round && (s_is_refusing (rounds, now_ms) ||
@@ -211,8 +227,10 @@ void lanes_tend (rounds_t *rounds)
 
 long lanes_wait_ms (const rounds_t *rounds, long max_ms)
 {
-    bool empty = TAILQ_EMPTY (&rounds->due[LANE_SINGLE]) && TAILQ_EMPTY (&rounds->due[LANE_BULK]);
-    return empty ? max_ms : MIN (max_ms, LOOK_MS);
+    for (lane_t lane = 0; lane < LANES_COUNT; lane++)
+        if (!TAILQ_EMPTY (&rounds->due[lane]))
+            return MIN (max_ms, LOOK_MS);
+    return max_ms;
 }
 
 void lanes_note_shed (round_t *round, size_t count)

@@ -18,6 +18,8 @@
 
 #include "round_table.h"
 
+/*  Returns the bytes of a key's first job if that is a load (pace.h), and otherwise 0. */
+uint64_t lanes_load_bytes (const round_t *round);
 /*  Makes a key due. It has waiting jobs, and is in no list. */
 void lanes_add (round_t *round);
 /*  Takes a job that has joined its key. A single command takes the key out of the bulk lane. */

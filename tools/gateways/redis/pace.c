@@ -11,6 +11,7 @@
 #define DISTANCE_MAX_UNITS 3u /* of such a way */
 #define FIRST_COUNT 32.0
 #define MIN_COUNT 2.0
+#define LOADS_MAX_COUNT 1024u /* places */
 
 /*  An answer changes its window by so many requests. The effect shows only a round trip later, so
  *  the steps are small near the allowance. */
@@ -22,6 +23,7 @@
 void pace_init (pace_t *self, uint64_t timeout_ms)
 {
     *self = (pace_t){.unit_ms = MAX (timeout_ms / TIMEOUT_UNITS, UNIT_MIN_MS)};
+    window_init (&self->load_window, LOADS_MAX_COUNT);
     for (size_t lane = 0; lane < LANES_COUNT; lane++) {
         TAILQ_INIT (&self->windows[lane].counted);
         self->windows[lane].limit = FIRST_COUNT;
@@ -102,4 +104,26 @@ void pace_close (pace_t *self, pace_request_t *request, bool served, uint64_t no
     if (*late_ms == 0 || window->limit > MIN_COUNT)
         *late_ms = now_ms;
     s_shrink (window, waited_ms <= 2 * allowance_ms ? LATE_STEP : VERY_LATE_STEP);
+}
+
+size_t pace_load_places (const pace_t *self)
+{
+    return window_places (self->loads, self->load_bytes);
+}
+
+bool pace_admits_load (const pace_t *self)
+{
+    return window_has_room (&self->load_window, pace_load_places (self));
+}
+
+void pace_open_load (pace_t *self, uint64_t bytes)
+{
+    self->loads += bytes > 0;
+    self->load_bytes += bytes;
+}
+
+void pace_close_load (pace_t *self, uint64_t bytes)
+{
+    self->loads -= bytes > 0;
+    self->load_bytes -= bytes;
 }

@@ -10,6 +10,10 @@
  *
  *  Pipelines have a window of their own, whose answers are late sooner. So they yield to other
  *  commands, also to those of other gateways.
+ *
+ *  A read says nothing of the time that a large value needs on a link or a disk. So a *load*, which
+ *  is a round that brings such a value, also counts against a window of bytes until it ends. That
+ *  is the window of the C client. Single loads have a lane, so that other commands pass them.
  */
 #ifndef CARTWHEEL_PACE_H
 #define CARTWHEEL_PACE_H
@@ -19,7 +23,11 @@
 #include <stdint.h>
 #include <sys/queue.h>
 
-typedef enum { LANE_SINGLE, LANE_BULK, LANES_COUNT } lane_t;
+#include "client/window.h"
+
+#define PACE_LOAD_BYTES 4096u /* The words of a command that is a load have at least so many. */
+
+typedef enum { LANE_SINGLE, LANE_LOADS, LANE_BULK, LANES_COUNT } lane_t;
 typedef enum { PACE_READ, PACE_DECIDED_READ, PACE_WRITE, PACE_KINDS_COUNT } pace_kind_t;
 
 /*  The first request of a round. */
@@ -43,6 +51,9 @@ typedef struct {
     pace_window_t windows[LANES_COUNT];
     uint64_t shortest_ms[PACE_KINDS_COUNT];
     uint64_t late_ms[PACE_KINDS_COUNT]; /* Since then all answers were late; 0: one was not. */
+    window_t load_window;
+    size_t loads;        /* under way, ... */
+    uint64_t load_bytes; /* ... and their bytes */
 } pace_t;
 
 void pace_init (pace_t *self, uint64_t timeout_ms);
@@ -54,5 +65,13 @@ void pace_open (pace_t *self, pace_request_t *request, uint64_t now_ms);
 void pace_close (pace_t *self, pace_request_t *request, bool served, uint64_t now_ms);
 /*  Shrinks a window as a very late answer does. */
 void pace_shrink (pace_t *self, lane_t lane);
+
+/*  Returns true if a load may begin, as far as the window of bytes goes. */
+bool pace_admits_load (const pace_t *self);
+/*  Count a round from its start to its end. `bytes` is 0 unless it is a load. */
+void pace_open_load (pace_t *self, uint64_t bytes);
+void pace_close_load (pace_t *self, uint64_t bytes);
+/*  Returns `flying` for a sample of `load_window`. */
+size_t pace_load_places (const pace_t *self);
 
 #endif

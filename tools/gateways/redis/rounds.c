@@ -32,6 +32,7 @@ static void s_answered (order_t *order)
     if (served || status == CW_OVERLOADED)
         rounds->heard_ms = now_ms;
     flight_note_wait (self);
+    flight_note_load (self);
     self->done (order);
 }
 
@@ -500,6 +501,8 @@ static void s_launch (round_t *round, size_t early, method_t method)
     if (round->turn.phase > TURN_ASKED)
         round->turn.phase = TURN_RUNS;
     flight->began_ms = clock_now_ms ();
+    flight->load_bytes = lanes_load_bytes (round);
+    pace_open_load (&rounds->pace, flight->load_bytes);
     TAILQ_INIT (&flight->taken);
     if (rounds->flights++ == 0)
         rounds->heard_ms = flight->began_ms;

@@ -235,7 +235,7 @@ static void s_clocks (FILE *out, const poller_t *poller)
 
 static void s_overloads (FILE *out, const poller_t *poller)
 {
-    static const char *const resources[] = {"cpu", "disk"};
+    static const char *const resources[] = {"cpu", "disk", "link"};
     const target_t *target;
     s_head (out, "node_overloaded", "gauge",
             "Whether the node refuses requests, because the resource is short.");

@@ -1,0 +1,274 @@
+/*  scarcity.c - see scarcity.h. */
+#include "scarcity.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "burst.h"
+#include "gateways.h"
+#include "messages/memory.h"
+#include "names.h"
+#include "settle.h"
+#include "simulator/checkers/replies.h"
+
+#define SECOND_US UINT64_C (1000000)
+#define GATEWAYS_COUNT 3u
+#define RECORD_BYTES 150u /* that a write needs beside its value */
+#define PATIENCE_US (4 * SECOND_US)
+#define HALF_US (5 * SECOND_US) /* of the burst */
+#define BUSY_PERCENT 80u        /* of its time, in which the short resource can do useful work */
+#define TIMES 3u
+#define GOODPUT_PERCENT 70u
+#define LIGHT_PERCENT 30u
+
+typedef enum { WAY_NATIVE, WAY_HTTP, WAY_REDIS, WAYS_COUNT } way_t;
+typedef enum { SHORT_CPU, SHORT_DISK, SHORT_LINK, SHORT_UPLINK, SHORTS_COUNT } short_t;
+
+static const char *const s_ways[] = {"natively", "by HTTP", "by Redis"};
+static const char *const s_resources[] = {"cpu", "disk", "link", "uplink"};
+
+/*  The short resource takes `rate` such values a second. */
+static const struct {
+    uint32_t bytes, rate, workers;
+} s_sizes[] = {{100, 200, 24}, {10000, 100, 16}, {100000, 20, 6}, {1000000, 10, 3}};
+
+typedef struct scarcity {
+    rng_t rng;
+    way_t way;
+    short_t resource;
+    size_t size; /* an index of s_sizes */
+    bool pool;
+    bytes_t value;
+    uint64_t *sent_us; /* by the number of the write, which is also its key and its client */
+    uint32_t sent, open;
+    uint32_t workers; /* A write follows each success while fewer are open. */
+    bool patient;     /* Native writes have the longest time-out. */
+    uint32_t first;   /* The replies to writes from this number on are counted. */
+    uint32_t served, failed;
+    uint64_t waited_us; /* by the served ones together */
+} scarcity_t;
+
+bool scarcity_direct (scenario_t *plan)
+{
+    if (plan->settings.policy != POLICY_SIBLINGS || plan->purges ||
+        plan->settings.durability != DURABILITY_BATCH || !burst_direct (plan))
+        return false;
+    plan->burst = false;
+    plan->scarcity = true;
+    plan->service_us = 0;
+    plan->settings.partitions = 64; /* With few, the nodes have uneven shares. */
+    plan->settings.value_bytes = 1u << 20;
+    return true;
+}
+
+/* ---- the clients ---- */
+
+static void s_send (sim_t *sim)
+{
+    scarcity_t *self = sim->scarcity;
+    char name[32];
+    uint32_t number = self->sent++;
+    self->sent_us = memory_grow (self->sent_us, number, sizeof *self->sent_us);
+    self->sent_us[number] = sim->now_us;
+    self->open++;
+    bytes_t key = names_burst (number, name, sizeof name);
+    if (self->way != WAY_NATIVE) {
+        const bytes_t words[] = {bytes_text (self->way == WAY_HTTP ? "HTTP" : "SET"), key,
+                                 self->value};
+        gateways_send_words (sim, (uint32_t) rng_below (&self->rng, GATEWAYS_COUNT), number, words,
+                             3);
+        return;
+    }
+    request_t request = {0};
+    GIVE (request, &request, op, bytes_text ("put"));
+    GIVE (request, &request, key, key);
+    GIVE (request, &request, value, bytes_lend (self->value));
+    if (self->patient)
+        GIVE (request, &request, timeout, LIMIT_TIMEOUT_MS);
+    burst_send (sim, &request, number, rng_below (&self->rng, sim->plan.nodes_count));
+}
+
+static void s_take (sim_t *sim, uint32_t number, bool served)
+{
+    scarcity_t *self = sim->scarcity;
+    uint64_t waited_us = sim->now_us - self->sent_us[number];
+    served = served && waited_us < PATIENCE_US;
+    self->open--;
+    if (number >= self->first) {
+        ++*(served ? &self->served : &self->failed);
+        self->waited_us += served ? waited_us : 0;
+    }
+    if (served && self->open < self->workers)
+        s_send (sim);
+}
+
+void scarcity_answer (sim_t *sim, bytes_t connection, bytes_t frame)
+{
+    s_take (sim, (uint32_t) bytes_read_number (connection.data, connection.size),
+            replies_status (frame) == STATUS_OK);
+}
+
+static void s_listen (sim_t *sim, const gateway_news_t *news)
+{
+    if (news->merged)
+        sim_fail (sim, "needless-merge", "with all nodes up, the command of client %u has merged",
+                  news->client);
+    if (news->ends)
+        s_take (sim, news->client, news->reply.data[0] != '-');
+}
+
+static void s_count_from (scarcity_t *self, uint32_t first)
+{
+    self->first = first;
+    self->served = self->failed = 0;
+    self->waited_us = 0;
+}
+
+/*  Sends `rate` writes a second for this long. In a pool, only idle workers send them. */
+static void s_offer (sim_t *sim, uint64_t rate, uint64_t length_us)
+{
+    scarcity_t *self = sim->scarcity;
+    assert (rate > 0);
+    for (uint64_t end_us = sim->now_us + length_us; sim->now_us < end_us && !sim->failed;) {
+        if (self->workers == 0 || self->open < self->workers)
+            s_send (sim);
+        sim_pass (sim, sim->now_us + scenario_wait (&self->rng, SECOND_US / rate), false);
+    }
+}
+
+static void s_await_replies (sim_t *sim)
+{
+    scarcity_t *self = sim->scarcity;
+    self->workers = 0;
+    for (unsigned i = 0; i < 600 && self->open > 0; i++)
+        sim_pass (sim, sim->now_us + SECOND_US / 10, false);
+    if (self->open > 0)
+        sim_fail (sim, "answered", "%u writes get no reply", self->open);
+}
+
+/* ---- the acts ---- */
+
+/*  Makes the resource short. Each write goes to three replicas, and two of them by a link. */
+static void s_limit (sim_t *sim)
+{
+    const scarcity_t *self = sim->scarcity;
+    scenario_t *plan = &sim->plan;
+    uint32_t bytes = (s_sizes[self->size].bytes + RECORD_BYTES) * s_sizes[self->size].rate;
+    uint32_t share = bytes / plan->nodes_count;
+    if (self->resource == SHORT_CPU) {
+        plan->cpu_bytes = 3 * share;
+        plan->service_us = 300;
+    } else if (self->resource == SHORT_DISK)
+        plan->disk_bytes = 3 * share;
+    else if (self->resource == SHORT_UPLINK)
+        plan->uplink_bytes = bytes / GATEWAYS_COUNT;
+    else {
+        plan->on[FAULT_SLOW_LINK] = true;
+        plan->link_bytes = 3 * share;
+        plan->queue_bytes = LIMIT_PEER_BYTES;
+    }
+}
+
+/*  Returns the writes a second. */
+static uint32_t s_measure_capacity (sim_t *sim)
+{
+    scarcity_t *self = sim->scarcity;
+    self->patient = true;
+    self->workers = s_sizes[self->size].workers;
+    s_offer (sim, self->workers * UINT64_C (4), SECOND_US);
+    s_count_from (self, 0);
+    s_offer (sim, self->workers, 2 * SECOND_US);
+    uint32_t capacity = self->served / 2;
+    s_await_replies (sim);
+    self->patient = false;
+    /* Of a large write, the value is nearly all. So waste cannot lower the measure by much. */
+    uint32_t least = self->size > 0 ? s_sizes[self->size].rate * BUSY_PERCENT / 100 : 0;
+    return capacity > least ? capacity : least;
+}
+
+static void s_check_status (sim_t *sim)
+{
+    const scarcity_t *self = sim->scarcity;
+    const char *name = s_resources[self->resource];
+    status_reply_t status = {0};
+    size_t named = 0, right = 0;
+    settle_status (sim, &sim->nodes[0], &status);
+    for (size_t i = 0; i < status.members.count; i++) {
+        named += status.members.items[i].overload.size > 0;
+        right += bytes_equal (status.members.items[i].overload, bytes_text (name));
+    }
+    codec_clear (&status_reply_schema, &status);
+    if (named > 0 ? 2 * right <= named : self->way == WAY_NATIVE)
+        sim_fail (sim, "names-shortage", "%zu nodes name a short resource, and %zu of them the %s",
+                  named, right, name);
+}
+
+static void s_play_burst (sim_t *sim, uint32_t capacity)
+{
+    scarcity_t *self = sim->scarcity;
+    self->workers = self->pool ? TIMES * capacity : 0;
+    s_offer (sim, (uint64_t) TIMES * capacity, HALF_US);
+    s_count_from (self, 0);
+    s_offer (sim, (uint64_t) TIMES * capacity, HALF_US);
+    self->workers = 0;
+    uint64_t percent = 100 * SECOND_US * self->served / HALF_US / capacity;
+    trace_say (&sim->trace, sim->now_us, "burst: %u %% of %u a second are completed, in %u ms each",
+               (unsigned) percent, capacity,
+               (unsigned) (self->waited_us / 1000 / (self->served + 1)));
+    if (percent < GOODPUT_PERCENT)
+        sim_fail (sim, "goodput", "under %u times its capacity, the cluster completes %u %% of it",
+                  TIMES, (unsigned) percent);
+}
+
+static void s_play_recovery (sim_t *sim, uint64_t light, uint64_t ended_us)
+{
+    scarcity_t *self = sim->scarcity;
+    if (sim->now_us < ended_us + 5 * SECOND_US)
+        s_offer (sim, light, ended_us + 5 * SECOND_US - sim->now_us);
+    s_count_from (self, self->sent);
+    s_offer (sim, light, 2 * SECOND_US);
+    s_await_replies (sim);
+    if (self->failed > 0)
+        sim_fail (sim, "recovers", "5 s after the burst, %u of %u writes fail", self->failed,
+                  self->failed + self->served);
+}
+
+static void s_draw (sim_t *sim, scarcity_t *self)
+{
+    rng_seed (&self->rng, sim->plan.seed ^ 0x736361726365);
+    self->way = (way_t) rng_below (&self->rng, WAYS_COUNT);
+    self->resource = (short_t) rng_below (&self->rng, SHORTS_COUNT - (self->way == WAY_NATIVE));
+    self->size = rng_below (&self->rng, sizeof s_sizes / sizeof *s_sizes);
+    self->pool = rng_below (&self->rng, 3) == 0;
+    uint32_t bytes = s_sizes[self->size].bytes;
+    self->value = bytes_view (memset (memory_new (bytes, 1), 'v', bytes), bytes);
+    trace_say (&sim->trace, sim->now_us, "burst: %s writes %u bytes %s, and the %s is short",
+               self->pool ? "a pool" : "an open loop", bytes, s_ways[self->way],
+               s_resources[self->resource]);
+}
+
+void scarcity_play (sim_t *sim)
+{
+    scarcity_t *self = sim->scarcity = memory_new (1, sizeof *self);
+    s_draw (sim, self);
+    if (self->way != WAY_NATIVE)
+        gateways_start (sim, GATEWAYS_COUNT, "", s_listen);
+    sim_pass (sim, sim->now_us + SECOND_US, false);
+    s_limit (sim);
+    uint32_t capacity = s_measure_capacity (sim);
+    if (capacity * LIGHT_PERCENT < 100)
+        sim_fail (sim, "goodput", "the cluster serves only %u patient writes a second", capacity);
+    else {
+        s_play_burst (sim, capacity);
+        uint64_t ended_us = sim->now_us;
+        s_check_status (sim);
+        s_play_recovery (sim, capacity * LIGHT_PERCENT / 100, ended_us);
+    }
+    gateways_stop (sim);
+    sim->scarcity = NULL;
+    free ((void *) self->value.data);
+    free (self->sent_us);
+    free (self);
+    settle_await_peace (sim);
+}

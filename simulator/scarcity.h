@@ -1,0 +1,28 @@
+/*  scarcity.h - a burst of writes on the nodes of burst.h, while one resource is short.
+ *
+ *  A seed draws the size of the values, from 100 bytes to 1 MB. It draws what is short: the CPU,
+ *  the disks, the links between the nodes, or those from the gateways. It draws the way: native,
+ *  by HTTP or by Redis. The burst is an open loop, or a pool of workers that wait for their
+ *  replies. A few patient workers measure the capacity first. Checkers:
+ *
+ *  - `goodput`: under three times its capacity, the cluster completes 70 % of it in time.
+ *  - `names-shortage`: of the nodes that name a resource in `status`, most name the short one. If
+ *    native requests are refused, some node does.
+ *  - `recovers`: 5 s after the burst, a light load is served without a failure.
+ *  - `needless-merge`: no command merges, because all nodes are up.
+ */
+#ifndef CARTWHEEL_SIM_SCARCITY_H
+#define CARTWHEEL_SIM_SCARCITY_H
+
+#include "sim_state.h"
+
+/*  Directs the story `scarcity`. */
+bool scarcity_direct (scenario_t *plan);
+
+/*  Call at rest. */
+void scarcity_play (sim_t *sim);
+
+/*  Takes a coordinator's reply to a connection of burst.h, while this story plays. */
+void scarcity_answer (sim_t *sim, bytes_t connection, bytes_t frame);
+
+#endif
