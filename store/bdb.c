@@ -319,7 +319,7 @@ static int s_checkpoint (store_t *base, bool force, bool *done)
         return atomic_load (&self->failure.failed) ? STORE_FAILED : STORE_OK;
     checkpoint_attend (&self->pages);
     force |= atomic_exchange (&self->pages.wanted, false);
-    uint64_t logged, log, older, free_bytes = folder_free_bytes (self->folder);
+    uint64_t logged, log, older, free_bytes = folder_free_share (self->folder, self->space.sharers);
     uint64_t most = reserve_log_bytes (self->pages.log_bytes, free_bytes);
     int error = s_check_names (self);
     error = error ? error : checkpoint_logged (&self->pages, &logged);
@@ -418,6 +418,7 @@ static int s_environment_open (bdb_t *self, store_options_t *options)
                                                                         : CHECKPOINT_BYTES,
                                  .claim = PTHREAD_MUTEX_INITIALIZER};
     self->space = (space_t){.env = self->env, .folder = self->folder, .databases = self->databases};
+    self->space.sharers = options->sharers;
     self->env->app_private = self;
     self->env->set_errcall (self->env, s_keep_message);
     self->options = options;

@@ -74,10 +74,11 @@ static uint64_t s_less (uint64_t number, uint64_t taken)
 
 /* ---- the size ---- */
 
-static uint64_t s_automatic_bytes (const char *machine)
+static uint64_t s_automatic_bytes (const char *machine, unsigned sharers)
 {
+    uint64_t limit_bytes = machine_memory (machine).limit_bytes / (sharers > 0 ? sharers : 1);
     /* On a strict machine, ballast would count as used memory. */
-    return s_clamp (machine_memory (machine).limit_bytes / LIMIT_SHARE, FLOOR_BYTES_LEAST,
+    return s_clamp (limit_bytes / LIMIT_SHARE, FLOOR_BYTES_LEAST,
                     machine_strict (machine) ? FLOOR_BYTES_MOST : SIZE_MAX / LIMIT_SHARE);
 }
 
@@ -94,7 +95,7 @@ static plan_t s_plan (const store_options_t *options)
     char path[PATH_MAX];
     struct stat status;
     snprintf (path, sizeof path, "%s/%s", options->folder, bdb_file_name (STORE_DATA));
-    uint64_t bytes = s_automatic_bytes (options->machine);
+    uint64_t bytes = s_automatic_bytes (options->machine, options->sharers);
     uint64_t data = stat (path, &status) ? 0 : s_clamp ((uint64_t) status.st_size, 0, bytes);
     uint64_t page = options->page_bytes ? options->page_bytes : PAGE_BYTES;
     uint64_t wanted = s_clamp (bytes / page / 2, 0, BUCKETS_LEAST);

@@ -99,10 +99,36 @@ bool folder_empty (const char *folder)
     return count <= 2u + volume; /* with "." and ".." */
 }
 
+void folder_of_shard (const char *folder, unsigned shard, char path[PATH_MAX])
+{
+    if (shard == 0)
+        snprintf (path, PATH_MAX, "%s", folder);
+    else
+        snprintf (path, PATH_MAX, "%s/" FOLDER_SHARD "%u", folder, shard + 1);
+}
+
+uint64_t folder_shards (const char *folder)
+{
+    uint64_t shards = 0;
+    for (unsigned shard = 1; shard < LIMIT_SHARDS_COUNT; shard++) {
+        char path[PATH_MAX];
+        struct stat status;
+        folder_of_shard (folder, shard, path);
+        if (stat (path, &status) == 0 && S_ISDIR (status.st_mode) && !folder_empty (path))
+            shards |= UINT64_C (1) << shard;
+    }
+    return shards;
+}
+
 uint64_t folder_free_bytes (const char *folder)
 {
     struct statvfs disk;
     return statvfs (folder, &disk) ? INT64_MAX : (uint64_t) disk.f_bavail * disk.f_frsize;
+}
+
+uint64_t folder_free_share (const char *folder, unsigned sharers)
+{
+    return folder_free_bytes (folder) / (sharers > 0 ? sharers : 1);
 }
 
 int folder_sync_file (const char *folder, const char *name)
@@ -212,7 +238,7 @@ int folder_move_up (const char *folder, const char *name)
     return folder_sync (folder);
 }
 
-void folder_delete (const char *folder)
+void folder_delete_files (const char *folder)
 {
     DIR *entries = opendir (folder);
     if (!entries)
@@ -220,12 +246,17 @@ void folder_delete (const char *folder)
     for (struct dirent *entry; (entry = readdir (entries)) != NULL;)
         (void) unlinkat (dirfd (entries), entry->d_name, 0);
     closedir (entries);
+}
+
+void folder_delete (const char *folder)
+{
+    folder_delete_files (folder);
     (void) rmdir (folder);
 }
 
-static bool s_is_aside (const FTSENT *entry)
+static bool s_is_subfolder (const FTSENT *entry, const char *prefix)
 {
-    return entry->fts_level == 1 && !strncmp (entry->fts_name, FOLDER_ASIDE, strlen (FOLDER_ASIDE));
+    return entry->fts_level == 1 && !strncmp (entry->fts_name, prefix, strlen (prefix));
 }
 
 folder_usage_t folder_usage (const char *folder)
@@ -239,9 +270,9 @@ folder_usage_t folder_usage (const char *folder)
         uint64_t bytes =
             entry->fts_info == FTS_F ? (uint64_t) entry->fts_statp->st_blocks * 512 : 0;
         usage.bytes += bytes;
-        usage.aside_bytes += s_is_aside (entry->fts_parent) ? bytes : 0;
-        usage.asides += entry->fts_info == FTS_D && s_is_aside (entry);
-        if (entry->fts_level == USAGE_MAX_DEPTH)
+        usage.aside_bytes += s_is_subfolder (entry->fts_parent, FOLDER_ASIDE) ? bytes : 0;
+        usage.asides += entry->fts_info == FTS_D && s_is_subfolder (entry, FOLDER_ASIDE);
+        if (entry->fts_level == USAGE_MAX_DEPTH || s_is_subfolder (entry, FOLDER_SHARD))
             fts_set (walk, entry, FTS_SKIP);
     }
     fts_close (walk);

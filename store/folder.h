@@ -13,6 +13,8 @@
 
 /*  The prefix of a subfolder with a store that was moved aside. */
 #define FOLDER_ASIDE "aside-"
+/*  The prefix of a subfolder that is the data folder of a further shard. */
+#define FOLDER_SHARD "shard-"
 #define FOLDER_COPIED "copied" /* backup.h */
 
 /*  These files are not moved aside. In actors/runtime/, former_members.h describes the second, and
@@ -47,9 +49,16 @@ bool folder_locked (const char *folder);
  *  the folder cannot be read. */
 bool folder_empty (const char *folder);
 
+/*  Writes the path of a shard's folder. Shard 0 has `folder` itself, and shard 1 its `shard-2`. */
+void folder_of_shard (const char *folder, unsigned shard, char path[PATH_MAX]);
+/*  Returns a bit for each further shard that has a folder which is not empty. */
+uint64_t folder_shards (const char *folder);
+
 /*  The bytes that an unprivileged process may still write on the folder's file system. INT64_MAX if
  *  it does not tell, so that a failed call does not look like a full disk. */
 uint64_t folder_free_bytes (const char *folder);
+/*  Likewise the part of one of so many stores, which may all fill it at once. 0 counts as 1. */
+uint64_t folder_free_share (const char *folder, unsigned sharers);
 
 /*  Syncs the content of a file. Returns 0, or -1 with errno. */
 int folder_sync_file (const char *folder, const char *name);
@@ -69,9 +78,11 @@ int folder_aside (const char *folder, char *name, size_t size);
 int folder_move_up (const char *folder, const char *name);
 /*  Deletes a folder of files, if it exists. */
 void folder_delete (const char *folder);
+/*  Deletes only the files. */
+void folder_delete_files (const char *folder);
 
 typedef struct {
-    uint64_t bytes;       /* on disk, of the readable files in the folder and its subfolders */
+    uint64_t bytes;       /* on disk, of the readable files in it, without those of other shards */
     uint64_t aside_bytes; /* the part of that in stores that were moved aside */
     size_t asides;        /* the number of such stores */
 } folder_usage_t;

@@ -1,4 +1,4 @@
-/*  machine.h - the memory that this process may use, and how much of it is left.
+/*  machine.h - the memory and the cores that this process may use, and how much is left.
  *
  *  The limits are physical memory, those of the process's cgroup and its ancestors (version 1 and
  *  2, mounted at /sys/fs/cgroup), `ulimit -v` and `ulimit -d`. An unreadable file sets no limit.
@@ -19,5 +19,12 @@ machine_memory_t machine_memory (const char *root);
 
 /*  Whether allocated memory counts as used before it is touched (vm.overcommit_memory = 2). */
 bool machine_strict (const char *root);
+
+typedef struct {
+    uint64_t limit_percent; /* of one core: the least of its affinity and its cgroups' quotas */
+    uint64_t idle_us;       /* for how long all cores of the machine have been idle, in total */
+} machine_cores_t;
+
+machine_cores_t machine_cores (const char *root);
 
 #endif

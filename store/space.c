@@ -66,7 +66,7 @@ uint64_t space_left (const space_t *self, uint64_t reserve)
     }
     /* On a file system that compresses, written pages have no blocks either. */
     unwritten = s_least (unwritten, reserve - LIMIT_DISK_RESERVE_BYTES);
-    return s_less (folder_free_bytes (self->folder), unwritten);
+    return s_less (folder_free_share (self->folder, self->sharers), unwritten);
 }
 
 /*  Counts the free pages up to SPARE_BYTES_MOST. Returns 0 or an error. */

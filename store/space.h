@@ -17,6 +17,7 @@
 typedef struct {
     DB_ENV *env;
     const char *folder;
+    unsigned sharers;             /* as in store_options_t */
     DB *const *databases;         /* STORE_DATABASES of them */
     uint64_t peak_bytes;          /* the largest size of the databases that space_spare has seen */
     uint64_t last_bytes;          /* their size at the last space_note_growth */

@@ -25,7 +25,7 @@ static void s_tell (const coordinator_t *self, effects_t *effects)
     for (size_t i = 0; i < sizeof roles / sizeof *roles; i++) {
         message_t *message = message_new (MESSAGE_allowance);
         message->allowance = self->allowance;
-        message->allowance.rate = self->settings.repair_bytes;
+        message->allowance.rate = settings_share (&self->settings, self->settings.repair_bytes);
         message->allowance.backlog = self->paths.backlog_ticks > 0;
         message->allowance.yields = !self->allowance.anti_entropy_paused && self->delivers;
         message->allowance.anti_entropy_paused |= self->delivers;

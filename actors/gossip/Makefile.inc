@@ -37,6 +37,7 @@ libcore_a_SOURCES += \
 	%D%/replicas.c %D%/replicas.h \
 	%D%/salvaged.c %D%/salvaged.h \
 	%D%/secret_notice.c %D%/secret_notice.h \
+	%D%/shard_duty.c %D%/shard_duty.h \
 	%D%/slot_phase.c %D%/slot_phase.h \
 	%D%/spread.c %D%/spread.h \
 	%D%/stop_notice.c %D%/stop_notice.h \

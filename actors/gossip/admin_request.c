@@ -191,18 +191,39 @@ static bool s_owes_data (const gossip_t *self)
     return false;
 }
 
+static bool s_is_too_late (const gossip_t *self, const member_t *own)
+{
+    return own->state >= MEMBER_LEFT || self->drain.on || s_owes_data (self);
+}
+
 /*  Calls a leave off. Returns NULL, or why that is not possible. */
 static const char *s_cancel_leave (gossip_t *self, const member_t *own, effects_t *effects)
 {
     if (own->state <= MEMBER_UP)
         return NULL;
-    if (own->state == MEMBER_LEFT || self->drain.on || s_owes_data (self))
+    if (s_is_too_late (self, own))
         return "it is too late to call the leave off; when this node has left, it may join again "
                "with an empty data folder";
     gossip_turn (self, MEMBER_UP);
     effects_log (effects, LEVEL_NOTICE,
                  "the leave is called off: this node stays, and gets its slots back");
     return NULL;
+}
+
+void admin_request_steer (gossip_t *self, effects_t *effects)
+{
+    if (self->settings.sharers == 0 || self->settings.shard == 0)
+        return;
+    const member_t *own = &cluster_state_find (&self->table, self->node)->newest;
+    const char *reason = shard_duty_why_leave (self);
+    if (reason != NULL && own->state <= MEMBER_UP && s_stays_another (self)) {
+        gossip_turn (self, MEMBER_LEAVING);
+        effects_log (effects, LEVEL_NOTICE, "this shard hands over its slots, because %s", reason);
+    } else if (reason == NULL && own->state > MEMBER_UP && !s_is_too_late (self, own)) {
+        gossip_turn (self, MEMBER_UP);
+        effects_log (effects, LEVEL_NOTICE,
+                     "this shard stays, because its node stays, and node/shards includes it");
+    }
 }
 
 void admin_request_follow (gossip_t *self, effects_t *effects)

@@ -357,6 +357,7 @@ static void s_beat (gossip_t *self, effects_t *effects)
         failure_detector_punctual (&self->detector);
     removal_drain_beat (self, effects);
     bootstrap_announce (self, effects);
+    shard_duty_report (self, effects);
     if (gossip_cluster (self) == 0)
         return;
     if (self->now_us - self->announce.ring_us >= GOSSIP_SECOND_US)
@@ -375,6 +376,7 @@ static void s_beat (gossip_t *self, effects_t *effects)
     self->placement.replan |= self->placement.lost; /* until all members are in reach */
     s_check_name (self, effects);
     removal_succeed (self, effects);
+    admin_request_steer (self, effects);
     admin_request_stay (self, effects);
     horizon_tick (self);
 }
@@ -400,6 +402,7 @@ static void s_work (gossip_t *self, effects_t *effects)
     transfers_tick (self, effects);
     announce_changes (self, effects);
     announce_peers_late (self, effects);
+    shard_duty_follow (self, effects);
     s_beat (self, effects);
 }
 

@@ -8,7 +8,7 @@
  *           confirm_down_reply, offer, offer_reply, transfer_done, user_rows, secret_finished
  *           (other nodes); token_uses (those, and the coordinator here).
  *  Emits    load_rows, persist_rows, store_stats; snapshot and peers to each actor here;
- *           admin_reply, no_cluster, access; and messages of the last group above to other nodes.
+ *           admin_reply, no_cluster, access, shard_report; and the last group above to other nodes.
  *
  *  Messages of other nodes are checked field by field before they are used. Rows are on disk before
  *  they take effect. actors/README.md lists the files.
@@ -33,6 +33,7 @@
 #include "removal_drain.h"
 #include "removal_vote.h"
 #include "replicas.h"
+#include "shard_duty.h"
 #include "slot_phase.h"
 #include "spread.h"
 #include "stop_notice.h"
@@ -119,6 +120,7 @@ struct gossip {
     slot_doubt_t doubt;
     transfers_t transfers;
     backpressure_t backpressure;
+    shard_duty_t duty;
     stop_notice_t stop;
     user_sync_t users;
     user_admin_t user_admin;

@@ -327,11 +327,32 @@ uint64_t incarnation_wake (const gossip_t *self)
 
 /* ---- what others know of us ---- */
 
+bool incarnation_trusts (const gossip_t *self, const member_t *row)
+{
+    if (!shard_duty_is_sibling (self, row) || !s_is_replicated (self))
+        return true;
+    for (size_t i = 0; i < self->table.members_count; i++)
+        if (s_is_peer (self, &self->table.members[i].newest) &&
+            !shard_duty_is_sibling (self, &self->table.members[i].newest))
+            return false;
+    return true;
+}
+
+static bool s_trusts_sender (const gossip_t *self, const hello_t *hello)
+{
+    const entry_t *sender = cluster_state_find (&self->table, hello->node);
+    return sender == NULL || incarnation_trusts (self, &sender->newest);
+}
+
 /*  A folder still holds all that its process reported as stored, unless an older copy replaced
  *  it. The mark counts only if it comes from the folder's own last process: other processes may
- *  have had another store. */
-static bool s_is_behind (const incarnation_t *incarnation, const greeting_t *greeting)
+ *  have had another store. Nor does a sibling's, whose folder a backup may have copied later. */
+static bool s_is_behind (const gossip_t *self, const greeting_t *greeting)
 {
+    const incarnation_t *incarnation = &self->incarnation;
+    const entry_t *sender = cluster_state_find (&self->table, greeting->hello.node);
+    if (sender != NULL && shard_duty_is_sibling (self, &sender->newest))
+        return false;
     uint64_t nonce = greeting->you.items[0].nonce;
     return nonce != 0 && nonce == incarnation->former && greeting->mark > incarnation->found;
 }
@@ -339,7 +360,7 @@ static bool s_is_behind (const incarnation_t *incarnation, const greeting_t *gre
 static void s_compare (gossip_t *self, const greeting_t *greeting)
 {
     incarnation_t *incarnation = &self->incarnation;
-    incarnation->older |= s_is_behind (incarnation, greeting);
+    incarnation->older |= s_is_behind (self, greeting);
     incarnation->elsewhere |= !gossip_is_own (self, greeting->you.items[0].gossip);
     /* A sender at an unknown address may run on a copied folder too, so its answer is no check. */
     if (gossip_had_endpoint (self, greeting->hello.gossip))
@@ -354,7 +375,8 @@ static bool s_is_of_cluster (const gossip_t *self, const hello_t *hello)
 
 void incarnation_ask (gossip_t *self, uint64_t node, const hello_t *hello, effects_t *effects)
 {
-    if (!self->incarnation.unconfirmed)
+    /* Two shards would greet each other without end, because no answer confirms either. */
+    if (!self->incarnation.unconfirmed || (hello != NULL && !s_trusts_sender (self, hello)))
         return;
     const member_t *member = cluster_state_member (&self->table, node);
     if (hello != NULL && hello_valid (hello) && s_is_of_cluster (self, hello))
@@ -374,7 +396,8 @@ bool incarnation_defers (gossip_t *self, const message_t *message, effects_t *ef
 
 void incarnation_answered (gossip_t *self, const hello_t *hello)
 {
-    if (self->incarnation.unconfirmed && s_is_of_cluster (self, hello))
+    if (self->incarnation.unconfirmed && s_is_of_cluster (self, hello) &&
+        s_trusts_sender (self, hello))
         cluster_state_set_unconfirmed (&self->table, 0, 0);
 }
 
@@ -394,7 +417,7 @@ static bool s_check_late (gossip_t *self, const greeting_t *greeting, effects_t 
     bool later = row->nonce != self->nonce && row->nonce != incarnation->former &&
                  row->boots >= self->table.identity.unconfirmed;
     replication_merge (&incarnation->replication, row);
-    if (row->state > MEMBER_LEAVING || !(later || s_is_behind (incarnation, greeting)) ||
+    if (row->state > MEMBER_LEAVING || !(later || s_is_behind (self, greeting)) ||
         !s_is_replicated (self) || !(gossip_is_own (self, row->gossip) || self->settings.lose_data))
         return false;
     s_date_unconfirmed (self);
@@ -424,6 +447,12 @@ void incarnation_shown (gossip_t *self, const message_t *greeting, effects_t *ef
     const hello_t *hello = &greeting->greeting.hello;
     if (!s_is_of_cluster (self, hello))
         return; /* a node outside the cluster cannot have a folder put aside */
+    if (!s_trusts_sender (self, hello) && gossip_cluster (self) != 0 &&
+        self->incarnation.unconfirmed)
+        removal_outlived (self, &greeting->greeting, effects); /* It may have removed all others. */
+    if (!s_trusts_sender (self, hello) &&
+        (self->phase == GOSSIP_LOOKING || self->incarnation.unconfirmed))
+        return;
     bool shown =
         you->count > 0 && you->items[0].node == self->node && row_member_valid (&you->items[0]);
     if (shown && self->table.identity.unconfirmed > 0 &&

@@ -63,6 +63,9 @@ void incarnation_look (gossip_t *self, uint64_t found, effects_t *effects);
 void incarnation_tick (gossip_t *self, effects_t *effects);
 uint64_t incarnation_wake (const gossip_t *self);
 
+/*  Returns true if that member can confirm this node. The shards of a node are restored together,
+ *  so they cannot confirm each other while another node may have newer copies. */
+bool incarnation_trusts (const gossip_t *self, const member_t *row);
 /*  Greets the member if this node is unconfirmed. The greeting goes to the endpoint in `hello`, or
  *  to that in the member's row if `hello` is NULL. */
 void incarnation_ask (gossip_t *self, uint64_t node, const hello_t *hello, effects_t *effects);

@@ -239,7 +239,8 @@ void join_ask (gossip_t *self, const message_t *message, effects_t *effects)
         return;
     /* A welcome shows this node's row, so the confirmation comes first. The sender asks again. */
     if (self->incarnation.unconfirmed) {
-        cluster_state_set_unconfirmed (&self->table, 0, 0);
+        if (incarnation_trusts (self, &ask->member))
+            cluster_state_set_unconfirmed (&self->table, 0, 0);
         return;
     }
     self->join.awaiting_stats[self->join.awaiting_stats_count++] = message_copy (message);

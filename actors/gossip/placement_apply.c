@@ -69,7 +69,8 @@ static void s_claim (gossip_t *self)
     free (members.items);
 }
 
-/*  Removes the rows that would give a slot to a joining member before it has checked its ports. */
+/*  Removes the rows that would give a slot to a joining member before it has checked its ports.
+ *  A further shard that never answers gets none either: its siblings can keep them. */
 static void s_withhold (gossip_t *self, slot_list_t *rows)
 {
     size_t count = rows->count;
@@ -80,7 +81,7 @@ static void s_withhold (gossip_t *self, slot_list_t *rows)
         const watched_peer_t *peer = failure_detector_find (&self->detector, taker);
         const member_t *member = cluster_state_member (&self->table, taker);
         if (peer != NULL && member != NULL && member->state == MEMBER_JOINING &&
-            (peer->reachable || !peer->settled) &&
+            (peer->reachable || !peer->settled || member->shard > 0) &&
             (!peer->reported || (peer->refuses & REFUSES_UNCHECKED)))
             self->placement.withheld = true;
         else

@@ -61,6 +61,17 @@ bool strangers_told (const gossip_t *self, const hello_t *hello, const message_t
                                       : s_seeker_told (self, hello, message);
 }
 
+/*  Returns true if the table has no member but this node and its further shards. */
+static bool s_is_alone (const gossip_t *self)
+{
+    for (size_t i = 0; i < self->table.members_count; i++) {
+        const member_t *row = &self->table.members[i].newest;
+        if (row->node != self->node && !shard_duty_leads (self, row))
+            return false;
+    }
+    return true;
+}
+
 /*  Returns true if this node has no cluster yet, or has founded one that is still unused. */
 static bool s_is_free (const gossip_t *self)
 {
@@ -68,7 +79,7 @@ static bool s_is_free (const gossip_t *self)
     if (self->drain.on)
         return false;
     if (gossip_cluster (self) != 0)
-        return self->table.members_count == 1 && !gossip_data (self);
+        return s_is_alone (self) && !gossip_data (self);
     return bootstrap_seeks (self) && bootstrap->target.size == 0 && bootstrap->former == 0 &&
            (bootstrap_entitled (self) || self->now_us - bootstrap->since_us >= SEEDS_FIRST_US);
 }

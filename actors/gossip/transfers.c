@@ -489,7 +489,7 @@ void transfers_store_stats (gossip_t *self, uint64_t bytes)
     }
     if (self->transfers.bare++ == 0)
         failure_detector_unhear (&self->detector);
-    else if (self->transfers.bare >= BARE_STATS && s_handed_on (self))
+    else if (self->transfers.bare >= BARE_STATS && s_handed_on (self) && !shard_duty_waits (self))
         gossip_turn (self, MEMBER_LEFT);
 }
 

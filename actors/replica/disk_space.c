@@ -29,7 +29,9 @@ static uint64_t s_left (const replica_t *self)
 
 static void s_set_read_only (replica_t *self, bool full, uint64_t wall_ms, effects_t *effects)
 {
-    uint64_t resume = store_reserve (self->store) + LIMIT_DISK_RESUME_BYTES;
+    /* A shard counts its part of the disk, and an operator the whole. */
+    uint64_t parts = self->settings.sharers > 0 ? self->settings.sharers : 1;
+    uint64_t resume = parts * (store_reserve (self->store) + LIMIT_DISK_RESUME_BYTES);
     self->read_only = full;
     const char *estimated = s_left (self) < self->disk_free ? "recent writes may leave " : "";
     char text[LIMIT_SENTENCE_BYTES];
@@ -38,14 +40,14 @@ static void s_set_read_only (replica_t *self, bool full, uint64_t wall_ms, effec
                   "the disk is nearly full (%s%llu MB free): writes are refused until %llu MB are "
                   "free; the folders aside-* in the data folder take %llu MB: move them to another "
                   "disk, since they may have the only copy of some writes",
-                  estimated, (unsigned long long) (s_left (self) >> 20),
+                  estimated, (unsigned long long) (parts * s_left (self) >> 20),
                   (unsigned long long) resume >> 20, (unsigned long long) (self->aside >> 20));
     else if (full)
         snprintf (
             text, sizeof text,
             "the disk is nearly full (%s%llu MB free): writes are refused until %llu MB are free; "
             "delete keys, delete other files on the disk, or move the folder to a larger disk",
-            estimated, (unsigned long long) (s_left (self) >> 20),
+            estimated, (unsigned long long) (parts * s_left (self) >> 20),
             (unsigned long long) resume >> 20);
     else
         snprintf (text, sizeof text, "the disk has room again: writes are accepted");

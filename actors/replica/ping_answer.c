@@ -103,6 +103,7 @@ void ping_answer_send (replica_t *self, const message_t *ping, effects_t *effect
     const member_t *own = self->ring ? ring_member (self->ring, ring_self (self->ring)) : NULL;
     if (ping->from.node != 0 && own != NULL && own->state == MEMBER_JOINING) {
         message_t *news = message_new (MESSAGE_roots); /* A peer reaches this port (paths.h). */
+        news->roots.request = ping->from.node;
         effects_send_here (effects, ROLE_COORDINATOR, &news);
     }
 }

@@ -35,6 +35,9 @@ libactors_a_SOURCES = \
 	%D%/secure_folder.c %D%/secure_folder.h \
 	%D%/security.c %D%/security.h \
 	%D%/send_window.c %D%/send_window.h \
+	%D%/shard_advice.c %D%/shard_advice.h \
+	%D%/shard_config.c %D%/shard_config.h \
+	%D%/shard_link.c %D%/shard_link.h \
 	%D%/socket.c %D%/socket.h \
 	%D%/store_replacement.c %D%/store_replacement.h \
 	%D%/syncer.c \

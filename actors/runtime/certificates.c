@@ -97,6 +97,21 @@ static int s_folder (const char *folder, const char *setting, const public_key_l
     return 0;
 }
 
+/*  All shards of a node have its certificate, and must accept each other. */
+static void s_add_own (const config_t *config, public_key_list_t *keys)
+{
+    char key[CERTIFICATE_KEY_CHARS + 1], why[LIMIT_SENTENCE_BYTES];
+    certificate_t own;
+    if (keys->count == LIMIT_ALLOWED_KEYS_COUNT || certificates_own (config, &own, why) != 0)
+        return;
+    certificate_encode (own.public_key, key);
+    if (key_list_has (keys, bytes_text (key)))
+        return;
+    keys->items = memory_grow (keys->items, keys->count, sizeof *keys->items);
+    keys->items[keys->count++].key = bytes_copy (key, CERTIFICATE_KEY_CHARS);
+    qsort (keys->items, keys->count, sizeof *keys->items, key_list_order);
+}
+
 message_t *certificates_allowed_keys (const config_t *config, const message_t *known, char *why)
 {
     message_t *message = message_new (MESSAGE_allowed_keys);
@@ -110,6 +125,8 @@ message_t *certificates_allowed_keys (const config_t *config, const message_t *k
                   why) != 0 ||
         s_folder (config->nodes, "security/nodes", &old->nodes, &allowed_keys->nodes, why) != 0)
         message_destroy (&message);
+    else if (config->settings.sharers > 0)
+        s_add_own (config, &allowed_keys->nodes);
     return message;
 }
 

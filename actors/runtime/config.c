@@ -13,6 +13,7 @@
 #include "messages/memory.h"
 #include "messages/text_file.h"
 #include "secure_folder.h"
+#include "shard_config.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -493,6 +494,13 @@ static void s_settle_seeds (loader_t *self)
     }
 }
 
+static void s_check_shards (loader_t *self)
+{
+    char why[LIMIT_SENTENCE_BYTES];
+    if (self->errors.count == 0 && shard_config_check (self->config, why) != 0)
+        s_error (self, s_place (self, s_row ("node", "shards")), "node/shards", "%s", why);
+}
+
 /* ---- loading ---- */
 
 int config_find_secrets (const config_t *self, secrets_t *secrets, char *why)
@@ -555,6 +563,7 @@ config_t *config_read (const config_source_t *source, buffer_t *mistakes)
     s_check_listen (self);
     s_check_advertise (self);
     s_settle_seeds (self);
+    s_check_shards (self);
 
     config_errors_print (&self->errors, file, mistakes);
     if (self->errors.count > 0)

@@ -26,6 +26,8 @@ static const config_table_row_t s_rows[] = {
     ROW ("node", "zone", TEXT, settings.zone, .initial = ""),
     ROW ("node", "region", TEXT, settings.region, .initial = "default"),
     ROW ("node", "weight", WEIGHT, settings.weight, .initial = "1.0", .least = 1, .most = 10000),
+    ROW ("node", "shards", NUMBER, settings.shards, .initial = "1", .least = 1,
+         .most = LIMIT_SHARDS_COUNT),
     ROW ("node", "scheduling", CHOICE, scheduling, .initial = "auto",
          .choices = "normal batch auto"),
     ROW ("listen", "client", LISTEN, client, .required = true, .example = "tcp://127.0.0.1:7101"),

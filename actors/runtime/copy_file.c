@@ -20,6 +20,18 @@ int copy_file_check (const char *folder, bool *copy, char *why)
     return marked || !*copy ? 0 : folder_write_mark (folder, COPY_FILE, "", why);
 }
 
+int copy_file_spread (const char *folder, char *why)
+{
+    uint64_t shards = s_exists (folder, COPY_FILE) ? folder_shards (folder) : 0;
+    for (unsigned shard = 0; shards != 0; shard++, shards >>= 1) {
+        char path[PATH_MAX];
+        folder_of_shard (folder, shard, path);
+        if ((shards & 1) && folder_write_mark (path, COPY_FILE, "", why) != 0)
+            return -1;
+    }
+    return 0;
+}
+
 void copy_file_remove (const char *folder)
 {
     /* If the file stays, the next start merges once more. */

@@ -14,6 +14,10 @@
  *  which forgets the latter. Returns 0, or -1 with a sentence in `why` (LIMIT_SENTENCE_BYTES). */
 int copy_file_check (const char *folder, bool *copy, char *why);
 
+/*  Gives the file to each further shard's folder, if the node's folder has it. Call it before any
+ *  shard starts, because the first one removes its own. Returns like copy_file_check. */
+int copy_file_spread (const char *folder, char *why);
+
 void copy_file_remove (const char *folder);
 
 #endif

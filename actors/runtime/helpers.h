@@ -26,11 +26,12 @@ extern const role_t syncer_role;
 /*  Takes   delegated of `backup`.
  *  Emits   delegated_reply; `store` events: "recovery" at the start, "checkpoint", "backup";
  *          delegated of `scrub` to the replica, if a backup has met damage.
- *  Four times a second it asks the store whether a checkpoint is due. If one fails, it halts. */
+ *  Four times a second it asks the store whether a checkpoint is due. If one fails, it halts.
+ *  A shard passes a `backup` on to its supervisor, which has each shard copy its own store. */
 extern const role_t checkpointer_role;
 
 /*  Takes   publish {topic, event}, which it publishes in two frames and keeps (event_log.h);
- *          delegated of `events`.
+ *          delegated of `events`; shard_report, for the supervisor (shard_link.h).
  *  Emits   host_stats to coordinator and replica, at once and then each monitor_ms, or each second
  *          if that is shorter; delegated_reply. */
 extern const role_t monitor_role;

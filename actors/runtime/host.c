@@ -89,21 +89,36 @@ uint64_t host_cpu_wait_us (void)
     return s_second_number ("/proc/thread-self", "schedstat") / 1000;
 }
 
-bool host_is_runnable (role_id_t role)
+/*  Finds the folder of a thread with the role's name, whose state begins with `state`. */
+static bool s_find_thread (role_id_t role, const char *state, char folder[PATH_MAX])
 {
     DIR *threads = opendir ("/proc/self/task");
     if (!threads)
         return false;
-    char wanted[32], name[NAME_MAX + sizeof "/stat"], line[64];
-    snprintf (wanted, sizeof wanted, " (%s) R ", role_name (role));
+    char wanted[32], line[64];
+    snprintf (wanted, sizeof wanted, " (%s) %s", role_name (role), state);
     bool found = false;
     for (const struct dirent *entry; !found && (entry = readdir (threads));) {
-        snprintf (name, sizeof name, "%s/stat", entry->d_name);
-        folder_load ("/proc/self/task", name, line, sizeof line);
+        folder_path ("/proc/self/task", entry->d_name, folder);
+        folder_load (folder, "stat", line, sizeof line);
         found = entry->d_name[0] != '.' && strstr (line, wanted);
     }
     closedir (threads);
     return found;
+}
+
+bool host_is_runnable (role_id_t role)
+{
+    char folder[PATH_MAX];
+    return s_find_thread (role, "R ", folder);
+}
+
+uint64_t host_role_cpu_us (role_id_t role)
+{
+    char folder[PATH_MAX], line[128] = "";
+    if (s_find_thread (role, "", folder))
+        folder_load (folder, "schedstat", line, sizeof line);
+    return strtoull (line, NULL, 10) / 1000;
 }
 
 void host_trim (void)

@@ -32,6 +32,8 @@ uint64_t host_cpu_us (void);
 uint64_t host_cpu_wait_us (void);
 /*  Whether a thread with the role's name runs, or waits for a CPU. */
 bool host_is_runnable (role_id_t role);
+/*  Microseconds of processor time of the role's thread; 0 when the kernel does not say. */
+uint64_t host_role_cpu_us (role_id_t role);
 /*  Returns free memory to the kernel, if the C library can. Takes some milliseconds. */
 void host_trim (void);
 

@@ -13,6 +13,9 @@
 #include "store/folder.h"
 #include "connection_limit.h"
 #include "host.h"
+#include "shard_advice.h"
+#include "shard_config.h"
+#include "shard_link.h"
 #include "systemd.h"
 #include "event_log.h"
 
@@ -50,6 +53,9 @@ typedef struct {
     uint64_t measured_us;      /* the time of the last measurement */
     uint64_t cpu_us;           /* the processor time of the process then */
     uint64_t trim_us;          /* the earliest time of the next host_trim */
+    unsigned sharers;          /* as in settings_t */
+    shard_advice_t advice;
+    bool shards_missed; /* a failure to create their folders was reported */
 } monitor_t;
 
 static void *monitor_create (const setup_t *setup)
@@ -64,6 +70,7 @@ static void *monitor_create (const setup_t *setup)
     self->event_log = event_log_new (more->folder);
     uint64_t interval_ms = setup->settings->monitor_ms;
     self->silence_us = SILENCE_TURNS * interval_ms * 1000 + SILENCE_US;
+    self->sharers = setup->settings->sharers;
     self->watched = systemd_watches ();
     /* The disk fills however seldom `stats` is published. */
     self->interval_us = (interval_ms < MEASURE_MS ? interval_ms : MEASURE_MS) * 1000;
@@ -178,6 +185,32 @@ static void s_send_events (const monitor_t *self, const delegated_t *delegated, 
     effects_send_here (effects, ROLE_COORDINATOR, &message);
 }
 
+/*  A node that runs alone has further shards in its cluster, whose folders are gone. With new
+ *  folders, the program goes on as their supervisor. */
+static void s_recall_shards (monitor_t *self, uint64_t shards, effects_t *effects)
+{
+    char why[LIMIT_SENTENCE_BYTES];
+    int result = 0;
+    for (unsigned shard = 1; shard < LIMIT_SHARDS_COUNT && result == 0; shard++)
+        if (shards >> shard & 1)
+            result = shard_config_make_folder (self->folder, shard, why);
+    if (result == 0)
+        effects_halt (effects, "this node has shards whose folders are missing; it restarts with "
+                               "them, and they hand over their slots");
+    else if (!self->shards_missed)
+        effects_log (effects, LEVEL_ERROR, "shards of this node cannot start: %s", why);
+    self->shards_missed = true;
+}
+
+static void s_take_report (monitor_t *self, const shard_report_t *report, effects_t *effects)
+{
+    if (self->sharers > 0)
+        shard_link_send (shard_link_own (), (shard_note_t){.kind = SHARD_REPORT, .report = *report},
+                         "");
+    else if (report->shards != 0)
+        s_recall_shards (self, report->shards, effects);
+}
+
 static void s_message (monitor_t *self, const event_t *event, effects_t *effects)
 {
     const message_t *message = event->message;
@@ -192,6 +225,8 @@ static void s_message (monitor_t *self, const event_t *event, effects_t *effects
         s_send_events (self, &message->delegated, effects);
     else if (message->type == MESSAGE_access)
         s_follow_access (self, &message->access, effects);
+    else if (message->type == MESSAGE_shard_report)
+        s_take_report (self, &message->shard_report, effects);
 }
 
 /* ---- the machine ---- */
@@ -203,12 +238,15 @@ static void s_tell (role_id_t role, const host_stats_t *host, effects_t *effects
     effects_send_here (effects, role, &message);
 }
 
-/*  Sends the machine's measurements to coordinator and replica. */
+/*  Sends the machine's measurements to coordinator and replica. The replica gets only this shard's
+ *  part of the free space, because all shards may fill the disk at once. */
 static void s_measure (monitor_t *self, uint64_t now_us, effects_t *effects)
 {
     uint64_t cpu_us = host_cpu_us (), over_us = now_us - self->measured_us;
     folder_usage_t usage = folder_usage (self->folder);
-    const host_stats_t host = {
+    shard_advice_update (&self->advice, self->sharers > 0 ? self->sharers : 1, now_us);
+    host_stats_t host = {
+        .advised_shards = self->advice.shards,
         .rss = host_rss (),
         .disk = usage.bytes,
         .disk_free = folder_free_bytes (self->folder),
@@ -218,6 +256,7 @@ static void s_measure (monitor_t *self, uint64_t now_us, effects_t *effects)
             over_us > 0 ? (uint32_t) ((100 * (cpu_us - self->cpu_us) + over_us / 2) / over_us) : 0,
     };
     s_tell (ROLE_COORDINATOR, &host, effects);
+    host.disk_free /= self->sharers > 0 ? self->sharers : 1;
     s_tell (ROLE_REPLICA, &host, effects);
     self->free_bytes = host.disk_free;
     self->aside = host.aside;
@@ -226,7 +265,8 @@ static void s_measure (monitor_t *self, uint64_t now_us, effects_t *effects)
 /*  Between two measurements: tells the replica if the free space has changed. */
 static void s_check_disk (monitor_t *self, effects_t *effects)
 {
-    const host_stats_t host = {.disk_free = folder_free_bytes (self->folder), .aside = self->aside};
+    const host_stats_t host = {.disk_free = folder_free_share (self->folder, self->sharers),
+                               .aside = self->aside};
     if (host.disk_free != self->free_bytes)
         s_tell (ROLE_REPLICA, &host, effects);
     self->free_bytes = host.disk_free;

@@ -108,6 +108,7 @@ static int s_open_store (node_t *self, char *why)
         .folder = config->data,
         .durability = config->settings.durability,
         .cache_bytes = config->cache_bytes,
+        .sharers = config->settings.sharers,
         .page_bytes = config->page_bytes,
         .locked = true,
         .recovering = recovery_report_step,
@@ -265,7 +266,8 @@ node_t *node_new (const config_t *config, const char *version, char *why)
     self->version = version;
     self->lock = -1;
     self->limits = CONNECTION_LIMITS_NONE;
-    self->limits.memory_bytes = machine_memory (NULL).limit_bytes;
+    self->limits.memory_bytes =
+        settings_share (&config->settings, machine_memory (NULL).limit_bytes);
     self->limits.input = config->input;
     self->resolver = resolver_new ();
     log_init (&self->log, config->settings.name, config->level);

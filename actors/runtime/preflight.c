@@ -46,9 +46,11 @@ bool preflight_cache (const config_t *config, char *sentence)
 {
     const store_options_t options = {.folder = config->data,
                                      .cache_bytes = config->cache_bytes,
+                                     .sharers = config->settings.sharers,
                                      .page_bytes = config->page_bytes};
     unsigned long long cache_mb = cache_plan_bytes (&options) >> 20;
-    unsigned long long limit_mb = machine_memory (NULL).limit_bytes >> 20;
+    unsigned long long limit_mb =
+        settings_share (&config->settings, machine_memory (NULL).limit_bytes) >> 20;
     bool fits = config->engine == ENGINE_MEMORY || cache_mb <= limit_mb;
     if (config->engine == ENGINE_MEMORY)
         sentence[0] = '\0';
@@ -85,14 +87,15 @@ static int s_check_folder (const config_t *config, char *why)
     char path[LIMIT_PATH_BYTES + 1];
     s_nearest (config->data, path);
     uint64_t free_bytes = folder_free_bytes (path);
+    unsigned long long reserve = (uint64_t) config->settings.shards * LIMIT_DISK_RESERVE_BYTES;
     bool fresh = strcmp (path, config->data) != 0 || folder_empty (path);
-    if (!fresh || config->engine == ENGINE_MEMORY || free_bytes >= LIMIT_DISK_RESERVE_BYTES)
+    if (!fresh || config->engine == ENGINE_MEMORY || free_bytes >= reserve)
         return 0;
-    snprintf (why, LIMIT_SENTENCE_BYTES,
-              "node/data: the disk of %.512s has %llu MB free, and a node refuses writes below %u "
-              "MB; choose a folder on a larger one",
-              config->data, (unsigned long long) (free_bytes >> 20),
-              LIMIT_DISK_RESERVE_BYTES >> 20);
+    snprintf (
+        why, LIMIT_SENTENCE_BYTES,
+        "node/data: the disk of %.512s has %llu MB free, and a node refuses writes below %llu "
+        "MB; choose a folder on a larger one",
+        config->data, (unsigned long long) (free_bytes >> 20), reserve >> 20);
     return -1;
 }
 

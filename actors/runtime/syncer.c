@@ -16,6 +16,7 @@
 #include "store/control_file.h"
 #include "store/store.h"
 #include "host.h"
+#include "shard_link.h"
 
 #define CHECKPOINT_INTERVAL_US 250000u /* a fast disk takes much of the log in a second */
 #define REMEMBERED_US 60000000u        /* the longest time that the result of a backup is kept */
@@ -91,8 +92,13 @@ typedef struct {
     store_t *store;
     char node[LIMIT_NAME_BYTES + 1];
     uint64_t recovery_us;
-    bytes_t folder;          /* of the last backup; empty: there was none */
-    delegated_reply_t reply; /* its result */
+    int link;             /* to the supervisor; -1: there is none */
+    bytes_t folder;       /* of the last backup; empty: there was none */
+    bool awaited;         /* the supervisor is making it */
+    uint64_t request;     /* the newest one for it, ... */
+    uint64_t deadline_us; /* ... and when its client stops waiting */
+    uint64_t began_us;
+    delegated_reply_t reply; /* the backup's result */
     uint64_t ended_us;       /* its end */
     uint64_t took_us;        /* its duration */
 } checkpointer_t;
@@ -104,6 +110,7 @@ static void *checkpointer_create (const setup_t *setup)
     self->store = setup->store;
     snprintf (self->node, sizeof self->node, "%s", setup->settings->name);
     self->recovery_us = more->recovery_us;
+    self->link = shard_link_own ();
     return self;
 }
 
@@ -154,26 +161,22 @@ static void s_checkpoint (const checkpointer_t *self, const event_t *event, effe
 
 /* ---- backup: in this thread, so that no checkpoint runs meanwhile ---- */
 
-static void s_back_up (checkpointer_t *self, const event_t *event, effects_t *effects)
+/*  Copies this store. Returns the result, as a note for a supervisor. */
+static shard_note_t s_back_up (const checkpointer_t *self, const char *folder, const event_t *event,
+                               effects_t *effects)
 {
-    char folder[LIMIT_PATH_BYTES + 1], why[LIMIT_SENTENCE_BYTES] = "", text[LIMIT_SENTENCE_BYTES];
-    bytes_t name = event->message->delegated.folder;
-    uint64_t bytes = 0, began_us = host_now_us ();
-    snprintf (folder, sizeof folder, "%.*s", (int) name.size, (const char *) name.data);
-    status_t status = store_backup (self->store, folder, &bytes, why);
-    self->ended_us = host_now_us ();
-    uint64_t took_us = self->took_us = self->ended_us - began_us;
-    bytes_clear (&self->folder);
-    self->folder = bytes_copy (name.data, name.size);
-    codec_clear (&delegated_reply_schema, &self->reply);
-    self->reply = (delegated_reply_t){
-        .status = (uint8_t) status, .message = bytes_copy (why, strlen (why)), .bytes = bytes};
+    char text[LIMIT_SENTENCE_BYTES];
+    shard_note_t result = {.kind = SHARD_COPIED};
+    uint64_t began_us = host_now_us ();
+    status_t status = result.status =
+        store_backup (self->store, folder, &result.bytes, result.text);
+    uint64_t took_us = host_now_us () - began_us;
     if (status == STATUS_OK)
         snprintf (text, sizeof text,
-                  "a backup of %" PRIu64 " MB is in %.512s; it took %" PRIu64 " ms", bytes >> 20,
-                  folder, took_us / 1000);
+                  "a backup of %" PRIu64 " MB is in %.512s; it took %" PRIu64 " ms",
+                  result.bytes >> 20, folder, took_us / 1000);
     else
-        snprintf (text, sizeof text, "no backup was made: %.900s", why);
+        snprintf (text, sizeof text, "no backup was made: %.900s", result.text);
     effects_log (effects, status == STATUS_OK ? LEVEL_NOTICE : LEVEL_WARNING, "%s", text);
     s_publish (self, "backup", took_us, text, event->wall_ms + took_us / 1000, effects);
     if (status == STATUS_INTERNAL) { /* a page may be damaged */
@@ -181,6 +184,7 @@ static void s_back_up (checkpointer_t *self, const event_t *event, effects_t *ef
         scrub->delegated.op = OP_SCRUB;
         effects_send_here (effects, ROLE_REPLICA, &scrub);
     }
+    return result;
 }
 
 /*  Whether the request repeats the last backup, whose result was not delivered. It does not if the
@@ -198,20 +202,82 @@ static bool s_is_asked_again (const checkpointer_t *self, const delegated_t *del
                                            : now_us < self->ended_us + self->took_us;
 }
 
-/*  A backup may outlast its request. A repeated request waits in the mailbox, and gets the
- *  result. */
+static void s_send_reply (uint64_t request, const delegated_reply_t *reply, effects_t *effects)
+{
+    message_t *message = message_new (MESSAGE_delegated_reply);
+    codec_copy (&delegated_reply_schema, reply, &message->delegated_reply);
+    message->delegated_reply.request = request;
+    effects_send_here (effects, ROLE_COORDINATOR, &message);
+}
+
+static void s_deliver (checkpointer_t *self, effects_t *effects)
+{
+    s_send_reply (self->request, &self->reply, effects);
+    if (host_now_us () < self->deadline_us) /* delivered: the next request starts a new backup */
+        bytes_clear (&self->folder);
+}
+
+static void s_end_backup (checkpointer_t *self, const shard_note_t *result, effects_t *effects)
+{
+    self->ended_us = host_now_us ();
+    self->took_us = self->ended_us - self->began_us;
+    self->awaited = false;
+    codec_clear (&delegated_reply_schema, &self->reply);
+    self->reply = (delegated_reply_t){
+        .status = (uint8_t) result->status,
+        .message = bytes_copy (result->text, strnlen (result->text, LIMIT_SENTENCE_BYTES)),
+        .bytes = result->bytes};
+    s_deliver (self, effects);
+}
+
+static void s_begin_backup (checkpointer_t *self, const event_t *event, effects_t *effects)
+{
+    char folder[LIMIT_PATH_BYTES + 1];
+    bytes_t name = event->message->delegated.folder;
+    snprintf (folder, sizeof folder, "%.*s", (int) name.size, (const char *) name.data);
+    bytes_clear (&self->folder);
+    self->folder = bytes_copy (name.data, name.size);
+    self->began_us = host_now_us ();
+    shard_note_t result = {.status = STATUS_UNAVAILABLE,
+                           .text = "the supervisor of the shards does not answer; try again"};
+    if (self->link < 0)
+        result = s_back_up (self, folder, event, effects);
+    else
+        self->awaited =
+            shard_link_send (self->link, (shard_note_t){.kind = SHARD_BACKUP_ASK}, folder);
+    if (!self->awaited)
+        s_end_backup (self, &result, effects);
+}
+
+/*  A backup may outlast its request. A repeated request gets the result. */
 static void s_delegated (checkpointer_t *self, const event_t *event, effects_t *effects)
 {
     const delegated_t *delegated = &event->message->delegated;
-    if (!s_is_asked_again (self, delegated, event->now_us))
-        s_back_up (self, event, effects);
-    message_t *message = message_new (MESSAGE_delegated_reply);
-    codec_copy (&delegated_reply_schema, &self->reply, &message->delegated_reply);
-    message->delegated_reply.request = delegated->request;
-    effects_send_here (effects, ROLE_COORDINATOR, &message);
-    if (host_now_us () <
-        delegated->deadline_us) /* delivered: the next request starts a new backup */
-        bytes_clear (&self->folder);
+    if (self->awaited && !bytes_equal (delegated->folder, self->folder)) {
+        const delegated_reply_t busy = {.status = STATUS_UNAVAILABLE,
+                                        .message = bytes_text (SHARD_BACKUP_BUSY)};
+        s_send_reply (delegated->request, &busy, effects);
+        return;
+    }
+    self->request = delegated->request;
+    self->deadline_us = delegated->deadline_us;
+    if (self->awaited)
+        return;
+    if (s_is_asked_again (self, delegated, event->now_us))
+        s_deliver (self, effects);
+    else
+        s_begin_backup (self, event, effects);
+}
+
+static void s_hear_supervisor (checkpointer_t *self, const event_t *event, effects_t *effects)
+{
+    shard_note_t note;
+    while (self->link >= 0 && shard_link_receive (self->link, &note) > 0)
+        if (note.kind == SHARD_COPY) {
+            shard_note_t result = s_back_up (self, note.text, event, effects);
+            shard_link_send (self->link, result, result.text);
+        } else if (note.kind == SHARD_BACKUP_END && self->awaited)
+            s_end_backup (self, &note, effects);
 }
 
 static void checkpointer_step (void *core, const event_t *event, effects_t *effects)
@@ -221,8 +287,10 @@ static void checkpointer_step (void *core, const event_t *event, effects_t *effe
         s_delegated (self, event, effects);
     if (event->kind == EVENT_START)
         s_tell_recovery (self, event, effects);
-    if (event->kind == EVENT_TICK)
+    if (event->kind == EVENT_TICK) {
+        s_hear_supervisor (self, event, effects);
         s_checkpoint (self, event, effects);
+    }
     if (event->kind == EVENT_START || event->kind == EVENT_TICK)
         effects_wake (effects, event->now_us + CHECKPOINT_INTERVAL_US);
 }

@@ -6,20 +6,21 @@
 #include <stdlib.h>
 
 #include "messages/limits.h"
+#include "shard_link.h"
 
 #define PATIENCE_US "86400000000" /* a day */
 
 #ifdef HAVE_SYSTEMD
 #include <systemd/sd-daemon.h>
 
-bool systemd_listens (void)
+static bool s_listens (void)
 {
     return getenv ("NOTIFY_SOCKET") != NULL;
 }
 
-bool systemd_watches (void)
+static bool s_watches (void)
 {
-    return systemd_listens () && sd_watchdog_enabled (0, NULL) > 0;
+    return s_listens () && sd_watchdog_enabled (0, NULL) > 0;
 }
 
 static void s_tell (const char *text)
@@ -29,12 +30,12 @@ static void s_tell (const char *text)
 
 #else
 
-bool systemd_listens (void)
+static bool s_listens (void)
 {
     return false;
 }
 
-bool systemd_watches (void)
+static bool s_watches (void)
 {
     return false;
 }
@@ -46,6 +47,16 @@ static void s_tell (const char *text)
 
 #endif
 
+bool systemd_listens (void)
+{
+    return shard_link_own () >= 0 || s_listens ();
+}
+
+bool systemd_watches (void)
+{
+    return shard_link_own () >= 0 ? getenv ("WATCHDOG_USEC") != NULL : s_watches ();
+}
+
 void systemd_tell (const char *format, ...)
 {
     char text[2 * LIMIT_SENTENCE_BYTES];
@@ -55,7 +66,10 @@ void systemd_tell (const char *format, ...)
     va_start (arguments, format);
     vsnprintf (text, sizeof text, format, arguments);
     va_end (arguments);
-    s_tell (text);
+    if (shard_link_own () >= 0)
+        shard_link_send (shard_link_own (), (shard_note_t){.kind = SHARD_NOTIFY}, text);
+    else
+        s_tell (text);
 }
 
 void systemd_set_patient (bool patient)

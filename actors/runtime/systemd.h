@@ -1,7 +1,7 @@
 /*  systemd.h - tells systemd that the node is ready, alive or stopping, and its status.
  *
  *  sd_notify(3) has the protocol. Without $NOTIFY_SOCKET, or built without libsystemd, the node
- *  tells nothing.
+ *  tells nothing. A shard tells its supervisor instead (shard_link.h).
  */
 #ifndef CARTWHEEL_SYSTEMD_H
 #define CARTWHEEL_SYSTEMD_H

@@ -113,5 +113,5 @@ spec:
         - podSelector: {} # all pods of this namespace
       ports:
         - port: 7101
-        - port: 7104
+        - port: 7104 # With node/shards, add 7105 and 7108, 7109 and 7112, and so on.
         - port: 7151 # while the secret changes

@@ -1,4 +1,4 @@
-/*  test_machine.c - limits of memory, read from files in a folder. */
+/*  test_machine.c - limits of memory and cores, read from files in a folder. */
 #include "fake_machine.h"
 
 #include <sys/resource.h>
@@ -87,4 +87,19 @@ Test (machine, ulimit_counts)
             cr_assert_eq (machine_memory (s_root).limit_bytes,
                           limit.rlim_cur - (i == 0 ? 1u << 30 : 0));
     }
+}
+
+Test (machine, cores_are_limited_by_the_least_quota)
+{
+    fake_machine_write (s_root, "proc/stat", "cpu  10 20 30 400 50\ncpu0 1 2 3 4 5\n");
+    fake_machine_write (s_root, "proc/self/cgroup", "0::/a/b\n");
+    fake_machine_write (s_root, "sys/fs/cgroup/a/b/cpu.max", "max 100000\n");
+    cr_assert_eq (machine_cores (s_root).idle_us, 4000000);
+    cr_assert_eq (machine_cores (s_root).limit_percent, UINT64_MAX);
+    fake_machine_write (s_root, "sys/fs/cgroup/a/cpu.max", "250000 100000\n");
+    cr_assert_eq (machine_cores (s_root).limit_percent, 250);
+    fake_machine_write (s_root, "proc/self/cgroup", "4:cpu,cpuacct:/c\n");
+    fake_machine_write (s_root, "sys/fs/cgroup/cpu,cpuacct/c/cpu.cfs_quota_us", "50000\n");
+    fake_machine_write (s_root, "sys/fs/cgroup/cpu,cpuacct/c/cpu.cfs_period_us", "100000\n");
+    cr_assert_eq (machine_cores (s_root).limit_percent, 50);
 }

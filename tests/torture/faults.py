@@ -13,7 +13,8 @@ import subprocess
 import disk
 from clients import master_of
 from history import BREAK, FAST_CLOCK, FIRST_PAGE, KILL, STOP, WRONG_CLOCK, Mark
-from rig import DISK_BYTES, PORTS
+from rig import PORTS
+from sharded import names_of
 from users import TTL_SECONDS
 
 PAGE_BYTES = 4096
@@ -78,6 +79,48 @@ class Kill(Fault):
 
 class Stop(Kill):
     name, number = "stop", signal.SIGTERM
+
+
+class KillShard(Fault):
+    """Its supervisor restarts it."""
+    name, outage = "kill-shard", False
+
+    def begin(self):
+        self.take()
+        name, pid = self.rng.choice(sorted(self.rig.need(self.running, "shard-never-starts").items()))
+        self.mark = self.rig.history.mark(BREAK)
+        os.kill(pid, signal.SIGKILL)
+        return name + " gets SIGKILL"
+
+    def running(self):
+        if not self.node.alive():
+            self.node.launch()
+        return self.node.shards()
+
+    def end(self):
+        self.mark.ended = self.rig.history.now()
+        self.release()
+
+    def struck(self):
+        return self.has_logged("is down, and restarts")
+
+
+class Reshard(Stop):
+    """A machine restarts with another node/shards. Its slots then move while other faults strike."""
+    name = "reshard"
+
+    def begin(self):
+        text, settings = super().begin(), self.node.settings
+        settings["node/shards"] = 2 if settings["node/shards"] > 2 else self.rig.most_shards
+        self.node.launch()
+        return "%s, and starts with %d shards" % (text, settings["node/shards"])
+
+    def end(self):
+        self.release()
+        names = sorted(names_of(self.node, self.node.settings["node/shards"]))
+        self.evidence = self.rig.need(
+            lambda: sorted(self.node.shards()) == names and all(self.rig.view(self.node).get(name, {}).get("state") == "up" for name in names),
+            "reshard-never-ends", lambda: self.rig.status(self.node))
 
 
 class KillGateway(Kill):
@@ -213,7 +256,7 @@ class PeerPort(Cut):
         port = self.name.split("-")[0]
         self.node = self.rng.choice(self.rig.members) if self.rng.random() < self.ALONE or self.rig.story.alone else None
         for node in [self.node] if self.node else self.rig.members:
-            self.drop(node, match="tcp dport %d" % PORTS[port])
+            self.drop(node, match="tcp dport " + self.rig.ports(port))
         return "the %s port of %s is closed" % (port, self.node.name if self.node else "each node")
 
 
@@ -243,7 +286,7 @@ class LostReplies(Resets):
     name = "lost-replies"
 
     def cut(self):
-        match, self.mark = "tcp sport %d numgen random mod 100 < 3" % PORTS["client"], self.rig.history.mark(BREAK)
+        match, self.mark = "tcp sport %s numgen random mod 100 < 3" % self.rig.ports("client"), self.rig.history.mark(BREAK)
         self.filters += [(node.host, node.host.filter(match, "reject with tcp reset", "output")) for node in self.rig.members]
         return "3 % of the packets for clients are lost, and reset their connection"
 
@@ -310,12 +353,12 @@ class Full(Fault):
 
     def begin(self):
         name = self.take()
-        self.node.disk.leave(16 * disk.MB)
+        self.node.disk.leave(16 * disk.MB * self.rig.most_shards)
         return "the disk of %s is full" % name
 
     def end(self):
         self.evidence = self.has_logged("disk is nearly full")
-        self.node.disk.resize(DISK_BYTES)
+        self.node.disk.resize(self.rig.disk_bytes)
         self.release()
 
 

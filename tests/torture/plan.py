@@ -24,7 +24,7 @@ import overload
 import sale
 import visitors
 import wrong_folders
-from rig import STORIES, ZONES
+from rig import SHARDS, STORIES, ZONES
 
 PASSING = (f.Kill, f.Stop, f.KillGateway, f.Pause, f.Clock, f.Split, f.OneWay, f.PeerPort, f.GossipPort,
            f.ClientPort, f.Resets, f.Slow, f.Frozen, f.Full)
@@ -53,7 +53,7 @@ class Episode:
 
 
 def story_of(seed):
-    return ZONES if seed % (2 * len(STORIES)) == len(STORIES) else STORIES[seed % len(STORIES)]
+    return {len(STORIES): ZONES, len(STORIES) + 1: SHARDS}.get(seed % (2 * len(STORIES)), STORIES[seed % len(STORIES)])
 
 
 def has_peaks(seed):
@@ -71,7 +71,7 @@ def _grave(story, rng):
     yield from [f.Upgrade] * len(story.regions) if story.upgrade else []
     yield from [f.NewRegion] if len(set(story.regions)) > 1 else []
     joined = False
-    for fault in _deck(GRAVE, rng):
+    for fault in _deck(GRAVE + (f.Reshard,) * 4 * (story.shards > 1), rng):
         goes = fault in (f.Leave, f.Remove)
         if goes and not joined:
             yield f.Join
@@ -84,7 +84,8 @@ def draw(seed, seconds):
     rng, story = random.Random(seed), story_of(seed)
     regions = len(set(story.regions)) > 1
     grave = _grave(story, random.Random(rng.random()))
-    decks = {"storm": PASSING + (f.RegionCut,) * 2 * regions + (f.LostLinks, f.LostReplies) * 2 * story.production,
+    decks = {"storm": PASSING + (f.RegionCut,) * 2 * regions + (f.LostLinks, f.LostReplies) * 2 * story.production +
+             (f.KillShard,) * 4 * (story.shards > 1),
              "inquiry": LASTING, "lag": LAGGING, "single": SINGLE}
     decks = {kind: _deck(cards, random.Random(rng.random())) for kind, cards in decks.items()}
     turns = ("storm", "lag", "storm", "inquiry", "storm", "locks") if regions else ("storm", "inquiry", "storm", "storm")
@@ -104,6 +105,8 @@ def draw(seed, seconds):
     for place in () if story.upgrade else range(1, len(episodes), HOT_PERIOD + 1):
         own = random.Random("%d %d" % (seed, place))  # The state of `rng` depends on the plan's length.
         episodes.insert(place, Episode("hot", own.sample(HOT, len(HOT)), own.random()))
+    if story.shards > 1:
+        episodes.insert(0, Episode("storm", [f.Reshard, f.KillShard], seed))
     if story.sells:  # A second region has its replicas after the first episode.
         episodes.insert(int(regions), Episode("peak", [sale.Sale], seed))
     if story.zones or story.name == "five":  # It comes first, while the cluster has its first members.

@@ -49,6 +49,7 @@ class Story:
     production: bool = False  # secure nodes, three Redis gateways with the default time-out, and all users of libraries.py
     alone: bool = False  # one node or gateway at a time has a fault
     zones: int = 0  # among which the machines take turns
+    shards: int = 1  # of each machine at first
 
     @property
     def sells(self):
@@ -63,6 +64,8 @@ STORIES = (Story("three", ("default",) * 3), Story("five", ("default",) * 5),
            Story("regions", ("eu",) * 3 + ("us",) * 3), Story("upgrade", ("default",) * 3, upgrade=True),
            *(PRODUCTION, STORMS) * 3, PRODUCTION)
 ZONES = Story("zones", ("default",) * 6, zones=3)  # It has every other turn of the first story.
+SHARDS = Story("shards", ("default",) * 3, shards=2)  # Likewise of the second.
+MAX_SHARDS = 3
 
 
 class Stuck(Exception):
@@ -104,6 +107,8 @@ class Rig:
     def __init__(self, stack, story, history, programs, old, rng):
         self.story, self.history = story, history
         self.cartwheeld, self.cartwheel = (os.path.join(programs, name) for name in ("cartwheeld", "cartwheel"))
+        self.most_shards = MAX_SHARDS if story.shards > 1 else 1
+        self.disk_bytes = DISK_BYTES * self.most_shards
         self.findings = []
         self.held = set()  # nodes and gateways that a fault has: no other fault takes them
         self.excused = set()  # nodes whose disks give them a reason to end
@@ -153,7 +158,7 @@ class Rig:
 
     def equip(self, stack, node, region, program):
         node.program, node.region = program, region
-        node.disk = stack.enter_context(contextlib.closing(disk.Disk(node, DISK_BYTES)))
+        node.disk = stack.enter_context(contextlib.closing(disk.Disk(node, self.disk_bytes)))
         stack.callback(lambda: node.alive() and node.kill())
         node.order, node.clock = (os.path.join(node.folder, name) for name in ("order", "clock"))
         with open(node.clock, "wb") as file:
@@ -162,6 +167,8 @@ class Rig:
             node.settings["node/region"] = region
         if self.story.zones:
             node.settings["node/zone"] = "zone%d" % (self.nodes.index(node) % self.story.zones)
+        if self.story.shards > 1:
+            node.settings["node/shards"] = self.story.shards
         if self.story.production:
             del node.settings["request/timeout"]
         node.environment = {
@@ -219,6 +226,9 @@ class Rig:
             one.process.terminate()
         for one in running:
             self.wait_end(one)
+        for node in self.nodes:  # A supervisor restarts a shard before `supervise` could see its end.
+            crashes = re.findall(r"process of shard \d+ was killed: (?!Killed).*", node.errors() if node.process else "")
+            self.findings += [Finding("node-crashes", "%s: the %s" % (node.name, text)) for text in crashes]
 
     def wait_end(self, one, fine=(0,)):
         """After SIGTERM."""
@@ -237,6 +247,10 @@ class Rig:
         home = regions[turn % len(regions)]
         nodes = self.first[turn % 3:] + self.first[:turn % 3]
         return [node.client_endpoint for node in sorted(nodes, key=lambda node: node.region != home)]
+
+    def ports(self, kind):
+        """That port of each shard, as a set of nftables."""
+        return "{ %s }" % ", ".join(str(PORTS[kind] + 4 * shard) for shard in range(self.most_shards))
 
     def free(self, region=None):
         return [node for node in self.members if node not in self.held and region in (None, node.region)]

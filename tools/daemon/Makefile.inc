@@ -4,6 +4,7 @@ cartwheeld_SOURCES = \
 	%D%/cartwheeld.c \
 	%D%/config_draft.c %D%/config_draft.h \
 	%D%/default_config.c %D%/default_config.h \
+	%D%/exit_status.h \
 	%D%/first_bytes.c %D%/first_bytes.h \
 	%D%/folder_export.c %D%/folder_export.h \
 	%D%/input_budget.c %D%/input_budget.h \
@@ -11,6 +12,10 @@ cartwheeld_SOURCES = \
 	%D%/listen_option.c %D%/listen_option.h \
 	%D%/member_query.c %D%/member_query.h \
 	%D%/secure_option.c %D%/secure_option.h \
+	%D%/shard_backup.c %D%/shard_backup.h \
+	%D%/shard_folders.c %D%/shard_folders.h \
+	%D%/shard_process.c %D%/shard_process.h \
+	%D%/supervisor.c %D%/supervisor.h \
 	tools/cli/connect.c tools/cli/connect.h \
 	tools/cli/contact.c tools/cli/contact.h \
 	tools/cli/interrupt.c tools/cli/interrupt.h \

@@ -8,15 +8,17 @@
 #include <getopt.h>
 #include <sys/resource.h>
 
-#include "actors/replica/summary.h"
 #include "actors/runtime/config.h"
 #include "actors/runtime/config_table.h"
 #include "actors/runtime/host.h"
 #include "actors/runtime/log.h"
 #include "actors/runtime/node.h"
 #include "actors/runtime/preflight.h"
+#include "actors/runtime/shard_config.h"
+#include "actors/runtime/shard_link.h"
 #include "actors/runtime/systemd.h"
 #include "tools/common/descriptors.h"
+#include "exit_status.h"
 #include "first_bytes.h"
 #include "folder_export.h"
 #include "default_config.h"
@@ -24,7 +26,10 @@
 #include "join_option.h"
 #include "listen_option.h"
 #include "secure_option.h"
-#include "store/verify.h"
+#include "shard_folders.h"
+#include "shard_process.h"
+#include "supervisor.h"
+#include "store/folder.h"
 #include "tools/cli/interrupt.h"
 #include "messages/memory.h"
 #include "messages/secret_text.h"
@@ -34,9 +39,6 @@
 #endif
 
 #define MISTAKES_BYTES (512u * 1024)
-
-enum { EXIT_DONE = 0, EXIT_FAILED = 1, EXIT_USAGE = 2, EXIT_DAMAGED = 3 };
-enum { EXIT_SETTINGS = 78 }; /* EX_CONFIG of sysexits.h; without --service it is EXIT_FAILED */
 
 typedef struct {
     const char *file;   /* NULL: the default one */
@@ -92,14 +94,6 @@ static void s_help (void)
            "  cartwheeld --join 10.0.0.1      # each other one\n"
            "  cartwheeld --config node.cfg --set log/level=info\n",
            stdout);
-}
-
-static int s_verify (const char *folder)
-{
-    char sentence[LIMIT_SENTENCE_BYTES];
-    int result = verify_folder (folder, summary_verify, sentence);
-    printf ("%s: %s\n", result == 0 ? "whole" : "not whole", sentence);
-    return result == 0 ? EXIT_DONE : EXIT_FAILED;
 }
 
 static bool s_is_host (const char *option, const char *text)
@@ -241,8 +235,10 @@ static int s_arguments (int argc, char **argv, arguments_t *arguments)
                  argv[optind]);
     else if (conflict)
         fprintf (stderr, "cartwheeld: %s\n", conflict);
+    else if (arguments->verify)
+        return shard_folders_verify (arguments->verify) ? EXIT_DONE : EXIT_FAILED;
     else
-        return arguments->verify ? s_verify (arguments->verify) : -1;
+        return -1;
     return EXIT_USAGE;
 }
 
@@ -310,7 +306,7 @@ static int s_check (const arguments_t *arguments, const config_t *config)
         config_draft_list (&arguments->draft, config);
     buffer_t faults;
     buffer_init (&faults, MISTAKES_BYTES);
-    bool good = preflight (config, arguments->draft.file, &faults);
+    bool good = shard_folders_preflight (config, arguments->draft.file, &faults);
     fwrite (faults.data, 1, faults.size, stdout);
     buffer_clear (&faults);
     char sentence[LIMIT_SENTENCE_BYTES];
@@ -326,9 +322,10 @@ static int s_block_signals (void)
     return interrupt_open (SIGHUP);
 }
 
-/*  As many file descriptors as the user may have: each client and each peer takes one. */
-static void s_raise_limits (void)
+/*  Allows as many file descriptors as the user may have: each client and each peer takes one. */
+static void s_prepare_sockets (void)
 {
+    zsys_handler_set (NULL); /* CZMQ would take SIGINT and SIGTERM for itself */
     struct rlimit limit;
     if (getrlimit (RLIMIT_NOFILE, &limit) == 0 && limit.rlim_cur < limit.rlim_max) {
         limit.rlim_cur = limit.rlim_max;
@@ -385,14 +382,6 @@ static int s_save (const config_t *config, const char *file)
     return result == FOLDER_EXPORT_WHOLE ? EXIT_DONE : EXIT_FAILED;
 }
 
-static int s_salvage (const config_t *config)
-{
-    char why[LIMIT_SENTENCE_BYTES];
-    bool done = node_salvage (config, why) == 0;
-    fprintf (stderr, "cartwheeld: %s\n", done ? "the folder is salvaged; start the node" : why);
-    return done ? EXIT_DONE : EXIT_FAILED;
-}
-
 /*  Does what a signal asks for. The one that asks the process to end, or 0. */
 static uint32_t s_heed (node_t *node, int signals)
 {
@@ -405,20 +394,18 @@ static uint32_t s_heed (node_t *node, int signals)
 
 #define LOOK_MS 1000 /* between two looks for clients of other protocols */
 
-/*  Runs the node to its end; the exit status. */
-static int s_run (const arguments_t *arguments, config_t *config, int signals)
+/*  Runs the node in this process, to its end. `own_file` is as in supervisor_run. Returns the exit
+ *  status; unless that is EXIT_DONE, `why` has a sentence. */
+static int s_run (config_t *config, int signals, bool service, const char *own_file, char *why)
 {
-    char why[LIMIT_SENTENCE_BYTES] = "";
     config->input = (input_hooks_t){input_budget_listen, input_budget_taken};
     node_t *node =
         preflight_descriptors (config, why) == 0 ? node_new (config, PACKAGE_VERSION, why) : NULL;
-    if (!node) {
-        log_print ("cartwheeld: %s\n", why);
-        return arguments->service && preflight_is_denied (config) ? EXIT_SETTINGS : EXIT_FAILED;
-    }
+    if (!node)
+        return service && preflight_is_denied (config) ? EXIT_SETTINGS : EXIT_FAILED;
     s_announce (node, config);
-    if (!arguments->file && !arguments->service)
-        default_config_announce (arguments->draft.file, config);
+    if (own_file)
+        default_config_announce (own_file, config);
     node_state_t state;
     uint32_t asked = 0; /* SIGINT or SIGTERM, once it came */
     do {
@@ -432,14 +419,48 @@ static int s_run (const arguments_t *arguments, config_t *config, int signals)
             asked = s_heed (node, signals);
     } while (state == NODE_RUNS && !asked);
     bool failed = state != NODE_RUNS;
-    systemd_tell ("STOPPING=1\nSTATUS=%s", failed ? why : "finishing the requests in progress");
+    bool recalls = failed && config->settings.sharers == 0 && folder_shards (config->data) != 0;
+    if (!recalls) /* See s_serve. After this, systemd would wait for the process to end. */
+        systemd_tell ("STOPPING=1\nSTATUS=%s", failed ? why : "finishing the requests in progress");
     if (!failed)
         node_log (node, LEVEL_NOTICE, "stopping: %s", asked == SIGINT ? "SIGINT" : "SIGTERM");
     if (node_destroy (&node, why) != 0)
         failed = true;
-    if (failed)
-        log_print ("cartwheeld: %s\n", why);
     return state == NODE_UNFIT ? EXIT_SETTINGS : failed ? EXIT_FAILED : EXIT_DONE;
+}
+
+/*  Runs the node, alone or as shards; the exit status. */
+static int s_serve (const arguments_t *arguments, config_t *config, int signals)
+{
+    char why[LIMIT_SENTENCE_BYTES] = "";
+    const char *own_file = arguments->file || arguments->service ? NULL : arguments->draft.file;
+    if (shard_config_set (config) != 1)
+        return supervisor_run (config, signals, own_file);
+    int status = s_run (config, signals, arguments->service, own_file, why);
+    if (status == EXIT_DONE)
+        return status;
+    log_print ("cartwheeld: %s\n", why);
+    /* The node has learned of shards that lost their folders, and has made new ones. */
+    return folder_shards (config->data) != 0 ? supervisor_run (config, signals, NULL) : status;
+}
+
+/*  Runs this process as the shard of a supervisor; the exit status. */
+static int s_serve_shard (int link)
+{
+    char why[LIMIT_SENTENCE_BYTES] = "";
+    config_t *config = shard_process_adopt (link);
+    if (!config) {
+        log_print ("cartwheeld: " SHARD_LINK_VARIABLE " names no supervisor; unset it\n");
+        return EXIT_FAILED;
+    }
+    int signals = s_block_signals ();
+    s_prepare_sockets ();
+    int status = s_run (config, signals, true, NULL, why);
+    if (status != EXIT_DONE)
+        shard_link_send (link, (shard_note_t){.kind = SHARD_FAILED}, why);
+    config_destroy (&config);
+    close (signals);
+    return status;
 }
 
 /*  Does what the arguments ask for; the exit status. */
@@ -449,18 +470,18 @@ static int s_perform (arguments_t *arguments)
     config_t *config = NULL;
     bool offline = !arguments->check && (arguments->save || arguments->salvage);
     int signals = offline || arguments->check ? -1 : s_block_signals ();
-    if (!offline) {
-        zsys_handler_set (NULL); /* CZMQ would take SIGINT and SIGTERM for itself */
-        s_raise_limits ();
-    }
+    if (!offline)
+        s_prepare_sockets ();
     int status = s_configure (arguments, signals, &config, why);
     if (status > 0 && *why)
         log_print ("cartwheeld: %s\n", why);
-    if (status < 0 && offline)
-        status = arguments->save ? s_save (config, arguments->save) : s_salvage (config);
+    if (status < 0 && offline && arguments->save)
+        status = s_save (config, arguments->save);
+    else if (status < 0 && offline)
+        status = shard_folders_salvage (config) ? EXIT_DONE : EXIT_FAILED;
     else if (status < 0)
         status =
-            arguments->check ? s_check (arguments, config) : s_run (arguments, config, signals);
+            arguments->check ? s_check (arguments, config) : s_serve (arguments, config, signals);
     config_destroy (&config);
     if (signals >= 0)
         close (signals);
@@ -470,6 +491,8 @@ static int s_perform (arguments_t *arguments)
 int main (int argc, char **argv)
 {
     descriptors_fill ();
+    if (shard_link_own () >= 0)
+        return s_serve_shard (shard_link_own ());
     arguments_t arguments = {0};
     arguments.environment = config_draft_environment (&arguments.draft, environ);
     int status = s_has_secret (argc, argv) ? EXIT_USAGE : s_arguments (argc, argv, &arguments);

@@ -13,11 +13,14 @@
 #include "core/key/object.h"
 #include "messages/memory.h"
 #include "tools/common/atomic_file.h"
+#include "shard_folders.h"
+#include "store/folder.h"
 #include "store/overlay.h"
 #include "store/record.h"
 #include "store/salvage.h"
 
 #define PAGE_KEYS 256u /* keys read at once: a store accepts no other call during a scan */
+#define PART_CACHE_BYTES (64u << 20)
 
 /*  A key's position, which is the same in both databases except for the slot. */
 typedef struct {
@@ -26,9 +29,24 @@ typedef struct {
     bytes_t key; /* a view */
 } place_t;
 
+/*  The store of one shard. */
 typedef struct {
+    char folder[PATH_MAX];
+    overlay_t overlay;
     store_t *store;
     salvage_report_t report;
+} part_t;
+
+/*  Where a key has a record. */
+typedef struct {
+    const part_t *part; /* NULL: nowhere */
+    uint8_t slot;       /* of a hint; LIMIT_N: it is the key's own record */
+} source_t;
+
+typedef struct {
+    part_t parts[LIMIT_SHARDS_COUNT];
+    size_t parts_count;
+    bool lacks_shard;
     archive_t archive;
     bytes_t page[PAGE_KEYS]; /* keys of the database; owned */
     size_t count;
@@ -52,13 +70,13 @@ static bool s_is_whole (bytes_t state)
 
 /*  Reads a record's state into `state`, which the caller owns. It is empty if the record is absent
  *  or unreadable. `found` receives whether the record exists. */
-static int s_read (export_t *self, store_database_t database, bytes_t key, bytes_t *state,
-                   bool *found)
+static int s_read (export_t *self, store_t *store, store_database_t database, bytes_t key,
+                   bytes_t *state, bool *found)
 {
     bytes_t value;
     stored_t record;
     *state = bytes_view (NULL, 0);
-    int rc = store_get (self->store, database, key, &value);
+    int rc = store_get (store, database, key, &value);
     *found = rc == STORE_OK;
     if (rc != STORE_OK)
         return rc == STORE_ABSENT ? 0 : -1;
@@ -97,26 +115,23 @@ static int s_merge (export_t *self, bytes_t *state, bytes_t other)
     return sound ? 0 : -1;
 }
 
-/*  Merges all records of a key into `state`, which the caller owns. `own` receives whether the key
- *  has a record other than hints, and `slot` the slot of its first hint. */
-static int s_gather (export_t *self, const place_t *place, bytes_t *state, bool *own, uint8_t *slot)
+/*  Merges the key's records in one store into `state`, and notes the first one that is found. */
+static int s_gather (export_t *self, const part_t *part, const place_t *place, bytes_t *state,
+                     source_t *first)
 {
-    uint8_t data[RECORD_HINT_KEY_BYTES];
-    self->damaged = false;
-    if (s_read (self, STORE_DATA, record_key (data, place->partition, place->hash, place->key),
-                state, own) != 0)
-        return -1;
-    *slot = LIMIT_N;
-    for (uint8_t i = 0; i < LIMIT_N; i++) {
-        bytes_t hint;
+    for (uint8_t turn = 0; turn <= LIMIT_N; turn++) {
+        uint8_t data[RECORD_HINT_KEY_BYTES], slot = (uint8_t) (turn == 0 ? LIMIT_N : turn - 1u);
+        bytes_t key = turn == 0
+                          ? record_key (data, place->partition, place->hash, place->key)
+                          : record_hint_key (data, place->partition, slot, place->hash, place->key);
+        bytes_t read;
         bool found;
-        bytes_t key = record_hint_key (data, place->partition, i, place->hash, place->key);
-        if (s_read (self, STORE_HINTS, key, &hint, &found) != 0)
+        if (s_read (self, part->store, turn == 0 ? STORE_DATA : STORE_HINTS, key, &read, &found) !=
+                0 ||
+            s_merge (self, state, read) != 0)
             return -1;
-        if (found && *slot == LIMIT_N)
-            *slot = i;
-        if (s_merge (self, state, hint) != 0)
-            return -1;
+        if (found && !first->part)
+            *first = (source_t){part, slot};
     }
     return 0;
 }
@@ -174,19 +189,22 @@ static void s_name (const place_t *place, bool some)
                   : "the key is not in the export");
 }
 
-/*  A key that has only hints is written at its first hint. */
-static int s_key (export_t *self, store_database_t database, bytes_t key)
+/*  A key is written once, at its first record. */
+static int s_key (export_t *self, const part_t *part, store_database_t database, bytes_t key)
 {
     place_t place;
-    uint8_t slot, first;
-    bool own;
-    bytes_t state;
+    uint8_t slot;
+    source_t first = {0};
+    bytes_t state = {0};
     if (s_place (database, key, &place, &slot) != 0) {
         self->wrong = "a record has an invalid key";
         return -1;
     }
-    int result = s_gather (self, &place, &state, &own, &first);
-    if (result == 0 && (database == STORE_DATA || (!own && slot == first))) {
+    int result = 0;
+    self->damaged = false;
+    for (size_t i = 0; i < self->parts_count && result == 0; i++)
+        result = s_gather (self, &self->parts[i], &place, &state, &first);
+    if (result == 0 && (!first.part || (first.part == part && first.slot == slot))) {
         if (self->damaged)
             s_name (&place, state.size > 0);
         self->missing += self->damaged;
@@ -196,17 +214,17 @@ static int s_key (export_t *self, store_database_t database, bytes_t key)
     return result;
 }
 
-static int s_database (export_t *self, store_database_t database)
+static int s_database (export_t *self, const part_t *part, store_database_t database)
 {
     bytes_t first = {0};
     const bytes_t none = {0};
     int result = 0;
     do {
         self->count = 0;
-        if (store_scan (self->store, database, first, none, 1, s_visit, self) != STORE_OK)
+        if (store_scan (part->store, database, first, none, 1, s_visit, self) != STORE_OK)
             result = -1;
         for (size_t i = 0; i < self->count && result == 0; i++)
-            result = s_key (self, database, self->page[i]);
+            result = s_key (self, part, database, self->page[i]);
         bytes_clear (&first);
         if (self->count == PAGE_KEYS) { /* the next page begins right after the last key */
             const bytes_t *last = &self->page[PAGE_KEYS - 1];
@@ -222,30 +240,58 @@ static int s_database (export_t *self, store_database_t database)
 
 /* ---- the folder and the file ---- */
 
-static store_t *s_open (export_t *self, const config_t *config, overlay_t *overlay, char *sentence)
+static int s_open_part (part_t *part, const config_t *config, unsigned sharers, char *sentence)
 {
-    if (config->engine == ENGINE_MEMORY || !salvage_has_store (config->data)) {
-        snprintf (sentence, LIMIT_SENTENCE_BYTES,
-                  "node/data: %.512s is not the data folder of a node", config->data);
-        return NULL;
+    /* An automatic cache would be as large for each store as for all. */
+    uint64_t cache_bytes = sharers > 1 ? PART_CACHE_BYTES : config->cache_bytes;
+    if (overlay_open (&part->overlay, part->folder, sentence) == 0)
+        part->store = salvage_open (part->overlay.shadow, config->settings.partitions, cache_bytes,
+                                    &part->report, sentence);
+    return part->store ? 0 : -1;
+}
+
+/*  Opens the store of each shard that has one. Returns 0, or -1 with a sentence. */
+static int s_open (export_t *self, const config_t *config, char *sentence)
+{
+    uint64_t shards = folder_shards (config->data) | 1;
+    if (shards != 1 && !salvage_has_store (config->data))
+        snprintf (sentence, LIMIT_SENTENCE_BYTES, "shard 1 has no store, so its keys are missing");
+    self->lacks_shard = shards != 1 && (!salvage_has_store (config->data) ||
+                                        shard_folders_lack (config->data, sentence));
+    if (self->lacks_shard)
+        fprintf (stderr, "cartwheeld: %s\n", sentence);
+    for (unsigned shard = 0; shard < LIMIT_SHARDS_COUNT && config->engine != ENGINE_MEMORY;
+         shard++) {
+        part_t *part = &self->parts[self->parts_count];
+        folder_of_shard (config->data, shard, part->folder);
+        if (!(shards >> shard & 1) || !salvage_has_store (part->folder))
+            continue;
+        self->parts_count++;
+        if (s_open_part (part, config, (unsigned) __builtin_popcountll (shards), sentence) != 0)
+            return -1;
     }
-    if (overlay_open (overlay, config->data, sentence) != 0)
-        return NULL;
-    return salvage_open (overlay->shadow, config->settings.partitions, config->cache_bytes,
-                         &self->report, sentence);
+    if (self->parts_count > 0)
+        return 0;
+    snprintf (sentence, LIMIT_SENTENCE_BYTES, "node/data: %.512s is not the data folder of a node",
+              config->data);
+    return -1;
 }
 
 static int s_export (export_t *self, const config_t *config, FILE *file, char *sentence)
 {
     int result = archive_create (&self->archive, file, bytes_text (config->settings.cluster),
                                  bytes_text (config->settings.name), host_wall_ms ());
-    if (result == 0)
-        result = s_database (self, STORE_DATA);
-    if (result == 0)
-        result = s_database (self, STORE_HINTS);
+    for (const part_t *part = self->parts; part < self->parts + self->parts_count; part++) {
+        if (result == 0)
+            result = s_database (self, part, STORE_DATA);
+        if (result == 0)
+            result = s_database (self, part, STORE_HINTS);
+    }
     if (result == 0)
         result = archive_finish (&self->archive);
-    const char *error = store_error (self->store);
+    const char *error = "";
+    for (size_t i = 0; i < self->parts_count && !*error; i++)
+        error = store_error (self->parts[i].store);
     if (result != 0)
         snprintf (sentence, LIMIT_SENTENCE_BYTES, "the export failed: %s",
                   *error        ? error
@@ -255,14 +301,14 @@ static int s_export (export_t *self, const config_t *config, FILE *file, char *s
 }
 
 /*  Reports the damage that names no key. Returns whether there is any. */
-static bool s_tell_damage (const export_t *self, const char *folder)
+static bool s_tell_damage (const part_t *part)
 {
     buffer_t text;
     buffer_init (&text, SIZE_MAX);
-    salvage_describe (&self->report, &text);
+    salvage_describe (&part->report, &text);
     bool damaged = text.size > 0;
     if (damaged)
-        fprintf (stderr, "cartwheeld: %s is damaged: %.*s\n", folder, (int) text.size,
+        fprintf (stderr, "cartwheeld: %s is damaged: %.*s\n", part->folder, (int) text.size,
                  (const char *) text.data);
     buffer_clear (&text);
     return damaged;
@@ -279,7 +325,9 @@ static folder_export_t s_finish (const export_t *self, atomic_file_t *output, co
         memcpy (sentence, why, sizeof why);
         return FOLDER_EXPORT_FAILED;
     }
-    bool all = self->missing == 0 && !salvage_lost_keys (&self->report);
+    bool all = self->missing == 0 && !self->lacks_shard;
+    for (size_t i = 0; i < self->parts_count; i++)
+        all = all && !salvage_lost_keys (&self->parts[i].report);
     int said = snprintf (sentence, LIMIT_SENTENCE_BYTES, "exported %" PRIu64 " key%s%s",
                          self->archive.keys, self->archive.keys == 1 ? "" : "s",
                          whole ? ""
@@ -295,23 +343,25 @@ folder_export_t folder_export (const config_t *config, const char *path, char *s
 {
     export_t *self = memory_new (1, sizeof *self);
     atomic_file_t output = {0};
-    overlay_t overlay = {.lock = -1, .held = -1};
     folder_export_t result = FOLDER_EXPORT_FAILED;
     if (strcmp (path, "-") == 0 && isatty (STDOUT_FILENO))
         snprintf (
             sentence, LIMIT_SENTENCE_BYTES,
             "refusing to write binary data to a terminal; name a file, or redirect the output");
-    else
-        self->store = s_open (self, config, &overlay, sentence);
-    if (self->store && atomic_file_open (&output, path, ATOMIC_FILE_SECRET, sentence) == 0 &&
-        s_export (self, config, output.file, sentence) == 0) {
-        bool damaged = s_tell_damage (self, config->data) || self->missing > 0;
+    else if (s_open (self, config, sentence) == 0 &&
+             atomic_file_open (&output, path, ATOMIC_FILE_SECRET, sentence) == 0 &&
+             s_export (self, config, output.file, sentence) == 0) {
+        bool damaged = self->missing > 0 || self->lacks_shard;
+        for (size_t i = 0; i < self->parts_count; i++)
+            damaged |= s_tell_damage (&self->parts[i]);
         result = s_finish (self, &output, path, !damaged, sentence);
     }
     archive_clear (&self->archive);
     atomic_file_discard (&output);
-    store_destroy (&self->store);
-    overlay_close (&overlay);
+    for (size_t i = 0; i < self->parts_count; i++) {
+        store_destroy (&self->parts[i].store);
+        overlay_close (&self->parts[i].overlay);
+    }
     free (self);
     return result;
 }

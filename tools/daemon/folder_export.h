@@ -1,8 +1,8 @@
 /*  folder_export.h - `cartwheeld --export FILE --config F`: exports the data folder of a stopped
  *  node, which may be damaged (store/salvage.h).
  *
- *  Each key's own record is merged with its hints, so a value that any of them has replaced stays
- *  gone. The export has only this node's share, as of its stop: other members may have newer
+ *  A key's records and hints in all shards are merged, so a value that any of them has replaced
+ *  stays gone. The export has only this node's share, as of its stop: other members may have newer
  *  data.
  */
 #ifndef CARTWHEEL_FOLDER_EXPORT_H

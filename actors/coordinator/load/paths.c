@@ -4,6 +4,7 @@
 #include "overload.h"
 #include "pings.h"
 #include "actors/coordinator/reply.h"
+#include "core/machines.h"
 
 #define PING_TICKS 2u
 #define STALLED_TICKS 7u
@@ -88,10 +89,19 @@ static void s_count_silence (const coordinator_t *self, const member_t *member, 
                      (int) member->peer.size, (const char *) member->peer.data);
 }
 
+/*  Returns true if the member is a further shard that waits for pings of other machines. In a large
+ *  cluster, its next few members may all be on its own. */
+static bool s_is_new_shard (const coordinator_t *self, const member_t *member)
+{
+    return member != NULL && member->shard > 0 && member->state == MEMBER_JOINING &&
+           (s_refuses (self, member->node) & REFUSES_UNCHECKED);
+}
+
 /*  Pings each process that gossip has newly reached, and at a `tick` the silent ones. */
 static void s_check_peers (coordinator_t *self, bool tick, effects_t *effects)
 {
-    bool mesh = s_is_mesh (self->ring);
+    bool all = s_is_mesh (self->ring) ||
+               s_is_new_shard (self, ring_member (self->ring, ring_self (self->ring)));
     size_t reached = 0;
     for (const member_t *member = NULL; (member = s_next (self->ring, member)) != NULL;) {
         peer_entry_t *peer = peer_health_entry (&self->peer_health, member->node);
@@ -99,7 +109,8 @@ static void s_check_peers (coordinator_t *self, bool tick, effects_t *effects)
             continue;
         path_t *path = &peer->path;
         uint64_t nonce = member->reachable ? ring_peer (self->ring, member->node)->stamp.nonce : 0;
-        bool watched = nonce != 0 && (mesh || reached++ < SUCCESSORS_COUNT);
+        bool watched =
+            nonce != 0 && (all || reached++ < SUCCESSORS_COUNT || s_is_new_shard (self, member));
         if (nonce != path->nonce) {
             *path = (path_t){.nonce = nonce, .awaited = watched, .lost_ticks = path->lost_ticks};
             if (watched)
@@ -146,6 +157,24 @@ static void s_check_disk (coordinator_t *self, effects_t *effects)
                      STALLED_TICKS);
 }
 
+/*  Returns true if a ping to or from that member counts for this node's check. A firewall lets the
+ *  shards of one machine reach each other, so a shard needs another machine, if there is one. */
+static bool s_is_witness (const coordinator_t *self, uint64_t node)
+{
+    if (self->paths.checked || self->settings.shard == 0)
+        return true;
+    const member_t *own = ring_member (self->ring, ring_self (self->ring));
+    const member_t *witness = ring_member (self->ring, node);
+    if (own == NULL || witness == NULL)
+        return false;
+    if (machines_id (witness) != machines_id (own))
+        return true;
+    for (const member_t *member = NULL; (member = s_next (self->ring, member)) != NULL;)
+        if (machines_id (member) != machines_id (own))
+            return false;
+    return true;
+}
+
 /*  Ends the check of a joining node's ports, if it has passed. */
 static void s_check_join (coordinator_t *self, effects_t *effects)
 {
@@ -161,7 +190,12 @@ static void s_check_join (coordinator_t *self, effects_t *effects)
 
 static void s_explain_join (const coordinator_t *self, effects_t *effects)
 {
-    if (self->paths.answered)
+    if (self->settings.shard > 0)
+        effects_log (effects, LEVEL_WARNING,
+                     "this shard takes no slots, because no other machine reaches it at %s and %s; "
+                     "open those ports, and %s for clients",
+                     self->settings.peer, self->settings.gossip, self->settings.client);
+    else if (self->paths.answered)
         effects_log (effects, LEVEL_WARNING,
                      "this node takes no slots, because no member reaches its peer port %s; open "
                      "that port, or correct advertise/peer",
@@ -273,9 +307,9 @@ void paths_take (coordinator_t *self, const message_t *message, effects_t *effec
     } else if (message->type == MESSAGE_path_report)
         paths->backlog_ticks = BACKLOG_TICKS;
     else if (message->type == MESSAGE_roots)
-        paths->pinged = true;
+        paths->pinged |= s_is_witness (self, message->roots.request);
     else if (message->type == MESSAGE_roots_reply) {
-        paths->answered = true;
+        paths->answered |= s_is_witness (self, message->from.node);
         peer_entry_t *peer = peer_health_reached (&self->peer_health, message->from.node);
         if (peer != NULL && self->stepped_us - message->roots_reply.request <= SLOW_US)
             peer->path.pinged_us = 0;

@@ -21,6 +21,8 @@ unit_tests += %D%/unit
 	%D%/test_scheduling.c \
 	%D%/test_security.c \
 	%D%/test_send_window.c \
+	%D%/test_shard_advice.c \
+	%D%/test_shard_config.c \
 	%D%/test_syncer.c \
 	%D%/test_text_file.c \
 	%D%/test_transport.c \

@@ -358,9 +358,25 @@ class Node:
         machine is later than the signal."""
         self.process.send_signal(signal.SIGSTOP)
         os.waitid(os.P_PID, self.process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
+        for pid in self.shards().values():
+            os.kill(pid, signal.SIGSTOP)
 
     def resume(self):
+        for pid in self.shards().values():
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGCONT)
         self.process.send_signal(signal.SIGCONT)
+
+    def shards(self):
+        """The process ids of its shards that run, by their names. A node without shards has none."""
+        found = {}
+        with contextlib.suppress(OSError), open("/proc/{0}/task/{0}/children".format(self.process.pid)) as children:
+            for pid in children.read().split():
+                with contextlib.suppress(OSError), open("/proc/%s/cmdline" % pid) as file:
+                    words = file.read().split("\0")
+                    if words[1:2] == ["--shard"]:
+                        found[words[2]] = int(pid)
+        return found
 
     def wait_end(self, seconds=STOP_SECONDS):
         """The exit status of a process that is about to end by itself."""

@@ -13,6 +13,7 @@ libtools_a_SOURCES += \
 	%D%/cmd_secret.c \
 	%D%/cmd_spread.c \
 	%D%/cmd_user.c \
+	%D%/each_shard.c %D%/each_shard.h \
 	%D%/plan_region.c %D%/plan_region.h \
 	%D%/replicas_request.c %D%/replicas_request.h \
 	%D%/room_check.c %D%/room_check.h \

@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "tools/cli/command.h"
+#include "each_shard.h"
 #include "tools/common/print.h"
 #include "tools/common/progress_bar.h"
 
@@ -45,7 +45,7 @@ static cw_status_t s_watch (answer_t *answer, cw_client_t *client, const char *o
     return status;
 }
 
-static command_exit_t s_compact (const options_t *options, cw_client_t *client)
+static command_exit_t s_compact_one (const options_t *options, cw_client_t *client)
 {
     answer_t answer;
     command_exit_t result = s_begin (&answer, client, "compact", "0.5.0");
@@ -69,7 +69,7 @@ static command_exit_t s_compact (const options_t *options, cw_client_t *client)
     return COMMAND_DONE;
 }
 
-static command_exit_t s_scrub (const options_t *options, cw_client_t *client)
+static command_exit_t s_scrub_one (const options_t *options, cw_client_t *client)
 {
     answer_t answer;
     const scrub_reply_t *scrub = &answer.scrub;
@@ -94,6 +94,16 @@ static command_exit_t s_scrub (const options_t *options, cw_client_t *client)
     free (pages);
     answer_clear (&answer);
     return COMMAND_DONE;
+}
+
+static command_exit_t s_compact (const options_t *options, cw_client_t *client)
+{
+    return each_shard_run (options, client, s_compact_one);
+}
+
+static command_exit_t s_scrub (const options_t *options, cw_client_t *client)
+{
+    return each_shard_run (options, client, s_scrub_one);
 }
 
 const command_t command_compact = {

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "actors/runtime/config_value.h"
-#include "tools/cli/command.h"
+#include "each_shard.h"
 
 static command_exit_t s_set (const options_t *options, cw_client_t *client, bool run)
 {
@@ -21,17 +21,17 @@ static command_exit_t s_set (const options_t *options, cw_client_t *client, bool
     return status == CW_OK ? COMMAND_DONE : command_fail (client, status);
 }
 
-static command_exit_t s_pause (const options_t *options, cw_client_t *client)
+static command_exit_t s_pause_one (const options_t *options, cw_client_t *client)
 {
     return s_set (options, client, false);
 }
 
-static command_exit_t s_resume (const options_t *options, cw_client_t *client)
+static command_exit_t s_resume_one (const options_t *options, cw_client_t *client)
 {
     return s_set (options, client, true);
 }
 
-static command_exit_t s_rate (const options_t *options, cw_client_t *client)
+static command_exit_t s_rate_one (const options_t *options, cw_client_t *client)
 {
     const config_table_row_t *row = config_table_row (config_table_find ("repair", "rate"));
     config_t config;
@@ -45,6 +45,21 @@ static command_exit_t s_rate (const options_t *options, cw_client_t *client)
     cw_status_t status = cw_repair_rate (client, config.settings.repair_bytes, &reply);
     cw_reply_clear (&reply);
     return status == CW_OK ? COMMAND_DONE : command_fail (client, status);
+}
+
+static command_exit_t s_pause (const options_t *options, cw_client_t *client)
+{
+    return each_shard_run (options, client, s_pause_one);
+}
+
+static command_exit_t s_resume (const options_t *options, cw_client_t *client)
+{
+    return each_shard_run (options, client, s_resume_one);
+}
+
+static command_exit_t s_rate (const options_t *options, cw_client_t *client)
+{
+    return each_shard_run (options, client, s_rate_one);
 }
 
 const command_t command_pause = {

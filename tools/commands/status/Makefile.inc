@@ -22,5 +22,6 @@ libtools_a_SOURCES += \
 	%D%/replacement.c %D%/replacement.h \
 	%D%/restart_note.c %D%/restart_note.h \
 	%D%/screen.c %D%/screen.h \
+	%D%/shard_note.c %D%/shard_note.h \
 	%D%/shortage.h \
 	%D%/stream.c %D%/stream.h

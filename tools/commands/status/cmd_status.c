@@ -15,6 +15,7 @@
 #include "replacement.h"
 #include "restart_note.h"
 #include "tools/cli/node_view.h"
+#include "shard_note.h"
 #include "tools/cli/region_report.h"
 #include "tools/cli/roll_call.h"
 #include "tools/common/print.h"
@@ -121,6 +122,7 @@ static void s_print (status_reply_t *status, const json_t *view)
     follower_note_print (stdout, json_object_get (view, "followers"));
     gateway_note_print (stdout, view);
     restart_note_print (stdout, view);
+    shard_note_print (stdout, view);
     putchar ('\n');
     free (scrubbed);
     free (summary);
@@ -177,6 +179,7 @@ static json_t *s_describe (status_reply_t *status, bytes_t reply, const json_t *
         json_object_set_new (view, "followers", followers);
     restart_note_add (view, view, replies);
     gateway_note_add (view, replies);
+    shard_note_add (view, replies);
     if (status->regions.count > 0) {
         region_report_mark (view, status);
         json_t *regions = region_report_merge (view, status->regions.count > 1 ? replies : NULL);

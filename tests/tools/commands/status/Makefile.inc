@@ -8,5 +8,6 @@ unit_tests += %D%/unit
 	%D%/test_gateway_note.c \
 	%D%/test_health.c \
 	%D%/test_key_ranking.c \
-	%D%/test_outlook.c
+	%D%/test_outlook.c \
+	%D%/test_shard_note.c
 %C%_unit_LDADD = $(tools_test_libraries)

@@ -1,0 +1,38 @@
+/*  shard_duty.h - keeps the shards of a node together, so that an operator deals with the first.
+ *
+ *  A further shard leaves if it is above node/shards, or if its first shard leaves. Otherwise it
+ *  calls its leave off. The first shard has left only when all others have, so a command that waits
+ *  for it waits for the whole node.
+ *
+ *  Each shard reports its state to the supervisor (tools/daemon/supervisor.h), each second and
+ *  after each change of the table. A node that runs alone reports only if its cluster knows of
+ *  further shards, which then have to be started.
+ */
+#ifndef CARTWHEEL_SHARD_DUTY_H
+#define CARTWHEEL_SHARD_DUTY_H
+
+#include "core/effects.h"
+
+typedef struct gossip gossip_t;
+
+typedef struct {
+    uint64_t sequence; /* of the snapshot that `shards` and `layout` describe */
+    uint64_t shards;   /* These two are as in shard_report_t. */
+    uint64_t layout;
+} shard_duty_t;
+
+/*  Returns true if this node is a first shard, and the row is one of its further shards. */
+bool shard_duty_leads (const gossip_t *self, const member_t *row);
+/*  Returns true if the row is of a shard under this node's supervisor. */
+bool shard_duty_is_sibling (const gossip_t *self, const member_t *row);
+/*  Returns why this further shard has to leave, or NULL if it has to stay. */
+const char *shard_duty_why_leave (const gossip_t *self);
+/*  Returns true if this is a first shard that must not turn to LEFT yet. */
+bool shard_duty_waits (const gossip_t *self);
+
+/*  Call each second. */
+void shard_duty_report (const gossip_t *self, effects_t *effects);
+/*  Call after each step. */
+void shard_duty_follow (gossip_t *self, effects_t *effects);
+
+#endif

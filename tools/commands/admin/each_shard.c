@@ -1,0 +1,54 @@
+/*  each_shard.c - see each_shard.h. */
+#include "each_shard.h"
+
+#include <stdlib.h>
+
+#include "tools/cli/connect.h"
+#include "tools/cli/node_view.h"
+#include "tools/common/print.h"
+
+static command_exit_t s_run_on (const options_t *options, const member_status_t *shard,
+                                command_exit_t (*run) (const options_t *, cw_client_t *))
+{
+    char *name = print_text (shard->name, false), *endpoint = print_text (shard->client, false);
+    cw_certificate_t key = {0};
+    cw_client_t *client = connect_member_key (options, shard->key, key.public_key)
+                              ? connect_member (options, endpoint, &key, options->timeout_ms)
+                              : NULL;
+    command_exit_t result = COMMAND_REFUSED;
+    command_say ("going on with the shard %s", name);
+    if (client)
+        result = run (options, client);
+    else
+        command_say ("%s cannot be asked at %s; name it with --node", name, endpoint);
+    cw_destroy (&client);
+    free (endpoint);
+    free (name);
+    return result;
+}
+
+command_exit_t each_shard_run (const options_t *options, cw_client_t *client,
+                               command_exit_t (*run) (const options_t *, cw_client_t *))
+{
+    answer_t answer;
+    command_exit_t result = run (options, client);
+    if (result != COMMAND_DONE)
+        return result;
+    cw_status_t status = answer_ask (&answer, client, "status", NULL);
+    if (status != CW_OK)
+        return command_fail (client, status);
+    const member_status_t *members = answer.status.members.items, *own = NULL;
+    const member_status_t *end = members ? members + answer.status.members.count : NULL;
+    for (const member_status_t *member = members; member != end; member++)
+        if (bytes_equal (member->name, answer.status.node))
+            own = member;
+    for (const member_status_t *member = members; own && member != end; member++) {
+        bool gone = bytes_equal (member->state, bytes_text ("left")) ||
+                    bytes_equal (member->state, bytes_text ("removed"));
+        if (result == COMMAND_DONE && !gone && !bytes_equal (member->name, own->name) &&
+            bytes_equal (node_view_name (member), node_view_name (own)))
+            result = s_run_on (options, member, run);
+    }
+    answer_clear (&answer);
+    return result;
+}

@@ -1,0 +1,107 @@
+/*  shard_backup.c - see shard_backup.h. */
+#include "shard_backup.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "store/folder.h"
+
+static unsigned s_current (const shard_backup_t *self)
+{
+    return (unsigned) __builtin_ctzll (self->waiting);
+}
+
+/*  Until the first shard has accepted the folder, it may have files of others. */
+static void s_undo (const shard_backup_t *self)
+{
+    char path[PATH_MAX];
+    if (!(self->copied & 1))
+        return;
+    for (unsigned shard = 1; shard < LIMIT_SHARDS_COUNT; shard++) {
+        folder_of_shard (self->folder, shard, path);
+        if ((self->copied | self->waiting) >> shard & 1)
+            folder_delete (path);
+    }
+    (self->existed ? folder_delete_files : folder_delete) (self->folder);
+}
+
+static void s_end (shard_backup_t *self, const shard_view_t *view, status_t status, const char *why)
+{
+    if (status != STATUS_OK)
+        s_undo (self);
+    const shard_note_t result = {.kind = SHARD_BACKUP_END, .status = status, .bytes = self->bytes};
+    for (unsigned shard = 0; shard < LIMIT_SHARDS_COUNT; shard++)
+        if (self->askers >> shard & 1)
+            shard_link_send (view->links[shard], result, why);
+    *self = (shard_backup_t){0};
+}
+
+static void s_end_without (shard_backup_t *self, const shard_view_t *view, unsigned shard)
+{
+    char why[LIMIT_SENTENCE_BYTES];
+    snprintf (why, sizeof why,
+              "shard %u of this node is down, so no backup was made; see the node's log",
+              shard + 1);
+    s_end (self, view, STATUS_UNAVAILABLE, why);
+}
+
+static void s_proceed (shard_backup_t *self, const shard_view_t *view)
+{
+    char path[PATH_MAX];
+    if (view->layout != self->layout)
+        s_end (self, view, STATUS_UNAVAILABLE,
+               "slots of this node moved during the backup, so it was removed; try again when "
+               "`cartwheel status` shows no move");
+    else if (self->waiting == 0)
+        s_end (self, view, STATUS_OK, "");
+    else {
+        folder_of_shard (self->folder, s_current (self), path);
+        if (!shard_link_send (view->links[s_current (self)], (shard_note_t){.kind = SHARD_COPY},
+                              path))
+            s_end_without (self, view, s_current (self));
+    }
+}
+
+static void s_ask (shard_backup_t *self, const shard_view_t *view, unsigned shard,
+                   const char *folder)
+{
+    bool begins = self->askers == 0;
+    if (!begins && strcmp (folder, self->folder) != 0) {
+        shard_link_send (view->links[shard],
+                         (shard_note_t){.kind = SHARD_BACKUP_END, .status = STATUS_UNAVAILABLE},
+                         SHARD_BACKUP_BUSY);
+        return;
+    }
+    self->askers |= UINT64_C (1) << shard;
+    if (!begins)
+        return;
+    snprintf (self->folder, sizeof self->folder, "%s", folder);
+    self->existed = access (folder, F_OK) == 0;
+    self->waiting = view->needed | 1;
+    self->layout = view->layout;
+    s_proceed (self, view);
+}
+
+void shard_backup_take (shard_backup_t *self, const shard_view_t *view, unsigned shard,
+                        const shard_note_t *note)
+{
+    if (note->kind == SHARD_BACKUP_ASK)
+        s_ask (self, view, shard, note->text);
+    else if (self->waiting == 0 || shard != s_current (self))
+        return;
+    else if (note->status != STATUS_OK)
+        s_end (self, view, note->status, note->text);
+    else {
+        self->bytes += note->bytes;
+        self->copied |= UINT64_C (1) << shard;
+        self->waiting &= ~self->copied;
+        s_proceed (self, view);
+    }
+}
+
+void shard_backup_lose (shard_backup_t *self, const shard_view_t *view, unsigned shard)
+{
+    if (self->waiting != 0 && shard == s_current (self))
+        s_end_without (self, view, shard);
+}

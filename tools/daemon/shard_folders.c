@@ -1,0 +1,161 @@
+/*  shard_folders.c - see shard_folders.h. */
+#include "shard_folders.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <fts.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "actors/replica/summary.h"
+#include "actors/runtime/node.h"
+#include "actors/runtime/preflight.h"
+#include "actors/runtime/shard_config.h"
+#include "core/ring.h"
+#include "store/folder.h"
+#include "store/salvage.h"
+#include "store/verify.h"
+
+#define DISCARDED "discarded" /* a folder while it is deleted */
+
+bool shard_folders_preflight (const config_t *node, const char *file, buffer_t *faults)
+{
+    uint64_t shards = shard_config_set (node);
+    bool good = preflight (node, file, faults);
+    for (unsigned shard = 1; shard < LIMIT_SHARDS_COUNT && good; shard++) {
+        char why[LIMIT_SENTENCE_BYTES], place[PATH_MAX];
+        if (!(shards >> shard & 1))
+            continue;
+        config_t *config = shard_config_new (node, shard, 1, why);
+        snprintf (place, sizeof place, "%s: shard %u", file, shard + 1);
+        if (!config)
+            buffer_print (faults, "%s: node/shards: %s\n", file, why);
+        good = config && preflight (config, place, faults);
+        config_destroy (&config);
+    }
+    return good;
+}
+
+/* ---- --verify ---- */
+
+bool shard_folders_lack (const char *folder, char *why)
+{
+    load_rows_reply_t rows;
+    bool lacks = false, known = preflight_rows (folder, &rows) == 0;
+    for (size_t i = 0; known && i < rows.members.count && !lacks; i++) {
+        const member_t *row = &rows.members.items[i];
+        char path[PATH_MAX];
+        folder_of_shard (folder, row->shard, path);
+        lacks = row->shard > 0 && row->state <= MEMBER_LEAVING &&
+                bytes_equal (row->shard_of, rows.identity.node_name) && !salvage_has_store (path);
+        if (lacks)
+            snprintf (why, LIMIT_SENTENCE_BYTES,
+                      "shard %u of this node has no store in %.512s, so its keys are missing here",
+                      row->shard + 1u, path);
+    }
+    codec_clear (&load_rows_reply_schema, &rows);
+    return lacks;
+}
+
+bool shard_folders_verify (const char *folder)
+{
+    char sentence[LIMIT_SENTENCE_BYTES], path[PATH_MAX];
+    uint64_t shards = folder_shards (folder) | 1;
+    bool all = true, first = false;
+    for (unsigned shard = 0; shard < LIMIT_SHARDS_COUNT; shard++) {
+        if (!(shards >> shard & 1))
+            continue;
+        folder_of_shard (folder, shard, path);
+        bool whole = verify_folder (path, summary_verify, sentence) == 0;
+        printf ("%s: ", whole ? "whole" : "not whole");
+        if (shards != 1)
+            printf ("shard %u: ", shard + 1);
+        printf ("%s\n", sentence);
+        all = all && whole;
+        first = first || (shard == 0 && whole);
+    }
+    if (!first || !shard_folders_lack (folder, sentence))
+        return all;
+    printf ("not whole: %s\n", sentence);
+    return false;
+}
+
+/* ---- --salvage ---- */
+
+bool shard_folders_salvage (const config_t *node)
+{
+    uint64_t shards = folder_shards (node->data) | 1;
+    bool all = true;
+    for (unsigned shard = 0; shard < LIMIT_SHARDS_COUNT; shard++) {
+        char why[LIMIT_SENTENCE_BYTES], path[PATH_MAX];
+        folder_of_shard (node->data, shard, path);
+        if (!(shards >> shard & 1) || (shards != 1 && !salvage_has_store (path)))
+            continue;
+        config_t *config = shard_config_new (node, shard, 0, why);
+        bool done = config && node_salvage (config, why) == 0;
+        config_destroy (&config);
+        if (shards != 1)
+            fprintf (stderr, "cartwheeld: shard %u: %s\n", shard + 1, done ? "salvaged" : why);
+        else if (!done)
+            fprintf (stderr, "cartwheeld: %s\n", why);
+        all = all && done;
+    }
+    if (all)
+        fputs ("cartwheeld: the folder is salvaged; start the node\n", stderr);
+    return all;
+}
+
+/* ---- the end of a shard ---- */
+
+/*  They may have the only copy of some writes. Returns 0, or -1 with errno. */
+static int s_keep_asides (const char *data, const char *folder, unsigned shard)
+{
+    DIR *entries = opendir (folder);
+    if (!entries)
+        return errno == ENOENT ? 0 : -1;
+    int result = 0;
+    for (const struct dirent *entry; result == 0 && (entry = readdir (entries));) {
+        char to[2 * PATH_MAX];
+        snprintf (to, sizeof to, "%s/%s-" FOLDER_SHARD "%u", data, entry->d_name, shard + 1);
+        if (strncmp (entry->d_name, FOLDER_ASIDE, strlen (FOLDER_ASIDE)) == 0)
+            result = renameat (dirfd (entries), entry->d_name, AT_FDCWD, to);
+    }
+    int error = errno;
+    closedir (entries);
+    errno = error;
+    return result;
+}
+
+/*  Deletes the folder with all that is in it, as far as it can. The folder itself may be a link. */
+static void s_delete (char *folder)
+{
+    FTS *walk = fts_open ((char *[]){folder, NULL},
+                          FTS_PHYSICAL | FTS_COMFOLLOW | FTS_NOCHDIR | FTS_XDEV, NULL);
+    for (const FTSENT *entry; walk && (entry = fts_read (walk));)
+        if (entry->fts_info != FTS_D)
+            (void) remove (entry->fts_path);
+    if (walk)
+        fts_close (walk);
+}
+
+int shard_folders_discard (const char *data, unsigned shard, char *why)
+{
+    char folder[PATH_MAX], discarded[PATH_MAX];
+    folder_of_shard (data, shard, folder);
+    folder_path (data, DISCARDED, discarded);
+    if (s_keep_asides (data, folder, shard) == 0) {
+        /* A crash must not leave half a store to be salvaged. A mount point is emptied in place. */
+        s_delete (discarded);
+        bool moved = rename (folder, discarded) == 0 && folder_sync (data) == 0;
+        s_delete (moved ? discarded : folder);
+        errno = ENOTEMPTY;
+    }
+    int error = errno;
+    if (!(folder_shards (data) >> shard & 1))
+        return 0;
+    snprintf (why, LIMIT_SENTENCE_BYTES, "%.512s cannot be deleted: %s; move it elsewhere", folder,
+              strerror (error));
+    return -1;
+}
