@@ -79,6 +79,7 @@ EXTRA_DIST += \
 	%D%/plots.py \
 	%D%/pump.py \
 	%D%/scale.py \
+	%D%/shards.py \
 	%D%/shop.py \
 	%D%/sizes.py \
 	%D%/slow.c
@@ -144,6 +145,16 @@ bench.disk_writes.needs = all %D%/slow_disk$(EXEEXT)
 CLEANFILES += bench-peak.svg
 bench.peak = $(bench_python) $(srcdir)/%D%/peak.py
 bench.peak.needs = all %D%/slow.so %D%/slow_flush.so
+
+# The rate with 1, 2, 4 and 8 shards, on simulated cores. WRITE=1 puts the table and the plot on that
+# page too. Takes about 15 minutes.
+CLEANFILES += bench-shards.svg %D%/slow_motion.so
+EXTRA_DIST += %D%/slow_motion.c
+%D%/slow_motion.so: $(srcdir)/%D%/slow_motion.c
+	@$(MKDIR_P) %D%
+	$(preloaded) $(srcdir)/%D%/slow_motion.c -ldl -lpthread
+bench.shards = $(bench_python) $(srcdir)/%D%/shards.py
+bench.shards.needs = all %D%/slow_motion.so
 
 # Each budget and whether it is met, as a table in Markdown. BENCH_KEYS and BENCH_OPERATIONS are
 # 10000000 in the full size.

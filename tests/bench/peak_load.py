@@ -1,4 +1,4 @@
-"""peak_load.py - the clients of peak.py: native requests, and the shop's mix through Redis gateways.
+"""peak_load.py - the clients of peak.py and shards.py: native requests, and the shop's mix through Redis gateways.
 
 In an open loop, requests arrive at random and at a set rate, whether or not earlier ones were answered. A latency
 counts from the scheduled start, so neither a slow cluster nor a late client hides any of it.
@@ -44,6 +44,7 @@ class Clients(abc.ABC):
     """The loops. A subclass sends and receives the requests, and each has a number."""
 
     def __init__(self) -> None:
+        self.timeout_seconds = TIMEOUT_SECONDS
         self.numbers = itertools.count()
         self.open: OrderedDict[int, float] = OrderedDict()  # when each was due
         self.results: list[Result] = []
@@ -74,7 +75,7 @@ class Clients(abc.ABC):
     def end(self, number: int, succeeded: bool) -> None:
         due = self.open.pop(number)
         took = self.now() - due
-        self.results.append(Result(due, took, succeeded and took <= TIMEOUT_SECONDS))
+        self.results.append(Result(due, took, succeeded and took <= self.timeout_seconds))
 
     def give_up(self, due_before: float) -> None:
         while self.open and self.open[number := next(iter(self.open))] < due_before:
@@ -84,7 +85,7 @@ class Clients(abc.ABC):
     def collect(self) -> None:
         for number, succeeded in self.receive():
             self.end(number, succeeded)
-        self.give_up(self.now() - TIMEOUT_SECONDS)
+        self.give_up(self.now() - self.timeout_seconds)
 
     def finish(self, seconds: float) -> list[Result]:
         """Requests that are still open after so many seconds have failed."""
@@ -108,7 +109,7 @@ class Clients(abc.ABC):
                 for _ in range(clients - len(self.open)):
                     self.begin(self.now())
                 self.collect()
-        return self.finish(TIMEOUT_SECONDS)
+        return self.finish(self.timeout_seconds)
 
     def open_loop(self, phases: Sequence[tuple[float, float]], patience: float,
                   between: Callable[[], None] = lambda: None) -> list[Result]:
@@ -146,10 +147,12 @@ class Native(Clients):
             self.poller.register(node, zmq.POLLIN)
             self.poller.register(monitor, zmq.POLLIN)
 
+    def request(self, number: int) -> dict[str, object]:
+        return ({"op": "get", "key": b"%016d" % random.choice(self.stored)} if number % 2 else
+                {"op": "put", "key": b"%016d" % number, "value": bytes(100), "put_id": os.urandom(16)})
+
     def send(self, number: int) -> None:
-        request: dict[str, object] = (
-            {"op": "get", "key": b"%016d" % random.choice(self.stored)} if number % 2 else
-            {"op": "put", "key": b"%016d" % number, "value": bytes(100), "put_id": os.urandom(16)})
+        request = self.request(number)
         request.update(id=number, timeout=int(1000 * TIMEOUT_SECONDS))
         self.route(number, msgpack.packb(request))
 
