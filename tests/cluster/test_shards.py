@@ -89,7 +89,7 @@ class Shards(harness.Case):
         cluster.stop()
 
     def test_a_node_that_started_alone_serves_after_it_has_removed_the_other(self):
-        cluster = self.make(2, 1).settle()
+        cluster = self.make(2, 1, r=1, w=1).settle()
         cluster.fill()
         cluster.stop()
         cluster[0].launch()
