@@ -27,7 +27,7 @@
 #include <unistd.h>
 
 #define SECOND_NS INT64_C (1000000000)
-#define GRAIN_NS 200000 /* of CPU time between two sleeps */
+#define GRAIN_NS 1000000 /* of CPU time between two sleeps; each leaves the caches cold */
 #define CLOCKS_COUNT 16
 #define SYSCALL_WORDS 6
 
@@ -106,7 +106,7 @@ static void s_pay (void)
 {
     static _Thread_local int64_t looked_ns, paid_ns, waited_ns, credit_ns;
     int64_t factor = s_knobs->factor;
-    if (factor == 0 || s_real_ns (CLOCK_MONOTONIC) - looked_ns < GRAIN_NS / 2)
+    if (factor == 0 || s_real_ns (CLOCK_MONOTONIC) - looked_ns < GRAIN_NS / 4)
         return;
     int error = errno;
     int64_t cpu_ns = s_real_ns (CLOCK_THREAD_CPUTIME_ID);
