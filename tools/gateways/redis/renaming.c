@@ -6,6 +6,7 @@
 #include "messages/memory.h"
 #include "refusal.h"
 #include "rename_plan.h"
+#include "round_table.h"
 #include "rounds.h"
 
 #define KEYS_COUNT 2u
@@ -24,17 +25,21 @@ typedef struct {
     job_t *child;     /* of the present step; NULL: none has begun */
     unsigned changes; /* how often other writers have made it repeat a step */
     unsigned turns;   /* So many keys have yet to get their turn before that. */
-    bool yields;      /* The present step leaves plain writes in place. */
+    bool rereads;     /* The present copy has met plain writes, and its reply is a new dump. */
+    bool yields;      /* Further ones have defeated it, so it merges. */
+    bool yielded;     /* A copy has merged, and cannot be undone. */
     bytes_t covered;  /* the context of the source's dump */
 } renaming_t;
 
 /* ---- dumps ---- */
 
 /*  A key travels as the reply of one child and an argument of the next: this head, the context, and
- *  then the *body*. The dump of no key is empty. Bytes follow their size. */
+ *  each item's expiry time, name and value. The dump of no key is empty. Bytes follow their size.
+ */
 typedef struct {
     key_type_t type;
     int64_t ends_ms;
+    uint64_t written_ms; /* of a string's value */
 } dump_head_t;
 
 static void s_pack (buffer_t *dump, bytes_t bytes)
@@ -51,11 +56,18 @@ static bytes_t s_unpack (bytes_t dump, size_t *at)
     return bytes_view (dump.data + *at - size, size);
 }
 
-/*  The body has the time of a string's write, and each item's expiry time, name and value. */
-static void s_dump_body (buffer_t *dump, const key_copy_t *key)
+static uint64_t s_written_ms (const key_copy_t *key)
 {
-    uint64_t written_ms = key->read->times.count > 0 ? key->read->times.items[0].written : 0;
-    buffer_append (dump, &written_ms, sizeof written_ms);
+    return key->read->times.count > 0 ? key->read->times.items[0].written : 0;
+}
+
+static void s_dump (buffer_t *dump, key_copy_t *key)
+{
+    if (key->type == KEY_NONE)
+        return;
+    dump_head_t head = {key->type, key_copy_own_end (key), s_written_ms (key)};
+    buffer_append (dump, &head, sizeof head);
+    s_pack (dump, key->read->context);
     for (const item_t *item = key->items; item < key->items + key->count; item++) {
         bytes_t value = key_copy_fold (key, item);
         buffer_append (dump, &item->ends_ms, sizeof item->ends_ms);
@@ -65,23 +77,23 @@ static void s_dump_body (buffer_t *dump, const key_copy_t *key)
     }
 }
 
-static void s_dump (buffer_t *dump, key_copy_t *key)
-{
-    if (key->type == KEY_NONE)
-        return;
-    dump_head_t head = {key->type, key_copy_own_end (key)};
-    buffer_append (dump, &head, sizeof head);
-    s_pack (dump, key->read->context);
-    s_dump_body (dump, key);
-}
-
-/*  Returns the body of a dump that is not empty. */
-static bytes_t s_open_dump (bytes_t dump, dump_head_t *head, bytes_t *context)
+/*  Returns the offset of the first item. The dump is not empty. */
+static size_t s_open_dump (bytes_t dump, dump_head_t *head, bytes_t *context)
 {
     size_t at = sizeof *head;
     memcpy (head, dump.data, sizeof *head);
     *context = s_unpack (dump, &at);
-    return bytes_view (dump.data + at, dump.size - at);
+    return at;
+}
+
+static item_t s_unpack_item (bytes_t dump, size_t *at)
+{
+    item_t item = {0};
+    memcpy (&item.ends_ms, dump.data + *at, sizeof item.ends_ms);
+    *at += sizeof item.ends_ms;
+    item.name = s_unpack (dump, at);
+    item.value = s_unpack (dump, at);
+    return item;
 }
 
 static void s_restore (key_copy_t *key, bytes_t dump)
@@ -90,31 +102,26 @@ static void s_restore (key_copy_t *key, bytes_t dump)
     key_copy_delete (key);
     if (dump.size == 0)
         return;
-    bytes_t body = s_open_dump (dump, &head, &(bytes_t){0});
-    for (size_t at = sizeof (uint64_t); at < body.size;) {
-        int64_t ends_ms;
-        memcpy (&ends_ms, body.data + at, sizeof ends_ms);
-        at += sizeof ends_ms;
-        bytes_t name = s_unpack (body, &at);
-        key_copy_put_until (key, head.type, name, s_unpack (body, &at), ends_ms);
+    for (size_t at = s_open_dump (dump, &head, &(bytes_t){0}); at < dump.size;) {
+        item_t item = s_unpack_item (dump, &at);
+        key_copy_put_until (key, head.type, item.name, item.value, item.ends_ms);
     }
     if (key->type != KEY_NONE)
         key_copy_end (key, head.ends_ms, false);
 }
 
-/*  Returns true if only the expiry time differs from the dump's. Sets the dump's context. */
-static bool s_is_renewed (key_copy_t *key, bytes_t dump, bytes_t *context)
+/*  Returns false if the key shows a removal or a renewal since the dump. A new string brings its
+ *  own expiry time, so that is no renewal. Sets the dump's context. */
+static bool s_has_only_gained (key_copy_t *key, bytes_t dump, bytes_t *context)
 {
     dump_head_t head;
-    buffer_t present;
-    bytes_t body = s_open_dump (dump, &head, context);
-    if (key_copy_own_end (key) == head.ends_ms)
+    size_t at = s_open_dump (dump, &head, context);
+    if (key->type != head.type)
         return false;
-    buffer_init (&present, SIZE_MAX);
-    s_dump_body (&present, key);
-    bool same = bytes_equal (buffer_view (&present), body);
-    buffer_clear (&present);
-    return same;
+    while (at < dump.size)
+        if (!key_copy_find (key, s_unpack_item (dump, &at).name))
+            return false;
+    return key_copy_own_end (key) == head.ends_ms || s_written_ms (key) != head.written_ms;
 }
 
 /* ---- the children; their arguments are a key, a tag or nothing, and a dump ---- */
@@ -129,6 +136,14 @@ static bool s_may_yield (const action_t *child, const key_copy_t *key)
 {
     return s_renaming (child)->changes > 0 &&
            key->read->revision == paxos_decode_tag (child->words[2]).revision;
+}
+
+/*  Returns true if gateways remove from this key by decided writes, which change its revision. */
+static bool s_decides_removals (const action_t *child, const key_copy_t *key)
+{
+    const job_t *job = (const job_t *) child;
+    bool regions = job->caller->service->cluster.regions || key->read->region.size > 0;
+    return !job->round->relaxed && (!regions || key->read->revision > 0);
 }
 
 static void s_reserve (action_t *self, key_copy_t *key)
@@ -155,10 +170,17 @@ static void s_write (action_t *self, key_copy_t *key)
 {
     renaming_t *renaming = s_renaming (self);
     bool same = self->words[2].size == 0 || bytes_equal (key->read->tag, self->words[2]);
-    renaming->yields = !same && renaming->plan.step == RENAME_COPY && s_may_yield (self, key);
+    bool plain = !same && renaming->plan.step == RENAME_COPY && s_may_yield (self, key);
+    /* A child also runs again for the details of the same read. */
+    bytes_t tried = bytes_view (((job_t *) self)->tag, LIMIT_TAG_BYTES);
+    bool defeated = renaming->rereads && !bytes_equal (key->read->tag, tried);
+    renaming->yields = plain && (renaming->yields || defeated);
+    renaming->rereads = plain && !renaming->yields;
+    if (renaming->rereads)
+        s_read (self, key);
     if (renaming->yields)
         key->covered = &key->read->context;
-    if (same || renaming->yields)
+    if ((same || plain) && !self->reply.buffer.overflowed)
         s_restore (key, self->words[3]);
 }
 
@@ -170,7 +192,8 @@ static void s_remove (action_t *self, key_copy_t *key)
         return;
     resp_integer (&self->reply, 1);
     bool same = bytes_equal (key->read->tag, self->words[2]);
-    if (!same && s_may_yield (self, key) && !s_is_renewed (key, self->words[3], covered))
+    bool yields = !same && s_may_yield (self, key) && s_decides_removals (self, key);
+    if (yields && s_has_only_gained (key, self->words[3], covered))
         key->covered = covered;
     if (same || key->covered)
         key_copy_delete (key);
@@ -275,9 +298,13 @@ static void s_end_step (renaming_t *self)
     if (self->child->fate == FATE_GOOD)
         memcpy (side->tag, self->child->tag, sizeof side->tag);
     /* That tag includes the plain writes, which an undo would remove. No key has this one. */
-    if (self->plan.step == RENAME_COPY && self->yields)
+    if (self->yields)
         memset (side->tag, 0xff, sizeof side->tag);
-    if (self->child->action.verb != &s_reading)
+    self->yielded |= self->yields && outcome == RENAME_DONE;
+    bool reread = self->rereads && outcome == RENAME_DONE;
+    self->plan.overwritten |= reread && self->plan.copied; /* The new dump has the older copy. */
+    self->rereads = self->yields = false;
+    if (self->child->action.verb != &s_reading && !reread)
         s_drop_child (&self->child);
     else {
         s_drop_child (&side->reader);
@@ -318,6 +345,8 @@ static void s_reply (action_t *action, bool found)
 static void s_conclude (job_t *job, const renaming_t *self)
 {
     rename_outcome_t outcome = self->plan.outcome;
+    if (self->yielded && outcome != RENAME_DONE)
+        outcome = RENAME_UNKNOWN;
     if (self->decided && outcome != RENAME_DONE)
         job->changed = false;
     if (outcome == RENAME_CHANGED)

@@ -50,6 +50,9 @@ get_reply_t redis_rig_read (const char *key)
         if (*key == '@') {
             read.ttl_ms = strtoull (key + 1, NULL, 10);
             read.ends = RIG_NOW_MS + read.ttl_ms;
+        } else if (*key == '~') {
+            read.times.items = memory_new (read.times.count = 1, sizeof (value_times_t));
+            read.times.items[0].written = strtoull (key + 1, NULL, 10);
         } else
             s_give_item (&read, key);
     return read;
