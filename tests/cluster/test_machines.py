@@ -80,6 +80,7 @@ class Machines(ClusterCase):
         cluster.wait_down(cluster[3])
         self.assertIn(b"Machine a is down", run(cluster[1], "status").out)
         self.assertIn(b"3 members are left", run(cluster[1], "remove", "a").out)
+        self.assertIn("no member named b", run(cluster[1], "remove", "b").err)  # It has one node, which has a name.
         for request, reply in cluster.bulk(cluster[1], [{"op": "get", "key": key} for key in keys]):
             self.assertEqual(reply["values"], [request["key"]])
 

@@ -71,8 +71,17 @@ static bool s_has_name (const member_status_t *member, bytes_t name)
 
 bool node_view_is_named (const status_reply_t *status, const member_status_t *member, bytes_t name)
 {
-    for (size_t i = 0; i < status->members.count; i++)
-        if (s_has_name (&status->members.items[i], name))
+    size_t count = 0;
+    bool one_region = true;
+    for (size_t i = 0; i < status->members.count; i++) {
+        const member_status_t *other = &status->members.items[i];
+        if (s_has_name (other, name))
             return s_has_name (member, name);
-    return name.size > 0 && bytes_equal (member->machine, name);
+        if (bytes_equal (other->machine, name)) {
+            count++;
+            one_region &= bytes_equal (other->region, member->region);
+        }
+    }
+    return status->machines.spread && count > 1 && one_region &&
+           bytes_equal (member->machine, name);
 }

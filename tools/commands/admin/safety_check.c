@@ -23,6 +23,7 @@ typedef struct {
     bool leaves;       /* true: it hands over and leaves; false: it is dead and is removed */
     char *name;        /* of the departing member */
     bool own;          /* it is the node that the client is connected to */
+    bool known;        /* its name covers a member */
     bool dead;         /* that node cannot reach it */
     bool answers;      /* that node can reach it */
     bool runs;         /* it can reach another member that the name covers */
@@ -71,7 +72,13 @@ static void s_note_region (safety_check_t *self, const status_reply_t *condition
     if (region->n > 0 || region->replicas > 0)
         self->silence = region_report_silence (region);
     json_t *replies = roll_call (self->options, condition, "status");
-    self->cut = json_object_get (replies, self->name) != NULL;
+    for (size_t i = 0; i < condition->members.count; i++) {
+        const member_status_t *member = &condition->members.items[i];
+        char *name = print_text (member->name, false);
+        self->cut |= node_view_is_named (condition, member, bytes_text (self->name)) &&
+                     json_object_get (replies, name) != NULL;
+        free (name);
+    }
     json_decref (replies);
 }
 
@@ -81,6 +88,7 @@ static void s_note (safety_check_t *self, const status_reply_t *view, const memb
     char *name = print_text (fellow->name, false);
     bool namesake = !strcmp (name, self->name);
     bool it = namesake || node_view_is_named (view, fellow, bytes_text (self->name));
+    self->known |= it;
     bool stays = bytes_equal (fellow->state, bytes_text ("up")) ||
                  bytes_equal (fellow->state, bytes_text ("joining"));
     self->runs |= it && !namesake && fellow->reachable;
@@ -161,7 +169,8 @@ static cw_status_t s_look (safety_check_t *self, cw_client_t *client, const char
     const region_status_t *region = s_region (self, view);
     for (size_t i = 0; i < view->members.count; i++)
         s_note (self, view, &view->members.items[i], region);
-    status = s_ask (self, client, view);
+    /* `plan` takes the name of any machine. */
+    status = self->known ? s_ask (self, client, view) : CW_BAD_REQUEST;
     if (status == CW_OK && region)
         s_note_region (self, view, region);
     else if (status == CW_OK)
