@@ -67,6 +67,13 @@ static void s_join (gossip_t *self, const admin_t *admin, effects_t *effects)
                      done ? "" : "this node is already a member of the cluster", effects);
         return;
     }
+    if (merges && self->settings.sharers > 0) {
+        admin_reply (admin->request, STATUS_BAD_REQUEST,
+                     "a node with shards cannot merge: set node/shards = 1, restart it, and "
+                     "restart it again when `cartwheel status` shows one shard",
+                     effects);
+        return;
+    }
     if (admin->seed.size == 0 && self->settings.seeds_count == 0) {
         admin_reply (admin->request, STATUS_BAD_REQUEST,
                      "cluster/seeds is empty: name the gossip endpoint of a member in `seed`",
@@ -156,6 +163,8 @@ static const char *s_begin_leave (gossip_t *self, const member_t *own, effects_t
 {
     if (own->state > MEMBER_UP)
         return NULL;
+    if (self->settings.sharers > 0 && self->settings.shard > 0)
+        return "this is a further shard: ask the node's first shard to leave, or lower node/shards";
     if (!s_stays_another (self))
         return self->used & CAPABILITY_REGIONS
                    ? "the last member of a region with replicas cannot leave: run `cartwheel "

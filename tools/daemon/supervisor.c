@@ -288,7 +288,9 @@ static void s_hear (supervisor_t *self, unsigned i)
             shard->was_member |= note.report.member;
             self->view.layout = self->shards[0].report.layout;
         } else {
-            self->view.needed = self->folders | self->shards[0].report.shards;
+            /* A shard that is no member has no slots, and may be unable to start. */
+            const shard_report_t *first = &self->shards[0].report;
+            self->view.needed = first->member ? first->shards : self->folders;
             shard_backup_take (&self->backup, &self->view, i, &note);
         }
     if (got < 0)

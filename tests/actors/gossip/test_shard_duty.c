@@ -59,11 +59,19 @@ Test (shard_duty, a_shard_above_the_setting_leaves)
 
 Test (shard_duty, a_shard_within_the_setting_calls_its_leave_off)
 {
-    s_mesh.nodes[SECOND_SHARD].keys = 1;
-    s_leave (SECOND_SHARD);
+    s_mesh.nodes[THIRD_SHARD].keys = 1;
+    mesh_stop (&s_mesh, THIRD_SHARD);
+    s_mesh.nodes[THIRD_SHARD].settings.shards = 2;
+    mesh_start (&s_mesh, THIRD_SHARD);
+    for (int i = 0; i < 150 && (i == 0 || s_state (THIRD_SHARD) == MEMBER_UP); i++)
+        mesh_run (&s_mesh, SECOND / 10);
+    cr_assert_eq (s_state (THIRD_SHARD), MEMBER_LEAVING);
+    mesh_stop (&s_mesh, THIRD_SHARD);
+    s_mesh.nodes[THIRD_SHARD].settings.shards = 3;
+    mesh_start (&s_mesh, THIRD_SHARD);
     mesh_run (&s_mesh, 15 * SECOND);
-    cr_assert_eq (s_state (SECOND_SHARD), MEMBER_UP);
-    cr_assert (mesh_said (&s_mesh, SECOND_SHARD, "this shard stays"));
+    cr_assert_eq (s_state (THIRD_SHARD), MEMBER_UP);
+    cr_assert (mesh_said (&s_mesh, THIRD_SHARD, "this shard stays"));
 }
 
 Test (shard_duty, all_leave_with_the_first_shard_which_has_left_last)

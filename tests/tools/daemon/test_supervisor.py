@@ -102,7 +102,15 @@ class Processes(Case):
             self.assertEqual((status, said.count("shard 2: listen/client")), (1, 1), said)
             node.start()
             self.wait_logged("shard 2 is down.*listen/client")
+            wait_for(lambda: Ran("--node", node.client_endpoint, "backup", self.scratch() + "/copy").status == DONE, "a backup", SECONDS)
         self.cluster.settle().stop()
+
+    def test_no_shard_leaves_or_merges_alone(self):
+        node = self.make(2)
+        self.cluster.settle()
+        self.assertIn("this is a further shard", ask(shard_of(node, 2), op="leave")["message"])
+        self.assertIn("a node with shards cannot merge", Ran("--node", node.client_endpoint, "join", "--merge", node.gossip).err)
+        node.stop()
 
     def test_systemd_hears_one_service_whose_frozen_shard_is_replaced(self):
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as manager:
