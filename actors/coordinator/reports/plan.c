@@ -377,8 +377,8 @@ static uint64_t s_estimate_bytes (plan_t *self, plan_disk_t disk)
     return bytes < 9e18 ? (uint64_t) bytes : (uint64_t) 9e18;
 }
 
-/*  Members copy side by side, so the one with the most slots to fill sets the time. The slots that
- *  are complete here give the size of one. */
+/*  Nodes copy side by side, so the one with the most slots to fill sets the time. Its shards share
+ *  its rate. The slots that are complete here give the size of one. */
 static uint64_t s_estimate_seconds (const plan_t *self, plan_disk_t disk)
 {
     uint64_t whole = 0, most = 0;
@@ -387,8 +387,14 @@ static uint64_t s_estimate_seconds (const plan_t *self, plan_disk_t disk)
         whole +=
             slot >= 0 && ring_slot (self->ring, partition, (uint8_t) slot)->phase != SLOT_REBUILD;
     }
-    for (size_t i = 0; i < self->members.count; i++)
-        most = self->fills[i] > most ? self->fills[i] : most;
+    const member_t *members = self->members.items;
+    for (size_t i = 0; i < self->members.count; i++) {
+        uint64_t fills = 0;
+        for (size_t k = 0; k < self->members.count && self->fills[i] > 0; k++)
+            if (bytes_equal (machines_node_name (&members[k]), machines_node_name (&members[i])))
+                fills += self->fills[k];
+        most = fills > most ? fills : most;
+    }
     if (whole == 0 || most == 0 || self->settings->repair_bytes == 0)
         return 0;
     double bytes = (double) disk.bytes + (double) disk.keys * RATE_LIMIT_STATE_BYTES;

@@ -328,6 +328,8 @@ static void s_serve (coordinator_t *self, status_reply_t *status, label_t *pause
         GIVE (status_reply, status, replicas,
               replication_in (&wanted, ring_local_region (self->ring, 0)));
         GIVE (status_reply, status, machines, ring_survey_slots (self)->machines);
+        if (self->host.advised_shards > 0)
+            GIVE (machine_status, &status->machines, advised_shards, self->host.advised_shards);
         GIVE (status_reply, status, steps, ring_survey_slots (self)->steps);
         if (ring_survey_slots (self)->moves > 0)
             GIVE (status_reply, status, moves, ring_survey_slots (self)->moves);
@@ -389,10 +391,6 @@ static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_
     GIVE (status_reply, &status, scrubbed, self->store_stats.scrubbed);
     GIVE (status_reply, &status, cpu_ms, self->host.cpu_us / 1000);
     GIVE (status_reply, &status, cpu_percent, self->host.cpu_percent);
-    if (self->host.advised_shards > 0) {
-        GIVE (machine_status, &status.machines, advised_shards, self->host.advised_shards);
-        GIVE (status_reply, &status, machines, status.machines);
-    }
     GIVE (status_reply, &status, followers,
           follower_list_report (&self->followers, self->time_ms, now_us));
     GIVE (status_reply, &status, gateways,

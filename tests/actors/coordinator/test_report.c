@@ -75,6 +75,24 @@ Test (report, members_in_any_order_have_their_own_slots)
     rig_close (&rig);
 }
 
+Test (report, status_passes_on_the_advice_of_more_shards)
+{
+    rig_t rig;
+    rig_open (&rig, 2, 2, 2);
+    rig_ring (&rig, 2, 0);
+    message_t *host = message_new (MESSAGE_host_stats);
+    host->host_stats = (host_stats_t){.advised_shards = 4};
+    drive_message (&rig.drive, 0, ROLE_MONITOR, host);
+    request_t request = rig_request ("status");
+    rig_ask (&rig, &request);
+    rig_store_stats (&rig, 5);
+    status_reply_t status;
+    rig_reply (&rig, &status_reply_schema, &status, "ok");
+    cr_assert_eq (status.machines.advised_shards, 4);
+    codec_clear (&status_reply_schema, &status);
+    rig_close (&rig);
+}
+
 Test (report, a_plan_is_made_of_the_ring_and_of_what_is_here)
 {
     rig_t rig;
