@@ -121,6 +121,7 @@ void dispatch_begin (dispatch_t *job, cw_client_t *client, size_t nodes, bool pe
                         .given = (uint32_t) (job->link % client->given),
                         .replace = job->replace,
                         .pace = job->pace,
+                        .small_write = job->small_write,
                         .before_write = job->before_write,
                         .is_withdrawn = job->is_withdrawn,
                         .deadline_ms = now_ms + job->timeout_ms,

@@ -35,6 +35,7 @@ typedef struct dispatch {
     uint32_t link;   /* with `connections`, the one to prefer; later that of the last try */
     replace_t *replace;   /* makes a write read its context first; else NULL */
     dispatch_pace_t pace; /* A batch needs none. */
+    bool small_write;     /* It fits into one place, and waits for no other job's bytes. */
     bool (*is_withdrawn) (struct dispatch *job); /* asked before each try; may be NULL */
     /* This get only prepares a write, so it need not succeed. Once a refusal has told its
      * `absence`, it asks no node that has failed lately. A `replace` sets this by itself. */

@@ -15,10 +15,24 @@ void lobby_init (lobby_t *self, size_t max)
     TAILQ_INIT (&self->waiting);
 }
 
+static bool s_has_room_for_bytes (const lobby_t *self)
+{
+    return window_has_room (&self->window, window_places (self->tries, self->bytes));
+}
+
+/*  One large try at a frozen node can fill the window, while the other nodes have nothing to do. */
+static bool s_passes (const lobby_t *self, const dispatch_t *job)
+{
+    return job->small_write && !s_has_room_for_bytes (self) &&
+           window_has_room (&self->window, self->tries);
+}
+
 void lobby_add (lobby_t *self, dispatch_t *job, queue_t *ready)
 {
     const dispatch_t *first = TAILQ_FIRST (ready);
-    if (job->pace == PACE_SHEDS || job->pace == PACE_YIELDS)
+    if (s_passes (self, job))
+        TAILQ_INSERT_HEAD (ready, job, queue);
+    else if (job->pace == PACE_SHEDS || job->pace == PACE_YIELDS)
         TAILQ_INSERT_TAIL (&self->waiting, job, queue);
     else if (job->pace == PACE_NONE && first && first->pace != PACE_NONE)
         TAILQ_INSERT_HEAD (ready, job, queue);
@@ -28,8 +42,7 @@ void lobby_add (lobby_t *self, dispatch_t *job, queue_t *ready)
 
 bool lobby_has_room (const lobby_t *self, const dispatch_t *job)
 {
-    return job->pace == PACE_NONE ||
-           window_has_room (&self->window, window_places (self->tries, self->bytes));
+    return job->pace == PACE_NONE || s_has_room_for_bytes (self) || s_passes (self, job);
 }
 
 static uint64_t s_came_ms (const dispatch_t *job)

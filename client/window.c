@@ -3,7 +3,6 @@
 
 #include <sys/param.h>
 
-#define PLACE_BYTES 16384u
 #define MIN_COUNT 2.0      /* after refusals */
 #define SLOW_COUNT 16.0    /* after time-outs */
 #define QUEUE_MS 100u      /* A reply has waited if it takes this, beyond twice the quickest. */
@@ -17,7 +16,7 @@ void window_init (window_t *self, size_t max)
 
 size_t window_places (size_t count, uint64_t bytes)
 {
-    return MAX (count, (size_t) (bytes / PLACE_BYTES));
+    return MAX (count, (size_t) (bytes / WINDOW_PLACE_BYTES));
 }
 
 bool window_has_room (const window_t *self, size_t flying)

@@ -14,6 +14,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#define WINDOW_PLACE_BYTES 16384u
+
 typedef struct {
     double size, max;     /* in places */
     uint64_t shrunk_ms;   /* Requests that began until then say nothing about the present size. */

@@ -201,7 +201,8 @@
     F (BOOL, disk_low, 0, 1) /* it takes no copies of slots; only if true */ \
     F (TEXT, overload, 0, LIMIT_NAME_BYTES) /* "cpu" or "disk", while it refuses requests */ \
     F (TEXT, machine, 0, LIMIT_ENDPOINT_BYTES) /* These two are as in ring_node. */ \
-    F (TEXT, shard_of, 0, LIMIT_NAME_BYTES)
+    F (TEXT, shard_of, 0, LIMIT_NAME_BYTES) \
+    F (BOOL, link_bound, 0, 1) /* `overload` says "cpu", but the network is short; only if true */
 
 #define FIELDS_machine_status(F, L, R) /* the machines in `status` */                      \
     F (BOOL, spread, 0, 1) /* Replicas are spread over machines. */                        \

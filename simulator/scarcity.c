@@ -195,8 +195,10 @@ static void s_check_status (sim_t *sim)
     size_t named = 0, right = 0;
     settle_status (sim, &sim->nodes[0], &status);
     for (size_t i = 0; i < status.members.count; i++) {
-        named += status.members.items[i].overload.size > 0;
-        right += bytes_equal (status.members.items[i].overload, bytes_text (name));
+        const member_status_t *member = &status.members.items[i];
+        named += member->overload.size > 0;
+        right += bytes_equal (member->link_bound ? bytes_text ("link") : member->overload,
+                              bytes_text (name));
     }
     codec_clear (&status_reply_schema, &status);
     if (named > 0 ? 2 * right <= named : self->way == WAY_NATIVE)

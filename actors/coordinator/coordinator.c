@@ -16,6 +16,8 @@
 #include "delegate.h"
 #include "dating.h"
 #include "bypass.h"
+#include "crossing.h"
+#include "fanout.h"
 #include "get.h"
 #include "core/capabilities.h"
 #include "actors/coordinator/reports/inspect.h"
@@ -490,6 +492,23 @@ static void s_publish (coordinator_t *self, uint64_t now_us, effects_t *effects)
     s_report (self, &(forwarded_t){.stats = true}, self->settings.monitor_ms, effects);
 }
 
+/*  The process does not wait for answered writes. So those that wait for a loaded owner leave their
+ *  hints with this node's replica, which stops later. */
+static void s_stop (coordinator_t *self, uint64_t now_us, effects_t *effects)
+{
+    for (size_t i = 0; i < self->capacity; i++) {
+        operation_t *operation = self->table[i];
+        bool waits = false;
+        for (size_t k = 0; operation && operation->answered && k < operation->quorum.count; k++)
+            waits |= crossing_is_behind (self, operation, &operation->quorum.items[k], now_us);
+        if (waits) {
+            fanout_end (self, operation, now_us, effects);
+            s_leave (self, operation);
+        }
+    }
+    self->stopping = true;
+}
+
 static void coordinator_step (void *core, const event_t *event, effects_t *effects)
 {
     coordinator_t *self = core;
@@ -510,7 +529,7 @@ static void coordinator_step (void *core, const event_t *event, effects_t *effec
         reply_refusal (self, event->client, bytes_view (NULL, 0), effects, STATUS_BAD_REQUEST, "%s",
                        event->text);
     else if (event->kind == EVENT_STOP)
-        self->stopping = true;
+        s_stop (self, event->now_us, effects);
     else if (event->kind == EVENT_TICK)
         s_tick (self, event->now_us, effects);
     if (!self->stopping && (event->kind == EVENT_START || event->kind == EVENT_TICK))

@@ -8,6 +8,7 @@ unit_tests += %D%/unit
 	%D%/test_directory.c \
 	%D%/test_failover.c \
 	%D%/test_homes.c \
+	%D%/test_lobby.c \
 	%D%/test_many.c \
 	%D%/test_node_list.c \
 	%D%/test_node_order.c \

@@ -9,6 +9,7 @@
 #define LOADED_US 600000u     /* between two answers of a loaded replica, beside its flush */
 #define BUSY_FACTOR 4u    /* of a flush over the queue of a busy replica, if the disk is to blame */
 #define LARGE_BYTES 8192u /* Smaller writes are part of the usual response time. */
+#define QUEUE_US 20000u   /* A shorter `flush_us` is one usual flush, and no queue. */
 
 static uint64_t s_min (uint64_t one, uint64_t other)
 {
@@ -116,14 +117,18 @@ bool pings_show_loaded (const coordinator_t *self, const operation_t *operation,
 {
     const pings_t *pings = s_find (self, attempt->node);
     uint64_t sent_us = attempt->carried_us, now_us = self->stepped_us;
-    if ((operation->work_bytes < LARGE_BYTES && pings->flush_us == 0) || sent_us == 0 ||
-        pings_show_gone (self, attempt->node, operation->id, sent_us))
+    bool queue = pings->flush_us >= QUEUE_US;
+    if (operation->work_bytes < LARGE_BYTES && !(queue && pings_show_alive (self, attempt->node)))
         return false;
-    /* A replica whose disk hangs still answers all but writes. */
-    uint64_t worked_us = attempt->minting ? pings->heard_us : pings->stored_us;
-    if (worked_us <= sent_us && !operation->answered &&
+    if (sent_us == 0 || pings_show_gone (self, attempt->node, operation->id, sent_us))
+        return false;
+    /* A replica whose disk hangs still answers pings. One whose read hangs even stores other keys,
+     * but it has passed the mint. */
+    bool passed = attempt->minting && pings->drained_us > sent_us && !queue;
+    if ((pings->stored_us <= sent_us || passed) && !operation->answered &&
         2 * now_us >= operation->began_us + operation->deadline_us)
         return false; /* Another node needs time to stand in. */
+    uint64_t worked_us = attempt->minting ? pings->heard_us : pings->stored_us;
     return now_us < (worked_us > sent_us ? worked_us : sent_us) + LOADED_US + pings->flush_us;
 }
 

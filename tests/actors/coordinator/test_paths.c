@@ -72,3 +72,20 @@ Test (paths, a_peer_tells_the_cause_of_its_stall)
     s_expect_fault (&rig, 3, "cpu");
     rig_close (&rig);
 }
+
+Test (paths, a_short_link_keeps_the_word_that_released_tools_know)
+{
+    rig_t rig;
+    rig_open (&rig, 1, 1, 1);
+    coordinator_t *coordinator = rig.drive.core;
+    coordinator->overload.refused_us = coordinator->stepped_us;
+    for (shortage_t shortage = SHORTAGE_CPU; shortage <= SHORTAGE_LINK; shortage++) {
+        member_status_t member = {0};
+        coordinator->overload.shortage = shortage;
+        paths_describe (coordinator, 1, &member);
+        const char *word = shortage == SHORTAGE_DISK ? "disk" : "cpu";
+        cr_expect (bytes_equal (member.overload, bytes_text (word)));
+        cr_expect_eq (member.link_bound, shortage == SHORTAGE_LINK);
+    }
+    rig_close (&rig);
+}

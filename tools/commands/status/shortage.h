@@ -6,7 +6,7 @@
 
 static inline bool shortage_is_cpu (const member_status_t *member)
 {
-    return bytes_equal (member->overload, bytes_text ("cpu"));
+    return bytes_equal (member->overload, bytes_text ("cpu")) && !member->link_bound;
 }
 
 static inline bool shortage_is_disk (const member_status_t *member)
@@ -16,7 +16,7 @@ static inline bool shortage_is_disk (const member_status_t *member)
 
 static inline bool shortage_is_link (const member_status_t *member)
 {
-    return bytes_equal (member->overload, bytes_text ("link"));
+    return member->link_bound;
 }
 
 #endif

@@ -8,6 +8,7 @@
 #include "client/directory.h"
 #include "client/process.h"
 #include "client/value_limit.h"
+#include "client/window.h"
 #include "messages/memory.h"
 #include "tools/cli/connect.h"
 
@@ -150,6 +151,9 @@ void multiplexer_start (multiplexer_t *self, order_t *order)
         order->pace = PACE_BEGUN;
     uint64_t bytes = order->request ? value_limit_bytes (order->request) : order->call.value.size;
     size_t size = bytes < VALUE_LIMIT_LEAST_BYTES ? SMALL : LARGE;
+    cw_op_t op = order->call.op;
+    order->job.small_write =
+        (op == CW_PUT || op == CW_DELETE || op == CW_ADD) && bytes < WINDOW_PLACE_BYTES;
     dispatcher_start (s_open (self, order->login, size), &order->job);
 }
 

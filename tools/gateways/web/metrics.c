@@ -240,12 +240,14 @@ static void s_overloads (FILE *out, const poller_t *poller)
     s_head (out, "node_overloaded", "gauge",
             "Whether the node refuses requests, because the resource is short.");
     for (size_t i = 0; (target = s_each (poller, &i));) {
-        const char *lacking = json_string_value (
-            json_object_get (poller_member (target->status, target->name), "overload"));
+        const json_t *member = poller_member (target->status, target->name);
+        const char *lacking = json_string_value (json_object_get (member, "overload"));
+        bool link = json_is_true (json_object_get (member, "link_bound"));
         for (size_t k = 0; k < sizeof resources / sizeof *resources; k++) {
             s_sample (out, "node_overloaded", target);
             fprintf (out, ",resource=\"%s\"} %d\n", resources[k],
-                     lacking && strcmp (lacking, resources[k]) == 0);
+                     (lacking && strcmp (lacking, resources[k]) == 0) ||
+                         (link && strcmp ("link", resources[k]) == 0));
         }
     }
 }

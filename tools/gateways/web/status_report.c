@@ -127,7 +127,7 @@ static json_t *s_node (const poller_t *poller, const target_t *target, const jso
 {
     static const char *const of_member[] = {"state",    "region",     "zone",     "weight",
                                             "slots",    "rebuilding", "overload", "machine",
-                                            "shard_of", NULL};
+                                            "shard_of", "link_bound", NULL};
     static const char *const of_status[] = {
         "ready",        "uptime",      "version",     "hints",         "keys",
         "unreadable",   "unwritable",  "spare_reads", "spare_writes",  "paused",

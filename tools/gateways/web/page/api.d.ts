@@ -9,6 +9,7 @@ interface NodeStatus {
     missed_by: string[];
     fault?: string;
     overload?: string;
+    link_bound?: boolean;
     state?: string;
     region?: string;
     zone?: string;

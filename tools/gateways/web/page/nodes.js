@@ -13,6 +13,8 @@ function stateOf (node)
         return ['bad', node.missed_by.length ? 'down' : 'no answer'];
     if (node.missed_by.length)
         return ['warn', `unreachable from ${node.missed_by.join(', ')}`];
+    if (node.link_bound)
+        return ['warn', 'overloaded: the network is too slow'];
     if (node.overload)
         return ['warn', `overloaded: ${node.overload === 'cpu' ? 'CPU' : node.overload} is short`];
     if (node.clock_offset)
