@@ -158,11 +158,11 @@ class Plans(unittest.TestCase):
         seeds = range(plan.FIRST_SEED, plan.FIRST_SEED + plan.SHORT_ROUNDS)
         drawn = {one for seed in seeds for episode in plan.draw(seed, plan.SHORT_SECONDS) for one in episode.faults}
         self.assertEqual(drawn, {one for one in vars(faults).values() if isinstance(one, type) and "name" in vars(one)}
-                         - {faults.Fault} | {*wrong_folders.ALL, sale.Sale, visitors.TwoDead})
+                         - {faults.Fault, faults.KillShard, faults.Reshard} | {*wrong_folders.ALL, sale.Sale, visitors.TwoDead})
 
-    def test_other_seeds_have_the_peaks(self):
+    def test_other_seeds_have_the_peaks_and_the_shards(self):
         drawn = {one for seed in range(20) for episode in plan.draw(seed, plan.SHORT_SECONDS) for one in episode.faults}
-        self.assertLessEqual({*overload.ALL, visitors.OneZone}, drawn)
+        self.assertLessEqual({*overload.ALL, visitors.OneZone, faults.KillShard, faults.Reshard}, drawn)
 
 
 if __name__ == "__main__":
