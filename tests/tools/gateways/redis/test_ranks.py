@@ -10,10 +10,10 @@ import unittest
 import zmq
 
 import harness
+import releases
 from cluster import ClusterCase, ask
 from real_redis import REDIS, SECONDS, RealRedis, Wire, encode
 from redis_gateway import RedisGateway, TappedGateway
-from releases import LAST
 
 MEMBERS = 300  # Their state is large enough to be kept.
 FILL = [("ZADD", "best", *(word for i in range(MEMBERS) for word in (i // 3, "m%d" % i))),
@@ -80,10 +80,10 @@ class Replies(ClusterCase):
         cluster.start()
         self.compare(cluster.nodes, int(os.environ.get("RANKS_ROUNDS", 300)))
 
-    @unittest.skipUnless(LAST, "needs `make last-release`")
+    @unittest.skipUnless(releases.LAST, "needs `make last-release`")
     def test_beside_a_node_of_the_last_release(self):
         cluster = self.new_cluster(2, partitions=2, durability="none")
-        cluster[0].program = LAST
+        cluster[0].program = releases.LAST
         cluster.start()
         for nodes in cluster.nodes, cluster.nodes[::-1]:
             self.compare(nodes[:1], 40)
