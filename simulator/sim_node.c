@@ -135,12 +135,12 @@ static void s_send (sim_t *sim, node_t *self, role_id_t from, effect_t *effect)
     actor_t *actor = &self->actors[from];
     message_t *message = effect->message;
     node_t *to = network_find (sim, self, actor, effect);
-    bool here = to == self && effect->endpoint.size == 0;
     if (!to) {
         trace_say (&sim->trace, sim->now_us, "node%zu %-11s sends a message to nobody",
                    self->index + 1, role_name (from));
         return;
     }
+    bool here = to == self && effect->endpoint.size == 0;
     message->from = (address_t){.node = here ? 0 : actor->node, .role = from};
     if (!here)
         message->origin = (origin_t){.cluster = actor->cluster,

@@ -1,12 +1,9 @@
 /*  overload.h - refuses the requests for keys that would not finish in their time.
  *
- *  A request would take as long as this node needs to answer those in progress (Little's law).
- *  That time is reckoned by their number and by their bytes, and the longer one counts.
- *  It alone is no reason to refuse it: slow flushes, distance, a dead node or a pause make
- *  requests long too, and refusals would not shorten them. So pings must also show a standing queue
- *  at so many owners of the key that the others are no quorum (pings.h).
- *
- *  A write is also refused if those queues alone, with that of the disk, exceed its limit.
+ *  A request would take as long as those in progress, by their number or by their bytes (Little's
+ *  law). That alone is no reason to refuse it: slow flushes, distance, a dead node or a pause make
+ *  requests long too. So pings must also show a standing queue at so many owners of the key that
+ *  the others are no quorum (pings.h). A write is also refused if those queues alone are too long.
  *
  *  Overload begins when requests near their time-out. From then on the limits are lower, so that
  *  writes with several round trips finish too. It ends a second after the last refusal. All limits

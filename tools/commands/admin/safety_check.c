@@ -377,9 +377,9 @@ cw_status_t safety_check_remove (cw_client_t *client, const char *name, bool los
     cw_status_t status = answer_ask (&answer, client, "status", NULL);
     size_t count = 0;
     /* First shards go first, so that no slot is assigned to a dead shard of the same node. */
-    for (size_t i = 0; i < 2 * view->members.count && status == CW_OK; i++) {
-        const member_status_t *member = &view->members.items[i % view->members.count];
-        if ((member->shard_of.size == 0) != (i < view->members.count) ||
+    for (size_t i = 0, all = view->members.count; i < 2 * all && status == CW_OK; i++) {
+        const member_status_t *member = &view->members.items[i < all ? i : i - all];
+        if ((member->shard_of.size == 0) != (i < all) ||
             !node_view_is_named (view, member, bytes_text (name)) ||
             (count > 0 && bytes_equal (member->name, bytes_text (name))))
             continue;

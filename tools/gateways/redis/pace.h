@@ -10,10 +10,6 @@
  *
  *  Pipelines have a window of their own, whose answers are late sooner. So they yield to other
  *  commands, also to those of other gateways.
- *
- *  A read says nothing of the time that a large value needs on a link or a disk. So a *load*, which
- *  is a round that brings such a value, also counts against a window of bytes until it ends. That
- *  is the window of the C client. Single loads have a lane, so that other commands pass them.
  */
 #ifndef CARTWHEEL_PACE_H
 #define CARTWHEEL_PACE_H
@@ -25,6 +21,9 @@
 
 #include "client/window.h"
 
+/*  A read says nothing of the time that a large value needs on a link or a disk. So a *load*, which
+ *  is a round that brings such a value, also counts against a window of bytes until it ends. That
+ *  is the window of the C client. Single loads have a lane, so that other commands pass them. */
 #define PACE_LOAD_BYTES 4096u /* The words of a command that is a load have at least so many. */
 
 typedef enum { LANE_SINGLE, LANE_LOADS, LANE_BULK, LANES_COUNT } lane_t;
