@@ -26,9 +26,9 @@ size_t node_view_count_nodes (const status_reply_t *status);
 size_t node_view_count_machines (const status_reply_t *status);
 bool node_view_share_machine (const member_status_t *one, const member_status_t *other);
 
-/*  Returns true if an operator's `name` is that of the member or its node. If none has that name, it
- *  may be that of a machine with several members, in one region of a cluster that spreads. A node is
- *  often named after its host, and a repeated `remove` must not take its successor there. */
+/*  Returns true if an operator's `name` is that of the member or its node. If none has that name,
+ *  it may be that of a machine with several members, in one region of a cluster that spreads. A
+ *  node is often named after its host, and a repeated `remove` must not take its successor. */
 bool node_view_is_named (const status_reply_t *status, const member_status_t *member, bytes_t name);
 
 #endif

@@ -9,17 +9,20 @@
  *  - The job takes the turns of both keys, in the same order, and keeps them to its end.
  *  - A gateway that knows no rival takes no turns. So from the second change on, the job also
  *    *touches* the key: it writes the same expiry time again, and collides with that gateway.
- *  - Plain writes never take turns, so the removal yields to them. What they have stored since the
- *    source was read stays under the old name, as if they had come after the RENAME. A removal or
- *    a renewal would be lost there, so it makes the job copy again. A later put can hide a removal,
- *    so nothing yields on a source from which gateways remove without a decision.
- *  - The copy replaces the target's plain writes, and keeps them for the undo. If further ones
- *    defeat it, it merges. That cannot be undone, so a failure after it is UNKNOWN.
+ *  - Plain writes never take turns, so the steps yield to them, by the rules below.
  */
 #ifndef CARTWHEEL_RENAMING_H
 #define CARTWHEEL_RENAMING_H
 
 #include "job.h"
+
+/*  What plain writes have stored since the source was read stays under the old name, as if they had
+ *  come after the RENAME. A removal or a renewal would be lost there, so it makes the job copy
+ *  again. A later put can hide a removal, so nothing yields on a source from which gateways remove
+ *  without a decision.
+ *
+ *  The copy replaces the target's plain writes, and keeps them for the undo. If further ones defeat
+ *  it, it merges. That cannot be undone, so a failure after it is UNKNOWN. */
 
 extern const verb_t renaming_to_itself;
 
