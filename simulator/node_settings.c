@@ -6,12 +6,15 @@
 
 #include "network.h"
 
+#define FIRST_HUNDREDS 71u /* The ports of node1 begin at 7101, and those of node10 at 8001. */
+
 #define SUMMARY_BYTES 100u /* so that a run sees many rounds of a summary */
 
 static void s_seed (sim_t *sim, node_t *self, size_t node)
 {
     snprintf (self->seeds[self->settings.seeds_count++], sizeof self->seeds[0],
-              sim->plan.aliases ? NETWORK_ALIAS : "tcp://127.0.0.1:7%zu03", node + 1);
+              sim->plan.aliases ? NETWORK_ALIAS : "tcp://127.0.0.1:%zu03",
+              node + (sim->plan.aliases ? 1 : FIRST_HUNDREDS));
 }
 
 /*  A node that joins later has all others as seeds. */
@@ -49,12 +52,12 @@ static void s_list_seeds (sim_t *sim, node_t *self)
 
 static void s_set_endpoints (node_t *self)
 {
-    snprintf (self->settings.client, sizeof self->settings.client, "tcp://127.0.0.1:7%zu01",
-              self->index + 1);
-    snprintf (self->settings.peer, sizeof self->settings.peer, "tcp://127.0.0.1:7%zu02",
-              self->index + 1);
-    snprintf (self->settings.gossip, sizeof self->settings.gossip, "tcp://127.0.0.1:7%zu03",
-              self->index + 1);
+    size_t hundreds = FIRST_HUNDREDS + self->index;
+    snprintf (self->settings.client, sizeof self->settings.client, "tcp://127.0.0.1:%zu01",
+              hundreds);
+    snprintf (self->settings.peer, sizeof self->settings.peer, "tcp://127.0.0.1:%zu02", hundreds);
+    snprintf (self->settings.gossip, sizeof self->settings.gossip, "tcp://127.0.0.1:%zu03",
+              hundreds);
 }
 
 /*  Puts node i on machine i modulo their number. */
