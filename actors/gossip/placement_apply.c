@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "core/machines.h"
 #include "gossip_state.h"
 #include "messages/memory.h"
 #include "placement.h"
@@ -69,23 +70,58 @@ static void s_claim (gossip_t *self)
     free (members.items);
 }
 
-/*  Removes the rows that would give a slot to a joining member before it has checked its ports.
- *  A further shard that never answers gets none either: its siblings can keep them. */
-static void s_withhold (gossip_t *self, slot_list_t *rows)
+/*  Returns true if the member joins, and has not checked its ports. A further shard that never
+ *  answers counts too: its siblings can keep its slots. */
+static bool s_is_unchecked (const gossip_t *self, uint64_t node)
+{
+    const watched_peer_t *peer = failure_detector_find (&self->detector, node);
+    const member_t *member = cluster_state_member (&self->table, node);
+    return peer != NULL && member != NULL && member->state == MEMBER_JOINING &&
+           (peer->reachable || !peer->settled || member->shard > 0) &&
+           (!peer->reported || (peer->refuses & REFUSES_UNCHECKED));
+}
+
+static bool s_is_beside (const gossip_t *self, uint64_t node, const member_t *shard)
+{
+    const member_t *other = cluster_state_member (&self->table, node);
+    return other != NULL && node != shard->node && machines_id (other) == machines_id (shard);
+}
+
+/*  Returns the first shard that can hold a slot of the partition for a further one, or 0. It can if
+ *  no other member of the machine has such a slot, or is to get one. */
+static uint64_t s_find_stand_in (const gossip_t *self, uint32_t partition, const member_t *shard)
+{
+    const member_t *first = shard->shard > 0 ? shard_duty_first (self, shard->shard_of) : NULL;
+    if (first == NULL || first->state != MEMBER_UP)
+        return 0;
+    for (uint8_t i = 0; i < self->table.identity.n; i++) {
+        const slot_t *row = cluster_state_newest_slot (&self->table, partition, i);
+        if (s_is_beside (self, row->owner, shard) || s_is_beside (self, row->pending, shard))
+            return 0;
+    }
+    for (size_t i = 0, n = self->placement.claimed.n; i < n; i++)
+        if (s_is_beside (self, self->placement.target[partition * n + i], shard))
+            return 0;
+    return first->node;
+}
+
+/*  Removes the rows that would give a slot to an unchecked member. With `urgent`, the slots cannot
+ *  stay as they are, so they go to a stand-in if there is one. */
+static void s_withhold (gossip_t *self, slot_list_t *rows, bool urgent)
 {
     size_t count = rows->count;
     rows->count = 0;
     for (size_t i = 0; i < count; i++) {
-        uint64_t taker =
-            rows->items[i].pending != 0 ? rows->items[i].pending : rows->items[i].owner;
-        const watched_peer_t *peer = failure_detector_find (&self->detector, taker);
-        const member_t *member = cluster_state_member (&self->table, taker);
-        if (peer != NULL && member != NULL && member->state == MEMBER_JOINING &&
-            (peer->reachable || !peer->settled || member->shard > 0) &&
-            (!peer->reported || (peer->refuses & REFUSES_UNCHECKED)))
+        slot_t row = rows->items[i];
+        uint64_t *taker = row.pending != 0 ? &row.pending : &row.owner;
+        if (s_is_unchecked (self, *taker)) {
+            const member_t *member = cluster_state_member (&self->table, *taker);
             self->placement.withheld = true;
-        else
-            rows->items[rows->count++] = rows->items[i];
+            *taker = urgent ? s_find_stand_in (self, row.partition, member) : 0;
+            if (*taker == 0)
+                continue;
+        }
+        rows->items[rows->count++] = row;
     }
 }
 
@@ -108,10 +144,10 @@ void placement_apply (gossip_t *self, effects_t *effects)
     self->placement.replan = false;
     self->placement.due_us = UINT64_MAX;
     self->placement.withheld = false;
-    s_withhold (self, &plan.assigned);
-    s_withhold (self, &plan.empty_moves);
-    s_withhold (self, &plan.moves);
-    s_withhold (self, &plan.steps);
+    s_withhold (self, &plan.assigned, true);
+    s_withhold (self, &plan.empty_moves, placement_apply_leaves (self));
+    s_withhold (self, &plan.moves, placement_apply_leaves (self));
+    s_withhold (self, &plan.steps, true);
     if (departure_withhold (self, &plan.assigned) || self->placement.withheld || voters_wait)
         s_plan_by (self, self->now_us + GOSSIP_SECOND_US);
     transfers_consider (self, &plan.moves, plan.moving, effects);

@@ -82,13 +82,11 @@ void shard_duty_follow (gossip_t *self, effects_t *effects)
 
 /* ---- leaving ---- */
 
-/*  Returns the row of this node's first shard, or NULL if it is no member. */
-static const member_t *s_first (const gossip_t *self)
+const member_t *shard_duty_first (const gossip_t *self, bytes_t name)
 {
     for (size_t i = 0; i < self->table.members_count; i++) {
         const member_t *row = &self->table.members[i].now;
-        if (row->node != 0 && row->state <= MEMBER_LEAVING &&
-            bytes_equal (row->name, bytes_text (self->settings.shard_of)))
+        if (row->node != 0 && row->state <= MEMBER_LEAVING && bytes_equal (row->name, name))
             return row;
     }
     return NULL;
@@ -96,7 +94,7 @@ static const member_t *s_first (const gossip_t *self)
 
 const char *shard_duty_why_leave (const gossip_t *self)
 {
-    const member_t *first = s_first (self);
+    const member_t *first = shard_duty_first (self, bytes_text (self->settings.shard_of));
     if (self->settings.shard >= self->settings.shards)
         return "node/shards was lowered";
     return first == NULL || first->state == MEMBER_LEAVING ? "its node leaves" : NULL;

@@ -25,6 +25,8 @@ typedef struct {
 bool shard_duty_leads (const gossip_t *self, const member_t *row);
 /*  Returns true if the row is of a shard under this node's supervisor. */
 bool shard_duty_is_sibling (const gossip_t *self, const member_t *row);
+/*  Returns the row of the first shard of the node with that name, or NULL if it is no member. */
+const member_t *shard_duty_first (const gossip_t *self, bytes_t name);
 /*  Returns why this further shard has to leave, or NULL if it has to stay. */
 const char *shard_duty_why_leave (const gossip_t *self);
 /*  Returns true if this is a first shard that must not turn to LEFT yet. */

@@ -15,6 +15,10 @@ from sharded import SECONDS, Sharded, folders, shard_of
 no_network = "network.enter was not called"
 
 
+def has_left(node):
+    return {one["name"]: one["state"] for one in ask(node, op="status")["members"]}.get(node.name, "left") == "left"
+
+
 class Shards(harness.Case):
     options = None
 
@@ -102,8 +106,7 @@ class Shards(harness.Case):
         cluster = self.make(1, 3, n=1, r=1, w=1, settings={"node/region": "eu"}).settle()
         cluster.fill()
         self.assertEqual(ask(cluster[1], op="leave")["status"], "ok")
-        wait_for(lambda: {one["name"]: one["state"] for one in ask(cluster[1], op="status")["members"]}.get("node2", "left") == "left",
-                 "the end of the leave", SECONDS)
+        wait_for(lambda: has_left(cluster[1]), "the end of the leave", SECONDS)
         self.assertEqual(cluster.slots(), {"node1": 16})
         cluster[1].stop()
         self.assertEqual(cluster.lost(), [])
@@ -123,6 +126,27 @@ class Shards(harness.Case):
         self.assertEqual((cluster.slots(), cluster.lost()), ({"node1": 16, "node2": 16}, []))
         node.host.unfilter(firewall)
         self.assertEqual(cluster.settle().slots(), {"node1": 16, "node2": 8, "node2#2": 8})
+        cluster.stop()
+
+    def test_a_shard_that_is_not_reached_holds_up_no_removal_and_no_leave(self):
+        if no_network:
+            self.skipTest(no_network)
+        net = network.Network(4)
+        self.addCleanup(net.close)
+        cluster = self.make(1, 1, 1, 1, n=2, r=1, w=1, network=net).settle()
+        node = cluster[1]
+        cluster.fill()
+        firewall = node.host.filter('iifname "eth0" tcp dport 7105-7108')
+        cluster.reshard(node, 2)
+        wait_for(lambda: "this shard takes no slots" in node.errors(), "the warning", SECONDS)
+        cluster[3].kill()
+        wait_for(lambda: Ran("--node", cluster[0].client_endpoint, "remove", "node4").status == DONE, "the removal", SECONDS)
+        wait_for(lambda: "node4" not in (slots := cluster.slots()) and sum(slots.values()) == 32, "an owner for each slot", SECONDS)
+        self.assertEqual(ask(cluster[2], op="leave")["status"], "ok")
+        wait_for(lambda: cluster.slots() == {"node1": 16, "node2": 16} and has_left(cluster[2]), "the end of the leave", SECONDS)
+        cluster[2].stop()
+        node.host.unfilter(firewall)
+        self.assertEqual((cluster.settle().slots(), cluster.lost()), ({"node1": 16, "node2": 8, "node2#2": 8}, []))
         cluster.stop()
 
     def test_shards_wait_for_a_member_of_the_last_release(self):
