@@ -14,6 +14,7 @@
 #include "actors/runtime/preflight.h"
 #include "actors/runtime/shard_config.h"
 #include "core/ring.h"
+#include "store/control_file.h"
 #include "store/folder.h"
 #include "store/salvage.h"
 #include "store/verify.h"
@@ -108,6 +109,18 @@ bool shard_folders_salvage (const config_t *node)
 }
 
 /* ---- the end of a shard ---- */
+
+bool shard_folders_is_unused (const char *data, unsigned shard)
+{
+    char folder[PATH_MAX];
+    load_rows_reply_t rows;
+    folder_of_shard (data, shard, folder);
+    bool readable = preflight_rows (folder, &rows) == 0 &&
+                    control_file_exists (folder) == salvage_has_store (folder);
+    bool unused = readable && rows.identity.cluster == 0;
+    codec_clear (&load_rows_reply_schema, &rows);
+    return unused;
+}
 
 /*  They may have the only copy of some writes. Returns 0, or -1 with errno. */
 static int s_keep_asides (const char *data, const char *folder, unsigned shard)

@@ -196,13 +196,19 @@ static bool s_should_run (supervisor_t *self, unsigned i)
     return self->folders >> i & 1;
 }
 
-/*  Returns true if a further shard has nothing left to do. The first shard must agree, because it
- *  has to tell the cluster once this one is gone. */
+/*  Returns true if the first shard knows that this further one is no member. A folder goes only
+ *  then, because the first has to tell the cluster once the shard is gone. */
+static bool s_is_outside (const supervisor_t *self, unsigned i)
+{
+    const shard_t *first = &self->shards[0];
+    return i > 0 && first->reported && first->report.member && !s_is_member (self, i);
+}
+
+/*  Returns true if a further shard that runs has nothing left to do. */
 static bool s_is_spent (const supervisor_t *self, unsigned i)
 {
-    const shard_t *first = &self->shards[0], *shard = &self->shards[i];
-    if (i == 0 || !shard->reported || !first->reported || !first->report.member ||
-        s_is_member (self, i))
+    const shard_t *shard = &self->shards[i];
+    if (!shard->reported || !s_is_outside (self, i))
         return false;
     return shard->report.member ? shard->report.state == MEMBER_LEFT
                                 : !shard->report.data && !s_is_wanted (self, i);
@@ -212,7 +218,13 @@ static void s_review (supervisor_t *self, unsigned i)
 {
     shard_t *shard = &self->shards[i];
     if (shard->pid == 0) {
-        if (self->now_us >= shard->due_us && s_should_run (self, i))
+        if (self->now_us < shard->due_us || !s_should_run (self, i))
+            return;
+        /* A shard that cannot start never reports that it is spent. */
+        if (shard->tried && s_is_outside (self, i) && !s_is_wanted (self, i) &&
+            shard_folders_is_unused (self->node->data, i))
+            s_discard (self, i);
+        else
             s_start (self, i);
     } else if (shard->serves && shard->watchdog_us > 0 &&
                self->now_us > shard->alive_us + shard->watchdog_us) {

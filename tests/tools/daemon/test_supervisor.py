@@ -105,6 +105,17 @@ class Processes(Case):
             wait_for(lambda: Ran("--node", node.client_endpoint, "backup", self.scratch() + "/copy").status == DONE, "a backup", SECONDS)
         self.cluster.settle().stop()
 
+    def test_a_shard_that_never_started_goes_when_the_setting_is_lowered(self):
+        node = self.make(2)
+        with socket.create_server(harness.host_port(shard_of(node, 2).client_endpoint)):
+            node.start()
+            self.wait_logged("shard 2 is down.*listen/client")
+            self.assertEqual(folders(node.data), ["shard-2"])
+            self.cluster.reshard(node, 1)
+            self.wait_logged("shard 2 never joined")
+        self.assertEqual(folders(node.data), [])
+        self.cluster.settle().stop()
+
     def test_no_shard_leaves_or_merges_alone(self):
         node = self.make(2)
         self.cluster.settle()
