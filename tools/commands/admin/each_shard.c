@@ -31,12 +31,10 @@ command_exit_t each_shard_run (const options_t *options, cw_client_t *client,
                                command_exit_t (*run) (const options_t *, cw_client_t *))
 {
     answer_t answer;
-    command_exit_t result = run (options, client);
+    command_exit_t result = command_ask (&answer, client, "status", NULL);
     if (result != COMMAND_DONE)
         return result;
-    cw_status_t status = answer_ask (&answer, client, "status", NULL);
-    if (status != CW_OK)
-        return command_fail (client, status);
+    result = run (options, client);
     const member_status_t *members = answer.status.members.items, *own = NULL;
     const member_status_t *end = members ? members + answer.status.members.count : NULL;
     for (const member_status_t *member = members; member != end; member++)
