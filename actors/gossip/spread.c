@@ -120,7 +120,9 @@ bool spread_refuses (gossip_t *self, const ask_join_t *ask, effects_t *effects)
     const member_t *older = begins ? upgrade_lacking (self, CAPABILITY_MACHINES) : NULL;
     if (older == NULL)
         return false;
-    snprintf (why, sizeof why, "shards need all members on 0.9.0 or later: upgrade %.*s",
+    const watched_peer_t *peer = failure_detector_find (&self->detector, older->node);
+    snprintf (why, sizeof why, "shards need all members on 0.9.0 or later: %s %.*s",
+              peer != NULL && peer->wall_us == 0 ? "waiting for an answer of" : "upgrade",
               HELLO_TEXT (older->name));
     hello_refuse (self, &ask->hello, false, why, effects);
     return true;
