@@ -9,7 +9,7 @@
 
 #include "actors/runtime/shard_link.h"
 
-/*  What the supervisor knows of its shards. */
+/*  The supervisor's view of its shards. */
 typedef struct {
     int links[LIMIT_SHARDS_COUNT]; /* -1: the shard does not run */
     uint64_t needed;               /* a bit for each shard that a backup must have */

@@ -16,10 +16,9 @@
 
 #include "job.h"
 
-/*  What plain writes have stored since the source was read stays under the old name, as if they had
- *  come after the RENAME. A removal or a renewal would be lost there, so it makes the job copy
- *  again. A later put can hide a removal, so nothing yields on a source from which gateways remove
- *  without a decision.
+/*  A plain write since the read of the source stays under the old name, as if it had come after the
+ *  RENAME. A removal or a renewal would be lost there, so it makes the job copy again. A later put
+ *  can hide a removal, so nothing yields on a source from which gateways remove without a decision.
  *
  *  The copy replaces the target's plain writes, and keeps them for the undo. If further ones defeat
  *  it, it merges. That cannot be undone, so a failure after it is UNKNOWN. */
