@@ -6,6 +6,7 @@
 #define MIN_COUNT 2.0      /* after refusals */
 #define SLOW_COUNT 16.0    /* after time-outs */
 #define QUEUE_MS 100u      /* A reply has waited if it takes this, beyond twice the quickest. */
+#define LARGE_SHARE 3u     /* of its time, which a large write may wait likewise */
 #define REFUSING_MS 2000u  /* The patience is short for this time after a refusal. */
 #define REFUSING_SHARE 16u /* of the time-out */
 
@@ -39,23 +40,32 @@ static void s_shrink (window_t *self, const window_sample_t *sample, double min)
     self->shrunk_ms = sample->ended_ms + 1;
 }
 
-void window_take_success (window_t *self, const window_sample_t *sample)
-{
-    s_grow (self, sample->bytes, sample->ended_ms - sample->began_ms, sample->limit_ms);
-}
-
-void window_take_delay (window_t *self, const window_sample_t *sample)
+/*  A reply that has waited in a queue for over `queue_ms` shrinks the window. */
+static void s_take_wait (window_t *self, const window_sample_t *sample, uint64_t queue_ms)
 {
     uint64_t took_ms = 1 + sample->ended_ms - sample->began_ms;
     uint64_t *quick_ms = &self->quick_ms[sample->write];
     *quick_ms = *quick_ms > 0 ? MIN (*quick_ms, took_ms) : took_ms;
-    uint64_t bound_ms = 2 * *quick_ms + QUEUE_MS;
+    uint64_t bound_ms = 2 * *quick_ms + queue_ms;
     if (took_ms <= bound_ms)
         s_grow (self, sample->bytes, took_ms - *quick_ms, bound_ms - *quick_ms);
     else if ((double) sample->flying > MIN_COUNT * (double) window_places (1, sample->bytes))
         s_shrink (self, sample, MIN_COUNT);
     else /* This client has made no queue, so the cluster has become slower. */
         *quick_ms += (took_ms - *quick_ms) / 4;
+}
+
+void window_take_success (window_t *self, const window_sample_t *sample)
+{
+    if (sample->write && window_places (1, sample->bytes) > 1)
+        s_take_wait (self, sample, sample->limit_ms / LARGE_SHARE);
+    else
+        s_grow (self, sample->bytes, sample->ended_ms - sample->began_ms, sample->limit_ms);
+}
+
+void window_take_delay (window_t *self, const window_sample_t *sample)
+{
+    s_take_wait (self, sample, QUEUE_MS);
 }
 
 void window_take_refusal (window_t *self, const window_sample_t *sample)

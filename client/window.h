@@ -38,6 +38,8 @@ size_t window_places (size_t count, uint64_t bytes);
 /*  The last request that begins may exceed the window. */
 bool window_has_room (const window_t *self, size_t flying);
 
+/*  A large write that has waited long counts as a failure. Otherwise the next ones would use up the
+ *  link or the disk, only to be too late. */
 void window_take_success (window_t *self, const window_sample_t *sample);
 /*  The same for work that yields to others: a reply that has waited in a queue counts as a
  *  failure. */

@@ -28,10 +28,11 @@ typedef enum { SHORT_CPU, SHORT_DISK, SHORT_LINK, SHORT_UPLINK, SHORTS_COUNT } s
 static const char *const s_ways[] = {"natively", "by HTTP", "by Redis"};
 static const char *const s_resources[] = {"cpu", "disk", "link", "uplink"};
 
-/*  The short resource takes `rate` such values a second. */
+/*  The short resource takes `rate` such values a second. With fewer, a lone write would need most
+ *  of its time-out, and leave no room for any queue. */
 static const struct {
     uint32_t bytes, rate, workers;
-} s_sizes[] = {{100, 200, 24}, {10000, 100, 16}, {100000, 20, 6}, {1000000, 10, 3}};
+} s_sizes[] = {{100, 200, 24}, {10000, 100, 16}, {100000, 20, 6}, {1000000, 20, 6}};
 
 typedef struct scarcity {
     rng_t rng;
@@ -57,7 +58,9 @@ bool scarcity_direct (scenario_t *plan)
     plan->burst = false;
     plan->scarcity = true;
     plan->service_us = 0;
-    plan->settings.partitions = 64; /* With few, the nodes have uneven shares. */
+    /* With uneven shares, a short run overrates the capacity: the busiest node falls behind. */
+    plan->settings.partitions = 64;
+    plan->zones_count = 1;
     plan->settings.value_bytes = 1u << 20;
     return true;
 }

@@ -61,6 +61,22 @@ Test (window, large_requests_take_and_gain_places_by_their_bytes)
     cr_expect_eq (s_room (&window), window_places (3, 3 << 20));
 }
 
+Test (window, large_writes_shrink_it_for_a_queue_but_not_for_a_slow_disk)
+{
+    static const size_t cases[][2] = {{50, 4}, {500, 16}}; /* the first time; the room left */
+    for (size_t i = 0; i < 2; i++) {
+        window_t window;
+        window_init (&window, window_places (16, 16 << 20));
+        window_sample_t sample = s_sample (1000, cases[i][0], window_places (8, 8 << 20));
+        sample.bytes = 1 << 20;
+        sample.write = true;
+        window_take_success (&window, &sample);
+        sample.ended_ms = sample.began_ms + 600;
+        window_take_success (&window, &sample);
+        cr_expect_eq (s_room (&window), window_places (1, cases[i][1] << 20));
+    }
+}
+
 Test (window, work_that_yields_shrinks_for_a_queue_but_not_for_a_slow_disk)
 {
     window_t window;

@@ -4,9 +4,8 @@
 #include "core/hash.h"
 #include "pings.h"
 
-#define BUSY_COUNT 16u          /* With fewer requests in progress, none is refused, ... */
-#define BUSY_BYTES 65536u       /* ... unless several have so many bytes together, ... */
-#define SLOW_COUNT 4u           /* ... or there are so many, and a recent write has taken ... */
+#define BUSY_COUNT 16u          /* With fewer small requests in progress, none is refused, ... */
+#define SLOW_COUNT 4u           /* ... unless there are so many, and a recent write has taken ... */
 #define SLOW_SHARE 4u           /* ... this share of its time-out. */
 #define WINDOW_US 1000000u      /* Older replies count half. */
 #define PING_US 50000u          /* From this wait on, owners are pinged at this interval. */
@@ -30,7 +29,7 @@ static const shares_t s_lasts = {.wait = 40, .wait_heavy = 33, .delay = 3};
 
 static bool s_is_heavy (const overload_t *self, size_t unanswered)
 {
-    return unanswered > 1 && self->bytes >= BUSY_BYTES;
+    return unanswered > 1 && self->bytes >= OVERLOAD_LARGE_BYTES;
 }
 
 static bool s_is_busy (const overload_t *self, size_t unanswered)
@@ -142,7 +141,7 @@ static uint64_t s_find_cause (coordinator_t *self, op_t op, const request_t *req
     overload_t *overload = &self->overload;
     uint64_t now_us = self->stepped_us;
     bool heavy = s_is_heavy (overload, self->unanswered);
-    const shares_t *shares = heavy || now_us < overload->until_us ? &s_lasts : &s_begins;
+    const shares_t *shares = heavy || overload_lasts (overload, now_us) ? &s_lasts : &s_begins;
     uint64_t delay_us = shares->delay * percent_us;
     delay_us = delay_us > shares->delay_min_us ? delay_us : shares->delay_min_us;
     uint64_t owner = s_find_queue (self, op, request, delay_us, effects);
@@ -166,17 +165,20 @@ bool overload_refuses (coordinator_t *self, op_t op, const request_t *request, c
 {
     overload_t *overload = &self->overload;
     s_count_time (overload, self->unanswered, event->now_us);
-    if (!s_is_busy (overload, self->unanswered) || overload->busy_us < PING_US / 2 ||
-        self->ring == NULL || !HAS (request, request, key) || op == OP_INSPECT || op == OP_TURN)
+    bool busy = s_is_busy (overload, self->unanswered) && overload->busy_us >= PING_US / 2;
+    /* One large write from each coordinator can fill a queue. */
+    bool large = s_needs_flush (op) && event->frame.size >= OVERLOAD_LARGE_BYTES;
+    if ((!busy && !large) || self->ring == NULL || !HAS (request, request, key) ||
+        op == OP_INSPECT || op == OP_TURN)
         return false;
-    uint64_t wait_us = s_wait_us (overload, self->unanswered, s_needs_flush (op));
-    if (wait_us < PING_US && event->now_us >= overload->slow_us)
+    uint64_t wait_us = busy ? s_wait_us (overload, self->unanswered, s_needs_flush (op)) : 0;
+    if (!large && wait_us < PING_US && event->now_us >= overload->slow_us)
         return false;
     uint64_t timeout_us =
         1000 *
         (uint64_t) (HAS (request, request, timeout) ? request->timeout : self->settings.timeout_ms);
     uint64_t percent_us = (timeout_us > TIMEOUT_MIN_US ? timeout_us : TIMEOUT_MIN_US) / 100;
-    bool tight = event->now_us < overload->until_us && event->now_us < overload->tight_us;
+    bool tight = overload_lasts (overload, event->now_us) && event->now_us < overload->tight_us;
     const shares_t *waits = tight ? &s_lasts : &s_begins;
     uint64_t limit_us =
         percent_us * (event->asked >= MANY_REQUESTS_COUNT ? waits->wait_heavy : waits->wait);
@@ -201,6 +203,11 @@ void overload_note_full (coordinator_t *self)
         self->paths.disk_ticks > 1 || 2 * stats->disk_waiting > self->unanswered ||
         (self->ring != NULL && pings_blame (self, ring_self (self->ring), true) == SHORTAGE_DISK);
     s_note_refusal (self, disk ? SHORTAGE_DISK : SHORTAGE_CPU);
+}
+
+bool overload_lasts (const overload_t *self, uint64_t now_us)
+{
+    return now_us < self->until_us;
 }
 
 shortage_t overload_shortage (const overload_t *self, uint64_t now_us)

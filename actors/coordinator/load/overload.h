@@ -19,6 +19,9 @@
 #include "core/event.h"
 #include "actors/coordinator/operation.h"
 
+/*  From this size on, one write or several requests together count as much work. */
+#define OVERLOAD_LARGE_BYTES 65536u
+
 typedef struct coordinator coordinator_t;
 
 /*  Probes carry these numbers. */
@@ -53,6 +56,9 @@ void overload_note_reply (overload_t *self, size_t unanswered, const operation_t
 /*  Call when limits/in_flight refuses a request. */
 void overload_note_full (coordinator_t *self);
 
+/*  Returns true if the queues of owners have caused a refusal in the last second. An owner that is
+ *  late is then taken to be busy, until gossip says that it is down. */
+bool overload_lasts (const overload_t *self, uint64_t now_us);
 /*  Returns what this node has lacked, if it has refused requests in the last seconds. */
 shortage_t overload_shortage (const overload_t *self, uint64_t now_us);
 

@@ -118,14 +118,19 @@ bool pings_show_loaded (const coordinator_t *self, const operation_t *operation,
     const pings_t *pings = s_find (self, attempt->node);
     uint64_t sent_us = attempt->carried_us, now_us = self->stepped_us;
     bool queue = pings->flush_us >= QUEUE_US;
-    if (operation->work_bytes < LARGE_BYTES && !(queue && pings_show_alive (self, attempt->node)))
+    bool overloaded = overload_lasts (&self->overload, now_us);
+    if (operation->work_bytes < LARGE_BYTES &&
+        !((queue || overloaded) && pings_show_alive (self, attempt->node)))
         return false;
     if (sent_us == 0 || pings_show_gone (self, attempt->node, operation->id, sent_us))
         return false;
+    if (overloaded && ring_reachable (self->ring, attempt->node))
+        return true;
     /* A replica whose disk hangs still answers pings. One whose read hangs even stores other keys,
      * but it has passed the mint. */
     bool passed = attempt->minting && pings->drained_us > sent_us && !queue;
-    if ((pings->stored_us <= sent_us || passed) && !operation->answered &&
+    bool explained = now_us < sent_us + pings->flush_us; /* by the bytes before it */
+    if ((pings->stored_us <= sent_us || passed) && !explained && !operation->answered &&
         2 * now_us >= operation->began_us + operation->deadline_us)
         return false; /* Another node needs time to stand in. */
     uint64_t worked_us = attempt->minting ? pings->heard_us : pings->stored_us;

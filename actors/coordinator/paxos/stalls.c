@@ -85,6 +85,11 @@ static bool s_is_heard (const coordinator_t *self, uint64_t node)
            self->stepped_us < peer->pings.heard_us + silence_us;
 }
 
+static bool s_is_reachable (const coordinator_t *self, uint64_t node)
+{
+    return ring_reachable (self->ring, node);
+}
+
 /*  Returns the key's slots whose owners pass the test. */
 static unsigned s_slots (const coordinator_t *self, const operation_t *operation,
                          bool (*passes) (const coordinator_t *, uint64_t))
@@ -106,7 +111,10 @@ bool stalls_is_only_late (const coordinator_t *self, const operation_t *operatio
 {
     if (self->ring == NULL || operation->key.size == 0 || self->stepped_us < operation->deadline_us)
         return false;
-    unsigned heard = s_slots (self, operation, s_is_heard);
+    /* Queues or large values explain a silence, so gossip alone then says who is alive. */
+    bool queued = overload_lasts (&self->overload, self->stepped_us) ||
+                  (operation_writes (operation) && operation->work_bytes >= OVERLOAD_LARGE_BYTES);
+    unsigned heard = s_slots (self, operation, queued ? s_is_reachable : s_is_heard);
     /* Silence proves nothing after a pause of this thread, or if the owner here shares it. */
     if (self->lag_us >= SILENCE_US / 2 ||
         (heard == 0 &&

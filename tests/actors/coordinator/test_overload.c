@@ -88,6 +88,28 @@ Test (overload, a_queue_of_bytes_at_the_disks_refuses_only_writes)
     rig_close (&rig);
 }
 
+Test (overload, a_lone_large_write_is_refused_for_long_queues)
+{
+    static const char value[OVERLOAD_LARGE_BYTES];
+    rig_t rig;
+    settings_t settings = drive_settings (1, 3, 2, 2);
+    settings.value_bytes = sizeof value;
+    rig_open_with (&rig, &settings, 3, 0);
+    request_t put = rig_about ("put");
+    GIVE (request, &put, value, bytes_view (value, sizeof value));
+    GIVE (request, &put, timeout, 1000);
+    rig_ask (&rig, &put);
+    cr_assert_not (rig_answered (&rig));
+    for (uint64_t node = 2; node <= 3; node++) {
+        message_t *pong = message_new (MESSAGE_roots_reply);
+        pong->roots_reply = (roots_reply_t){.request = rig.drive.now_us, .flush_us = 700 * MS};
+        rig_from (&rig, node, pong);
+    }
+    rig_ask (&rig, &put);
+    rig_failure (&rig, "overloaded");
+    rig_close (&rig);
+}
+
 Test (overload, slow_flushes_a_pause_and_one_slow_node_are_none)
 {
     const unsigned cases[][2] = {{0, ALL}, {0, 0}, {NODE (1), NODE (2) | NODE (3)}};

@@ -129,7 +129,8 @@ void flight_note_load (const flight_t *self)
                                     .ended_ms = clock_now_ms (),
                                     .limit_ms = job->try_ms,
                                     .flying = pace_load_places (pace),
-                                    .bytes = self->load_bytes};
+                                    .bytes = self->load_bytes,
+                                    .write = true};
     if (self->order.call.status == CW_OVERLOADED)
         window_take_refusal (&pace->load_window, &sample);
     else if (job->doubtful)
