@@ -9,6 +9,7 @@ import releases
 from cluster import ClusterCase, ask
 from commands import DONE, REFUSED, Ran
 from harness import wait_for
+from secure import Secure, fields_of, new_secret
 
 PARTITIONS = 64  # so many that two of five nodes share one
 
@@ -85,6 +86,15 @@ class Machines(ClusterCase):
             self.assertEqual(reply["values"], [request["key"]])
 
     @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
+    def test_a_token_names_nodes_of_different_machines(self):
+        with Secure(5, n=1, r=1, w=1) as cluster:
+            for node, machine in zip(cluster.nodes, "aaabc"):
+                node.settings["node/machine"] = machine
+            cluster.give(new_secret())
+            cluster.up()
+            named = fields_of(cluster.must("user", "add", "shop"))["nodes"]
+            self.assertCountEqual(named, [cluster[index].client_endpoint for index in (0, 3, 4)])
+
     def test_a_member_of_the_last_release_holds_the_spreading_back(self):
         cluster = self.new_cluster(0, n=3, r=2, w=2)
         old = cluster.add()

@@ -102,6 +102,22 @@ class Systemd(installed.Operator):
         self.wait(lambda: self.shown("NRestarts") == "1" and self.shown("ActiveState") == "active", "the restart")
         self.expect_key()
 
+    def test_shards_are_one_unit(self):
+        def shards():
+            return self.machine.run("pgrep -f -- '[-]-shard node1'").stdout.split()
+        self.sh("sed -i 's/shards = 1 /shards = 2 /' /etc/cartwheel/node1.cfg")
+        self.start()
+        self.wait(lambda: "node1#2 is up" in self.sh("journalctl -u " + NODE), "the second shard")
+        killed = shards()[1]
+        self.sh("kill -KILL " + killed)
+        self.wait(lambda: len(shards()) == 2 and killed not in shards(), "a new shard")
+        self.assertEqual(self.shown("NRestarts"), "0")
+        self.sh("kill -KILL " + self.shown("MainPID"))
+        self.wait(lambda: self.shown("NRestarts") == "1" and self.shown("ActiveState") == "active", "the restart")
+        self.wait(lambda: self.machine.run("cartwheel get cart").stdout.strip() == "milk", "the key")
+        self.sh("systemctl stop " + NODE)
+        self.assertEqual((self.shown("Result"), shards()), ("success", []))
+
     def test_backup(self):
         self.start()
         self.sh("install -d -o cartwheel /var/backups/cartwheel; cartwheel --timeout 20000 backup /var/backups/cartwheel/monday")
