@@ -197,8 +197,12 @@ def record(folder, layout):
 
 
 def recorded(name):
-    """The recorded files of this name, of all versions."""
-    found = sorted(glob.glob(os.path.join(SOURCE, "tests/formats/**", name), recursive=True))
+    """The recorded files of this name, of all versions. With FORMATS=ends, only of the first and the last."""
+    versions = sorted(glob.glob(os.path.join(SOURCE, "tests/formats/[0-9]*")),
+                      key=lambda path: [int(part) for part in os.path.basename(path).split(".")])
+    if os.environ.get("FORMATS") == "ends":
+        del versions[1:-1]
+    found = [file for version in versions for file in sorted(glob.glob(os.path.join(version, "**", name), recursive=True))]
     assert found, name
     return found
 
