@@ -3,9 +3,9 @@
  *  As in TCP (Jacobson 1988), the window is halved once for each round trip with a failure, and
  *  grows with each reply. It grows fast while replies come well within their time. It begins wide
  *  open, so it costs nothing before the first failure. The module reads no clock.
- *  client/python/cartwheel/turns.py and client/node/turns.js have the same rules.
+ *  client/python/cartwheel/turns.py and client/node/turns.js have these rules too.
  *
- *  Here the window also bounds bytes: a request takes a *place* for each 16 KB, and one at least.
+ *  Only this one also bounds bytes: a request takes a *place* for each 16 KB, and one at least.
  */
 #ifndef CARTWHEEL_CLIENT_WINDOW_H
 #define CARTWHEEL_CLIENT_WINDOW_H

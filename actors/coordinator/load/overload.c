@@ -166,8 +166,10 @@ bool overload_refuses (coordinator_t *self, op_t op, const request_t *request, c
     overload_t *overload = &self->overload;
     s_count_time (overload, self->unanswered, event->now_us);
     bool busy = s_is_busy (overload, self->unanswered) && overload->busy_us >= PING_US / 2;
-    /* One large write from each coordinator can fill a queue. */
-    bool large = s_needs_flush (op) && event->frame.size >= OVERLOAD_LARGE_BYTES;
+    /* Two large writes from each coordinator can fill the queues. */
+    bool large =
+        s_needs_flush (op) && event->frame.size >= OVERLOAD_LARGE_BYTES &&
+        (overload->bytes >= OVERLOAD_LARGE_BYTES || overload_lasts (overload, event->now_us));
     if ((!busy && !large) || self->ring == NULL || !HAS (request, request, key) ||
         op == OP_INSPECT || op == OP_TURN)
         return false;

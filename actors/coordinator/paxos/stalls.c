@@ -10,6 +10,8 @@
 #define CHECK_US 100000u   /* A request is late after this time, and is then checked so often. */
 #define SILENCE_US 500000u /* A replica is silent after this time, ... */
 #define BYTES_A_US 16u     /* ... and a microsecond for so many bytes of the requests here. */
+/*  An overload or a large write explains a longer silence. */
+#define QUEUED_SILENCE_US (4 * SILENCE_US)
 
 typedef enum { STALL_NONE, STALL_STORE, STALL_CUT_OFF } stall_t;
 
@@ -77,17 +79,22 @@ static stall_t s_judge (const coordinator_t *self, const operation_t *operation)
 
 /* ---- a majority ---- */
 
-static bool s_is_heard (const coordinator_t *self, uint64_t node)
+static bool s_is_heard_within (const coordinator_t *self, uint64_t node, uint64_t silence_us)
 {
     const peer_entry_t *peer = peer_health_find (&self->peer_health, node);
-    uint64_t silence_us = SILENCE_US + ring_distance_us (self->ring, node);
     return ring_reachable (self->ring, node) && peer != NULL &&
-           self->stepped_us < peer->pings.heard_us + silence_us;
+           self->stepped_us <
+               peer->pings.heard_us + silence_us + ring_distance_us (self->ring, node);
 }
 
-static bool s_is_reachable (const coordinator_t *self, uint64_t node)
+static bool s_is_heard (const coordinator_t *self, uint64_t node)
 {
-    return ring_reachable (self->ring, node);
+    return s_is_heard_within (self, node, SILENCE_US);
+}
+
+static bool s_is_heard_behind_queues (const coordinator_t *self, uint64_t node)
+{
+    return s_is_heard_within (self, node, QUEUED_SILENCE_US);
 }
 
 /*  Returns the key's slots whose owners pass the test. */
@@ -111,10 +118,9 @@ bool stalls_is_only_late (const coordinator_t *self, const operation_t *operatio
 {
     if (self->ring == NULL || operation->key.size == 0 || self->stepped_us < operation->deadline_us)
         return false;
-    /* Queues or large values explain a silence, so gossip alone then says who is alive. */
     bool queued = overload_lasts (&self->overload, self->stepped_us) ||
                   (operation_writes (operation) && operation->work_bytes >= OVERLOAD_LARGE_BYTES);
-    unsigned heard = s_slots (self, operation, queued ? s_is_reachable : s_is_heard);
+    unsigned heard = s_slots (self, operation, queued ? s_is_heard_behind_queues : s_is_heard);
     /* Silence proves nothing after a pause of this thread, or if the owner here shares it. */
     if (self->lag_us >= SILENCE_US / 2 ||
         (heard == 0 &&

@@ -88,7 +88,7 @@ Test (overload, a_queue_of_bytes_at_the_disks_refuses_only_writes)
     rig_close (&rig);
 }
 
-Test (overload, a_lone_large_write_is_refused_for_long_queues)
+Test (overload, two_large_writes_are_enough_to_look_at_the_queues)
 {
     static const char value[OVERLOAD_LARGE_BYTES];
     rig_t rig;
@@ -98,8 +98,10 @@ Test (overload, a_lone_large_write_is_refused_for_long_queues)
     request_t put = rig_about ("put");
     GIVE (request, &put, value, bytes_view (value, sizeof value));
     GIVE (request, &put, timeout, 1000);
-    rig_ask (&rig, &put);
-    cr_assert_not (rig_answered (&rig));
+    for (int i = 0; i < 2; i++) {
+        rig_ask (&rig, &put);
+        cr_assert_not (rig_answered (&rig));
+    }
     for (uint64_t node = 2; node <= 3; node++) {
         message_t *pong = message_new (MESSAGE_roots_reply);
         pong->roots_reply = (roots_reply_t){.request = rig.drive.now_us, .flush_us = 700 * MS};
