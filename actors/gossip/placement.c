@@ -275,7 +275,7 @@ static bool s_share_machine (const cluster_state_t *table, uint64_t node, uint64
     return one != NULL && two != NULL && machines_id (one) == machines_id (two);
 }
 
-/*  The missing members get the vacant slots in their order, and then the misplaced ones. This
+/*  The missing members get the vacant slots or one that opens, and then the misplaced ones. This
  *  orders them so that a slot stays on its machine if it can. Otherwise a machine could get one
  *  slot of the partition before it has given another away. */
 static void s_pair (share_t *share, const cluster_state_t *table)
@@ -285,6 +285,7 @@ static void s_pair (share_t *share, const cluster_state_t *table)
     size_t count = 0;
     for (uint8_t slot = 0; slot < share->count && !share->waits; slot++)
         count += share->rows[slot].owner == 0;
+    count += count == 0 && !share->waits && share->count < share->n;
     for (uint8_t slot = 0; slot < share->count; slot++)
         if (share->rows[slot].pending == 0 && s_misplaced (share, slot))
             givers[count++] = share->rows[slot].owner;

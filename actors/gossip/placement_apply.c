@@ -87,16 +87,18 @@ static bool s_is_beside (const gossip_t *self, uint64_t node, const member_t *sh
     return other != NULL && node != shard->node && machines_id (other) == machines_id (shard);
 }
 
-/*  Returns the first shard that can hold a slot of the partition for a further one, or 0. It can if
- *  no other member of the machine has such a slot, or is to get one. */
-static uint64_t s_find_stand_in (const gossip_t *self, uint32_t partition, const member_t *shard)
+/*  Returns the first shard that can hold the slot for a further one, or 0. It can if no other
+ *  member of the machine has another slot of the partition, or is to get one. */
+static uint64_t s_find_stand_in (const gossip_t *self, const slot_t *slot, const member_t *shard)
 {
+    uint32_t partition = slot->partition;
     const member_t *first = shard->shard > 0 ? shard_duty_first (self, shard->shard_of) : NULL;
     if (first == NULL || first->state != MEMBER_UP)
         return 0;
     for (uint8_t i = 0; i < self->table.identity.n; i++) {
         const slot_t *row = cluster_state_newest_slot (&self->table, partition, i);
-        if (s_is_beside (self, row->owner, shard) || s_is_beside (self, row->pending, shard))
+        if (i != slot->slot &&
+            (s_is_beside (self, row->owner, shard) || s_is_beside (self, row->pending, shard)))
             return 0;
     }
     for (size_t i = 0, n = self->placement.claimed.n; i < n; i++)
@@ -117,7 +119,7 @@ static void s_withhold (gossip_t *self, slot_list_t *rows, bool urgent)
         if (s_is_unchecked (self, *taker)) {
             const member_t *member = cluster_state_member (&self->table, *taker);
             self->placement.withheld = true;
-            *taker = urgent ? s_find_stand_in (self, row.partition, member) : 0;
+            *taker = urgent ? s_find_stand_in (self, &row, member) : 0;
             if (*taker == 0)
                 continue;
         }
