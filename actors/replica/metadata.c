@@ -9,15 +9,6 @@
 #include "messages/memory.h"
 #include "core/row.h"
 
-/*  Sets `empty` if the store has neither records nor hints. Returns STORE_OK or STORE_FAILED. */
-static int s_is_empty (replica_t *self, bool *empty)
-{
-    bytes_t all = bytes_view (NULL, 0);
-    int rc = store_empty (self->store, STORE_DATA, all, all, true, empty);
-    return rc == STORE_OK && *empty ? store_empty (self->store, STORE_HINTS, all, all, true, empty)
-                                    : rc;
-}
-
 void metadata_load (replica_t *self, const message_t *message, effects_t *effects)
 {
     message_t *reply = message_new (MESSAGE_load_rows_reply);
@@ -27,10 +18,8 @@ void metadata_load (replica_t *self, const message_t *message, effects_t *effect
         rc = metadata_store_load_promise (self->store, &self->purged_promise_us);
     if (rc == STORE_OK)
         rc = metadata_store_load_marks (self->store, &reply->load_rows_reply.marks);
-    bool empty = true;
-    if (rc == STORE_OK && reply->load_rows_reply.identity.cluster == 0)
-        rc = s_is_empty (self, &empty);
-    reply->load_rows_reply.orphaned = !empty;
+    if (rc == STORE_OK)
+        rc = metadata_store_find_orphans (self->store, &reply->load_rows_reply);
     if (rc == STORE_OK) {
         effects_send (effects, message->from, &reply);
         return;
@@ -131,7 +120,7 @@ static int s_replace (replica_t *self, const identity_t *identity)
  *  STORE_FAILED. */
 static int s_dissolve (replica_t *self, bool *dissolved)
 {
-    int rc = s_is_empty (self, dissolved);
+    int rc = metadata_store_is_empty (self->store, dissolved);
     if (rc != STORE_OK || !*dissolved)
         return rc;
     return s_forget (self,

@@ -122,6 +122,21 @@ int metadata_store_load (store_t *store, load_rows_reply_t *reply)
     return rc == STORE_OK ? metadata_store_users (store, &reply->users) : rc;
 }
 
+int metadata_store_is_empty (store_t *store, bool *empty)
+{
+    bytes_t all = bytes_view (NULL, 0);
+    int rc = store_empty (store, STORE_DATA, all, all, true, empty);
+    return rc == STORE_OK && *empty ? store_empty (store, STORE_HINTS, all, all, true, empty) : rc;
+}
+
+int metadata_store_find_orphans (store_t *store, load_rows_reply_t *reply)
+{
+    bool empty = true;
+    int rc = reply->identity.cluster == 0 ? metadata_store_is_empty (store, &empty) : STORE_OK;
+    reply->orphaned = !empty;
+    return rc;
+}
+
 int metadata_store_load_promise (store_t *store, uint64_t *promise_us)
 {
     bytes_t value;

@@ -17,6 +17,11 @@
 enum { METADATA_STORE_DAMAGED = 2, METADATA_STORE_FORMER = 3 };
 int metadata_store_load (store_t *store, load_rows_reply_t *reply);
 
+/*  The first sets `empty` if the store has neither records nor hints. The second sets `orphaned` in
+ *  a reply that was loaded. They return STORE_OK or STORE_FAILED. */
+int metadata_store_is_empty (store_t *store, bool *empty);
+int metadata_store_find_orphans (store_t *store, load_rows_reply_t *reply);
+
 /*  Loads only the rows of users. The caller owns them, even after an error. */
 int metadata_store_users (store_t *store, user_row_list_t *users);
 

@@ -113,7 +113,8 @@ int preflight_rows (const char *folder, load_rows_reply_t *rows)
         store_options_t options = {
             .folder = overlay.shadow, .cache_bytes = LOOK_CACHE_BYTES, .overlay = true};
         store_t *store = bdb_open (&options, error);
-        if (store && metadata_store_load (store, rows) == STORE_OK)
+        if (store && metadata_store_load (store, rows) == STORE_OK &&
+            metadata_store_find_orphans (store, rows) == STORE_OK)
             result = 0;
         if (store)
             store_destroy (&store);

@@ -16,8 +16,9 @@ bool preflight (const config_t *config, const char *file, buffer_t *faults);
  *  or may not use a folder, port or certificate of its settings. */
 bool preflight_is_denied (const config_t *config);
 
-/*  Reads identity, members and slots from a data folder; all are zero if it has no store. Returns
- *  0, or -1 if the store is in use or unreadable. The caller clears `rows` in both cases. */
+/*  Reads identity, members, slots and `orphaned` from a data folder; all are zero if it has no
+ *  store. Returns 0, or -1 if the store is in use or unreadable. The caller clears `rows` in both
+ *  cases. */
 int preflight_rows (const char *folder, load_rows_reply_t *rows);
 
 /*  Checks that the process may open the files and sockets that a node needs; libzmq would abort

@@ -117,7 +117,7 @@ bool shard_folders_is_unused (const char *data, unsigned shard)
     folder_of_shard (data, shard, folder);
     bool readable = preflight_rows (folder, &rows) == 0 &&
                     control_file_exists (folder) == salvage_has_store (folder);
-    bool unused = readable && rows.identity.cluster == 0;
+    bool unused = readable && rows.identity.cluster == 0 && !rows.orphaned;
     codec_clear (&load_rows_reply_schema, &rows);
     return unused;
 }

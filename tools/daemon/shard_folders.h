@@ -17,7 +17,7 @@ bool shard_folders_lack (const char *folder, char *why);
 /*  Salvages each folder that has a store, and prints the results. Returns true if all worked. */
 bool shard_folders_salvage (const config_t *node);
 
-/*  Returns true if the folder of a shard that does not run has never been a cluster's. */
+/*  Returns true if the folder of a shard that does not run has no cluster and no data. */
 bool shard_folders_is_unused (const char *data, unsigned shard);
 /*  Deletes the folder of a further shard that has ended for good. Its stores that were moved aside
  *  go to the node's folder. Returns 0, or -1 with a sentence. */

@@ -214,15 +214,20 @@ static bool s_is_spent (const supervisor_t *self, unsigned i)
                                 : !shard->report.data && !s_is_wanted (self, i);
 }
 
+/*  Returns the same for a shard that is down. One that cannot start never reports. */
+static bool s_is_unused (const supervisor_t *self, unsigned i)
+{
+    return self->shards[i].tried && s_is_outside (self, i) && !s_is_wanted (self, i) &&
+           shard_folders_is_unused (self->node->data, i);
+}
+
 static void s_review (supervisor_t *self, unsigned i)
 {
     shard_t *shard = &self->shards[i];
     if (shard->pid == 0) {
         if (self->now_us < shard->due_us || !s_should_run (self, i))
             return;
-        /* A shard that cannot start never reports that it is spent. */
-        if (shard->tried && s_is_outside (self, i) && !s_is_wanted (self, i) &&
-            shard_folders_is_unused (self->node->data, i))
+        if (s_is_unused (self, i))
             s_discard (self, i);
         else
             s_start (self, i);
