@@ -4,19 +4,20 @@
 #include "actors/runtime/config_value.h"
 #include "each_shard.h"
 
-static command_exit_t s_set (const options_t *options, cw_client_t *client, bool run)
+static bool s_check_work (const char *work)
 {
     static const char *const words[] = {"transfers", "hints", "anti_entropy", "all"};
-    const char *work = options->arguments[0];
-    size_t word = 0;
-    while (word < sizeof words / sizeof *words && strcmp (words[word], work) != 0)
-        word++;
-    if (word == sizeof words / sizeof *words) {
-        command_say ("WORK must be transfers, hints, anti_entropy or all, not \"%s\"", work);
-        return COMMAND_USAGE;
-    }
+    for (size_t i = 0; i < sizeof words / sizeof *words; i++)
+        if (strcmp (words[i], work) == 0)
+            return true;
+    command_say ("WORK must be transfers, hints, anti_entropy or all, not \"%s\"", work);
+    return false;
+}
+
+static command_exit_t s_set (const options_t *options, cw_client_t *client, bool run)
+{
     cw_reply_t reply = {0};
-    cw_status_t status = cw_background (client, work, run, &reply);
+    cw_status_t status = cw_background (client, options->arguments[0], run, &reply);
     cw_reply_clear (&reply);
     return status == CW_OK ? COMMAND_DONE : command_fail (client, status);
 }
@@ -31,34 +32,45 @@ static command_exit_t s_resume_one (const options_t *options, cw_client_t *clien
     return s_set (options, client, true);
 }
 
-static command_exit_t s_rate_one (const options_t *options, cw_client_t *client)
+/*  Returns the bytes a second, or 0 with a message. */
+static uint64_t s_read_rate (const char *text)
 {
     const config_table_row_t *row = config_table_row (config_table_find ("repair", "rate"));
     config_t config;
     char why[LIMIT_SENTENCE_BYTES];
-    if (!config_value_read (&config, row, options->arguments[0], "", why)) {
-        command_say ("the rate must be from 1 byte to 1024GB per second, such as 32MB, not \"%s\"",
-                     options->arguments[0]);
-        return COMMAND_USAGE;
-    }
+    if (config_value_read (&config, row, text, "", why))
+        return config.settings.repair_bytes;
+    command_say ("the rate must be from 1 byte to 1024GB per second, such as 32MB, not \"%s\"",
+                 text);
+    return 0;
+}
+
+static command_exit_t s_rate_one (const options_t *options, cw_client_t *client)
+{
     cw_reply_t reply = {0};
-    cw_status_t status = cw_repair_rate (client, config.settings.repair_bytes, &reply);
+    cw_status_t status = cw_repair_rate (client, s_read_rate (options->arguments[0]), &reply);
     cw_reply_clear (&reply);
     return status == CW_OK ? COMMAND_DONE : command_fail (client, status);
 }
 
 static command_exit_t s_pause (const options_t *options, cw_client_t *client)
 {
+    if (!s_check_work (options->arguments[0]))
+        return COMMAND_USAGE;
     return each_shard_run (options, client, s_pause_one);
 }
 
 static command_exit_t s_resume (const options_t *options, cw_client_t *client)
 {
+    if (!s_check_work (options->arguments[0]))
+        return COMMAND_USAGE;
     return each_shard_run (options, client, s_resume_one);
 }
 
 static command_exit_t s_rate (const options_t *options, cw_client_t *client)
 {
+    if (s_read_rate (options->arguments[0]) == 0)
+        return COMMAND_USAGE;
     return each_shard_run (options, client, s_rate_one);
 }
 
