@@ -277,6 +277,9 @@ void ring_apply_peers (ring_t *self, const peers_t *peers, uint64_t now_us)
 {
     s_free_table (self, &self->spare);
     self->heard_us = peers->at_us > 0 && peers->at_us < now_us ? peers->at_us : now_us;
+    /* A removed member is not listed. If it returns, its old time must not pass for a new one. */
+    for (size_t row = 0; row < self->table.members.count; row++)
+        self->peers[row].wall_ms = 0;
     for (size_t i = 0; i < peers->peers.count; i++) {
         const peer_status_t *peer = &peers->peers.items[i];
         size_t row = s_row (self, peer->node);

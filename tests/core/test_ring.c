@@ -331,6 +331,17 @@ Test (ring, what_is_heard_of_peers_outlives_a_snapshot)
     ring_destroy (&ring);
 }
 
+Test (ring, the_clock_of_a_member_that_is_not_listed_is_unknown)
+{
+    ring_t *ring = s_ring (4, 2, 3);
+    peer_status_t items[] = {{.node = 2, .wall_ms = 1000}, {.node = 3, .wall_ms = 1000}};
+    ring_apply_peers (ring, &(peers_t){.peers = {.items = items, .count = 2}}, 5000000);
+    cr_assert_eq (ring_wall_ms (ring, 3, 0, 6000000), 2000);
+    ring_apply_peers (ring, &(peers_t){.peers = {.items = items, .count = 1}}, 9000000);
+    cr_assert_eq (ring_wall_ms (ring, 3, 0, 9000000), 0);
+    ring_destroy (&ring);
+}
+
 Test (ring, only_a_higher_version_is_put_in_place)
 {
     ring_t *ring = s_ring (4, 2, 3);
