@@ -12,6 +12,7 @@
 #include "simulator/settle.h"
 #include "simulator/faults.h"
 #include "replies.h"
+#include "inventory.h"
 #include "last_write_wins.h"
 #include "messages/memory.h"
 #include "lost_disks.h"
@@ -98,7 +99,8 @@ static void s_read_all (sim_t *sim, size_t *live)
         if (membership_near (sim, membership_first (sim)) == nodes &&
             sim->plan.regions_count == 0) /* else anti-entropy has made the owners equal */
             spec.r = n < nodes ? n : (uint8_t) nodes;
-        else if (sim->plan.on[FAULT_DAMAGE]) /* Only a read finds a damaged record. */
+        /* Only a read finds a damaged record, and the digest of a large one needs none. */
+        if (sim->plan.on[FAULT_DAMAGE] && (spec.r == 0 || inventory_damaged (sim) > 0))
             settle_ask (sim, &(request_spec_t){.op = OP_INSPECT, .key = key});
         get_reply_t got;
         live[key] = 1;
