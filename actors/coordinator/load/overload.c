@@ -207,11 +207,6 @@ void overload_note_full (coordinator_t *self)
     s_note_refusal (self, disk ? SHORTAGE_DISK : SHORTAGE_CPU);
 }
 
-bool overload_lasts (const overload_t *self, uint64_t now_us)
-{
-    return now_us < self->until_us;
-}
-
 shortage_t overload_shortage (const overload_t *self, uint64_t now_us)
 {
     if (self->refused_us == 0 || now_us > self->refused_us + REPORTED_US)

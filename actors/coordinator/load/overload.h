@@ -58,7 +58,11 @@ void overload_note_full (coordinator_t *self);
 
 /*  Returns true if the queues of owners have caused a refusal in the last second. An owner that is
  *  late is then more likely busy than down. */
-bool overload_lasts (const overload_t *self, uint64_t now_us);
+static inline bool overload_lasts (const overload_t *self, uint64_t now_us)
+{
+    return now_us < self->until_us;
+}
+
 /*  Returns what this node has lacked, if it has refused requests in the last seconds. */
 shortage_t overload_shortage (const overload_t *self, uint64_t now_us);
 
