@@ -1,4 +1,5 @@
 /*  event_loop.c - advances virtual time until a checker fails: see sim_state.h. */
+#include <assert.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -22,6 +23,7 @@ void sim_fail (sim_t *self, const char *checker, const char *format, ...)
 void sim_after (sim_t *self, uint64_t delay_us, action_t action)
 {
     action.at_us = self->now_us + (delay_us > 0 ? delay_us : 1);
+    assert (action.at_us > self->now_us);
     queue_push (&self->queue, action);
 }
 

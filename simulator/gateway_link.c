@@ -97,7 +97,9 @@ static uint64_t s_cut_us (const gateway_link_t *self)
     size_t here = self->gateway->site->index, there = self->node->index;
     uint64_t until_us =
         MAX (sim->links[here][there].dead_until_us, sim->links[there][here].dead_until_us);
-    return here == there || sim->healed || until_us < sim->now_us ? 0 : until_us - sim->now_us;
+    if (here == there || sim->healed || until_us < sim->now_us)
+        return 0;
+    return MIN (until_us - sim->now_us, 2 * (uint64_t) DEAD_US); /* Some cuts have no end. */
 }
 
 /*  Returns the time for one frame. If it is over DEAD_US, the connection breaks. */
