@@ -54,6 +54,7 @@ static void *gossip_create (const setup_t *setup)
     self->settings.lose_data |= setup->volatile_store; /* its data cannot come back */
     self->public_key = bytes_copy (setup->public_key.data, setup->public_key.size);
     self->wake_us = self->placement.due_us = UINT64_MAX;
+    self->paths.refuses = REFUSES_UNCHECKED; /* The coordinator's thread may start late. */
     failure_detector_init (&self->detector);
     return self;
 }

@@ -290,6 +290,7 @@ static void s_start (crowd_t *self, face_t *node)
     node->life++;
     node->alarm_us = UINT64_MAX;
     s_step (self, node, (event_t){.kind = EVENT_START});
+    s_post_here (self, node, ROLE_COORDINATOR, 0, message_new (MESSAGE_path_report));
 }
 
 static void s_arrive (crowd_t *self, face_t *node, letter_t *letter)

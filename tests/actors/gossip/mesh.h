@@ -427,15 +427,14 @@ static inline void mesh_start (mesh_t *self, size_t index)
                      .data_aside = node->asides > 0,
                      .unclean = node->unclean};
     rng_seed (&setup.rng, 1000 + self->nonces);
-    memset (&node->drive, 0, sizeof node->drive);
-    node->drive.role = &gossip_role;
-    node->drive.core = gossip_role.create (&setup);
+    node->drive = (drive_t){.role = &gossip_role, .core = gossip_role.create (&setup)};
     effects_init (&node->drive.effects);
     node->nonce = setup.nonce;
     node->up = true;
     node->halted[0] = 0;
     node->enters = -1;
     mesh_step (self, node, (event_t){.kind = EVENT_START});
+    mesh_post_here (self, node, ROLE_COORDINATOR, message_new (MESSAGE_path_report));
 }
 
 /*  Gives a message of a role here to gossip, which takes it. */

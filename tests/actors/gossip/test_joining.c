@@ -65,3 +65,17 @@ Test (joining, a_final_refusal_ends_only_the_process_that_it_answers)
         mesh_close (&mesh);
     }
 }
+
+Test (joining, no_slot_comes_before_the_coordinator_has_checked_the_ports)
+{
+    static mesh_t mesh;
+    mesh_open_cluster (&mesh, 2, 1);
+    mesh_start (&mesh, 1);
+    message_t *report = mesh.letters[--mesh.letters_count].message; /* It is held back. */
+    cr_assert_eq (report->type, MESSAGE_path_report);
+    mesh_run (&mesh, 5 * SECOND);
+    cr_assert_eq (mesh_load (&mesh, 0, 1), 0);
+    mesh_tell (&mesh, 1, ROLE_COORDINATOR, report);
+    cr_assert (mesh_settle (&mesh, 0, 2, 15 * SECOND));
+    mesh_close (&mesh);
+}
