@@ -121,7 +121,7 @@ pipeline_t *pipeline_new (const options_t *options, size_t connections, size_t d
  *  here, because the caller may block between two completions. */
 static void s_start_gathered (pipeline_t *self)
 {
-    if (self->gathered_count == 0)
+    if (!self->gathered || self->gathered_count == 0)
         return;
     dispatcher_cork (self->dispatcher, true);
     for (size_t i = 0; i < self->gathered_count; i++)
