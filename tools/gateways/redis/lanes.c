@@ -219,7 +219,9 @@ static void s_tend_lane (rounds_t *rounds, lane_t lane, uint64_t now_ms)
 void lanes_tend (rounds_t *rounds)
 {
     uint64_t now_ms = clock_now_ms (), unit_ms = rounds->pace.unit_ms;
-    if (rounds->flights > 0 && now_ms > rounds->heard_ms + PAUSE_UNITS * unit_ms)
+    /* A window that is full of large values explains a silence, so that is no pause. */
+    if (rounds->flights > 0 && now_ms > rounds->heard_ms + PAUSE_UNITS * unit_ms &&
+        pace_admits_load (&rounds->pace))
         rounds->lenient_ms = now_ms + CATCH_UP_UNITS * unit_ms;
     for (lane_t lane = 0; lane < LANES_COUNT; lane++)
         s_tend_lane (rounds, lane, now_ms);

@@ -9,6 +9,7 @@
 #include "messages/memory.h"
 #include "tests/tools/command_line.h"
 #include "tools/gateways/redis/connection.h"
+#include "tools/gateways/redis/round_table.h"
 #include "tools/gateways/redis/rounds.h"
 #include "tools/gateways/redis/sentinel.h"
 
@@ -298,6 +299,8 @@ static bool s_step (const char *step)
         s_rig.now_us += 1000 * strtoull (step + 7, NULL, 10);
     else if (!strcmp (step, "busy") || !strcmp (step, "stuck"))
         s_crowd (*step == 'b');
+    else if (!strcmp (step, "loaded"))
+        pace_open_load (&s_rig.service.rounds->pace, UINT32_MAX);
     else if (!strcmp (step, "stops"))
         s_rig.service.ends_ms = s_rig.now_us / 1000;
     else if (!strcmp (step, "regions"))

@@ -25,6 +25,7 @@
  *      sleeps 500        They pass while the gateway stands still.
  *      busy              Other clients send 300 reads, of which the nodes answer 50 a second.
  *      stuck             The nodes answer none of them.
+ *      loaded            Large values of other clients fill the window of bytes.
  *
  *  All else that happens must stand in the story, in its order. `...` stands for any text:
  *

@@ -21,6 +21,8 @@ Test (lanes, excess_is_refused_after_a_second)
         {"a refused WATCH fails its EXEC", "busy | a> WATCH k | +1020 | a" OVERLOADED
                                            " | a> MULTI\nDEL k\nEXEC | a< +OK +QUEUED *-1"},
         {"a pause is no overload", "stuck | a> GET k | +2990 | +30 | a" OVERLOADED},
+        {"a silence behind large values is no pause",
+         "stuck | loaded | a> GET k | +990 | +30 | a" OVERLOADED},
     };
     ROUNDS_RIG_RUN (cases);
 }
