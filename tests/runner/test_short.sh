@@ -4,7 +4,7 @@
 #  The stages before the tests are left out, as tools/setup does nearly all of their work.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-CPU_SECONDS_MAX=500 # of all stages; two cores take about five minutes for that
+CPU_SECONDS_MAX=600 # of all stages; two cores take five to six minutes for that
 STAGE_SECONDS_MAX=240
 
 bash tests/run --list | grep -vxE 'packages|autoreconf|gcc' |
