@@ -12,6 +12,7 @@ EXTRA_DIST += \
 	%D%/peak.svg \
 	%D%/redis \
 	%D%/reference \
+	%D%/shards.svg \
 	%D%/shop.svg
 dist_man_MANS = \
 	%D%/man/cartwheel-cluster.1 \

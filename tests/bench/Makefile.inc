@@ -146,8 +146,8 @@ CLEANFILES += bench-peak.svg
 bench.peak = $(bench_python) $(srcdir)/%D%/peak.py
 bench.peak.needs = all %D%/slow.so %D%/slow_flush.so
 
-# The rate with 1, 2, 4 and 8 shards, on simulated cores. WRITE=1 puts the table and the plot on that
-# page too. Takes about 15 minutes.
+# The rate with 1, 2, 4 and 8 shards, on simulated cores. WRITE=1 puts the plot on that page, and
+# the table into README.md. Takes about 15 minutes.
 CLEANFILES += bench-shards.svg %D%/slow_motion.so
 EXTRA_DIST += %D%/slow_motion.c
 %D%/slow_motion.so: $(srcdir)/%D%/slow_motion.c

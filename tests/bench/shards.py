@@ -9,8 +9,8 @@ Each of LOADS (mix puts gets) gets a new cluster for each number, with 128 waiti
           second. The disk takes its real time, which is next to none in slow motion.
 
 A run lasts SECONDS (40) at a FACTOR (100), and its first quarter does not count. The real cores must be mostly idle meanwhile, or
-the rate is too low: the table has their load. BENCH_BEFORE adds a row for another cartwheeld. WRITE=1 puts the table and the plot on
-the page of benchmarks.
+the rate is too low: the table has their load. BENCH_BEFORE adds a row for another cartwheeld. WRITE=1 puts the table into README.md,
+and the plot on the page of benchmarks.
 """
 import contextlib
 import os
@@ -157,16 +157,15 @@ def draw(found: dict[str, dict[int, Figures]]) -> str:
     return "\n".join(parts) + "\n</svg>\n"
 
 
-def write_page(figures: str) -> None:
+def write_pages(figures: str) -> None:
     """The figures end their section."""
-    page = Path(os.environ["CARTWHEEL_SOURCE"], "docs/benchmarks.md")
-    figures += "\n\n![The rate and the CPU time of a request by the number of shards, on simulated cores](shards.svg)\n\n"
+    page = Path(os.environ["CARTWHEEL_SOURCE"], "tests/bench/README.md")
     old = page.read_text(encoding="utf-8")
     place = re.search(r"(?ms)^## Shards\n.*?\n\n((?:\| load \|.*?\n\n)?)## ", old)
     if not place:
         sys.exit(f"{page} has no section `Shards` before another one")
-    page.write_text(old[:place.start(1)] + figures + old[place.end(1):], encoding="utf-8")
-    shutil.copyfile("bench-shards.svg", page.with_name("shards.svg"))
+    page.write_text(old[:place.start(1)] + figures + "\n\n" + old[place.end(1):], encoding="utf-8")
+    shutil.copyfile("bench-shards.svg", Path(os.environ["CARTWHEEL_SOURCE"], "docs/shards.svg"))
 
 
 def main() -> None:
@@ -189,7 +188,7 @@ def main() -> None:
     print("\nthe plot is in", os.path.abspath("bench-shards.svg"))
     if os.environ.get("WRITE"):
         note = f"One run of {SECONDS:g} s for each row, with `FACTOR={FACTOR}`: {time.strftime('%Y-%m-%d')}, {os.cpu_count()} real cores."
-        write_page("\n".join([*lines, "", textwrap.fill(note, 100)]))
+        write_pages("\n".join([*lines, "", textwrap.fill(note, 100)]))
 
 
 if __name__ == "__main__":
