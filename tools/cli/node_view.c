@@ -1,6 +1,20 @@
 /*  node_view.c - see node_view.h. */
 #include "node_view.h"
 
+const member_status_t *node_view_own (const status_reply_t *status)
+{
+    for (size_t i = 0; i < status->members.count; i++)
+        if (bytes_equal (status->members.items[i].name, status->node))
+            return &status->members.items[i];
+    return NULL;
+}
+
+bool node_view_is_gone (const member_status_t *member)
+{
+    return bytes_equal (member->state, bytes_text ("left")) ||
+           bytes_equal (member->state, bytes_text ("removed"));
+}
+
 bytes_t node_view_name (const member_status_t *member)
 {
     return bytes_lend (member->shard_of.size > 0 ? member->shard_of : member->name);

@@ -6,6 +6,11 @@
 
 #include "messages/codec.h"
 
+/*  Returns the member that has sent the reply, or NULL if it is not listed. */
+const member_status_t *node_view_own (const status_reply_t *status);
+/*  Returns true if the member has left, or was removed. */
+bool node_view_is_gone (const member_status_t *member);
+
 /*  A view of the name of the node that the member is, or is a shard of. */
 bytes_t node_view_name (const member_status_t *member);
 /*  Returns true if the member stands for its node: it is the first shard, or that one is gone and

@@ -5,6 +5,7 @@
 
 #include "messages/memory.h"
 #include "tools/common/print.h"
+#include "node_view.h"
 
 /* ---- one node's view ---- */
 
@@ -18,10 +19,8 @@ const region_status_t *region_report_find (const status_reply_t *status, bytes_t
 
 bytes_t region_report_own (const status_reply_t *status)
 {
-    for (size_t i = 0; i < status->members.count; i++)
-        if (bytes_equal (status->members.items[i].name, status->node))
-            return bytes_lend (status->members.items[i].region);
-    return bytes_view (NULL, 0);
+    const member_status_t *own = node_view_own (status);
+    return own != NULL ? bytes_lend (own->region) : bytes_view (NULL, 0);
 }
 
 bool region_report_is_away (const region_status_t *region)

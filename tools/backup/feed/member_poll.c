@@ -12,6 +12,7 @@
 #include "messages/memory.h"
 #include "tools/cli/connect.h"
 #include "tools/common/print.h"
+#include "tools/cli/node_view.h"
 
 #define WAIT_MS 2000u     /* for a member's reply */
 #define BRIEF_MS 500u     /* the wait of the first try, since a poll can do without a member */
@@ -54,18 +55,12 @@ static void s_miss_silent (member_poll_t *self, callee_t *member)
 
 /* ---- the view ---- */
 
-static bool s_is_current (const member_status_t *member)
-{
-    return !bytes_equal (member->state, bytes_text ("left")) &&
-           !bytes_equal (member->state, bytes_text ("removed"));
-}
-
 /*  Returns the row of the node that has answered, or NULL if it is no member. */
 static const member_status_t *s_own_row (const status_reply_t *view)
 {
     for (size_t i = 0; i < view->members.count; i++)
         if (bytes_equal (view->members.items[i].name, view->node) &&
-            s_is_current (&view->members.items[i]))
+            !node_view_is_gone (&view->members.items[i]))
             return &view->members.items[i];
     return NULL;
 }
@@ -92,7 +87,7 @@ static void s_take_view (member_poll_t *self, answer_t *answer)
     status_reply_t local = {.node = bytes_lend (self->view.status.node),
                             .members.items = memory_new (all->count, sizeof *all->items)};
     for (size_t i = 0; i < all->count; i++)
-        if (s_is_current (&all->items[i]) && bytes_equal (all->items[i].region, region))
+        if (!node_view_is_gone (&all->items[i]) && bytes_equal (all->items[i].region, region))
             local.members.items[local.members.count++] = all->items[i];
     roll_call_update (&self->calls, &local, false);
     free (local.members.items);

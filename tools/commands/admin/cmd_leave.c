@@ -21,15 +21,6 @@ typedef struct {
     size_t members; /* without it */
 } leaving_t;
 
-/*  The node's own entry among the members; NULL if it has none. */
-static const member_status_t *s_own (const status_reply_t *condition)
-{
-    for (size_t i = 0; i < condition->members.count; i++)
-        if (bytes_equal (condition->members.items[i].name, condition->node))
-            return &condition->members.items[i];
-    return NULL;
-}
-
 /*  Prints why nothing moves: unreachable members, their disks, or data that remains on the node. */
 static void s_complain (leaving_t *leaving, const status_reply_t *condition)
 {
@@ -37,7 +28,7 @@ static void s_complain (leaving_t *leaving, const status_reply_t *condition)
     for (size_t i = 0; i < condition->members.count; i++) {
         const member_status_t *member = &condition->members.items[i];
         away += !member->reachable;
-        full += (member->disk_full || member->disk_low) && member != s_own (condition);
+        full += (member->disk_full || member->disk_low) && member != node_view_own (condition);
     }
     char *line = away > 0 ? print_format ("the leave is stalled, because members are down (%zu). "
                                           "Start them, or remove those that will never return",
@@ -60,7 +51,7 @@ static command_exit_t s_look (leaving_t *leaving, cw_client_t *client)
     answer_t answer;
     command_exit_t result = command_ask (&answer, client, "status", NULL);
     if (result == COMMAND_DONE) {
-        const member_status_t *own = s_own (&answer.status);
+        const member_status_t *own = node_view_own (&answer.status);
         bool listed = own != NULL; /* it stays listed for a while after leaving */
         leaving->left = !listed || bytes_equal (own->state, bytes_text ("left"));
         leaving->stays = listed && bytes_equal (own->state, bytes_text ("up"));
@@ -96,7 +87,7 @@ static command_exit_t s_check_shard (cw_client_t *client)
 {
     answer_t answer;
     command_exit_t result = command_ask (&answer, client, "status", NULL);
-    const member_status_t *own = s_own (&answer.status);
+    const member_status_t *own = node_view_own (&answer.status);
     for (size_t i = 0; own != NULL && i < answer.status.members.count; i++) {
         const member_status_t *first = &answer.status.members.items[i];
         if (!bytes_equal (first->name, own->shard_of))

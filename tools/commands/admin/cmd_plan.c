@@ -46,8 +46,7 @@ static void s_read_now (loads_t *self, const status_reply_t *condition)
 {
     for (size_t i = 0; i < condition->members.count; i++) {
         const member_status_t *fellow = &condition->members.items[i];
-        if (bytes_equal (fellow->state, bytes_text ("left")) ||
-            bytes_equal (fellow->state, bytes_text ("removed")))
+        if (node_view_is_gone (fellow))
             continue;
         load_t *load = s_load (self, node_view_name (fellow));
         load->now += fellow->slots;

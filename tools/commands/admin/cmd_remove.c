@@ -66,8 +66,8 @@ const command_t command_remove = {
             "that only NODE stored (w = 1) are lost. The command is safe to repeat, but cannot be "
             "undone: NODE may join again only with an empty data folder. To replace a machine, "
             "remove the old node, then start a new one. NODE goes with all its shards. After "
-            "`cartwheel "
-            "spread`, the name of a machine with several nodes stands for all of them.\n\n"
+            "`cartwheel spread`, the name of a machine with several nodes stands for all of "
+            "them.\n\n"
             "If data would be lost, or reads or writes would fail, the command warns, and at a "
             "terminal asks for confirmation. In a script, a removal that loses data requires "
             "--lose-data.",

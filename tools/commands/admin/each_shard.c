@@ -35,15 +35,10 @@ command_exit_t each_shard_run (const options_t *options, cw_client_t *client,
     if (result != COMMAND_DONE)
         return result;
     result = run (options, client);
-    const member_status_t *members = answer.status.members.items, *own = NULL;
-    const member_status_t *end = members ? members + answer.status.members.count : NULL;
-    for (const member_status_t *member = members; member != end; member++)
-        if (bytes_equal (member->name, answer.status.node))
-            own = member;
-    for (const member_status_t *member = members; own && member != end; member++) {
-        bool gone = bytes_equal (member->state, bytes_text ("left")) ||
-                    bytes_equal (member->state, bytes_text ("removed"));
-        if (result == COMMAND_DONE && !gone && !bytes_equal (member->name, own->name) &&
+    const member_status_t *own = node_view_own (&answer.status);
+    for (size_t i = 0; own && i < answer.status.members.count && result == COMMAND_DONE; i++) {
+        const member_status_t *member = &answer.status.members.items[i];
+        if (!node_view_is_gone (member) && !bytes_equal (member->name, own->name) &&
             bytes_equal (node_view_name (member), node_view_name (own)))
             result = s_run_on (options, member, run);
     }

@@ -18,6 +18,7 @@
 #include "key_ranking.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
+#include "tools/cli/node_view.h"
 #include "messages/utf8.h"
 #include "screen.h"
 
@@ -88,8 +89,7 @@ static void s_take (top_t *self, const status_reply_t *status)
     roll_call_run (&self->all, "stats", ROLL_CALL_BRIEF_MS);
     for (size_t i = 0; i < status->members.count; i++) {
         const member_status_t *member = &status->members.items[i];
-        if (bytes_equal (member->state, bytes_text ("left")) ||
-            bytes_equal (member->state, bytes_text ("removed")))
+        if (node_view_is_gone (member))
             continue;
         node_t *node = &nodes[count++];
         const callee_t *callee = self->all.members[i];
