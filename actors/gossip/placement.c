@@ -268,7 +268,7 @@ static bool s_misplaced (const share_t *share, uint8_t slot)
     return true;
 }
 
-static bool s_share_machine (const cluster_state_t *table, uint64_t node, uint64_t other)
+bool placement_share_machine (const cluster_state_t *table, uint64_t node, uint64_t other)
 {
     const member_t *one = cluster_state_member (table, node);
     const member_t *two = cluster_state_member (table, other);
@@ -292,7 +292,7 @@ static void s_pair (share_t *share, const cluster_state_t *table)
     for (uint8_t i = 0; i < count && i < share->missing_count; i++)
         for (uint8_t k = 0; k < share->missing_count && !paired[i]; k++) {
             uint64_t taker = share->missing[k];
-            if (paired[k] || !s_share_machine (table, givers[i], taker))
+            if (paired[k] || !placement_share_machine (table, givers[i], taker))
                 continue;
             share->missing[k] = share->missing[i];
             share->missing[i] = taker;

@@ -55,6 +55,9 @@ size_t placement_give_up (placement_t *self, const cluster_state_t *table, const
                           uint64_t node, uint32_t *partitions);
 void placement_clear (placement_t *self);
 
+/*  Returns true if both are members, and run on one machine. */
+bool placement_share_machine (const cluster_state_t *table, uint64_t node, uint64_t other);
+
 /*  Returns true if the owner of an open slot has given it up. */
 bool placement_is_vacated (const slot_t *row);
 

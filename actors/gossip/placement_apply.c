@@ -3,7 +3,6 @@
 
 #include <stdlib.h>
 
-#include "core/machines.h"
 #include "gossip_state.h"
 #include "messages/memory.h"
 #include "placement.h"
@@ -83,8 +82,7 @@ static bool s_is_unchecked (const gossip_t *self, uint64_t node)
 
 static bool s_is_beside (const gossip_t *self, uint64_t node, const member_t *shard)
 {
-    const member_t *other = cluster_state_member (&self->table, node);
-    return other != NULL && node != shard->node && machines_id (other) == machines_id (shard);
+    return node != shard->node && placement_share_machine (&self->table, node, shard->node);
 }
 
 /*  Returns the first shard that can hold the slot for a further one, or 0. It can if no other

@@ -244,7 +244,8 @@ static void s_measure (monitor_t *self, uint64_t now_us, effects_t *effects)
 {
     uint64_t cpu_us = host_cpu_us (), over_us = now_us - self->measured_us;
     folder_usage_t usage = folder_usage (self->folder);
-    shard_advice_update (&self->advice, self->sharers > 0 ? self->sharers : 1, now_us);
+    unsigned running = self->sharers > 0 ? self->sharers : 1;
+    shard_advice_update (&self->advice, running, now_us);
     host_stats_t host = {
         .advised_shards = self->advice.shards,
         .rss = host_rss (),
@@ -256,7 +257,7 @@ static void s_measure (monitor_t *self, uint64_t now_us, effects_t *effects)
             over_us > 0 ? (uint32_t) ((100 * (cpu_us - self->cpu_us) + over_us / 2) / over_us) : 0,
     };
     s_tell (ROLE_COORDINATOR, &host, effects);
-    host.disk_free /= self->sharers > 0 ? self->sharers : 1;
+    host.disk_free /= running;
     s_tell (ROLE_REPLICA, &host, effects);
     self->free_bytes = host.disk_free;
     self->aside = host.aside;

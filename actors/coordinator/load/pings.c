@@ -1,15 +1,16 @@
 /*  pings.c - see pings.h. */
 #include "pings.h"
 
+#include "actors/coordinator/crossing.h"
+
 #define REPEAT_MAX_US 250000u /* between two pings without an answer */
 #define RECENT_US 400000u     /* An older ping says nothing about a silence. */
 #define GAP_MAX_US 150000u    /* A longer time without any answer counts only so much as work. */
 #define BUSY_US 100000u       /* A replica counts as busy for so long after an answer, ... */
 #define ALIVE_US 250000u      /* ... and as alive for so long. */
 #define LOADED_US 600000u     /* between two answers of a loaded replica, beside its flush */
-#define BUSY_FACTOR 4u    /* of a flush over the queue of a busy replica, if the disk is to blame */
-#define LARGE_BYTES 8192u /* Smaller writes are part of the usual response time. */
-#define QUEUE_US 20000u   /* A shorter `flush_us` is one usual flush, and no queue. */
+#define BUSY_FACTOR 4u  /* of a flush over the queue of a busy replica, if the disk is to blame */
+#define QUEUE_US 20000u /* A shorter `flush_us` is one usual flush, and no queue. */
 
 static uint64_t s_min (uint64_t one, uint64_t other)
 {
@@ -119,7 +120,7 @@ bool pings_show_loaded (const coordinator_t *self, const operation_t *operation,
     uint64_t sent_us = attempt->carried_us, now_us = self->stepped_us;
     bool queue = pings->flush_us >= QUEUE_US;
     bool overloaded = overload_lasts (&self->overload, now_us);
-    if (operation->work_bytes < LARGE_BYTES &&
+    if (operation->work_bytes < CROSSING_LARGE_BYTES &&
         !((queue || overloaded) && pings_show_alive (self, attempt->node)))
         return false;
     if (sent_us == 0 || pings_show_gone (self, attempt->node, operation->id, sent_us))
