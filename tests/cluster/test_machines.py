@@ -85,7 +85,6 @@ class Machines(ClusterCase):
         for request, reply in cluster.bulk(cluster[1], [{"op": "get", "key": key} for key in keys]):
             self.assertEqual(reply["values"], [request["key"]])
 
-    @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
     def test_a_token_names_nodes_of_different_machines(self):
         with Secure(5, n=1, r=1, w=1) as cluster:
             for node, machine in zip(cluster.nodes, "aaabc"):
@@ -95,6 +94,7 @@ class Machines(ClusterCase):
             named = fields_of(cluster.must("user", "add", "shop"))["nodes"]
             self.assertCountEqual(named, [cluster[index].client_endpoint for index in (0, 3, 4)])
 
+    @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
     def test_a_member_of_the_last_release_holds_the_spreading_back(self):
         cluster = self.new_cluster(0, n=3, r=2, w=2)
         old = cluster.add()

@@ -104,7 +104,7 @@ class Systemd(installed.Operator):
 
     def test_shards_are_one_unit(self):
         def shards():
-            return self.machine.run("pgrep -f -- '[-]-shard node1'").stdout.split()
+            return re.findall(r"/proc/(\d+)/cmdline", self.machine.run("grep -lsxz -e '[-]-shard' /proc/[0-9]*/cmdline").stdout)
         self.sh("sed -i 's/shards = 1 /shards = 2 /' /etc/cartwheel/node1.cfg")
         self.start()
         self.wait(lambda: "node1#2 is up" in self.sh("journalctl -u " + NODE), "the second shard")
