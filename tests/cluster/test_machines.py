@@ -9,6 +9,7 @@ import releases
 from cluster import ClusterCase, ask
 from commands import DONE, REFUSED, Ran
 from harness import wait_for
+from http_gateway import Gateway
 from secure import Secure, fields_of, new_secret
 
 PARTITIONS = 64  # so many that two of five nodes share one
@@ -54,6 +55,9 @@ class Machines(ClusterCase):
         self.assertIn("the nodes of a machine count once", refusal["message"])
         self.assertEqual(ask(cluster[0], op="status")["unwritable"], PARTITIONS)
         self.assertEqual(ask(cluster[0], op="put", key=b"k", value=b"v", w=1)["status"], "ok")
+        for options, wanted in ((), 503), (("--w", "1"), 200):
+            with Gateway(cluster[0].client_endpoint, arguments=("--timeout", "20000", *options)) as gateway:
+                self.assertEqual(gateway.ask("GET", "/ready")[0], wanted)
 
     def test_a_cluster_with_data_waits_for_the_command_and_can_lose_a_machine(self):
         cluster = self.begin("abc")

@@ -7,6 +7,7 @@
 #include <sys/param.h>
 
 #include "messages/memory.h"
+#include "tools/cli/node_view.h"
 #include "tools/cli/region_report.h"
 #include "tools/cli/roll_call.h"
 
@@ -21,28 +22,54 @@ static bool s_is_starved (const member_status_t *member)
     return bytes_equal (member->fault, bytes_text ("cpu"));
 }
 
+static bool s_is_listed (const member_status_t *member)
+{
+    return !node_view_is_gone (member);
+}
+
+static bool s_reads (const member_status_t *member)
+{
+    return member->reachable || s_is_starved (member);
+}
+
+static bool s_writes (const member_status_t *member)
+{
+    return s_reads (member) && !member->disk_full;
+}
+
+/*  Counts the members that pass the test, or their machines, in `region` unless it is NULL. */
+static uint32_t s_count (const status_reply_t *status, const bytes_t *region,
+                         bool (*passes) (const member_status_t *), bool by_machine)
+{
+    const member_status_t *members = status->members.items;
+    uint32_t count = 0;
+    for (size_t i = 0; i < status->members.count; i++) {
+        bool counts = passes (&members[i]) && (!region || bytes_equal (members[i].region, *region));
+        for (size_t k = 0; k < i && counts && by_machine; k++)
+            counts = !passes (&members[k]) || !node_view_share_machine (&members[k], &members[i]);
+        count += counts;
+    }
+    return count;
+}
+
 /*  Returns true if enough members are reached for a read or a write, in `region` unless it is NULL.
  *  `r` and `w` are the cluster's, for `n` replicas. */
 static bool s_has_quorum (const readiness_t *self, const status_reply_t *status,
                           const bytes_t *region, uint32_t n, uint32_t r, uint32_t w)
 {
-    uint32_t readers = 0, writers = 0;
-    bool starved = false;
-    for (size_t i = 0; i < status->members.count; i++) {
-        const member_status_t *member = &status->members.items[i];
-        bool counts = (member->reachable || s_is_starved (member)) &&
-                      (!region || bytes_equal (member->region, *region));
-        readers += counts;
-        writers += counts && !member->disk_full;
-        starved |= s_is_starved (member);
-    }
+    /* quorum_rule_counts_machines then holds for each partition. A read may still get an answer
+     * from a fallback on the owner's machine, but that is no second copy. */
+    bool by_machine = status->machines.spread && status->machines.crowded == 0 &&
+                      s_count (status, region, s_is_listed, true) >= n;
+    bool starved = s_count (status, NULL, s_is_starved, false) > 0;
     r = MAX (self->options->r ? self->options->r : r, self->decides ? (n + 1) / 2 : 1);
     w = MAX (self->options->w ? self->options->w : w, self->decides ? n / 2 + 1 : 1);
     /* Without fallbacks, those members must also own a partition together. */
     if ((self->decides || self->options->strict) && MIN (r, w) >= status->r && !starved &&
         status->unreadable == status->partitions)
         return false;
-    return readers >= r || writers >= w;
+    return s_count (status, region, s_reads, by_machine) >= r ||
+           s_count (status, region, s_writes, by_machine) >= w;
 }
 
 bool readiness_serves (const readiness_t *self, const status_reply_t *status)
@@ -63,13 +90,8 @@ bool readiness_serves (const readiness_t *self, const status_reply_t *status)
 
 static bool s_is_member (const status_reply_t *status)
 {
-    for (size_t i = 0; i < status->members.count; i++) {
-        const member_status_t *member = &status->members.items[i];
-        if (bytes_equal (member->name, status->node))
-            return !bytes_equal (member->state, bytes_text ("left")) &&
-                   !bytes_equal (member->state, bytes_text ("removed"));
-    }
-    return false;
+    const member_status_t *own = node_view_own (status);
+    return own && s_is_listed (own);
 }
 
 /* ---- in the worker thread ---- */

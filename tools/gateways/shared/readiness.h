@@ -2,7 +2,8 @@
  *
  *  A node that is cut off from the others answers pings, and refuses each key. So a worker asks for
  *  `status` each second, and compares the members that the node reaches with the gateway's quorums.
- *  If they are too few, it asks each other given node, as a refused request would.
+ *  Where each replica has a machine of its own, the members of one machine count once. If they are
+ *  too few, it asks each other given node, as a refused request would.
  *
  *  One key that can be read or written is enough. A node that refuses the question as overloaded
  *  counts as serving, and so does a member that only lacks CPU time: other gateways would fare no

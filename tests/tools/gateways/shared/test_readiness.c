@@ -1,5 +1,6 @@
 /*  test_readiness.c - when a node's view lets a gateway serve. test_readiness.py cuts real nodes off. */
 #include <criterion/criterion.h>
+#include <ctype.h>
 
 #include "tools/gateways/shared/readiness.h"
 
@@ -49,4 +50,35 @@ Test (readiness, one_read_or_write_is_enough)
     cr_assert (s_serves ("+++ +--", plain, false, 0));
     cr_assert_not (s_serves ("+++ +--", each, false, 0));
     cr_assert (s_serves ("++- ++-", each, false, 0));
+}
+
+/*  Each letter is a member on the machine of that name. A capital is reached, and so is `!`, which
+ *  is on machine a and has a full disk. */
+static bool s_machines_serve (const char *text, options_t options, machine_status_t machines)
+{
+    static const char names[] = "abc";
+    member_status_t members[8] = {0};
+    status_reply_t status = {
+        .members.items = members, .machines = machines, .partitions = 4, .n = 3, .r = 2, .w = 2};
+    for (; *text; text++)
+        members[status.members.count++] = (member_status_t){
+            .machine = bytes_view (&names[*text == '!' ? 0 : tolower (*text) - 'a'], 1),
+            .reachable = !islower (*text),
+            .disk_full = *text == '!'};
+    return readiness_serves (&(readiness_t){.options = &options}, &status);
+}
+
+Test (readiness, a_machine_counts_once_where_each_replica_has_its_own)
+{
+    const options_t plain = {0};
+    const machine_status_t spread = {.spread = true};
+    cr_assert_not (s_machines_serve ("AbcAA", plain, spread));
+    cr_assert (s_machines_serve ("AbcAA", (options_t){.w = 1}, spread));
+    cr_assert (s_machines_serve ("AbcAB", plain, spread));
+    cr_assert (s_machines_serve ("!BcA", (options_t){.r = 3}, spread));
+    cr_assert_not (s_machines_serve ("!BcB", (options_t){.r = 3}, spread));
+    cr_assert (s_machines_serve ("AbcAA", plain, (machine_status_t){0}));
+    cr_assert (s_machines_serve ("AbcAA", plain, (machine_status_t){.spread = true, .crowded = 1}));
+    cr_assert (s_machines_serve ("AAa", plain, spread), "one host");
+    cr_assert (s_machines_serve ("AbA", plain, spread), "fewer machines than n");
 }
