@@ -63,6 +63,17 @@ class Shards(harness.Case):
         self.assertEqual(cluster.slots(), {"node1": 16, "node2": 16, "node3": 16})
         cluster.stop()
 
+    def test_shards_that_only_the_cluster_knows_share_the_machine_too(self):
+        cluster = self.make(1, 4).settle()
+        node, quarter = cluster[1], "the cache grows to at most 2 MB"
+        node.stop()
+        shutil.rmtree(node.data)
+        before = node.errors().count(quarter)
+        cluster.reshard(node, 2)
+        cluster.settle()
+        self.assertGreaterEqual(node.errors().count(quarter) - before, 3, node.story())
+        cluster.stop()
+
     def test_a_snapshot_is_a_copy_in_each_shard(self):
         cluster = self.make(2, 1).settle()
         node = cluster[0]

@@ -48,7 +48,6 @@ typedef struct {
     const config_t *node;
     const char *own_file;
     log_t log;
-    unsigned sharers;
     uint64_t watchdog_us; /* systemd's; 0: it does not watch */
     uint64_t now_us;
     uint64_t told_us; /* when systemd's watchdog was last told */
@@ -153,10 +152,17 @@ static void s_reap (supervisor_t *self, unsigned i)
 
 /* ---- what each shard should do ---- */
 
+/*  Counts the shards that divide the machine. After a lost disk, only the cluster knows all. */
+static unsigned s_sharers (const supervisor_t *self)
+{
+    uint64_t shards = shard_config_set (self->node) | self->shards[0].report.shards;
+    return (unsigned) __builtin_popcountll (shards);
+}
+
 static void s_start (supervisor_t *self, unsigned i)
 {
     shard_t *shard = &self->shards[i];
-    config_t *config = shard_config_new (self->node, i, self->sharers, shard->why);
+    config_t *config = shard_config_new (self->node, i, s_sharers (self), shard->why);
     shard->started_us = self->now_us;
     shard->discards = false;
     shard->watchdog_us = self->watchdog_us;
@@ -391,9 +397,8 @@ int supervisor_run (const config_t *node, int signals, const char *own_file)
     int folder = s_take_folder (self);
     if (folder >= 0) {
         self->folders = folder_shards (node->data);
-        self->sharers = (unsigned) __builtin_popcountll (shard_config_set (node));
         self->now_us = host_now_us ();
-        s_log (self, LEVEL_NOTICE, "running %u shards; node/shards = %u", self->sharers,
+        s_log (self, LEVEL_NOTICE, "running %u shards; node/shards = %u", s_sharers (self),
                node->settings.shards);
         while (s_turn (self, signals))
             ;
