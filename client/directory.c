@@ -71,7 +71,8 @@ static void s_copy (char *to, size_t size, bytes_t text)
     snprintf (to, size, "%.*s", (int) text.size, text.size ? (const char *) text.data : "");
 }
 
-static void s_add (directory_members_t *self, const cw_client_t *client,
+/*  Returns true if the member gets an entry. */
+static bool s_add (directory_members_t *self, const cw_client_t *client,
                    const member_status_t *member)
 {
     bytes_t host;
@@ -79,14 +80,26 @@ static void s_add (directory_members_t *self, const cw_client_t *client,
     directory_entry_t *entry = &self->entries[self->count];
     for (size_t i = 0; i < client->given; i++)
         if (bytes_equal (member->client, bytes_text (client->links[i].endpoint)))
-            return;
+            return false;
     bool stays = bytes_equal (member->state, bytes_text ("up")) ||
                  bytes_equal (member->state, bytes_text ("joining"));
     if (!stays || endpoint_split (member->client, &host, &port) ||
         (client->own && certificate_decode (member->key, entry->key) != 0))
-        return;
+        return false;
     s_copy (entry->endpoint, sizeof entry->endpoint, member->client);
     self->count++;
+    return true;
+}
+
+/*  Returns true if the member is among those taken, or with `by_machine` if its machine is. */
+static bool s_is_taken (const member_status_t *const *taken, size_t count,
+                        const member_status_t *member, bool by_machine)
+{
+    for (size_t i = 0; i < count; i++)
+        if (taken[i] == member || (by_machine && member->machine.size > 0 &&
+                                   bytes_equal (taken[i]->machine, member->machine)))
+            return true;
+    return false;
 }
 
 /*  Returns the row of the node that has answered, or NULL. */
@@ -114,12 +127,17 @@ static void s_fill (directory_t *self, const cw_client_t *client, const status_r
     self->adrift = !given || !own || bytes_equal (own->state, bytes_text ("left")) ||
                    bytes_equal (own->state, bytes_text ("removed"));
     known->count = 0;
-    for (unsigned rank = 0; rank < RANKS_COUNT; rank++)
+    /* Each rank has two passes. The first takes one member of each machine, because the shards of
+     * one machine could fill all entries. */
+    const member_status_t *taken[DIRECTORY_ENTRIES_COUNT] = {0};
+    for (unsigned pass = 0; pass < 2 * RANKS_COUNT; pass++)
         for (size_t i = 0; i < members->count && known->count < DIRECTORY_ENTRIES_COUNT; i++) {
             const member_status_t *member = &members->items[(self->start + i) % members->count];
             bool remote = !bytes_equal (member->region, bytes_text (known->region));
-            if (rank == 2u * !member->reachable + remote && !(given && member == own))
-                s_add (known, client, member);
+            if (pass / 2 == 2u * !member->reachable + remote && !(given && member == own) &&
+                !s_is_taken (taken, known->count, member, pass % 2 == 0) &&
+                s_add (known, client, member))
+                taken[known->count - 1] = member;
         }
 }
 
