@@ -1,5 +1,6 @@
 """releases.py - the real builds of releases that tests run beside this version, and how a node changes its program."""
 import os
+import subprocess
 
 import harness
 from cluster import READY_SECONDS
@@ -19,6 +20,18 @@ LAST = os.environ.get("CARTWHEEL_OLD") or built("last-release")
 def command_of(program):
     """The `cartwheel` that belongs to this cartwheeld."""
     return os.path.join(BUILD if program == harness.program() else os.path.dirname(program), "cartwheel")
+
+
+def python_client(folder):
+    """Unpacks the last release's Python client there. Returns its PYTHONPATH, or None without git's history."""
+    source = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../..")
+    with open(source + "/tests/releases/commits") as commits:
+        commit = commits.read().split()[-1]
+    archive = subprocess.run(["git", "--git-dir=%s/.git" % source, "archive", commit, "client/python"], capture_output=True)
+    if archive.returncode != 0:
+        return None
+    subprocess.run(["tar", "-x", "-C", folder], input=archive.stdout, check=True)
+    return folder + "/client/python"
 
 
 def restart(case, cluster, node, program, load, meanwhile=None):
