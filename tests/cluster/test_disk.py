@@ -17,6 +17,7 @@ from cluster import ClusterCase, ask, seeds_all
 from commands import DONE, REFUSED, Ran
 from disk import MB, SMALL_CACHE, Disk, enter
 from harness import Node, pack, unpack, wait_for
+from sharded import Sharded
 from subscriber import Subscriber
 
 RESERVE = 64 * MB  # of messages/limits.h
@@ -173,6 +174,17 @@ class Alone(Full):
             wait_for(lambda: node.client.op("put", key=b"no", value=b"x")["status"] == "read_only", "read_only")
             said = Ran("--node", node.client_endpoint, "status", "--check")
             self.assertEqual((said.status, said.out[:36]), (REFUSED, b"unavailable: no key can be written; "), said)
+
+    def test_each_shard_keeps_a_reserve(self):
+        cluster = Sharded(2, settings={"store/engine": "bdb", **SMALL_CACHE})
+        self.addCleanup(cluster.close)
+        disk = self.new_disk(cluster[0], 4 * RESERVE)
+        cluster.settle().fill(10)
+        disk.leave(3 * RESERVE // 2)  # enough for a node without shards
+        wait_for(lambda: cluster[0].errors().count("the disk is nearly full") >= 2, "both shards to refuse writes")
+        self.assertEqual(put(cluster[0], b"no"), "read_only")
+        self.assertEqual(cluster.lost(), [])
+        cluster.stop()
 
 
 class Deletes(Full):

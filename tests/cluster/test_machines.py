@@ -47,6 +47,11 @@ class Machines(ClusterCase):
         self.assertEqual(crowded(cluster[0]), 0)
         listed = [member["machine"] for member in ask(cluster[0], op="status")["members"]]
         self.assertEqual(sorted(listed[:3]), ["a", "b", "c"])
+
+        def planned(*words):
+            return json.loads(run(cluster[0], "--json", "plan", *words).out)["load"]
+        self.assertEqual(planned("join", "new", "--machine", "b"), {"node1": 32, "node2": 32, "node3": 64, "node4": 32, "new": 32})
+        self.assertEqual(planned("leave", "a"), {"node2": 64, "node3": 64})
         cluster.stop(cluster.nodes[1:3])
         for node in cluster.nodes[1:3]:
             cluster.wait_down(node)

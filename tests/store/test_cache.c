@@ -107,6 +107,9 @@ Test (cache, the_size_follows_the_limit_and_the_data)
 {
     fake_machine_set (s_root, 2000, 100);
     cr_assert_eq (cache_plan_bytes (&s_options), 500 * MB);
+    s_options.sharers = 4;
+    cr_assert_eq (cache_plan_bytes (&s_options), 125 * MB);
+    s_options.sharers = 0;
     fake_machine_set (s_root, 128000, 100000);
     cr_assert_eq (cache_plan_bytes (&s_options), 2048 * MB);
     s_make_data (2048 * MB);

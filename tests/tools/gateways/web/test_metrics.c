@@ -31,3 +31,24 @@ Test (metrics, have_base_units_and_end_with_their_node)
     json_decref (up.status);
     json_decref (up.stats);
 }
+
+Test (metrics, name_the_machine_if_each_replica_has_its_own)
+{
+    static target_t first, shard;
+    first = (target_t){.name = (char[]){"a"}, .listed = true, .answered_ms = clock_now_ms ()};
+    shard = (target_t){.name = (char[]){"a#2"}, .listed = true};
+    first.status = cases_load ("{'node':'a','ready':true,'machines':{'spread':true},'members':["
+                               "{'name':'a','reachable':true,'machine':'left'},"
+                               "{'name':'b','reachable':true,'machine':'right'},"
+                               "{'name':'a#2','machine':'left','shard_of':'a'}]}");
+    for (int n = 2; n <= 3; n++) {
+        json_object_set_new (first.status, "n", json_integer (n));
+        char *text =
+            report_metrics (&(poller_t){.targets = (target_t *[]){&first, &shard}, .count = 2});
+        cr_expect (strstr (text, n == 2 ? "cartwheel_node_up{node=\"a#2\",machine=\"left\"} 0"
+                                        : "cartwheel_node_up{node=\"a#2\"} 0"),
+                   "%s", text);
+        free (text);
+    }
+    json_decref (first.status);
+}

@@ -13,6 +13,7 @@ import network
 from cluster import ClusterCase, ask
 from commands import USAGE, Ran, environment
 from harness import wait_for
+from secure import Secure, new_secret
 from web_gateway import TOKEN, Web, absent_node, free_port, parse_metrics, token_file
 
 BEARER = {"Authorization": "Bearer " + TOKEN}
@@ -82,6 +83,15 @@ class Guards(WebCase):
         self.expect(READS + CHANGES, 403, BEARER)
         self.serve(self.cluster[0], "--token", token_file(self), host=network.HUB)
         self.expect(READS, 200, BEARER)
+
+    def test_with_an_operators_token_values_need_a_password_on_loopback_too(self):
+        cluster = self.enterContext(Secure(1))
+        cluster.give(new_secret())
+        cluster.up()
+        self.serve(cluster[0], env=environment(CARTWHEEL_TOKEN=cluster.must("user", "add", "chief", "--operator")))
+        for method, path in READS:
+            code, _, body = self.web.ask(path, method)
+            self.assertEqual((code, b"need a password" in body), (403, True), (path, body))
 
     def test_unknown_input_is_refused(self):
         self.operate(self.cluster[0])
