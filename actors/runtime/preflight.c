@@ -178,6 +178,19 @@ static void s_try_ports (const config_t *config, port_t ports[PORTS_COUNT])
     }
 }
 
+int preflight_client_port (const config_t *config, char *why)
+{
+    void *context = zmq_ctx_new (); /* Only the end of a context waits until its ports are free. */
+    void *socket = context ? zmq_socket (context, ZMQ_PULL) : NULL;
+    const listen_t listen = {.setting = "listen/client", .endpoint = config->client};
+    int result = socket ? socket_bind (socket, listen, why) : 0;
+    if (socket)
+        zmq_close (socket);
+    while (context && zmq_ctx_term (context) != 0 && errno == EINTR)
+        ;
+    return result;
+}
+
 static size_t s_count (const port_t ports[PORTS_COUNT], int error)
 {
     size_t count = 0;

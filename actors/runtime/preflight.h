@@ -25,6 +25,10 @@ int preflight_rows (const char *folder, load_rows_reply_t *rows);
  *  otherwise. 0, or -1 with a sentence in `why` (LIMIT_SENTENCE_BYTES). */
 int preflight_descriptors (const config_t *config, char *why);
 
+/*  Checks that listen/client can be bound, and frees it again. 0, or -1 with a sentence in `why`
+ *  (LIMIT_SENTENCE_BYTES). */
+int preflight_client_port (const config_t *config, char *why);
+
 /*  Describes the store's cache in `sentence` (LIMIT_SENTENCE_BYTES); "" if it has none. If the
  *  cache is larger than the memory that this process may use, returns false with a warning. */
 bool preflight_cache (const config_t *config, char *sentence);

@@ -399,8 +399,11 @@ static uint32_t s_heed (node_t *node, int signals)
 static int s_run (config_t *config, int signals, bool service, const char *own_file, char *why)
 {
     config->input = (input_hooks_t){input_budget_listen, input_budget_taken};
-    node_t *node =
-        preflight_descriptors (config, why) == 0 ? node_new (config, PACKAGE_VERSION, why) : NULL;
+    /* Gossip starts before the client port is bound, and a shard joins within that moment. It could
+     * then never leave, as long as the port is taken. */
+    bool fit = preflight_descriptors (config, why) == 0 &&
+               (config->settings.shard == 0 || preflight_client_port (config, why) == 0);
+    node_t *node = fit ? node_new (config, PACKAGE_VERSION, why) : NULL;
     if (!node)
         return service && preflight_is_denied (config) ? EXIT_SETTINGS : EXIT_FAILED;
     s_announce (node, config);
