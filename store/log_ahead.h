@@ -15,7 +15,7 @@
 
 #define LOG_AHEAD_BYTES ((off_t) 512 * 1024) /* of a stretch */
 /*  A larger write gains little from zeros, and would reach the disk twice. */
-#define LOG_AHEAD_WRITE_MAX_BYTES ((size_t) 128 * 1024)
+#define LOG_AHEAD_WRITE_MAX_BYTES ((size_t) 64 * 1024)
 
 /*  Returns true if a write of `size` bytes that ends at `end` has entered a new stretch. */
 bool log_ahead_is_due (off_t end, size_t size);

@@ -140,10 +140,12 @@ Test (log_ahead, only_the_first_flush_of_a_stretch_writes_new_blocks, .timeout =
 
 Test (log_ahead, large_records_get_few_zeros, .timeout = 120)
 {
-    s_zero_blocks = 0;
-    for (int i = 0; i < 16; i++)
-        cr_assert_eq (s_put (1000000), STORE_OK);
-    cr_assert_lt (s_zero_blocks * BLOCK_BYTES, 16 * 1000000 / 4);
+    for (size_t size = 100000; size <= 1000000; size *= 10) {
+        s_zero_blocks = 0;
+        for (int i = 0; i < 16; i++)
+            cr_assert_eq (s_put (size), STORE_OK);
+        cr_assert_lt (s_zero_blocks * BLOCK_BYTES, 16 * size / 4, "records of %zu bytes", size);
+    }
 }
 
 Test (log_ahead, an_error_of_the_zeros_fails_the_store_but_not_its_next_open)
