@@ -5,6 +5,7 @@
 
 #define FREQUENT_US 1000000u /* between two pings */
 #define WINDOW_US 2000000u   /* Older batches count half. */
+#define STALL_US 100000u     /* No step computes so long. */
 #define SEARCHED_COUNT 4096u /* replies at the head of a queue, where the oldest are */
 
 /*  Lowers `held` to the request of the message, if that belongs to the sender of the ping. */
@@ -76,7 +77,7 @@ static void s_describe_work (work_times_t *self, uint64_t now_us, roots_reply_t 
     if (now_us < self->pinged_us + FREQUENT_US)
         self->until_us = now_us + FREQUENT_US;
     self->pinged_us = now_us;
-    reply->disk_bound = 2 * self->commits_us > now_us - self->since_us;
+    reply->disk_bound = 2 * self->commits_us > now_us - self->since_us || now_us < self->stalled_us;
     reply->idle = 2 * self->busy_us < now_us - self->since_us;
 }
 
@@ -108,9 +109,14 @@ void ping_answer_send (replica_t *self, const message_t *ping, effects_t *effect
     }
 }
 
-void ping_answer_note_step (work_times_t *self, const event_t *event)
+void ping_answer_note_step (replica_t *replica, const event_t *event)
 {
+    work_times_t *self = &replica->work_times;
     uint64_t took_us = self->began_us != 0 ? event->now_us - self->began_us : 0;
+    /* The write that begins a new file of the log waits for the disk's whole queue. */
+    if (took_us >= STALL_US &&
+        2 * flush_queue_delay_us (&replica->flush_queue, store_written (replica->store)) >= took_us)
+        self->stalled_us = event->now_us + WINDOW_US;
     self->busy_us += took_us;
     self->commits_us += self->committed ? took_us : 0;
     self->committed = false;

@@ -22,12 +22,13 @@ typedef struct {
     uint64_t since_us;   /* In the time since then, ... */
     uint64_t busy_us;    /* ... batches have taken this long, ... */
     uint64_t commits_us; /* ... and their commits this long. */
+    uint64_t stalled_us; /* A step that has waited for the disk's queue counts until then. */
 } work_times_t;
 
 void ping_answer_send (struct replica *replica, const message_t *ping, effects_t *effects);
 
 /*  Call at the beginning of each step. */
-void ping_answer_note_step (work_times_t *self, const event_t *event);
+void ping_answer_note_step (struct replica *replica, const event_t *event);
 /*  Call in the step that ends a batch. */
 void ping_answer_note_end (work_times_t *self, bool committed, uint64_t now_us, effects_t *effects);
 

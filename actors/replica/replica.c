@@ -485,7 +485,7 @@ static void replica_step (void *core, const event_t *event, effects_t *effects)
     self->now_us = event->now_us;
     if (self->started_us == 0)
         self->started_us = event->now_us;
-    ping_answer_note_step (&self->work_times, event);
+    ping_answer_note_step (self, event);
     aging_watch (self, event->wall_ms);
     if (event->kind == EVENT_TICK)
         s_end_turn (self, event, effects);

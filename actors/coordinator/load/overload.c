@@ -12,6 +12,7 @@
 #define TIMEOUT_MIN_US 500000u  /* A shorter time-out is a client's search for a fast node. */
 #define LASTS_US 1000000u       /* after the last refusal */
 #define REPORTED_US 5000000u    /* likewise, for `status` */
+#define LEAD_COUNT 16u          /* So many votes replace the cause that `status` names. */
 #define TIGHT_US 3000000u       /* of the lower limits on the wait */
 #define MANY_REQUESTS_COUNT 16u /* A client with so many in progress is refused before others. */
 
@@ -132,11 +133,25 @@ static uint64_t s_find_queue (coordinator_t *self, op_t op, const request_t *req
     return prompt < s_need (self, op, request) ? queued : 0;
 }
 
-/*  Returns the owner whose queue is the reason to refuse a request that would wait too long, or 0.
+/*  One ping may mistake the cause, so the majority of the last ones counts (Boyer and Moore). */
+static void s_note_cause (overload_t *self, shortage_t cause, uint64_t now_us)
+{
+    if (self->lead == 0 || now_us > self->blamed_us + REPORTED_US) {
+        self->shortage = cause;
+        self->lead = 0;
+    }
+    if (cause != self->shortage)
+        self->lead--;
+    else if (self->lead < LEAD_COUNT)
+        self->lead++;
+    self->blamed_us = now_us;
+}
+
+/*  Returns true if a queue is a reason to refuse a request that would wait too long.
  *  Before pings show a long queue, a few large values have made it too long. Such a queue is also
  *  often empty for a moment, so it counts for a while. */
-static uint64_t s_find_cause (coordinator_t *self, op_t op, const request_t *request,
-                              uint64_t percent_us, effects_t *effects)
+static bool s_has_queue (coordinator_t *self, op_t op, const request_t *request,
+                         uint64_t percent_us, effects_t *effects)
 {
     overload_t *overload = &self->overload;
     uint64_t now_us = self->stepped_us;
@@ -145,19 +160,13 @@ static uint64_t s_find_cause (coordinator_t *self, op_t op, const request_t *req
     uint64_t delay_us = shares->delay * percent_us;
     delay_us = delay_us > shares->delay_min_us ? delay_us : shares->delay_min_us;
     uint64_t owner = s_find_queue (self, op, request, delay_us, effects);
+    if (owner != 0)
+        s_note_cause (overload, pings_blame (self, owner, s_needs_flush (op)), now_us);
     if (!heavy || !s_needs_flush (op))
-        return owner;
-    if (owner != 0) {
-        overload->queued = owner;
+        return owner != 0;
+    if (owner != 0)
         overload->queued_us = now_us + LASTS_US;
-    }
-    return now_us < overload->queued_us ? overload->queued : 0;
-}
-
-static void s_note_refusal (coordinator_t *self, shortage_t shortage)
-{
-    self->overload.refused_us = self->stepped_us;
-    self->overload.shortage = shortage;
+    return now_us < overload->queued_us;
 }
 
 bool overload_refuses (coordinator_t *self, op_t op, const request_t *request, const event_t *event,
@@ -184,17 +193,17 @@ bool overload_refuses (coordinator_t *self, op_t op, const request_t *request, c
     const shares_t *waits = tight ? &s_lasts : &s_begins;
     uint64_t limit_us =
         percent_us * (event->asked >= MANY_REQUESTS_COUNT ? waits->wait_heavy : waits->wait);
-    uint64_t owner = s_find_cause (self, op, request, percent_us, effects);
+    bool queue = s_has_queue (self, op, request, percent_us, effects);
     /* The queues alone may be too long for a write. */
-    if (owner != 0 && wait_us < limit_us && s_needs_flush (op) &&
+    if (queue && wait_us < limit_us && s_needs_flush (op) &&
         s_find_queue (self, op, request, limit_us, effects) != 0)
         wait_us = limit_us;
-    if (owner == 0 || wait_us < limit_us)
+    if (!queue || wait_us < limit_us)
         return false;
     overload->until_us = event->now_us + LASTS_US;
     if (!tight)
         overload->tight_us = event->now_us + TIGHT_US;
-    s_note_refusal (self, pings_blame (self, owner, s_needs_flush (op)));
+    overload->refused_us = event->now_us;
     return true;
 }
 
@@ -204,7 +213,8 @@ void overload_note_full (coordinator_t *self)
     bool disk =
         self->paths.disk_ticks > 1 || 2 * stats->disk_waiting > self->unanswered ||
         (self->ring != NULL && pings_blame (self, ring_self (self->ring), true) == SHORTAGE_DISK);
-    s_note_refusal (self, disk ? SHORTAGE_DISK : SHORTAGE_CPU);
+    s_note_cause (&self->overload, disk ? SHORTAGE_DISK : SHORTAGE_CPU, self->stepped_us);
+    self->overload.refused_us = self->stepped_us;
 }
 
 shortage_t overload_shortage (const overload_t *self, uint64_t now_us)

@@ -36,12 +36,13 @@ typedef struct {
     uint64_t counted_us;    /* when `busy_us` was last brought up to date */
     uint64_t busy_until_us; /* when it last grew */
     uint64_t slow_us;       /* Until then, few requests are much work too. */
-    uint64_t queued;        /* The last owner with a queue of large values ... */
-    uint64_t queued_us;     /* ... counts as such until then. */
+    uint64_t queued_us;     /* The last queue of large values counts until then. */
     uint64_t until_us;      /* The lower limits hold until then, ... */
     uint64_t tight_us;      /* ... and those on the wait only until this time. */
     uint64_t refused_us;    /* the last refusal; 0: none */
-    shortage_t shortage;    /* its cause */
+    uint64_t blamed_us;     /* when a queue was last found */
+    shortage_t shortage;    /* the usual cause of the last queues, ... */
+    unsigned lead;          /* ... by so many votes */
 } overload_t;
 
 /*  Returns true if the request has to be refused. Call for each request, before it counts as

@@ -88,6 +88,24 @@ Test (overload, a_queue_of_bytes_at_the_disks_refuses_only_writes)
     rig_close (&rig);
 }
 
+Test (overload, one_queue_of_another_kind_does_not_change_the_blame)
+{
+    rig_t rig;
+    s_load (&rig, NODE (1) | NODE (3), NODE (2));
+    cr_assert (s_is_refused (&rig, 1000));
+    for (uint64_t node = 1; node <= 3; node++) {
+        message_t *pong = message_new (MESSAGE_roots_reply);
+        pong->roots_reply = (roots_reply_t){.request = rig.drive.now_us, .parked_us = 900 * MS};
+        rig_from (&rig, node, pong);
+    }
+    cr_assert (s_is_refused (&rig, 1000));
+    cr_assert_eq (s_shortage (&rig), SHORTAGE_CPU);
+    for (int i = 0; i < 16; i++)
+        cr_assert (s_is_refused (&rig, 1000));
+    cr_assert_eq (s_shortage (&rig), SHORTAGE_DISK);
+    rig_close (&rig);
+}
+
 Test (overload, two_large_writes_are_enough_to_look_at_the_queues)
 {
     static const char value[OVERLOAD_LARGE_BYTES];
@@ -109,6 +127,13 @@ Test (overload, two_large_writes_are_enough_to_look_at_the_queues)
     }
     rig_ask (&rig, &put);
     rig_failure (&rig, "overloaded");
+
+    rig.drive.now_us += 300 * MS;
+    for (uint64_t node = 1; node <= 3; node++)
+        rig_pong (&rig, node, rig.drive.now_us, 0);
+    rig_ask (&rig, &put);
+    rig_failure (&rig, "overloaded");
+    cr_assert_eq (s_shortage (&rig), SHORTAGE_DISK, "a queue keeps its cause while it is empty");
     rig_close (&rig);
 }
 
