@@ -30,6 +30,19 @@ const fails = (link) => (link.connected ? link.silent || now() < link.refusesUnt
 /** @type {(reply: Fields) => boolean} */
 const sendsAway = (reply) => reasonOf(reply) === "ask_another";
 
+/** Puts reachable members first, and then those of the region. Among equals the machines take turns.
+ *  @type {(members: Fields[], region: unknown) => Fields[]} */
+export function preferred (members, region) {
+  const counts = new Map();
+  return members.map((one) => ({ one, draw: Math.random() })).sort((a, b) => a.draw - b.draw)
+    .map(({ one }) => {
+      const machine = one.machine ?? one.name;
+      counts.set(machine, (counts.get(machine) ?? 0) + 1);
+      return { one, rank: (one.reachable ? 0 : 2) + (one.region === region ? 0 : 1), turn: counts.get(machine) };
+    })
+    .sort((a, b) => a.rank - b.rank || a.turn - b.turn).map(({ one }) => one);
+}
+
 export class Discovery {
   #given;
   #on;
@@ -100,11 +113,10 @@ export class Discovery {
     if (cluster !== this.#cluster) this.#region = itself?.region;
     this.#cluster = cluster;
     this.#learnAt += Math.max(members.length * AGE_MEMBER_MS - AGE_MS, 0);
-    this.#members = members
+    const usable = members
       .filter((one) => ["up", "joining"].includes(one?.state) && !(given && one === itself) && isTcp(one.client) &&
-        this.#given.every((link) => link.endpoint !== one.client && (!link.own || keyOf(one))))
-      .map((one) => ({ ...one, rank: (one.reachable ? 0 : 2) + (one.region === this.#region ? 0 : 1) + Math.random() }))
-      .sort((a, b) => a.rank - b.rank).slice(0, MEMBERS);
+        this.#given.every((link) => link.endpoint !== one.client && (!link.own || keyOf(one))));
+    this.#members = preferred(usable, this.#region).slice(0, MEMBERS);
     return true;
   }
 

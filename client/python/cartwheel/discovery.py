@@ -9,6 +9,7 @@ from __future__ import annotations
 import logging
 import random
 import time
+from collections import Counter
 from typing import Any, Callable, Generator, List, Optional, Tuple
 
 from .link import Answer, Link, Map, Try
@@ -32,6 +33,17 @@ Errand = Generator[Try, Answer, None]
 def suits(request: Map) -> bool:
     """Returns True if any member can answer the request."""
     return "key" in request or "partition" in request or request["op"] == "ring"
+
+
+def preferred(members: List[Map], region: object) -> List[Map]:
+    """Puts reachable members first, and then those of the region. Among equals the machines take turns."""
+    counts: "Counter[str]" = Counter()
+
+    def rank(one: Map) -> Tuple[bool, bool, int]:
+        machine = str(one.get("machine", one.get("name")))
+        counts[machine] += 1
+        return not one.get("reachable"), one.get("region") != region, counts[machine]
+    return sorted(random.SystemRandom().sample(members, len(members)), key=rank)
 
 
 def _fails(link: Link, now: float) -> bool:
@@ -113,9 +125,7 @@ class Discovery:
         if cluster != self._cluster:
             self._cluster, self._region = cluster, itself.get("region")
         self._learn_at += max(len(members) - AGE, 0)
-        random.SystemRandom().shuffle(members)
-        members.sort(key=lambda one: (not one.get("reachable"), one.get("region") != self._region))
-        found = [(endpoint_of(one), key_of(one)) for one in members
+        found = [(endpoint_of(one), key_of(one)) for one in preferred(members, self._region)
                  if one.get("state") in ("up", "joining") and not (given and one is itself)]
         known = {link.endpoint for link in self._given}
         self._members = [(endpoint, key) for endpoint, key in found

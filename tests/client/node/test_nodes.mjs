@@ -1,6 +1,7 @@
 /*  test_nodes.mjs - the homes of a key, and which node a call tries. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { preferred } from "../../../client/node/discovery.js";
 import { now } from "../../../client/node/link.js";
 import { homesOf, Nodes, readRing } from "../../../client/node/nodes.js";
 
@@ -14,6 +15,12 @@ const newNodes = () => new Nodes([A, B, C, D], null, [], false, false, null);
 test("the high bits choose the partition, and the low ones the first home", () => {
   for (const [hash, homes] of [["0000000000000000", [A, B, C]], ["0000000000010001", [B, C, A]], ["3ffffffffffffffe", [C, A, B]],
     ["4000000000000000", [B]], ["8000000000000000", [C]], ["ffffffffffffffff", []]]) assert.deepEqual(homesOf(readRing(RING), hash), homes, hash);
+});
+
+test("discovery takes a member of each machine first", () => {
+  const members = [..."a".repeat(32), ..."bbccd"].map((machine, number) => ({ name: `n${number}`, machine, reachable: machine !== "d" }));
+  const order = preferred(members, undefined).map((one) => one.machine);
+  assert.deepEqual([order.slice(0, 3).sort(), order.slice(3, 6).sort(), order.at(-1)], [[..."abc"], [..."abc"], "d"]);
 });
 
 test("a malformed ring is refused whole", () => {

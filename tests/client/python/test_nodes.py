@@ -1,6 +1,7 @@
 """test_nodes.py - which node a call tries, and which ring the client keeps."""
 import unittest
 
+from cartwheel.discovery import preferred
 from scripted import new_nodes
 
 
@@ -32,6 +33,12 @@ class Choice(unittest.TestCase):
             for index in avoided:
                 nodes.failed(nodes.given[index], 0, "")
             self.assertIs(nodes.next(nodes.given[1], [nodes.given[index] for index in asked], [], 0), nodes.given[wanted])
+
+    def test_discovery_takes_a_member_of_each_machine_first(self):
+        members = [{"name": "n%d" % number, "machine": machine, "reachable": machine != "d"}
+                   for number, machine in enumerate("a" * 32 + "bbccd")]
+        order = [one["machine"] for one in preferred(members, None)]
+        self.assertEqual((sorted(order[:3]), sorted(order[3:6]), order[-1]), (list("abc"), list("abc"), "d"))
 
     def test_which_ring_is_kept(self):
         for reply, now, host in ((ring(6, "new"), 101, "new"), (ring(5, "new"), 200, "old"), (ring(4, "new"), 129, "old"),
