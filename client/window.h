@@ -5,7 +5,7 @@
  *  open, so it costs nothing before the first failure. The module reads no clock.
  *  client/python/cartwheel/turns.py and client/node/turns.js have these rules too.
  *
- *  Only this one also bounds bytes: a request takes a *place* for each 16 KB, and one at least.
+ *  The window bounds bytes too: a request takes a *place* for each 16 KB, and one at least.
  */
 #ifndef CARTWHEEL_CLIENT_WINDOW_H
 #define CARTWHEEL_CLIENT_WINDOW_H

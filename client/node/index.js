@@ -123,12 +123,14 @@ class Call {
     const share = this.#timeout / (Math.min(reach, SHARES) + this.#write);
     const margin = Math.min(RETRY_MS, share / 2);
     const asked = new Set();
+    const bytes = weightOf(this.#request);
     let link = this.#nodes.first(this.#homes);
     this.#nodes.traffic.requests++;
     for (let tries = 0, time = now(); time + (this.#status === "no_node" ? 0 : margin) < deadline; tries++, time = now()) {
       if (this.#nodes.closed) throw new CartwheelError(this.#doubtful ? "unknown" : "no_node", "the client was closed");
       const brief = reach > 1 && share > TRY_MS && tries <= SHARES;
-      const until = Math.min(deadline, time + (brief ? TRY_MS : share));
+      const leastMs = this.#turns.needsTime(bytes) ? (deadline - time) * 3 / 4 : 0;
+      const until = Math.min(deadline, time + Math.max(brief ? TRY_MS : share, leastMs));
       const patience = reach < 2 ? share : this.#unanswered > 0 ? CONNECT_AGAIN_MS : CONNECT_MS;
       asked.add(link);
       this.#nodes.traffic.resends += this.#sent;
@@ -140,7 +142,8 @@ class Call {
       deadline += heldUp;
       // A node that starts holds a request for most of the try. The call then goes on.
       const held = 2 * now() > time + until && now() < deadline - LEFT_MS;
-      if (reply && this.#take(reply, link, brief, held, { began: time, until })) return reply;
+      if (reply && (2 * (now() - time) > share || reply.status === "overloaded")) this.#turns.delayed(bytes);
+      if (reply && this.#take(reply, link, brief, held, { sent: bytes, sends: turn.sends, began: time, until })) return reply;
       const late = reply ? LATE.has(this.#status) : sent && link.silent;
       if (late) this.#turns.timedOut(time);
       if (late || reply?.status === "overloaded") deadline += await this.#turns.waitToResend(turn, time);
@@ -184,7 +187,7 @@ class Call {
   }
 
   /*  Returns whether the reply completes the call. Throws if it is a final error. */
-  #take (reply, link, brief, held, { began, until }) {
+  #take (reply, link, brief, held, timing) {
     this.#turns.heard();
     this.#status = reply.status;
     this.#reason = reasonOf(reply);
@@ -199,7 +202,7 @@ class Call {
       if (isWhole(this.#request, reply)) {
         if (this.#request[KEEP]) link.keepTicket(this.#request.key, reply.ticket);
         this.#nodes.served(link);
-        this.#turns.served(weightOf(this.#request) + weightOf(reply), (now() - began) / (until - began));
+        this.#turns.served({ ...timing, received: weightOf(reply) });
         return true;
       }
       this.#status = "internal";
@@ -210,7 +213,7 @@ class Call {
     if (SETTLED.has(this.#status) || (this.#write && this.#status === "internal")) throw this.#error(link);
     if (this.#status === "overloaded") {
       this.#shed++;
-      this.#turns.shed(began);
+      this.#turns.shed(timing.began);
     }
     if (held && this.#status === "unavailable") return false;
     // A time-out of a brief try does not count, so that the node gets a try of full length.

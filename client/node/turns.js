@@ -1,7 +1,7 @@
 /*  turns.js - limits a client's calls in flight. Further calls wait in a queue.
  *
- *  The limit is by number, with the rules of client/window.h, and by bytes, because large values
- *  share one connection. The size of a read's reply is estimated from recent calls.
+ *  The limit is by number and by bytes, with the rules of client/window.h. The size of a read's
+ *  reply is estimated from recent calls.
  *
  *  Behind a standing backlog, each call would be late. So the newest call then goes first, unless
  *  it would pass a call on its key, and one of the two writes.
@@ -9,11 +9,12 @@
 import { CartwheelError } from "./error.js";
 import { now } from "./link.js";
 
-const IN_FLIGHT = 256;
+const IN_FLIGHT = 256; // places; one call may exceed them
+const PLACE_BYTES = 16384; // A call takes a place for so many bytes, and one at least.
 const IN_FLIGHT_FIRST = 128; // until the usual size of a call is known
 const IN_FLIGHT_MIN = 2; // after refusals
 const IN_FLIGHT_SLOW = 16; // after time-outs, which a slow disk causes at any number
-const IN_FLIGHT_BYTES = 4 * 2 ** 20; // may be exceeded by one call
+const LARGE_SHARE = 3; // of its time, which a large write may wait, beyond twice the quickest
 const LATELY = 16; // calls in the moving mean
 const GONE = 1024; // empty places that may remain at the front of a queue
 const STANDING_MS = 250; // A backlog stands if its oldest call has waited so long.
@@ -22,6 +23,8 @@ const QUIET_MS = 1000; // After so long without a reply, no call passes: the old
 const DOWN_MS = 5000; // After so long without a reply, a time-out is no sign of load.
 const WARY_MS = 4000; // A round of `overloaded` is remembered so long.
 const CROWDED_MS = 2000; // After a second round, one such refusal speaks for all nodes so long.
+
+const placesOf = (count, bytes) => Math.max(count, Math.floor(bytes / PLACE_BYTES));
 
 /*  Waiting calls, in their order. One that has left is dropped when it reaches an end. */
 class Queue {
@@ -49,10 +52,11 @@ class Queue {
 export class Turns {
   #flying = 0;
   #bytes = 0;
-  #window = IN_FLIGHT_FIRST; // limit of calls in flight
+  #window = IN_FLIGHT_FIRST; // limit of the places in flight
+  #quickest = Infinity; // the time of a large write without a queue
   #shrunkAt = -Infinity;
   #crowdedUntil = 0;
-  #waryUntil = 0; // Until then, a round of `overloaded` is the second one.
+  #waryUntil = 0; // Until then, a round of `overloaded` is the second one, and large writes get long tries.
   #usual = 0; // mean bytes of a call
   #heardAt = -Infinity; // when any node last replied
   #waiting = new Queue();
@@ -66,7 +70,9 @@ export class Turns {
   /*  A call that waits for `patience` ms fails. */
   constructor (patience = Infinity) { this.#patience = patience; }
 
-  get #hasRoom () { return this.#flying + 1 <= this.#window && this.#bytes < IN_FLIGHT_BYTES; }
+  get #places () { return placesOf(this.#flying, this.#bytes); }
+
+  get #hasRoom () { return this.#places + 1 <= this.#window; }
 
   #begin (turn) {
     turn.weight = turn.sends + (turn.reads ? this.#usual : 0);
@@ -167,7 +173,8 @@ export class Turns {
    *  are served, neither the try nor that wait counts: returns their time, as added to `waited`. */
   async waitToResend (turn, beganAt) {
     const isFrozen = 2 * this.#heardAt < beganAt + now(); // Then the call must go on to another node.
-    if (isFrozen || (this.#resends.length === 0 && this.#flying <= this.#window)) return 0;
+    const hasRoom = placesOf(this.#flying - 1, this.#bytes - turn.weight) + 1 <= this.#window;
+    if (isFrozen || (this.#resends.length === 0 && hasRoom)) return 0;
     await new Promise((resolve) => {
       this.#resends.push({ turn, resolve });
       this.end(turn);
@@ -179,19 +186,33 @@ export class Turns {
 
   heard () { this.#heardAt = now(); }
 
-  /*  Records a successful try: the bytes of its request and reply, and the share of its time that
-   *  it has used. */
-  served (bytes, share = 0) {
+  /*  Records a successful try: the bytes of its request and of its reply, its start and deadline,
+   *  and the bytes that its call sends in all. */
+  served ({ sent = 0, received = 0, began = now(), until = Infinity, sends = sent }) {
     this.#servedAt = now();
-    this.#usual += (bytes - this.#usual) / LATELY;
-    const step = share <= 1 / 4 ? 1 : share <= 1 / 2 ? 1 / 8 : 0;
-    this.#window = Math.min(this.#window + Math.max(step, 1 / this.#window), IN_FLIGHT);
+    this.#usual += (sent + received - this.#usual) / LATELY;
+    const isLarge = placesOf(1, sent) > 1;
+    if (!isLarge && placesOf(1, sends) > 1) return; // A read says nothing of the room for the write after it.
+    const own = placesOf(1, sent + received);
+    let [took, limit] = [now() - began, until - began];
+    if (isLarge) {
+      this.#quickest = Math.min(this.#quickest, took);
+      [took, limit] = [took - this.#quickest, this.#quickest + limit / LARGE_SHARE];
+    }
+    if (!isLarge || took <= limit) {
+      const step = 4 * took <= limit ? 1 : 2 * took <= limit ? 1 / 8 : 0;
+      this.#window = Math.min(this.#window + own * Math.max(step, Math.min(own / this.#window, 1)), IN_FLIGHT);
+    } else if (this.#places > IN_FLIGHT_MIN * own) {
+      this.shed(began);
+    } else { // This client has made no queue, so the cluster has become slower.
+      this.#quickest += took / 4;
+    }
   }
 
   /*  Halves the window after a node has shed a try, once for each round trip. */
   shed (beganAt = now(), min = IN_FLIGHT_MIN) {
     if (beganAt < this.#shrunkAt) return;
-    this.#window = Math.min(this.#window, Math.max(Math.min(this.#window, this.#flying) / 2, min));
+    this.#window = Math.min(this.#window, Math.max(Math.min(this.#window, this.#places) / 2, min));
     this.#shrunkAt = now();
   }
 
@@ -202,6 +223,12 @@ export class Turns {
     if (now() < this.#waryUntil) this.#crowdedUntil = now() + CROWDED_MS;
     this.#waryUntil = now() + WARY_MS;
   }
+
+  /*  Records that a node has answered a write of so many bytes late, or has shed it. */
+  delayed (bytes) { if (placesOf(1, bytes) > 1) this.#waryUntil = now() + WARY_MS; }
+
+  /*  Whether busy nodes would begin a short try of such a write, and not finish it. */
+  needsTime (bytes) { return placesOf(1, bytes) > 1 && now() < this.#waryUntil; }
 
   get isCrowded () { return now() < this.#crowdedUntil; }
 }

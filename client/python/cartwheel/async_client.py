@@ -4,7 +4,7 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import time
-from typing import Any, AsyncIterator, Dict, Iterable, List, Optional, Sequence, Set, Union
+from typing import Any, AsyncIterator, Dict, Iterable, List, Optional, Sequence, Set, Sized, Union
 
 import zmq
 
@@ -50,7 +50,7 @@ class AsyncClient(Base):
         put = Put(key, value, None, None, w, strict, ttl=ttl, field=field, keep_ttl=keep_ttl,
                   quorum=quorum)
         get = Get(key, None, r, strict, field=field, quorum=quorum)
-        return await self._run(self._set(get, put, timeout), key, writes=True)
+        return await self._run(self._set(get, put, timeout), key, writes=True, coming=value)
 
     async def remove(self, key: Bytes, *, r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
                      timeout: Optional[float] = None, field: Optional[Bytes] = None,
@@ -175,7 +175,7 @@ class AsyncClient(Base):
                      field: Optional[Bytes] = None,
                      timeout: Optional[float] = None) -> Optional[Reply]:
         request = Put(key, value, ttl=ttl, field=field).request()
-        return await self._run(self._begin(create, request, timeout), key, writes=True)
+        return await self._run(self._begin(create, request, timeout), key, writes=True, coming=value)
 
     async def update(self, key: Bytes, merge: Merge, *, floor: Optional[bytes] = None,
                      put_id: Optional[bytes] = None, r: Optional[int] = None,
@@ -215,7 +215,8 @@ class AsyncClient(Base):
         self._loop = self._loop or asyncio.get_running_loop()
         return self._loop
 
-    async def _run(self, steps: Steps[T], key: Bytes = b"", writes: bool = False) -> T:
+    async def _run(self, steps: Steps[T], key: Bytes = b"", writes: bool = False, coming: object = b"") -> T:
+        """`coming` is the value that the call writes after a read."""
         loop = self._own_loop()
         if asyncio.get_running_loop() is not loop:
             raise RuntimeError("an AsyncClient works in the event loop, and the process, that it was made in: make another one here")
@@ -228,7 +229,7 @@ class AsyncClient(Base):
                 future.set_exception(error)
             else:
                 future.set_result(result)
-        flight = self._engine.begin(steps, done, to_bytes(key, "key"), writes)
+        flight = self._engine.begin(steps, done, to_bytes(key, "key"), writes, len(coming) if isinstance(coming, Sized) else 0)
         try:
             self._step()
             return await future

@@ -24,6 +24,7 @@ from .link import WRITES, Answer, Link, Map, Try, lacks_descriptors
 from .nodes import Nodes
 from .reasons import reason_of
 from .tokens import UNKNOWN
+from .turns import BUSY, places
 
 LEFT = 0.5           # the least time for which a call goes on waiting for a node's start
 SHARES = 3           # a call's time-out is divided evenly among this many nodes at most
@@ -196,6 +197,7 @@ class Call:
         self.write = request["op"] in WRITES or "ticket" in request
         self.void = False  # an add's ticket is void: no node will count it
         self.size = _size(request)
+        self.large = places(1, self.size) > 1
         self.server: Optional[Link] = None  # the node whose reply completed the call
         self.homes = nodes.homes(request.get("key"))
         self.status, self.message = "no_node", ""
@@ -226,7 +228,7 @@ class Call:
                 raise CartwheelError("unknown" if self.doubtful else "no_node", "the client was closed")
             brief = reach > 1 and share > TRY and tries <= SHARES
             until = min(deadline, now + (TRY if brief else share))
-            wary = now < self.nodes.wary and not self.nodes.insist
+            wary = now < self.nodes.wary and (self.large or not self.nodes.insist)
             if wary:  # Busy nodes would begin short tries, and finish none.
                 until = max(until, now + 0.75 * (deadline - now))
             patience = (CONNECT_AGAIN if self.unanswered else CONNECT) if reach > 1 else min(share, link.patience())
@@ -349,6 +351,8 @@ class Call:
         # A time-out of a brief try does not count, so that the node gets a try of full length.
         self.inconclusive += not (brief and status in ("timeout", "unknown") or held and status == "unavailable")
         self.shed += status == "overloaded"
+        if self.large and status in BUSY:  # A few such writes are load enough.
+            self.nodes.wary = time.monotonic() + WARY
         return False
 
     def again(self, answer: Answer) -> bool:

@@ -18,11 +18,10 @@ import zmq
 
 from .calls import CartwheelError, Steps
 from .diagnosis import DELAY
-from .link import Answer, Link, Own, Try, lacks_descriptors
+from .link import WRITES, Answer, Link, Own, Try, lacks_descriptors
 from .nodes import Nodes
-from .turns import BUSY, Place, Turns
+from .turns import BUSY, Place, Turns, places
 
-IN_FLIGHT_BYTES = 4 << 20  # limit of the bytes of the values in flight
 PASSES = 64         # limit of passes in one step, so that a flood cannot delay time-outs
 RING_SECONDS = 2.0  # time-out of a ring request
 
@@ -40,8 +39,9 @@ def _raise(result: Any, error: Optional[BaseException]) -> None:
 class Flight:
     """A started call. `done` is called once, with its result or its error."""
 
-    def __init__(self, steps: Steps[Any], done: Done) -> None:
+    def __init__(self, steps: Steps[Any], done: Done, coming: int = 0) -> None:
         self.steps, self.done = steps, done
+        self.coming = coming  # bytes of the write that follows the call's read
         self.attempt: Optional[Try] = None
         self.weight = 0
         self.waited = 0.0  # as in Nodes
@@ -66,9 +66,10 @@ class Engine:
         self._times: List[Tuple[float, int, Try, bytes]] = []
         self._order = itertools.count()
 
-    def begin(self, steps: Steps[Any], done: Done, key: bytes = b"", writes: bool = False) -> Flight:
+    def begin(self, steps: Steps[Any], done: Done, key: bytes = b"", writes: bool = False,
+              coming: int = 0) -> Flight:
         """Starts a call, or lets it wait. `key` and `writes` say which calls it must not pass."""
-        flight = Flight(steps, done)
+        flight = Flight(steps, done, coming)
         if self.has_room() and not self._turns and not self._resends:
             self._flying.add(flight)
             self._resume(flight, None)
@@ -79,7 +80,7 @@ class Engine:
 
     def has_room(self) -> bool:
         """Whether a new call would be sent at once."""
-        return len(self._flying) + 1 <= self._turns.window and self._bytes < IN_FLIGHT_BYTES
+        return self._places() + 1 <= self._turns.window
 
     def cancel(self, flight: Flight) -> None:
         """Abandons a call. A node may still execute a request that was sent."""
@@ -133,6 +134,13 @@ class Engine:
 
     # ---- calls ----
 
+    def _places(self) -> int:
+        return places(len(self._flying), self._bytes)
+
+    def _is_beyond(self, flight: Flight) -> bool:
+        """Whether the other calls in flight fill the window."""
+        return places(len(self._flying) - 1, self._bytes - flight.weight) + 1 > self._turns.window
+
     def _take_off(self) -> bool:
         """Starts queued calls while there is room. Returns whether it started any."""
         began = False
@@ -169,8 +177,9 @@ class Engine:
         else:
             flight.attempt, attempt.flight = attempt, flight
             if flight in self._flying:
-                self._bytes += attempt.weight - flight.weight
-                flight.weight = attempt.weight
+                weight = max(attempt.weight, flight.coming)
+                self._bytes += weight - flight.weight
+                flight.weight = weight
             self._begin(attempt)
             return
         if link is not None and self.nodes.wants_ring(link, time.monotonic()):
@@ -249,9 +258,11 @@ class Engine:
         flight, began = attempt.flight, attempt.sent_ms / 1000
         if self.nodes.insist and answer.sent and flight in self._flying and flight.attempt is attempt:
             status = None if answer.reply is None else answer.reply.get("status", "")
-            self._turns.take(status, began, attempt.until, time.monotonic(), len(self._flying))
+            # A read that succeeds says nothing of the room for the large write after it.
+            if status in BUSY or attempt.request["op"] in WRITES or places(1, flight.weight) == 1:
+                self._turns.take(status, began, attempt.until, time.monotonic(), self._places(), attempt.weight)
             frozen = 2 * self._turns.heard < began + time.monotonic()  # Then the call must go on to another node.
-            if status in BUSY and not frozen and (self._resends or len(self._flying) > self._turns.window):
+            if status in BUSY and not frozen and (self._resends or self._is_beyond(flight)):
                 self._flying.remove(flight)
                 self._bytes -= flight.weight
                 flight.attempt, flight.weight = None, 0

@@ -9,17 +9,24 @@ import math
 from collections import Counter, OrderedDict
 from typing import Dict, Generic, Hashable, NamedTuple, Optional, TypeVar
 
-IN_FLIGHT = 256      # limit of calls in flight; the others wait in a queue
+IN_FLIGHT = 256      # limit of the places in flight; other calls wait in a queue
+PLACE_BYTES = 16384  # A call takes a place for so many bytes, and one at least.
 IN_FLIGHT_MIN = 2    # after refusals
 IN_FLIGHT_SLOW = 16  # after time-outs, which a slow disk causes at any number
 STANDING = 0.25      # A backlog stands if its oldest call has waited so many seconds.
 OLDEST_SHARE = 8     # It still gets one of so many turns.
 QUIET = 1.0          # After so long without a reply, no call passes: the old ones are to fail.
+LARGE_SHARE = 3      # of its time, which a large write may wait, beyond twice the quickest
 DOWN = 5.0           # After so long without a reply, a time-out is no sign of load.
 
 BUSY = ("overloaded", "timeout", "unknown", None)  # ends of a try that speak of load
 
 C = TypeVar("C", bound=Hashable)
+
+
+def places(count: int, size: int) -> int:
+    """Returns the places that so many calls take, with so many bytes in all."""
+    return max(count, size // PLACE_BYTES)
 
 
 class Place(NamedTuple):
@@ -33,6 +40,7 @@ class Turns(Generic[C]):
         self.window = float(IN_FLIGHT)
         self.progress = -math.inf  # when a try last succeeded, or the window got smaller
         self._shrunk = self.heard = -math.inf
+        self._quickest = math.inf  # the time of a large write without a queue
         self._waiting: "OrderedDict[C, Place]" = OrderedDict()
         self._by_key: Dict[bytes, "OrderedDict[C, None]"] = {}
         self._writes: "Counter[bytes]" = Counter()  # of the waiting calls, by key
@@ -82,17 +90,30 @@ class Turns(Generic[C]):
 
     # ---- the window ----
 
-    def take(self, status: object, began: float, until: float, now: float, flying: int) -> None:
-        """Records the end of a try. Its `status` is None if no reply came in time."""
+    def take(self, status: object, began: float, until: float, now: float, flying: int, size: int = 0) -> None:
+        """Records the end of a try that sent `size` bytes, with `flying` places in flight.
+
+        Its `status` is None if no reply came in time."""
         if status is not None:
             self.heard = now
+        own, took, limit = places(1, size), now - began, until - began
         if status in ("ok", "not_found"):
             self.progress = now
-            took, limit = now - began, until - began
-            step = 1 if 4 * took <= limit else 0.125 if 2 * took <= limit else 0
-            self.window = min(self.window + max(step, 1 / self.window), IN_FLIGHT)
-        elif status in BUSY and began >= self._shrunk and now < self.heard + DOWN:
-            least = IN_FLIGHT_MIN if status == "overloaded" else IN_FLIGHT_SLOW
+            if own > 1:
+                self._quickest = min(self._quickest, took)
+                took, limit = took - self._quickest, self._quickest + limit / LARGE_SHARE
+            if own == 1 or took <= limit:
+                step = 1 if 4 * took <= limit else 0.125 if 2 * took <= limit else 0
+                self.window = min(self.window + own * max(step, min(own / self.window, 1)), IN_FLIGHT)
+            elif flying > IN_FLIGHT_MIN * own:
+                self._shrink(began, now, flying, IN_FLIGHT_MIN)
+            else:  # This client has made no queue, so the cluster has become slower.
+                self._quickest += took / 4
+        elif status in BUSY and now < self.heard + DOWN:
+            self._shrink(began, now, flying, IN_FLIGHT_MIN if status == "overloaded" else IN_FLIGHT_SLOW)
+
+    def _shrink(self, began: float, now: float, flying: int, least: int) -> None:
+        if began >= self._shrunk:
             window = max(min(self.window, flying) / 2, least)
             if window < self.window:
                 self.window, self.progress = window, now

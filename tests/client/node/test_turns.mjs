@@ -12,9 +12,9 @@ function fill (turns, turn = { sends: 0 }) {
 
 test("the limits by number and by bytes", () => {
   for (const [served, turn, count] of [[[], { sends: 0 }, 128], [[0, 0], { sends: 0 }, 130], [Array(200).fill(0), { sends: 0 }, 256],
-    [[], { sends: 2 ** 20 }, 4], [[2 ** 24], { sends: 0, reads: true }, 4], [[2 ** 24], { sends: 0 }, 129]]) {
+    [[], { sends: 2 ** 20 }, 2], [[2 ** 24], { sends: 0, reads: true }, 4], [[2 ** 24], { sends: 0 }, 256]]) {
     const turns = new Turns();
-    served.forEach((size) => turns.served(size));
+    served.forEach((size) => turns.served({ received: size }));
     assert.equal(fill(turns, turn), count);
   }
 });
@@ -26,6 +26,26 @@ test("shedding halves the calls in flight", () => {
   turns.shed();
   flying.forEach((turn) => turns.end(turn));
   assert.equal(fill(turns), 5);
+});
+
+test("large writes that have waited long halve the bytes in flight, and their reads add no room", (t) => {
+  let time = 0;
+  t.mock.method(performance, "now", () => time);
+  const [turns, sends] = [new Turns(), 2 ** 17];
+  const flying = Array.from({ length: 16 }, () => ({ sends }));
+  flying.forEach((turn) => turns.take(turn));
+  for (time of [50, 400]) turns.served({ sent: sends, began: 0, until: 600 });
+  turns.served({ sends });
+  flying.forEach((turn) => turns.end(turn));
+  assert.equal(fill(turns, { sends }), 8);
+});
+
+test("only large writes get long tries, after one has met a busy node", () => {
+  const turns = new Turns();
+  turns.delayed(100);
+  assert.equal(turns.needsTime(100000), false);
+  turns.delayed(100000);
+  assert.deepEqual([100, 100000].map((size) => turns.needsTime(size)), [false, true]);
 });
 
 test("waiting calls begin in their order", async () => {
@@ -102,7 +122,7 @@ test("a resend waits for room, passes new calls, and gets its time back if other
     const resend = turns.waitToResend(flying[0], time);
     assert.ok(turns.take({ sends: 0 }));
     time += 700;
-    if (served) turns.served(0, 1);
+    if (served) turns.served({ began: 0, until: time });
     flying.slice(1, 3).forEach((turn) => turns.end(turn));
     assert.equal(await resend, served ? 700 : 0);
   }

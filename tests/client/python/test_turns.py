@@ -52,6 +52,33 @@ class Window(unittest.TestCase):
             sizes.append(turns.window)
         self.assertEqual(sizes, [50, 25, 16, 16, 8, 8, 11])
 
+    def test_a_large_write_that_has_waited_long_halves_it(self):
+        for size, flying, windows in (2**17, 128, [256, 64, 72]), (2**17, 8, [256] * 3), (100, 128, [256] * 3):
+            turns, sizes = Turns(), []
+            for now, took in enumerate([0.05, 0.4, 0.05]):
+                turns.take("ok", now, now + 0.6, now + took, flying, size)
+                sizes.append(turns.window)
+            self.assertEqual(sizes, windows)
+
+    def test_the_value_of_a_set_takes_its_places_before_the_read(self):
+        unused = self.enterContext(socket.socket())
+        unused.bind(("127.0.0.1", 0))
+
+        async def ends():
+            async with cartwheel.AsyncClient("%s:%d" % unused.getsockname(), timeout=600, queue_timeout=0.001) as client:
+                calls = [asyncio.ensure_future(client.set("k", bytes(2**19))) for _ in range(9)]
+                await asyncio.wait(calls[8:], timeout=60)
+            return [error.status for error in await asyncio.gather(*calls, return_exceptions=True)]
+        self.assertEqual(asyncio.run(ends()), ["no_node"] * 8 + ["overloaded"])
+
+    def test_a_large_write_gets_long_tries_once_a_node_is_busy(self):
+        for size in 100, 100000:
+            nodes = scripted.new_nodes(3)
+            nodes.insist = True
+            began, steps = time.monotonic(), about_key(nodes, {"op": "put", "key": b"k", "value": bytes(size)}, scripted.TIMEOUT)
+            run = scripted.Run(nodes, steps, [scripted.refusal("overloaded"), scripted.STORED])
+            self.assertEqual([end > began + scripted.TIMEOUT / 2 for end in run.ends], [False, size > 100])
+
     def test_after_two_rounds_of_refusals_one_speaks_for_all_nodes(self):
         nodes = scripted.new_nodes(3)
         for tries, rests in (3, False), (3, True), (1, True):
