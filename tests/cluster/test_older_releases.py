@@ -1,8 +1,8 @@
 #!/usr/bin/python3
-"""test_older_releases.py - real builds of releases before the last one: their commands and their stopped clusters work
-with this version, and their running nodes are refused.
+"""test_older_releases.py - real builds of releases before the last one: their commands, gateways and stopped clusters
+work with this version, and their running nodes are refused.
 
-`make release-0.4.0 release-0.5.0` builds them. test_formats.py opens their folders.
+`make release-0.4.0` builds one, and so on up to 0.7.0. test_formats.py opens their folders.
 """
 import os
 import re
@@ -14,8 +14,11 @@ import samples
 from cluster import ClusterCase, ask
 from commands import DONE, REFUSED, RUN_SECONDS, environment
 from harness import Node, wait_for
+from http_gateway import Gateway
+from redis_gateway import RedisGateway
 
 SECONDS = 60
+VERSIONS = ("0.4.0", "0.5.0", "0.6.0", "0.7.0")
 
 
 class OlderReleases(ClusterCase):
@@ -34,7 +37,7 @@ class OlderReleases(ClusterCase):
         made = samples.Samples(self.client_of(node))
         made.wide("wide", 1001)
         made.decisions("")
-        for turn, version in enumerate(("0.4.0", "0.5.0"), 1):
+        for turn, version in enumerate(VERSIONS, 1):
             def run(*arguments):
                 return self.command(self.program(version), node, *arguments)
             with self.subTest(version=version):
@@ -49,6 +52,21 @@ class OlderReleases(ClusterCase):
                 self.assertEqual(sorted(run("keys").split()), ["cart", "count", "lock", "seats", "wide"])
                 for arguments in ("status", "--json"), ("ring",), ("inspect", "cart"), ("plan", "leave", "node2"):
                     self.assertIn("node1", run(*arguments))
+
+    def test_their_gateways(self):
+        cluster = self.new_cluster(3).start()
+        for turn, version in enumerate(VERSIONS[2:], 1):
+            with self.subTest(version=version):
+                old = releases.command_of(self.program(version))
+                wire = RedisGateway(self, cluster.nodes, executable=old).connect()
+                http = self.enterContext(Gateway(cluster[0].client_endpoint, arguments=("--timeout", "30000"), executable=old))
+                self.assertEqual([wire("SET", version, "tea", "EX", 3600), wire("INCR", "turns"), wire("HINCRBY", "cart", "milk", 2)],
+                                 [b"OK", turn, 2 * turn])
+                self.assertEqual(http.ask("GET", "/keys/" + version)[::2], (200, b"tea"))
+                self.assertEqual(http.ask("PUT", "/keys/" + version, "milk")[0], 204)
+                self.assertEqual([wire("GET", version), wire("DEL", version), wire("GET", version)], [b"milk", 1, None])
+                if version == "0.7.0":
+                    self.assertEqual([wire("SET", "lock", owner, "NX") for owner in ("anna", "bert")], [b"OK", None])
 
     def test_the_command_of_050_exports_keys_that_were_written_again(self):
         old = self.program("0.5.0")
@@ -87,7 +105,8 @@ class OlderReleases(ClusterCase):
 
     def expect_named(self, node, version, by):
         """The log and the status of `by` name the old node, and the way."""
-        said = "%s runs %s, which forms no cluster with releases after 0.6.0: upgrade it to 0.6.0 first" % (node, version)
+        step = "0.8.0" if version in VERSIONS[2:] else "0.6.0"
+        said = "%s runs %s, which forms no cluster with releases after %s: upgrade it to %s first" % (node, version, step, step)
         wait_for(lambda: re.search(said, by.errors()), "the refusal in the log", SECONDS)
         wait_for(lambda: re.search(said, self.command(harness.program(), by, "status")), "the refusal in the status", SECONDS)
 
@@ -108,7 +127,7 @@ class OlderReleases(ClusterCase):
 
     def test_a_stopped_cluster_starts_with_this_version(self):
         """node3 is down throughout, and then comes back with the old program."""
-        for version in "0.4.0", "0.5.0":
+        for version in VERSIONS:
             with self.subTest(version=version):
                 old = self.program(version)
                 cluster = self.new_cluster(4, settings={"request/timeout": 20000})
