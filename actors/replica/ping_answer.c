@@ -5,7 +5,7 @@
 
 #define FREQUENT_US 1000000u /* between two pings */
 #define WINDOW_US 2000000u   /* Older batches count half. */
-#define STALL_US 100000u     /* No step computes so long. */
+#define STALL_US 100000u     /* A step so long has mostly waited. */
 #define SEARCHED_COUNT 4096u /* replies at the head of a queue, where the oldest are */
 
 /*  Lowers `held` to the request of the message, if that belongs to the sender of the ping. */

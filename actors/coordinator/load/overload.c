@@ -133,9 +133,12 @@ static uint64_t s_find_queue (coordinator_t *self, op_t op, const request_t *req
     return prompt < s_need (self, op, request) ? queued : 0;
 }
 
-/*  One ping may mistake the cause, so the majority of the last ones counts (Boyer and Moore). */
+/*  One ping may mistake the cause, so the majority of the last ones counts (Boyer and Moore).
+ *  Each interval of the pings has one vote. */
 static void s_note_cause (overload_t *self, shortage_t cause, uint64_t now_us)
 {
+    if (self->blamed_us != 0 && now_us < self->blamed_us + PING_US)
+        return;
     if (self->lead == 0 || now_us > self->blamed_us + REPORTED_US) {
         self->shortage = cause;
         self->lead = 0;

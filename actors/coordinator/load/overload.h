@@ -40,7 +40,7 @@ typedef struct {
     uint64_t until_us;      /* The lower limits hold until then, ... */
     uint64_t tight_us;      /* ... and those on the wait only until this time. */
     uint64_t refused_us;    /* the last refusal; 0: none */
-    uint64_t blamed_us;     /* when a queue was last found */
+    uint64_t blamed_us;     /* the last vote */
     shortage_t shortage;    /* the usual cause of the last queues, ... */
     unsigned lead;          /* ... by so many votes */
 } overload_t;

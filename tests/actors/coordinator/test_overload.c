@@ -98,10 +98,14 @@ Test (overload, one_queue_of_another_kind_does_not_change_the_blame)
         pong->roots_reply = (roots_reply_t){.request = rig.drive.now_us, .parked_us = 900 * MS};
         rig_from (&rig, node, pong);
     }
-    cr_assert (s_is_refused (&rig, 1000));
-    cr_assert_eq (s_shortage (&rig), SHORTAGE_CPU);
-    for (int i = 0; i < 16; i++)
+    rig.drive.now_us += 50 * MS;
+    for (int i = 0; i < 100; i++)
         cr_assert (s_is_refused (&rig, 1000));
+    cr_assert_eq (s_shortage (&rig), SHORTAGE_CPU);
+    for (int i = 0; i < 16; i++) {
+        rig.drive.now_us += 50 * MS;
+        cr_assert (s_is_refused (&rig, 1000));
+    }
     cr_assert_eq (s_shortage (&rig), SHORTAGE_DISK);
     rig_close (&rig);
 }
