@@ -142,10 +142,11 @@ class Call {
       deadline += heldUp;
       // A node that starts holds a request for most of the try. The call then goes on.
       const held = 2 * now() > time + until && now() < deadline - LEFT_MS;
-      if (reply && (2 * (now() - time) > share || reply.status === "overloaded")) this.#turns.delayed(bytes);
+      if (reply && leastMs > 0 && 2 * (now() - time) > share) this.#turns.delayed(bytes); // The nodes are still busy.
       if (reply && this.#take(reply, link, brief, held, { sent: bytes, sends: turn.sends, began: time, until })) return reply;
       const late = reply ? LATE.has(this.#status) : sent && link.silent;
-      if (late) this.#turns.timedOut(time);
+      if (late) this.#turns.timedOut(time, bytes);
+      if (reply && (late || this.#status === "overloaded")) this.#turns.delayed(bytes);
       if (late || reply?.status === "overloaded") deadline += await this.#turns.waitToResend(turn, time);
       if (denied) { // A new token may not have reached this node yet, so the others are tried.
         this.#status = "forbidden";
@@ -153,7 +154,7 @@ class Call {
         this.#message = denied;
         this.#inconclusive++;
       }
-      if (this.#again(reply, sent)) continue;
+      if (this.#again(reply, sent) && (reply || leastMs === 0)) continue; // After a long silence, the node is frozen.
       this.#unanswered = 0;
       const absence = this.#request[ABSENCE];
       const told = absence?.take(reply, link, this.#nodes);

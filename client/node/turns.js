@@ -56,7 +56,8 @@ export class Turns {
   #quickest = Infinity; // the time of a large write without a queue
   #shrunkAt = -Infinity;
   #crowdedUntil = 0;
-  #waryUntil = 0; // Until then, a round of `overloaded` is the second one, and large writes get long tries.
+  #waryUntil = 0; // Until then, a round of `overloaded` is the second one.
+  #delayedUntil = 0; // Until then, large writes get long tries.
   #usual = 0; // mean bytes of a call
   #heardAt = -Infinity; // when any node last replied
   #waiting = new Queue();
@@ -216,7 +217,10 @@ export class Turns {
     this.#shrunkAt = now();
   }
 
-  timedOut (beganAt) { if (now() < this.#heardAt + DOWN_MS) this.shed(beganAt, IN_FLIGHT_SLOW); }
+  /*  A large write at a frozen node must leave room for other calls. */
+  timedOut (beganAt, bytes = 0) {
+    if (now() < this.#heardAt + DOWN_MS) this.shed(beganAt, IN_FLIGHT_SLOW + placesOf(1, bytes) - 1);
+  }
 
   /*  Records that most nodes have shed a call. */
   crowd () {
@@ -225,10 +229,10 @@ export class Turns {
   }
 
   /*  Records that a node has answered a write of so many bytes late, or has shed it. */
-  delayed (bytes) { if (placesOf(1, bytes) > 1) this.#waryUntil = now() + WARY_MS; }
+  delayed (bytes) { if (placesOf(1, bytes) > 1) this.#delayedUntil = now() + WARY_MS; }
 
   /*  Whether busy nodes would begin a short try of such a write, and not finish it. */
-  needsTime (bytes) { return placesOf(1, bytes) > 1 && now() < this.#waryUntil; }
+  needsTime (bytes) { return placesOf(1, bytes) > 1 && now() < this.#delayedUntil; }
 
   get isCrowded () { return now() < this.#crowdedUntil; }
 }

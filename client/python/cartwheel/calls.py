@@ -228,8 +228,9 @@ class Call:
                 raise CartwheelError("unknown" if self.doubtful else "no_node", "the client was closed")
             brief = reach > 1 and share > TRY and tries <= SHARES
             until = min(deadline, now + (TRY if brief else share))
-            wary = now < self.nodes.wary and (self.large or not self.nodes.insist)
-            if wary:  # Busy nodes would begin short tries, and finish none.
+            wary = now < self.nodes.wary and not self.nodes.insist
+            patient = self.large and now < self.nodes.delayed
+            if wary or patient:  # Busy nodes would begin short tries, and finish none.
                 until = max(until, now + 0.75 * (deadline - now))
             patience = (CONNECT_AGAIN if self.unanswered else CONNECT) if reach > 1 else min(share, link.patience())
             tries += 1
@@ -247,11 +248,13 @@ class Call:
             if answer.reply is not None and self.take(answer.reply, link, brief, held):
                 if wary and time.monotonic() > now + share / 2:  # The nodes are still busy.
                     self.nodes.wary = time.monotonic() + WARY
+                if patient and time.monotonic() > now + share / 2:
+                    self.nodes.delayed = time.monotonic() + WARY
                 return answer.reply
             now = time.monotonic()
             if not answer.sent and link.is_denied():
                 self.deny()
-            if self.again(answer):
+            if self.again(answer) and not (patient and answer.reply is None):  # That node is frozen.
                 continue
             self.unanswered = 0
             told = self.take_absence(answer.reply or {}, link)
@@ -352,7 +355,7 @@ class Call:
         self.inconclusive += not (brief and status in ("timeout", "unknown") or held and status == "unavailable")
         self.shed += status == "overloaded"
         if self.large and status in BUSY:  # A few such writes are load enough.
-            self.nodes.wary = time.monotonic() + WARY
+            self.nodes.delayed = time.monotonic() + WARY
         return False
 
     def again(self, answer: Answer) -> bool:

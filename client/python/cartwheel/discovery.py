@@ -125,8 +125,8 @@ class Discovery:
         if cluster != self._cluster:
             self._cluster, self._region = cluster, itself.get("region")
         self._learn_at += max(len(members) - AGE, 0)
-        found = [(endpoint_of(one), key_of(one)) for one in preferred(members, self._region)
-                 if one.get("state") in ("up", "joining") and not (given and one is itself)]
+        staying = [one for one in members if one.get("state") in ("up", "joining") and not (given and one is itself)]
+        found = [(endpoint_of(one), key_of(one)) for one in preferred(staying, self._region)]
         known = {link.endpoint for link in self._given}
         self._members = [(endpoint, key) for endpoint, key in found
                          if endpoint and endpoint not in known and (key or not self._given[0].key)][:MEMBERS]

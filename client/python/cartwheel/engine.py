@@ -20,7 +20,7 @@ from .calls import CartwheelError, Steps
 from .diagnosis import DELAY
 from .link import WRITES, Answer, Link, Own, Try, lacks_descriptors
 from .nodes import Nodes
-from .turns import BUSY, Place, Turns, places
+from .turns import BUSY, Turns, Waiter, places
 
 PASSES = 64         # limit of passes in one step, so that a flood cannot delay time-outs
 RING_SECONDS = 2.0  # time-out of a ring request
@@ -74,7 +74,7 @@ class Engine:
             self._flying.add(flight)
             self._resume(flight, None)
         else:
-            self._turns.add(flight, Place(time.monotonic(), key, writes))
+            self._turns.add(flight, Waiter(time.monotonic(), key, writes))
             self._take_off()
         return flight
 

@@ -51,6 +51,7 @@ class Nodes:
         self.heard = 0.0  # when any node last replied to a call
         self.crowded = 0.0  # Until then, all nodes count as overloaded.
         self.wary = 0.0  # Until then, a round of `overloaded` is remembered.
+        self.delayed = 0.0  # Until then, large writes get long tries.
         self.waited = 0.0  # of the call that runs now: seconds that do not count against its time-out
         self.insist = False  # calls are concurrent, so a call that all nodes shed is retried
         self._open, self._close = open_link, close_link

@@ -29,7 +29,7 @@ def places(count: int, size: int) -> int:
     return max(count, size // PLACE_BYTES)
 
 
-class Place(NamedTuple):
+class Waiter(NamedTuple):
     since: float
     key: bytes
     writes: bool
@@ -41,7 +41,7 @@ class Turns(Generic[C]):
         self.progress = -math.inf  # when a try last succeeded, or the window got smaller
         self._shrunk = self.heard = -math.inf
         self._quickest = math.inf  # the time of a large write without a queue
-        self._waiting: "OrderedDict[C, Place]" = OrderedDict()
+        self._waiting: "OrderedDict[C, Waiter]" = OrderedDict()
         self._by_key: Dict[bytes, "OrderedDict[C, None]"] = {}
         self._writes: "Counter[bytes]" = Counter()  # of the waiting calls, by key
         self._passes = 0
@@ -51,22 +51,22 @@ class Turns(Generic[C]):
 
     # ---- the queue ----
 
-    def add(self, call: C, place: Place) -> None:
-        self._waiting[call] = place
-        self._by_key.setdefault(place.key, OrderedDict())[call] = None
-        if place.writes:
-            self._writes[place.key] += 1
+    def add(self, call: C, waiter: Waiter) -> None:
+        self._waiting[call] = waiter
+        self._by_key.setdefault(waiter.key, OrderedDict())[call] = None
+        if waiter.writes:
+            self._writes[waiter.key] += 1
 
     def remove(self, call: C) -> None:
         """Removes the call, if it waits."""
-        place = self._waiting.pop(call, None)
-        if place is None:
+        waiter = self._waiting.pop(call, None)
+        if waiter is None:
             return
-        del self._by_key[place.key][call]
-        if place.writes:
-            self._writes[place.key] -= 1
-        if not self._by_key[place.key]:
-            del self._by_key[place.key], self._writes[place.key]
+        del self._by_key[waiter.key][call]
+        if waiter.writes:
+            self._writes[waiter.key] -= 1
+        if not self._by_key[waiter.key]:
+            del self._by_key[waiter.key], self._writes[waiter.key]
 
     def oldest(self) -> Optional[C]:
         return next(iter(self._waiting), None)
@@ -110,7 +110,8 @@ class Turns(Generic[C]):
             else:  # This client has made no queue, so the cluster has become slower.
                 self._quickest += took / 4
         elif status in BUSY and now < self.heard + DOWN:
-            self._shrink(began, now, flying, IN_FLIGHT_MIN if status == "overloaded" else IN_FLIGHT_SLOW)
+            # A large write at a frozen node must leave room for other calls.
+            self._shrink(began, now, flying, IN_FLIGHT_MIN if status == "overloaded" else IN_FLIGHT_SLOW + own - 1)
 
     def _shrink(self, began: float, now: float, flying: int, least: int) -> None:
         if began >= self._shrunk:

@@ -40,6 +40,14 @@ test("large writes that have waited long halve the bytes in flight, and their re
   assert.equal(fill(turns, { sends }), 8);
 });
 
+test("a large write that times out leaves room for small calls", () => {
+  const turns = new Turns();
+  turns.take({ sends: 2 ** 20 });
+  turns.heard();
+  turns.timedOut(performance.now(), 2 ** 20);
+  assert.ok(fill(turns) >= 15);
+});
+
 test("only large writes get long tries, after one has met a busy node", () => {
   const turns = new Turns();
   turns.delayed(100);

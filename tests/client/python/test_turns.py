@@ -8,7 +8,7 @@ import unittest
 import cartwheel
 import scripted
 from cartwheel.calls import about_key
-from cartwheel.turns import Place, Turns
+from cartwheel.turns import Turns, Waiter
 
 
 def order(calls, now):
@@ -16,7 +16,7 @@ def order(calls, now):
     turns = Turns()
     turns.take("ok", now, now + 1, now, 1)
     for call in calls:
-        turns.add(call, Place(0, call[0].lower().encode(), call[0].isupper()))
+        turns.add(call, Waiter(0, call[0].lower().encode(), call[0].isupper()))
     return [turns.pop(now) for _ in calls]
 
 
@@ -76,8 +76,15 @@ class Window(unittest.TestCase):
             nodes = scripted.new_nodes(3)
             nodes.insist = True
             began, steps = time.monotonic(), about_key(nodes, {"op": "put", "key": b"k", "value": bytes(size)}, scripted.TIMEOUT)
-            run = scripted.Run(nodes, steps, [scripted.refusal("overloaded"), scripted.STORED])
-            self.assertEqual([end > began + scripted.TIMEOUT / 2 for end in run.ends], [False, size > 100])
+            run = scripted.Run(nodes, steps, [scripted.refusal("overloaded"), scripted.SILENT, scripted.STORED])
+            self.assertEqual([end > began + scripted.TIMEOUT / 2 for end in run.ends[:2]], [False, size > 100])
+            self.assertEqual(run.asked[1] != run.asked[2], size > 100, "after a long try, a silent node gets no resend")
+            self.assertEqual(nodes.wary, 0, "other calls keep their short tries")
+
+    def test_a_large_write_that_times_out_leaves_room_for_small_calls(self):
+        turns = Turns()
+        turns.take("timeout", 0, 1, 1, 64, 2**20)
+        self.assertEqual(turns.window, 64 + 15)
 
     def test_after_two_rounds_of_refusals_one_speaks_for_all_nodes(self):
         nodes = scripted.new_nodes(3)
