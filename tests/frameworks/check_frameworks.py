@@ -57,16 +57,15 @@ class Frameworks(ClusterCase):
         """Returns the gateway, and the address of the application."""
         section = re.search(r"### %s\n(.*?)(?=\n##|\Z)" % title, read("../../docs/redis/redis-libraries.md"), re.S)[1]
         options, recipe = re.search(r"```sh\ncartwheel redis(.*?)```\n```\w+\n(.*?)```", section, re.S).groups()
-        files = re.findall(r"`(\w+\.\w+)` beside[^\n]*\n\n```\w+\n(.*?)```", section, re.S)
         gateway = new_gateway(*shlex.split(options)) if new_gateway else RedisGateway(self, nodes, *shlex.split(options))
         self.assertIn("127.0.0.1:6379", recipe)
         recipe = recipe.replace("127.0.0.1:6379", "%s:%d" % gateway.address)
-        return gateway, self.launch(gateway, nodes, name, command, recipe, files)
+        return gateway, self.launch(gateway, nodes, name, command, recipe)
 
-    def launch(self, gateway, nodes, name, command, recipe="", files=()):
+    def launch(self, gateway, nodes, name, command, recipe=""):
         folder = tempfile.mkdtemp(dir=nodes[0].folder)
         os.symlink(os.environ["NODE_PATH"], os.path.join(folder, "node_modules"))
-        for path, text in (name, read(name + ".in").replace("RECIPE\n", recipe)), ("recipe", recipe), *files:
+        for path, text in (name, read(name + ".in").replace("RECIPE\n", recipe)), ("recipe", recipe):
             with open(os.path.join(folder, path), "w") as file:
                 file.write(text)
         return self.serve(gateway, folder, "%s %s" % (command, name))
