@@ -182,7 +182,9 @@
     F (BOOL, later, 0, 1) /* within sync_ms: no reply waits for it */
 
 #define FIELDS_synced(F, L, R) /* syncer -> replica: all commits up to here are on disk */ \
-    F (U64, sequence, 0, UINT64_MAX)
+    F (U64, sequence, 0, UINT64_MAX)                                                       \
+    F (U64, written, 0, UINT64_MAX) /* store_written at the start of the flush */          \
+    F (U64, took_us, 0, UINT64_MAX)
 
 #define FIELDS_publish(F, L, R) /* any role -> monitor: an event to publish */ \
     F (TEXT, topic, 1, LIMIT_NAME_BYTES)                                       \

@@ -22,7 +22,7 @@
 #define TAIL_roots_reply(F, L, R) /* for a ping: actors/replica/ping_answer.h */ \
     F (U64, held, 0, UINT64_MAX) /* the sender's oldest request that waits here; 0: none */ \
     F (U32, parked_us, 0, UINT32_MAX) /* how long messages have waited for their pages */ \
-    F (BOOL, disk_bound, 0, 1) /* The replica spends most of its time in commits. */ \
+    F (BOOL, disk_bound, 0, 1) /* The replica mostly commits, or has just stalled. */ \
     F (U32, flush_us, 0, UINT32_MAX) /* the queue of its disk: actors/replica/flush_queue.h */ \
     F (BOOL, idle, 0, 1) /* It spends most of its time waiting for messages. */
 #define FIELDS_roots_reply(F, L, R) \

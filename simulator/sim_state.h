@@ -188,6 +188,7 @@ struct node {
     unsigned disputes; /* replies with roots that differed from its store */
     bool flushing;
     bool flush_again;
+    uint64_t flush_us;         /* the length of the last flush */
     uint64_t flush_written;    /* store_written at the start of the last flush */
     uint64_t batch_written;    /* likewise at the end of the last batch */
     uint64_t flush_sequence;   /* commits that the running flush covers */

@@ -33,6 +33,7 @@ static void s_begin_flush (sim_t *sim, node_t *self)
         length += self->hung_until_us - sim->now_us;
     self->flushing = true;
     self->flush_again = false;
+    self->flush_us = length;
     self->flush_sequence = store_sequence (self->store);
     memory_store_begin_flush (self->store);
     sim_after (
@@ -62,6 +63,8 @@ void stub_roles_flushed (sim_t *sim, node_t *self)
         return;
     message_t *message = message_new (MESSAGE_synced);
     message->synced.sequence = self->flush_sequence;
+    message->synced.written = self->flush_written;
+    message->synced.took_us = self->flush_us;
     s_send (sim, self, ROLE_SYNCER, ROLE_REPLICA, &message);
     if (self->flush_again)
         s_begin_flush (sim, self);

@@ -552,6 +552,7 @@ static const store_vtable_t s_vtable = {
     .damaged = s_damaged,
     .mark = s_mark,
     .reserve = s_reserve,
+    .stalled_us = vfs_synced_us,
     .spare = s_spare,
     .afford = s_afford,
     .size = s_size,

@@ -222,6 +222,11 @@ uint64_t store_written (const store_t *self)
     return self->written;
 }
 
+uint64_t store_stalled_us (const store_t *self)
+{
+    return self->vtable->stalled_us ? self->vtable->stalled_us () : 0;
+}
+
 uint64_t store_reserve (const store_t *self)
 {
     return self->vtable->reserve ? self->vtable->reserve (self) : LIMIT_DISK_RESERVE_BYTES;

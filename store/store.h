@@ -102,6 +102,7 @@ typedef struct {
     status_t (*backup) (store_t *self, const char *folder, uint64_t *bytes,
                         char *why);                   /* NULL: this engine has nothing on disk */
     uint64_t (*reserve) (const store_t *self);        /* likewise */
+    uint64_t (*stalled_us) (void);                    /* likewise */
     int (*scrub) (store_t *self, store_scrub_t *job); /* likewise, and so are the others */
     uint64_t (*spare) (store_t *self);
     int (*afford) (store_t *self, uint64_t bytes);
@@ -171,6 +172,9 @@ void store_before_commit (store_t *self, store_closing_fn *closing, void *argume
 uint64_t store_sequence (const store_t *self);
 /*  Bytes of keys and values that were put since it was opened. */
 uint64_t store_written (const store_t *self);
+/*  The time that this thread has spent in flushes of its own. A write makes one if it begins a file
+ *  of the log, for example. It then waits for the disk's whole queue. */
+uint64_t store_stalled_us (const store_t *self);
 /*  The free disk space needed for accepted writes (reserve.h). With less, a checkpoint may fill the
  *  disk, and the caller should stop writing. */
 uint64_t store_reserve (const store_t *self);

@@ -22,12 +22,14 @@
 #include "overlay.h"
 #include "page.h"
 #include "probes.h"
+#include "steady_clock.h"
 
 /*  Marks a log file whose name is not synced yet. The mark is on the file, because these functions
  *  have no state. */
 #define MARK S_ISVTX
 
 static _Thread_local unsigned s_pages_read;
+static _Thread_local uint64_t s_synced_us;
 
 static bool s_is_log (const char *path)
 {
@@ -95,7 +97,12 @@ static int s_sync_name (int file)
 static int s_sync (int file)
 {
     int error = io_error_first ();
-    return error ? error : io_error_note (s_sync_name (file) || fdatasync (file) ? errno : 0);
+    if (error)
+        return error;
+    uint64_t began_us = steady_clock_us ();
+    error = io_error_note (s_sync_name (file) || fdatasync (file) ? errno : 0);
+    s_synced_us += steady_clock_us () - began_us;
+    return error;
 }
 
 static int s_rename (const char *from, const char *to)
@@ -208,6 +215,11 @@ static ssize_t s_recover_overlay_page (int file, void *page, size_t size, off_t 
 unsigned vfs_pages_read (void)
 {
     return s_pages_read;
+}
+
+uint64_t vfs_synced_us (void)
+{
+    return s_synced_us;
 }
 
 void vfs_install (bool recovering, bool overlay)

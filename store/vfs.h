@@ -12,6 +12,7 @@
 #define CARTWHEEL_VFS_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 /*  Installs the functions for the whole process. While `recovering`, pages that were never written
  *  are valid; otherwise they are damage. `overlay`: the folder is a shadow (overlay.h). */
@@ -19,5 +20,7 @@ void vfs_install (bool recovering, bool overlay);
 
 /*  Counts the pages that this thread has read into a cache. */
 unsigned vfs_pages_read (void);
+/*  Returns the time that this thread has spent in flushes. */
+uint64_t vfs_synced_us (void);
 
 #endif

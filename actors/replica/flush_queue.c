@@ -26,24 +26,26 @@ static void s_learn (flush_queue_t *self, uint64_t bytes, uint64_t took_us)
         self->took_us[size] = took_us;
 }
 
-void flush_queue_begin (flush_queue_t *self, uint64_t written, uint64_t now_us)
+void flush_queue_note (flush_queue_t *self, uint64_t written, uint64_t took_us)
 {
-    if (self->began_us != 0)
+    if (written <= self->flushed)
         return;
-    self->began_us = now_us;
-    self->flushing = written;
+    self->carried += written - self->flushed;
+    self->carried_us += took_us;
+    self->flushed = written;
+    if (!self->stalled) {
+        s_learn (self, self->carried, 1 + self->carried_us);
+        self->carried = self->carried_us = 0;
+    }
+    self->stalled = false;
 }
 
-void flush_queue_end (flush_queue_t *self, uint64_t written, uint64_t now_us)
+void flush_queue_stall (flush_queue_t *self)
 {
-    if (self->began_us != 0 && self->flushing > self->flushed)
-        s_learn (self, self->flushing - self->flushed, 1 + now_us - self->began_us);
-    self->flushed = self->began_us != 0 ? self->flushing : written;
-    self->began_us = 0;
+    self->stalled = self->carried == 0;
 }
 
 uint64_t flush_queue_delay_us (const flush_queue_t *self, uint64_t written)
 {
-    return self->began_us != 0 ? (uint64_t) (s_byte_us (self) * (double) (written - self->flushed))
-                               : 0;
+    return (uint64_t) (s_byte_us (self) * (double) (written - self->flushed));
 }

@@ -15,19 +15,21 @@
 
 /*  It begins zeroed. Each `written` is a value of store_written. */
 typedef struct {
-    uint64_t flushed;  /* `written` that is on disk */
-    uint64_t flushing; /* likewise after the running flush */
-    uint64_t began_us; /* of that flush; 0: none runs */
+    uint64_t flushed;    /* `written` that is on disk */
+    uint64_t carried;    /* The next flush counts together with one of so many bytes, ... */
+    uint64_t carried_us; /* ... which took so long. */
+    bool stalled;        /* flush_queue_stall was called since the last flush. */
     /* At index i, the time of the last flush of under 2^(i + 1) bytes; 0: there was none. */
     uint64_t took_us[FLUSH_QUEUE_SIZES_COUNT];
     double
         byte_us[2]; /* the time for a byte in the last two slow flushes; 0: bytes were no cause */
 } flush_queue_t;
 
-/*  Call when a reply needs a flush. While one runs, the call does nothing. */
-void flush_queue_begin (flush_queue_t *self, uint64_t written, uint64_t now_us);
-/*  Call after each flush. */
-void flush_queue_end (flush_queue_t *self, uint64_t written, uint64_t now_us);
+/*  Call after each flush, with `written` at its start. */
+void flush_queue_note (flush_queue_t *self, uint64_t written, uint64_t took_us);
+/*  Call after the replica has made a flush of its own (store_stalled_us). The running flush has
+ *  then waited for bytes of the next one, so the two count as one. */
+void flush_queue_stall (flush_queue_t *self);
 
 /*  Returns the time for all bytes that are not on disk yet, or 0 if the disk has bandwidth left. */
 uint64_t flush_queue_delay_us (const flush_queue_t *self, uint64_t written);

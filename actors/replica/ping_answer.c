@@ -5,7 +5,7 @@
 
 #define FREQUENT_US 1000000u /* between two pings */
 #define WINDOW_US 2000000u   /* Older batches count half. */
-#define STALL_US 100000u     /* A step so long has mostly waited. */
+#define STALL_US 40000u      /* A shorter stall shows no queue at the disk. */
 #define SEARCHED_COUNT 4096u /* replies at the head of a queue, where the oldest are */
 
 /*  Lowers `held` to the request of the message, if that belongs to the sender of the ping. */
@@ -97,8 +97,9 @@ void ping_answer_send (replica_t *self, const message_t *ping, effects_t *effect
     /* On average, the messages of a queue have half of their wait behind them. */
     reply->roots_reply.parked_us =
         s_clamp (search.count > 0 ? 2 * search.waits_us / search.count : 0);
-    reply->roots_reply.flush_us =
-        s_clamp (flush_queue_delay_us (&self->flush_queue, store_written (self->store)));
+    if (self->flush_asked > self->flushed)
+        reply->roots_reply.flush_us =
+            s_clamp (flush_queue_delay_us (&self->flush_queue, store_written (self->store)));
     s_describe_work (&self->work_times, self->now_us, &reply->roots_reply);
     effects_send (effects, ping->from, &reply);
     const member_t *own = self->ring ? ring_member (self->ring, ring_self (self->ring)) : NULL;
@@ -113,9 +114,11 @@ void ping_answer_note_step (replica_t *replica, const event_t *event)
 {
     work_times_t *self = &replica->work_times;
     uint64_t took_us = self->began_us != 0 ? event->now_us - self->began_us : 0;
-    /* The write that begins a new file of the log waits for the disk's whole queue. */
-    if (took_us >= STALL_US &&
-        2 * flush_queue_delay_us (&replica->flush_queue, store_written (replica->store)) >= took_us)
+    uint64_t stall_us = store_stalled_us (replica->store) - self->stalls_us;
+    self->stalls_us += stall_us;
+    if (stall_us > 0)
+        flush_queue_stall (&replica->flush_queue);
+    if (stall_us >= STALL_US)
         self->stalled_us = event->now_us + WINDOW_US;
     self->busy_us += took_us;
     self->commits_us += self->committed ? took_us : 0;

@@ -23,6 +23,7 @@ typedef struct {
     uint64_t busy_us;    /* ... batches have taken this long, ... */
     uint64_t commits_us; /* ... and their commits this long. */
     uint64_t stalled_us; /* A step that has waited for the disk's queue counts until then. */
+    uint64_t stalls_us;  /* store_stalled_us at the last step */
 } work_times_t;
 
 void ping_answer_send (struct replica *replica, const message_t *ping, effects_t *effects);

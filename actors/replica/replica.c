@@ -209,7 +209,6 @@ static void s_ask_flush (replica_t *self, uint64_t now_us, effects_t *effects)
     if (!later) {
         self->flush_asked = wanted;
         self->flush_asked_us = now_us;
-        flush_queue_begin (&self->flush_queue, store_written (self->store), now_us);
     }
 }
 
@@ -236,14 +235,12 @@ static void s_drained (replica_t *self, uint64_t now_us, effects_t *effects)
     compaction_consider (self);
 }
 
-static void s_synced (replica_t *self, uint64_t sequence, effects_t *effects)
+static void s_synced (replica_t *self, const synced_t *synced, effects_t *effects)
 {
-    if (sequence > self->flushed)
-        self->flushed = sequence;
+    if (synced->sequence > self->flushed)
+        self->flushed = synced->sequence;
     self->flush_told_us = 0;
-    flush_queue_end (&self->flush_queue, store_written (self->store), self->now_us);
-    if (self->flush_asked > self->flushed) /* The syncer has begun the next flush. */
-        flush_queue_begin (&self->flush_queue, store_written (self->store), self->now_us);
+    flush_queue_note (&self->flush_queue, synced->written, synced->took_us);
     unflushed_follow (self);
     s_release (self, effects);
 }
@@ -296,7 +293,7 @@ static void s_message (replica_t *self, const event_t *event, effects_t *effects
             compaction_delegated (self, message, effects);
         break;
     case MESSAGE_shelve:    script_shelf_answer (&self->scripts, message, effects); break;
-    case MESSAGE_synced:    s_synced (self, message->synced.sequence, effects); break;
+    case MESSAGE_synced:    s_synced (self, &message->synced, effects); break;
     default: break; /* a misdirected message is harmless */
     }
     /* clang-format on */

@@ -52,10 +52,13 @@ static void s_answer (syncer_t *self, uint64_t now_us, effects_t *effects)
 {
     self->asked = self->written = false;
     self->due_us = now_us + self->period_us; /* later commits are not in this flush */
+    uint64_t written = store_written (self->store), began_us = host_now_us ();
     if (!s_flush (self, effects))
         return;
     message_t *message = message_new (MESSAGE_synced);
     message->synced.sequence = self->wanted;
+    message->synced.written = written;
+    message->synced.took_us = host_now_us () - began_us;
     effects_send_here (effects, ROLE_REPLICA, &message);
 }
 

@@ -167,3 +167,20 @@ Test (log_ahead, zeros_are_due_once_in_a_stretch)
     cr_assert_not (log_ahead_is_due (LOG_AHEAD_BYTES + 101, 100));
     cr_assert_not (log_ahead_is_due (-1, 100), "the offset is unknown");
 }
+
+Test (log_ahead, the_write_that_begins_a_file_stalls, .timeout = 120)
+{
+    static uint8_t value[1u << 20];
+    bdb_rig_cache_bytes = 4 * LOG_FILES_BYTES; /* No page is evicted. */
+    s_reopen_and_read (0);
+    uint64_t before_us = store_stalled_us (s_store);
+    for (int i = 0; i <= (int) (LOG_FILES_BYTES / sizeof value); i++) {
+        char text[16];
+        cr_assert (i > 8 || store_stalled_us (s_store) == before_us, "write %d stalls", i - 1);
+        bytes_t key = bdb_rig_key (text, i);
+        cr_assert_eq (store_put (s_store, STORE_DATA, key, bytes_view (value, sizeof value)),
+                      STORE_OK);
+        cr_assert_eq (store_commit (s_store), STORE_OK);
+    }
+    cr_assert_gt (store_stalled_us (s_store), before_us);
+}

@@ -42,20 +42,18 @@ Test (ping_answer, the_disk_is_blamed_if_commits_take_most_of_the_time)
     }
 }
 
-Test (ping_answer, the_disk_is_blamed_for_a_long_step_if_its_queue_is_as_long)
+Test (ping_answer, the_disk_is_blamed_for_a_long_step_if_the_store_has_stalled_in_it)
 {
-    for (unsigned byte_us = 0; byte_us <= 100000; byte_us += 100000) {
+    for (unsigned stall_ms = 1; stall_ms <= 101; stall_ms += 100) {
         rig_t rig;
         rig_open (&rig, DURABILITY_BATCH);
         s_ping (&rig, PEER);
         s_ping (&rig, PEER); /* Steps are timed only while pings are frequent. */
         rig_ask (&rig, rig_mint (&rig, "milk", &(context_t){0}));
-        drive_kind (&rig.drive, EVENT_DRAINED);
-        flush_queue_t *queue = &((replica_t *) rig.drive.core)->flush_queue;
-        queue->byte_us[0] = queue->byte_us[1] = byte_us;
-        rig_ask (&rig, rig_mint (&rig, "tea", &(context_t){0}));
+        /* The memory store never stalls, so its last reading is lowered instead. */
+        ((replica_t *) rig.drive.core)->work_times.stalls_us -= stall_ms * MS;
         rig.drive.now_us += 200 * MS;
-        cr_assert_eq (s_ping (&rig, PEER).disk_bound, byte_us > 0);
+        cr_assert_eq (s_ping (&rig, PEER).disk_bound, stall_ms > 100);
         drive_kind (&rig.drive, EVENT_DRAINED);
         drive_tick (&rig.drive, 0);
         drive_tick (&rig.drive, 2000 * MS);

@@ -96,6 +96,7 @@ Test (syncer, one_flush_answers_all_that_asked)
     cr_assert_eq (effect->to.role, ROLE_REPLICA);
     cr_assert_eq (effect->message->type, MESSAGE_synced);
     cr_assert_eq (effect->message->synced.sequence, 9);
+    cr_assert_eq (effect->message->synced.written, store_written (rig.setup.setup.store));
     s_step (&rig, EVENT_DRAINED);
     cr_assert_eq (rig.effects.count, 0);
     s_ask (&rig, 9); /* the answer was lost */
