@@ -125,8 +125,9 @@ bool pings_show_loaded (const coordinator_t *self, const operation_t *operation,
         return false;
     if (sent_us == 0 || pings_show_gone (self, attempt->node, operation->id, sent_us))
         return false;
-    if (overloaded && now_us < pings->heard_us + PEER_HEALTH_PING_US &&
-        (operation->answered || pings_delay_us (self, attempt->node, true) >= QUEUE_US))
+    bool awaited = !operation->answered && now_us < operation->deadline_us;
+    if (now_us < pings->heard_us + PEER_HEALTH_PING_US &&
+        (!awaited || (overloaded && pings_delay_us (self, attempt->node, true) >= QUEUE_US)))
         return true;
     /* A replica whose disk hangs still answers pings. One whose read hangs even stores other keys,
      * but it has passed the mint. */

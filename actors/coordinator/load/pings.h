@@ -34,8 +34,9 @@ bool pings_allow_repeat (coordinator_t *self, uint64_t node, uint64_t request, u
  *  time, returns when it should answer the next one. Otherwise returns 0. */
 uint64_t pings_show_busy (const coordinator_t *self, uint64_t node, uint64_t sent_us);
 /*  Returns true if the replica is *loaded*: it stores other writes, may still have this one, and
- *  either that is large, or the replica is alive and its disk has a queue. During an overload, any
- *  recent answer and any queue are enough. A hint would only add to the bytes. */
+ *  either that is large, or the replica is alive and its disk has a queue. If no client waits for
+ *  the write, a recent answer does in place of other writes. During an overload, a recent answer
+ *  and any queue are enough. A hint would only add to the bytes. */
 bool pings_show_loaded (const coordinator_t *self, const operation_t *operation,
                         const attempt_state_t *attempt);
 

@@ -130,6 +130,24 @@ Test (pings, a_home_whose_read_hangs_leaves_time_for_another)
     }
 }
 
+Test (pings, an_answered_large_write_waits_for_an_owner_that_stalls)
+{
+    rig_t rig;
+    unsigned pings = 0, ms = 0;
+    rig_open (&rig, 3, 2, 2);
+    s_put_large (&rig);
+    put_minted (&rig, 1, true);
+    rig_stored (&rig, 1, STATUS_OK);
+    rig_stored (&rig, 2, STATUS_OK);
+    put_written (&rig, 2);
+    s_pass (&rig, 10, MESSAGE_replicate, &pings);
+    rig_pong (&rig, 3, rig.drive.now_us, rig.request);
+    for (; ms < 5000 && rig_hinted (&rig, MESSAGE_replicate, 2) == 0; ms++)
+        drive_tick (&rig.drive, MS);
+    cr_expect (ms >= 1000 && ms < 1500, "%u ms", ms);
+    rig_close (&rig);
+}
+
 Test (pings, a_stop_keeps_the_hint_for_a_loaded_owner)
 {
     rig_t rig;
