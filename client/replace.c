@@ -3,6 +3,8 @@
 
 #include <stdio.h>
 
+#include "value_limit.h"
+
 /*  If no node has explained why a read has failed, the job needs so much time to go on. A write
  *  with less would only turn the failure into `unknown`. */
 #define GO_ON_MS 200u
@@ -19,7 +21,6 @@ void replace_init (replace_t *self, const cw_call_t *write, const cw_call_option
     /* A condition cannot be checked without a complete read. */
     if (self->condition != REPLACE_ANY)
         self->read.over_damage = self->read.best_effort = false;
-    self->value_bytes = write->value.size;
 }
 
 size_t replace_coming_bytes (const replace_t *self)
@@ -36,6 +37,7 @@ void replace_prepare (replace_t *self, data_request_t *prepared)
             GIVE (request, request, context, bytes_lend (self->context));
         return;
     }
+    self->value_bytes = value_limit_bytes (request);
     bytes_t quorum = request->quorum;
     const cw_call_options_t with = {.field = self->fields ? (cw_bytes_t){0} : self->field,
                                     .times = self->times};

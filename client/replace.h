@@ -46,7 +46,8 @@ typedef struct replace {
 /*  Derives the read from the write, whose bytes it borrows. */
 void replace_init (replace_t *self, const cw_call_t *write, const cw_call_options_t *with);
 
-/*  Returns the size of the value while the job reads, and otherwise 0. `self` may be NULL. */
+/*  Returns the size of the prepared write while the job reads, and otherwise 0. `self` may be
+ *  NULL. */
 size_t replace_coming_bytes (const replace_t *self);
 /*  Replaces the prepared write by the read, or after the read gives the write its context. */
 void replace_prepare (replace_t *self, data_request_t *prepared);
