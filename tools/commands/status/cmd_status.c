@@ -288,8 +288,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 
 static const option_t s_options[] = {
     {"--check", .help = "exit with 3 unless all keys can be read and written"},
-    {"--ready", .help = "as --check, and the node must have its data, and the other members must "
-                        "reach it; --wait then waits for that"},
+    {"--ready", .help = "as --check, and the answering node or shard must have its data, and the "
+                        "other members must reach it; --wait then waits for that"},
     {"--wait", .help = "wait until all keys can be read and written; with --timeout, exit with 4 "
                        "after that time"},
     {0},
