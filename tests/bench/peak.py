@@ -6,7 +6,8 @@ It prints a table, and draws bench-peak.svg. With WRITE=1 it also replaces both 
 Environment: CARTWHEEL is the node's program, and BENCH_BEFORE another one; each has its `cartwheel` beside it. SECONDS (3)
 is the length of a step, and all other lengths follow it. ROUNDS (4) is the number of trials with a killed node. SLOW (400)
 is the microseconds that slow.c adds to each read of the store, so that the clients can offer five times the capacity.
-Raise it if they are reported to be late. LOG_RATE (2000000) is the bytes a second of each node's log, for the large values.
+Raise it if they are reported to be late. LOG_RATE (20) is the number of large values that each node's log takes in a
+second. With BURSTS=only it runs nothing but the bursts of the second table.
 """
 import contextlib
 import gc
@@ -25,14 +26,17 @@ from unittest import mock
 
 import scale
 from churn_plot import COLOURS, GAP_X, GAP_Y, GRID, HEIGHT, LEFT, SHADE, TOP, WIDTH, marks, text
-from peak_load import MIX, TIMEOUT_SECONDS, Clients, Native, Result, Shop
+from peak_load import TIMEOUT_SECONDS, Clients, Native, Result, Shop
+from peak_pages import HttpPages, PythonPages, RedisPages
 from pump import percentile
 
 SECONDS = float(os.environ.get("SECONDS", "3"))
 ROUNDS = int(os.environ.get("ROUNDS", "4"))
 SLOW = int(os.environ.get("SLOW", "400"))
-LOG_RATE = int(os.environ.get("LOG_RATE", "2000000"))
-NATIVE, SHOP, LARGE, POOL = "gets and puts", "the shop's mix", "`SET`s of 100 KB", "a pool of workers"
+LOG_RATE = int(os.environ.get("LOG_RATE", "20"))
+NATIVE, SHOP, POOL = "gets and puts", "the shop's mix", "a pool of workers"
+LARGE = {f"{name}, {way}": (size, way) for name, size in (("100 KB", 100_000), ("1 MB", 1_000_000))
+         for way in ("Redis", "HTTP", "Python")}
 NODES, GATEWAYS, PARTITIONS, CLIENTS = 3, 3, 256, 64
 FACTORS = (0.5, 1, 2, 3, 5)
 BURST = ((0.5, SECONDS / 3), (3, SECONDS * 4 / 3), (0.5, SECONDS * 2))  # times the capacity, and for how long
@@ -69,13 +73,14 @@ def window(results: Sequence[Result], start: float, end: float) -> Window:
     return Window(len(times) / (end - start), percentile(times, PROMISE_SHARE))
 
 
-def start_gateways(stack: contextlib.ExitStack, program: Path, nodes: Sequence[scale.Node]) -> list[tuple[str, int]]:
+def start_gateways(stack: contextlib.ExitStack, program: Path, nodes: Sequence[scale.Node],
+                   kind: str = "redis") -> list[tuple[str, int]]:
     addresses = []
     for endpoint in scale.free_endpoints(GATEWAYS):
         host, port = endpoint.removeprefix("tcp://").split(":")
         log = nodes[0].log.with_name(f"gateway{port}")
         gateway = stack.enter_context(subprocess.Popen(
-            [str(program.with_name("cartwheel")), "redis", "--listen", f"{host}:{port}",
+            [str(program.with_name("cartwheel")), kind, "--listen", f"{host}:{port}",
              *(word for node in nodes for word in ("--node", node.endpoint))], stderr=stack.enter_context(log.open("wb"))))
         stack.callback(gateway.kill)
         limit = time.monotonic() + scale.PATIENCE_SECONDS
@@ -87,22 +92,32 @@ def start_gateways(stack: contextlib.ExitStack, program: Path, nodes: Sequence[s
     return addresses
 
 
+def start_clients(stack: contextlib.ExitStack, program: Path, nodes: Sequence[scale.Node], load: str) -> Clients:
+    endpoints = [node.endpoint for node in nodes]
+    if load not in LARGE:
+        return Native(endpoints) if load == NATIVE else Shop(start_gateways(stack, program, nodes))
+    size, way = LARGE[load]
+    if way == "Python":
+        return PythonPages(endpoints, size)
+    return (HttpPages if way == "HTTP" else RedisPages)(start_gateways(stack, program, nodes, way.lower()), size)
+
+
 @contextlib.contextmanager
 def rig(program: Path, load: str, slow_us: int) -> Iterator[tuple[list[scale.Node], Clients]]:
     """Yields new nodes, and clients whose connections are made. So no run inherits the backlog of another."""
     folder = Path(os.environ.get("CARTWHEEL_BUILD", "."), "tests/bench").resolve()
     slow = {"LD_PRELOAD": str(folder / "slow.so"), "CARTWHEEL_SLOW": str(slow_us)} if slow_us else {}
-    if load == LARGE:
-        slow = {"LD_PRELOAD": str(folder / "slow_flush.so"), "CARTWHEEL_FLUSH": "2", "CARTWHEEL_LOG_RATE": str(LOG_RATE)}
+    if load in LARGE:
+        slow = {"LD_PRELOAD": str(folder / "slow_flush.so"), "CARTWHEEL_FLUSH": "2",
+                "CARTWHEEL_LOG_RATE": str(LOG_RATE * LARGE[load][0])}
     with contextlib.ExitStack() as stack:
         start = stack.enter_context(scale.cluster(NODES, PARTITIONS))
         with mock.patch.dict(os.environ, slow, CARTWHEEL=str(program)):
             nodes = [start() for _ in range(NODES)]
         scale.await_agreement(nodes, lambda: time.sleep(0.05))
-        clients = Native([node.endpoint for node in nodes]) if load == NATIVE else Shop(
-            start_gateways(stack, program, nodes), ["page"] if load == LARGE else MIX)
+        clients = start_clients(stack, program, nodes, load)
         stack.callback(clients.close)
-        clients.closed_loop(LARGE_CLIENTS if load == LARGE else CLIENTS, SECONDS / 15)
+        clients.closed_loop(LARGE_CLIENTS if load in LARGE else CLIENTS, SECONDS / 15)
         yield nodes, clients
     gc.collect()
 
@@ -152,7 +167,7 @@ def measure(program: Path, load: str) -> Figures:
 def measure_recovery(program: Path, load: str) -> Recovery:
     """Large values come as an open loop. The pool keeps the nodes busy before and after its burst too."""
     with rig(program, load, SLOW) as (_, clients):
-        if load == LARGE:
+        if load in LARGE:
             most = max(1, window(clients.closed_loop(LARGE_CLIENTS, 2 * SECONDS), SECONDS / 2, 2 * SECONDS).rate)
             results = clients.open_loop([(most / 3, SECONDS), (3 * most, LONG_SECONDS), (most / 3, REST_SECONDS + SECONDS)],
                                         PATIENCE_SECONDS)
@@ -252,13 +267,15 @@ def main() -> None:
     for program in filter(None, (os.environ["CARTWHEEL"], os.environ.get("BENCH_BEFORE"))):
         version = subprocess.check_output([program, "--version"], text=True).split()[1]
         programs[version + ", before" * (version in programs)] = Path(program).resolve()
-    found: dict[str, dict[str, Figures]] = {NATIVE: {}, SHOP: {}}
+    found: dict[str, dict[str, Figures]] = {} if os.environ.get("BURSTS") == "only" else {NATIVE: {}, SHOP: {}}
     for load, builds in found.items():
         for name, path in programs.items():
             print(f"{load}, {name}", flush=True)
             builds[name] = measure(path, load)
-    recoveries = {(load, name): measure_recovery(path, load) for load in (LARGE, POOL) for name, path in programs.items()}
+    recoveries = {(load, name): measure_recovery(path, load) for load in (*LARGE, POOL) for name, path in programs.items()}
     print("", table(found, recoveries), sep="\n")
+    if not found:
+        return
     Path("bench-peak.svg").write_text(draw(found), encoding="utf-8")
     if os.environ.get("WRITE") == "1":
         write_page(table(found, recoveries))

@@ -28,7 +28,6 @@ LIVES: dict[str, Sequence[Sequence[str]]] = {
     "cart": [("HINCRBY", "K", "milk", "1"), RENEW, SHOW, ("HSET", "K", "tea", "5"), ("HINCRBY", "K", "milk", "2"), SHOW, ("DEL", "K"), SHOW],
     "limit": [("EVAL", LIMITER, "1", "K")] * 5,
     "lock": [("SET", "K", "holder", "NX", "PX", "600000"), ("SET", "K", "rival", "NX", "PX", "600000"), ("EVAL", UNLOCK, "1", "K", "holder")],
-    "page": [("SET", "K", "." * 100_000, "EX", "600")],
 }
 MIX = "session limit session cart session limit session cart session lock".split()
 
@@ -216,12 +215,12 @@ class Shop(Clients):
 
     def __init__(self, addresses: Sequence[tuple[str, int]], mix: Sequence[str] = MIX) -> None:
         super().__init__()
-        self.mix = mix
+        self.mix, self.lives = mix, LIVES
         self.poller = select.epoll()
         self.pools: dict[tuple[str, int], list[Visit]] = {address: [] for address in addresses}
         self.visits: dict[int, Visit] = {}  # by descriptor
         self.sent: dict[int, Visit] = {}
-        self.idle: dict[str, list[tuple[int, int]]] = {kind: [] for kind in LIVES}  # keys, with their next steps
+        self.idle: dict[str, list[tuple[int, int]]] = {kind: [] for kind in mix}  # keys, with their next steps
 
     def send(self, number: int) -> None:
         address, pool = random.choice(list(self.pools.items()))
@@ -232,9 +231,17 @@ class Shop(Clients):
         visit = self.sent[number] = pool.pop()
         visit.number, visit.kind, visit.received = number, self.mix[number % len(self.mix)], b""
         visit.key, visit.step = self.idle[visit.kind].pop() if self.idle[visit.kind] else (number, 0)
-        words = [f"{visit.kind}:{visit.key:010}" if word == "K" else word for word in LIVES[visit.kind][visit.step]]
-        visit.unsent = (f"*{len(words)}\r\n" + "".join(f"${len(word)}\r\n{word}\r\n" for word in words)).encode()
+        visit.unsent = self.encode([f"{visit.kind}:{visit.key:010}" if word == "K" else word
+                                    for word in self.lives[visit.kind][visit.step]]).encode()
         self.write(visit)
+
+    def encode(self, words: Sequence[str]) -> str:
+        return f"*{len(words)}\r\n" + "".join(f"${len(word)}\r\n{word}\r\n" for word in words)
+
+    def has_succeeded(self, reply: bytes) -> bool:
+        """Raises ValueError if the reply is incomplete."""
+        reply_end(reply)
+        return not reply.startswith(b"-")
 
     def write(self, visit: Visit) -> None:
         try:
@@ -268,11 +275,10 @@ class Shop(Clients):
         visit = self.sent[number]
         visit.received += data
         try:
-            reply_end(visit.received)
+            succeeded = self.has_succeeded(visit.received)
         except ValueError:
             return
-        succeeded = not visit.received.startswith(b"-")
-        if visit.step + succeeded < len(LIVES[visit.kind]):
+        if visit.step + succeeded < len(self.lives[visit.kind]):
             self.idle[visit.kind].append((visit.key, visit.step + succeeded))
         visit.number = None
         self.pools[visit.address].append(self.sent.pop(number))

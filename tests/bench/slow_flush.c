@@ -1,7 +1,8 @@
 /*  slow_flush.c - an LD_PRELOAD library with which each flush takes CARTWHEEL_FLUSH milliseconds.
  *  It flushes nothing, so that the real disk adds no noise. With CARTWHEEL_LOG_RATE, a flush of the
- *  store's log also takes a second for so many bytes.
+ *  store's log also takes a second for so many bytes, after those of earlier flushes.
  */
+#include <pthread.h>
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -50,13 +51,22 @@ static bool s_is_log (int file)
     return readlink (link, path, sizeof path - 1) > 0 && strstr (path, "/log.0");
 }
 
+static void s_sleep (long us)
+{
+    nanosleep (&(struct timespec){.tv_sec = us / 1000000, .tv_nsec = us % 1000000 * 1000}, NULL);
+}
+
 int fdatasync (int file)
 {
-    long us = 1000 * s_setting ("CARTWHEEL_FLUSH"), rate = s_setting ("CARTWHEEL_LOG_RATE");
+    static pthread_mutex_t disk = PTHREAD_MUTEX_INITIALIZER;
+    long rate = s_setting ("CARTWHEEL_LOG_RATE");
     long bytes = file >= 0 && file < FILES_COUNT ? atomic_exchange (&s_unflushed[file], 0) : 0;
-    if (rate > 0 && s_is_log (file))
-        us += bytes * 1000000 / rate;
-    nanosleep (&(struct timespec){.tv_sec = us / 1000000, .tv_nsec = us % 1000000 * 1000}, NULL);
+    if (rate > 0 && s_is_log (file)) {
+        pthread_mutex_lock (&disk);
+        s_sleep (bytes * 1000000 / rate);
+        pthread_mutex_unlock (&disk);
+    }
+    s_sleep (1000 * s_setting ("CARTWHEEL_FLUSH"));
     return 0;
 }
 
