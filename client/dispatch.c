@@ -123,6 +123,7 @@ void dispatch_begin (dispatch_t *job, cw_client_t *client, size_t nodes, bool pe
                         .pace = job->pace,
                         .small_write = job->small_write,
                         .before_write = job->before_write,
+                        .coming_bytes = job->coming_bytes,
                         .is_withdrawn = job->is_withdrawn,
                         .deadline_ms = now_ms + job->timeout_ms,
                         .links = (uint32_t) client->given,
@@ -145,9 +146,10 @@ request_t *dispatch_prepare (dispatch_t *job, cw_client_t *client, data_request_
 {
     request_t *request = &prepared->call.request;
     if (job->replace) {
+        bool reads = job->replace->phase == REPLACE_READING;
+        job->coming_bytes = reads ? (uint32_t) value_limit_bytes (request) : 0;
+        job->before_write = job->replace->read.best_effort && reads;
         replace_prepare (job->replace, prepared);
-        job->before_write =
-            job->replace->read.best_effort && job->replace->phase == REPLACE_READING;
     }
     counter_prepare (&job->counter, client, prepared);
     job->doubtful |= resend_prepare (&job->resend, client, request);

@@ -40,7 +40,8 @@ typedef struct dispatch {
     /* This get only prepares a write, so it need not succeed. Once a refusal has told its
      * `absence`, it asks no node that has failed lately. A `replace` sets this by itself. */
     bool before_write;
-    absence_t absence; /* the strongest that a refusal has told */
+    uint32_t coming_bytes; /* of the write after this get; likewise set by a `replace` */
+    absence_t absence;     /* the strongest that a refusal has told */
     /* Internal: */
     bool told; /* The last reply has an absence, so its node has not failed. */
     TAILQ_ENTRY (dispatch) queue;

@@ -196,9 +196,9 @@ static void s_dispatch (dispatcher_t *self)
         } else
             dispatch_choose (job, self->client, request, self->options.connections > 0, self->count,
                              now_ms);
-        job->bytes = (uint32_t) (value_limit_bytes (request) + request->context.size +
-                                 replace_coming_bytes (job->replace) +
-                                 (job->write || job->counter.needed ? 0 : self->answer_bytes));
+        job->bytes =
+            (uint32_t) (value_limit_bytes (request) + request->context.size + job->coming_bytes +
+                        (job->write || job->counter.needed ? 0 : self->answer_bytes));
         job->began_ms = now_ms;
         job->until_ms = now_ms + dispatch_time_ms (job);
         self->lobby.tries++;

@@ -100,8 +100,9 @@ void lobby_take (lobby_t *self, const dispatch_t *job, cw_status_t status, uint6
         window_take_refusal (&self->window, &sample);
     else if (status == CW_TIMEOUT || status == CW_UNKNOWN)
         window_take_timeout (&self->window, &sample);
-    else if ((status != CW_OK && status != CW_NOT_FOUND) || replace_coming_bytes (job->replace) > 0)
-        return; /* A read says nothing of the room for the write after it. */
+    else if ((status != CW_OK && status != CW_NOT_FOUND) ||
+             window_places (1, job->coming_bytes) > 1)
+        return; /* A read says nothing of the room for the large write after it. */
     else if (job->pace == PACE_YIELDS && job->key.size > 0) /* A listing is slow by itself. */
         window_take_delay (&self->window, &sample);
     else

@@ -3,8 +3,6 @@
 
 #include <stdio.h>
 
-#include "value_limit.h"
-
 /*  If no node has explained why a read has failed, the job needs so much time to go on. A write
  *  with less would only turn the failure into `unknown`. */
 #define GO_ON_MS 200u
@@ -23,11 +21,6 @@ void replace_init (replace_t *self, const cw_call_t *write, const cw_call_option
         self->read.over_damage = self->read.best_effort = false;
 }
 
-size_t replace_coming_bytes (const replace_t *self)
-{
-    return self && self->phase == REPLACE_READING ? self->value_bytes : 0;
-}
-
 void replace_prepare (replace_t *self, data_request_t *prepared)
 {
     request_t *request = &prepared->call.request;
@@ -37,7 +30,6 @@ void replace_prepare (replace_t *self, data_request_t *prepared)
             GIVE (request, request, context, bytes_lend (self->context));
         return;
     }
-    self->value_bytes = value_limit_bytes (request);
     bytes_t quorum = request->quorum;
     const cw_call_options_t with = {.field = self->fields ? (cw_bytes_t){0} : self->field,
                                     .times = self->times};

@@ -39,16 +39,12 @@ typedef struct replace {
     /* Internal: */
     cw_call_t get;
     cw_bytes_t field;
-    size_t value_bytes;
     bool times, fields, widened;
 } replace_t;
 
 /*  Derives the read from the write, whose bytes it borrows. */
 void replace_init (replace_t *self, const cw_call_t *write, const cw_call_options_t *with);
 
-/*  Returns the size of the prepared write while the job reads, and otherwise 0. `self` may be
- *  NULL. */
-size_t replace_coming_bytes (const replace_t *self);
 /*  Replaces the prepared write by the read, or after the read gives the write its context. */
 void replace_prepare (replace_t *self, data_request_t *prepared);
 /*  Takes the outcome of a request, and consumes the reply to a read. Returns the pause before the

@@ -95,17 +95,3 @@ Test (prior_read, a_write_with_a_condition_fails_with_its_read)
             cr_assert_eq (status, failures[i]);
         }
 }
-
-/*  The HTTP gateway gives the write its value after replace_init. */
-Test (prior_read, it_weighs_as_much_as_the_write_that_is_prepared)
-{
-    static const uint8_t value[100000], put_id[CW_PUT_ID_BYTES];
-    cw_call_t put = {.op = CW_PUT, .key = {"key", 3}, .options.put_id = put_id};
-    replace_t replace = {0};
-    replace_init (&replace, &put, &(cw_call_options_t){0});
-    put.value = (cw_bytes_t){value, sizeof value};
-    data_request_t prepared;
-    data_request_init (&prepared, &put);
-    replace_prepare (&replace, &prepared);
-    cr_assert_eq (replace_coming_bytes (&replace), sizeof value);
-}

@@ -206,15 +206,11 @@ static void s_written (order_t *order)
 
 static void s_start_write (exchange_t *self)
 {
-    cw_call_t *call = &self->order.call;
-    bytes_t body = buffer_view (&self->body);
     if (exchange_is_abandoned (self)) {
         exchange_fail (self, CW_OVERLOADED, EXCHANGE_LATE);
         return;
     }
-    call->op = self->removes ? CW_DELETE : CW_PUT;
-    if (!self->removes)
-        call->value = (cw_bytes_t){body.size ? (const void *) body.data : "", body.size};
+    self->order.call.op = self->removes ? CW_DELETE : CW_PUT;
     self->order.done = s_written;
     if (self->atomic)
         conditional_write (self);
@@ -373,6 +369,9 @@ void object_begin (exchange_t *self)
     if (s_take_condition (self))
         return;
     self->order.call.op = self->removes ? CW_DELETE : CW_PUT;
+    bytes_t body = buffer_view (&self->body);
+    if (!self->removes)
+        self->order.call.value = (cw_bytes_t){body.size ? (const void *) body.data : "", body.size};
     s_name_write (self);
     if (self->atomic) {
         s_start_write (self);

@@ -15,7 +15,7 @@ typedef struct order {
     task_t task; /* for a worker thread; must be the first member */
     /* Set by the caller: */
     cw_call_t call;         /* a write needs a put_id; the time-out covers all tries */
-    cw_call_options_t with; /* a get before a put ignores the options of the put */
+    cw_call_options_t with; /* a get before a put ignores its options, and weighs its value */
     bool fields;            /* get: the reply has all fields, whatever `field` is */
     bool whole;             /* get: the reply has the key's state instead */
     const char *quorum;     /* as in a request; NULL: that of --quorum */

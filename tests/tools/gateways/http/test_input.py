@@ -303,6 +303,31 @@ class Crowds(GatewayCase):
             self.assertEqual(answer["status"], "unavailable")
 
 
+class Window(harness.Case):
+    options = None
+
+    def test_the_read_before_a_large_write_takes_room_for_its_value(self):
+        """Eight such values fill a gateway's window at first."""
+        for query, headers in (("", {}), ("?atomic=1", {}), ("", {"Idempotency-Key": "1", "If-Match": None})):
+            node = Told()
+            self.addCleanup(node.end)
+            with self.subTest(query=query, headers=headers), contextlib.ExitStack() as stack:
+                gateway = Gateway(node.endpoint, arguments=("--timeout", "60000")).__enter__()
+                stack.enter_context(gateway.process)
+                stack.callback(gateway.process.kill)  # A stop would wait for the open requests.
+                stack.callback(lambda: gateway.line and gateway.line.close())
+                if "If-Match" in headers:
+                    headers["If-Match"] = gateway.ask("GET", "/keys/k")[1]["ETag"]
+                node.replies = lambda step, request, replies=node.replies: [] if request["op"] == "get" else replies(step, request)
+                for i in range(8):
+                    line = stack.enter_context(contextlib.closing(gateway.connect()))
+                    line.request("PUT", "/keys/large%d%s" % (i, query), bytes(8 << 20), headers)
+                harness.wait_for(lambda: len({one["key"] for one in node.requests} - {b"k"}) == 8, "eight reads")
+                code, _, text = gateway.ask("PUT", "/keys/ninth?timeout=300", bytes(1 << 20))
+                self.assertEqual((code, json.loads(text)["status"]), (503, "overloaded"))
+                self.assertNotIn(b"ninth", [one["key"] for one in node.requests])
+
+
 class LastWriteWins(GatewayCase):
     options = {**GatewayCase.options, "settings": {"conflict/policy": "last-write-wins"}}
 
