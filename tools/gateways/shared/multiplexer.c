@@ -152,7 +152,7 @@ void multiplexer_start (multiplexer_t *self, order_t *order)
     uint64_t bytes = order->request ? value_limit_bytes (order->request) : order->call.value.size;
     size_t size = bytes < VALUE_LIMIT_LEAST_BYTES ? SMALL : LARGE;
     cw_op_t op = order->call.op;
-    order->job.coming_bytes = op == CW_GET ? (uint32_t) bytes : 0;
+    order->job.coming_bytes = op == CW_GET && !order->request ? (uint32_t) bytes : 0;
     order->job.small_write =
         (op == CW_PUT || op == CW_DELETE || op == CW_ADD) && bytes < WINDOW_PLACE_BYTES;
     dispatcher_start (s_open (self, order->login, size), &order->job);
