@@ -7,7 +7,7 @@ Environment: CARTWHEEL is the node's program, and BENCH_BEFORE another one; each
 is the length of a step, and all other lengths follow it. ROUNDS (4) is the number of trials with a killed node. SLOW (400)
 is the microseconds that slow.c adds to each read of the store, so that the clients can offer five times the capacity.
 Raise it if they are reported to be late. LOG_RATE (20) is the number of large values that each node's log takes in a
-second. With BURSTS=only it runs nothing but the bursts of the second table.
+second. With BURSTS=only it prints nothing but the second table, and writes no file.
 """
 import contextlib
 import gc
@@ -26,7 +26,7 @@ from unittest import mock
 
 import scale
 from churn_plot import COLOURS, GAP_X, GAP_Y, GRID, HEIGHT, LEFT, SHADE, TOP, WIDTH, marks, text
-from peak_load import TIMEOUT_SECONDS, Clients, Native, Result, Shop
+from peak_load import Clients, Native, Result, Shop
 from peak_pages import HttpPages, PythonPages, RedisPages
 from pump import percentile
 
@@ -44,7 +44,6 @@ LONG_SECONDS, REST_SECONDS = 4 * SECONDS, SECONDS * 5 / 3  # of the bursts of LA
 POOL_WAIT_SECONDS, LARGE_CLIENTS = 0.4, 4
 BURST_POINTS = 22
 PROMISE_SECONDS, PROMISE_SHARE = 0.3, 0.999
-PATIENCE_SECONDS = min(TIMEOUT_SECONDS, SECONDS)  # for the last replies of a load
 
 Line = list[tuple[float, float]]
 
@@ -170,7 +169,7 @@ def measure_recovery(program: Path, load: str) -> Recovery:
         if load in LARGE:
             most = max(1, window(clients.closed_loop(LARGE_CLIENTS, 2 * SECONDS), SECONDS / 2, 2 * SECONDS).rate)
             results = clients.open_loop([(most / 3, SECONDS), (3 * most, LONG_SECONDS), (most / 3, REST_SECONDS + SECONDS)],
-                                        PATIENCE_SECONDS)
+                                        clients.timeout_seconds)
         else:
             most = capacity(clients, SECONDS * 2 / 3)
             workers = 1 + int(most * POOL_WAIT_SECONDS)
@@ -236,7 +235,8 @@ def table(found: dict[str, dict[str, Figures]], recoveries: dict[tuple[str, str]
             cells = [f"{one.capacity:,.0f}", *(f"{100 * step.rate / one.capacity:.0f} %" for step in one.steps.values()),
                      f"{one.steps[3].tail_ms:,.0f}" if one.steps[3].rate else "", f"{one.killed:,.0f}" if one.killed else "none found"]
             lines.append("| " + " | ".join([load, name, *cells]) + " |")
-    lines += ["", f"| burst | version | capacity, a second | completed in it | served {REST_SECONDS:.2g} s after it |",
+    lines = [*lines, ""] if found else []
+    lines += [f"| burst | version | capacity, a second | completed in it | served {REST_SECONDS:.2g} s after it |",
               "| --- | --- | ---: | ---: | ---: |"]
     lines += [f"| {load} | {name} | {one.capacity:,.0f} | {100 * one.during / one.capacity:.0f} % | {100 * one.after:.0f} % |"
               for (load, name), one in recoveries.items()]
