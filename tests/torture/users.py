@@ -38,7 +38,7 @@ class Shop:
     def __init__(self, history):
         self.history = history
         self.lock = threading.Lock()
-        self.numbers = itertools.count()
+        self.numbers = itertools.count(1)  # Racers append zeros, and INCR refuses 0000.
         self.places = collections.Counter()
         self.held = {"session": [], "cart": [], "ranking": []}  # acknowledged writes that nobody has removed
         self.hot = ""  # while it has a name, all racers of libraries.py use one key, without their beat
