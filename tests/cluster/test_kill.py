@@ -190,24 +190,29 @@ class Rounds(ClusterCase):
     writer = Writer
     clients = CLIENTS
 
-    def run_rounds(self, number, kill, check):
+    def run_rounds(self, number, kill, check, is_enough=lambda: True):
         """`kill (rng, writers)` has the writers write and ends it; how many writes were acknowledged. `check (rng, writers,
-        fresh, everything)` brings back what was killed, and reads; how many keys. Returns the writers."""
+        fresh, everything)` brings back what was killed, and reads; how many keys. Returns the writers.
+
+        Until `is_enough`, as many rounds follow again, but at most three times."""
         seed = self.draw_seed()
         rng = random.Random(seed)
         writers = [self.writer(b"writer%d" % client, random.Random(rng.random())) for client in range(self.clients)]
         for writer in writers:
             self.addCleanup(writer.close)
         written = read = 0
-        for turn in range(number):
+        for turn in range(4 * number):
+            last = turn % number == number - 1
             fresh = {writer.name: writer.made for writer in writers}
             try:
                 written += kill(rng, writers)
-                read += check(rng, writers, fresh, turn == number - 1)
+                read += check(rng, writers, fresh, last)
             except AssertionError as error:
                 raise AssertionError("round %d, SEED=%d: %s" % (turn, seed, error)) from error
+            if last and is_enough():
+                break
         print("%s: %d rounds, %d writes acknowledged, %d keys read" % (
-            self.id().split(".")[-1], number, written, read), flush=True)
+            self.id().split(".")[-1], turn + 1, written, read), flush=True)
         self.assertGreater(written, 0)
         return writers
 

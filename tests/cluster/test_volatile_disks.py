@@ -151,10 +151,11 @@ class VolatileDisks(test_kill_all.Rounds):
                 shutil.rmtree(aside)  # A node refuses a fifth salvage.
             return test_kill_all.verify(self.nodes, writers, rng, fresh, everything)
         self.begin(512, w=2, cache="auto")
-        victim, flushes = self.nodes[0], itertools.count(1)
-        self.run_rounds(CHECKPOINT_FLUSHES, cut, check)
+        victim, flushes = self.nodes[0], itertools.cycle(range(1, CHECKPOINT_FLUSHES + 1))
+        torn = re.compile(r"is salvaged \(data\.db has \d+ damaged page")  # Which file tears is chance.
+        self.run_rounds(CHECKPOINT_FLUSHES, cut, check, lambda: torn.search(victim.errors()))
         print(re.findall(r"is salvaged \((.*?)\)", victim.errors()))
-        self.assertRegex(victim.errors(), r"is salvaged \(data\.db has \d+ damaged page")
+        self.assertRegex(victim.errors(), torn)
 
 
 if __name__ == "__main__":
