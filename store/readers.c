@@ -416,6 +416,8 @@ ssize_t readers_pread (int file, void *page, size_t size, off_t offset)
     }
     /* Once a job is needed anyway, its reader starts the other reads. */
     bool asks = marked || (self->noted.count == 0 && self->under_way < THREADS_MOST);
+    if (marked && self->looks == LOOKS_WORK && self->misses > MISSES_TO_GUESS)
+        asks = cachestat_has (file, offset, size); /* The kernel may have dropped the page. */
     if (self->asking == ASK_KERNEL && asks &&
         (marked ? s_ask_kernel : s_ask_sparingly) (self, file, page, size, offset))
         return (ssize_t) size;

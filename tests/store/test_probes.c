@@ -306,6 +306,20 @@ Test (probes, readers_start_the_reads_and_get_no_page_that_is_in_memory)
     kernel.clock_gettime = NULL;
 }
 
+Test (probes, they_do_also_for_pages_that_the_kernel_has_dropped_just_after_their_read)
+{
+    s_open (EAGAIN, KEYS, 1100);
+    kernel.clock_gettime = s_clock_gettime;
+    for (int pass = 0; pass < 2; pass++) {
+        s_evict ();
+        s_starts = 0;
+        for (uint32_t i = 0; i < 1000; i++)
+            s_check (i, 0);
+    }
+    cr_assert_lt (s_starts, 50);
+    kernel.clock_gettime = NULL;
+}
+
 Test (probes, without_cachestat_they_do_while_nearly_all_pages_are_missing)
 {
     s_open (EAGAIN, KEYS, 1100);
