@@ -63,7 +63,7 @@ static void s_recall (member_file_t *self, FILE *file)
     char *text = memory_new (FILE_BYTES + 1, 1), *state = NULL;
     size_t size = fread (text, 1, FILE_BYTES, file);
     bool whole = size > 0 && size == strlen (text) && text[size - 1] == '\n';
-    bool meant = self->options->one_key;
+    bool meant = false;
     for (char *line = strtok_r (text, "\n", &state); line && whole;
          line = strtok_r (NULL, "\n", &state))
         whole = s_take_line (self->options, line, &members, &meant);

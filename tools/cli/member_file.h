@@ -2,7 +2,7 @@
  *
  *  A token has the addresses of its day, and machines get replaced. The file only fills the
  *  service's directory (client/routing/directory.h), whose rules stay: a given node wins, and any
- *  other has to name the same cluster. Only a token proves which cluster is meant. Without one, the
+ *  other has to name the same cluster. A token proves the secret, and not the cluster. So the
  *  file counts only while one of the given addresses is the same.
  *
  *      given ENDPOINT        for each given node
