@@ -2,7 +2,7 @@
  *
  *  The parser, the commands, the lanes, the rounds, the multiplexer and the C client's dispatcher
  *  are the product's, and run on gateway_machine.h. This module stands for the rest: the sockets of
- *  clients, the event loop, and the survey's thread. A client sends one command at a time.
+ *  clients, the event loop, and the monitor's thread. A client sends one command at a time.
  *  The process also gives the multiplexer the calls of the HTTP gateway (simulator/gateways.h).
  */
 #ifndef CARTWHEEL_GATEWAY_PROCESS_H

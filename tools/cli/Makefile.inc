@@ -2,6 +2,7 @@
 
 libtools_a_SOURCES += \
 	%D%/broadcast.c %D%/broadcast.h \
+	%D%/cluster_monitor.c %D%/cluster_monitor.h \
 	%D%/cmd_shell.c \
 	%D%/command.c %D%/command.h \
 	%D%/connect.c %D%/connect.h \
@@ -14,11 +15,12 @@ libtools_a_SOURCES += \
 	%D%/line_editor.c %D%/line_editor.h \
 	%D%/local_secret.c %D%/local_secret.h \
 	%D%/member_file.c %D%/member_file.h \
-	%D%/member_scout.c %D%/member_scout.h \
+	%D%/node_probe.c %D%/node_probe.h \
 	%D%/node_view.c %D%/node_view.h \
 	%D%/options.c %D%/options.h \
 	%D%/pipeline.c %D%/pipeline.h \
 	%D%/quantity.c %D%/quantity.h \
+	%D%/readiness.c %D%/readiness.h \
 	%D%/region_report.c %D%/region_report.h \
 	%D%/shell_line.c %D%/shell_line.h \
 	%D%/user_report.c %D%/user_report.h \

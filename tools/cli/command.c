@@ -58,9 +58,11 @@ void command_say (const char *format, ...)
     va_start (arguments, format);
     vsnprintf (text, sizeof text, format, arguments);
     va_end (arguments);
+    flockfile (stderr); /* A service's monitor may speak at the same time. */
     fputs ("cartwheel: ", stderr);
     print_escaped (stderr, bytes_text (secret_text_hide (text)), false);
     fputc ('\n', stderr);
+    funlockfile (stderr);
 }
 
 bool command_agrees (const char *question)

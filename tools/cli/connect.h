@@ -5,6 +5,8 @@
 #include "client/cluster.h"
 #include "options.h"
 
+#define LOGIN_NODES_COUNT 8u /* A gateway's login uses at most so many given nodes. */
+
 /*  A client of all nodes of the command line. Returns NULL if an endpoint is invalid. */
 cw_client_t *connect_cluster (const options_t *options);
 /*  Works like connect_cluster, with the token's keys. The token's own endpoints are not used. */

@@ -5,9 +5,6 @@
 
 #include "messages/memory.h"
 
-/*  A client turns to learned members only if all given nodes have failed within a few seconds. */
-#define CLUSTER_TRY_MS 400u
-
 static bool s_attach (contact_t *self, cw_client_t *client)
 {
     self->client = client;
@@ -27,12 +24,6 @@ bool contact_open (contact_t *self, const options_t *options, const char *endpoi
     return s_attach (self, connect_member (options, endpoint, &self->key, LIMIT_TIMEOUT_MS));
 }
 
-bool contact_open_cluster (contact_t *self, const options_t *options)
-{
-    *self = (contact_t){0};
-    return s_attach (self, connect_cluster (options));
-}
-
 void contact_close (contact_t *self)
 {
     while (self->busy) {
@@ -50,9 +41,7 @@ void contact_ask (contact_t *self, const char *op, const request_t *request, uin
 {
     answer_clear (&self->answer);
     self->call = answer_prepare (&self->answer, op, request);
-    bool brief = !self->endpoint && timeout_ms > CLUSTER_TRY_MS;
-    self->job =
-        (dispatch_t){.timeout_ms = timeout_ms, .try_ms = brief ? CLUSTER_TRY_MS : timeout_ms};
+    self->job = (dispatch_t){.timeout_ms = timeout_ms, .try_ms = timeout_ms};
     self->asked_us = clock_now_us ();
     self->busy = true;
     dispatcher_start (self->dispatcher, &self->job);

@@ -24,8 +24,6 @@ typedef struct {
 /*  Calls connect_member. Returns false if the endpoint is invalid. Always call contact_close. */
 bool contact_open (contact_t *self, const options_t *options, const char *endpoint,
                    const uint8_t *key);
-/*  The same with connect_cluster, so that any node may answer. contact_poll does not suit it. */
-bool contact_open_cluster (contact_t *self, const options_t *options);
 void contact_close (contact_t *self);
 
 /*  Starts a request without waiting. The request's bytes must stay valid while `busy` is set. */

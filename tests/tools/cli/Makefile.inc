@@ -6,6 +6,7 @@ unit_tests += %D%/unit
 	%D%/test_key.c \
 	%D%/test_options.c \
 	%D%/test_quantity.c \
+	%D%/test_readiness.c \
 	%D%/test_region_report.c \
 	%D%/test_shell_line.c \
 	%D%/test_vote_report.c

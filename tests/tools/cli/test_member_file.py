@@ -45,7 +45,8 @@ class MemberFile(ClusterCase):
 
         def stop():
             process.terminate()
-            return said + process.communicate(timeout=SECONDS)[1].decode()
+            process.wait(SECONDS)
+            return said + process.stderr.read().decode()
         return types.SimpleNamespace(get=lambda: Wire(self, address).pipeline([["GET", "cart"]])[0], stop=stop)
 
     def new_shop(self, number, value):

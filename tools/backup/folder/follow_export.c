@@ -17,7 +17,7 @@
 #include "tools/backup/shared/prefix_list.h"
 #include "messages/memory.h"
 #include "tools/cli/interrupt.h"
-#include "tools/cli/member_scout.h"
+#include "tools/cli/cluster_monitor.h"
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
 #include "tools/cli/quantity.h"
@@ -30,7 +30,7 @@
 
 typedef struct {
     const options_t *options;
-    member_scout_t *scout;
+    cluster_monitor_t *monitor;
     follower_t follower;
     backup_writer_t writer;
     backup_clock_t clock;
@@ -251,7 +251,9 @@ static bool s_round (follow_export_t *self)
         self->complete_ms = 0;
     if (atomic_exchange (&self->upkeep.damaged, false))
         self->damage_ms = timestamp_now_ms ();
-    member_scout_note_damage (self->scout, self->damage_ms);
+    gateway_status_t *report = &cluster_monitor_lock (self->monitor)->report;
+    GIVE (gateway_status, report, damaged, self->damage_ms);
+    cluster_monitor_unlock (self->monitor, false);
     s_write_metrics (self);
     s_tell (self);
     backup_upkeep_step (&self->upkeep, writer, s_earlier_clock_ms (self), s_copy_bytes (self));
@@ -335,16 +337,16 @@ static bool s_recover (follow_export_t *self)
 }
 
 /*  The backup has the name of its label, or else of its folder. */
-static member_scout_t *s_new_scout (const options_t *options)
+static cluster_monitor_t *s_new_monitor (const options_t *options)
 {
     const char *label = options_text (options, "--label");
     char *path = memory_string (label ? label : options_text (options, "--follow"));
     const char *name = basename (path);
     char *address = print_format ("backup://%s", label ? label : name);
-    member_scout_t *scout = member_scout_new (options, name, address);
+    cluster_monitor_t *monitor = cluster_monitor_new_unlisted (options, name, address);
     free (address);
     free (path);
-    return scout;
+    return monitor;
 }
 
 command_exit_t follow_export_run (const options_t *options)
@@ -360,8 +362,8 @@ command_exit_t follow_export_run (const options_t *options)
     *follower = (follower_t){.every_ms = options_number (options, "--every") * 1000,
                              .changed = s_take_change,
                              .argument = &self->writer};
-    self->scout = s_new_scout (options);
-    bool begun = follower_open (follower, member_scout_options (self->scout)) &&
+    self->monitor = s_new_monitor (options);
+    bool begun = follower_open (follower, cluster_monitor_options (self->monitor)) &&
                  s_ask_time (self) && backup_writer_lock (&self->writer) == 0 && s_resume (self) &&
                  s_begin_metrics (self);
     if (begun) {
@@ -382,7 +384,7 @@ command_exit_t follow_export_run (const options_t *options)
     if (result == COMMAND_DONE && (!begun || self->failed || *self->writer.why))
         result = COMMAND_REFUSED;
     follower_close (follower);
-    member_scout_destroy (&self->scout);
+    cluster_monitor_destroy (&self->monitor);
     backup_users_clear (&self->users);
     backup_writer_clear (&self->writer);
     bytes_clear (&self->writer.excluded);

@@ -10,7 +10,7 @@
 #include <stdio.h>
 
 /*  Return a new array with the latest report of each gateway, or NULL, as follower_note_merge does.
- *  The second also has the pages and backups that report (tools/cli/member_scout.h). */
+ *  The second also has the pages and backups that report (tools/cli/cluster_monitor.h). */
 json_t *gateway_note_merge (const json_t *view, const json_t *replies);
 json_t *gateway_note_merge_services (const json_t *view, const json_t *replies);
 

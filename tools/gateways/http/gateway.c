@@ -419,9 +419,13 @@ command_exit_t gateway_begin (gateway_t *self, const char *listen, const char *t
     if (gateway_connect (self, LIMIT_HTTP_THREADS_COUNT))
         return COMMAND_REFUSED;
     multiplexer_learn (self->multiplexer);
-    self->announcer =
-        announcer_new (options, &self->http.listener, self->token ? NULL : self->logins);
-    if (!self->announcer)
+    monitor_plan_t plan = {.borrows = self->logins && !self->token};
+    gateway_monitor_describe (&plan.report, options, &self->http.listener);
+    self->monitor = (gateway_monitor_t){.cluster = cluster_monitor_new (options, &plan),
+                                        .facts = &self->cluster,
+                                        .logins = self->logins,
+                                        .measured_ms = clock_now_ms ()};
+    if (!self->monitor.cluster)
         return COMMAND_REFUSED;
     const http_server_options_t serving = {.handle = gateway_handle,
                                            .completed = gateway_completed,
@@ -448,14 +452,16 @@ static bool s_has_clients (const gateway_t *self)
 
 void gateway_serve (gateway_t *self, int signals)
 {
-    enum { SIGNALS, CLIENTS, STORE };
+    enum { SIGNALS, CLIENTS, MONITOR, STORE };
     struct pollfd items[STORE + GATEWAY_POLL_COUNT + WATCHES_COUNT];
     items[SIGNALS] = (struct pollfd){.fd = signals, .events = POLLIN};
     items[CLIENTS] = (struct pollfd){.fd = http_server_descriptor (&self->http), .events = POLLIN};
+    items[MONITOR] =
+        (struct pollfd){.fd = cluster_monitor_descriptor (self->monitor.cluster), .events = POLLIN};
     uint64_t until_ms = UINT64_MAX;
     while (!self->ends || self->asleep || (s_has_clients (self) && clock_now_ms () < until_ms)) {
-        announcer_measure (self->announcer, self->counts, &self->latencies);
-        announcer_tend (self->announcer, self->exchanges > 0);
+        gateway_monitor_measure (&self->monitor, self->counts, &self->latencies);
+        gateway_monitor_tend (&self->monitor, self->checks.until_ms > 0, self->exchanges > 0);
         size_t count = STORE + gateway_poll (self, items + STORE);
         items[SIGNALS].revents = 0;
         long most_ms = multiplexer_wait_ms (self->multiplexer,
@@ -464,6 +470,8 @@ void gateway_serve (gateway_t *self, int signals)
               (int) http_server_timeout_ms (&self->http, most_ms));
         multiplexer_cork (self->multiplexer, true);
         gateway_work (self, items + STORE);
+        if (items[MONITOR].revents)
+            self->cluster = cluster_monitor_facts (self->monitor.cluster);
         health_checks_work (self);
         watches_work (&self->watches, items + count, self->ends);
         http_server_run (&self->http);
@@ -481,7 +489,7 @@ void gateway_end (gateway_t *self)
     http_server_end (&self->http);
     watches_clear (&self->watches);
     health_checks_clear (&self->checks);
-    announcer_destroy (&self->announcer);
+    cluster_monitor_destroy (&self->monitor.cluster);
     gateway_disconnect (self);
     if (self->token)
         memset (self->token, 0, strlen (self->token));

@@ -7,7 +7,7 @@
 #define CARTWHEEL_GATEWAY_H
 
 #include "tools/gateways/shared/http_server.h"
-#include "tools/gateways/shared/announcer.h"
+#include "tools/gateways/shared/gateway_monitor.h"
 #include "exchange.h"
 #include "health_checks.h"
 #include "watches.h"
@@ -33,11 +33,12 @@ typedef struct gateway {
     workers_t *workers;
     workers_t *slow_workers; /* for tasks that may take seconds, so that they block no others */
     multiplexer_t *multiplexer;
-    announcer_t *announcer; /* NULL in `cartwheel web` */
-    request_t ping;         /* for GET /ping */
+    gateway_monitor_t monitor; /* zero in `cartwheel web` */
+    cluster_facts_t cluster;   /* from that monitor */
+    request_t ping;            /* for GET /ping */
     health_checks_t checks;
     watches_t watches;
-    announcer_counts_t counts;
+    gateway_counts_t counts;
     histogram_t latencies; /* since the last report */
     size_t exchanges;      /* requests in progress */
     size_t asleep;         /* how many of them wait for the store */

@@ -47,7 +47,6 @@ void health_checks_ready (exchange_t *exchange)
 {
     gateway_t *gateway = exchange->gateway;
     health_checks_t *self = &gateway->checks;
-    self->readiness.options = gateway->options;
     self->until_ms = clock_now_ms () + LOOKS_MS;
     login_hold (&self->login, exchange->order.login);
     exchange->queue_entry.connection = exchange;
@@ -60,22 +59,19 @@ void health_checks_work (gateway_t *gateway)
     health_checks_t *self = &gateway->checks;
     if (self->until_ms == 0)
         return;
-    if (self->waiting.count == 0 && self->readiness.due_ms != UINT64_MAX &&
-        clock_now_ms () >= self->until_ms) {
+    if (self->waiting.count == 0 && clock_now_ms () >= self->until_ms) {
         health_checks_clear (self);
         return;
     }
-    readiness_tend (&self->readiness, gateway->workers, self->login != NULL, self->login);
-    while (self->waiting.count > 0 && self->readiness.state != READINESS_UNKNOWN) {
+    while (self->waiting.count > 0 && gateway->cluster.readiness.state != READINESS_UNKNOWN) {
         exchange_t *exchange = TAILQ_FIRST (&self->waiting.all)->connection;
         queue_entry_move (&exchange->queue_entry, NULL);
-        s_answer (exchange, &self->readiness);
+        s_answer (exchange, &gateway->cluster.readiness);
     }
 }
 
 void health_checks_clear (health_checks_t *self)
 {
-    readiness_forget (&self->readiness);
     login_hold (&self->login, NULL);
     self->until_ms = 0;
 }

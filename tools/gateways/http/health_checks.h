@@ -7,13 +7,11 @@
 #define CARTWHEEL_HEALTH_CHECKS_H
 
 #include "exchange.h"
-#include "tools/gateways/shared/readiness.h"
 #include "tools/gateways/shared/queue_entry.h"
 
 /*  A zeroed one has had no probe. */
 typedef struct {
-    readiness_t readiness;
-    uint64_t until_ms;          /* of the looks */
+    uint64_t until_ms;          /* of the looks; 0: none are needed */
     login_t *login;             /* of the last probe; held until then */
     connection_queue_t waiting; /* exchanges */
 } health_checks_t;
@@ -21,7 +19,7 @@ typedef struct {
 /*  The two handlers. A ping waits for no thread, and for no room in the window. */
 void health_checks_ping (exchange_t *self);
 void health_checks_ready (exchange_t *exchange);
-/*  Call it in each pass of the loop, after workers_collect. */
+/*  Call it in each pass of the loop, after the monitor's facts are taken. */
 void health_checks_work (struct gateway *gateway);
 void health_checks_clear (health_checks_t *self);
 

@@ -21,7 +21,6 @@ libtools_a_SOURCES += \
 	%D%/shared_scripts.c %D%/shared_scripts.h \
 	%D%/slow_log.c %D%/slow_log.h \
 	%D%/store_error.c %D%/store_error.h \
-	%D%/survey.c %D%/survey.h \
 	%D%/watched_key.c %D%/watched_key.h
 tools_libraries += $(CJSON_LIBS) $(BITOP_LIBS) $(LUA_LIBS)
 EXTRA_DIST += %D%/README.md

@@ -48,17 +48,16 @@ bool service_has_node (const service_t *self, bool for_user)
 
 readiness_state_t service_readiness (const service_t *self)
 {
-    if (self->readiness.state != READINESS_BLIND)
-        return self->readiness.state;
-    if (self->cluster.reach == REACH_UNKNOWN)
-        return READINESS_UNKNOWN;
+    if (self->cluster.readiness.state != READINESS_BLIND)
+        return self->cluster.readiness.state;
     return service_has_node (self, true) ? READINESS_READY : READINESS_UNREADY;
 }
 
 const char *service_explain (const service_t *self)
 {
-    return self->readiness.state == READINESS_UNREADY ? self->readiness.why
-                                                      : survey_explain (&self->cluster);
+    return self->cluster.readiness.state == READINESS_UNREADY
+               ? self->cluster.readiness.why
+               : cluster_facts_explain (&self->cluster);
 }
 
 bool service_is_tight (const service_t *self)

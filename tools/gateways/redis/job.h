@@ -17,9 +17,8 @@
 #include "resp_parser.h"
 #include "tools/gateways/redis/lua/script_cache.h"
 #include "slow_log.h"
-#include "survey.h"
+#include "tools/cli/cluster_monitor.h"
 #include "tools/gateways/shared/login_table.h"
-#include "tools/gateways/shared/readiness.h"
 #include "watched_key.h"
 
 #define JOB_PIPELINE_COUNT 16u /* So many open commands make a pipeline (lanes.h). */
@@ -44,9 +43,8 @@ typedef struct {
     uint64_t began_ms;
     uint64_t woke_ms; /* the end of the last time that the gateway stood still (connection.h) */
     uint64_t ends_ms; /* since when the gateway accepts no connections; 0: it does */
-    cluster_facts_t cluster;
-    readiness_t readiness; /* only with --sentinel or --metrics */
-    job_list_t pings;      /* PING, ROLE and SENTINEL wait here for the first facts */
+    cluster_facts_t cluster; /* Its readiness is known only with --sentinel or --metrics. */
+    job_list_t pings;        /* PING, ROLE and SENTINEL wait here for the first facts */
     workers_t *workers;
     size_t listings;     /* that the workers have */
     size_t renewals;     /* of scripts, that are under way (shared_scripts.h) */

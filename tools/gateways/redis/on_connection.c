@@ -49,7 +49,8 @@ static bool s_ping (job_t *self)
         return !resp_error (&self->action.reply, "TRYAGAIN %s", service_explain (service));
     if (service_has_node (service, self->caller->login != NULL))
         return s_echo (self);
-    return !resp_error (&self->action.reply, "TRYAGAIN %s", survey_explain (&service->cluster));
+    return !resp_error (&self->action.reply, "TRYAGAIN %s",
+                        cluster_facts_explain (&service->cluster));
 }
 
 static bool s_quit (job_t *self)

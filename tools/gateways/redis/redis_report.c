@@ -200,8 +200,9 @@ static unsigned s_write_page (const service_t *service, const char *path, buffer
         return MHD_HTTP_OK;
     }
     if (!strcmp (path, "/ping")) {
-        bool serves = service->cluster.reach == REACH_NODE;
-        buffer_print (text, "%s\n", serves ? "a node answers" : survey_explain (&service->cluster));
+        bool serves = service_has_node (service, service->logins && !service->password);
+        buffer_print (text, "%s\n",
+                      serves ? "a node answers" : cluster_facts_explain (&service->cluster));
         return serves ? MHD_HTTP_OK : MHD_HTTP_SERVICE_UNAVAILABLE;
     }
     if (!strcmp (path, "/ready")) {

@@ -14,10 +14,10 @@
 #include "tools/gateways/redis/sentinel/sentinel_group.h"
 #include "tools/cli/interrupt.h"
 #include "tools/gateways/shared/auth.h"
-#include "tools/gateways/shared/announcer.h"
+#include "tools/gateways/shared/gateway_monitor.h"
 
 #define END_LOOK_MS 50   /* between two ticks while the gateway stops */
-#define SURVEY_MS 500    /* the wait for the first survey */
+#define FACTS_MS 500     /* the wait for the monitor's first round */
 #define FINISH_MS 10000u /* for slow clients at shutdown */
 #define BACKLOG_COUNT 4096
 
@@ -28,7 +28,7 @@ typedef struct {
     uint64_t connection;
 } watch_t;
 
-enum { ON_SIGNAL, ON_WORKERS, ON_TICK, ON_DUE, ON_METRICS, EVENTS_COUNT };
+enum { ON_SIGNAL, ON_WORKERS, ON_MONITOR, ON_TICK, ON_DUE, ON_METRICS, EVENTS_COUNT };
 
 enum { PORT_DATA, PORT_SENTINEL, PORTS_COUNT };
 
@@ -39,8 +39,7 @@ typedef struct {
     sentinel_t sentinel;
     struct evconnlistener *acceptors[PORTS_COUNT];
     http_server_t metrics;
-    survey_t survey;
-    announcer_t *announcer;
+    gateway_monitor_t monitor;
     multiplexer_t *multiplexer;
     struct event *events[EVENTS_COUNT];
     struct pollfd items[MULTIPLEXER_POLL_COUNT];
@@ -100,21 +99,24 @@ static bool s_only_users (const service_t *service)
     return service->logins && !service->password;
 }
 
-/*  A gateway of a group reports as its own user, even if all its clients have tokens. */
-static bool s_borrows (const service_t *service)
+static bool s_needs_readiness (const redis_server_t *self)
 {
-    return s_only_users (service) && !options_given (service->options, "--sentinel-group");
+    return self->service.sentinel || self->metrics.daemon;
 }
 
-static void s_survey (redis_server_t *self)
+static void s_tend_monitor (redis_server_t *self)
 {
-    service_t *service = &self->service;
-    login_t *login = service->logins ? login_table_newest (service->logins) : NULL;
-    if (service->ends_ms > 0)
-        return;
-    survey_tend (&self->survey, service->workers, login);
-    if (service->sentinel || self->metrics.daemon)
-        readiness_tend (&service->readiness, service->workers, s_borrows (service), login);
+    gateway_monitor_tend (&self->monitor, s_needs_readiness (self),
+                          self->service.figures.connections > 0);
+}
+
+static void s_take_facts (redis_server_t *self)
+{
+    self->service.cluster = cluster_monitor_facts (self->monitor.cluster);
+    monitor_search_t *search = cluster_monitor_take_search (self->monitor.cluster);
+    if (search)
+        sentinel_group_take (self->service.group, search);
+    monitor_search_destroy (&search);
 }
 
 /*  Returns what holds with regions, if the log has yet to say it. Otherwise returns "". */
@@ -133,9 +135,7 @@ static const char *s_regions_news (redis_server_t *self)
 static void s_report_refusal (redis_server_t *self)
 {
     const cluster_facts_t *cluster = &self->service.cluster;
-    const char *refusal = sentinel_group_is_refused (self->service.group)
-                              ? self->service.readiness.why
-                              : cluster->refusal;
+    const char *refusal = cluster->refusal;
     if (refusal[0] && !self->refused)
         command_say ("%s", refusal);
     /* Only the nodes can tell that the cluster is secure. */
@@ -166,14 +166,21 @@ static void s_step_down (redis_server_t *self)
         sentinel_group_tend (service->group);
 }
 
+/*  A worker may have proved the first token. */
 static void s_on_workers (int descriptor, short what, void *argument)
 {
     (void) descriptor, (void) what;
+    workers_collect (((redis_server_t *) argument)->service.workers);
+    s_tend_monitor (argument);
+}
+
+static void s_on_monitor (int descriptor, short what, void *argument)
+{
+    (void) descriptor, (void) what;
     service_t *service = &((redis_server_t *) argument)->service;
-    workers_collect (service->workers);
+    s_take_facts (argument);
     s_report_refusal (argument);
     s_step_down (argument);
-    s_survey (argument);
     const char *news = s_regions_news (argument);
     if (news[0])
         command_say ("the cluster has several regions%s", news);
@@ -185,19 +192,18 @@ static void s_on_tick (int descriptor, short what, void *argument)
     (void) descriptor, (void) what;
     redis_server_t *self = argument;
     const struct redis_figures *figures = &self->service.figures;
-    const announcer_counts_t counts = {.requests = figures->commands,
-                                       .errors = figures->unavailable + figures->unknown +
-                                                 figures->overloaded + figures->refused,
-                                       .overloaded = figures->overloaded,
-                                       .refused = figures->refused,
-                                       .merged = figures->merged};
-    announcer_measure (self->announcer, counts, &self->service.latencies);
-    announcer_tend (self->announcer, self->service.figures.connections > 0);
+    const gateway_counts_t counts = {.requests = figures->commands,
+                                     .errors = figures->unavailable + figures->unknown +
+                                               figures->overloaded + figures->refused,
+                                     .overloaded = figures->overloaded,
+                                     .refused = figures->refused,
+                                     .merged = figures->merged};
+    gateway_monitor_measure (&self->monitor, counts, &self->service.latencies);
+    s_tend_monitor (self);
     if (self->metrics.daemon)
         http_server_run (&self->metrics);
     for (size_t i = 0; i < PORTS_COUNT && self->acceptors[i]; i++)
         evconnlistener_enable (self->acceptors[i]);
-    s_survey (self);
     s_step_down (self);
     uint64_t ends_ms = self->service.ends_ms;
     if (ends_ms > 0 && clock_now_ms () >= ends_ms + FINISH_MS)
@@ -258,6 +264,8 @@ static void s_serve (redis_server_t *self, int signals)
     events[ON_SIGNAL] = s_watch (self, signals, EV_READ, s_on_signal, self);
     events[ON_WORKERS] =
         s_watch (self, workers_descriptor (service->workers), EV_READ, s_on_workers, self);
+    events[ON_MONITOR] = s_watch (self, cluster_monitor_descriptor (self->monitor.cluster), EV_READ,
+                                  s_on_monitor, self);
     events[ON_TICK] = s_watch (self, -1, 0, s_on_tick, self);
     events[ON_DUE] = evtimer_new (self->connections.base, s_on_node, NULL);
     if (self->metrics.daemon)
@@ -355,16 +363,25 @@ static command_exit_t s_listen (redis_server_t *self, const options_t *options)
                : COMMAND_DONE;
 }
 
-static void s_await_facts (service_t *service)
+/*  On failure, prints the error and returns false. */
+static bool s_begin_monitor (redis_server_t *self, const options_t *options)
 {
-    uint64_t until_ms = clock_now_ms () + SURVEY_MS;
-    for (uint64_t now_ms;
-         (now_ms = clock_now_ms ()) < until_ms &&
-         (service->cluster.reach == REACH_UNKNOWN || service->readiness.due_ms == UINT64_MAX);) {
-        poll (&(struct pollfd){.fd = workers_descriptor (service->workers), .events = POLLIN}, 1,
-              (int) (until_ms - now_ms));
-        workers_collect (service->workers);
-    }
+    service_t *service = &self->service;
+    /* A gateway of a group reports as its own user, even if all its clients have tokens. */
+    monitor_plan_t plan = {.surveys = true,
+                           .searches = self->sentinel.group != NULL,
+                           .decides = service->no_merge && !options_given (options, "--relaxed"),
+                           .borrows = s_only_users (service) && !self->sentinel.group,
+                           .judges = s_needs_readiness (self)};
+    if (plan.searches && !(service->group = sentinel_group_new (&self->connections,
+                                                                connections_publish, &plan.report)))
+        return false;
+    gateway_monitor_describe (&plan.report, options, &self->listener);
+    self->monitor = (gateway_monitor_t){.cluster = cluster_monitor_new (options, &plan),
+                                        .facts = &service->cluster,
+                                        .logins = service->logins,
+                                        .measured_ms = service->began_ms};
+    return self->monitor.cluster != NULL;
 }
 
 static command_exit_t s_begin (redis_server_t *self, const options_t *options)
@@ -374,39 +391,30 @@ static command_exit_t s_begin (redis_server_t *self, const options_t *options)
         .options = options, .began_ms = clock_now_ms (), .cluster.value_bytes = LIMIT_VALUE_BYTES};
     STAILQ_INIT (&service->woken);
     TAILQ_INIT (&service->pings);
-    self->survey.facts = &service->cluster;
     command_exit_t result = s_listen (self, options);
     if (result != COMMAND_DONE)
         return result;
     service->workers = workers_new (options, LIMIT_REDIS_THREADS_COUNT);
     if (!service->workers)
         return COMMAND_REFUSED;
-    announcer_describe (&service->identity, options, &self->listener);
+    gateway_monitor_describe (&service->identity, options, &self->listener);
     service->logins = login_table_new (options, service->workers);
-    self->announcer =
-        announcer_new (options, &self->listener, s_borrows (service) ? service->logins : NULL);
-    if (!self->announcer)
-        return COMMAND_REFUSED;
-    if (self->sentinel.group && !(service->group = sentinel_group_new (
-                                      &self->connections, connections_publish, self->announcer)))
+    service->no_merge = options_given (options, "--no-merge");
+    if (!s_begin_monitor (self, options))
         return COMMAND_REFUSED;
     service->guarded = service->password || options_given (options, "--users");
-    self->survey.options = options;
-    self->survey.borrows = s_only_users (service);
     self->multiplexer = multiplexer_new (options, s_only_users (service));
     multiplexer_set_wording (self->multiplexer, store_error_reword);
     service->multiplexer = self->multiplexer;
     service->rounds = rounds_new (service, self->multiplexer);
-    service->no_merge = options_given (options, "--no-merge");
-    service->readiness.options = options;
-    service->readiness.decides = service->no_merge && !options_given (options, "--relaxed");
     service->max_wait_ms = options_number (options, "--max-wait");
     service->slow_log.min_us = 1000 * (uint64_t) options_number (options, "--slowlog");
     /* Commands may have waited in an inherited socket, as they do while a gateway stands still. */
     self->connections.pass_ms = service->woke_ms = clock_now_ms ();
-    s_survey (self);
     multiplexer_learn (self->multiplexer);
-    s_await_facts (service);
+    poll (&(struct pollfd){cluster_monitor_descriptor (self->monitor.cluster), POLLIN, 0}, 1,
+          FACTS_MS);
+    s_take_facts (self);
     command_say ("%s://%s serves the keys of %s until Ctrl-C%s%s",
                  self->connections.tls ? "rediss" : "redis", self->listener.text,
                  options->endpoints,
@@ -427,16 +435,14 @@ static void s_end (redis_server_t *self)
     s_stop_accepting (self);
     SSL_CTX_free (self->connections.tls);
     http_server_end (&self->metrics);
-    announcer_destroy (&self->announcer);
+    cluster_monitor_destroy (&self->monitor.cluster);
     rounds_destroy (&self->service.rounds);
     multiplexer_destroy (&self->multiplexer);
     workers_destroy (&self->service.workers);
     sentinel_group_destroy (&self->service.group);
     if (self->connections.base)
         event_base_free (self->connections.base);
-    readiness_forget (&self->service.readiness);
     login_table_destroy (&self->service.logins);
-    codec_clear (&ping_reply_schema, &self->survey.found.pong);
     codec_clear (&gateway_status_schema, &self->service.identity);
     free (self->service.key_count);
     script_cache_clear (&self->service.scripts);

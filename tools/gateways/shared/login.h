@@ -5,8 +5,7 @@
 
 #include "tools/cli/connect.h"
 
-#define LOGINS_COUNT 80u     /* max tokens that one gateway keeps */
-#define LOGIN_NODES_COUNT 8u /* A login connects to at most so many of the given nodes. */
+#define LOGINS_COUNT 80u /* max tokens that one gateway keeps */
 #define LOGIN_IDLE_COUNT 4u
 
 typedef struct login {

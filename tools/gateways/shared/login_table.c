@@ -161,12 +161,12 @@ static entry_t *s_find (login_table_t *self, bytes_t text, login_verdict_t *verd
     return vacant;
 }
 
-login_t *login_table_in_use (login_table_t *self, uint64_t *mark, const login_t *after)
+login_t *login_table_in_use (login_table_t *self, uint64_t *mark, size_t first)
 {
     uint64_t former = *mark;
     *mark = self->attempts;
     for (size_t i = 0; i < LOGINS_COUNT; i++) {
-        entry_t *entry = &self->entries[(i + (after ? after->slot + 1 : 0)) % LOGINS_COUNT];
+        entry_t *entry = &self->entries[(first + i) % LOGINS_COUNT];
         if (entry->login.proven && (entry->login.holders > 0 || entry->tried > former))
             return &entry->login;
     }
@@ -189,13 +189,4 @@ void login_table_try (login_table_t *self, bytes_t token, bool again, login_atte
         attempt->verdict = LOGIN_WAITS;
         SLIST_INSERT_HEAD (&entry->attempts, attempt, next);
     }
-}
-
-login_t *login_table_newest (login_table_t *self)
-{
-    entry_t *newest = NULL;
-    for (entry_t *entry = self->entries; entry < self->entries + LOGINS_COUNT; entry++)
-        if (entry->login.holders > 0 && s_rank (entry) > (newest ? s_rank (newest) : 0))
-            newest = entry;
-    return newest ? &newest->login : NULL;
 }

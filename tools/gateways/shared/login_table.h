@@ -37,14 +37,12 @@ login_table_t *login_table_new (const options_t *options, workers_t *workers);
 void login_table_destroy (login_table_t **self_p);
 
 /*  Returns a proven login that has a holder, or that was tried since the last call with this
- *  `mark`, which is 0 at first. The search begins behind `after`, unless that is NULL. Returns
- *  NULL if there is none. */
-login_t *login_table_in_use (login_table_t *self, uint64_t *mark, const login_t *after);
+ *  `mark`, which is 0 at first. The search begins at the slot `first`. Returns NULL if there is
+ *  none. */
+login_t *login_table_in_use (login_table_t *self, uint64_t *mark, size_t first);
 
 /*  Checks a token, and sets the attempt's verdict. After LOGIN_WAITS, workers_collect sets the
  *  final verdict and calls `done`. With `again`, a node is asked even if the token is proven. */
 void login_table_try (login_table_t *self, bytes_t token, bool again, login_attempt_t *attempt);
-/*  Of the proven logins that have a holder, returns the one that was tried last, or NULL. */
-login_t *login_table_newest (login_table_t *self);
 
 #endif

@@ -10,14 +10,14 @@
 
 #include "tools/cli/command.h"
 #include "tools/cli/interrupt.h"
-#include "tools/cli/member_scout.h"
+#include "tools/cli/cluster_monitor.h"
 #include "tools/common/print.h"
 #include "server.h"
 
 #define WEB_TICK_MS 200 /* for changes that no socket signals, such as a new connection */
 
 static void s_serve (server_t *server, poller_t *poller, event_feed_t *events,
-                     member_scout_t *scout, int signals)
+                     cluster_monitor_t *cluster, int signals)
 {
     enum { SIGNALS, BROWSERS, OTHERS };
     struct pollfd items[OTHERS + 2 * LIMIT_WEB_NODES_COUNT + GATEWAY_POLL_COUNT];
@@ -26,9 +26,10 @@ static void s_serve (server_t *server, poller_t *poller, event_feed_t *events,
     items[BROWSERS] =
         (struct pollfd){.fd = http_server_descriptor (&gateway->http), .events = POLLIN};
     do {
-        bytes_t status = member_scout_take_status (scout);
-        poller_meet (poller, status);
-        bytes_clear (&status);
+        monitor_search_t *search = cluster_monitor_take_search (cluster);
+        if (search)
+            poller_meet (poller, search->answers[0].frame);
+        monitor_search_destroy (&search);
         poller_work (poller);
         event_feed_work (events, poller);
         server_work (server);
@@ -70,9 +71,9 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
                              : "; anyone who can reach that address can view it without a password",
                          access.operate ? "; the password allows changes of keys and members" : "");
             char *address = print_format ("web://%s", server.proxy.gateway.http.listener.text);
-            member_scout_t *scout = member_scout_new (options, "web", address);
-            s_serve (&server, &poller, &events, scout, signals);
-            member_scout_destroy (&scout);
+            cluster_monitor_t *cluster = cluster_monitor_new_unlisted (options, "web", address);
+            s_serve (&server, &poller, &events, cluster, signals);
+            cluster_monitor_destroy (&cluster);
             free (address);
         }
         close (signals);

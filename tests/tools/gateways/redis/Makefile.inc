@@ -9,6 +9,7 @@ unit_tests += %D%/unit
 	%D%/test_doubtful_read.c \
 	%D%/test_fast_path.c \
 	%D%/test_group_choice.c \
+	%D%/test_group_list.c \
 	%D%/test_key_copy.c \
 	%D%/test_lanes.c \
 	%D%/test_on_expiry.c \

@@ -6,7 +6,7 @@
 #include <criterion/criterion.h>
 
 #include "tools/gateways/redis/sentinel/group_choice.h"
-#include "tools/gateways/shared/readiness.h"
+#include "tools/cli/readiness.h"
 
 #define MOST 5u
 #define KNOWN_COUNT 64u
@@ -20,6 +20,7 @@
 typedef struct {
     group_choice_t choice;
     readiness_t readiness;
+    uint64_t look_ms; /* when the next look is due */
     group_standing_t members[KNOWN_COUNT];
     uint64_t heard_ms[KNOWN_COUNT];
     size_t count;
@@ -57,6 +58,7 @@ static void s_start (world_t *self, size_t place)
     uint64_t instance = ++self->instances * MOST + place;
     gateway->choice = (group_choice_t){.instance = instance, .master = instance};
     gateway->readiness = (readiness_t){0};
+    gateway->look_ms = 0;
     gateway->count = 0;
     gateway->reported_ms = 0;
     gateway->searched = gateway->had_answer = gateway->revoked = false;
@@ -104,12 +106,12 @@ static void s_search (world_t *self, gateway_t *own)
 
 static void s_act (world_t *self, gateway_t *own)
 {
-    if (self->now_ms >= own->readiness.due_ms) {
-        own->readiness.look.began_ms = self->now_ms;
-        own->readiness.look.state = !own->has_nodes ? READINESS_UNREADY
-                                    : own->revoked  ? READINESS_BLIND
-                                                    : READINESS_READY;
-        readiness_conclude (&own->readiness, self->now_ms);
+    if (self->now_ms >= own->look_ms) {
+        readiness_state_t look = !own->has_nodes ? READINESS_UNREADY
+                                 : own->revoked  ? READINESS_BLIND
+                                                 : READINESS_READY;
+        bool doubts = readiness_conclude (&own->readiness, look, self->now_ms, self->now_ms);
+        own->look_ms = self->now_ms + (doubts ? 0 : 1000);
     }
     if (own->has_nodes && !own->revoked)
         own->reported_ms = self->now_ms;

@@ -3,6 +3,5 @@
 unit_tests += %D%/unit
 %C%_unit_SOURCES = \
 	%D%/test_auth.c \
-	%D%/test_listener.c \
-	%D%/test_readiness.c
+	%D%/test_listener.c
 %C%_unit_LDADD = $(tools_test_libraries)

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""test_readiness.py - /ready of both gateways, and what --sentinel does with it (tools/gateways/shared/readiness.h)."""
+"""test_readiness.py - /ready of both gateways, and what --sentinel does with it (tools/cli/readiness.h)."""
 import contextlib
 import http.client
 import socket

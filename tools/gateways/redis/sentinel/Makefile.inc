@@ -2,8 +2,8 @@
 
 libtools_a_SOURCES += \
 	%D%/group_choice.c %D%/group_choice.h \
+	%D%/group_list.c %D%/group_list.h \
 	%D%/group_peer.c %D%/group_peer.h \
-	%D%/group_search.c %D%/group_search.h \
 	%D%/sentinel.c %D%/sentinel.h \
 	%D%/sentinel_group.c %D%/sentinel_group.h \
 	%D%/subscriptions.c %D%/subscriptions.h

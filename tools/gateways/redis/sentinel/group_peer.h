@@ -19,7 +19,7 @@
 #include <openssl/ssl.h>
 
 #include "group_choice.h"
-#include "group_search.h"
+#include "group_list.h"
 #include "messages/resolver.h"
 
 /*  A gateway that is silent for this time is down. */

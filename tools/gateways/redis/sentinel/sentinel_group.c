@@ -13,11 +13,9 @@
 #include "tools/common/timestamp.h"
 
 #define PEERS_COUNT (LIMIT_GATEWAYS_COUNT - 1)
-#define SEARCH_MS 1000u
 
 struct sentinel_group {
-    group_search_t search; /* must be the first member */
-    uint64_t search_ms;    /* when the next one is due; UINT64_MAX while one runs */
+    group_list_t list;
     connections_t *connections;
     sentinel_group_publish_fn *publish;
     const char *name; /* of the master */
@@ -104,7 +102,7 @@ static void s_review (void *argument)
                                .searched = self->searched,
                                .ready = service->ends_ms == 0 &&
                                         service_readiness (service) == READINESS_READY,
-                               .refused = sentinel_group_is_refused (self),
+                               .refused = service->logins && service->cluster.refusal[0],
                                .members = members,
                                .count = self->count};
     group_choice_review (&self->choice, &view);
@@ -183,13 +181,13 @@ static void s_note (sentinel_group_t *self, const group_member_t *member, uint64
 /*  A member that is forgotten ceases to serve first, so that clients hear of it. */
 static void s_forget_unlisted (sentinel_group_t *self)
 {
-    const group_search_t *search = &self->search;
+    const group_list_t *list = &self->list;
     for (size_t i = self->count; i-- > 0;) {
         group_standing_t *member = &self->peers[i]->standing;
         bool listed = false;
-        for (size_t k = 0; k < search->result.found; k++)
-            listed |= search->found[k].instance == member->instance;
-        if (group_choice_keeps (member, listed, search->result))
+        for (size_t k = 0; k < list->result.found; k++)
+            listed |= list->found[k].instance == member->instance;
+        if (group_choice_keeps (member, listed, list->result))
             continue;
         member->claim = (group_claim_t){0};
         s_review (self);
@@ -197,42 +195,28 @@ static void s_forget_unlisted (sentinel_group_t *self)
     }
 }
 
-static void s_searched (task_t *task)
+void sentinel_group_take (sentinel_group_t *self, const monitor_search_t *search)
 {
-    sentinel_group_t *self = (sentinel_group_t *) task;
+    group_list_read (&self->list, search);
     uint64_t now_ms = clock_now_ms ();
-    self->wires.scope = (hash_bytes (bytes_text (self->name)) + 3 * self->search.region) >> 1;
+    self->wires.scope = (hash_bytes (bytes_text (self->name)) + 3 * search->region) >> 1;
     s_forget_unlisted (self);
-    for (size_t i = 0; i < self->search.result.found; i++)
-        s_note (self, &self->search.found[i], now_ms);
-    if (self->search.old && !self->warned)
+    for (size_t i = 0; i < self->list.result.found; i++)
+        s_note (self, &self->list.found[i], now_ms);
+    if (self->list.old && !self->warned)
         command_say ("--sentinel-group needs nodes of 0.9.0; until they are upgraded, this gateway "
                      "may name only itself");
-    self->warned |= self->search.old;
+    self->warned |= self->list.old;
     self->searched = true;
-    self->search_ms = now_ms + SEARCH_MS;
     s_review (self);
 }
 
 void sentinel_group_tend (sentinel_group_t *self)
 {
     s_review (self);
-    const service_t *service = self->connections->service;
     uint64_t now_ms = clock_now_ms ();
     for (size_t i = 0; i < self->count; i++)
         group_peer_tend (self->peers[i], now_ms);
-    if (now_ms >= self->search_ms && service->ends_ms == 0) {
-        self->search_ms = UINT64_MAX;
-        bool borrows = service->logins && sentinel_group_is_refused (self);
-        group_search_start (&self->search, service->workers,
-                            borrows ? login_table_newest (service->logins) : NULL);
-    }
-}
-
-/*  A member looks with its own credentials, so it is blind only if those are refused. */
-bool sentinel_group_is_refused (const sentinel_group_t *self)
-{
-    return self && self->connections->service->readiness.state == READINESS_BLIND;
 }
 
 bool sentinel_group_is_known (const sentinel_group_t *self)
@@ -263,8 +247,15 @@ size_t sentinel_group_list (const sentinel_group_t *self,
 
 /* ---- start and stop ---- */
 
+static bytes_t s_write_address (const endpoint_t *address)
+{
+    char text[ENDPOINT_TEXT_BYTES];
+    endpoint_write (text, bytes_text (address->host), address->port);
+    return member_file_fit (text + strlen ("tcp://"), LIMIT_ENDPOINT_BYTES);
+}
+
 sentinel_group_t *sentinel_group_new (connections_t *connections,
-                                      sentinel_group_publish_fn *publish, announcer_t *announcer)
+                                      sentinel_group_publish_fn *publish, gateway_status_t *report)
 {
     const service_t *service = connections->service;
     const sentinel_t *sentinel = service->sentinel;
@@ -274,9 +265,7 @@ sentinel_group_t *sentinel_group_new (connections_t *connections,
         return NULL;
     }
     sentinel_group_t *self = memory_new (1, sizeof *self);
-    self->search.task.done = s_searched;
-    self->search.options = service->options;
-    self->search.group = sentinel->group;
+    self->list.group = sentinel->group;
     self->connections = connections;
     self->publish = publish;
     self->name = sentinel->name;
@@ -290,11 +279,10 @@ sentinel_group_t *sentinel_group_new (connections_t *connections,
     self->own.instance >>= 1;
     self->master = self->own;
     self->choice = (group_choice_t){.instance = self->own.instance, .master = self->own.instance};
-    char data[ENDPOINT_TEXT_BYTES], port[ENDPOINT_TEXT_BYTES];
-    endpoint_write (data, bytes_text (self->own.data.host), self->own.data.port);
-    endpoint_write (port, bytes_text (self->own.sentinel.host), self->own.sentinel.port);
-    announcer_name_group (announcer, sentinel->group, data + strlen ("tcp://"),
-                          port + strlen ("tcp://"), self->own.instance);
+    GIVE (gateway_status, report, group, member_file_fit (sentinel->group, LIMIT_NAME_BYTES));
+    GIVE (gateway_status, report, announced, s_write_address (&self->own.data));
+    GIVE (gateway_status, report, sentinel, s_write_address (&self->own.sentinel));
+    GIVE (gateway_status, report, instance, self->own.instance);
     return self;
 }
 

@@ -1,6 +1,6 @@
 /*  sentinel_group.h - --sentinel-group: the gateways that serve, and which of them is the master.
  *
- *  It finds the members (group_search.h), asks them (group_peer.h), and publishes what follows from
+ *  It finds the members (group_list.h), asks them (group_peer.h), and publishes what follows from
  *  their answers (group_choice.h).
  *
  *  The events are those of Redis: +switch-master, +reset-master, +slave, +sentinel and +sdown.
@@ -9,8 +9,7 @@
 #define CARTWHEEL_SENTINEL_GROUP_H
 
 #include "tools/gateways/redis/connection.h"
-#include "group_search.h"
-#include "tools/gateways/shared/announcer.h"
+#include "group_list.h"
 
 #define SENTINEL_GROUP_ID_BYTES 41u
 
@@ -22,18 +21,17 @@ extern const verb_t sentinel_group_questions[];
 typedef void sentinel_group_publish_fn (connections_t *connections, const char *channel,
                                         const char *text);
 
-/*  Adds the group to the announcer's reports. On failure, prints the error and returns NULL. */
+/*  Adds the group to the gateway's report. On failure, prints the error and returns NULL. */
 sentinel_group_t *sentinel_group_new (connections_t *connections,
-                                      sentinel_group_publish_fn *publish, announcer_t *announcer);
-/*  Destroy the workers first, and the loop of libevent afterwards. */
+                                      sentinel_group_publish_fn *publish, gateway_status_t *report);
+/*  Destroy the loop of libevent afterwards. */
 void sentinel_group_destroy (sentinel_group_t **self_p);
 
+/*  Adds the members that a search has found, and forgets those that have long been missing. */
+void sentinel_group_take (sentinel_group_t *self, const monitor_search_t *search);
 /*  Call it twice a second, and when the gateway begins or ceases to serve. */
 void sentinel_group_tend (sentinel_group_t *self);
 
-/*  Returns true if the nodes refuse the gateway's own credentials, and it has --users to serve.
- *  `self` may be NULL. */
-bool sentinel_group_is_refused (const sentinel_group_t *self);
 /*  Returns false until the first search has ended, and the gateways that it found were tried. */
 bool sentinel_group_is_known (const sentinel_group_t *self);
 const group_member_t *sentinel_group_master (const sentinel_group_t *self);

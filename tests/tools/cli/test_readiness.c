@@ -2,7 +2,7 @@
 #include <criterion/criterion.h>
 #include <ctype.h>
 
-#include "tools/gateways/shared/readiness.h"
+#include "tools/cli/readiness.h"
 
 /*  Each letter is a member: `+` is reached, `-` is not, `f` has a full disk, and `c` lacks CPU time.
  *  Those behind a blank are in another region. The first member is the node itself. */

@@ -1,0 +1,129 @@
+/*  gateway_monitor.c - see gateway_monitor.h. */
+#include "gateway_monitor.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "client/clock.h"
+#include "core/hash.h"
+#include "messages/memory.h"
+#include "tools/common/print.h"
+
+#define MEASURE_MS 2000u
+#define LEND_MS 1000u /* between two choices of a token */
+
+/*  Any client may read a report, so it has no names of files or users. */
+static const char *const s_flags[] = {"--users",        "--password",    "--token",  "--no-merge",
+                                      "--no-discovery", "--allow-flush", "--strict", NULL};
+static const char *const s_values[] = {"--relaxed", "--exact", "--max-wait", "--quorum",
+                                       "--r",       "--w",     "--timeout",  NULL};
+
+static bool s_is_among (const char *name, const char *const *names)
+{
+    while (*names && strcmp (name, *names) != 0)
+        names++;
+    return *names != NULL;
+}
+
+static char *s_list_options (const options_t *options)
+{
+    buffer_t text;
+    buffer_init (&text, SIZE_MAX);
+    for (size_t i = 0; i < options->given_count; i++) {
+        const option_given_t *given = &options->given[i];
+        bool valued = s_is_among (given->option->name, s_values);
+        if (!valued && !s_is_among (given->option->name, s_flags))
+            continue;
+        char *value = valued ? print_word (bytes_text (given->value)) : NULL;
+        buffer_print (&text, "%s%s%s%s", text.size > 0 ? " " : "", given->option->name,
+                      value ? " " : "", value ? value : "");
+        free (value);
+    }
+    char *list = memory_text (text.data, text.size);
+    buffer_clear (&text);
+    return list;
+}
+
+/*  Returns a hash of the option's values. Their order and their repeats do not change it. */
+static uint64_t s_hash_values (const options_t *options, const char *name)
+{
+    uint64_t sum = 0;
+    const char *value;
+    for (size_t i = 0; (value = options_nth (options, name, i)); i++) {
+        size_t first = 0;
+        while (strcmp (options_nth (options, name, first), value) != 0)
+            first++;
+        sum += first == i ? hash_bytes (bytes_text (value)) : 0;
+    }
+    return sum;
+}
+
+void gateway_monitor_describe (gateway_status_t *report, const options_t *options,
+                               const listener_t *listener)
+{
+    char *address = print_format ("%s%s://%s", options->command->name,
+                                  listener->certificate ? "s" : "", listener->text);
+    char *list = s_list_options (options);
+    member_file_introduce (options, address, report);
+    GIVE (gateway_status, report, options, member_file_fit (list, LIMIT_GATEWAY_OPTIONS_BYTES));
+    free (list);
+    free (address);
+    if (strcmp (options->command->name, "redis") == 0)
+        GIVE (gateway_status, report, patterns,
+              (uint32_t) (s_hash_values (options, "--relaxed") +
+                          3 * s_hash_values (options, "--exact")));
+}
+
+void gateway_monitor_measure (gateway_monitor_t *self, gateway_counts_t counts,
+                              histogram_t *latencies)
+{
+    uint64_t now_ms = clock_now_ms ();
+    if (now_ms < self->measured_ms + MEASURE_MS)
+        return;
+    gateway_status_t *report = &cluster_monitor_lock (self->cluster)->report;
+    double seconds = (double) (now_ms - self->measured_ms) / 1000;
+    self->measured_ms = now_ms;
+    GIVE (gateway_status, report, request_rate,
+          (double) (counts.requests - report->requests) / seconds);
+    GIVE (gateway_status, report, error_rate, (double) (counts.errors - report->errors) / seconds);
+    GIVE (gateway_status, report, requests, counts.requests);
+    GIVE (gateway_status, report, errors, counts.errors);
+    GIVE (gateway_status, report, p99, histogram_percentile (latencies, 99));
+    histogram_clear (latencies);
+    if (HAS (gateway_status, report, patterns)) {
+        GIVE (gateway_status, report, overloaded, counts.overloaded);
+        GIVE (gateway_status, report, refused, counts.refused);
+        GIVE (gateway_status, report, merged, counts.merged);
+    }
+    cluster_monitor_unlock (self->cluster, false);
+}
+
+static void s_lend (gateway_monitor_t *self, monitor_plan_t *plan, uint64_t now_ms)
+{
+    const cluster_facts_t *facts = self->facts;
+    if (plan->lent && (now_ms < self->lent_until_ms || facts->readiness.state == READINESS_UNREADY))
+        return;
+    size_t first = self->slot + (plan->lent && plan->lent == facts->refused);
+    const login_t *login = plan->borrows || facts->refusal[0]
+                               ? login_table_in_use (self->logins, &self->attempts, first)
+                               : NULL;
+    plan->lent = login ? login->serial : 0;
+    if (login) {
+        plan->token = login->token;
+        self->slot = login->slot;
+        self->lent_until_ms = now_ms + LEND_MS;
+    }
+}
+
+void gateway_monitor_tend (gateway_monitor_t *self, bool judges, bool has_clients)
+{
+    uint64_t now_ms = clock_now_ms ();
+    monitor_plan_t *plan = cluster_monitor_lock (self->cluster);
+    bool had_token = plan->lent != 0;
+    if (self->logins)
+        s_lend (self, plan, now_ms);
+    bool urgent = (judges && !plan->judges) || (plan->lent && !had_token);
+    plan->judges = judges;
+    plan->busy_ms = has_clients ? now_ms : plan->busy_ms;
+    cluster_monitor_unlock (self->cluster, urgent);
+}
