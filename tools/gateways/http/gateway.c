@@ -2,7 +2,6 @@
 #include "gateway.h"
 
 #include <poll.h>
-#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -129,19 +128,6 @@ static void s_route (exchange_t *self, const char *path, const char *method)
 
 /* ---- access check ---- */
 
-static const char *s_bearer (const exchange_t *self)
-{
-    const char *authorization = exchange_header (self, MHD_HTTP_HEADER_AUTHORIZATION);
-    if (!authorization || strncasecmp (authorization, "Bearer ", 7))
-        return "";
-    return authorization + 7 + strspn (authorization + 7, " ");
-}
-
-static bool s_knows (const char *given, const char *token)
-{
-    return strlen (given) == strlen (token) && !sodium_memcmp (given, token, strlen (token));
-}
-
 static void s_logged_in (void *argument)
 {
     exchange_t *self = argument;
@@ -176,12 +162,14 @@ static bool s_admits (exchange_t *self)
                          "from your server");
         return false;
     }
-    if (gateway->token ? s_knows (s_bearer (self), gateway->token) : !gateway->users)
+    if (gateway->token ? http_server_has_password (self->connection, gateway->token)
+                       : !gateway->users)
         return true;
     self->attempt =
         (login_attempt_t){.done = s_logged_in, .argument = self, .verdict = LOGIN_WRONG};
     if (gateway->logins)
-        login_table_try (gateway->logins, bytes_text (s_bearer (self)), false, &self->attempt);
+        login_table_try (gateway->logins, bytes_text (http_server_bearer (self->connection)), false,
+                         &self->attempt);
     s_logged_in (self);
     self->logs_in = self->attempt.verdict == LOGIN_WAITS;
     return self->attempt.verdict == LOGIN_GOOD;

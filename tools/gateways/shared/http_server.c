@@ -5,6 +5,7 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <poll.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -50,6 +51,23 @@ bool http_server_is_other_origin (const char *origin, const char *host)
         return false;
     const char *at = strstr (origin, "://");
     return !at || !host || strcasecmp (at + 3, host);
+}
+
+/* ---- passwords ---- */
+
+const char *http_server_bearer (struct MHD_Connection *connection)
+{
+    const char *authorization =
+        MHD_lookup_connection_value (connection, MHD_HEADER_KIND, MHD_HTTP_HEADER_AUTHORIZATION);
+    if (!authorization || strncasecmp (authorization, "Bearer ", 7))
+        return "";
+    return authorization + 7 + strspn (authorization + 7, " ");
+}
+
+bool http_server_has_password (struct MHD_Connection *connection, const char *password)
+{
+    const char *given = http_server_bearer (connection);
+    return strlen (given) == strlen (password) && !sodium_memcmp (given, password, strlen (given));
 }
 
 /* ---- the address ---- */

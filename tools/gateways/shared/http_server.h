@@ -79,4 +79,9 @@ bool http_server_is_cross_site (const char *fetch_site);
 /*  Whether there is a header Origin that names another server than the header Host. */
 bool http_server_is_other_origin (const char *origin, const char *host);
 
+/*  Returns what the request has after `Authorization: Bearer`, or "". */
+const char *http_server_bearer (struct MHD_Connection *connection);
+/*  Compares that with the password, in constant time. */
+bool http_server_has_password (struct MHD_Connection *connection, const char *password);
+
 #endif

@@ -10,6 +10,8 @@
 #include "status_report.h"
 #include "tools/cli/command.h"
 #include "tools/common/print.h"
+#include "tools/common/secret_line.h"
+#include "tools/gateways/shared/auth.h"
 
 #define SERVER_IDLE_S 30u
 
@@ -182,6 +184,16 @@ static enum MHD_Result s_find (server_t *self, struct MHD_Connection *connection
                   "/api/history, /api/events and /api/inspect?key=KEY.");
 }
 
+/*  Returns true for a request for the metrics that has the password, which a DNS rebinding attack
+ *  lacks. The variable counts here even where it opens no keys (proxy_begin). */
+static bool s_is_scraper (const server_t *self, struct MHD_Connection *connection, const char *path)
+{
+    const char *token = self->proxy.gateway.token;
+    const char *password = token ? token : getenv (auth_token.variable);
+    return !strcmp (path, "/metrics") && password && strlen (password) >= SECRET_LINE_MIN_CHARS &&
+           http_server_has_password (connection, password);
+}
+
 /*  Called when a request's headers arrive, when it is complete, and when its `inspect` has
  *  ended. */
 static enum MHD_Result s_handle (void *argument, struct MHD_Connection *connection,
@@ -208,10 +220,12 @@ static enum MHD_Result s_handle (void *argument, struct MHD_Connection *connecti
         *state = self;
         return MHD_YES;
     }
-    if (!http_server_is_own_host (&self->proxy.gateway.http, s_header (connection, "Host")))
+    if (!http_server_is_own_host (&self->proxy.gateway.http, s_header (connection, "Host")) &&
+        !s_is_scraper (self, connection, path))
         return s_say (
             connection, MHD_HTTP_MISDIRECTED_REQUEST,
-            "The Host header must be this server's address, localhost, or the name in --listen.");
+            "The Host header must be this server's address, localhost, or the name in --listen. "
+            "With the password, /metrics accepts any name.");
     if (s_foreign (connection, path))
         return s_say (connection, MHD_HTTP_FORBIDDEN,
                       "Cross-origin requests are not allowed; open this address directly.");

@@ -67,6 +67,17 @@ class Guards(WebCase):
         self.expect(READS, 421, {"Host": "other.example"})
         self.expect(READS + [("GET", "/api/status")], 403, {"Origin": "http://other.example"})
 
+    def test_metrics_accept_any_name_only_with_the_password(self):
+        named, metrics = {"Host": "cartwheel-web:7180"}, [("GET", "/metrics")]
+        for options, variable in (("--token", token_file(self)), TOKEN[::-1]), ((), TOKEN):
+            self.serve(self.cluster[0], *options, env=environment(CARTWHEEL_HTTP_TOKEN=variable))
+            self.expect(metrics, 200, named | BEARER)
+            self.expect(metrics, 421, named)
+            self.expect(metrics, 421, named | {"Authorization": "Bearer " + TOKEN[::-1]})
+            self.expect([("GET", "/"), ("GET", "/api/status")], 421, named | BEARER)
+        self.serve(self.cluster[0], env=environment(CARTWHEEL_HTTP_TOKEN=""))
+        self.expect(metrics, 421, named)
+
     def test_a_web_server_in_front_gets_no_values(self):
         self.serve(self.cluster[0])
         self.expect(READS, 403, {"X-Forwarded-For": "127.0.0.2"})
