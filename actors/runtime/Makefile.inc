@@ -2,6 +2,7 @@
 
 libactors_a_SOURCES = \
 	%D%/actor.c %D%/actor.h \
+	%D%/address_set.h \
 	%D%/certificate_files.c %D%/certificate_files.h \
 	%D%/client_socket.c %D%/client_socket.h \
 	%D%/client_table.c %D%/client_table.h \

@@ -86,6 +86,7 @@ client_socket_t *client_socket_new_spare (listen_t listen, const keyring_t *keyr
     const listen_t spare = {.setting = ZAP_SPARE,
                             .endpoint = s_shift (listen.endpoint, keyring->spare, endpoint),
                             .local = s_shift (listen.local, keyring->spare, local),
+                            .addresses = listen.addresses,
                             .curve = socket_new_keys (keyring),
                             .limits = listen.limits};
     if (spare.endpoint)

@@ -10,6 +10,7 @@
 #ifndef CARTWHEEL_CONFIG_H
 #define CARTWHEEL_CONFIG_H
 
+#include "address_set.h"
 #include "input_hooks.h"
 #include "core/effects.h"
 #include "core/settings.h"
@@ -27,6 +28,7 @@ typedef struct {
     char peer[LIMIT_ENDPOINT_BYTES + 1];
     char gossip[LIMIT_ENDPOINT_BYTES + 1];
     char local[LIMIT_ENDPOINT_BYTES + 1]; /* or empty */
+    address_set_t addresses;              /* of --all-addresses; set by the program */
 
     /* Paths: absolute, or relative to the current folder; they need not exist. */
     char data[LIMIT_PATH_BYTES + 1]; /* node/data */

@@ -25,13 +25,14 @@
 #define PROBES_MAX 256u    /* descriptors that one system call tests */
 
 struct connection_limit {
-    void *socket;                    /* the caller's */
-    void *watch;                     /* libzmq's notices of connections */
-    failed_handshakes_t *handshakes; /* NULL: without CURVE */
-    atomic_int listener;             /* the kernel's socket, ZeroMQ's; -1: not bound yet */
-    atomic_int local;                /* likewise, of listen/local */
-    rlim_t most;                     /* descriptors that this process may have */
-    rlim_t reserve;                  /* of those, the number that must stay free */
+    void *socket;                       /* the caller's */
+    void *watch;                        /* libzmq's notices of connections */
+    failed_handshakes_t *handshakes;    /* NULL: without CURVE */
+    atomic_int listener;                /* the kernel's socket, ZeroMQ's; -1: not bound yet */
+    int further[LIMIT_ADDRESSES_COUNT]; /* likewise, of other addresses and listen/local */
+    atomic_size_t further_count;
+    rlim_t most;    /* descriptors that this process may have */
+    rlim_t reserve; /* of those, the number that must stay free */
     int held[QUEUE_MOST + HELD_MORE];
     size_t held_count;
     connection_limit_kind_t kind;
@@ -115,9 +116,10 @@ static void s_notice (connection_limit_t *self, int event, uint32_t value)
         self->all->input.listen ((int) value, self->all->memory_bytes);
     if (event == ZMQ_EVENT_LISTENING && self->listener < 0)
         self->listener = (int) value;
-    else if (event == ZMQ_EVENT_LISTENING)
-        self->local = (int) value;
-    else if (event == ZMQ_EVENT_ACCEPTED && value >= self->most - s_floor (self))
+    else if (event == ZMQ_EVENT_LISTENING && self->further_count < LIMIT_ADDRESSES_COUNT) {
+        self->further[self->further_count] = (int) value;
+        self->further_count++;
+    } else if (event == ZMQ_EVENT_ACCEPTED && value >= self->most - s_floor (self))
         shutdown ((int) value, SHUT_RDWR); /* libzmq reads the end, and closes the descriptor */
     self->stopped = self->stopped || event == ZMQ_EVENT_MONITOR_STOPPED;
     if (self->handshakes)
@@ -143,8 +145,8 @@ static bool s_filter (connection_limit_t *self, bool shut)
     struct sock_filter nothing[] = {BPF_STMT (BPF_RET | BPF_K, 0)};
     const struct sock_fprog program = {.len = 1, .filter = nothing};
     int name = shut ? SO_ATTACH_FILTER : SO_DETACH_FILTER;
-    if (self->local >= 0)
-        (void) setsockopt (self->local, SOL_SOCKET, name, &program, sizeof program);
+    for (size_t i = 0; i < self->further_count; i++)
+        (void) setsockopt (self->further[i], SOL_SOCKET, name, &program, sizeof program);
     return self->listener >= 0 &&
            setsockopt (self->listener, SOL_SOCKET, name, &program, sizeof program) == 0;
 }
@@ -207,7 +209,6 @@ connection_limit_t *connection_limit_new (void *socket, connection_limit_kind_t 
     connection_limit_t *self = memory_new (1, sizeof *self);
     self->socket = socket;
     self->listener = -1;
-    self->local = -1;
     atomic_init (&self->news, 0);
     struct rlimit limit;
     getrlimit (RLIMIT_NOFILE, &limit); /* cannot fail, and the limit is finite */

@@ -172,7 +172,8 @@ static void s_try_ports (const config_t *config, port_t ports[PORTS_COUNT])
         if (!*all[i].endpoint)
             continue;
         void *socket = socket_new (ZMQ_PULL);
-        if (socket_bind (socket, all[i], ports[i].why) != 0)
+        ports[i].listen.addresses = all[i].endpoint == config->local ? NULL : &config->addresses;
+        if (socket_bind (socket, ports[i].listen, ports[i].why) != 0)
             ports[i].error = zmq_errno ();
         socket_close (&socket);
     }
@@ -182,7 +183,8 @@ int preflight_client_port (const config_t *config, char *why)
 {
     void *context = zmq_ctx_new (); /* Only the end of a context waits until its ports are free. */
     void *socket = context ? zmq_socket (context, ZMQ_PULL) : NULL;
-    const listen_t listen = {.setting = "listen/client", .endpoint = config->client};
+    const listen_t listen = {
+        .setting = "listen/client", .endpoint = config->client, .addresses = &config->addresses};
     int result = socket ? socket_bind (socket, listen, why) : 0;
     if (socket)
         zmq_close (socket);

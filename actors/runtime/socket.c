@@ -109,6 +109,23 @@ static int s_bind (void *self, const char *setting, const char *endpoint, bool a
     return -1;
 }
 
+/*  Binds the endpoint, or its port on all `addresses` if it has one of those. */
+static int s_bind_addresses (void *self, listen_t listen, char *why)
+{
+    endpoint_t own;
+    if (!listen.addresses || endpoint_parse (listen.endpoint, &own) ||
+        !address_set_has (listen.addresses, &own))
+        return s_bind (self, listen.setting, listen.endpoint, listen.again, why);
+    for (size_t i = 0; i < listen.addresses->count; i++) {
+        char text[ENDPOINT_TEXT_BYTES];
+        endpoint_write (text, bytes_text (listen.addresses->items[i].host), own.port);
+        bool is_local = listen.local && streq (text, listen.local);
+        if (!is_local && s_bind (self, listen.setting, text, listen.again, why) != 0)
+            return -1;
+    }
+    return 0;
+}
+
 uint64_t socket_share (listen_t listen, uint32_t bound)
 {
     return memory_share (listen.limits ? listen.limits->memory_bytes : 0, bound);
@@ -122,7 +139,7 @@ int socket_bind (void *self, listen_t listen, char *why)
         zsock_set_rcvhwm (self, (int) (fitting > FRAMES_LEAST ? fitting : FRAMES_LEAST));
     if (listen.curve)
         s_require_curve (self, listen);
-    if (s_bind (self, listen.setting, listen.endpoint, listen.again, why) != 0)
+    if (s_bind_addresses (self, listen, why) != 0)
         return -1;
     return listen.local && *listen.local
                ? s_bind (self, "listen/local", listen.local, listen.again, why)

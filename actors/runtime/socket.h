@@ -4,6 +4,7 @@
 
 #include <czmq.h>
 
+#include "address_set.h"
 #include "core/user_table.h"
 
 /*  A node's CURVE keys and ZeroMQ context. Each node has its own context, because a context has one
@@ -30,6 +31,7 @@ typedef struct {
     const curve_t *curve;
     struct connection_limits *limits; /* of the node's sockets; NULL: this is its only one */
     const char *local;                /* a second endpoint, listen/local; NULL or empty: none */
+    const address_set_t *addresses;   /* or NULL */
     bool again; /* this process has just closed the port, which libzmq frees in the background */
 } listen_t;
 

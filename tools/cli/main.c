@@ -15,6 +15,7 @@
 #include "client/call.h"
 #include "messages/credentials.h"
 #include "tools/common/descriptors.h"
+#include "tools/common/init_process.h"
 #include "tools/common/print.h"
 
 #ifndef PACKAGE_VERSION
@@ -150,6 +151,7 @@ static command_exit_t s_dispatch (options_t *options)
 int main (int argc, char *argv[])
 {
     descriptors_fill ();
+    init_process_fork ();
     if (argc > 2 && !strcmp (argv[1], "--complete")) {
         help_complete (argc - 2, argv + 2);
         return COMMAND_DONE;

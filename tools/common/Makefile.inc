@@ -6,6 +6,7 @@ libtools_a_SOURCES += \
 	%D%/base64.c %D%/base64.h \
 	%D%/descriptors.c %D%/descriptors.h \
 	%D%/host_address.c %D%/host_address.h \
+	%D%/init_process.c %D%/init_process.h \
 	%D%/json_text.c %D%/json_text.h \
 	%D%/key_copy.c %D%/key_copy.h \
 	%D%/print.c %D%/print.h \

@@ -22,7 +22,8 @@ cartwheeld_SOURCES = \
 	tools/common/archive.c tools/common/archive.h \
 	tools/common/atomic_file.c tools/common/atomic_file.h \
 	tools/common/descriptors.c tools/common/descriptors.h \
-	tools/common/host_address.c tools/common/host_address.h
+	tools/common/host_address.c tools/common/host_address.h \
+	tools/common/init_process.c tools/common/init_process.h
 if SYSCALL_SHIM
 cartwheeld_SOURCES += %D%/syscall_shim.c
 endif

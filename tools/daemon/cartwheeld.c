@@ -18,6 +18,7 @@
 #include "actors/runtime/shard_link.h"
 #include "actors/runtime/systemd.h"
 #include "tools/common/descriptors.h"
+#include "tools/common/init_process.h"
 #include "exit_status.h"
 #include "first_bytes.h"
 #include "folder_export.h"
@@ -67,6 +68,8 @@ static void s_help (void)
            "which remembers --listen and --join. At first it serves this machine alone.\n\n"
            "      --listen ADDRESS[:PORT]\n"
            "                          listen there, on PORT (7101) and the next three\n"
+           "      --all-addresses     with --listen NAME: on each address of that name;\n"
+           "                          without a secret, only on the private ones\n"
            "      --join HOST[:PORT]  join the cluster of the node at HOST; with several\n"
            "                          hosts and commas between them, any one will do\n"
            "      --secure            encrypt, and serve only clients with a token; the first\n"
@@ -149,6 +152,8 @@ static const char *s_conflict (const arguments_t *arguments)
                "cluster/seeds into the file";
     if (hosts && (arguments->salvage || arguments->verify || arguments->save))
         return "--listen and --join cannot be combined with --export, --salvage or --verify";
+    if (arguments->draft.all_addresses && !arguments->listen)
+        return "--all-addresses requires --listen";
     return arguments->verbose && !arguments->check ? "--verbose requires --check" : NULL;
 }
 
@@ -189,21 +194,14 @@ static void s_advise (const struct option *options, const char *word)
 static int s_arguments (int argc, char **argv, arguments_t *arguments)
 {
     static const struct option options[] = {
-        {"config", required_argument, NULL, 'c'},
-        {"set", required_argument, NULL, 's'},
-        {"check", no_argument, NULL, 'C'},
-        {"help", no_argument, NULL, 'h'},
-        {"version", no_argument, NULL, 'V'},
-        {"verify", required_argument, NULL, 'v'},
-        {"export", required_argument, NULL, 'e'},
-        {"salvage", no_argument, NULL, 'S'},
-        {"listen", required_argument, NULL, 'l'},
-        {"join", required_argument, NULL, 'j'},
-        {"verbose", no_argument, NULL, 'b'},
-        {"service", no_argument, NULL, 'u'},
-        {"lose-data", no_argument, NULL, 'L'},
-        {"secure", no_argument, NULL, 'x'},
-        {NULL, 0, NULL, 0},
+        {"config", required_argument, NULL, 'c'}, {"set", required_argument, NULL, 's'},
+        {"check", no_argument, NULL, 'C'},        {"help", no_argument, NULL, 'h'},
+        {"version", no_argument, NULL, 'V'},      {"verify", required_argument, NULL, 'v'},
+        {"export", required_argument, NULL, 'e'}, {"salvage", no_argument, NULL, 'S'},
+        {"listen", required_argument, NULL, 'l'}, {"all-addresses", no_argument, NULL, 'a'},
+        {"join", required_argument, NULL, 'j'},   {"verbose", no_argument, NULL, 'b'},
+        {"service", no_argument, NULL, 'u'},      {"lose-data", no_argument, NULL, 'L'},
+        {"secure", no_argument, NULL, 'x'},       {NULL, 0, NULL, 0},
     };
     int option;
     while ((option = getopt_long (argc, argv, "c:s:hV", options, NULL)) != -1) {
@@ -215,6 +213,7 @@ static int s_arguments (int argc, char **argv, arguments_t *arguments)
             if (option == 'l' ? !s_take_listen (arguments) : !s_take_join (&arguments->join))
                 return EXIT_USAGE;
             break;
+        case 'a': arguments->draft.all_addresses = true; break;
         case 'x': arguments->draft.secure = true; break;
         case 'u': arguments->service = true; break;
         case 'b': arguments->verbose = true; break;
@@ -256,6 +255,8 @@ static config_t *s_load (const arguments_t *arguments)
     buffer_clear (&mistakes);
     if (config)
         config->settings.lose_data = arguments->lose_data;
+    if (config && arguments->draft.all_addresses)
+        listen_option_add_addresses (config, arguments->listen);
     return config;
 }
 
@@ -342,6 +343,9 @@ static void s_announce (const node_t *node, const config_t *config)
               PACKAGE_VERSION, config->settings.name, config->settings.cluster, config->client,
               config->peer, config->gossip,
               *config->settings.monitor ? config->settings.monitor : "off", config->data);
+    for (size_t i = 0; config->addresses.count > 1 && i < config->addresses.count; i++)
+        node_log (node, LEVEL_NOTICE, "--all-addresses: listening on %s",
+                  config->addresses.items[i].host);
     char cache[LIMIT_SENTENCE_BYTES];
     if (!preflight_cache (config, cache))
         node_log (node, LEVEL_WARNING, "%s", cache);
@@ -494,6 +498,7 @@ static int s_perform (arguments_t *arguments)
 int main (int argc, char **argv)
 {
     descriptors_fill ();
+    init_process_fork ();
     if (shard_link_own () >= 0)
         return s_serve_shard (shard_link_own ());
     arguments_t arguments = {0};

@@ -13,11 +13,12 @@
 
 typedef struct {
     char *file;
-    bytes_t text;  /* empty if the file cannot be read, which config_draft_load reports */
-    bool fresh;    /* the file does not exist yet */
-    bool changed;  /* the text was edited */
-    bool borrowed; /* edits hold for this start only */
-    bool secure;   /* --secure */
+    bytes_t text;       /* empty if the file cannot be read, which config_draft_load reports */
+    bool fresh;         /* the file does not exist yet */
+    bool changed;       /* the text was edited */
+    bool borrowed;      /* edits hold for this start only */
+    bool all_addresses; /* --all-addresses is given */
+    bool secure;        /* --secure */
     /* As in config_source_t. The first `edits` repeat edits, so that errors name their option. */
     char **overrides, **origins;
     size_t count, edits;

@@ -67,6 +67,14 @@ static void s_write (config_draft_t *draft, const endpoint_t *address, const end
         config_draft_set (draft, "listen/local", NULL, NULL);
 }
 
+/*  Of a name's addresses, the first with the highest rank goes into the file. */
+static int s_rank (const config_draft_t *draft, const endpoint_t *address)
+{
+    if (host_address_is_loopback (address))
+        return 0;
+    return draft->all_addresses && endpoint_sheltered (address) ? 2 : 1;
+}
+
 int listen_option_apply (config_draft_t *draft, const char *text, char *why)
 {
     endpoint_t host, addresses[LIMIT_ADDRESSES_COUNT];
@@ -74,8 +82,7 @@ int listen_option_apply (config_draft_t *draft, const char *text, char *why)
     host_address_parse (text, &host);
     size_t count = host_address_resolve (&host, addresses);
     for (size_t i = 0; i < count; i++) {
-        bool better =
-            !best || (host_address_is_loopback (best) && !host_address_is_loopback (&addresses[i]));
+        bool better = !best || s_rank (draft, &addresses[i]) > s_rank (draft, best);
         if (better && host_address_try (&addresses[i], 0) == 0)
             best = &addresses[i];
     }
@@ -109,6 +116,18 @@ int listen_option_choose (config_draft_t *draft, const endpoint_t *member, char 
               "--listen ADDRESS[:PORT]",
               member->host);
     return -1;
+}
+
+void listen_option_add_addresses (config_t *config, const char *text)
+{
+    endpoint_t host, found[LIMIT_ADDRESSES_COUNT];
+    bool may_be_public = config->secured || config->curve || config->trusted;
+    host_address_parse (text, &host);
+    size_t count = host_address_resolve (&host, found);
+    for (const endpoint_t *one = found; one < found + count; one++)
+        if ((may_be_public || endpoint_sheltered (one)) && !host_address_is_loopback (one) &&
+            !address_set_has (&config->addresses, one) && host_address_try (one, 0) == 0)
+            config->addresses.items[config->addresses.count++] = *one;
 }
 
 bool listen_option_is_local (const config_t *config)

@@ -10,10 +10,14 @@
 #include "tools/common/host_address.h"
 
 /*  `text` has passed host_address_parse. For a name, the node binds its address and advertises the
- *  name. */
+ *  name. With `draft->all_addresses`, it prefers a private address to a public one. */
 int listen_option_apply (config_draft_t *draft, const char *text, char *why);
 /*  For --join: the first free ports, on the address that reaches `member`. */
 int listen_option_choose (config_draft_t *draft, const endpoint_t *member, char *why);
+
+/*  For --all-addresses: fills `config->addresses` with those of `text` that this machine has,
+ *  except loopback. An open node gets only private ones, unless security/trusted is set. */
+void listen_option_add_addresses (config_t *config, const char *text);
 
 /*  Whether the node listens on loopback alone. */
 bool listen_option_is_local (const config_t *config);

@@ -261,7 +261,7 @@ Test (actor, clients_are_answered)
     rig_t rig;
     s_prepare (&rig);
     endpoint_text_t endpoint = loopback_endpoint ();
-    rig.options.clients = (listen_t){"listen/client", endpoint.text, NULL, NULL, NULL, false};
+    rig.options.clients = (listen_t){.setting = "listen/client", .endpoint = endpoint.text};
     s_start (&rig);
     zsock_t *client = zsock_new (ZMQ_REQ);
     zmq_connect (zsock_resolve (client), endpoint.text);
@@ -399,12 +399,12 @@ Test (actor, a_taken_port_is_reported)
     endpoint_text_t endpoint = loopback_endpoint ();
     zsock_t *other = zsock_new (ZMQ_ROUTER);
     cr_assert_eq (zmq_bind (zsock_resolve (other), endpoint.text), 0);
-    rig.options.clients = (listen_t){"listen/client", endpoint.text, NULL, NULL, NULL, false};
+    rig.options.clients = (listen_t){.setting = "listen/client", .endpoint = endpoint.text};
     cr_assert_null (actor_new (&rig.options, rig.why));
     cr_assert_not_null (strstr (rig.why, "listen/client: cannot bind"), "%s", rig.why);
     rig.options.clients.endpoint = NULL;
     rig.prefix = prefix_new ();
-    rig.options.peers = (listen_t){"listen/peer", endpoint.text, NULL, NULL, NULL, false};
+    rig.options.peers = (listen_t){.setting = "listen/peer", .endpoint = endpoint.text};
     cr_assert_null (actor_new (&rig.options, rig.why));
     cr_assert_not_null (strstr (rig.why, "listen/peer: cannot bind"), "%s", rig.why);
     cr_assert_eq (rig.toy.started, 0);

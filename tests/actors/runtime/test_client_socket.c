@@ -17,7 +17,7 @@ static void s_init (rig_t *rig)
     memset (rig, 0, sizeof *rig);
     rig->endpoint = loopback_endpoint ();
     char why[LIMIT_SENTENCE_BYTES] = "";
-    listen_t listen = {"listen/client", rig->endpoint.text, NULL, NULL, NULL, false};
+    listen_t listen = {.setting = "listen/client", .endpoint = rig->endpoint.text};
     rig->clients = client_socket_new (listen, VALUE_BYTES, &rig->drops, why);
     cr_assert_not_null (rig->clients, "%s", why);
     rig->client = zsock_new (ZMQ_DEALER);
@@ -329,7 +329,7 @@ Test (client_socket, a_taken_port_is_explained)
     rig_t rig;
     s_init (&rig);
     char why[LIMIT_SENTENCE_BYTES] = "";
-    listen_t listen = {"listen/client", rig.endpoint.text, NULL, NULL, NULL, false};
+    listen_t listen = {.setting = "listen/client", .endpoint = rig.endpoint.text};
     cr_assert_null (client_socket_new (listen, VALUE_BYTES, &rig.drops, why));
     cr_assert_not_null (strstr (why, "listen/client: cannot bind tcp://127."), "%s", why);
     cr_assert_not_null (strstr (why, "choose another port"), "%s", why);

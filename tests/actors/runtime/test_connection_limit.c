@@ -28,7 +28,8 @@ static void s_init (rig_t *rig)
     rig->socket = socket_new (ZMQ_ROUTER);
     endpoint_text_t endpoint = loopback_endpoint ();
     rig->limits = CONNECTION_LIMITS_NONE;
-    const listen_t listen = {"listen", endpoint.text, NULL, &rig->limits, NULL, false};
+    const listen_t listen = {
+        .setting = "listen", .endpoint = endpoint.text, .limits = &rig->limits};
     rig->limit = connection_limit_new (rig->socket, CONNECTION_LIMIT_CLIENTS, listen);
     char why[LIMIT_SENTENCE_BYTES];
     cr_assert_eq (socket_bind (rig->socket, listen, why), 0, "%s", why);
@@ -124,7 +125,7 @@ Test (connection_limit, a_crowd_at_one_socket_shuts_the_other)
     s_init (&rig);
     void *socket = socket_new (ZMQ_ROUTER);
     endpoint_text_t endpoint = loopback_endpoint ();
-    const listen_t listen = {"other", endpoint.text, NULL, &rig.limits, NULL, false};
+    const listen_t listen = {.setting = "other", .endpoint = endpoint.text, .limits = &rig.limits};
     connection_limit_t *other = connection_limit_new (socket, CONNECTION_LIMIT_CLIENTS, listen);
     char why[LIMIT_SENTENCE_BYTES];
     cr_assert_eq (socket_bind (socket, listen, why), 0, "%s", why);

@@ -26,7 +26,7 @@ static void s_init (rig_t *rig, bool stream)
     folder_make (rig->folder);
     rig->setup.folder = rig->folder;
     rig->setup.listen =
-        (listen_t){"listen/monitor", stream ? rig->endpoint.text : "", NULL, NULL, NULL, false};
+        (listen_t){.setting = "listen/monitor", .endpoint = stream ? rig->endpoint.text : ""};
     rig->now_us = 1000000;
     rig->core = monitor_role.create (&rig->setup.setup);
     effects_init (&rig->effects);

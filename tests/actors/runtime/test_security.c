@@ -72,7 +72,8 @@ static void s_begin (rig_t *rig)
     const curve_t *curve = security_curve (rig->security);
     rig->endpoint = loopback_endpoint ();
     rig->router = socket_open (curve, ZMQ_ROUTER);
-    const listen_t listen = {"listen/client", rig->endpoint.text, curve, NULL, NULL, false};
+    const listen_t listen = {
+        .setting = "listen/client", .endpoint = rig->endpoint.text, .curve = curve};
     cr_assert_eq (socket_bind (rig->router, listen, rig->why), 0, "%s", rig->why);
 }
 

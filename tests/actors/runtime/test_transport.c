@@ -32,7 +32,7 @@ static transport_t *s_replica (rig_t *rig)
         .prefix = &rig->prefixes[1],
         .role = ROLE_REPLICA,
         .nonce = 200,
-        .peers = {"listen/peer", rig->endpoints[1].text, NULL, NULL, NULL, false},
+        .peers = {.setting = "listen/peer", .endpoint = rig->endpoints[1].text},
         .drops = &rig->drops[1],
     };
     return transport_new (&options, why);
@@ -552,7 +552,7 @@ Test (transport, a_taken_port_is_explained)
         .prefix = &rig.prefixes[0],
         .role = ROLE_REPLICA,
         .nonce = 1,
-        .peers = {"listen/peer", rig.endpoints[1].text, NULL, NULL, NULL, false},
+        .peers = {.setting = "listen/peer", .endpoint = rig.endpoints[1].text},
         .drops = &rig.drops[0],
     };
     cr_assert_null (transport_new (&options, why));

@@ -69,7 +69,9 @@ static void s_open_replica (rig_t *rig)
         .prefix = &rig->prefixes[1],
         .role = ROLE_REPLICA,
         .nonce = 200,
-        .peers = {"listen/peer", rig->endpoints[1].text, &rig->curve, NULL, NULL, false},
+        .peers = {.setting = "listen/peer",
+                  .endpoint = rig->endpoints[1].text,
+                  .curve = &rig->curve},
         .curve = &rig->curve,
         .drops = &rig->drops[1],
     };
@@ -139,7 +141,8 @@ static void *s_former_replica (const rig_t *rig)
     void *router = socket_open (&rig->curve, ZMQ_ROUTER);
     const int64_t most = 2 * 1024 * 1024 + FRAGMENTS_HEAD_BYTES;
     zmq_setsockopt (router, ZMQ_MAXMSGSIZE, &most, sizeof most);
-    const listen_t listen = {"listen/peer", rig->endpoints[1].text, &rig->curve, NULL, NULL, false};
+    const listen_t listen = {
+        .setting = "listen/peer", .endpoint = rig->endpoints[1].text, .curve = &rig->curve};
     cr_assert_eq (socket_bind (router, listen, why), 0, "%s", why);
     return router;
 }

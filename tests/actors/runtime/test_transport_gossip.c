@@ -16,7 +16,7 @@ static transport_t *s_gossip (gossips_t *rig, size_t i)
         .prefix = &rig->prefixes[i],
         .role = ROLE_GOSSIP,
         .nonce = 100 * (i + 1),
-        .peers = {"listen/gossip", rig->endpoints[i].text, NULL, NULL, NULL, false},
+        .peers = {.setting = "listen/gossip", .endpoint = rig->endpoints[i].text},
         .eager = true,
         .drops = &rig->drops[i],
     };

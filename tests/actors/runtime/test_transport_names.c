@@ -29,7 +29,7 @@ static transport_t *s_replica (rig_t *rig, const char *address)
         .prefix = &rig->prefixes[1],
         .role = ROLE_REPLICA,
         .nonce = 200,
-        .peers = {"listen/peer", endpoint, NULL, NULL, NULL, false},
+        .peers = {.setting = "listen/peer", .endpoint = endpoint},
         .drops = &rig->drops[1],
     };
     transport_t *replica = transport_new (&options, why);
