@@ -13,9 +13,11 @@ EXTRA_DIST += \
 	%D%/cartwheel.tmpfiles \
 	%D%/containers/Containerfile \
 	%D%/containers/README.md \
+	%D%/containers/chart \
 	%D%/containers/compose.yaml \
 	%D%/containers/kubernetes-open.yaml \
 	%D%/containers/kubernetes.yaml \
+	%D%/containers/render \
 	%D%/five/README.md \
 	%D%/five/node1.cfg \
 	%D%/five/node2.cfg \

@@ -110,6 +110,7 @@ include %D%/actors/runtime/Makefile.inc
 include %D%/bench/Makefile.inc
 include %D%/client/Makefile.inc
 include %D%/cluster/Makefile.inc
+include %D%/containers/Makefile.inc
 include %D%/core/Makefile.inc
 include %D%/durability/Makefile.inc
 include %D%/formats/Makefile.inc

@@ -52,14 +52,17 @@ services:
     restart: unless-stopped
     depends_on: [node1, node2, node3]
     # With --users it also starts without a password, and then admits only the tokens of users.
-    command: [cartwheel, redis, --users, --listen, "0.0.0.0:6379"]
+    command: [cartwheel, redis, --users, --listen, "0.0.0.0:6379", --metrics, "127.0.0.1:7191"]
     environment:
       CARTWHEEL_NODE: tcp://node1:7101 tcp://node2:7101 tcp://node3:7101
       CARTWHEEL_REDIS_PASSWORD: ${CARTWHEEL_REDIS_PASSWORD}
       CARTWHEEL_SECRET: ${CARTWHEEL_SECRET}
-    healthcheck:
-      test: [CMD-SHELL, "bash -c ': </dev/tcp/127.0.0.1/6379'"]
+    healthcheck: # The image has no curl.
+      test:
+        - CMD-SHELL
+        - bash -c 'exec 3<>/dev/tcp/127.0.0.1/7191 && printf "GET /ready HTTP/1.0\r\n\r\n" >&3 && grep "^HTTP/1.. 200" <&3'
       interval: 10s
+      start_period: 1m
     ports: ["127.0.0.1:${CARTWHEEL_REDIS_PORT:-6379}:6379"]
 
 volumes:

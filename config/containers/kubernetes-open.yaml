@@ -1,5 +1,33 @@
-# Three nodes with three copies of each key. Clients use tcp://cartwheel-0.cartwheel:7101 and so on.
-# This is kubernetes.yaml for an open cluster: without the Secret, each pod may read and write all keys.
+# Three nodes. Without the Secret "cartwheel", each pod may read and write all keys.
+# Set each "image" to your own, and the StatefulSet's "replicas" to your number of nodes.
+# config/containers/render makes this file from the chart. See docs/operate/kubernetes.md.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: cartwheel
+spec:
+  podSelector:
+    matchLabels: {app: cartwheel}
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels: {app: cartwheel}
+    - from:
+        - podSelector: {} # all pods of this namespace
+      ports: # of each shard: for clients, for monitors, and while the secret changes
+        - port: 7101
+        - port: 7104
+        - port: 7151
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: cartwheel
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: cartwheel}
+---
 apiVersion: v1
 kind: Service
 metadata:
@@ -42,25 +70,31 @@ spec:
             matchLabels: {app: cartwheel}
       containers:
         - name: node
-          image: cartwheel:local
+          image: "cartwheel:local"
           command: [cartwheeld, --listen, 0.0.0.0]
-          envFrom: # CARTWHEEL_SECRET; without it, the cluster is open
+          envFrom: # CARTWHEEL_SECRET
             - secretRef: {name: cartwheel, optional: true}
           env:
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef: {fieldPath: "metadata.namespace"}
             - name: CARTWHEELD_NODE_NAME
               valueFrom:
-                fieldRef: {fieldPath: metadata.name}
-            - {name: CARTWHEELD_ADVERTISE_CLIENT, value: "tcp://$(CARTWHEELD_NODE_NAME).cartwheel:7101"}
-            - {name: CARTWHEELD_ADVERTISE_PEER, value: "tcp://$(CARTWHEELD_NODE_NAME).cartwheel:7102"}
-            - {name: CARTWHEELD_ADVERTISE_GOSSIP, value: "tcp://$(CARTWHEELD_NODE_NAME).cartwheel:7103"}
-            - {name: CARTWHEELD_CLUSTER_NAME, value: cartwheel}
-            - {name: CARTWHEELD_CLUSTER_N, value: "3"}
+                fieldRef: {fieldPath: "metadata.name"}
+            - name: CARTWHEELD_NODE_MACHINE
+              valueFrom:
+                fieldRef: {fieldPath: "spec.nodeName"}
+            - {name: CARTWHEELD_ADVERTISE_CLIENT, value: "tcp://$(CARTWHEELD_NODE_NAME).cartwheel.$(POD_NAMESPACE).svc:7101"}
+            - {name: CARTWHEELD_ADVERTISE_PEER, value: "tcp://$(CARTWHEELD_NODE_NAME).cartwheel.$(POD_NAMESPACE).svc:7102"}
+            - {name: CARTWHEELD_ADVERTISE_GOSSIP, value: "tcp://$(CARTWHEELD_NODE_NAME).cartwheel.$(POD_NAMESPACE).svc:7103"}
             - name: CARTWHEELD_CLUSTER_SEEDS
               value: >-
-                tcp://cartwheel-0.cartwheel:7103
-                tcp://cartwheel-1.cartwheel:7103
-                tcp://cartwheel-2.cartwheel:7103
-            - {name: CARTWHEELD_SECURITY_TRUSTED, value: "yes"} # see the NetworkPolicy
+                tcp://cartwheel-0.cartwheel.$(POD_NAMESPACE).svc:7103
+                tcp://cartwheel-1.cartwheel.$(POD_NAMESPACE).svc:7103
+                tcp://cartwheel-2.cartwheel.$(POD_NAMESPACE).svc:7103
+            - {name: CARTWHEELD_CLUSTER_N, value: "3"}
+            - {name: CARTWHEELD_CLUSTER_NAME, value: "cartwheel"}
+            - {name: CARTWHEELD_SECURITY_TRUSTED, value: "yes"}
           ports:
             - {name: client, containerPort: 7101}
           startupProbe: # a salvage may take long
@@ -74,8 +108,11 @@ spec:
               command: [cartwheel, status, --ready]
             timeoutSeconds: 10
           resources:
-            requests: {cpu: 500m, memory: 1Gi}
-            limits: {memory: 1Gi} # the cache takes a quarter
+            limits:
+              memory: 1Gi
+            requests:
+              cpu: 500m
+              memory: 1Gi
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
@@ -88,30 +125,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 10Gi}
----
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: cartwheel
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: {app: cartwheel}
----
-apiVersion: networking.k8s.io/v1
-kind: NetworkPolicy
-metadata:
-  name: cartwheel
-spec:
-  podSelector:
-    matchLabels: {app: cartwheel}
-  ingress:
-    - from:
-        - podSelector:
-            matchLabels: {app: cartwheel}
-    - from:
-        - podSelector: {} # all pods of this namespace
-      ports:
-        - port: 7101
-        - port: 7104 # With node/shards, add 7105 and 7108, 7109 and 7112, and so on.
-        - port: 7151 # while the secret changes
+# checksum: ca4e8c253ea9b88b

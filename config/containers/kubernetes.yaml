@@ -1,4 +1,62 @@
-# Three nodes with three copies of each key. Clients use tcp://cartwheel-0.cartwheel:7101 and so on.
+# Three nodes and two Redis gateways. No node starts without the Secret "cartwheel".
+# Set each "image" to your own, and the StatefulSet's "replicas" to your number of nodes.
+# config/containers/render makes this file from the chart. See docs/operate/kubernetes.md.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: cartwheel-redis
+spec:
+  podSelector:
+    matchLabels: {app: cartwheel-redis}
+  ingress:
+    - from:
+        - podSelector: {} # all pods of this namespace
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: cartwheel
+spec:
+  podSelector:
+    matchLabels: {app: cartwheel}
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels: {app: cartwheel}
+    - from:
+        - podSelector: {} # all pods of this namespace
+      ports: # of each shard: for clients, for monitors, and while the secret changes
+        - port: 7101
+        - port: 7104
+        - port: 7151
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: cartwheel-redis
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: cartwheel-redis}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: cartwheel
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: cartwheel}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: cartwheel-redis
+spec:
+  selector: {app: cartwheel-redis}
+  ports:
+    - {name: redis, port: 6379}
+---
 apiVersion: v1
 kind: Service
 metadata:
@@ -9,6 +67,71 @@ spec:
   selector: {app: cartwheel}
   ports:
     - {name: client, port: 7101}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: cartwheel-redis
+spec:
+  replicas: 2
+  selector:
+    matchLabels: {app: cartwheel-redis}
+  template:
+    metadata:
+      labels: {app: cartwheel-redis}
+    spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        fsGroup: 7101
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app: cartwheel-redis}
+      containers:
+        - name: gateway
+          command: [cartwheel, redis, --users, --listen, "0.0.0.0:6379", --metrics, "0.0.0.0:7191"]
+          image: "cartwheel:local"
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+            readOnlyRootFilesystem: true
+          env:
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef: {fieldPath: "metadata.namespace"}
+            - name: CARTWHEEL_NODE
+              value: >-
+                tcp://cartwheel-0.cartwheel.$(POD_NAMESPACE).svc:7101
+                tcp://cartwheel-1.cartwheel.$(POD_NAMESPACE).svc:7101
+                tcp://cartwheel-2.cartwheel.$(POD_NAMESPACE).svc:7101
+            - name: CARTWHEEL_SECRET
+              valueFrom:
+                secretKeyRef: {name: cartwheel, key: CARTWHEEL_SECRET, optional: false}
+            - name: CARTWHEEL_REDIS_PASSWORD
+              valueFrom:
+                secretKeyRef: {name: cartwheel, key: CARTWHEEL_REDIS_PASSWORD, optional: true}
+          ports:
+            - {name: redis, containerPort: 6379}
+            - {name: metrics, containerPort: 7191}
+          readinessProbe:
+            httpGet: {port: 7191, path: /ready}
+            periodSeconds: 5
+            timeoutSeconds: 3
+          lifecycle:
+            preStop: # The Service sends new connections for a moment longer.
+              exec: {command: [sleep, "5"]}
+          resources:
+            limits:
+              memory: 1Gi
+            requests:
+              cpu: 250m
+              memory: 128Mi
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -41,24 +164,30 @@ spec:
             matchLabels: {app: cartwheel}
       containers:
         - name: node
-          image: cartwheel:local
+          image: "cartwheel:local"
           command: [cartwheeld, --listen, 0.0.0.0]
-          envFrom: # CARTWHEEL_SECRET; without it, no node starts
+          envFrom: # CARTWHEEL_SECRET
             - secretRef: {name: cartwheel}
           env:
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef: {fieldPath: "metadata.namespace"}
             - name: CARTWHEELD_NODE_NAME
               valueFrom:
-                fieldRef: {fieldPath: metadata.name}
-            - {name: CARTWHEELD_ADVERTISE_CLIENT, value: "tcp://$(CARTWHEELD_NODE_NAME).cartwheel:7101"}
-            - {name: CARTWHEELD_ADVERTISE_PEER, value: "tcp://$(CARTWHEELD_NODE_NAME).cartwheel:7102"}
-            - {name: CARTWHEELD_ADVERTISE_GOSSIP, value: "tcp://$(CARTWHEELD_NODE_NAME).cartwheel:7103"}
-            - {name: CARTWHEELD_CLUSTER_NAME, value: cartwheel}
-            - {name: CARTWHEELD_CLUSTER_N, value: "3"}
+                fieldRef: {fieldPath: "metadata.name"}
+            - name: CARTWHEELD_NODE_MACHINE
+              valueFrom:
+                fieldRef: {fieldPath: "spec.nodeName"}
+            - {name: CARTWHEELD_ADVERTISE_CLIENT, value: "tcp://$(CARTWHEELD_NODE_NAME).cartwheel.$(POD_NAMESPACE).svc:7101"}
+            - {name: CARTWHEELD_ADVERTISE_PEER, value: "tcp://$(CARTWHEELD_NODE_NAME).cartwheel.$(POD_NAMESPACE).svc:7102"}
+            - {name: CARTWHEELD_ADVERTISE_GOSSIP, value: "tcp://$(CARTWHEELD_NODE_NAME).cartwheel.$(POD_NAMESPACE).svc:7103"}
             - name: CARTWHEELD_CLUSTER_SEEDS
               value: >-
-                tcp://cartwheel-0.cartwheel:7103
-                tcp://cartwheel-1.cartwheel:7103
-                tcp://cartwheel-2.cartwheel:7103
+                tcp://cartwheel-0.cartwheel.$(POD_NAMESPACE).svc:7103
+                tcp://cartwheel-1.cartwheel.$(POD_NAMESPACE).svc:7103
+                tcp://cartwheel-2.cartwheel.$(POD_NAMESPACE).svc:7103
+            - {name: CARTWHEELD_CLUSTER_N, value: "3"}
+            - {name: CARTWHEELD_CLUSTER_NAME, value: "cartwheel"}
           ports:
             - {name: client, containerPort: 7101}
           startupProbe: # a salvage may take long
@@ -72,8 +201,11 @@ spec:
               command: [cartwheel, status, --ready]
             timeoutSeconds: 10
           resources:
-            requests: {cpu: 500m, memory: 1Gi}
-            limits: {memory: 1Gi} # the cache takes a quarter
+            limits:
+              memory: 1Gi
+            requests:
+              cpu: 500m
+              memory: 1Gi
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
@@ -86,30 +218,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 10Gi}
----
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: cartwheel
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: {app: cartwheel}
----
-apiVersion: networking.k8s.io/v1
-kind: NetworkPolicy
-metadata:
-  name: cartwheel
-spec:
-  podSelector:
-    matchLabels: {app: cartwheel}
-  ingress:
-    - from:
-        - podSelector:
-            matchLabels: {app: cartwheel}
-    - from:
-        - podSelector: {} # all pods of this namespace
-      ports:
-        - port: 7101
-        - port: 7104 # With node/shards, add 7105 and 7108, 7109 and 7112, and so on.
-        - port: 7151 # while the secret changes
+# checksum: ebf248ca84937a91

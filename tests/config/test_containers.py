@@ -10,6 +10,7 @@ import os
 import pathlib
 import re
 import shutil
+import signal
 import socket
 import subprocess
 import tempfile
@@ -68,6 +69,11 @@ def read_compose(exported, saved):
             readings.append({name: (one["image"], "%(host_ip)s:%(published)s:%(target)s" % one["ports"][0], one["environment"], one.get("command") or [])
                              for name, one in services.items()})
         return readings
+
+
+def read_manifest(name):
+    """Returns the objects of the nodes, by their kinds."""
+    return {one["kind"]: one for one in yaml.safe_load_all((FOLDER / name).read_text()) if one["metadata"]["name"] == "cartwheel"}
 
 
 class Container(homes.Machine):
@@ -145,13 +151,12 @@ class Containers(homes.Machines):
         machines = self.machines(4)
         host, containers = machines.pop().host, []
         gateway = self.gateway(host, bare["redis"])
-        self.assertEqual(gateway.run("sh", "-c", health).returncode, 0)
+        self.assertNotEqual(gateway.run("sh", "-c", health).returncode, 0)
         with redis.Redis(host.address) as client:
             self.assertRaises(redis.AuthenticationError, client.get, "cart")
         gateway.stop()
-        self.assertNotEqual(gateway.run("sh", "-c", health).returncode, 0)
 
-        self.gateway(host, secure["redis"])  # before the nodes have names
+        gateway = self.gateway(host, secure["redis"])  # before the nodes have names
         for machine, (name, service) in zip(machines, services.items(), strict=True):
             self.assertEqual((service["hostname"], service["volumes"]), (name, [name + ":" + IMAGE["VOLUME"]]))
             containers.append(Container(self, machine.host, name, json.loads(IMAGE["CMD"]), secure[name][2]))
@@ -161,31 +166,87 @@ class Containers(homes.Machines):
                 with contextlib.suppress(redis.ResponseError):
                     return client.get("cart")
             self.assertEqual(wait_for(served, "the gateway", homes.SECONDS, pause=0.2), b"milk")
+        wait_for(lambda: gateway.run("sh", "-c", health).returncode == 0, "a healthy gateway", homes.SECONDS, pause=0.2)
+        for container in containers[1:]:
+            container.stop()
+        wait_for(lambda: gateway.run("sh", "-c", health).returncode != 0, "an unhealthy gateway", homes.SECONDS, pause=0.2)
+
+    def test_the_image_serves_on_each_network_but_public_ones_need_a_secret(self):
+        machine, = self.machines(1)
+        private, public = [machine.address, "10.89.2.2"], "192.0.2.2"
+        for address in private[1], public:
+            machine.host.ip("addr", "add", address + "/24", "dev", "eth0")
+        self.server.names["twice"] = " ".join([public, *private, private[1], "10.89.3.3"])
+        for variables, addresses, ports in ({}, private, 4), (SECRET | {"CARTWHEELD_NODE_SHARDS": "2"}, [*private, public], 8):
+            container = Container(self, machine.host, "twice", json.loads(IMAGE["CMD"]), variables | {"CARTWHEELD_CLUSTER_PARTITIONS": "8"})
+            container.launch(*container.words)
+            wanted = {"%s:%d" % (address, 7101 + i) for address in addresses for i in range(ports)} | {"127.0.0.1:7101"}
+            wait_for(lambda: set(re.findall(r"[\d.]+:\d+", container.run("ss", "-ltnH").stdout)) == wanted, "the ports", homes.SECONDS, pause=0.2)
+            container.command("status", "--wait")
+            for address in addresses:
+                container.command("--node", address, "put", address, "milk")
+            container.stop()
+
+    def test_process_1_collects_orphans_and_passes_signals_on(self):
+        def children(pid):
+            return [int(word) for word in pathlib.Path("/proc/%d/task/%d/children" % (pid, pid)).read_text().split()]
+
+        container = Container(self, self.machines(1)[0].host, "first", [], {})
+        alone = "unshare", "--pid", "--kill-child"
+        for command, words in ("cartwheeld", "serving clients"), ("cartwheel redis", "serves the keys"):
+            container.launch(*alone, "sh", "-c", "(sleep 600 &); exec " + command)
+            container.says(words)
+            first, = children(container.process.pid)
+            orphan = children(first)[0]
+            os.kill(orphan, signal.SIGKILL)
+            wait_for(lambda: orphan not in children(first), "the orphan's end", homes.SECONDS)
+            os.kill(first, signal.SIGTERM)
+            self.assertEqual(container.process.wait(homes.SECONDS), 0)
+        self.assertEqual(container.run(*alone, "cartwheeld", "--all-addresses").returncode, 2)
+
+    def test_the_manifests_are_rendered_from_the_chart(self):
+        subprocess.run(["bash", FOLDER / "render", "--check"], check=True)
 
     def test_the_manifests_differ_only_in_their_need_of_a_secret(self):
-        secure, opened = (list(yaml.safe_load_all((FOLDER / name).read_text())) for name in ("kubernetes.yaml", "kubernetes-open.yaml"))
-        node, = next(one for one in opened if one["kind"] == "StatefulSet")["spec"]["template"]["spec"]["containers"]
+        secure, opened = read_manifest("kubernetes.yaml"), read_manifest("kubernetes-open.yaml")
+        node, = opened["StatefulSet"]["spec"]["template"]["spec"]["containers"]
         self.assertTrue(node["envFrom"][0]["secretRef"].pop("optional"))
         node["env"].remove({"name": "CARTWHEELD_SECURITY_TRUSTED", "value": "yes"})
         self.assertEqual(secure, opened)
+        self.assertNotIn("Secret", secure)
+
+    def guards(self, one, last):
+        """The chart's hook, while the last of three nodes runs and while it is down."""
+        def verdict(nodes, while_down):
+            done = one.run("bash", FOLDER / "chart/files/guard.sh", "cartwheel", str(nodes), while_down)
+            return done.returncode, re.findall(r"refused: ([^,.]*)", done.stdout)
+
+        self.assertEqual(verdict(3, "false"), (0, []))
+        last.stop()
+        wait_for(lambda: "not cartwheel-2" in one.command("status"), "the stop", homes.SECONDS, pause=0.2)
+        self.assertEqual(verdict(3, "false"), (1, ["cartwheel-2 is down"]))
+        self.assertEqual(verdict(3, "true"), (0, []))
+        self.assertEqual(verdict(2, "true"), (1, ["cartwheel-2 has not left the cluster"]))
 
     def test_kubernetes(self):
-        kinds = {one["kind"]: one for one in yaml.safe_load_all((FOLDER / "kubernetes.yaml").read_text())}
+        kinds = read_manifest("kubernetes.yaml")
         pods, service = kinds["StatefulSet"], kinds["Service"]["metadata"]["name"]
         node, = pods["spec"]["template"]["spec"]["containers"]
         self.assertEqual((pods["spec"]["serviceName"], node["volumeMounts"][0]["mountPath"]), (service, IMAGE["VOLUME"]))
         containers = []
         for number, machine in enumerate(self.machines(pods["spec"]["replicas"])):
             name, environment = "%s-%d" % (pods["metadata"]["name"], number), dict({"cartwheel": SECRET}[node["envFrom"][0]["secretRef"]["name"]])
+            fields = {"metadata.name": name, "metadata.namespace": "shop", "spec.nodeName": "host%d" % number}
             for variable in node["env"]:
-                value = variable.get("value") or {"metadata.name": name}[variable["valueFrom"]["fieldRef"]["fieldPath"]]
+                value = variable.get("value") or fields[variable["valueFrom"]["fieldRef"]["fieldPath"]]
                 environment[variable["name"]] = re.sub(r"\$\((\w+)\)", lambda found: environment[found[1]], value)
-            containers.append(Container(self, machine.host, name + "." + service, node["command"], environment))
+            containers.append(Container(self, machine.host, "%s.%s.shop.svc" % (name, service), node["command"], environment))
         bare = Container(self, machine.host, "bare", node["command"], environment | {"CARTWHEEL_SECRET": ""})
         self.assertIn("without CURVE", bare.run(*bare.words).stderr)
         self.live(containers, node["readinessProbe"]["exec"]["command"])
         for probe in "startupProbe", "livenessProbe":
             socket.create_connection((machine.address, node[probe]["tcpSocket"]["port"]), homes.SECONDS).close()
+        self.guards(containers[0], containers[2])
 
 
 if __name__ == "__main__":

@@ -1,0 +1,87 @@
+# The values of the chart. docs/operate/kubernetes.md has the steps. NAME is the release's name, with
+# "-cartwheel" behind it unless it contains that word.
+
+image: "" # required: your build of the Containerfile, of this chart's version
+imagePullSecrets: [] # such as [{name: registry}]
+
+nodes: 3 # Each needs a host of its own. Before you lower this, the last nodes must leave.
+shards: 1 # processes of each node, for more than two cores
+settings: {} # of cartwheel.cfg(5), such as {log/level: info, repair/rate: 64MB}
+options: [] # further arguments of cartwheeld
+resources:
+  requests: {cpu: 500m, memory: 1Gi}
+  limits: {memory: 1Gi} # The cache takes a quarter.
+storage: # of each node; Kubernetes allows no later change here
+  size: 10Gi
+  className: "" # empty: the default class
+
+# For a trial: lets nodes share a host, so one host is enough. With fewer than three hosts, the loss
+# of one can then stop the cluster, and lose acknowledged writes. A pod's move can also move data.
+shareHosts: false
+# Spreads the nodes evenly over three zones or more, and sets node/zone. More than three nodes need
+# Kubernetes 1.35 for that.
+zones: false
+
+# For all pods.
+nodeSelector: {}
+tolerations: []
+podAnnotations: {}
+priorityClassName: ""
+
+# A Secret of yours, in place of the one that the chart makes. GIVE ONE IF YOU USE `helm template`, as
+# Argo CD does: each rendering would make a new secret. Its keys are:
+#   CARTWHEEL_SECRET          from `cartwheel secret new`
+#   CARTWHEEL_REDIS_PASSWORD  without it, the Redis gateways admit only users' tokens
+#   CARTWHEEL_HTTP_TOKEN      required with http.enabled
+#   CARTWHEEL_WEB_PASSWORD    required with web.enabled
+existingSecret: ""
+# Lets the nodes start without that Secret. Each pod that reaches them may then read and write all keys.
+allowOpen: false
+
+# Allows `helm upgrade` while a node is down. If the rollout stops a second one, commands fail.
+upgradeWhileDown: false
+
+redis: # gateways at NAME-redis:6379
+  enabled: true
+  replicas: 2
+  options: [] # of `cartwheel redis`, such as [--relaxed, "cache:*"]
+  resources:
+    requests: {cpu: 250m, memory: 128Mi} # Without a request, a gateway starves on a busy host.
+    limits: {memory: 1Gi}
+
+http: # gateways at NAME-http:7190
+  enabled: false
+  replicas: 2
+  options: [] # of `cartwheel http`
+  resources:
+    requests: {cpu: 250m, memory: 128Mi}
+    limits: {memory: 1Gi}
+
+web: # the page at NAME-web:7180
+  enabled: false
+  options: [] # of `cartwheel web`, such as [--operate]
+  resources:
+    requests: {cpu: 50m, memory: 64Mi}
+    limits: {memory: 512Mi}
+
+backup: # the continuous backup, in /backup/keys on the claim NAME-backup
+  enabled: false
+  options: [] # of `cartwheel export --follow`, such as [--keep, 30d]
+  resources:
+    requests: {cpu: 100m, memory: 128Mi}
+    limits: {memory: 1Gi}
+  storage:
+    size: 30Gi
+    className: ""
+
+prometheus: # These need the Prometheus Operator.
+  monitors: false # The page has the nodes' metrics, so it then runs; it shows keys only with web.enabled.
+  rules: false
+  labels: {} # by which your Prometheus selects both
+
+networkPolicy: # It admits the pods of this namespace, and these peers of a NetworkPolicy.
+  enabled: true
+  clients: [] # to the gateways, and to the nodes' ports for clients
+  monitors: # to the page and the metrics, with prometheus.monitors
+    - namespaceSelector:
+        matchLabels: {kubernetes.io/metadata.name: monitoring}

@@ -1,0 +1,119 @@
+#!/usr/bin/python3
+"""check_chart.py - `make suite OF=chart`: what Helm renders from the chart's archive, without a Kubernetes."""
+import base64
+import json
+import pathlib
+import re
+import shutil
+import subprocess
+import tempfile
+import unittest
+
+import yaml
+
+from sources import SOURCE
+
+ALL = {"http": {"enabled": True}, "web": {"enabled": True}, "backup": {"enabled": True}, "prometheus": {"monitors": True, "rules": True}}
+
+
+def pod_of(workload):
+    return workload["spec"]["template"]["spec"]
+
+
+def variables_of(workload):
+    return {one["name"]: one.get("value") or one["valueFrom"] for one in pod_of(workload)["containers"][0]["env"]}
+
+
+class Chart(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="cartwheel-")))
+        shutil.copytree(pathlib.Path(SOURCE, "config/containers"), cls.folder, dirs_exist_ok=True)
+        cls.chart = cls.folder / "chart.tgz"
+        subprocess.run(["bash", pathlib.Path(SOURCE, "config/containers/render"), "--pack", cls.chart], check=True)
+
+    def helm(self, values, *words):
+        return subprocess.run(["helm", *words, self.chart, "--namespace", "db", "--values", "-"], input=json.dumps({"image": "image:1"} | values),
+                              capture_output=True, text=True, check=False)
+
+    def render(self, values, *options, release="cartwheel"):
+        """Returns the objects by KIND/NAME."""
+        done = self.helm(values, "template", *options, release)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return {one["kind"] + "/" + one["metadata"]["name"]: one for one in yaml.safe_load_all(done.stdout) if one}
+
+    def test_lint(self):
+        for values in {}, ALL:
+            done = self.helm(values, "lint", "--strict")
+            self.assertEqual(done.returncode, 0, done.stdout)
+
+    def test_the_manifests_are_its_renderings(self):
+        subprocess.run(["bash", self.folder / "render"], check=True)
+        for name in "kubernetes.yaml", "kubernetes-open.yaml":
+            self.assertCountEqual(*(yaml.safe_load_all((folder / name).read_text()) for folder in (self.folder, pathlib.Path(SOURCE, "config/containers"))))
+
+    def test_an_application_gets_only_its_url(self):
+        objects = self.render({})
+        own, client = ({key: base64.b64decode(value).decode() for key, value in objects[name]["data"].items()}
+                       for name in ("Secret/cartwheel", "Secret/cartwheel-client"))
+        self.assertRegex(own["CARTWHEEL_SECRET"], r"^cws1_[-\w]{43}$")
+        self.assertEqual(len(set(own.values())), 4)
+        self.assertEqual(client, {"REDIS_URL": "redis://:%s@cartwheel-redis.db.svc:6379" % own["CARTWHEEL_REDIS_PASSWORD"]})
+
+    def test_an_existing_secret_makes_the_rendering_repeatable(self):
+        self.assertEqual(*(self.render(ALL | {"existingSecret": "mine"}) for _ in range(2)))
+
+    def test_an_uninstall_keeps_secrets_and_the_backup(self):
+        kept = [name for name, one in self.render(ALL).items() if one["metadata"].get("annotations") == {"helm.sh/resource-policy": "keep"}]
+        self.assertCountEqual(kept, ["Secret/cartwheel", "Secret/cartwheel-client", "PersistentVolumeClaim/cartwheel-backup"])
+
+    def test_nodes_stay_apart_and_scaling_restarts_none(self):
+        three, five = (self.render({"nodes": nodes})["StatefulSet/cartwheel"] for nodes in (3, 5))
+        self.assertEqual(three["spec"] | {"replicas": 5}, five["spec"])
+        self.assertEqual(pod_of(three)["affinity"]["podAntiAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"],
+                         [{"topologyKey": "kubernetes.io/hostname", "labelSelector": three["spec"]["selector"]}])
+
+    def test_two_releases_share_no_name_or_label(self):
+        for objects, prefix in ((self.render(ALL, "--is-upgrade", release=release), release + "-cartwheel") for release in ("shop", "blog")):
+            names = [name.split("/")[1] for name in objects] + re.findall(r'(?:"app": "|tcp://)([a-z-]+)', json.dumps(objects))
+            self.assertEqual([name for name in names if not name.startswith(prefix)], [])
+
+    def test_values_reach_the_nodes(self):
+        peer = {"namespaceSelector": {"matchLabels": {"team": "shop"}}}
+        objects = self.render({"shards": 13, "zones": True, "options": ["--lose-data"], "storage": {"size": "1Ti", "className": "fast"},
+                               "settings": {"limits/in_flight": 1000000, "security/trusted": False, "node/weight": 0.5},
+                               "networkPolicy": {"clients": [peer]}})
+        nodes = objects["StatefulSet/cartwheel"]
+        self.assertEqual([variables_of(nodes)["CARTWHEELD_" + name] for name in ("NODE_SHARDS", "LIMITS_IN_FLIGHT", "SECURITY_TRUSTED", "NODE_WEIGHT")],
+                         ["13", "1000000", "no", "0.5"])
+        self.assertIn("CARTWHEELD_NODE_ZONE", variables_of(nodes))
+        self.assertEqual(pod_of(nodes)["containers"][0]["command"][-1], "--lose-data")
+        self.assertEqual(nodes["spec"]["volumeClaimTemplates"][0]["spec"]["storageClassName"], "fast")
+        clients = objects["NetworkPolicy/cartwheel"]["spec"]["ingress"][1]
+        self.assertIn(peer, clients["from"])
+        self.assertEqual([one["port"] for one in clients["ports"]][-6:], [7145, 7148, 7195, 7201, 7204, 7251])
+        self.assertEqual(objects["NetworkPolicy/cartwheel-redis"]["spec"]["ingress"][1], {"from": [peer], "ports": [{"port": 6379}]})
+
+    def test_prometheus_gets_no_password_and_rules_for_its_release(self):
+        objects = self.render({"prometheus": ALL["prometheus"]})
+        self.assertNotIn("--token", pod_of(objects["Deployment/cartwheel-web"])["containers"][0]["command"])
+        self.assertCountEqual(objects["PodMonitor/cartwheel-web"]["spec"]["podMetricsEndpoints"][0], ["port", "interval", "relabelings"])
+        rules = objects["PrometheusRule/cartwheel"]["spec"]
+        for rule in (rule for group in rules["groups"] for rule in group["rules"]):
+            self.assertNotRegex(rule["expr"], r"\b(cartwheel_\w+|up)\b(?!\{cartwheel=)")
+            rule["expr"] = re.sub(r'\{cartwheel="db/cartwheel"\}|cartwheel="db/cartwheel",', "", rule["expr"])
+        self.assertEqual(rules, yaml.safe_load(pathlib.Path(SOURCE, "config/prometheus/rules.yml").read_text()))
+
+    def test_wrong_values_are_refused_by_name(self):
+        for values, word in (({"image": ""}, "--set image="), ({"node": 5}, "node"), ({"nodes": 2}, "nodes"), ({"shareHosts": "no"}, "shareHosts"),
+                             ({"backup": {"enable": True}}, "enable"), ({"storage": {"size": "10GB"}}, "size"),
+                             ({"resources": {"limits": {"memroy": "1Gi"}}}, "memroy"), ({"settings": {"log.level": "info"}}, "log.level"),
+                             ({"networkPolicy": {"clients": [{"namespaceSelector": {"team": "shop"}}]}}, "team"),
+                             ({"settings": {"node/shards": 2}}, "node/shards"), ({"allowOpen": True}, "existingSecret"),
+                             ({"zones": True, "nodes": 4}, "1.35")):
+            done = self.helm(values, "template", "--kube-version", "1.34.0", "cartwheel")
+            self.assertEqual((done.returncode, word in done.stderr), (1, True), (values, done.stderr))
+
+
+if __name__ == "__main__":
+    unittest.main()
