@@ -16,6 +16,8 @@
 #define EXPIRY_S 30u  /* The first expiry time outlasts the renewal, which waits for NOTICED_S. */
 #define REPLY_US 30000000u
 #define COMMAND_BYTES 64u
+#define RELAXED_FROM 1000u /* The keys from this number on are relaxed. */
+#define OPTIONS "--relaxed burst-1???"
 
 /*  What the last owner has missed. Each has two keys: a string, and then a hash. */
 enum { MISSED_KEY, MISSED_EXPIRY, MISSED_RENEWAL, MISSED_DELETE, MISSED_COUNT };
@@ -25,6 +27,7 @@ typedef struct last_owner {
     rng_t rng;
     node_t *owners[3], *fallbacks[2]; /* The first owner is the last one. */
     uint32_t keys;                    /* that were used */
+    bool relaxes;                     /* the strings that the last owner takes for absent */
     char command[COMMAND_BYTES];      /* the last one */
     bytes_t reply;                    /* to it; owned */
 } last_owner_t;
@@ -74,7 +77,7 @@ static void s_try (sim_t *sim, const node_t *site, available_row_t row, const ch
         available_check_command (sim, site, row, sim->last_owner->command, sim->last_owner->reply);
 }
 
-/*  Tries each row of the table on new keys. */
+/*  Tries each row of the table on new keys, and then on relaxed ones. */
 static void s_visit (sim_t *sim, const node_t *site)
 {
     static const struct {
@@ -90,6 +93,9 @@ static void s_visit (sim_t *sim, const node_t *site)
     for (size_t i = 0; i < sizeof commands / sizeof *commands && !sim->failed; i++)
         s_try (sim, site, commands[i].row, commands[i].verb, sim->last_owner->keys++,
                commands[i].rest);
+    for (size_t i = 0; i < sizeof commands / sizeof *commands && !sim->failed; i++)
+        s_try (sim, site, commands[i].row == AVAILABLE_MAJORITY ? AVAILABLE_READ : commands[i].row,
+               commands[i].verb, RELAXED_FROM + sim->last_owner->keys++, commands[i].rest);
     const scene_call_t *get = scene_wait (sim, scene_send (sim, site, OP_GET, (request_t){0}));
     available_check_get (sim, site, get->status, get->frame);
 }
@@ -200,7 +206,11 @@ static void s_write_at_last_owner (sim_t *sim)
                      s_shows (sim, self->owners[0], 2 * MISSED_DELETE, "old"),
                  "the last owner has missed writes");
     for (uint32_t key = 0; key < KEYS_COUNT; key += 2) {
-        s_try (sim, site, AVAILABLE_SET, "SET", key, " new");
+        if (self->relaxes && (key / 2 == MISSED_KEY || key / 2 == MISSED_RENEWAL)) {
+            s_try (sim, site, AVAILABLE_READ, "DEL", key, "");
+            s_try (sim, site, AVAILABLE_READ, "SET", key, " new NX");
+        } else
+            s_try (sim, site, AVAILABLE_SET, "SET", key, " new");
         s_try (sim, site, AVAILABLE_WRITE, "HSET", key + 1, " new new");
     }
     s_visit (sim, site);
@@ -226,12 +236,14 @@ static void s_write_without_owner (sim_t *sim)
 static void s_play (sim_t *sim)
 {
     last_owner_t self = {.fallbacks = {scene_fallback (sim, 0), scene_fallback (sim, 1)},
-                         .keys = KEYS_COUNT};
+                         .keys = KEYS_COUNT,
+                         .relaxes = sim->plan.seed % 2 == 1};
     sim->last_owner = &self;
     rng_seed (&self.rng, sim->plan.seed ^ 0x6f776e6572);
     for (uint8_t i = 0; i < 3; i++)
         self.owners[i] = scene_owner (sim, (uint8_t) ((sim->plan.seed + i) % 3));
-    gateways_start (sim, GATEWAYS_MAX_COUNT, "", s_listen);
+    gateways_start (sim, GATEWAYS_MAX_COUNT,
+                    self.relaxes ? OPTIONS " --relaxed burst-[04]" : OPTIONS, s_listen);
     scene_pass (sim, 2);
     s_leave_behind (sim);
     s_write_at_last_owner (sim);

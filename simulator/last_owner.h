@@ -4,7 +4,7 @@
  *  First one owner is cut off, and misses a key, an expiry time, a renewal and a delete. Then it is
  *  the only owner left, and each of those keys is written. Afterwards those writes must be there,
  *  beside the data that the owner took for absent (`lost-write`). Deleted and expired data must not
- *  be back (`resurrection`).
+ *  be back (`resurrection`). In odd seeds, two of the strings are relaxed, and get DEL and SET NX.
  *
  *  Meanwhile ever fewer nodes are in reach, and each kind of command tries a new key
  *  (checkers/available.h). The seed draws whether nodes are killed or cut off.

@@ -13,7 +13,7 @@
 typedef enum {
     AVAILABLE_SET,     /* a plain SET */
     AVAILABLE_WRITE,   /* any other write without a condition */
-    AVAILABLE_READ,    /* a Redis read */
+    AVAILABLE_READ,    /* a Redis read; on a relaxed key also those of the next row */
     AVAILABLE_MAJORITY /* a delete, a renewal or a condition */
 } available_row_t;
 

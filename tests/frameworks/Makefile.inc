@@ -24,11 +24,11 @@ frameworks-packages:
 	@command -v php >/dev/null && command -v ruby >/dev/null && command -v npm >/dev/null && \
 	    command -v go >/dev/null && command -v javac >/dev/null || \
 	    { echo 'make suite OF=frameworks needs: bash tools/install frameworks' >&2; exit 1; }
-	@[ -d frameworks/node_modules/bullmq ] || \
+	@[ -d frameworks/node_modules/bullmq ] && [ -d frameworks/node_modules/passport ] || \
 	    npm install --silent --no-audit --no-fund --ignore-scripts --prefix frameworks \
 	        express@5 express-session@1.19 connect-redis@9 redis@6 ioredis@5 express-rate-limit@8 \
 	        rate-limit-redis@6 rate-limiter-flexible@11 redlock@4 redis-semaphore@5.8 \
-	        ratelimiter@3.4 keyv@5 @keyv/redis@5 bullmq@5
+	        ratelimiter@3.4 keyv@5 @keyv/redis@5 bullmq@5 passport@0.7
 .PHONY: frameworks-packages
 
 suite.frameworks = NODE_PATH='$(abs_builddir)/frameworks/node_modules' $(watch) $(PYTHON3) -B $(srcdir)/%D%/check_frameworks.py && \

@@ -21,7 +21,7 @@ import urllib.error
 import urllib.request
 
 import harness
-from cluster import ClusterCase
+from cluster import ClusterCase, ask
 from commands import DONE, REFUSED, Ran, start
 from real_redis import SECONDS, RealRedis, Wire, listens
 from redis_gateway import LOOSE, RedisGateway, TappedGateway
@@ -45,8 +45,12 @@ def read(path):
         return file.read()
 
 
-def fetch(url):
-    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url, timeout=SECONDS) as reply:
+def new_browser():
+    return urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPCookieProcessor())
+
+
+def fetch(url, browser=None):
+    with (browser or new_browser()).open(url, timeout=SECONDS) as reply:
         return reply.read()
 
 
@@ -85,13 +89,11 @@ class Frameworks(ClusterCase):
         cluster = self.new_cluster(3, partitions=4)
         cluster.start()
         gateway, address = self.start(title, cluster.nodes, name, command)
-        browsers = [urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPCookieProcessor())
-                    for _ in range(5)]
+        browsers = [new_browser() for _ in range(5)]
 
         def visit(path, visits):
             for browser in browsers:
-                with browser.open("http://%s:%d%s" % (*address, path), timeout=SECONDS) as reply:
-                    self.assertEqual(reply.read(), b"%d" % visits, path)
+                self.assertEqual(fetch("http://%s:%d%s" % (*address, path), browser), b"%d" % visits, path)
         visit("/", 1)
         self.assertEqual([end > 0 for _, end in gateway.connect().dump().values()], [True] * len(browsers))
         visit("/login", 2)
@@ -104,6 +106,46 @@ class Frameworks(ClusterCase):
         cluster[1].kill()
         visit("/", 1)
 
+    def outage(self, title, name, command, lock="lock:%d"):
+        """New visitors come while two of five nodes are dead, and while those return and wait for their hints."""
+        cluster = self.new_cluster(5, partitions=16)
+        cluster.start()
+        live, dead, carts = cluster[:3], cluster[3:], {}
+        gateway, address = self.start(title, cluster.nodes, name, command,
+                                      lambda *options: RedisGateway(self, cluster.nodes, *options, merges=True))
+
+        def visit(browser, *paths):
+            for path in paths:
+                carts[browser] = 0 if path == "/logout" else carts.get(browser, 0) + (path != "/look")
+                self.assertEqual(fetch("http://%s:%d%s" % (*address, path), browser), b"%d" % carts[browser], path)
+
+        def welcome(times):
+            for paths in [("/login", "/"), ("/", "/login"), ("/look", "/login", "/logout")] * times:
+                visit(new_browser(), *paths, "/look")
+
+        def set_hints(state):
+            for node in live:
+                self.assertEqual(ask(node, op="background", work="hints", state=state)["status"], "ok")
+        welcome(1)
+        cluster.kill(dead)
+        cluster.wait_ready()
+        # Some keys have only one owner left, and the recipe relaxes no lock.
+        self.assertIn("TRYAGAIN", str(gateway.connect().pipeline([("SETNX", lock % number, 1) for number in range(50)])))
+        welcome(7)
+        set_hints("pause")
+        for node in dead:
+            node.start()
+            welcome(1)
+        cluster.wait_ready()
+        self.assertTrue(cluster.hints(live))
+        for browser in carts:
+            visit(browser, "/look", "/")
+        set_hints("run")
+        welcome(2)
+        cluster.wait_drained()
+        for browser in carts:
+            visit(browser, "/look")
+
     def burst(self, title, name, command):
         """The node refuses keys as in a burst: during a whole page, or only until the page's first command has failed. Then the gateway is away."""
         cluster = self.new_cluster(1, partitions=4)
@@ -114,7 +156,7 @@ class Frameworks(ClusterCase):
             taps.append(TappedGateway(self, cluster[0], "--timeout", "3000", *options, merges=True))
             return taps[0].gateway
         gateway, address = self.start(title, cluster.nodes, name, command, new_gateway)
-        [tap], browser = taps, urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPCookieProcessor())
+        [tap], browser = taps, new_browser()
         tap.answers = lambda request: refusing.is_set() and "key" in request and "overloaded"
 
         def relay():
@@ -264,7 +306,23 @@ class Frameworks(ClusterCase):
         self.follow("Flask", "flask_shop.py", sys.executable)
 
     def test_php(self):
-        self.follow("PHP", "shop.php", 'php -q -c recipe -S "$HOST:$PORT"')
+        for locks in 0, 1:
+            self.follow("PHP", "shop.php", 'php -q -c recipe -d redis.session.locking_enabled=%d -S "$HOST:$PORT"' % locks)
+
+    def test_express_in_an_outage(self):
+        self.outage("Express", "express.mjs", "node")
+
+    def test_django_in_an_outage(self):
+        self.outage("Django", "django_shop.py", sys.executable, ":1:lock:%d")
+
+    def test_rails_in_an_outage(self):
+        self.outage("Rails", "rails_shop.rb", "ruby")
+
+    def test_flask_in_an_outage(self):
+        self.outage("Flask", "flask_shop.py", sys.executable)
+
+    def test_php_in_an_outage(self):
+        self.outage("PHP", "shop.php", 'php -q -c recipe -S "$HOST:$PORT"', "PHPREDIS_SESSION:%d_LOCK")
 
 
 if __name__ == "__main__":

@@ -4,6 +4,8 @@
 /*  The first try fails, and the second one has this outcome. */
 #define READ(outcome) " | -> get k... | <- unavailable | -> get k sloppy | <- " outcome " | "
 #define AGAIN "a< -TRYAGAIN ..."
+#define RELAXED(commands, outcome) \
+    "--relaxed ? | a> " commands " | -> get k sloppy | <- " outcome " | "
 #define MULTI(commands) \
     "a> MULTI\n" commands "\nEXEC | -> get k... | a< +OK... | <- unavailable | -> get k sloppy | "
 
@@ -73,6 +75,26 @@ Test (doubtful_read, deletes_and_renewals_need_r_owners)
     ROUNDS_RIG_RUN (cases);
 }
 
+Test (doubtful_read, a_likely_absence_serves_each_command_on_a_relaxed_key)
+{
+    static const rounds_case_t cases[] = {
+        {"SET NX",
+         RELAXED ("SET k v NX",
+                  "likely") "-> write k delete, put v persist sloppy | <- ok | a< +OK | merged 0"},
+        {"two of them", RELAXED ("SETNX k v\nSETNX k w",
+                                 "likely") "-> write k delete, put v ... | <- ok | a< :1 :0"},
+        {"deletes", RELAXED ("DEL k\nHDEL k f\nGETDEL k", "likely") "a< :0 :0 $-1"},
+        {"SET XX", RELAXED ("SET k v XX", "likely") "a< $-1"},
+        {"a renewal", "--relaxed k | a> EXPIRE k 60 | -> expire k... | <- unavailable | "
+                      "-> get k sloppy | <- likely | a< :0"},
+        {"a doubtful condition", RELAXED ("SETNX k v", "doubtful") AGAIN},
+        {"a doubtful delete", RELAXED ("DEL k", "doubtful") AGAIN},
+        {"a doubtful RENAME", RELAXED ("RENAME k s", "doubtful") AGAIN},
+        {"no owner", RELAXED ("SETNX k v", "no_owner") AGAIN},
+    };
+    ROUNDS_RIG_RUN (cases);
+}
+
 Test (doubtful_read, options_and_conditions_keep_their_rules)
 {
     static const rounds_case_t cases[] = {
@@ -80,9 +102,8 @@ Test (doubtful_read, options_and_conditions_keep_their_rules)
          "--strict | a> SET k v | -> get k | <- unavailable | -> get k | <- likely | " AGAIN},
         {"--r", "--r 2 | a> SET k v" READ ("likely") AGAIN},
         {"--no-merge", "--no-merge | a> SET k v | -> get k | <- likely | " AGAIN},
-        {"a relaxed condition",
-         "--relaxed k | a> SETNX k v | -> get k sloppy | <- likely | " AGAIN},
-        {"a relaxed RENAME", "--relaxed ? | a> RENAME k s | -> get k sloppy | <- likely | " AGAIN},
+        {"--r on a relaxed key", "--r 2 " RELAXED ("DEL k", "likely") AGAIN},
+        {"--exact", "--relaxed k --exact k | a> DEL k | -> get k decided | <- likely | " AGAIN},
         {"a node of 0.8.0", "a> SET k v" READ ("unavailable") AGAIN},
     };
     ROUNDS_RIG_RUN (cases);

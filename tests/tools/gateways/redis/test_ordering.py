@@ -207,6 +207,20 @@ class Regions(ClusterCase):
         self.assertEqual((wire("INCR", "a"), wire("GET", "b"), gateway.figure("merged_commands")), (1, b"3", 0))
         self.assertEqual((wire("DEL", "b"), gateway.figure("merged_commands")), (1, 1))
 
+    def test_relaxed_keys_with_one_owner(self):
+        cluster = self.new_cluster(5, partitions=1, engine="memory")
+        cluster.start()
+        owners = [row["node"] for row in self.client_of(cluster[0]).op("inspect", key=b"k")["replicas"]]
+        cluster.kill([node for node in cluster.nodes if node.name in owners[1:]])
+        cluster.wait_ready()
+        wire = RedisGateway(self, cluster.live(), "--relaxed", "?", merges=True).connect()
+        wire("PING")
+        for command, reply in (("DEL a b", 0), ("EXPIRE a 60", 0), ("SETNX a 1", 1), ("SETNX a 2", 0), ("RENAME a b", b"OK"),
+                               ("GETDEL b", b"1"), ("DEL a b", 0), ("HSETNX a f 1", 1), ("SET c 1 PXAT 1", b"OK"),
+                               ("EVAL return(redis.call('INCR',KEYS[1])+redis.call('DEL',KEYS[1])) 1 d", 2), ("EXISTS a b c d", 1)):
+            self.assertEqual(wire(*command.split()), reply, command)
+        self.assertIn("TRYAGAIN", str(wire.pipeline([("DEL", "session")])))
+
 
 if __name__ == "__main__":
     harness.main()

@@ -20,7 +20,8 @@ bool doubtful_read_take_refusal (flight_t *flight)
     if (!doubtful_read_is_allowed (flight) || absence.level < ABSENCE_NO_OWNER ||
         (order->call.status != CW_UNAVAILABLE && order->call.status != CW_TIMEOUT))
         return false;
-    flight->absence = absence.level;
+    bool trusted = flight->round->relaxed && absence.level == ABSENCE_LIKELY;
+    flight->absence = trusted ? ABSENCE_UNSAID : absence.level;
     flight->read =
         (get_reply_t){.now = absence.now_ms,
                       .no_owner = absence.level == ABSENCE_NO_OWNER,

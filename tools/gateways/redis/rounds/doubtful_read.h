@@ -7,7 +7,7 @@
  *  - Without an owner, only a plain SET runs. A newer string hides all that the read has missed,
  *    but another type or a delete does not. This also holds if fallbacks have found such a type.
  *  - With an owner, each command runs that creates a key and has no condition.
- *  - If the absence is likely, reads run too.
+ *  - If the absence is likely, reads run too. On a relaxed key all commands do, in any order.
  *
  *  Renewals and reads may follow such a write in its MULTI, and deletes may not. The round ends
  *  after its first write, so that later commands find the key.

@@ -85,6 +85,9 @@ bool fast_path_has_missed (round_t *round, fast_path_t fast_path, const order_t 
         return false;
     if (fast_path == FAST_PATH_REPLACE)
         round->rounds->pause = PAUSE_COUNT;
+    /* Only a read tells that the key is likely absent (doubtful_read.h). */
+    if (fast_path == FAST_PATH_EXPIRE && round->relaxed && status == CW_UNAVAILABLE)
+        return true;
     /* After a read, the jobs may need no write, or one that is within the limits. */
     return status == CW_OK || status == CW_CHANGED || status == CW_NOT_FOUND ||
            job_outcome (status, true) == OUTCOME_REFUSED;

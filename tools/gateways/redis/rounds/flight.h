@@ -22,7 +22,7 @@ typedef struct {
     uint64_t sent_us; /* of the present request */
     bytes_t frame;
     get_reply_t read;
-    absence_level_t absence; /* If `read` lacks its quorum, how far it can be trusted; else 0. */
+    absence_level_t absence; /* How far `read` is trusted without its quorum; 0: fully. */
     bool lowered;            /* The read asks only one node (doubtful_read.h). */
     key_details_t details;
     bool detailed;
