@@ -22,6 +22,7 @@ libsimulator_a_SOURCES += \
 	%D%/gateways.c %D%/gateways.h \
 	%D%/history.c %D%/history.h \
 	%D%/last_owner.c %D%/last_owner.h \
+	%D%/lazy_sessions.c %D%/lazy_sessions.h \
 	%D%/lock_clients.c %D%/lock_clients.h \
 	%D%/machine_faults.c %D%/machine_faults.h \
 	%D%/machine_story.c %D%/machine_story.h \

@@ -47,6 +47,7 @@ typedef struct {
 typedef struct gateways {
     sim_gateway_t items[GATEWAYS_MAX_COUNT];
     uint32_t count;
+    bytes_t reply; /* of gateways_ask; owned */
 } gateways_t;
 
 typedef struct gateway_program {

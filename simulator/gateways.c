@@ -11,6 +11,7 @@
 #include "messages/memory.h"
 
 #define GIVEN_MAX_COUNT 3u
+#define REPLY_US 30000000u
 #define COMMAND_BYTES 128u
 #define PASS_US 50u                          /* the least time between two passes of a loop */
 #define UPTIME_MAX_US UINT64_C (86400000000) /* of a gateway's machine */
@@ -58,11 +59,19 @@ static void s_stop (sim_gateway_t *self)
     assert (LIST_EMPTY (&self->links));
 }
 
+static void s_keep_reply (sim_t *sim, const gateway_news_t *news)
+{
+    bytes_clear (&sim->gateways->reply);
+    if (news->ends)
+        sim->gateways->reply = bytes_copy (news->reply.data, news->reply.size);
+}
+
 void gateways_start (sim_t *sim, uint32_t count, const char *options, gateway_listener_fn *listener)
 {
     assert (sim->gateway_program != NULL && sim->gateways == NULL && count <= GATEWAYS_MAX_COUNT);
     sim->gateways = memory_new (1, sizeof *sim->gateways);
     sim->gateways->count = count;
+    listener = listener != NULL ? listener : s_keep_reply;
     for (uint32_t i = 0; i < count; i++) {
         sim_gateway_t *self = &sim->gateways->items[i];
         *self = (sim_gateway_t){.sim = sim, .index = i, .options = options, .listener = listener};
@@ -75,6 +84,8 @@ void gateways_stop (sim_t *sim)
 {
     for (uint32_t i = 0; sim->gateways != NULL && i < sim->gateways->count; i++)
         s_stop (&sim->gateways->items[i]);
+    if (sim->gateways != NULL)
+        bytes_clear (&sim->gateways->reply);
     free (sim->gateways);
     sim->gateways = NULL;
 }
@@ -131,6 +142,19 @@ void gateways_send (sim_t *sim, uint32_t gateway, uint32_t client, const char *f
     trace_say (&sim->trace, sim->now_us, "client %u of gateway%u: %s", client, gateway + 1, text);
     text[size] = '\n';
     s_post (sim, gateway, client, bytes_copy (text, size + 1));
+}
+
+bytes_t gateways_ask (sim_t *sim, uint32_t gateway, const char *command)
+{
+    bytes_t *reply = &sim->gateways->reply;
+    bytes_clear (reply);
+    gateways_send (sim, gateway, 0, "%s", command);
+    for (uint64_t until_us = sim->now_us + REPLY_US;
+         reply->size == 0 && !sim->failed && sim->now_us < until_us;)
+        sim_pass (sim, sim->now_us + 1000, false);
+    if (reply->size == 0)
+        sim_fail (sim, "answered", "%s gets no reply", command);
+    return bytes_lend (*reply);
 }
 
 void gateways_act (sim_t *sim, const action_t *action)

@@ -9,7 +9,7 @@
 
 /*  Starts `count` gateways. Gateway i stands beside node i, and is given that node or up to three.
  *  With --no-discovery it knows only that node, so a key's writes have several proposers.
- *  `options` must outlive them. No other gateways may run. */
+ *  `options` must outlive them. No other gateways may run. Without a listener, use gateways_ask. */
 void gateways_start (sim_t *sim, uint32_t count, const char *options,
                      gateway_listener_fn *listener);
 /*  Kills all gateways, if any run. */
@@ -18,6 +18,9 @@ void gateways_stop (sim_t *sim);
 /*  Sends an inline command. */
 void gateways_send (sim_t *sim, uint32_t gateway, uint32_t client, const char *format, ...)
     __attribute__ ((format (printf, 4, 5)));
+/*  Sends one as client 0, and waits. Returns the reply, which is valid until the next call. If none
+ *  comes, it fails `answered`, and returns no bytes. */
+bytes_t gateways_ask (sim_t *sim, uint32_t gateway, const char *command);
 /*  Sends a command of any size. The words `HTTP KEY VALUE` stand for a PUT of the HTTP
  *  gateway, whose reply is `+OK` or an error. */
 void gateways_send_words (sim_t *sim, uint32_t gateway, uint32_t client, const bytes_t *words,

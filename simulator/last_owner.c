@@ -14,7 +14,6 @@
 #define NODES_COUNT 5u
 #define NOTICED_S 12u /* Nodes and gateways have noticed a failure, or its end, after this time. */
 #define EXPIRY_S 30u  /* The first expiry time outlasts the renewal, which waits for NOTICED_S. */
-#define REPLY_US 30000000u
 #define COMMAND_BYTES 64u
 #define RELAXED_FROM 1000u /* The keys from this number on are relaxed. */
 #define OPTIONS "--relaxed burst-1???"
@@ -29,16 +28,10 @@ typedef struct last_owner {
     uint32_t keys;                    /* that were used */
     bool relaxes;                     /* the strings that the last owner takes for absent */
     char command[COMMAND_BYTES];      /* the last one */
-    bytes_t reply;                    /* to it; owned */
+    bytes_t reply;                    /* to it */
 } last_owner_t;
 
 /* ---- commands ---- */
-
-static void s_listen (sim_t *sim, const gateway_news_t *news)
-{
-    if (news->ends)
-        sim->last_owner->reply = bytes_copy (news->reply.data, news->reply.size);
-}
 
 /*  Gateway i stands beside node i, and the last node has none. */
 static const node_t *s_site (const node_t *one, const node_t *other)
@@ -53,13 +46,7 @@ static bool s_say (sim_t *sim, const node_t *site, const char *verb, uint32_t ke
     char name[32];
     names_burst (key, name, sizeof name);
     snprintf (self->command, sizeof self->command, "%s %s%s", verb, name, rest);
-    bytes_clear (&self->reply);
-    gateways_send (sim, (uint32_t) site->index, 0, "%s", self->command);
-    for (uint64_t until_us = sim->now_us + REPLY_US;
-         self->reply.size == 0 && !sim->failed && sim->now_us < until_us;)
-        sim_pass (sim, sim->now_us + 1000, false);
-    if (self->reply.size == 0)
-        sim_fail (sim, "answered", "%s gets no reply", self->command);
+    self->reply = gateways_ask (sim, (uint32_t) site->index, self->command);
     return self->reply.size > 0 && self->reply.data[0] != '-';
 }
 
@@ -243,7 +230,7 @@ static void s_play (sim_t *sim)
     for (uint8_t i = 0; i < 3; i++)
         self.owners[i] = scene_owner (sim, (uint8_t) ((sim->plan.seed + i) % 3));
     gateways_start (sim, GATEWAYS_MAX_COUNT,
-                    self.relaxes ? OPTIONS " --relaxed burst-[04]" : OPTIONS, s_listen);
+                    self.relaxes ? OPTIONS " --relaxed burst-[04]" : OPTIONS, NULL);
     scene_pass (sim, 2);
     s_leave_behind (sim);
     s_write_at_last_owner (sim);
@@ -253,7 +240,6 @@ static void s_play (sim_t *sim)
     s_write_without_owner (sim);
     s_heal (sim);
     gateways_stop (sim);
-    bytes_clear (&self.reply);
     sim->last_owner = NULL;
 }
 

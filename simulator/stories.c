@@ -11,6 +11,7 @@
 #include "count_scenes.h"
 #include "faults.h"
 #include "last_owner.h"
+#include "lazy_sessions.h"
 #include "machine_story.h"
 #include "read_scenes.h"
 #include "redis_burst.h"
@@ -537,6 +538,7 @@ static const story_t s_stories[] = {
     {"last-owner", 0, last_owner_direct},
     {"busy-readers", 0, busy_key_readers},
     {"busy-rename", 0, busy_key_rename},
+    {"lazy-sessions", 0, lazy_sessions_direct},
     {"machines", 0, machine_story_direct},
     {"shards", 0, machine_story_direct_shards},
 };

@@ -107,6 +107,8 @@ const load_t loads_shop[] = {
     IN_EACH_STORE (ASK_SHOP, 1),
     {"three gateways", ASK_SHOP, 64, 1, KIB},
     {"three gateways", ASK_SHOP, 1, 1, KIB},
+    {"three lazy", ASK_SHOP, 64, 1, KIB},
+    {"three lazy", ASK_SHOP, 1, 1, KIB},
     IN_EACH_STORE (ASK_SESSION, 64),
     IN_EACH_STORE (ASK_CART, 64),
     IN_EACH_STORE (ASK_LIMIT, 64),

@@ -59,6 +59,8 @@ static const place_t PLACES[] = {
     {"three relaxed", "three nodes, batch, behind `cartwheel redis --relaxed`",
      NODES (3, 3, "batch"),
      .gateway = "redis --relaxed session:* --relaxed cart:* --relaxed limit:*"},
+    {"three lazy", "three nodes, batch, behind `cartwheel redis --lazy-renewal`",
+     NODES (3, 3, "batch"), .gateway = "redis --lazy-renewal session:*"},
     {"five", "five nodes, n = 3, r = w = 2, periodic", NODES (5, 3, "periodic")},
     {"five direct", "five nodes, n = 3, r = w = 2, periodic; requests go to a home",
      NODES (5, 3, "periodic"), .direct = true},

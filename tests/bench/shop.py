@@ -18,6 +18,8 @@ STORES = {
     "three shop": ("Cartwheel", plots.BLUE, "the loss of any node, and a power cut of all: it is on two disks"),
     "three gateways": ("Cartwheel, three gateways", "#2f4b7c", "the same"),
     "three relaxed": ("Cartwheel, `--relaxed`", "#9ecae9", "the same; but two gateways may give the same count"),
+    "three lazy": ("Cartwheel, `--lazy-renewal`", "#72b7b2",
+                   "the same; but a session may end 1 % early. All its renewals are slight here, which is the best case"),
     "redis two": ("Redis, `appendfsync always`", "#79706e", "a power cut of all; the loss of the primary, if the right replica takes over"),
     "redis memory": ("Redis, no disk", "#bab0ac", "the loss of the primary, if the right replica takes over; no power cut of all"),
 }

@@ -99,6 +99,7 @@ class Frameworks(ClusterCase):
         visit("/login", 2)
         cluster[0].kill()
         visit("/look", 2)
+        self.assertEqual(gateway.figure("spared_renewals") > 0, title in ("Express", "PHP"))
         visit("/", 3)
         visit("/logout", 0)
         cluster[0].start()

@@ -446,6 +446,8 @@ void key_copy_delete (key_copy_t *self)
 
 void key_copy_end (key_copy_t *self, int64_t ends_ms, bool relative)
 {
+    if (self->keeps_end)
+        return;
     int64_t max_ms = self->now_ms + LIMIT_TTL_S * INT64_C (1000);
     bool shortened = ends_ms > max_ms && ends_ms != KEY_COPY_NEVER;
     self->ends_ms = shortened ? max_ms : ends_ms;

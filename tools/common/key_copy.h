@@ -42,6 +42,7 @@ typedef struct {
     int64_t ends_ms; /* later than `now_ms` */
     size_t changes;  /* grows with each change */
     bool folds;      /* set by the caller: an add first moves the count into the value */
+    bool keeps_end;  /* set by the caller: key_copy_end does nothing */
     bytes_t tail;    /* set by the caller to the result of redis_layout_tail */
     /* Set by the caller: a conditional write replaces only what this context covers; or NULL. */
     const bytes_t *covered;

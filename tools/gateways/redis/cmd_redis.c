@@ -28,6 +28,10 @@ static const option_t s_options[] = {
      "on keys that match, decide each command by a majority, even a read, and merge none; for "
      "stock and money; it wins over --relaxed, and may be repeated",
      .filled = true},
+    {"--lazy-renewal", "GLOB",
+     "on keys that match, do not store a renewal that gains less than a hundredth of its time; "
+     "such a key may expire that much earlier; for sessions, and never for locks; may be repeated",
+     .filled = true},
     {"--no-merge",
      .help = "answer TRYAGAIN if a command cannot be decided by a majority, in place of merging"},
     {"--max-wait", "MS",

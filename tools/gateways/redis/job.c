@@ -202,6 +202,7 @@ void job_run (job_t *self, key_copy_t *key)
     self->action.reply.buffer.maximum =
         LIMIT_REDIS_REPLY_BYTES -
         MIN (self->root->family_bytes, LIMIT_REDIS_REPLY_BYTES - SMALL_BYTES);
+    key->keeps_end = self->spared;
     if (!self->root->aborted && self->outcome != OUTCOME_REFUSED)
         action_run (&self->action, key);
     self->changed = key->changes != changes;
@@ -289,6 +290,7 @@ void job_finish (job_t *self)
         bool served =
             self->outcome == OUTCOME_GOOD || self->outcome == OUTCOME_UNKNOWN || self->changed;
         self->caller->service->figures.merged += self->merged && served;
+        self->caller->service->figures.spared += self->spared && served;
         caller_wake (self->caller);
         return;
     }

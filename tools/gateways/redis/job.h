@@ -64,7 +64,7 @@ typedef struct {
     struct redis_figures {
         uint64_t connections, accepted, rejected, evicted, malformed, wrong_passwords;
         uint64_t commands, command_us, refused, rounds, writes, conflicts, unavailable, unknown;
-        uint64_t merged, resent, overloaded, abandoned, turns, held_bytes;
+        uint64_t merged, resent, overloaded, abandoned, turns, spared, held_bytes;
         uint64_t guesses; /* always 0; INFO and the metrics keep its names */
     } figures;
     histogram_t latencies; /* of the commands since the last report to a node */
@@ -149,6 +149,7 @@ struct job {
     bool second;                  /* It waits for its second try. */
     bool missed;                  /* A write without a read (fast_path.h) was not enough for it. */
     bool stored;                  /* An earlier write for this job may have been stored. */
+    bool spared;                  /* It is a renewal that stores nothing (lazy_renewal.h). */
     bool holds;                   /* it reserves its key for its parent, until rounds_release */
     uint8_t tag[LIMIT_TAG_BYTES]; /* If it holds its key, this is the tag of its decided write. */
 

@@ -295,7 +295,8 @@ static bool s_config_get (job_t *self)
                     {"slowlog-log-slower-than", .value = slow_us},
                     {"slowlog-max-len", .value = slow_count},
                     {"relaxed", .option = "--relaxed"},
-                    {"exact", .option = "--exact"}};
+                    {"exact", .option = "--exact"},
+                    {"lazy-renewal", .option = "--lazy-renewal"}};
     enum { COUNT = sizeof settings / sizeof *settings };
     unsigned wanted = 0;
     bytes_t pattern;

@@ -111,6 +111,11 @@ bool refusal_is_exact (const options_t *options, bytes_t key)
     return s_matches (options, "--exact", &key);
 }
 
+bool refusal_is_lazy (const options_t *options, bytes_t key)
+{
+    return s_matches (options, "--lazy-renewal", &key);
+}
+
 bool refusal_relaxes (const options_t *options, const bytes_t *key)
 {
     return s_matches (options, "--relaxed", key) &&

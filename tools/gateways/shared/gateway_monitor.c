@@ -16,7 +16,8 @@
 static const char *const s_flags[] = {"--users",        "--password",    "--token",  "--no-merge",
                                       "--no-discovery", "--allow-flush", "--strict", NULL};
 static const char *const s_values[] = {"--relaxed", "--exact", "--max-wait", "--quorum",
-                                       "--r",       "--w",     "--timeout",  NULL};
+                                       "--r",       "--w",     "--timeout",  "--lazy-renewal",
+                                       NULL};
 
 static bool s_is_among (const char *name, const char *const *names)
 {

@@ -12,6 +12,7 @@ unit_tests += %D%/unit
 	%D%/test_group_list.c \
 	%D%/test_key_copy.c \
 	%D%/test_lanes.c \
+	%D%/test_lazy_renewal.c \
 	%D%/test_on_expiry.c \
 	%D%/test_on_hashes_and_sets.c \
 	%D%/test_on_ranks.c \

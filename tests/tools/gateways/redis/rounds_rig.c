@@ -6,6 +6,8 @@
 #include <signal.h>
 #include <sys/socket.h>
 
+#include "core/hash.h"
+#include "core/key/context.h"
 #include "messages/memory.h"
 #include "tests/tools/command_line.h"
 #include "tools/gateways/redis/connection.h"
@@ -163,6 +165,8 @@ static void s_answer (order_t *order, const char *text)
 {
     bool hinted = !strncmp (text, "hinted ", 7);
     text += hinted ? 7 : 0;
+    bool expiring = !strncmp (text, "expiring ", 9);
+    text += expiring ? 9 : 0;
     order->job.absence = s_absence (text);
     text = order->job.absence.level != ABSENCE_UNSAID ? "unavailable" : text;
     data_request_t decoded;
@@ -187,6 +191,10 @@ static void s_answer (order_t *order, const char *text)
         s_give_written (order, &decoded, text);
     if (hinted)
         decoded.reply.got.no_owner = true;
+    if (expiring)
+        decoded.reply.got.context =
+            context_seal (&(context_t){0}, hash_bytes (order->request->key),
+                          (seen_times_t){.lifetime.ends_ms = decoded.reply.got.ends});
     bool good = order->call.status == CW_OK || order->call.status == CW_NOT_FOUND;
     order->decoded = good ? &decoded : NULL;
     order->done (order);
@@ -284,6 +292,8 @@ static bool s_step (const char *step)
         return false;
     if (!strncmp (step, "merged ", 7))
         return s_rig.service.figures.merged == strtoull (step + 7, NULL, 10);
+    if (!strncmp (step, "spared ", 7))
+        return s_rig.service.figures.spared == strtoull (step + 7, NULL, 10);
     if (!strncmp (step, "moved ", 6))
         return s_rig.moved == (step[6] == '1');
     if (!strncmp (step, "<-", 2)) {

@@ -19,6 +19,7 @@
  *      <- late timeout   It fails although the key has a majority.
  *      <- likely         A get is `unavailable` with this absence; also `doubtful` and `no_owner`.
  *      <- hinted =5      Only fallbacks have answered it.
+ *      <- expiring @500  The context shows that the expiry time is the key's, and not a value's.
  *      <- contested      A write is `ok`, but not `uncontested`.
  *      <- granted        A turn comes at once; `waited`: after others; `ok`: not at all.
  *      <-2 ok            The second oldest does.
@@ -34,7 +35,7 @@
  *      -> turn k ask     It sends a step of a turn. `ask again` has the name of the last ask.
  *      a< :6             A client gets replies, with a blank for each CRLF.
  *      moved 1           The gateway has tried to move to another node; 0: it has not.
- *      merged 1          This many commands were counted as merged.
+ *      merged 1          This many commands were counted as merged; `spared 1` likewise.
  *
  *  No request may be open at the end. The cluster has n = 3, and r = w = 2.
  */

@@ -102,6 +102,28 @@ class Shortcuts(Case):
             self.assertEqual(ask(command), reply, command)
             self.assertNotIn(b"other", ask.replies, command)
 
+    def test_lazy_renewals(self):
+        gateway = RedisGateway(self, self.cluster.nodes, "--lazy-renewal", "lazy:*")
+        wire = gateway.connect()
+        wire("PING")  # It waits for the cluster's settings.
+        self.assertEqual(wire("CONFIG", "GET", "lazy-renewal"), [b"lazy-renewal", b"lazy:*"])
+
+        def spares(key, *command):
+            before = wire("PEXPIRETIME", key), gateway.figure("spared_renewals")
+            self.assertEqual(wire(*command or ("EXPIRE", key, 90100)), 1)
+            spared = gateway.figure("spared_renewals") - before[1]
+            return spared, wire("PEXPIRETIME", key) == before[0]
+
+        for verb, *rest in ("SET", "v"), ("HSET", "a", 1, "b", 2), ("SADD", "m"), ("ZADD", 1, "m"):
+            wire(verb, "lazy:" + verb, *rest)
+            wire("EXPIRE", "lazy:" + verb, 90000)
+            self.assertEqual(spares("lazy:" + verb), (1, True), verb)
+        self.assertEqual(spares("lazy:SET", "EVAL", "return redis.call('EXPIRE', KEYS[1], 90100)", 1, "lazy:SET"), (0, False))
+        self.ask("write", b"lazy:HSET", w=3, changes=[change("put", b"c", value=b"v", ttl=900)])
+        self.assertEqual(spares("lazy:HSET"), (0, False))
+        self.ask("write", b"lazy:own", w=3, changes=[change("put", b"c", value=b"v", ttl=90000)])
+        self.assertEqual(spares("lazy:own")[0], 0)
+
     def count_many(self, key):
         self.ask("write", key, w=3, changes=[change("add", b"f%d" % i) for i in range(200)])
 

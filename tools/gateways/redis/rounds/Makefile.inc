@@ -8,6 +8,7 @@ libtools_a_SOURCES += \
 	%D%/flight.c %D%/flight.h \
 	%D%/lanes.c %D%/lanes.h \
 	%D%/last_write.c %D%/last_write.h \
+	%D%/lazy_renewal.c %D%/lazy_renewal.h \
 	%D%/ordering.c %D%/ordering.h \
 	%D%/round_table.c %D%/round_table.h \
 	%D%/round_turn.c %D%/round_turn.h \

@@ -9,8 +9,8 @@
 bool doubtful_read_is_allowed (const flight_t *flight)
 {
     const options_t *options = flight->round->rounds->service->options;
-    return flight->method == METHOD_MERGING && !flight->detailed && !options->strict &&
-           options->r <= 1;
+    return flight->method == METHOD_MERGING && !flight->detailed && !flight->lazy &&
+           !options->strict && options->r <= 1;
 }
 
 bool doubtful_read_take_refusal (flight_t *flight)

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "lazy_renewal.h"
 #include "round_turn.h"
 
 #define RUN_MS 10u       /* After this time, a round takes no further command or EXEC. */
@@ -63,6 +64,7 @@ bool flight_take (flight_t *self, key_copy_t *copy)
         if (copy && job != root &&
             s_is_overlong (&meter, i + 1 >= SHORT_COUNT || job->script.size > 0))
             copy = NULL;
+        job->spared = copy && lazy_renewal_spares (self, job);
         if (copy)
             job_run (job, copy);
         reply_bytes += job->reply_bytes;

@@ -29,6 +29,7 @@ typedef struct {
     bool passes; /* It has begun while the key waited for its turn. */
     fast_path_t fast_path;
     bool wide; /* Read the whole key, as a narrow read was refused or not enough. */
+    bool lazy; /* Its read may spare renewals (lazy_renewal.h). */
     key_copy_t copy;
     job_list_t taken; /* the jobs that have run */
     uint8_t put_id[CW_PUT_ID_BYTES];

@@ -135,10 +135,11 @@ uint32_t ordering_r (const service_t *service, method_t method)
 void ordering_describe_read (const flight_t *flight, request_t *get)
 {
     const service_t *service = flight->round->rounds->service;
-    uint32_t r = flight->lowered ? 1 : s_r (service, flight->method);
+    method_t method = flight->lazy ? METHOD_MAJORITY : flight->method;
+    uint32_t r = flight->lowered ? 1 : s_r (service, method);
     if (r > 0)
         GIVE (request, get, r, r);
-    if (service->options->strict || flight->method != METHOD_MERGING)
+    if (service->options->strict || method != METHOD_MERGING)
         GIVE (request, get, strict, true);
 }
 
@@ -202,7 +203,7 @@ void ordering_note_outage (const round_t *round, method_t method)
     *s_outage (round, method) = round->rounds->outage_ms = clock_now_ms () + OUTAGE_MS;
 }
 
-static bool s_has_outage (const round_t *round, method_t method, uint64_t now_ms)
+bool ordering_has_outage (const round_t *round, method_t method, uint64_t now_ms)
 {
     return now_ms < round->rounds->outage_ms &&
            now_ms < MAX (*s_outage (round, method), *s_outage (round, METHOD_MAJORITY));
@@ -210,7 +211,7 @@ static bool s_has_outage (const round_t *round, method_t method, uint64_t now_ms
 
 bool ordering_expects_decision (const round_t *round, size_t count, method_t method)
 {
-    if (method == METHOD_MERGING || s_has_outage (round, METHOD_DECIDED, clock_now_ms ()))
+    if (method == METHOD_MERGING || ordering_has_outage (round, METHOD_DECIDED, clock_now_ms ()))
         return false;
     for (job_t *job = TAILQ_FIRST (&round->waiting); count-- > 0; job = TAILQ_NEXT (job, waiting))
         if (s_is_decided (job, false) && !action_only_reads (&job->action) &&
@@ -221,7 +222,7 @@ bool ordering_expects_decision (const round_t *round, size_t count, method_t met
 
 void ordering_recall (flight_t *flight)
 {
-    if (s_has_outage (flight->round, flight->method, flight->began_ms) &&
+    if (ordering_has_outage (flight->round, flight->method, flight->began_ms) &&
         ordering_may_merge (flight))
         flight->method = METHOD_MERGING;
 }

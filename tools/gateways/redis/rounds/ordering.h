@@ -48,6 +48,7 @@ void ordering_merge (flight_t *flight, const char *why);
 void ordering_recall (flight_t *flight);
 /*  Remembers for a second that the key's partition has no majority for this method. */
 void ordering_note_outage (const round_t *round, method_t method);
+bool ordering_has_outage (const round_t *round, method_t method, uint64_t now_ms);
 
 /*  Ends a first try that has failed, and lands. Its jobs fail, or wait for their second try if
  *  `merges` allows one. With OUTCOME_UNKNOWN, all that have written fail, since they must not take

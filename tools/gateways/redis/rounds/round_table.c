@@ -38,6 +38,7 @@ static round_t *s_open (const job_t *job, bytes_t name)
     *round = (round_t){.rounds = self,
                        .units = UNITS_COUNT,
                        .exact = refusal_is_exact (self->service->options, name),
+                       .lazy = refusal_is_lazy (self->service->options, name),
                        .relaxed = refusal_relaxes (self->service->options, &name)};
     round->key = bytes_view (memcpy (round + 1, key.data, key.size), key.size);
     login_hold (&round->login, job->caller->login);

@@ -48,6 +48,7 @@ typedef struct round {
     bool folds;              /* one node's share of a count may be at its limit */
     bool relaxed;            /* A pattern of --relaxed matches the key. */
     bool exact;              /* One of --exact does. */
+    bool lazy;               /* One of --lazy-renewal does. */
     bool unreadable;         /* A read was refused, so only a SET without a read can succeed. */
     bool merged;             /* The last write may be missing at a majority. */
     bool narrow;             /* The floor may lack shares (fast_path.h). */

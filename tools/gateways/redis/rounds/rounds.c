@@ -24,6 +24,7 @@
 #include "doubtful_read.h"
 #include "lanes.h"
 #include "last_write.h"
+#include "lazy_renewal.h"
 #include "messages/memory.h"
 #include "ordering.h"
 #include "round_turn.h"
@@ -170,7 +171,8 @@ static void s_read (flight_t *self);
 static bool s_second_try_may_help (const flight_t *self)
 {
     cw_status_t status = self->order.call.status;
-    return self->method != METHOD_MERGING && status != CW_NO_NODE && status != CW_FORBIDDEN;
+    bool first = self->method != METHOD_MERGING || (self->lazy && self->order.call.op == CW_GET);
+    return first && status != CW_NO_NODE && status != CW_FORBIDDEN;
 }
 
 /*  Returns true if a request has failed for lack of time, although its key has a majority. */
@@ -189,6 +191,11 @@ static void s_fail_first_try (flight_t *self)
         !s_is_decided_write (self))
         ordering_note_outage (self->round,
                               self->request.decided ? METHOD_DECIDED : METHOD_MAJORITY);
+    if (self->method == METHOD_MERGING) {
+        lazy_renewal_give_up (self);
+        flight_land (self);
+        return;
+    }
     self->round->unreadable = reads && job_outcome (status, false) == OUTCOME_REFUSED;
     ordering_give_way (self, job_outcome (status, !reads), !s_is_late (self), self->order.why);
 }
@@ -611,7 +618,10 @@ static void s_begin (flight_t *self)
     if (self->round->floor_until_ms > 0 && self->round->floor_until_ms <= self->began_ms)
         round_set_floor (self->round, (bytes_t){0});
     ordering_recall (self);
-    self->fast_path = fast_path_choose (self->round, self->early, self->method);
+    self->wide = self->lazy = lazy_renewal_is_wanted (self) &&
+                              !ordering_has_outage (self->round, METHOD_MAJORITY, self->began_ms);
+    if (!self->lazy)
+        self->fast_path = fast_path_choose (self->round, self->early, self->method);
     if (self->fast_path == FAST_PATH_NONE) {
         s_read (self);
         return;
