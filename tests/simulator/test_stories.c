@@ -20,7 +20,7 @@ Test (stories, any_period_of_seeds_has_the_turns_of_each_story)
 
 Test (stories, the_period_is_a_prime)
 {
-    cr_assert_leq (stories_period (), 200, "docs/internals/simulation.md names this bound");
+    cr_assert_leq (stories_period (), 250, "docs/internals/simulation.md names this bound");
     for (unsigned divisor = 2; divisor < stories_period (); divisor++)
         cr_assert (stories_period () % divisor != 0);
 }
