@@ -64,14 +64,25 @@ void effects_send (effects_t *self, address_t to, message_t **message_p)
     s_append (self, effect);
 }
 
-void effects_send_endpoint (effects_t *self, bytes_t endpoint, message_t **message_p)
+static void s_send_gossip (effects_t *self, bytes_t endpoint, bool back, message_t **message_p)
 {
     effect_t effect = {.kind = EFFECT_SEND,
                        .to = {.role = ROLE_GOSSIP},
                        .endpoint = bytes_copy (endpoint.data, endpoint.size),
+                       .back = back,
                        .message = *message_p};
     *message_p = NULL;
     s_append (self, effect);
+}
+
+void effects_send_endpoint (effects_t *self, bytes_t endpoint, message_t **message_p)
+{
+    s_send_gossip (self, endpoint, false, message_p);
+}
+
+void effects_send_back (effects_t *self, bytes_t endpoint, message_t **message_p)
+{
+    s_send_gossip (self, endpoint, true, message_p);
 }
 
 void effects_send_here (effects_t *self, role_id_t role, message_t **message_p)

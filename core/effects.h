@@ -30,6 +30,7 @@ typedef struct {
     bytes_t instead;
     level_t level;
     bool unpublished; /* LOG: see effects_log_private */
+    bool back;        /* SEND: see effects_send_back */
     char *text;
     uint64_t cutoff_ms; /* ASIDE: see effects_aside */
 } effect_t;
@@ -53,6 +54,9 @@ void effects_send (effects_t *self, address_t to, message_t **message_p);
 void effects_send_here (effects_t *self, role_id_t role, message_t **message_p);
 /*  To gossip at an endpoint, whichever node that is. Takes the message; copies `endpoint`. */
 void effects_send_endpoint (effects_t *self, bytes_t endpoint, message_t **message_p);
+/*  Answers the `greet` of this step over its own connection. `endpoint` is what its sender
+ *  advertises, and need not lead there. Takes the message. */
+void effects_send_back (effects_t *self, bytes_t endpoint, message_t **message_p);
 /*  Takes both frames and copies `client`. If the client reads too slowly to have room for `frame`,
  *  it gets `instead`. */
 void effects_reply (effects_t *self, bytes_t client, bytes_t *frame, bytes_t *instead);

@@ -37,6 +37,7 @@ typedef struct {
     char (*seeds)[LIMIT_ENDPOINT_BYTES + 1];
     size_t seeds_count;
     bool join_manual; /* wait for the op `join` */
+    bool all_seeds;   /* cluster/bootstrap (actors/gossip/join/seed_poll.h) */
     bool lose_data;   /* `cartwheeld --lose-data` (actors/gossip/last_copy.h) */
     uint32_t partitions;
     uint8_t n;

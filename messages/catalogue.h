@@ -279,6 +279,8 @@ typedef enum {
     RECORD (hint_id, ARRAY)           \
     RECORD (hint, ARRAY)              \
     RECORD (peer_status, TAILED)      \
+    RECORD (overlap_side, ARRAY)      \
+    RECORD (overlap, ARRAY)           \
     RECORD (hello, TAILED)            \
     RECORD (heartbeat, TAILED)        \
     RECORD (row_id, ARRAY)            \
@@ -359,7 +361,7 @@ typedef enum {
     MESSAGE (replicate_reply, TAILED)      \
     MESSAGE (scan, TAILED)                 \
     MESSAGE (scan_reply, TAILED)           \
-    MESSAGE (greet, ARRAY)                 \
+    MESSAGE (greet, TAILED)                \
     MESSAGE (greeting, TAILED)             \
     MESSAGE (refusal, TAILED)              \
     MESSAGE (ask_join, ARRAY)              \
@@ -429,7 +431,9 @@ typedef enum {
     MESSAGE (decide, ARRAY)                \
     MESSAGE (path_report, ARRAY) \
     MESSAGE (shard_report, ARRAY) \
-    MESSAGE (no_cluster, ARRAY)
+    MESSAGE (no_cluster, ARRAY) \
+    MESSAGE (seed_connected, ARRAY) \
+    MESSAGE (overlap_report, ARRAY)
 
 #define MESSAGE_TRAVELS_LAST MESSAGE_shelve_reply /* the last of those that travel between nodes */
 

@@ -318,7 +318,7 @@
     F (U64, scrubbed, 0, UINT64_MAX) /* the end of the last scrub, in s since 1970; 0: none */ \
     F (TEXT, secret, 0, LIMIT_NAME_BYTES) /* the stage of a change, while it has two lines */   \
     F (U16, spare, 0, UINT16_MAX) /* security/spare, while that port is open */ \
-    F (TEXT, obstacle, 0, LIMIT_SENTENCE_BYTES) /* why it waits for a node of an old release */ \
+    F (TEXT, obstacle, 0, LIMIT_SENTENCE_BYTES) /* why it waits for seeds, or an old release */ \
     F (U64, purge_overdue, 0, UINT64_MAX)       /* s; the next three only if it is over 0 */ \
     F (TEXT, purge_cause, 0, LIMIT_NAME_BYTES)  /* purge_cause.h */ \
     F (TEXT, purge_member, 0, LIMIT_NAME_BYTES) /* that the cause names */ \
@@ -332,7 +332,8 @@
     F (BOOL, old_variable, 0, 1)        /* as in keyring; only if true */ \
     F (U64, user, 0, INT64_MAX) /* who asks, as in gateway_status */ \
     F (U64, ownerless, 0, UINT64_MAX)   /* partitions that only fallbacks write */ \
-    R (machine_status, machines)
+    R (machine_status, machines) \
+    F (TEXT, second_cluster, 0, LIMIT_SENTENCE_BYTES) /* a sentence; empty: there is none */
 
 #define FIELDS_warning(F, L, R) F (TEXT, text, 0, LIMIT_SENTENCE_BYTES)
 

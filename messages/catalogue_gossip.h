@@ -99,8 +99,20 @@
 
 /* ---- gossip between nodes ---- */
 
-#define TAIL_hello(F, L, R) /* actors/replica/write/acceptor.h */ \
-    F (U64, purged_promise_us, 0, LIMIT_PROMISE_US)
+#define FIELDS_overlap_side(F, L, R) /* a node and its cluster */ \
+    F (U64, cluster, 0, UINT64_MAX)                               \
+    F (TEXT, name, 0, LIMIT_NAME_BYTES)                           \
+    F (TEXT, gossip, 0, LIMIT_ENDPOINT_BYTES)
+
+/*  Two clusters of one name claim one address (actors/gossip/join/second_cluster.h). */
+#define FIELDS_overlap(F, L, R) \
+    R (overlap_side, prober)    \
+    R (overlap_side, occupant)  \
+    F (U32, age_ms, 0, UINT32_MAX) /* of the last evidence */
+
+#define TAIL_hello(F, L, R)                                                               \
+    F (U64, purged_promise_us, 0, LIMIT_PROMISE_US) /* actors/replica/write/acceptor.h */ \
+    L (overlap, overlaps, 1)
 #define FIELDS_hello(F, L, R) /* the sender, its endpoint, and settings that must agree */        \
     F (U32, protocol, 0, UINT32_MAX)                                                              \
     F (U64, capabilities, 0, UINT64_MAX)     /* core/capabilities.h */                            \
@@ -117,16 +129,20 @@
     F (BOOL, founding, 0, 1)                 /* about to found a cluster */                       \
     F (BOOL, data, 0, 1)                     /* as far as it knows, its cluster holds a record */ \
     F (U64, uptime_ms, 0, UINT64_MAX)        /* of its process */                                 \
-    /* Of a node in no cluster: outlook_t (actors/gossip/hello.h); 0: unknown. */                 \
+    /* outlook_t (core/bootstrap_guard.h); 0: unknown. */                                         \
     F (U8, outlook, 0, UINT8_MAX)                                                                 \
     TAIL_hello (F, L, R)
 
+#define TAIL_greet(F, L, R) F (BOOL, polls, 0, 1) /* the answer must repeat `seed` */
 #define FIELDS_greet(F, L, R) /* is there a cluster? answered with a greeting, or a refusal */ \
     R (hello, hello)                                                                           \
-    F (U8, seed, 0, UINT8_MAX) /* which of the sender's seeds it was sent to, from 1; 0: none */
+    F (U8, seed, 0, UINT8_MAX) /* which of the sender's seeds it was sent to, from 1; 0: none */ \
+    TAIL_greet (F, L, R)
 
-#define TAIL_greeting(F, L, R) /* to a shard of the same node: a member that can confirm it */ \
-    F (TEXT, via, 0, LIMIT_ENDPOINT_BYTES)
+#define TAIL_greeting(F, L, R)                                            \
+    /* To a shard of the same node: a member that can confirm it. */      \
+    F (TEXT, via, 0, LIMIT_ENDPOINT_BYTES)                                \
+    F (U8, seed, 0, UINT8_MAX) /* that of a `greet` which polls; or 0 */
 #define FIELDS_greeting(F, L, R)                                                         \
     R (hello, hello)                                                                     \
     L (member, you, 1)           /* the receiver's row, if the sender has one */         \
@@ -134,7 +150,9 @@
     L (member, excluded, LIMIT_EXCLUDED_COUNT) /* to a member: the latest removed members */ \
     TAIL_greeting (F, L, R)
 
-#define TAIL_refusal(F, L, R) F (U64, nonce, 0, UINT64_MAX) /* of the refused process; or 0 */
+#define TAIL_refusal(F, L, R)                                        \
+    F (U64, nonce, 0, UINT64_MAX) /* of the refused process; or 0 */ \
+    F (U8, seed, 0, UINT8_MAX)    /* as in greeting */
 #define FIELDS_refusal(F, L, R)                                           \
     R (hello, hello)                                                      \
     F (TEXT, message, 0, LIMIT_SENTENCE_BYTES)                            \
@@ -190,6 +208,12 @@
 #define FIELDS_no_cluster(F, L, R) /* gossip -> coordinator here: this node is in no cluster */ \
     F (BOOL, enters, 0, 1) /* it may be in one soon */ \
     F (TEXT, obstacle, 0, LIMIT_SENTENCE_BYTES) /* as in status_reply */
+
+/*  transport -> gossip here: a founder's greeting to this seed has found a connection. */
+#define FIELDS_seed_connected(F, L, R) F (U8, seed, 0, UINT8_MAX) /* as in greet */
+
+/*  gossip -> coordinator here, each second while it holds: `second_cluster` of status_reply. */
+#define FIELDS_overlap_report(F, L, R) F (TEXT, text, 0, LIMIT_SENTENCE_BYTES)
 
 #define FIELDS_admin(F, L, R) /* coordinator -> gossip here: an operator's request */ \
     F (U64, request, 0, UINT64_MAX)                                                   \

@@ -42,7 +42,8 @@
 #define TAIL_probe_reply(F, L, R)                                    \
     FIELDS_NEWS (F, L)   /* with heartbeats if the probe had some */ \
     F (U8, withheld, 0, UINT8_MAX) /* as in allowance; 0: none, or not said */ \
-    FIELDS_MISSED (F)
+    FIELDS_MISSED (F) \
+    L (overlap, overlaps, 1)
 #define FIELDS_probe_reply(F, L, R)                     \
     F (U64, sent_us, 0, UINT64_MAX)                     \
     F (BOOL, data, 0, 1)                                \

@@ -2,8 +2,8 @@
  *
  *  Takes   requests and garbage from clients; read_reply, mint_reply, replicate_reply, scan_reply
  *          (any replica); store_stats_reply (the replica here); snapshot, peers, no_cluster,
- *          admin_reply (gossip here); repair_progress (antientropy here); host_stats (monitor);
- *          delegated_reply (monitor, checkpointer); allowed_keys (main).
+ *          overlap_report, admin_reply (gossip here); repair_progress (antientropy here);
+ *          host_stats (monitor); delegated_reply (monitor, checkpointer); allowed_keys (main).
  *  Emits   replies to clients; read, mint, replicate, scan to owners and fallbacks; store_stats,
  *          snapshot_ack, suspect, use_capabilities, rows, admin, delegated, allowance; the `stats`
  *          and `repair` events; `bypass`, which a relay answers with another.
@@ -582,6 +582,7 @@ static void s_on_message (coordinator_t *self, const event_t *event, effects_t *
     case MESSAGE_roots: paths_take (self, message, effects); break;
     /* News from the other threads of this node. */
     case MESSAGE_host_stats: self->host = message->host_stats; break;
+    case MESSAGE_overlap_report: report_take_overlap (self, event); break;
     case MESSAGE_allowed_keys: permission_learn (self, &message->allowed_keys); break;
     case MESSAGE_access: permission_learn_access (self, &message->access); break;
     case MESSAGE_decide: s_start_recovery (self, message->decide.key); break;

@@ -91,12 +91,14 @@ struct coordinator {
     bool stopping;
     bool outside;                        /* gossip has said that the folder has no cluster, ... */
     bool enters;                         /* ... and that the node may be in one soon */
-    char obstacle[LIMIT_SENTENCE_BYTES]; /* the old release that keeps it out; may be empty */
+    char obstacle[LIMIT_SENTENCE_BYTES]; /* what keeps it out; may be empty */
     bool guarded;                        /* clients have certificates */
     allowed_keys_t allowed_keys;         /* the accepted ones */
     access_t access;                     /* the secret and the tokens */
     uint64_t former_us; /* when a client last asked that the new secret will shut out */
     uint64_t *note_us;  /* for each of access.tokens: from when on gossip hears of its use again */
+    char second_cluster[LIMIT_SENTENCE_BYTES]; /* gossip's last overlap_report, ... */
+    uint64_t second_cluster_us;                /* ... which holds until this time */
     peer_health_t peer_health;
     admission_t admission;
     overload_t overload;

@@ -5,9 +5,10 @@
  *           rows (the coordinator here); slot_rebuilt (anti-entropy here); greet, greeting,
  *           refusal, ask_join, welcome, probe, probe_reply, digest, rows, confirm_down,
  *           confirm_down_reply, offer, offer_reply, transfer_done, user_rows, secret_finished
- *           (other nodes); token_uses (those, and the coordinator here).
+ *           (other nodes); token_uses (those, and the coordinator here); seed_connected (the
+ *           transport).
  *  Emits    load_rows, persist_rows, store_stats; snapshot and peers to each actor here;
- *           admin_reply, no_cluster, access, shard_report; and the last group above to other nodes.
+ *           admin_reply, no_cluster, overlap_report, access, shard_report; those of other nodes.
  *
  *  Messages of other nodes are checked field by field before they are used. Rows are on disk before
  *  they take effect. actors/README.md lists the files.
@@ -271,6 +272,25 @@ static void s_security_message (gossip_t *self, const message_t *message, effect
         s_from_peer (self, message, effects);
 }
 
+static void s_greeted (gossip_t *self, const message_t *message, effects_t *effects)
+{
+    secret_notice_greeted (self, &message->greet.hello, effects);
+    self->greet = &message->greet;
+    if (message->origin.nonce == self->nonce)
+        bootstrap_echo (self, &message->greet, effects);
+    else
+        join_greet (self, &message->greet.hello, message, effects);
+    self->greet = NULL;
+}
+
+/*  Notes what any message shows of seeds and other clusters. */
+static void s_observe (gossip_t *self, const message_t *message)
+{
+    if (bootstrap_seeks (self))
+        seed_poll_hear (self, message);
+    second_cluster_hear (self, message, hello_of (message));
+}
+
 static void s_message (gossip_t *self, const message_t *message, effects_t *effects)
 {
     if (!s_from_here (message) && old_release_refuses (self, message, effects))
@@ -302,13 +322,7 @@ static void s_message (gossip_t *self, const message_t *message, effects_t *effe
         self->backpressure.own = message->allowance.withheld;
         transfers_pause (self, message->allowance.transfers_paused, effects);
         break;
-    case MESSAGE_greet:
-        secret_notice_greeted (self, &message->greet.hello, effects);
-        if (message->origin.nonce == self->nonce)
-            bootstrap_echo (self, &message->greet, effects);
-        else
-            join_greet (self, &message->greet.hello, message, effects);
-        break;
+    case MESSAGE_greet: s_greeted (self, message, effects); break;
     case MESSAGE_greeting: join_greeting (self, message, effects); break;
     case MESSAGE_ask_join: join_ask (self, message, effects); break;
     case MESSAGE_refusal:
@@ -380,6 +394,7 @@ static void s_beat (gossip_t *self, effects_t *effects)
     announce_peers (self, effects);
     backpressure_beat (&self->backpressure);
     old_release_beat (self);
+    second_cluster_beat (self, effects);
     secret_notice_beat (self, effects);
     last_use_beat (self, user_admin_lists (self), effects);
     probe_beat (self, effects);
@@ -458,9 +473,10 @@ static void gossip_step (void *core, const event_t *event, effects_t *effects)
     if (event->kind == EVENT_START) {
         self->started_us = self->beat_us = self->now_us;
         s_ask_for_rows (effects);
-    } else if (event->kind == EVENT_MESSAGE)
+    } else if (event->kind == EVENT_MESSAGE) {
+        s_observe (self, event->message);
         s_message (self, event->message, effects);
-    else if (event->kind == EVENT_STOP)
+    } else if (event->kind == EVENT_STOP)
         stop_notice_begin (self);
     if (self->phase != GOSSIP_HALTED)
         s_work (self, effects);

@@ -15,6 +15,7 @@
 #include "actors/gossip/join/join_merge.h"
 #include "actors/gossip/users/last_use.h"
 #include "actors/gossip/join/old_wait.h"
+#include "actors/gossip/join/second_cluster.h"
 #include "actors/gossip/moves/placement_apply.h"
 #include "removal_drain.h"
 #include "removal_vote.h"
@@ -67,6 +68,7 @@ struct gossip {
     rng_t rng;
     uint64_t nonce;
     uint64_t sender_nonce; /* of the message that this step handles; or 0 */
+    const greet_t *greet;  /* that message, while join_greet answers it; else NULL */
     bytes_t public_key;    /* this node's; empty without CURVE */
     uint64_t now_us;       /* of this step */
     uint64_t wall_ms;
@@ -96,6 +98,7 @@ struct gossip {
     join_t join;
     join_merge_t merge;
     old_wait_t old;
+    second_cluster_t second;
     pending_admin_t admin;
     removal_vote_t vote;
     removal_drain_t drain;

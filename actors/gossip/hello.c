@@ -78,7 +78,7 @@ const char *hello_clean (bytes_t said, char *text)
 static outlook_t s_outlook (const gossip_t *self)
 {
     if (gossip_cluster (self) != 0)
-        return OUTLOOK_MEMBER;
+        return gossip_has_left (self) ? OUTLOOK_LEFT : OUTLOOK_MEMBER;
     if (self->phase == GOSSIP_LOOKING || self->phase == GOSSIP_SERVING ||
         self->phase == GOSSIP_DISSOLVING)
         return OUTLOOK_UNSURE;
@@ -132,6 +132,7 @@ void hello_fill (const gossip_t *self, hello_t *hello)
         .purged_promise_us = self->store.purged_promise_us,
     };
     codec_copy (&hello_schema, &own, hello);
+    hello->overlaps = second_cluster_tell (self);
 }
 
 static void s_greet (const gossip_t *self, bytes_t endpoint, size_t seed, effects_t *effects)
@@ -141,6 +142,7 @@ static void s_greet (const gossip_t *self, bytes_t endpoint, size_t seed, effect
     message_t *message = message_new (MESSAGE_greet);
     hello_fill (self, &message->greet.hello);
     message->greet.seed = (uint8_t) seed;
+    message->greet.polls = gossip_cluster (self) == 0 && seed_poll_is_open (self);
     effects_send_endpoint (effects, endpoint, &message);
 }
 
@@ -179,6 +181,24 @@ static bytes_t s_other_node (const gossip_t *self)
     return bytes_view (NULL, 0);
 }
 
+static uint8_t s_polled_seed (const gossip_t *self)
+{
+    return self->greet != NULL && self->greet->polls ? self->greet->seed : 0;
+}
+
+/*  Sends the answer to a hello. The greeting of an outsider is answered over its own connection,
+ *  because its advertised name may be stale, or mean another machine here. */
+static void s_reply (const gossip_t *self, const hello_t *hello, message_t **message_p,
+                     effects_t *effects)
+{
+    bool outsider = hello->cluster != 0 ? hello->cluster != self->table.identity.cluster
+                                        : bootstrap_guard_outlook (hello) != OUTLOOK_UNSURE;
+    if (self->greet != NULL && outsider)
+        effects_send_back (effects, hello->gossip, message_p);
+    else
+        effects_send_endpoint (effects, hello->gossip, message_p);
+}
+
 void hello_answer (const gossip_t *self, const hello_t *hello, effects_t *effects)
 {
     message_t *message = message_new (MESSAGE_greeting);
@@ -196,7 +216,8 @@ void hello_answer (const gossip_t *self, const hello_t *hello, effects_t *effect
         if (shard_duty_is_sibling (self, &entry->newest))
             greeting->via = s_other_node (self);
     }
-    effects_send_endpoint (effects, hello->gossip, &message);
+    greeting->seed = s_polled_seed (self);
+    s_reply (self, hello, &message, effects);
 }
 
 static void s_send_refusal (const gossip_t *self, const hello_t *hello, bool final, const char *why,
@@ -207,7 +228,8 @@ static void s_send_refusal (const gossip_t *self, const hello_t *hello, bool fin
     message->refusal.message = bytes_copy (why, strlen (why));
     message->refusal.final = final;
     message->refusal.nonce = self->sender_nonce;
-    effects_send_endpoint (effects, hello->gossip, &message);
+    message->refusal.seed = s_polled_seed (self);
+    s_reply (self, hello, &message, effects);
 }
 
 void hello_log_refusal (gossip_t *self, const hello_t *hello, const char *why, effects_t *effects)

@@ -181,7 +181,9 @@ static void s_send (shell_t *self, effect_t *effect)
         scheduling_note_write (&self->scheduling);
     /* Gossip makes these messages and receives none, but its transport needs them too. */
     s_tell_transport (self, effect->message);
-    if (effect->endpoint.size == 0)
+    if (effect->back)
+        transport_send_back (self->transport, &effect->message);
+    else if (effect->endpoint.size == 0)
         transport_send (self->transport, effect->to, &effect->message);
     else if (!s_greet_each (self, effect))
         transport_send_endpoint (self->transport, effect->endpoint, &effect->message);

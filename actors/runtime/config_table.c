@@ -43,6 +43,8 @@ static const config_table_row_t s_rows[] = {
     ROW ("cluster", "seeds", SEEDS, seeds, .initial = "", .example = "tcp://127.0.0.1:7103"),
     ROW ("cluster", "join", CHOICE, settings.join_manual, .initial = "auto",
          .choices = "auto manual"),
+    ROW ("cluster", "bootstrap", CHOICE, settings.all_seeds, .initial = "timeout",
+         .choices = "timeout all-seeds"),
     ROW ("cluster", "partitions", NUMBER, settings.partitions, .initial = "256", .doubling = true,
          .least = 1, .most = LIMIT_PARTITIONS_COUNT),
     ROW ("cluster", "n", NUMBER, settings.n, .initial = "3", .least = 1, .most = LIMIT_REPLICAS),

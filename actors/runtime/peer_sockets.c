@@ -542,6 +542,11 @@ int peer_socket_send (peer_socket_t *self, bytes_t *frame)
     return s_keep_waiting (self, *frame);
 }
 
+bool peer_socket_was_connected (const peer_socket_t *self)
+{
+    return self->was_connected;
+}
+
 int peer_sockets_connected (peer_sockets_t *self, size_t i)
 {
     return s_send_waiting (self->items[i]);

@@ -68,6 +68,8 @@ void peer_sockets_suspend (peer_sockets_t *self, uint64_t idle_us);
  *  -1 if a frame is lost: this one, for example because the peer's window is full, or one that
  *  waited. */
 int peer_socket_send (peer_socket_t *self, bytes_t *frame);
+/*  Returns false while frames wait for the first connection. */
+bool peer_socket_was_connected (const peer_socket_t *self);
 
 /*  Connects to endpoints whose host names had no address before, if they have one. To be called
  *  before each wait. The wait must end at the time that is returned; UINT64_MAX: at any time. */

@@ -317,13 +317,26 @@ void transport_send (transport_t *self, address_t to, message_t **message_p)
     message_destroy (message_p);
 }
 
-/*  Answers over the connection of the last greeting, whose sender has no port for our keys. */
-static void s_send_back (transport_t *self, message_t *message)
+void transport_send_back (transport_t *self, message_t **message_p)
 {
+    message_t *message = *message_p;
+    message->from.role = self->options.role;
     if (self->router && self->greeter.size > 0 && s_encode (self, message, ROLE_GOSSIP) &&
         socket_send (self->router, self->greeter.data, self->greeter.size, true) == 0)
         socket_send (self->router, self->buffer.data, self->buffer.size, false);
     self->routed = true;
+    buffer_trim (&self->buffer);
+    message_destroy (message_p);
+}
+
+/*  Tells gossip if the message, which has found a connection, is a founder's greeting of a seed. */
+static void s_report_seed (transport_t *self, const message_t *sent)
+{
+    if (sent->type != MESSAGE_greet || !sent->greet.hello.founding)
+        return;
+    message_t *report = message_new (MESSAGE_seed_connected);
+    report->seed_connected.seed = sent->greet.seed;
+    transport_send (self, (address_t){.role = ROLE_GOSSIP}, &report);
 }
 
 void transport_send_endpoint (transport_t *self, bytes_t endpoint, message_t **message_p)
@@ -332,14 +345,14 @@ void transport_send_endpoint (transport_t *self, bytes_t endpoint, message_t **m
     message->from.role = self->options.role;
     bytes_t key = contact_table_key_at (&self->contacts, endpoint);
     peer_socket_t *dealer = peer_sockets_get (self->dealers, endpoint, key, false);
-    if (message->type == MESSAGE_secret_finished)
-        s_send_back (self, message);
-    else if (!dealer)
+    if (!dealer)
         s_count_drop (self, DROP_ADDRESS, "no endpoint");
     else if (s_encode (self, message, ROLE_GOSSIP)) {
         bytes_t frame = s_frame (self);
         if (peer_socket_send (dealer, &frame) != 0)
             s_count_drop (self, DROP_PEER, role_name (ROLE_GOSSIP));
+        else if (peer_socket_was_connected (dealer))
+            s_report_seed (self, message);
         bytes_clear (&frame);
     }
     buffer_trim (&self->buffer);

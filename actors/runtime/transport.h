@@ -4,6 +4,7 @@
  *      to replica or gossip there    a DEALER, to the ROUTER that this actor binds (peer_sockets.h)
  *      to any other actor there      our ROUTER, to the connection of that actor's newest frame
  *      to gossip at an endpoint      the DEALER that a member with this endpoint has
+ *      back to a node that greets    our ROUTER, to the connection of that greeting
  *
  *  Nothing waits. Without room or a connection, a message is lost and counted. Ring snapshots that
  *  pass through the actor name the members. The head of a frame is checked before its record is
@@ -61,6 +62,8 @@ int transport_rekey (transport_t *self, const keyring_t *keyring, char *why);
 void transport_send (transport_t *self, address_t to, message_t **message_p);
 /*  The same, to the gossip at an endpoint, whichever node that is. */
 void transport_send_endpoint (transport_t *self, bytes_t endpoint, message_t **message_p);
+/*  The same, over the connection of the last `greet`. */
+void transport_send_back (transport_t *self, message_t **message_p);
 /*  Sends all that waits; only that for other nodes. */
 void transport_flush (transport_t *self);
 void transport_flush_peers (transport_t *self);

@@ -34,6 +34,13 @@ groups:
         annotations:
           summary: "Through {{ $labels.node }} the keys of {{ $value }} partitions cannot be read, or not be written"
 
+      - alert: CartwheelSecondCluster
+        expr: count by (job, instance) (cartwheel_second_cluster == 1) > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "Two clusters of one name claim the same address, so clients may write to either: unite them with `cartwheel join --merge`, or `remove` the member that had the address. `cartwheel status` names the nodes"
+
       - alert: CartwheelLocksUnavailable
         expr: cartwheel_partitions_undecidable > 0
         for: 30s

@@ -366,6 +366,16 @@ static void s_shared_settings (const coordinator_t *self, status_reply_t *status
         GIVE (status_reply, status, cluster_id, s_cluster_id (self->ring));
 }
 
+#define OVERLAP_US 2500000u /* One report may be lost. */
+
+void report_take_overlap (coordinator_t *self, const event_t *event)
+{
+    bytes_t text = event->message->overlap_report.text;
+    snprintf (self->second_cluster, sizeof self->second_cluster, "%.*s", (int) text.size,
+              text.size > 0 ? (const char *) text.data : "");
+    self->second_cluster_us = event->now_us + OVERLAP_US;
+}
+
 static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_us,
                       effects_t *effects)
 {
@@ -401,6 +411,8 @@ static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_
     purge_report_fill (self, &status);
     if (self->ring == NULL && self->obstacle[0] != '\0')
         GIVE (status_reply, &status, obstacle, bytes_text (self->obstacle));
+    GIVE (status_reply, &status, second_cluster,
+          bytes_text (now_us < self->second_cluster_us ? self->second_cluster : ""));
     permission_report (self, &status);
     if (self->settings.monitor[0])
         GIVE (status_reply, &status, monitor, bytes_text (self->settings.monitor));

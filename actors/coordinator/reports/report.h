@@ -19,4 +19,7 @@ bool report_reply (coordinator_t *self, operation_t *operation, uint64_t now_us,
                    effects_t *effects);
 bool report_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects);
 
+/*  Keeps the event's overlap_report for `status`. It expires unless gossip repeats it. */
+void report_take_overlap (coordinator_t *self, const event_t *event);
+
 #endif

@@ -200,6 +200,7 @@ void probe_take (gossip_t *self, const message_t *message, effects_t *effects)
                                          .release = said.release,
                                          .wall_ms = said.wall_ms,
                                          .withheld = self->backpressure.own};
+    reply->probe_reply.overlaps = second_cluster_tell (self);
     if (probe->heartbeats.count > 0)
         reply->probe_reply.heartbeats = s_heartbeats (&self->detector);
     s_note_relayed (self, &probe->heartbeats);

@@ -10,4 +10,6 @@ libcore_a_SOURCES += \
 	%D%/old_release.c %D%/old_release.h \
 	%D%/old_wait.c %D%/old_wait.h \
 	%D%/salvaged.c %D%/salvaged.h \
+	%D%/second_cluster.c %D%/second_cluster.h \
+	%D%/seed_poll.c %D%/seed_poll.h \
 	%D%/strangers.c %D%/strangers.h

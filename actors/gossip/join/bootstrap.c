@@ -50,6 +50,7 @@ void bootstrap_forget (gossip_t *self)
     self->placement.due_us = UINT64_MAX;
     incarnation_clear (self);
     removal_vote_clear (self);
+    second_cluster_clear (self);
     self->persist.in_effect = self->persist.resumed = false;
     self->placement.settled = self->placement.lost = self->doubt.turns_again = false;
     self->announce.heard = self->announce.ring_late = self->announce.peers_late = false;
@@ -99,33 +100,27 @@ member_t bootstrap_row (const gossip_t *self, member_state_t state)
     };
 }
 
+static bool s_is_other_seed (const gossip_t *self, size_t index)
+{
+    return !gossip_is_seed (self, index);
+}
+
 /*  Logs that no other node knew of a cluster. A first start and a start on a lost folder look
  *  alike from here. The second must be undone before a write with w = 1, so each line says what
  *  to check. */
 static void s_say_alone (const gossip_t *self, effects_t *effects)
 {
     const settings_t *settings = &self->settings;
-    char others[LIMIT_SENTENCE_BYTES / 2] = "";
-    size_t used = 0, left = 0;
-    for (size_t i = 0; i < settings->seeds_count; i++) {
-        const char *seed = settings->seeds[i];
-        size_t size = strlen (seed) + 1;
-        if (gossip_is_seed (self, i))
-            continue;
-        if (left > 0 || used + size >= sizeof others)
-            left++;
-        else
-            used += (size_t) snprintf (others + used, sizeof others - used, " %s", seed);
-    }
-    if (used == 0 && left == 0)
+    char others[SEED_POLL_LIST_BYTES];
+    seed_poll_list (self, s_is_other_seed, others);
+    if (others[0] == '\0')
         return;
     effects_log (effects, LEVEL_NOTICE,
-                 "no other seed said within %u s that cluster %s exists (asked:%s%s), so this node "
+                 "no other seed said within %u s that cluster %s exists (asked:%s), so this node "
                  "founds it, as the first of cluster/seeds. That is normal at a cluster's first "
                  "start. If %s has lost its data instead, stop it before it takes writes, and "
                  "start it when another member is up",
-                 GREET_FOR_US / 1000000u, settings->cluster, others, left > 0 ? " ..." : "",
-                 settings->name);
+                 GREET_FOR_US / 1000000u, settings->cluster, others, settings->name);
 }
 
 /*  Creates a cluster of one node: it owns slot 0 of each partition, ready, and the other slots are
@@ -179,10 +174,21 @@ void bootstrap_persisted (gossip_t *self, effects_t *effects)
     bootstrap_tick (self, effects);
 }
 
+/*  Returns true if the seeds have had time to answer, and some still hold up a founding. `why` is
+ *  as in seed_poll_waits. */
+static bool s_awaits_seeds (const gossip_t *self, char *why)
+{
+    return bootstrap_seeks (self) && self->now_us - self->bootstrap.since_us >= GREET_FOR_US &&
+           !bootstrap_guard_knows_cluster (&self->bootstrap.guard) && seed_poll_waits (self, why);
+}
+
 void bootstrap_announce (const gossip_t *self, effects_t *effects)
 {
     bool seeks = bootstrap_seeks (self);
     const char *obstacle = old_wait_obstacle (self);
+    char why[LIMIT_SENTENCE_BYTES];
+    if (obstacle[0] == '\0' && s_awaits_seeds (self, why))
+        obstacle = why;
     bool waited = self->phase == GOSSIP_LOOKING && self->old.why[0] != '\0';
     if (!seeks && self->phase != GOSSIP_IDLE && !waited)
         return;
@@ -285,13 +291,22 @@ void bootstrap_loaded (gossip_t *self, const load_rows_reply_t *loaded, effects_
 
 /* ---- looking for a cluster ---- */
 
+/*  Returns true if the log may say again why this node waits. Lines about other nodes must not
+ *  suppress that, as they can with gossip_may_complain. */
+static bool s_may_explain (gossip_t *self)
+{
+    if (self->now_us < self->bootstrap.explain_us)
+        return false;
+    self->bootstrap.explain_us = self->now_us + LONELY_US;
+    return true;
+}
+
 /*  Logs that no member admits this node, which nodes may still answer, and what to do if none
  *  does. */
 static void s_say_lonely (gossip_t *self, effects_t *effects)
 {
     const bootstrap_guard_t *guard = &self->bootstrap.guard;
-    if (self->now_us - self->bootstrap.heard_us < LONELY_US ||
-        !gossip_may_complain (self, bytes_text (self->settings.gossip)))
+    if (self->now_us - self->bootstrap.heard_us < LONELY_US || !s_may_explain (self))
         return;
     if (guard->data_aside)
         effects_log (
@@ -327,7 +342,11 @@ static void s_greet_seeds (gossip_t *self, effects_t *effects)
         hello_greet (self, self->bootstrap.seed, effects);
     for (size_t i = 0; i < self->settings.seeds_count; i++)
         hello_greet_seed (self, i, effects);
-    s_say_lonely (self, effects);
+    char why[LIMIT_SENTENCE_BYTES];
+    if (!s_awaits_seeds (self, why))
+        s_say_lonely (self, effects);
+    else if (s_may_explain (self))
+        effects_log (effects, LEVEL_WARNING, "this node founds no cluster, because %s", why);
     bool often = self->now_us - self->bootstrap.since_us < GREET_FOR_US;
     self->bootstrap.next_us = self->now_us + (often ? GREET_US : GOSSIP_SECOND_US);
 }
@@ -356,6 +375,12 @@ static void s_join (gossip_t *self, effects_t *effects)
 {
     bootstrap_t *bootstrap = &self->bootstrap;
     if (bootstrap->target.size > 0 && bootstrap->asked >= ASKS) {
+        if (bootstrap->declined_us == 0 && self->now_us - bootstrap->since_us >= LONELY_US &&
+            s_may_explain (self))
+            effects_log (effects, LEVEL_WARNING,
+                         "the member at %.*s has not admitted this node yet: see its log, and "
+                         "check that advertise/gossip (%s) leads from there to this node",
+                         HELLO_TEXT (bootstrap->target), self->settings.gossip);
         bytes_clear (&bootstrap->target);
         bootstrap->asked = 0;
     }
@@ -377,7 +402,9 @@ void bootstrap_tick (gossip_t *self, effects_t *effects)
     uint64_t spent_us = self->now_us - bootstrap->since_us;
     s_identify (self, effects);
     bool permitted = bootstrap_guard_permits (&bootstrap->guard, self->now_us);
-    if (self->phase == GOSSIP_FOUNDING && spent_us >= GREET_FOR_US && permitted) {
+    char why[LIMIT_SENTENCE_BYTES];
+    if (self->phase == GOSSIP_FOUNDING && spent_us >= GREET_FOR_US && permitted &&
+        !seed_poll_waits (self, why)) {
         if (bootstrap->identified)
             s_found (self, effects);
         else

@@ -7,8 +7,9 @@
  *  nodes greet seeds until one knows a cluster, and ask to join it.
  *
  *  A node never founds a cluster after it was told of one, or of a node that does not know yet
- *  whether it is in one (bootstrap_guard.h). Its id is on disk before it asks to join, so a crash
- *  in between leaves no member without a node.
+ *  whether it is in one (bootstrap_guard.h). It may also have to wait for silent seeds
+ *  (seed_poll.h). Its id is on disk before it asks to join, so a crash in between leaves no member
+ *  without a node.
  */
 #ifndef CARTWHEEL_BOOTSTRAP_H
 #define CARTWHEEL_BOOTSTRAP_H
@@ -16,6 +17,7 @@
 #include "core/bootstrap_guard.h"
 #include "core/ring.h"
 #include "actors/gossip/hello.h"
+#include "seed_poll.h"
 
 /*  The node's way into a cluster. */
 typedef struct {
@@ -30,6 +32,7 @@ typedef struct {
     unsigned asked;          /* requests without an answer */
     bytes_t seed;            /* where an operator's `join` sent it; empty: nowhere */
     bootstrap_guard_t guard; /* nodes that told it of a cluster */
+    seed_poll_t poll;        /* what its seeds have said */
     bool refused;            /* a node has refused the present attempt */
     bool own_seeds[LIMIT_SEEDS_COUNT]; /* a greeting to that seed has come back to this process */
     bool returns;         /* its folder was put aside: to the other nodes it is a member */
@@ -39,6 +42,7 @@ typedef struct {
     bool outdated;        /* those records are only the recent versions of an older copy */
     uint64_t inquired;    /* the cluster that got the last inquiry (strangers.h) */
     uint64_t inquire_us;  /* the earliest time for the next inquiry */
+    uint64_t explain_us;  /* likewise for the next line about why it waits */
     uint64_t declined_us; /* since when it declines welcomes (last_copy.h); 0: it does not */
 } bootstrap_t;
 

@@ -25,7 +25,7 @@ void secret_notice_greeted (const gossip_t *self, const hello_t *hello, effects_
     message_t *message = message_new (MESSAGE_secret_finished);
     message->secret_finished.proof = (user_row_t){.kind = USER_STAGE, .serial = KEYS_FINISHED};
     user_row_sign (&message->secret_finished.proof, keyring->row_key);
-    effects_send_endpoint (effects, hello->gossip, &message);
+    effects_send_back (effects, hello->gossip, &message);
 }
 
 void secret_notice_take (gossip_t *self, const user_row_t *proof, effects_t *effects)

@@ -24,6 +24,8 @@ unit_tests += %D%/unit
 	%D%/test_removal_conflicts.c \
 	%D%/test_removal_drain.c \
 	%D%/test_restored_folder.c \
+	%D%/test_second_cluster.c \
+	%D%/test_seed_poll.c \
 	%D%/test_shard_duty.c \
 	%D%/test_sides.c \
 	%D%/test_single_node.c \

@@ -188,6 +188,10 @@ static view_t s_view (const status_reply_t *status)
 static health_t s_trouble (const view_t *view, char **words)
 {
     *words = NULL;
+    if (view->status_reply->second_cluster.size > 0) {
+        *words = memory_string ("Two clusters have this name. ");
+        return HEALTH_DEGRADED;
+    }
     for (size_t i = 0; i < view->status_reply->regions.count; i++) {
         const region_status_t *region = &view->status_reply->regions.items[i];
         if (region->reachable > 0 || view->reached + region->nodes < view->members)
@@ -367,6 +371,10 @@ static void s_note_releases (FILE *out, const view_t *view)
 static void s_note (FILE *out, const view_t *view)
 {
     const status_reply_t *status = view->status_reply;
+    if (status->second_cluster.size > 0) {
+        fputs ("; ", out);
+        print_escaped (out, status->second_cluster, false);
+    }
     s_note_releases (out, view);
     if (s_name (out, view, "; overloaded: requests are refused on ", shortage_is_disk) > 0)
         fputs (", because disks are too slow: add memory, faster disks or nodes", out);

@@ -26,6 +26,8 @@ static const metric_t s_metrics[] = {
      "Whether the node is a member whose slots all answer reads."},
     {"node_uptime_seconds", false, true, "uptime", "Time since the node's process started."},
     {"ring_version", false, true, "version", "Version of the ring that the node knows."},
+    {"second_cluster", false, true, "second_cluster",
+     "Whether this cluster and another one of its name claim the same address."},
     {"replicas", false, true, "n", "The fewest slots that a partition has: the cluster's n."},
     {"replicas_wanted", false, true, "replicas", "The n that all partitions are to have."},
     {"replicas_steps", false, true, "steps", "Slots that have yet to open or close for that n."},

@@ -213,6 +213,14 @@ Test (health, a_long_line_is_cut_after_the_missing_members)
     CASES_RUN (cases, s_headline);
 }
 
+Test (health, a_second_cluster_is_degraded)
+{
+    static const health_case_t second = {
+        HEALTH_DEGRADED, "degraded: cluster three, 3 of 3 nodes reachable; there are two",
+        "Two clusters have this name. ...", .status.second_cluster = TEXT ("there are two")};
+    s_check (&second);
+}
+
 Test (health, an_old_release_is_named_with_the_way_to_upgrade)
 {
     static const health_case_t cases[] = {

@@ -49,6 +49,20 @@ tests:
             exp_annotations:
               summary: "Through node1 the keys of 16 partitions cannot be read, or not be written"
 
+  # A second cluster exists for five minutes. All members report it, and one alert fires.
+  - interval: 1m
+    input_series:
+      - {series: 'cartwheel_second_cluster{job="cartwheel", instance="web", node="node1"}', values: 0 1x4 0x5}
+      - {series: 'cartwheel_second_cluster{job="cartwheel", instance="web", node="node2"}', values: 0 1x4 0x5}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: CartwheelSecondCluster
+        exp_alerts:
+          - exp_labels: {severity: critical, job: cartwheel, instance: web}
+            exp_annotations:
+              summary: "Two clusters of one name claim the same address, so clients may write to either: unite them with `cartwheel join --merge`, or `remove` the member that had the address. `cartwheel status` names the nodes"
+      - {eval_time: 8m, alertname: CartwheelSecondCluster, exp_alerts: []}
+
   # The deciding region is cut off from node1. In the view of node2, one of its nodes has failed.
   - interval: 10s
     input_series:

@@ -1,0 +1,187 @@
+/*  second_cluster.c - see second_cluster.h. */
+#include "second_cluster.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "actors/gossip/gossip_state.h"
+#include "messages/endpoint.h"
+#include "messages/memory.h"
+
+#define LASTING_US 2500000u /* An empty cluster that gives way has done so by then. */
+#define EXPIRY_MS 8000u
+#define EXPIRY_LARGE_MS 30000u /* In a large cluster, probes are rarer, and news takes more hops. */
+/*  A report must be younger by this much to replace the finding. Its age lacks the time in transit,
+ *  so two nodes could otherwise keep a finding alive between them. */
+#define YOUNGER_MS 1000u
+
+void second_cluster_clear (gossip_t *self)
+{
+    codec_clear (&overlap_schema, &self->second.overlap);
+    self->second = (second_cluster_t){0};
+}
+
+/* ---- the finding ---- */
+
+static uint64_t s_age_ms (const gossip_t *self)
+{
+    return self->second.overlap.age_ms + (self->now_us - self->second.taken_us) / 1000;
+}
+
+/*  Returns true if the finding is about this node's cluster, and can still be true. */
+static bool s_applies (const gossip_t *self, const overlap_t *overlap, uint64_t age_ms)
+{
+    uint64_t cluster = gossip_cluster (self);
+    if (cluster == 0 || gossip_has_left (self) ||
+        age_ms >= (failure_detector_large (&self->detector) ? EXPIRY_LARGE_MS : EXPIRY_MS))
+        return false;
+    if (cluster == overlap->prober.cluster)
+        return !failure_detector_all_reachable (&self->detector);
+    return cluster == overlap->occupant.cluster;
+}
+
+static bool s_stands (const gossip_t *self)
+{
+    return s_applies (self, &self->second.overlap, s_age_ms (self));
+}
+
+static bool s_side_valid (const overlap_side_t *side)
+{
+    return side->cluster != 0 && bytes_printable (side->name) && bytes_printable (side->gossip);
+}
+
+/*  Keeps a copy of the finding if it applies, and is at least `margin_ms` younger than the last. */
+static void s_take (gossip_t *self, const overlap_t *overlap, uint64_t margin_ms)
+{
+    if (!s_side_valid (&overlap->prober) || !s_side_valid (&overlap->occupant) ||
+        !s_applies (self, overlap, overlap->age_ms))
+        return;
+    bool has_one = s_applies (self, &self->second.overlap, 0);
+    if (has_one && overlap->age_ms + margin_ms > s_age_ms (self))
+        return;
+    codec_clear (&overlap_schema, &self->second.overlap);
+    codec_copy (&overlap_schema, overlap, &self->second.overlap);
+    self->second.taken_us = self->now_us;
+}
+
+overlap_list_t second_cluster_tell (const gossip_t *self)
+{
+    if (!s_stands (self))
+        return (overlap_list_t){0};
+    overlap_list_t list = {.items = memory_new (1, sizeof *list.items), .count = 1};
+    codec_copy (&overlap_schema, &self->second.overlap, list.items);
+    list.items->age_ms = (uint32_t) s_age_ms (self);
+    return list;
+}
+
+/* ---- evidence ---- */
+
+/*  Returns the node's entry, or else a free one. Returns NULL if there is neither. */
+static foreign_sender_t *s_entry (const gossip_t *self, foreign_sender_t *senders, uint64_t node)
+{
+    foreign_sender_t *unused = NULL;
+    for (foreign_sender_t *one = senders; one < senders + SECOND_CLUSTER_SENDERS_COUNT; one++) {
+        if ((self->now_us - one->last_us) / 1000 >= EXPIRY_MS)
+            *one = (foreign_sender_t){0};
+        if (one->node == node)
+            return one;
+        unused = one->node == 0 ? one : unused;
+    }
+    return unused;
+}
+
+/*  Adds a message to the node's series. Returns its entry, or NULL if there is no room. */
+static foreign_sender_t *s_note (const gossip_t *self, foreign_sender_t *senders, uint64_t node)
+{
+    foreign_sender_t *sender = s_entry (self, senders, node);
+    if (sender == NULL)
+        return NULL;
+    if (sender->node == 0)
+        *sender = (foreign_sender_t){.node = node, .first_us = self->now_us};
+    sender->last_us = self->now_us;
+    return sender;
+}
+
+static bool s_has_lasted (const foreign_sender_t *sender)
+{
+    return sender != NULL && sender->last_us - sender->first_us >= LASTING_US;
+}
+
+/*  Returns true if a member that is down has this endpoint. A host name does not count, because it
+ *  may mean another machine in each cluster. */
+static bool s_is_vacated (const gossip_t *self, bytes_t endpoint)
+{
+    char text[LIMIT_SENTENCE_BYTES];
+    endpoint_t place;
+    snprintf (text, sizeof text, "%.*s", HELLO_TEXT (endpoint));
+    if (endpoint_parse (text, &place) != NULL || place.kind == HOST_NAME)
+        return false;
+    for (size_t i = 0; i < self->detector.count; i++) {
+        const watched_peer_t *peer = &self->detector.items[i];
+        const member_t *row = cluster_state_member (&self->table, peer->node);
+        if (!peer->reachable && row != NULL && bytes_equal (row->gossip, endpoint))
+            return true;
+    }
+    return false;
+}
+
+/*  Takes a hello from another cluster. */
+static void s_meet (gossip_t *self, const hello_t *hello)
+{
+    second_cluster_t *second = &self->second;
+    /* A node that has left gets no news, so it still probes members that were removed since. */
+    if (!bytes_equal (hello->cluster_name, bytes_text (self->settings.cluster)) ||
+        hello->outlook == OUTLOOK_LEFT)
+        return;
+    const overlap_side_t own = {gossip_cluster (self), bytes_text (self->settings.name),
+                                bytes_text (self->settings.gossip)};
+    const overlap_side_t other = {hello->cluster, bytes_lend (hello->name),
+                                  bytes_lend (hello->gossip)};
+    const foreign_sender_t *prober = s_entry (self, second->probers, hello->node);
+    if (s_has_lasted (prober)) {
+        uint32_t age_ms = (uint32_t) ((self->now_us - prober->last_us) / 1000);
+        s_take (self, &(overlap_t){.prober = other, .occupant = own, .age_ms = age_ms}, 0);
+    } else if (s_is_vacated (self, hello->gossip) &&
+               s_has_lasted (s_note (self, second->occupants, hello->node)))
+        s_take (self, &(overlap_t){.prober = own, .occupant = other}, 0);
+}
+
+void second_cluster_hear (gossip_t *self, const message_t *message, const hello_t *hello)
+{
+    uint64_t cluster = gossip_cluster (self), origin = message->origin.cluster;
+    if (cluster == 0 || origin == 0)
+        return;
+    if (message->type == MESSAGE_probe && origin != cluster)
+        s_note (self, self->second.probers, message->from.node);
+    if (message->type == MESSAGE_probe_reply && message->probe_reply.overlaps.count > 0)
+        s_take (self, message->probe_reply.overlaps.items, YOUNGER_MS);
+    if (hello != NULL && hello->overlaps.count > 0)
+        s_take (self, hello->overlaps.items, YOUNGER_MS);
+    if (hello != NULL && hello->cluster == origin && origin != cluster)
+        s_meet (self, hello);
+}
+
+/* ---- the report ---- */
+
+void second_cluster_beat (gossip_t *self, effects_t *effects)
+{
+    bool logged = self->second.logged;
+    self->second.logged = s_stands (self);
+    if (!self->second.logged)
+        return;
+    const overlap_side_t *prober = &self->second.overlap.prober;
+    const overlap_side_t *occupant = &self->second.overlap.occupant;
+    char text[LIMIT_SENTENCE_BYTES];
+    snprintf (text, sizeof text,
+              "there are two clusters of this name: %.*s (%.*s) is in a second cluster, but has "
+              "the address of a member of the cluster of %.*s. To unite them, run `cartwheel join "
+              "--merge %.*s` at each node of the second cluster. To keep both, run `cartwheel "
+              "remove` for that member in the first one (see members.md)",
+              HELLO_TEXT (occupant->name), HELLO_TEXT (occupant->gossip), HELLO_TEXT (prober->name),
+              HELLO_TEXT (prober->gossip));
+    if (!logged)
+        effects_log (effects, LEVEL_WARNING, "%s", text);
+    message_t *message = message_new (MESSAGE_overlap_report);
+    message->overlap_report.text = bytes_copy (text, strlen (text));
+    effects_send_here (effects, ROLE_COORDINATOR, &message);
+}

@@ -1,0 +1,44 @@
+/*  second_cluster.h - notices that a member's address leads into another cluster of the same name.
+ *
+ *  That happens if a node loses its disk and founds again, or if its address is reused. Clients may
+ *  then write to either cluster, so neither is healthy.
+ *
+ *  A node probes only present members. So a node that keeps getting another cluster's probes is the
+ *  *occupant* of a member's address, as that cluster resolves it. The *prober's* greetings tell the
+ *  cluster's name. Greetings alone prove nothing: seeds and removed members get them too.
+ *
+ *  The finding travels in hellos and in replies to probes, so it reaches all members of both
+ *  clusters. It carries its age, and expires when the probes end. An occupant before 0.10.0 reports
+ *  nothing. The prober recognises it if it advertises the member's numeric address.
+ */
+#ifndef CARTWHEEL_SECOND_CLUSTER_H
+#define CARTWHEEL_SECOND_CLUSTER_H
+
+#include "actors/gossip/hello.h"
+
+#define SECOND_CLUSTER_SENDERS_COUNT 16u
+
+/*  A node of another cluster that has sent a series of messages. */
+typedef struct {
+    uint64_t node; /* 0: the entry is free */
+    uint64_t first_us;
+    uint64_t last_us;
+} foreign_sender_t;
+
+typedef struct {
+    foreign_sender_t probers[SECOND_CLUSTER_SENDERS_COUNT];
+    foreign_sender_t occupants[SECOND_CLUSTER_SENDERS_COUNT];
+    overlap_t overlap; /* the newest finding, owned; its `age_ms` is as of `taken_us` */
+    uint64_t taken_us;
+    bool logged;
+} second_cluster_t;
+
+/*  Takes any message of another node, before it is answered. `hello` is its own, or NULL. */
+void second_cluster_hear (gossip_t *self, const message_t *message, const hello_t *hello);
+/*  Returns a list with the present finding, or an empty one. The caller owns it. */
+overlap_list_t second_cluster_tell (const gossip_t *self);
+/*  Call each second. Tells the coordinator of the finding, and logs it once. */
+void second_cluster_beat (gossip_t *self, effects_t *effects);
+void second_cluster_clear (gossip_t *self);
+
+#endif
