@@ -62,6 +62,7 @@ libsimulator_a_SOURCES += \
 	%D%/trial_clients.c %D%/trial_clients.h \
 	%D%/turn_clients.c %D%/turn_clients.h \
 	%D%/twin_scenes.c %D%/twin_scenes.h \
+	%D%/two_clusters.c %D%/two_clusters.h \
 	%D%/user_operator.c %D%/user_operator.h \
 	%D%/vote_scenes.c %D%/vote_scenes.h \
 	%D%/wrong_folders.c %D%/wrong_folders.h

@@ -36,7 +36,7 @@ bool network_leads_to (bytes_t endpoint, const node_t *node)
            bytes_equal (endpoint, bytes_text (alias));
 }
 
-node_t *network_find (sim_t *sim, node_t *self, const actor_t *actor, const effect_t *effect)
+static node_t *s_addressee (sim_t *sim, node_t *self, const actor_t *actor, const effect_t *effect)
 {
     if (effect->endpoint.size > 0) {
         for (size_t i = 0; i < sim->hosts_count; i++)
@@ -52,6 +52,17 @@ node_t *network_find (sim_t *sim, node_t *self, const actor_t *actor, const effe
         if (actor->routes[i].id == effect->to.node)
             return &sim->nodes[actor->routes[i].node];
     return NULL;
+}
+
+node_t *network_find (sim_t *sim, node_t *self, const actor_t *actor, const effect_t *effect)
+{
+    if (effect->back && !self->answers_by_name)
+        return &sim->nodes[actor->greeter];
+    node_t *to = s_addressee (sim, self, actor, effect);
+    if (to == NULL || to == self || !to->stale)
+        return to;
+    /* A frame to a member must not turn into a message inside its sender. */
+    return to->stale_target != self || effect->endpoint.size > 0 ? to->stale_target : NULL;
 }
 
 bool network_admits (sim_t *sim, actor_t *actor, const letter_t *letter)
@@ -71,6 +82,8 @@ bool network_admits (sim_t *sim, actor_t *actor, const letter_t *letter)
         sim->score.refused++;
         return false;
     }
+    if (head.type == MESSAGE_greet)
+        actor->greeter = letter->sender;
     bool probe = head.type == MESSAGE_probe || head.type == MESSAGE_probe_reply;
     uint64_t delay_us = sim->now_us - letter->sent_us;
     if (probe && !sim->plan.prepared && delay_us > actor->probe_delay_us[letter->sender])

@@ -12,6 +12,7 @@
 #include "simulator/checkers/due_times.h"
 #include "simulator/checkers/shop_space.h"
 #include "simulator/checkers/fences.h"
+#include "simulator/checkers/foundings.h"
 #include "simulator/checkers/hint_deletion.h"
 #include "simulator/checkers/early_states.h"
 #include "simulator/checkers/merges.h"
@@ -130,6 +131,18 @@ static void s_check_sent (sim_t *sim, node_t *self, role_id_t from, const node_t
         disk_damage_doubted (sim, self, &message->slot_damaged);
 }
 
+/*  Checks a founding, and tells a founder that its seed is connected, as the transport does. Other
+ *  stories have no seed that is connected and cannot answer. */
+static void s_follow_founder (sim_t *sim, node_t *self, const node_t *to, const message_t *sent)
+{
+    foundings_sent (sim, self, sent);
+    if (sent->type != MESSAGE_greet || !sent->greet.hello.founding || !to->up)
+        return;
+    message_t *report = message_new (MESSAGE_seed_connected);
+    report->seed_connected.seed = sent->greet.seed;
+    sim_node_post (sim, self, ROLE_GOSSIP, ROLE_GOSSIP, &report);
+}
+
 static void s_send (sim_t *sim, node_t *self, role_id_t from, effect_t *effect)
 {
     actor_t *actor = &self->actors[from];
@@ -149,6 +162,8 @@ static void s_send (sim_t *sim, node_t *self, role_id_t from, effect_t *effect)
     trace_send (&sim->trace, sim->now_us, self->index, from, to->index, effect->to.role, message);
     if (!sim->plan.prepared && !self->foreign)
         s_check_sent (sim, self, from, to, effect);
+    if (sim->plan.two_clusters && self->foreign)
+        s_follow_founder (sim, self, to, message);
     if (sim->tokens)
         sim_keys_sent (sim, self, effect);
     self->sent[from] += !here;

@@ -61,6 +61,7 @@ typedef struct {
     uint64_t node;
     route_t routes[SIM_ROUTES];
     size_t routes_count;
+    size_t greeter; /* the node that has sent the last `greet` */
     /* By node: the longest time that one of its probes or replies took to get here. */
     uint64_t probe_delay_us[SIM_NODES];
 } actor_t;
@@ -182,6 +183,10 @@ struct node {
     bool clone;
     bool foreign; /* The node runs on a wrong folder, and only wrong_folders.h checks it. */
     uint64_t old_until_us; /* The process runs an old release (old_peers.h); 0: this one. */
+    /* Its names lead the other nodes to `stale_target`, or nowhere if that is NULL. */
+    bool stale;
+    node_t *stale_target;
+    bool answers_by_name; /* It never answers over a greeting's connection, like 0.9.0. */
     uint64_t lost_us;
     uint64_t alone_us; /* since when its folder is unconfirmed; 0: it is confirmed */
     bool asked;        /* a request for the roots of its trees is open */

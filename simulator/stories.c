@@ -27,6 +27,7 @@
 #include "tidy_scenes.h"
 #include "turn_clients.h"
 #include "twin_scenes.h"
+#include "two_clusters.h"
 #include "user_operator.h"
 #include "vote_scenes.h"
 
@@ -541,6 +542,7 @@ static const story_t s_stories[] = {
     {"lazy-sessions", 0, lazy_sessions_direct},
     {"machines", 0, machine_story_direct},
     {"shards", 0, machine_story_direct_shards},
+    {"two-clusters", 0, two_clusters_direct},
 };
 
 const story_t *stories_at (size_t index)

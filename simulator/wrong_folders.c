@@ -19,7 +19,7 @@
 typedef struct {
     store_t *store;
     settings_t settings;
-    char seed[1][LIMIT_ENDPOINT_BYTES + 1]; /* the seed in the wrong settings */
+    char seed[SIM_NODES][LIMIT_ENDPOINT_BYTES + 1]; /* the seeds in the wrong settings */
 } shelf_t;
 
 static void s_boot (sim_t *sim, const node_t *node)
@@ -28,14 +28,19 @@ static void s_boot (sim_t *sim, const node_t *node)
                (action_t){.kind = ACTION_RESTART, .who = (uint32_t) node->index});
 }
 
-/*  Restarts the machine on `store`, which the node then owns. NULL gives it an empty folder. */
-static void s_swap (sim_t *sim, shelf_t *shelves, node_t *node, store_t *store)
+/*  Stops the machine, and gives it `store`, which it then owns. NULL gives it an empty folder. */
+static void s_shelve (sim_t *sim, shelf_t *shelves, node_t *node, store_t *store)
 {
     sim_node_fall (sim, node, FAULT_KILL);
     shelves[node->index] = (shelf_t){.store = node->store, .settings = node->settings};
     node->store = store ? store : memory_store_new (node->settings.durability);
     node->foreign = true;
     codec_clear (&load_rows_reply_schema, &node->former);
+}
+
+static void s_swap (sim_t *sim, shelf_t *shelves, node_t *node, store_t *store)
+{
+    s_shelve (sim, shelves, node, store);
     s_boot (sim, node);
 }
 
@@ -127,5 +132,22 @@ void wrong_folders_play (sim_t *sim)
         acts[i](sim, shelves);
         s_put_back (sim, shelves);
     }
+    free (shelves);
+}
+
+void wrong_folders_lend_all (sim_t *sim, void (*play) (sim_t *sim))
+{
+    shelf_t *shelves = memory_new (sim->plan.nodes_count, sizeof *shelves);
+    for (node_t *node = sim->nodes; node < sim->nodes + sim->plan.nodes_count; node++) {
+        s_shelve (sim, shelves, node, NULL);
+        node->settings.seeds = shelves[node->index].seed;
+        node->settings.seeds_count = 0;
+    }
+    sim_pass (sim, sim->now_us + NEWS_US, false); /* Frames that are under way get lost. */
+    play (sim);
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        sim_node_end (sim, &sim->nodes[i]);
+    sim_pass (sim, sim->now_us + NEWS_US, false);
+    s_put_back (sim, shelves);
     free (shelves);
 }

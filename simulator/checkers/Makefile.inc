@@ -13,6 +13,7 @@ libsimulator_a_SOURCES += \
 	%D%/excuses.c %D%/excuses.h \
 	%D%/far_links.c %D%/far_links.h \
 	%D%/fences.c %D%/fences.h \
+	%D%/foundings.c %D%/foundings.h \
 	%D%/hint_deletion.c %D%/hint_deletion.h \
 	%D%/inventory.c %D%/inventory.h \
 	%D%/lags.c %D%/lags.h \

@@ -1,0 +1,178 @@
+/*  two_clusters.c - see two_clusters.h. */
+#include "two_clusters.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "network.h"
+#include "scene.h"
+#include "sim_node.h"
+#include "simulator/checkers/foundings.h"
+#include "wrong_folders.h"
+
+#define PRODUCTION_COUNT 3u
+#define STAGING 3u   /* the index of its first node */
+#define SETTLE_S 15u /* Reports have begun or ended after this time, and slots are rebuilt. */
+
+static uint64_t s_draw (sim_t *sim, uint64_t count)
+{
+    return rng_below (&sim->rng_faults, count);
+}
+
+static void s_add_seed (const sim_t *sim, node_t *node, size_t seed)
+{
+    char *text = node->settings.seeds[node->settings.seeds_count++];
+    if (sim->plan.seed % 2 == 0)
+        snprintf (text, LIMIT_ENDPOINT_BYTES, NETWORK_ALIAS, seed + 1);
+    else
+        memcpy (text, sim->nodes[seed].settings.gossip, LIMIT_ENDPOINT_BYTES + 1);
+}
+
+static void s_start_within (sim_t *sim, size_t index, uint64_t seconds)
+{
+    sim_after (sim, s_draw (sim, seconds * 1000000),
+               (action_t){.kind = ACTION_RESTART, .who = (uint32_t) index});
+}
+
+static void s_lose_disk (sim_t *sim, node_t *node)
+{
+    sim_node_fall (sim, node, FAULT_KILL);
+    memory_store_wipe (node->store);
+}
+
+static bool s_together (const sim_t *sim, size_t one, size_t other)
+{
+    uint64_t cluster = sim->nodes[one].actors[ROLE_GOSSIP].cluster;
+    return cluster != 0 && cluster == sim->nodes[other].actors[ROLE_GOSSIP].cluster;
+}
+
+static void s_check_reports (sim_t *sim)
+{
+    scene_pass (sim, SETTLE_S);
+    for (unsigned i = 0; i < 5; i++) {
+        foundings_check_reports (sim);
+        scene_pass (sim, 1);
+    }
+}
+
+static void s_await_production (sim_t *sim)
+{
+    SCENE_AWAIT (sim, 60, s_together (sim, 0, 1) && s_together (sim, 0, 2),
+                 "production is one cluster");
+    s_check_reports (sim);
+}
+
+static void s_check_value (sim_t *sim)
+{
+    const get_reply_t *reply = scene_ask (sim, sim->nodes, OP_GET, (request_t){0});
+    if (!scene_shows (reply, "order") || scene_shows (reply, "trial"))
+        sim_fail (sim, "lost-write", "production does not show exactly its own value");
+}
+
+/* ---- the acts ---- */
+
+static void s_found_staging (sim_t *sim)
+{
+    node_t *node = &sim->nodes[STAGING];
+    if (s_draw (sim, 4) == 0)
+        snprintf (node->settings.cluster, sizeof node->settings.cluster, "staging");
+    s_add_seed (sim, node, STAGING);
+    s_add_seed (sim, node, 1);
+    scene_start (sim, node);
+    scene_ask (sim, node, OP_PUT, scene_alone (scene_value ("trial")));
+}
+
+static void s_found_production (sim_t *sim)
+{
+    for (size_t i = 0; i < PRODUCTION_COUNT; i++) {
+        for (size_t seed = 0; seed < PRODUCTION_COUNT; seed++)
+            s_add_seed (sim, &sim->nodes[i], seed);
+        sim->nodes[i].settings.all_seeds = true;
+        s_start_within (sim, i, 12);
+    }
+    s_await_production (sim);
+    scene_ask (sim, sim->nodes, OP_PUT, scene_value ("order"));
+    scene_pass (sim, 2);
+}
+
+/*  The first seed returns empty, with the default setting, while its name is stale. Only seeds of
+ *  0.9.0 need that name to recover in time. */
+static void s_replace_founder (sim_t *sim)
+{
+    node_t *node = sim->nodes;
+    bool old = s_draw (sim, 2);
+    s_lose_disk (sim, node);
+    sim->nodes[1].answers_by_name = sim->nodes[2].answers_by_name = old;
+    node->settings.all_seeds = false;
+    node->stale = true;
+    node->stale_target = s_draw (sim, 2) ? &sim->nodes[STAGING] : NULL;
+    s_start_within (sim, 0, 5);
+    scene_pass (sim, 10 + s_draw (sim, old ? 60 : 150));
+    node->stale = sim->nodes[1].answers_by_name = sim->nodes[2].answers_by_name = false;
+    s_await_production (sim);
+    s_check_value (sim);
+}
+
+/*  All restart, and two are empty. The one with the data comes last, and one of the others may have
+ *  its former address. */
+static void s_replace_two (sim_t *sim)
+{
+    size_t empty = 1 + s_draw (sim, 2);
+    node_t *keeper = &sim->nodes[PRODUCTION_COUNT - empty];
+    node_t *const targets[] = {NULL, sim->nodes, &sim->nodes[empty]};
+    sim_node_fall (sim, keeper, FAULT_KILL);
+    s_lose_disk (sim, sim->nodes);
+    s_lose_disk (sim, &sim->nodes[empty]);
+    scene_pass (sim, 5);
+    sim->nodes[0].settings.all_seeds = true;
+    keeper->stale = true;
+    keeper->stale_target = targets[s_draw (sim, 3)];
+    s_start_within (sim, 0, 3);
+    s_start_within (sim, empty, 3);
+    scene_pass (sim, 8 + s_draw (sim, 20));
+    s_start_within (sim, keeper->index, 5);
+    scene_pass (sim, s_draw (sim, 10));
+    keeper->stale = false;
+    s_await_production (sim);
+    s_check_value (sim);
+}
+
+/*  A machine of production goes to staging, and its member is removed only later. */
+static void s_reuse_address (sim_t *sim)
+{
+    node_t *node = &sim->nodes[2];
+    s_lose_disk (sim, node);
+    scene_pass (sim, 5);
+    memcpy (node->settings.cluster, sim->nodes[STAGING].settings.cluster,
+            sizeof node->settings.cluster);
+    node->settings.seeds_count = 0;
+    s_add_seed (sim, node, STAGING);
+    s_start_within (sim, node->index, 5);
+    SCENE_AWAIT (sim, 30, s_together (sim, node->index, STAGING), "staging has the address");
+    s_check_reports (sim);
+    request_t removal = {0};
+    GIVE_ADMIN (&removal, node, bytes_text (node->settings.name));
+    scene_ask (sim, sim->nodes, OP_REMOVE, scene_patient (removal));
+    s_check_reports (sim);
+    s_check_value (sim);
+}
+
+static void s_play_acts (sim_t *sim)
+{
+    static void (*const acts[]) (sim_t *) = {s_found_staging, s_found_production, s_replace_founder,
+                                             s_replace_two, s_reuse_address};
+    for (size_t i = 0; i < sizeof acts / sizeof *acts && !sim->failed; i++)
+        acts[i](sim);
+}
+
+static void s_play (sim_t *sim)
+{
+    wrong_folders_lend_all (sim, s_play_acts);
+}
+
+bool two_clusters_direct (scenario_t *plan)
+{
+    scene_plan (plan, PRODUCTION_COUNT + 1, PRODUCTION_COUNT, s_play);
+    plan->two_clusters = true;
+    return true;
+}

@@ -1,0 +1,17 @@
+/*  two_clusters.h - a scene with two clusters, lost disks, stale names and a reused address.
+ *
+ *  Three machines are *production*, and each other's seeds. A fourth is *staging*, and lists one of
+ *  them as a seed. The seed draws the order and times of starts, where a stale name leads, whether
+ *  seeds are aliases or answer as 0.9.0 does, and whether both clusters have one name.
+ *
+ *  All machines run on folders of their own (wrong_folders.h), because most checkers know only one
+ *  cluster. checkers/foundings.h judges the scene.
+ */
+#ifndef CARTWHEEL_SIM_TWO_CLUSTERS_H
+#define CARTWHEEL_SIM_TWO_CLUSTERS_H
+
+#include "scenario.h"
+
+bool two_clusters_direct (scenario_t *plan);
+
+#endif
