@@ -40,7 +40,7 @@ class Package(harness.Case):
         self.assertEqual(self.run_all("env", "-C", release, "LC_ALL=C", "sha256sum", "--check", "SHA256SUMS"), "".join(name + ": OK\n" for name in names))
         top = "cartwheel-" + self.run_all(harness.program(), "--version").split()[-1]
         found = [name for name in names if name.endswith(".deb")]
-        self.assertEqual(set(names) - set(found), {"README.md", *(top + end for end in ("-py3-none-any.whl", ".tar.gz", ".tar.xz", ".tgz"))})
+        self.assertEqual(set(names) - set(found), {"README.md", "helm-%s.tgz" % top, *(top + end for end in ("-py3-none-any.whl", ".tar.gz", ".tar.xz", ".tgz"))})
         self.assertIn(top + "/configure\n", self.run_all("tar", "-tf", os.path.join(release, top + ".tar.xz")))
         with open(os.path.join(release, "README.md"), encoding="utf-8") as file:
             self.assertIn(MAINTAINER, file.read())
