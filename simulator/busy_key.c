@@ -2,6 +2,7 @@
 #include "busy_key.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
@@ -16,6 +17,9 @@
 #define CLIENTS_COUNT 1024u
 #define NATIVE_COUNT 120u /* calls of a scene */
 #define SALE_S 8u
+#define ITEMS_COUNT 1000u /* of a large key */
+#define WAITS \
+    "buyers wait %" PRIu64 " ms alone, and %" PRIu64 " ms beside readers, who wait %" PRIu64 " ms"
 #define RENAMES_COUNT 3u      /* of each kind */
 #define JOB_GATEWAY 2u        /* The gateways before it write the key. */
 #define OTHER_KEY "burst-one" /* The checkers of other clients leave such names alone. */
@@ -211,10 +215,7 @@ static void s_play_readers (sim_t *sim)
             native ? s_sell (sim, 0, SALE_S * SECOND_US / NATIVE_COUNT) : s_sell (sim, 12500, 0);
         uint64_t readers_ms = s_mean_ms (&self->replies[READER]);
         if (MAX (beside_ms, readers_ms) > 2 * alone_ms)
-            sim_fail (sim, self->checker,
-                      "buyers wait %" PRIu64 " ms alone, and %" PRIu64
-                      " ms beside readers, who wait %" PRIu64 " ms",
-                      alone_ms, beside_ms, readers_ms);
+            sim_fail (sim, self->checker, WAITS, alone_ms, beside_ms, readers_ms);
     }
     s_end (sim);
 }
@@ -224,6 +225,63 @@ bool busy_key_readers (scenario_t *plan)
     s_plan (plan, s_play_readers);
     if (plan->seed % 5 == 0)
         plan->settings.durability = DURABILITY_PERIODIC;
+    return true;
+}
+
+/* ---- a large key ---- */
+
+static void s_fill (sim_t *sim)
+{
+    char names[ITEMS_COUNT][8];
+    bytes_t words[2 + 2 * ITEMS_COUNT] = {bytes_text ("ZADD"), bytes_text (NAMES_SCENE)};
+    for (unsigned i = 0; i < ITEMS_COUNT; i++) {
+        snprintf (names[i], sizeof names[i], "%u", i);
+        words[2 + 2 * i] = bytes_text ("0");
+        words[3 + 2 * i] = bytes_text (names[i]);
+    }
+    uint32_t client = (uint32_t) (s_open (sim, JOB) - sim->busy_key->clients);
+    gateways_send_words (sim, 0, client, words, sizeof words / sizeof *words);
+    s_await (sim, JOB);
+    sim->busy_key->highest = 0;
+}
+
+/*  Two workers sell without a pause, and so many others read. Returns the sellers' mean wait. */
+static uint64_t s_rank (sim_t *sim, unsigned readers)
+{
+    busy_key_t *self = sim->busy_key;
+    uint64_t until_us = sim->now_us + SECOND_US;
+    self->replies[WRITER] = self->replies[READER] = (replies_t){0};
+    while (sim->now_us < until_us && !sim->failed) {
+        uint64_t gateway = rng_below (&self->rng, sim->gateways->count);
+        if (self->open[WRITER] < 2)
+            s_send (sim, WRITER, gateway, "ZINCRBY " NAMES_SCENE " 1 7");
+        if (self->open[READER] < readers)
+            s_send (sim, READER, gateway, "ZSCORE " NAMES_SCENE " 7");
+        s_tick (sim);
+    }
+    s_await (sim, WRITER);
+    s_await (sim, READER);
+    return s_mean_ms (&self->replies[WRITER]);
+}
+
+static void s_play_ranking (sim_t *sim)
+{
+    s_begin (sim, "shares-the-key", sim->plan.seed % 2 == 0 ? 3 : 1, "");
+    busy_key_t *self = sim->busy_key;
+    s_fill (sim);
+    self->rises = true;
+    sim->plan.flush_us = 20000;
+    uint64_t alone_ms = s_rank (sim, 0), beside_ms = s_rank (sim, 4);
+    uint64_t readers_ms = s_mean_ms (&self->replies[READER]);
+    if (beside_ms > 3 * alone_ms || 2 * readers_ms > beside_ms)
+        sim_fail (sim, self->checker, WAITS, alone_ms, beside_ms, readers_ms);
+    s_end (sim);
+}
+
+bool busy_key_ranking (scenario_t *plan)
+{
+    s_plan (plan, s_play_ranking);
+    plan->settings.value_bytes = MAX (plan->settings.value_bytes, 100 * ITEMS_COUNT);
     return true;
 }
 

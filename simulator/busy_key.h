@@ -16,6 +16,10 @@
 /*  Buyers increment an exact key. Then come readers, through the gateways or natively. */
 bool busy_key_readers (scenario_t *plan);
 
+/*  Buyers and readers keep a large sorted set busy, through one gateway or three. Here the buyers
+ *  may wait three times as long as alone, and the readers half as long as the buyers. */
+bool busy_key_ranking (scenario_t *plan);
+
 /*  A job renames a key that one or two other gateways increment or set, and another key to it. Then
  *  native clients increment the key, and at last two jobs rename in opposite directions. */
 bool busy_key_rename (scenario_t *plan);

@@ -538,6 +538,7 @@ static const story_t s_stories[] = {
     {"count-twin", 0, count_scenes_twin},
     {"last-owner", 0, last_owner_direct},
     {"busy-readers", 0, busy_key_readers},
+    {"busy-ranking", 0, busy_key_ranking},
     {"busy-rename", 0, busy_key_rename},
     {"lazy-sessions", 0, lazy_sessions_direct},
     {"machines", 0, machine_story_direct},

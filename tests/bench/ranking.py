@@ -4,8 +4,9 @@
 ranking.py BUILD [BEFORE]
 
 64 clients send a ZINCRBY for each nine reads of the top ten, among 9,900 members. Each folder with `cartwheel` and
-`cartwheeld` gets three durable nodes, and the clients share one gateway. Redis has `appendfsync always`, and no
-replica. The stores take turns. One Python process is all clients, and may limit the rate of Redis.
+`cartwheeld` gets three durable nodes, and the clients share one gateway; 63 share three. Redis has
+`appendfsync always`, and no replica. The stores take turns. One Python process is all clients, and
+may limit the rate of Redis.
 
 Environment: ROUNDS (7), RUN_SECONDS of a store in each round (1.5).
 """
@@ -27,10 +28,10 @@ def command():
     return ("ZREVRANGE", "best", 0, 9) if random.randrange(10) else ("ZINCRBY", "best", 1, "item %d" % random.randrange(ITEMS))
 
 
-def measure(address, pids):
+def measure(addresses, pids):
     """Returns the commands a second, their p99 in ms, and the servers' CPU time for one in us."""
     began, before = time.monotonic(), cpu_us(pids)
-    latencies = sorted(press([address], CLIENTS, for_a_while(command))[0])
+    latencies = sorted(sum(press(addresses, CLIENTS // len(addresses), for_a_while(command)), []))
     count = len(latencies)
     return count / (time.monotonic() - began), latencies[count * 99 // 100], (cpu_us(pids) - before) / count
 
@@ -42,10 +43,11 @@ def main():
         case, stores = types.SimpleNamespace(addCleanup=stack.callback), {}
         for name, build in zip(("Cartwheel", "Cartwheel, before"), sys.argv[1:]):
             side = Side(stack, build)
-            stores[name] = side.addresses[0], side.pids
+            stores[name] = side.addresses[:1], side.pids
+            stores[name + ", three gateways"] = side.addresses, side.pids
         redis = RealRedis(case, "--appendonly", "yes", "--appendfsync", "always")
-        stores["Redis, `appendfsync always`"] = redis.address, [redis.process.pid]
-        for address, _ in stores.values():
+        stores["Redis, `appendfsync always`"] = [redis.address], [redis.process.pid]
+        for address in {addresses[0] for addresses, _ in stores.values()}:
             wire = Wire(case, address)
             for first in range(0, ITEMS, 1000):
                 wire.pipeline([("ZINCRBY", "best", random.randrange(1000), "item %d" % i) for i in range(ITEMS)[first:first + 1000]])

@@ -20,6 +20,7 @@ unit_tests += %D%/unit
 	%D%/test_on_several.c \
 	%D%/test_on_strings.c \
 	%D%/test_pattern.c \
+	%D%/test_readers_first.c \
 	%D%/test_refusal.c \
 	%D%/test_rename_plan.c \
 	%D%/test_renaming.c \

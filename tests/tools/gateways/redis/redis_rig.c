@@ -2,6 +2,7 @@
 #include "redis_rig.h"
 
 #include "messages/memory.h"
+#include "tools/common/redis_layout.h"
 #include "tools/gateways/redis/resp_parser.h"
 #include "tools/gateways/redis/lua/script.h"
 
@@ -50,6 +51,12 @@ get_reply_t redis_rig_read (const char *key)
         if (*key == '@') {
             read.ttl_ms = strtoull (key + 1, NULL, 10);
             read.ends = RIG_NOW_MS + read.ttl_ms;
+        } else if (*key == '*') {
+            key_name_list_t prefixes = redis_layout_prefixes ();
+            free (prefixes.items);
+            read.omitted.count = 1 + prefixes.count;
+            read.omitted.items = memory_new (read.omitted.count, sizeof (count_t));
+            read.omitted.items[0].count = strtoll (key + 1, NULL, 10);
         } else if (*key == '~') {
             read.times.items = memory_new (read.times.count = 1, sizeof (value_times_t));
             read.times.items[0].written = strtoull (key + 1, NULL, 10);

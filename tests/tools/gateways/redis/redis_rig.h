@@ -6,6 +6,7 @@
  *      a=1  a=1+5  a+5   a field of a hash
  *      #a                a member of a set
  *      ^a=1+5  ^a+5      a member of a sorted set
+ *      *999              the read has left out so many fields of a hash
  *      ~7                the string was written at this time
  *      @5000             the key expires in so many ms; it is now RIG_NOW_MS
  *

@@ -10,6 +10,7 @@ libtools_a_SOURCES += \
 	%D%/last_write.c %D%/last_write.h \
 	%D%/lazy_renewal.c %D%/lazy_renewal.h \
 	%D%/ordering.c %D%/ordering.h \
+	%D%/readers_first.c %D%/readers_first.h \
 	%D%/round_table.c %D%/round_table.h \
 	%D%/round_turn.c %D%/round_turn.h \
 	%D%/rounds.c %D%/rounds.h

@@ -147,6 +147,7 @@ void rounds_start_job (job_t *job)
         return;
     job->round = s_open (job, *action_key (&job->action, 0));
     job->root->conditional |= job->round->exact;
+    job->round->readers.have_come |= action_only_reads (&job->root->action);
     job_classify (job, TAILQ_LAST (&job->round->waiting, job_list));
     TAILQ_INSERT_TAIL (&job->round->waiting, job, waiting);
     lanes_join (job);

@@ -19,6 +19,7 @@ typedef enum { METHOD_MERGING, METHOD_MAJORITY, METHOD_DECIDED } method_t;
 typedef struct {
     enum {
         TURN_NONE,
+        TURN_LINGERS,  /* It is kept for the readers' time, and counts in `turn_steps`. */
         TURN_ASKED,    /* Only rounds without a decided write may begin. */
         TURN_ANSWERED, /* The next round uses the answer. */
         TURN_RUNS,
@@ -30,6 +31,13 @@ typedef struct {
     struct round *user; /* It keeps the key in the table, by round_use. */
     LIST_ENTRY (round) link;
 } round_turn_t;
+
+/*  A key's part of readers_first.h. */
+typedef struct {
+    uint64_t until_ms; /* the end of the readers' time */
+    bool have_come;    /* since the last write */
+    bool have_run;     /* The last plan had only reads. */
+} round_readers_t;
 
 typedef struct round {
     rounds_t *rounds;
@@ -43,6 +51,7 @@ typedef struct round {
     const job_t *holder; /* only the children of this job run */
     size_t units;        /* the most for the next round; fewer after a refusal */
     unsigned repeats;
+    round_readers_t readers;
     round_turn_t turn;
     bool keeps_turn;         /* The holder does, from one of its rounds to the next. */
     bool folds;              /* one node's share of a count may be at its limit */

@@ -106,9 +106,22 @@ static void s_answered (order_t *order)
     s_done (order);
 }
 
+/*  It may free the key. */
+static void s_give_back (round_t *round)
+{
+    if (round->turn.keep_ms > 0)
+        s_send (round, "end", 1, s_done);
+    round->rounds->service->turn_steps -= round->turn.phase == TURN_LINGERS;
+    round->turn.phase = TURN_NONE;
+    LIST_REMOVE (round, turn.link);
+    round_use (&round->turn.user, NULL);
+}
+
 void round_turn_ask (round_t *round)
 {
     rounds_t *rounds = round->rounds;
+    if (round->turn.phase == TURN_LINGERS)
+        s_give_back (round);
     if (round->turn.phase == TURN_NONE) {
         round->turn = (round_turn_t){.holder = ++rounds->holder};
         round_use (&round->turn.user, round);
@@ -121,16 +134,6 @@ void round_turn_ask (round_t *round)
 
 /* ---- the end of a turn ---- */
 
-/*  It may free the key. */
-static void s_give_back (round_t *round)
-{
-    if (round->turn.keep_ms > 0)
-        s_send (round, "end", 1, s_done);
-    round->turn.phase = TURN_NONE;
-    LIST_REMOVE (round, turn.link);
-    round_use (&round->turn.user, NULL);
-}
-
 bool round_turn_note_defeat (round_t *round)
 {
     if (round->turn.phase != TURN_RUNS)
@@ -141,9 +144,14 @@ bool round_turn_note_defeat (round_t *round)
 
 void round_turn_land (round_t *round)
 {
-    if (round->turn.phase == TURN_RUNS && round->keeps_turn)
+    if (round->turn.phase != TURN_RUNS)
+        return;
+    if (round->keeps_turn)
         round->turn.phase = TURN_ANSWERED;
-    else if (round->turn.phase == TURN_RUNS)
+    else if (round->turn.keep_ms > 0 && round->readers.until_ms > 0) {
+        round->turn.phase = TURN_LINGERS;
+        round->rounds->service->turn_steps++;
+    } else
         s_give_back (round);
 }
 
@@ -152,11 +160,18 @@ static bool s_is_held (const round_t *round)
     return round->turn.phase != TURN_ASKED && round->turn.keep_ms > 0;
 }
 
+static bool s_is_unused (const round_t *round)
+{
+    if (round->turn.phase == TURN_LINGERS)
+        return round->readers.until_ms <= clock_now_ms ();
+    return round->turn.phase != TURN_ASKED && !round->busy && !round->keeps_turn;
+}
+
 void round_turn_tend (rounds_t *rounds)
 {
     for (round_t *round = LIST_FIRST (&rounds->turns), *next; round; round = next) {
         next = LIST_NEXT (round, turn.link);
-        if (round->turn.phase != TURN_ASKED && !round->busy && !round->keeps_turn)
+        if (s_is_unused (round))
             s_give_back (round);
         else if (s_is_held (round) && round->turn.keep_ms <= clock_now_ms ()) {
             round->turn.keep_ms = clock_now_ms () + KEEP_MS;
@@ -169,7 +184,9 @@ long round_turn_wait_ms (const rounds_t *rounds, long max_ms)
 {
     for (round_t *round = LIST_FIRST (&rounds->turns); round; round = LIST_NEXT (round, turn.link))
         if (s_is_held (round)) {
-            long left_ms = (long) (round->turn.keep_ms - clock_now_ms ());
+            uint64_t ends_ms =
+                round->turn.phase == TURN_LINGERS ? round->readers.until_ms : UINT64_MAX;
+            long left_ms = (long) (MIN (round->turn.keep_ms, ends_ms) - clock_now_ms ());
             max_ms = MIN (max_ms, MAX (left_ms, 0));
         }
     return max_ms;

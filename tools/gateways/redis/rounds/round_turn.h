@@ -5,7 +5,7 @@
  *  a write that was not `uncontested`. Whatever the answer is, a round follows, for all commands
  *  that have come meanwhile. The gateway renews the turn while that round lasts, and then gives it
  *  back. After a defeat it asks again under the same name, and so keeps the turn. A RENAME may keep
- *  it over several rounds.
+ *  it over several rounds, and so may the readers of a large key (readers_first.h).
  *
  *  Native clients take no turns, and would always be defeated. So for two seconds after a
  *  collision, the key has *gaps*: a gateway whose turn comes in the last tenth of a half second

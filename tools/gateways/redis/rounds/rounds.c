@@ -27,6 +27,7 @@
 #include "lazy_renewal.h"
 #include "messages/memory.h"
 #include "ordering.h"
+#include "readers_first.h"
 #include "round_turn.h"
 #include "fast_path.h"
 
@@ -326,8 +327,10 @@ static void s_on_write_reply (order_t *order)
     bool decided = s_is_decided_write (self);
     assert (order->call.op != CW_GET && !TAILQ_EMPTY (&self->taken));
     service->figures.resent += !decided && order->job.doubtful;
-    if (status == CW_OK)
+    if (status == CW_OK) {
         last_write_remember (self, &order->decoded->reply.written);
+        readers_first_note_write (self);
+    }
     if (status == CW_OK && decided && !order->decoded->reply.written.uncontested)
         round_turn_note_collision (round, self->read.now - self->read_ms);
     bool missed = fast_path_has_missed (round, self->fast_path, order);
@@ -680,7 +683,7 @@ void rounds_send (rounds_t *self)
     round_table_wake (self);
     while (self->flights < max_flights && (round = lanes_next (self))) {
         method_t method;
-        size_t early = ordering_plan (round, &method);
+        size_t early = readers_first_plan (round, &method);
         round->busy = early > 0;
         if (TAILQ_EMPTY (&round->waiting)) {
             round_tend (round);
@@ -688,6 +691,8 @@ void rounds_send (rounds_t *self)
         }
         if (!round->busy || round_rests (round))
             continue;
+        if (!round->readers.have_run) /* The writers go on, so the readers' time is over. */
+            round->readers.until_ms = 0;
         early = s_plan_turn (round, early, &method);
         round->busy = early > 0;
         if (round->busy)
