@@ -2,13 +2,16 @@
 """check_sentinel.py - real clients fail over between three hosts, which have a node and a gateway with --sentinel each.
 
 The clients have the settings in the table of docs/redis/redis-libraries.md: those of a row replace SETTINGS, or SETTING1 and so on.
+That section's code in the client's language replaces RECIPE.
 Each client increments one new key after another. After a success it prints the key's number, and the process id of its gateway.
-The time of each failover is printed, and not judged.
+The time of each failover is printed, and not judged. The time that a client spends on a hanging Sentinel is judged.
 """
 import contextlib
 import os
 import re
+import select
 import signal
+import socket
 import subprocess
 import sys
 import tempfile
@@ -40,8 +43,12 @@ def read(*path):
         return file.read()
 
 
+def manual():
+    return read("docs/redis/redis-libraries.md").partition("## Sentinel")[2]
+
+
 def settings_of(name):
-    row = re.search(r"^\| %s[^|]*(\|.*)" % name, read("docs/redis/redis-libraries.md").partition("## Sentinel")[2], re.M)[1]
+    row = re.search(r"^\| %s[^|]*(\|.*)" % name, manual(), re.M)[1]
     return re.findall(r"`(.*?)`", re.sub(r"`(\w+)` and `(\w+)` of (\d+)", r"`\1: \3, \2: \3`", row))
 
 
@@ -50,9 +57,11 @@ class Client:
         self.name, self.lines = name, []
         (source, *command), settings = CLIENTS[name], settings_of(name)
         path = os.path.join(folder, "client-" + name + os.path.splitext(source)[1])
+        template = re.sub("RECIPE", lambda _: re.search("```%s\n(.*?)```" % command[0], manual(), re.S)[1],
+                          read("tests/frameworks", source + ".in"))
         with open(path, "w") as file:
             file.write(re.sub(r"SETTING(.)", lambda found: ", ".join(settings) if found[1] == "S" else settings[int(found[1]) - 1],
-                              read("tests/frameworks", source + ".in")))
+                              template))
         self.process = case.enterContext(subprocess.Popen([*command, path], cwd=folder, env={**variables, "NAME": prefix + name}, text=True,
                                                           stdout=subprocess.PIPE, preexec_fn=harness._follow_parent))
         self.reader = threading.Thread(target=self.listen)
@@ -151,6 +160,29 @@ class Sentinel(ClusterCase):
         self.gateways[0].send_signal(signal.SIGCONT)
         self.await_group()
 
+    def time_hanging_sentinel(self):
+        """Each client's first Sentinel never answers. The time runs from its first connection until the client closes the last."""
+        times = {}
+        for name in CLIENTS:
+            with socket.create_server((network.HUB, 26379)) as listener, contextlib.ExitStack() as stack:
+                client = Client(self, name, self.folder, {**self.variables, "HOSTS": network.HUB + " " + self.variables["HOSTS"]})
+                lines, moments = [], []
+
+                def has_left():
+                    served = bool(client.lines)
+                    for one in select.select([listener, *lines], [], [], 0.05)[0]:
+                        moments.append(time.monotonic())
+                        if one is listener:
+                            lines.append(stack.enter_context(listener.accept()[0]))
+                        elif not one.recv(4096):
+                            lines.remove(one)
+                    return served
+                wait_for(has_left, name, SECONDS, pause=0)
+                times[name] = round((time.monotonic() if lines else moments[-1]) - moments[0], 1)
+                client.stop()
+        print(self._testMethodName, times, flush=True)
+        self.assertLess(max(times.values()), 2, times)
+
     def revoke_master(self):
         """The replicas get a new token, and the master keeps the old one."""
         master = self.await_master(0, 1, 2)
@@ -225,7 +257,8 @@ class Sentinel(ClusterCase):
             self.launch(index)
         self.await_group()
         self.clients = [Client(self, name, folder, variables) for name in names]
-        special = {"freeze": self.freeze_nodes, "links": self.break_links, "hang": self.hang_first, "revocation": self.revoke_master}
+        special = {"freeze": self.freeze_nodes, "links": self.break_links, "hang": self.hang_first, "revocation": self.revoke_master,
+                   "silence": self.time_hanging_sentinel}
         for fault in faults:
             special[fault]() if fault in special else self.strike_all(fault)
         reader = RedisGateway(self, self.cluster.nodes, env=environment(CARTWHEEL_TOKEN=self.token)).connect()
@@ -241,6 +274,9 @@ class Sentinel(ClusterCase):
 
     def test_a_broken_link_and_a_hanging_sentinel(self):
         self.check(CLIENTS, ["links", "hang"], "--sentinel-group", "shop")
+
+    def test_a_hanging_sentinel_is_left_within_2_s(self):
+        self.check([], ["silence"], "--sentinel-group", "shop")
 
     def test_a_revoked_token(self):
         self.check(CLIENTS, ["revocation"], "--sentinel-group", "shop")
