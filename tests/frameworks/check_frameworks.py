@@ -112,8 +112,10 @@ class Frameworks(ClusterCase):
         cluster = self.new_cluster(5, partitions=16)
         cluster.start()
         live, dead, carts = cluster[:3], cluster[3:], {}
-        gateway, address = self.start(title, cluster.nodes, name, command,
-                                      lambda *options: RedisGateway(self, cluster.nodes, *options, merges=True))
+
+        def start_beside(nodes, *more):
+            return self.start(title, nodes, name, command, lambda *options: RedisGateway(self, nodes, *options, *more, merges=True))
+        gateway, address = start_beside(cluster.nodes)
 
         def visit(browser, *paths):
             for path in paths:
@@ -124,24 +126,27 @@ class Frameworks(ClusterCase):
             for paths in [("/login", "/"), ("/", "/login"), ("/look", "/login", "/logout")] * times:
                 visit(new_browser(), *paths, "/look")
 
-        def set_hints(state):
-            for node in live:
-                self.assertEqual(ask(node, op="background", work="hints", state=state)["status"], "ok")
+        def set_repairs(state):
+            for node in cluster.live():
+                self.assertEqual(ask(node, op="background", work="all", state=state)["status"], "ok")
         welcome(1)
         cluster.kill(dead)
         cluster.wait_ready()
         # Some keys have only one owner left, and the recipe relaxes no lock.
         self.assertIn("TRYAGAIN", str(gateway.connect().pipeline([("SETNX", lock % number, 1) for number in range(50)])))
         welcome(7)
-        set_hints("pause")
+        set_repairs("pause")
         for node in dead:
             node.start()
+            set_repairs("pause")
             welcome(1)
         cluster.wait_ready()
         self.assertTrue(cluster.hints(live))
+        # This copy of the application asks a returned node, and its gateway remembers no write.
+        _, address = start_beside(dead[:1], "--no-discovery")
         for browser in carts:
             visit(browser, "/look", "/")
-        set_hints("run")
+        set_repairs("run")
         welcome(2)
         cluster.wait_drained()
         for browser in carts:
