@@ -17,6 +17,7 @@ x-cluster: &cluster
   CARTWHEEL_SECRET: ${CARTWHEEL_SECRET} # from `cartwheel secret new`; empty: the cluster is open
   CARTWHEELD_CLUSTER_NAME: cartwheel
   CARTWHEELD_CLUSTER_N: "3"
+  CARTWHEELD_CLUSTER_BOOTSTRAP: all-seeds # Nodes with new volumes wait for the one that has the data.
   CARTWHEELD_CLUSTER_SEEDS: tcp://node1:7103 tcp://node2:7103 tcp://node3:7103
 
 services:

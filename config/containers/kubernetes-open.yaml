@@ -92,6 +92,7 @@ spec:
                 tcp://cartwheel-0.cartwheel.$(POD_NAMESPACE).svc:7103
                 tcp://cartwheel-1.cartwheel.$(POD_NAMESPACE).svc:7103
                 tcp://cartwheel-2.cartwheel.$(POD_NAMESPACE).svc:7103
+            - {name: CARTWHEELD_CLUSTER_BOOTSTRAP, value: "all-seeds"}
             - {name: CARTWHEELD_CLUSTER_N, value: "3"}
             - {name: CARTWHEELD_CLUSTER_NAME, value: "cartwheel"}
             - {name: CARTWHEELD_SECURITY_TRUSTED, value: "yes"}
@@ -125,4 +126,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 10Gi}
-# checksum: ca4e8c253ea9b88b
+# checksum: 3ad4ef7aa09854e1

@@ -186,6 +186,7 @@ spec:
                 tcp://cartwheel-0.cartwheel.$(POD_NAMESPACE).svc:7103
                 tcp://cartwheel-1.cartwheel.$(POD_NAMESPACE).svc:7103
                 tcp://cartwheel-2.cartwheel.$(POD_NAMESPACE).svc:7103
+            - {name: CARTWHEELD_CLUSTER_BOOTSTRAP, value: "all-seeds"}
             - {name: CARTWHEELD_CLUSTER_N, value: "3"}
             - {name: CARTWHEELD_CLUSTER_NAME, value: "cartwheel"}
           ports:
@@ -218,4 +219,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 10Gi}
-# checksum: ebf248ca84937a91
+# checksum: 3d1cc947902c208a

@@ -122,6 +122,7 @@ class Containers(homes.Machines):
         self.up([one], containers, probe)
         self.assertEqual(one.command("get", "cart"), "milk\n")
         self.assertRegex(one.command("user", "add", "shop"), "^cwu1_")
+        self.assertRegex(one.run("cartwheeld", "--check").stdout, "bootstrap += all-seeds")
         self.assertIn("# CARTWHEELD_NODE_NAME\n", one.run("cartwheeld", "--check").stdout)
 
     def readings(self):

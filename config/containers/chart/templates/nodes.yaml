@@ -1,6 +1,6 @@
 {{- /* The nodes. The selector, serviceName and the claim are those of 0.9.0: Kubernetes allows no change. */}}
 {{- $name := include "cartwheel.name" . }}
-{{- $settings := dict "cluster/name" $name "cluster/n" 3 }}
+{{- $settings := dict "cluster/name" $name "cluster/n" 3 "cluster/bootstrap" "all-seeds" }}
 {{- if gt (int .Values.shards) 1 }}{{ $_ := set $settings "node/shards" .Values.shards }}{{ end }}
 {{- if .Values.allowOpen }}{{ $_ := set $settings "security/trusted" "yes" }}{{ end }}
 {{- range $setting, $value := .Values.settings }}{{ $_ := set $settings $setting $value }}{{ end -}}
