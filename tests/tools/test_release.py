@@ -47,12 +47,12 @@ class Release(unittest.TestCase):
     def test_check_image_skips_with_the_message_of_each_engine(self):
         self.mock("docker", "echo no daemon runs >&2; exit 1")
         self.mock("podman", "echo cgroups are wrong >&2; exit 126")
-        self.assertEqual(self.script("tests/install/image"), (0, "SKIP: check-image: no engine can run a container here\n"
-                                                                 "  docker: no daemon runs\n  podman: cgroups are wrong\n"))
+        for engine, said in ("docker", "no daemon runs"), ("podman", "cgroups are wrong"):
+            self.assertEqual(self.script("tests/containers/image", engine), (0, "SKIP: image: %s cannot run a container here: %s\n" % (engine, said)))
 
     def test_check_image_fails_if_an_engine_cannot_build_the_image(self):
         self.mock("docker", '[ "$1" != build ] || { echo a step is wrong; exit 1; }')
-        self.assertEqual(self.script("tests/install/image"), (1, "a step is wrong\nFAIL: docker builds the image\n"))
+        self.assertEqual(self.script("tests/containers/image", "docker"), (1, "a step is wrong\nFAIL: docker builds the image\n"))
 
 
 if __name__ == "__main__":

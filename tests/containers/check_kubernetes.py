@@ -1,0 +1,353 @@
+#!/usr/bin/python3
+"""check_kubernetes.py - `make suite OF=kubernetes`: the commands of docs/operate/kubernetes.md on real kubelets, inside the lab.
+
+A client writes new keys through the Service all the time. After each step the cluster must become healthy, and have each acknowledged
+key. Arguments choose some of the steps; `install` and `production` always run. A failed step does not end the run, if the cluster recovers.
+"""
+import base64
+import itertools
+import json
+import os
+import pathlib
+import re
+import subprocess
+import sys
+import threading
+import time
+import traceback
+import urllib.parse
+
+import redis
+
+from sources import SOURCE
+
+SECONDS = 420
+SKIPPED = 77
+LAB, BUILD = pathlib.Path(os.environ["LAB"]), pathlib.Path(os.environ["CARTWHEEL_BUILD"])
+PAGE = pathlib.Path(SOURCE, "docs/operate/kubernetes.md").read_text(encoding="utf-8")
+LOG = (BUILD / "lab/log/commands.log").open("a", buffering=1)
+UPGRADE = 'helm upgrade cartwheel "$chart" -f values.yaml '
+NODES = "cartwheel-0", "cartwheel-1", "cartwheel-2"
+
+
+def attempt(script, /, **variables):
+    print(time.strftime("%T $"), script, file=LOG)
+    done = subprocess.run(["bash", "-euo", "pipefail", "-c", script], cwd=LAB, stdin=subprocess.DEVNULL, capture_output=True, text=True,
+                          timeout=2 * SECONDS, check=False,
+                          env=os.environ | {"image": "cartwheel:local", "chart": "./cartwheel"} | variables)
+    LOG.write(done.stdout[:8000] + done.stderr)
+    if done.returncode == SKIPPED:
+        print(done.stderr, end="")
+        sys.exit(SKIPPED)
+    return done
+
+
+def run(script, /, **variables):
+    done = attempt(script, **variables)
+    assert done.returncode == 0, "%s\n%s%s" % (script, done.stdout, done.stderr)
+    return done.stdout.strip()
+
+
+def refused(script, words):
+    """Helm may leave the reason in the log of the hook."""
+    done = attempt(script)
+    said = done.stdout + done.stderr + (run("kubectl logs cartwheel-guard") if "pre-upgrade" in done.stderr else "")
+    assert done.returncode != 0 and re.search(words, said), "%s\n%s" % (script, said)
+
+
+def section(heading):
+    return re.search(r"^#+ %s\n.*?^```sh\n(.*?)^```" % heading, PAGE, re.M | re.S)[1]
+
+
+def until(script, pause=3):
+    end = time.monotonic() + SECONDS
+    while (done := attempt(script)).returncode != 0:
+        assert time.monotonic() < end, "%s\n%s%s" % (script, done.stdout, done.stderr)
+        time.sleep(pause)
+
+
+def lab(words):
+    run('bash "$CARTWHEEL_SOURCE/tests/containers/kubernetes" ' + words)
+
+
+def field(objects, path):
+    return run("kubectl get %s -o 'jsonpath={%s}'" % (objects, path))
+
+
+def secret(name):
+    return {key: base64.b64decode(value).decode() for key, value in json.loads(field("secret/" + name, ".data")).items()}
+
+
+def address(service):
+    return field("service/" + service, ".spec.clusterIP")
+
+
+def healthy(nodes=3, name="cartwheel"):
+    until("kubectl wait pod/%s-{0..%d} --for=condition=Ready --timeout=30s && kubectl exec %s-0 -- cartwheel status | grep '^healthy.* %d of %d '"
+          % (name, nodes - 1, name, nodes, nodes))
+
+
+class Load:
+    """Writes up to five new keys a second, with the password of the first install."""
+
+    def __init__(self):
+        self.acknowledged, self.failures, self.password, self.client = [], 0, None, None
+        self.pause = threading.Lock()
+
+    def connect(self):
+        """A new install gives the Service another address."""
+        first = not self.password
+        self.password = self.password or urllib.parse.urlparse(secret("cartwheel-client")["REDIS_URL"]).password
+        self.client = redis.Redis(address("cartwheel-redis"), password=self.password, socket_timeout=5, decode_responses=True)
+        if first:
+            threading.Thread(target=self.write, daemon=True).start()
+
+    def write(self):
+        for key in map("order:{}".format, itertools.count()):
+            with self.pause:
+                try:
+                    self.client.set(key, key)
+                    self.acknowledged.append(key)
+                except redis.RedisError as error:
+                    self.failures += 1
+                    print(time.strftime("%T load:"), error, file=LOG)
+            time.sleep(0.2)
+
+    def check(self):
+        """Waits for ten more writes, and reads all keys."""
+        wanted, end = len(self.acknowledged) + 10, time.monotonic() + SECONDS
+        while len(self.acknowledged) < wanted:
+            assert time.monotonic() < end, "no write passes the Service"
+            time.sleep(0.2)
+        keys = self.acknowledged[:]
+        while keys:
+            try:
+                lost = [key for key, value in zip(keys, self.client.mget(keys[:100])) if value != key]
+            except redis.RedisError:
+                assert time.monotonic() < end, "no read passes the Service"
+                time.sleep(0.2)
+                continue
+            assert not lost, "acknowledged writes are lost: %s" % lost
+            del keys[:100]
+
+
+load = Load()
+
+
+def backed_up():
+    """Returns a moment that the backup has, with all writes so far."""
+    restorable = "kubectl exec deploy/cartwheel-backup -- cartwheel import /backup/keys --output - --json-lines --at "
+    mark = "mark:%d" % time.time_ns()
+    for key in mark + "a", mark + "b":  # The round with the second mark has begun after the first.
+        load.client.set(key, 1)
+        until(restorable + "end | grep " + key)
+    moment = run("date -u +%FT%T.%3NZ")
+    until(restorable + moment + " >/dev/null")
+    return moment
+
+
+# ---- the steps ----
+
+def install():
+    run('''ln -s "$CARTWHEEL_SOURCE/config" .
+           bash config/containers/render --pack chart.tgz
+           tar -xf chart.tgz
+           sed -i 's|^settings: {}|settings: {cluster/partitions: 32}|' cartwheel/values.yaml # to save CPU time
+           mkdir images
+           ln -s "$CARTWHEEL_BUILD/lab/image.tar" images/
+           podman save --quiet --output images/pause.tar localhost/pause:1''')
+    lab("control")
+    for number in range(1, 5):
+        lab("boot %d" % number)
+    until("kubectl wait node/h{1..4} --for=condition=Ready")
+    run("kubectl label namespace default pod-security.kubernetes.io/enforce=restricted")
+    run(section("Install"))
+    assert "bread" in run("kubectl logs cartwheel-test")
+    load.connect()
+
+
+def production():
+    before = secret("cartwheel")
+    run(section("Production"))
+    assert secret("cartwheel") == before
+    until("kubectl logs deploy/cartwheel-backup | grep 'can restore moments'")
+    key, http, web = load.acknowledged[0], address("cartwheel-http") + ":7190", address("cartwheel-web") + ":7180"
+    for url, password, wanted in ((http + "/keys/" + key, secret("cartwheel-client")["CARTWHEEL_HTTP_TOKEN"], key),
+                                  (web + "/api/key?key=" + key, before["CARTWHEEL_WEB_PASSWORD"], key),
+                                  (web + "/metrics", "", 'cartwheel_node_up{node="cartwheel-2"} 1')):
+        # A new page answers 503 until it has heard from a node.
+        until('curl -fsS -m 10 -H "Authorization: Bearer %s" "%s" | grep -Fx \'%s\'' % (password, url, wanted))
+
+
+def other_namespace():
+    token = run("kubectl exec cartwheel-0 -- cartwheel user add shop")
+    url = urllib.parse.urlparse(secret("cartwheel-client")["REDIS_URL"])
+    run("kubectl create namespace shop")
+    until("kubectl -n shop get serviceaccount default")
+    run('kubectl -n shop run shop --image "$image" --restart Never --attach --rm --env "CARTWHEEL_TOKEN=$token" -- bash -ec "$script"', token=token,
+        script="""cartwheel put cart:ben tea; : </dev/tcp/%s/%d; cartwheel export --follow /tmp/keys &
+                  until cartwheel import /tmp/keys --at end --output - --json-lines | grep cart:ben; do sleep 2; done""" % (url.hostname, url.port))
+
+
+def upgrade():
+    run(section("Upgrade"))
+    for pod in NODES:
+        assert run("kubectl exec %s -- printenv CARTWHEELD_REPAIR_RATE" % pod) == "64MB"
+
+
+def drain():
+    host = field("pod/cartwheel-1", ".spec.nodeName")
+    run(section("Drain a host"), host=host)
+    healthy()
+    assert field("pod/cartwheel-1", ".spec.nodeName") != host
+
+
+def dead_host():
+    until(section("Other rollouts"))
+    host, revision = field("pod/cartwheel-1", ".spec.nodeName"), json.loads(run("helm history cartwheel -o json"))[-1]["revision"]
+    others = field("pod cartwheel-0 cartwheel-2", "..metadata.uid")
+    run("kubectl cordon " + host)  # A hook that is placed there would only time out.
+    lab("cut " + host[1:])
+    try:
+        until("kubectl exec cartwheel-0 -- cartwheel status | grep 'not cartwheel-1'")
+        assert attempt(section("Other rollouts")).returncode != 0
+        refused(UPGRADE + "--set settings.log/level=info", "cartwheel-1 is down|Not ready: cartwheel-1")
+        run("kubectl wait pod/cartwheel-1 --for=condition=Ready=false --timeout=5m")
+        refused(UPGRADE + "--set settings.log/level=info", "Not ready: cartwheel-1")
+        run(UPGRADE + "--set upgradeWhileDown=true")
+        run("helm rollback cartwheel %d" % revision)
+        load.check()
+        assert field("pod cartwheel-0 cartwheel-2", "..metadata.uid") == others
+        run(section("A dead host"), host=host)
+        healthy()
+    finally:
+        lab("boot " + host[1:])
+        run("kubectl uncordon " + host)
+    run("kubectl taint node %s node.kubernetes.io/out-of-service-" % host)
+
+
+def all_pods():
+    run("kubectl delete pods --all")
+
+
+def two_volumes():
+    """The empty pods run for a while without the one that has the data."""
+    before = field("pvc data-cartwheel-0 data-cartwheel-1", "..volumeName").split()
+    with load.pause:  # A write that only those two have would be lost by right.
+        healthy()
+        run("""kubectl cordon --selector kubernetes.io/os
+               kubectl scale statefulset/cartwheel --replicas 2
+               kubectl wait pod/cartwheel-2 --for=delete --timeout=5m""")
+        for pod in NODES[:2]:
+            run(section("A lost volume"), pod=pod)
+        run("kubectl uncordon --selector kubernetes.io/os")
+    try:
+        run("kubectl wait pod/cartwheel-{0,1} --for=create")
+        run("kubectl wait pod/cartwheel-{0,1} --for='jsonpath={.status.containerStatuses[0].started}=true' --timeout=5m")
+        until("kubectl exec cartwheel-0 -- cartwheel status | grep '^not ready.*cartwheel-2'")
+    finally:
+        run("kubectl scale statefulset/cartwheel --replicas 3")
+    assert set(before).isdisjoint(field("pvc data-cartwheel-0 data-cartwheel-1", "..volumeName").split())
+
+
+def scale():
+    lab("boot 5")
+    run(section("More nodes"))
+    healthy(5)
+    assert len(set(field("pods -l app=cartwheel", ".items[*].spec.nodeName").split())) == 5
+    refused(UPGRADE + "--set nodes=3", "exec cartwheel-4 -- cartwheel leave")
+    run("kubectl scale statefulset/cartwheel --replicas 3; kubectl wait pod/cartwheel-{3,4} --for=delete --timeout=5m")
+    refused(UPGRADE + "--set nodes=3", "cartwheel-4 has not left|Not ready")
+    run("kubectl scale statefulset/cartwheel --replicas 5")
+    healthy(5)
+    load.check()
+    run(section("Fewer nodes").replace("helm upgrade", "helm upgrade --force-conflicts"))  # as the page says, after `kubectl scale`
+
+
+def restore_keys():
+    load.client.set("cart:anna", "milk")
+    moment = backed_up()
+    load.client.set("cart:anna", "nothing")
+    run(section("Restore keys"), moment=moment)
+    assert load.client.get("cart:anna") == "milk"
+
+
+def reinstall():
+    before = secret("cartwheel")
+    run(section("Uninstall"))
+    load.connect()
+    assert secret("cartwheel") == before
+
+
+def restore_everything():
+    volume = field("pvc/data-cartwheel-0", ".spec.volumeName")
+    with load.pause:
+        run(section("Restore everything"), moment=backed_up())
+        load.connect()
+    assert field("pvc/data-cartwheel-0", ".spec.volumeName") != volume
+
+
+def second_release():
+    """A trial with shards, on one host."""
+    run(r'''helm install trial "$chart" --wait --timeout 10m --set "image=$image,shareHosts=true,shards=2" \
+            --set 'nodeSelector.kubernetes\.io/hostname=h1,resources.requests.cpu=50m,redis.resources.requests.cpu=50m,redis.replicas=1'
+            helm test trial''')
+    healthy(name="trial-cartwheel")
+    assert attempt("kubectl exec trial-cartwheel-0 -- cartwheel get " + load.acknowledged[0]).returncode == 1
+    run("helm uninstall trial")
+
+
+def manifest():
+    """The last release runs from its own file, and takes the new one. Its Secret has no Redis password."""
+    commit = re.findall(r"\b[0-9a-f]{8,}\b", pathlib.Path(SOURCE, "tests/releases/commits").read_text())[-1]
+    run(r'''podman create --name last "$image"
+            for program in cartwheel cartwheeld; do podman cp "$CARTWHEEL_BUILD/last-release/$program" last:/usr/bin/; done
+            podman commit --quiet last localhost/cartwheel:last
+            podman save --quiet --output last.tar localhost/cartwheel:last
+            nsenter --target "$(cat h1/pid)" --mount --pid ctr --namespace k8s.io images import "$LAB/last.tar"
+            kubectl create namespace last
+            kubectl config set-context --current --namespace last
+            kubectl cordon --selector kubernetes.io/hostname!=h1''')
+    try:
+        run(re.sub("CARTWHEEL_REDIS_PASSWORD.*\n", "", section("A Secret of your own")))
+        run('''git -C "$CARTWHEEL_SOURCE" show %s:config/containers/kubernetes.yaml |
+               sed 's|cartwheel:local|localhost/cartwheel:last|; s|cpu: 500m|cpu: 50m|' | kubectl apply -f -''' % commit)
+        healthy()
+        token = run("kubectl exec cartwheel-0 -- sh -c 'cartwheel put cart milk && cartwheel user add shop'")
+        run("kubectl uncordon --selector kubernetes.io/os")
+        run(section("Without Helm"), nodes="3")
+        healthy()
+        run("kubectl rollout status deployment/cartwheel-redis")
+        assert redis.Redis(address("cartwheel-redis"), password=token, socket_timeout=SECONDS).get("cart") == b"milk"
+    finally:
+        run("kubectl uncordon --selector kubernetes.io/os; kubectl config set-context --current --namespace default")
+        run("kubectl delete namespace last --wait=false")
+
+
+STEPS = (other_namespace, drain, dead_host, scale, all_pods, two_volumes, restore_keys, restore_everything, reinstall, upgrade, second_release,
+         manifest)
+
+
+def main(names):
+    known, status = {step.__name__: step for step in STEPS}, 0
+    if not known.keys() >= set(names):
+        sys.exit("the steps are: " + " ".join(known))
+    for step in install, production, *(known[name] for name in names or known):
+        began, failures, verdict = time.monotonic(), load.failures, "PASS"
+        try:
+            step()
+        except Exception:
+            traceback.print_exc()
+            print(attempt("kubectl get pods --all-namespaces -o wide; cp -r h?/log/pods \"$CARTWHEEL_BUILD/lab/log\"").stdout, flush=True)
+            verdict, status = "FAIL", 1
+            if step is install:
+                break
+        healthy()
+        load.check()
+        print("%s: %s (%d s): %d writes failed; all %d acknowledged so far are there"
+              % (verdict, step.__name__, time.monotonic() - began, load.failures - failures, len(load.acknowledged)), flush=True)
+    return status
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))
