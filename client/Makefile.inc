@@ -30,6 +30,7 @@ EXTRA_DIST += \
 	%D%/examples/example.h \
 	%D%/node/README.md \
 	%D%/node/address.js \
+	%D%/node/affinity.js \
 	%D%/node/arguments.js \
 	%D%/node/atomic.js \
 	%D%/node/certificate.js \
@@ -55,6 +56,7 @@ EXTRA_DIST += \
 	%D%/node/prior.js \
 	%D%/node/reasons.js \
 	%D%/node/reply.js \
+	%D%/node/roll_call.js \
 	%D%/node/sums.js \
 	%D%/node/token.js \
 	%D%/node/turns.js \
@@ -63,6 +65,7 @@ EXTRA_DIST += \
 	%D%/python/README.md \
 	%D%/python/backend.py \
 	%D%/python/cartwheel/__init__.py \
+	%D%/python/cartwheel/affinity.py \
 	%D%/python/cartwheel/arguments.py \
 	%D%/python/cartwheel/async_client.py \
 	%D%/python/cartwheel/atomic.py \
@@ -83,6 +86,7 @@ EXTRA_DIST += \
 	%D%/python/cartwheel/prior.py \
 	%D%/python/cartwheel/reasons.py \
 	%D%/python/cartwheel/ring.py \
+	%D%/python/cartwheel/roll_call.py \
 	%D%/python/cartwheel/short.py \
 	%D%/python/cartwheel/sums.py \
 	%D%/python/cartwheel/tokens.py \

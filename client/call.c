@@ -7,11 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "client/routing/failover.h"
+#include "client.h"
 #include "messages/memory.h"
 #include "messages/secret_text.h"
-#include "process.h"
-#include "ticket_cache.h"
 
 cw_status_t call_fail (cw_client_t *client, cw_status_t status, const char *format, ...)
 {
@@ -34,10 +32,9 @@ reason_t call_reason (const cw_client_t *client)
     return client->error[0] ? client->reason : REASON_NONE;
 }
 
-/*  Copies a node's message so that it is safe to log: one line, no control bytes. */
-static void s_keep_message (char text[CALL_MESSAGE_CHARS], bytes_t message)
+void call_copy_text (char *text, size_t max_bytes, bytes_t message)
 {
-    size_t size = message.size < CALL_MESSAGE_CHARS ? message.size : CALL_MESSAGE_CHARS - 1;
+    size_t size = message.size < max_bytes ? message.size : max_bytes - 1;
     for (size_t i = 0; i < size; i++) {
         uint8_t byte = message.data[i];
         text[i] = (char) (byte < 0x20 || byte == 0x7f ? ' ' : byte);
@@ -48,22 +45,6 @@ static void s_keep_message (char text[CALL_MESSAGE_CHARS], bytes_t message)
 uint64_t call_deadline_ms (const cw_client_t *client, int timeout_ms)
 {
     return clock_now_ms () + (uint64_t) (timeout_ms > 0 ? timeout_ms : client->timeout_ms);
-}
-
-void call_begin (cw_client_t *client)
-{
-    pid_t process = process_id ();
-    if (process == client->process) {
-        failover_catch_up (client);
-        return;
-    }
-    client->process = process;
-    ticket_cache_free (client);
-    for (size_t i = 0; i < client->count; i++)
-        if (client->links[i].zmtp) {
-            link_close (&client->links[i]);
-            link_open (&client->links[i]); /* cannot fail: the endpoint was accepted earlier */
-        }
 }
 
 void call_add_links (cw_client_t *client, size_t count)
@@ -118,7 +99,7 @@ static cw_status_t s_read_refusal (call_t *call, const write_reply_t *head,
     status_t found = strlen (name) == head->status.size ? status_find (name) : STATUS_COUNT;
     free (name);
     call->is_void = found == STATUS_UNAVAILABLE && HAS (write_reply, head, ticket);
-    s_keep_message (message, head->message);
+    call_copy_text (message, CALL_MESSAGE_CHARS, head->message);
     if (found != STATUS_COUNT)
         return (cw_status_t) found;
     snprintf (message, CALL_MESSAGE_CHARS, "the reply has no status that is known here");

@@ -23,6 +23,9 @@ typedef struct call {
 
 #define CALL_MESSAGE_CHARS (LIMIT_SENTENCE_BYTES + 1)
 
+/*  Copies a node's text so that it is safe to log: one line, no control bytes. */
+void call_copy_text (char *text, size_t max_bytes, bytes_t message);
+
 /*  Returns the status of a reply, whose common fields are in `head`. A good reply is copied and
  *  decoded, if the call has a schema. Otherwise `message` says why. */
 cw_status_t call_read (call_t *call, const write_reply_t *head, bytes_t reply,
@@ -34,9 +37,6 @@ bool call_settles (cw_status_t status, bool write);
 
 /*  The end of a call that begins now. `timeout_ms` 0: the client's. */
 uint64_t call_deadline_ms (const cw_client_t *client, int timeout_ms);
-
-/*  Call this before sending. After a fork, it gives the child its own connections and tickets. */
-void call_begin (cw_client_t *client);
 
 /*  Adds links to the nodes of cw_new, in turn, until there are `count`. Not with direct routing. */
 void call_add_links (cw_client_t *client, size_t count);

@@ -130,7 +130,7 @@ void cw_destroy (cw_client_t **self_p)
     if (!self)
         return;
     direct_routing_destroy (&self->homes);
-    if (!self->gateway)
+    if (!self->service)
         directory_destroy (&self->directory);
     ticket_cache_free (self);
     free (self->doubts);

@@ -20,6 +20,7 @@ struct cw_client {
     link_t *links;           /* to the nodes of cw_new, then to those that only the ring names */
     size_t count;            /* of all links */
     size_t given;            /* the first links, those of cw_new */
+    size_t spares;           /* The last of these lead to the spare ports of a token. */
     struct tickets *tickets; /* for increments (ticket_cache.h); NULL: none */
     uint64_t *doubts;        /* put_ids with an unknown outcome (resend.h); NULL: none */
     size_t current;          /* the node of cw_new that replied last */
@@ -41,10 +42,13 @@ struct cw_client {
     bool greets;           /* A greeting precedes the first write, to give it `until`. */
     cw_quorum_t quorum;
     bool discovers; /* see failover.h */
-    /* A gateway's client borrows `directory`, asks for the members before its first request, and
-     * may send every op to a learned member. */
+    /* A gateway's client asks for the members before its first request, and may
+     * send every op to a learned member. */
     bool gateway;
+    bool service; /* It borrows `directory`, even without discovery. */
     struct directory *directory;
+    /* Digests of clusters' ids, for cluster_check.c; 0: none. */
+    uint64_t expected, cluster;
     struct silence *silence; /* borrowed from a gateway's directory (silence.h); else NULL */
     bool checks;             /* It runs an event loop, and so checks silent nodes for all. */
     uint64_t learn_ms;       /* when to ask for the members again */

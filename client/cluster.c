@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 
 #include "cluster.h"
+#include "client.h"
 #include "messages/endpoint.h"
 #include "messages/memory.h"
 #include "messages/secret_text.h"
@@ -338,6 +339,8 @@ cw_client_t *cluster_connect (const char *endpoints, const credentials_t *token,
     cw_cluster_t cluster = {.endpoints = node_list_complete (endpoints)};
     cluster_secure (&cluster, token);
     cw_client_t *self = s_connect (&cluster, timeout_ms);
+    if (self && token->spare > 0)
+        self->spares = self->given / 2;
     cw_cluster_clear (&cluster);
     return self;
 }

@@ -1,7 +1,7 @@
 /*  ticket_cache.h - a cache of add tickets for the last 64 keys. A cached ticket saves a round
  *  trip.
  *
- *  In a forked child, call_begin drops the cache: two adds with one ticket would count as one.
+ *  A forked child drops the cache: two adds with one ticket would count as one.
  */
 #ifndef CARTWHEEL_TICKET_CACHE_H
 #define CARTWHEEL_TICKET_CACHE_H

@@ -21,6 +21,8 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "client/routing/cluster_check.h"
+#include "client/routing/directory.h"
 #include "client/routing/failover.h"
 #include "client/envelope.h"
 #include "client/routing/greeting.h"
@@ -278,6 +280,8 @@ static void s_route_first_try (dispatch_t *job, cw_client_t *client, const call_
     }
     job->persists = job->counter.needed;
     job->pinned = !failover_suits (client, &call->request);
+    job->unchecked =
+        !client->service && !client->expected && !failover_is_for_any_member (&call->request);
     job->share_ms = 1 + job->timeout_ms /
                             (MIN (job->nodes, SHARES_COUNT) + (job->write || job->counter.needed));
 }
@@ -509,6 +513,20 @@ dispatch_step_t dispatch_after_refusal (dispatch_t *job, cw_client_t *client, ui
     return job->status == CW_OVERLOADED ? s_limit_resends (job, client, step, now_ms) : step;
 }
 
+/*  Ends a try that was not sent, because its link leads to a stranger. */
+static dispatch_step_t s_after_stranger (dispatch_t *job, cw_client_t *client, uint64_t now_ms)
+{
+    char message[CALL_MESSAGE_CHARS];
+    link_t *link = &client->links[job->link];
+    cluster_check_refuse (client, link, message);
+    if (job->status == CW_NO_NODE && !client->expected && link->named.digest == 0)
+        dispatch_refuse (job, CW_UNAVAILABLE, REASON_ASK_ANOTHER, message); /* as that node would */
+    else if (job->status == CW_NO_NODE)
+        dispatch_refuse (job, CW_NO_NODE, REASON_NONE, message);
+    job->refusals += client->expected != 0;
+    return s_after_failure (job, client, false, false, "not in this client's cluster", now_ms);
+}
+
 dispatch_step_t dispatch_after_loss (dispatch_t *job, cw_client_t *client, bool sent,
                                      bool timed_out, uint64_t now_ms)
 {
@@ -521,6 +539,13 @@ dispatch_step_t dispatch_after_loss (dispatch_t *job, cw_client_t *client, bool 
         dispatch_refuse (job, CW_FORBIDDEN, REASON_UNKNOWN_TOKEN, CREDENTIALS_UNKNOWN);
         return dispatch_after_refusal (job, client, now_ms);
     }
+    if (!sent && !job->unchecked && job->link < client->given &&
+        cluster_check_rejects (client, link))
+        return s_after_stranger (job, client, now_ms);
+    /* A node that has answered is not to blame while the first roll call goes on. */
+    if (!sent && !job->unchecked && link->named.number == link_number (link) &&
+        !cluster_check_admits (client, link))
+        timed_out = false;
     if (!sent && link_number (link) == 0)
         silence_note (client, link);
     /* A node that has answered pings gets the repeat of a brief try, and causes no failover yet. */
@@ -634,6 +659,9 @@ cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client,
         job->reason = REASON_NONE;
     else
         s_explain (job, s_link_to_report (job, client), doubt, message);
+    if (!job->sent && !job->unchecked && (job->status == CW_NO_NODE || job->status == CW_TIMEOUT) &&
+        !doubt)
+        directory_explain (client->directory, message);
     if (job->gathers && job->status == CW_CHANGED)
         owners_note_rival (client, routing_table_digest (job->key), job->began_ms);
     /* No code runs between two blocking calls, so a due `status` or `ring` is sent now. */

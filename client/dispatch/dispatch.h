@@ -67,6 +67,7 @@ typedef struct dispatch {
     cw_status_t status;     /* of the last reply; CW_NO_NODE: no node was reached */
     bool persists;          /* as in dispatcher_options_t */
     bool pinned;            /* Only a given node can answer, so the job does not fail over. */
+    bool unchecked;         /* It is about that node, whichever cluster the node is in. */
     bool chose_current;     /* `given_link` was the client's current link when the try began. */
     bool rerouted;          /* A try has failed, so later tries go to the given nodes. */
     bytes_t key;            /* borrowed from the request */

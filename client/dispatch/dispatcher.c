@@ -14,8 +14,10 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "client/routing/cluster_check.h"
 #include "client/routing/failover.h"
 #include "client/routing/direct_routing.h"
+#include "client/routing/directory.h"
 #include "client/routing/discovery.h"
 #include "admission_queue.h"
 #include "messages/memory.h"
@@ -43,7 +45,7 @@ struct dispatcher {
     try_queue_t *try_queues; /* one for each watched link */
     size_t count, max_count;
     bool blocks;
-    bool pinned; /* as in the job of a blocking call */
+    bool pinned, unchecked; /* as in the job of a blocking call */
     struct pollfd *items;
     queue_t ready, paused, ended;
     size_t pending;
@@ -74,10 +76,21 @@ static bool s_is_given (const dispatcher_t *self, const link_t *link)
 
 static bool s_may_carry (dispatcher_t *self, link_t *link, bool busy, uint64_t now_ms)
 {
+    cw_client_t *client = self->client;
+    if (self->unchecked)
+        return link_number (link) != 0;
+    cluster_check_tend (client, link, now_ms);
     if (!s_is_given (self, link))
-        return direct_routing_admits (self->client, link);
-    return self->pinned ? link_number (link) != 0
-                        : failover_tend (self->client, link, busy, now_ms);
+        return direct_routing_admits (client, link);
+    bool up = self->pinned ? link_number (link) != 0 : failover_tend (client, link, busy, now_ms);
+    return up && cluster_check_admits (client, link);
+}
+
+/*  Returns true if the tries that wait for this link end at once. */
+static bool s_is_barred (const dispatcher_t *self, const link_t *link)
+{
+    return link_is_denied (link) ||
+           (self->client->expected && cluster_check_rejects (self->client, link));
 }
 
 static void s_move (queue_t *from, queue_t *to, dispatch_t *job)
@@ -193,6 +206,7 @@ static void s_dispatch (dispatcher_t *self)
             dispatch_route (job, self->client, &self->prepared->call, now_ms);
             self->links = &self->client->links[job->link];
             self->pinned = job->pinned;
+            self->unchecked = job->unchecked;
             try_queue_open (self->try_queues, self->links, now_us);
         } else
             dispatch_choose (job, self->client, request, self->options.connections > 0, self->count,
@@ -338,7 +352,7 @@ static void s_tend (dispatcher_t *self, try_queue_t *tries, link_t *link)
                   (given && self->client->gateway && self->client->learn_ms == 0);
     tries->number = wanted && link_connected (link) ? link_number (link) : 0;
     bool waits = wanted && !s_may_carry (self, link, tries->flying_count > 0, self->pass_ms);
-    tries->unproven = waits && !given;
+    tries->unproven = waits && (!given || cluster_check_rejects (self->client, link));
     if (waits && self->pending > 0)
         self->look_ms = MIN (self->look_ms, self->pass_ms + CONNECT_LOOK_MS);
     for (dispatch_t *job; (job = TAILQ_FIRST (&tries->held));) {
@@ -376,7 +390,7 @@ static void s_end_pass (dispatcher_t *self)
     for (size_t i = 0; i < self->count; i++) {
         try_queue_t *tries = &self->try_queues[i];
         s_tend (self, tries, &self->links[i]);
-        s_expire (self, tries, &tries->held, link_is_denied (&self->links[i]));
+        s_expire (self, tries, &tries->held, s_is_barred (self, &self->links[i]));
         if (due)
             s_expire (self, tries, &tries->flying, false);
     }
@@ -514,9 +528,27 @@ void dispatcher_stop (dispatcher_t *self)
 
 /* ---- creation and destruction ---- */
 
+/*  After a fork, this gives the child its own connections and tickets. */
+static void s_resume_client (cw_client_t *client)
+{
+    pid_t process = process_id ();
+    if (process == client->process) {
+        failover_catch_up (client);
+        return;
+    }
+    client->process = process;
+    ticket_cache_free (client);
+    directory_end_roll_call (client->directory);
+    for (size_t i = 0; i < client->count; i++)
+        if (client->links[i].zmtp) {
+            link_close (&client->links[i]);
+            link_open (&client->links[i]); /* cannot fail: the endpoint was accepted earlier */
+        }
+}
+
 static void s_init (dispatcher_t *self, cw_client_t *client, const dispatcher_options_t *options)
 {
-    call_begin (client);
+    s_resume_client (client);
     self->client = client;
     self->options = *options;
     self->nodes = client->given;

@@ -107,7 +107,7 @@ export function nodesOf (endpoints, options, env = process.env) {
   }
   if (user) {
     const all = withSpares(given, user.spare);
-    return { given: all, own: { secretKey: user.secret }, keys: all.map(() => user.server) };
+    return { given: all, own: { secretKey: user.secret, sparePorts: all.length - given.length }, keys: all.map(() => user.server) };
   }
   if (serverKeys.length !== (certificate ? given.length : 0)) {
     throw new TypeError("with CURVE a client needs its own certificate, and in serverKeys one of each node, in order");

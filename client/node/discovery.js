@@ -4,9 +4,10 @@
  *  try to the *spare*: a connection on which a member has named our cluster's id. failover.md
  *  has the rules.
  */
-import { isTcp, keyOf, Link, now, pause } from "./link.js";
+import { isTcp, keyOf, Link, now, pause, suits } from "./link.js";
 import { reasonOf } from "./reasons.js";
 
+/** @typedef {import("./roll_call.js").RollCall} RollCall */
 /** @typedef {Record<string, any>} Fields */
 /** @typedef {{ reply?: Fields, sent: boolean, silent?: boolean, heldUp: number }} Answer */
 
@@ -20,12 +21,8 @@ const LOOK_MS = 20; // A try without a connection chooses its link again at this
 const LEFT_MS = 100; // a refused try with less time is not sent again
 const MEMBERS = 16;
 
-/** Returns true if any member can answer the request.
- *  @type {(request: Fields) => boolean} */
-const suits = ({ op, key, partition }) => key !== undefined || partition !== undefined || op === "ring";
-
 /** @type {(link: Link) => boolean} */
-const fails = (link) => (link.connected ? link.silent || now() < link.refusesUntil : now() > link.missedAt + CONNECT_MS);
+const fails = (link) => (link.connected ? link.silent || link.isStranger || now() < link.refusesUntil : now() > link.missedAt + CONNECT_MS);
 
 /** @type {(reply: Fields) => boolean} */
 const sendsAway = (reply) => reasonOf(reply) === "ask_another";
@@ -47,6 +44,8 @@ export class Discovery {
   #given;
   #on;
   #switched;
+  #rollCall;
+  #others;
   #closed = false;
   /** @type {Link | null} */
   #spare = null;
@@ -62,8 +61,11 @@ export class Discovery {
   #searchAt = 0;
   #holdUntil = 0; // 0: some given node serves
 
-  /** @param {Link[]} given @param {boolean} on @param {(endpoint: string) => void} switched */
-  constructor (given, on, switched) {
+  /** @param {Link[]} given @param {boolean} on @param {(endpoint: string) => void} switched
+   *  @param {RollCall} rollCall @param {Map<string, Link>} others the links of direct routing */
+  constructor (given, on, switched, rollCall, others) {
+    this.#rollCall = rollCall;
+    this.#others = others;
     this.#given = given;
     this.#on = on;
     this.#switched = switched;
@@ -74,16 +76,31 @@ export class Discovery {
     this.#dropSpare();
   }
 
+  /** The client belongs to another cluster now. */
+  forgetMembers () {
+    this.#members = [];
+    this.#learnAt = 0;
+    this.#dropSpare();
+  }
+
+  /** Begins a roll call if one is due.
+   *  @type {(link: Link) => void} */
+  check (link) {
+    this.#rollCall.tend(link, () =>
+      [...this.#members.map((one) => ({ endpoint: one.client, key: keyOf(one) })), ...this.#others.values()].slice(0, MEMBERS));
+  }
+
   /** Works like Link.exchange, but uses the spare while all given nodes fail.
    *  @type {(given: Link, request: Fields, connectUntil: number, until: number) => Promise<Answer>} */
   async exchange (given, request, connectUntil, until) {
-    if (!this.#on || !suits(request)) return given.exchange(request, connectUntil, until);
+    if (!(this.#on || given.wanted || given.cluster) || !suits(request)) return given.exchange(request, connectUntil, until);
     for (let limit = connectUntil, heldUp = 0, refusal = null; ;) {
+      this.check(given);
       const link = this.#members.length > 0 ? this.#choose(given) : given;
       const look = Math.min(limit + heldUp, now() + LOOK_MS);
       const answer = await (link ? link.exchange(request, look, until + heldUp) : pause(look - now()));
       heldUp += answer?.heldUp ?? 0;
-      if (link && answer.reply) this.#note(link, answer.reply);
+      if (this.#on && link && answer.reply) this.#note(link, answer.reply);
       if (answer?.reply && sendsAway(answer.reply) && !refusal && this.#members.length > 0 && this.#given.every(fails)) {
         refusal = answer;
         limit = until - LEFT_MS;
@@ -104,11 +121,11 @@ export class Discovery {
     link.exchange({ op: "status" }, 0, until).then((answer) => this.#take(answer.reply, !link.once));
   }
 
-  /** Returns whether the reply names our cluster. Only a given node says which that is.
+  /** Returns whether the reply names our cluster.
    *  @type {(status: Fields | undefined, given: boolean) => boolean} */
   #take (status, given) {
     const { cluster_id: cluster, members, node } = status ?? {};
-    if (typeof cluster !== "string" || !Array.isArray(members) || !(given || cluster === this.#cluster)) return false;
+    if (typeof cluster !== "string" || !Array.isArray(members) || !this.#rollCall.isOurs(status ?? {})) return false;
     const itself = members.find((one) => one?.name === node);
     if (cluster !== this.#cluster) this.#region = itself?.region;
     this.#cluster = cluster;

@@ -259,6 +259,15 @@ class Call {
       return new CartwheelError("timeout", `${link.endpoint} ${link.connected ? "has admitted this client, but " : ""}` +
         `did not answer within ${this.#timeout} ms; try again, or with a longer timeout`);
     }
+    if (this.#nodes.rollCall.trouble) return new CartwheelError("no_node", this.#nodes.rollCall.trouble);
+    const stranger = this.#nodes.given.find((one) => one.isStranger);
+    if (stranger?.named) {
+      return new CartwheelError("no_node", `${stranger.endpoint} leads to another cluster; check where that address leads from this machine`);
+    }
+    if (stranger) {
+      return new CartwheelError("unavailable", `${stranger.endpoint} leads to a node that is starting, or in no cluster; see that node's log`,
+        "ask_another");
+    }
     if (last.failure?.code === "EMFILE" || last.failure?.code === "ENFILE") {
       return new CartwheelError("no_socket", `this program has no file descriptor left for a socket to ${last.endpoint}; ` +
         "close unused clients, or raise `ulimit -n`");

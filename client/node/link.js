@@ -20,6 +20,7 @@ const LOOK_MS = 25; // polling interval for expired requests
 const HELD_UP_MS = 50; // a timer that is this late means that the event loop was blocked
 const CATCH_UP_TURNS = 8; // turns of the event loop; each reads a few hundred replies
 const PING_MS = 1000; // a connection that is quiet for this long after a request gets a ping
+const GREET_SOON_MS = 100; // between two pings while a node is in no cluster, or overloaded
 const PONG_MS = 4000; // time for the answer; the sum is DEAD_MS of client/transport/channel.c
 const SLOW_BYTES_PER_MS = 50; // a ping waits behind the requests, on a line that may be this slow
 const LARGE_BYTES = 900 * 1024; // every node replies to a value below this size
@@ -49,6 +50,9 @@ export const isTcp = (endpoint) => typeof endpoint === "string" && /^tcp:\/\/[!-
 
 /*  Returns the public key of a node in a reply, or null. */
 export const keyOf = (node) => (typeof node?.key === "string" && /^[!-~]{40}$/.test(node.key) ? node.key : null);
+
+/*  Returns true if any member can answer the request. */
+export const suits = ({ op, key, partition }) => key !== undefined || partition !== undefined || op === "ring";
 
 const isRounded = (count) => Math.abs(count) > Number.MAX_SAFE_INTEGER;
 
@@ -96,7 +100,8 @@ export class Link {
   #watching = null;
   #closed = false;
   #heard = false;
-  #named = null; // the cluster's id, as the node has named it on this connection
+  #named = null; // the cluster's id, as the node has named it on this connection; empty: none
+  #untold = false; // It is too old to name one, or refuses all requests.
   #greetAt = 0; // earliest time to ask for it
   // Limit of requests in flight. A broken connection sets it to half of the requests lost, and each
   // reply adds one.
@@ -111,6 +116,7 @@ export class Link {
   constructor (endpoint, own = null, key = null, once = false) {
     this.once = once;
     this.cluster = null; // the cluster id that the node must name before it gets a request, if any
+    this.wanted = ""; // The same for a given node, and only for requests that any member can answer.
     this.missedAt = Infinity; // since when calls have found the link without a connection
     this.refusesUntil = 0; // After `ask_another`, the node counts as failed until then.
     this.endpoint = endpoint;
@@ -126,6 +132,9 @@ export class Link {
 
   get isOpen () { return this.openedAt > 0; }
   get connected () { return this.#connection?.isReady ?? false; }
+  get named () { return this.#named; }
+  /*  Whether this given node has said that it is not in the client's cluster. */
+  get isStranger () { return this.wanted !== "" && this.#named !== null && this.#named !== this.wanted; }
   get busy () { return this.#sent.size > 0; }
 
   /*  Returns how far the attempts to connect have come, and why no further. */
@@ -179,6 +188,7 @@ export class Link {
     // The next connection may reach a node with another limit or clock.
     this.#connection = this.#quiet = this.#pong = this.#aheadMs = this.#named = null;
     this.#greetAt = 0;
+    this.#untold = false;
     this.#tickets.clear();
     this.silent = false;
     if (this.busy) this.#window = Math.ceil(this.#sent.size / 2);
@@ -198,12 +208,22 @@ export class Link {
 
   /*  Returns true if the node has named the expected cluster. Otherwise a ping asks for the id. */
   #isTrusted () {
-    if (this.cluster === null || this.#named === this.cluster) return true;
+    const required = this.wanted || this.cluster;
+    if (!required || this.#named === required) return true;
     if (now() >= this.#greetAt) {
       this.#greetAt = now() + PING_MS;
-      this.#send({ op: "ping" }, this.#greetAt);
+      this.#greet();
     }
-    return false;
+    return this.wanted !== "" && this.#untold && this.#named === null;
+  }
+
+  async #greet () {
+    const connection = this.#connection;
+    const { reply } = await this.#send({ op: "ping" }, this.#greetAt) ?? {};
+    if (!reply || reply.cluster_id || connection !== this.#connection) return;
+    this.#untold = reply.bundles === undefined && reply.status !== "overloaded";
+    if (reply.bundles !== undefined) this.#named = "";
+    if (!this.#untold) this.#greetAt = now() + GREET_SOON_MS;
   }
 
   keepTicket (key, ticket) {
@@ -245,7 +265,8 @@ export class Link {
     for (;;) {
       if (this.failure !== before && this.failure?.message === DENIED) return { sent: false, denied: DENIED, heldUp };
       if (!this.connected) this.open();
-      const answer = this.connected && this.#isTrusted() && this.#sent.size < this.#window ? await this.#try(request, until + heldUp) : null;
+      const admits = this.connected && ((this.wanted !== "" && !suits(request)) || this.#isTrusted());
+      const answer = admits && this.#sent.size < this.#window ? await this.#try(request, until + heldUp) : null;
       if (answer !== null) return { ...answer, heldUp };
       const time = now();
       const left = connectUntil + heldUp - time;
@@ -302,6 +323,7 @@ export class Link {
   #receive (body) {
     const reply = read(body);
     const request = this.#sent.get(reply?.id);
+    this.#named = reply?.cluster_id || this.#named; // A late answer counts too.
     if (!request) return;
     this.#sent.delete(reply.id);
     // The node read its clock after the request was sent, so this is an upper bound.
@@ -310,7 +332,6 @@ export class Link {
     this.failure = null;
     this.missedAt = Infinity;
     this.#heard = true;
-    this.#named = reply.cluster_id ?? this.#named;
     this.#failedDials = 0;
     this.#cautious = false;
     this.#window++;

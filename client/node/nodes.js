@@ -8,6 +8,7 @@
 import { createXXHash3 } from "hash-wasm";
 import { Discovery } from "./discovery.js";
 import { isTcp, keyOf, Link, now } from "./link.js";
+import { RollCall } from "./roll_call.js";
 
 const AVOID_MS = 500; // doubled by each further failure ...
 const DOUBLINGS = 5; // ... up to 16 s
@@ -72,12 +73,13 @@ export class Nodes {
   constructor (endpoints, own, keys, direct, discovery, logger) {
     this.#logger = logger;
     this.given = endpoints.map((endpoint, index) => new Link(endpoint, own, keys[index]));
+    this.others = new Map(); // links to the other nodes of the ring, by endpoint
+    this.rollCall = new RollCall(this.given, (sentence) => logger?.warn(`cartwheel: ${sentence}`), () => this.#moved());
     this.discovery = new Discovery(this.given, discovery && !direct, (endpoint) => {
       this.traffic.failovers++;
       logger?.warn(`cartwheel: all given nodes fail; ${endpoint} serves`);
-    });
+    }, this.rollCall, this.others);
     this.own = own;
-    this.others = new Map(); // links to the other nodes of the ring, by endpoint
     this.direct = direct;
     this.#current = this.given[0];
     this.closed = false;
@@ -97,8 +99,17 @@ export class Nodes {
 
   close () {
     this.closed = true;
+    this.rollCall.close();
     this.discovery.close();
     for (const link of this.#all()) link.close();
+  }
+
+  #moved () {
+    this.discovery.forgetMembers();
+    this.#ring = null;
+    this.#due = 0;
+    for (const link of this.others.values()) link.close();
+    this.others.clear();
   }
 
   #all () { return [...this.given, ...this.others.values()]; }
@@ -121,6 +132,7 @@ export class Nodes {
     }
     for (const link of homes) {
       if (time >= link.avoidedUntil && link.prove()) return link;
+      this.discovery.check(link);
       if (!link.connected && time > link.openedAt + RING_HURRY_MS) this.#doubted = true;
     }
     const start = this.given.indexOf(this.#current);
@@ -182,12 +194,11 @@ export class Nodes {
     this.#asking = false;
     const ring = readRing(reply);
     if (ring === null) this.#doubted = true;
-    else this.#consider(ring);
+    else if (this.rollCall.isOurs(reply)) this.#consider(ring);
   }
 
   #consider (ring) {
-    // A ring with another cluster id is always adopted: only a given node can have sent it.
-    const ours = ring.id === this.#ring?.id ? this.#ring : null;
+    const ours = this.#ring;
     const time = now();
     const same = ours?.cluster === ring.cluster;
     if (same && ours.version === ring.version) {

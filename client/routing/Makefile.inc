@@ -1,6 +1,8 @@
 ##  Makefile.inc - which node gets a request
 
 libclient_a_SOURCES += \
+	%D%/affinity.c %D%/affinity.h \
+	%D%/cluster_check.c %D%/cluster_check.h \
 	%D%/direct_routing.c %D%/direct_routing.h \
 	%D%/directory.c %D%/directory.h \
 	%D%/discovery.c %D%/discovery.h \
@@ -8,6 +10,7 @@ libclient_a_SOURCES += \
 	%D%/greeting.c %D%/greeting.h \
 	%D%/node_order.c %D%/node_order.h \
 	%D%/owners.c %D%/owners.h \
+	%D%/roll_call.c %D%/roll_call.h \
 	%D%/routing_table.c %D%/routing_table.h \
 	%D%/silence.c %D%/silence.h \
 	%D%/usual_node.c %D%/usual_node.h

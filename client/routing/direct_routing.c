@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cluster_check.h"
+#include "directory.h"
 #include "greeting.h"
 #include "discovery.h"
 #include "messages/memory.h"
@@ -88,7 +90,8 @@ bool direct_routing_admits (const cw_client_t *client, link_t *link)
     uint64_t cluster = client->homes->route.cluster_id;
     if (link_number (link) == 0)
         return false;
-    if (greeting_is_answered (link) && link->cluster == cluster)
+    if (greeting_is_answered (link) && link->cluster == cluster &&
+        !cluster_check_rejects (client, link))
         return true;
     greeting_send (link);
     return false;
@@ -212,12 +215,14 @@ static void s_adopt (cw_client_t *client, routing_table_t *route, size_t fixed)
     *route = (routing_table_t){0};
 }
 
-/*  Adopts the ring if it is newer than ours. A ring with another cluster id is always adopted: only
- *  a given node can have sent it, and the given nodes decide which cluster is meant. */
+/*  Adopts the ring if it is newer than ours. A ring with another cluster id is adopted if
+ *  the client now belongs to that cluster. */
 static void s_consider (cw_client_t *client, routing_table_t *route, size_t fixed)
 {
     direct_routing_t *self = client->homes;
     const routing_table_t *ours = &self->route;
+    if (route->cluster_id != directory_digest (client->directory))
+        return;
     bool ring = ours->partitions > 0 && route->cluster_id == ours->cluster_id;
     bool same = ring && !strcmp (route->cluster, ours->cluster);
     if (same && route->version == ours->version) {
@@ -233,6 +238,20 @@ static void s_consider (cw_client_t *client, routing_table_t *route, size_t fixe
     client->traffic.rings++;
 }
 
+/*  A client without discovery learns its cluster from its first ring. */
+static void s_learn_cluster (cw_client_t *client, bytes_t frame)
+{
+    ring_reply_t ring;
+    if (directory_digest (client->directory) != 0 ||
+        codec_decode (&ring_reply_schema, frame, &ring, NULL) != 0)
+        return;
+    directory_adopt (client, ring.cluster_id, ring.cluster);
+    link_t *link = &client->links[client->homes->asked_link];
+    if (link_number (link) == client->homes->asked_number)
+        greeting_note_cluster (link, ring.cluster_id);
+    codec_clear (&ring_reply_schema, &ring);
+}
+
 void direct_routing_take (cw_client_t *client, size_t fixed)
 {
     direct_routing_t *self = client->homes;
@@ -245,8 +264,10 @@ void direct_routing_take (cw_client_t *client, size_t fixed)
     const char *why;
     if (routing_table_read (&route, frame, &why))
         client->traffic.refused++;
-    else
+    else {
+        s_learn_cluster (client, frame);
         s_consider (client, &route, fixed);
+    }
     routing_table_clear (&route);
     bytes_clear (&frame);
 }
@@ -276,6 +297,7 @@ void direct_routing_ask (cw_client_t *client, size_t node, uint64_t now_ms)
         return;
     self->asked = true;
     self->asked_link = node;
+    self->asked_number = link_number (link);
     self->asked_ms = now_ms;
     self->due_ms = now_ms + HOMES_AGE_MS;
     self->early_due_ms = now_ms + self->pause_ms;
@@ -337,7 +359,8 @@ static bool s_is_ready (cw_client_t *client, size_t node)
     link_t *link = &client->links[node];
     if (!link_connected (link))
         return false;
-    if (node < client->given || direct_routing_admits (client, link))
+    if (node < client->given ? !cluster_check_rejects (client, link)
+                             : direct_routing_admits (client, link))
         return true;
     discovery_read (client, link);
     return direct_routing_admits (client, link);

@@ -2,16 +2,24 @@
 #include "directory.h"
 
 #include <pthread.h>
-#include <stdio.h>
+#include <stdatomic.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "client/client.h"
+#include "greeting.h"
 #include "messages/certificate.h"
 #include "messages/endpoint.h"
 #include "messages/memory.h"
+#include "roll_call.h"
+#include "routing_table.h"
 #include "silence.h"
 
 #define RANKS_COUNT 4u
+/*  The pauses between two roll calls: */
+#define WATCH_MS 5000u /* while the own cluster serves */
+#define DOUBT_MS 1000u /* while only strangers answer */
+#define FIRST_MS 100u  /* before a stranger is known */
 
 struct directory {
     directory_t *shared; /* itself, or the one that has the members and their lock */
@@ -22,12 +30,22 @@ struct directory {
     uint64_t asked_ms; /* when the members were asked for */
     size_t start;      /* random, so that clients spread over the members */
     silence_t silence; /* It needs no lock. */
+    roll_call_t *roll_call;
+    bool watches; /* That roll call only looks for a former cluster, so it asks no members. */
+    uint64_t called_ms, pause_ms; /* the end of the last one, and the pause after it */
+    affinity_verdict_t verdict;
+    char sentence[LIMIT_SENTENCE_BYTES]; /* about that verdict */
+    cw_log_t *log;
+    /* Each request reads these, so they need no lock. */
+    _Atomic uint64_t digest, due_ms;
+    atomic_bool starting;
 };
 
 directory_t *directory_new (void)
 {
     directory_t *self = memory_new (1, sizeof *self);
     self->shared = self;
+    self->due_ms = UINT64_MAX;
     pthread_mutex_init (&self->lock, NULL);
     return self;
 }
@@ -48,8 +66,10 @@ static directory_t *s_lock (directory_t *self)
 
 void directory_destroy (directory_t **self_p)
 {
-    if (*self_p)
-        pthread_mutex_destroy (&(*self_p)->lock);
+    if (!*self_p)
+        return;
+    roll_call_destroy (&(*self_p)->roll_call);
+    pthread_mutex_destroy (&(*self_p)->lock);
     free (*self_p);
     *self_p = NULL;
 }
@@ -60,15 +80,22 @@ void directory_lend (directory_t *self, cw_client_t *client)
     client->gathers = self != NULL;
     client->silence = self ? &self->silence : NULL;
     client->gateway = client->discovers = client->discovers && self;
-    if (client->gateway) {
+    client->service = self != NULL;
+    if (client->service) {
         directory_destroy (&client->directory);
         client->directory = self;
     }
 }
 
-static void s_copy (char *to, size_t size, bytes_t text)
+/*  Call this after each change of the affinity or the roll call. */
+static void s_publish (directory_t *self)
 {
-    snprintf (to, size, "%.*s", (int) text.size, text.size ? (const char *) text.data : "");
+    const affinity_t *affinity = &self->members.affinity;
+    self->digest = routing_table_digest (bytes_text (affinity->own.id));
+    self->starting = affinity->starting;
+    self->due_ms = self->roll_call              ? 0
+                   : affinity->former_count > 0 ? self->called_ms + WATCH_MS
+                                                : UINT64_MAX;
 }
 
 /*  Returns true if the member gets an entry. */
@@ -86,7 +113,7 @@ static bool s_add (directory_members_t *self, const cw_client_t *client,
     if (!stays || endpoint_split (member->client, &host, &port) ||
         (client->own && certificate_decode (member->key, entry->key) != 0))
         return false;
-    s_copy (entry->endpoint, sizeof entry->endpoint, member->client);
+    call_copy_text (entry->endpoint, sizeof entry->endpoint, member->client);
     self->count++;
     return true;
 }
@@ -117,15 +144,20 @@ static void s_fill (directory_t *self, const cw_client_t *client, const status_r
     const member_status_list_t *members = &status->members;
     const member_status_t *own = s_own_row (status);
     directory_members_t *known = &self->members;
-    bool other = !bytes_equal (status->cluster_id, bytes_text (known->cluster));
-    if (other || !self->heard)
+    affinity_t *affinity = &known->affinity;
+    if (!self->heard)
         self->start = (size_t) (client->id % UINT16_MAX);
-    if (own && given && (other || !self->heard))
-        s_copy (known->region, sizeof known->region, own->region);
-    s_copy (known->cluster, sizeof known->cluster, status->cluster_id);
+    if (own && given && !self->heard)
+        call_copy_text (known->region, sizeof known->region, own->region);
+    call_copy_text (affinity->own.name, sizeof affinity->own.name, status->cluster);
     self->heard = true;
-    self->adrift = !given || !own || bytes_equal (own->state, bytes_text ("left")) ||
-                   bytes_equal (own->state, bytes_text ("removed"));
+    bool left = !own || bytes_equal (own->state, bytes_text ("left")) ||
+                bytes_equal (own->state, bytes_text ("removed"));
+    self->adrift = !given || left;
+    if (!left && self->asked_ms > self->called_ms) {
+        affinity->follow_ms = 0;
+        self->verdict = AFFINITY_STAYS;
+    }
     known->count = 0;
     /* Each rank has two passes. The first takes one member of each machine, because the shards of
      * one machine could fill all entries. */
@@ -141,15 +173,19 @@ static void s_fill (directory_t *self, const cw_client_t *client, const status_r
         }
 }
 
-size_t directory_take (directory_t *self, const cw_client_t *client, bytes_t reply,
-                       uint64_t asked_ms, bool given)
+size_t directory_take (directory_t *self, const cw_client_t *client, link_t *link)
 {
     status_reply_t status;
-    if (codec_decode (&status_reply_schema, reply, &status, NULL) != 0)
+    if (codec_decode (&status_reply_schema, link->status.answer, &status, NULL) != 0)
         return 0;
+    bool given = !link->failover.away;
+    uint64_t asked_ms = link->failover.asked_ms;
+    if (link->failover.asked == link_number (link))
+        greeting_note_cluster (link, status.cluster_id);
+    if (given)
+        directory_adopt (client, status.cluster_id, status.cluster);
     self = s_lock (self);
-    bool ours = status.cluster_id.size > 0 &&
-                (given || bytes_equal (status.cluster_id, bytes_text (self->members.cluster)));
+    bool ours = self->digest != 0 && routing_table_digest (status.cluster_id) == self->digest;
     if (ours && asked_ms >= self->asked_ms) {
         self->asked_ms = asked_ms;
         s_fill (self, client, &status, given);
@@ -188,8 +224,12 @@ void directory_copy (directory_t *self, directory_members_t *members)
 void directory_recall (directory_t *self, const directory_members_t *members)
 {
     self = s_lock (self);
-    if (!self->heard)
-        self->members = *members;
+    roll_call_destroy (&self->roll_call);
+    self->members = *members;
+    self->members.affinity.starting = true;
+    self->heard = false;
+    self->pause_ms = 0;
+    s_publish (self);
     pthread_mutex_unlock (&self->lock);
 }
 
@@ -201,4 +241,119 @@ size_t directory_find (directory_t *self, size_t turn, directory_entry_t *entry)
         *entry = self->members.entries[turn % count];
     pthread_mutex_unlock (&self->lock);
     return count;
+}
+
+/* ---- which cluster ---- */
+
+void directory_set_log (directory_t *self, cw_log_t *log)
+{
+    self->shared->log = log;
+}
+
+uint64_t directory_digest (const directory_t *self)
+{
+    return self->shared->digest;
+}
+
+affinity_cluster_t directory_cluster (directory_t *self)
+{
+    self = s_lock (self);
+    affinity_cluster_t own = self->members.affinity.own;
+    pthread_mutex_unlock (&self->lock);
+    return own;
+}
+
+bool directory_is_starting (const directory_t *self)
+{
+    return self->shared->starting;
+}
+
+bool directory_trusts_first (const cw_client_t *client)
+{
+    return !client->service || client->given == 1;
+}
+
+void directory_adopt (const cw_client_t *client, bytes_t id, bytes_t name)
+{
+    directory_t *self = s_lock (client->directory);
+    affinity_cluster_t *own = &self->members.affinity.own;
+    if (!*own->id && directory_trusts_first (client)) {
+        call_copy_text (own->id, sizeof own->id, id);
+        call_copy_text (own->name, sizeof own->name, name);
+        s_publish (self);
+    }
+    pthread_mutex_unlock (&self->lock);
+}
+
+/*  A client that routes by the ring may know the members only from there. */
+static void s_begin_roll_call (directory_t *self, const cw_client_t *client, bool doubts)
+{
+    self->roll_call = roll_call_new (client);
+    self->watches = !doubts && !self->starting && self->verdict < AFFINITY_SILENT;
+    if (self->watches || !(client->gateway || client->seeks_owners || client->direct))
+        return;
+    const directory_members_t *known = &self->members;
+    for (size_t i = 0; i < known->count; i++)
+        roll_call_add (self->roll_call, known->entries[i].endpoint, known->entries[i].key);
+    size_t end = client->given + DIRECTORY_ENTRIES_COUNT - known->count;
+    for (size_t i = client->given; i < client->count && i < end; i++)
+        roll_call_add (self->roll_call, client->links[i].endpoint, client->links[i].key);
+}
+
+static void s_conclude_roll_call (directory_t *self, const cw_client_t *client,
+                                  affinity_roll_t roll, uint64_t now_ms)
+{
+    affinity_t *affinity = &self->members.affinity;
+    const affinity_cluster_t before = affinity->own;
+    roll.member_answers |= self->watches;
+    self->verdict = affinity_decide (affinity, roll, now_ms);
+    bool changed = strcmp (before.id, affinity->own.id) != 0;
+    if (changed) {
+        self->members.count = 0;
+        self->heard = self->adrift = false;
+    }
+    char sentence[LIMIT_SENTENCE_BYTES] = "";
+    roll_call_describe (self->roll_call, self->verdict, &before, &affinity->own, sentence);
+    cw_log_t *log = self->log ? self->log : client->log;
+    if (log && *sentence && strcmp (sentence, self->sentence) != 0)
+        log (client->log_argument, sentence);
+    memcpy (self->sentence, sentence, sizeof sentence);
+    self->called_ms = now_ms;
+    self->pause_ms = !*sentence || changed || self->watches ? FIRST_MS
+                     : self->verdict == AFFINITY_STAYS      ? WATCH_MS
+                                                            : DOUBT_MS;
+    roll_call_destroy (&self->roll_call);
+}
+
+void directory_tend (cw_client_t *client, bool doubts, uint64_t now_ms)
+{
+    if (!doubts && now_ms < client->directory->shared->due_ms)
+        return;
+    directory_t *self = s_lock (client->directory);
+    if (!self->roll_call && now_ms >= (doubts ? self->called_ms + self->pause_ms : self->due_ms))
+        s_begin_roll_call (self, client, doubts);
+    affinity_roll_t roll;
+    if (self->roll_call &&
+        roll_call_work (self->roll_call, client, self->members.affinity.own.id, now_ms, &roll))
+        s_conclude_roll_call (self, client, roll, now_ms);
+    s_publish (self);
+    pthread_mutex_unlock (&self->lock);
+}
+
+void directory_end_roll_call (directory_t *self)
+{
+    self = s_lock (self);
+    roll_call_destroy (&self->roll_call);
+    s_publish (self);
+    pthread_mutex_unlock (&self->lock);
+}
+
+affinity_verdict_t directory_explain (directory_t *self, char why[LIMIT_SENTENCE_BYTES])
+{
+    self = s_lock (self);
+    affinity_verdict_t verdict = self->verdict;
+    if (verdict > AFFINITY_SILENT)
+        memcpy (why, self->sentence, sizeof self->sentence);
+    pthread_mutex_unlock (&self->lock);
+    return verdict;
 }

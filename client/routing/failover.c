@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "cluster_check.h"
 #include "directory.h"
 #include "discovery.h"
 #include "silence.h"
@@ -32,11 +33,15 @@ static bool s_is_on (const cw_client_t *client)
     return client->discovers && !client->direct;
 }
 
+bool failover_is_for_any_member (const request_t *request)
+{
+    return HAS (request, request, key) || HAS (request, request, partition) ||
+           bytes_equal (request->op, bytes_text ("ring"));
+}
+
 bool failover_suits (const cw_client_t *client, const request_t *request)
 {
-    return s_is_on (client) &&
-           (client->gateway || HAS (request, request, key) || HAS (request, request, partition) ||
-            bytes_equal (request->op, bytes_text ("ring")));
+    return s_is_on (client) && (client->gateway || failover_is_for_any_member (request));
 }
 
 /* ---- learning ---- */
@@ -80,8 +85,9 @@ static void s_take_answer (cw_client_t *client, link_t *link, uint64_t now_ms)
 {
     if (!link->status.answer.data)
         return;
-    size_t members = directory_take (client->directory, client, link->status.answer,
-                                     link->failover.asked_ms, !link->failover.away);
+    if (!directory_trusts_first (client) && directory_digest (client->directory) == 0)
+        return; /* The first roll call has yet to say whether this answer counts. */
+    size_t members = directory_take (client->directory, client, link);
     bytes_clear (&link->status.answer);
     client->learn_ms += MAX (members * AGE_MEMBER_MS, AGE_MS) - AGE_MS;
     if (client->gateway && members <= 1) {
@@ -123,13 +129,13 @@ static void s_lead (cw_client_t *client, link_t *link, const directory_entry_t *
     link->failover.since_ms = link->failover.looked_ms = now_ms;
 }
 
-/*  Returns true if the connected node is silent, has left a try unanswered, or has replied
- *  `ask_another`. */
+/*  Returns true if the connected node is silent or a stranger, has left a try unanswered, or has
+ *  replied `ask_another`. */
 static bool s_is_useless (const cw_client_t *client, const link_t *link)
 {
     uint64_t number = link_number (link);
     return number != 0 && (link->silent == number || link->failover.refused == number ||
-                           silence_holds (client, link));
+                           silence_holds (client, link) || cluster_check_rejects (client, link));
 }
 
 static bool s_has_time (const link_failover_t *self, uint64_t now_ms)
@@ -180,7 +186,10 @@ static bool s_tend_given (cw_client_t *client, link_t *link, bool busy, uint64_t
     size_t count = directory_find (client->directory, self->turn, &entry);
     if (count == 0 || !s_do_all_fail (client, now_ms))
         return number != 0;
-    if (busy)
+    /* A stranger answers at once, so a search without a pause would flood it with connections. */
+    bool rests =
+        self->turn > count && cluster_check_rejects (client, link) && s_has_time (self, now_ms);
+    if (busy || rests)
         return false;
     if (self->turn > 0 && self->turn % count == 0)
         s_allow_more_time (self);

@@ -13,7 +13,9 @@
 
 #include "client/client.h"
 
-/*  Returns true if discovery is on, and any member can answer this request. */
+/*  Returns false if the request is about the node that gets it. */
+bool failover_is_for_any_member (const request_t *request);
+/*  Returns true if discovery is on, and a learned member may get this request. */
 bool failover_suits (const cw_client_t *client, const request_t *request);
 
 /*  Refreshes the directory when that is due, and points the link at another node if its node fails.

@@ -7,6 +7,7 @@
 #include "routing_table.h"
 
 #define AGAIN_MS 1000u /* then a greeting without an answer is repeated */
+#define SOON_MS 100u   /* the same after a provisional answer, until the cluster is known */
 
 /*  A greeting's id is this prefix and the low 32 bits of its time of sending. So even a late answer
  *  to an earlier greeting sets the clock correctly. A client's other ids begin at random. */
@@ -50,6 +51,28 @@ int greeting_encode (const link_t *link, const request_t *request, buffer_t *buf
     return codec_encode (&request_schema, &whole, buffer);
 }
 
+void greeting_note_cluster (link_t *link, bytes_t id)
+{
+    if (id.size == 0)
+        return;
+    link->named = (link_named_t){.number = link_number (link),
+                                 .belonging = LINK_IN_CLUSTER,
+                                 .digest = routing_table_digest (id)};
+    call_copy_text (link->named.id, sizeof link->named.id, id);
+}
+
+/*  A refusal takes back nothing that the node has said on this connection. */
+static void s_note_belonging (link_t *link, const ping_reply_t *pong)
+{
+    uint64_t number = link_number (link);
+    if (pong->cluster_id.size > 0)
+        greeting_note_cluster (link, pong->cluster_id);
+    else if (pong->bundles > 0)
+        link->named = (link_named_t){.number = number, .belonging = LINK_IN_NO_CLUSTER};
+    else if (!link->provisional && link->named.number != number)
+        link->named = (link_named_t){.number = number, .belonging = LINK_UNTOLD};
+}
+
 bool greeting_take (link_t *link, bytes_t frame)
 {
     ping_reply_t pong;
@@ -67,6 +90,7 @@ bool greeting_take (link_t *link, bytes_t frame)
         link->cluster = routing_table_digest (pong.cluster_id);
         link->provisional = bytes_equal (pong.status, bytes_text ("overloaded")) ||
                             (pong.bundles > 0 && link->cluster == 0);
+        s_note_belonging (link, &pong);
         uint32_t earlier_ms =
             (uint32_t) (link->greeted_ms -
                         bytes_read_number (pong.id.data + sizeof s_prefix, TIME_BYTES));
@@ -79,7 +103,10 @@ bool greeting_take (link_t *link, bytes_t frame)
 
 void greeting_send (link_t *link)
 {
-    if (link->greeted == link_number (link) && clock_now_ms () < link->greeted_ms + AGAIN_MS)
+    bool named = link->named.number == link_number (link) && link->named.digest != 0;
+    bool soon = greeting_is_answered (link) && link->provisional && !named;
+    if (link->greeted == link_number (link) &&
+        clock_now_ms () < link->greeted_ms + (soon ? SOON_MS : AGAIN_MS))
         return;
     link->greeted = link_number (link);
     link->greeted_ms = clock_now_ms ();

@@ -28,5 +28,7 @@ int greeting_encode (const link_t *link, const request_t *request, buffer_t *buf
 void greeting_send (link_t *link);
 /*  Takes a reply that belongs to no other request. Returns whether it answers greeting_send. */
 bool greeting_take (link_t *link, bytes_t frame);
+/*  Records the cluster that the node has named on this connection. An empty id is ignored. */
+void greeting_note_cluster (link_t *link, bytes_t id);
 
 #endif

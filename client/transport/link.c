@@ -31,6 +31,7 @@ void link_close (link_t *self)
     zmtp_destroy (&self->zmtp);
     self->silent = self->greeted = self->measured = self->timed = 0; /* connections count anew */
     self->failover = (link_failover_t){0};
+    self->named = (link_named_t){0};
     self->watch = (link_watch_t){0};
     self->status.pending = self->ring.pending = self->ping.pending = self->probe.pending = false;
     bytes_clear (&self->probe.answer);

@@ -52,7 +52,23 @@ typedef struct {
     link_peak_t ping_peak, reply_peak;
 } link_watch_t;
 
+typedef enum {
+    LINK_UNASKED,
+    LINK_IN_CLUSTER,
+    LINK_IN_NO_CLUSTER,
+    LINK_UNTOLD, /* The node is too old to tell, or refuses all requests. */
+} link_belonging_t;
+
+/*  What a node has said of its cluster, for cluster_check.c. */
 typedef struct {
+    uint64_t number; /* of the connection for which this holds */
+    link_belonging_t belonging;
+    uint64_t digest;                    /* the routing_table_digest of the cluster's id */
+    char id[sizeof "0123456789abcdef"]; /* for messages */
+    uint64_t refused;                   /* the connection on which a try was refused since */
+} link_named_t;
+
+typedef struct link {
     char *endpoint;
     uint64_t digest;             /* its link_digest */
     const cw_certificate_t *own; /* with CURVE, the client's; else NULL */
@@ -93,6 +109,7 @@ typedef struct {
     uint64_t took_us[2]; /* moving mean of read and write latency; 0: unknown */
     uint64_t took_ms[2]; /* when each was updated */
     link_failover_t failover;
+    link_named_t named;
     link_watch_t watch;
 } link_t;
 

@@ -32,7 +32,9 @@ static size_t s_take (directory_t *directory, const char *machines, uint64_t ask
     cr_assert_eq (codec_encode (&status_reply_schema, &status, &reply), 0);
     static cw_client_t client;
     client.id = client_id;
-    cr_assert_eq (directory_take (directory, &client, buffer_view (&reply), asked_ms, true), count);
+    client.directory = directory;
+    link_t link = {.status.answer = buffer_view (&reply), .failover.asked_ms = asked_ms};
+    cr_assert_eq (directory_take (directory, &client, &link), count);
     buffer_clear (&reply);
     return directory_find (directory, 0, NULL);
 }

@@ -111,6 +111,7 @@ class NewDisks(ClusterCase):
         commands = [self.way_out(node) for node in cluster.nodes]
         for node in cluster.nodes[:2]:
             with Web(node) as web:
+                web.may_say = b"leads to another cluster"
                 wait_for(lambda: web.status().get("summary", "").startswith("Two clusters have this name."), "the page")
                 self.assertEqual(web.status()["state"], "degraded")
                 self.assertEqual(set(parse_metrics(web.ask("/metrics")[2].decode())[0]["cartwheel_second_cluster"].values()), {1})

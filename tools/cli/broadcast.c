@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "command.h"
 #include "messages/memory.h"
 #include "region_report.h"
 #include "tools/common/print.h"
@@ -49,6 +50,8 @@ void broadcast_update (broadcast_t *self, const status_reply_t *view, bool skips
     callee_t **members = memory_new (view->members.count, sizeof (callee_t *));
     for (size_t i = 0; i < view->members.count; i++) {
         members[i] = s_recall (self, &view->members.items[i]);
+        contact_expect (&members[i]->contact, view->cluster_id);
+        contact_expect (&members[i]->detour, view->cluster_id);
         members[i]->reachable = view->members.items[i].reachable;
         members[i]->remote = !bytes_equal (view->members.items[i].region, region);
         members[i]->skipped = skips_down && !members[i]->reachable;
@@ -73,6 +76,16 @@ static bool s_ask_by_detour (const broadcast_t *self, callee_t *member, const ch
     return member->detour.busy;
 }
 
+/*  A given node has its address as its name, and the service's directory warns of it. */
+static void s_note_stranger (callee_t *member)
+{
+    const cw_client_t *client = member->contact.client;
+    bool stranger = !member->answered && cluster_check_met_stranger (client);
+    if (stranger && !member->stranger && strcmp (member->name, member->contact.endpoint) != 0)
+        command_say ("warning: %s does not answer: %s", member->name, cw_error (client));
+    member->stranger = stranger;
+}
+
 /*  Advances the member's request, and returns the contact to poll. If that contact is not busy, the
  *  request has ended. */
 static const contact_t *s_work (callee_t *member, const char *op, uint32_t wait_ms)
@@ -87,8 +100,10 @@ static const contact_t *s_work (callee_t *member, const char *op, uint32_t wait_
         if (!member->answered)
             s_ask (member, op, wait_ms);
     }
-    if (contact_work (&member->contact))
+    if (contact_work (&member->contact)) {
         member->answered = member->contact.status == CW_OK;
+        s_note_stranger (member);
+    }
     return member->detour.busy ? &member->detour : &member->contact;
 }
 

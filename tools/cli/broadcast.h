@@ -3,6 +3,9 @@
  *  The client ports of other regions may be closed. So `status` and `stats` go to their members by
  *  a detour through the connected node, and directly only if that fails. Each of the two
  *  tries has the full wait.
+ *
+ *  A node of another cluster at a member's address gets no request. It counts as a member that does
+ *  not answer, and a warning names it once.
  */
 #ifndef CARTWHEEL_BROADCAST_H
 #define CARTWHEEL_BROADCAST_H
@@ -25,6 +28,7 @@ typedef struct {
     bool skipped;       /* the caller sets it to leave the member out */
     request_t request;  /* the caller may set fields for the op */
     bool answered;      /* contact.answer has its reply */
+    bool stranger;      /* Its address has led to another cluster. */
     answer_t before;    /* its reply in the previous run; may be empty */
     uint64_t silent_ms; /* for the caller: since when the member is silent */
     contact_t contact;

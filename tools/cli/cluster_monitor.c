@@ -193,6 +193,7 @@ static bool s_any_given_serves (const cluster_monitor_t *self, const cw_client_t
         options.server_keys_count = 1;
         options.spare = token->spare;
     }
+    affinity_cluster_t cluster = directory_cluster (options.directory);
     options.directory = NULL;
     broadcast_t call = {.options = &options};
     char *list = memory_string (options.endpoints), *state = NULL;
@@ -200,6 +201,7 @@ static bool s_any_given_serves (const cluster_monitor_t *self, const cw_client_t
         const uint8_t *key = connect_server_key (&options, call.count);
         broadcast_add (&call, bytes_text (word), word,
                        key ? key : connect_server_key (&options, 0));
+        contact_expect (&call.members[call.count - 1]->contact, bytes_text (cluster.id));
     }
     free (list);
     broadcast_run (&call, "status", BROADCAST_BRIEF_MS);
@@ -425,8 +427,9 @@ cluster_monitor_t *cluster_monitor_new_unlisted (const options_t *options, const
 {
     monitor_plan_t plan = {0};
     member_file_introduce (options, address, &plan.report);
-    cluster_monitor_t *self =
-        s_new (options, options_discovers (options) ? directory_new () : NULL, name, &plan);
+    cluster_monitor_t *self = s_new (
+        options, options_discovers (options) ? directory_new_beside (options->directory) : NULL,
+        name, &plan);
     self->unlisted = true;
     self->runs = self->directory && s_start (self);
     return self;

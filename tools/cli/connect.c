@@ -10,6 +10,8 @@ static cw_client_t *s_configure (const options_t *options, cw_client_t *client)
         if (options->no_discovery)
             cw_set_discovery (client, false);
         directory_lend (options->directory, client);
+        if (options->cluster_id)
+            cluster_check_expect (client, bytes_text (options->cluster_id));
     }
     return client;
 }

@@ -3,6 +3,7 @@
 #define CARTWHEEL_TOOLS_CONNECT_H
 
 #include "client/cluster.h"
+#include "client/routing/cluster_check.h"
 #include "options.h"
 
 #define LOGIN_NODES_COUNT 8u /* A gateway's login uses at most so many given nodes. */
@@ -13,7 +14,8 @@ cw_client_t *connect_cluster (const options_t *options);
 cw_client_t *connect_user (const options_t *options, const credentials_t *token);
 
 /*  Returns a client of one node, whose public key is `node`, or NULL if the endpoint is invalid.
- *  While the secret changes, the client uses the command's server key, and also the spare port. */
+ *  While the secret changes, the client uses the command's server key, and also the spare port.
+ *  For a learned member, call cluster_check_expect with the id of the view that has listed it. */
 cw_client_t *connect_member (const options_t *options, const char *endpoint,
                              const cw_certificate_t *node, int timeout_ms);
 /*  Decodes a member's `key` from a reply to `status`. Returns false if a needed key is missing. */

@@ -37,9 +37,15 @@ void contact_close (contact_t *self)
     free (self->endpoint);
 }
 
+void contact_expect (contact_t *self, bytes_t cluster_id)
+{
+    call_copy_text (self->cluster_id, sizeof self->cluster_id, cluster_id);
+}
+
 void contact_ask (contact_t *self, const char *op, const request_t *request, uint32_t timeout_ms)
 {
     answer_clear (&self->answer);
+    cluster_check_expect (self->client, bytes_text (self->cluster_id));
     self->call = answer_prepare (&self->answer, op, request);
     self->job = (dispatch_t){.timeout_ms = timeout_ms, .try_ms = timeout_ms};
     self->asked_us = clock_now_us ();
@@ -82,5 +88,11 @@ bool contact_work (contact_t *self)
     call_set_reason (self->client, outcome.reason);
     if (outcome.decoded)
         self->answer.frame = outcome.decoded->call.frame;
+    if (self->status == CW_OK && self->answer.schema == &status_reply_schema) {
+        self->status =
+            cluster_check_take (self->client, self->job.link, self->answer.status.cluster_id);
+        if (self->status != CW_OK)
+            answer_clear (&self->answer);
+    }
     return true;
 }

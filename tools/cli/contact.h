@@ -8,9 +8,10 @@
 
 /*  A contact points into itself, so it must not be moved. */
 typedef struct {
-    char *endpoint;       /* after contact_ask_through, the member's name */
-    cw_certificate_t key; /* the node's, with CURVE */
-    cw_client_t *client;  /* NULL if the endpoint is invalid */
+    char *endpoint;                        /* after contact_ask_through, the member's name */
+    cw_certificate_t key;                  /* the node's, with CURVE */
+    cw_client_t *client;                   /* NULL if the endpoint is invalid */
+    char cluster_id[LIMIT_NAME_BYTES + 1]; /* of contact_expect */
     dispatcher_t *dispatcher;
     struct pollfd *items; /* one for each link of the client */
     dispatch_t job;
@@ -25,6 +26,8 @@ typedef struct {
 bool contact_open (contact_t *self, const options_t *options, const char *endpoint,
                    const uint8_t *key);
 void contact_close (contact_t *self);
+/*  Makes further requests fail at a node that is not in this cluster (cluster_check.h). */
+void contact_expect (contact_t *self, bytes_t cluster_id);
 
 /*  Starts a request without waiting. The request's bytes must stay valid while `busy` is set. */
 void contact_ask (contact_t *self, const char *op, const request_t *request, uint32_t timeout_ms);

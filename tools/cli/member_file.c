@@ -2,6 +2,7 @@
 #include "member_file.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,6 +18,7 @@
 #include "tools/common/print.h"
 
 #define FILE_BYTES 131072u /* enough for 256 given nodes */
+#define FILES_COUNT 64u    /* of one name in a folder */
 
 /* ---- reading ---- */
 
@@ -37,17 +39,36 @@ static bool s_take_node (directory_members_t *members, const char *endpoint, con
            (!key || certificate_decode (bytes_text (key), entry->key) == 0);
 }
 
+/*  A file of the state folder, and how it matches this service. */
+typedef struct {
+    enum { FILE_ABSENT, FILE_UNREADABLE, FILE_DAMAGED, FILE_WHOLE } state;
+    int error;
+    directory_members_t members;
+    size_t given, shared; /* its given addresses, and those that this service has too */
+    bool has_instance, same_instance;
+} found_t;
+
 /*  Returns false if the line is malformed. A line of a later release is skipped. */
-static bool s_take_line (const options_t *options, char *line, directory_members_t *members,
-                         bool *meant)
+static bool s_take_line (const member_file_t *self, char *line, found_t *found)
 {
+    directory_members_t *members = &found->members;
+    affinity_t *affinity = &members->affinity;
     char *value = line, *name = strsep (&value, " ");
     if (!value)
         return false;
-    if (strcmp (name, "given") == 0)
-        *meant = *meant || node_list_has (options->endpoints, value);
-    else if (strcmp (name, "cluster") == 0)
-        return s_copy (members->cluster, sizeof members->cluster, value);
+    if (strcmp (name, "given") == 0) {
+        found->given++;
+        found->shared += node_list_has (self->options->endpoints, value);
+    } else if (strcmp (name, "instance") == 0) {
+        found->has_instance = true;
+        found->same_instance = strcmp (value, self->instance) == 0;
+    } else if (strcmp (name, "cluster") == 0)
+        return s_copy (affinity->own.id, sizeof affinity->own.id, value);
+    else if (strcmp (name, "name") == 0)
+        return s_copy (affinity->own.name, sizeof affinity->own.name, value);
+    else if (strcmp (name, "former") == 0)
+        return affinity->former_count < AFFINITY_FORMER_COUNT &&
+               s_copy (affinity->former[affinity->former_count++], sizeof *affinity->former, value);
     else if (strcmp (name, "region") == 0)
         return s_copy (members->region, sizeof members->region, value);
     else if (strcmp (name, "node") == 0) {
@@ -57,21 +78,126 @@ static bool s_take_line (const options_t *options, char *line, directory_members
     return true;
 }
 
-static void s_recall (member_file_t *self, FILE *file)
+static void s_read (const member_file_t *self, const char *path, found_t *found)
 {
-    directory_members_t members = {0};
+    FILE *file = fopen (path, "re");
+    if (!file) {
+        found->error = errno;
+        found->state = errno == ENOENT || errno == ENOTDIR ? FILE_ABSENT : FILE_UNREADABLE;
+        return;
+    }
     char *text = memory_new (FILE_BYTES + 1, 1), *state = NULL;
     size_t size = fread (text, 1, FILE_BYTES, file);
+    fclose (file);
     bool whole = size > 0 && size == strlen (text) && text[size - 1] == '\n';
-    bool meant = false;
     for (char *line = strtok_r (text, "\n", &state); line && whole;
          line = strtok_r (NULL, "\n", &state))
-        whole = s_take_line (self->options, line, &members, &meant);
+        whole = s_take_line (self, line, found);
     free (text);
-    if (!whole || !*members.cluster)
+    found->state = whole && *found->members.affinity.own.id ? FILE_WHOLE : FILE_DAMAGED;
+}
+
+/* ---- choosing a file ---- */
+
+/*  How well a file suits this instance, the best first. */
+typedef enum {
+    MATCH_OWN,
+    MATCH_SAME_NODES, /* It is this service on another port, or a twin that needs the same text. */
+    MATCH_SPOILED,
+    MATCH_VACANT,
+    MATCH_OTHER, /* It is taken only if no file is vacant. */
+    MATCH_COUNT
+} match_t;
+
+static match_t s_match (const member_file_t *self, const found_t *found)
+{
+    if (found->state != FILE_WHOLE)
+        return found->state == FILE_ABSENT ? MATCH_VACANT : MATCH_SPOILED;
+    if (found->same_instance)
+        return MATCH_OWN;
+    size_t given = 1;
+    for (const char *at = self->options->endpoints; (at = strchr (at, ' ')); at++)
+        given++;
+    bool same = found->has_instance ? found->shared == found->given && found->given == given
+                                    : found->shared > 0;
+    return same ? MATCH_SAME_NODES : MATCH_OTHER;
+}
+
+static char *s_path (const char *stem, size_t number)
+{
+    return number == 0 ? print_format ("%s.members", stem)
+                       : print_format ("%s@%zu.members", stem, number + 1);
+}
+
+/*  Returns false if a running instance has the file. With F_OFD_SETLK, this one has it otherwise.
+ *  Where locks do not work, only the line `instance` keeps the files apart. */
+static bool s_is_free (const member_file_t *self, size_t number, int command)
+{
+    struct flock byte = {.l_type = F_WRLCK, .l_start = (off_t) number, .l_len = 1};
+    if (self->lock < 0)
+        return true;
+    if (fcntl (self->lock, command, &byte) != 0)
+        return errno != EAGAIN && errno != EACCES;
+    return command == F_OFD_SETLK || byte.l_type == F_UNLCK;
+}
+
+/*  Returns the number of the file that this instance writes, or FILES_COUNT if all are in use. */
+static size_t s_claim (const member_file_t *self, const found_t *files)
+{
+    for (match_t match = MATCH_OWN; match < MATCH_COUNT; match++)
+        for (size_t i = 0; i < FILES_COUNT; i++)
+            if (s_match (self, &files[i]) == match && s_is_free (self, i, F_OFD_SETLK))
+                return i;
+    return FILES_COUNT;
+}
+
+/*  Returns the file that a new instance begins with, or NULL. That of a stopped instance with some
+ *  of its addresses may be its own, from before a change of its options. */
+static const found_t *s_inherit (const member_file_t *self, const found_t *files)
+{
+    const found_t *best = NULL;
+    for (size_t i = 0; i < FILES_COUNT; i++)
+        if (files[i].state == FILE_WHOLE && files[i].shared > (best ? best->shared : 0) &&
+            (s_match (self, &files[i]) == MATCH_SAME_NODES || s_is_free (self, i, F_OFD_GETLK)))
+            best = &files[i];
+    return best;
+}
+
+static void s_recall (member_file_t *self, const char *stem)
+{
+    found_t *files = memory_new (FILES_COUNT, sizeof *files);
+    for (size_t i = 0; i < FILES_COUNT; i++) {
+        char *path = s_path (stem, i);
+        s_read (self, path, &files[i]);
+        free (path);
+    }
+    size_t number = s_claim (self, files);
+    self->path = number < FILES_COUNT ? s_path (stem, number) : NULL;
+    const found_t *found = self->path ? &files[number] : NULL;
+    if (!found)
+        command_say (
+            "warning: too many services share %s.members; name another folder with --state", stem);
+    else if (found->state == FILE_UNREADABLE)
+        command_say ("warning: %s cannot be read: %s", self->path, strerror (found->error));
+    else if (found->state == FILE_DAMAGED)
         command_say ("warning: %s is damaged; it is written anew when a node answers", self->path);
-    else if (meant)
-        directory_recall (self->options->directory, &members);
+    else if (s_match (self, found) >= MATCH_VACANT)
+        found = s_inherit (self, files);
+    if (found && found->state == FILE_WHOLE && found->shared > 0)
+        directory_recall (self->options->directory, &found->members);
+    free (files);
+}
+
+static char *s_name_instance (const options_t *options)
+{
+    char host[HOST_NAME_MAX + 1] = "";
+    gethostname (host, HOST_NAME_MAX);
+    bool backs_up = strcmp (options->command->name, "export") == 0;
+    char *text =
+        print_format ("%s %s", host, options_text (options, backs_up ? "--follow" : "--listen"));
+    char *line = print_ascii (bytes_text (text), false);
+    free (text);
+    return line;
 }
 
 void member_file_open (member_file_t *self, const options_t *options, const char *name)
@@ -81,19 +207,21 @@ void member_file_open (member_file_t *self, const options_t *options, const char
     const char *folder = given ? given : getenv ("STATE_DIRECTORY");
     if (!folder || !*folder || !options_discovers (options))
         return;
-    /* systemd puts colons between several folders. */
-    self->path =
-        print_format ("%.*s/%s.members", (int) strcspn (folder, given ? "" : ":"), folder, name);
-    FILE *file = fopen (self->path, "re");
-    if (file) {
-        s_recall (self, file);
-        fclose (file);
-    } else if (errno != ENOENT && errno != ENOTDIR)
-        command_say ("warning: %s cannot be read: %s", self->path, strerror (errno));
+    int size = (int) strcspn (folder, given ? "" : ":"); /* systemd may list several folders. */
+    char *stem = print_format ("%.*s/%s", size, folder, name);
+    char *lock = print_format ("%.*s/.%s.lock", size, folder, name);
+    self->instance = s_name_instance (options);
+    self->lock = open (lock, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+    s_recall (self, stem);
+    free (lock);
+    free (stem);
 }
 
 void member_file_close (member_file_t *self)
 {
+    if (self->instance && self->lock >= 0)
+        close (self->lock);
+    free (self->instance);
     free (self->path);
     free (self->saved);
     *self = (member_file_t){0};
@@ -101,8 +229,10 @@ void member_file_close (member_file_t *self)
 
 /* ---- writing ---- */
 
-static char *s_format (const options_t *options, const directory_members_t *members)
+static char *s_format (const member_file_t *self, const directory_members_t *members)
 {
+    const options_t *options = self->options;
+    const affinity_t *affinity = &members->affinity;
     buffer_t text;
     buffer_init (&text, SIZE_MAX);
     for (const char *word = options->endpoints; *(word += strspn (word, " "));) {
@@ -110,7 +240,11 @@ static char *s_format (const options_t *options, const directory_members_t *memb
         buffer_print (&text, "given %.*s\n", (int) size, word);
         word += size;
     }
-    buffer_print (&text, "cluster %s\n", members->cluster);
+    buffer_print (&text, "instance %s\ncluster %s\n", self->instance, affinity->own.id);
+    if (*affinity->own.name)
+        buffer_print (&text, "name %s\n", affinity->own.name);
+    for (size_t i = 0; i < affinity->former_count; i++)
+        buffer_print (&text, "former %s\n", affinity->former[i]);
     if (*members->region)
         buffer_print (&text, "region %s\n", members->region);
     for (size_t i = 0; i < members->count; i++) {
@@ -141,9 +275,9 @@ void member_file_save (member_file_t *self)
     if (!self->path)
         return;
     directory_copy (self->options->directory, &members);
-    if (!*members.cluster)
+    if (!*members.affinity.own.id)
         return;
-    char why[LIMIT_SENTENCE_BYTES], *text = s_format (self->options, &members);
+    char why[LIMIT_SENTENCE_BYTES], *text = s_format (self, &members);
     bool has = (self->saved && strcmp (text, self->saved) == 0) || s_write (self->path, text, why);
     if (!has && !self->fails)
         command_say ("warning: %s; the members are not remembered, so the next start needs a given "

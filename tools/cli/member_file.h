@@ -1,12 +1,14 @@
 /*  member_file.h - keeps the members that a service has learned, for its next start.
  *
- *  A token has the addresses of its day, and machines get replaced. The file only fills the
- *  service's directory (client/routing/directory.h), whose rules stay: a given node wins, and any
- *  other has to name the same cluster. A token proves the secret, and not the cluster. So the
- *  file counts only while one of the given addresses is the same.
+ *  The file fills the service's directory. It counts only while one of the given addresses is the
+ *  same, since a token proves the secret and not the cluster. Further instances in one folder have
+ *  NAME@2.members and so on. Each locks its byte of .NAME.lock while it runs.
  *
  *      given ENDPOINT        for each given node
+ *      instance HOST PLACE   PLACE is --listen or --follow; 0.9.0 lacks this, `name` and `former`
  *      cluster ID
+ *      name NAME             of the cluster
+ *      former ID             for each former cluster (client/routing/affinity.h)
  *      region NAME           only with regions
  *      node ENDPOINT [KEY]   for each other member; with certificates, its public key in Z85
  */
@@ -26,12 +28,14 @@
 /*  One thread at a time may use it. */
 typedef struct {
     const options_t *options;
-    char *path;  /* NULL: nothing is remembered */
+    char *path; /* NULL: nothing is remembered */
+    char *instance;
+    int lock;    /* valid with `instance`; -1: none */
     char *saved; /* what the file has, or NULL */
     bool fails;  /* The log has said that the file cannot be written. */
 } member_file_t;
 
-/*  Reads NAME.members of the state folder into `options->directory`. Damage draws a warning.
+/*  Reads this instance's file into `options->directory`. Damage draws a warning.
  *  The command must have MEMBER_FILE_OPTION. */
 void member_file_open (member_file_t *self, const options_t *options, const char *name);
 void member_file_close (member_file_t *self);

@@ -387,6 +387,19 @@ int options_parse_quorum (const char *word, cw_quorum_t *quorum)
     return *quorum == CW_QUORUM_EACH || !strcmp (word, "local") ? 0 : -1;
 }
 
+/*  `export` is a service only with --follow. */
+static bool s_is_service (const options_t *self)
+{
+    return s_find (self->command, "--state") &&
+           (!s_find (self->command, "--follow") || options_given (self, "--follow"));
+}
+
+static void s_warn (void *argument, const char *sentence)
+{
+    (void) argument;
+    command_say ("warning: %s", sentence);
+}
+
 int options_resolve (options_t *self)
 {
     if (options_parse_quorum (options_text (self, "--quorum"), &self->quorum)) {
@@ -400,8 +413,10 @@ int options_resolve (options_t *self)
     self->json = options_given (self, "--json");
     bool gateway = s_find (self->command, "--no-discovery");
     self->no_discovery = gateway && options_given (self, "--no-discovery");
-    if (gateway)
+    if (s_is_service (self)) {
         self->directory = directory_new ();
+        directory_set_log (self->directory, s_warn);
+    }
     const char *value;
     for (size_t i = 0; (value = options_nth (self, "--node", i)); i++)
         s_add_node (self, value);

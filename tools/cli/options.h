@@ -59,7 +59,8 @@ typedef struct {
     /* While the secret changes, a node also listens on its client port plus this offset
      * (security/spare). Unless it is 0, connect_cluster tries both ports. */
     uint16_t spare;
-    struct directory *directory; /* shared by a gateway's clients, or NULL; owned */
+    struct directory *directory; /* shared by a service's clients, or NULL; owned */
+    const char *cluster_id; /* if the endpoints are learned members, their cluster; else NULL */
     bool no_discovery;
     int timeout_ms;
     unsigned r; /* 0: the cluster's */

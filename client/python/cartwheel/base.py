@@ -51,7 +51,8 @@ def _links(given: Sequence[cluster.Endpoints], certificate: Optional[str], serve
     user = None if token is None else tokens.parse(token)
     endpoints = cluster.complete(endpoints if given or endpoints else (user and user.nodes) or (cluster.LOOPBACK,))
     if user:
-        return [Link(one, user.server) for one in dict.fromkeys(user.with_spares(endpoints))], user.own
+        return [Link(one, user.server, spare_port=one not in endpoints)
+                for one in dict.fromkeys(user.with_spares(endpoints))], user.own
     if len(server_keys) != (len(endpoints) if certificate else 0):
         raise ValueError("with CURVE a client needs its own certificate, and in server_keys one of each node, in order")
     own = Own(read_public(certificate), read_secret(certificate)) if certificate else None

@@ -19,8 +19,7 @@ import msgpack  # type: ignore[import]
 
 from .arguments import Bytes, given
 from .diagnosis import NO_NODE
-from .discovery import suits
-from .link import WRITES, Answer, Link, Map, Try, lacks_descriptors
+from .link import WRITES, Answer, Link, Map, Try, lacks_descriptors, suits
 from .nodes import Nodes
 from .reasons import reason_of
 from .tokens import UNKNOWN
@@ -397,6 +396,15 @@ class Call:
 
     def unreached(self, link: Link) -> CartwheelError:
         """The error of a call that sent nothing."""
+        if self.nodes.roll_call.trouble:
+            return CartwheelError("no_node", self.nodes.roll_call.trouble)
+        for one in self.nodes.given:
+            if one.is_stranger() and one.named:
+                return CartwheelError("no_node", "%s leads to another cluster; check where that address leads from "
+                                      "this machine" % one.endpoint)
+            if one.is_stranger():
+                return CartwheelError("unavailable", "%s leads to a node that is starting, or in no cluster; "
+                                      "see that node's log" % one.endpoint, "ask_another")
         if lacks_descriptors():  # libzmq's thread does not report this for its TCP sockets
             return CartwheelError("no_socket", "this program has no file descriptor left for a "
                                   "socket; close unused clients, or raise `ulimit -n`")

@@ -10,11 +10,12 @@ import logging
 import random
 import time
 from collections import Counter
-from typing import Any, Callable, Generator, List, Optional, Tuple
+from typing import Any, Callable, Dict, Generator, List, Optional, Tuple
 
 from .link import Answer, Link, Map, Try
 from .reasons import reason_of
 from .ring import endpoint_of, key_of
+from .roll_call import Address, Errand, RollCall
 
 CONNECT = 0.25  # seconds to connect; the time doubles after each pass over the members ...
 DOUBLINGS = 3   # ... up to 2
@@ -27,12 +28,6 @@ FIRST = 0.25    # a blocking client's max wait for its first `status`
 MEMBERS = 16
 
 Exchange = Generator[Try, Answer, Answer]
-Errand = Generator[Try, Answer, None]
-
-
-def suits(request: Map) -> bool:
-    """Returns True if any member can answer the request."""
-    return "key" in request or "partition" in request or request["op"] == "ring"
 
 
 def preferred(members: List[Map], region: object) -> List[Map]:
@@ -47,7 +42,9 @@ def preferred(members: List[Map], region: object) -> List[Map]:
 
 
 def _fails(link: Link, now: float) -> bool:
-    return link.silent or now < link.refuses_until if link.connected else now > link.missed + CONNECT
+    if link.connected and link.is_trusted():
+        return link.silent or now < link.refuses_until
+    return link.is_stranger() or now > link.missed + CONNECT
 
 
 def _sends_away(reply: Map) -> bool:
@@ -60,7 +57,9 @@ def _errand(one: Try, take: Callable[[Optional[Map]], object]) -> Errand:
 
 class Discovery:
     def __init__(self, given: List[Link], on: bool, launch: Callable[[Errand], None],
-                 close_link: Callable[[Link], None], switched: Callable[[], None]) -> None:
+                 close_link: Callable[[Link], None], switched: Callable[[], None], roll_call: RollCall,
+                 others: Dict[str, Link]) -> None:
+        self._roll_call, self._others = roll_call, others
         self._given, self._on = given, on
         self._launch, self._close, self._switched = launch, close_link, switched
         self.closed = False
@@ -71,7 +70,7 @@ class Discovery:
         self._proven = False
         self._cluster = ""  # the cluster's id
         self._region: object = None
-        self._members: List[Tuple[str, Optional[bytes]]] = []  # endpoint and key, the best first
+        self._members: List[Address] = []  # the best first
         self._turn = 0
         self._learn_at = self._probe_at = 0.0
         self._hold_until: Optional[float] = None  # None: some given node serves
@@ -80,14 +79,29 @@ class Discovery:
         """Forgets the spare after all connections were dropped."""
         self.spare, self._proven = None, False
 
+    def forget_members(self) -> None:
+        """The client belongs to another cluster now."""
+        self._members, self._learn_at = [], 0.0
+
+    def _known(self) -> List[Address]:
+        """With direct routing, the members are those of the ring."""
+        return self._members or [(link.endpoint, link.key) for link in self._others.values()][:MEMBERS]
+
+    def check(self, link: Link, now: float) -> None:
+        """Begins a roll call if one is due."""
+        if not self.closed:
+            self._roll_call.tend(link, self._known, now)
+
     def exchange(self, one: Try, anywhere: bool) -> Exchange:
         """Makes a try. Waits to connect are short, so that a new address or spare is used soon."""
         roams = anywhere and self._on
         limit, refusal = one.connect_until, None
         while True:
             now = time.monotonic()
+            if anywhere:
+                self.check(one.link, now)
             link = self._choose(one.link, now) if roams and self._members else one.link
-            look = min(limit, now + LOOK) if self._members or one.link.name else limit
+            look = min(limit, now + LOOK) if self._members or one.link.name or one.link.wanted else limit
             answer = yield (Try(link, dict(one.request), look, one.until, patience=one.patience, weight=one.weight)
                             if link else Try(one.link, {}, look, look))
             now = time.monotonic()
@@ -115,10 +129,10 @@ class Discovery:
                                  lambda status: self._take(status, not link.once)))
 
     def _take(self, status: Optional[Map], given: bool) -> bool:
-        """Returns whether the reply names our cluster. Only a given node says which that is."""
+        """Returns whether the reply names our cluster."""
         status, self.awaited_until = status or {}, 0.0
         cluster, listed = status.get("cluster_id"), status.get("members")
-        if not isinstance(cluster, str) or not isinstance(listed, list) or not (given or cluster == self._cluster):
+        if not isinstance(cluster, str) or not isinstance(listed, list) or not self._roll_call.is_ours(status):
             return False
         members: List[Any] = [one for one in listed if isinstance(one, dict)]
         itself: Map = next((one for one in members if one.get("name") == status.get("node")), {})
@@ -139,7 +153,7 @@ class Discovery:
 
     def _choose(self, link: Link, now: float) -> Optional[Link]:
         """Returns the link for a try at this given node, or None if it must wait for a spare."""
-        if not link.connected:
+        if not link.connected or not link.is_trusted():
             link.missed = min(link.missed, now)
         needed, spare = _fails(link, now) and self._all_fail(now), self.spare
         if needed and now >= self._probe_at:  # A ping shows when a given node is back.
@@ -147,7 +161,7 @@ class Discovery:
             for one in self._given:
                 self._launch(_errand(Try(one, {"op": "ping"}, now + HOLD, now + ANSWER), bool))
         if spare and self._proven:
-            if needed and spare.connected and not _fails(spare, now):
+            if needed and spare.connected and spare.named == link.wanted and not _fails(spare, now):
                 self._hold_until = now + HOLD
                 return spare
             if not spare.sent and not spare.waiting:

@@ -104,7 +104,8 @@ class Engine:
     def close(self) -> None:
         """Closes all connections permanently, and ends all calls."""
         self.nodes.closed = self.nodes.discovery.closed = True
-        for link in self.nodes.links():
+        links, self.nodes.roll_call.links = self.nodes.links(), []
+        for link in links:
             for attempt in [*link.waiting, *link.sent.values()]:
                 self._answer(attempt, Answer(sent=self._forget(attempt)))
             self._close(link)
@@ -275,9 +276,9 @@ class Engine:
         events = link.events()
         link.connected = bool(events & zmq.POLLOUT)
         link.reached |= link.connected
-        if link.connected:
+        if link.connected and link.is_trusted():
             link.missed = math.inf
-        else:
+        elif not link.connected:
             link.ahead_ms = None  # the next connection may reach another node
             link.tickets.clear()
         if events & zmq.POLLIN:

@@ -30,6 +30,9 @@ TIMEOUT_MS = 20000     # the longest time-out that a node accepts
 PATIENCE = 5.0         # seconds after which a socket that does not connect is replaced
 NAME_PATIENCE = 1.0    # the same if its host name has another address, or it connects only once
 GREET = 1.0            # between two pings that ask for a node's cluster
+GREET_SOON = 0.1       # the same after an answer without one
+RECONNECT = 0.1        # ZeroMQ's pause before it replaces a broken connection
+GREETING = b"greeting"  # the id of such a ping
 DENIED = 0.5           # the age at which a socket with a failed handshake is replaced
 CONNECT_MS = 2000      # the kernel would keep trying a vanished machine for two minutes
 # Detection of a vanished machine, as in client/transport/channel.c: DEAD_MS with unacknowledged data, TCP
@@ -49,6 +52,11 @@ Map = Dict[str, Any]
 
 def is_tcp(endpoint: object) -> bool:
     return isinstance(endpoint, str) and _TCP.match(endpoint) is not None
+
+
+def suits(request: Map) -> bool:
+    """Returns True if any member can answer the request."""
+    return "key" in request or "partition" in request or request["op"] == "ring"
 
 
 def lacks_descriptors() -> bool:
@@ -105,8 +113,12 @@ class Link:
     # The cluster id that the node must name before it gets a request, if any. Each connection then
     # has a socket of its own, because ZeroMQ reconnects unnoticed.
     cluster: object = None
-    named: object = None  # the id that the node has named
+    wanted: str = ""  # The same for a given node, and only for requests that any member can answer.
+    named: object = None  # the id that the node has named on this connection; empty: it is in no cluster
+    untold: bool = False  # It is too old to name one, or refuses all requests.
+    looked: float = 0.0   # when the socket's events were last read
     greet_at: float = 0.0
+    spare_port: bool = False  # of a token; these follow the other given nodes, in the same order
     socket: Optional["zmq.Socket[bytes]"] = None
     descriptor: int = -1
     watch: Optional["zmq.Socket[bytes]"] = None  # with a token: gets the event of a failed handshake
@@ -157,8 +169,7 @@ class Link:
         try:
             _align(socket)
             socket.ipv6 = "[" in self.address
-            if self.once or self.cluster:
-                socket.reconnect_ivl = -1
+            socket.reconnect_ivl = -1 if self.once or self.cluster else int(1000 * RECONNECT)
             socket.connect_timeout = CONNECT_MS
             socket.tcp_maxrt = DEAD_MS
             socket.tcp_keepalive, socket.tcp_keepalive_idle = 1, IDLE_S
@@ -178,7 +189,8 @@ class Link:
             self.close()
             raise
         self.socket, self.descriptor, self.silent = socket, int(socket.get(zmq.FD)), False
-        self.aligned, self.named, self.greet_at = True, None, 0.0
+        self.aligned = True
+        self._forget_cluster()
 
     def close(self) -> None:
         if self.socket is not None and self.watch is not None:
@@ -209,27 +221,61 @@ class Link:
         return ticket if ticket and self.events() & zmq.POLLOUT else None
 
     def is_trusted(self) -> bool:
+        if self.wanted:
+            return self.named == self.wanted or (self.untold and self.named is None)
         return not self.cluster or self.named == self.cluster
+
+    def is_stranger(self) -> bool:
+        """Whether this given node has said that it is not in the client's cluster."""
+        return bool(self.wanted) and self.named not in (None, self.wanted)
+
+    def _forget_cluster(self) -> None:
+        self.named, self.untold, self.greet_at = None, False, 0.0
+
+    def _note_cluster(self, reply: Map) -> None:
+        if reply.get("cluster_id"):
+            self.named = reply["cluster_id"]
+        elif reply.get("id") == GREETING:
+            self.untold = "bundles" not in reply and reply.get("status") != "overloaded"
+            if "bundles" in reply:
+                self.named = ""
+            if not self.untold:
+                self.greet_at = time.monotonic() + GREET_SOON
 
     def greet(self) -> bool:
         """Asks the node for its cluster's id, if that is due. Returns whether it did."""
-        if self.is_trusted() or self.socket is None or not self.connected or time.monotonic() < self.greet_at:
+        required = self.wanted or self.cluster
+        if not required or self.named == required or self.socket is None or not self.connected or time.monotonic() < self.greet_at:
             return False
         self.greet_at = time.monotonic() + GREET
         with contextlib.suppress(zmq.Again):
-            self.socket.send_multipart((b"", msgpack.packb({"op": "ping"})), zmq.DONTWAIT)
+            self.socket.send_multipart((b"", msgpack.packb({"op": "ping", "id": GREETING})), zmq.DONTWAIT)
         return True
 
     def has_room(self) -> bool:
-        return self.connected and len(self.sent) < self.window and self.is_trusted()
+        """Whether the first waiting try may be sent."""
+        if self.wanted and time.monotonic() > self.looked + RECONNECT / 2:
+            self.events()
+        return self.connected and len(self.sent) < self.window and (
+            self.is_trusted() or (bool(self.wanted) and not suits(self.waiting[0].request)))
 
     def patience(self) -> float:
         """The seconds that a socket gets to connect."""
         return NAME_PATIENCE if self.cluster or (self.name and len(self.name.endpoints) > 1) else PATIENCE
 
     def events(self) -> int:
-        """The socket's current events. Reading them also makes it process connection changes."""
-        return int(self.socket.get(zmq.EVENTS)) if self.socket is not None else 0
+        """The socket's current events. Reading them also makes it process connection changes.
+
+        Between two calls, ZeroMQ may have connected to another node. Its only trace is a signal on
+        the descriptor without a message, and the node must then name its cluster again."""
+        if self.socket is None:
+            return 0
+        looked, self.looked = self.looked, time.monotonic()
+        stirred = self.wanted and self.looked > looked + RECONNECT / 2 and _is_readable(self.descriptor)
+        events = int(self.socket.get(zmq.EVENTS))
+        if not events & zmq.POLLOUT or (stirred and not events & zmq.POLLIN):
+            self._forget_cluster()
+        return events
 
     def handshake_failure(self) -> int:
         """Returns the event after which ZeroMQ has given this socket up, or 0."""
@@ -308,8 +354,8 @@ class Link:
             frames = []
         self.aligned &= len(frames) == 2
         reply = read(frames[1]) if len(frames) == 2 and not frames[0] else None
-        if self.cluster and reply is not None:
-            self.named = reply.get("cluster_id", self.named)
+        if reply is not None:
+            self._note_cluster(reply)
         identity = reply.get("id") if reply is not None else None
         one = self.sent.pop(identity, None) if isinstance(identity, bytes) else None
         if one is None or reply is None:
@@ -323,6 +369,12 @@ class Link:
             self._transmit(one, "telling" if self.overrules else "")
             return None
         return one, reply
+
+
+def _is_readable(descriptor: int) -> bool:
+    poller = zmq.Poller()
+    poller.register(descriptor, zmq.POLLIN)
+    return bool(poller.poll(0))
 
 
 def _align(socket: "zmq.Socket[bytes]") -> None:

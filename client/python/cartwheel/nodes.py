@@ -11,9 +11,10 @@ import logging
 from dataclasses import dataclass
 from typing import Callable, Collection, Dict, List, Optional
 
-from .discovery import Discovery, Errand
+from .discovery import Discovery
 from .link import Link, Map
 from .ring import Ring
+from .roll_call import Errand, RollCall
 
 AVOID = 0.5         # seconds, doubled by each further failure ...
 DOUBLINGS = 5       # ... up to 16
@@ -41,9 +42,11 @@ class Traffic:
 class Nodes:
     def __init__(self, given: List[Link], direct: bool, discovery: bool, open_link: Callable[[Link], None],
                  close_link: Callable[[Link], None], launch: Callable[[Errand], None]) -> None:
-        self.discovery = Discovery(given, discovery and not direct, launch, close_link, self._switched)
         self.given = given
         self.others: Dict[str, Link] = {}  # the other nodes of the ring, by endpoint
+        self.roll_call = RollCall(given, launch, close_link, self._moved)
+        self.discovery = Discovery(given, discovery and not direct, launch, close_link, self._switched,
+                                   self.roll_call, self.others)
         self.direct = direct
         self.closed = False
         self.traffic = Traffic()
@@ -63,7 +66,13 @@ class Nodes:
 
     def links(self) -> List[Link]:
         spare = self.discovery.spare
-        return [*self.given, *self.others.values(), *([spare] if spare else [])]
+        return [*self.given, *self.others.values(), *([spare] if spare else []), *self.roll_call.links]
+
+    def _moved(self, cluster: str) -> None:
+        self.discovery.forget_members()
+        self._ring, self._due = None, 0.0
+        for link in self.others.values():
+            link.cluster = cluster
 
     def _switched(self) -> None:
         self.traffic.failovers += 1
@@ -77,6 +86,7 @@ class Nodes:
     def renew(self) -> None:
         """Forgets a pending ring request after all connections were dropped."""
         self.discovery.forget_spare()
+        self.roll_call.links = []
         self._asking = False
 
     # ---- choosing a node ----
@@ -95,6 +105,7 @@ class Nodes:
         for link in homes:
             if now >= link.avoided_until and self._proven(link):
                 return link
+            self.discovery.check(link, now)
             self._doubted |= not link.connected and now > link.opened + RING_HURRY
         start = self.given.index(self._current)
         turns = self.given[start:] + self.given[:start]
@@ -117,7 +128,7 @@ class Nodes:
 
     def next(self, link: Link, asked: Collection[Link], homes: List[Link], now: float) -> Link:
         """The node to try after `link`. Prefers untried nodes, then nodes that have not failed."""
-        everyone = self.links() if self.direct else self.given
+        everyone = [*self.given, *self.others.values()] if self.direct else self.given
         start = everyone.index(link) + 1 if link in everyone else 0
         turns = [one for one in everyone[start:] + everyone[:start] if one is not link]
         return max(turns, default=link, key=lambda one: (
@@ -167,9 +178,10 @@ class Nodes:
         except ValueError:
             self._doubted = True
             return
+        if not self.roll_call.is_ours(reply or {}):
+            return
         ours = self._ring
-        # A ring with another cluster id is always adopted: only a given node can have sent it.
-        if ours is not None and ring.cluster_id == ours.cluster_id:
+        if ours is not None:
             same = ring.cluster == ours.cluster
             if same and ring.version == ours.version:
                 self._confirmed = now

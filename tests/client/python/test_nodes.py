@@ -42,7 +42,7 @@ class Choice(unittest.TestCase):
 
     def test_which_ring_is_kept(self):
         for reply, now, host in ((ring(6, "new"), 101, "new"), (ring(5, "new"), 200, "old"), (ring(4, "new"), 129, "old"),
-                                 (ring(4, "new"), 130, "new"), (ring(1, "new", "other"), 101, "new"), (None, 101, "old")):
+                                 (ring(4, "new"), 130, "new"), (ring(1, "new", "other"), 101, "old"), (None, 101, "old")):
             nodes = new_nodes(direct=True)
             nodes.take_ring(ring(5, "old"), 100)
             nodes.take_ring(reply, now)

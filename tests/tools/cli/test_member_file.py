@@ -12,6 +12,7 @@ from commands import Ran, environment, start
 from following import Follower
 from harness import wait_for
 from real_redis import Wire
+from secure import Secure, new_secret
 from web_gateway import Web, absent_node, parse_metrics
 
 SECONDS = 90
@@ -31,10 +32,10 @@ class MemberFile(ClusterCase):
         path = self.state / (name + ".members")
         self.wait(lambda: path.exists() and "node " + node.client_endpoint in path.read_text(), "the members of " + name)
 
-    def gateway(self, node, *options):
+    def gateway(self, node, *options, token=""):
         address = harness.host_port(harness.free_endpoints(1)[0])
         process = start("redis", "--listen", "%s:%d" % address, "--node", node.client_endpoint, *options,
-                        env=environment(STATE_DIRECTORY="%s:/nowhere" % self.state))
+                        env=environment(STATE_DIRECTORY="%s:/nowhere" % self.state, CARTWHEEL_TOKEN=token))
         self.addCleanup(process.communicate)
         self.addCleanup(process.kill)
         said = ""
@@ -122,6 +123,30 @@ class MemberFile(ClusterCase):
         file.write_text(remembered)
         self.serves(self.gateway(shop[0]), b"tea")
         self.wait(lambda: file.read_text() != remembered, "the id of the rebuilt cluster")
+
+    def test_a_token_does_not_prove_the_cluster(self):
+        shop = Secure(2, n=1, r=1, w=1)
+        self.addCleanup(shop.close)
+        shop.give(new_secret())
+        shop.up()
+        token = shop.must("user", "add", "shop")
+        shop.must("put", "cart", "milk")
+        self.serves(gateway := self.gateway(shop[0], token=token), b"milk")
+        self.remembers("redis", shop[1])
+        gateway.stop()
+        self.assertEqual(self.gateway(absent_node(), token=token).get()[0], "-")
+
+    def test_instances_share_a_folder(self):
+        shop, staging = self.new_shop(2, b"milk"), self.new_shop(2, b"tea")
+        for name, cluster in ("redis", shop), ("redis@2", staging), ("redis@2", staging):
+            gateway = self.gateway(cluster[0])
+            self.remembers(name, cluster[1])
+            gateway.stop()
+        for name in "redis", "redis@3":  # These two run at once.
+            self.serves(self.gateway(shop[0]), b"milk")
+            self.remembers(name, shop[1])
+        self.remembers("redis@2", staging[1])
+        self.assertEqual(len(list(self.state.glob("*.members"))), 3)
 
 
 if __name__ == "__main__":

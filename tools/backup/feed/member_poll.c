@@ -87,12 +87,18 @@ static void s_take_view (member_poll_t *self, answer_t *answer)
     const member_status_list_t *all = &self->view.status.members;
     bytes_t region = s_own_row (&self->view.status)->region;
     status_reply_t local = {.node = bytes_lend (self->view.status.node),
+                            .cluster_id = bytes_text (self->cluster_id),
                             .members.items = memory_new (all->count, sizeof *all->items)};
     for (size_t i = 0; i < all->count; i++)
         if (!node_view_is_gone (&all->items[i]) && bytes_equal (all->items[i].region, region))
             local.members.items[local.members.count++] = all->items[i];
     broadcast_update (&self->calls, &local, false);
     free (local.members.items);
+}
+
+static cw_status_t s_fail_as_moved (member_poll_t *self)
+{
+    return s_fail (self, CW_UNAVAILABLE, "the nodes belong to another cluster now");
 }
 
 /*  Asks the nodes of --node after no member has answered, because all may have new addresses. */
@@ -111,7 +117,7 @@ static cw_status_t s_ask_given_nodes (member_poll_t *self)
         broadcast_clear (&self->calls);
         s_take_view (self, &answer);
     } else if (s_own_row (&answer.status))
-        status = s_fail (self, CW_UNAVAILABLE, "the nodes belong to another cluster now");
+        status = s_fail_as_moved (self);
     answer_clear (&answer);
     return status;
 }
@@ -314,6 +320,12 @@ cw_status_t member_poll_run (member_poll_t *self, tracker_t *tracker, bytes_t pr
     cw_status_t status = s_try (self, tracker, prefix, tracker->pass > 0 ? BRIEF_MS : WAIT_MS);
     if (status == CW_OK && s_misses_quorum (self, tracker))
         status = s_try (self, tracker, prefix, WAIT_MS);
+    if (self->options->directory) {
+        affinity_cluster_t own = directory_cluster (self->options->directory);
+        self->moved = *own.id && strcmp (own.id, self->cluster_id) != 0;
+    }
+    if (self->moved)
+        return s_fail_as_moved (self);
     if (status != CW_OK)
         return status;
     s_connect (self);
@@ -347,13 +359,20 @@ cw_status_t member_poll_open (member_poll_t *self, const options_t *options)
                             .readers = *options};
     self->readers.endpoints = NULL;
     self->readers.directory = NULL;
+    self->readers.cluster_id = self->cluster_id;
     self->readers.quorum = CW_QUORUM_LOCAL;
     self->readers.server_keys = memory_new (MEMBER_POLL_CONNECTIONS, sizeof (cw_certificate_t));
     if (!self->client)
         return s_fail (self, CW_UNAVAILABLE, "no connection can be opened");
+    uint64_t until_ms = clock_now_ms () + 2 * (uint64_t) AFFINITY_WAIT_MS;
     answer_t answer;
     cw_status_t status = answer_ask (&answer, self->client, "status", NULL);
     for (unsigned i = 0; i < RECALL_TRIES && status == CW_NO_NODE && s_needs_failover (self); i++)
+        status = answer_ask (&answer, self->client, "status", NULL);
+    /* A restart would begin that wait anew. */
+    while (status != CW_OK && status != CW_FORBIDDEN && options->directory &&
+           directory_explain (options->directory, self->why) == AFFINITY_WAITS &&
+           clock_now_ms () < until_ms)
         status = answer_ask (&answer, self->client, "status", NULL);
     if (status != CW_OK)
         return s_fail_as (self, status, self->client);

@@ -33,6 +33,7 @@ typedef struct {
     char why[LIMIT_SENTENCE_BYTES]; /* the cause of a failure, or else of the last missed member */
     reason_t reason;                /* of a failure that a node has caused */
     bool refused;                   /* The log has said that the nodes turn this client away. */
+    bool moved; /* A poll has failed because the service belongs to another cluster now. */
 } member_poll_t;
 
 /*  Learns the cluster's id and members. The caller closes the poll even after a failure. */

@@ -349,7 +349,8 @@ static cluster_monitor_t *s_new_monitor (const options_t *options)
     return monitor;
 }
 
-command_exit_t follow_export_run (const options_t *options)
+/*  Saves one cluster. Sets `moved` if it has ended because the backup belongs to another now. */
+static command_exit_t s_follow (const options_t *options, cluster_monitor_t *monitor, bool *moved)
 {
     follow_export_t *self = memory_new (1, sizeof *self);
     follower_t *follower = &self->follower;
@@ -362,7 +363,7 @@ command_exit_t follow_export_run (const options_t *options)
     *follower = (follower_t){.every_ms = options_number (options, "--every") * 1000,
                              .changed = s_take_change,
                              .argument = &self->writer};
-    self->monitor = s_new_monitor (options);
+    self->monitor = monitor;
     bool begun = follower_open (follower, cluster_monitor_options (self->monitor)) &&
                  s_ask_time (self) && backup_writer_lock (&self->writer) == 0 && s_resume (self) &&
                  s_begin_metrics (self);
@@ -380,14 +381,24 @@ command_exit_t follow_export_run (const options_t *options)
         s_write_metrics (self); /* The alert must also fire for a backup that has never begun. */
     if (!begun && *self->writer.why)
         command_say ("%s", self->writer.why);
-    command_exit_t result = follower_report (follower);
+    *moved = follower->members.moved;
+    command_exit_t result = *moved ? COMMAND_DONE : follower_report (follower);
     if (result == COMMAND_DONE && (!begun || self->failed || *self->writer.why))
         result = COMMAND_REFUSED;
     follower_close (follower);
-    cluster_monitor_destroy (&self->monitor);
     backup_users_clear (&self->users);
     backup_writer_clear (&self->writer);
     bytes_clear (&self->writer.excluded);
     free (self);
+    return result;
+}
+
+command_exit_t follow_export_run (const options_t *options)
+{
+    cluster_monitor_t *monitor = s_new_monitor (options);
+    command_exit_t result = COMMAND_DONE;
+    for (bool moved = true; moved && result == COMMAND_DONE;)
+        result = s_follow (options, monitor, &moved);
+    cluster_monitor_destroy (&monitor);
     return result;
 }

@@ -14,8 +14,9 @@
 
 /*  Sends the op to one member, with the action unless that is NULL. Unless `spare` is 0, the port
  *  at that offset is tried too. */
-static command_exit_t s_ask (const options_t *options, const member_status_t *member,
-                             uint16_t spare, const char *op, const char *action, answer_t *answer)
+static command_exit_t s_ask (const options_t *options, bytes_t cluster_id,
+                             const member_status_t *member, uint16_t spare, const char *op,
+                             const char *action, answer_t *answer)
 {
     request_t request = {0};
     options_t one = *options;
@@ -24,6 +25,7 @@ static command_exit_t s_ask (const options_t *options, const member_status_t *me
     if (action)
         GIVE_ADMIN (&request, action, bytes_text (action));
     cw_client_t *client = connect_member (&one, one.endpoints, one.server_keys, one.timeout_ms);
+    cluster_check_expect (client, cluster_id);
     command_exit_t result = client ? command_ask (answer, client, op, &request)
                                    : command_fail_reply ("a member has no endpoint");
     if (result != COMMAND_DONE)
@@ -37,13 +39,13 @@ static command_exit_t s_ask (const options_t *options, const member_status_t *me
 }
 
 /*  Waits until the member reaches all others, for `wait_ms` at most. */
-static command_exit_t s_await (const options_t *options, const member_status_t *member,
-                               uint16_t spare, uint64_t wait_ms)
+static command_exit_t s_await (const options_t *options, bytes_t cluster_id,
+                               const member_status_t *member, uint16_t spare, uint64_t wait_ms)
 {
     for (uint64_t until_ms = clock_now_ms () + wait_ms;;) {
         answer_t answer = {.status = {.has = 0}};
         poll (NULL, 0, wait_ms > 0 ? SECRET_CHANGE_RECONNECT_MS : 0);
-        command_exit_t result = s_ask (options, member, spare, "status", NULL, &answer);
+        command_exit_t result = s_ask (options, cluster_id, member, spare, "status", NULL, &answer);
         if (result != COMMAND_DONE)
             return result;
         bytes_t name = answer.status.node;
@@ -71,10 +73,12 @@ static command_exit_t s_step (const options_t *options, const status_reply_t *st
 {
     const member_status_t *member = &status->members.items[step->member];
     uint16_t spare = step->spare ? status->spare : 0;
-    command_exit_t result =
-        step->action ? s_ask (options, member, spare, "secret", step->action, NULL) : COMMAND_DONE;
-    return result == COMMAND_DONE && step->awaits ? s_await (options, member, spare, step->wait_ms)
-                                                  : result;
+    command_exit_t result = step->action ? s_ask (options, status->cluster_id, member, spare,
+                                                  "secret", step->action, NULL)
+                                         : COMMAND_DONE;
+    return result == COMMAND_DONE && step->awaits
+               ? s_await (options, status->cluster_id, member, spare, step->wait_ms)
+               : result;
 }
 
 /* ---- users without a new token ---- */
@@ -110,7 +114,8 @@ static command_exit_t s_finish (const options_t *options, cw_client_t *client)
     answer_t users = {.user = {.has = 0}};
     json_t *names = json_array ();
     if (result == COMMAND_DONE)
-        result = s_ask (options, &status->members.items[0], status->spare, "user", "list", &users);
+        result = s_ask (options, status->cluster_id, &status->members.items[0], status->spare,
+                        "user", "list", &users);
     if (result == COMMAND_DONE)
         s_name_locked_out (&users.user.users, names);
     key_step_t step;

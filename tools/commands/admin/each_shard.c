@@ -8,6 +8,7 @@
 #include "tools/common/print.h"
 
 static command_exit_t s_run_on (const options_t *options, const member_status_t *shard,
+                                bytes_t cluster_id,
                                 command_exit_t (*run) (const options_t *, cw_client_t *))
 {
     char *name = print_text (shard->name, false), *endpoint = print_text (shard->client, false);
@@ -15,6 +16,7 @@ static command_exit_t s_run_on (const options_t *options, const member_status_t 
     cw_client_t *client = connect_member_key (options, shard->key, key.public_key)
                               ? connect_member (options, endpoint, &key, options->timeout_ms)
                               : NULL;
+    cluster_check_expect (client, cluster_id);
     command_exit_t result = COMMAND_REFUSED;
     command_say ("going on with the shard %s", name);
     if (client)
@@ -40,7 +42,7 @@ command_exit_t each_shard_run (const options_t *options, cw_client_t *client,
         const member_status_t *member = &answer.status.members.items[i];
         if (!node_view_is_gone (member) && !bytes_equal (member->name, own->name) &&
             bytes_equal (node_view_name (member), node_view_name (own)))
-            result = s_run_on (options, member, run);
+            result = s_run_on (options, member, answer.status.cluster_id, run);
     }
     answer_clear (&answer);
     return result;

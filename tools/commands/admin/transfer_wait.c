@@ -106,9 +106,7 @@ static void s_ask_others (transfer_wait_t *self, const status_reply_t *view, out
         callee_t *member = self->all.members[i];
         const status_reply_t *own = &member->contact.answer.status;
         /* Another node may have the member's address. */
-        if (member->answered && bytes_equal (own->node, bytes_text (member->name)) &&
-            (own->cluster_id.size == 0 || view->cluster_id.size == 0 ||
-             bytes_equal (own->cluster_id, view->cluster_id))) {
+        if (member->answered && bytes_equal (own->node, bytes_text (member->name))) {
             member->silent_ms = 0;
             s_add (self, outlook, own);
         } else if (!member->skipped) {

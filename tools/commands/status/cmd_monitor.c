@@ -67,6 +67,8 @@ static int s_add_nodes (listener_t *self, broadcast_t *nodes)
         const contact_t *node = &nodes->members[i]->contact;
         if (node->status != CW_OK && !self->why)
             self->why = memory_string (cw_error (node->client));
+        if (nodes->members[i]->stranger)
+            continue;
         char *endpoint = stream_endpoint (node->endpoint, node->answer.status.monitor);
         rc = s_add (self, endpoint, node->key.public_key);
         free (endpoint);

@@ -141,6 +141,8 @@ static void s_widen (top_t *self)
                                                  .server_keys_count = count,
                                                  .spare = options->spare,
                                                  .directory = options->directory});
+    if (self->count > 0)
+        cluster_check_expect (self->client, bytes_text (self->nodes[0].contact->cluster_id));
     free (keys);
     free (all);
 }

@@ -406,7 +406,6 @@ command_exit_t gateway_begin (gateway_t *self, const char *listen, const char *t
     size_t room = listener_make_room (LIMIT_HTTP_CONNECTIONS_COUNT);
     if (gateway_connect (self, LIMIT_HTTP_THREADS_COUNT))
         return COMMAND_REFUSED;
-    multiplexer_learn (self->multiplexer);
     monitor_plan_t plan = {.borrows = self->logins && !self->token};
     gateway_monitor_describe (&plan.report, options, &self->http.listener);
     self->monitor = (gateway_monitor_t){.cluster = cluster_monitor_new (options, &plan),
@@ -415,6 +414,7 @@ command_exit_t gateway_begin (gateway_t *self, const char *listen, const char *t
                                         .measured_ms = clock_now_ms ()};
     if (!self->monitor.cluster)
         return COMMAND_REFUSED;
+    multiplexer_learn (self->multiplexer); /* The monitor has read the remembered members. */
     const http_server_options_t serving = {.handle = gateway_handle,
                                            .completed = gateway_completed,
                                            .argument = self,

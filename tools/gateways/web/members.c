@@ -61,14 +61,17 @@ static bool s_is_meant (member_change_t *self, cw_client_t *node)
     return s_went (self, node, status);
 }
 
-/*  A client of the node that joins or leaves. NULL after a failure. */
-static cw_client_t *s_reach (member_change_t *self, const char *endpoint, bytes_t key)
+/*  A client of the node that joins or leaves, or NULL after a failure. One that joins has no
+ *  `cluster_id`. */
+static cw_client_t *s_reach (member_change_t *self, const char *endpoint, bytes_t key,
+                             bytes_t cluster_id)
 {
     cw_certificate_t its = {{0}, {0}};
     bool valid =
         !strpbrk (endpoint, " \t\n,") && connect_member_key (self->options, key, its.public_key);
     cw_client_t *node =
         valid ? connect_member (self->options, endpoint, &its, self->options->timeout_ms) : NULL;
+    cluster_check_expect (node, cluster_id);
     if (!node) {
         self->status = CW_BAD_REQUEST;
         self->why = print_format (
@@ -93,7 +96,7 @@ static cw_client_t *s_reach_member (member_change_t *self, cw_client_t *client)
         }
     if (found) {
         char *endpoint = print_text (found->client, false);
-        node = s_reach (self, endpoint, found->key);
+        node = s_reach (self, endpoint, found->key, answer.status.cluster_id);
         free (endpoint);
     } else if (self->status == CW_OK)
         s_went (self, client,
@@ -139,7 +142,8 @@ static void s_run (task_t *task, cw_client_t *client)
         return;
     switch (self->kind) {
     case CHANGE_JOIN:
-        node = self->acts ? s_reach (self, self->endpoint, bytes_text (self->key)) : NULL;
+        node = self->acts ? s_reach (self, self->endpoint, bytes_text (self->key), (bytes_t){0})
+                          : NULL;
         if (node)
             s_went (self, node, cw_join (node, self->seed, &reply));
         break;

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "client/routing/directory.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
 #include "tools/cli/command.h"
@@ -69,6 +70,7 @@ static void s_destroy (target_t *target)
     json_decref (target->stats);
     json_decref (target->pong);
     free (target->refusal);
+    free (target->stranger);
     free (target->sentence);
     free (target->summary);
     free (target->stream);
@@ -78,7 +80,7 @@ static void s_destroy (target_t *target)
 
 int poller_begin (poller_t *self, const options_t *options)
 {
-    *self = (poller_t){.options = options};
+    *self = (poller_t){.options = options, .client = connect_cluster (options)};
     char *list = memory_string (options->endpoints);
     char *state = NULL;
     size_t number = 0;
@@ -94,7 +96,7 @@ int poller_begin (poller_t *self, const options_t *options)
             rc = -1;
     }
     free (list);
-    return self->count ? rc : -1;
+    return self->count && self->client ? rc : -1;
 }
 
 void poller_end (poller_t *self)
@@ -102,6 +104,7 @@ void poller_end (poller_t *self)
     for (size_t i = 0; i < self->count; i++)
         s_destroy (self->targets[i]);
     free (self->targets);
+    cw_destroy (&self->client);
     json_decref (self->ring);
     *self = (poller_t){0};
 }
@@ -286,7 +289,9 @@ static void s_meet_members (poller_t *self, const json_t *status)
 void poller_meet (poller_t *self, bytes_t reply)
 {
     json_t *status = reply.size > 0 && !poller_view_source (self) ? print_json (reply) : NULL;
-    s_meet_members (self, status);
+    const char *id = json_string_value (json_object_get (status, "cluster_id"));
+    if (id && strcmp (id, self->cluster_id) == 0)
+        s_meet_members (self, status);
     json_decref (status);
 }
 
@@ -306,7 +311,8 @@ static void s_take_status (poller_t *self, target_t *target, contact_t *contact)
     target->health = health_judge (condition, &target->sentence);
     target->answered_ms = now_ms;
     free (target->stream);
-    target->stream = stream_endpoint (target->contact.endpoint, condition->monitor);
+    target->stream =
+        target->stranger ? NULL : stream_endpoint (target->contact.endpoint, condition->monitor);
     const char *name = json_string_value (json_object_get (status, "node"));
     if (name)
         s_rename (target, name);
@@ -478,16 +484,51 @@ static void s_note_refusal (target_t *target)
     target->refusal = refused ? print_text (bytes_text (cw_error (contact->client)), false) : NULL;
 }
 
+/*  A stranger's events are not followed. The directory warns of one at a given address. */
+static void s_note_stranger (poller_t *self, target_t *target)
+{
+    const contact_t *contact = &target->contact;
+    bool was = target->stranger != NULL;
+    free (target->stranger);
+    target->stranger = NULL;
+    if (contact->status == CW_OK || !cluster_check_met_stranger (contact->client))
+        return;
+    target->stranger = print_text (bytes_text (cw_error (contact->client)), false);
+    self->doubts |= target->given;
+    if (!was && !target->given)
+        command_say ("warning: %s does not answer: %s", target->name, target->stranger);
+    free (target->stream);
+    target->stream = NULL;
+}
+
+/*  Returns false if the reply names a cluster, but the page has not chosen its own yet. */
+static bool s_may_show (poller_t *self, const target_t *target)
+{
+    const status_reply_t *status = &target->contact.answer.status;
+    if (*self->cluster_id || target->ask != ASK_STATUS || status->cluster_id.size == 0)
+        return true;
+    directory_adopt (self->client, status->cluster_id, status->cluster);
+    self->doubts = true;
+    return false;
+}
+
 static void s_work (poller_t *self, target_t *target)
 {
     static const char *const ops[ASK_NOTHING] = {"status", "stats", "ping", "ring", "plan"};
     contact_t *contact = &target->contact;
     for (;;) {
+        contact_expect (contact, bytes_text (self->cluster_id));
         if (!contact->busy && clock_now_ms () >= target->due_ms)
             contact_ask (contact, ops[target->ask], NULL, POLLER_ANSWER_MS);
         if (!contact_work (contact))
             return;
         s_note_refusal (target);
+        s_note_stranger (self, target);
+        if (target->stranger || (contact->status == CW_OK && !s_may_show (self, target))) {
+            target->ask = ASK_STATUS;
+            target->due_ms = clock_now_ms () + POLLER_ROUND_MS;
+            return;
+        }
         if (contact->status == CW_OK)
             s_take (self, target);
         if (contact->status != CW_OK && clock_now_ms () >= contact->job.deadline_ms)
@@ -556,8 +597,23 @@ static void s_forget (poller_t *self)
     self->count = kept;
 }
 
+/*  If the page belongs to another cluster now, it forgets all and begins with the given nodes. */
+static void s_follow_directory (poller_t *self)
+{
+    const options_t *options = self->options;
+    affinity_cluster_t own = directory_cluster (options->directory);
+    if (strcmp (own.id, self->cluster_id) != 0) {
+        poller_end (self);
+        poller_begin (self, options);
+        memcpy (self->cluster_id, own.id, sizeof own.id);
+    }
+    directory_tend (self->client, self->doubts, clock_now_ms ());
+    self->doubts = false;
+}
+
 void poller_work (poller_t *self)
 {
+    s_follow_directory (self);
     /* New nodes are appended, and are polled in the same pass. */
     for (size_t i = 0; i < self->count; i++) {
         s_work (self, self->targets[i]);

@@ -33,6 +33,7 @@ typedef struct {
     uint64_t answered_ms; /* 0: never */
     uint64_t heard_ms;    /* time of its last monitor event; 0: never */
     char *refusal;        /* why it has turned the last request away; NULL: it has not */
+    char *stranger;       /* where its address leads, if not to the page's cluster; else NULL */
     health_t health;
     char *sentence; /* of health.h */
     char *summary;
@@ -50,6 +51,9 @@ typedef struct {
 
 typedef struct {
     const options_t *options;
+    cw_client_t *client; /* lends its addresses and credentials to the directory's roll calls */
+    char cluster_id[LIMIT_NAME_BYTES + 1]; /* of all that is shown; empty: not known yet */
+    bool doubts; /* A given node has named a cluster that is not this one. */
     target_t **targets;
     size_t count;
     json_t *ring;         /* the reply to `ring` of one of them; NULL: none yet */

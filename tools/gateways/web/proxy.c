@@ -39,20 +39,22 @@ static char *s_list_members (const poller_t *poller, cw_certificate_t *keys, siz
 
 bool proxy_connect (proxy_t *self)
 {
+    bool same = strcmp (self->cluster_id, self->poller->cluster_id) == 0;
     if (self->gateway.asleep)
-        return true;
+        return same;
     size_t count;
     cw_certificate_t keys[LIMIT_WEB_NODES_COUNT] = {0};
     char *list = s_list_members (self->poller, keys, &count);
-    if (!count || (self->gateway.multiplexer && !strcmp (list, self->options.endpoints) &&
+    if (!count || (same && self->gateway.multiplexer && !strcmp (list, self->options.endpoints) &&
                    !memcmp (keys, self->keys, sizeof keys))) {
         free (list);
-        return self->gateway.multiplexer;
+        return same && self->gateway.multiplexer;
     }
     gateway_disconnect (&self->gateway);
     free (self->options.endpoints);
     self->options.endpoints = list;
     self->options.server_keys_count = count;
+    memcpy (self->cluster_id, self->poller->cluster_id, sizeof self->cluster_id);
     memcpy (self->keys, keys, sizeof keys);
     return !gateway_connect (&self->gateway, PROXY_THREADS_COUNT);
 }
@@ -224,6 +226,8 @@ int proxy_begin (proxy_t *self, const options_t *options, proxy_access_t access,
     self->operate = access.operate;
     self->options = *options;
     self->options.endpoints = NULL;
+    self->options.directory = NULL;
+    self->options.cluster_id = self->cluster_id;
     self->options.server_keys = self->keys;
     self->gateway.options = &self->options;
     self->gateway.routes = s_routes;

@@ -21,7 +21,8 @@ typedef struct {
     bool operate;
     options_t options; /* the command line's, except `endpoints` (owned) and `server_keys` */
     cw_certificate_t keys[LIMIT_WEB_NODES_COUNT];
-    size_t inspections; /* that wait for a worker or a node */
+    char cluster_id[LIMIT_NAME_BYTES + 1]; /* that the clients expect */
+    size_t inspections;                    /* that wait for a worker or a node */
 } proxy_t;
 
 /*  Reads the token. On failure, prints the error and returns -1. Always call proxy_end. */

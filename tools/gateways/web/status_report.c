@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "client/routing/directory.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
@@ -152,6 +153,8 @@ static json_t *s_node (const poller_t *poller, const target_t *target, const jso
     const char *refusal = poller_refusal (poller, target);
     if (refusal)
         json_object_set_new (node, "refusal", json_string (refusal));
+    if (target->stranger)
+        json_object_set_new (node, "stranger", json_string (target->stranger));
     json_t *offset = report_clock_offset (poller, target->name);
     if (offset && llabs (json_integer_value (offset)) > LIMIT_CLOCK_MS)
         json_object_set (node, "clock_offset", offset);
@@ -198,6 +201,11 @@ static target_t **s_shown (const poller_t *poller, size_t *count)
 /*  The sentence for a cluster in which no node responds. */
 static json_t *s_silence (const poller_t *poller)
 {
+    char why[LIMIT_SENTENCE_BYTES] = "";
+    directory_explain (poller->options->directory, why);
+    json_t *sentence = *why ? json_sprintf ("unreachable: %s", why) : NULL;
+    if (sentence)
+        return sentence;
     const char *cluster = json_string_value (json_object_get (poller->ring, "cluster"));
     return cluster ? json_sprintf ("unreachable: no node of cluster %s answers", cluster)
                    : json_sprintf ("unreachable: no node answers at %s; check that one runs with "

@@ -5,6 +5,7 @@ interface NodeStatus {
     client: string;
     answers: boolean;
     refusal?: string;
+    stranger?: string;
     silent: number | null;
     missed_by: string[];
     fault?: string;

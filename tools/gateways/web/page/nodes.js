@@ -9,6 +9,8 @@ function stateOf (node)
         return ['bad', node.fault === 'cpu' ? 'lacks CPU time' : `${node.fault} does not answer`];
     if (node.refusal)
         return ['warn', 'refuses this page'];
+    if (node.stranger && !node.answers)
+        return ['bad', 'address leads to another cluster'];
     if (!node.answers) // if the other nodes reach it, only this page's server does not
         return ['bad', node.missed_by.length ? 'down' : 'no answer'];
     if (node.missed_by.length)

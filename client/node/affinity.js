@@ -1,0 +1,57 @@
+/*  affinity.js - the rule that says which cluster a client belongs to.
+ *
+ *  It is a pure function of a *roll call*: what the given addresses and the learned members answer
+ *  at one time. client/routing/affinity.h is the same in C, where it also covers a service's start.
+ */
+
+/** @typedef {{ id: string, name: string }} Identity An empty name is not known. */
+
+const WAIT_MS = 30000; // for a silent given address, which may have the own cluster
+const FORMER = 4; // Beyond that, the oldest is forgotten.
+
+/** @type {Record<string, string>} */
+export const MEANINGS = {
+  stays: "such an address is skipped; correct the given addresses",
+  follows: "no member answers, so it follows its given addresses",
+  returns: "it returns to its former cluster",
+  waits: "no member answers, and it waits 30 s for its silent addresses before it follows the others",
+  refuses: "no member answers; start one, or correct the given addresses",
+  split: "no member answers; start one, or give addresses of one cluster only",
+};
+
+export class Affinity {
+  /** @type {string[]} the ids of the clusters that it has left, the oldest first */
+  former = [];
+  followAt = 0; // the end of the wait, or 0; any answer of `own` may clear it
+
+  /** @param {Identity} own */
+  constructor (own) {
+    this.own = own;
+  }
+
+  /** Returns a key of MEANINGS, or `silent`. `given` has null for each silent address.
+   *  @type {(given: (Identity | null)[], memberAnswers: boolean, time: number) => string} */
+  decide (given, memberAnswers, time) {
+    const followAt = this.followAt || time + WAIT_MS;
+    this.followAt = 0;
+    const found = new Map(given.flatMap((one) => (one ? [[one.id, one]] : [])));
+    for (const [index, id] of this.former.entries()) {
+      const former = found.get(id);
+      if (!former) continue;
+      this.own = former;
+      this.former.length = index;
+      return "returns";
+    }
+    if (memberAnswers || found.has(this.own.id)) return "stays";
+    if (found.size !== 1) return found.size > 0 ? "split" : "silent";
+    const [other] = found.values();
+    if (given.includes(null) && (!other.name || other.name !== this.own.name)) return "refuses";
+    if (given.includes(null) && time < followAt) {
+      this.followAt = followAt;
+      return "waits";
+    }
+    this.former = [...this.former, this.own.id].slice(-FORMER);
+    this.own = other;
+    return "follows";
+  }
+}

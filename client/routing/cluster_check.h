@@ -1,0 +1,36 @@
+/*  cluster_check.h - lets a connection carry requests only after its node has named our cluster.
+ *
+ *  The dispatcher asks here before each try. A greeting or a reply to `status` names the cluster,
+ *  for one connection. A *stranger* is a node that names another cluster, or belongs to none.
+ *
+ *  A client's cluster is that of its directory, where a stranger at a given address causes a roll
+ *  call (affinity.h). A client for a learned member *expects* a fixed cluster instead.
+ */
+#ifndef CARTWHEEL_CLIENT_CLUSTER_CHECK_H
+#define CARTWHEEL_CLIENT_CLUSTER_CHECK_H
+
+#include "client/call.h"
+
+struct link;
+
+/*  Makes each request to a stranger fail at once with CW_NO_NODE, without being sent. An empty id
+ *  ends that. NULL is ignored, and so is a client with a service's directory. */
+void cluster_check_expect (cw_client_t *client, bytes_t id);
+/*  Takes the id from a reply to the caller's own `status`, since a node can change its cluster and
+ *  keep its connections. Returns CW_OK, or fails the call if the client expects another one. */
+cw_status_t cluster_check_take (cw_client_t *client, size_t link, bytes_t id);
+/*  Returns true if a node of such a client has named another cluster. One that names none may be a
+ *  member that starts. */
+bool cluster_check_met_stranger (const cw_client_t *client);
+
+/*  Greets a given node if that is due, and advances the roll call. */
+void cluster_check_tend (cw_client_t *client, struct link *link, uint64_t now_ms);
+/*  Returns true if the link's connection may carry a request. */
+bool cluster_check_admits (const cw_client_t *client, const struct link *link);
+/*  Returns true if it leads to a stranger. While an answer is awaited, neither holds. */
+bool cluster_check_rejects (const cw_client_t *client, const struct link *link);
+/*  Says why the link is rejected. A client that expects a cluster asks again in its next try. */
+void cluster_check_refuse (const cw_client_t *client, struct link *link,
+                           char message[CALL_MESSAGE_CHARS]);
+
+#endif

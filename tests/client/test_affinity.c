@@ -1,0 +1,61 @@
+/*  test_affinity.c - the rule for a client's cluster follows the table in cases.json. */
+#include <criterion/criterion.h>
+#include <jansson.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "client/routing/affinity.h"
+
+#define GIVEN_COUNT 4u
+
+static size_t s_parse (const char *words, affinity_cluster_t *clusters)
+{
+    size_t count = 0;
+    for (; *words; words += strspn (words, " ")) {
+        size_t size = strcspn (words, " ");
+        cr_assert_lt (count, GIVEN_COUNT);
+        affinity_cluster_t *one = &clusters[count++];
+        *one = (affinity_cluster_t){0};
+        memcpy (one->id, words, *words == '-' ? 0 : size);
+        memcpy (one->name, words, size - 1);
+        words += size;
+    }
+    return count;
+}
+
+static void s_play (const json_t *row)
+{
+    static const char *const verdicts[] = {"stays",  "adopts", "follows", "returns",
+                                           "silent", "waits",  "refuses", "split"};
+    affinity_cluster_t given[GIVEN_COUNT] = {0};
+    s_parse (json_string_value (json_object_get (row, "own")), given);
+    affinity_t affinity = {.own = given[0], .starting = json_object_get (row, "starts") != NULL};
+    const json_t *calls = json_object_get (row, "calls");
+    for (size_t i = 0; i < json_array_size (calls); i++) {
+        int second, member_answers;
+        const char *words, *expected, *own;
+        cr_assert_eq (json_unpack (json_array_get (calls, i), "[isbss]", &second, &words,
+                                   &member_answers, &expected, &own),
+                      0);
+        affinity_roll_t roll = {given, s_parse (words, given), member_answers};
+        const char *verdict = verdicts[affinity_decide (&affinity, roll, 1000 * (uint64_t) second)];
+        cr_expect (strcmp (verdict, expected) == 0 && strcmp (affinity.own.id, own) == 0,
+                   "%s, at %d s: %s %s", json_string_value (json_object_get (row, "name")), second,
+                   verdict, affinity.own.id);
+    }
+}
+
+Test (affinity, follows_the_table)
+{
+    char path[PATH_MAX];
+    const char *source = getenv ("CARTWHEEL_SOURCE");
+    snprintf (path, sizeof path, "%s/tests/client/cases.json", source ? source : "..");
+    json_t *cases = json_load_file (path, JSON_ALLOW_NUL, NULL);
+    const json_t *rows = json_object_get (cases, "affinity");
+    cr_assert_gt (json_array_size (rows), 0, "%s has no table", path);
+    for (size_t i = 0; i < json_array_size (rows); i++)
+        s_play (json_array_get (rows, i));
+    json_decref (cases);
+}
