@@ -8,6 +8,7 @@
 #include "messages/bundle.h"
 #include "messages/memory.h"
 #include "network.h"
+#include "simulator/checkers/right_cluster.h"
 
 #define CONNECTION_BYTES 9u /* Each kind of client has another length. The first byte is 0. */
 #define RETRANSMIT_US 200000u
@@ -186,6 +187,7 @@ static void s_send_request (gateway_link_t *self, bytes_t frame)
     letter_t *letter = letter_new (ROLE_COORDINATOR);
     letter->client = bytes_copy (connection, sizeof connection);
     letter->frame = bytes_copy (frame.data, frame.size);
+    right_cluster_sent (self->gateway, self->node, frame);
     letter->asked = self->asked++;
     trace_bytes (&sim->trace, sim->now_us, frame, "gateway%u sends a request to node%zu",
                  self->gateway->index + 1, self->node->index + 1);

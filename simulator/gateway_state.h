@@ -41,6 +41,13 @@ typedef struct {
     bool ends;                       /* It is being killed, so nothing leaves it. */
     uint64_t alarm_us;               /* of its next pass without an event */
     uint64_t paused_until_us;
+    uint32_t given; /* a bit for each given node; 0: they are drawn at each start */
+    struct {
+        uint64_t cluster, name; /* of its last request for a key; the name is a hash */
+        uint64_t former;        /* the cluster that it has left */
+        uint64_t alive_us;      /* when a node of `cluster` last ran */
+        bool split;             /* Its addresses have led to two clusters before that request. */
+    } served;                   /* for checkers/right_cluster.c */
     LIST_HEAD (, gateway_link) links;
 } sim_gateway_t;
 

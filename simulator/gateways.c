@@ -9,6 +9,7 @@
 #include <sys/param.h>
 
 #include "messages/memory.h"
+#include "simulator/checkers/right_cluster.h"
 
 #define GIVEN_MAX_COUNT 3u
 #define REPLY_US 30000000u
@@ -35,10 +36,12 @@ static void s_start (sim_gateway_t *self)
     assert (nodes > 0);
     bool alone = rng_below (&self->rng, 4) == 0 || strstr (self->options, "--no-discovery");
     size_t given = alone ? 1 : MIN (nodes, GIVEN_MAX_COUNT);
-    for (size_t i = 0; i < given; i++)
-        size +=
-            (size_t) snprintf (endpoints + size, sizeof endpoints - size, "%s%s", i > 0 ? " " : "",
-                               sim->nodes[(self->index + i) % nodes].settings.client);
+    for (size_t i = 0; i < nodes; i++) {
+        size_t node = (self->index + i) % nodes;
+        if (self->given != 0 ? (self->given >> node & 1) != 0 : i < given)
+            size += (size_t) snprintf (endpoints + size, sizeof endpoints - size, "%s%s",
+                                       size > 0 ? " " : "", sim->nodes[node].settings.client);
+    }
     trace_say (&sim->trace, sim->now_us, "gateway%u starts with %s %s", self->index + 1, endpoints,
                self->options);
     self->site = &sim->nodes[self->index % nodes];
@@ -68,6 +71,12 @@ static void s_keep_reply (sim_t *sim, const gateway_news_t *news)
 
 void gateways_start (sim_t *sim, uint32_t count, const char *options, gateway_listener_fn *listener)
 {
+    gateways_start_given (sim, count, (uint32_t[GATEWAYS_MAX_COUNT]){0}, options, listener);
+}
+
+void gateways_start_given (sim_t *sim, uint32_t count, const uint32_t *given, const char *options,
+                           gateway_listener_fn *listener)
+{
     assert (sim->gateway_program != NULL && sim->gateways == NULL && count <= GATEWAYS_MAX_COUNT);
     sim->gateways = memory_new (1, sizeof *sim->gateways);
     sim->gateways->count = count;
@@ -75,6 +84,7 @@ void gateways_start (sim_t *sim, uint32_t count, const char *options, gateway_li
     for (uint32_t i = 0; i < count; i++) {
         sim_gateway_t *self = &sim->gateways->items[i];
         *self = (sim_gateway_t){.sim = sim, .index = i, .options = options, .listener = listener};
+        self->given = given[i];
         rng_seed (&self->rng, (sim->plan.seed ^ 0x67617465776179) + sim->gateway_serial);
         s_start (self);
     }
@@ -171,6 +181,7 @@ void gateways_act (sim_t *sim, const action_t *action)
         s_set_alarm (self, self->paused_until_us);
         return;
     }
+    right_cluster_watch (self);
     uint64_t wait_us = 1000 * (uint64_t) sim->gateway_program->pass (self);
     s_set_alarm (self, sim->now_us + MAX (wait_us, PASS_US));
 }

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "gateways.h"
 #include "network.h"
 #include "scene.h"
 #include "sim_node.h"
@@ -157,12 +158,70 @@ static void s_reuse_address (sim_t *sim)
     s_check_value (sim);
 }
 
+/* ---- gateways ---- */
+
+/*  What each is given: the address that will be reused, with a member's; that address alone; one
+ *  address of each cluster. */
+enum { GATEWAY_OF_TWO, GATEWAY_OF_ONE, GATEWAY_OF_BOTH, GATEWAYS_COUNT };
+
+static void s_ignore (sim_t *sim, const gateway_news_t *news)
+{
+    (void) sim;
+    (void) news;
+}
+
+/*  Each second, a new client of each gateway reads a key. */
+static void s_read_for (sim_t *sim, unsigned seconds)
+{
+    for (unsigned second = 0; second < seconds && !sim->failed; second++) {
+        for (uint32_t i = 0; i < GATEWAYS_COUNT; i++)
+            gateways_send (sim, i, (uint32_t) (sim->now_us / 1000000), "GET cart");
+        scene_pass (sim, 1);
+    }
+}
+
+static void s_expect_cluster (sim_t *sim, uint32_t gateway, size_t node)
+{
+    if (sim->gateways->items[gateway].served.cluster !=
+        sim->nodes[node].actors[ROLE_GOSSIP].cluster)
+        sim_fail (sim, "right-cluster", "gateway%u does not use the cluster of node%zu",
+                  gateway + 1, node + 1);
+}
+
+static void s_start_gateways (sim_t *sim)
+{
+    const uint32_t given[] = {1u << 2 | 1u << s_draw (sim, 2), 1u << 2, 1u << 1 | 1u << STAGING};
+    gateways_start_given (sim, GATEWAYS_COUNT, given, "", s_ignore);
+    s_read_for (sim, 3 + (unsigned) s_draw (sim, 20));
+    s_expect_cluster (sim, GATEWAY_OF_TWO, 0);
+    s_expect_cluster (sim, GATEWAY_OF_ONE, 0);
+}
+
+/*  Staging has a given address now. Production then stops for a while, and comes back. */
+static void s_interrupt_production (sim_t *sim)
+{
+    s_read_for (sim, 10);
+    sim_node_fall (sim, &sim->nodes[0], FAULT_KILL);
+    s_read_for (sim, (unsigned) s_draw (sim, 10));
+    sim_node_fall (sim, &sim->nodes[1], FAULT_KILL);
+    s_read_for (sim, 45);
+    s_expect_cluster (sim, GATEWAY_OF_ONE, STAGING);
+    if (strcmp (sim->nodes[0].settings.cluster, sim->nodes[STAGING].settings.cluster) == 0)
+        s_expect_cluster (sim, GATEWAY_OF_TWO, STAGING);
+    s_start_within (sim, 0, 5);
+    s_start_within (sim, 1, 5);
+    s_read_for (sim, 20);
+    s_expect_cluster (sim, GATEWAY_OF_TWO, 0);
+}
+
 static void s_play_acts (sim_t *sim)
 {
-    static void (*const acts[]) (sim_t *) = {s_found_staging, s_found_production, s_replace_founder,
-                                             s_replace_two, s_reuse_address};
+    static void (*const acts[]) (sim_t *) = {
+        s_found_staging,  s_found_production, s_replace_founder,     s_replace_two,
+        s_start_gateways, s_reuse_address,    s_interrupt_production};
     for (size_t i = 0; i < sizeof acts / sizeof *acts && !sim->failed; i++)
         acts[i](sim);
+    gateways_stop (sim);
 }
 
 static void s_play (sim_t *sim)

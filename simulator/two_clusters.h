@@ -5,7 +5,7 @@
  *  seeds are aliases or answer as 0.9.0 does, and whether both clusters have one name.
  *
  *  All machines run on folders of their own (wrong_folders.h), because most checkers know only one
- *  cluster. checkers/foundings.h judges the scene.
+ *  cluster. checkers/foundings.h judges the nodes, and checkers/right_cluster.h three gateways.
  */
 #ifndef CARTWHEEL_SIM_TWO_CLUSTERS_H
 #define CARTWHEEL_SIM_TWO_CLUSTERS_H

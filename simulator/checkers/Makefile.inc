@@ -36,6 +36,7 @@ libsimulator_a_SOURCES += \
 	%D%/repeated_mints.c %D%/repeated_mints.h \
 	%D%/replica_reads.c %D%/replica_reads.h \
 	%D%/replies.c %D%/replies.h \
+	%D%/right_cluster.c %D%/right_cluster.h \
 	%D%/session_time.c %D%/session_time.h \
 	%D%/shop_mints.c %D%/shop_mints.h \
 	%D%/shop_replies.c %D%/shop_replies.h \
