@@ -194,8 +194,8 @@ void roll_call_describe (const roll_call_t *self, affinity_verdict_t verdict,
         [AFFINITY_ADOPTS] = "all given addresses agree, so the remembered members are ignored",
         [AFFINITY_FOLLOWS] = "no member answers, so it follows its given addresses",
         [AFFINITY_RETURNS] = "it returns to its former cluster",
-        [AFFINITY_WAITS] = "no member answers, and it waits 30 s for its silent addresses before "
-                           "it follows the others",
+        [AFFINITY_WAITS] = ("no member answers, and it waits 30 s for its silent addresses before "
+                            "it follows the others"),
         [AFFINITY_REFUSES] = "no member answers; start one, or correct the given addresses",
         [AFFINITY_SPLIT] = "no member answers; start one, or give addresses of one cluster only"};
     char list[LIST_CHARS];
