@@ -15,6 +15,9 @@
 #define END_SHIFT 62u /* above all versions, for a row that is final */
 /* number of fields of a member that its revision covers: those of 0.3.0 */
 #define REVISED_FIELDS 15u
+/* versions that are tried for a higher revision of a final row */
+#define TRIES_MIN_COUNT (1u << 10)
+#define TRIES_MAX_COUNT (1u << 20)
 
 static size_t s_places (const cluster_state_t *self)
 {
@@ -414,6 +417,28 @@ bool cluster_state_offer_member (cluster_state_t *self, const member_t *row)
     s_replace (&entry->newest, &offered);
     s_queue (self, &entry->queued);
     return true;
+}
+
+/*  All releases order final rows by a hash that covers the version, but not the machine. So this
+ *  tries versions, and takes the one with the next higher revision, which leaves room for later
+ *  changes. Each name has other versions, so that two rival changes differ in their revisions. */
+void cluster_state_rename_machine (cluster_state_t *self, uint64_t node, bytes_t machine)
+{
+    member_t row = cluster_state_find (self, node)->newest, renamed = {0};
+    uint64_t present = cluster_state_revision (&row), next = UINT64_MAX;
+    row.machine = bytes_lend (machine);
+    row.version += (uint32_t) hash_bytes (machine);
+    for (uint32_t i = 0; i < (renamed.node != 0 ? TRIES_MIN_COUNT : TRIES_MAX_COUNT); i++) {
+        row.version++;
+        uint64_t revision = cluster_state_revision (&row);
+        if (revision > present && revision < next) {
+            next = revision;
+            s_set_member (&renamed, &row);
+        }
+    }
+    if (row_member_valid (&renamed))
+        cluster_state_offer_member (self, &renamed);
+    codec_clear (&member_schema, &renamed);
 }
 
 void cluster_state_queue_member (cluster_state_t *self, uint64_t node)

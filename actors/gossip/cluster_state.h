@@ -51,6 +51,9 @@ void cluster_state_widen (cluster_state_t *self, uint8_t slot);
  *  version; rows that are final stand above all versions. Two nodes may remove a member at once
  *  under one version, so the order of such rows depends on their content. */
 uint64_t cluster_state_revision (const member_t *row);
+/*  Writes another machine into the final row of a former member, under a higher revision. About
+ *  one row in a million has no higher one within reach, and stays as it is. */
+void cluster_state_rename_machine (cluster_state_t *self, uint64_t node, bytes_t machine);
 
 /*  Puts a row from the folder into effect at once. */
 void cluster_state_load_member (cluster_state_t *self, const member_t *row);

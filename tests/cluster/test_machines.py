@@ -94,6 +94,40 @@ class Machines(ClusterCase):
         for request, reply in cluster.bulk(cluster[1], [{"op": "get", "key": key} for key in keys]):
             self.assertEqual(reply["values"], [request["key"]])
 
+    def check_renames(self, cluster, node, *machines):
+        """The node gets each of these machines, and no member wants to move a slot."""
+        names = [one.name for one in cluster.live()]
+
+        def placement():
+            cluster.wait_ready(members=names)
+            wait_for(lambda: all(ask(one, op="plan")["moves"] == 0 for one in cluster.live()), "the moves", 60)
+            ring = ask(node, op="ring")
+            return [{ring["nodes"][index]["name"] for index in row} for row in ring["owners"]]
+        before = placement()
+        for machine in machines:
+            node.restart(settings={"node/machine": machine})
+            wait_for(lambda: all(machine in [member["machine"] for member in ask(one, op="status")["members"]] for one in cluster.live()),
+                     "the new name")
+            self.assertEqual(placement(), before, machine)
+
+    @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
+    def test_another_machine_moves_no_slot_in_either_release(self):
+        cluster = self.begin("abcdee")
+        self.assertEqual(run(cluster[1], "spread").status, DONE)
+        for node in cluster[1:3]:
+            node.program = releases.LAST
+            node.restart()
+        cluster.wait_ready()
+        self.assertEqual(run(cluster[0], "leave").status, DONE)
+        cluster.stop([cluster[0], cluster[4]])
+        cluster.wait_down(cluster[4])
+        self.assertEqual(run(cluster[3], "remove", "node5").status, DONE)
+        self.assertEqual(ask(cluster[3], op="put", key=b"k", value=b"v", w=3)["status"], "ok")
+        self.check_renames(cluster, cluster[5], "f", "a")  # away from a former member, and then to another
+        self.check_renames(cluster, cluster[3], "e")
+        cluster[5].program = releases.LAST
+        self.check_renames(cluster, cluster[5], "a")
+
     def test_a_token_names_nodes_of_different_machines(self):
         with Secure(5, n=1, r=1, w=1) as cluster:
             for node, machine in zip(cluster.nodes, "aaabc"):

@@ -10,6 +10,7 @@
 #include "core/hash.h"
 #include "actors/gossip/hello.h"
 #include "actors/gossip/horizon.h"
+#include "actors/gossip/moves/relocation.h"
 #include "actors/gossip/removal.h"
 
 #define LOOK_US 3000000u   /* for a member that knows this node */
@@ -66,6 +67,7 @@ void incarnation_renew (gossip_t *self)
     own.capabilities = CAPABILITIES_KNOWN;
     own.forgets = own.forgets > HORIZON_NONE ? own.forgets : HORIZON_NONE;
     own.version += changed;
+    relocation_begin (self, &stored->newest, &own);
     cluster_state_offer_member (&self->table, &own);
     cluster_state_queue_member (&self->table, self->node);
     codec_clear (&member_schema, &own);
@@ -512,7 +514,8 @@ void incarnation_row (gossip_t *self, const message_t *message, const member_t *
         return;
     }
     if (row->state == MEMBER_LEFT) {
-        if (cluster_state_offer_member (&self->table, row))
+        bool known = own != NULL && own->newest.state == MEMBER_LEFT;
+        if (cluster_state_offer_member (&self->table, row) && !known)
             effects_log (effects, LEVEL_ERROR,
                          "this node was removed from the cluster; to join again, restart it with "
                          "an empty folder");

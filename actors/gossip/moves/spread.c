@@ -10,6 +10,7 @@
 #include "actors/gossip/hello.h"
 #include "actors/gossip/detector/probe.h"
 #include "actors/gossip/upgrade.h"
+#include "relocation.h"
 
 #define FIRST_TIME 1u    /* It comes before all joins, so the claim is made anew. */
 #define STATS_US 50000u  /* for the members to ask their stores */
@@ -215,4 +216,5 @@ void spread_follow (gossip_t *self, effects_t *effects)
         return;
     s_reply_if_repeated (self, effects);
     s_write (self, time);
+    relocation_follow (self);
 }

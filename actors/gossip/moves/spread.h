@@ -22,7 +22,8 @@ typedef struct {
     /* It seems so, but reports are up to 2 s old. So all members are probed once more. */
     uint64_t probe_us; /* at this time; 0: it does not seem so */
     bool probed;
-    bool holds; /* Their answers are awaited, so the slots do not count as settled. */
+    bool holds;         /* Their answers are awaited, so the slots do not count as settled. */
+    uint64_t displaced; /* the member whose endpoint this process has taken (relocation.h), or 0 */
 } spread_t;
 
 /*  Refuses the request, or writes the time into this node's row. The reply waits until the other
