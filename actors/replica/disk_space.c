@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "core/key/paxos.h"
+#include "core/machines.h"
 
 #define LOG_COPIES 3u /* log bytes for each written byte: old, new and overhead */
 
@@ -20,6 +21,13 @@ void disk_space_announce (const replica_t *self, level_t level, const char *name
     effects_publish (effects, "store", &store_event_schema, &event);
 }
 
+unsigned disk_space_parts (const settings_t *settings)
+{
+    if (settings->shard < settings->shards && settings->shards < settings->sharers)
+        return settings->shards;
+    return settings->sharers > 0 ? settings->sharers : 1;
+}
+
 /*  The free bytes at the last measurement, less the log of what was written since. */
 static uint64_t s_left (const replica_t *self)
 {
@@ -30,7 +38,7 @@ static uint64_t s_left (const replica_t *self)
 static void s_set_read_only (replica_t *self, bool full, uint64_t wall_ms, effects_t *effects)
 {
     /* A shard counts its part of the disk, and an operator the whole. */
-    uint64_t parts = self->settings.sharers > 0 ? self->settings.sharers : 1;
+    uint64_t parts = disk_space_parts (&self->settings);
     uint64_t resume = parts * (store_reserve (self->store) + LIMIT_DISK_RESUME_BYTES);
     self->read_only = full;
     const char *estimated = s_left (self) < self->disk_free ? "recent writes may leave " : "";
@@ -115,10 +123,30 @@ bool disk_space_takes (const replica_t *self, const object_t *local, const objec
     return takes;
 }
 
+/*  Returns true if another shard of this node is handing over its slots. */
+static bool s_inherits (const replica_t *self)
+{
+    size_t count = 0;
+    const member_t *own = self->ring ? ring_member (self->ring, ring_self (self->ring)) : NULL;
+    const member_t *members = own != NULL ? ring_members (self->ring, &count) : NULL;
+    for (size_t i = 0; i < count && own->state <= MEMBER_UP; i++)
+        if (members[i].state == MEMBER_LEAVING && machines_share_node (own, &members[i]))
+            return true;
+    return false;
+}
+
+static bool s_fits_copies (const replica_t *self, uint64_t free_bytes, uint64_t reserve)
+{
+    if (free_bytes > reserve + LIMIT_DISK_COPIES_BYTES)
+        return true;
+    return s_inherits (self) &&
+           (free_bytes > reserve + LIMIT_DISK_STEADY_BYTES || store_spare (self->store) > 0);
+}
+
 bool disk_space_stops_copy (const replica_t *self, const message_t *message, slot_id_t id)
 {
     if (message->from.node != 0 || message->from.role != ROLE_ANTIENTROPY ||
-        s_left (self) > store_reserve (self->store) + LIMIT_DISK_COPIES_BYTES)
+        s_fits_copies (self, s_left (self), store_reserve (self->store)))
         return false;
     if (!replica_serves (self, id.partition, id.slot, false))
         return replica_awaits (self, id.partition, id.slot);
@@ -130,8 +158,9 @@ void disk_space_report (const replica_t *self, store_stats_reply_t *stats)
 {
     uint64_t kept = LIMIT_DISK_RESERVE_BYTES + LIMIT_DISK_COPIES_BYTES;
     stats->read_only = self->read_only;
-    stats->disk_low = self->disk_free <= kept;
-    stats->room = stats->disk_low || self->disk_free == UINT64_MAX ? 0 : self->disk_free - kept;
+    stats->disk_low = !s_fits_copies (self, self->disk_free, LIMIT_DISK_RESERVE_BYTES);
+    stats->room =
+        self->disk_free <= kept || self->disk_free == UINT64_MAX ? 0 : self->disk_free - kept;
 }
 
 void disk_space_count_hints (replica_t *self, uint64_t wall_ms, effects_t *effects)

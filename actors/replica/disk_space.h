@@ -3,13 +3,20 @@
  *
  *  A store that was moved aside (actors/runtime/node.c) can be the only copy of some data. So the
  *  log names its files, and only an operator deletes them.
+ *
+ *  A raise of node/shards that has filled the disk must be reversible. So the shards that stay
+ *  divide the free space among themselves. While another one leaves, they also copy into the free
+ *  pages of their files, and nearly down to the reserve.
  */
 #ifndef CARTWHEEL_DISK_SPACE_H
 #define CARTWHEEL_DISK_SPACE_H
 
 #include "replica_state.h"
 
-/*  The monitor has measured the disk. */
+/*  Returns the number of equal parts of the free space, of which this shard may use one. */
+unsigned disk_space_parts (const settings_t *settings);
+
+/*  The monitor has measured this shard's part of the disk. */
 void disk_space_measured (replica_t *self, const host_stats_t *host, uint64_t wall_ms,
                           effects_t *effects);
 /*  The disk can fill up between two measurements, so the bytes logged since the last one are

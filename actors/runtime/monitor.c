@@ -9,6 +9,7 @@
 
 #include <inttypes.h>
 
+#include "actors/replica/disk_space.h"
 #include "messages/memory.h"
 #include "store/folder.h"
 #include "connection_limit.h"
@@ -54,6 +55,7 @@ typedef struct {
     uint64_t cpu_us;           /* the processor time of the process then */
     uint64_t trim_us;          /* the earliest time of the next host_trim */
     unsigned sharers;          /* as in settings_t */
+    unsigned disk_parts;       /* disk_space_parts */
     shard_advice_t advice;
     bool shards_missed; /* a failure to create their folders was reported */
 } monitor_t;
@@ -72,6 +74,7 @@ static void *monitor_create (const setup_t *setup)
     uint64_t interval_ms = setup->settings->monitor_ms;
     self->silence_us = SILENCE_TURNS * interval_ms * 1000 + SILENCE_US;
     self->sharers = setup->settings->sharers;
+    self->disk_parts = disk_space_parts (setup->settings);
     self->watched = systemd_watches ();
     /* The disk fills however seldom `stats` is published. */
     self->interval_us = (interval_ms < MEASURE_MS ? interval_ms : MEASURE_MS) * 1000;
@@ -258,7 +261,7 @@ static void s_measure (monitor_t *self, uint64_t now_us, effects_t *effects)
             over_us > 0 ? (uint32_t) ((100 * (cpu_us - self->cpu_us) + over_us / 2) / over_us) : 0,
     };
     s_tell (ROLE_COORDINATOR, &host, effects);
-    host.disk_free /= running;
+    host.disk_free /= self->disk_parts;
     s_tell (ROLE_REPLICA, &host, effects);
     self->free_bytes = host.disk_free;
     self->aside = host.aside;
@@ -267,7 +270,7 @@ static void s_measure (monitor_t *self, uint64_t now_us, effects_t *effects)
 /*  Between two measurements: tells the replica if the free space has changed. */
 static void s_check_disk (monitor_t *self, effects_t *effects)
 {
-    const host_stats_t host = {.disk_free = folder_free_share (self->folder, self->sharers),
+    const host_stats_t host = {.disk_free = folder_free_share (self->folder, self->disk_parts),
                                .aside = self->aside};
     if (host.disk_free != self->free_bytes)
         s_tell (ROLE_REPLICA, &host, effects);

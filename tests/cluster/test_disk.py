@@ -188,6 +188,25 @@ class Alone(Full):
         self.assertRegex(Ran("--node", node.client_endpoint, "status").out, rb"3 shards of node1 have not started; its disk lacks \d+ MB")
         cluster.stop()
 
+    def test_a_raise_is_undone_on_a_disk_that_has_filled(self):
+        for before, after, free in (1, 4, 5 * RESERVE // 2), (3, 4, 4 * RESERVE - MB):
+            with self.subTest(before=before), Sharded(before, settings={"store/engine": "bdb", **SMALL_CACHE}) as cluster:
+                node = cluster[0]
+                disk = self.new_disk(node, 20 * RESERVE)
+                cluster.settle().fill()
+                for number in range(40):
+                    self.assertEqual(put(node, b"large%d" % number, os.urandom(MB // 2)), "ok")
+                cluster.reshard(node, after)
+                wait_for(lambda: (ask(node, op="status") or {}).get("ready") and "node1#4" in cluster.slots(), "a slot to move", 60)
+                disk.leave(free)
+                wait_for(lambda: "the disk is nearly full" in node.errors(), "a full disk")
+                node.stop()
+                disk.leave(free)
+                cluster.reshard(node, before)
+                cluster.settle()
+                self.assertEqual(cluster.lost(), [])
+                wait_for(lambda: put(node, b"again") == "ok", "writes to be taken")
+
     def test_each_shard_keeps_a_reserve(self):
         cluster = Sharded(2, settings={"store/engine": "bdb", **SMALL_CACHE})
         self.addCleanup(cluster.close)
