@@ -45,6 +45,7 @@ libsimulator_a_SOURCES += \
 	%D%/secret_operator.c %D%/secret_operator.h \
 	%D%/service_times.c %D%/service_times.h \
 	%D%/settle.c %D%/settle.h \
+	%D%/shard_draw.c %D%/shard_draw.h \
 	%D%/shop_clients.c %D%/shop_clients.h \
 	%D%/shop_history.c %D%/shop_history.h \
 	%D%/short_scenes.c %D%/short_scenes.h \

@@ -28,7 +28,7 @@ size_t clocks_wrong_count (const sim_t *sim)
 {
     size_t count = 0;
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        count += sim->nodes[i].clock_was_wrong;
+        count += sim->nodes[i].clock_was_wrong && sim->nodes[i].first == i;
     return count;
 }
 

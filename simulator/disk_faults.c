@@ -65,6 +65,8 @@ static void s_name_seeds (sim_t *sim, node_t *self)
 {
     settings_t *settings = &self->settings;
     bool alone = true, founder = s_may_found (sim, self);
+    if (settings->shard > 0)
+        return;                    /* Its only seed is its first shard. */
     settings->join_manual = false; /* the operator need not repeat `join` */
     for (size_t i = 0; i < settings->seeds_count; i++)
         alone = alone && network_leads_to (bytes_text (settings->seeds[i]), self);
@@ -85,8 +87,8 @@ static void s_name_seeds (sim_t *sim, node_t *self)
 static bool s_outlives (const sim_t *sim, const node_t *node)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        if (i != node->index && sim->observed.nodes[i] != 0 && membership_has (&sim->nodes[i]) &&
-            !sim->nodes[i].lost)
+        if (sim->nodes[i].first != node->first && sim->observed.nodes[i] != 0 &&
+            membership_has (&sim->nodes[i]) && !sim->nodes[i].lost)
             return true;
     return sim->plan.nodes_count == 1;
 }

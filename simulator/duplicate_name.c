@@ -28,7 +28,7 @@ static void s_cut (sim_t *sim, uint64_t until_us)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         for (size_t k = 0; k < sim->plan.nodes_count; k++)
-            if (s_side (i) != s_side (k))
+            if (s_side (sim->nodes[i].first) != s_side (sim->nodes[k].first))
                 sim->links[i][k].dead_until_us = until_us;
     sim->changed_us = sim->now_us;
 }

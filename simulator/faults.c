@@ -35,11 +35,11 @@ static void s_cut_off (sim_t *sim, size_t node, uint64_t until_us)
         if (kind == 0 && i != other)
             continue;
         if (kind != 1)
-            sim->links[node][i].dead_until_us = until_us;
+            machine_faults_cut (sim, node, i, until_us);
         if (kind != 2)
-            sim->links[i][node].dead_until_us = until_us;
+            machine_faults_cut (sim, i, node, until_us);
         if (kind == 0 && rng_below (&sim->rng_faults, 2))
-            sim->links[i][node].dead_until_us = 0;
+            machine_faults_cut (sim, i, node, 0);
     }
 }
 
@@ -76,8 +76,9 @@ void faults_part (sim_t *sim, uint64_t until_us)
     bool both = rng_below (&sim->rng_faults, 3) != 0;
     for (size_t i = 0; i < count; i++)
         for (size_t k = 0; k < count; k++)
-            if ((side >> i & 1) != (side >> k & 1) && (both || (side >> i & 1)))
-                sim->links[i][k].dead_until_us = until_us;
+            if (sim->nodes[i].first == i && sim->nodes[k].first == k &&
+                (side >> i & 1) != (side >> k & 1) && (both || (side >> i & 1)))
+                machine_faults_cut (sim, i, k, until_us);
     sim->score.faults[FAULT_PARTITION]++;
 }
 
@@ -118,8 +119,10 @@ static void s_clock (sim_t *sim, node_t *node)
 {
     if (sim->plan.seed / 8 % 2) /* In these seeds, only one node's clock is ever wrong. */
         node = &sim->nodes[sim->plan.seed % sim->plan.first_count];
-    if (node->restored && sim->plan.purges)
-        return; /* A node on an older copy needs its clock to recognise its recent versions. */
+    /* A node on an older copy needs its clock to recognise its recent versions. */
+    for (size_t i = 0; i < sim->plan.nodes_count && sim->plan.purges; i++)
+        if (sim->nodes[i].restored && sim->nodes[i].first == node->first)
+            return;
     int64_t hour = 3600000;
     int64_t most = rng_below (&sim->rng_faults, 4) == 0 ? 365 * 24 * hour : hour;
     bool right = rng_below (&sim->rng_faults, 3) == 0;
@@ -127,6 +130,7 @@ static void s_clock (sim_t *sim, node_t *node)
         right ? 0 : (int64_t) rng_below (&sim->rng_faults, (uint64_t) (2 * most)) - most;
     /* One error in four is a matter of seconds, as after some weeks without NTP. */
     clocks_set (node, off_ms % 4 == 0 ? off_ms % 5001 : off_ms);
+    machine_faults_share (sim, node);
 }
 
 static void s_break_disk (sim_t *sim, node_t *node)
@@ -214,6 +218,7 @@ void faults_strike (sim_t *sim, fault_t fault, uint64_t fault_epoch)
         break;
     default: break;
     }
+    machine_faults_share (sim, node);
 }
 
 void faults_wipe (sim_t *sim, node_t *node)

@@ -350,7 +350,7 @@ void lock_clients_finish (sim_t *sim)
             if (!s_succeeded (&call))
                 sim_pass (sim, sim->now_us + 1000000, false);
         }
-        bool has_majority = 2 * membership_count (sim) > membership_replicas (sim);
+        bool has_majority = 2 * membership_nodes (sim) > membership_replicas (sim);
         if (!s_succeeded (&call) && call.status != STATUS_CHANGED && has_majority &&
             !sim->locks->keys[key].forfeit)
             sim_fail (sim, "decides", "at rest, lock-%u is %s", key, status_name (call.status));

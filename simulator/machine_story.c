@@ -5,6 +5,7 @@
 
 #include "clocks.h"
 #include "scene.h"
+#include "shard_draw.h"
 #include "simulator/checkers/one_machine.h"
 
 #define REPLICAS 3u
@@ -97,7 +98,8 @@ bool machine_story_direct (scenario_t *plan)
 /*  No shard of a machine that is cut off has a quorum, before or after gossip has noticed. */
 static void s_play_cut (sim_t *sim)
 {
-    node_t *first = &sim->nodes[0], *shard = &sim->nodes[sim->plan.machines_count];
+    node_t *first = &sim->nodes[0],
+           *shard = &sim->nodes[sim->plan.first_count - sim->plan.shards_count];
     scene_pass (sim, DOWN_S);
     scene_ask (sim, first, OP_PUT, scene_value ("old"));
     s_cut_others (sim, first, true);
@@ -138,11 +140,10 @@ bool machine_story_direct_shards (scenario_t *plan)
     bool clock = plan->seed % 3 == 0;
     uint32_t machines = plan->seed % 3 == 1 ? REPLICAS - 1 : REPLICAS;
     uint32_t shards = (uint32_t) scenario_between (&rng, 2, 4);
-    scene_plan (plan, machines + shards, REPLICAS, clock ? s_play_clock : s_play_cut);
-    plan->seeding = SEEDING_FIRST; /* A further shard founds no cluster. */
+    scene_plan (plan, machines, REPLICAS, clock ? s_play_clock : s_play_cut);
     plan->zones_count = 1;
-    plan->machines_count = machines;
-    plan->hosts_count = clock ? 1 : (uint32_t) scenario_between (&rng, 1, machines);
-    plan->sharded = true;
+    uint32_t hosts = clock ? 1 : (uint32_t) scenario_between (&rng, 1, machines);
+    for (uint32_t i = 0; i < shards; i++)
+        shard_draw_add (plan, i % hosts);
     return true;
 }

@@ -44,7 +44,7 @@ static void s_list_seeds (sim_t *sim, node_t *self)
     case SEEDING_SAME:
     case SEEDING_COUNT: index = SIM_NODES; break;
     }
-    for (size_t i = 0; i < sim->plan.first_count; i++)
+    for (size_t i = 0; i < sim->plan.first_count - sim->plan.shards_count; i++)
         if (sim->plan.seeding == SEEDING_SAME ||
             (sim->plan.seeding == SEEDING_ITSELF && i != index))
             s_seed (sim, self, i);
@@ -60,21 +60,40 @@ static void s_set_endpoints (node_t *self)
               hundreds);
 }
 
-/*  Puts one node on each machine, and the further ones on the hosts in turn. */
-static void s_place (const sim_t *sim, node_t *node)
+/*  Returns the index of the first shard of the member with that index. */
+static size_t s_first (const scenario_t *plan, size_t index)
+{
+    size_t founders = plan->first_count - plan->shards_count;
+    if (plan->sharded && plan->machines_count > 0)
+        return index % plan->machines_count;
+    return index >= founders && index < plan->first_count ? plan->shard_of[index - founders]
+                                                          : index;
+}
+
+/*  Returns the index that the member's machine has among the machines. */
+static size_t s_machine (const scenario_t *plan, const node_t *node)
+{
+    if (plan->machines_count > 0)
+        return node->index % plan->machines_count;
+    return node->first < plan->first_count ? node->first : node->first - plan->shards_count;
+}
+
+/*  Sets what a supervisor would set for the shards of its node. */
+static void s_supervise (sim_t *sim, node_t *node)
 {
     settings_t *settings = &node->settings;
-    size_t count = sim->plan.machines_count;
-    if (count == 0)
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        if (s_first (&sim->plan, i) == node->first) {
+            settings->shards++;
+            if (i < node->index)
+                settings->shard++;
+        }
+    settings->sharers = settings->shards > 1 ? settings->shards : 0;
+    if (settings->shard == 0)
         return;
-    size_t hosts = sim->plan.hosts_count > 0 ? sim->plan.hosts_count : count;
-    size_t machine = node->index < count ? node->index : (node->index - count) % hosts;
-    snprintf (settings->machine, sizeof settings->machine, "machine%zu", machine + 1);
-    snprintf (settings->zone, sizeof settings->zone, "zone%zu", machine % sim->plan.zones_count);
-    if (sim->plan.sharded && node->index >= count)
-        settings->shard = (uint8_t) (1 + (node->index - count) / hosts);
-    if (settings->shard > 0)
-        snprintf (settings->shard_of, sizeof settings->shard_of, "node%zu", machine + 1);
+    snprintf (settings->shard_of, sizeof settings->shard_of, "node%zu", node->first + 1);
+    settings->seeds_count = 0;
+    s_seed (sim, node, node->first);
 }
 
 /*  Uses the operator's own settings. */
@@ -89,7 +108,7 @@ static void s_configure (node_t *self, const settings_t *own)
 /*  Uses the settings that the seed has drawn. */
 static void s_invent (sim_t *sim, node_t *self)
 {
-    size_t index = self->index;
+    size_t index = self->index, machine = s_machine (&sim->plan, self);
     self->settings = sim->plan.settings;
     if (sim->plan.first_n > 0) {
         self->settings.n = sim->plan.first_n;
@@ -98,21 +117,25 @@ static void s_invent (sim_t *sim, node_t *self)
     }
     if (sim->plan.regions_count > 0) {
         static const char *const regions[LIMIT_REGIONS] = {"eu", "us", "default"};
-        self->region = (uint8_t) (index % sim->plan.regions_count);
+        self->region = (uint8_t) (machine % sim->plan.regions_count);
         snprintf (self->settings.region, sizeof self->settings.region, "%s", regions[self->region]);
     }
-    self->site = sim->plan.distant_zone ? index + 1 == sim->plan.nodes_count : self->region;
+    self->site = sim->plan.distant_zone ? machine + 1 == sim->plan.zones_count : self->region;
     snprintf (self->settings.name, sizeof self->settings.name, "node%zu", index + 1);
     snprintf (self->settings.zone, sizeof self->settings.zone, "zone%zu",
-              index % sim->plan.zones_count);
-    s_place (sim, self);
+              machine % sim->plan.zones_count);
+    if (sim->plan.machines_count > 0 || sim->plan.sharded)
+        snprintf (self->settings.machine, sizeof self->settings.machine, "machine%zu", machine + 1);
     self->settings.summary_bytes = index % 2 == 0 ? SUMMARY_BYTES : 0;
     s_set_endpoints (self);
     s_list_seeds (sim, self);
+    if (sim->plan.sharded)
+        s_supervise (sim, self);
 }
 
 void node_settings_init (sim_t *sim, node_t *self)
 {
+    self->first = s_first (&sim->plan, self->index);
     if (sim->plan.own)
         s_configure (self, &sim->plan.own[self->index]);
     else
@@ -123,6 +146,7 @@ void node_settings_init (sim_t *sim, node_t *self)
 
 void node_settings_clone (sim_t *sim, node_t *self, const node_t *original)
 {
+    self->first = original->first;
     self->settings = original->settings;
     s_set_endpoints (self);
     s_list_seeds (sim, self);

@@ -7,6 +7,7 @@
 #include "core/ring.h"
 #include "disk_faults.h"
 #include "faults.h"
+#include "machine_faults.h"
 #include "split_brain.h"
 #include "cluster_merge.h"
 #include "duplicate_name.h"
@@ -75,15 +76,31 @@ static bool s_join (sim_t *sim, operator_command_t *command, const reconfig_t *p
     return true;
 }
 
+/*  Draws a member's node, and returns its first shard. */
+static node_t *s_draw_node (sim_t *sim)
+{
+    return &sim->nodes[membership_draw (sim, &sim->operator.rng)->first];
+}
+
+/*  Returns the next shard of the same node, or NULL. */
+static node_t *s_next_shard (sim_t *sim, const node_t *shard)
+{
+    for (size_t i = shard->index + 1; i < sim->plan.nodes_count; i++)
+        if (sim->nodes[i].first == shard->first)
+            return &sim->nodes[i];
+    return NULL;
+}
+
 static bool s_leave (sim_t *sim, operator_command_t *command)
 {
     if (membership_count (sim) <= MEMBERS_LEAST)
         return false;
-    node_t *node = membership_draw (sim, &sim->operator.rng);
+    node_t *node = s_draw_node (sim);
     if (membership_near (sim, node) <= MEMBERS_LEAST)
         return false;
     command->node = node->index;
-    node->standing = STANDING_LEAVING;
+    for (; node != NULL; node = s_next_shard (sim, node))
+        node->standing = STANDING_LEAVING;
     return true;
 }
 
@@ -92,13 +109,15 @@ static bool s_lose_node (sim_t *sim, operator_command_t *command)
 {
     if (sim->plan.double_removal)
         return double_removal_begin (sim);
-    node_t *node = membership_draw (sim, &sim->operator.rng);
+    node_t *node = s_draw_node (sim);
     if (membership_near (sim, node) <= MEMBERS_LEAST || !disk_faults_may_lose (sim, node))
         return false;
     command->node = node->index;
-    sim->operator.dead_folders[node->index] = memory_store_backup (node->store);
-    disk_faults_lose_node (sim, node);
-    node->standing = STANDING_DEAD;
+    for (; node != NULL; node = s_next_shard (sim, node)) {
+        sim->operator.dead_folders[node->index] = memory_store_backup (node->store);
+        disk_faults_lose_node (sim, node);
+        node->standing = STANDING_DEAD;
+    }
     return true;
 }
 
@@ -106,8 +125,10 @@ static bool s_lose_node (sim_t *sim, operator_command_t *command)
 static void s_cut (sim_t *sim, size_t index, uint64_t until_us)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        if (i != index)
-            sim->links[index][i].dead_until_us = sim->links[i][index].dead_until_us = until_us;
+        if (sim->nodes[i].first != sim->nodes[index].first) {
+            machine_faults_cut (sim, index, i, until_us);
+            machine_faults_cut (sim, i, index, until_us);
+        }
 }
 
 /*  Cuts a running node off until it is removed. */
@@ -117,10 +138,11 @@ static bool s_expel (sim_t *sim, operator_command_t *command)
         split_brain_begin (sim);
         return true;
     }
-    node_t *node = membership_draw (sim, &sim->operator.rng);
+    node_t *node = s_draw_node (sim);
     command->node = node->index;
-    node->standing = STANDING_DEAD;
     s_cut (sim, node->index, UINT64_MAX);
+    for (; node != NULL; node = s_next_shard (sim, node))
+        node->standing = STANDING_DEAD;
     return true;
 }
 
@@ -228,6 +250,8 @@ static bool s_is_noted (sim_t *sim, const operator_command_t *command)
     if (command->kind == RECONFIG_LEAVE)
         return node->standing == STANDING_LEFT;
     if (sim->plan.reconfigs[command - sim->operator.commands].alive) {
+        if (node->standing == STANDING_REMOVED && s_next_shard (sim, node) != NULL)
+            return true;
         if (node->standing == STANDING_REMOVED)
             s_cut (sim, node->index, 0);
         if (sim->healed && node->standing == STANDING_DEAD) /* reachable again, so it stays */
@@ -239,6 +263,20 @@ static bool s_is_noted (sim_t *sim, const operator_command_t *command)
     /* While only one member has the removal on its disk, it can be lost. */
     return node->standing == STANDING_REMOVED &&
            (!sim->operator.dead_folders[node->index] || s_all_know (sim, node));
+}
+
+/*  Likewise, but a removal goes on with the node's next shard, as `cartwheel remove` does. */
+static bool s_is_done (sim_t *sim, operator_command_t *command)
+{
+    bool each =
+        command->kind == RECONFIG_REMOVE && !sim->plan.split_brain && !sim->plan.double_removal;
+    while (s_is_noted (sim, command)) {
+        const node_t *next = each ? s_next_shard (sim, &sim->nodes[command->node]) : NULL;
+        if (next == NULL)
+            return true;
+        command->node = next->index;
+    }
+    return false;
 }
 
 /*  Asks a member for any n, until the faults end. The next request may come before this one has
@@ -294,7 +332,7 @@ void operator_act (sim_t *sim, uint32_t reconfig, uint64_t turn)
             s_schedule (sim, reconfig, AGAIN_US);
         return;
     }
-    command->done = s_is_noted (sim, command);
+    command->done = s_is_done (sim, command);
     if (command->done)
         return;
     if (sim->plan.retreats && command->kind == RECONFIG_LEAVE && !sim->healed) {
@@ -358,6 +396,9 @@ void operator_learn (sim_t *sim, const member_t *member)
         return;
     if (member->state == MEMBER_REMOVED && node->standing == STANDING_DEAD)
         node->standing = STANDING_REMOVED;
+    if (member->state == MEMBER_LEAVING && node->standing == STANDING_IN &&
+        !membership_has (&sim->nodes[node->first]))
+        node->standing = STANDING_LEAVING; /* A shard follows its first one. */
     if (member->state == MEMBER_LEFT && node->standing == STANDING_LEAVING) {
         s_check_left (sim, node);
         node->standing = STANDING_LEFT;

@@ -300,7 +300,7 @@ static uint8_t s_quorum (const sim_t *sim, client_t *self, uint8_t usual)
 {
     if (sim->plan.first_n > 0)
         return usual;
-    uint32_t nodes = membership_count (sim);
+    uint32_t nodes = membership_nodes (sim);
     uint32_t most = sim->plan.settings.n < nodes ? sim->plan.settings.n : nodes;
     bool read = usual == 0; /* a removed node may not know that yet, and must not answer alone */
     bool alone =

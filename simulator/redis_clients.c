@@ -324,7 +324,7 @@ void redis_clients_start (sim_t *sim)
     sim->redis = memory_new (1, sizeof *sim->redis);
     rng_seed (&self->rng, sim->plan.seed ^ 0x7265646973);
     for (size_t i = 0; sim->plan.skewed && i < sim->plan.nodes_count; i++)
-        clocks_set (&sim->nodes[i], ((int64_t) (i % 3) - 1) * REDIS_SKEW_MS);
+        clocks_set (&sim->nodes[i], ((int64_t) (sim->nodes[i].first % 3) - 1) * REDIS_SKEW_MS);
     size_t choice = sim->plan.seed / 2 % (sizeof options / sizeof *options);
     size_t skipped = sim->plan.regions_count > 0 ? 0 : strlen (options[0]);
     self->merges = strstr (options[choice], "--no-merge") == NULL;

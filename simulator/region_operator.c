@@ -182,8 +182,8 @@ static bool s_lose (sim_t *sim, operator_command_t *command)
     command->begun = true;
     const node_t *node = membership_draw (sim, &sim->operator.rng);
     if (node->view.known_count > membership_count (sim)) {
-        for (size_t i = victim->region; i < sim->plan.nodes_count; i += sim->plan.regions_count)
-            if (rng_below (&sim->operator.rng, 2))
+        for (size_t i = 0; i < sim->plan.nodes_count; i++)
+            if (sim->nodes[i].region == victim->region && rng_below (&sim->operator.rng, 2))
                 s_send (sim,
                         (request_spec_t){.op = OP_REMOVE, .member = sim->nodes[i].settings.name},
                         node);

@@ -230,10 +230,21 @@ void sim_destroy (sim_t **self_p)
     *self_p = NULL;
 }
 
+/*  A supervisor starts further shards when the first one is a member. */
+static void s_start_shards (sim_t *self)
+{
+    for (uint32_t i = self->plan.first_count - self->plan.shards_count; i < self->plan.first_count;
+         i++) {
+        self->nodes[i].standing = STANDING_IN;
+        sim_after (self, 1, (action_t){.kind = ACTION_RESTART, .who = i});
+    }
+    settle_await_cluster (self);
+}
+
 /*  The nodes start at different times and form a cluster, with or without faults. */
 void sim_bring_up (sim_t *self)
 {
-    for (uint32_t i = 0; i < self->plan.first_count; i++)
+    for (uint32_t i = 0; i < self->plan.first_count - self->plan.shards_count; i++)
         sim_after (self, scenario_between (&self->rng_nodes, 1, self->plan.start_us),
                    (action_t){.kind = ACTION_RESTART, .who = i});
     self->faults_paused = self->plan.early_us == 0;
@@ -247,6 +258,8 @@ void sim_bring_up (sim_t *self)
         sim_pass (self, split_us, false);
     faults_pause (self);
     settle_await_cluster (self);
+    if (self->plan.shards_count > 0)
+        s_start_shards (self);
     if (!self->failed)
         membership_found (self);
 }

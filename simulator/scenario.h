@@ -66,6 +66,7 @@ typedef struct {
 
 #define PLAN_RECONFIGS 6u
 #define PLAN_NODES 9u
+#define PLAN_SHARDS 5u
 #define PLAN_PARTITIONS 4u        /* the most, if a seed changes n */
 #define PLAN_LOAD_US 60000000ull  /* the duration of the load in runs where slots move */
 #define PLAN_SHORT_US 15000000ull /* the min result of scenario_load_us */
@@ -109,9 +110,10 @@ typedef struct {
     uint32_t nodes_count; /* in all */
     uint32_t first_count; /* the nodes that found the cluster; the others join it */
     uint32_t zones_count;
-    uint32_t machines_count; /* machine_story.h; 0: all nodes have one host, and fail alone */
-    bool sharded;            /* The further nodes of a machine are shards of its first. */
-    uint32_t hosts_count;    /* Only so many of the machines have further nodes; 0: all. */
+    uint32_t machines_count;       /* machine_story.h; 0: each node fails alone, with its shards */
+    bool sharded;                  /* The further nodes of a machine are shards of its first. */
+    uint32_t shards_count;         /* The last so many of `first_count` are from shard_draw.h. */
+    uint8_t shard_of[PLAN_SHARDS]; /* for each of those, the index of its first shard */
     seeding_t seeding;
     uint32_t start_us; /* the nodes start within this time */
     uint32_t early_us; /* timed faults strike for this long before the cluster is complete */

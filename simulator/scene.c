@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "clocks.h"
+#include "machine_faults.h"
 #include "messages/memory.h"
 #include "names.h"
 #include "side_requests.h"
@@ -296,9 +297,7 @@ node_t *scene_fallback (sim_t *sim, unsigned skipped)
 void scene_cut (sim_t *sim, const node_t *node, bool cut)
 {
     sim->changed_us = sim->now_us;
-    for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        sim->links[node->index][i].dead_until_us = sim->links[i][node->index].dead_until_us =
-            cut ? UINT64_MAX / 2 : sim->now_us;
+    machine_faults_isolate (sim, node->index, cut ? UINT64_MAX / 2 : sim->now_us);
 }
 
 void scene_start (sim_t *sim, node_t *node)

@@ -39,7 +39,8 @@ bool settle_ask (sim_t *sim, request_spec_t *spec)
         status = s_try (sim, spec, node);
         if (status == STATUS_OK || status == STATUS_NOT_FOUND)
             return true;
-        bool lone = sim->plan.settings.n == 1 || sim->plan.nodes_count == 1 || sim->plan.reckless;
+        bool lone = sim->plan.settings.n == 1 ||
+                    sim->plan.nodes_count - sim->plan.shards_count == 1 || sim->plan.reckless;
         if (status == STATUS_INTERNAL && spec->op == OP_GET && lone)
             return false; /* damage to the only copy stays an error until the next write */
         sim_pass (sim, sim->now_us + TRY_US, false);

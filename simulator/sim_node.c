@@ -27,6 +27,7 @@
 #include "simulator/checkers/shop_mints.h"
 #include "simulator/checkers/ttl.h"
 #include "simulator/checkers/slot_acks.h"
+#include "simulator/checkers/one_machine.h"
 #include "simulator/checkers/ownership.h"
 #include "simulator/checkers/summaries.h"
 #include "simulator/checkers/far_links.h"
@@ -56,7 +57,8 @@ void sim_node_init (sim_t *sim, size_t index)
 {
     node_t *self = &sim->nodes[index];
     self->index = index;
-    self->standing = index < sim->plan.first_count ? STANDING_IN : STANDING_OUT;
+    self->standing =
+        index < sim->plan.first_count - sim->plan.shards_count ? STANDING_IN : STANDING_OUT;
     node_settings_init (sim, self);
     s_set_clock (sim, self);
     self->store = memory_store_new (self->settings.durability);
@@ -467,6 +469,7 @@ void sim_node_arrive (sim_t *sim, node_t *self, letter_t **letter_p)
     letter_t *letter = *letter_p;
     *letter_p = NULL;
     actor_t *actor = &self->actors[letter->role];
+    one_machine_arrived (sim, self, letter);
     if (self->up && !actor->role)
         sim->observers->stand_in (sim, self, letter);
     else if (self->up && actor->count >= sim->plan.mailbox_count && !sim->healed &&

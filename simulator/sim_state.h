@@ -140,6 +140,8 @@ typedef struct {
 
 struct node {
     size_t index;
+    size_t first;        /* the index of its node's first shard; without shards, its own */
+    uint64_t reached_us; /* in a first shard: see one_machine_arrived */
     uint8_t site;   /* the node's location in the network: its region, or 1 in a distant zone */
     uint8_t region; /* its number, if the seed has drawn regions */
     standing_t standing;

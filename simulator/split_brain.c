@@ -14,7 +14,7 @@
 
 static bool s_side (const sim_t *sim, size_t node)
 {
-    return sim->operator.split_brain.side>> node & 1;
+    return sim->operator.split_brain.side>> sim->nodes[node].first & 1;
 }
 
 /*  Cuts the links between the sides until `until_us`. */
@@ -43,7 +43,7 @@ void split_brain_begin (sim_t *sim)
 {
     split_brain_t *split_brain = &sim->operator.split_brain;
     rng_t *rng = &sim->operator.rng;
-    unsigned count = sim->plan.first_count, all = (1u << count) - 1;
+    unsigned count = sim->plan.first_count - sim->plan.shards_count, all = (1u << count) - 1;
     do
         split_brain->side = (unsigned) scenario_between (rng, 1, all - 1);
     while (__builtin_popcount (split_brain->side) < 2 ||
@@ -77,7 +77,7 @@ static bool s_is_open (const sim_t *sim, size_t victim)
 {
     for (size_t i = 0; i < sim->plan.first_count; i++)
         if (s_side (sim, i) != s_side (sim, victim) && !s_has_noted (sim, i, victim))
-            return sim->operator.split_brain.victims>> victim & 1;
+            return sim->operator.split_brain.victims>> sim->nodes[victim].first & 1;
     return false;
 }
 

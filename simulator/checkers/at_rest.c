@@ -88,9 +88,7 @@ static void s_check_key (sim_t *sim, uint32_t key, const get_reply_t *got)
 static void s_read_all (sim_t *sim, size_t *live)
 {
     uint8_t n = membership_replicas (sim);
-    uint32_t nodes = membership_count (sim);
-    for (size_t i = 0; i < sim->plan.nodes_count; i++) /* Further shards hold no further copy. */
-        nodes -= membership_has (&sim->nodes[i]) && sim->nodes[i].settings.shard > 0;
+    uint32_t nodes = membership_nodes (sim);
     history_touch (&sim->history);
     for (uint32_t key = 0; key < sim->plan.keys_count && !sim->failed; key++) {
         request_spec_t spec = {.op = OP_GET,
@@ -98,7 +96,7 @@ static void s_read_all (sim_t *sim, size_t *live)
                                .fields = sim->plan.fields || sim->plan.shop,
                                .times = sim->plan.shop,
                                .strict = true};
-        if (membership_near (sim, membership_first (sim)) == membership_count (sim) &&
+        if (membership_near (sim, membership_first (sim)) == nodes &&
             sim->plan.regions_count == 0) /* else anti-entropy has made the owners equal */
             spec.r = n < nodes ? n : (uint8_t) nodes;
         /* Only a read finds a damaged record, and the digest of a large one needs none. */
@@ -228,7 +226,7 @@ void at_rest_check (sim_t *sim)
         stores_check (sim);
     uint32_t r =
         sim->plan.first_n > 0 ? (membership_replicas (sim) + 1u) / 2 : sim->plan.settings.r;
-    if (!sim->failed && r <= membership_count (sim)) /* else there is no listing */
+    if (!sim->failed && r <= membership_nodes (sim)) /* else there is no listing */
         s_check_listing (sim, live);
     if (!sim->failed && scenario_reconfigures (&sim->plan) && sim->plan.regions_count == 0 &&
         !sim->plan.own && !sim->plan.sharded) {

@@ -17,8 +17,10 @@ static bool s_reaches (const sim_t *sim, const node_t *site, const node_t *node)
 static reach_t s_count (sim_t *sim, const node_t *site)
 {
     reach_t reach = {0};
+    uint32_t nodes = 0;
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        reach.nodes += s_reaches (sim, site, &sim->nodes[i]);
+        nodes |= (uint32_t) s_reaches (sim, site, &sim->nodes[i]) << sim->nodes[i].first;
+    reach.nodes = (unsigned) __builtin_popcount (nodes);
     for (uint8_t slot = 0; slot < sim->plan.settings.n; slot++)
         reach.owners += s_reaches (sim, site, slot_table_owner (sim, 0, slot));
     return reach;
@@ -30,7 +32,7 @@ static bool s_is_served (const sim_t *sim, reach_t reach, available_row_t row)
         return false;
     if (row == AVAILABLE_SET || reach.owners >= 2)
         return true;
-    bool most = 2 * reach.nodes > sim->plan.nodes_count;
+    bool most = 2 * reach.nodes > sim->plan.nodes_count - sim->plan.shards_count;
     return reach.owners == 1 && (row == AVAILABLE_WRITE || (row == AVAILABLE_READ && most));
 }
 

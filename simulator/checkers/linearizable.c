@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "simulator/names.h"
+#include "one_machine.h"
 #include "voting.h"
 #include "wrong_clock.h"
 
@@ -268,7 +269,7 @@ static void s_note_losses (sim_t *sim, unsigned first)
             self->lost &= ~(1u << i);
     int n = sim->plan.first_n > 0 ? sim->plan.least_n : sim->plan.settings.n;
     for (unsigned key = first; key < self->used; key++)
-        self->keys[key].forfeit |= __builtin_popcount (self->lost) > n / 2;
+        self->keys[key].forfeit |= (int) one_machine_count (sim, self->lost) > n / 2;
 }
 
 void linearizable_open_key (sim_t *sim)

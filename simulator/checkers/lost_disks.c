@@ -143,7 +143,7 @@ size_t lost_disks_intact (const sim_t *sim)
 {
     size_t count = 0;
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        count += membership_has (&sim->nodes[i]) && !sim->nodes[i].lost;
+        count += membership_has (&sim->nodes[i]) && !sim->nodes[i].lost && sim->nodes[i].first == i;
     return count;
 }
 

@@ -25,6 +25,19 @@ uint32_t membership_count (const sim_t *sim)
     return count;
 }
 
+static bool s_is_node (const node_t *node)
+{
+    return membership_has (node) && node->settings.shard == 0;
+}
+
+uint32_t membership_nodes (const sim_t *sim)
+{
+    uint32_t count = 0;
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        count += s_is_node (&sim->nodes[i]);
+    return count;
+}
+
 uint32_t membership_region (const node_t *node)
 {
     return region_id (bytes_text (node->settings.region));
@@ -34,7 +47,7 @@ static uint32_t s_count_in (const sim_t *sim, uint32_t region)
 {
     uint32_t count = 0;
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        count += membership_has (&sim->nodes[i]) && membership_region (&sim->nodes[i]) == region;
+        count += s_is_node (&sim->nodes[i]) && membership_region (&sim->nodes[i]) == region;
     return count;
 }
 
@@ -50,9 +63,6 @@ static uint32_t s_count_owners (const sim_t *sim)
     uint32_t owners = 0;
     for (uint8_t i = 0; i < wanted->count; i++) {
         uint32_t count = s_count_in (sim, wanted->regions[i].region);
-        for (const node_t *node = sim->nodes; node < sim->nodes + sim->plan.nodes_count; node++)
-            count -= membership_has (node) && node->settings.shard > 0 &&
-                     membership_region (node) == wanted->regions[i].region;
         owners += count < wanted->regions[i].n ? count : wanted->regions[i].n;
     }
     return owners;
@@ -168,7 +178,7 @@ static unsigned s_owners (const sim_t *sim, size_t partition, const uint64_t *ta
 static void s_check_loads (sim_t *sim, const uint32_t *loads, uint32_t share)
 {
     uint32_t count = membership_count (sim);
-    bool even = sim->plan.zones_count == 1 && sim->plan.machines_count == 0;
+    bool even = sim->plan.zones_count == 1 && sim->plan.machines_count == 0 && !sim->plan.sharded;
     assert (count > 0); /* one member always stays */
     for (uint32_t i = 0; i < sim->plan.nodes_count; i++) {
         bool fair = loads[i] >= share / count && loads[i] <= (share + count - 1) / count;
@@ -220,7 +230,7 @@ bool membership_shared (const sim_t *sim)
 void membership_check_shares (sim_t *sim)
 {
     const settings_t *settings = &sim->plan.settings;
-    uint32_t count = membership_count (sim), loads[SIM_NODES] = {0};
+    uint32_t count = membership_nodes (sim), loads[SIM_NODES] = {0};
     uint32_t each = s_count_owners (sim);
     uint64_t *target = s_claim (sim);
     for (size_t p = 0; p < settings->partitions; p++) {

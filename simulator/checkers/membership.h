@@ -13,6 +13,8 @@
 bool membership_has (const node_t *node);
 /*  The number of such nodes. */
 uint32_t membership_count (const sim_t *sim);
+/*  Here and in membership_near, the shards of a node count once. */
+uint32_t membership_nodes (const sim_t *sim);
 /*  Those in the node's region. */
 uint32_t membership_near (const sim_t *sim, const node_t *node);
 /*  The node's region_id. */

@@ -298,8 +298,8 @@ static bool s_has_lost_majority (const sim_t *sim)
 {
     unsigned lost = 0, n = sim->plan.first_n > 0 ? sim->plan.least_n : sim->plan.settings.n;
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        lost += sim->nodes[i].lost;
-    return lost > n / 2;
+        lost |= (unsigned) sim->nodes[i].lost << sim->nodes[i].first;
+    return (unsigned) __builtin_popcount (lost) > n / 2;
 }
 
 void one_redis_open_key (sim_t *sim)

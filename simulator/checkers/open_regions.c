@@ -58,7 +58,9 @@ void open_regions_acknowledged (sim_t *sim, const call_t *attempt)
         uint64_t filled_us = sim->regions.filled_us[region];
         bool there = filled_us == 0 || filled_us >= attempt->sent_us ||
                      set_has (sim->history.touched, attempt->change);
-        for (size_t i = region; !there && i < sim->plan.nodes_count; i += sim->plan.regions_count) {
+        for (size_t i = 0; !there && i < sim->plan.nodes_count; i++) {
+            if (sim->nodes[i].region != region)
+                continue;
             inventory_t *inventory = inventory_new (sim, &sim->nodes[i]);
             there = set_has (inventory->puts, attempt->change);
             inventory_destroy (&inventory);

@@ -76,7 +76,7 @@ bool read_quorum_meets (const sim_t *sim, locality_t read, locality_t write)
 
 bool read_quorum_overlaps (const sim_t *sim, const call_t *read, const past_write_t *write)
 {
-    uint32_t nodes = sim->plan.nodes_count, n = sim->plan.settings.n;
+    uint32_t nodes = sim->plan.nodes_count - sim->plan.shards_count, n = sim->plan.settings.n;
     if (s_is_stranded (sim, write, read->sent_us))
         return false;
     if (sim->plan.first_n > 0)

@@ -24,10 +24,12 @@ void region_loss_strike (sim_t *sim, uint8_t region)
         add->forfeit |= !s_outlives (sim, region, add->scope, add->acked_us);
     }
     unsigned nodes = 0;
-    for (size_t i = region; i < sim->plan.nodes_count; i += sim->plan.regions_count)
-        nodes |= 1u << i;
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        nodes |= (unsigned) (sim->nodes[i].region == region) << i;
     linearizable_lose_voters (sim, nodes);
-    for (size_t i = region; i < sim->plan.nodes_count; i += sim->plan.regions_count) {
+    for (size_t i = 0; i < sim->plan.nodes_count; i++) {
+        if (!(nodes >> i & 1))
+            continue;
         sim->nodes[i].standing = STANDING_DEAD;
         disk_faults_lose_node (sim, &sim->nodes[i]);
     }

@@ -19,6 +19,7 @@
 #include "excuses.h"
 #include "far_links.h"
 #include "lags.h"
+#include "one_machine.h"
 #include "open_regions.h"
 #include "repeated_mints.h"
 #include "stages.h"
@@ -391,6 +392,7 @@ static void s_judge_get (sim_t *sim, uint32_t index, status_t status, bytes_t fr
                   why);
         return;
     }
+    one_machine_check_read (sim, index);
     bool found = got.values.count + got.fields.count > 0 || HAS (get_reply, &got, count);
     if (attempt->op == OP_GET &&
         ((status == STATUS_OK) != found || !HAS (get_reply, &got, context) ||

@@ -44,7 +44,8 @@ typedef struct {
  *  that lost a version which another replica got. */
 static bool s_may_have_twins (const sim_t *sim, uint32_t put)
 {
-    bool replicated = sim->plan.settings.n > 1 && sim->plan.nodes_count > 1;
+    bool replicated =
+        sim->plan.settings.n > 1 && sim->plan.nodes_count - sim->plan.shards_count > 1;
     const past_write_t *change = &sim->history.changes[put];
     return change->scattered || (replicated && change->twin);
 }

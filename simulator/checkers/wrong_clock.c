@@ -28,6 +28,16 @@ static int64_t s_untimed_ms (const node_t *node, uint64_t member, int64_t error_
     return error_ms < 0 && delay_ms > UNTIMED_MS ? delay_ms : UNTIMED_MS;
 }
 
+/*  Returns the bit of the member's first shard, or 0 if the node has no route to the member. */
+static uint32_t s_first_shard (const sim_t *sim, const node_t *node, uint64_t member)
+{
+    const actor_t *coordinator = &node->actors[ROLE_COORDINATOR];
+    for (size_t i = 0; i < coordinator->routes_count; i++)
+        if (coordinator->routes[i].id == member)
+            return 1u << sim->nodes[coordinator->routes[i].node].first;
+    return 0;
+}
+
 /*  Returns the largest error that docs/develop/consistency.md allows in the coordinator's time. */
 static int64_t s_allowed_ms (const sim_t *sim, const node_t *node)
 {
@@ -35,7 +45,8 @@ static int64_t s_allowed_ms (const sim_t *sim, const node_t *node)
     int64_t error_ms = s_error_ms (sim, coordinator);
     if (coordinator->ring == NULL)
         return INT64_MAX;
-    size_t count, known = 1;
+    size_t count, clocks = 1;
+    uint32_t known = 1u << node->first;
     int64_t trip_ms = 0;
     const member_t *members = ring_members (coordinator->ring, &count);
     for (size_t i = 0; i < count; i++) {
@@ -46,9 +57,13 @@ static int64_t s_allowed_ms (const sim_t *sim, const node_t *node)
         int64_t late_ms =
             trip_us > 0 ? trip_us / 1000 : s_untimed_ms (node, members[i].node, error_ms);
         trip_ms = late_ms > trip_ms ? late_ms : trip_ms;
-        known++;
+        clocks++;
+        known |= s_first_shard (sim, node, members[i].node);
     }
-    return 2 * clocks_wrong_count (sim) < known ? PROMISED_MS + trip_ms + ROUNDING_MS : INT64_MAX;
+    return 2 * clocks_wrong_count (sim) <
+                   (sim->plan.sharded ? (size_t) __builtin_popcount (known) : clocks)
+               ? PROMISED_MS + trip_ms + ROUNDING_MS
+               : INT64_MAX;
 }
 
 void wrong_clock_check (sim_t *sim, const node_t *node)

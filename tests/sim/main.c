@@ -10,12 +10,14 @@
 
 #include "gateway_process.h"
 #include "simulator/run.h"
+#include "simulator/shard_draw.h"
 #include "simulator/stories.h"
 #include "simulator/transfer_faults.h"
 
 #define REPORT_EVERY 25
 #define OPS_MOST 100000u
 #define KNOWN_COUNT 32u
+#define SHARDS_MARK "--shards "
 #ifndef KNOWN_FAILURES /* the makefile gives the whole path */
 #define KNOWN_FAILURES "tests/known-failures"
 #endif
@@ -32,6 +34,8 @@ typedef struct {
     bool stop;
     bool keep_going;
     bool stories;         /* each seed runs in each story */
+    bool shards;          /* each run gets shards */
+    bool no_shards;       /* none does; without either, the seed decides */
     const story_t *story; /* NULL: that of each seed */
     const char *known;
     const char *kept;
@@ -98,6 +102,11 @@ static void s_add (score_t *sum, const score_t *score)
         sum->statuses[i] += score->statuses[i];
 }
 
+static bool s_gets_shards (run_t run, const options_t *options)
+{
+    return options->shards || (!options->no_shards && shard_draw_is_due (run.seed));
+}
+
 static void s_print_plan (run_t run, const sim_t *sim)
 {
     printf ("seed %" PRIu64 " of %s: ", run.seed, run.story->name);
@@ -107,6 +116,7 @@ static void s_print_plan (run_t run, const sim_t *sim)
 static void s_print_replay (run_t run, const options_t *options)
 {
     printf ("sim --story %s --seed %" PRIu64, run.story->name, run.seed);
+    printf (s_gets_shards (run, options) ? " --shards" : " --no-shards");
     if (options->ops > 0)
         printf (" --ops %u", options->ops);
     if (options->schedule > 0)
@@ -126,7 +136,8 @@ static void s_report_failure (run_t run, const sim_t *sim, const options_t *opti
 /*  Returns the checker that is known to fail exactly this run, or NULL. */
 static const char *s_known (run_t run, const options_t *options, const totals_t *totals)
 {
-    if (options->ops > 0 || options->schedule > 0 || options->checker != NULL)
+    if (options->ops > 0 || options->schedule > 0 || options->checker != NULL ||
+        s_gets_shards (run, options) != shard_draw_is_due (run.seed))
         return NULL;
     for (size_t i = 0; i < totals->known_count; i++)
         if (totals->known[i].run.story == run.story && totals->known[i].run.seed == run.seed)
@@ -144,6 +155,8 @@ static sim_t *s_new (run_t run, const options_t *options, totals_t *totals, bool
 {
     scenario_t plan;
     stories_draw (run.story, run.seed, options->ops, &plan);
+    if (s_gets_shards (run, options))
+        shard_draw (&plan);
     sim_t *sim = sim_new_planned (&plan, verbose);
     sim->gateway_program = &gateway_process_program;
     sim->only = options->checker;
@@ -253,10 +266,14 @@ static const story_t *s_story (const char *name)
 }
 
 /*  A line of seeds.txt is a seed, with or without a story before it. After both, the number of
- *  operations may follow. */
+ *  operations may follow. The run gets shards only if the line begins with SHARDS_MARK. */
 static int s_run_kept (char *line, const options_t *options, totals_t *totals)
 {
+    bool shards = strncmp (line, SHARDS_MARK, strlen (SHARDS_MARK)) == 0;
+    line += shards ? strlen (SHARDS_MARK) : 0;
     char *rest, *end, *first = strtok_r (line, " ", &rest), *second = strtok_r (NULL, " ", &rest);
+    if (!first)
+        return -1;
     uint64_t seed = strtoull (second ? second : first, &end, 10);
     const story_t *story = second ? s_story (first) : stories_of_seed (seed);
     const char *third = strtok_r (NULL, " ", &rest);
@@ -265,6 +282,8 @@ static int s_run_kept (char *line, const options_t *options, totals_t *totals)
         return -1;
     options_t own = *options;
     own.ops = (uint32_t) ops;
+    own.shards = shards;
+    own.no_shards = !shards;
     s_run ((run_t){story, seed}, &own, totals);
     return 0;
 }
@@ -317,7 +336,8 @@ static int s_usage (void)
     fprintf (stderr,
              "usage: sim [--story NAME | --stories] [--seeds N] [--first S] [--seed S] [--ops K]\n"
              "           [--kept FILE] [--known FILE] [--checker NAME] [--schedule N] [--twice N]\n"
-             "           [--for SECONDS] [--stop | --keep-going] [--hashes] [--verbose]\n");
+             "           [--for SECONDS] [--stop | --keep-going] [--hashes] [--verbose]\n"
+             "           [--shards | --no-shards]\n");
     return 2;
 }
 
@@ -335,10 +355,9 @@ static bool *s_flag (const char *name, options_t *options)
     const struct {
         const char *name;
         bool *flag;
-    } flags[] = {{"--verbose", &options->verbose},
-                 {"--hashes", &options->hashes},
-                 {"--stop", &options->stop},
-                 {"--keep-going", &options->keep_going},
+    } flags[] = {{"--verbose", &options->verbose}, {"--hashes", &options->hashes},
+                 {"--shards", &options->shards},   {"--no-shards", &options->no_shards},
+                 {"--stop", &options->stop},       {"--keep-going", &options->keep_going},
                  {"--stories", &options->stories}};
     for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++)
         if (strcmp (name, flags[i].name) == 0)
@@ -385,7 +404,9 @@ static int s_options (int argc, char **argv, options_t *options)
             return -1;
         i++;
     }
-    return (options->story && options->stories) || (options->stop && options->keep_going) ? -1 : 0;
+    bool clash = (options->story && options->stories) || (options->stop && options->keep_going) ||
+                 (options->shards && options->no_shards);
+    return clash ? -1 : 0;
 }
 
 /*  Whether to run another seed, after `done` of them. */

@@ -1,6 +1,7 @@
 /*  test_stories.c - new seeds reach each story, and the features of `mix` meet. */
 #include <criterion/criterion.h>
 
+#include "simulator/shard_draw.h"
 #include "simulator/stories.h"
 
 #define SEEDS 400u
@@ -40,6 +41,27 @@ Test (stories, no_story_changes_a_given_number_of_operations)
             stories_draw (stories_at (i), seed, 2000, &plan);
             cr_assert (plan.ops_count == 2000, "%s, seed %d", stories_at (i)->name, (int) seed);
         }
+}
+
+Test (stories, shards_are_equal_or_unequal_also_on_fewer_machines_than_n)
+{
+    unsigned equal = 0, outnumbering = 0, few = 0, due = 0;
+    scenario_t plan;
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        stories_draw (stories_find ("plain"), seed, 0, &plan);
+        uint32_t nodes = plan.first_count, shards[PLAN_NODES] = {0}, most = 0;
+        shard_draw (&plan);
+        cr_assert (plan.shards_count > 0 && plan.first_count == nodes + plan.shards_count);
+        for (uint32_t i = 0; i < plan.shards_count; i++) {
+            cr_assert (plan.shard_of[i] < nodes);
+            most += ++shards[plan.shard_of[i]] > most;
+        }
+        equal += nodes > 2 && plan.shards_count == most * nodes;
+        outnumbering += nodes > 2 && 2 * (most + 1) > plan.first_count;
+        few += nodes > 1 && nodes < plan.settings.n;
+        due += shard_draw_is_due (seed);
+    }
+    cr_assert (equal > 0 && outnumbering > 0 && few > 0 && due > SEEDS / 8 && due < SEEDS / 2);
 }
 
 Test (stories, each_three_features_meet_in_mix)
