@@ -13,7 +13,7 @@ import unittest
 
 import harness
 import network
-from cluster import ClusterCase, ask
+from cluster import ClusterCase, ask, shards_of
 from harness import wait_for
 from load import Load
 from subscriber import Subscriber
@@ -62,7 +62,7 @@ class Failing(ClusterCase):
     def turns(self, collect, node, peer):
         """What the node said of reaching a peer, in order."""
         return [event["reachable"] for kind, event in collect()[node.name]
-                if kind == "peer" and event["peer"] == peer.name]
+                if kind == "peer" and (event["node"], event["peer"]) == (node.name, peer.name)]
 
     def through(self, number, title, fail, mend, **options):
         """A load over `number` nodes; `fail` makes a fault and gives the pairs of nodes of which the first
@@ -77,7 +77,7 @@ class Failing(ClusterCase):
         load.phase("first seconds")
         missed = fail(cluster)
         load.run(FIRST_SECONDS)
-        load.run(DOWN_SECONDS, lambda: all(cluster.reach(one).get(other.name) is False for one, other in missed))
+        load.run(DOWN_SECONDS, lambda: all(cluster.misses(one, other) for one, other in missed))
         load.phase("afterwards")
         begun = set(load.sent)
         load.run(SECONDS)
@@ -115,7 +115,8 @@ class Failing(ClusterCase):
         in `self.delivered` how many each of them says to have given to whom."""
         kept = {}
         for node in cluster.nodes:
-            stats = ask(node, op="stats")["stats"]
+            parts = [ask(shard, op="stats")["stats"] for shard in shards_of([node])]
+            stats = {name: sum(part[name] for part in parts) for name in ("hints", "hints_stored", "hints_delivered")}
             self.assertEqual(stats["hints"], 0, node.name)
             if node in lasting:
                 kept[node.name] = stats["hints_stored"]
@@ -127,7 +128,8 @@ class Failing(ClusterCase):
                 found = self.delivered[name] = {}
                 for kind, event in collect()[name]:
                     if kind == "handoff":
-                        found[event["peer"]] = found.get(event["peer"], 0) + event["delivered"]
+                        peer = event["peer"].partition("#")[0]
+                        found[peer] = found.get(peer, 0) + event["delivered"]
             return all(sum(self.delivered[name].values()) >= number for name, number in kept.items())
         wait_for(told, "events of all that was delivered")
 
@@ -259,13 +261,14 @@ class Minority(Failing):
             cluster.wait_down(node)
         keys = self.check_alone(cluster, cluster[0])
         self.assertGreaterEqual(cluster.hints(), len(keys))
-        self.assertLessEqual(cluster.hints(), 2 * len(keys))
+        keepers = shards_of(cluster[:1])  # If one is late, the next one keeps the hint too.
+        self.assertLessEqual(cluster.hints(), 2 * len(keys) * len(keepers))
         for node in gone:
             node.launch()
         self.check_healed(cluster, keys)
         for node in gone:
             self.saw(collect, cluster[0], "handoff", peer=node.name)
-        self.assertGreaterEqual(ask(cluster[0], op="stats")["hints_delivered"], len(keys))
+        self.assertGreaterEqual(sum(ask(keeper, op="stats")["hints_delivered"] for keeper in keepers), len(keys))
         cluster.stop()
 
     def test_two_stopped(self):

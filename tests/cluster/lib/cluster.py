@@ -7,7 +7,7 @@ import random
 import time
 
 import harness
-from harness import Client, Node, NoReply, free_endpoints, wait_for
+from harness import Client, Node, NoReply, wait_for
 
 READY_SECONDS = 45
 DRAIN_SECONDS = 60
@@ -45,6 +45,11 @@ def ask(node, seconds=harness.REPLY_SECONDS, **fields):
         client.close()
 
 
+def shards_of(nodes):
+    """The nodes, and the further shards that CARTWHEEL_SHARDS gives them."""
+    return [shard for node in nodes for shard in (node.members() if harness.SHARDS else [node])]
+
+
 class Cluster:
     """`number` nodes, node1 to nodeN; `network` puts each on a host of its own. Other keyword arguments are those of
     Node. As a context manager all nodes that run must end with 0 at the end of the block."""
@@ -58,9 +63,8 @@ class Cluster:
         self.network = network
         self.prefix = prefix
         self.nodes = []
-        ports = free_endpoints(4 * number) if network is None else None
-        for index in range(number):
-            self.add(ports[4 * index:4 * index + 4] if ports else None)
+        for _ in range(number):
+            self.add(None if network else harness.node_endpoints())
         self.set_seeds()
         if start:
             try:
@@ -78,7 +82,7 @@ class Cluster:
         merged = {**self.options, **options}
         merged["settings"] = {**self.extra, **options.get("settings", {})}
         node = Node(name=name or "%s%d" % (self.prefix, index + 1), start=False,
-                    endpoints=endpoints or free_endpoints(4), host=host, **merged)
+                    endpoints=endpoints, host=host, index=index, **merged)
         self.nodes.append(node)
         return node
 
@@ -113,10 +117,12 @@ class Cluster:
     def trouble(self, nodes, members=None):
         """Why these nodes are not one cluster of all members, or None. `members`: names, if not those of all nodes."""
         names = set(members or [node.name for node in self.nodes])
-        live = {node.name for node in nodes}
+        names |= {shard.name for shard in shards_of(node for node in self.nodes if node.name in names)}
+        live = {shard.name for shard in shards_of(nodes)}
         versions = set()
         for node in nodes:
             assert node.alive(), "%s ended\n%s" % (node.name, node.story())
+        for node in shards_of(nodes):
             status = ask(node, 1, op="status", timeout=1000)
             if status is None or status["status"] != "ok":
                 return "%s answers %r" % (node.name, status and status["status"])
@@ -145,8 +151,11 @@ class Cluster:
     def wait_down(self, node, by=None, seconds=15):
         """Waits until the others call a member unreachable."""
         for other in by or [one for one in self.live() if one is not node]:
-            wait_for(lambda: self.reach(other).get(node.name) is False,
-                     "%s to miss %s" % (other.name, node.name), seconds)
+            wait_for(lambda: self.misses(other, node), "%s to miss %s" % (other.name, node.name), seconds)
+
+    def misses(self, node, other):
+        """Whether each shard of the node calls each shard of the other one unreachable."""
+        return all(reach.get(shard.name) is False for reach in map(self.reach, shards_of([node])) for shard in shards_of([other]))
 
     def reach(self, node):
         """Of each member whether this node reaches it; nothing where the node is silent."""
@@ -181,7 +190,7 @@ class Cluster:
 
     def hints(self, nodes=None):
         """Hints that the nodes hold, or None where one does not say."""
-        replies = [ask(node, 1, op="status") for node in nodes or self.live()]
+        replies = [ask(node, 1, op="status") for node in shards_of(nodes or self.live())]
         return None if None in replies else sum(reply["hints"] for reply in replies)
 
     def wait_drained(self, seconds=DRAIN_SECONDS):

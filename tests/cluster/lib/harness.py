@@ -6,11 +6,13 @@ like REQ and checks of each reply what the contract says of every reply. Only pr
 ended, and the kernel ends them when the test process dies.
 
 Environment: CARTWHEEL names the program under test (required); CARTWHEEL_ENGINE overrides the store's engine;
-KEEP=1 leaves the temporary folders.
+KEEP=1 leaves the temporary folders. CARTWHEEL_SHARDS, such as "3 1 2", gives the nodes of each cluster these numbers
+of shards in turn. A single node gets the first.
 """
 import atexit
 import contextlib
 import ctypes
+import itertools
 import os
 import random
 import re
@@ -21,6 +23,7 @@ import subprocess
 import sys
 import tempfile
 import time
+import types
 import unittest
 
 import msgpack
@@ -38,6 +41,7 @@ REPLY_SECONDS = 25
 TIMEOUT_MS = 10000
 PR_SET_PDEATHSIG = 1
 ABSENT = object()
+SHARDS = [int(word) for word in os.environ.get("CARTWHEEL_SHARDS", "").split()]
 # The programs that a test starts must find their modules as a user's would.
 os.environ.pop("PYTHONPATH", None)
 
@@ -209,6 +213,20 @@ def free_endpoints(number):
         return endpoints
 
 
+# No other port of this process's address is below the kernel's ephemeral range.
+BLOCKS = itertools.count(12001, 100)
+
+
+def endpoints_in_a_row():
+    """The four endpoints of a node, with room behind them for those of its shards."""
+    first = next(BLOCKS)
+    return ["tcp://%s:%d" % (address(), first + i) for i in range(4)]
+
+
+def node_endpoints():
+    return endpoints_in_a_row() if SHARDS else free_endpoints(4)
+
+
 def host_port(endpoint):
     host, port = endpoint[len("tcp://"):].rsplit(":", 1)
     return host, int(port)
@@ -267,14 +285,15 @@ class Node:
 
     def __init__(self, name="node1", engine="bdb", durability="batch", n=1, r=1, w=1, partitions=16, value=None,
                  siblings=None, in_flight=None, interval=None, settings=None, environment=None, arguments=(),
-                 start=True, endpoints=None, host=None):
+                 start=True, endpoints=None, host=None, index=0):
         self.folder = tempfile.mkdtemp(prefix="cartwheel-")
         self.name = name
         self.data = os.path.join(self.folder, "data")
         os.mkdir(self.data)
-        self.client_endpoint, self.peer, self.gossip, self.monitor = endpoints or free_endpoints(4)
+        self.client_endpoint, self.peer, self.gossip, self.monitor = endpoints or node_endpoints()
         wanted = {
             "node/name": name, "node/data": self.data,
+            **({"node/shards": SHARDS[index % len(SHARDS)], "node/machine": name} if SHARDS else {}),
             "listen/client": self.client_endpoint, "listen/peer": self.peer, "listen/gossip": self.gossip,
             "listen/monitor": self.monitor if interval else None,
             "cluster/name": "test", "cluster/partitions": partitions,
@@ -338,12 +357,26 @@ class Node:
             if not self.alive():
                 raise AssertionError("the node ended with %d\n%s" % (self.process.returncode, self.story()))
             try:
-                if self.client.request({"op": "status"}, timeout=0.5).get("ready") is True:
+                status = self.client.request({"op": "status"}, timeout=0.5)
+                if status.get("ready") is True and (not SHARDS or self.has_all_shards(status)):
                     return
                 time.sleep(0.01)
             except NoReply:
                 pass
         raise AssertionError("the node was not ready within %d s\n%s" % (seconds, self.story()))
+
+    def members(self):
+        """Its shards by its settings, each with what `ask` and a Subscriber need."""
+        def shifted(endpoint, shard):
+            host, port = host_port(endpoint)
+            return "tcp://%s:%d" % (host, port + 4 * shard)
+        return [self] + [types.SimpleNamespace(name="%s#%d" % (self.name, shard + 1), client_endpoint=shifted(self.client_endpoint, shard),
+                                               monitor=shifted(self.monitor, shard), client_class=getattr(self, "client_class", Client))
+                         for shard in range(1, int(self.settings.get("node/shards", 1)))]
+
+    def has_all_shards(self, status):
+        up = {member["name"] for member in status["members"] if member["state"] == "up" and member["reachable"]}
+        return up >= {member.name for member in self.members()}
 
     def alive(self):
         return self.process is not None and self.process.poll() is None

@@ -1,5 +1,4 @@
 """sharded.py - a cluster whose nodes have room for the ports of shards, each on a machine of its own name."""
-import itertools
 import os
 import types
 
@@ -7,8 +6,6 @@ import harness
 from cluster import Cluster, ask
 
 SECONDS = 90
-# No other port of this process's address is below the kernel's ephemeral range.
-BLOCKS = itertools.count(12001, 100)
 
 
 def names_of(node, shards):
@@ -35,8 +32,7 @@ class Sharded(Cluster):
             node.settings["node/shards"] = count
 
     def add(self, endpoints=None, name=None, **options):
-        first = next(BLOCKS)
-        node = super().add(["tcp://%s:%d" % (harness.address(), first + i) for i in range(4)], name, **options)
+        node = super().add(harness.endpoints_in_a_row(), name, **options)
         node.settings["node/machine"] = node.name
         return node
 

@@ -1,6 +1,7 @@
 """subscriber.py - follows a node's monitor stream."""
 import zmq
 
+from cluster import shards_of
 from harness import unpack
 
 EVENT_SECONDS = 20
@@ -16,7 +17,8 @@ class Subscriber:
         self.socket.rcvhwm = 0
         for topic in topics:
             self.socket.subscribe(topic)
-        self.socket.connect(node.monitor)
+        for shard in shards_of([node]):
+            self.socket.connect(shard.monitor)
 
     def close(self):
         self.socket.close()

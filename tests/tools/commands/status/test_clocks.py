@@ -7,7 +7,7 @@ import subprocess
 import tempfile
 
 import harness
-from cluster import ClusterCase, ask, seeds_all
+from cluster import ClusterCase, ask, seeds_all, shards_of
 from commands import DONE, Ran
 from harness import wait_for
 from web_gateway import Web, parse_metrics
@@ -60,7 +60,8 @@ class Clocks(ClusterCase):
             for node in cluster.nodes:
                 self.wait_said(node, "degraded: ", words)
             wait_for(lambda: words in web.status()["health"], "the page to say so", SECONDS)
-            wait_for(lambda: ["clock_offset" in node for node in web.status()["nodes"]] == [False, False, True], "its row", SECONDS)
+            wait_for(lambda: {node["name"] for node in web.status()["nodes"] if "clock_offset" in node}
+                     == {shard.name for shard in shards_of(cluster[2:])}, "its row", SECONDS)
             wait_for(lambda: abs((self.metric(web, "cartwheel_clock_offset_seconds")[2] or 0) - seconds) < 60, "the metric", SECONDS)
         cluster[2].environment = None
         cluster[2].restart()
