@@ -300,12 +300,12 @@ void ring_apply_peers (ring_t *self, const peers_t *peers, uint64_t now_us)
 const member_t *ring_unreachable (const ring_t *self)
 {
     size_t count;
-    const member_t *members = ring_members (self, &count);
-    for (size_t i = 0; i < count; i++)
+    const member_t *members = ring_members (self, &count), *down = NULL;
+    for (size_t i = 0; i < count; i++) /* First shards come first, since they name their nodes. */
         if (members[i].state <= MEMBER_LEAVING && members[i].node != ring_self (self) &&
-            !members[i].reachable)
-            return &members[i];
-    return NULL;
+            !members[i].reachable && (down == NULL || members[i].shard < down->shard))
+            down = &members[i];
+    return down;
 }
 
 const member_t *ring_lacking (const ring_t *self, uint32_t capabilities, bool *asked)

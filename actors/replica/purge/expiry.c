@@ -136,13 +136,14 @@ static bool s_delays (const replica_t *self, uint64_t node, uint64_t wall_ms)
     return false;
 }
 
-/*  Notes the first such member, and logs it once. */
+/*  Notes the first such member, and logs it once. A first shard is preferred: it names its node. */
 static void s_note_awaited (replica_t *self, uint64_t wall_ms, effects_t *effects)
 {
     size_t count;
     const member_t *members = ring_members (self->ring, &count), *away = NULL;
-    for (size_t i = 0; i < count && away == NULL; i++)
+    for (size_t i = 0; i < count; i++)
         if (members[i].state <= MEMBER_LEAVING && !members[i].reachable &&
+            (away == NULL || members[i].shard < away->shard) &&
             s_delays (self, members[i].node, wall_ms))
             away = &members[i];
     if (away != NULL && away->node != self->expiry.awaited)
