@@ -83,6 +83,8 @@ class Failing(ClusterCase):
         load.run(SECONDS)
         self.unseen = [key for key in load.acknowledged if key not in begun]  # put while the missed were missed
         load.phase("mended")
+        # No reply is read during the mend, and that time must not count for the phase before.
+        load.run(MOST_SECONDS, lambda: all(one.phase.name == "mended" for one in load.flights.values()))
         mend(cluster)
         mended = time.monotonic()
         load.run(MOST_SECONDS, lambda: cluster.trouble(cluster.live()) is None)
