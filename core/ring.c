@@ -11,6 +11,7 @@
 #include "machines.h"
 
 #define DISTANT_US 10000u
+#define PAUSED_US 3000000u /* Gossip sends `peers` each second, unless the process is paused. */
 
 /*  The nodes that a slot's row names. */
 typedef struct {
@@ -38,6 +39,7 @@ struct ring {
     uint32_t region;
     peer_status_t *peers; /* of each member, in the order of the rows */
     uint64_t heard_us;    /* when `peers` came */
+    uint64_t awaited;     /* the union of that field of `peers` */
 };
 
 static bool s_power_of_two (uint32_t x)
@@ -256,6 +258,7 @@ void ring_destroy (ring_t **self_p)
 static void s_inherit (ring_t *self, const ring_t *before)
 {
     self->heard_us = before->heard_us;
+    self->awaited = before->awaited;
     for (size_t i = 0; i < self->table.members.count; i++) {
         size_t row = s_row (before, self->table.members.items[i].node);
         if (row == before->table.members.count)
@@ -287,6 +290,7 @@ void ring_apply_peers (ring_t *self, const peers_t *peers, uint64_t now_us)
     /* A removed member is not listed. If it returns, its old time must not pass for a new one. */
     for (size_t row = 0; row < self->table.members.count; row++)
         self->peers[row].wall_ms = 0;
+    self->awaited = 0;
     for (size_t i = 0; i < peers->peers.count; i++) {
         const peer_status_t *peer = &peers->peers.items[i];
         size_t row = s_row (self, peer->node);
@@ -294,6 +298,7 @@ void ring_apply_peers (ring_t *self, const peers_t *peers, uint64_t now_us)
             continue;
         self->table.members.items[row].reachable = peer->reachable;
         self->peers[row] = *peer;
+        self->awaited |= peer->awaited;
     }
 }
 
@@ -392,6 +397,32 @@ const peer_status_t *ring_peer (const ring_t *self, uint64_t node)
     static const peer_status_t none;
     size_t row = s_row (self, node);
     return row < self->table.members.count ? &self->peers[row] : &none;
+}
+
+uint64_t ring_range_bit (const ring_t *self, uint32_t partition)
+{
+    return UINT64_C (1) << (partition * 64 / self->table.identity.partitions % 64);
+}
+
+node_id_list_t ring_holders (const ring_t *self, uint32_t partition, uint64_t now_us)
+{
+    const member_list_t *members = &self->table.members;
+    bool small = members->count - self->gone_count <= LIMIT_MESH_COUNT;
+    bool unknown = self->heard_us == 0 ? self->table.identity.boots > 1
+                                       : small && now_us > self->heard_us + PAUSED_US;
+    node_id_list_t holders = {0};
+    if (!unknown && self->awaited == 0)
+        return holders;
+    uint64_t range = ring_range_bit (self, partition);
+    for (size_t row = 0; row < members->count && holders.count < LIMIT_HOLDERS_COUNT; row++) {
+        const member_t *member = &members->items[row];
+        if (member->state > MEMBER_LEAVING || member->node == ring_self (self) ||
+            !(unknown || (self->peers[row].awaited & range)))
+            continue;
+        holders.items = memory_grow (holders.items, holders.count, sizeof *holders.items);
+        holders.items[holders.count++].node = member->node;
+    }
+    return holders;
 }
 
 uint8_t ring_refuses (const ring_t *self, uint64_t node)

@@ -56,6 +56,12 @@ bool ring_takes_states (const ring_t *self, uint64_t node);
 uint8_t ring_refuses (const ring_t *self, uint64_t node);
 /*  Returns gossip's last report of a member. It is zeroed for this node and for non-members. */
 const peer_status_t *ring_peer (const ring_t *self, uint64_t node);
+/*  Returns the bit of a partition in a set of 64 equal ranges of partitions. */
+uint64_t ring_range_bit (const ring_t *self, uint32_t partition);
+/*  Returns the members whose hints for the partition this node awaits, LIMIT_HOLDERS_COUNT at most.
+ *  The caller frees the items. It names all members while gossip has yet to report after a restart,
+ *  or after a pause in a small cluster (actors/gossip/detector/hint_news.h). */
+node_id_list_t ring_holders (const ring_t *self, uint32_t partition, uint64_t now_us);
 /*  The version that another node last reported (release.h); 0: none. */
 uint32_t ring_release (const ring_t *self, uint64_t node);
 /*  The round trip of gossip's probes to a node; 0: unknown, or the node is this one. */

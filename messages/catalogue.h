@@ -52,6 +52,9 @@
     F (U64, version, 0, UINT64_MAX) \
     L (slot, rows, LIMIT_N)
 
+/*  The members that may hold hints for the slot of an owner that is catching up; else empty. */
+#define FIELDS_HOLDERS(L) L (node_id, holders, LIMIT_HOLDERS_COUNT)
+
 #define FIELDS_DEADLINE(F) /* The receiver refuses the message ... */ \
     F (U64, until_ms, 0, UINT64_MAX)    /* ... after this time on its clock (0: never), ... */ \
     F (U64, until_nonce, 0, UINT64_MAX) /* ... if it is this process. */
@@ -74,7 +77,8 @@
 #define TAIL_read_reply(F, L, R) \
     F (BOOL, beyond, 0, 1) /* the state has more than the slot's record */ \
     F (U64, digest, 0, UINT64_MAX) /* the hash of the state, if that is left out; else 0 */ \
-    F (U64, coordinator, 0, UINT64_MAX) /* as in the request */
+    F (U64, coordinator, 0, UINT64_MAX) /* as in the request */ \
+    FIELDS_HOLDERS (L)
 #define FIELDS_read_reply(F, L, R)                                                       \
     F (U64, request, 0, UINT64_MAX)                                                      \
     F (U8, slot, 0, LIMIT_N - 1)                                                         \
@@ -182,7 +186,8 @@ typedef enum {
     F (BIN, state, 0, LIMIT_STATE_BYTES) /* of a vote (replica/write/acceptor.h) */ \
     F (BOOL, covered, 0, 1) /* the state covers all that a read would have found here */ \
     F (BOOL, bypass, 0, 1)  /* as in the request */ \
-    F (U64, digest, 0, UINT64_MAX) /* the hash of `state`, if that is left out; else 0 */
+    F (U64, digest, 0, UINT64_MAX) /* the hash of `state`, if that is left out; else 0 */ \
+    FIELDS_HOLDERS (L) /* only in a look or a promise */
 #define FIELDS_replicate_reply(F, L, R) /* it is as durable as the cluster promises, or refused */ \
     F (U64, request, 0, UINT64_MAX)                                                                \
     F (U8, slot, 0, LIMIT_N - 1)                                                                   \
@@ -278,6 +283,7 @@ typedef enum {
     RECORD (rebuilding, ARRAY)        \
     RECORD (hint_id, ARRAY)           \
     RECORD (hint, ARRAY)              \
+    RECORD (hinted_owner, ARRAY)      \
     RECORD (peer_status, TAILED)      \
     RECORD (overlap_side, ARRAY)      \
     RECORD (overlap, ARRAY)           \
@@ -431,6 +437,7 @@ typedef enum {
     MESSAGE (decide, ARRAY)                \
     MESSAGE (path_report, ARRAY) \
     MESSAGE (shard_report, ARRAY) \
+    MESSAGE (hint_report, ARRAY) \
     MESSAGE (no_cluster, ARRAY) \
     MESSAGE (seed_connected, ARRAY) \
     MESSAGE (overlap_report, ARRAY)

@@ -97,7 +97,8 @@
     F (BIN, ended, 0, LIMIT_STATE_BYTES) /* what `object` leaves out (core/key/expired_part.h) */ \
     F (BOOL, has_revision, 0, 1) /* the key has had a conditional write */ \
     F (BOOL, narrow, 0, 1) /* with `limit`: the context lacks the omitted fields' shares */ \
-    F (U64, guess_time, 0, INT64_MAX) /* us; only nodes of 0.8.0 send it */
+    F (U64, guess_time, 0, INT64_MAX) /* us; only nodes of 0.8.0 send it */ \
+    F (BOOL, catching_up, 0, 1) /* The reply rests on owners that may lack answered writes. */
 
 #define FIELDS_write_reply(F, L, R) /* all writes but `add` */ \
     FIELDS_HEAD (F)                                      \
@@ -111,7 +112,8 @@
     F (TEXT, region, 0, LIMIT_NAME_BYTES)                               \
     F (BOOL, uncontested, 0, 1) /* a conditional write has met no sign of another client's */ \
     F (U64, guess_time, 0, INT64_MAX) /* as in get_reply */ \
-    F (BIN, shown, 0, LIMIT_SHOWN_BYTES) /* likewise; an encoded get_reply */
+    F (BIN, shown, 0, LIMIT_SHOWN_BYTES) /* likewise; an encoded get_reply */ \
+    F (BOOL, catching_up, 0, 1) /* as in get_reply, if the write has read the key */
 
 #define FIELDS_add_reply(F, L, R) /* add */ \
     FIELDS_HEAD (F)                         \

@@ -14,6 +14,19 @@
     F (U8, refuses, 0, UINT8_MAX) \
     FIELDS_MISSED (F)
 
+/*  The hints that a node holds for one owner, as sets of ring_range_bit. */
+#define FIELDS_HINTED(F) \
+    F (U64, hinted, 0, UINT64_MAX) \
+    F (U64, hinted_early, 0, UINT64_MAX) /* only those from before the last return of a member */
+
+#define FIELDS_hinted_owner(F, L, R) F (U64, node, 0, UINT64_MAX) FIELDS_HINTED (F)
+#define FIELDS_hint_report(F, L, R) /* replica -> gossip here: actors/replica/hint_tally.h */ \
+    L (hinted_owner, owners, LIMIT_MEMBERS_COUNT) /* sorted by node */
+
+#define FIELDS_HINT_NEWS(F) /* for the receiver alone: actors/gossip/detector/hint_news.h */ \
+    FIELDS_HINTED (F) \
+    F (BOOL, returning, 0, 1) /* The sender has just started, or was paused. */
+
 #define TAIL_heartbeat(F, L, R) FIELDS_MISSED (F)
 #define FIELDS_heartbeat(F, L, R) /* a member's probe or reply, passed on unchanged */ \
     F (U64, node, 0, UINT64_MAX)                                                       \
@@ -29,7 +42,7 @@
 #define FIELDS_NEWS(F, L)                                             \
     F (U32, release, 0, UINT32_MAX) /* core/release.h; 0: not said */ \
     L (heartbeat, heartbeats, LIMIT_MEMBERS_COUNT) /* in a large cluster: actors/gossip/detector/probe.h */
-#define TAIL_probe(F, L, R) FIELDS_NEWS (F, L) FIELDS_MISSED (F)
+#define TAIL_probe(F, L, R) FIELDS_NEWS (F, L) FIELDS_MISSED (F) FIELDS_HINT_NEWS (F)
 #define FIELDS_probe(F, L, R) /* answered at once */                                       \
     F (U64, sent_us, 0, UINT64_MAX)                                                        \
     F (BOOL, data, 0, 1) /* the sender holds a record */                                   \
@@ -43,7 +56,8 @@
     FIELDS_NEWS (F, L)   /* with heartbeats if the probe had some */ \
     F (U8, withheld, 0, UINT8_MAX) /* as in allowance; 0: none, or not said */ \
     FIELDS_MISSED (F) \
-    L (overlap, overlaps, 1)
+    L (overlap, overlaps, 1) \
+    FIELDS_HINT_NEWS (F)
 #define FIELDS_probe_reply(F, L, R)                     \
     F (U64, sent_us, 0, UINT64_MAX)                     \
     F (BOOL, data, 0, 1)                                \

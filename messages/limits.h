@@ -100,6 +100,8 @@ _Static_assert(LIMIT_PURGE_AGE_MS > LIMIT_PURGE_WAIT_MS, "an age proves the wait
 #define LIMIT_HINTS_BATCH_BYTES (1024u * 1024)
 /* Replicas that one request asks: owners and fallbacks. */
 #define LIMIT_ATTEMPTS_COUNT (3u * LIMIT_N)
+/* Holders of hints that an owner names in one answer. A full list may be incomplete. */
+#define LIMIT_HOLDERS_COUNT 32u
 
 /* Comparing replicas (core/merkle.h). */
 #define LIMIT_TREE_WIDTH 16u

@@ -6,6 +6,7 @@ libcore_a_SOURCES += \
 	%D%/background.c %D%/background.h \
 	%D%/bypass.c %D%/bypass.h \
 	%D%/capability_gate.c %D%/capability_gate.h \
+	%D%/catch_up.c %D%/catch_up.h \
 	%D%/coordinator.c \
 	%D%/coordinator_state.h \
 	%D%/cross_region.c %D%/cross_region.h \

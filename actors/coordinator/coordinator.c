@@ -33,6 +33,7 @@
 #include "attempts.h"
 #include "background.h"
 #include "bypass.h"
+#include "catch_up.h"
 #include "core/capabilities.h"
 #include "cross_region.h"
 #include "delegate.h"
@@ -464,6 +465,18 @@ static void s_on_reply (coordinator_t *self, uint64_t id, const event_t *event, 
     s_after_step (self, operation, s_pass_reply (self, operation, message, event->now_us, effects));
 }
 
+/*  A read_reply may be from an informant, whose read has an id of its own (catch_up.h). */
+static void s_on_read_reply (coordinator_t *self, const event_t *event, effects_t *effects)
+{
+    const read_reply_t *reply = &event->message->read_reply;
+    size_t place = reply->request & ((1u << LIMIT_PLACE_BITS) - 1);
+    operation_t *operation = place < self->capacity ? self->table[place] : NULL;
+    if (operation != NULL && operation->id != reply->request &&
+        catch_up_take (self, operation, reply))
+        s_note_due (self, operation->due_us);
+    s_on_reply (self, reply->request, event, effects);
+}
+
 /*  Takes an owner's reply that another node has passed on (bypass.h). Unlike s_on_reply, it does
  *  not note that the owner is reachable from here. */
 static void s_on_bypass (coordinator_t *self, const event_t *event, effects_t *effects)
@@ -544,7 +557,7 @@ static void s_on_message (coordinator_t *self, const event_t *event, effects_t *
     message_t *message = event->message;
     switch ((int) message->type) {
     /* Replies to operations. */
-    case MESSAGE_read_reply: s_on_reply (self, message->read_reply.request, event, effects); break;
+    case MESSAGE_read_reply: s_on_read_reply (self, event, effects); break;
     case MESSAGE_mint_reply: s_on_reply (self, message->mint_reply.request, event, effects); break;
     case MESSAGE_replicate_reply:
         s_on_reply (self, message->replicate_reply.request, event, effects);

@@ -121,6 +121,25 @@ bool cross_region_give_up (coordinator_t *self, operation_t *operation, uint64_t
     return any;
 }
 
+void cross_region_note_restart (coordinator_t *self, uint64_t node)
+{
+    for (size_t place = 0; place < self->capacity; place++) {
+        operation_t *operation = self->table[place];
+        if (operation == NULL || !operation_is_minted (operation))
+            continue;
+        for (size_t i = 0; i < operation->quorum.count; i++) {
+            attempt_state_t *attempt = &operation->quorum.items[i];
+            if ((attempt->node != node && attempt->relay != node) ||
+                !s_is_spare (self, operation, attempt))
+                continue;
+            attempt->result = RESULT_DOWN;
+            operation_wake (operation, self->stepped_us);
+            if (operation->due_us < self->next_due_us)
+                self->next_due_us = operation->due_us;
+        }
+    }
+}
+
 bool cross_region_defers (const coordinator_t *self, const operation_t *operation,
                           const attempt_state_t *attempt, uint64_t now_us)
 {

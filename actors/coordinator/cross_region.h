@@ -17,6 +17,9 @@
 /*  Sets RESULT_DOWN for each distant owner that should get the state from a hint instead. Returns
  *  true if there was one. */
 bool cross_region_give_up (coordinator_t *self, operation_t *operation, uint64_t now_us);
+/*  Call it when `node` has a new process. The states that were on their way to the old one become
+ *  hints at once, so that the new one learns what it lacks (catch_up.h). */
+void cross_region_note_restart (coordinator_t *self, uint64_t node);
 /*  Returns true if the state should not go to this owner yet, because its link is not clear and the
  *  other owners can make the quorum. */
 bool cross_region_defers (const coordinator_t *self, const operation_t *operation,

@@ -21,6 +21,7 @@
 #include "attempts.h"
 #include "background.h"
 #include "bypass.h"
+#include "catch_up.h"
 #include "core/key/view.h"
 #include "digests.h"
 #include "fence.h"
@@ -36,13 +37,14 @@
  *  collecting  Fewer than r nodes have answered.            r answers, or a failure
  *  doubting    r answers are there, but do not suffice      better answers, a reply that is marked
  *              (answers_t). All owners are asked.           `stale`, or a failure
+ *  searching   The owners among the r are all catching up.  the end of that search (catch_up.h)
  *  repairing   The client has its reply. Only the state     the last answer, or LATE_US
  *              behind a differing digest is asked for.
  *
- *  `need` is r. s_collect runs the first two states, and s_finish the third.
+ *  `need` is r. s_collect runs the first three states, and s_finish the last.
  *
- *  A plain get skips `doubting`. If no node can answer because the cluster has just started, the
- *  get returns to PHASE_WAITING, and begins again (warmup.h). */
+ *  A plain get skips `doubting` and `searching`. If no node can answer because the cluster has just
+ *  started, the get returns to PHASE_WAITING, and begins again (warmup.h). */
 
 #define LATE_US 200000u /* from the start: how long read repair waits for late answers */
 #define ASK_ALL_ONE_IN 10u
@@ -257,6 +259,7 @@ bool get_take (coordinator_t *self, operation_t *operation, message_t *message, 
     case READ_OUTDATED: return false;
     case READ_POSTPONED: return true;
     }
+    catch_up_note (self, operation, attempt->slot, &reply->holders);
     attempt->status = (status_t) reply->status;
     attempt->beyond = reply->beyond;
     attempt->digest = 0;
@@ -268,7 +271,9 @@ bool get_take (coordinator_t *self, operation_t *operation, message_t *message, 
 void get_merge (coordinator_t *self, operation_t *operation, object_t *object, bytes_t *merged)
 {
     *object = (object_t){0};
-    *merged = bytes_view (NULL, 0);
+    *merged = catch_up_found (operation);
+    if (merged->size > 0)
+        object_decode (*merged, object);
     for (size_t i = 0; i < operation->quorum.count; i++) {
         bytes_t state = operation->states[i];
         if (state.size == 0 || bytes_equal (state, *merged))
@@ -420,7 +425,8 @@ static void s_try_answer (coordinator_t *self, operation_t *operation, uint64_t 
                           effects_t *effects)
 {
     assert (!operation->answered);
-    kept_state_t *kept = kept_states_use (&self->kept_states, operation, now_us);
+    bool alone = catch_up_found (operation).size == 0; /* The quorum has all that was found. */
+    kept_state_t *kept = alone ? kept_states_use (&self->kept_states, operation, now_us) : NULL;
     if (kept != NULL) { /* The owners have confirmed a state that this node has kept. */
         object_t object = kept->object;
         s_answer_or_ask (self, operation, &object, kept, now_us, effects);
@@ -430,7 +436,7 @@ static void s_try_answer (coordinator_t *self, operation_t *operation, uint64_t 
     bytes_t merged;
     get_merge (self, operation, &object, &merged);
     s_answer_or_ask (self, operation, &object, NULL, now_us, effects);
-    if (operation->answered)
+    if (operation->answered && alone)
         kept_states_note (&self->kept_states, operation, &object, now_us);
     object_clear (&object);
     bytes_clear (&merged);
@@ -468,7 +474,7 @@ static bool s_needs_repair (const operation_t *operation, size_t place, bytes_t 
 
 void get_repair (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
 {
-    if (s_agree (operation))
+    if (s_agree (operation) && catch_up_found (operation).size == 0)
         return;
     object_t object;
     bytes_t merged;
@@ -508,6 +514,9 @@ static void s_collect (coordinator_t *self, operation_t *operation, uint64_t now
     if (s_knows_enough (operation)) {
         if (bypass_awaits_owners (self, operation, now_us, effects))
             return; /* Fallbacks make up r, but enough owners may still answer. */
+        if (catch_up_waits (self, operation, quorum_owners (&operation->quorum, QUORUM_READ),
+                            effects))
+            return;
         s_try_answer (self, operation, now_us, effects);
         if (operation->answered)
             return;

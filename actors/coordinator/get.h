@@ -23,8 +23,8 @@ void get_ask (coordinator_t *self, operation_t *operation, attempt_state_t *atte
 bool get_take (coordinator_t *self, operation_t *operation, message_t *message, uint64_t now_us,
                effects_t *effects);
 
-/*  Merges all received states. The object borrows from them and from `merged`, so clear it first.
- *  An undecodable state counts as a refusal. */
+/*  Merges all received states, also those of catch_up.h. The object borrows from them and from
+ *  `merged`, so clear it first. An undecodable state counts as a refusal. */
 void get_merge (coordinator_t *self, operation_t *operation, object_t *object, bytes_t *merged);
 /*  Sends the merged state to each owner whose own differs. */
 void get_repair (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects);

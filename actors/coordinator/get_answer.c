@@ -202,6 +202,8 @@ void get_answer_send (coordinator_t *self, operation_t *operation, const object_
         GIVE (get_reply, &got, stale, true);
     if (quorum_count (&operation->quorum, QUORUM_READ, true) == 0)
         GIVE (get_reply, &got, no_owner, true);
+    if (operation->catching_up)
+        GIVE (get_reply, &got, catching_up, true);
     if (operation->explain)
         GIVE (get_reply, &got, explain, reply_explain (self, operation, now_us));
     REPLY_ORIGIN (self, get_reply, &got, now_us);

@@ -5,6 +5,7 @@
 #include "core/hash.h"
 #include "core/key/key_expiry.h"
 #include "attempts.h"
+#include "catch_up.h"
 #include "fence.h"
 #include "actors/coordinator/load/memory_budget.h"
 #include "actors/coordinator/load/pings.h"
@@ -34,6 +35,7 @@ void lookup_take (coordinator_t *self, operation_t *operation, const message_t *
         reply->version != operation->versions[reply->slot] ||
         !memory_budget_has_room (self, operation, reply->state.size))
         return;
+    catch_up_note (self, operation, reply->slot, &reply->holders);
     lookup->digests[reply->slot] = reply->digest;
     if (reply->digest == 0)
         lookup->answers |= (uint16_t) (1u << reply->slot);
@@ -135,6 +137,10 @@ bool lookup_advance (coordinator_t *self, operation_t *operation, uint64_t now_u
     if (asked)
         lookup->asked_us = now_us;
     if (enough || (!operation->strict && (!awaited || late))) {
+        if (catch_up_waits (self, operation, lookup->answers, effects))
+            return false;
+        s_merge (self, operation, catch_up_found (operation));
+        catch_up_end (self, operation);
         hedge_note (&self->hedge, now_us - operation->began_us);
         lookup->done_ms =
             operation->seen.hidden > self->time_ms ? operation->seen.hidden : self->time_ms;

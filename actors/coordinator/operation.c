@@ -32,6 +32,16 @@ void operation_spares_clear (operation_spares_t *spares)
         free (spares->items[--spares->count]);
 }
 
+void operation_drop_catch_up (operation_t *self)
+{
+    if (self->catch_up == NULL)
+        return;
+    bytes_clear (&self->catch_up->found);
+    free (self->catch_up->informants);
+    free (self->catch_up);
+    self->catch_up = NULL;
+}
+
 void operation_destroy (operation_spares_t *spares, operation_t **self_p)
 {
     assert (self_p);
@@ -44,6 +54,7 @@ void operation_destroy (operation_spares_t *spares, operation_t **self_p)
     bytes_clear (&self->key);
     bytes_clear (&self->field);
     bytes_clear (&self->seen.shares);
+    operation_drop_catch_up (self);
     if (self->user != NULL) {
         codec_clear (&user_row_schema, self->user);
         free (self->user);
@@ -128,10 +139,15 @@ bool operation_is_minted (const operation_t *self)
     return self->phase >= PHASE_REPLICATE;
 }
 
-void operation_renumber (operation_t *self, uint64_t generation)
+uint64_t operation_id_at (const operation_t *self, uint64_t generation)
 {
     uint64_t place = self->id & ((1u << LIMIT_PLACE_BITS) - 1);
-    self->id = generation << LIMIT_PLACE_BITS | place;
+    return generation << LIMIT_PLACE_BITS | place;
+}
+
+void operation_renumber (operation_t *self, uint64_t generation)
+{
+    self->id = operation_id_at (self, generation);
 }
 
 void operation_wake (operation_t *self, uint64_t at_us)

@@ -35,6 +35,31 @@ typedef struct {
     uint64_t digests[LIMIT_N]; /* Each slot's answer waits for a state with this hash; 0: none. */
 } lookup_t;
 
+/*  A node that is read beside the quorum (catch_up.h). */
+typedef struct {
+    uint64_t node;
+    uint64_t request;
+    uint64_t asked_us, sent_us; /* the first time and the last; 0: never */
+    unsigned holds;             /* a bit for each slot whose owner has named it as a holder */
+    result_t result;            /* PENDING, REFUSED, or FOUND for any answer */
+    uint8_t slot;               /* It was asked for this slot, ... */
+    bool owns;                  /* ... as its owner. */
+    bool again;                 /* It is in the quorum, and is read after the holders. */
+} informant_t;
+
+/*  The search for what owners lack (catch_up.h). Sets have a bit for each slot. */
+typedef struct {
+    unsigned behind;   /* These owners have named holders, ... */
+    unsigned unlisted; /* ... and these too many to ask. */
+    unsigned read;     /* These owners have answered as informants, ... */
+    unsigned current;  /* ... and these have named no holder. */
+    uint64_t until_us; /* 0: the search has not begun */
+    uint64_t patience_us;
+    bytes_t found;
+    informant_t *informants; /* fewer than LIMIT_HOLDERS_COUNT for each slot, and its owners */
+    size_t count;
+} catch_up_t;
+
 /*  The tries of a put (repeats.h). */
 typedef struct {
     uint64_t begun_ms; /* when the first mint was sent, by the cluster's time */
@@ -201,8 +226,9 @@ typedef struct operation {
     op_t op;     /* This decides how it runs: each write is a put, a delete or an add. */
     op_t asked;  /* The client sent this op, which decides the form of the reply. */
     operation_phase_t phase;
-    bool answered; /* The client has its reply. Late answers may still be useful. */
-    bool late;     /* If it fails, the cause is no lost majority (stalls.h). */
+    bool answered;    /* The client has its reply. Late answers may still be useful. */
+    bool late;        /* If it fails, the cause is no lost majority (stalls.h). */
+    bool catching_up; /* What it has read may lack an answered write (catch_up.h). */
 
     /* The request. */
     bool explain;
@@ -245,6 +271,8 @@ typedef struct operation {
     forward_part_t forward;
     uint64_t large_bytes; /* the size of the first large state that it has read; 0: none */
     size_t room_used;
+
+    catch_up_t *catch_up; /* It is owned, and NULL unless an owner has named holders. */
 
     paxos_part_t *paxos; /* It is owned, and NULL in a plain request. */
     union {              /* `op` says which member is valid. */
@@ -301,6 +329,11 @@ static inline bool operation_proposes (const operation_t *self)
     return self->phase >= PHASE_QUEUED && self->phase <= PHASE_WRITE_BACK;
 }
 
+/*  Frees `catch_up`, if there is one. */
+void operation_drop_catch_up (operation_t *self);
+
+/*  Returns another id for its place in the table. */
+uint64_t operation_id_at (const operation_t *self, uint64_t generation);
 /*  Gives it a new id at the same place, so that answers to earlier requests do not match. */
 void operation_renumber (operation_t *self, uint64_t generation);
 

@@ -60,6 +60,8 @@ void put_answer_ok (coordinator_t *self, operation_t *operation, size_t acks, ui
     if (overwrite_has_replaced (self, operation))
         GIVE (write_reply, &written, replaced, true);
     GIVE (write_reply, &written, acks, (uint32_t) acks);
+    if (operation->catching_up)
+        GIVE (write_reply, &written, catching_up, true);
     if (operation->explain)
         GIVE (write_reply, &written, explain, reply_explain (self, operation, now_us));
     REPLY_ORIGIN (self, write_reply, &written, now_us);
@@ -127,6 +129,8 @@ void put_answer_missing (coordinator_t *self, operation_t *operation, uint64_t n
                          effects_t *effects)
 {
     write_reply_t missing = {0};
+    if (operation->catching_up)
+        GIVE (write_reply, &missing, catching_up, true);
     REPLY_ORIGIN (self, write_reply, &missing, now_us);
     if (lookup_is_quorum (operation))
         REPLY (self, operation, write_reply, &missing, STATUS_NOT_FOUND, effects);

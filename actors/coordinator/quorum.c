@@ -257,6 +257,15 @@ size_t quorum_count (const quorum_t *self, unsigned results, bool owners_only)
     return quorum_count_set (self, set);
 }
 
+unsigned quorum_owners (const quorum_t *self, unsigned results)
+{
+    unsigned slots = 0;
+    for (size_t i = 0; i < self->count; i++)
+        if (!self->items[i].hint && (QUORUM_RESULT (self->items[i].result) & results))
+            slots |= 1u << self->items[i].slot;
+    return slots;
+}
+
 size_t quorum_count_slots (const quorum_t *self, unsigned slots)
 {
     coshards_t coshards = {0};

@@ -113,6 +113,9 @@ size_t quorum_count (const quorum_t *self, unsigned results, bool owners_only);
 /*  Likewise for the attempts in `set`, which has a bit for each. */
 size_t quorum_count_set (const quorum_t *self, uint32_t set);
 
+/*  Returns a bit for each slot whose owner has one of `results`. */
+unsigned quorum_owners (const quorum_t *self, unsigned results);
+
 /*  Counts these slots, which have a bit each. Those of coshards count once. */
 size_t quorum_count_slots (const quorum_t *self, unsigned slots);
 

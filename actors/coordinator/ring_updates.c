@@ -3,6 +3,7 @@
 
 #include "core/capabilities.h"
 #include "core/replication.h"
+#include "cross_region.h"
 #include "fence.h"
 #include "actors/coordinator/paxos/proposer.h"
 #include "warmup.h"
@@ -31,6 +32,9 @@ static bool s_lost_sight (coordinator_t *self, const peers_t *peers, uint64_t no
         const peer_status_t *peer = &peers->peers.items[i];
         bool before = ring_reachable (self->ring, peer->node);
         lost = lost || (before && !peer->reachable);
+        uint64_t nonce = ring_peer (self->ring, peer->node)->stamp.nonce;
+        if (before && nonce != 0 && nonce != peer->stamp.nonce)
+            cross_region_note_restart (self, peer->node);
         if (before || !peer->reachable)
             continue;
         peer_health_reset (&self->peer_health, peer->node);

@@ -8,6 +8,7 @@
 #include "hello.h"
 #include "core/capabilities.h"
 #include "core/ring.h"
+#include "actors/gossip/detector/hint_news.h"
 #include "actors/gossip/detector/peer_clock.h"
 
 /*  The actors that need the ring. */
@@ -123,14 +124,17 @@ void announce_peers (gossip_t *self, effects_t *effects)
                                 .release = peer->release,
                                 .rtt_us = peer->distance_us,
                                 .mark = peer->mark,
+                                .awaited = hint_news_awaited (self, peer),
                                 .wall_ms = peer_clock_wall_ms (peer, self->now_us)};
         }
         message->peers.at_us = self->now_us;
         if (self->drain.on && (self->used & CAPABILITY_BRIEF))
             message->peers.cutoff_ms = self->drain.cutoff_ms;
         message->peers.purged_promise_us = self->store.purged_promise_us;
+        message->peers.returning = self->announce.returning;
         effects_send_here (effects, s_listeners[i], &message);
     }
+    self->announce.returning = false;
 }
 
 void announce_peers_late (gossip_t *self, effects_t *effects)

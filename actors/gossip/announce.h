@@ -16,6 +16,7 @@ typedef struct {
     bool peers_late;       /* the actors have to get `peers`, ... */
     uint64_t peers_us;     /* ... from this time on */
     bool heard_near;       /* as in the last snapshot */
+    bool returning;        /* for the next `peers` */
 } announce_t;
 
 /*  Sends each actor a snapshot with a new sequence number. */

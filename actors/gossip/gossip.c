@@ -1,7 +1,7 @@
 /*  gossip.c - spreads the members and the owner of each slot, and detects failures (Dynamo 4.8).
  *
- *  Takes    load_rows_reply, persist_rows_reply, store_stats_reply, slot_damaged (the replica
- *           here); snapshot_ack (each actor here that got a snapshot); suspect, admin, allowance,
+ *  Takes    load_rows_reply, persist_rows_reply, store_stats_reply, slot_damaged, hint_report (the
+ *           replica here); snapshot_ack (each actor here); suspect, admin, allowance,
  *           rows (the coordinator here); slot_rebuilt (anti-entropy here); greet, greeting,
  *           refusal, ask_join, welcome, probe, probe_reply, digest, rows, confirm_down,
  *           confirm_down_reply, offer, offer_reply, transfer_done, user_rows, secret_finished
@@ -20,6 +20,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "actors/gossip/detector/hint_news.h"
 #include "actors/gossip/detector/probe.h"
 #include "row_merge.h"
 #include "actors/gossip/join/join_reply.h"
@@ -37,11 +38,12 @@
 #include "core/rate_limit.h"
 #include "core/ring.h"
 
-#define QUIET_US 100000u /* after a change of the membership, before slots move */
-#define LATE_US 100000u  /* if a step comes so much late, this node is slow */
-#define CALM_SLOTS 2048u /* for so many slots, the pause between two flights is 1 ms longer */
-#define CALM_MEMBERS 64u /* likewise for so many members */
-#define CALM_LARGE 8u    /* its factor in a large cluster, where changes come from many sides */
+#define QUIET_US 100000u  /* after a change of the membership, before slots move */
+#define LATE_US 100000u   /* if a step comes so much late, this node is slow */
+#define PAUSE_US 1500000u /* if it comes so much late, others may have written without it */
+#define CALM_SLOTS 2048u  /* for so many slots, the pause between two flights is 1 ms longer */
+#define CALM_MEMBERS 64u  /* likewise for so many members */
+#define CALM_LARGE 8u     /* its factor in a large cluster, where changes come from many sides */
 
 /* ---- life ---- */
 
@@ -129,6 +131,7 @@ static void s_take_stats (gossip_t *self, const store_stats_reply_t *reply, effe
         self->store.purged_promise_us = reply->purged_promise_us;
     self->placement.replan |= reply->disk_low && !(self->store.refuses & REFUSES_COPIES);
     self->store.refuses = ring_refused (reply);
+    hint_news_take_stats (self, reply);
     self->store.known = true;
     transfers_store_stats (self, reply->bytes);
     if (reply->request == self->store.request)
@@ -172,6 +175,8 @@ static void s_take_effect (gossip_t *self, const persist_rows_t *persist, const 
         transfers_disturb (self);
         failure_detector_follow (&self->detector, &self->table, self->node, self->now_us);
     }
+    if (first && self->persist.resumed)
+        hint_news_return (self, false);
     departure_persisted (self, persist, first);
     if (persist->empty_moves.count > 0)
         slot_phase_given (self, given->count == persist->empty_moves.count);
@@ -309,6 +314,7 @@ static void s_message (gossip_t *self, const message_t *message, effects_t *effe
     case MESSAGE_snapshot_ack:
         announce_seen (self, message->from.role, message->snapshot_ack.sequence);
         break;
+    case MESSAGE_hint_report: hint_news_take_report (self, &message->hint_report); break;
     case MESSAGE_path_report: probe_report (self, &message->path_report, effects); break;
     case MESSAGE_suspect: probe_suspect (self, message->suspect.node, effects); break;
     case MESSAGE_use_capabilities:
@@ -398,6 +404,7 @@ static void s_beat (gossip_t *self, effects_t *effects)
     secret_notice_beat (self, effects);
     last_use_beat (self, user_admin_lists (self), effects);
     probe_beat (self, effects);
+    hint_news_beat (self);
     push_beat (self, effects);
     transfers_beat (self, effects);
     slot_phase_beat (self, effects);
@@ -469,6 +476,8 @@ static void gossip_step (void *core, const event_t *event, effects_t *effects)
     if (self->wake_us != UINT64_MAX && self->now_us > self->wake_us + LATE_US) {
         failure_detector_late (&self->detector, self->now_us - self->wake_us, self->now_us);
         self->late_us = self->now_us;
+        if (self->now_us > self->wake_us + PAUSE_US)
+            hint_news_return (self, true);
     }
     if (event->kind == EVENT_START) {
         self->started_us = self->beat_us = self->now_us;

@@ -73,6 +73,7 @@ struct gossip {
     uint64_t now_us;       /* of this step */
     uint64_t wall_ms;
     uint64_t started_us;
+    uint64_t returned_us; /* its restart, or the end of its last pause (detector/hint_news.h) */
     gossip_phase_t phase;
     uint64_t node; /* this node's id; 0: not known yet */
     uint64_t boots;

@@ -10,6 +10,7 @@ libcore_a_SOURCES += \
 	%D%/damage.c %D%/damage.h \
 	%D%/disk_space.c %D%/disk_space.h \
 	%D%/flush_queue.c %D%/flush_queue.h \
+	%D%/hint_tally.c %D%/hint_tally.h \
 	%D%/hints.c %D%/hints.h \
 	%D%/listing.c %D%/listing.h \
 	%D%/merged_read.c %D%/merged_read.h \

@@ -28,6 +28,7 @@ void hints_clear (hints_t *self)
     buffer_clear (&self->buffer);
     free (self->actors);
     self->actors = NULL;
+    hint_tally_clear (&self->tally);
 }
 
 /* ---- counts ---- */
@@ -43,17 +44,24 @@ static bool s_passed (const hints_t *self, bytes_t key)
     return self->counted || bytes_compare (key, self->cursor) <= 0;
 }
 
-/*  The block of a hint's slot; any for a damaged key. */
+/*  A hint's slot; any for a damaged key. */
+static slot_id_t s_slot (bytes_t key)
+{
+    if (key.size < SLOT_BYTES)
+        return (slot_id_t){0};
+    return (slot_id_t){(uint32_t) bytes_read_number (key.data, SLOT_BYTES - 1),
+                       key.data[SLOT_BYTES - 1] % LIMIT_N};
+}
+
 static unsigned s_block (bytes_t key)
 {
-    return key.size < SLOT_BYTES ? 0 : key.data[SLOT_BYTES - 1] % LIMIT_N / LIMIT_REGION_REPLICAS;
+    return s_slot (key).slot / LIMIT_REGION_REPLICAS;
 }
 
 static void s_note_slot (hints_t *self, bytes_t key)
 {
-    if (key.size >= SLOT_BYTES)
-        self->slots[bytes_read_number (key.data, SLOT_BYTES - 1) % HINTS_SLOT_SETS] |=
-            (uint16_t) (1u << key.data[SLOT_BYTES - 1] % LIMIT_N);
+    slot_id_t id = s_slot (key);
+    self->slots[id.partition % HINTS_SLOT_SETS] |= (uint16_t) (1u << id.slot);
 }
 
 bool hints_may_have (const hints_t *self, uint32_t partition, uint8_t slot)
@@ -80,6 +88,7 @@ static bool s_walk_one (void *argument, bytes_t key, bytes_t value)
         self->count++;
         self->blocks[s_block (key)]++;
         self->bytes += s_bytes (key, &record);
+        hint_tally_add (&self->tally, s_slot (key), record.seen_ms);
     }
     if (whole && record.seen_ms < self->found_ms)
         self->found_ms = record.seen_ms;
@@ -196,6 +205,8 @@ static int s_put (hints_t *self, bytes_t key, const stored_t *record, const stor
         if (!existed && self->blocks[s_block (key)]++ == 0 && self->counted)
             self->block_ms[s_block (key)] = record->seen_ms;
         self->bytes += now - then;
+        if (!existed)
+            hint_tally_add (&self->tally, s_slot (key), record->seen_ms);
     }
     self->stored += !existed;
     s_note_age (self, record->seen_ms);
@@ -362,12 +373,14 @@ static int s_delete (hints_t *self, bytes_t key, const stored_t *record)
         self->blocks[s_block (key)] -= self->blocks[s_block (key)] > 0;
         self->bytes -= bytes < self->bytes ? bytes : self->bytes;
         self->refused = self->refused && !s_has_room (self);
+        hint_tally_remove (&self->tally, s_slot (key), record->seen_ms);
     }
     if (record->seen_ms <= self->oldest_ms || (self->walking && record->seen_ms <= self->found_ms))
         self->stale = true;
     if (self->counted && self->count == 0) {
         self->stale = false;
         self->oldest_ms = UINT64_MAX;
+        hint_tally_clear (&self->tally);
     }
     return STORE_OK;
 }

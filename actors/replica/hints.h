@@ -14,6 +14,7 @@
 #define CARTWHEEL_HINTS_H
 
 #include "budget.h"
+#include "hint_tally.h"
 #include "records.h"
 #include "core/rng.h"
 
@@ -61,6 +62,7 @@ typedef struct {
     hint_actor_t *actors; /* buckets, in each the newest first; NULL until one is needed */
     uint32_t brand;       /* of new actors (minter.h) */
     buffer_t buffer;      /* the record being written */
+    hint_tally_t tally;
     /* By partition, a bit for each slot that has had a hint since `count` was 0. */
     uint16_t slots[HINTS_SLOT_SETS];
 } hints_t;

@@ -5,7 +5,7 @@
  *          list_tombstones, list_orphans, discard (antientropy); store_stats (coordinator, gossip);
  *          load_rows, persist_rows, snapshot, peers (gossip); hint_page, hint_drop (handoff);
  *          dry_mint, delegated (coordinator); host_stats (monitor); synced (syncer).
- *  Emits   the replies; replicate (next owners); sync; snapshot_ack, slot_damaged (gossip).
+ *  Emits   replies; replicate; sync; snapshot_ack, slot_damaged, hint_report (gossip).
  *
  *  A batch of messages is one transaction, which EVENT_DRAINED commits. A read is answered at once,
  *  and a minted state at the commit. An acknowledgement waits for the durability of
@@ -163,6 +163,9 @@ static void s_store_stats (replica_t *self, const event_t *event, effects_t *eff
     disk_space_count_hints (self, event->wall_ms, effects);
     reply->hints_full = self->hints_told;
     reply->hints_refused = self->hints.refusals;
+    /* The last report may be lost, or slots may have moved since. */
+    self->hints.tally.due |=
+        event->message->from.role == ROLE_GOSSIP && (self->hints.count > 0 || !self->hints.counted);
     effects_send (effects, event->message->from, &message);
 }
 
@@ -315,6 +318,8 @@ static void s_peers (replica_t *self, const event_t *event, effects_t *effects)
     if (acceptor_note_purged (self, event->message->peers.purged_promise_us) != STORE_OK)
         replica_halt (self, effects);
     self->cutoff_ms = event->message->peers.cutoff_ms;
+    if (event->message->peers.returning)
+        hint_tally_note_return (&self->hints.tally, event->wall_ms);
     if (self->ring == NULL)
         return;
     ring_apply_peers (self->ring, &event->message->peers, event->now_us);
@@ -640,6 +645,8 @@ static void s_maintain (replica_t *self, const event_t *event, effects_t *effect
         replica_halt (self, effects);
     if (event->kind != EVENT_MESSAGE)
         parking_sweep (self, effects);
+    if (event->kind != EVENT_MESSAGE && self->hints.counted && self->ring != NULL)
+        hint_tally_report (&self->hints.tally, self->ring, self->now_us, effects);
 }
 
 /*  Asks for a tick when a forward or a flush is overdue, or when the backlog can go on. */

@@ -159,6 +159,8 @@ static short_path_outcome_t s_on_promise (coordinator_t *self, operation_t *oper
     short_path_outcome_t outcome = SHORT_PATH_AWAITED;
     if (ballot_compare (ballot_promised (&seen), operation->paxos->ballot) != 0)
         outcome = s_look (self, operation);
+    else if (operation->catch_up != NULL) /* The peer may lack a plain write, and the home too. */
+        outcome = SHORT_PATH_LEFT;
     else if (seen.proposal.size == 0 && condition_judge (self, operation, &base) == PAXOS_APPLY)
         s_ask_home (self, operation, &seen, &base, data, effects);
     else

@@ -4,6 +4,7 @@
 #include <assert.h>
 
 #include "actors/coordinator/attempts.h"
+#include "actors/coordinator/catch_up.h"
 #include "core/vote_rule.h"
 #include "actors/coordinator/digests.h"
 #include "actors/coordinator/fence.h"
@@ -27,6 +28,7 @@ void votes_end (coordinator_t *self, operation_t *operation)
     memory_budget_drop (self, operation, &operation->paxos->patch);
     for (size_t i = 0; i < operation->quorum.count; i++)
         memory_budget_drop (self, operation, &operation->states[i]);
+    catch_up_end (self, operation);
     operation->quorum.count = 0;
     operation->paxos->spared = 0;
     operation_renumber (operation, ++self->generation);
@@ -105,13 +107,7 @@ static vote_rule_t s_rule (const coordinator_t *self, const operation_t *operati
 /*  Returns the slots whose owners have one of these results, without the spared ones. */
 static unsigned s_slots (const operation_t *operation, unsigned results)
 {
-    unsigned slots = 0;
-    for (size_t i = 0; i < operation->quorum.count; i++) {
-        const attempt_state_t *attempt = &operation->quorum.items[i];
-        if (!attempt->hint && (QUORUM_RESULT (attempt->result) & results))
-            slots |= 1u << attempt->slot;
-    }
-    return slots & ~operation->paxos->spared;
+    return quorum_owners (&operation->quorum, results) & ~operation->paxos->spared;
 }
 
 /*  Returns the slots whose owners have answered, or have no known fault that keeps them from it. */
@@ -168,7 +164,7 @@ bool votes_show_stored (const coordinator_t *self, const operation_t *operation,
 {
     assert (operation->phase == PHASE_READ || operation->phase == PHASE_PREPARE);
     uint64_t revision = revisions_last (seen->revisions);
-    if (revision == 0 || s_are_equal (operation))
+    if (revision == 0 || (s_are_equal (operation) && catch_up_found (operation).size == 0))
         return true;
     unsigned answered = s_slots (operation, QUORUM_READ), holders = 0;
     for (size_t i = 0; i < operation->quorum.count; i++)
@@ -291,8 +287,12 @@ votes_outcome_t votes_advance (coordinator_t *self, operation_t *operation, uint
     assert (phases_is_voting (operation) && operation->phase != PHASE_SHORT_PREPARE);
     vote_rule_t rule = s_rule (self, operation);
     s_resolve (self, operation);
-    if (s_is_complete (self, &rule, operation))
-        return VOTES_ENOUGH;
+    if (s_is_complete (self, &rule, operation)) {
+        bool reads = operation->phase == PHASE_READ || operation->phase == PHASE_PREPARE;
+        bool waits =
+            reads && catch_up_waits (self, operation, s_slots (operation, QUORUM_READ), effects);
+        return waits ? VOTES_AWAITED : VOTES_ENOUGH;
+    }
     if (operation->paxos->spared != 0) {
         s_hedge (self, &rule, operation, now_us);
         s_resolve (self, operation);
@@ -336,6 +336,7 @@ void votes_take (coordinator_t *self, operation_t *operation, message_t *message
     owner->digest = 0;
     if (!stored || full || !memory_budget_has_room (self, operation, reply->state.size))
         return;
+    catch_up_note (self, operation, owner->slot, &reply->holders);
     if (reply->digest != 0) {
         digests_hold (owner, reply->digest);
         return;

@@ -129,6 +129,11 @@ const watched_peer_t *failure_detector_find (const failure_detector_t *self, uin
     return s_find (self, node);
 }
 
+watched_peer_t *failure_detector_edit (failure_detector_t *self, uint64_t node)
+{
+    return s_find (self, node);
+}
+
 bool failure_detector_reachable (const failure_detector_t *self, uint64_t node)
 {
     const watched_peer_t *peer = s_find (self, node);
@@ -390,6 +395,8 @@ bool failure_detector_answer (failure_detector_t *self, uint64_t node, const ori
         peer->vague = (fresh || peer->vague) && now_us - sent_us > PRECISION_US;
         s_turn (self, peer, true);
         s_appoint (self, peer);
+        if (peer->hurried)
+            failure_detector_hurry (self, peer, now_us);
         return fresh;
     }
     return false;
@@ -417,11 +424,29 @@ uint64_t failure_detector_mark (const failure_detector_t *self, uint64_t node, u
 
 /* ---- probes ---- */
 
-static void s_probe (watched_peer_t *peer, uint64_t now_us, const probe_t *said, effects_t *effects)
+void failure_detector_hurry (failure_detector_t *self, watched_peer_t *peer, uint64_t now_us)
+{
+    peer->hurried = true;
+    if (!peer->reachable || peer->owed > 0)
+        return;
+    peer->wanted = true;
+    peer->probe_us = now_us;
+    s_appoint (self, peer);
+}
+
+bool failure_detector_returns (const watched_peer_t *peer, uint64_t now_us)
+{
+    return peer->hints.unheard || now_us < peer->hints.return_ends_us;
+}
+
+static void s_probe (const failure_detector_t *self, watched_peer_t *peer, uint64_t now_us,
+                     const probe_t *said, effects_t *effects)
 {
     message_t *probe = message_new (MESSAGE_probe);
     codec_copy (&probe_schema, said, &probe->probe);
     probe->probe.sent_us = now_us;
+    FAILURE_DETECTOR_TELL (self, peer, now_us, &probe->probe);
+    peer->hurried = false;
     if (peer->owed++ == 0)
         peer->owed_us = now_us;
     peer->sent_us[peer->sent++ % FAILURE_DETECTOR_PROBES] = peer->probed_us = now_us;
@@ -448,7 +473,7 @@ void failure_detector_ask (failure_detector_t *self, uint64_t node, uint64_t now
     self->unanswered++;
     if (peer == NULL)
         return;
-    s_probe (peer, now_us, said, effects);
+    s_probe (self, peer, now_us, said, effects);
     s_appoint (self, peer);
 }
 
@@ -459,7 +484,7 @@ void failure_detector_suspect (failure_detector_t *self, uint64_t node, uint64_t
     if (peer == NULL || !peer->reachable || peer->suspect_us != 0)
         return;
     peer->rtt.misses = 0;
-    s_probe (peer, now_us, said, effects);
+    s_probe (self, peer, now_us, said, effects);
     peer->suspect_us = now_us + s_timeout (self, peer);
     s_appoint (self, peer);
 }
@@ -468,7 +493,7 @@ static void s_try (failure_detector_t *self, watched_peer_t *peer, uint64_t now_
                    const probe_t *said, effects_t *effects)
 {
     uint64_t silent_us = s_silent_us (self, peer);
-    s_probe (peer, now_us, said, effects);
+    s_probe (self, peer, now_us, said, effects);
     peer->probe_us = now_us + probe_budget_pause_us (self, peer);
     peer->tries++;
     self->vain++;
@@ -521,7 +546,7 @@ static void s_visit (failure_detector_t *self, watched_peer_t *peer, uint64_t no
         if (peer->rtt.misses >= MISSES)
             s_turn (self, peer, false);
         else
-            s_probe (peer, now_us, said, effects);
+            s_probe (self, peer, now_us, said, effects);
     }
     if (failure_detector_large (self)) {
         if (now_us >= s_demand_us (self, peer))
@@ -532,7 +557,7 @@ static void s_visit (failure_detector_t *self, watched_peer_t *peer, uint64_t no
         return;
     }
     if (now_us >= peer->probe_us) {
-        s_probe (peer, now_us, said, effects);
+        s_probe (self, peer, now_us, said, effects);
         peer->probe_us = now_us + s_interval (peer, now_us);
     }
     if (s_awaited (peer) && now_us >= s_silent_us (self, peer))

@@ -23,6 +23,17 @@
 
 #define FAILURE_DETECTOR_PROBES 8
 
+/*  The hints between this node and a peer (hint_news.h). Sets have a ring_range_bit each. */
+typedef struct {
+    uint64_t held, held_early; /* here for the peer, as in FIELDS_HINTED */
+    uint64_t offered, awaited; /* at the peer for this node: all, and those that count */
+    stamp_t said;              /* the time of its last word */
+    bool returning;            /* as in that word */
+    bool unheard;              /* It has answered no probe since this node's return. */
+    uint64_t noticed_us;       /* Until then, its word may lack the last writes. */
+    uint64_t return_ends_us;   /* Until then, its new hints are awaited too. */
+} peer_hints_t;
+
 typedef struct {
     uint64_t node;
     stamp_t stamp;     /* of its newest process; nonce 0: no answer yet */
@@ -59,6 +70,8 @@ typedef struct {
     uint64_t stranger;    /* the nonce in the last frame that was not from the process of `stamp` */
     unsigned tries;       /* probes on demand, or brought forward, since its last answer */
     uint64_t tardy_us;    /* when its last late answer came; 0: never */
+    bool hurried;         /* It has yet to get the probe of failure_detector_hurry. */
+    peer_hints_t hints;
     /* These matter in a large cluster only. */
     stamp_t said;       /* when it reported `data`, `refuses`, `capabilities` and `wall_ms` */
     uint64_t delay_us;  /* of its last answer; if that was late, it owes the next one as late */
@@ -85,6 +98,7 @@ typedef struct {
     uint64_t delay_us;   /* of the last answer */
     unsigned vain;       /* probes on demand since the last timely answer */
     unsigned unanswered; /* calls of failure_detector_ask since the last answer */
+    bool uncounted;      /* The replica may have any hints: it has not reported them yet. */
 } failure_detector_t;
 
 void failure_detector_init (failure_detector_t *self);
@@ -95,6 +109,8 @@ void failure_detector_follow (failure_detector_t *self, const cluster_state_t *t
                               uint64_t now_us);
 
 const watched_peer_t *failure_detector_find (const failure_detector_t *self, uint64_t node);
+/*  As failure_detector_find, for a change of `hints`. */
+watched_peer_t *failure_detector_edit (failure_detector_t *self, uint64_t node);
 bool failure_detector_reachable (const failure_detector_t *self, uint64_t node);
 /*  Whether a member reported that it holds a record; whether each member reported that it holds
  *  none. */
@@ -152,6 +168,15 @@ uint64_t failure_detector_mark (const failure_detector_t *self, uint64_t node, u
 /*  Probes the node at once, without suspecting it: a slow answer has no effect. */
 void failure_detector_ask (failure_detector_t *self, uint64_t node, uint64_t now_us,
                            const probe_t *said, effects_t *effects);
+/*  Brings the next probe of a reachable peer forward, to when it has answered the last one. */
+void failure_detector_hurry (failure_detector_t *self, watched_peer_t *peer, uint64_t now_us);
+/*  Returns true while this node's return lasts for the peer (hint_news.h). */
+bool failure_detector_returns (const watched_peer_t *peer, uint64_t now_us);
+/*  Fills in the FIELDS_HINT_NEWS of a probe or a probe_reply for the peer. */
+#define FAILURE_DETECTOR_TELL(self, peer, now_us, body)                                \
+    ((body)->hinted = (self)->uncounted ? UINT64_MAX : (peer)->hints.held,             \
+     (body)->hinted_early = (self)->uncounted ? UINT64_MAX : (peer)->hints.held_early, \
+     (body)->returning = failure_detector_returns (peer, now_us))
 /*  A request of this node to the peer timed out. `said` is what a probe reports about this node. */
 void failure_detector_suspect (failure_detector_t *self, uint64_t node, uint64_t now_us,
                                const probe_t *said, effects_t *effects);

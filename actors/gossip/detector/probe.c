@@ -4,12 +4,14 @@
 #include <stdlib.h>
 
 #include "actors/gossip/upgrade.h"
+#include "hint_news.h"
 #include "messages/memory.h"
 #include "neighbours.h"
 #include "probe_budget.h"
 #include "actors/gossip/push.h"
 
-#define EXCHANGES 2u       /* of heartbeats, that a node begins each second */
+#define EXCHANGES 2u /* of heartbeats, that a node begins each second */
+#define JUST_ASKED_US 100000u
 #define OVERTAKEN_MS 1000u /* a report this much older than the peer's stamp is outdated */
 #define MANY_PEERS 128u /* above so many one more, so that a heartbeat reaches all within 3.5 s */
 
@@ -201,10 +203,25 @@ void probe_take (gossip_t *self, const message_t *message, effects_t *effects)
                                          .wall_ms = said.wall_ms,
                                          .withheld = self->backpressure.own};
     reply->probe_reply.overlaps = second_cluster_tell (self);
+    hint_news_hear (self, message);
+    const watched_peer_t *peer = failure_detector_find (&self->detector, message->from.node);
+    if (peer != NULL)
+        FAILURE_DETECTOR_TELL (&self->detector, peer, self->now_us, &reply->probe_reply);
     if (probe->heartbeats.count > 0)
         reply->probe_reply.heartbeats = s_heartbeats (&self->detector);
     s_note_relayed (self, &probe->heartbeats);
     gossip_send (self, message->from.node, bytes_view (NULL, 0), &reply, effects);
+}
+
+/*  A member is back, so a cut may have ended. Until the others are found too, this node would
+ *  decide writes without their regions, and would not know of their hints. */
+static void s_ask_absent (gossip_t *self, effects_t *effects)
+{
+    for (size_t i = 0; !failure_detector_large (&self->detector) && i < self->detector.count; i++) {
+        const watched_peer_t *peer = &self->detector.items[i];
+        if (peer->settled && !peer->reachable && self->now_us - peer->probed_us > JUST_ASKED_US)
+            probe_ask (self, peer->node, effects);
+    }
 }
 
 void probe_answered (gossip_t *self, const message_t *message, effects_t *effects)
@@ -216,6 +233,10 @@ void probe_answered (gossip_t *self, const message_t *message, effects_t *effect
         return;
     s_note_relayed (self, &reply->heartbeats);
     backpressure_hear (&self->backpressure, reply->withheld);
+    const watched_peer_t *peer = failure_detector_find (&self->detector, node);
+    bool was_down = peer != NULL && peer->settled && !peer->reachable;
+    if (peer != NULL)
+        hint_news_note_answer (self, peer, reply->sent_us);
     if (failure_detector_answer (&self->detector, node, &message->origin, reply->sent_us,
                                  self->now_us)) {
         self->announce.peers_late = true; /* the peer refuses messages with its old stamp */
@@ -224,4 +245,7 @@ void probe_answered (gossip_t *self, const message_t *message, effects_t *effect
             push_digest (self, node, bytes_view (NULL, 0), false, effects);
     }
     failure_detector_raise (&self->detector, node, message->origin.nonce, reply->mark);
+    hint_news_hear (self, message);
+    if (was_down && peer->reachable)
+        s_ask_absent (self, effects);
 }

@@ -117,6 +117,8 @@ bool acceptor_describe (const replica_t *self, const message_t *message, const o
 void acceptor_show (const replica_t *self, const replicate_t *vote, bytes_t state, uint64_t hash,
                     replicate_reply_t *reply)
 {
+    uint32_t partition = place_of (self->settings.partitions, vote->key).partition;
+    reply->holders = ring_holders (self->ring, partition, self->now_us);
     if (vote->digest && replica_is_large (self, state.size / DIGEST_FACTOR))
         reply->digest = hash != 0 ? hash : hash_bytes (state);
     if (reply->digest != 0)

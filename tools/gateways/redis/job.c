@@ -289,8 +289,8 @@ void job_finish (job_t *self)
     if (!parent) {
         bool served =
             self->outcome == OUTCOME_GOOD || self->outcome == OUTCOME_UNKNOWN || self->changed;
-        self->caller->service->figures.merged += self->merged && served;
         self->caller->service->figures.spared += self->spared && served;
+        self->caller->service->figures.merged += (self->merged || self->catching_up) && served;
         caller_wake (self->caller);
         return;
     }

@@ -124,6 +124,7 @@ struct job {
     bool conditional; /* This root job has a condition or an exact key: it is decided or fails. */
     bool in_doubt;    /* A write of this root job has an unknown outcome. */
     bool merged;      /* This root job has had a second try (ordering.h). */
+    bool catching_up; /* Its reply rests on owners that are catching up. */
     bool watches;     /* Plain writes defeat it too: an EXEC after a WATCH, or a RENAME. */
     bool aborted;     /* In an EXEC: its watched key has changed, so its commands do not run. */
     bool done;

@@ -97,6 +97,7 @@ void flight_finish (flight_t *self, const job_t *root)
         TAILQ_REMOVE (&self->taken, job, waiting);
         job->root->merged |=
             (self->method == METHOD_MERGING || job->second) && !job->round->relaxed;
+        job->root->catching_up |= self->catching_up;
         job->round = NULL;
         self->early--;
         job_finish (job);
@@ -119,6 +120,19 @@ void flight_note_wait (const flight_t *self)
         job->root->waits.requests++;
         job->root->waits.defeats += self->order.call.status == CW_CHANGED;
     }
+}
+
+void flight_note_catching_up (flight_t *self)
+{
+    const data_request_t *data = self->order.decoded;
+    bool reads = self->order.call.op == CW_GET;
+    if (!data || self->round->relaxed ||
+        !(reads ? data->reply.got.catching_up : data->reply.written.catching_up))
+        return;
+    self->catching_up = true;
+    fallback_log_explain (&self->round->rounds->service->merges,
+                          "a key's owners are catching up, and the nodes with their hints do not "
+                          "answer");
 }
 
 void flight_note_load (const flight_t *self)

@@ -26,7 +26,8 @@ typedef struct {
     bool lowered;            /* The read asks only one node (doubtful_read.h). */
     key_details_t details;
     bool detailed;
-    bool passes; /* It has begun while the key waited for its turn. */
+    bool catching_up; /* The reply to one of its requests has said so. */
+    bool passes;      /* It has begun while the key waited for its turn. */
     fast_path_t fast_path;
     bool wide; /* Read the whole key, as a narrow read was refused or not enough. */
     bool lazy; /* Its read may spare renewals (lazy_renewal.h). */
@@ -48,6 +49,9 @@ bool flight_has_several_units (const flight_t *self);
 void flight_finish (flight_t *self, const job_t *root);
 /*  Tells the jobs how long they have waited for the request that has just ended (slow_log.h). */
 void flight_note_wait (const flight_t *self);
+/*  Notes if the request that has just ended rests on owners that are catching up. The jobs then
+ *  count as merged, but keep their method. */
+void flight_note_catching_up (flight_t *self);
 /*  Tells the window of bytes how the write of a load has ended. */
 void flight_note_load (const flight_t *self);
 void flight_clear_request (flight_t *self);

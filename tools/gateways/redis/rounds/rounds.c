@@ -50,6 +50,7 @@ static void s_answered (order_t *order)
         rounds->heard_ms = now_ms;
     flight_note_wait (self);
     flight_note_load (self);
+    flight_note_catching_up (self);
     self->done (order);
 }
 
