@@ -38,6 +38,7 @@ libsimulator_a_SOURCES += \
 	%D%/redis_clients.c %D%/redis_clients.h \
 	%D%/region_operator.c %D%/region_operator.h \
 	%D%/resize_scenarios.c %D%/resize_scenarios.h \
+	%D%/return_scenes.c %D%/return_scenes.h \
 	%D%/run.c %D%/run.h \
 	%D%/scarcity.c %D%/scarcity.h \
 	%D%/scenario.c %D%/scenario.h %D%/scenario_changes.c %D%/scenario_print.c \

@@ -20,6 +20,7 @@ typedef struct {
     bytes_t reply; /* in RESP2; borrowed */
     bool ends;   /* If false, a write is under way, and the command gets `reply` after its `ok`. */
     bool merged; /* With `ends`: the command has had a second try, without a majority. */
+    bool catching_up; /* With `ends`: it counts as merged, because its owners are catching up. */
 } gateway_news_t;
 
 struct sim;
@@ -55,6 +56,7 @@ typedef struct gateways {
     sim_gateway_t items[GATEWAYS_MAX_COUNT];
     uint32_t count;
     bytes_t reply; /* of gateways_ask; owned */
+    bool counted;  /* That command counts in merged_commands. */
 } gateways_t;
 
 typedef struct gateway_program {

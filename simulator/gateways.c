@@ -65,6 +65,7 @@ static void s_stop (sim_gateway_t *self)
 static void s_keep_reply (sim_t *sim, const gateway_news_t *news)
 {
     bytes_clear (&sim->gateways->reply);
+    sim->gateways->counted = news->merged || news->catching_up;
     if (news->ends)
         sim->gateways->reply = bytes_copy (news->reply.data, news->reply.size);
 }

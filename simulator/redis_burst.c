@@ -73,7 +73,7 @@ static void s_listen (sim_t *sim, const gateway_news_t *news)
                  (int) news->reply.size - 2, (const char *) news->reply.data);
     self->open--;
     ++*(news->reply.data[0] == '-' ? &self->failed : &self->served);
-    if (news->merged)
+    if (news->merged || news->catching_up)
         sim_fail (sim, "needless-merge", "with all nodes up, the command of client %u has merged",
                   news->client);
     if (news->client >= WORKERS_MAX_COUNT && news->reply.data[0] == ':')

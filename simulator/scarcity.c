@@ -114,7 +114,7 @@ void scarcity_answer (sim_t *sim, bytes_t connection, bytes_t frame)
 
 static void s_listen (sim_t *sim, const gateway_news_t *news)
 {
-    if (news->merged)
+    if (news->merged || news->catching_up)
         sim_fail (sim, "needless-merge", "with all nodes up, the command of client %u has merged",
                   news->client);
     if (news->ends)

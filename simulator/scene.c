@@ -12,11 +12,13 @@
 #include "side_requests.h"
 #include "sim_node.h"
 #include "simulator/checkers/inventory.h"
+#include "simulator/checkers/membership.h"
 #include "simulator/checkers/replies.h"
 #include "simulator/checkers/slot_table.h"
+#include "simulator/checkers/voting.h"
 
 #define CONNECTION_BYTES 7u /* Each kind of client has another length. */
-#define CALLS_COUNT 128u
+#define CALLS_COUNT 512u
 #define NOTICED_S 8u /* Gossip has found a node that has started after this time. */
 
 typedef struct scene {
@@ -268,6 +270,41 @@ void scene_all_work (sim_t *sim, const char *work, bool runs)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         scene_work (sim, &sim->nodes[i], work, runs);
+}
+
+/* ---- regions ---- */
+
+bool scene_plan_regions (scenario_t *plan, uint8_t regions, uint32_t nodes, uint8_t n,
+                         void (*play) (sim_t *sim))
+{
+    scene_plan (plan, nodes, LIMIT_N, play);
+    plan->regions_count = regions;
+    plan->first_n = n;
+    plan->least_n = plan->settings.r = plan->settings.w = 1;
+    plan->far_delay_us = 30000;
+    plan->seeding = SEEDING_FIRST;
+    return true;
+}
+
+void scene_ask_replicas (sim_t *sim, uint8_t n)
+{
+    region_replicas_t items[LIMIT_REGIONS] = {0};
+    request_t request = {0};
+    for (uint8_t i = 1; i < sim->plan.regions_count; i++) {
+        GIVE (region_replicas, &items[i], name, bytes_text (sim->nodes[i].settings.region));
+        GIVE (region_replicas, &items[i], n, n);
+    }
+    GIVE_ADMIN (&request, regions,
+                ((region_replicas_list_t){items + 1, sim->plan.regions_count - 1u}));
+    scene_ask (sim, &sim->nodes[0], OP_REPLICAS, request);
+}
+
+void scene_await_voters (sim_t *sim)
+{
+    scene_pass (sim, 2);
+    SCENE_AWAIT (sim, 120,
+                 membership_whole (sim) && membership_shared (sim) && voting_is_settled (sim),
+                 "the voters are settled");
 }
 
 /* ---- nodes ---- */

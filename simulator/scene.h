@@ -86,6 +86,15 @@ bool scene_has_field (sim_t *sim, const node_t *node, const char *name);
 void scene_work (sim_t *sim, const node_t *node, const char *work, bool runs);
 void scene_all_work (sim_t *sim, const char *work, bool runs);
 
+/* ---- regions ---- */
+
+/*  As scene_plan. Node i is in region i modulo `regions`, and the first region has `n` replicas. */
+bool scene_plan_regions (scenario_t *plan, uint8_t regions, uint32_t nodes, uint8_t n,
+                         void (*play) (sim_t *sim));
+/*  Asks for `n` replicas in each region but the first. */
+void scene_ask_replicas (sim_t *sim, uint8_t n);
+void scene_await_voters (sim_t *sim);
+
 /* ---- nodes ---- */
 
 node_t *scene_owner (sim_t *sim, uint8_t slot);

@@ -15,6 +15,7 @@
 #include "machine_story.h"
 #include "read_scenes.h"
 #include "redis_burst.h"
+#include "return_scenes.h"
 #include "scarcity.h"
 #include "redis_clients.h"
 #include "directed_scenarios.h"
@@ -494,6 +495,7 @@ static const story_t s_stories[] = {
     {"vote-lost-voter", 0, vote_scenes_lost_voter},
     {"vote-lost-hand-over", 0, vote_scenes_lost_hand_over},
     {"vote-first-slot", 0, vote_scenes_first_slot},
+    {"vote-bystander", 0, vote_scenes_bystander},
     {"ballot-lost-promise", 0, ballot_scenes_lost_promise},
     {"ballot-late-promise", 0, ballot_scenes_late_promise},
     {"ballot-digest", 0, ballot_scenes_digest},
@@ -537,6 +539,9 @@ static const story_t s_stories[] = {
     {"read-hinted", 0, read_scenes_hinted},
     {"count-twin", 0, count_scenes_twin},
     {"last-owner", 0, last_owner_direct},
+    {"return-owners", 0, return_scenes_owners},
+    {"return-site", 0, return_scenes_site},
+    {"return-delivery", 0, return_scenes_delivery},
     {"busy-readers", 0, busy_key_readers},
     {"busy-ranking", 0, busy_key_ranking},
     {"busy-rename", 0, busy_key_rename},

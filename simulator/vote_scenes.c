@@ -1,12 +1,14 @@
 /*  vote_scenes.c - see vote_scenes.h. */
 #include "vote_scenes.h"
 
+#include <stdio.h>
+
+#include "actors/coordinator/load/paths.h"
 #include "disk_faults.h"
+#include "faults.h"
 #include "network.h"
 #include "scene.h"
 #include "sim_node.h"
-#include "simulator/checkers/membership.h"
-#include "simulator/checkers/voting.h"
 
 #define DOWN_S 10u        /* Gossip has found a node down, or up again, after this time. */
 #define FORGETS_COUNT 40u /* more than the revisions that a key keeps */
@@ -97,46 +99,11 @@ bool vote_scenes_power (scenario_t *plan)
 
 /* ---- regions ---- */
 
-/*  Node i is in region i modulo `regions`, and the first region has `n` replicas. */
-static bool s_plan_regions (scenario_t *plan, uint8_t regions, uint32_t nodes, uint8_t n,
-                            void (*play) (sim_t *sim))
-{
-    scene_plan (plan, nodes, LIMIT_N, play);
-    plan->regions_count = regions;
-    plan->first_n = n;
-    plan->least_n = plan->settings.r = plan->settings.w = 1;
-    plan->far_delay_us = 30000;
-    plan->seeding = SEEDING_FIRST;
-    return true;
-}
-
-/*  Asks for `n` replicas in each region but the first. */
-static void s_ask_replicas (sim_t *sim, uint8_t n)
-{
-    region_replicas_t items[LIMIT_REGIONS] = {0};
-    request_t request = {0};
-    for (uint8_t i = 1; i < sim->plan.regions_count; i++) {
-        GIVE (region_replicas, &items[i], name, bytes_text (sim->nodes[i].settings.region));
-        GIVE (region_replicas, &items[i], n, n);
-    }
-    GIVE_ADMIN (&request, regions,
-                ((region_replicas_list_t){items + 1, sim->plan.regions_count - 1u}));
-    scene_ask (sim, &sim->nodes[0], OP_REPLICAS, request);
-}
-
-static void s_await_voters (sim_t *sim)
-{
-    scene_pass (sim, 2);
-    SCENE_AWAIT (sim, 120,
-                 membership_whole (sim) && membership_shared (sim) && voting_is_settled (sim),
-                 "the voters are settled");
-}
-
 /*  Lets the first node choose a write without that one. Nothing repairs it afterwards. */
 static void s_choose_without (sim_t *sim, const node_t *absent)
 {
-    s_ask_replicas (sim, 1);
-    s_await_voters (sim);
+    scene_ask_replicas (sim, 1);
+    scene_await_voters (sim);
     scene_all_work (sim, "anti_entropy", false);
     scene_all_work (sim, "hints", false);
     scene_cut (sim, absent, true);
@@ -155,7 +122,7 @@ static void s_play_hand_over (sim_t *sim)
     s_choose_without (sim, next);
     GIVE_ADMIN (&request, deciding, bytes_text (next->settings.region));
     scene_ask (sim, sim->nodes, OP_REPLICAS, request);
-    s_await_voters (sim);
+    scene_await_voters (sim);
     scene_cut (sim, next, true);
     scene_pass (sim, DOWN_S);
     s_check_chosen (sim, scene_decide (sim, next));
@@ -165,7 +132,7 @@ static void s_play_hand_over (sim_t *sim)
 
 bool vote_scenes_hand_over (scenario_t *plan)
 {
-    return s_plan_regions (plan, 2, 2, 1, s_play_hand_over);
+    return scene_plan_regions (plan, 2, 2, 1, s_play_hand_over);
 }
 
 static void s_play_lost_voter (sim_t *sim)
@@ -183,7 +150,7 @@ static void s_play_lost_voter (sim_t *sim)
     if (get->status == STATUS_OK || get->status == STATUS_NOT_FOUND)
         s_check_chosen (sim, &get->reply);
     scene_cut (sim, witness, false);
-    s_await_voters (sim);
+    scene_await_voters (sim);
     scene_cut (sim, witness, true);
     scene_pass (sim, DOWN_S);
     s_check_chosen (sim, scene_decide (sim, absent));
@@ -193,7 +160,7 @@ static void s_play_lost_voter (sim_t *sim)
 
 bool vote_scenes_lost_voter (scenario_t *plan)
 {
-    s_plan_regions (plan, 3, 3, 1, s_play_lost_voter);
+    scene_plan_regions (plan, 3, 3, 1, s_play_lost_voter);
     scenario_set_fault (plan, FAULT_WIPE, 0, 0);
     return true;
 }
@@ -238,10 +205,10 @@ static void s_play_lost_hand_over (sim_t *sim)
     request_t stay = {0}, move = {0};
     GIVE_ADMIN (&stay, deciding, bytes_text (author->settings.region));
     GIVE_ADMIN (&move, deciding, bytes_text (away->settings.region));
-    s_ask_replicas (sim, 3);
-    s_await_voters (sim);
+    scene_ask_replicas (sim, 3);
+    scene_await_voters (sim);
     scene_ask (sim, author, OP_REPLICAS, stay);
-    s_await_voters (sim);
+    scene_await_voters (sim);
     scene_all_work (sim, "anti_entropy", false);
     s_cut_first_region (sim, true);
     scene_pass (sim, DOWN_S);
@@ -253,7 +220,7 @@ static void s_play_lost_hand_over (sim_t *sim)
     scene_ask (sim, author, OP_REPLICAS, move);
     const node_t *first = s_lose_receiver (sim, author), *second = s_lose_receiver (sim, author);
     author->holds = NULL;
-    s_await_voters (sim);
+    scene_await_voters (sim);
     while (away == first || away == second)
         away += 2;
     s_cut_first_region (sim, true);
@@ -268,7 +235,7 @@ static void s_play_lost_hand_over (sim_t *sim)
 
 bool vote_scenes_lost_hand_over (scenario_t *plan)
 {
-    s_plan_regions (plan, 2, 6, 1, s_play_lost_hand_over);
+    scene_plan_regions (plan, 2, 6, 1, s_play_lost_hand_over);
     scenario_set_fault (plan, FAULT_WIPE, 0, 0);
     plan->settings.hints_bytes = 1;
     return true;
@@ -289,7 +256,7 @@ static void s_play_first_slot (sim_t *sim)
     request_t request = scene_value ("new");
     GIVE (request, &request, quorum, bytes_text ("each"));
     opener->actors[ROLE_ANTIENTROPY].stalled_until_us = sim->now_us + 6 * DOWN_S * 1000000ull;
-    s_ask_replicas (sim, 1);
+    scene_ask_replicas (sim, 1);
     SCENE_AWAIT (sim, 3 * DOWN_S, s_is_opening (sim, opener), "the first slot opens");
     scene_pass (sim, 2);
     scene_cut (sim, down, true);
@@ -303,5 +270,85 @@ static void s_play_first_slot (sim_t *sim)
 
 bool vote_scenes_first_slot (scenario_t *plan)
 {
-    return s_plan_regions (plan, 2, 3, 2, s_play_first_slot);
+    return scene_plan_regions (plan, 2, 3, 2, s_play_first_slot);
+}
+
+/* ---- a region that is never cut off ---- */
+
+#define BYSTANDER 2u      /* that region */
+#define WRITES_COUNT 120u /* Each takes three calls of the scene. */
+
+/*  Returns true if the node takes a majority of that region for down or stalled. */
+static bool s_passes_over (const sim_t *sim, const node_t *node)
+{
+    unsigned serving = 0;
+    for (size_t i = BYSTANDER; i < sim->plan.nodes_count; i += 3)
+        serving += paths_serves (node->actors[ROLE_COORDINATOR].core, sim->observed.nodes[i]);
+    return 2 * serving <= sim->plan.first_n;
+}
+
+/*  Decides a write at `writer`, and reads it at `reader`, in that region. */
+static void s_decide_and_read (sim_t *sim, const node_t *writer, const node_t *reader,
+                               const char *value)
+{
+    request_t decided = {0}, strict = {0};
+    GIVE (request, &decided, decided, true);
+    GIVE (request, &strict, strict, true);
+    const scene_call_t *get = scene_wait (sim, scene_send (sim, writer, OP_GET, decided));
+    if (get->reply.tag.size == 0)
+        return;
+    const scene_call_t *put = scene_send (sim, writer, OP_PUT, scene_value_if (value, &get->reply));
+    bool passed_over = s_passes_over (sim, writer);
+    for (uint64_t until_us = sim->now_us + DOWN_S * UINT64_C (1000000);
+         put->status == STATUS_NO_NODE && !sim->failed && sim->now_us < until_us;) {
+        sim_pass (sim, sim->now_us + 200, false);
+        passed_over |= s_passes_over (sim, writer);
+    }
+    if (put->status != STATUS_OK)
+        return;
+    get = scene_wait (sim, scene_send (sim, reader, OP_GET, strict));
+    if ((get->status != STATUS_OK && get->status != STATUS_NOT_FOUND) ||
+        scene_shows (&get->reply, value))
+        return;
+    trace_say (&sim->trace, sim->now_us, "scene: node%zu has passed a region over",
+               writer->index + 1);
+    if (!passed_over)
+        sim_fail (sim, "all-regions",
+                  "node%zu misses a write that node%zu has decided with it in reach",
+                  reader->index + 1, writer->index + 1);
+}
+
+static void s_play_bystander (sim_t *sim)
+{
+    rng_t rng;
+    rng_seed (&rng, sim->plan.seed ^ 0x7468697264);
+    scene_ask_replicas (sim, sim->plan.first_n);
+    scene_await_voters (sim);
+    const node_t *cut = sim->nodes;
+    uint64_t mended_us = 0;
+    for (unsigned i = 0; i < WRITES_COUNT && !sim->failed; i++) {
+        if (sim->now_us > mended_us + 3000000) {
+            cut = &sim->nodes[rng_below (&rng, BYSTANDER)];
+            mended_us = sim->now_us + scenario_between (&rng, 1000000, 7000000);
+            faults_cut_region (sim, cut, mended_us);
+        }
+        for (node_t *node = sim->nodes; node < sim->nodes + sim->plan.nodes_count; node++)
+            if (sim->plan.seed % 2 == 1 && rng_below (&rng, 8) == 0 && !sim_node_paused (sim, node))
+                node->paused_until_us = node->resumed_us =
+                    sim->now_us + scenario_magnitude (&rng, 50000, 2000000);
+        char value[16];
+        snprintf (value, sizeof value, "%u", i);
+        const node_t *writer = &sim->nodes[rng_below (&rng, sim->plan.nodes_count)];
+        s_decide_and_read (sim, rng_below (&rng, 2) == 0 ? cut : writer,
+                           &sim->nodes[BYSTANDER + 3 * rng_below (&rng, sim->plan.first_n)], value);
+        sim_pass (sim, sim->now_us + rng_below (&rng, 300000), false);
+    }
+}
+
+bool vote_scenes_bystander (scenario_t *plan)
+{
+    uint8_t n = plan->seed % 3 == 0 ? 3 : 1;
+    scene_plan_regions (plan, 3, 3u * n, n, s_play_bystander);
+    plan->settings.r = plan->settings.w = n / 2 + 1;
+    return true;
 }

@@ -37,4 +37,9 @@ bool vote_scenes_lost_hand_over (scenario_t *plan);
  *  with `each` must not count it for both (`no-double-count`). */
 bool vote_scenes_first_slot (scenario_t *plan);
 
+/*  Two of three regions are cut off in turn, and with an odd seed all nodes pause. A local get
+ *  in the third must show each decided write, unless the write's coordinator took that region for
+ *  down (`all-regions`). */
+bool vote_scenes_bystander (scenario_t *plan);
+
 #endif

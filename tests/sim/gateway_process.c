@@ -175,7 +175,8 @@ static void s_tell (const process_t *self, const redis_connection_t *connection,
     const gateway_news_t news = {.client = connection->client,
                                  .reply = buffer_view (&job->action.reply.buffer),
                                  .ends = job->done,
-                                 .merged = job->merged};
+                                 .merged = job->merged,
+                                 .catching_up = job->catching_up};
     if (!self->gateway->ends)
         self->gateway->listener (self->gateway->sim, &news);
 }
