@@ -23,6 +23,7 @@ from sources import SOURCE
 
 PAGE = Path(SOURCE, "docs/operate/two-sites.md").read_text(encoding="utf-8")
 SECONDS = 120
+VISITORS = 40
 
 
 def steps() -> list[tuple[list[str], str, list[str]]]:
@@ -84,6 +85,35 @@ class TwoSites(unittest.TestCase):
                 for line in wanted:
                     harness.count["checks"] += 1
                     self.assertRegex(output, "(?m)^%s$" % pattern(line), command)
+
+    def test_each_node_restarts_under_its_own_gateway(self) -> None:
+        starts = {}
+        for hosts, command, _ in steps()[2:]:  # the set-up, without the secret
+            if command.startswith("ip route"):
+                break
+            for host in hosts:
+                getattr(self, host).run(command)
+            if command.startswith("cartwheeld"):
+                starts[hosts[0]] = command
+
+        for name, site, other in ("west", self.west, self.east), ("east", self.east, self.west):
+            def each(command: str) -> list[str]:
+                output = site.run("for n in $(seq %d); do echo %s; done | redis-cli --no-raw | sed 's/^/reply /'"
+                                  % (VISITORS, command.replace("#", name + "$n")))
+                return re.findall(r"(?m)^reply (?!\([\d.]+s\))(.*)$", output)  # without the times of slow replies
+            self.assertEqual(each("set ended# anna"), ["OK"] * VISITORS)
+            site.run("until cartwheel status | grep 'no region lags'; do sleep 0.2; done")
+            other.run("cartwheel pause all")
+            site.run("kill $node; wait $node; until redis-cli set probe 1 | grep OK; do sleep 0.2; done")
+            self.assertEqual(each("set new# ben"), ["OK"] * VISITORS)
+            self.assertEqual(each("del ended#"), ["(integer) 1"] * VISITORS)
+            site.run(starts[name])
+            site.run("until cartwheel pause all; do sleep 0.05; done")
+            self.assertIn("ben\n", site.run("cartwheel get new%s1" % name))
+            self.assertEqual(each("get new#"), ['"ben"'] * VISITORS)
+            self.assertEqual(each("get ended#"), ["(nil)"] * VISITORS)
+            for shell in site, other:
+                shell.run("cartwheel resume all")
 
     def test_a_plain_pair_points_to_the_page_and_is_converted(self) -> None:
         def quoted(start: str) -> str:

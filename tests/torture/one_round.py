@@ -127,6 +127,7 @@ class Round:
         self.begin(faults[0])
         faults[0].check([user for user in self.crowd.users if user not in self.crowd.rushers])
         self.end(faults[0])
+        faults[0].check_return()
         self.rig.wait_healthy()
         self.late += self.history.now() - began
 

@@ -2,17 +2,24 @@
 
 Each key keeps an owner and a fallback, so the table in docs/develop/consistency.md takes each new session, cart and count.
 A client needs a few tries until it has noticed the failure too. A refusal by the rules would repeat itself in each try.
+
+The nodes then return while their hints are held back. No order number from before may be given again.
 """
 import concurrent.futures
+import re
 
 import clients
 import faults
 from checker import Finding
-from history import BASE, DONE, WRITE
+from cluster import ask
+from history import BASE, DONE, MERGE, WRITE
+from outages import MEMORY_SECONDS
+from real_redis import answer
 from users import TTL_SECONDS
 
 VISITORS = 3  # of each user
 TRIES = 5
+SERIES = 24  # of order numbers
 
 
 class Shortage:
@@ -53,6 +60,31 @@ class Shortage:
         self.wait_noticed()
         with concurrent.futures.ThreadPoolExecutor(len(users)) as pool:
             list(pool.map(self.arrive, users))
+        self.set_repair("pause", set(self.rig.members) - set(self.lost))
+        self.orders = {key: answer(self.rig.redis[0].address, "INCR", key) for key in ("order/%d" % n for n in range(SERIES))}
+
+    def set_repair(self, state, nodes):
+        for node in nodes:
+            self.rig.need(lambda: (ask(node, op="background", work="all", state=state) or {}).get("status") == "ok", "background-never-ends")
+
+    def check_return(self):
+        """Call it after `end`. A command is excused if its gateway counts a merge meanwhile."""
+        def merges():
+            found = re.search(MERGE.encode() + rb"(\d+)", answer(gateway, "INFO", "stats") or b"")
+            return found and found[1]
+        gateway, checked = self.rig.redis[1].address, 0
+        self.set_repair("pause", self.lost)
+        for node in self.rig.members:
+            self.rig.need(lambda: (view := self.rig.view(node)) and all(one["reachable"] for one in view.values()), "never-noticed")
+        self.rig.go_on(MEMORY_SECONDS)
+        for key, last in self.orders.items():
+            before, number = merges(), answer(gateway, "INCR", key)
+            if last and number and before and before == merges():
+                checked += 1
+                if number <= last:
+                    self.rig.findings.append(Finding("repeated-number", "after %s, %s gives %d again" % (self.name, key, number)))
+        self.rig.history.tell("%d of %d order numbers were checked while hints were held back" % (checked, SERIES))
+        self.set_repair("run", self.rig.members)
 
 
 class TwoDead(Shortage, faults.Fault):
