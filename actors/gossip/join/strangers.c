@@ -27,14 +27,19 @@ static bool s_is_answer (const gossip_t *self, const message_t *message)
 }
 
 /*  A node without a cluster greets only its seeds, so it trusts each answer. If it had a cluster
- *  before, it trusts only that one, because other nodes may have those addresses by now. */
+ *  before, it trusts only that one, because other nodes may have those addresses by now. That
+ *  ends when each of its former peers has said that it has lost that cluster too. */
 static bool s_seeker_told (const gossip_t *self, const hello_t *hello, const message_t *message)
 {
     const bootstrap_t *bootstrap = &self->bootstrap;
     if (hello->cluster != 0 && hello->cluster == bootstrap->cluster)
         return true;
-    if (hello->cluster != 0 && bootstrap->former != 0)
-        return hello->cluster == bootstrap->former;
+    if (hello->cluster != 0 && bootstrap->former != 0) {
+        if (hello->cluster == bootstrap->former)
+            return true;
+        if (bootstrap_guard_knows_cluster (&bootstrap->guard))
+            return false;
+    }
     return s_is_seed (self, hello->gossip) || s_is_answer (self, message);
 }
 
