@@ -142,8 +142,7 @@ void fence_fill (const coordinator_t *self, const operation_t *operation,
 void fence_admit (const coordinator_t *self, const operation_t *operation, attempt_state_t *attempt)
 {
     const slot_t *row = ring_slot (self->ring, operation->partition, attempt->slot);
-    attempt->machine = ring_machine (self->ring, attempt->node);
-    attempt->unit = ring_unit (self->ring, attempt->node);
+    quorum_identify (attempt, self->ring);
     attempt->unready = row->phase != SLOT_READY;
     attempt->result = RESULT_PENDING;
     if (!ring_reachable (self->ring, attempt->node))

@@ -7,6 +7,12 @@
 #include "core/machines.h"
 #include "messages/memory.h"
 
+void quorum_identify (attempt_state_t *attempt, const ring_t *ring)
+{
+    attempt->machine = ring_machine (ring, attempt->node);
+    attempt->unit = ring_unit (ring, attempt->node);
+}
+
 void quorum_init (quorum_t *self, const ring_t *ring, uint32_t partition, uint64_t turn)
 {
     self->partition = partition;
@@ -22,9 +28,15 @@ void quorum_init (quorum_t *self, const ring_t *ring, uint32_t partition, uint64
         attempt->unready = row->phase != SLOT_READY;
         if (!ring_reachable (ring, row->owner))
             attempt->result = RESULT_DOWN;
-        attempt->machine = ring_machine (ring, row->owner);
-        attempt->unit = ring_unit (ring, row->owner);
+        quorum_identify (attempt, ring);
     }
+}
+
+void quorum_follow_ring (quorum_t *self, const ring_t *ring)
+{
+    for (attempt_state_t *attempt = self->items; attempt < self->items + self->count; attempt++)
+        if (ring_member (ring, attempt->node) != NULL)
+            quorum_identify (attempt, ring);
 }
 
 static bool s_are_coshards (const attempt_state_t *one, const attempt_state_t *other)
@@ -187,8 +199,7 @@ attempt_state_t *quorum_add_hint (quorum_t *self, const ring_t *ring, uint8_t sl
     attempt_state_t *attempt = quorum_add (self, slot, node, true);
     if (attempt == NULL)
         return NULL;
-    attempt->machine = ring_machine (ring, node);
-    attempt->unit = ring_unit (ring, node);
+    quorum_identify (attempt, ring);
     return attempt;
 }
 

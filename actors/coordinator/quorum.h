@@ -76,6 +76,11 @@ typedef struct {
  *  the first, to spread the load. Slots of unreachable nodes are DOWN, and slots that are not READY
  *  are `unready`. */
 void quorum_init (quorum_t *self, const ring_t *ring, uint32_t partition, uint64_t turn);
+/*  Sets the attempt's `machine` and `unit`, by which it counts. */
+void quorum_identify (attempt_state_t *attempt, const ring_t *ring);
+/*  Call it for each new ring. Those ids change when a shard joins or a node moves, and a node with
+ *  the ids of two rings would count twice. */
+void quorum_follow_ring (quorum_t *self, const ring_t *ring);
 
 /*  Returns true if two owners are shards of one node, and so count once. */
 bool quorum_has_coshards (const quorum_t *self);

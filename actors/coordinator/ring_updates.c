@@ -90,6 +90,8 @@ void ring_updates_take (coordinator_t *self, const event_t *event, effects_t *ef
     for (size_t i = 0; i < self->capacity && look && self->ring != NULL; i++) {
         if (self->table[i] == NULL)
             continue;
+        if (message->type == MESSAGE_snapshot)
+            quorum_follow_ring (&self->table[i]->quorum, self->ring);
         if (operation_proposes (self->table[i]))
             proposer_follow (self, self->table[i], event->now_us);
         else if (message->type == MESSAGE_snapshot)

@@ -247,3 +247,17 @@ Test (quorum, a_shard_beside_an_owner_is_the_last_fallback_and_adds_nothing)
         ring_destroy (&ring);
     }
 }
+
+Test (quorum, a_node_counts_once_if_a_shard_joins_during_the_request)
+{
+    ring_t *before = s_ring (3, 4, 0), *after = s_ring_with_coshard (5);
+    quorum_t quorum = {0};
+    quorum_init (&quorum, before, 0, 0);
+    quorum_slot (&quorum, 1)->result = quorum_slot (&quorum, 2)->result = RESULT_DOWN;
+    quorum_follow_ring (&quorum, after);
+    quorum_add_hint (&quorum, after, 1, 1);
+    quorum_add_hint (&quorum, after, 2, 5);
+    cr_assert_eq (quorum_count (&quorum, QUORUM_PENDING, false), 1);
+    ring_destroy (&before);
+    ring_destroy (&after);
+}
