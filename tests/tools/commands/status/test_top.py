@@ -72,7 +72,7 @@ class Commands(CommandCase):
 class NarrowTop(harness.Case):
     def test_long_names_and_large_figures(self):
         """A stand-in repeats the replies of a real node, with other names and figures."""
-        status, stats = self.ok("status"), self.ok("stats")
+        status, stats, ping = self.ok("status"), self.ok("stats"), self.ok("ping")
         [endpoint] = harness.free_endpoints(1)
         socket = self.enterContext(zmq.Context.instance().socket(zmq.ROUTER))
         socket.linger = 0
@@ -89,7 +89,7 @@ class NarrowTop(harness.Case):
                     *route, body = socket.recv_multipart()
                     request = harness.unpack(body)
                     large.update({name: large[name] + figure for name in ("gets", "puts", "disk_waits")}, time=large["time"] + 1000)
-                    reply = {**stats, **large} if request["op"] == "stats" else status
+                    reply = {"stats": {**stats, **large}, "ping": ping}.get(request["op"], status)
                     socket.send_multipart((*route, harness.pack({**reply, "id": request["id"]})))
             text = process.communicate()[0].decode()
             self.assertLessEqual(max(map(len, text.splitlines())), 80, text)

@@ -4,8 +4,7 @@
  *
  *      =10  =10+5  +5    a string: a value, a value with a count, only a count
  *      a=1  a=1+5  a+5   a field of a hash
- *      #a                a member of a set
- *      ^a=1+5  ^a+5      a member of a sorted set
+ *      #a  ^a=1+5  ^a+5  a member of a set (#), or of a sorted set (^)
  *      *999              the read has left out so many fields of a hash
  *      ~7                the string was written at this time
  *      @5000             the key expires in so many ms; it is now RIG_NOW_MS

@@ -95,7 +95,7 @@ class Scripts(Base):
 
     def test_a_script_that_runs_outlasts_a_restart_of_the_nodes(self):
         node = self.enterContext(harness.Node(engine="memory", partitions=4))
-        one, other = (RedisGateway(self, [node]).connect() for _ in range(2))
+        one, other = (RedisGateway(self, [node], follows=True).connect() for _ in range(2))
         digest = one("SCRIPT", "LOAD", "return 7")
         node.restart()
         harness.wait_for(lambda: one("EVALSHA", digest, 0) == 7 and other("SCRIPT", "EXISTS", digest) == [1], "the script", pause=0.1)

@@ -88,7 +88,7 @@ class Sentinel(harness.Case):
     def test_without_a_node_it_sends_clients_away(self):
         node = harness.Node(**self.options)
         self.addCleanup(node.close)
-        self.serve("--timeout", "1000", node=node)
+        self.serve("--timeout", "1000", node=node, follows=True)
 
         def connect():
             wire = self.gateway.connect()
