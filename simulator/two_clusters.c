@@ -160,7 +160,7 @@ static void s_reuse_address (sim_t *sim)
 
 /* ---- gateways ---- */
 
-/*  What each is given: the address that will be reused, with a member's; that address alone; one
+/*  The gateways' given addresses: the one that will be reused, with a member's; that one alone; one
  *  address of each cluster. */
 enum { GATEWAY_OF_TWO, GATEWAY_OF_ONE, GATEWAY_OF_BOTH, GATEWAYS_COUNT };
 

@@ -59,7 +59,7 @@ typedef enum {
     LINK_UNTOLD, /* The node is too old to tell, or refuses all requests. */
 } link_belonging_t;
 
-/*  What a node has said of its cluster, for cluster_check.c. */
+/*  The cluster that a node has named, for cluster_check.c. */
 typedef struct {
     uint64_t number; /* of the connection for which this holds */
     link_belonging_t belonging;

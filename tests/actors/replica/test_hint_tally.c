@@ -1,4 +1,4 @@
-/*  test_hint_tally.c - what gossip hears of the hints here. */
+/*  test_hint_tally.c - the replica's reports to gossip about its hints. */
 #include "tests/core/drive.h"
 
 #include "actors/replica/hint_tally.h"
