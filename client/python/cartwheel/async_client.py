@@ -189,9 +189,12 @@ class AsyncClient(Base):
 
     async def many(self, requests: Iterable[Request], *, timeout: Optional[float] = None) -> List[Union[Reply, CartwheelError]]:
         """Like Client.many, but `timeout` applies to each call, from when it leaves the queue."""
-        calls = [(self._one(one, timeout), one) for one in requests]  # validates all before any starts
-        ends = await asyncio.gather(*[self._run(steps, one.key, not isinstance(one, Get)) for steps, one in calls],
-                                    return_exceptions=True)
+        async def call(one: Request) -> Reply:
+            return await self._run(self._one(one, timeout), one.key, not isinstance(one, Get))
+        batch = list(requests)
+        for one in batch:  # This only validates. The time-out of these steps would begin now.
+            self._one(one, timeout)
+        ends = await asyncio.gather(*map(call, batch), return_exceptions=True)
         for end in ends:
             if not isinstance(end, (Reply, CartwheelError)):
                 raise end

@@ -16,6 +16,7 @@ import threading
 import time
 import unittest
 import uuid
+from unittest import mock
 
 import zmq
 import zmq.asyncio
@@ -208,6 +209,19 @@ class Python(harness.Case):
                 return await client.many([Put("some", b"milk"), Put("some", b"eggs", w=7), Get("none")])
         put, wrong, got = asyncio.run(run())
         self.assertEqual((put.acks, wrong.status, got.found), (1, "bad_request", False))
+
+    def test_the_time_out_of_many_of_asyncio_begins_with_each_call(self):
+        skipped, clock = [], time.monotonic
+
+        def slowly():
+            yield Get("none")
+            skipped.append(60)
+
+        async def run():
+            async with AsyncClient(self.node.client_endpoint, timeout=10) as client:
+                return await client.many(slowly())
+        with mock.patch("time.monotonic", lambda: clock() + sum(skipped)):
+            self.assertIsInstance(asyncio.run(run())[0], cartwheel.Reply)
 
     def test_the_version_is_that_of_the_whole(self):
         done = subprocess.run([harness.program(), "--version"], capture_output=True, text=True, check=True)
