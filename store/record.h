@@ -26,6 +26,9 @@
 
 typedef struct {
     uint8_t flags;
+    /* The key had expired when it changed, so `seen_ms` is the time of that change. The header has
+     * no room for this: only the writer knows it. */
+    bool postponed;
     uint32_t live; /* siblings; 0: a tombstone */
     uint64_t hash; /* of the object's encoding: equal states have equal hashes */
     /* For a tombstone or a WIDE record: the wall clock when this node first saw this state. With

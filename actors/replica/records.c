@@ -141,6 +141,14 @@ static uint64_t s_lived_until_ms (records_t *self, place_t place, const stored_t
     return last_ms;
 }
 
+/*  Dates a key that is dead already by the present time, since a purge needs an old state. */
+static void s_postpone (const records_t *self, stored_t *record)
+{
+    record->postponed = (record->flags & RECORD_KEY_ENDS) && record->seen_ms < self->slowest_ms;
+    if (record->postponed)
+        record->seen_ms = self->slowest_ms;
+}
+
 /*  Makes a tombstone brief if it may be, and dates it or an expiring key by its last change. */
 static void s_date_death (records_t *self, place_t place, const stored_t *before,
                           const object_t *object, uint64_t wall_ms, stored_t *record)
@@ -155,8 +163,7 @@ static void s_date_death (records_t *self, place_t place, const stored_t *before
         record->flags |= RECORD_KEY_ENDS;
         record->seen_ms = until_ms;
     }
-    if ((record->flags & RECORD_KEY_ENDS) && record->seen_ms < self->slowest_ms)
-        record->seen_ms = self->slowest_ms;
+    s_postpone (self, record);
 }
 
 int records_save_as (records_t *self, place_t place, const object_t *object, encoding_t *encoding,
@@ -228,6 +235,18 @@ int records_defer (records_t *self, place_t place, const stored_t *before)
     stored_t record = *before;
     record.seen_ms = self->slowest_ms;
     return s_rewrite (self, place, &record, before);
+}
+
+int records_date_expiry (records_t *self, place_t place, const stored_t *before)
+{
+    object_t object;
+    if (object_decode (before->object, &object) != 0)
+        return STORE_OK; /* the next read reports the damage */
+    stored_t record = *before;
+    record.seen_ms = key_expiry_first (&object);
+    object_clear (&object);
+    s_postpone (self, &record);
+    return record.seen_ms < before->seen_ms ? s_rewrite (self, place, &record, before) : STORE_OK;
 }
 
 /*  Writes a live record without the context entries that its siblings do not need. */

@@ -119,6 +119,8 @@ int records_mark (records_t *self, place_t place, const stored_t *before, bool s
 int records_date (records_t *self, place_t place, const stored_t *before, uint64_t seen_ms);
 /*  Likewise dates a brief tombstone by the present time. It stays brief. */
 int records_defer (records_t *self, place_t place, const stored_t *before);
+/*  Likewise dates an expiring key anew, if clocks that were ahead have postponed it. */
+int records_date_expiry (records_t *self, place_t place, const stored_t *before);
 /*  Deletes an intact tombstone, or drops a live record's unneeded context entries, in the open
  *  batch. STORE_OK or STORE_FAILED. */
 int records_purge (records_t *self, place_t place, const stored_t *before);

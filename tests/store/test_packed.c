@@ -89,7 +89,11 @@ Test (packed, an_entry_has_the_documented_bytes)
     static const char entry[] = "\xc0\xd3\xcf\1\2\3\4\5\6\7\x08\xa2wxyz\xd4"
                                 "abcdef\xd5\xe0\xd9\xcd\1\2\xc1\0\x11"
                                 "\xd8sixteen letters.\xd6\xd7seventeen letters";
-    const stored_t record = {RECORD_ENDS, 1, 7, 9, 0, bytes_view (object, sizeof object - 1)};
+    const stored_t record = {.flags = RECORD_ENDS,
+                             .live = 1,
+                             .hash = 7,
+                             .seen_ms = 9,
+                             .object = bytes_view (object, sizeof object - 1)};
     packed_room_t room;
     record_encode (&record, &s_buffer);
     bytes_t packed = packed_encode (buffer_view (&s_buffer), &room).entry;

@@ -45,7 +45,7 @@ uint32_t due_time_of (due_kind_t kind, const stored_t *header)
     if (kind == DUE_MARKS && (header->flags & RECORD_STABLE))
         return DUE_AT_ONCE;
     if (kind == DUE_MARKS)
-        return brief ? due_reversed (header->seen_ms) : DUE_NEVER;
+        return brief || header->postponed ? due_reversed (header->seen_ms) : DUE_NEVER;
     if (brief)
         return kind == DUE_KEYS ? due_time (header->seen_ms) : DUE_NEVER;
     if (kind == DUE_ENDS || kind == DUE_KEYS) {
@@ -57,6 +57,13 @@ uint32_t due_time_of (due_kind_t kind, const stored_t *header)
     if (header->flags & RECORD_WIDE)
         return DUE_AT_ONCE;
     return header->live == 0 ? due_time (header->seen_ms) : DUE_NEVER;
+}
+
+uint32_t due_time_of_stored (due_kind_t kind, const stored_t *header)
+{
+    stored_t record = *header;
+    record.postponed = header->flags & RECORD_KEY_ENDS;
+    return due_time_of (kind, &record);
 }
 
 uint32_t due_earlier (uint32_t one, uint32_t other)

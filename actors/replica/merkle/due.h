@@ -15,7 +15,7 @@
 typedef enum {
     DUE_ENDS,  /* the first end of a value */
     DUE_AGED,  /* when a tombstone or a WIDE record was first seen; without the grace period */
-    DUE_MARKS, /* DUE_AT_ONCE if a record is STABLE; else due_reversed of a brief tombstone */
+    DUE_MARKS, /* DUE_AT_ONCE if a record is STABLE; else due_reversed of a dead key's date */
     DUE_KEYS,  /* since when an expired key or a brief tombstone is dead */
     DUE_KINDS
 } due_kind_t;
@@ -60,10 +60,13 @@ void due_clear (due_t *self);
 /*  The time for a moment of the wall clock; never DUE_NEVER. */
 uint32_t due_time (uint64_t wall_ms);
 /*  A time that is lower for a later moment. With it, a leaf keeps the latest date of its brief
- *  tombstones, so those that a wrong clock has dated are found without a scan. */
+ *  tombstones and postponed keys, so those that a wrong clock has dated are found without a
+ *  scan. */
 uint32_t due_reversed (uint64_t wall_ms);
 /*  The time to which a write of this record lowers its leaf; DUE_NEVER: it is of another kind. */
 uint32_t due_time_of (due_kind_t kind, const stored_t *header);
+/*  The same for a header from the disk, where each expiring key may be a postponed one. */
+uint32_t due_time_of_stored (due_kind_t kind, const stored_t *header);
 /*  The earlier of two times; DUE_NEVER is the latest. */
 uint32_t due_earlier (uint32_t one, uint32_t other);
 /*  The times of moments up to `until_ms`, and of those after `beyond_ms`. */

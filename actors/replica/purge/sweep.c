@@ -72,7 +72,7 @@ static bool s_look (void *argument, place_t place, const stored_t *header)
     slice->last_hash = place.hash;
     slice->last.size = 0;
     buffer_append (&slice->last, place.key.data, place.key.size);
-    uint32_t time = header != NULL ? due_time_of (slice->task->kind, header) : DUE_NEVER;
+    uint32_t time = header != NULL ? due_time_of_stored (slice->task->kind, header) : DUE_NEVER;
     if (header == NULL || !due_is (time, slice->task->span)) {
         seen->time = due_earlier (seen->time, time);
         return true;

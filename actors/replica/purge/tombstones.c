@@ -206,7 +206,7 @@ bool tombstones_hidden (const replica_t *self, uint32_t partition)
     return self->records.census[partition].stable > 0 && !ring_calm (self->ring, partition);
 }
 
-/*  Selects marks, and brief tombstones whose date is more than the grace ahead. This node's clock
+/*  Selects marks, and dead keys whose date is more than the grace ahead. This node's clock
  *  may be the wrong one, so the cluster's time must be known, and agree. */
 static due_span_t s_span (const replica_t *self)
 {
@@ -224,10 +224,14 @@ static int s_unmark (void *argument, place_t place, const stored_t *header)
     records_t *records = &self->records;
     stored_t record;
     int rc = records_load (records, place, &record);
-    if (rc == STORE_OK) /* the next purge reports a damaged record */
-        rc = header->flags & RECORD_STABLE
-                 ? records_mark (records, place, &record, false)
-                 : records_date (records, place, &record, self->aging.wall_ms);
+    if (rc != STORE_OK) /* the next purge reports a damaged record */
+        return rc == STORE_FAILED ? STORE_FAILED : STORE_OK;
+    if (header->flags & RECORD_STABLE)
+        rc = records_mark (records, place, &record, false);
+    else if (header->live > 0)
+        rc = records_date_expiry (records, place, &record);
+    else
+        rc = records_date (records, place, &record, self->aging.wall_ms);
     return rc == STORE_FAILED ? STORE_FAILED : STORE_OK;
 }
 

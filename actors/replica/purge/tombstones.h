@@ -33,7 +33,7 @@ bool tombstones_hidden (const replica_t *self, uint32_t partition);
 
 /*  These two run the removal of the marks and wrong dates as a job (background_jobs.h). If a brief
  *  tombstone is dated more than `delete/grace` ahead, the clocks were wrong. It becomes an ordinary
- *  one, whose grace begins anew. */
+ *  one, whose grace begins anew. A key that was postponed so far gets its expiry time back. */
 uint64_t tombstones_due_us (const replica_t *self);
 int tombstones_walk (replica_t *self, uint64_t wall_ms, effects_t *effects);
 

@@ -217,6 +217,27 @@ Test (aged_purge, a_tombstone_that_fast_clocks_have_dated_gets_the_grace_anew)
     }
 }
 
+Test (aged_purge, a_key_that_fast_clocks_have_postponed_gets_its_expiry_time_back)
+{
+    static const struct {
+        int64_t ends_s; /* from the true time */
+        uint64_t due_s;
+    } rows[] = {{-600, AGE_S}, {600, 600 + AGE_S}, {30 * DAY_S, 30 * DAY_S + AGE_S}};
+    const int64_t ahead_s = 365 * DAY_S;
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        rig_t rig;
+        s_open (&rig);
+        s_put (&rig, 2, rows[i].ends_s - ahead_s);
+        rig.drive.wall_ms -= (uint64_t) ahead_s * 1000;
+        s_wait (&rig, 0);
+        for (unsigned slices = 0; slices < 3; slices++)
+            drive_kind (&rig.drive, EVENT_TICK);
+        cr_assert_eq (tombstones_due_us (s_replica (&rig)), NEVER);
+        s_expect_due (&rig, rows[i].due_s);
+        rig_close (&rig);
+    }
+}
+
 Test (aged_purge, the_last_expiry_time_of_several_values_counts)
 {
     for (uint64_t last_s = 0; last_s <= 500; last_s += 500) {
