@@ -418,13 +418,13 @@ typedef enum {
     ROUND_OVER,    /* All nodes were asked, or as many as one call may ask. */
 } round_state_t;
 
-/*  `awake` is the result of s_skip_silent. */
+/*  `awake` is the result of s_skip_silent, and `minority` says that most nodes are silent. */
 static round_state_t s_classify_round (const dispatch_t *job, const cw_client_t *client,
-                                       uint32_t awake)
+                                       uint32_t awake, bool minority)
 {
     size_t max_tries = client->given + EXTRA_NODES_COUNT;
     /* If most nodes are silent, a request that needs a majority is not worth a second round. */
-    bool hopeless = job->strict && !job->doubtful && 2 * awake < job->nodes;
+    bool hopeless = job->strict && !job->doubtful && minority;
     uint32_t refusals = job->refusals + (hopeless ? job->slow_refusals : 0);
     if (refusals >= MIN (awake, max_tries))
         return ROUND_REFUSED;
@@ -445,8 +445,9 @@ static dispatch_step_t s_advance_round (dispatch_t *job, const cw_client_t *clie
     if (job->repeats)
         return DISPATCH_RETRY;
     /* Without a refusal that says otherwise, mostly silent nodes mean a lost majority. */
-    job->late &= job->message || 2 * awake >= job->nodes;
-    switch (s_classify_round (job, client, awake)) {
+    bool minority = awake < job->nodes && silence_holds_most (client, job->nodes);
+    job->late &= job->message || !minority;
+    switch (s_classify_round (job, client, awake, minority)) {
     case ROUND_GOES_ON: return DISPATCH_RETRY;
     case ROUND_REFUSED: return DISPATCH_END;
     case ROUND_OVER: break;

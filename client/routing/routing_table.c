@@ -142,6 +142,7 @@ int routing_table_read (routing_table_t *self, bytes_t reply, const char **why)
         self->endpoints = memory_new (ring.nodes.count, sizeof *self->endpoints);
         self->keys = memory_new (ring.nodes.count, sizeof *self->keys);
         self->names = memory_new (ring.nodes.count, sizeof *self->names);
+        self->wholes = memory_new (ring.nodes.count, sizeof *self->wholes);
         self->zones = memory_new (ring.nodes.count, sizeof *self->zones);
         self->nodes_count = ring.nodes.count;
         for (size_t i = 0; i < ring.nodes.count; i++) {
@@ -149,6 +150,8 @@ int routing_table_read (routing_table_t *self, bytes_t reply, const char **why)
             bool sound =
                 !HAS (ring_node, node, key) || !certificate_decode (node->key, self->keys[i]);
             self->names[i] = routing_table_digest (node->name);
+            self->wholes[i] =
+                routing_table_digest (node->shard_of.size > 0 ? node->shard_of : node->name);
             self->zones[i] = routing_table_digest (node->zone);
             self->endpoints[i] = sound ? s_endpoint (node->client) : NULL;
         }
@@ -170,6 +173,7 @@ void routing_table_clear (routing_table_t *self)
     free (self->keys);
     free (self->names);
     free (self->zones);
+    free (self->wholes);
     free (self->homes);
     free (self->cluster);
     *self = (routing_table_t){0};

@@ -19,6 +19,7 @@ typedef struct {
     char **endpoints; /* of each node; NULL: it announced no usable endpoint */
     uint64_t *names;  /* the routing_table_digest of each node's name */
     uint64_t *zones;  /* likewise, of its zone */
+    uint64_t *wholes; /* likewise, of the node that it is a shard of, or else its own */
     size_t nodes_count;
     uint16_t
         *homes; /* n for each partition, nodes in preference order, then ROUTING_TABLE_NOBODY */

@@ -1,9 +1,12 @@
 /*  silence.c - see silence.h. */
 #include "silence.h"
 
+#include <stdlib.h>
 #include <sys/param.h>
 
+#include "direct_routing.h"
 #include "discovery.h"
+#include "messages/memory.h"
 #include "client/ticket_cache.h"
 
 /*  The patience is a share of the time-out, within these bounds. The lower one covers a lost packet
@@ -70,6 +73,42 @@ static bool s_has_new_connection (const link_t *link)
 bool silence_holds (const cw_client_t *client, const link_t *link)
 {
     return s_is_listed (client, link) && !s_has_new_connection (link);
+}
+
+/*  Returns a number that the links to one node share. */
+static uint64_t s_node (const cw_client_t *client, size_t index)
+{
+    if (index >= client->spares && index < 2 * client->spares)
+        index -= client->spares;
+    const link_t *link = &client->links[index];
+    const direct_routing_t *homes = client->homes;
+    for (size_t i = 0; homes && i < homes->route.nodes_count; i++)
+        if (homes->links[i] == index ||
+            (!link->failover.away && homes->route.names[i] == link->name))
+            return homes->route.wholes[i];
+    return link->digest;
+}
+
+bool silence_holds_most (const cw_client_t *client, size_t count)
+{
+    if (!client->silence)
+        return false;
+    uint64_t *nodes = memory_new (count, sizeof *nodes);
+    size_t found = 0, awake = 0;
+    for (int silent = 0; silent < 2; silent++) {
+        awake = found;
+        for (size_t i = 0; i < count; i++) {
+            if (silence_holds (client, &client->links[i]) != silent)
+                continue;
+            size_t first = 0;
+            nodes[found] = s_node (client, i);
+            while (nodes[first] != nodes[found])
+                first++;
+            found += first == found;
+        }
+    }
+    free (nodes);
+    return 2 * awake < found;
 }
 
 bool silence_is_checked (const cw_client_t *client, const link_t *link)

@@ -26,6 +26,9 @@ typedef struct silence {
 
 /*  Returns true if the node to which the link leads is silent. */
 bool silence_holds (const cw_client_t *client, const link_t *link);
+/*  Returns true if most nodes behind the first `count` links are silent. A node counts once, and is
+ *  silent if all its links are: those to its spare port, and to the shards that the ring names. */
+bool silence_holds_most (const cw_client_t *client, size_t count);
 /*  Returns true if the link's node is silent, and another client will notice its return. A blocking
  *  call then need not wait for a connection to it. */
 bool silence_is_checked (const cw_client_t *client, const link_t *link);

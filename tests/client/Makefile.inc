@@ -19,6 +19,7 @@ unit_tests += %D%/unit
 	%D%/test_refusal_reason.c \
 	%D%/test_routing_table.c \
 	%D%/test_short.c \
+	%D%/test_silence.c \
 	%D%/test_update.c \
 	%D%/test_usual_node.c \
 	%D%/test_window.c \
