@@ -25,11 +25,29 @@
 #define LAG_GRACE_US 20000u
 #define LOADED_LOOK_US 50000u /* between two checks of a write at a loaded replica */
 #define STAMP_SLACK_MS 500u   /* the age of a stamp lacks the time that it was on its way */
+#define BACKLOG_US 200000u    /* One pause explains no queue of this length. */
+
+/*  While the replica here has a backlog, pings tell peer_health_order whether other owners have
+ *  less. Hints can keep it that busy under a light load, when nothing else sends pings. */
+static void s_watch_backlog (coordinator_t *self, const quorum_t *quorum, effects_t *effects)
+{
+    const peer_entry_t *own = peer_health_find (&self->peer_health, ring_self (self->ring));
+    if (own == NULL)
+        return;
+    const rtt_t *rtt = &own->rtt[PEER_HEALTH_QUICK];
+    if (rtt->mean_us < BACKLOG_US + rtt->deviation_us &&
+        pings_delay_us (self, own->node, false) < BACKLOG_US)
+        return;
+    for (size_t i = 0; i < quorum->count; i++)
+        if (quorum->items[i].result == RESULT_PENDING)
+            pings_send (self, quorum->items[i].node, BACKLOG_US, effects);
+}
 
 bool attempts_open (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
     quorum_t *quorum = &operation->quorum;
     quorum_init (quorum, self->ring, operation->partition, operation->id);
+    s_watch_backlog (self, quorum, effects);
     uint64_t favourite = operation->op == OP_GET ? self->reads.peer : 0;
     peer_health_order (&self->peer_health, ring_self (self->ring), favourite, quorum,
                        operation->began_us);

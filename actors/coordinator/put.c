@@ -625,7 +625,7 @@ static void s_answer_at_deadline (coordinator_t *self, operation_t *operation, u
     case DEADLINE_UNMINTED:
         reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
                        "no owner of this key accepted the write in time, because the ring is "
-                       "changing; nothing was written; try again");
+                       "changing or the owners are busy; nothing was written; try again");
         break;
     }
 }
