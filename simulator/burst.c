@@ -213,6 +213,15 @@ static void s_expect_no_refusal (sim_t *sim, const char *when)
                   sim->burst->statuses[STATUS_OVERLOADED], when);
 }
 
+/*  A node with fewer shards than the others falls behind in a burst, and then gets their hints. Its
+ *  queue would be a second fault beside each of the delays. */
+static void s_await_backlogs (sim_t *sim)
+{
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        if (sim->nodes[i].actors[ROLE_REPLICA].count * sim->plan.service_us > SECOND_US / 5)
+            settle_await_peace (sim);
+}
+
 static void s_play_delays (sim_t *sim, uint64_t light)
 {
     burst_t *self = sim->burst;
@@ -311,6 +320,7 @@ void burst_play (sim_t *sim)
         sim_fail (sim, "goodput", "the cluster serves no clients that wait for their replies");
     else {
         s_play_burst (sim, capacity);
+        s_await_backlogs (sim);
         s_play_delays (sim, capacity * LIGHT_PERCENT / 100);
     }
     needless_repeats_end (sim);

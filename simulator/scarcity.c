@@ -152,13 +152,31 @@ static void s_await_replies (sim_t *sim)
 
 /* ---- the acts ---- */
 
+/*  Returns the part of `bytes` that falls to the member with most slots. No node has two slots of a
+ *  partition, so one with few shards beside larger ones has more than an even part in each. */
+static uint32_t s_largest_share (const sim_t *sim, uint32_t bytes)
+{
+    const scenario_t *plan = &sim->plan;
+    if (!plan->sharded)
+        return bytes / plan->nodes_count;
+    uint64_t slots = (uint64_t) plan->settings.partitions * plan->settings.n, max = 0;
+    for (size_t i = 0; i < plan->nodes_count; i++) {
+        uint64_t owned = 0;
+        for (size_t k = 0; k < slots; k++)
+            owned += sim->observed.now[k].owner == sim->observed.nodes[i];
+        max = owned > max ? owned : max;
+    }
+    assert (max > 0);
+    return (uint32_t) (bytes * max / slots);
+}
+
 /*  Makes the resource short. Each write goes to three replicas, and two of them by a link. */
 static void s_limit (sim_t *sim)
 {
     const scarcity_t *self = sim->scarcity;
     scenario_t *plan = &sim->plan;
     uint32_t bytes = (s_sizes[self->size].bytes + RECORD_BYTES) * s_sizes[self->size].rate;
-    uint32_t share = bytes / plan->nodes_count;
+    uint32_t share = s_largest_share (sim, bytes);
     if (self->resource == SHORT_CPU) {
         plan->cpu_bytes = 3 * share;
         plan->service_us = 300;

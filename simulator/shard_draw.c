@@ -27,8 +27,7 @@ void shard_draw (scenario_t *plan)
     rng_t rng;
     rng_seed (&rng, plan->seed ^ 0x66757274686572);
     uint32_t nodes = plan->first_count, largest = (uint32_t) rng_below (&rng, nodes);
-    /* The stories of overload measure one capacity, which presumes equal machines. */
-    if (rng_below (&rng, 4) == 0 || plan->burst || plan->redis_burst || plan->scarcity) {
+    if (rng_below (&rng, 4) == 0) {
         for (uint32_t node = 0; node < nodes; node++)
             shard_draw_add (plan, node);
         return;
