@@ -58,10 +58,13 @@ services:
       CARTWHEEL_NODE: tcp://node1:7101 tcp://node2:7101 tcp://node3:7101
       CARTWHEEL_REDIS_PASSWORD: ${CARTWHEEL_REDIS_PASSWORD}
       CARTWHEEL_SECRET: ${CARTWHEEL_SECRET}
-    healthcheck: # The image has no curl.
+    # The image has no curl. Without a password, /ready knows only that a node answers, until a user logs in.
+    healthcheck:
       test:
         - CMD-SHELL
-        - bash -c 'exec 3<>/dev/tcp/127.0.0.1/7191 && printf "GET /ready HTTP/1.0\r\n\r\n" >&3 && grep "^HTTP/1.. 200" <&3'
+        - >-
+          bash -c 'exec 3<>/dev/tcp/127.0.0.1/7191 && printf "GET /ready HTTP/1.0\r\n\r\n" >&3 && grep "^HTTP/1.. 200" <&3'
+          && { printenv CARTWHEEL_REDIS_PASSWORD | grep -q . || cartwheel status --check; }
       interval: 10s
       start_period: 1m
     ports: ["127.0.0.1:${CARTWHEEL_REDIS_PORT:-6379}:6379"]
