@@ -1,5 +1,6 @@
 # Three nodes. Without the Secret "cartwheel", each pod may read and write all keys.
 # Set each "image" to your own, and the StatefulSet's "replicas" to your number of nodes.
+# With a lower number, "kubectl apply" stops the further pods, also after a "kubectl scale".
 # config/containers/render makes this file from the chart. See docs/operate/kubernetes.md.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -87,14 +88,10 @@ spec:
             - {name: CARTWHEELD_ADVERTISE_CLIENT, value: "tcp://$(CARTWHEELD_NODE_NAME).cartwheel.$(POD_NAMESPACE).svc:7101"}
             - {name: CARTWHEELD_ADVERTISE_PEER, value: "tcp://$(CARTWHEELD_NODE_NAME).cartwheel.$(POD_NAMESPACE).svc:7102"}
             - {name: CARTWHEELD_ADVERTISE_GOSSIP, value: "tcp://$(CARTWHEELD_NODE_NAME).cartwheel.$(POD_NAMESPACE).svc:7103"}
-            - name: CARTWHEELD_CLUSTER_SEEDS
-              value: >-
-                tcp://cartwheel-0.cartwheel.$(POD_NAMESPACE).svc:7103
-                tcp://cartwheel-1.cartwheel.$(POD_NAMESPACE).svc:7103
-                tcp://cartwheel-2.cartwheel.$(POD_NAMESPACE).svc:7103
             - {name: CARTWHEELD_CLUSTER_BOOTSTRAP, value: "all-seeds"}
             - {name: CARTWHEELD_CLUSTER_N, value: "3"}
             - {name: CARTWHEELD_CLUSTER_NAME, value: "cartwheel"}
+            - {name: CARTWHEELD_CLUSTER_SEEDS, value: "tcp://cartwheel-0.cartwheel.$(POD_NAMESPACE).svc:7103 tcp://cartwheel-1.cartwheel.$(POD_NAMESPACE).svc:7103 tcp://cartwheel-2.cartwheel.$(POD_NAMESPACE).svc:7103"}
             - {name: CARTWHEELD_SECURITY_TRUSTED, value: "yes"}
           ports:
             - {name: client, containerPort: 7101}
@@ -112,8 +109,8 @@ spec:
             limits:
               memory: 1Gi
             requests:
-              cpu: 500m
-              memory: 1Gi
+              cpu: 300m
+              memory: 896Mi
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
@@ -126,4 +123,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 10Gi}
-# checksum: 3ad4ef7aa09854e1
+# checksum: 166166370e742501

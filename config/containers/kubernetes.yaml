@@ -1,5 +1,6 @@
 # Three nodes and two Redis gateways. No node starts without the Secret "cartwheel".
 # Set each "image" to your own, and the StatefulSet's "replicas" to your number of nodes.
+# With a lower number, "kubectl apply" stops the further pods, also after a "kubectl scale".
 # config/containers/render makes this file from the chart. See docs/operate/kubernetes.md.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -105,7 +106,7 @@ spec:
             - name: POD_NAMESPACE
               valueFrom:
                 fieldRef: {fieldPath: "metadata.namespace"}
-            - name: CARTWHEEL_NODE
+            - name: CARTWHEEL_NODE # Further nodes are discovered.
               value: >-
                 tcp://cartwheel-0.cartwheel.$(POD_NAMESPACE).svc:7101
                 tcp://cartwheel-1.cartwheel.$(POD_NAMESPACE).svc:7101
@@ -130,8 +131,8 @@ spec:
             limits:
               memory: 1Gi
             requests:
-              cpu: 250m
-              memory: 128Mi
+              cpu: 100m
+              memory: 64Mi
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -181,14 +182,10 @@ spec:
             - {name: CARTWHEELD_ADVERTISE_CLIENT, value: "tcp://$(CARTWHEELD_NODE_NAME).cartwheel.$(POD_NAMESPACE).svc:7101"}
             - {name: CARTWHEELD_ADVERTISE_PEER, value: "tcp://$(CARTWHEELD_NODE_NAME).cartwheel.$(POD_NAMESPACE).svc:7102"}
             - {name: CARTWHEELD_ADVERTISE_GOSSIP, value: "tcp://$(CARTWHEELD_NODE_NAME).cartwheel.$(POD_NAMESPACE).svc:7103"}
-            - name: CARTWHEELD_CLUSTER_SEEDS
-              value: >-
-                tcp://cartwheel-0.cartwheel.$(POD_NAMESPACE).svc:7103
-                tcp://cartwheel-1.cartwheel.$(POD_NAMESPACE).svc:7103
-                tcp://cartwheel-2.cartwheel.$(POD_NAMESPACE).svc:7103
             - {name: CARTWHEELD_CLUSTER_BOOTSTRAP, value: "all-seeds"}
             - {name: CARTWHEELD_CLUSTER_N, value: "3"}
             - {name: CARTWHEELD_CLUSTER_NAME, value: "cartwheel"}
+            - {name: CARTWHEELD_CLUSTER_SEEDS, value: "tcp://cartwheel-0.cartwheel.$(POD_NAMESPACE).svc:7103 tcp://cartwheel-1.cartwheel.$(POD_NAMESPACE).svc:7103 tcp://cartwheel-2.cartwheel.$(POD_NAMESPACE).svc:7103"}
           ports:
             - {name: client, containerPort: 7101}
           startupProbe: # a salvage may take long
@@ -205,8 +202,8 @@ spec:
             limits:
               memory: 1Gi
             requests:
-              cpu: 500m
-              memory: 1Gi
+              cpu: 300m
+              memory: 896Mi
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
@@ -219,4 +216,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 10Gi}
-# checksum: 3d1cc947902c208a
+# checksum: 68a968e06c499e1d

@@ -138,9 +138,9 @@ class Containers(homes.Machines):
             self.assertEqual(services["redis"][1], "127.0.0.1:%d:6379" % port)
         return bare[0], saved[0]
 
-    def gateway(self, host, service):
+    def gateway(self, host, service, **changes):
         _, _, variables, command = service
-        gateway = Container(self, host, "redis", command, variables)
+        gateway = Container(self, host, "redis", command, variables | changes)
         gateway.launch(*command)
         gateway.says("serves the keys")
         return gateway
@@ -149,8 +149,8 @@ class Containers(homes.Machines):
         bare, secure = self.readings()
         services = yaml.safe_load((FOLDER / "compose.yaml").read_text())["services"]
         _, health = services.pop("redis")["healthcheck"]["test"]
-        machines = self.machines(4)
-        host, containers = machines.pop().host, []
+        machines = self.machines(5)
+        host, other_host, containers = machines.pop().host, machines.pop().host, []
         gateway = self.gateway(host, bare["redis"])
         self.assertNotEqual(gateway.run("sh", "-c", health).returncode, 0)
         with redis.Redis(host.address) as client:
@@ -167,10 +167,11 @@ class Containers(homes.Machines):
                 with contextlib.suppress(redis.ResponseError):
                     return client.get("cart")
             self.assertEqual(wait_for(served, "the gateway", homes.SECONDS, pause=0.2), b"milk")
-        wait_for(lambda: gateway.run("sh", "-c", health).returncode == 0, "a healthy gateway", homes.SECONDS, pause=0.2)
-        for container in containers[1:]:
+        gateways = gateway, self.gateway(other_host, secure["redis"], CARTWHEEL_REDIS_PASSWORD="")
+        for container, healthy in (containers[0], True), (containers[2], False):
             container.stop()
-        wait_for(lambda: gateway.run("sh", "-c", health).returncode != 0, "an unhealthy gateway", homes.SECONDS, pause=0.2)
+            wait_for(lambda: all((one.run("sh", "-c", health).returncode == 0) == healthy for one in gateways),
+                     "the gateways' health without " + container.name, homes.SECONDS, pause=0.2)
 
     def test_the_image_serves_on_each_network_but_public_ones_need_a_secret(self):
         machine, = self.machines(1)
@@ -215,6 +216,13 @@ class Containers(homes.Machines):
         node["env"].remove({"name": "CARTWHEELD_SECURITY_TRUSTED", "value": "yes"})
         self.assertEqual(secure, opened)
         self.assertNotIn("Secret", secure)
+
+    def test_a_node_and_the_gateways_fit_the_place_of_a_node_of_0_9_0(self):
+        kinds = {one["kind"]: one["spec"] for one in yaml.safe_load_all((FOLDER / "kubernetes.yaml").read_text())}
+        pods = [kinds["StatefulSet"]] + [kinds["Deployment"]] * kinds["Deployment"]["replicas"]
+        requests = [pod["template"]["spec"]["containers"][0]["resources"]["requests"] for pod in pods]
+        for resource, unit, before in ("cpu", "m", 500), ("memory", "Mi", 1024):
+            self.assertLessEqual(sum(int(re.fullmatch(r"(\d+)" + unit, one[resource])[1]) for one in requests), before)
 
     def guards(self, one, last):
         """The chart's hook, while the last of three nodes runs and while it is down."""

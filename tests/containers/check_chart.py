@@ -73,6 +73,11 @@ class Chart(unittest.TestCase):
         self.assertEqual(pod_of(three)["affinity"]["podAntiAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"],
                          [{"topologyKey": "kubernetes.io/hostname", "labelSelector": three["spec"]["selector"]}])
 
+    def test_each_node_is_a_seed(self):
+        for nodes, seeds in (5, 5), (70, 64):
+            self.assertEqual(self.render({"nodes": nodes})["ConfigMap/cartwheel-seeds"]["data"]["seeds"].split(),
+                             ["tcp://cartwheel-%d.cartwheel.db.svc:7103" % number for number in range(seeds)])
+
     def test_two_releases_share_no_name_or_label(self):
         for objects, prefix in ((self.render(ALL, "--is-upgrade", release=release), release + "-cartwheel") for release in ("shop", "blog")):
             names = [name.split("/")[1] for name in objects] + re.findall(r'(?:"app": "|tcp://)([a-z-]+)', json.dumps(objects))

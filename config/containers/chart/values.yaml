@@ -46,7 +46,7 @@ redis: # gateways at NAME-redis:6379
   replicas: 2
   options: [] # of `cartwheel redis`, such as [--relaxed, "cache:*"]
   resources:
-    requests: {cpu: 250m, memory: 128Mi} # Without a request, a gateway starves on a busy host.
+    requests: {cpu: 150m, memory: 128Mi} # Without a request, a gateway starves on a busy host.
     limits: {memory: 1Gi}
 
 http: # gateways at NAME-http:7190
@@ -54,7 +54,7 @@ http: # gateways at NAME-http:7190
   replicas: 2
   options: [] # of `cartwheel http`
   resources:
-    requests: {cpu: 250m, memory: 128Mi}
+    requests: {cpu: 150m, memory: 128Mi}
     limits: {memory: 1Gi}
 
 web: # the page at NAME-web:7180

@@ -2,7 +2,8 @@
 #  test.sh [GATEWAY] - writes, reads and deletes a key: at the nodes, and through a Redis gateway.
 set -euo pipefail
 key=helm-test:$SRANDOM
-cartwheel status --wait --timeout 60000
+cartwheel () { command cartwheel --timeout 60000 "$@"; } # A new cluster on one host can be slow.
+cartwheel status --wait
 cartwheel put "$key" milk
 [ "$(cartwheel get "$key")" = milk ]
 cartwheel delete "$key"

@@ -13,14 +13,6 @@
 {{ include "cartwheel.name" . }}.$(POD_NAMESPACE).svc
 {{- end }}
 
-{{/* (root, port): endpoints of the first three nodes. They do not depend on `nodes`, so scaling restarts no pod. */}}
-{{- define "cartwheel.endpoints" -}}
-{{- range $number := until 3 }}
-{{- if $number }}{{ "\n" }}{{ end -}}
-tcp://{{ include "cartwheel.name" (first $) }}-{{ $number }}.{{ include "cartwheel.domain" (first $) }}:{{ last $ }}
-{{- end }}
-{{- end }}
-
 {{/* (value): a quoted word. YAML reads `yes` as true, and Helm would print 1000000 as 1e+06. */}}
 {{- define "cartwheel.word" -}}
 {{- if kindIs "bool" . }}{{ ternary "yes" "no" . | quote }}
@@ -87,9 +79,11 @@ securityContext:
   readOnlyRootFilesystem: true
 env:
   {{- include "cartwheel.field" (list "POD_NAMESPACE" "metadata.namespace") | nindent 2 }}
-  - name: CARTWHEEL_NODE
+  - name: CARTWHEEL_NODE # Further nodes are discovered.
     value: >-
-      {{- include "cartwheel.endpoints" (list $root 7101) | nindent 6 }}
+      {{- range until 3 }}
+      tcp://{{ include "cartwheel.name" $root }}-{{ . }}.{{ include "cartwheel.domain" $root }}:7101
+      {{- end }}
   {{- range prepend (rest .) "CARTWHEEL_SECRET" }}
   - name: {{ . }}
     valueFrom:

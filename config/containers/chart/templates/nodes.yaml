@@ -74,8 +74,8 @@ spec:
             {{- end }}
             {{- if not (hasKey $settings "cluster/seeds") }}
             - name: CARTWHEELD_CLUSTER_SEEDS
-              value: >-
-                {{- include "cartwheel.endpoints" (list . 7103) | nindent 16 }}
+              valueFrom:
+                configMapKeyRef: {name: {{ $name }}-seeds, key: seeds}
             {{- end }}
             {{- range $setting, $value := $settings }}
             - {name: CARTWHEELD_{{ $setting | replace "/" "_" | upper }}, value: {{ include "cartwheel.word" $value }}}
@@ -111,6 +111,20 @@ spec:
       spec: {{- include "cartwheel.claim" .Values.storage | nindent 8 }}
 ---
 {{ include "cartwheel.budget" $name }}
+{{- if not (hasKey $settings "cluster/seeds") }}
+---
+# Each pod is a seed, up to the limit of 64, so that empty pods wait for those with data.
+# The list is outside the pods' template, so that scaling restarts none.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $name }}-seeds
+data:
+  seeds: >-
+    {{- range until (min .Values.nodes 64 | int) }}
+    tcp://{{ $name }}-{{ . }}.{{ include "cartwheel.domain" $ | replace "$(POD_NAMESPACE)" $.Release.Namespace }}:7103
+    {{- end }}
+{{- end }}
 {{- if .Values.networkPolicy.enabled }}
 ---
 apiVersion: networking.k8s.io/v1
