@@ -5,6 +5,7 @@ A client writes new keys through the Service all the time. After each step the c
 key. Arguments choose some of the steps; `install` and `production` always run. A failed step does not end the run, if the cluster recovers.
 """
 import base64
+import contextlib
 import itertools
 import json
 import os
@@ -27,6 +28,7 @@ LAB, BUILD = pathlib.Path(os.environ["LAB"]), pathlib.Path(os.environ["CARTWHEEL
 PAGE = pathlib.Path(SOURCE, "docs/operate/kubernetes.md").read_text(encoding="utf-8")
 LOG = (BUILD / "lab/log/commands.log").open("a", buffering=1)
 UPGRADE = 'helm upgrade cartwheel "$chart" -f values.yaml '
+RESTORABLE = "kubectl exec deploy/cartwheel-backup -- cartwheel import /backup/keys --output - --json-lines --at "
 NODES = "cartwheel-0", "cartwheel-1", "cartwheel-2"
 
 
@@ -59,11 +61,26 @@ def section(heading):
     return re.search(r"^#+ %s\n.*?^```sh\n(.*?)^```" % heading, PAGE, re.M | re.S)[1]
 
 
-def until(script, pause=3):
+def eventually(action, error, pause):
+    """Returns the action's result, as soon as it does not raise that error."""
     end = time.monotonic() + SECONDS
-    while (done := attempt(script)).returncode != 0:
-        assert time.monotonic() < end, "%s\n%s%s" % (script, done.stdout, done.stderr)
+    while time.monotonic() < end:
+        with contextlib.suppress(error):
+            return action()
         time.sleep(pause)
+    return action()
+
+
+def until(script):
+    eventually(lambda: run(script), AssertionError, pause=3)
+
+
+def missing(client, keys):
+    """Returns the keys that do not have their name as value. Only a read that fails is repeated."""
+    values = []
+    for first in range(0, len(keys), 100):
+        values += eventually(lambda: client.mget(keys[first:first + 100]), redis.RedisError, pause=0.2)
+    return [key for key, value in zip(keys, values, strict=True) if value != key]
 
 
 def lab(words):
@@ -87,18 +104,47 @@ def healthy(nodes=3, name="cartwheel"):
           % (name, nodes - 1, name, nodes, nodes))
 
 
+def gateway(password):
+    return redis.Redis(address("cartwheel-redis"), password=password, socket_timeout=5, decode_responses=True)
+
+
+@contextlib.contextmanager
+def spare_host():
+    """Meanwhile all new pods go to h5, which is otherwise empty."""
+    run("kubectl cordon h{1..4}; kubectl uncordon h5")
+    try:
+        yield
+    finally:
+        run("kubectl uncordon h{1..4}; kubectl cordon h5")
+
+
+@contextlib.contextmanager
+def namespace(name):
+    run("kubectl create namespace $name; kubectl config set-context --current --namespace $name", name=name)
+    try:
+        yield
+    finally:
+        keep_logs()
+        run("kubectl config set-context --current --namespace default; kubectl delete namespace " + name)
+
+
+def keep_logs():
+    """Copies the pods' logs to the build folder, and returns the list of pods."""
+    return attempt('kubectl get pods --all-namespaces -o wide; cp -r h?/log/pods "$CARTWHEEL_BUILD/lab/log"').stdout
+
+
 class Load:
     """Writes up to five new keys a second, with the password of the first install."""
 
     def __init__(self):
         self.acknowledged, self.failures, self.password, self.client = [], 0, None, None
-        self.pause = threading.Lock()
+        self.pause, self.progress = threading.Lock(), threading.Condition()
 
     def connect(self):
         """A new install gives the Service another address."""
         first = not self.password
         self.password = self.password or urllib.parse.urlparse(secret("cartwheel-client")["REDIS_URL"]).password
-        self.client = redis.Redis(address("cartwheel-redis"), password=self.password, socket_timeout=5, decode_responses=True)
+        self.client = gateway(self.password)
         if first:
             threading.Thread(target=self.write, daemon=True).start()
 
@@ -107,28 +153,21 @@ class Load:
             with self.pause:
                 try:
                     self.client.set(key, key)
-                    self.acknowledged.append(key)
+                    with self.progress:
+                        self.acknowledged.append(key)
+                        self.progress.notify()
                 except redis.RedisError as error:
                     self.failures += 1
                     print(time.strftime("%T load:"), error, file=LOG)
-            time.sleep(0.2)
+            time.sleep(0.2)  # This sets the load's rate.
 
     def check(self):
         """Waits for ten more writes, and reads all keys."""
-        wanted, end = len(self.acknowledged) + 10, time.monotonic() + SECONDS
-        while len(self.acknowledged) < wanted:
-            assert time.monotonic() < end, "no write passes the Service"
-            time.sleep(0.2)
-        keys = self.acknowledged[:]
-        while keys:
-            try:
-                lost = [key for key, value in zip(keys, self.client.mget(keys[:100])) if value != key]
-            except redis.RedisError:
-                assert time.monotonic() < end, "no read passes the Service"
-                time.sleep(0.2)
-                continue
-            assert not lost, "acknowledged writes are lost: %s" % lost
-            del keys[:100]
+        with self.progress:
+            wanted = len(self.acknowledged) + 10
+            assert self.progress.wait_for(lambda: len(self.acknowledged) >= wanted, SECONDS), "no write passes the Service"
+        lost = missing(self.client, self.acknowledged[:])
+        assert not lost, "acknowledged writes are lost: %s" % lost
 
 
 load = Load()
@@ -136,13 +175,12 @@ load = Load()
 
 def backed_up():
     """Returns a moment that the backup has, with all writes so far."""
-    restorable = "kubectl exec deploy/cartwheel-backup -- cartwheel import /backup/keys --output - --json-lines --at "
     mark = "mark:%d" % time.time_ns()
     for key in mark + "a", mark + "b":  # The round with the second mark has begun after the first.
         load.client.set(key, 1)
-        until(restorable + "end | grep " + key)
+        until(RESTORABLE + "end | grep " + key)
     moment = run("date -u +%FT%T.%3NZ")
-    until(restorable + moment + " >/dev/null")
+    until(RESTORABLE + moment + " >/dev/null")
     return moment
 
 
@@ -157,9 +195,10 @@ def install():
            ln -s "$CARTWHEEL_BUILD/lab/image.tar" images/
            podman save --quiet --output images/pause.tar localhost/pause:1''')
     lab("control")
-    for number in range(1, 5):
+    for number in range(1, 6):
         lab("boot %d" % number)
-    until("kubectl wait node/h{1..4} --for=condition=Ready")
+    until("kubectl wait node/h{1..5} --for=condition=Ready")
+    run("kubectl cordon h5")
     run("kubectl label namespace default pod-security.kubernetes.io/enforce=restricted")
     run(section("Install"))
     assert "bread" in run("kubectl logs cartwheel-test")
@@ -235,12 +274,12 @@ def two_volumes():
     before = field("pvc data-cartwheel-0 data-cartwheel-1", "..volumeName").split()
     with load.pause:  # A write that only those two have would be lost by right.
         healthy()
-        run("""kubectl cordon --selector kubernetes.io/os
+        run("""kubectl cordon h{1..4}
                kubectl scale statefulset/cartwheel --replicas 2
                kubectl wait pod/cartwheel-2 --for=delete --timeout=5m""")
         for pod in NODES[:2]:
             run(section("A lost volume"), pod=pod)
-        run("kubectl uncordon --selector kubernetes.io/os")
+        run("kubectl uncordon h{1..4}")
     try:
         run("kubectl wait pod/cartwheel-{0,1} --for=create")
         run("kubectl wait pod/cartwheel-{0,1} --for='jsonpath={.status.containerStatuses[0].started}=true' --timeout=5m")
@@ -251,10 +290,12 @@ def two_volumes():
 
 
 def scale():
-    lab("boot 5")
+    before = field("pod " + " ".join(NODES), "..metadata.uid")
+    run("kubectl uncordon h5")
     run(section("More nodes"))
     healthy(5)
     assert len(set(field("pods -l app=cartwheel", ".items[*].spec.nodeName").split())) == 5
+    assert len(run("kubectl exec cartwheel-4 -- printenv CARTWHEELD_CLUSTER_SEEDS").split()) == 5
     refused(UPGRADE + "--set nodes=3", "exec cartwheel-4 -- cartwheel leave")
     run("kubectl scale statefulset/cartwheel --replicas 3; kubectl wait pod/cartwheel-{3,4} --for=delete --timeout=5m")
     refused(UPGRADE + "--set nodes=3", "cartwheel-4 has not left|Not ready")
@@ -262,6 +303,8 @@ def scale():
     healthy(5)
     load.check()
     run(section("Fewer nodes").replace("helm upgrade", "helm upgrade --force-conflicts"))  # as the page says, after `kubectl scale`
+    run("kubectl cordon h5")
+    assert field("pod " + " ".join(NODES), "..metadata.uid") == before
 
 
 def restore_keys():
@@ -273,10 +316,14 @@ def restore_keys():
 
 
 def reinstall():
-    before = secret("cartwheel")
+    def kept():
+        return secret("cartwheel"), secret("cartwheel-client"), field("pvc", "..volumeName")
+
+    before, moment = kept(), backed_up()
     run(section("Uninstall"))
     load.connect()
-    assert secret("cartwheel") == before
+    assert kept() == before
+    until(RESTORABLE + moment + " | grep " + load.acknowledged[0])
 
 
 def restore_everything():
@@ -289,43 +336,53 @@ def restore_everything():
 
 def second_release():
     """A trial with shards, on one host."""
-    run(r'''helm install trial "$chart" --wait --timeout 10m --set "image=$image,shareHosts=true,shards=2" \
-            --set 'nodeSelector.kubernetes\.io/hostname=h1,resources.requests.cpu=50m,redis.resources.requests.cpu=50m,redis.replicas=1'
-            helm test trial''')
-    healthy(name="trial-cartwheel")
-    assert attempt("kubectl exec trial-cartwheel-0 -- cartwheel get " + load.acknowledged[0]).returncode == 1
-    run("helm uninstall trial")
+    with spare_host():
+        try:
+            run('helm install trial "$chart" --wait --timeout 10m --set "image=$image,shareHosts=true,shards=2"; helm test trial')
+            healthy(name="trial-cartwheel")
+            assert attempt("kubectl exec trial-cartwheel-0 -- cartwheel get " + load.acknowledged[0]).returncode == 1
+        finally:
+            keep_logs()
+            run("helm uninstall trial --cascade foreground --wait")
 
 
 def manifest():
-    """The last release runs from its own file, and takes the new one. Its Secret has no Redis password."""
+    """The last release runs from its own file, is scaled, and takes the new one. Its four pods fill a host of two cores."""
     commit = re.findall(r"\b[0-9a-f]{8,}\b", pathlib.Path(SOURCE, "tests/releases/commits").read_text())[-1]
     run(r'''podman create --name last "$image"
             for program in cartwheel cartwheeld; do podman cp "$CARTWHEEL_BUILD/last-release/$program" last:/usr/bin/; done
             podman commit --quiet last localhost/cartwheel:last
             podman save --quiet --output last.tar localhost/cartwheel:last
-            nsenter --target "$(cat h1/pid)" --mount --pid ctr --namespace k8s.io images import "$LAB/last.tar"
-            kubectl create namespace last
-            kubectl config set-context --current --namespace last
-            kubectl cordon --selector kubernetes.io/hostname!=h1''')
-    try:
-        run(re.sub("CARTWHEEL_REDIS_PASSWORD.*\n", "", section("A Secret of your own")))
+            nsenter --target "$(cat h5/pid)" --mount --pid ctr --namespace k8s.io images import "$LAB/last.tar"''')
+    with spare_host(), namespace("last"):
+        # The Secret has no Redis password. Few partitions save CPU time.
+        run(re.sub("CARTWHEEL_REDIS_PASSWORD.*", "CARTWHEELD_CLUSTER_PARTITIONS=32", section("A Secret of your own")))
         run('''git -C "$CARTWHEEL_SOURCE" show %s:config/containers/kubernetes.yaml |
-               sed 's|cartwheel:local|localhost/cartwheel:last|; s|cpu: 500m|cpu: 50m|' | kubectl apply -f -''' % commit)
-        healthy()
-        token = run("kubectl exec cartwheel-0 -- sh -c 'cartwheel put cart milk && cartwheel user add shop'")
-        run("kubectl uncordon --selector kubernetes.io/os")
-        run(section("Without Helm"), nodes="3")
-        healthy()
+               sed 's|cartwheel:local|localhost/cartwheel:last|' | kubectl apply -f -
+               kubectl scale statefulset/cartwheel --replicas 4''' % commit)
+        healthy(4)
+        keys = ["cart:%d" % number for number in range(20)]
+        run("kubectl exec cartwheel-0 -- sh -ec 'for key in %s; do cartwheel --timeout 60000 put $key $key; done'" % " ".join(keys))
+        token = run("kubectl exec cartwheel-0 -- cartwheel --timeout 60000 user add shop")
+        run(section("Without Helm"))
+        assert field("pods -l app=cartwheel", ".items[*].spec.containers[0].image").split() == ["cartwheel:local"] * 4
+        assert run("kubectl exec cartwheel-3 -- printenv CARTWHEELD_NODE_MACHINE") == "h5"
+        healthy(4)
         run("kubectl rollout status deployment/cartwheel-redis")
-        assert redis.Redis(address("cartwheel-redis"), password=token, socket_timeout=SECONDS).get("cart") == b"milk"
-    finally:
-        run("kubectl uncordon --selector kubernetes.io/os; kubectl config set-context --current --namespace default")
-        run("kubectl delete namespace last --wait=false")
+        assert missing(gateway(token), keys) == []
+
+
+def open_manifest():
+    """The same commands make a new cluster, here without any Secret."""
+    with spare_host(), namespace("open"):
+        run(section("Without Helm").replace("kubernetes.yaml", "kubernetes-open.yaml"))
+        healthy()
+        run("kubectl exec cartwheel-0 -- cartwheel --timeout 60000 put cart milk")
+        assert run("kubectl exec cartwheel-2 -- cartwheel --timeout 60000 get cart") == "milk"
 
 
 STEPS = (other_namespace, drain, dead_host, scale, all_pods, two_volumes, restore_keys, restore_everything, reinstall, upgrade, second_release,
-         manifest)
+         manifest, open_manifest)
 
 
 def main(names):
@@ -338,7 +395,7 @@ def main(names):
             step()
         except Exception:
             traceback.print_exc()
-            print(attempt("kubectl get pods --all-namespaces -o wide; cp -r h?/log/pods \"$CARTWHEEL_BUILD/lab/log\"").stdout, flush=True)
+            print(keep_logs(), flush=True)
             verdict, status = "FAIL", 1
             if step is install:
                 break
