@@ -30,6 +30,10 @@ EXTRA_PROGRAMS =
 # ---- what a release holds and a clean-up removes ----
 
 EXTRA_DIST = .ci/run .clang-format .clang-tidy .dockerignore .editorconfig .shellcheckrc ARCHITECTURE.md CONTRIBUTING.md LICENSE NEWS.md README.md SECURITY.md m4/README.md package.json
+# Automake puts this list into one argument, which Linux limits to 128 KB. Its own list repeats a
+# source for each program that has it.
+DISTFILES = $(sort $(DIST_COMMON) $(DIST_SOURCES) $(EXTRA_DIST))
+AUTOMAKE_OPTIONS = -Wno-override
 AM_DISTCHECK_CONFIGURE_FLAGS = --enable-werror
 CLEANFILES = coverage.info
 clean-local:
