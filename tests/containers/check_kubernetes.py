@@ -381,7 +381,8 @@ def open_manifest():
         assert run("kubectl exec cartwheel-2 -- cartwheel --timeout 60000 get cart") == "milk"
 
 
-STEPS = (other_namespace, drain, dead_host, scale, all_pods, two_volumes, restore_keys, restore_everything, reinstall, upgrade, second_release,
+# After restore_everything the backup has two histories, so the other steps that read it come first.
+STEPS = (other_namespace, drain, dead_host, scale, all_pods, two_volumes, restore_keys, reinstall, restore_everything, upgrade, second_release,
          manifest, open_manifest)
 
 
