@@ -439,6 +439,22 @@ Test (degraded, late_answers_are_mended_and_repairs_published)
     rig_close (&rig);
 }
 
+Test (degraded, a_missed_delete_is_repaired_although_the_contexts_are_equal)
+{
+    rig_t rig;
+    rig_open (&rig, 2, 2, 2);
+    bytes_t tombstone = object_encode (&(object_t){.context.vv = {&(dot_t){ONE[0], 1}, 1}});
+    s_get (&rig, 2, false);
+    rig_found (&rig, 1, bytes_copy (tombstone.data, tombstone.size));
+    rig_found (&rig, 2, s_milk ());
+    cr_assert (rig_answered (&rig));
+    cr_assert_eq (rig_asked (&rig, MESSAGE_replicate), NODE (2));
+    const replicate_t *sent = &drive_sent (&rig.drive, MESSAGE_replicate, 0)->message->replicate;
+    cr_assert (bytes_equal (sent->state, tombstone));
+    bytes_clear (&tombstone);
+    rig_close (&rig);
+}
+
 Test (degraded, repairs_have_a_budget)
 {
     rig_t rig;
