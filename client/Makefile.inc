@@ -50,8 +50,10 @@ EXTRA_DIST += \
 	%D%/node/index.js \
 	%D%/node/link.js \
 	%D%/node/nodes.js \
+	%D%/node/outlier.js \
 	%D%/node/package-lock.json \
 	%D%/node/package.json \
+	%D%/node/patience.js \
 	%D%/node/prepare.js \
 	%D%/node/prior.js \
 	%D%/node/reasons.js \
@@ -60,6 +62,7 @@ EXTRA_DIST += \
 	%D%/node/sums.js \
 	%D%/node/token.js \
 	%D%/node/turns.js \
+	%D%/node/watch.js \
 	%D%/node/zmtp.js \
 	%D%/packages \
 	%D%/python/README.md \
@@ -82,6 +85,8 @@ EXTRA_DIST += \
 	%D%/python/cartwheel/many.py \
 	%D%/python/cartwheel/names.py \
 	%D%/python/cartwheel/nodes.py \
+	%D%/python/cartwheel/outlier.py \
+	%D%/python/cartwheel/patience.py \
 	%D%/python/cartwheel/py.typed \
 	%D%/python/cartwheel/prior.py \
 	%D%/python/cartwheel/reasons.py \
@@ -91,6 +96,7 @@ EXTRA_DIST += \
 	%D%/python/cartwheel/sums.py \
 	%D%/python/cartwheel/tokens.py \
 	%D%/python/cartwheel/turns.py \
+	%D%/python/cartwheel/watch.py \
 	%D%/python/examples/best_seller.py \
 	%D%/python/examples/cart.py \
 	%D%/python/examples/cart_fields.py \

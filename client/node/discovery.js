@@ -1,8 +1,7 @@
 /*  discovery.js - learns the cluster's members, and uses one while all given nodes fail.
  *
- *  A call still makes its tries at the given nodes, with their time limits. `exchange` hands such a
- *  try to the *spare*: a connection on which a member has named our cluster's id. failover.md
- *  has the rules.
+ *  A call still makes its tries at the given nodes. `exchange` hands such a try to the *spare*: a
+ *  connection on which a member has named our cluster's id. failover.md has the rules.
  */
 import { isTcp, keyOf, Link, now, pause, suits } from "./link.js";
 import { reasonOf } from "./reasons.js";
@@ -71,6 +70,8 @@ export class Discovery {
     this.#switched = switched;
   }
 
+  get hasMembers () { return this.#on && this.#members.length > 0; }
+
   close () {
     this.#closed = true;
     this.#dropSpare();
@@ -91,14 +92,14 @@ export class Discovery {
   }
 
   /** Works like Link.exchange, but uses the spare while all given nodes fail.
-   *  @type {(given: Link, request: Fields, connectUntil: number, until: number) => Promise<Answer>} */
-  async exchange (given, request, connectUntil, until) {
-    if (!(this.#on || given.wanted || given.cluster) || !suits(request)) return given.exchange(request, connectUntil, until);
+   *  @type {(given: Link, request: Fields, connectUntil: number, until: number, terms: import("./watch.js").Terms) => Promise<Answer>} */
+  async exchange (given, request, connectUntil, until, terms) {
+    if (!(this.#on || given.wanted || given.cluster) || !suits(request)) return given.exchange(request, connectUntil, until, terms);
     for (let limit = connectUntil, heldUp = 0, refusal = null; ;) {
       this.check(given);
       const link = this.#members.length > 0 ? this.#choose(given) : given;
       const look = Math.min(limit + heldUp, now() + LOOK_MS);
-      const answer = await (link ? link.exchange(request, look, until + heldUp) : pause(look - now()));
+      const answer = await (link ? link.exchange(request, look, until + heldUp, terms) : pause(look - now()));
       heldUp += answer?.heldUp ?? 0;
       if (this.#on && link && answer.reply) this.#note(link, answer.reply);
       if (answer?.reply && sendsAway(answer.reply) && !refusal && this.#members.length > 0 && this.#given.every(fails)) {

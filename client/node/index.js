@@ -14,8 +14,9 @@ import { change } from "./atomic.js";
 import { nodesOf } from "./cluster.js";
 import { CartwheelError } from "./error.js";
 import { bothSpellings, countPresent, deletesOf, drain, idsOf, mapOf, putsOfMap, putsOfSet, setOf } from "./fields.js";
-import { now, pause, WRITES } from "./link.js";
+import { now, pause, suits, WRITES } from "./link.js";
 import { Nodes } from "./nodes.js";
+import { LARGE_BYTES, limitsOf } from "./patience.js";
 import { ABSENCE, readBefore } from "./prior.js";
 import { reasonOf } from "./reasons.js";
 import { answerOf, replyOf, requireOwner, toBuffer } from "./reply.js";
@@ -26,9 +27,6 @@ export { CartwheelError };
 export const { version } = createRequire(import.meta.url)("./package.json");
 
 const TIMEOUT_MS = 2000;
-const SHARES = 3; // a call's time-out is divided evenly among this many nodes at most
-const LEFT_MS = 500; // the least time for which a call goes on waiting for a node's start
-const TRY_MS = 1000; // limit of a first try if other nodes remain
 const CONNECT_MS = 100; // limit of the wait for a connection; connecting continues afterwards
 const CONNECT_AGAIN_MS = 250; // the same to resend a write
 const RETRY_MS = 100; // a retry with less time would only turn a refusal into `unknown`
@@ -106,6 +104,13 @@ class Call {
   #inconclusive = 0; // replies in this round of the nodes that were not final
   #shed = 0; // how many of them were `overloaded`
   #shedMs = SHED_MS;
+  #bytes;
+  #kind; // as in patience.js
+  #group; // as in outlier.js
+  #silences = 0;
+  #watched = []; // the terms of each try
+  #overdue = null; // { link, ended } of a read's try that is awaited beside later ones
+  #winner = null; // its answer and link, if that is a success
 
   constructor (nodes, turns, request, timeout) {
     this.#nodes = nodes;
@@ -113,6 +118,10 @@ class Call {
     this.#request = request;
     this.#timeout = timeout;
     this.#write = WRITES.has(request.op) || request.ticket !== undefined;
+    const decided = Boolean(request.decided || request.if_unchanged);
+    this.#bytes = weightOf(request);
+    this.#kind = this.#bytes >= LARGE_BYTES ? "large" : decided || request.ticket ? "once" : this.#write ? "plain" : "read";
+    this.#group = this.#write + 2 * (decided || request.quorum === "each");
     this.#homes = nodes.homes(request.key);
     if (request.if_unchanged && request.put_id) this.#doubtful = request.again || nodes.isInDoubt(request.put_id);
   }
@@ -120,53 +129,97 @@ class Call {
   async run (turn) {
     let deadline = now() + this.#timeout;
     const reach = this.#nodes.reach;
-    const share = this.#timeout / (Math.min(reach, SHARES) + this.#write);
-    const margin = Math.min(RETRY_MS, share / 2);
-    const asked = new Set();
-    const bytes = weightOf(this.#request);
+    const { patience } = limitsOf(this.#timeout, this.#kind, 0, 0);
+    const margin = Math.min(RETRY_MS, patience / 2);
+    const [asked, reached] = [new Set(), new Set()];
     let link = this.#nodes.first(this.#homes);
     this.#nodes.traffic.requests++;
-    for (let tries = 0, time = now(); time + (this.#status === "no_node" ? 0 : margin) < deadline; tries++, time = now()) {
+    for (let time = now(); !this.#winner && time + (this.#status === "no_node" || this.#overdue ? 0 : margin) < deadline; time = now()) {
       if (this.#nodes.closed) throw new CartwheelError(this.#doubtful ? "unknown" : "no_node", "the client was closed");
-      const brief = reach > 1 && share > TRY_MS && tries <= SHARES;
-      const leastMs = this.#turns.needsTime(bytes) ? (deadline - time) * 3 / 4 : 0;
-      const until = Math.min(deadline, time + Math.max(brief ? TRY_MS : share, leastMs));
-      const patience = reach < 2 ? share : this.#unanswered > 0 ? CONNECT_AGAIN_MS : CONNECT_MS;
-      asked.add(link);
-      this.#nodes.traffic.resends += this.#sent;
-      const request = this.#nextRequest();
-      const { reply, sent, silent, denied, heldUp } = await this.#nodes.discovery.exchange(link, request, Math.min(until, time + patience), until);
-      if (typeof reply?.region === "string") link.region = reply.region;
-      if (reply) this.#nodes.askRing(link);
-      this.#sent ||= sent || silent;
-      deadline += heldUp;
-      // A node that starts holds a request for most of the try. The call then goes on.
-      const held = 2 * now() > time + until && now() < deadline - LEFT_MS;
-      if (reply && leastMs > 0 && 2 * (now() - time) > share) this.#turns.delayed(bytes); // The nodes are still busy.
-      if (reply && this.#take(reply, link, brief, held, { sent: bytes, sends: turn.sends, began: time, until })) return reply;
-      const late = reply ? LATE.has(this.#status) : sent && link.silent;
-      if (late) this.#turns.timedOut(time, bytes);
-      if (reply && (late || this.#status === "overloaded")) this.#turns.delayed(bytes);
-      if (late || reply?.status === "overloaded") deadline += await this.#turns.waitToResend(turn, time);
-      if (denied) { // A new token may not have reached this node yet, so the others are tried.
-        this.#status = "forbidden";
-        this.#reason = "unknown_token";
-        this.#message = denied;
-        this.#inconclusive++;
+      if (this.#overdue && (link === this.#overdue.link || this.#shed > 0)) {
+        await Promise.race([this.#overdue.ended, ...this.#shed > 0 || reached.size >= reach ? [] : [pause(patience)]]);
+        link = this.#nodes.next(link, asked, this.#homes);
+        continue;
       }
-      if (this.#again(reply, sent) && (reply || leastMs === 0)) continue; // After a long silence, the node is frozen.
+      asked.add(link);
+      const terms = this.#terms(link, reached.size + !reached.has(link) < reach, deadline);
+      const answer = await this.#send(link, terms, deadline);
+      if (this.#winner) break;
+      const { reply, sent, silent, verdict, heldUp } = answer;
+      if (this.#isSuccess(reply)) return this.#succeed(answer, link, turn, patience);
+      if (sent) reached.add(link);
+      this.#take(answer, link, time, now() - time > Math.min((deadline - time) / 2, terms.arrival || Infinity));
+      deadline += heldUp;
+      const late = reply ? LATE.has(this.#status) : sent && verdict === "silent";
+      if (late) this.#turns.timedOut(time, this.#bytes);
+      if (!this.#overdue && (late || reply?.status === "overloaded")) deadline += await this.#turns.waitToResend(turn, time);
+      if (this.#again(reply, sent) && !verdict) continue;
       this.#unanswered = 0;
       const absence = this.#request[ABSENCE];
       const told = absence?.take(reply, link, this.#nodes);
       if (reach > 1) {
-        if (!told) this.#nodes.failed(link, reply ? `${this.#status}: ${this.#message}` : sent || silent ? "no answer" : "no connection");
+        if (!told && verdict !== "late") this.#nodes.failed(link, reply ? `${this.#status}: ${this.#message}` : sent || silent ? "no answer" : "no connection");
         link = this.#nodes.next(link, asked, this.#homes);
       }
       if (absence?.ends(!asked.has(link) && now() >= link.avoidedUntil && deadline - now() > this.#timeout * 2 / 3)) break;
       const spares = this.#shed > 0 && !this.#doubtful && this.#turns.isCrowded;
-      if ((spares || this.#inconclusive >= reach + this.#doubtful) && !await this.#slowDown(deadline - margin)) break;
+      if (!this.#overdue && (spares || this.#inconclusive >= reach + this.#doubtful) && !await this.#slowDown(deadline - margin)) break;
     }
+    if (this.#winner) return this.#succeed(this.#winner, this.#winner.link, turn, patience);
     throw this.#error(link);
+  }
+
+  #terms (link, othersRemain, deadline) {
+    const [{ reach, discovery }, mean] = [this.#nodes, link.speed.means[this.#group]];
+    const limits = limitsOf(this.#timeout, this.#kind, this.#bytes, mean);
+    limits.patience *= 2 ** Math.floor(this.#silences / reach); // All nodes may be far away.
+    const terms = {
+      limits,
+      pings: reach > 1 || (discovery.hasMembers && suits(this.#request)),
+      hedges: this.#kind === "read" && othersRemain && !this.#overdue && !this.#turns.isWary,
+      probe: othersRemain && this.#request.key ? () => this.#probe() : null,
+    };
+    if (this.#kind === "plain") {
+      const span = Math.floor(deadline - now()) - limits.patience;
+      if (mean <= limits.patience && limits.patience < span) Object.assign(terms, { lost: now() + span, arrival: span });
+      if (terms.pings) terms.arrival = limits.hedge;
+    }
+    this.#watched.push(terms);
+    return terms;
+  }
+
+  /*  A read that needs as many replicas as the request. Of another key, it waits for no large value. */
+  #probe () {
+    const { key, strict, decided, if_unchanged: tag, w, r } = this.#request;
+    if (this.#kind !== "large" && (strict || decided || tag)) return { op: "ttl", key, strict: true, r: this.#nodes.rollCall.majority };
+    return { op: "ttl", key: Buffer.concat([Buffer.from(key).subarray(0, KEY_BYTES - 1), Buffer.alloc(1)]), ...(w || r) && { r: w || r } };
+  }
+
+  /*  Makes a try. Returns early if the overdue one succeeds. */
+  async #send (link, terms, deadline) {
+    const ms = this.#nodes.reach < 2 ? this.#timeout : this.#unanswered > 0 ? CONNECT_AGAIN_MS : CONNECT_MS;
+    this.#nodes.traffic.resends += this.#sent;
+    const answer = this.#nodes.discovery.exchange(link, this.#nextRequest(), Math.min(deadline, now() + ms), deadline, terms);
+    if (this.#overdue) await Promise.race([answer, this.#overdue.ended]);
+    return this.#winner ?? answer;
+  }
+
+  #isSuccess (reply) {
+    return (reply?.status === "ok" || (reply?.status === "not_found" && !this.#request.if_unchanged)) && isWhole(this.#request, reply);
+  }
+
+  #succeed ({ reply, took = 0 }, link, turn, patience) {
+    const [received, began] = [weightOf(reply), now() - took];
+    for (const terms of this.#watched) terms.needless = true;
+    if (typeof reply.region === "string") link.region = reply.region;
+    if (this.#request[KEEP]) link.keepTicket(this.#request.key, reply.ticket);
+    if (this.#overdue) this.#nodes.shun(this.#overdue.link);
+    this.#nodes.served(link);
+    this.#nodes.askRing(link);
+    if (this.#request.key && Math.max(this.#bytes, received) < LARGE_BYTES) this.#nodes.timed(link, this.#group, took);
+    this.#turns.heard();
+    this.#turns.served({ sent: this.#bytes, sends: turn.sends, received, began, until: began + (this.#kind === "large" ? this.#timeout : patience) });
+    return reply;
   }
 
   /*  Returns the request of the next try, with `again` if an earlier try may have been stored. */
@@ -187,8 +240,27 @@ class Call {
     return true;
   }
 
-  /*  Returns whether the reply completes the call. Throws if it is a final error. */
-  #take (reply, link, brief, held, timing) {
+  /*  Records a try without success. Throws if its reply is a final error. */
+  #take ({ reply, sent, silent, denied, verdict, overdue }, link, began, slow) {
+    this.#sent ||= sent || silent === true;
+    this.#silences += verdict === "silent";
+    if (reply) {
+      this.#takeRefusal(reply, link, began);
+      this.#inconclusive += !slow; // A node that starts holds a request, and is asked again.
+    } else if (overdue) {
+      const ended = overdue.then((answer) => {
+        this.#overdue = null;
+        if (this.#isSuccess(answer.reply)) this.#winner = { ...answer, link };
+      });
+      this.#overdue = { link, ended };
+    } else if (denied) { // A new token may not have reached this node yet, so the others are tried.
+      [this.#status, this.#reason, this.#message] = ["forbidden", "unknown_token", denied];
+      this.#inconclusive++;
+    }
+  }
+
+  #takeRefusal (reply, link, began) {
+    this.#nodes.askRing(link);
     this.#turns.heard();
     this.#status = reply.status;
     this.#reason = reasonOf(reply);
@@ -200,12 +272,6 @@ class Call {
     } else if (reply.status === "not_found" && this.#request.if_unchanged) { // The write only sets an expiry time.
       throw new CartwheelError(reply.status, this.#message);
     } else if (reply.status === "ok" || reply.status === "not_found") {
-      if (isWhole(this.#request, reply)) {
-        if (this.#request[KEEP]) link.keepTicket(this.#request.key, reply.ticket);
-        this.#nodes.served(link);
-        this.#turns.served({ ...timing, received: weightOf(reply) });
-        return true;
-      }
       this.#status = "internal";
       this.#message = "the reply lacks what it should have";
     }
@@ -214,12 +280,8 @@ class Call {
     if (SETTLED.has(this.#status) || (this.#write && this.#status === "internal")) throw this.#error(link);
     if (this.#status === "overloaded") {
       this.#shed++;
-      this.#turns.shed(timing.began);
+      this.#turns.shed(began);
     }
-    if (held && this.#status === "unavailable") return false;
-    // A time-out of a brief try does not count, so that the node gets a try of full length.
-    if (!brief || !LATE.has(this.#status)) this.#inconclusive++;
-    return false;
   }
 
   /*  Whether to retry at the same node. A write in doubt goes there once more, because that node
@@ -234,6 +296,7 @@ class Call {
   }
 
   #error (link) {
+    for (const terms of this.#watched) terms.needless = true;
     if (this.#doubtful && this.#request.put_id) this.#nodes.doubtWrite(this.#request.put_id);
     // With a put_id, the node may have refused only the resend's `again`.
     const malformed = this.#status === "bad_request" && !this.#request.put_id;

@@ -10,13 +10,15 @@ import { setImmediate as turnOfTheLoop } from "node:timers/promises";
 import { decode, encode } from "@msgpack/msgpack";
 import { addressesOf } from "./address.js";
 import { hasCiphers, loadCiphers } from "./curve.js";
+import { Speed } from "./outlier.js";
+import { showsWork, Watch } from "./watch.js";
 import { ADMITTED, CONNECTED, Connection, DENIED, UNCONNECTED } from "./zmtp.js";
 
 const MARGIN_MS = 10; // the node's time-out is this much shorter, so that its "timeout" arrives
 const TIMEOUT_MS = 20000; // the longest time-out that a node accepts
 const REDIAL_MS = 50; // pause after all addresses of a host have failed
 const CONNECTING_MS = 5; // polling interval while a request waits for a connection
-const LOOK_MS = 25; // polling interval for expired requests
+const LOOK_MS = 25; // between two looks at the requests in flight
 const HELD_UP_MS = 50; // a timer that is this late means that the event loop was blocked
 const CATCH_UP_TURNS = 8; // turns of the event loop; each reads a few hundred replies
 const PING_MS = 1000; // a connection that is quiet for this long after a request gets a ping
@@ -96,7 +98,11 @@ export class Link {
   #dialedAt = 0; // time of the last one
   #cautious = false; // as in zmtp.js
   #quiet = null; // { arrivals, since, pingedAt } of the first request after the last arrival
-  #sent = new Map(); // by id: { sentAt, until, bytes, resolve }
+  #sent = new Map(); // by id: { sentAt, until, bytes, terms, resolve }
+  #pulse = new Watch();
+  #arrivals = 0; // of the connection, at the last look
+  #twin = null; // a second connection, for one ping
+  speed = new Speed();
   #watching = null;
   #closed = false;
   #heard = false;
@@ -243,6 +249,7 @@ export class Link {
   /*  Closes the link permanently. */
   close () {
     this.#closed = true;
+    this.#twin?.close();
     this.#drop();
   }
 
@@ -250,10 +257,13 @@ export class Link {
    *  `until`. Returns { reply, sent, silent, heldUp }, with no reply after a time-out or a broken
    *  connection.
    *  - `silent`: the node did not even report its limit on values.
+   *  - `verdict`: that of watch.js, by the `terms`; a time-out is `silent` too. After `late`,
+   *    `overdue` is a promise of the try's answer.
+   *  - `took`: the time of the reply.
    *  - `denied`: a message, if the node has refused the token.
    *  - `heldUp`: the time for which the event loop was blocked. Both deadlines are extended by
    *    it. */
-  async exchange (request, connectUntil, until) {
+  async exchange (request, connectUntil, until, terms) {
     let heldUp = 0;
     if (this.own && !hasCiphers()) {
       const began = now();
@@ -263,10 +273,11 @@ export class Link {
     if (!this.busy && this.#isQuiet && now() > this.#quiet.since + PING_MS + PONG_MS) this.#drop();
     const before = this.failure;
     for (;;) {
+      if (terms?.needless) return { sent: true, heldUp };
       if (this.failure !== before && this.failure?.message === DENIED) return { sent: false, denied: DENIED, heldUp };
       if (!this.connected) this.open();
       const admits = this.connected && ((this.wanted !== "" && !suits(request)) || this.#isTrusted());
-      const answer = admits && this.#sent.size < this.#window ? await this.#try(request, until + heldUp) : null;
+      const answer = admits && this.#sent.size < this.#window ? await this.#try(request, until + heldUp, terms) : null;
       if (answer !== null) return { ...answer, heldUp };
       const time = now();
       const left = connectUntil + heldUp - time;
@@ -283,26 +294,26 @@ export class Link {
   /*  Like #send, but first pings if the request depends on the node. A frame far over the limit on
    *  values makes the node disconnect, which loses all requests in flight. A get with three options
    *  counts as a Redis gateway's unless it has `overrules`, which a node of 0.8.0 refuses. */
-  async #try (request, until) {
+  async #try (request, until, terms) {
     const size = request.op === "write"
       ? encode(request).length + ENVELOPE_BYTES : request.value?.length ?? 0;
     const ambiguous = request.newest && request.fields && request.times;
-    if (size < LARGE_BYTES && !ambiguous) return this.#send(request, until);
-    const asked = this.#pong ??= this.#send({ op: "ping" }, until);
+    if (size < LARGE_BYTES && !ambiguous) return this.#send(request, until, terms);
+    const asked = this.#pong ??= this.#send({ op: "ping" }, until, terms && { limits: { ...terms.limits, upload: 0 }, pings: terms.pings });
     const answer = await asked;
     if (answer?.reply?.status !== "ok" && this.#pong === asked) this.#pong = null;
-    if (!answer?.reply) return answer && { sent: false, silent: true };
+    if (!answer?.reply) return answer && { ...answer, sent: false, silent: true };
     if (ambiguous) {
       if (answer.reply.status !== "ok") return answer;
       if (this.#pong !== asked) return null; // The connection has ended.
-      return this.#send(answer.reply.overrules === true ? { ...request, overrules: false } : request, until);
+      return this.#send(answer.reply.overrules === true ? { ...request, overrules: false } : request, until, terms);
     }
     const reply = excessOf(request.op, size, answer.reply.value_limit ?? Infinity);
-    return reply ? { sent: false, reply } : this.#send(request, until);
+    return reply ? { sent: false, reply } : this.#send(request, until, terms);
   }
 
   /*  Sends a request and waits for its reply. Returns null if there is no connection. */
-  async #send (request, until) {
+  async #send (request, until, terms) {
     if (!this.connected) return null;
     const id = ++number;
     const sentAt = Math.floor(now());
@@ -311,19 +322,21 @@ export class Link {
     const message = { ...request, id, timeout };
     if (this.#aheadMs !== null && WRITES.has(request.op)) {
       // The node does not execute a write that arrives later.
-      message.until = sentAt + this.#aheadMs + timeout;
+      message.until = sentAt + this.#aheadMs + Math.min(timeout, terms?.arrival || timeout);
     }
     const body = encode(message);
     if (!this.#isQuiet) this.#quiet = { arrivals: this.#connection.arrivals, since: sentAt, pingedAt: null };
     this.#connection.send(body);
+    if (terms) terms.sent = now();
     if (this.#watching === null) this.#watching = setTimeout(() => this.#watch(), LOOK_MS);
-    return new Promise((resolve) => this.#sent.set(id, { sentAt, until, bytes: body.length, resolve }));
+    return new Promise((resolve) => this.#sent.set(id, { sentAt, until, bytes: body.length, terms, resolve }));
   }
 
   #receive (body) {
     const reply = read(body);
     const request = this.#sent.get(reply?.id);
     this.#named = reply?.cluster_id || this.#named; // A late answer counts too.
+    if (reply) this.#noteWork(reply, request?.terms);
     if (!request) return;
     this.#sent.delete(reply.id);
     // The node read its clock after the request was sent, so this is an upper bound.
@@ -335,7 +348,17 @@ export class Link {
     this.#failedDials = 0;
     this.#cautious = false;
     this.#window++;
-    request.resolve({ reply, sent: true });
+    request.resolve({ reply, sent: true, took: now() - request.sentAt });
+  }
+
+  /*  The id of a probe is that of its try, as text. */
+  #noteWork (reply, terms) {
+    const isProbe = typeof reply.id === "string";
+    const probed = isProbe && this.#sent.get(Number(reply.id))?.terms;
+    if (terms) this.#pulse.earliest = Math.min(this.#pulse.earliest, terms.sent);
+    if (showsWork(reply)) {
+      if (isProbe || reply.id === this.#sent.keys().next().value) this.#pulse.worked = now();
+    } else if (probed) probed.refused = reply.status === "unavailable";
   }
 
   /*  Lets the sockets deliver pending replies. After a blocked event loop, timers would run
@@ -347,18 +370,44 @@ export class Link {
     }
   }
 
-  /*  Ends the requests that have timed out. */
+  /*  Ends the requests that have timed out, and does what watch.js finds due. */
   async #watch () {
     const time = now();
-    const isOver = (request) => time >= request.until;
-    if ([...this.#sent.values()].some(isOver)) {
-      await this.#catchUp();
-      if ([...this.#sent.values()].some(isOver)) this.silent = true;
-      this.#end(isOver);
-      if (!this.busy && this.#connection?.isBackedUp) this.#drop();
-    }
+    await this.#catchUp();
+    if (this.#arrivals !== this.#connection?.arrivals) this.#pulse.heard = time;
+    this.#arrivals = this.#connection?.arrivals;
+    this.#end((request) => request.terms?.needless);
+    const watched = [...this.#sent].filter(([, request]) => request.terms);
+    this.#pulse.look(watched.map(([, request]) => request.terms), time).forEach((due, index) => due && this.#act(due, ...watched[index]));
+    for (const [id, request] of this.#sent) if (time >= request.until) this.#act("silent", id, request);
+    if (this.silent && !this.busy && this.#connection?.isBackedUp) this.#drop();
     await this.#checkPulse();
     this.#watching = this.#sent.size > 0 ? setTimeout(() => this.#watch(), LOOK_MS) : null;
+  }
+
+  #act (due, id, request) {
+    const { terms, resolve } = request;
+    if (due === "ping") this.#connection.send(encode({ op: "ping", id: 0 }));
+    else if (due === "second ping") this.#pingBeside(now() + terms.limits.patience);
+    else if (due === "probe") {
+      const timeout = Math.max(1, Math.min(Math.floor(request.until - now()), TIMEOUT_MS));
+      this.#connection.send(encode({ ...terms.probe(), id: `${id}`, timeout }));
+    } else if (due === "late") {
+      Object.assign(terms, { hedges: false, probe: null });
+      resolve({ sent: true, verdict: due, overdue: new Promise((later) => { request.resolve = later; }) });
+    } else {
+      this.silent ||= due === "silent";
+      this.#sent.delete(id);
+      resolve({ sent: true, verdict: due });
+    }
+  }
+
+  async #pingBeside (until) {
+    if (this.#twin) return;
+    this.#twin = new Link(this.endpoint, this.own, this.key);
+    if ((await this.#twin.exchange({ op: "ping" }, until, until)).reply) this.#pulse.heard = now();
+    this.#twin.close();
+    this.#twin = null;
   }
 
   /*  Pings a quiet connection, and drops it if that gets no answer either. */

@@ -1,13 +1,14 @@
 /*  nodes.js - chooses the nodes that a call tries: failover, backoff and direct routing.
  *
  *  Any node serves any key, so a client stays with the node that replied last. A failed node is
- *  tried last, for half a second at first and 16 s at most. With direct routing (Dynamo 6.4), a
- *  call starts at a connected and healthy home of its key. No call waits for the ring, or for a new
- *  connection to a home.
+ *  tried last, for half a second at first and 16 s at most. A slow one is tried last in its region
+ *  (outlier.js). With direct routing (Dynamo 6.4), a call starts at a connected and healthy home of
+ *  its key. No call waits for the ring, or for a new connection to a home.
  */
 import { createXXHash3 } from "hash-wasm";
 import { Discovery } from "./discovery.js";
 import { isTcp, keyOf, Link, now } from "./link.js";
+import { SHUN_MS } from "./outlier.js";
 import { RollCall } from "./roll_call.js";
 
 const AVOID_MS = 500; // doubled by each further failure ...
@@ -54,6 +55,8 @@ export function homesOf (ring, hash) {
   const first = parseInt(hash.slice(-4), 16) % (homes.length || 1);
   return [...homes.slice(first), ...homes.slice(0, first)];
 }
+
+const isShunned = (link) => now() < link.speed.shunnedUntil;
 
 export class Nodes {
   #current;
@@ -131,14 +134,15 @@ export class Nodes {
       if (!link.isOpen && [...this.others.values()].filter((one) => one.isOpen).length < CONNECTIONS) link.open();
     }
     for (const link of homes) {
-      if (time >= link.avoidedUntil && link.prove()) return link;
+      if (time >= link.avoidedUntil && !isShunned(link) && link.prove()) return link;
       this.discovery.check(link);
       if (!link.connected && time > link.openedAt + RING_HURRY_MS) this.#doubted = true;
     }
     const start = this.given.indexOf(this.#current);
     const turns = [...this.given.slice(start), ...this.given.slice(0, start)];
     const usable = turns.filter((link) => time >= link.avoidedUntil);
-    return usable.find((link) => !this.#isFar(link)) ?? usable[0] ?? this.#current;
+    const near = usable.filter((link) => !this.#isFar(link));
+    return near.find((link) => !isShunned(link)) ?? near[0] ?? usable.find((link) => !isShunned(link)) ?? usable[0] ?? this.#current;
   }
 
   /*  The client's region is that of the first given node that has named one. */
@@ -151,8 +155,8 @@ export class Nodes {
     const time = now();
     const everyone = this.direct ? this.#all() : this.given;
     const start = everyone.indexOf(link) + 1;
-    const merit = (one) => 16 * !asked.has(one) + 8 * (time >= one.avoidedUntil) +
-      4 * !this.#isFar(one) + 2 * homes.includes(one) + this.given.includes(one);
+    const merit = (one) => 32 * !asked.has(one) + 16 * (time >= one.avoidedUntil) +
+      8 * !this.#isFar(one) + 4 * !isShunned(one) + 2 * homes.includes(one) + this.given.includes(one);
     return [...everyone.slice(start), ...everyone.slice(0, start)].filter((one) => one !== link)
       .reduce((best, one) => (best === link || merit(one) > merit(best) ? one : best), link);
   }
@@ -165,6 +169,8 @@ export class Nodes {
     const time = now();
     this.#doubted = true;
     this.traffic.failovers++;
+    // A dead node is not the quickest.
+    link.speed.means = link.speed.means.map((mean, group) => Math.max(mean, this.#current.speed.means[group]));
     if (time < link.avoidedUntil) return; // concurrent failures count as one
     const pause = AVOID_MS * 2 ** link.failures;
     this.#logger?.warn(`cartwheel: ${link.endpoint}: ${reason}; for ${pause} ms it is asked after the other nodes`);
@@ -174,8 +180,26 @@ export class Nodes {
 
   served (link) {
     link.avoidedUntil = link.failures = 0;
-    if (!this.given.includes(link)) return;
+    const returns = isShunned(this.#current) && now() >= this.#current.avoidedUntil;
+    if (returns || !this.given.includes(link)) return;
     this.#current = link.region === this.given[0].region ? link : this.given[0];
+  }
+
+  /** Records the time of a small request, as in outlier.js.
+   *  @type {(link: Link, group: number, ms: number) => void} */
+  timed (link, group, ms) {
+    const time = now();
+    const others = this.#all().filter((one, index) => one !== link && (index < this.given.length || one.connected) &&
+      (one.region === "" || one.region === link.region) && time >= one.avoidedUntil);
+    if (link.speed.take(others.map((one) => one.speed), group, ms, time)) this.shun(link);
+  }
+
+  /** @param {Link} link */
+  shun (link) {
+    if (isShunned(link)) return;
+    this.traffic.failovers++;
+    this.#logger?.warn(`cartwheel: ${link.endpoint}: slow replies; for ${SHUN_MS} ms it is asked after the other nodes`);
+    link.speed.shun(now());
   }
 
   // ---- the ring ----

@@ -39,6 +39,7 @@ export class RollCall {
   #doubtAt = 0;
   #watchAt = 0;
   #told = "";
+  majority = 2; // of a key's owners
   trouble = ""; // why no node may serve; empty: no roll call has said so
 
   /** @param {Link[]} given @param {(sentence: string) => void} warn @param {() => void} changed */
@@ -61,6 +62,7 @@ export class RollCall {
     this.#affinity ??= new Affinity(named);
     if (named.id !== this.#affinity.own.id) return false;
     for (const link of this.#given) link.wanted = named.id;
+    if (Number.isInteger(reply.n)) this.majority = (reply.n >> 1) + 1;
     if (!hasLeft(reply)) [this.#affinity.followAt, this.trouble] = [0, ""];
     return true;
   }

@@ -57,7 +57,6 @@ export class Turns {
   #shrunkAt = -Infinity;
   #crowdedUntil = 0;
   #waryUntil = 0; // Until then, a round of `overloaded` is the second one.
-  #delayedUntil = 0; // Until then, large writes get long tries.
   #usual = 0; // mean bytes of a call
   #heardAt = -Infinity; // when any node last replied
   #waiting = new Queue();
@@ -77,6 +76,7 @@ export class Turns {
 
   #begin (turn) {
     turn.weight = turn.sends + (turn.reads ? this.#usual : 0);
+    turn.ahead = this.#places;
     this.#flying++;
     this.#bytes += turn.weight;
   }
@@ -174,7 +174,7 @@ export class Turns {
    *  are served, neither the try nor that wait counts: returns their time, as added to `waited`. */
   async waitToResend (turn, beganAt) {
     const isFrozen = 2 * this.#heardAt < beganAt + now(); // Then the call must go on to another node.
-    const hasRoom = placesOf(this.#flying - 1, this.#bytes - turn.weight) + 1 <= this.#window;
+    const hasRoom = Math.max(turn.ahead, placesOf(this.#flying - 1, this.#bytes - turn.weight)) + 1 <= this.#window;
     if (isFrozen || (this.#resends.length === 0 && hasRoom)) return 0;
     await new Promise((resolve) => {
       this.#resends.push({ turn, resolve });
@@ -228,11 +228,6 @@ export class Turns {
     this.#waryUntil = now() + WARY_MS;
   }
 
-  /*  Records that a node has answered a write of so many bytes late, or has shed it. */
-  delayed (bytes) { if (placesOf(1, bytes) > 1) this.#delayedUntil = now() + WARY_MS; }
-
-  /*  Whether busy nodes would begin a short try of such a write, and not finish it. */
-  needsTime (bytes) { return placesOf(1, bytes) > 1 && now() < this.#delayedUntil; }
-
+  get isWary () { return now() < this.#waryUntil; }
   get isCrowded () { return now() < this.#crowdedUntil; }
 }

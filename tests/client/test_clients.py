@@ -269,8 +269,8 @@ class Cases(Real):
 
 
 class FirstMoment(Clients):
-    def test_a_call_outlasts_its_tries_while_a_cluster_is_founded(self):
-        """The founding takes 3 s, and the first try at each node one."""
+    def test_a_call_waits_while_a_cluster_is_founded(self):
+        """The founding takes 3 s, and meanwhile no node answers a probe."""
         with self.new_cluster(3, seeds=seeds_all) as cluster:
             for node in cluster.nodes:
                 node.launch()
@@ -333,30 +333,33 @@ class Faked(Clients):
 
     def play(self, case, ring):
         """Runs the case, and judges nothing. Returns the answers to each call, the nodes, who was asked, and the longest stall."""
-        nodes = {language: [FakeNode(script, ring) for script in case["nodes"]] for language in CALLERS}
-        order = {language: [] for language in CALLERS}
+        chosen = {language: caller for language, caller in CALLERS.items() if language != case.get("except")}
+        nodes = {language: [FakeNode(script, ring) for script in case["nodes"]] for language in chosen}
+        order = {language: [] for language in chosen}
         answers, reached = [], case["nodes"][0] != ["absent"] and case.get("asked") != []
         with contextlib.ExitStack() as stack:
             for node in sum(nodes.values(), []):
                 stack.callback(node.close)
             stalls = Stalls(sum(nodes.values(), []))
             try:
-                for language, caller in CALLERS.items():
+                for language, caller in chosen.items():
                     caller.connect([node.endpoint for node in nodes[language]], ring is not None, case.get("timeout", CASE_MS))
                 for step in case["calls"]:
                     fields = {name: value.encode() if name in ("value", "floor", "context", "put_id", "if_unchanged") else value
                               for name, value in step.items() if name not in ("expect", "within")}
+                    if "size" in fields:
+                        fields["value"] = bytes(fields.pop("size"))
                     stalls.begin_call()
-                    for caller in CALLERS.values():
+                    for caller in chosen.values():
                         caller.send(key=b"key", **fields)
-                    answers.append(self.serve(CALLERS, nodes, order, lambda: stalls.look(reached and not all(order.values()))))
+                    answers.append(self.serve(chosen, nodes, order, lambda: stalls.look(reached and not all(order.values()))))
             finally:
                 longest = stalls.close()
         return answers, nodes, order, longest
 
     def carry_out(self, case, ring=None):
         """If the machine stalls, a client rightly gives up a try. Only then is the case played again, and before anything is
-        asserted. The calmest play counts. With one node and the usual time-out, each try has a quarter of that or more."""
+        asserted. The calmest play counts. With one node and the usual time-out, only a long stall matters."""
         limit_ms = STALL_MS if len(case["nodes"]) > 1 or "timeout" in case else CASE_MS / 8
         plays = [self.play(case, ring)]
         while 1000 * plays[-1][-1] >= limit_ms and len(plays) < PLAYS:
@@ -368,7 +371,7 @@ class Faked(Clients):
                 self.expect(answer, step, language)
                 if step["do"] == "many" and "value" not in step:
                     self.assertEqual(answer["values"], [b"key-%d" % number for number in range(step["count"])])
-        for language in CALLERS:
+        for language in nodes:
             self.assertEqual(order[language], case.get("asked", order[language]), language)
             writes = [request for node in nodes[language] for request in node.requests if request["op"] in ("put", "delete")]
             if "again" in case:
@@ -377,7 +380,7 @@ class Faked(Clients):
             if "over" in case:
                 self.assertEqual({context for _, _, context in tries}, {case["over"].encode()}, language)
             else:
-                self.assertEqual(len(tries), len({one["key"] for one in writes}), language)
+                self.assertEqual(len(tries), case.get("writes", len({one["key"] for one in writes})), language)
 
     def serve(self, chosen, nodes, order, meanwhile=lambda: None):
         """Has the nodes answer until each client has ended its call. Notes who was asked."""
@@ -391,6 +394,8 @@ class Faked(Clients):
         while len(answers) < len(chosen):
             self.assertLess(time.monotonic(), limit, "only these answered: %s" % answers)
             meanwhile()
+            for node in sum(nodes.values(), []):
+                node.send_delayed()
             for source, _ in poller.poll(10):
                 if source in sockets:
                     language, number = sockets[source]

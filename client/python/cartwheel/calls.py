@@ -17,18 +17,17 @@ from typing import Any, Callable, Dict, Generator, List, Optional, Sequence, Set
 
 import msgpack  # type: ignore[import]
 
-from .arguments import Bytes, given
+from .arguments import Bytes, given, to_bytes
 from .diagnosis import NO_NODE
 from .link import WRITES, Answer, Link, Map, Try, lacks_descriptors, suits
 from .nodes import Nodes
+from .patience import LARGE_BYTES, limits_of
 from .reasons import reason_of
 from .tokens import UNKNOWN
-from .turns import BUSY, places
+from .watch import Terms
 
-LEFT = 0.5           # the least time for which a call goes on waiting for a node's start
-SHARES = 3           # a call's time-out is divided evenly among this many nodes at most
-TRY = 1.0            # seconds: limit of a first try if other nodes remain
-CONNECT = 0.1        # limit of the wait for a connection; connecting continues afterwards
+KEY_BYTES = 1024
+CONNECT = 0.1        # seconds of the wait for a connection; connecting continues afterwards
 CONNECT_AGAIN = 0.25 # the same to resend a write: ZeroMQ reconnects after 0.1 to 0.2 s
 RETRY = 0.1          # a retry with less time would only turn a refusal into `unknown`
 LARGE = 900 * 1024   # bytes: for such a value the client first asks for the node's limit
@@ -181,6 +180,11 @@ def _size(request: Map) -> int:
     return len(value) if request["op"] == "put" and isinstance(value, bytes) else 0
 
 
+def received(reply: Map) -> int:
+    """The bytes of the values in the reply to a get."""
+    return sum(len(value) for one in (reply, *reply.get("fields", ())) for value in one["values"])
+
+
 def _sentence(text: object) -> str:
     """Makes a node's message safe to log."""
     return "".join(sign if sign.isprintable() else " " for sign in str(text))[:1000]
@@ -195,8 +199,18 @@ class Call:
         self.began = began  # before any wait in a queue
         self.write = request["op"] in WRITES or "ticket" in request
         self.void = False  # an add's ticket is void: no node will count it
-        self.size = _size(request)
-        self.large = places(1, self.size) > 1
+        self.size = self.weight = _size(request)
+        self.decided = "if_unchanged" in request or bool(request.get("decided"))
+        self.kind = ("large" if self.size >= LARGE_BYTES else "once" if self.decided or "ticket" in request else
+                     "plain" if self.write else "read")  # as in patience.py
+        self.group = self.write + 2 * (self.decided or request.get("quorum") == "each")  # as in outlier.py
+        self.overdue: Optional[Try] = None  # the try of a read that is awaited beside later ones
+        self.slow: Optional[Link] = None    # its given node
+        self.winner: Optional[Answer] = None  # its answer, if that is a success
+        self.silences = 0
+        self.batched = False    # It makes one round at a time, so that other calls get its place.
+        self.unsettled = False  # The call has ended for lack of time or of nodes.
+        nodes.traffic.requests += 1
         self.server: Optional[Link] = None  # the node whose reply completed the call
         self.homes = nodes.homes(request.get("key"))
         self.status, self.message = "no_node", ""
@@ -211,67 +225,122 @@ class Call:
         # A get that only prepares a write keeps the strongest `absence` of its refusals.
         self.before_write, self.absence, self.siblings = before_write, UNSAID, False
 
-    def steps(self) -> Steps[Map]:
-        now = time.monotonic()
+    def steps(self, deadline: Optional[float] = None) -> Steps[Map]:
+        """A batch gives the deadline, and runs a call again if it has ended `unsettled`."""
         # Time spent waiting for other threads counts against the time-out. For concurrent calls,
         # time in the queue counts only since the last reply of any node.
         came = max(self.began, self.nodes.heard) if self.nodes.insist else self.began
-        deadline, reach = min(now, came) + self.timeout, self.nodes.reach()
-        share = self.timeout / (min(reach, SHARES) + self.write)
-        link, tries, pause = self.nodes.first(self.homes, now), 0, SHED
-        self.nodes.traffic.requests += 1
+        self.batched, self.unsettled, self.inconclusive, self.shed = deadline is not None, False, 0, 0
+        try:
+            return (yield from self.tries(deadline or min(time.monotonic(), came) + self.timeout))
+        finally:
+            if self.overdue:
+                self.overdue.link.sent.pop(self.overdue.id, None)
+            self.overdue = None
+
+    def tries(self, deadline: float) -> Steps[Map]:
+        now, reach, waited = time.monotonic(), self.nodes.reach(), self.nodes.waited
+        link, pause = self.nodes.first(self.homes, now), SHED
         asked: Set[Link] = set()
-        margin, waited = min(RETRY, share / 2), self.nodes.waited
-        while now + (0 if self.status == "no_node" else margin) < deadline:
+        reached: Set[Link] = set()
+        patience = limits_of(int(1000 * self.timeout), self.kind, 0, 0).patience / 1000
+        margin = min(RETRY, patience / 2)
+        while not self.winner and now + (0 if self.status == "no_node" or self.overdue else margin) < deadline:
             if self.nodes.closed:
                 raise CartwheelError("unknown" if self.doubtful else "no_node", "the client was closed")
-            brief = reach > 1 and share > TRY and tries <= SHARES
-            until = min(deadline, now + (TRY if brief else share))
-            wary = now < self.nodes.wary and not self.nodes.insist
-            patient = self.large and now < self.nodes.delayed
-            if wary or patient:  # Busy nodes would begin short tries, and finish none.
-                until = max(until, now + 0.75 * (deadline - now))
-            patience = (CONNECT_AGAIN if self.unanswered else CONNECT) if reach > 1 else min(share, link.patience())
-            tries += 1
+            terms = self.terms(link, len(reached | {link}) < reach, now, deadline)
+            if self.overdue and (link is self.slow or self.shed):
+                until = deadline if self.shed or len(reached) >= reach else min(deadline, now + patience)
+                yield Try(link, {}, until, until, terms=terms)
+                now = time.monotonic()
+                link = self.nodes.next(link, asked, self.homes, now)
+                continue
             asked.add(link)
-            answer = Answer(sent=False)
-            self.nodes.traffic.resends += self.sent
-            if self.size < LARGE or (yield from self.fits(Try(link, {"op": "ping"}, min(until, now + patience), until, weight=self.size))):
-                one = Try(link, self.next_request(), min(until, time.monotonic() + patience), until, weight=self.size)
-                answer = yield from self.nodes.discovery.exchange(one, suits(self.request))
+            answer = yield from self.send(link, terms, deadline)
             deadline, waited = deadline + self.nodes.waited - waited, self.nodes.waited
-            self.sent |= answer.sent
-            self.doubtful |= self.write and answer.sent and answer.reply is None
-            # A node that starts holds a request for most of the try. The call then goes on.
-            held = (now + until) / 2 < time.monotonic() < deadline - LEFT
-            if answer.reply is not None and self.take(answer.reply, link, brief, held):
-                if wary and time.monotonic() > now + share / 2:  # The nodes are still busy.
-                    self.nodes.wary = time.monotonic() + WARY
-                if patient and time.monotonic() > now + share / 2:
-                    self.nodes.delayed = time.monotonic() + WARY
-                return answer.reply
-            now = time.monotonic()
-            if not answer.sent and link.is_denied():
-                self.deny()
-            if self.again(answer) and not (patient and answer.reply is None):  # That node is frozen.
+            if self.is_success(answer.reply):
+                return self.succeed(answer, link)
+            if self.winner:
+                break
+            began, now = now, time.monotonic()
+            if answer.sent:
+                reached.add(link)
+            self.take(answer, link, now - began > min((deadline - began) / 2, terms.arrival / 1000 or math.inf))
+            if self.again(answer):
                 continue
             self.unanswered = 0
             told = self.take_absence(answer.reply or {}, link)
             if reach > 1:
-                if not told:
+                if not told and answer.verdict != "late":
                     self.nodes.failed(link, now, self.describe(answer))
                 link = self.nodes.next(link, asked, self.homes, now)
             # Another node may be on the large side of a network partition, but the write needs time too.
             if self.absence and (self.absence == LIKELY or link in asked or now < link.avoided_until or
                                  deadline - now < self.timeout * 2 / 3):
                 break
-            crowded = now < self.nodes.crowded
-            if self.inconclusive >= reach + self.doubtful or (crowded and self.shed and not self.doubtful):
+            spares = now < self.nodes.crowded and self.shed and not self.doubtful
+            if not self.overdue and (spares or self.inconclusive >= reach + self.doubtful):
                 if 2 * self.shed < self.inconclusive or not (yield from self.slow_down(link, pause, deadline - margin)):
                     break
                 now, pause = time.monotonic(), min(2 * pause, SHED_MOST)
                 self.inconclusive = self.shed = 0
+        if self.winner and self.slow:
+            return self.succeed(self.winner, self.slow)
+        self.unsettled = True
         raise self.error(link)
+
+    def terms(self, link: Link, others_remain: bool, now: float, deadline: float) -> Terms:
+        reach, mean = self.nodes.reach(), link.speed.means[self.group]
+        limits = limits_of(int(1000 * self.timeout), self.kind, self.size, mean)
+        if self.silences >= reach:  # All nodes may be far away.
+            limits = limits._replace(patience=limits.patience << self.silences // reach)
+        terms = Terms(limits, pings=reach > 1 or (self.nodes.discovery.has_members() and suits(self.request)),
+                      hedges=self.kind == "read" and others_remain and not self.overdue and now >= self.nodes.wary,
+                      probe=self.probe if others_remain and "key" in self.request else None)
+        if self.kind == "plain":
+            span = int(1000 * (deadline - now)) - limits.patience
+            if mean <= limits.patience < span:
+                terms.lost, terms.arrival = 1000 * now + span, span
+            if terms.pings:
+                terms.arrival = limits.hedge
+        return terms
+
+    def probe(self) -> Map:
+        """A read that needs as many replicas as the request. Of another key, it waits for no large value."""
+        key = self.request["key"]
+        if self.kind != "large" and (self.decided or self.request.get("strict")):
+            return {"op": "ttl", "key": key, "strict": True, "r": self.nodes.roll_call.majority}
+        return given({"op": "ttl", "key": to_bytes(key)[:KEY_BYTES - 1] + b"\0", "r": self.request.get("w") or self.request.get("r")})
+
+    def send(self, link: Link, terms: Terms, deadline: float) -> Steps[Answer]:
+        wait = (CONNECT_AGAIN if self.unanswered else CONNECT) if self.nodes.reach() > 1 else min(self.timeout / 2, link.patience())
+
+        def new(request: Map, watched: Terms) -> Try:
+            return Try(link, request, min(deadline, time.monotonic() + wait), deadline, weight=self.weight, terms=watched)
+        self.nodes.traffic.resends += self.sent
+        if self.size >= LARGE and not (yield from self.fits(new({"op": "ping"}, Terms(terms.limits._replace(upload=0), terms.pings)))):
+            return Answer(sent=False)
+        return (yield from self.nodes.discovery.exchange(new(self.next_request(), terms), suits(self.request)))
+
+    def is_success(self, reply: Optional[Map]) -> bool:
+        return reply is not None and (reply.get("status") == "ok" or reply.get("status") == "not_found" and not self.conditional) and \
+            _is_whole(self.request, reply)
+
+    def succeed(self, answer: Answer, link: Link) -> Map:
+        assert answer.reply is not None
+        now = self.nodes.heard = time.monotonic()
+        if self.overdue and self.slow:
+            self.nodes.shun(self.slow, now)
+        self.server = link
+        self.nodes.served(link, answer.reply.get("region"))
+        size = received(answer.reply) if self.request["op"] == "get" else self.size
+        if answer.attempt and "key" in self.request and size < LARGE_BYTES:
+            self.nodes.timed(link, self.group, answer.attempt.took_ms, now)
+        return answer.reply
+
+    def take_overdue(self, answer: Answer) -> bool:
+        self.overdue, self.winner = None, answer if self.is_success(answer.reply) else None
+        return self.winner is not None
 
     def take_absence(self, reply: Map, link: Link) -> bool:
         """Returns whether the reply has one. The client stays with the node that knows most."""
@@ -294,7 +363,7 @@ class Call:
             self.nodes.crowded = now + CROWDED
         self.nodes.wary = now + WARY
         until = now + pause * random.uniform(0.5, 1)  # jitter spreads the retries
-        goes_on = self.nodes.insist and until < deadline
+        goes_on = self.nodes.insist and not self.batched and until < deadline
         rests = not self.nodes.insist and now < self.nodes.crowded
         if rests:
             until = min(now + min(self.timeout / 4, SHED_MOST) * random.uniform(0.5, 1.5), deadline)
@@ -317,6 +386,7 @@ class Call:
         """Returns whether the node is there to accept the value. Raises if it is too large."""
         answer = yield from self.nodes.discovery.exchange(ping, True)
         self.sent |= answer.sent
+        self.silences += answer.sent and answer.verdict == "silent"
         most = value_limit(answer.reply)
         if most is not None and self.request["op"] == "write":
             most += max(most, 1 << 20)  # docs/reference/protocol.md, Transport
@@ -331,8 +401,21 @@ class Call:
         return CartwheelError("too_large", "the value has %d bytes, but the setting limits/value allows only %d"
                               % (self.size, most))
 
-    def take(self, reply: Map, link: Link, brief: bool, held: bool = False) -> bool:
-        """Returns whether the reply completes the call. Raises if it is a final error."""
+    def take(self, answer: Answer, link: Link, slow: bool) -> None:
+        """Records a try without success. Raises if its reply is a final error."""
+        self.sent |= answer.sent
+        if answer.reply is not None:
+            self.take_refusal(answer.reply, link)
+            self.inconclusive += not slow  # A node that starts holds a request, and is asked again.
+        elif answer.attempt:
+            self.overdue, self.slow, answer.attempt.overdue = answer.attempt, link, self.take_overdue
+        elif answer.sent:
+            self.doubtful |= self.write
+            self.silences += answer.verdict == "silent"
+        elif link.is_denied():
+            self.deny()
+
+    def take_refusal(self, reply: Map, link: Link) -> None:
         self.nodes.heard = time.monotonic()
         status, message = reply.get("status"), reply.get("message", "")
         if not isinstance(status, str) or status not in STATUSES:
@@ -340,26 +423,17 @@ class Call:
         elif status == "not_found" and self.conditional:  # The write only sets an expiry time.
             raise CartwheelError(status, _sentence(message))
         elif status in ("ok", "not_found"):
-            if _is_whole(self.request, reply):
-                self.server = link
-                self.nodes.served(link, reply.get("region"))
-                return True
             status, message = "internal", "the reply lacks what it should have"
         self.status, self.reason, self.message = status, reason_of(reply), _sentence(message)
         self.doubtful |= self.write and status in ("unknown", "internal")
         self.void = self.write and status == "unavailable" and "ticket" in reply
         if status in SETTLED or self.void or (self.write and status == "internal"):
             raise self.error(link)
-        # A time-out of a brief try does not count, so that the node gets a try of full length.
-        self.inconclusive += not (brief and status in ("timeout", "unknown") or held and status == "unavailable")
         self.shed += status == "overloaded"
-        if self.large and status in BUSY:  # A few such writes are load enough.
-            self.nodes.delayed = time.monotonic() + WARY
-        return False
 
     def again(self, answer: Answer) -> bool:
         """Whether to retry at the same node, which knows the put_id of a write in doubt."""
-        in_doubt = answer.sent if answer.reply is None else self.status == "unknown"
+        in_doubt = answer.sent and not answer.verdict if answer.reply is None else self.status == "unknown"
         self.unanswered += in_doubt
         return self.write and in_doubt and self.unanswered == 1
 

@@ -1,8 +1,7 @@
 """discovery.py - learns the cluster's members, and uses one while all given nodes fail.
 
-A call still makes its tries at the given nodes, with their time limits. `exchange` hands such a try
-to the *spare*: a connection on which a member has named our cluster's id. failover.md has the
-rules.
+A call still makes its tries at the given nodes. `exchange` hands such a try to the *spare*: a
+connection on which a member has named our cluster's id. failover.md has the rules.
 """
 from __future__ import annotations
 
@@ -83,6 +82,9 @@ class Discovery:
         """The client belongs to another cluster now."""
         self._members, self._learn_at = [], 0.0
 
+    def has_members(self) -> bool:
+        return self._on and bool(self._members)
+
     def _known(self) -> List[Address]:
         """With direct routing, the members are those of the ring."""
         return self._members or [(link.endpoint, link.key) for link in self._others.values()][:MEMBERS]
@@ -102,7 +104,7 @@ class Discovery:
                 self.check(one.link, now)
             link = self._choose(one.link, now) if roams and self._members else one.link
             look = min(limit, now + LOOK) if self._members or one.link.name or one.link.wanted else limit
-            answer = yield (Try(link, dict(one.request), look, one.until, patience=one.patience, weight=one.weight)
+            answer = yield (Try(link, dict(one.request), look, one.until, weight=one.weight, terms=one.terms)
                             if link else Try(one.link, {}, look, look))
             now = time.monotonic()
             if roams and link and answer.reply is not None and not self.closed:

@@ -18,11 +18,13 @@ import zmq
 
 from .calls import CartwheelError, Steps
 from .diagnosis import DELAY
-from .link import WRITES, Answer, Link, Own, Try, lacks_descriptors
+from .link import PROBE, WRITES, Answer, Link, Own, Try, lacks_descriptors
 from .nodes import Nodes
 from .turns import BUSY, Turns, Waiter, places
+from .watch import Terms
 
 PASSES = 64         # limit of passes in one step, so that a flood cannot delay time-outs
+LOOK = 0.025        # seconds between two looks at the tries in flight
 RING_SECONDS = 2.0  # time-out of a ring request
 
 Done = Callable[[Any, Optional[BaseException]], None]
@@ -65,6 +67,7 @@ class Engine:
         self._bytes = 0  # bytes of the calls in _flying
         self._times: List[Tuple[float, int, Try, bytes]] = []
         self._order = itertools.count()
+        self._watch_at = math.inf
 
     def begin(self, steps: Steps[Any], done: Done, key: bytes = b"", writes: bool = False,
               coming: int = 0) -> Flight:
@@ -97,8 +100,9 @@ class Engine:
             if busy:
                 busy = any([self._look(link) for link in list(self._links)])
         busy |= self._expire()  # after reading, so that a received reply never times out
+        busy |= self._watch_tries()
         busy |= self._take_off()
-        due = min(self._times[0][0] if self._times else math.inf, self._turns.since() + self.queue_timeout)
+        due = min(self._times[0][0] if self._times else math.inf, self._turns.since() + self.queue_timeout, self._watch_at)
         return 0.0 if busy else due if due < math.inf else None
 
     def close(self) -> None:
@@ -180,7 +184,7 @@ class Engine:
             if flight in self._flying:
                 weight = max(attempt.weight, flight.coming)
                 self._bytes += weight - flight.weight
-                flight.weight = weight
+                flight.weight, attempt.crowd = weight, self._places()
             self._begin(attempt)
             return
         if link is not None and self.nodes.wants_ring(link, time.monotonic()):
@@ -239,6 +243,7 @@ class Engine:
                 self._end(attempt.flight, None, error)
                 continue
             link.waiting.pop(0)
+            self._watch_at = min(self._watch_at, now + LOOK)
             self._remind(attempt, attempt.until)
 
     def _forget(self, attempt: Try) -> bool:
@@ -248,11 +253,17 @@ class Engine:
         return attempt.link.sent.pop(attempt.id, None) is not None
 
     def _answer(self, attempt: Try, answer: Answer) -> None:
-        if attempt.flight.attempt is attempt:
+        present = attempt.flight.attempt
+        if present is attempt:
             self._resume(attempt.flight, answer)
+        elif attempt.overdue:
+            completes = attempt.overdue(answer)
+            if present and (completes or (present.terms and not present.request)):
+                self._forget(present)
+                self._resume(attempt.flight, Answer())
 
     def _conclude(self, attempt: Try, answer: Answer) -> None:
-        """Works like `_answer`, and lets the window follow. many.py has a window of its own.
+        """Works like `_answer`, and lets the window follow.
 
         If a try has failed because too many were in flight, its call waits for room again. While
         other calls are served, neither the try nor that wait counts against its time-out."""
@@ -260,10 +271,13 @@ class Engine:
         if self.nodes.insist and answer.sent and flight in self._flying and flight.attempt is attempt:
             status = None if answer.reply is None else answer.reply.get("status", "")
             # A read that succeeds says nothing of the room for the large write after it.
-            if status in BUSY or attempt.request["op"] in WRITES or places(1, flight.weight) == 1:
-                self._turns.take(status, began, attempt.until, time.monotonic(), self._places(), attempt.weight)
+            if status in BUSY or attempt.request["op"] in WRITES or places(1, flight.coming) == 1 and attempt.request["op"] != "ping":
+                small = attempt.terms if places(1, attempt.weight) == 1 else None
+                until = began + small.limits.patience / 1000 if small else attempt.until
+                self._turns.take(status, began, until, time.monotonic(), self._places(), attempt.weight)
+            crowded = attempt.crowd - places(1, flight.weight) + 1 > self._turns.window
             frozen = 2 * self._turns.heard < began + time.monotonic()  # Then the call must go on to another node.
-            if status in BUSY and not frozen and (self._resends or self._is_beyond(flight)):
+            if status in BUSY and not frozen and (self._resends or crowded or self._is_beyond(flight)):
                 self._flying.remove(flight)
                 self._bytes -= flight.weight
                 flight.attempt, flight.weight = None, 0
@@ -288,7 +302,7 @@ class Engine:
                 link.heard = time.monotonic()
                 link.window += 1
                 link.silent, link.diagnosis = False, None
-                self._conclude(found[0], Answer(found[1]))
+                self._conclude(found[0], Answer(found[1], attempt=found[0]))
             return True
         if link.waiting and link.has_room():
             self._send(link)
@@ -312,20 +326,58 @@ class Engine:
             if live and when > now:
                 return False
             heapq.heappop(self._times)
-            again = attempt.link.heard + attempt.patience
-            if live and identity and attempt.patience and again > now:
-                self._remind(attempt, again)
-                continue
             if live and not identity and attempt.request:
                 attempt.link.examine(now)
                 if when < attempt.connect_until:
                     continue
             if live:
-                sent = self._forget(attempt)
-                attempt.link.silent |= sent
-                self._conclude(attempt, Answer(sent=sent))
+                self._give_up(attempt)
                 return True
         return False
+
+    def _give_up(self, attempt: Try) -> None:
+        sent = self._forget(attempt)
+        attempt.link.silent |= sent
+        self._conclude(attempt, Answer(None, sent, "silent"))
+
+    def _watch_tries(self) -> bool:
+        """Does what watch.py finds due. Returns whether there was anything."""
+        now, acted = time.monotonic(), False
+        if now < self._watch_at:
+            return False
+        self._watch_at = math.inf
+        for link in list(self._links):
+            tries = {identity: one.terms for identity, one in link.sent.items() if one.terms}
+            if not tries:
+                continue
+            self._watch_at = now + LOOK
+            for due, identity in list(link.pulse.look(tries, 1000 * now)):
+                if identity in link.sent:
+                    self._act(due, link.sent[identity], tries[identity])
+                    acted = True
+        return acted
+
+    def _act(self, due: str, attempt: Try, terms: Terms) -> None:
+        if due == "ping":
+            attempt.link.post({"op": "ping", "id": b"ping"})
+        elif due == "second ping":
+            self._launch(self._ping_beside(attempt.link, time.monotonic() + terms.limits.patience / 1000))
+        elif due == "probe" and terms.probe:
+            attempt.link.post({**terms.probe(), "id": PROBE + attempt.id, "timeout": attempt.request["timeout"]})
+        elif due == "silent":
+            self._give_up(attempt)
+        elif due == "stuck":
+            self._answer(attempt, Answer(None, self._forget(attempt), due))
+        else:
+            terms.hedges, terms.probe = False, None
+            self._answer(attempt, Answer(None, True, due, attempt))
+
+    def _ping_beside(self, link: Link, until: float) -> Steps[None]:
+        if link not in self.nodes.twins:
+            twin = self.nodes.twins[link] = Link(link.address, link.key)
+            if (yield Try(twin, {"op": "ping"}, until, until)).reply is not None:
+                link.pulse.heard = 1000 * time.monotonic()
+            self._close(self.nodes.twins.pop(link))
 
     # ---- sockets ----
 

@@ -15,7 +15,7 @@ import re
 import sys
 import time
 from dataclasses import dataclass, field
-from typing import Any, Dict, List, Optional, Tuple
+from typing import Any, Callable, Dict, List, Optional, Tuple
 
 import msgpack  # type: ignore[import]
 import zmq
@@ -23,6 +23,8 @@ import zmq.asyncio
 
 from .diagnosis import ADMITTED, DELAY, NO_NODE, UNRESOLVED, Diagnosis, Progress
 from .names import name_of
+from .outlier import Speed
+from .watch import Terms, Watch, shows_work
 
 FRAME_BYTES = 1 << 30  # a larger reply closes the connection
 MARGIN_MS = 10         # the node's time-out is this much shorter, so that its "timeout" arrives
@@ -33,6 +35,7 @@ GREET = 1.0            # between two pings that ask for a node's cluster
 GREET_SOON = 0.1       # the same after an answer without one
 RECONNECT = 0.1        # ZeroMQ's pause before it replaces a broken connection
 GREETING = b"greeting"  # the id of such a ping
+PROBE = b"probe"        # The id of a probe is this and the id of its try.
 DENIED = 0.5           # the age at which a socket with a failed handshake is replaced
 CONNECT_MS = 2000      # the kernel would keep trying a vanished machine for two minutes
 # Detection of a vanished machine, as in client/transport/channel.c: DEAD_MS with unacknowledged data, TCP
@@ -77,16 +80,22 @@ def lacks_descriptors() -> bool:
 class Try:
     """A request to one node, which must be sent by `connect_until` and answered by `until`.
 
-    A try with an empty request is a pause."""
+    A try with an empty request is a pause. With `terms`, it lasts only until an earlier try ends."""
     link: "Link"
     request: Map
     connect_until: float
     until: float
     id: bytes = b""  # set when sent; unique, so that late replies are recognised
     flight: Any = None
-    patience: float = 0.0  # if set, a time-out that restarts at the sending and with each reply
+    patience: float = 0.0  # if set, a time-out that begins at the sending
     weight: int = 0        # bytes that count as in flight
+    terms: Optional[Terms] = None
+    # If set, a read has gone on without this try's answer. The function takes that, and returns
+    # whether it completes the call.
+    overdue: Optional[Callable[[Answer], bool]] = None
+    crowd: int = 0         # the places that were in flight at its start
     sent_ms: int = 0
+    took_ms: int = 0       # until its reply
     stage: str = ""        # of a get that needs `overrules`: "asking" by a ping, or "telling"
 
 
@@ -95,6 +104,8 @@ class Answer:
     """The outcome of a try: its reply, or else whether the request was sent."""
     reply: Optional[Map] = None
     sent: bool = True
+    verdict: str = ""  # of watch.py; a time-out is `silent` too
+    attempt: Optional[Try] = None  # with a reply; or if `late`, and then it is still in flight
 
 
 @dataclass(frozen=True)
@@ -151,6 +162,7 @@ class Link:
 
     def __post_init__(self) -> None:
         self.name = name_of(self.endpoint)
+        self.speed, self.pulse = Speed(), Watch()
 
     def open(self, context: "zmq.Context[Any]", own: Optional[Own]) -> None:
         """Starts connecting. Raises zmq.ZMQError for a bad endpoint, or if sockets run out."""
@@ -248,8 +260,16 @@ class Link:
         if not required or self.named == required or self.socket is None or not self.connected or time.monotonic() < self.greet_at:
             return False
         self.greet_at = time.monotonic() + GREET
-        with contextlib.suppress(zmq.Again):
-            self.socket.send_multipart((b"", msgpack.packb({"op": "ping", "id": GREETING})), zmq.DONTWAIT)
+        self.post({"op": "ping", "id": GREETING})
+        return True
+
+    def post(self, request: Map) -> bool:
+        """Sends a message. Returns False if the connection is gone."""
+        assert self.socket is not None
+        try:
+            self.socket.send_multipart((b"", msgpack.packb(request)), zmq.DONTWAIT)
+        except zmq.Again:
+            return False
         return True
 
     def has_room(self) -> bool:
@@ -322,6 +342,8 @@ class Link:
         identity = next(_numbers).to_bytes(8, "big")
         one.request["id"] = identity
         timeout = one.request["timeout"] = max(1, min(max(time_ms - MARGIN_MS, time_ms // 2), TIMEOUT_MS))
+        if one.terms:
+            one.terms.sent, timeout = 1000 * now, min(timeout, one.terms.arrival or timeout)
         if self.ahead_ms is not None and one.request["op"] in WRITES:
             # The node does not execute a write that arrives later.
             one.request["until"] = one.sent_ms + self.ahead_ms + timeout
@@ -335,15 +357,22 @@ class Link:
         return True
 
     def _transmit(self, one: Try, stage: str) -> bool:
-        assert self.socket is not None
         request, one.stage = one.request, stage
         if stage:
             request = {**request, "overrules": False} if stage == "telling" else {"op": "ping", "id": request["id"]}
-        try:
-            self.socket.send_multipart((b"", msgpack.packb(request)), zmq.DONTWAIT)
-        except zmq.Again:
-            return False
-        return True
+        return self.post(request)
+
+    def _note_work(self, reply: Map) -> None:
+        identity, self.pulse.heard = reply.get("id"), 1000 * time.monotonic()
+        if not isinstance(identity, bytes):
+            return
+        probes, one = identity.startswith(PROBE), self.sent.get(identity.removeprefix(PROBE))
+        if one and one.terms and probes:
+            one.terms.refused |= reply.get("status") == "unavailable" and not shows_work(reply)
+        elif one and one.terms and one.request["op"] != "ping":
+            self.pulse.earliest = min(self.pulse.earliest, one.terms.sent)
+        if shows_work(reply) and (probes or identity == next(iter(self.sent), None)):
+            self.pulse.worked = self.pulse.heard
 
     def receive(self) -> Optional[Tuple[Try, Map]]:
         """Receives one message. Returns its try and reply, or None if it ends no try."""
@@ -356,11 +385,12 @@ class Link:
         reply = read(frames[1]) if len(frames) == 2 and not frames[0] else None
         if reply is not None:
             self._note_cluster(reply)
+            self._note_work(reply)
         identity = reply.get("id") if reply is not None else None
         one = self.sent.pop(identity, None) if isinstance(identity, bytes) else None
         if one is None or reply is None:
             return None
-        clock = reply.get("clock")
+        clock, one.took_ms = reply.get("clock"), int(self.pulse.heard) - one.sent_ms
         if isinstance(clock, int):  # an upper bound: the node read it after the sending
             self.ahead_ms = clock - one.sent_ms
         if one.stage and reply.get("status") == ("ok" if one.stage == "asking" else "bad_request"):

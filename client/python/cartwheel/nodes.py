@@ -1,18 +1,20 @@
 """nodes.py - chooses the nodes that a call tries: failover, backoff and direct routing.
 
 Any node serves any key, so a client stays with the node that replied last. A failed node is
-tried last, for half a second at first and 16 s at most. With direct routing, a call starts at a
-connected and healthy home of its key. No call waits for the ring, or for a new connection to a
-home.
+tried last, for half a second at first and 16 s at most. A slow one is tried last in its region
+(outlier.py). With direct routing, a call starts at a connected and healthy home of its key. No call
+waits for the ring, or for a new connection to a home.
 """
 from __future__ import annotations
 
 import logging
+import time
 from dataclasses import dataclass
 from typing import Callable, Collection, Dict, List, Optional
 
 from .discovery import Discovery
 from .link import Link, Map
+from .outlier import SHUN_MS
 from .ring import Ring
 from .roll_call import Errand, RollCall
 
@@ -39,6 +41,10 @@ class Traffic:
     failovers: int = 0  # switches to another node
 
 
+def _is_shunned(link: Link, now: float) -> bool:
+    return 1000 * now < link.speed.shunned_until
+
+
 class Nodes:
     def __init__(self, given: List[Link], direct: bool, discovery: bool, open_link: Callable[[Link], None],
                  close_link: Callable[[Link], None], launch: Callable[[Errand], None]) -> None:
@@ -54,7 +60,7 @@ class Nodes:
         self.heard = 0.0  # when any node last replied to a call
         self.crowded = 0.0  # Until then, all nodes count as overloaded.
         self.wary = 0.0  # Until then, a round of `overloaded` is remembered.
-        self.delayed = 0.0  # Until then, large writes get long tries.
+        self.twins: Dict[Link, Link] = {}  # second connections, each for one ping
         self.waited = 0.0  # of the call that runs now: seconds that do not count against its time-out
         self.insist = False  # calls are concurrent, so a call that all nodes shed is retried
         self._open, self._close = open_link, close_link
@@ -66,7 +72,7 @@ class Nodes:
 
     def links(self) -> List[Link]:
         spare = self.discovery.spare
-        return [*self.given, *self.others.values(), *([spare] if spare else []), *self.roll_call.links]
+        return [*self.given, *self.others.values(), *([spare] if spare else []), *self.roll_call.links, *self.twins.values()]
 
     def _moved(self, cluster: str) -> None:
         self.discovery.forget_members()
@@ -86,7 +92,7 @@ class Nodes:
     def renew(self) -> None:
         """Forgets a pending ring request after all connections were dropped."""
         self.discovery.forget_spare()
-        self.roll_call.links = []
+        self.roll_call.links, self.twins = [], {}
         self._asking = False
 
     # ---- choosing a node ----
@@ -103,18 +109,18 @@ class Nodes:
             if link.socket is None and sum(one.socket is not None for one in self.others.values()) < CONNECTIONS:
                 self._open(link)
         for link in homes:
-            if now >= link.avoided_until and self._proven(link):
+            if now >= link.avoided_until and not _is_shunned(link, now) and self._proven(link):
                 return link
             self.discovery.check(link, now)
             self._doubted |= not link.connected and now > link.opened + RING_HURRY
         start = self.given.index(self._current)
         turns = self.given[start:] + self.given[:start]
         usable = [link for link in turns if now >= link.avoided_until] or [self._current]
-        return min(usable, key=self._is_far) if usable[0].region else usable[0]
+        return min(usable, key=lambda link: (self._is_far(link), _is_shunned(link, now)))
 
     def _is_far(self, link: Link) -> bool:
         """The client's region is that of the first given node that has named one."""
-        return link.region not in ("", next((one.region for one in self.given if one.region), ""))
+        return bool(link.region) and link.region != next((one.region for one in self.given if one.region), "")
 
     def _proven(self, link: Link) -> bool:
         """Whether a home is connected and healthy.
@@ -132,8 +138,8 @@ class Nodes:
         start = everyone.index(link) + 1 if link in everyone else 0
         turns = [one for one in everyone[start:] + everyone[:start] if one is not link]
         return max(turns, default=link, key=lambda one: (
-            one not in asked, now >= one.avoided_until, not self._is_far(one), one in homes,
-            one in self.given))
+            one not in asked, now >= one.avoided_until, not self._is_far(one), not _is_shunned(one, now),
+            one in homes, one in self.given))
 
     def reach(self) -> int:
         """The number of nodes that a call may try."""
@@ -143,6 +149,7 @@ class Nodes:
         """Records a node's failure, and a failover if there is another node."""
         self._doubted, others = True, self.reach() > 1
         self.traffic.failovers += others
+        link.speed.means = [max(two) for two in zip(link.speed.means, self._current.speed.means)]  # A dead node is not the quickest.
         if now >= link.avoided_until:  # concurrent failures count as one
             pause = AVOID * 2 ** link.failures
             if others:
@@ -154,8 +161,23 @@ class Nodes:
         link.avoided_until, link.failures = 0.0, 0
         if isinstance(region, str):
             link.region = region
-        if link in self.given:
+        now = time.monotonic()
+        returns = _is_shunned(self._current, now) and now >= self._current.avoided_until
+        if link in self.given and not returns:
             self._current = link if link.region == self.given[0].region else self.given[0]
+
+    def timed(self, link: Link, group: int, took_ms: int, now: float) -> None:
+        """Records the time of a small request, as in outlier.py."""
+        others = [one.speed for one in (*self.given, *(one for one in self.others.values() if one.connected))
+                  if one is not link and one.region in ("", link.region) and now >= one.avoided_until]
+        if link.speed.take(others, group, took_ms, int(1000 * now)):
+            self.shun(link, now)
+
+    def shun(self, link: Link, now: float) -> None:
+        if not _is_shunned(link, now):
+            self.traffic.failovers += 1
+            log.warning("%s: slow replies; for %g s it is asked after the other nodes", link.endpoint, SHUN_MS / 1000)
+            link.speed.shun(int(1000 * now))
 
     # ---- the ring ----
 

@@ -50,6 +50,7 @@ class RollCall:
         self._lives = False  # The own cluster has answered in this roll call.
         self._doubt_at = self._watch_at = 0.0
         self._told = ""
+        self.majority = 2  # of a key's owners
 
     def is_ours(self, reply: Map) -> bool:
         """Takes a reply to `status` or `ring`. The first one, of a given node, says which cluster is meant."""
@@ -59,6 +60,8 @@ class RollCall:
             self._require(named.id)
         if not named or not self._affinity or named.id != self._affinity.own.id:
             return False
+        if isinstance(reply.get("n"), int):
+            self.majority = reply["n"] // 2 + 1
         if not _has_left(reply):
             self._affinity.follow_at, self.trouble = None, ""
         return True

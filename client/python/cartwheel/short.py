@@ -12,12 +12,11 @@ import time
 from typing import Callable, List, Optional, Tuple
 
 from .arguments import to_bytes
-from .calls import SHED, SHED_MOST, CartwheelError, Merge, Reply, Steps, T, about_key, ask, complete, rest
+from .calls import KEY_BYTES, SHED, SHED_MOST, CartwheelError, Merge, Reply, Steps, T, about_key, ask, complete, rest
 from .link import Map
 from .nodes import Nodes
 from .prior import Purpose, read_before
 
-KEY_BYTES = 1024
 NAME_BYTES = 255
 MEMBER = b"\xffs"  # The Redis gateway puts it before the name of a set's member.
 

@@ -1,8 +1,10 @@
 /*  scripted.mjs - a client whose links answer from a list of replies, without sockets. */
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { Client } from "../../../client/node/index.js";
 import { Link } from "../../../client/node/link.js";
 
+export const table = (name) => JSON.parse(readFileSync(new URL("../cases.json", import.meta.url)))[name];
 export const bytes = (text) => Buffer.from(text);
 export const SILENT = null;
 export const STORED = { status: "ok", context: bytes("stored"), acks: 2 };

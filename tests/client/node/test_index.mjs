@@ -128,7 +128,7 @@ test("create writes only where nothing is", async () => {
 test("no set of a batch fails for its wait in the queue", async (t) => {
   let time = 0;
   t.mock.method(performance, "now", () => time);
-  const slow = { ...found(), ...STORED, values: [bytes("old")], get status () { time += 50; return "ok"; } };
+  const slow = { ...found(), ...STORED, values: [bytes("old")], get status () { time += 110; return "ok"; } };
   const sets = (client) => Promise.all(Array.from({ length: 400 }, (_, index) => client.set(`k${index}`, "v")));
   assert.equal((await run(sets, Array(800).fill(slow))).status, "ok");
   assert.ok(time > 120000);

@@ -48,14 +48,6 @@ test("a large write that times out leaves room for small calls", () => {
   assert.ok(fill(turns) >= 15);
 });
 
-test("only large writes get long tries, after one has met a busy node", () => {
-  const turns = new Turns();
-  turns.delayed(100);
-  assert.equal(turns.needsTime(100000), false);
-  turns.delayed(100000);
-  assert.deepEqual([100, 100000].map((size) => turns.needsTime(size)), [false, true]);
-});
-
 test("waiting calls begin in their order", async () => {
   const turns = new Turns();
   const all = [0, 1, 2].map(() => ({ sends: 2 ** 22 }));

@@ -1,5 +1,7 @@
 """scripted.py - runs the steps of a call against a list of replies, without sockets."""
+import json
 import time
+from pathlib import Path
 
 from cartwheel.calls import CartwheelError
 from cartwheel.link import Answer, Link
@@ -8,6 +10,12 @@ from cartwheel.nodes import Nodes
 TIMEOUT = 60.0
 SILENT, ABSENT = Answer(), Answer(sent=False)
 STORED = {"status": "ok", "context": b"stored", "acks": 2}
+
+
+def table(name):
+    rows = json.loads((Path(__file__).parent.parent / "cases.json").read_text())[name]
+    assert rows
+    return rows
 
 
 def found(*values, **more):

@@ -1,7 +1,6 @@
 """test_turns.py - how many calls are in flight, and in which order the others follow."""
 import asyncio
 import socket
-import time
 import math
 import unittest
 
@@ -71,16 +70,6 @@ class Window(unittest.TestCase):
             return [error.status for error in await asyncio.gather(*calls, return_exceptions=True)]
         self.assertEqual(asyncio.run(ends()), ["no_node"] * 8 + ["overloaded"])
 
-    def test_a_large_write_gets_long_tries_once_a_node_is_busy(self):
-        for size in 100, 100000:
-            nodes = scripted.new_nodes(3)
-            nodes.insist = True
-            began, steps = time.monotonic(), about_key(nodes, {"op": "put", "key": b"k", "value": bytes(size)}, scripted.TIMEOUT)
-            run = scripted.Run(nodes, steps, [scripted.refusal("overloaded"), scripted.SILENT, scripted.STORED])
-            self.assertEqual([end > began + scripted.TIMEOUT / 2 for end in run.ends[:2]], [False, size > 100])
-            self.assertEqual(run.asked[1] != run.asked[2], size > 100, "after a long try, a silent node gets no resend")
-            self.assertEqual(nodes.wary, 0, "other calls keep their short tries")
-
     def test_a_large_write_that_times_out_leaves_room_for_small_calls(self):
         turns = Turns()
         turns.take("timeout", 0, 1, 1, 64, 2**20)
@@ -89,8 +78,7 @@ class Window(unittest.TestCase):
     def test_after_two_rounds_of_refusals_one_speaks_for_all_nodes(self):
         nodes = scripted.new_nodes(3)
         for tries, rests in (3, False), (3, True), (1, True):
-            began, steps = time.monotonic(), about_key(nodes, {"op": "get", "key": b"k"}, scripted.TIMEOUT)
+            steps = about_key(nodes, {"op": "get", "key": b"k"}, scripted.TIMEOUT)
             run = scripted.Run(nodes, steps, [scripted.refusal("overloaded")] * tries)
             self.assertEqual((run.status, len(run.ends)), ("overloaded", tries + rests))
-            self.assertEqual(run.ends[0] > began + scripted.TIMEOUT / 2, rests, "a wary client's tries are long")
             nodes.crowded, nodes.wary = nodes.crowded and math.inf, math.inf  # The test may be held up.

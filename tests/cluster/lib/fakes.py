@@ -1,4 +1,6 @@
 """fakes.py - nodes that answer a client as they are told (tests/client/cases.json, "nodes")."""
+import time
+
 import msgpack
 import zmq
 from zmq.auth import load_certificate
@@ -8,6 +10,9 @@ import harness
 STATUSES = harness.STATUSES - harness.FINE
 GREETED = 20
 GATHERED = 100
+DELAYS = {"slow": 1.5, "sluggish": 0.2}  # seconds until such a step answers
+# These steps answer pings, and a probe (`ttl`) with this step. `silent` answers neither.
+PROBED = {"slow": "ok", "sluggish": "ok", "lost": "ok", "gather": "ok", "cut off": "silent", "alone": "unavailable"}
 # The refusals of a `write` by a node of 0.4.0, and by a later one beside it.
 OLDER = {"0.4.0": {"status": "bad_request", "message": "op: `write` is not an operation"},
          "mixed": {"status": "unavailable", "message": "writes with several changes need support on all members",
@@ -29,13 +34,14 @@ def proper(request):
 class FakeNode:
     """Does with one request after the other what `script` says, and with all further ones what its end says."""
 
-    background = ()  # ops that get the present step, and neither use it up nor count as requests
+    background = ("ping", "ttl")  # ops that get the present step, and neither use it up nor count as requests
 
     def __init__(self, script, ring=None, certificate=None):
         self.script = list(script)
         self.ring = ring
         self.requests = []
         self.gathered = []
+        self.delayed = []  # (when it is due, its frames)
         [self.endpoint] = harness.free_endpoints(1)
         self.socket = None
         if self.script != ["absent"]:
@@ -58,9 +64,17 @@ class FakeNode:
         if counts:
             self.requests.append(request)
         step = self.script.pop(0) if counts and len(self.script) > 1 else self.script[0]
+        if isinstance(step, str) and not counts and step in PROBED:
+            step = PROBED[step] if request["op"] == "ttl" else "ok"
+        elif isinstance(step, str) and step in DELAYS and request["timeout"] > 1000 * DELAYS[step]:
+            self.delayed.append((time.monotonic() + DELAYS[step], (client, b"", pack(proper(request)))))
         for reply in self.replies(step, request):
             self.socket.send_multipart((client, b"", reply))
         return counts
+
+    def send_delayed(self):
+        while self.delayed and self.delayed[0][0] <= time.monotonic():
+            self.socket.send_multipart(self.delayed.pop(0)[1])
 
     def replies(self, step, request):
         if isinstance(step, dict):  # changes to the proper reply
@@ -91,7 +105,7 @@ class FakeNode:
             if len(self.gathered) == GATHERED:
                 return reversed(self.gathered)
             return []
-        assert step in ("ok", "silent"), "no fake node can do '%s'" % step
+        assert step in ("ok", "silent", *PROBED), "no fake node can do '%s'" % step
         return [pack(proper(request))] if step == "ok" else []
 
     def close(self):

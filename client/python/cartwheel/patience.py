@@ -1,0 +1,27 @@
+"""patience.py - how long a try waits before its call turns to another node. Times are in ms.
+
+A try has the call's whole deadline (Dean and Barroso, The Tail at Scale). watch.py applies these
+limits meanwhile. They are those of libcartwheel, and tests/client/cases.json has examples.
+"""
+from __future__ import annotations
+
+from typing import NamedTuple
+
+LARGE_BYTES = 32768
+UPLOAD_BYTES_A_MS = 1000  # of a slow link
+PATIENCE_MIN_MS, PATIENCE_MAX_MS = 500, 1000
+
+
+class Limits(NamedTuple):
+    patience: int  # A node that sends nothing for so long is frozen.
+    upload: int    # that the request may need to reach the node
+    hedge: int     # Then a read goes to a second node too, and no node begins a plain write. 0: never.
+    stuck: int     # A node that finishes no work for so long is cut off.
+
+
+def limits_of(timeout: int, kind: str, size: int, mean: int) -> Limits:
+    """`kind` is read, plain, once or large. `size` is the bytes written, and `mean` the node's usual time."""
+    patience = min(timeout // 3, max(PATIENCE_MIN_MS, min(timeout // 6, PATIENCE_MAX_MS)))
+    upload, stuck = size // UPLOAD_BYTES_A_MS, min(3 * patience // 2, PATIENCE_MAX_MS)
+    hedge = max(patience, min(3 * mean, timeout // 2)) if kind in ("read", "plain") else 0
+    return Limits(patience, upload, hedge, max(stuck + 4 * upload, timeout // 2) if kind == "large" else stuck)

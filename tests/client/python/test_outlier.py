@@ -1,0 +1,25 @@
+"""test_outlier.py - the rule for a slow node follows the table in cases.json."""
+import time
+import unittest
+
+from cartwheel.outlier import Speed
+from scripted import new_nodes, table
+
+
+class Outliers(unittest.TestCase):
+    def test_each_case(self):
+        for case in table("outliers"):
+            speeds = [Speed() for _ in range(case["nodes"])]
+            for now, node, group, took, shunned in case["replies"]:
+                if speeds[node].take(speeds[:node] + speeds[node + 1:], group, took, now):
+                    speeds[node].shun(now)
+                self.assertEqual("".join(str(index) for index, one in enumerate(speeds) if now < one.shunned_until), shunned,
+                                 (case["name"], now))
+
+    def test_a_client_leaves_a_slow_node_within_its_region_and_returns(self):
+        for region, meanwhile in ("west", 1), ("east", 0):
+            nodes, now = new_nodes(2), time.monotonic()
+            nodes.served(nodes.given[0], "west")
+            nodes.shun(nodes.given[0], now)
+            nodes.served(nodes.given[1], region)
+            self.assertEqual([nodes.given.index(nodes.first([], now + later)) for later in (19, 21)], [meanwhile, 0])
