@@ -198,12 +198,13 @@ export class Turns {
     let [took, limit] = [now() - began, until - began];
     if (isLarge) {
       this.#quickest = Math.min(this.#quickest, took);
-      [took, limit] = [took - this.#quickest, this.#quickest + limit / LARGE_SHARE];
+      const spare = Math.max(limit / 2 - this.#quickest, this.#quickest / 4); // A queue leaves it half of its time.
+      [took, limit] = [took - this.#quickest, Math.min(this.#quickest + limit / LARGE_SHARE, spare)];
     }
     if (!isLarge || took <= limit) {
       const step = 4 * took <= limit ? 1 : 2 * took <= limit ? 1 / 8 : 0;
       this.#window = Math.min(this.#window + own * Math.max(step, Math.min(own / this.#window, 1)), IN_FLIGHT);
-    } else if (this.#places > IN_FLIGHT_MIN * own) {
+    } else if (this.#places >= IN_FLIGHT_MIN * own) {
       this.shed(began);
     } else { // This client has made no queue, so the cluster has become slower.
       this.#quickest += took / 4;

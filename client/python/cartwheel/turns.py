@@ -101,11 +101,12 @@ class Turns(Generic[C]):
             self.progress = now
             if own > 1:
                 self._quickest = min(self._quickest, took)
-                took, limit = took - self._quickest, self._quickest + limit / LARGE_SHARE
+                spare = max(limit / 2 - self._quickest, self._quickest / 4)  # A queue leaves it half of its time.
+                took, limit = took - self._quickest, min(self._quickest + limit / LARGE_SHARE, spare)
             if own == 1 or took <= limit:
                 step = 1 if 4 * took <= limit else 0.125 if 2 * took <= limit else 0
                 self.window = min(self.window + own * max(step, min(own / self.window, 1)), IN_FLIGHT)
-            elif flying > IN_FLIGHT_MIN * own:
+            elif flying >= IN_FLIGHT_MIN * own:
                 self._shrink(began, now, flying, IN_FLIGHT_MIN)
             else:  # This client has made no queue, so the cluster has become slower.
                 self._quickest += took / 4

@@ -40,6 +40,19 @@ test("large writes that have waited long halve the bytes in flight, and their re
   assert.equal(fill(turns, { sends }), 8);
 });
 
+test("a queue leaves a large write half of its time", (t) => {
+  let time;
+  t.mock.method(performance, "now", () => time);
+  for (const [quickest, count] of [[600, 1], [1100, 4]]) {
+    const [turns, sends] = [new Turns(), 2 ** 20];
+    const flying = [{ sends }, { sends }];
+    flying.forEach((turn) => turns.take(turn));
+    for (time of [quickest, 1200]) turns.served({ sent: sends, began: 0, until: 2000 });
+    flying.forEach((turn) => turns.end(turn));
+    assert.equal(fill(turns, { sends }), count);
+  }
+});
+
 test("a large write that times out leaves room for small calls", () => {
   const turns = new Turns();
   turns.take({ sends: 2 ** 20 });

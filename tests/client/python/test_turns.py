@@ -59,6 +59,13 @@ class Window(unittest.TestCase):
                 sizes.append(turns.window)
             self.assertEqual(sizes, windows)
 
+    def test_a_queue_leaves_a_large_write_half_of_its_time(self):
+        for quickest, window in (0.6, 64), (1.1, 256):
+            turns = Turns()
+            for took in quickest, 1.2:
+                turns.take("ok", 0, 2, took, 128, 2**20)
+            self.assertEqual(turns.window, window)
+
     def test_the_value_of_a_set_takes_its_places_before_the_read(self):
         unused = self.enterContext(socket.socket())
         unused.bind(("127.0.0.1", 0))
