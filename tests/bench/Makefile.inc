@@ -76,6 +76,7 @@ EXTRA_DIST += \
 	%D%/owners.py \
 	%D%/peak.py \
 	%D%/peak_load.py \
+	%D%/peak_pages.mjs \
 	%D%/peak_pages.py \
 	%D%/plots.py \
 	%D%/pump.py \

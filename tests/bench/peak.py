@@ -7,7 +7,8 @@ Environment: CARTWHEEL is the node's program, and BENCH_BEFORE another one; each
 is the length of a step, and all other lengths follow it. ROUNDS (4) is the number of trials with a killed node. SLOW (400)
 is the microseconds that slow.c adds to each read of the store, so that the clients can offer five times the capacity.
 Raise it if they are reported to be late. LOG_RATE (20) is the number of large values that each node's log takes in a
-second. With BURSTS=only it prints nothing but the second table, and writes no file.
+second. LINK_MBIT (50) is the speed of each node's link in the rows for a short link, which need a network namespace. With
+BURSTS=only it prints nothing but the second table, and writes no file. Any other BURSTS is a pattern for that table's rows.
 """
 import contextlib
 import gc
@@ -24,19 +25,24 @@ from pathlib import Path
 from typing import Iterator, NamedTuple, Sequence
 from unittest import mock
 
+import network  # type: ignore[import]
+import node_packages  # type: ignore[import]
 import scale
 from churn_plot import COLOURS, GAP_X, GAP_Y, GRID, HEIGHT, LEFT, SHADE, TOP, WIDTH, marks, text
 from peak_load import Clients, Native, Result, Shop
-from peak_pages import HttpPages, PythonPages, RedisPages
+from peak_pages import HttpPages, NodePages, PythonPages, RedisPages
 from pump import percentile
 
 SECONDS = float(os.environ.get("SECONDS", "3"))
 ROUNDS = int(os.environ.get("ROUNDS", "4"))
 SLOW = int(os.environ.get("SLOW", "400"))
 LOG_RATE = int(os.environ.get("LOG_RATE", "20"))
+LINK_MBIT = int(os.environ.get("LINK_MBIT", "50"))
+BURSTS = os.environ.get("BURSTS", "")
 NATIVE, SHOP, POOL = "gets and puts", "the shop's mix", "a pool of workers"
-LARGE = {f"{name}, {way}": (size, way) for name, size in (("100 KB", 100_000), ("1 MB", 1_000_000))
-         for way in ("Redis", "HTTP", "Python")}
+WAYS = ("Redis", "HTTP", "Python", "Node.js")
+SHORT_LINK = {f"1 MB, short link, {way}": (1_000_000, way) for way in WAYS}
+LARGE = {f"{name}, {way}": (size, way) for name, size in (("100 KB", 100_000), ("1 MB", 1_000_000)) for way in WAYS} | SHORT_LINK
 NODES, GATEWAYS, PARTITIONS, CLIENTS = 3, 3, 256, 64
 FACTORS = (0.5, 1, 2, 3, 5)
 BURST = ((0.5, SECONDS / 3), (3, SECONDS * 4 / 3), (0.5, SECONDS * 2))  # times the capacity, and for how long
@@ -96,8 +102,8 @@ def start_clients(stack: contextlib.ExitStack, program: Path, nodes: Sequence[sc
     if load not in LARGE:
         return Native(endpoints) if load == NATIVE else Shop(start_gateways(stack, program, nodes))
     size, way = LARGE[load]
-    if way == "Python":
-        return PythonPages(endpoints, size)
+    if way in ("Python", "Node.js"):
+        return (PythonPages if way == "Python" else NodePages)(endpoints, size)
     return (HttpPages if way == "HTTP" else RedisPages)(start_gateways(stack, program, nodes, way.lower()), size)
 
 
@@ -110,7 +116,13 @@ def rig(program: Path, load: str, slow_us: int) -> Iterator[tuple[list[scale.Nod
         slow = {"LD_PRELOAD": str(folder / "slow_flush.so"), "CARTWHEEL_FLUSH": "2",
                 "CARTWHEEL_LOG_RATE": str(LOG_RATE * LARGE[load][0])}
     with contextlib.ExitStack() as stack:
-        start = stack.enter_context(scale.cluster(NODES, PARTITIONS))
+        hosts = []
+        if load in SHORT_LINK:
+            hosts = stack.enter_context(contextlib.closing(network.Network(NODES))).hosts
+            del slow["CARTWHEEL_LOG_RATE"]
+        for host in hosts:
+            host.narrow(LINK_MBIT)
+        start = stack.enter_context(scale.cluster(NODES, PARTITIONS, hosts))
         with mock.patch.dict(os.environ, slow, CARTWHEEL=str(program)):
             nodes = [start() for _ in range(NODES)]
         scale.await_agreement(nodes, lambda: time.sleep(0.05))
@@ -238,7 +250,7 @@ def table(found: dict[str, dict[str, Figures]], recoveries: dict[tuple[str, str]
     lines = [*lines, ""] if found else []
     lines += [f"| burst | version | capacity, a second | completed in it | served {REST_SECONDS:.2g} s after it |",
               "| --- | --- | ---: | ---: | ---: |"]
-    lines += [f"| {load} | {name} | {one.capacity:,.0f} | {100 * one.during / one.capacity:.0f} % | {100 * one.after:.0f} % |"
+    lines += [f"| {load} | {name} | {one.capacity:,.{int(one.capacity < 10)}f} | {100 * one.during / one.capacity:.0f} % | {100 * one.after:.0f} % |"
               for (load, name), one in recoveries.items()]
     note = (f"One run with steps of {SECONDS:g} s and `SLOW={SLOW}`: {time.strftime('%Y-%m-%d')}, {os.cpu_count()} cores, "
             f"load average {os.getloadavg()[0]:.1f}.")
@@ -257,7 +269,23 @@ def write_page(figures: str) -> None:
     shutil.copyfile("bench-peak.svg", page.with_name("peak.svg"))
 
 
+def chosen_bursts() -> list[str]:
+    """Enters a network namespace, if the machine allows it. Says which rows it must leave out."""
+    loads = [load for load in (*LARGE, POOL) if BURSTS == "only" or re.search(BURSTS, load)]
+    if not loads:
+        sys.exit(f"BURSTS: no row matches `{BURSTS}`")
+    npm = shutil.which("npm")
+    if npm:
+        node_packages.install()  # The namespace has no way to a registry.
+    for word, obstacle in ("short link", network.enter()), ("Node.js", not npm and "npm is missing"):
+        if obstacle:
+            print(f"SKIP: rows with `{word}`: {obstacle}")
+            loads = [load for load in loads if word not in load]
+    return loads
+
+
 def main() -> None:
+    bursts = chosen_bursts()
     gc.disable()  # Its pauses would count as latency.
     descriptors = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     resource.setrlimit(resource.RLIMIT_NOFILE, (descriptors, descriptors))
@@ -267,12 +295,12 @@ def main() -> None:
     for program in filter(None, (os.environ["CARTWHEEL"], os.environ.get("BENCH_BEFORE"))):
         version = subprocess.check_output([program, "--version"], text=True).split()[1]
         programs[version + ", before" * (version in programs)] = Path(program).resolve()
-    found: dict[str, dict[str, Figures]] = {} if os.environ.get("BURSTS") == "only" else {NATIVE: {}, SHOP: {}}
+    found: dict[str, dict[str, Figures]] = {} if BURSTS else {NATIVE: {}, SHOP: {}}
     for load, builds in found.items():
         for name, path in programs.items():
             print(f"{load}, {name}", flush=True)
             builds[name] = measure(path, load)
-    recoveries = {(load, name): measure_recovery(path, load) for load in (*LARGE, POOL) for name, path in programs.items()}
+    recoveries = {(load, name): measure_recovery(path, load) for load in bursts for name, path in programs.items()}
     print("", table(found, recoveries), sep="\n")
     if not found:
         return

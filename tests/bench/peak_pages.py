@@ -2,6 +2,11 @@
 import asyncio
 import random
 import re
+import select
+import socket
+import subprocess
+import sys
+from pathlib import Path
 from typing import Iterator, Sequence
 
 import cartwheel
@@ -63,3 +68,33 @@ class PythonPages(Clients):
         for client in self.clients:
             self.loop.run_until_complete(client.close())
         self.loop.close()
+
+
+class NodePages(Clients):
+    """The same in Node.js, in a process of its own."""
+
+    def __init__(self, endpoints: Sequence[str], size: int) -> None:
+        super().__init__()
+        self.timeout_seconds, self.unread = TIMEOUT_SECONDS, b""
+        self.socket, other = socket.socketpair()
+        with other:
+            self.process = subprocess.Popen(["node", Path(__file__).with_suffix(".mjs"), str(size), f"{1000 * QUEUE_SECONDS:g}",
+                                             *endpoints], stdin=other.fileno(), stdout=other.fileno())
+        if self.socket.recv(64) != b"ready\n":
+            sys.exit("the Node.js clients have not started")
+
+    def send(self, number: int) -> None:
+        self.socket.sendall(b"%d\n" % number)
+
+    def receive(self) -> Iterator[tuple[int, bool]]:
+        if select.select([self.socket], [], [], NAP_SECONDS)[0]:
+            *lines, self.unread = (self.unread + self.socket.recv(65536)).split(b"\n")
+            yield from ((int(number), stored == b"1") for number, stored in map(bytes.split, lines) if int(number) in self.open)
+
+    def abandon(self, number: int) -> None:
+        """A promise cannot be cancelled, so its call goes on."""
+
+    def close(self) -> None:
+        self.process.kill()
+        self.process.wait()
+        self.socket.close()

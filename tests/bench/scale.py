@@ -18,9 +18,12 @@ import sys
 import tempfile
 import time
 from pathlib import Path
-from typing import Callable, Iterator, Sequence
+from typing import TYPE_CHECKING, Callable, Iterator, Optional, Sequence
 
 from cartwheel import CartwheelError, Client, Get, Put, Reply
+
+if TYPE_CHECKING:
+    from network import Host  # type: ignore[import]
 
 SIZES = [int(word) for word in os.environ.get("CLUSTERS", "10 40 100").split()]
 PARTITIONS = int(os.environ.get("RING", "4096"))
@@ -38,7 +41,7 @@ COLUMNS = ("nodes", "ready, s", "idle, % of a core", "put, µs of all nodes", "P
 class Node:
     """A process, and a client of it."""
 
-    def __init__(self, folder: Path, endpoints: Sequence[str], seed: str, partitions: int) -> None:
+    def __init__(self, folder: Path, endpoints: Sequence[str], seed: str, partitions: int, host: Optional["Host"]) -> None:
         client, peer, gossip = endpoints
         (folder / "data").mkdir(parents=True)
         config = folder / "node.conf"
@@ -52,7 +55,7 @@ class Node:
         self.client = Client(client, timeout=REQUEST_SECONDS)
         with self.log.open("wb") as log:
             self.process = subprocess.Popen([os.environ["CARTWHEEL"], "--config", config],
-                                            stdout=log, stderr=log)
+                                            stdout=log, stderr=log, preexec_fn=host.enter if host else None)
 
     def close(self) -> None:
         self.process.kill()
@@ -92,12 +95,12 @@ def free_endpoints(number: int) -> list[str]:
 
 
 @contextlib.contextmanager
-def cluster(size: int, partitions: int) -> Iterator[Callable[[], Node]]:
-    """A function that starts the next of so many nodes."""
-    endpoints = free_endpoints(3 * size)
+def cluster(size: int, partitions: int, hosts: Sequence["Host"] = ()) -> Iterator[Callable[[], Node]]:
+    """A function that starts the next of so many nodes. With `hosts`, each runs on one of them."""
+    endpoints = [f"tcp://{host.address}:{port}" for host in hosts for port in (7101, 7102, 7103)] or free_endpoints(3 * size)
     with contextlib.ExitStack() as stack:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="cartwheel-scale-")))
-        nodes = (Node(folder / f"node{i + 1}", endpoints[3 * i:3 * i + 3], endpoints[2], partitions)
+        nodes = (Node(folder / f"node{i + 1}", endpoints[3 * i:3 * i + 3], endpoints[2], partitions, hosts[i] if hosts else None)
                  for i in range(size))
         yield lambda: stack.enter_context(contextlib.closing(next(nodes)))
 

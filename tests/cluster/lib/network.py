@@ -120,6 +120,12 @@ class Host:
                 pass
         return None
 
+    def narrow(self, mbit):
+        """Gives its link this speed in both directions, with a queue of 20 ms."""
+        for device, prepare in (self.link, None), ("eth0", self.enter):
+            _run("tc", "qdisc", "replace", "dev", device, "root", "tbf", "rate", "%dmbit" % mbit, "burst", "128kb", "latency", "20ms",
+                 prepare=prepare)
+
     def delayed(self):
         """How many packets `slow` has held back."""
         queue = json.loads(_run("tc", "-s", "-j", "qdisc", "show", "dev", "eth0", prepare=self.enter))[0]
