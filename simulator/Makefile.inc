@@ -50,6 +50,7 @@ libsimulator_a_SOURCES += \
 	%D%/shop_clients.c %D%/shop_clients.h \
 	%D%/shop_history.c %D%/shop_history.h \
 	%D%/short_scenes.c %D%/short_scenes.h \
+	%D%/sick_node.c %D%/sick_node.h \
 	%D%/side_requests.c %D%/side_requests.h \
 	%D%/sim_keys.c %D%/sim_keys.h \
 	%D%/sim_node.c %D%/sim_node.h \

@@ -8,10 +8,10 @@
 #include "messages/bundle.h"
 #include "messages/memory.h"
 #include "network.h"
+#include "sick_node.h"
 #include "simulator/checkers/right_cluster.h"
 
 #define CONNECTION_BYTES 9u /* Each kind of client has another length. The first byte is 0. */
-#define RETRANSMIT_US 200000u
 #define DEAD_US 5000000u     /* A longer cut breaks a connection, as in the client's channel.c. */
 #define RECONNECT_US 40000u  /* between two attempts to connect */
 #define HANDSHAKE_FRAMES 4u  /* one after another */
@@ -111,7 +111,8 @@ static uint64_t s_travel_us (gateway_link_t *self)
     if (network_is_far (self->gateway->site, self->node))
         travel_us += sim->plan.far_delay_us;
     if (!sim->healed && scenario_chance (&sim->rng_network, sim->plan.rate[FAULT_LOSS]))
-        travel_us += RETRANSMIT_US;
+        travel_us += NETWORK_RETRANSMIT_US;
+    travel_us += sick_node_delay_us (sim, self->node);
     if (travel_us > DEAD_US)
         s_break_after (self, DEAD_US);
     return travel_us;

@@ -7,6 +7,7 @@
 #include "core/rate_limit.h"
 #include "core/ring.h"
 #include "simulator/checkers/old_peers.h"
+#include "sick_node.h"
 #include "sim_keys.h"
 
 #define SLOWER 32u /* While SLOW_LINK strikes, a wire's bandwidth is divided by this. */
@@ -133,6 +134,10 @@ static void s_dispatch (sim_t *sim, node_t *from, node_t *to, const letter_t *se
         scenario_between (&sim->rng_network, sim->plan.link_delay_us,
                           (uint64_t) sim->plan.link_delay_us + sim->plan.link_jitter_us);
     uint64_t at = sim->now_us + delay + (network_is_far (from, to) ? sim->plan.far_delay_us : 0);
+    if (from->first != to->first) {
+        at += sick_node_delay_us (sim, from);
+        at += sick_node_delay_us (sim, to);
+    }
     if (again) /* the second copy may come much later */
         at += rng_below (&sim->rng_network, rng_below (&sim->rng_network, 2) ? 1000
                                             : sim->plan.linger_us            ? sim->plan.linger_us

@@ -38,6 +38,7 @@ typedef enum {
     ACTION_PROOF,    /* the second process of a node must have ended */
     ACTION_RECONFIG, /* the operator continues command `who`, if its turn is still `life` */
     ACTION_WIPE,     /* node `who` loses its disk */
+    ACTION_STUTTER,  /* the next pause of node `who` may be due (sick_node.h) */
     ACTION_FAULT     /* fault `what` strikes */
 } action_kind_t;
 

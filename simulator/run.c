@@ -34,6 +34,7 @@
 #include "scarcity.h"
 #include "scene.h"
 #include "secret_operator.h"
+#include "sick_node.h"
 #include "simulator/checkers/tokens.h"
 #include "turn_clients.h"
 #include "user_operator.h"
@@ -91,6 +92,7 @@ static void s_act (sim_t *self, action_t *action)
     case ACTION_PROOF: disk_faults_end_clone (self, action->life); break;
     case ACTION_FAULT: faults_strike (self, (fault_t) action->what, action->life); break;
     case ACTION_WIPE: faults_wipe (self, &self->nodes[action->who]); break;
+    case ACTION_STUTTER: sick_node_stutter (self, &self->nodes[action->who]); break;
     }
     letter_destroy (&action->letter);
     if (self->score.actions > ACTIONS_MOST && !self->plan.own) /* a trial has a time limit */

@@ -138,6 +138,13 @@ typedef struct {
     uint64_t refused_us; /* after it was repeated; 0: never */
 } sent_mint_t;
 
+/*  What is wrong with a node (sick_node.h). Zeroed: nothing. */
+typedef struct {
+    uint32_t loss;      /* of a million packets, in each direction */
+    uint32_t pause_us;  /* It stands still for so long ... */
+    uint32_t period_us; /* ... in each such time. */
+} sickness_t;
+
 struct node {
     size_t index;
     size_t first;        /* the index of its node's first shard; without shards, its own */
@@ -160,6 +167,8 @@ struct node {
     fault_t kill_by;         /* KILL, POWER or STEP */
     uint64_t paused_until_us;
     uint64_t resumed_us;
+    sickness_t sickness;
+    uint64_t stutter_us;   /* when its next pause begins */
     uint64_t due_check_us; /* the next run of checkers/due_times.h */
     uint32_t slowdown;     /* Each of its messages takes so many further service times. */
     uint64_t slow_until_us;
