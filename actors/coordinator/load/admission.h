@@ -8,6 +8,8 @@
  *
  *  The delay is the shortest answer time of the last 100 ms, because a burst is over by then and a
  *  standing queue is not. Above ADMISSION_TARGET_US the limit falls in proportion; else it rises.
+ *
+ *  overload.h does not replace this: a fast node serves a full table well within the time-out.
  */
 #ifndef CARTWHEEL_ADMISSION_H
 #define CARTWHEEL_ADMISSION_H

@@ -1,9 +1,8 @@
 /*  test_admission.c - admission of requests while a queue persists, and after it drains. */
-#include <criterion/criterion.h>
+#include "coordinator_rig.h"
 
 #include "actors/coordinator/load/admission.h"
 
-#define MS 1000u
 #define MOST 4096u
 
 /*  A model of a node that answers one request every `each_us`, in order. A request arrives every
@@ -131,4 +130,43 @@ Test (admission, it_is_never_more_than_configured)
         if (i % 2 == 0)
             admission_note (&admission, 5000 * MS);
     }
+}
+
+/*  A whole coordinator gets twice the 10,000 reads a second that its replica serves. A queue of
+ *  limits/in_flight takes 410 ms, which is within the time-out. So overload.h refuses nothing. */
+Test (admission, it_shortens_a_queue_that_no_other_limit_does)
+{
+    enum { TURNS_COUNT = 12000, EACH_US = 100 };
+    static struct {
+        uint64_t request; /* 0: a ping */
+        uint64_t sent_us;
+    } queue[4 * TURNS_COUNT];
+    settings_t settings = drive_settings (1, 1, 1, 1);
+    settings.in_flight_count = MOST;
+    settings.timeout_ms = 1000;
+    rig_t rig;
+    rig_open_with (&rig, &settings, 1, 0);
+    const request_t get = rig_about ("get");
+    size_t first = 0, end = 0;
+    uint64_t waited_us = 0;
+    for (unsigned turn = 0; turn < TURNS_COUNT; turn++) {
+        for (unsigned i = 0; i < 2; i++) {
+            rig_ask (&rig, &get);
+            if (drive_sent_count (&rig.drive, MESSAGE_roots) > 0)
+                queue[end++].sent_us = rig.drive.now_us;
+            if (drive_sent_count (&rig.drive, MESSAGE_read) > 0) {
+                queue[end].request = rig.request;
+                queue[end++].sent_us = rig.drive.now_us;
+            }
+        }
+        rig.drive.now_us += EACH_US;
+        for (; first < end && queue[first].request == 0; first++)
+            rig_pong (&rig, 1, queue[first].sent_us, 0);
+        cr_assert_lt (first, end, "the replica is never idle");
+        rig.request = queue[first].request;
+        waited_us = rig.drive.now_us - queue[first++].sent_us;
+        rig_absent (&rig, 1);
+    }
+    cr_assert_lt (waited_us, 30 * MS, "a read waits for %u ms", (unsigned) (waited_us / MS));
+    rig_close (&rig);
 }
