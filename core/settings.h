@@ -66,6 +66,7 @@ typedef struct {
     uint32_t monitor_ms;
     uint8_t shards;  /* node/shards */
     uint8_t sharers; /* shards that divide the memory, disk and rate; 0: this process runs alone */
+    bool samples_latency;   /* actors/gossip/detector/latency_sampler.h; true in each real node */
     uint64_t lacking_bytes; /* of disk space, for the shards that were therefore not started */
 } settings_t;
 

@@ -204,7 +204,8 @@
     F (TEXT, overload, 0, LIMIT_NAME_BYTES) /* "cpu" or "disk", while it refuses requests */ \
     F (TEXT, machine, 0, LIMIT_ENDPOINT_BYTES) /* These two are as in ring_node. */ \
     F (TEXT, shard_of, 0, LIMIT_NAME_BYTES) \
-    F (BOOL, link_bound, 0, 1) /* `overload` says "cpu", but the network is short; only if true */
+    F (BOOL, link_bound, 0, 1) /* `overload` says "cpu", but the network is short; only if true */ \
+    FIELDS_SAMPLES (F) /* only if it is much slower than the others */
 
 #define FIELDS_machine_status(F, L, R) /* the machines in `status` */                      \
     F (BOOL, spread, 0, 1) /* Replicas are spread over machines. */                        \

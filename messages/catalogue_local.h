@@ -146,7 +146,8 @@
     F (U64, rtt_us, 0, UINT64_MAX)  /* of our probes; 0: none */ \
     FIELDS_MISSED (F) \
     F (U64, mark, 0, UINT64_MAX) /* the highest store_mark that the process of `stamp` has told */ \
-    F (U64, awaited, 0, UINT64_MAX) /* a ring_range_bit wherever this node awaits its hints */
+    F (U64, awaited, 0, UINT64_MAX) /* a ring_range_bit wherever this node awaits its hints */ \
+    FIELDS_SAMPLES (F)
 #define FIELDS_peer_status(F, L, R)       /* a peer, as gossip here sees it now */             \
     F (U64, node, 0, UINT64_MAX)                                                               \
     F (BOOL, reachable, 0, 1)                                                                  \
@@ -163,7 +164,8 @@
     F (U64, at_us, 0, UINT64_MAX) /* the time to which each peer's `wall_ms` refers */       \
     F (U64, purged_promise_us, 0, LIMIT_PROMISE_US) /* the highest that a member has told */ \
     F (U64, cutoff_ms, 0, UINT64_MAX) /* gossip/removal_drain.h; 0: none */ \
-    F (BOOL, returning, 0, 1) /* A member has said so since the last `peers`. */
+    F (BOOL, returning, 0, 1) /* A member has said so since the last `peers`. */ \
+    FIELDS_SAMPLES (F) /* this node's own */
 
 #define FIELDS_suspect(F, L, R) /* coordinator -> gossip here: this peer does not answer */ \
     F (U64, node, 0, UINT64_MAX)

@@ -10,6 +10,11 @@
     F (BOOL, starved, 0, 1) /* the cause of REFUSES_STALLED is a lack of CPU time */ \
     F (U8, shortage, 0, UINT8_MAX) /* shortage_t of actors/coordinator/load/overload.h */
 
+#define FIELDS_SAMPLES(F) /* a member's own samples: actors/gossip/detector/latency_sampler.h */ \
+    F (U16, probes, 0, UINT16_MAX)      /* in the last 30 s; 0: none, or not said */            \
+    F (U16, late_probes, 0, UINT16_MAX) /* of those */                                          \
+    F (U16, late_ms, 0, UINT16_MAX)     /* the longest late one in the last 10 s; 0: none */
+
 #define FIELDS_path_report(F, L, R) /* handoff -> coordinator -> gossip here, for its probes */ \
     F (U8, refuses, 0, UINT8_MAX) \
     FIELDS_MISSED (F)
@@ -27,7 +32,7 @@
     FIELDS_HINTED (F) \
     F (BOOL, returning, 0, 1) /* The sender has just started, or was paused. */
 
-#define TAIL_heartbeat(F, L, R) FIELDS_MISSED (F)
+#define TAIL_heartbeat(F, L, R) FIELDS_MISSED (F) FIELDS_SAMPLES (F)
 #define FIELDS_heartbeat(F, L, R) /* a member's probe or reply, passed on unchanged */ \
     F (U64, node, 0, UINT64_MAX)                                                       \
     F (U64, nonce, 0, UINT64_MAX)    /* of its process */                              \
@@ -42,7 +47,8 @@
 #define FIELDS_NEWS(F, L)                                             \
     F (U32, release, 0, UINT32_MAX) /* core/release.h; 0: not said */ \
     L (heartbeat, heartbeats, LIMIT_MEMBERS_COUNT) /* in a large cluster: actors/gossip/detector/probe.h */
-#define TAIL_probe(F, L, R) FIELDS_NEWS (F, L) FIELDS_MISSED (F) FIELDS_HINT_NEWS (F)
+#define TAIL_probe(F, L, R) \
+    FIELDS_NEWS (F, L) FIELDS_MISSED (F) FIELDS_HINT_NEWS (F) FIELDS_SAMPLES (F)
 #define FIELDS_probe(F, L, R) /* answered at once */                                       \
     F (U64, sent_us, 0, UINT64_MAX)                                                        \
     F (BOOL, data, 0, 1) /* the sender holds a record */                                   \
@@ -57,7 +63,8 @@
     F (U8, withheld, 0, UINT8_MAX) /* as in allowance; 0: none, or not said */ \
     FIELDS_MISSED (F) \
     L (overlap, overlaps, 1) \
-    FIELDS_HINT_NEWS (F)
+    FIELDS_HINT_NEWS (F) \
+    FIELDS_SAMPLES (F)
 #define FIELDS_probe_reply(F, L, R)                     \
     F (U64, sent_us, 0, UINT64_MAX)                     \
     F (BOOL, data, 0, 1)                                \

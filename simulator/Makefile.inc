@@ -55,6 +55,7 @@ libsimulator_a_SOURCES += \
 	%D%/sim_keys.c %D%/sim_keys.h \
 	%D%/sim_node.c %D%/sim_node.h \
 	%D%/sim_state.h \
+	%D%/slow_scene.c %D%/slow_scene.h \
 	%D%/split_brain.c %D%/split_brain.h \
 	%D%/stories.c %D%/stories.h \
 	%D%/stub_roles.c %D%/stub_roles.h \

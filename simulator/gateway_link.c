@@ -11,7 +11,7 @@
 #include "sick_node.h"
 #include "simulator/checkers/right_cluster.h"
 
-#define CONNECTION_BYTES 9u /* Each kind of client has another length. The first byte is 0. */
+#define CONNECTION_BYTES 9u  /* Each kind of client has another length. The first byte is 0. */
 #define DEAD_US 5000000u     /* A longer cut breaks a connection, as in the client's channel.c. */
 #define RECONNECT_US 40000u  /* between two attempts to connect */
 #define HANDSHAKE_FRAMES 4u  /* one after another */

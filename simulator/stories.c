@@ -25,6 +25,7 @@
 #include "scene.h"
 #include "secret_operator.h"
 #include "sim_node.h"
+#include "slow_scene.h"
 #include "tidy_scenes.h"
 #include "turn_clients.h"
 #include "twin_scenes.h"
@@ -548,6 +549,7 @@ static const story_t s_stories[] = {
     {"lazy-sessions", 0, lazy_sessions_direct},
     {"machines", 0, machine_story_direct},
     {"shards", 0, machine_story_direct_shards},
+    {"slow-node", 0, slow_scene_direct},
     {"two-clusters", 0, two_clusters_direct},
 };
 

@@ -120,6 +120,7 @@ struct coordinator {
     repair_progress_t progress; /* the latest report of anti-entropy */
     uint64_t exchanges;         /* its count at the last background tick */
     paths_t paths;
+    peer_status_t own_samples; /* has only the FIELDS_SAMPLES of this member */
     ring_survey_t survey;
     top_keys_t top_keys;
     follower_list_t followers;

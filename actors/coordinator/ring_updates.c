@@ -84,6 +84,9 @@ void ring_updates_take (coordinator_t *self, const event_t *event, effects_t *ef
         look = s_lost_sight (self, &message->peers, event->now_us);
         ring_apply_peers (self->ring, &message->peers, event->now_us);
         self->throttle.elsewhere = message->peers.withheld;
+        self->own_samples.probes = message->peers.probes;
+        self->own_samples.late_probes = message->peers.late_probes;
+        self->own_samples.late_ms = message->peers.late_ms;
     }
     if (self->ring != NULL)
         self->clocks = wall_clocks_read (self->ring, event->now_us);

@@ -104,6 +104,7 @@ void announce_peers (gossip_t *self, effects_t *effects)
     self->announce.peers_us = self->now_us + detector->count / MOMENT_PEERS * 1000;
     for (size_t i = 0; i < LISTENERS && detector->count > 0; i++) {
         message_t *message = message_new (MESSAGE_peers);
+        message->peers = (peers_t){LATENCY_REPORT_OF (&self->sampler.report)};
         message->peers.withheld = backpressure_most (&self->backpressure);
         peer_status_list_t *list = &message->peers.peers;
         list->items = memory_new (detector->count, sizeof *list->items);
@@ -120,6 +121,7 @@ void announce_peers (gossip_t *self, effects_t *effects)
                                 .missed_count = peer->missed_count,
                                 .starved = peer->starved,
                                 .shortage = peer->shortage,
+                                LATENCY_REPORT_OF (&peer->latency),
                                 .capabilities = peer->capabilities,
                                 .release = peer->release,
                                 .rtt_us = peer->distance_us,

@@ -397,6 +397,7 @@ static void s_beat (gossip_t *self, effects_t *effects)
     if (self->now_us - self->announce.ring_us >= GOSSIP_SECOND_US)
         announce_again (self, effects);
     gossip_ask_stats (self, effects);
+    latency_sampler_beat (&self->sampler, self->now_us);
     announce_peers (self, effects);
     backpressure_beat (&self->backpressure);
     old_release_beat (self);

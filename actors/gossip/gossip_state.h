@@ -93,6 +93,7 @@ struct gossip {
     cluster_state_t table; /* LOOKING, SERVING, DISSOLVING */
     path_report_t paths;   /* the coordinator's newest report */
     failure_detector_t detector;
+    latency_sampler_t sampler;
     announce_t announce;
     bootstrap_t bootstrap;
     incarnation_t incarnation;

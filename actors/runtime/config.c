@@ -540,6 +540,7 @@ config_t *config_read (const config_source_t *source, buffer_t *mistakes)
     const char *file = source->file;
     loader_t *self = memory_new (1, sizeof *self);
     self->config = memory_new (1, sizeof *self->config);
+    self->config->settings.samples_latency = true;
     self->last_line = 1;
     config_errors_init (&self->errors);
     const char *slash = strrchr (file, '/');

@@ -14,5 +14,6 @@ libcore_a_SOURCES += \
 	%D%/purge_report.c %D%/purge_report.h \
 	%D%/report.c %D%/report.h \
 	%D%/ring_survey.c %D%/ring_survey.h \
+	%D%/slow_member.c %D%/slow_member.h \
 	%D%/statistics.c %D%/statistics.h \
 	%D%/top_keys.c %D%/top_keys.h

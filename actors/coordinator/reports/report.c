@@ -17,6 +17,7 @@
 #include "margins.h"
 #include "actors/coordinator/load/paths.h"
 #include "plan.h"
+#include "slow_member.h"
 #include "actors/coordinator/warmup.h"
 #include "core/machines.h"
 #include "core/release.h"
@@ -224,6 +225,7 @@ static member_status_list_t s_member_statuses (coordinator_t *self, uint8_t refu
         GIVE (member_status, member, name, bytes_lend (members[i].name));
         GIVE (member_status, member, state, bytes_text (member_state_name (members[i].state)));
         paths_describe (self, members[i].node, member);
+        slow_member_describe (self, &members[i], member);
         GIVE (member_status, member, zone, bytes_lend (members[i].zone));
         if (ring_has_regions (ring))
             GIVE (member_status, member, region, region_shown (members[i].region));

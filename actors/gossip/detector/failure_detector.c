@@ -178,6 +178,7 @@ bool failure_detector_refuse (failure_detector_t *self, const heartbeat_t *beat)
     peer->missed_count = beat->missed_count;
     peer->starved = beat->starved;
     peer->shortage = beat->shortage;
+    peer->latency = (latency_report_t){LATENCY_REPORT_OF (beat)};
     return changed;
 }
 
@@ -439,18 +440,24 @@ bool failure_detector_returns (const watched_peer_t *peer, uint64_t now_us)
     return peer->hints.unheard || now_us < peer->hints.return_ends_us;
 }
 
-static void s_probe (const failure_detector_t *self, watched_peer_t *peer, uint64_t now_us,
-                     const probe_t *said, effects_t *effects)
+void failure_detector_send (const failure_detector_t *self, const watched_peer_t *peer,
+                            uint64_t now_us, const probe_t *said, effects_t *effects)
 {
     message_t *probe = message_new (MESSAGE_probe);
     codec_copy (&probe_schema, said, &probe->probe);
     probe->probe.sent_us = now_us;
     FAILURE_DETECTOR_TELL (self, peer, now_us, &probe->probe);
+    effects_send (effects, (address_t){.node = peer->node, .role = ROLE_GOSSIP}, &probe);
+}
+
+static void s_probe (const failure_detector_t *self, watched_peer_t *peer, uint64_t now_us,
+                     const probe_t *said, effects_t *effects)
+{
+    failure_detector_send (self, peer, now_us, said, effects);
     peer->hurried = false;
     if (peer->owed++ == 0)
         peer->owed_us = now_us;
     peer->sent_us[peer->sent++ % FAILURE_DETECTOR_PROBES] = peer->probed_us = now_us;
-    effects_send (effects, (address_t){.node = peer->node, .role = ROLE_GOSSIP}, &probe);
 }
 
 /*  A new peer, or one that answered a moment ago, is probed more often: the connection may not be

@@ -16,6 +16,7 @@
 #ifndef CARTWHEEL_FAILURE_DETECTOR_H
 #define CARTWHEEL_FAILURE_DETECTOR_H
 
+#include "latency_sampler.h"
 #include "timers.h"
 #include "core/effects.h"
 #include "core/rtt.h"
@@ -65,6 +66,7 @@ typedef struct {
     uint32_t missed_count;
     bool starved;
     uint8_t shortage;
+    latency_report_t latency;
     rtt_t rtt;
     uint64_t distance_us; /* the shorter of its last two round trips: one pause does not count */
     uint64_t stranger;    /* the nonce in the last frame that was not from the process of `stamp` */
@@ -165,6 +167,9 @@ void failure_detector_raise (failure_detector_t *self, uint64_t node, uint64_t n
                              uint64_t mark);
 /*  The highest store mark that this process of the node reported; 0: none is known. */
 uint64_t failure_detector_mark (const failure_detector_t *self, uint64_t node, uint64_t nonce);
+/*  Sends a probe whose answer the detector does not await. */
+void failure_detector_send (const failure_detector_t *self, const watched_peer_t *peer,
+                            uint64_t now_us, const probe_t *said, effects_t *effects);
 /*  Probes the node at once, without suspecting it: a slow answer has no effect. */
 void failure_detector_ask (failure_detector_t *self, uint64_t node, uint64_t now_us,
                            const probe_t *said, effects_t *effects);

@@ -26,6 +26,7 @@ static probe_t s_said (const gossip_t *self)
                      .missed_count = self->paths.missed_count,
                      .starved = self->paths.starved,
                      .shortage = self->paths.shortage,
+                     LATENCY_REPORT_OF (&self->sampler.report),
                      .capabilities = gossip_capabilities (self),
                      .release = self->release,
                      .wall_ms = self->wall_ms};
@@ -58,8 +59,10 @@ void probe_report (gossip_t *self, const path_report_t *report, effects_t *effec
 void probe_tick (gossip_t *self, effects_t *effects)
 {
     const probe_t said = s_said (self);
-    if (gossip_cluster (self) != 0)
-        failure_detector_tick (&self->detector, self->now_us, &said, effects);
+    if (gossip_cluster (self) == 0)
+        return;
+    failure_detector_tick (&self->detector, self->now_us, &said, effects);
+    latency_sampler_tick (self, &said, effects);
 }
 
 /* ---- heartbeats ---- */
@@ -81,6 +84,7 @@ static heartbeat_list_t s_heartbeats (const failure_detector_t *detector)
                                                      .missed_count = peer->missed_count,
                                                      .starved = peer->starved,
                                                      .shortage = peer->shortage,
+                                                     LATENCY_REPORT_OF (&peer->latency),
                                                      .capabilities = peer->capabilities,
                                                      .wall_ms = peer->wall_ms};
     }
@@ -179,6 +183,7 @@ static void s_note_relayed (gossip_t *self, const heartbeat_list_t *list)
                     .missed_count = (body)->missed_count,   \
                     .starved = (body)->starved,             \
                     .shortage = (body)->shortage,           \
+                    LATENCY_REPORT_OF (body),               \
                     .capabilities = (body)->capabilities,   \
                     .wall_ms = (body)->wall_ms})
 
@@ -198,6 +203,7 @@ void probe_take (gossip_t *self, const message_t *message, effects_t *effects)
                                          .missed_count = said.missed_count,
                                          .starved = said.starved,
                                          .shortage = said.shortage,
+                                         LATENCY_REPORT_OF (&said),
                                          .capabilities = said.capabilities,
                                          .release = said.release,
                                          .wall_ms = said.wall_ms,
@@ -228,6 +234,8 @@ void probe_answered (gossip_t *self, const message_t *message, effects_t *effect
 {
     const probe_reply_t *reply = &message->probe_reply;
     uint64_t node = message->from.node;
+    if (latency_sampler_take (self, node, reply))
+        return;
     failure_detector_set_release (&self->detector, node, reply->release);
     if (!s_note (self, SENDER (message, reply)))
         return;

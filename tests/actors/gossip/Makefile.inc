@@ -15,6 +15,7 @@ unit_tests += %D%/unit
 	%D%/test_incarnation.c \
 	%D%/test_join_merge.c \
 	%D%/test_joining.c \
+	%D%/test_latency_sampler.c \
 	%D%/test_leaving.c \
 	%D%/test_membership.c \
 	%D%/test_neighbours.c \

@@ -351,6 +351,38 @@ static void s_note_paths (FILE *out, const view_t *view)
         fputs (": check the peer and gossip ports between them", out);
 }
 
+/*  Returns the shard with most late probes, if the member's node is slow, and otherwise NULL. */
+static const member_status_t *s_slowest_shard (const view_t *view, const member_status_t *member)
+{
+    const member_status_t *slowest = NULL;
+    for (size_t i = 0; i < view->status_reply->members.count; i++) {
+        const member_status_t *shard = &view->status_reply->members.items[i];
+        if (shard->reachable && shard->late_probes > (slowest ? slowest->late_probes : 0) &&
+            bytes_equal (node_view_name (shard), node_view_name (member)))
+            slowest = shard;
+    }
+    return slowest;
+}
+
+static void s_note_slow (FILE *out, const view_t *view)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < view->members && count < NAMES_COUNT; i++) {
+        const member_status_t *shard = s_slowest_shard (view, view->sorted[i]);
+        if (shard == NULL)
+            continue;
+        count++;
+        fputs ("; ", out);
+        print_escaped (out, node_view_name (shard), false);
+        fprintf (out,
+                 " is much slower than the others (%u of its %u probes were late, by up to %u ms)",
+                 shard->late_probes, shard->probes, shard->late_ms);
+    }
+    if (count > 0)
+        fputs (": check its network for lost packets, and its machine for swapping or a CPU limit",
+               out);
+}
+
 /*  Names the first member that runs a release before 0.8.0, with the way to upgrade. */
 static void s_note_releases (FILE *out, const view_t *view)
 {
@@ -383,6 +415,7 @@ static void s_note (FILE *out, const view_t *view)
     if (s_name (out, view, "; overloaded: requests are refused on ", shortage_is_cpu) > 0)
         fputs (", because CPU time is short: add processors or nodes", out);
     s_note_paths (out, view);
+    s_note_slow (out, view);
     if (s_name (out, view, "; the disk is full on ", s_has_full_disk) > 0)
         fputs (", so writes are refused there: free some space", out);
     if (s_name (out, view, "; disk space is short on ", s_has_low_disk) > 0)

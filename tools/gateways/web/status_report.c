@@ -126,9 +126,9 @@ static json_t *s_rate (double rate)
 /*  Describes one node. Its own figures are included only while it responds, so none are stale. */
 static json_t *s_node (const poller_t *poller, const target_t *target, const json_t *view)
 {
-    static const char *const of_member[] = {"state",    "region",     "zone",     "weight",
-                                            "slots",    "rebuilding", "overload", "machine",
-                                            "shard_of", "link_bound", NULL};
+    static const char *const of_member[] = {
+        "state",   "region",   "zone",       "weight", "slots",       "rebuilding", "overload",
+        "machine", "shard_of", "link_bound", "probes", "late_probes", "late_ms",    NULL};
     static const char *const of_status[] = {
         "ready",        "uptime",      "version",     "hints",         "keys",
         "unreadable",   "unwritable",  "spare_reads", "spare_writes",  "paused",

@@ -235,3 +235,15 @@ Test (health, an_old_release_is_named_with_the_way_to_upgrade)
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++)
         s_check (&cases[i]);
 }
+
+Test (health, a_slow_node_is_named_once_and_keeps_the_verdict)
+{
+    s_check (&(health_case_t){
+        HEALTH_FINE,
+        "healthy: cluster three, 3 of 3 nodes reachable; node3 is much slower than the others "
+        "(14 of its 71 probes were late, by up to 620 ms): check its network...",
+        CALM,
+        .members = {[2] = UP (.probes = 80, .late_probes = 9, .late_ms = 210),
+                    [3] = UP (.shard_of = TEXT ("node3"), .probes = 71, .late_probes = 14,
+                              .late_ms = 620)}});
+}

@@ -11,6 +11,9 @@ interface NodeStatus {
     fault?: string;
     overload?: string;
     link_bound?: boolean;
+    probes?: number;
+    late_probes?: number;
+    late_ms?: number;
     state?: string;
     region?: string;
     zone?: string;

@@ -30,6 +30,8 @@ function stateOf (node)
         return ['busy', node.state];
     if (node.rebuilding)
         return ['warn', 'rebuilding'];
+    if (node.ready && node.late_probes)
+        return ['warn', `slow: ${node.late_probes} of ${node.probes} probes late`];
     return node.ready ? ['good', 'up'] : ['warn', 'not ready'];
 }
 

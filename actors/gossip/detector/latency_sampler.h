@@ -1,0 +1,54 @@
+/*  latency_sampler.h - counts the late probes that are this member's own fault.
+ *
+ *  A node that loses packets is late toward all peers, and a healthy node only toward that one. So
+ *  a member probes other nodes of its region, and leaves its worst one or two out of the count.
+ *  Probes and heartbeats spread the result; actors/coordinator/reports/slow_member.h compares it.
+ *
+ *  The failure detector's probes are too few for that, and their fixed period can miss each pause
+ *  of a node that stutters. These *samples* go at random times, one at a time: about one a second,
+ *  and ten after a sign of trouble. One that this member sends late counts as late too. The failure
+ *  detector sees none of them.
+ */
+#ifndef CARTWHEEL_LATENCY_SAMPLER_H
+#define CARTWHEEL_LATENCY_SAMPLER_H
+
+#include "core/effects.h"
+
+#define LATENCY_SAMPLER_COUNT 256u
+
+typedef struct gossip gossip_t;
+
+/*  FIELDS_SAMPLES of messages/catalogue_probe.h. */
+typedef struct {
+    uint16_t probes, late_probes, late_ms;
+} latency_report_t;
+
+/*  Initializes those fields from any record that has them. */
+#define LATENCY_REPORT_OF(from) \
+    .probes = (from)->probes, .late_probes = (from)->late_probes, .late_ms = (from)->late_ms
+
+typedef struct {
+    uint64_t at_us;
+    uint32_t target;  /* a hash of the name of the probed node; 0: this member sent it late */
+    uint16_t late_ms; /* the time that it took; 0: it was timely */
+} latency_sample_t;
+
+/*  It begins zeroed. */
+typedef struct {
+    latency_sample_t samples[LATENCY_SAMPLER_COUNT]; /* a ring buffer */
+    size_t taken;                                    /* samples so far */
+    uint64_t due_us;   /* the next sample, or the end of the wait for `asked`; 0: not set */
+    uint64_t asked;    /* the member that owes an answer; 0: none */
+    uint64_t sent_us;  /* of that probe */
+    uint64_t alert_us; /* Samples are frequent until then. */
+    latency_report_t report;
+} latency_sampler_t;
+
+/*  Sends a sample if one is due, and sets the next tick. `said` is what a probe reports. */
+void latency_sampler_tick (gossip_t *self, const probe_t *said, effects_t *effects);
+/*  Call with each probe_reply. Returns true if it answers the open sample. */
+bool latency_sampler_take (gossip_t *self, uint64_t node, const probe_reply_t *reply);
+/*  Renews `report`. Call once a second. */
+void latency_sampler_beat (latency_sampler_t *self, uint64_t now_us);
+
+#endif

@@ -1,0 +1,39 @@
+/*  test_latency_sampler.c - which samples count. The story `slow-node` tests how they are taken. */
+#include <criterion/criterion.h>
+
+#include "actors/gossip/detector/latency_sampler.h"
+
+#define SECOND_US UINT64_C (1000000)
+
+/*  Adds ten samples of the first second, and renews the report. */
+static void s_sample (latency_sampler_t *sampler, uint32_t target, unsigned late)
+{
+    for (unsigned i = 0; i < 10; i++)
+        sampler->samples[sampler->taken++] =
+            (latency_sample_t){SECOND_US, target, i < late ? 200 : 0};
+    latency_sampler_beat (sampler, SECOND_US);
+}
+
+Test (latency_sampler, the_worst_nodes_are_left_out)
+{
+    latency_sampler_t sampler = {0};
+    s_sample (&sampler, 1, 9);
+    cr_assert_eq (sampler.report.probes, 0, "either of two nodes may be at fault");
+    s_sample (&sampler, 3, 0);
+    cr_assert (sampler.report.probes == 10 && sampler.report.late_probes == 0);
+    s_sample (&sampler, 5, 8);
+    cr_assert (sampler.report.probes == 10 && sampler.report.late_ms == 0);
+    s_sample (&sampler, 7, 3);
+    cr_assert (sampler.report.probes == 20 && sampler.report.late_probes == 3);
+}
+
+Test (latency_sampler, own_delays_count_until_they_are_old)
+{
+    latency_sampler_t sampler = {0};
+    s_sample (&sampler, 0, 10);
+    cr_assert (sampler.report.late_probes == 10 && sampler.report.late_ms == 200);
+    latency_sampler_beat (&sampler, 12 * SECOND_US);
+    cr_assert (sampler.report.late_probes == 10 && sampler.report.late_ms == 0);
+    latency_sampler_beat (&sampler, 32 * SECOND_US);
+    cr_assert_eq (sampler.report.probes, 0);
+}
