@@ -259,8 +259,13 @@ stamp_t attempts_stamp (const coordinator_t *self, const operation_t *operation,
     uint32_t age_ms;
     stamp_t stamp = ring_stamp (self->ring, node, now_us, &age_ms);
     if (patience_ms != NULL) {
-        uint64_t patience =
-            (operation->deadline_us - operation->began_us) / 1000 + STAMP_SLACK_MS + age_ms;
+        /* After a plain write's `until`, its client may have gone on at another node. */
+        uint64_t end_us = operation->deadline_us;
+        if (operation->paxos == NULL && operation->until_ms > 0 &&
+            operation->until_ms < end_us / 1000)
+            end_us = operation->until_ms * 1000;
+        end_us = end_us > operation->began_us ? end_us : operation->began_us;
+        uint64_t patience = (end_us - operation->began_us) / 1000 + STAMP_SLACK_MS + age_ms;
         *patience_ms = patience < UINT32_MAX ? (uint32_t) patience : UINT32_MAX;
     }
     /* The stamp can be later than the start of the operation. Clocks run at the same speed, so the
