@@ -235,7 +235,7 @@ cw_status_t cw_get (cw_client_t *self, const void *key, size_t key_size,
  *  context. `options` may point into `result`, so one result can carry a chain of puts. `result`
  *  may be NULL.
  *
- *  If no reply arrives, the client resends the put to the same node, then to the next. Each try has
+ *  If its node fails, the client resends the put, to the same node or to the next one. Each try has
  *  the same put_id and context, so a read returns the value once while it is live. After
  *  CW_UNKNOWN, either read first, or repeat the call with the same options->put_id. */
 cw_status_t cw_put (cw_client_t *self, const void *key, size_t key_size, const void *value,

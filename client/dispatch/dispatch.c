@@ -3,7 +3,7 @@
  *
  *      state   entered by                 what holds
  *      ready   _begin, DISPATCH_RETRY     No try is under way. `status` is the latest outcome.
- *      held    _prepare, _choose, _route  `link` and the time of the try are set.
+ *      held    _prepare, _choose, _route  `link` and `patience` are set.
  *      flying  _encode                    The node may carry out the request.
  *      paused  DISPATCH_PAUSE             A round has failed, and the job persists.
  *      ended   _take_reply, DISPATCH_END  _conclude gives the status, and frees `message`.
@@ -37,27 +37,16 @@
 #include "client/routing/usual_node.h"
 #include "value_limit.h"
 
-/*  The time-out is divided among this many nodes at most. Shorter tries would fail on a slow
- *  cluster. */
-#define SHARES_COUNT 3u
-/*  The limit of the first tries if other nodes remain. It is a node's default time-out. */
-#define FIRST_TRY_MS 1000u
+#define TARGET_MAX_MS 1000u /* of `try_ms`, with several nodes */
 /*  A call tries at most this many nodes beyond those of cw_new. Without the limit, one refusal in a
  *  large overloaded cluster could cause a thousand more requests. */
 #define EXTRA_NODES_COUNT 8u
-/*  A round of `overloaded` makes a client *wary* for WARY_MS: its blocking calls make longer tries.
+/*  A round of `overloaded` makes a client *wary* for WARY_MS: it hedges no reads.
  *  After a second round in that time it is *crowded*: one such refusal speaks for all nodes, until
  *  none has come for CROWDED_MS. The client's `wary_ms` and `crowded_ms` are when these end. */
 #define CROWDED_MS 2000u
 #define WARY_MS 4000u
-#define REST_MS 500u            /* the mean of dispatch_rest_ms at most */
-#define UPLOAD_BYTES_A_MS 1000u /* the slowest link that is not taken for a silent node */
-
-/*  Returns true for the job of a blocking call, from its first dispatch_route on. */
-static bool s_is_blocking (const dispatch_t *job)
-{
-    return job->share_ms > 0;
-}
+#define REST_MS 500u /* the mean of dispatch_rest_ms at most */
 
 static bool s_is_success (cw_status_t status)
 {
@@ -81,21 +70,27 @@ void dispatch_refuse (dispatch_t *job, cw_status_t status, reason_t reason, cons
 
 /*  Makes the node that has served the job the current one, to which new jobs go. An owner does not
  *  become current, or a key's coordinator would keep changing. Nor does a node that a gateway has
- *  left since the try began. A node that was slow to decide keeps its jobs, but gets no others. */
-static void s_note_served (const dispatch_t *job, cw_client_t *client, bytes_t region)
+ *  left since the try began. */
+static void s_note_served (const dispatch_t *job, cw_client_t *client, bytes_t region,
+                           size_t reply_bytes)
 {
     size_t current = client->current;
     uint64_t now_ms = client->links[job->link].answered_us / 1000;
     if (job->is_turn_step)
         return;
-    if (s_is_blocking (job) && job->began_ms < client->wary_ms &&
-        2 * (now_ms - job->began_ms) > job->share_ms)
-        client->wary_ms = now_ms + WARY_MS; /* The nodes are still busy. */
+    bool small = job->key.size > 0 && job->kind != TRY_LARGE && reply_bytes < PATIENCE_LARGE_BYTES;
+    link_t *overtaken = job->hedged.id != 0 && small ? &client->links[job->hedged.link] : NULL;
+    if (overtaken && !job->hedged.at_owner)
+        outlier_shun (&overtaken->outlier, now_ms);
+    else if (overtaken && now_ms >= overtaken->avoided_until_ms)
+        node_order_avoid (overtaken, now_ms); /* It has had less time, which proves less. */
     node_order_served (client, job->link, region);
-    if (job->owner_ms || (client->silence && job->chose_current && job->link != current))
+    if (job->at_owner || (client->silence && job->chose_current && job->link != current))
         client->current = current;
-    if (job->gathers && job->link == client->current && now_ms > job->began_ms + job->try_ms)
-        usual_node_leave (client, now_ms);
+    /* A busy key is slow at any node. */
+    if (small && !(job->gathers && owners_has_rival (client, job->key, now_ms)))
+        node_order_timed (client, job->link, job->class, (uint32_t) (now_ms - job->began_ms),
+                          now_ms);
 }
 
 /*  Keeps the strongest *absence*: a refusal's word on how likely it is that the key does not exist.
@@ -107,7 +102,7 @@ static void s_take_absence (dispatch_t *job, cw_client_t *client, bytes_t reply)
     if (!job->got_absence || absence.level < job->absence.level)
         return;
     job->absence = absence;
-    if (s_is_blocking (job))
+    if (job->blocks)
         node_order_served (client, job->link, (bytes_t){0});
 }
 
@@ -118,7 +113,7 @@ bool dispatch_take_reply (dispatch_t *job, cw_client_t *client, cw_status_t stat
     if (status != CW_OVERLOADED) /* That refusal says nothing about a majority. */
         job->late = !s_is_success (status) && refusal_reason_is_late (reply);
     if (s_is_success (status))
-        s_note_served (job, client, head->region);
+        s_note_served (job, client, head->region, reply.size);
     else if (status == CW_UNKNOWN && job->counter.needed && !job->write)
         dispatch_refuse (job, CW_UNAVAILABLE, REASON_NONE, COUNTER_NO_TICKET);
     else
@@ -136,12 +131,6 @@ void dispatch_move (cw_client_t *client)
     usual_node_leave (client, clock_now_ms ());
 }
 
-uint32_t dispatch_try_ms (size_t nodes, uint32_t timeout_ms)
-{
-    uint32_t share_ms = 1 + timeout_ms / (uint32_t) (1 + MIN (nodes, SHARES_COUNT));
-    return nodes > 1 ? MIN (share_ms, FIRST_TRY_MS) : share_ms;
-}
-
 void dispatch_begin (dispatch_t *job, cw_client_t *client, size_t nodes, bool persists,
                      uint64_t now_ms)
 {
@@ -149,8 +138,12 @@ void dispatch_begin (dispatch_t *job, cw_client_t *client, size_t nodes, bool pe
     if (job->replace && job->replace->shares_time)
         job->timeout_ms = (uint32_t) (MAX (job->replace->hot.deadline_ms, now_ms + 1) - now_ms);
     uint32_t timeout_ms = job->timeout_ms ? job->timeout_ms : (uint32_t) client->timeout_ms;
+    uint32_t span_ms = persists ? MIN (timeout_ms, (uint32_t) client->timeout_ms) : timeout_ms;
+    uint32_t try_ms = nodes > 1 ? MIN (span_ms / 4, TARGET_MAX_MS) : span_ms / 2;
     *job = (dispatch_t){.timeout_ms = job->timeout_ms,
-                        .try_ms = job->try_ms ? job->try_ms : dispatch_try_ms (nodes, timeout_ms),
+                        .try_ms = job->try_ms ? job->try_ms : 1 + try_ms,
+                        .span_ms = span_ms,
+                        .stays = job->stays,
                         .link = (uint32_t) (job->link % client->given),
                         .given_link = (uint32_t) (job->link % client->given),
                         .replace = job->replace,
@@ -176,6 +169,33 @@ bool dispatch_withdraws (dispatch_t *job)
     return true;
 }
 
+static uint32_t s_written_bytes (const request_t *request)
+{
+    return (uint32_t) (value_limit_bytes (request) + request->object.size);
+}
+
+/*  Sets what depends on the kind of the job's request. */
+static void s_classify_request (dispatch_t *job, const cw_client_t *client,
+                                const request_t *request)
+{
+    bool decided = request->decided || job->resend.conditional;
+    bool each =
+        bytes_equal (request->quorum, bytes_text ("each")) || client->quorum == CW_QUORUM_EACH;
+    job->write = HAS (request, request, put_id) || HAS (request, request, ticket) ||
+                 dispatch_restores (request);
+    job->strict = request->strict || decided;
+    job->quorum = MAX (request->r, request->w);
+    job->gathers = owners_gathers (client, request);
+    job->is_turn_step = HAS (request, request, holder);
+    job->class = (job->write ? OUTLIER_WRITE : 0u) | (decided || each ? OUTLIER_WIDE : 0u);
+    if (s_written_bytes (request) >= PATIENCE_LARGE_BYTES)
+        job->kind = TRY_LARGE;
+    else if (decided || job->is_turn_step || HAS (request, request, ticket))
+        job->kind = TRY_ONCE;
+    else
+        job->kind = job->write ? TRY_PLAIN : TRY_READ;
+}
+
 request_t *dispatch_prepare (dispatch_t *job, cw_client_t *client, data_request_t *prepared)
 {
     request_t *request = &prepared->call.request;
@@ -187,13 +207,8 @@ request_t *dispatch_prepare (dispatch_t *job, cw_client_t *client, data_request_
     }
     counter_prepare (&job->counter, client, prepared);
     job->doubtful |= resend_prepare (&job->resend, client, request);
-    job->write = HAS (request, request, put_id) || HAS (request, request, ticket) ||
-                 dispatch_restores (request);
-    job->strict = request->strict || request->decided || job->resend.conditional;
-    job->applies_once = job->resend.conditional || HAS (request, request, ticket);
+    s_classify_request (job, client, request);
     job->persists |= job->counter.needed && job->pace == PACE_SHEDS; /* as in a blocking call */
-    job->gathers = owners_gathers (client, request);
-    job->is_turn_step = HAS (request, request, holder);
     job->key = bytes_lend (request->key);
     if (job->is_turn_step)
         owners_note_turn (client, job->key, clock_now_ms ());
@@ -205,52 +220,82 @@ static uint32_t s_choose_link (const dispatch_t *job, const cw_client_t *client,
                                bool connects, uint64_t now_ms)
 {
     uint64_t asked = job->repeats ? ~node_order_bit (job->link % job->nodes) : job->asked;
+    if (job->hedged.id != 0 && job->hedged.link < job->links)
+        asked |= node_order_bit (job->hedged.link % job->nodes);
     const node_choice_t choice = {job->links, job->nodes, first, asked, connects};
     return (uint32_t) node_order_choose (client, choice, now_ms);
 }
 
-uint32_t dispatch_upload_ms (const dispatch_t *job)
+/*  Returns true if the job has a node beside the try's that is neither in `asked` nor silent. */
+static bool s_has_other (const dispatch_t *job, const cw_client_t *client, uint64_t asked)
 {
-    return job->write ? job->bytes / UPLOAD_BYTES_A_MS : 0;
+    for (size_t i = 0; i < job->nodes; i++)
+        if ((job->link >= job->links || i != job->link % job->nodes) &&
+            !(asked & node_order_bit (i)) && !silence_holds (client, &client->links[i]))
+            return true;
+    return false;
 }
 
-uint32_t dispatch_time_ms (const dispatch_t *job)
+static uint32_t s_mean_ms (const dispatch_t *job, const cw_client_t *client)
 {
-    uint32_t time_ms = job->owner_ms ? job->owner_ms : job->try_ms;
-    if (job->gathers)
-        return MAX (job->timeout_ms, time_ms);
-    /* The resend of a large value would only wait behind the first try. */
-    if (!s_is_blocking (job))
-        time_ms = MAX (time_ms, MIN (time_ms + dispatch_upload_ms (job), job->timeout_ms / 2));
-    if (job->catches_up)
-        return 2 * time_ms;
-    return job->brief_ms ? MIN (job->brief_ms + dispatch_upload_ms (job), time_ms) : time_ms;
+    return client->links[job->link].outlier.mean_ms[job->class];
 }
 
-bool dispatch_has_choice (const dispatch_t *job, const cw_client_t *client)
+/*  Decides how the try at the chosen link is watched. It writes so many bytes. */
+static void s_plan_try (dispatch_t *job, const cw_client_t *client, uint32_t bytes, uint64_t now_ms)
 {
-    return job->nodes > 1 || job->owner_ms || failover_knows_members (client);
+    bool unasked = !job->stays && s_has_other (job, client, job->asked);
+    bool learned = !job->stays && !unasked && !job->pinned && failover_knows_members (client);
+    job->patience = patience_of (job->span_ms, job->kind, bytes, s_mean_ms (job, client));
+    job->may_leave = (job->nodes > 1 || job->at_owner || learned) &&
+                     (client->silence || !job->stays) &&
+                     !silence_holds (client, &client->links[job->link]);
+    job->may_hedge = job->kind == TRY_READ && unasked && job->hedged.id == 0 &&
+                     job->status != CW_OVERLOADED && now_ms >= client->wary_ms;
+    job->is_probed = !job->may_hedge && job->key.size > 0 && (unasked || learned);
 }
 
-/*  Returns true if the job could fail over, should the node of this try fall silent. */
-static bool s_may_leave (const dispatch_t *job, const cw_client_t *client)
+bool dispatch_leaves (const dispatch_t *job, const cw_client_t *client)
 {
-    return client->silence && !job->has_left &&
-           !silence_holds (client, &client->links[job->link]) && dispatch_has_choice (job, client);
+    const link_t *link = &client->links[job->link];
+    if (!client->silence)
+        return job->may_leave && link->watch.silent_ms > job->began_ms;
+    return silence_holds (client, link) && (job->may_leave || s_has_other (job, client, 0));
 }
 
-bool dispatch_leaves (const dispatch_t *job, const cw_client_t *client, bool sent)
+void dispatch_hedge (dispatch_t *job, const cw_client_t *client)
 {
-    return job->may_leave && silence_holds (client, &client->links[job->link]) &&
-           (!sent || !job->write || job->applies_once);
+    assert (job->may_hedge && !job->write);
+    job->hedged = (dispatch_hedged_t){.id = job->id,
+                                      .number = link_number (&client->links[job->link]),
+                                      .sent_us = job->sent_us,
+                                      .until_ms = job->until_ms,
+                                      .link = job->link,
+                                      .at_owner = job->at_owner};
+    job->rerouted = true;
+    if (job->status == CW_NO_NODE)
+        job->status = CW_TIMEOUT;
+}
+
+void dispatch_unhedge (dispatch_t *job, const cw_client_t *client, uint64_t now_ms)
+{
+    job->id = job->hedged.id;
+    job->sent_us = job->hedged.sent_us;
+    job->began_ms = job->sent_us / 1000;
+    job->until_ms = job->hedged.until_ms;
+    job->link = job->hedged.link;
+    job->at_owner = job->hedged.at_owner;
+    job->hedged.id = 0;
+    s_plan_try (job, client, 0, now_ms);
+    job->may_hedge &= job->asked != 0; /* One round of hedges is enough. */
+    job->is_probed = false;            /* No probe has had the time to vouch for it. */
 }
 
 void dispatch_choose (dispatch_t *job, cw_client_t *client, const request_t *request, bool spread,
                       size_t watched, uint64_t now_ms)
 {
-    assert (!s_is_blocking (job));
-    job->brief_ms = 0;
-    if (job->owner_ms && job->repeats && direct_routing_open (client, job->link, now_ms) == 0)
+    assert (!job->blocks);
+    if (job->at_owner && job->repeats && direct_routing_open (client, job->link, now_ms) == 0)
         return;
     job->given_link = s_choose_link (
         job, client, job->asked || spread ? job->given_link : client->current, false, now_ms);
@@ -258,17 +303,11 @@ void dispatch_choose (dispatch_t *job, cw_client_t *client, const request_t *req
     job->link = job->rerouted
                     ? job->given_link
                     : (uint32_t) owners_choose (client, request, job->given_link, watched, now_ms);
-    /* A try at an owner gets a quarter of the time-out at most. So even after a repeat there, half
-     * of the time is left for the given nodes. A decided request gets no shorter try there. */
-    uint32_t timeout_ms = job->timeout_ms ? job->timeout_ms : (uint32_t) client->timeout_ms;
-    uint32_t max_ms = job->gathers ? job->try_ms : dispatch_try_ms (SHARES_COUNT, timeout_ms);
-    job->owner_ms = job->link == job->given_link ? 0 : MIN (job->try_ms, max_ms);
-    job->may_leave = s_may_leave (job, client);
-    if (job->may_leave && job->write && !job->sent && !job->applies_once)
-        job->brief_ms = silence_brief_ms (client, &client->links[job->link], now_ms);
+    job->at_owner = job->link != job->given_link;
+    s_plan_try (job, client, s_written_bytes (request), now_ms);
 }
 
-/*  Chooses a blocking call's first link, and divides its time-out among the tries. */
+/*  Chooses a blocking call's first link. */
 static void s_route_first_try (dispatch_t *job, cw_client_t *client, const call_t *call,
                                uint64_t now_ms)
 {
@@ -282,14 +321,13 @@ static void s_route_first_try (dispatch_t *job, cw_client_t *client, const call_
     job->pinned = !failover_suits (client, &call->request);
     job->unchecked =
         !client->service && !client->expected && !failover_is_for_any_member (&call->request);
-    job->share_ms = 1 + job->timeout_ms /
-                            (MIN (job->nodes, SHARES_COUNT) + (job->write || job->counter.needed));
+    job->blocks = true;
 }
 
 void dispatch_route (dispatch_t *job, cw_client_t *client, const call_t *call, uint64_t now_ms)
 {
     silence_catch_up (client, now_ms);
-    if (!s_is_blocking (job))
+    if (!job->blocks)
         s_route_first_try (job, client, call, now_ms);
     else if (job->tries > 0 && !job->repeats)
         job->link = s_choose_link (job, client, job->link + 1, true, now_ms);
@@ -297,13 +335,8 @@ void dispatch_route (dispatch_t *job, cw_client_t *client, const call_t *call, u
         job->link = (uint32_t) (job->tries % client->given);
     if (job->pinned)
         failover_end (client, &client->links[job->link], now_ms);
-    /* Later tries get their full share, in case the whole cluster is slow. */
-    bool among_first = job->tries++ <= SHARES_COUNT && job->nodes > 1;
-    job->try_ms = among_first ? MIN (job->share_ms, FIRST_TRY_MS) : job->share_ms;
-    /* Busy nodes would begin short tries, and finish none. */
-    if (now_ms < MIN (client->wary_ms, job->deadline_ms))
-        job->try_ms = MAX (job->try_ms, (uint32_t) (job->deadline_ms - now_ms) / 4 * 3);
-    job->may_leave = s_may_leave (job, client);
+    job->tries++;
+    s_plan_try (job, client, s_written_bytes (&call->request), now_ms);
 }
 
 /*  Returns true if the request needs the node's limit on values, its clock or its abilities. */
@@ -316,8 +349,30 @@ static bool s_needs_greeting (const dispatch_t *job, cw_client_t *client, link_t
     return greeting_precedes_get (link, request);
 }
 
+/*  Sets the times of a try that is sent now, in the job and in its request. */
+static void s_limit_try (dispatch_t *job, const cw_client_t *client, request_t *request,
+                         uint64_t now_ms, uint64_t deadline_ms)
+{
+    const link_t *link = &client->links[job->link];
+    uint64_t resend_ms = job->patience.silent_ms;
+    job->until_ms = MIN (now_ms + job->span_ms, deadline_ms);
+    job->binds_ms = 0;
+    envelope_limit (request, job->write, link, now_ms, job->until_ms);
+    if (job->kind != TRY_PLAIN || job->stays)
+        return;
+    if (job->until_ms == deadline_ms && deadline_ms > now_ms + 2 * resend_ms &&
+        s_mean_ms (job, client) <= resend_ms)
+        job->until_ms -= resend_ms;
+    job->binds_ms = job->nodes > 1 || job->may_leave
+                        ? MIN (now_ms + job->patience.hedge_ms, job->until_ms)
+                        : job->until_ms;
+    /* A `replace` has a lease, which is shorter still. The node computes it from `until`. */
+    if (HAS (request, request, until) && !request->replace)
+        request->until = MIN (request->until, link_clock (link, job->binds_ms));
+}
+
 bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request, uint64_t now_ms,
-                      uint64_t until_ms, buffer_t *buffer)
+                      uint64_t deadline_ms, buffer_t *buffer)
 {
     link_t *link = &client->links[job->link];
     bool large = value_limit_bytes (request) >= VALUE_LIMIT_LEAST_BYTES;
@@ -330,7 +385,7 @@ bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request, 
     envelope_quorum (client, request);
     greeting_state_intent (link, request);
     resend_set_again (&job->resend, client, request, job->doubtful);
-    envelope_limit (request, job->write, link, now_ms, until_ms);
+    s_limit_try (job, client, request, now_ms, deadline_ms);
     buffer_trim (buffer);
     char message[CALL_MESSAGE_CHARS];
     if (large && value_limit_refuses (request, link->value_bytes, message))
@@ -344,12 +399,6 @@ bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request, 
 }
 
 /* ---- a failed try ---- */
-
-/*  Returns true if the try had less than its usual time, so as to leave a silent node early. */
-static bool s_is_brief_try (const dispatch_t *job)
-{
-    return job->brief_ms > 0 && job->brief_ms < job->try_ms;
-}
 
 /*  Counts the silent nodes as asked, unless all are silent. Returns the number of the others. */
 static uint32_t s_skip_silent (dispatch_t *job, const cw_client_t *client)
@@ -382,25 +431,13 @@ static dispatch_step_t s_ask_another_about_absence (dispatch_t *job, const cw_cl
                                                                                : DISPATCH_END;
 }
 
-/*  Decides whether the next try repeats this one at the same node. */
-static void s_plan_repeat (dispatch_t *job, const cw_client_t *client, bool in_doubt, bool slow)
-{
-    bool leaves = silence_holds (client, &client->links[job->link]);
-    /* A decided request has had all the time that its node could use. */
-    bool exhausted = job->gathers && slow;
-    job->repeats = in_doubt && !job->repeats && !leaves && !exhausted;
-    job->catches_up = job->repeats && s_is_brief_try (job);
-    job->rerouted |= !leaves; /* After a silent owner, the next owner is as good as any node. */
-    job->has_left |= leaves;
-}
-
 /*  Lets other jobs avoid the node. Many tries that fail together count as one failure. */
 static void s_note_node_failure (const dispatch_t *job, cw_client_t *client, const char *reason,
                                  uint64_t now_ms)
 {
-    if (job->links <= 1 && !job->owner_ms)
+    if (job->links <= 1 && !job->at_owner)
         return; /* There is no other node. */
-    if (s_is_blocking (job) ? job->repeats : node_order_is_avoided (client, job->link, now_ms))
+    if (job->blocks ? job->repeats : node_order_is_avoided (client, job->link, now_ms))
         return;
     node_order_failed (client, job->link, reason, now_ms);
     direct_routing_doubt (client);
@@ -434,14 +471,11 @@ static round_state_t s_classify_round (const dispatch_t *job, const cw_client_t 
 }
 
 /*  Counts the try's node as asked in this round, and returns the next step. */
-static dispatch_step_t s_advance_round (dispatch_t *job, const cw_client_t *client, bool slow)
+static dispatch_step_t s_advance_round (dispatch_t *job, const cw_client_t *client)
 {
     job->asked |= node_order_bit (job->link % job->nodes);
     uint32_t awake = s_skip_silent (job, client);
     assert (awake > 0 && awake <= job->nodes);
-    uint32_t max_ms = job->persists ? (uint32_t) client->timeout_ms : LIMIT_TIMEOUT_MS;
-    if (slow && s_has_asked_all (job) && job->try_ms < max_ms)
-        job->try_ms *= 2;
     if (job->repeats)
         return DISPATCH_RETRY;
     /* Without a refusal that says otherwise, mostly silent nodes mean a lost majority. */
@@ -458,22 +492,24 @@ static dispatch_step_t s_advance_round (dispatch_t *job, const cw_client_t *clie
 }
 
 /*  Decides what follows a failed try. `in_doubt` says that the try may have stored something, and
- *  `slow` that it has used most of its time. */
+ *  `given_up` that the client has stopped waiting for it. */
 static dispatch_step_t s_after_failure (dispatch_t *job, cw_client_t *client, bool in_doubt,
-                                        bool slow, const char *reason, uint64_t now_ms)
+                                        bool given_up, const char *reason, uint64_t now_ms)
 {
     assert (job->write || !in_doubt);
     job->doubtful |= in_doubt;
-    s_plan_repeat (job, client, in_doubt, slow);
+    bool silent = silence_holds (client, &client->links[job->link]);
+    job->repeats = in_doubt && !job->repeats && !silent && !given_up;
+    job->rerouted |= !silent; /* After a silent owner, the next owner is as good as any node. */
     s_note_node_failure (job, client, reason, now_ms);
     if (job->absence.level != ABSENCE_UNSAID)
         return s_ask_another_about_absence (job, client, now_ms);
     /* A failure at an owner uses up no try at another given node. */
-    if (job->owner_ms && (job->link >= job->links || !job->gathers)) {
+    if (job->at_owner && (job->link >= job->links || !job->gathers)) {
         job->refusals = 0;
         return DISPATCH_RETRY;
     }
-    return s_advance_round (job, client, slow);
+    return s_advance_round (job, client);
 }
 
 /*  Limits the resends after `overloaded`, which would multiply the load. */
@@ -495,13 +531,12 @@ dispatch_step_t dispatch_after_refusal (dispatch_t *job, cw_client_t *client, ui
     assert (!s_is_success (job->status) && job->message);
     if (job->got_absence)
         return s_ask_another_about_absence (job, client, now_ms);
-    /* A node that took most of the try is slow or starting, and is asked again. So is one that has
-     * timed out in a try that was shorter than `share_ms`. */
-    bool node_timed_out = job->status == CW_TIMEOUT || job->status == CW_UNKNOWN;
+    /* A node that took most of the try is slow or starting, and is asked again. So is one that a
+     * plain write has reached too late. */
     bool slow = 2 * now_ms > job->began_ms + job->until_ms ||
-                (node_timed_out && job->try_ms < job->share_ms);
+                (job->status == CW_OVERLOADED && job->binds_ms > 0 && now_ms >= job->binds_ms);
     bool in_doubt = job->write && job->status == CW_UNKNOWN;
-    bool excused = !job->pinned && !job->owner_ms &&
+    bool excused = !job->pinned && !job->at_owner &&
                    failover_excuses (client, &client->links[job->link], job->reason);
     /* An `unknown` and its repeat at the same node count as one refusal. */
     job->refusals += !excused && !slow && (!in_doubt || job->repeats);
@@ -510,7 +545,7 @@ dispatch_step_t dispatch_after_refusal (dispatch_t *job, cw_client_t *client, ui
      * refuses the token. */
     if (job->persists && job->status != CW_INTERNAL && job->status != CW_FORBIDDEN)
         job->refusals = 0;
-    dispatch_step_t step = s_after_failure (job, client, in_doubt, slow, job->message, now_ms);
+    dispatch_step_t step = s_after_failure (job, client, in_doubt, false, job->message, now_ms);
     return job->status == CW_OVERLOADED ? s_limit_resends (job, client, step, now_ms) : step;
 }
 
@@ -549,11 +584,13 @@ dispatch_step_t dispatch_after_loss (dispatch_t *job, cw_client_t *client, bool 
         timed_out = false;
     if (!sent && link_number (link) == 0)
         silence_note (client, link);
-    /* A node that has answered pings gets the repeat of a brief try, and causes no failover yet. */
-    bool fails = timed_out && (!s_is_brief_try (job) || silence_holds (client, link));
+    /* A node that still finishes probes has only lost this request, and causes no failover. */
+    bool works = link->watch.proven_ms > job->began_ms &&
+                 now_ms < link->watch.proven_ms + job->patience.silent_ms;
+    bool fails = timed_out && !works;
     if (fails)
         link->silent = link_number (link);
-    if (fails && job->owner_ms)
+    if (fails && job->at_owner)
         link->measured = link->greeted = 0; /* The owner must answer a new greeting. */
     /* A mere connection to a node that the caller has not named does not count as reaching it. */
     bool stranger = job->link >= client->given || (link->failover.away && !link->failover.proven);
@@ -572,7 +609,7 @@ dispatch_step_t dispatch_after_loss (dispatch_t *job, cw_client_t *client, bool 
 
 uint32_t dispatch_rest_ms (const dispatch_t *job, const cw_client_t *client, uint64_t now_ms)
 {
-    if (!s_is_blocking (job) || now_ms >= MIN (client->crowded_ms, job->deadline_ms))
+    if (!job->blocks || now_ms >= MIN (client->crowded_ms, job->deadline_ms))
         return 0;
     uint32_t mean_ms = (uint32_t) MIN (job->timeout_ms / 4, REST_MS);
     uint64_t rest_ms = mean_ms / 2 + client->id % (mean_ms + 1); /* Clients differ in their ids. */
@@ -613,7 +650,7 @@ static failure_t s_classify_failure (const dispatch_t *job, bool doubt)
 static void s_explain (const dispatch_t *job, const link_t *link, bool doubt,
                        char message[CALL_MESSAGE_CHARS])
 {
-    bool advises = s_is_blocking (job);
+    bool advises = job->blocks;
     const char *failure = link_failure (link);
     const char *why = job->message ? job->message : "no answer came in time";
     char within[32] = "";
@@ -666,9 +703,9 @@ cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client,
     if (job->gathers && job->status == CW_CHANGED)
         owners_note_rival (client, routing_table_digest (job->key), job->began_ms);
     /* No code runs between two blocking calls, so a due `status` or `ring` is sent now. */
-    if (s_is_blocking (job) && served && !job->pinned)
+    if (job->blocks && served && !job->pinned)
         failover_tend (client, link, true, job->began_ms);
-    if (s_is_blocking (job) && client->direct) {
+    if (job->blocks && client->direct) {
         if (served)
             direct_routing_served (client, job->link, job->write, link->answered_us - job->sent_us);
         direct_routing_ask (client, job->link, served ? link->answered_us / 1000 : clock_now_ms ());

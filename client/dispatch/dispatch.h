@@ -5,10 +5,11 @@
  *  later try. The job as a whole then ends as `unknown`. Only `ok` and `changed` settle the earlier
  *  tries of a conditional write.
  *
- *  A gateway's read, conditional write or increment leaves a silent node (silence.h) at once. Any
- *  other write must outwait its `until`, or a node that wakes up could store it after later writes.
- *  So the first try of such a write is brief. A gateway's decided request has the whole time-out in
- *  one try, because another try would begin its ballot anew. See try_queue.h for when it leaves.
+ *  A try has the job's whole deadline. It is given up earlier if its node is silent (silence.h) or
+ *  cut off (try_queue.h). A late read is *hedged*: a second node gets it too, and both are awaited.
+ *  A write never has two such tries, because the loser could undo the caller's next write. For the
+ *  same reason, a plain write has an early `until`, and is not given up before that. If it seems
+ *  lost, it is sent again shortly before the deadline.
  */
 #ifndef CARTWHEEL_CLIENT_DISPATCH_H
 #define CARTWHEEL_CLIENT_DISPATCH_H
@@ -16,6 +17,7 @@
 #include <sys/queue.h>
 
 #include "client/counter.h"
+#include "patience.h"
 #include "replace.h"
 #include "resend.h"
 
@@ -27,12 +29,21 @@ typedef enum {
     PACE_YIELDS, /* It waits behind them before its time begins. Delay shrinks the window too. */
 } dispatch_pace_t;
 
+/*  The earlier try of a hedged read. */
+typedef struct {
+    uint64_t id;     /* 0: none is awaited */
+    uint64_t number; /* of its connection */
+    uint64_t sent_us, until_ms;
+    uint32_t link;
+    bool at_owner;
+} dispatch_hedged_t;
+
 /*  A request from dispatcher_start until dispatcher_next returns it. Embed it in your struct. */
 typedef struct dispatch {
     /* Set by the caller: */
-    uint32_t timeout_ms; /* for all tries; 0 in a batch */
-    uint32_t try_ms; /* for one try, or 0 for the default; it doubles if all nodes are too slow */
-    uint32_t link;   /* with `connections`, the one to prefer; later that of the last try */
+    uint32_t timeout_ms;  /* for all tries; 0 in a batch */
+    bool stays;           /* It is meant for one node, so it is neither hedged nor probed. */
+    uint32_t link;        /* with `connections`, the one to prefer; later that of the last try */
     replace_t *replace;   /* makes a write read its context first; else NULL */
     dispatch_pace_t pace; /* A batch needs none. */
     bool small_write;     /* It fits into one place, and waits for no other job's bytes. */
@@ -44,18 +55,24 @@ typedef struct dispatch {
     absence_t absence;     /* the strongest that a refusal has told */
     /* Internal: */
     bool got_absence; /* The last reply has an absence, so its node has not failed. */
-    TAILQ_ENTRY (dispatch) queue;
+    TAILQ_ENTRY (dispatch) queue, hedges;
+    struct queue *place; /* the queue that it is in, while it is hedged */
+    dispatch_hedged_t hedged;
     uint64_t deadline_ms;
     uint32_t links, nodes; /* how many the job may use; link i leads to node i % nodes */
-    uint32_t share_ms;     /* a blocking call's full time for one try; else 0 */
-    uint32_t owner_ms;     /* the time for this try, if owners.h has chosen its link; else 0 */
-    uint32_t brief_ms;     /* a shorter time for this try, from silence_brief_ms; else 0 */
-    uint32_t given_link;   /* the given link that this try takes, unless it goes to an owner */
-    uint32_t tries;        /* Only dispatch_route counts them, so only in a blocking call. */
+    uint32_t span_ms;      /* the most for one try: the time-out, or in a bulk job the client's */
+    uint32_t try_ms;       /* A window (window.h) aims at replies within this time. */
+    try_kind_t kind;
+    patience_t patience;
+    unsigned class;      /* for outlier.h */
+    uint32_t quorum;     /* the request's own r or w; else 0 */
+    uint32_t given_link; /* the given link that this try takes, unless it goes to an owner */
+    uint32_t tries;      /* Only dispatch_route counts them, so only in a blocking call. */
     uint64_t sent_us;
     uint64_t id;       /* of the current try */
     uint64_t began_ms; /* when it was sent, or began to wait for its connection */
     uint64_t until_ms; /* when the try times out, or the job's pause ends */
+    uint64_t binds_ms; /* The try is not given up before this time. */
     uint64_t asked;    /* a bit for each node that has failed in this round */
     char *message;     /* of the last refusal; owned */
     reason_t reason;   /* likewise */
@@ -76,15 +93,16 @@ typedef struct dispatch {
     /* The job has failed for lack of time, and not of a majority. Either the last refusal has said
      * so, or none has come although most nodes answer pings. `overloaded` changes nothing here. */
     bool late;
-    bool may_leave;    /* The job has another node to go to, if this try's node falls silent. */
-    bool catches_up;   /* This try repeats a brief one at a slow node, and has double time. */
-    bool has_left;     /* It has left a silent node before. */
-    bool strict;       /* Only owners count for the request. */
-    bool applies_once; /* Its tag or ticket makes a late try harmless. */
-    bool write;        /* The present request is a write. */
-    bool sent;         /* A try of the present request has left this process. */
-    bool doubtful;     /* a try of this write has an unknown outcome */
-    bool repeats;      /* this try goes to the node of the last one, which knows the put_id */
+    bool may_leave; /* The job has another node to go to, if this try's node falls silent. */
+    bool may_hedge; /* The try is a read, and a node is left to ask. */
+    bool is_probed; /* It is any other try with a key, and a node is left to ask. */
+    bool at_owner;  /* owners.h has chosen the try's link. */
+    bool blocks;    /* It is the job of a blocking call, and dispatch_route has seen it. */
+    bool strict;    /* Only owners count for the request. */
+    bool write;     /* The present request is a write. */
+    bool sent;      /* A try of the present request has left this process. */
+    bool doubtful;  /* a try of this write has an unknown outcome */
+    bool repeats;   /* this try goes to the node of the last one, which knows the put_id */
 } dispatch_t;
 
 /*  Begins the job's first request, or the next one of a replace. `nodes` is the number of distinct
@@ -109,31 +127,24 @@ bool dispatch_take_reply (dispatch_t *job, cw_client_t *client, cw_status_t stat
 /*  Sends further jobs to the next given node that seems well. It does so once a second at most. */
 void dispatch_move (cw_client_t *client);
 
-/*  Returns the default of `try_ms`. */
-uint32_t dispatch_try_ms (size_t nodes, uint32_t timeout_ms);
-
-/*  Returns how long the request may take to reach its node. A ping would wait behind it. */
-uint32_t dispatch_upload_ms (const dispatch_t *job);
-/*  Returns the time limit of the current try. */
-uint32_t dispatch_time_ms (const dispatch_t *job);
-
-/*  Returns true if the job has another node to go to. */
-bool dispatch_has_choice (const dispatch_t *job, const cw_client_t *client);
-/*  Returns true if the current try may be given up at once, because its node is silent. `sent` says
- *  that the request has left this process. */
-bool dispatch_leaves (const dispatch_t *job, const cw_client_t *client, bool sent);
+/*  Returns true if the current try's node is silent, and the job has another one to go to. */
+bool dispatch_leaves (const dispatch_t *job, const cw_client_t *client);
+/*  Puts the current try aside in `hedged`, so that the job can begin another one. */
+void dispatch_hedge (dispatch_t *job, const cw_client_t *client);
+/*  Makes `hedged` the current try again. */
+void dispatch_unhedge (dispatch_t *job, const cw_client_t *client, uint64_t now_ms);
 
 /*  Sets the link of the next try. With `spread`, a job begins at the link that its caller chose.
  *  The try may go to an owner among the first `watched` links instead. */
 void dispatch_choose (dispatch_t *job, cw_client_t *client, const request_t *request, bool spread,
                       size_t watched, uint64_t now_ms);
-/*  Sets the link and `try_ms` of a blocking call's next try, which may go to a home of its key. */
+/*  Sets the link of a blocking call's next try, which may go to a home of its key. */
 void dispatch_route (dispatch_t *job, cw_client_t *client, const call_t *call, uint64_t now_ms);
 
-/*  Encodes a try that ends at `until_ms`. Returns false if its link has to greet the node first.
+/*  Encodes a try, and sets its times. Returns false if its link has to greet the node first.
  *  If the node would not take the request, the job is refused and the buffer is left empty. */
 bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request, uint64_t now_ms,
-                      uint64_t until_ms, buffer_t *buffer);
+                      uint64_t deadline_ms, buffer_t *buffer);
 
 typedef enum { DISPATCH_RETRY, DISPATCH_PAUSE, DISPATCH_END } dispatch_step_t;
 

@@ -5,6 +5,9 @@
  *                │   └───────┴────────┤ a try has failed
  *                └───── paused ◀──────┘ and so has each node
  *
+ *  A hedged read becomes ready again, and is also listed in `hedges`. Its earlier try returns to
+ *  `flying` if that is answered first, or if the later one fails.
+ *
  *  Each dispatcher_wake begins a pass, which reads all links and then looks for time-outs. They are
  *  judged by the time of the wake, so a caller that is slow with its results causes none.
  */
@@ -47,7 +50,7 @@ struct dispatcher {
     bool blocks;
     bool pinned, unchecked; /* as in the job of a blocking call */
     struct pollfd *items;
-    queue_t ready, paused, ended;
+    queue_t ready, paused, ended, hedges;
     size_t pending;
     admission_queue_t admission_queue;
     uint64_t answer_bytes; /* expected size of a read's reply, from recent ones */
@@ -97,6 +100,7 @@ static void s_move (queue_t *from, queue_t *to, dispatch_t *job)
 {
     TAILQ_REMOVE (from, job, queue);
     TAILQ_INSERT_TAIL (to, job, queue);
+    job->place = to;
 }
 
 static uint64_t s_deadline (const dispatcher_t *self, const dispatch_t *job)
@@ -108,8 +112,6 @@ static uint64_t s_expiry (const dispatcher_t *self, const dispatch_t *job, bool 
 {
     if (self->stopped)
         return flying && job->write ? job->until_ms : 0;
-    if (dispatch_leaves (job, self->client, flying))
-        return 0;
     return MIN (try_queue_expiry_ms (s_try_queue (self, job), job, self->client, flying),
                 s_deadline (self, job));
 }
@@ -141,6 +143,67 @@ static queue_t *s_queue (dispatcher_t *self, dispatch_t *job, dispatch_step_t st
     return &self->paused;
 }
 
+/* ---- hedges ---- */
+
+/*  Stops waiting for the earlier try of a hedged read, if there is one. */
+static void s_drop_hedged (dispatcher_t *self, dispatch_t *job)
+{
+    if (job->hedged.id != 0)
+        TAILQ_REMOVE (&self->hedges, job, hedges);
+    job->hedged.id = 0;
+}
+
+/*  Gives up the later try of a hedged read, and lets the earlier one fly again. */
+static void s_unhedge (dispatcher_t *self, dispatch_t *job)
+{
+    if (job->place != &self->ready)
+        s_end_try (self, job->place, &self->ready, job);
+    TAILQ_REMOVE (&self->ready, job, queue);
+    TAILQ_REMOVE (&self->hedges, job, hedges);
+    dispatch_unhedge (job, self->client, self->pass_ms);
+    try_queue_t *tries = s_try_queue (self, job);
+    if (self->blocks) {
+        self->links = &self->client->links[job->link];
+        tries->number = job->hedged.number;
+    }
+    dispatch_t *later = try_queue_find (tries, job->id);
+    if (later)
+        TAILQ_INSERT_BEFORE (later, job, queue);
+    else
+        TAILQ_INSERT_TAIL (&tries->flying, job, queue);
+    tries->flying_count++;
+    self->admission_queue.tries++;
+    self->admission_queue.bytes += job->bytes;
+    self->expiry_ms = 0;
+}
+
+/*  Returns the job whose earlier try this reply serves, or NULL. A refusal only ends that try. */
+static dispatch_t *s_take_hedged (dispatcher_t *self, const link_t *link, const write_reply_t *head)
+{
+    dispatch_t *job = TAILQ_FIRST (&self->hedges);
+    for (uint64_t id = try_queue_number (head->id); job && job->hedged.id != id;)
+        job = TAILQ_NEXT (job, hedges);
+    if (!job || link != &self->client->links[job->hedged.link])
+        return NULL;
+    bool serves = bytes_equal (head->status, bytes_text ("ok")) ||
+                  bytes_equal (head->status, bytes_text ("not_found"));
+    (serves ? s_unhedge : s_drop_hedged) (self, job);
+    return serves ? job : NULL;
+}
+
+/*  Ends a failed try. The job takes `step`, unless it has an earlier try to wait for. */
+static void s_fail_try (dispatcher_t *self, queue_t *from, dispatch_t *job, dispatch_step_t step,
+                        uint64_t now_ms)
+{
+    if (job->hedged.id != 0 && job->absence.level == ABSENCE_UNSAID &&
+        job->hedged.number == link_number (&self->client->links[job->hedged.link])) {
+        s_unhedge (self, job);
+        return;
+    }
+    s_drop_hedged (self, job);
+    s_end_try (self, from, s_queue (self, job, step, now_ms), job);
+}
+
 /* ---- sending ---- */
 
 /*  Builds the job's request in `self->prepared`. */
@@ -163,8 +226,8 @@ static bool s_send (dispatcher_t *self, dispatch_t *job, request_t *request, uin
     if (tries->number == 0 || tries->number != link_number (link) ||
         (link_pollfd (link).events & POLLOUT) || !s_may_carry (self, link, true, now_ms))
         return false;
-    uint64_t until_ms = MIN (now_ms + dispatch_time_ms (job), s_deadline (self, job));
-    if (!dispatch_encode (job, self->client, request, now_ms, until_ms, &self->buffer))
+    if (!dispatch_encode (job, self->client, request, now_ms, s_deadline (self, job),
+                          &self->buffer))
         return false;
     if (self->buffer.size == 0) {
         s_end_try (self, &tries->held, &self->ended, job);
@@ -172,15 +235,15 @@ static bool s_send (dispatcher_t *self, dispatch_t *job, request_t *request, uin
     }
     if (link_submit (link, buffer_view (&self->buffer)))
         return false;
+    if (link->watch.number != tries->number) /* The handshake was the node's last word. */
+        silence_take_message (self->client, link, now_ms);
     self->client->traffic.resends += job->sent;
     job->sent = true;
     job->sent_us = now_us;
     job->id = self->client->id;
     job->began_ms = now_ms;
-    job->until_ms = until_ms;
     self->expiry_ms = MIN (self->expiry_ms, s_expiry (self, job, true));
-    self->expiry_ms = MIN (self->expiry_ms, silence_due_ms (self->client, link, now_ms));
-    self->expiry_ms = MIN (self->expiry_ms, try_queue_probe_ms (tries, job, self->client));
+    self->expiry_ms = MIN (self->expiry_ms, try_queue_look_ms (job, self->client));
     tries->flying_count++;
     s_move (&tries->held, &tries->flying, job);
     return true;
@@ -194,7 +257,8 @@ static void s_dispatch (dispatcher_t *self)
                                         &self->ended, self->stopped))) {
         uint64_t now_us = clock_now_us (), now_ms = now_us / 1000;
         bool failed = self->blocks ? job->message != NULL : job->status != CW_NO_NODE;
-        uint64_t left_ms = failed ? MIN (LEFT_MS, job->try_ms / 2) : 0;
+        uint64_t left_ms =
+            failed && job->hedged.id == 0 ? MIN (LEFT_MS, job->patience.silent_ms / 2) : 0;
         if (dispatch_withdraws (job) || now_ms + left_ms >= s_deadline (self, job)) {
             s_move (&self->ready, &self->ended, job);
             continue;
@@ -215,7 +279,7 @@ static void s_dispatch (dispatcher_t *self)
             (uint32_t) (value_limit_bytes (request) + request->context.size + job->coming_bytes +
                         (job->write || job->counter.needed ? 0 : self->answer_bytes));
         job->began_ms = now_ms;
-        job->until_ms = now_ms + dispatch_time_ms (job);
+        job->until_ms = now_ms + job->span_ms;
         self->admission_queue.tries++;
         self->admission_queue.bytes += job->bytes;
         queue_t *held = &s_try_queue (self, job)->held;
@@ -242,6 +306,7 @@ void dispatcher_start (dispatcher_t *self, dispatch_t *job)
  *  ticket. The job goes to the head of the queue, so that a ticket is used while it is fresh. */
 static void s_go_on (dispatcher_t *self, dispatch_t *job)
 {
+    s_drop_hedged (self, job);
     job->sent = false;
     job->tries = 0;
     if (job->status == CW_NO_NODE)
@@ -259,12 +324,11 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
     link_t *link = &self->client->links[job->link];
     link->answered_us = clock_now_us ();
     uint64_t now_ms = link->answered_us / 1000;
-    try_queue_take_reply (tries, job, head->status, now_ms);
+    try_queue_take_reply (tries, link, job, head->status, now_ms);
     link->silent = 0;
-    silence_take_reply (self->client, link, job->is_turn_step ? 0 : now_ms - job->began_ms, now_ms);
+    silence_take_reply (self->client, link, now_ms);
     if (head->clock > 0)
         link_set_clock (link, head->clock, job->began_ms);
-    queue_t *next = &self->ended;
     if (!self->blocks) /* In a blocking call, `prepared` still holds the request. */
         s_prepare (self, job);
     cw_status_t status = call_read (&self->prepared->call, head, reply, self->message);
@@ -284,28 +348,39 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
             self->answer_bytes = (3 * self->answer_bytes + reply.size) / 4;
         self->pause_ms = PAUSE_MS;
     }
-    if (ends || self->prepared->call.is_void)
+    if (ends || self->prepared->call.is_void) {
         s_note_progress (self, now_ms);
-    else
-        next = s_queue (self, job, dispatch_after_refusal (job, self->client, now_ms), now_ms);
-    s_end_try (self, &tries->flying, next, job);
-    return next == &self->ended;
+        s_end_try (self, &tries->flying, &self->ended, job);
+    } else
+        s_fail_try (self, &tries->flying, job, dispatch_after_refusal (job, self->client, now_ms),
+                    now_ms);
+    return job->place == &self->ended;
 }
 
 /*  Reads one message of a link. If that ends a job, `outcome` gets the reply. */
 static void s_receive (dispatcher_t *self, size_t index, dispatch_outcome_t *outcome)
 {
     link_t *link = &self->links[index];
+    const dispatch_t *hedged = self->blocks ? TAILQ_FIRST (&self->hedges) : NULL;
     bytes_t reply;
     write_reply_t head; /* has all fields that replies share */
     int got = link_receive (link, &reply);
+    if (got == 0)
+        silence_take_bytes (link, self->pass_ms);
+    if (got == 0 && hedged) {
+        link = &self->client->links[hedged->hedged.link];
+        got = link_receive (link, &reply);
+    }
     self->try_queues[index].readable = got != 0;
     if (got <= 0 || codec_decode (&write_reply_schema, reply, &head, NULL)) {
         self->client->traffic.refused += got != 0;
         return;
     }
     silence_take_message (self->client, link, self->pass_ms);
-    dispatch_t *job = try_queue_find (&self->try_queues[index], head.id);
+    uint64_t id = try_queue_number (head.id);
+    dispatch_t *job = try_queue_find (&self->try_queues[index], id);
+    if (!job || job->id != id)
+        job = s_take_hedged (self, link, &head);
     if (job && s_answered (self, job, &head, reply))
         *outcome = (dispatch_outcome_t){.reply = reply, .context = head.context};
     else if (!job)
@@ -315,25 +390,32 @@ static void s_receive (dispatcher_t *self, size_t index, dispatch_outcome_t *out
 
 /* ---- time-outs and connections ---- */
 
-/*  Gives up the tries in one of a link's queues that have timed out; with `lost`, all of them. */
+/*  Hedges or gives up the due tries in one of a link's queues. With `lost`, it gives up all. */
 static void s_expire (dispatcher_t *self, try_queue_t *tries, queue_t *queue, bool lost)
 {
     bool flying = queue == &tries->flying;
     for (dispatch_t *job = TAILQ_FIRST (queue), *after; job; job = after) {
         after = TAILQ_NEXT (job, queue);
         uint64_t expiry_ms = lost ? 0 : s_expiry (self, job, flying);
-        if (expiry_ms > self->pass_ms) {
-            self->expiry_ms = MIN (self->expiry_ms, expiry_ms);
+        uint64_t hedge_ms = flying ? try_queue_hedge_ms (job, self->client) : UINT64_MAX;
+        if (MIN (expiry_ms, hedge_ms) > self->pass_ms) {
+            self->expiry_ms = MIN (self->expiry_ms, MIN (expiry_ms, hedge_ms));
             continue;
         }
         bool silent = tries->number != 0 && !lost;
         /* As many tries could break a batch's next connection too. */
-        if (flying && (lost ? self->options.batch : !dispatch_leaves (job, self->client, true)))
+        if (flying && (lost ? self->options.batch : !dispatch_leaves (job, self->client)))
             admission_queue_take (&self->admission_queue, job, lost ? CW_NO_NODE : CW_TIMEOUT,
                                   self->pass_ms);
+        if (expiry_ms > self->pass_ms) {
+            dispatch_hedge (job, self->client);
+            TAILQ_INSERT_TAIL (&self->hedges, job, hedges);
+            s_end_try (self, queue, &self->ready, job);
+            continue;
+        }
         dispatch_step_t step =
             dispatch_after_loss (job, self->client, flying, silent, self->pass_ms);
-        s_end_try (self, queue, s_queue (self, job, step, self->pass_ms), job);
+        s_fail_try (self, queue, job, step, self->pass_ms);
     }
 }
 
@@ -343,6 +425,8 @@ static void s_tend (dispatcher_t *self, try_queue_t *tries, link_t *link)
     if (tries->number != link_number (link)) {
         ticket_cache_drop (self->client, link);
         s_expire (self, tries, &tries->flying, true);
+        if (self->blocks && link != self->links)
+            return; /* The call is back at its earlier try. */
     }
     bool given = s_is_given (self, link);
     if (!given && !self->blocks && TAILQ_EMPTY (&tries->held) && tries->flying_count == 0)
@@ -413,6 +497,7 @@ static void s_end_pass (dispatcher_t *self)
 static bool s_conclude (dispatcher_t *self, dispatch_t *job, dispatch_outcome_t *outcome)
 {
     bool good = job->status == CW_OK || job->status == CW_NOT_FOUND;
+    s_drop_hedged (self, job);
     outcome->status = dispatch_conclude (job, self->client, self->message);
     outcome->message = self->message;
     outcome->decoded = good && self->prepared->call.schema ? self->prepared : NULL;
@@ -487,8 +572,6 @@ void dispatcher_wake (dispatcher_t *self, const struct pollfd *items)
         try_queue_t *tries = &self->try_queues[i];
         /* Before a time-out all links are read: this process may have stalled since its poll. */
         tries->readable |= items[i].revents != 0 || self->pass_ms >= self->expiry_ms;
-        if (!self->blocks && (items[i].revents & POLLIN))
-            silence_hear (&self->links[i], self->pass_ms);
         tries->reads = tries->flying_count + READ_COUNT;
         if ((items[i].revents & POLLOUT) && self->links[i].zmtp)
             zmtp_process (self->links[i].zmtp);
@@ -561,6 +644,7 @@ static void s_init (dispatcher_t *self, cw_client_t *client, const dispatcher_op
     TAILQ_INIT (&self->ready);
     TAILQ_INIT (&self->paused);
     TAILQ_INIT (&self->ended);
+    TAILQ_INIT (&self->hedges);
     self->visited = SIZE_MAX;
 }
 
@@ -596,7 +680,20 @@ void dispatcher_destroy (dispatcher_t **self_p)
 
 /* ---- a blocking call ---- */
 
-/*  A blocking call watches one link, so it waits in recv, and saves the system call of a poll. */
+/*  A blocking call mostly watches one link. It then waits in recv, which saves a system call. */
+static void s_await (const dispatcher_t *self, const dispatch_t *job, uint64_t wait_ms)
+{
+    if (job->hedged.id == 0) {
+        zmtp_await (self->links->zmtp, wait_ms);
+        return;
+    }
+    struct pollfd items[] = {link_pollfd (self->links),
+                             link_pollfd (&self->client->links[job->hedged.link])};
+    items[1].events = POLLIN;
+    poll (items, 2, (int) wait_ms);
+    zmtp_wait (self->links->zmtp, 0);
+}
+
 cw_status_t dispatcher_call (cw_client_t *client, call_t *call)
 {
     try_queue_t tries;
@@ -616,7 +713,7 @@ cw_status_t dispatcher_call (cw_client_t *client, call_t *call)
     while (!dispatcher_next (&self, &outcome)) {
         uint64_t now_ms = clock_now_ms (),
                  due_ms = MIN (dispatcher_due_ms (&self), job.deadline_ms);
-        zmtp_await (self.links->zmtp, due_ms > now_ms ? due_ms - now_ms : 0);
+        s_await (&self, &job, due_ms > now_ms ? due_ms - now_ms : 0);
         dispatcher_wake (&self, self.items);
     }
     if (outcome.status == CW_OVERLOADED)

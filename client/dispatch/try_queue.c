@@ -1,6 +1,7 @@
 /*  try_queue.c - see try_queue.h. */
 #include "try_queue.h"
 
+#include <string.h>
 #include <sys/param.h>
 
 #include "client/routing/direct_routing.h"
@@ -9,34 +10,43 @@
 
 #define CONNECT_MS 100u       /* a try's max wait for a connection, if other links remain */
 #define CONNECT_AGAIN_MS 250u /* the same for a write that this node may have received */
-#define OWNER_SILENT_MS 250u  /* After this silence, a read leaves an owner for a given node. */
-#define PROBE_SHARE 3u        /* A probe is sent after this share of `try_ms`. */
 
 void try_queue_open (try_queue_t *self, link_t *link, uint64_t now_us)
 {
     link_resume (link, now_us);
     *self = (try_queue_t){.number = link_number (link)};
+    link->probe.pending = link->ping.pending = false; /* Their answers may be long outdated. */
     TAILQ_INIT (&self->held);
     TAILQ_INIT (&self->flying);
 }
 
-dispatch_t *try_queue_find (const try_queue_t *self, bytes_t id)
+uint64_t try_queue_number (bytes_t id)
 {
-    if (id.size != LINK_ID_BYTES || id.data[0] != 0xc4) /* MessagePack: bin */
-        return NULL;
-    uint64_t number = bytes_read_number (id.data + 2, 8);
+    bool is_ours = id.size == LINK_ID_BYTES && id.data[0] == 0xc4; /* MessagePack: bin */
+    return is_ours ? bytes_read_number (id.data + 2, 8) : 0;
+}
+
+dispatch_t *try_queue_find (const try_queue_t *self, uint64_t number)
+{
     dispatch_t *job = TAILQ_FIRST (&self->flying);
     while (job && (int64_t) (job->id - number) < 0)
         job = TAILQ_NEXT (job, queue);
-    return job && job->id == number ? job : NULL;
+    return job;
 }
 
-/*  Returns when the oldest try began to wait for its node, or UINT64_MAX if there is none. */
-static uint64_t s_began_ms (const try_queue_t *self)
+/*  A library pings only for a try that could go elsewhere. */
+static silence_wait_t s_wait (const dispatch_t *job, const cw_client_t *client, bool flying)
 {
-    const dispatch_t *held = TAILQ_FIRST (&self->held), *flying = TAILQ_FIRST (&self->flying);
-    return MIN (held ? held->began_ms : UINT64_MAX,
-                flying ? flying->began_ms + dispatch_upload_ms (flying) : UINT64_MAX);
+    if (!job || (!client->silence && !job->may_leave))
+        return (silence_wait_t){.began_ms = UINT64_MAX};
+    return (silence_wait_t){job->began_ms + (flying ? job->patience.upload_ms : 0),
+                            job->patience.silent_ms};
+}
+
+static silence_wait_t s_oldest_wait (const try_queue_t *self, const cw_client_t *client)
+{
+    bool flying = !TAILQ_EMPTY (&self->flying);
+    return s_wait (TAILQ_FIRST (flying ? &self->flying : &self->held), client, flying);
 }
 
 /*  Any other refusal comes from a node that works. */
@@ -47,96 +57,135 @@ static bool s_shows_work (bytes_t status)
            !bytes_equal (status, bytes_text ("unavailable"));
 }
 
-void try_queue_take_reply (try_queue_t *self, const dispatch_t *job, bytes_t status,
-                           uint64_t now_ms)
+void try_queue_take_reply (const try_queue_t *self, link_t *link, const dispatch_t *job,
+                           bytes_t status, uint64_t now_ms)
 {
-    self->heard_ms = now_ms;
-    self->heard_sent_ms = job->began_ms;
     if (job == TAILQ_FIRST (&self->flying) && s_shows_work (status))
-        self->worked_ms = now_ms;
+        link->watch.worked_ms = now_ms;
 }
+
+/* ---- probes ---- */
 
 /*  Returns since when a try has waited without a sign that its node works. */
-static uint64_t s_doubted_ms (const try_queue_t *self, const dispatch_t *job)
+static uint64_t s_doubted_ms (const dispatch_t *job, const link_t *link)
 {
-    return MAX (job->began_ms + dispatch_upload_ms (job), self->worked_ms);
+    return MAX (job->began_ms, MAX (link->watch.worked_ms, link->watch.proven_ms));
 }
 
-uint64_t try_queue_probe_ms (const try_queue_t *self, const dispatch_t *job,
-                             const cw_client_t *client)
-{
-    if (!job->gathers || !dispatch_has_choice (job, client))
-        return UINT64_MAX;
-    uint64_t doubted_ms = s_doubted_ms (self, job);
-    return self->probed_ms > doubted_ms ? UINT64_MAX : doubted_ms + 1 + job->try_ms / PROBE_SHARE;
-}
-
-static void s_take_probe (try_queue_t *self, link_t *link, uint64_t now_ms)
+/*  Returns true if the node has said that it cannot finish the probed try. */
+static bool s_take_probe (try_queue_t *self, link_t *link, uint64_t now_ms)
 {
     error_reply_t head;
+    bool refused = false;
     if (link->probe.answer.data &&
         codec_decode (&error_reply_schema, link->probe.answer, &head, NULL) == 0) {
-        if (s_shows_work (head.status))
-            self->worked_ms = now_ms;
+        if (s_shows_work (head.status) || absence_read (link->probe.answer).level > ABSENCE_UNREAD)
+            link->watch.proven_ms = now_ms;
+        else
+            refused = bytes_equal (head.status, bytes_text ("unavailable"));
         codec_clear (&error_reply_schema, &head);
     }
     bytes_clear (&link->probe.answer);
+    if (refused)
+        self->doomed_id = self->probed_id;
+    return refused;
 }
 
-/*  Probes for the oldest decided try, if that is due. Returns when to call this again. */
-static uint64_t s_probe (try_queue_t *self, link_t *link, cw_client_t *client, uint64_t now_ms)
+/*  Unless the key's own owners matter, it reads an absent key: the try's may hold a large value. */
+static void s_send_probe (const dispatch_t *job, link_t *link, cw_client_t *client)
 {
-    s_take_probe (self, link, now_ms);
-    const dispatch_t *job = TAILQ_FIRST (&self->flying);
-    for (; job && !job->gathers; job = TAILQ_NEXT (job, queue))
-        if (now_ms < job->began_ms + job->try_ms / PROBE_SHARE)
-            return job->began_ms + job->try_ms / PROBE_SHARE; /* The others are younger. */
-    uint64_t due_ms = job ? try_queue_probe_ms (self, job, client) : UINT64_MAX;
-    if (!job || now_ms < due_ms)
-        return due_ms;
-    /* The node may be frozen. The answer to its ping, or the verdict, leads here again. */
-    if (link->watch.heard_ms <= job->began_ms && link->watch.verdict_ms > 0)
-        return UINT64_MAX;
-    uint32_t n = client->homes ? client->homes->route.n : 0;
+    uint8_t absent[LIMIT_KEY_BYTES] = {0};
     request_t request = {0};
     GIVE (request, &request, op, bytes_text ("ttl"));
-    GIVE (request, &request, key, bytes_lend (job->key));
-    GIVE (request, &request, strict, true);
-    GIVE (request, &request, r, n > 0 ? n / 2 + 1 : 2);
+    if (job->strict && job->kind != TRY_LARGE) {
+        uint32_t n = client->homes ? client->homes->route.n : 0;
+        GIVE (request, &request, key, bytes_lend (job->key));
+        GIVE (request, &request, strict, true);
+        GIVE (request, &request, r, n > 0 ? n / 2 + 1 : 2);
+    } else {
+        size_t size = MIN (job->key.size, sizeof absent - 1);
+        memcpy (absent, job->key.data, size);
+        GIVE (request, &request, key, bytes_view (absent, size + 1));
+        if (job->quorum > 0)
+            GIVE (request, &request, r, job->quorum);
+    }
+    discovery_send_request (client, link, &link->probe, &request);
+}
+
+/*  Probes for the oldest try that needs it, if that is due. Returns when to call this again. */
+static uint64_t s_probe (try_queue_t *self, link_t *link, cw_client_t *client, uint64_t now_ms)
+{
+    if (s_take_probe (self, link, now_ms))
+        return 0;
+    const dispatch_t *job = TAILQ_FIRST (&self->flying);
+    for (; job && !job->is_probed; job = TAILQ_NEXT (job, queue))
+        if (now_ms < job->began_ms + job->patience.silent_ms / 2)
+            return job->began_ms + job->patience.silent_ms / 2; /* The others are younger. */
+    if (!job || (link->probe.pending && self->probed_ms > s_doubted_ms (job, link)))
+        return UINT64_MAX;
+    uint64_t due_ms =
+        MAX (s_doubted_ms (job, link), self->probed_ms) + 1 + job->patience.silent_ms / 2;
+    if (now_ms < due_ms)
+        return due_ms;
+    /* The node may be frozen. The answer to its ping, or the verdict, leads here again. */
+    if (silence_holds (client, link) || link->watch.silent_ms > job->began_ms ||
+        (link->watch.heard_ms <= job->began_ms && link->watch.verdict_ms > 0))
+        return UINT64_MAX;
     self->probed_ms = now_ms;
-    if (!silence_holds (client, link))
-        discovery_send_request (client, link, &link->probe, &request);
+    self->probed_id = job->id;
+    s_send_probe (job, link, client);
     return UINT64_MAX;
 }
 
 void try_queue_watch (try_queue_t *queues, link_t *links, size_t count, cw_client_t *client,
                       uint64_t now_ms, uint64_t *due_ms)
 {
-    if (!client->silence)
-        return;
     /* A blocking call watches a single link, which may be any of the client's. */
-    size_t watched = links == client->links ? count : 0;
+    size_t watched = links == client->links && client->silence ? count : 0;
     for (size_t i = 0; i < count; i++)
-        silence_watch (client, &links[i], s_began_ms (&queues[i]), watched, now_ms);
+        if (silence_watch (client, &links[i], s_oldest_wait (&queues[i], client), watched, now_ms))
+            *due_ms = 0;
     for (size_t i = 0; i < count; i++) {
         uint64_t probe_ms = s_probe (&queues[i], &links[i], client, now_ms);
-        uint64_t ping_ms = silence_due_ms (client, &links[i], s_began_ms (&queues[i]));
+        uint64_t ping_ms = silence_due_ms (client, &links[i], s_oldest_wait (&queues[i], client));
         *due_ms = MIN (*due_ms, MIN (probe_ms, ping_ms));
     }
+}
+
+/* ---- the times of a try ---- */
+
+uint64_t try_queue_look_ms (const dispatch_t *job, const cw_client_t *client)
+{
+    uint64_t ping_ms =
+        silence_due_ms (client, &client->links[job->link], s_wait (job, client, true));
+    return MIN (ping_ms, job->began_ms + job->patience.silent_ms / 2);
+}
+
+uint64_t try_queue_hedge_ms (const dispatch_t *job, const cw_client_t *client)
+{
+    const link_watch_t *watch = &client->links[job->link].watch;
+    if (!job->may_hedge)
+        return UINT64_MAX;
+    uint64_t hedge_ms = MAX (job->began_ms, watch->worked_ms) + job->patience.hedge_ms;
+    /* A quiet owner gets less time, because it only saves a hop. */
+    uint64_t quiet_ms = MAX (job->began_ms, watch->heard_ms) + job->patience.silent_ms / 2;
+    return job->at_owner ? MIN (hedge_ms, quiet_ms) : hedge_ms;
 }
 
 uint64_t try_queue_expiry_ms (const try_queue_t *self, const dispatch_t *job,
                               const cw_client_t *client, bool flying)
 {
-    uint64_t until_ms = job->until_ms;
-    bool connects = self->number == 0 || (self->unproven && !flying);
-    if (connects && (job->links > 1 || job->owner_ms))
-        return MIN (until_ms, job->began_ms + (job->repeats ? CONNECT_AGAIN_MS : CONNECT_MS));
-    if (job->gathers && dispatch_has_choice (job, client))
-        return MIN (until_ms, s_doubted_ms (self, job) + job->try_ms);
-    if (self->heard_sent_ms < until_ms)
-        until_ms = MAX (until_ms, self->heard_ms + dispatch_time_ms (job));
-    if (job->owner_ms && !job->write && !job->gathers)
-        until_ms = MIN (until_ms, MAX (job->began_ms, self->heard_ms) + OWNER_SILENT_MS);
-    return until_ms;
+    const link_t *link = &client->links[job->link];
+    uint64_t waits_ms = MAX (job->began_ms, link->watch.worked_ms);
+    if (dispatch_leaves (job, client) || (flying && job->id == self->doomed_id))
+        return flying ? job->binds_ms : 0;
+    if (!flying && (self->number == 0 || self->unproven) && (job->links > 1 || job->at_owner))
+        return job->began_ms +
+               MIN (job->repeats ? CONNECT_AGAIN_MS : CONNECT_MS, job->patience.silent_ms);
+    if (!flying) /* Behind flying tries, it shares their fate. */
+        return self->flying_count > 0 ? waits_ms + job->span_ms : waits_ms + job->patience.stuck_ms;
+    uint64_t expiry_ms = waits_ms + job->until_ms - job->began_ms;
+    if (job->is_probed)
+        expiry_ms = MIN (expiry_ms, s_doubted_ms (job, link) + job->patience.stuck_ms);
+    return MAX (expiry_ms, job->binds_ms);
 }

@@ -381,7 +381,8 @@ size_t direct_routing_first (cw_client_t *client, bytes_t key, bool write, size_
         link_t *link = &client->links[node];
         link->home = client->traffic.requests;
         if (direct_routing_open (client, node, now_ms) ||
-            node_order_is_avoided (client, node, now_ms))
+            node_order_is_avoided (client, node, now_ms) ||
+            outlier_is_shunned (&link->outlier, now_ms))
             continue;
         s_reconnect_if_silent (client, node, now_ms);
         if (!s_is_ready (client, node)) {

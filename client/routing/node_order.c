@@ -3,11 +3,13 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "silence.h"
 
 #define NODE_ORDER_AVOID_MS 500u
 #define NODE_ORDER_DOUBLINGS 5u /* 16 s */
+#define COMPARED_COUNT 16u
 
 bool node_order_is_avoided (const cw_client_t *client, size_t node, uint64_t now_ms)
 {
@@ -37,16 +39,16 @@ size_t node_order_choose (const cw_client_t *client, node_choice_t choice, uint6
 {
     size_t chosen = choice.first % choice.links;
     unsigned best = 0;
-    for (size_t i = 0; i < choice.links && best < 127; i++) {
+    for (size_t i = 0; i < choice.links && best < 255; i++) {
         size_t index = (choice.first + i) % choice.links;
         const link_t *link = &client->links[index];
-        unsigned merit = 64u * !silence_holds (client, link) +
-                         32u * !(choice.asked & node_order_bit (index % choice.nodes)) +
-                         16u * !node_order_is_avoided (client, index, now_ms) +
-                         8u * !s_is_remote (client, index) +
-                         4u * (!client->direct || link->home == client->traffic.requests) +
-                         2u * (index < client->given) +
-                         (choice.connects || link_number (link) != 0);
+        unsigned merit =
+            128u * !silence_holds (client, link) +
+            64u * !(choice.asked & node_order_bit (index % choice.nodes)) +
+            32u * !node_order_is_avoided (client, index, now_ms) +
+            16u * !s_is_remote (client, index) + 8u * !outlier_is_shunned (&link->outlier, now_ms) +
+            4u * (!client->direct || link->home == client->traffic.requests) +
+            2u * (index < client->given) + (choice.connects || link_number (link) != 0);
         if (merit > best) {
             best = merit;
             chosen = index;
@@ -62,10 +64,8 @@ void node_order_avoid (link_t *link, uint64_t now_ms)
         link->failures++;
 }
 
-void node_order_failed (cw_client_t *client, size_t node, const char *reason, uint64_t now_ms)
+static void s_report (cw_client_t *client, const link_t *link, const char *reason)
 {
-    link_t *link = &client->links[node];
-    node_order_avoid (link, now_ms);
     client->traffic.failovers++;
     if (!client->log)
         return;
@@ -73,6 +73,36 @@ void node_order_failed (cw_client_t *client, size_t node, const char *reason, ui
     snprintf (sentence, sizeof sentence, "%s: %s; for a while it is asked after the other nodes",
               link->endpoint, reason);
     client->log (client->log_argument, sentence);
+}
+
+void node_order_failed (cw_client_t *client, size_t node, const char *reason, uint64_t now_ms)
+{
+    link_t *link = &client->links[node];
+    node_order_avoid (link, now_ms);
+    /* Otherwise a dead node would count as the quickest one for ever. */
+    const outlier_t *current = &client->links[client->current].outlier;
+    for (size_t i = 0; i < OUTLIER_CLASSES; i++)
+        link->outlier.mean_ms[i] = MAX (link->outlier.mean_ms[i], current->mean_ms[i]);
+    s_report (client, link, reason);
+}
+
+void node_order_timed (cw_client_t *client, size_t node, unsigned class, uint32_t took_ms,
+                       uint64_t now_ms)
+{
+    link_t *link = &client->links[node];
+    outlier_t *others[COMPARED_COUNT];
+    size_t count = 0;
+    for (size_t i = 0; i < client->given && count < COMPARED_COUNT; i++) {
+        link_t *other = &client->links[i];
+        if (other->digest != link->digest && !node_order_is_avoided (client, i, now_ms) &&
+            !silence_holds (client, other) &&
+            (!other->region[0] || strcmp (other->region, link->region) == 0))
+            others[count++] = &other->outlier;
+    }
+    uint64_t until_ms = link->outlier.shunned_until_ms;
+    outlier_take (&link->outlier, others, count, class, took_ms, now_ms);
+    if (link->outlier.shunned_until_ms != until_ms)
+        s_report (client, link, "slow answers");
 }
 
 void node_order_served (cw_client_t *client, size_t node, bytes_t region)
@@ -87,6 +117,9 @@ void node_order_served (cw_client_t *client, size_t node, bytes_t region)
         memcpy (link->region, region.data, region.size);
         link->region[region.size] = 0;
     }
-    if (node < client->given)
+    const link_t *current = &client->links[client->current];
+    bool returns =
+        current->failures == 0 && outlier_is_shunned (&current->outlier, link->answered_us / 1000);
+    if (node < client->given && !returns)
         client->current = node_order_is_local (client, node) ? node : 0;
 }

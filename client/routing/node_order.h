@@ -1,9 +1,9 @@
 /*  node_order.h - chooses the node that a call tries first, and the node that it tries next.
  *
  *  Nodes that the call has not tried come first, and among them nodes without a recent failure.
- *  Ties go to the client's region, then the key's homes (direct_routing.h), then the nodes of
- *  cw_new. Silent nodes (silence.h) come after all others. The client's region is that of the first
- *  node of cw_new that has named one.
+ *  Ties go to the client's region, then nodes that are not shunned as slow (outlier.h), then the
+ *  key's homes (direct_routing.h), then the nodes of cw_new. Silent nodes (silence.h) come after
+ *  all others. The client's region is that of the first node of cw_new that has named one.
  *
  *  A failed node is avoided for half a second, doubling with each failure up to 16 s. A reply ends
  *  the backoff. If no other node is left, an avoided node is still tried.
@@ -36,7 +36,11 @@ bool node_order_is_local (const cw_client_t *client, size_t node);
 void node_order_avoid (link_t *link, uint64_t now_ms);
 /*  Records and logs a failure: no connection, no reply, or one that sends the client elsewhere. */
 void node_order_failed (cw_client_t *client, size_t node, const char *reason, uint64_t now_ms);
-/*  Records a reply, with the region that it names, if any. */
+/*  Records a reply, with the region that it names, if any. The node becomes the current one,
+ *  unless that is merely shunned. So the client returns there by itself. */
 void node_order_served (cw_client_t *client, size_t node, bytes_t region);
+/*  Records the time of a small reply, and compares it with the given nodes of that region. */
+void node_order_timed (cw_client_t *client, size_t node, unsigned class, uint32_t took_ms,
+                       uint64_t now_ms);
 
 #endif

@@ -46,7 +46,7 @@ bool owners_is_ready (cw_client_t *client, size_t index, uint64_t now_ms)
 {
     link_t *link = &client->links[index];
     if (node_order_is_avoided (client, index, now_ms) ||
-        direct_routing_open (client, index, now_ms))
+        outlier_is_shunned (&link->outlier, now_ms) || direct_routing_open (client, index, now_ms))
         return false;
     if (link_pollfd (link).fd < 0) {
         link_connected (link);
@@ -91,7 +91,7 @@ void owners_note_turn (cw_client_t *client, bytes_t key, uint64_t now_ms)
         client->bulk_served = LEARN_AFTER_COUNT;
 }
 
-static bool s_has_rival (const cw_client_t *client, bytes_t key, uint64_t now_ms)
+bool owners_has_rival (const cw_client_t *client, bytes_t key, uint64_t now_ms)
 {
     uint64_t hash = routing_table_digest (key);
     const contested_t *note = &client->contested[hash % CONTESTED_COUNT];
@@ -111,7 +111,8 @@ size_t owners_choose (cw_client_t *client, const request_t *request, size_t give
                    usual->cluster != homes->route.cluster_id))
         return given;
     uint64_t name = fails ? 0 : usual->name;
-    bool gathers = owners_gathers (client, request) && s_has_rival (client, request->key, now_ms);
+    bool gathers =
+        owners_gathers (client, request) && owners_has_rival (client, request->key, now_ms);
     if (!client->seeks_owners && !client->direct) {
         if (!gathers)
             return given;

@@ -35,6 +35,9 @@ void owners_note_rival (cw_client_t *client, uint64_t hash, uint64_t now_ms);
 /*  Likewise for a step of a turn. The client then learns the ring at once. */
 void owners_note_turn (cw_client_t *client, bytes_t key, uint64_t now_ms);
 
+/*  Returns true if one of those two was noted lately. */
+bool owners_has_rival (const cw_client_t *client, bytes_t key, uint64_t now_ms);
+
 /*  Returns the link for a request that would otherwise take the link `given`. Only the first
  *  `watched` links are used. It starts to connect to an owner that has no connection. */
 size_t owners_choose (cw_client_t *client, const request_t *request, size_t given, size_t watched,

@@ -7,19 +7,15 @@
 #include "direct_routing.h"
 #include "discovery.h"
 #include "messages/memory.h"
+#include "client/dispatch/patience.h"
 #include "client/ticket_cache.h"
 
-/*  The patience is a share of the time-out, within these bounds. The lower one covers a lost packet
- *  on a link between regions. */
-#define PATIENCE_SHARE 6u
-#define PATIENCE_MIN_MS 500u
-#define PATIENCE_MAX_MS 1000u
 #define PING_SHARE 4u     /* A quiet node is pinged after this share of the patience. */
 #define AGAIN_MS 1000u    /* between two pings that no try needs */
 #define PING_FACTOR 2u    /* The patience is at least so many times a recent ping's round trip. */
 #define PING_MAX_MS 1000u /* A ping that takes longer shows a pause, and not the distance. */
-#define REPLY_FACTOR 3u   /* A brief try has so many times the slowest recent reply. */
 #define HALF_LIFE_MS 4000u
+#define MOVED_BYTES 4096u /* If so many bytes before a ping have left, the link is only slow. */
 
 /* ---- recent times ---- */
 
@@ -35,17 +31,12 @@ static void s_raise (link_peak_t *peak, uint64_t took_ms, uint64_t now_ms)
         *peak = (link_peak_t){.ms = MIN (took_ms, LIMIT_TIMEOUT_MS), .at_ms = now_ms};
 }
 
-static uint64_t s_patience_ms (const cw_client_t *client, const link_t *link, uint64_t now_ms)
+static uint64_t s_patience_ms (const cw_client_t *client, const link_t *link, silence_wait_t wait,
+                               uint64_t now_ms)
 {
-    uint64_t share_ms = MIN ((uint64_t) client->timeout_ms / PATIENCE_SHARE, PATIENCE_MAX_MS);
-    uint64_t distance_ms = PING_FACTOR * s_peak_ms (&link->watch.ping_peak, now_ms);
-    return MAX (MAX (share_ms, PATIENCE_MIN_MS), distance_ms);
-}
-
-uint32_t silence_brief_ms (const cw_client_t *client, const link_t *link, uint64_t now_ms)
-{
-    uint64_t usual_ms = REPLY_FACTOR * s_peak_ms (&link->watch.reply_peak, now_ms);
-    return (uint32_t) MAX (s_patience_ms (client, link, now_ms), usual_ms);
+    if (client->silence)
+        wait.silent_ms = MAX (patience_silent_ms ((uint32_t) client->timeout_ms), PATIENCE_MIN_MS);
+    return MAX (wait.silent_ms, PING_FACTOR * s_peak_ms (&link->watch.ping_peak, now_ms));
 }
 
 /* ---- the list ---- */
@@ -125,24 +116,26 @@ void silence_note (cw_client_t *client, link_t *link)
     ticket_cache_drop (client, link);
 }
 
-void silence_hear (link_t *link, uint64_t now_ms)
+static void s_hear (link_t *link, uint64_t now_ms)
 {
     link->watch.heard_ms = now_ms;
-    link->watch.verdict_ms = 0;
+    link->watch.verdict_ms = link->watch.silent_ms = 0;
 }
 
-static void s_end (cw_client_t *client, link_t *link, uint64_t now_ms)
+void silence_take_bytes (link_t *link, uint64_t now_ms)
+{
+    size_t unread = link_number (link) != 0 ? zmtp_unread (link->zmtp) : 0;
+    if (unread > 0 && unread != link->watch.unread)
+        s_hear (link, link->watch.worked_ms = now_ms);
+    link->watch.unread = unread;
+}
+
+void silence_take_reply (cw_client_t *client, link_t *link, uint64_t now_ms)
 {
     link->watch.number = link_number (link);
-    silence_hear (link, now_ms);
+    s_hear (link, now_ms);
     if (s_is_listed (client, link))
         atomic_store (s_place (client, link), 0);
-}
-
-void silence_take_reply (cw_client_t *client, link_t *link, uint64_t took_ms, uint64_t now_ms)
-{
-    s_raise (&link->watch.reply_peak, took_ms, now_ms);
-    s_end (client, link, now_ms);
 }
 
 void silence_take_message (cw_client_t *client, link_t *link, uint64_t now_ms)
@@ -150,7 +143,7 @@ void silence_take_message (cw_client_t *client, link_t *link, uint64_t now_ms)
     if (!link->failover.away) /* The checking client has the same given nodes. */
         link->watch.number = link_number (link);
     if (!silence_is_checked (client, link))
-        s_end (client, link, now_ms);
+        silence_take_reply (client, link, now_ms);
 }
 
 /* ---- pings ---- */
@@ -166,23 +159,25 @@ static void s_take_answer (link_t *link)
         s_raise (&self->ping_peak, self->heard_ms - self->pinged_ms, self->heard_ms);
 }
 
-/*  Pings a node that has been quiet since `quiet_ms`. The ping gets half of the patience at least,
- *  because this process may be late itself. */
-static void s_ping (cw_client_t *client, link_t *link, uint64_t quiet_ms)
+/*  Pings a node that has been quiet since `quiet.began_ms`. The ping gets half of the patience at
+ *  least, because this process may be late itself. */
+static void s_ping (cw_client_t *client, link_t *link, silence_wait_t quiet)
 {
     link_watch_t *self = &link->watch;
-    uint64_t now_ms = clock_now_ms (), patience_ms = s_patience_ms (client, link, now_ms);
+    uint64_t now_ms = clock_now_ms (), patience_ms = s_patience_ms (client, link, quiet, now_ms);
     self->pinged_ms = now_ms;
-    self->verdict_ms = MAX (quiet_ms + patience_ms, now_ms + patience_ms / 2);
+    self->unsent = zmtp_unsent (link->zmtp);
+    self->verdict_ms = MAX (quiet.began_ms + patience_ms, now_ms + patience_ms / 2);
     discovery_send (client, link, &link->ping, "ping");
 }
 
-static void s_ping_others (cw_client_t *client, size_t watched, uint64_t quiet_ms, uint64_t now_ms)
+static void s_ping_others (cw_client_t *client, size_t watched, silence_wait_t quiet,
+                           uint64_t now_ms)
 {
     for (link_t *link = client->links; link < client->links + watched; link++)
         if (link_number (link) != 0 && link->watch.verdict_ms == 0 &&
-            link->watch.heard_ms <= quiet_ms && now_ms >= link->watch.pinged_ms + AGAIN_MS)
-            s_ping (client, link, quiet_ms);
+            link->watch.heard_ms <= quiet.began_ms && now_ms >= link->watch.pinged_ms + AGAIN_MS)
+            s_ping (client, link, quiet);
 }
 
 /*  Connects to a silent node, or pings it. Another client may have found it silent, so its tickets
@@ -199,38 +194,49 @@ static void s_recheck (cw_client_t *client, link_t *link, uint64_t now_ms)
     link->ping.pending = false; /* Its answer ends a pause, so it is not timed. */
 }
 
-uint64_t silence_due_ms (const cw_client_t *client, const link_t *link, uint64_t began_ms)
+static uint64_t s_quiet_ms (const link_t *link, silence_wait_t wait)
 {
-    if (!client->silence || link_number (link) == 0 || s_is_listed (client, link))
+    return MAX (wait.began_ms, MAX (link->watch.heard_ms, link->watch.silent_ms));
+}
+
+uint64_t silence_due_ms (const cw_client_t *client, const link_t *link, silence_wait_t wait)
+{
+    if (link_number (link) == 0 || s_is_listed (client, link))
         return UINT64_MAX;
     if (link->watch.verdict_ms > 0)
         return link->watch.verdict_ms;
-    uint64_t quiet_ms = MAX (began_ms, link->watch.heard_ms);
-    return began_ms == UINT64_MAX ? UINT64_MAX
-                                  : quiet_ms + s_patience_ms (client, link, quiet_ms) / PING_SHARE;
+    if (wait.began_ms == UINT64_MAX)
+        return UINT64_MAX;
+    uint64_t quiet_ms = s_quiet_ms (link, wait);
+    return quiet_ms + MAX (s_patience_ms (client, link, wait, quiet_ms) / PING_SHARE, 1);
 }
 
-void silence_watch (cw_client_t *client, link_t *link, uint64_t began_ms, size_t watched,
+bool silence_watch (cw_client_t *client, link_t *link, silence_wait_t wait, size_t watched,
                     uint64_t now_ms)
 {
-    if (!client->silence)
-        return;
-    if (client->checks && !atomic_load (&client->silence->is_checked))
+    link_watch_t *self = &link->watch;
+    if (client->silence && client->checks && !atomic_load (&client->silence->is_checked))
         atomic_store (&client->silence->is_checked, true);
     s_take_answer (link);
     if (s_has_new_connection (link))
         silence_take_message (client, link, now_ms);
     if (s_is_listed (client, link))
         s_recheck (client, link, now_ms);
-    else if (now_ms < silence_due_ms (client, link, began_ms))
-        return;
-    else if (link->watch.verdict_ms > 0)
-        silence_note (client, link);
-    else {
-        uint64_t quiet_ms = MAX (began_ms, link->watch.heard_ms);
-        s_ping (client, link, quiet_ms);
-        s_ping_others (client, watched, quiet_ms, now_ms);
+    if (now_ms < silence_due_ms (client, link, wait))
+        return false;
+    if (self->verdict_ms == 0) {
+        wait.began_ms = s_quiet_ms (link, wait);
+        s_ping (client, link, wait);
+        s_ping_others (client, watched, wait, now_ms);
+        return false;
     }
+    if (zmtp_unsent (link->zmtp) + MOVED_BYTES <= self->unsent) {
+        s_hear (link, self->worked_ms = now_ms);
+        return false;
+    }
+    self->silent_ms = now_ms;
+    silence_note (client, link);
+    return true;
 }
 
 void silence_catch_up (cw_client_t *client, uint64_t now_ms)
@@ -238,7 +244,7 @@ void silence_catch_up (cw_client_t *client, uint64_t now_ms)
     for (link_t *link = client->links; link < client->links + client->given; link++)
         if (s_is_listed (client, link) && !silence_is_checked (client, link)) {
             if (discovery_read (client, link))
-                s_end (client, link, now_ms);
-            silence_watch (client, link, UINT64_MAX, 0, now_ms);
+                silence_take_reply (client, link, now_ms);
+            silence_watch (client, link, (silence_wait_t){.began_ms = UINT64_MAX}, 0, now_ms);
         }
 }

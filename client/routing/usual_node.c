@@ -14,8 +14,6 @@
  *  link only one step further, and a quiet gateway makes few calls. */
 #define WAIT_MS 1000u
 #define WAIT_COUNT 8u
-/*  A node that was left, but has kept its connection, may still be slow or cut off. */
-#define AWAY_MS 20000u
 #define STAY_MS 1000u /* between two moves from a slow node */
 
 /*  A connection within a machine leads to a loopback address, or has one address at both ends. */
@@ -84,7 +82,8 @@ static void s_return (cw_client_t *client, uint64_t now_ms)
     link_t *link = &client->links[client->usual.node];
     if (client->usual.away_ms == 0)
         client->usual.away_ms = now_ms;
-    if (now_ms >= client->usual.away_ms + AWAY_MS)
+    /* A node that was left, but has kept its connection, may still be slow or cut off. */
+    if (now_ms >= client->usual.away_ms + OUTLIER_SHUN_MS)
         link->failover.refused = 0;
     else if (link_number (link) != 0 && link_number (link) == client->usual.number)
         return;

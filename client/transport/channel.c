@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -31,7 +32,7 @@
 #define PROBE_S 2
 #define PROBES 3
 /*  The time-out of a blocking recv. The kernel may round it up, so shorter waits use poll. */
-#define RECEIVE_MS 200u
+#define RECEIVE_MS 50u
 /*  Minimum size of the receive buffer. */
 #define ROOM_BYTES 16384u
 #define CORKED_BYTES 65536u
@@ -429,4 +430,17 @@ void channel_await (channel_t *self, uint64_t most_ms)
 void channel_take (channel_t *self, size_t size)
 {
     self->begin += size;
+}
+
+size_t channel_unsent (const channel_t *self)
+{
+    int queued = 0;
+    if (self->fd < 0 || ioctl (self->fd, TIOCOUTQ, &queued) != 0)
+        return 0;
+    return (size_t) queued + self->out.size - self->gone;
+}
+
+size_t channel_unread (const channel_t *self)
+{
+    return self->end - self->begin;
 }

@@ -53,4 +53,8 @@ void channel_cork (channel_t *self, bool corked);
 bytes_t channel_peek (channel_t *self, size_t wanted);
 void channel_take (channel_t *self, size_t size);
 
+/*  These return the bytes that the peer has yet to acknowledge, and those that are not taken. */
+size_t channel_unsent (const channel_t *self);
+size_t channel_unread (const channel_t *self);
+
 #endif

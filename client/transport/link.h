@@ -8,6 +8,7 @@
 
 #include "client/cartwheel.h"
 #include "client/clock.h"
+#include "client/routing/outlier.h"
 #include "messages/bundle.h"
 #include "messages/codec.h"
 #include "zmtp.h"
@@ -43,13 +44,17 @@ typedef struct {
     uint64_t ms, at_ms;
 } link_peak_t;
 
-/*  A link's state in silence.c. */
+/*  A link's state in silence.c and try_queue.c. */
 typedef struct {
     uint64_t number;     /* of the connection on which the node was last heard */
     uint64_t heard_ms;   /* when that was */
     uint64_t pinged_ms;  /* when the last ping was sent */
     uint64_t verdict_ms; /* The node is silent unless it is heard by then; 0: no ping is awaited. */
-    link_peak_t ping_peak, reply_peak;
+    uint64_t silent_ms;  /* when it was found silent; 0: it was heard since */
+    uint64_t worked_ms;  /* when it last finished its oldest try, or a large message moved on */
+    uint64_t proven_ms;  /* when it last finished a probe */
+    size_t unsent, unread; /* bytes: before the last ping, and of an incomplete reply */
+    link_peak_t ping_peak;
 } link_watch_t;
 
 typedef enum {
@@ -93,6 +98,7 @@ typedef struct link {
     uint64_t avoided_until_ms;         /* after a failure, the node is tried last until then */
     unsigned failures;                 /* consecutive failures, capped at the longest backoff */
     char region[LIMIT_NAME_BYTES + 1]; /* from its replies; empty: none, or not known */
+    outlier_t outlier;
     /* For greeting.c: */
     uint64_t greeted;       /* number of the connection that carried the last greeting */
     uint64_t greeted_ms;    /* when it was sent */

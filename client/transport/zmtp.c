@@ -481,6 +481,16 @@ int zmtp_send (zmtp_t *self, bytes_t body)
     return rc;
 }
 
+size_t zmtp_unsent (const zmtp_t *self)
+{
+    return channel_unsent (self->channel);
+}
+
+size_t zmtp_unread (const zmtp_t *self)
+{
+    return channel_unread (self->channel);
+}
+
 void zmtp_cork (zmtp_t *self, bool corked)
 {
     channel_cork (self->channel, corked);

@@ -68,6 +68,9 @@ struct pollfd zmtp_pollfd (const zmtp_t *self);
 int zmtp_send (zmtp_t *self, bytes_t body);
 /*  See channel_cork. */
 void zmtp_cork (zmtp_t *self, bool corked);
+/*  As channel_unsent and channel_unread. */
+size_t zmtp_unsent (const zmtp_t *self);
+size_t zmtp_unread (const zmtp_t *self);
 /*  As a SUB: subscribes to topics with this prefix, for the current connection only. */
 int zmtp_subscribe (zmtp_t *self, bytes_t topic);
 /*  Returns 1 with the next message's frame, which is valid until the next call. Returns 0 if there

@@ -2,6 +2,7 @@
 
 unit_tests += %D%/unit
 %C%_unit_SOURCES = \
+	%D%/cases.c %D%/cases.h \
 	%D%/quiet_clock.c %D%/quiet_clock.h \
 	%D%/server.c %D%/server.h \
 	%D%/test_admission_queue.c \
@@ -14,6 +15,8 @@ unit_tests += %D%/unit
 	%D%/test_node_list.c \
 	%D%/test_node_order.c \
 	%D%/test_number.c \
+	%D%/test_outlier.c \
+	%D%/test_patience.c \
 	%D%/test_prior_read.c \
 	%D%/test_process.c \
 	%D%/test_refusal_reason.c \

@@ -243,7 +243,10 @@ static void s_take (server_t *self)
     cr_assert_lt (self->count, SERVER_REQUESTS);
     request_t *request = &self->requests[self->count];
     cr_assert_eq (codec_decode (&request_schema, body, request, NULL), 0);
-    if (s_tell_ring (self, client, request) || s_tell_limit (self, client, request)) {
+    bool frozen = self->count > 0 && self->count <= self->steps_count &&
+                  self->steps[self->count - 1] == STEP_SILENT;
+    if (s_tell_ring (self, client, request) || s_tell_limit (self, client, request) ||
+        (frozen && bytes_equal (request->op, bytes_text ("ping")))) {
         codec_clear (&request_schema, request);
         bytes_clear (&client);
         bytes_clear (&body);

@@ -1,11 +1,8 @@
 /*  test_affinity.c - the rule for a client's cluster follows the table in cases.json. */
 #include <criterion/criterion.h>
-#include <jansson.h>
-#include <limits.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
+#include "cases.h"
 #include "client/routing/affinity.h"
 
 #define GIVEN_COUNT 4u
@@ -25,7 +22,7 @@ static size_t s_parse (const char *words, affinity_cluster_t *clusters)
     return count;
 }
 
-static void s_play (const json_t *row)
+static void s_play (json_t *row)
 {
     static const char *const verdicts[] = {"stays",  "adopts", "follows", "returns",
                                            "silent", "waits",  "refuses", "split"};
@@ -49,13 +46,5 @@ static void s_play (const json_t *row)
 
 Test (affinity, follows_the_table)
 {
-    char path[PATH_MAX];
-    const char *source = getenv ("CARTWHEEL_SOURCE");
-    snprintf (path, sizeof path, "%s/tests/client/cases.json", source ? source : "..");
-    json_t *cases = json_load_file (path, JSON_ALLOW_NUL, NULL);
-    const json_t *rows = json_object_get (cases, "affinity");
-    cr_assert_gt (json_array_size (rows), 0, "%s has no table", path);
-    for (size_t i = 0; i < json_array_size (rows); i++)
-        s_play (json_array_get (rows, i));
-    json_decref (cases);
+    cases_play ("affinity", s_play);
 }

@@ -526,7 +526,7 @@ Test (client, goes_on_to_the_next_node_and_stays_there)
     server_destroy (&second);
 }
 
-Test (client, a_put_goes_to_the_same_node_first_and_then_to_the_next)
+Test (client, a_put_leaves_a_frozen_node)
 {
     server_t *first = server_new (SILENT);
     server_t *second = server_new (STEPS (STEP_OK));
@@ -534,9 +534,8 @@ Test (client, a_put_goes_to_the_same_node_first_and_then_to_the_next)
     cr_assert_eq (s_put (client, NULL), CW_OK);
     server_stop (first);
     server_stop (second);
-    cr_assert_geq (first->count, 2);
+    cr_assert_eq (first->count, 1);
     cr_assert_eq (second->count, 1);
-    cr_expect (bytes_equal (first->requests[0].put_id, first->requests[1].put_id));
     cr_expect (bytes_equal (first->requests[0].put_id, second->requests[0].put_id));
     cw_destroy (&client);
     server_destroy (&first);

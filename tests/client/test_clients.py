@@ -333,16 +333,15 @@ class Faked(Clients):
 
     def play(self, case, ring):
         """Runs the case, and judges nothing. Returns the answers to each call, the nodes, who was asked, and the longest stall."""
-        chosen = {language: caller for language, caller in CALLERS.items() if language != case.get("except")}
-        nodes = {language: [FakeNode(script, ring) for script in case["nodes"]] for language in chosen}
-        order = {language: [] for language in chosen}
+        nodes = {language: [FakeNode(script, ring) for script in case["nodes"]] for language in CALLERS}
+        order = {language: [] for language in CALLERS}
         answers, reached = [], case["nodes"][0] != ["absent"] and case.get("asked") != []
         with contextlib.ExitStack() as stack:
             for node in sum(nodes.values(), []):
                 stack.callback(node.close)
             stalls = Stalls(sum(nodes.values(), []))
             try:
-                for language, caller in chosen.items():
+                for language, caller in CALLERS.items():
                     caller.connect([node.endpoint for node in nodes[language]], ring is not None, case.get("timeout", CASE_MS))
                 for step in case["calls"]:
                     fields = {name: value.encode() if name in ("value", "floor", "context", "put_id", "if_unchanged") else value
@@ -350,9 +349,9 @@ class Faked(Clients):
                     if "size" in fields:
                         fields["value"] = bytes(fields.pop("size"))
                     stalls.begin_call()
-                    for caller in chosen.values():
+                    for caller in CALLERS.values():
                         caller.send(key=b"key", **fields)
-                    answers.append(self.serve(chosen, nodes, order, lambda: stalls.look(reached and not all(order.values()))))
+                    answers.append(self.serve(CALLERS, nodes, order, lambda: stalls.look(reached and not all(order.values()))))
             finally:
                 longest = stalls.close()
         return answers, nodes, order, longest

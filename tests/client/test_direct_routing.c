@@ -243,8 +243,7 @@ Test (direct_routing, a_slow_home_comes_after_a_quick_one_for_a_while)
     buffer_clear (&shown.owners);
 }
 
-/*  Each home ignores two requests. One home gets the write twice, and then the other gets it. */
-Test (direct_routing, a_write_without_an_answer_goes_to_its_home_again_and_then_to_another)
+Test (direct_routing, a_write_leaves_a_frozen_home_for_another)
 {
     fixture_t self;
     s_begin (&self, STEPS (STEP_OK));
@@ -273,9 +272,8 @@ Test (direct_routing, a_write_without_an_answer_goes_to_its_home_again_and_then_
     s_stop (&self);
     server_t *silent = self.homes[first];
     server_t *other = self.homes[1 - first];
-    cr_assert_eq (silent->count, 3);
+    cr_assert_eq (silent->count, 2);
     cr_assert_eq (other->count, 1);
-    cr_expect (bytes_equal (silent->requests[1].put_id, silent->requests[2].put_id));
     cr_expect (bytes_equal (silent->requests[1].put_id, other->requests[0].put_id));
     s_end (&self);
     buffer_clear (&shown.owners);

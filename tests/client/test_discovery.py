@@ -160,7 +160,7 @@ class Faked(Case):
         def stays() -> bool:
             self.until("given")
             given.mode = "paused"
-            failed, count = self.each(), len(given.ops)
+            failed, count = self.each("ping"), len(given.ops)  # A get would go on to a member.
             given.mode = "serves"
             wait_for(lambda: len(given.ops) > count or failed != {"timeout"}, "the late reply", SECONDS)
             return (failed, self.each()) == ({"timeout"}, {"given"})

@@ -102,51 +102,14 @@ Test (failover, a_silent_node_is_not_waited_for_long)
     uint64_t began_ms = clock_now_ms ();
     cr_expect_eq (cw_put (client, "key", 3, "value", 5, &options, NULL), CW_OK);
     uint64_t took_ms = clock_now_ms () - began_ms;
-    cr_expect_geq (took_ms, 2000, "two tries at the silent one");
-    cr_expect_lt (took_ms, 2000 + 2 * PROMPT_MS);
+    cr_expect_geq (took_ms, 1000);
+    cr_expect_lt (took_ms, 1000 + PROMPT_MS);
     server_stop (silent);
-    cr_expect_eq (silent->count, 2);
+    cr_expect_eq (silent->count, 1);
+    cr_expect_eq (silent->requests[0].timeout, LIMIT_TIMEOUT_MS);
     cw_destroy (&client);
     server_destroy (&silent);
     server_destroy (&good);
-}
-
-/*  A cluster that is slow as a whole gets the time that the caller allows it. */
-Test (failover, later_tries_are_longer)
-{
-    server_t *server = server_new (STEPS (STEP_SILENT, STEP_SILENT, STEP_SILENT, STEP_SILENT,
-                                          STEP_SILENT, STEP_SILENT, STEP_SILENT));
-    cw_client_t *client = s_client_of (server->endpoint, server->endpoint, "");
-    cw_options_t options = {.timeout_ms = 7000};
-    cr_expect_eq (cw_put (client, "key", 3, "value", 5, &options, NULL), CW_UNKNOWN);
-    server_stop (server);
-    cr_assert_eq (server->count, 6);
-    cr_expect_lt (server->requests[3].timeout, 1000);
-    cr_expect_gt (server->requests[4].timeout, 2000);
-    cw_destroy (&client);
-    server_destroy (&server);
-}
-
-/*  Nodes that reply with a time-out are as slow as silent nodes. */
-Test (failover, what_a_brief_try_did_not_settle_is_tried_at_length)
-{
-    for (int write = 0; write < 2; write++) {
-        step_t slow = write ? STEP_UNKNOWN : STEP_TIMEOUT;
-        server_t *server = server_new (STEPS (slow, slow, slow, slow));
-        cw_client_t *client = s_client_of (server->endpoint, server->endpoint, "");
-        cw_options_t options = {.timeout_ms = 7000};
-        cw_result_t result = {0};
-        cr_expect_eq (write ? cw_put (client, "key", 3, "value", 5, &options, &result)
-                            : cw_get (client, "key", 3, &options, &result),
-                      CW_OK);
-        server_stop (server);
-        cr_assert_eq (server->count, 5);
-        cr_expect_lt (server->requests[3].timeout, 1000);
-        cr_expect_gt (server->requests[4].timeout, 2000);
-        cw_result_clear (&result);
-        cw_destroy (&client);
-        server_destroy (&server);
-    }
 }
 
 Test (failover, a_node_that_dies_in_the_middle_costs_no_error)
@@ -235,7 +198,7 @@ Test (failover, refusals_elsewhere_do_not_end_a_doubt)
     server_destroy (&third);
 }
 
-Test (failover, busy_nodes_get_fewer_and_longer_tries)
+Test (failover, busy_nodes_get_fewer_tries)
 {
     server_t *busy[2];
     for (size_t i = 0; i < 2; i++)
@@ -243,7 +206,7 @@ Test (failover, busy_nodes_get_fewer_and_longer_tries)
     cw_client_t *client = s_client_of (busy[0]->endpoint, busy[1]->endpoint, "");
     for (size_t i = 0; i < 3; i++)
         cr_expect_eq (s_get (client), CW_OVERLOADED);
-    const dispatch_t call = {.timeout_ms = TIMEOUT_MS, .share_ms = 1, .deadline_ms = UINT64_MAX};
+    const dispatch_t call = {.timeout_ms = TIMEOUT_MS, .blocks = true, .deadline_ms = UINT64_MAX};
     uint32_t rest_ms = dispatch_rest_ms (&call, client, client->crowded_ms - 1);
     cr_expect (rest_ms >= 250 && rest_ms <= 750);
     cr_expect_eq (dispatch_rest_ms (&call, client, client->crowded_ms), 0);
@@ -252,7 +215,6 @@ Test (failover, busy_nodes_get_fewer_and_longer_tries)
     server_stop (busy[1]);
     cr_expect_eq (busy[0]->count + busy[1]->count, 2 + 2 + 1);
     for (size_t i = 0; i < 2; i++) {
-        cr_expect_leq (busy[i]->requests[0].timeout, PROMPT_MS);
         cr_expect_gt (busy[i]->requests[1].timeout, TIMEOUT_MS / 2);
         server_destroy (&busy[i]);
     }

@@ -148,6 +148,17 @@ void zmtp_resume (zmtp_t *self)
     (void) self;
 }
 
+size_t zmtp_unsent (const zmtp_t *self)
+{
+    (void) self;
+    return 0;
+}
+
+size_t zmtp_unread (const zmtp_t *self)
+{
+    return zmtp_unsent (self);
+}
+
 void zmtp_cork (zmtp_t *self, bool corked)
 {
     (void) self, (void) corked;

@@ -25,8 +25,8 @@ struct pipeline {
     size_t nodes_count; /* link i leads to node i % nodes_count */
     bool rotates;
     dispatch_pace_t pace;
+    bool stays;
     size_t started; /* requests since pipeline_rotate */
-    uint32_t try_ms;
     uint32_t patience_ms;
     place_t *places;
     size_t places_count;
@@ -102,9 +102,8 @@ pipeline_t *pipeline_new (const options_t *options, size_t connections, size_t d
     self->dispatcher = dispatcher_new (client, &dispatching);
     self->depth = depth;
     self->pace = patience_ms > 0 ? PACE_YIELDS : PACE_NONE;
-    self->try_ms =
-        patience_ms ? ((uint32_t) options->timeout_ms + 2) / 3 : (uint32_t) options->timeout_ms;
-    self->patience_ms = patience_ms ? patience_ms : self->try_ms;
+    self->stays = patience_ms == 0;
+    self->patience_ms = patience_ms ? patience_ms : (uint32_t) options->timeout_ms;
     self->places_count = connections * depth;
     self->places = memory_new (self->places_count, sizeof *self->places);
     self->gathered = bulk ? memory_new (self->places_count, sizeof *self->gathered) : NULL;
@@ -166,7 +165,7 @@ void pipeline_start (pipeline_t *self, size_t number, const request_t *request)
     place->began_us = clock_now_us ();
     place->job.timeout_ms = self->patience_ms;
     place->job.pace = self->pace;
-    place->job.try_ms = self->try_ms;
+    place->job.stays = self->stays;
     place->job.link = (uint32_t) (self->rotates ? s_next_in_turn (self) : number / self->depth);
     if (self->gathered)
         self->gathered[self->gathered_count++] = number;

@@ -37,7 +37,7 @@ typedef struct {
 } completion_t;
 
 /*  Connects to the nodes of --node, and returns once a connection is up. On failure, prints the
- *  error and returns NULL. Each connection has `depth` places. A try may take a third of --timeout,
+ *  error and returns NULL. Each connection has `depth` places. A try may take all of --timeout,
  *  and a request `patience_ms`. If that is 0, a request has --timeout, stays with the given nodes,
  *  and fails once all of them have refused it. */
 pipeline_t *pipeline_new (const options_t *options, size_t connections, size_t depth,

@@ -119,6 +119,8 @@ static bool s_is_void (const request_t *request)
 static void s_reply (zmtp_t *self, const request_t *request, const char *status, uint64_t read_ms,
                      uint64_t at_ms)
 {
+    if (self->node->frozen)
+        return;
     write_reply_t reply = {0};
     GIVE (write_reply, &reply, status, bytes_text (status));
     GIVE (write_reply, &reply, id, request->id);
@@ -158,12 +160,15 @@ static void s_serve (zmtp_t *self, const request_t *request)
     model.last_id = id;
     node->asked++;
     model.last = node;
+    node->until_ms = request->until - s_node_clock (node, 0);
     act_t act = model_random (100) < node->percent ? (act_t) model_random (ACTS)
                                                    : node->acts[model.now_ms >= node->change_ms];
     uint64_t read_ms =
         model.now_ms + (act == RECEIVES_LATE ? LATE_MS : 1 + model_random (TRAVEL_MS));
     if (write && s_node_clock (node, read_ms) > request->until)
         act = SHEDS;
+    if (node->work_ms > request->timeout)
+        act = DOUBTS;
     if (s_is_void (request))
         act = REFUSES;
     if (write && act != REFUSES && act != SHEDS) {
@@ -177,13 +182,22 @@ static void s_serve (zmtp_t *self, const request_t *request)
                          : act != DOUBTS ? "ok"
                          : write         ? "unknown"
                                          : "timeout";
-    uint64_t at_ms = read_ms + (act == ANSWERS_LATE ? LATE_MS : 1);
+    uint64_t at_ms = read_ms + (act == ANSWERS_LATE ? LATE_MS : 1 + node->work_ms);
     if (node->gap_ms > 0)
         at_ms = node->free_ms = MAX (at_ms, node->free_ms + node->gap_ms);
     if (act == HANGS_UP && !self->hang_up_ms)
         self->hang_up_ms = read_ms;
     if (act != HANGS_UP && act != SWALLOWS)
         s_reply (self, request, status, read_ms, at_ms);
+}
+
+/*  A node that holds up all its requests does the same with a probe. */
+static void s_serve_probe (zmtp_t *self, const request_t *request)
+{
+    act_t act = self->node->acts[model.now_ms >= self->node->change_ms];
+    if (act != SWALLOWS && act != ANSWERS_LATE && act != RECEIVES_LATE)
+        s_reply (self, request, act == REFUSES ? "unavailable" : "not_found", model.now_ms + 1,
+                 model.now_ms + 2);
 }
 
 int zmtp_send (zmtp_t *self, bytes_t body)
@@ -194,6 +208,8 @@ int zmtp_send (zmtp_t *self, bytes_t body)
                         model.seed);
     if (!self->node->dead && bytes_equal (request.op, bytes_text ("ping")))
         s_reply (self, &request, "ok", model.now_ms + 1, model.now_ms + 2);
+    else if (!self->node->dead && bytes_equal (request.op, bytes_text ("ttl")))
+        s_serve_probe (self, &request);
     else if (!self->node->dead && !bytes_equal (request.op, bytes_text ("status")))
         s_serve (self, &request);
     codec_clear (&request_schema, &request);
@@ -223,6 +239,17 @@ const char *zmtp_failure (const zmtp_t *self)
 void zmtp_process (zmtp_t *self)
 {
     (void) self;
+}
+
+size_t zmtp_unsent (const zmtp_t *self)
+{
+    (void) self;
+    return 0;
+}
+
+size_t zmtp_unread (const zmtp_t *self)
+{
+    return zmtp_unsent (self);
 }
 
 void zmtp_cork (zmtp_t *self, bool corked)

@@ -23,11 +23,14 @@ typedef enum {
 
 typedef struct {
     bool dead;
+    bool frozen;      /* It keeps its connections, and answers nothing. */
+    uint64_t work_ms; /* for each request but pings and probes */
     act_t acts[2];    /* for the first requests, and after `change_ms` */
     unsigned percent; /* of the requests get a random act instead */
     uint64_t gap_ms;  /* between two replies, on a slow line */
     uint64_t change_ms, free_ms;
     unsigned asked;
+    uint64_t until_ms; /* of its last write, by the client's clock */
 } node_t;
 
 typedef struct {

@@ -45,10 +45,8 @@ static task_t *s_start (size_t number, cw_op_t op)
     task_t *task = &model.tasks[number];
     bytes_write_number (task->put_id, number, 2);
     task->call = (cw_call_t){.op = op, .key = {task->put_id, 2}, .options.put_id = task->put_id};
-    task->job = (dispatch_t){.timeout_ms = TIMEOUT_MS,
-                             .try_ms = dispatch_try_ms (NODES, TIMEOUT_MS),
-                             .link = (uint32_t) number,
-                             .pace = model.pace};
+    task->job =
+        (dispatch_t){.timeout_ms = TIMEOUT_MS, .link = (uint32_t) number, .pace = model.pace};
     dispatcher_start (model.dispatcher, &task->job);
     return task;
 }
@@ -191,7 +189,7 @@ Test (dispatcher, no_job_fails_while_only_one_node_does)
 Test (dispatcher, a_write_in_doubt_returns_to_its_node_and_a_refusal_leaves_it_unknown)
 {
     s_begin (0, "a b", s_users[0]);
-    model.nodes[0] = (node_t){.acts = {SWALLOWS, REFUSES}, .change_ms = model.now_ms + 100};
+    model.nodes[0] = (node_t){.acts = {HANGS_UP, REFUSES}, .change_ms = model.now_ms + 10};
     model.nodes[1].acts[1] = REFUSES;
     task_t *put = s_start (0, CW_PUT);
     s_run (UINT64_MAX);
@@ -238,9 +236,99 @@ Test (dispatcher, a_late_reply_is_counted_and_dropped)
     task_t *get = s_start (0, CW_GET);
     s_run (model.now_ms + 2 * LATE_MS);
     cr_expect (get->call.status == CW_OK && get->ends == 1);
-    cr_expect (model.client->traffic.late == 1 && model.client->traffic.failovers == 1);
+    cr_expect (model.client->traffic.late == 1 && model.client->traffic.resends == 1);
     cr_expect_eq (dispatcher_due_ms (model.dispatcher), UINT64_MAX);
     s_end ();
+}
+
+/*  Runs one job, which must succeed. Returns its time. */
+static uint64_t s_time (cw_op_t op)
+{
+    uint64_t began_ms = model.now_ms;
+    model.tasks[0] = (task_t){0};
+    s_start (0, op);
+    s_run (UINT64_MAX);
+    cr_assert_eq (model.tasks[0].call.status, CW_OK);
+    return model.now_ms - began_ms;
+}
+
+Test (dispatcher, a_slow_write_is_sent_once)
+{
+    for (size_t i = 0; i < 6; i++) {
+        s_begin (0, "a b c", s_users[i / 2]);
+        s_run (model.now_ms + 100);
+        s_time (CW_ADD); /* It leaves a ticket. */
+        for (size_t k = 0; k < NODES; k++)
+            model.nodes[k].work_ms = TIMEOUT_MS * 3 / 4;
+        s_time (i % 2 ? CW_ADD : CW_PUT);
+        cr_expect_eq (model.client->traffic.resends, 0);
+        s_end ();
+    }
+}
+
+Test (dispatcher, a_write_leaves_a_frozen_or_cut_off_node_once_it_has_expired_there)
+{
+    const node_t sick[] = {
+        {.frozen = true}, {.acts = {SWALLOWS, REFUSES}, .change_ms = 1100}, {.acts[1] = SWALLOWS}};
+    for (size_t i = 0; i < 3; i++) {
+        s_begin (0, "a b", s_users[0]);
+        s_time (CW_PUT);
+        model.nodes[0] = sick[i];
+        cr_expect_lt (s_time (CW_PUT), i < 2 ? 520 : 770);
+        cr_expect_eq (model.nodes[0].asked, 1);
+        cr_expect_leq (model.nodes[0].until_ms, model.tasks[0].job.began_ms + TRAVEL_MS);
+        s_end ();
+    }
+}
+
+Test (dispatcher, the_first_try_of_a_hedged_read_still_counts)
+{
+    const node_t seconds[] = {
+        {.work_ms = 2000}, {.dead = true}, {.frozen = true}, {.acts[1] = REFUSES}};
+    for (size_t i = 0; i < 4; i++) {
+        s_begin (0, "a b", s_users[0]);
+        model.nodes[0].work_ms = 2000;
+        model.nodes[1] = seconds[i];
+        cr_expect_lt (s_time (CW_GET), 2020);
+        cr_expect (model.nodes[0].asked == 1 && model.nodes[1].asked == !seconds[i].dead);
+        s_end ();
+    }
+}
+
+/*  Returns how many of so many puts the first node gets. Each has a second. */
+static unsigned s_count_at_first (unsigned puts)
+{
+    model.nodes[0].asked = 0;
+    for (; puts > 0; puts--) {
+        uint64_t next_ms = model.now_ms + 1000;
+        s_time (CW_PUT);
+        s_run (next_ms);
+    }
+    return model.nodes[0].asked;
+}
+
+Test (dispatcher, a_slow_node_is_left_until_it_is_well)
+{
+    s_begin (0, "a b c", s_users[0]);
+    model.nodes[0].work_ms = 200;
+    cr_expect_eq (s_count_at_first (10), 4);
+    cr_expect_eq (s_count_at_first (42), 2);
+    model.nodes[0].work_ms = 0;
+    s_count_at_first (20);
+    cr_expect_eq (s_count_at_first (30), 30);
+    s_end ();
+}
+
+Test (dispatcher, among_equally_slow_nodes_a_client_settles)
+{
+    for (int dead = 0; dead < 2; dead++) {
+        s_begin (0, "a b c", s_users[0]);
+        for (size_t i = 0; i < NODES; i++)
+            model.nodes[i] = (node_t){.work_ms = 400, .dead = dead && i == 2};
+        s_count_at_first (30);
+        cr_expect_eq (s_count_at_first (100), 100);
+        s_end ();
+    }
 }
 
 Test (dispatcher, a_batch_on_a_slow_line_repeats_nothing)

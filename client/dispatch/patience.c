@@ -1,0 +1,26 @@
+/*  patience.c - see patience.h. */
+#include "patience.h"
+
+#include <sys/param.h>
+
+#define PATIENCE_MAX_MS 1000u
+#define UPLOAD_BYTES_A_MS 1000u
+#define COPIES_COUNT 4u /* of a large value, behind which a probe may wait on the node's link */
+
+uint32_t patience_silent_ms (uint32_t timeout_ms)
+{
+    uint32_t share_ms = MIN (timeout_ms / 6, PATIENCE_MAX_MS);
+    return MIN (timeout_ms / 3, MAX (share_ms, PATIENCE_MIN_MS));
+}
+
+patience_t patience_of (uint32_t timeout_ms, try_kind_t kind, uint32_t bytes, uint32_t mean_ms)
+{
+    patience_t self = {.silent_ms = MAX (patience_silent_ms (timeout_ms), 1),
+                       .upload_ms = bytes / UPLOAD_BYTES_A_MS};
+    self.stuck_ms = MIN (3 * self.silent_ms / 2, PATIENCE_MAX_MS);
+    if (kind == TRY_LARGE)
+        self.stuck_ms = MAX (self.stuck_ms + COPIES_COUNT * self.upload_ms, timeout_ms / 2);
+    else if (kind != TRY_ONCE)
+        self.hedge_ms = MAX (self.silent_ms, MIN (3 * mean_ms, timeout_ms / 2));
+    return self;
+}

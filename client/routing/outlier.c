@@ -1,0 +1,47 @@
+/*  outlier.c - see outlier.h. */
+#include "outlier.h"
+
+#include <sys/param.h>
+
+#define FACTOR 3u      /* A late reply takes so many times the quickest other node's mean, ... */
+#define MARGIN_MS 100u /* ... and this time more. */
+#define STRIKES_COUNT 4u
+#define FORGIVE_MS 5000u /* So long a time without a late reply clears the strikes. */
+
+bool outlier_is_shunned (const outlier_t *self, uint64_t now_ms)
+{
+    return now_ms < self->shunned_until_ms;
+}
+
+void outlier_shun (outlier_t *self, uint64_t now_ms)
+{
+    self->shunned_until_ms = self->struck_ms = now_ms + OUTLIER_SHUN_MS;
+    self->strikes = STRIKES_COUNT - 1;
+}
+
+void outlier_take (outlier_t *self, outlier_t *const *others, size_t count, unsigned class,
+                   uint32_t took_ms, uint64_t now_ms)
+{
+    uint32_t *mean_ms = &self->mean_ms[class];
+    took_ms = MAX (took_ms, 1);
+    *mean_ms = *mean_ms > 0 ? (3 * *mean_ms + took_ms) / 4 : took_ms;
+    outlier_t *best = NULL;
+    for (size_t i = 0; i < count; i++) {
+        outlier_t *other = others[i];
+        if (!outlier_is_shunned (other, now_ms)) /* Its mean may be from a slow time long ago. */
+            other->mean_ms[class] = MIN (other->mean_ms[class], FACTOR * *mean_ms);
+        if (!best || other->mean_ms[class] < best->mean_ms[class])
+            best = other;
+    }
+    /* Requests that have waited together count once, because one pause may explain them all. */
+    uint64_t sent_ms = now_ms - took_ms;
+    if (!best || took_ms <= MARGIN_MS + FACTOR * best->mean_ms[class] || sent_ms < self->struck_ms)
+        return;
+    self->strikes = sent_ms <= self->struck_ms + FORGIVE_MS ? self->strikes + 1 : 1;
+    self->struck_ms = now_ms;
+    if (self->strikes < STRIKES_COUNT)
+        return;
+    outlier_shun (self, now_ms);
+    if (outlier_is_shunned (best, now_ms))
+        best->shunned_until_ms = best->struck_ms = best->strikes = 0;
+}

@@ -1,0 +1,34 @@
+/*  outlier.h - finds a node that is much slower than the others, like Envoy's outlier detection.
+ *  All clients follow one table of cases, in tests/client/cases.json.
+ *
+ *  A reply is *late* if it takes far longer than the quickest other node needs for its class. A
+ *  node that was never asked counts as quick, so equally slow nodes are compared once. After a few
+ *  late replies the client *shuns* the node for a while. When it returns, one more is enough.
+ */
+#ifndef CARTWHEEL_CLIENT_OUTLIER_H
+#define CARTWHEEL_CLIENT_OUTLIER_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#define OUTLIER_SHUN_MS 20000u
+
+/*  A request's class is a set of these. OUTLIER_WIDE: it is decided, or waits for each region. */
+enum { OUTLIER_WRITE = 1, OUTLIER_WIDE = 2, OUTLIER_CLASSES = 4 };
+
+/*  What a client knows of one node's speed. Zeroed: nothing. */
+typedef struct {
+    uint32_t mean_ms[OUTLIER_CLASSES]; /* 0: unknown */
+    unsigned strikes;                  /* late replies that came soon after each other */
+    uint64_t struck_ms;                /* when the last one came */
+    uint64_t shunned_until_ms;
+} outlier_t;
+
+bool outlier_is_shunned (const outlier_t *self, uint64_t now_ms);
+void outlier_shun (outlier_t *self, uint64_t now_ms);
+/*  Takes the time of a small reply. `others` are the nodes that the client could use instead. */
+void outlier_take (outlier_t *self, outlier_t *const *others, size_t count, unsigned class,
+                   uint32_t took_ms, uint64_t now_ms);
+
+#endif

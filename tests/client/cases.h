@@ -1,0 +1,10 @@
+/*  cases.h - reads the tables of cases.json, which the clients of all languages follow. */
+#ifndef CARTWHEEL_TESTS_CASES_H
+#define CARTWHEEL_TESTS_CASES_H
+
+#include <jansson.h>
+
+/*  Calls `play` for each row. The test fails if the table has none. */
+void cases_play (const char *table, void (*play) (json_t *row));
+
+#endif
