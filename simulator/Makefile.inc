@@ -10,6 +10,7 @@ libsimulator_a_SOURCES += \
 	%D%/cold_reads.c %D%/cold_reads.h \
 	%D%/count_scenes.c %D%/count_scenes.h \
 	%D%/counter_clients.c %D%/counter_clients.h \
+	%D%/deadline_scenes.c %D%/deadline_scenes.h \
 	%D%/directed_scenarios.c %D%/directed_scenarios.h \
 	%D%/disk_damage.c %D%/disk_damage.h \
 	%D%/disk_faults.c %D%/disk_faults.h \

@@ -18,6 +18,7 @@
 #include "return_scenes.h"
 #include "scarcity.h"
 #include "redis_clients.h"
+#include "deadline_scenes.h"
 #include "directed_scenarios.h"
 #include "purge_scenes.h"
 #include "resize_scenarios.h"
@@ -546,6 +547,9 @@ static const story_t s_stories[] = {
     {"busy-readers", 0, busy_key_readers},
     {"busy-ranking", 0, busy_key_ranking},
     {"busy-rename", 0, busy_key_rename},
+    {"deadline-slow", 0, deadline_scenes_slow},
+    {"deadline-failing", 0, deadline_scenes_failing},
+    {"deadline-until", 0, deadline_scenes_until},
     {"lazy-sessions", 0, lazy_sessions_direct},
     {"machines", 0, machine_story_direct},
     {"shards", 0, machine_story_direct_shards},

@@ -1,0 +1,152 @@
+/*  deadline_scenes.c - see deadline_scenes.h. */
+#include "deadline_scenes.h"
+
+#include <string.h>
+
+#include "gateways.h"
+#include "names.h"
+#include "network.h"
+#include "scene.h"
+
+#define NODES_COUNT 3u
+#define TIMEOUT_US 3000000u /* a gateway's default */
+#define SLACK_US 150000u
+#define LEAVE_US 1000000u
+#define LARGE_BYTES 40000u
+
+/*  Each has a verb, the bytes of its value, a last word, and the most flushes that it waits for. */
+static const struct {
+    const char *verb;
+    size_t bytes;
+    const char *last;
+    unsigned flushes;
+} s_calls[] = {{"HTTP", 1, NULL, 1},
+               {"HTTP", LARGE_BYTES, NULL, 1},
+               {"SET", 1, "NX", 8},
+               {"INCRBY", 1, NULL, 8},
+               {"GET", 0, NULL, 1}};
+#define CALLS_COUNT (sizeof s_calls / sizeof *s_calls)
+
+/*  Makes a call on a new key, while each flush takes `flush_us`. Returns the call's time. */
+static uint64_t s_call (sim_t *sim, size_t kind, uint64_t flush_us, uint64_t limit_us)
+{
+    char name[32], value[LARGE_BYTES];
+    const char *last = s_calls[kind].last;
+    size_t bytes = s_calls[kind].bytes;
+    const bytes_t words[] = {bytes_text (s_calls[kind].verb),
+                             names_burst ((uint32_t) (sim->now_us / 1000), name, sizeof name),
+                             bytes_view (memset (value, '1', bytes), bytes),
+                             bytes_text (last ? last : "")};
+    bytes_t *reply = &sim->gateways->reply;
+    uint64_t began_us = sim->now_us;
+    bytes_clear (reply);
+    gateways_send_words (sim, 0, 0, words, 2u + (bytes > 0) + (last != NULL));
+    while (reply->size == 0 && !sim->failed && sim->now_us < began_us + 2 * (uint64_t) TIMEOUT_US) {
+        for (size_t i = 0; i < NODES_COUNT; i++)
+            sim->nodes[i].hung_until_us = sim->now_us + flush_us;
+        sim_pass (sim, sim->now_us + 1000, false);
+    }
+    uint64_t took_us = sim->now_us - began_us;
+    trace_say (&sim->trace, sim->now_us, "scene: %s takes %u ms", s_calls[kind].verb,
+               (unsigned) (took_us / 1000));
+    if (reply->size == 0 || reply->data[0] == '-' || took_us > limit_us)
+        sim_fail (
+            sim, "in-time", "%s of %zu bytes needs %u ms at most, but after %u ms it has: %.*s",
+            s_calls[kind].verb, bytes, (unsigned) (limit_us / 1000), (unsigned) (took_us / 1000),
+            (int) reply->size, reply->size > 0 ? (const char *) reply->data : "");
+    return took_us;
+}
+
+/*  Starts a gateway that knows all nodes, and uses the first one. */
+static void s_begin (sim_t *sim)
+{
+    gateways_start_given (sim, 1, (const uint32_t[]){(1u << NODES_COUNT) - 1}, "--no-discovery",
+                          NULL);
+    scene_pass (sim, 8);
+    s_call (sim, 0, 0, SLACK_US);
+}
+
+static void s_play_slow (sim_t *sim)
+{
+    s_begin (sim);
+    for (size_t i = 0; i < 2 * CALLS_COUNT && !sim->failed; i++) {
+        size_t kind = (sim->plan.seed + i) % CALLS_COUNT;
+        uint64_t work_us = scenario_between (&sim->rng_nodes, TIMEOUT_US / 3, TIMEOUT_US / 2);
+        s_call (sim, kind, work_us / s_calls[kind].flushes, work_us + SLACK_US);
+        scene_pass (sim, 4);
+    }
+    gateways_stop (sim);
+}
+
+static bool s_is_any (const message_t *message)
+{
+    return message != NULL;
+}
+
+static void s_play_failing (sim_t *sim)
+{
+    node_t *node = &sim->nodes[0];
+    for (size_t i = 0; i < 2 * CALLS_COUNT && !sim->failed; i++) {
+        s_begin (sim);
+        if (i % 2 == 0)
+            node->paused_until_us = node->resumed_us = sim->now_us + TIMEOUT_US;
+        else
+            node->holds = s_is_any;
+        scene_reach (sim, s_call (sim, i / 2, 0, LEAVE_US) > SLACK_US,
+                     "a call meets the failing node");
+        s_call (sim, i / 2, 0, SLACK_US);
+        node->holds = NULL;
+        network_release (sim);
+        gateways_stop (sim);
+        scene_pass (sim, 3);
+    }
+}
+
+static bool s_is_mint (const message_t *message)
+{
+    return message->type == MESSAGE_mint;
+}
+
+static void s_play_until (sim_t *sim)
+{
+    node_t *node = scene_fallback (sim, 0);
+    request_t put = scene_patient (scene_value ("old"));
+    GIVE (request, &put, strict, true);
+    GIVE (request, &put, until, scene_get (sim, node)->clock + 500);
+    node->holds = s_is_mint;
+    const scene_call_t *call = scene_send (sim, node, OP_PUT, put);
+    scene_pass (sim, 2);
+    scene_reach (sim, sim->held.count > 0, "the write is on its way to an owner");
+    node->holds = NULL;
+    network_release (sim);
+    scene_wait (sim, call);
+    scene_pass (sim, 1);
+    if (!scene_owners_have (sim, SCENE_NOTHING))
+        sim_fail (sim, "in-time", "a write is stored 1.5 s after its `until`");
+}
+
+bool deadline_scenes_until (scenario_t *plan)
+{
+    scene_plan (plan, NODES_COUNT + 1, NODES_COUNT, s_play_until);
+    return true;
+}
+
+static bool s_plan (scenario_t *plan, void (*play) (sim_t *sim))
+{
+    scene_plan (plan, NODES_COUNT, NODES_COUNT, play);
+    plan->flush_us = plan->link_jitter_us = 1000;
+    plan->link_delay_us = 100;
+    plan->settings.timeout_ms = 1000;
+    plan->settings.value_bytes = 1u << 20;
+    return true;
+}
+
+bool deadline_scenes_slow (scenario_t *plan)
+{
+    return s_plan (plan, s_play_slow);
+}
+
+bool deadline_scenes_failing (scenario_t *plan)
+{
+    return s_plan (plan, s_play_failing);
+}

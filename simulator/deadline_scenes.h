@@ -1,0 +1,18 @@
+/*  deadline_scenes.h - scenes (scene.h) in which a gateway's calls meet slow or failing nodes.
+ *
+ *  Checker `in-time`: a call succeeds if it has time enough, and a healthy majority is in reach. It
+ *  takes no longer than its work, and the time to leave one failing node.
+ */
+#ifndef CARTWHEEL_SIM_DEADLINE_SCENES_H
+#define CARTWHEEL_SIM_DEADLINE_SCENES_H
+
+#include "scenario.h"
+
+/*  All disks are so slow that a write takes up to half of the time-out. */
+bool deadline_scenes_slow (scenario_t *plan);
+/*  The gateway's node is frozen, or reaches no peer. */
+bool deadline_scenes_failing (scenario_t *plan);
+/*  A write reaches its owners after its `until`, but within its time-out. None may store it. */
+bool deadline_scenes_until (scenario_t *plan);
+
+#endif
