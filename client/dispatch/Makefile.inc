@@ -5,7 +5,6 @@ libclient_a_SOURCES += \
 	%D%/dispatch.c %D%/dispatch.h \
 	%D%/dispatcher.c %D%/dispatcher.h \
 	%D%/hot_key.c %D%/hot_key.h \
-	%D%/patience.c %D%/patience.h \
 	%D%/prior_read.c %D%/prior_read.h \
 	%D%/refusal_reason.c %D%/refusal_reason.h \
 	%D%/replace.c %D%/replace.h \

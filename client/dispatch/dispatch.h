@@ -17,7 +17,7 @@
 #include <sys/queue.h>
 
 #include "client/counter.h"
-#include "patience.h"
+#include "client/routing/patience.h"
 #include "replace.h"
 #include "resend.h"
 

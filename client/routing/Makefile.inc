@@ -9,8 +9,8 @@ libclient_a_SOURCES += \
 	%D%/failover.c %D%/failover.h \
 	%D%/greeting.c %D%/greeting.h \
 	%D%/node_order.c %D%/node_order.h \
-	%D%/outlier.c %D%/outlier.h \
 	%D%/owners.c %D%/owners.h \
+	%D%/patience.c %D%/patience.h \
 	%D%/roll_call.c %D%/roll_call.h \
 	%D%/routing_table.c %D%/routing_table.h \
 	%D%/silence.c %D%/silence.h \

@@ -7,7 +7,7 @@
 #include "direct_routing.h"
 #include "discovery.h"
 #include "messages/memory.h"
-#include "client/dispatch/patience.h"
+#include "patience.h"
 #include "client/ticket_cache.h"
 
 #define PING_SHARE 4u     /* A quiet node is pinged after this share of the patience. */

@@ -8,7 +8,7 @@
 
 #include "client/cartwheel.h"
 #include "client/clock.h"
-#include "client/routing/outlier.h"
+#include "outlier.h"
 #include "messages/bundle.h"
 #include "messages/codec.h"
 #include "zmtp.h"

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "cases.h"
-#include "client/routing/outlier.h"
+#include "client/transport/outlier.h"
 
 #define NODES_COUNT 4
 

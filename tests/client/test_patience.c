@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "cases.h"
-#include "client/dispatch/patience.h"
+#include "client/routing/patience.h"
 
 static uint32_t s_number (const json_t *row, const char *name)
 {
