@@ -24,6 +24,7 @@ libmessages_a_SOURCES = \
 	%D%/endpoint.c %D%/endpoint.h \
 	%D%/key_list.c %D%/key_list.h \
 	%D%/limits.h \
+	%D%/long_hash.c %D%/long_hash.h \
 	%D%/memory.c %D%/memory.h \
 	%D%/message.c %D%/message.h \
 	%D%/op_table.c %D%/op_table.h \

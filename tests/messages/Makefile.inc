@@ -11,6 +11,7 @@ unit_tests += %D%/unit
 	%D%/test_codec.c \
 	%D%/test_endpoint.c \
 	%D%/test_formats.c \
+	%D%/test_long_hash.c \
 	%D%/test_message.c \
 	%D%/test_patch.c \
 	%D%/test_request.c \
