@@ -176,6 +176,8 @@ static bool s_goes (const sibling_t *sibling, const void *argument)
          lifetime_replaces (self->changer->writer, sibling)) ||
         (sibling_is (sibling, KIND_DAMAGE) && self->count > 0))
         return true;
+    if (!self->whole && !(self->named & sibling_field_bit (sibling->field)))
+        return false;
     const step_t *removal = self->whole ? self->steps : s_find (self, sibling->field, EDIT_DELETE);
     return s_replaces (self, removal, sibling) ||
            s_replaces (self, s_find (self, sibling->field, EDIT_PUT), sibling);
@@ -400,7 +402,8 @@ bool changes_apply (const changes_t *changes, const changer_t *changer, const ob
     object_keep (local, s_goes, &self, siblings);
     if (changes->ends > 0)
         s_renew (&self, siblings);
-    s_take_shares (&self, local, siblings);
+    if (changes_has (changes, EDIT_ADD))
+        s_take_shares (&self, local, siblings);
     size_t kept = siblings->count;
     siblings->items = memory_resize (siblings->items, kept + self.count + 1, sizeof (sibling_t));
     for (size_t i = 0; i < self.count && fits; i++)
@@ -429,8 +432,12 @@ void changes_reply (const object_t *state, const context_t *seen, bytes_t put_id
     if (state->siblings.count <= LIMIT_VERSIONS_COUNT)
         codec_copy (&context_schema, &common, &own);
     dot_list_t unseen = {0};
+    dot_t covered = {0}; /* One search in the context serves a whole run of dots. */
     for (size_t i = 0; i < state->siblings.count; i++) {
         const sibling_t *sibling = &state->siblings.items[i];
+        if (sibling->dot.actor == covered.actor && sibling->dot.counter <= covered.counter)
+            continue;
+        covered = context_last_covered (seen, sibling->dot);
         if (!object_covers (seen, sibling) && !changes_made (sibling, put_id)) {
             unseen.items = memory_grow (unseen.items, unseen.count, sizeof *unseen.items);
             unseen.items[unseen.count++] = sibling->dot;

@@ -7,6 +7,8 @@
 #include "core/hash.h"
 #include "key_expiry.h"
 
+#define SHORT_PREFIX_BYTES 4u
+
 static size_t s_table_count (const object_t *object)
 {
     size_t count = 2;
@@ -86,11 +88,22 @@ sibling_list_t field_map_pick (const field_map_t *self, key_name_list_t names)
     return part;
 }
 
+/*  Works as bytes_begin. Most prefixes have a few bytes, for which memcmp is slow. */
+static bool s_begins (bytes_t field, bytes_t prefix)
+{
+    if (prefix.size > SHORT_PREFIX_BYTES || prefix.size > field.size)
+        return bytes_begin (field, prefix);
+    for (size_t i = 0; i < prefix.size; i++)
+        if (field.data[i] != prefix.data[i])
+            return false;
+    return true;
+}
+
 void field_map_tally (bytes_t field, key_name_list_t prefixes, int amount, count_t *counts)
 {
     counts[0].count += amount;
     for (size_t i = 0; i < prefixes.count; i++)
-        if (bytes_begin (field, prefixes.items[i].bytes))
+        if (s_begins (field, prefixes.items[i].bytes))
             counts[1 + i].count += amount;
 }
 
@@ -121,15 +134,18 @@ void field_map_count (const field_map_t *self, key_name_list_t prefixes, reader_
     s_append (self, own_link, &own.siblings);
     key_expiry_collect (&own, &ends);
     memset (counts, 0, (1 + prefixes.count) * sizeof *counts);
-    for (size_t at = 0; at <= self->mask; at++) {
-        uint32_t link = self->firsts[at];
-        if (link == 0 || link == own_link)
+    /* In the order of the table, each field would miss the processor's cache. */
+    bool *follows = memory_new (self->siblings.count + 1, sizeof *follows);
+    for (uint32_t link = 1; link <= self->siblings.count; link++) {
+        follows[self->nexts[link - 1]] = true;
+        if (follows[link] || link == own_link)
             continue;
         if (s_is_shown (self, link, &ends, view->wall_ms))
             field_map_tally (self->siblings.items[link - 1].field, prefixes, 1, counts);
         else
             s_append (self, link, &doubtful.siblings);
     }
+    free (follows);
     free (own.siblings.items);
     if (doubtful.siblings.count == 0)
         return;

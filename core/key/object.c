@@ -16,30 +16,9 @@ int object_decode (bytes_t state, object_t *object)
     return object_data_decode (state, object, &data);
 }
 
-/*  Upper bounds for the encoding of a sibling without its value, and of a dot. */
-#define SIBLING_BYTES 80u
-#define DOT_BYTES 20u
-
 bool object_fits (const object_t *object)
 {
-    const context_t *context = &object->context;
-    uint64_t siblings = object->siblings.count;
-    if (siblings > LIMIT_SIBLINGS_COUNT || context->vv.count > LIMIT_ENTRIES_COUNT ||
-        context->ex.count > LIMIT_SIBLINGS_COUNT)
-        return false;
-    /* A put's reply may except each sibling. */
-    uint64_t excepted = siblings < LIMIT_VERSIONS_COUNT ? siblings : LIMIT_VERSIONS_COUNT;
-    uint64_t context_bytes = (context->vv.count + context->ex.count + excepted + 4) * DOT_BYTES;
-    for (size_t i = 0; i < context->scopes.count; i++) {
-        const scope_t *scope = &context->scopes.items[i];
-        context_bytes += scope->field.size + (scope->vv.count + scope->ex.count + 1) * DOT_BYTES;
-    }
-    uint64_t bytes = siblings * SIBLING_BYTES + context_bytes;
-    for (size_t i = 0; i < siblings; i++)
-        bytes += object->siblings.items[i].value.size + object->siblings.items[i].field.size;
-    if (ballot_any (object))
-        bytes += object->proposal.size + object->revisions.size + SIBLING_BYTES;
-    return bytes <= LIMIT_STATE_BYTES && context_bytes <= LIMIT_CONTEXT_BYTES;
+    return object_data_fits (object, (bytes_t){0});
 }
 
 bytes_t object_encode (const object_t *object)
@@ -52,10 +31,17 @@ void object_clear (object_t *object)
     object_codec_clear (object);
 }
 
+/*  Long loops use this form, which copies the sibling only once. */
+static void s_lend_to (const sibling_t *sibling, sibling_t *lent)
+{
+    *lent = *sibling;
+    lent->put_id.owner = lent->value.owner = lent->field.owner = NULL;
+}
+
 sibling_t object_lend (const sibling_t *sibling)
 {
-    sibling_t lent = *sibling;
-    lent.put_id.owner = lent.value.owner = lent.field.owner = NULL;
+    sibling_t lent;
+    s_lend_to (sibling, &lent);
     return lent;
 }
 
@@ -114,7 +100,7 @@ void object_merge (const object_t *a, const object_t *b, object_t *result)
         i += order <= 0;
         j += order >= 0;
         if (live)
-            result->siblings.items[result->siblings.count++] = object_lend (sibling);
+            s_lend_to (sibling, &result->siblings.items[result->siblings.count++]);
     }
     if (flags & SIBLING_LATEST)
         s_keep_latest (&result->siblings);
@@ -362,7 +348,7 @@ void object_keep (const object_t *local, object_goes_fn *goes, const void *argum
     kept->items = memory_resize (NULL, local->siblings.count + 1, sizeof *kept->items);
     for (size_t i = 0; i < local->siblings.count; i++)
         if (!goes (&local->siblings.items[i], argument))
-            kept->items[kept->count++] = object_lend (&local->siblings.items[i]);
+            s_lend_to (&local->siblings.items[i], &kept->items[kept->count++]);
     if (kept->count > 0 && kept->count < local->siblings.count)
         s_drop_twins (local, kept);
 }

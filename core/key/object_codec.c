@@ -35,6 +35,11 @@ enum { MEMBERS_DATA = 2, MEMBERS_REVISIONS = 7, MEMBERS_PROPOSAL };
 #define LEAST_ITEM_BYTES 3u    /* of a dot; scopes and siblings have more */
 #define MOST_NUMBERS_BYTES 64u /* of a sibling without the contents of its runs */
 #define LEAST_SIBLING_BYTES 10u
+#define USUAL_MAX_BYTES (MOST_NUMBERS_BYTES + LIMIT_PUT_ID_BYTES + 2 * UINT8_MAX)
+_Static_assert(LIMIT_FIELD_BYTES >= UINT8_MAX, "a usual sibling is within the limits");
+
+/*  With these hints, a usual sibling is read almost without a jump. */
+#define LIKELY(condition) __builtin_expect ((condition), 1)
 
 /*  The canonical form leaves out the empty members at the end of a record. */
 static inline unsigned s_sibling_members (const sibling_t *sibling)
@@ -66,7 +71,7 @@ typedef struct {
 
 static inline bool s_require (reader_t *reader, bool holds)
 {
-    if (!holds) {
+    if (!LIKELY (holds)) {
         reader->at = reader->end;
         reader->failed = true;
     }
@@ -101,7 +106,7 @@ static inline uint64_t s_read_above (reader_t *reader, size_t width, uint64_t na
 static inline uint64_t s_read_number (reader_t *reader)
 {
     uint64_t type = s_read_fixed (reader, 1);
-    if (type < FIXINT_END)
+    if (LIKELY (type < FIXINT_END))
         return type;
     switch (type) {
     case UINT_8: return s_read_above (reader, 1, FIXINT_END - 1);
@@ -111,17 +116,25 @@ static inline uint64_t s_read_number (reader_t *reader)
     }
 }
 
-static inline bytes_t s_read_run (reader_t *reader, size_t most)
+/*  gcc would copy a returned run through the stack, and the processor stalls at that. */
+static inline const uint8_t *s_set_run (const uint8_t *at, size_t size, bytes_t *run)
+{
+    run->data = (uint8_t *) at;
+    run->size = size;
+    run->owner = NULL;
+    return at + size;
+}
+
+static inline void s_read_run (reader_t *reader, size_t most, bytes_t *run)
 {
     uint64_t type = s_read_fixed (reader, 1);
-    uint64_t size = type == BIN_8    ? s_read_fixed (reader, 1)
-                    : type == BIN_16 ? s_read_above (reader, 2, UINT8_MAX)
-                    : type == BIN_32 ? s_read_above (reader, 4, UINT16_MAX)
-                                     : UINT64_MAX;
+    uint64_t size = LIKELY (type == BIN_8) ? s_read_fixed (reader, 1)
+                    : type == BIN_16       ? s_read_above (reader, 2, UINT8_MAX)
+                    : type == BIN_32       ? s_read_above (reader, 4, UINT16_MAX)
+                                           : UINT64_MAX;
     if (!s_require (reader, size <= most) || !s_has (reader, size))
-        return (bytes_t){0};
-    reader->at += size;
-    return (bytes_t){.data = (uint8_t *) reader->at - size, .size = (size_t) size};
+        size = 0;
+    reader->at = s_set_run (reader->at, (size_t) size, run);
 }
 
 /*  The head of an array of up to 15 values: how many follow. */
@@ -178,26 +191,83 @@ static void s_read_context (reader_t *reader, context_t *context)
     s_require (reader, scopes->count > 0);
     for (size_t i = 0; i < scopes->count; i++) {
         s_read_members (reader, 3, 3);
-        scopes->items[i] = (scope_t){.field = s_read_run (reader, LIMIT_FIELD_BYTES)};
+        scopes->items[i] = (scope_t){0};
+        s_read_run (reader, LIMIT_FIELD_BYTES, &scopes->items[i].field);
         s_read_dots (reader, LIMIT_ENTRIES_COUNT, &scopes->items[i].vv);
         s_read_dots (reader, LIMIT_SIBLINGS_COUNT, &scopes->items[i].ex);
     }
 }
 
+/*  Reads a number from input that has room for the widest one. Returns false if it is malformed. */
+static inline bool s_take_number (const uint8_t **at, uint64_t *number)
+{
+    reader_t reader = {.at = *at, .end = *at + 1 + sizeof *number};
+    *number = s_read_number (&reader);
+    *at = reader.at;
+    return !reader.failed;
+}
+
+/*  Likewise for a number that needs 64 bits. */
+static inline bool s_take_wide (const uint8_t **at, uint64_t *number)
+{
+    return LIKELY (**at == UINT_64) && s_take_number (at, number);
+}
+
+/*  Likewise for a run of up to 255 bytes. */
+static inline bool s_take_run (const uint8_t **at, bytes_t *run)
+{
+    bool is_short = **at == BIN_8;
+    *at = s_set_run (*at + 2, (*at)[1], run);
+    return is_short;
+}
+
+/*  Reads the usual sibling of a large key, which has a field, a put_id and short runs. One check of
+ *  the input's length serves all its members. For any other input, it returns false and the reader
+ *  stays in place. */
+static inline bool s_read_usual (reader_t *reader, sibling_t *sibling)
+{
+    const uint8_t *at = reader->at;
+    if (!LIKELY ((size_t) (reader->end - at) >= USUAL_MAX_BYTES))
+        return false;
+    unsigned members = *at++ - (unsigned) FIXARRAY;
+    if (!LIKELY ((members == MEMBERS_FIELD || members == MEMBERS_NOTE) && *at++ == FIXARRAY + 2 &&
+                 s_take_wide (&at, &sibling->dot.actor) &&
+                 s_take_number (&at, &sibling->dot.counter) && sibling->dot.counter > 0 &&
+                 bytes_read_number (at, 2) == (BIN_8 << 8 | LIMIT_PUT_ID_BYTES)))
+        return false;
+    at = s_set_run (at + 2, LIMIT_PUT_ID_BYTES, &sibling->put_id);
+    if (!LIKELY (s_take_wide (&at, &sibling->hlc) && *at < FIXINT_END))
+        return false;
+    sibling->flags = *at++;
+    sibling->note = 0;
+    if (!LIKELY (s_take_run (&at, &sibling->value) && s_take_number (&at, &sibling->ends) &&
+                 s_take_run (&at, &sibling->field) && sibling->field.size > 0))
+        return false;
+    if (!LIKELY (members == MEMBERS_FIELD) && !s_take_wide (&at, &sibling->note))
+        return false;
+    reader->at = at;
+    return true;
+}
+
 static inline void s_read_sibling (reader_t *reader, sibling_t *sibling)
 {
+    if (LIKELY (s_read_usual (reader, sibling)))
+        return;
     size_t members = s_read_members (reader, MEMBERS_PLAIN, MEMBERS_NOTE);
     s_read_dot (reader, &sibling->dot);
-    sibling->put_id = s_read_run (reader, LIMIT_PUT_ID_BYTES);
+    s_read_run (reader, LIMIT_PUT_ID_BYTES, &sibling->put_id);
     sibling->hlc = s_read_number (reader);
     uint64_t flags = s_read_number (reader);
+    s_require (reader, flags <= UINT8_MAX);
     sibling->flags = (uint8_t) flags;
-    sibling->value = s_read_run (reader, LIMIT_VALUE_BYTES);
+    s_read_run (reader, LIMIT_VALUE_BYTES, &sibling->value);
     sibling->ends = members >= MEMBERS_ENDS ? s_read_number (reader) : 0;
-    sibling->field =
-        members >= MEMBERS_FIELD ? s_read_run (reader, LIMIT_FIELD_BYTES) : (bytes_t){0};
+    if (members >= MEMBERS_FIELD)
+        s_read_run (reader, LIMIT_FIELD_BYTES, &sibling->field);
+    else
+        sibling->field = (bytes_t){0};
     sibling->note = members == MEMBERS_NOTE ? s_read_number (reader) : 0;
-    s_require (reader, flags <= UINT8_MAX && members == s_sibling_members (sibling));
+    s_require (reader, members == s_sibling_members (sibling));
 }
 
 /*  Reads the siblings, and returns the advanced reader. `flatten` keeps the reader in registers. */
@@ -216,9 +286,9 @@ static void s_read_ballots (reader_t *reader, size_t members, object_t *object)
         *numbers[i] = s_read_number (reader);
     s_require (reader, (object->promise_us | object->accepted_us) <= INT64_MAX);
     if (members >= MEMBERS_REVISIONS)
-        object->revisions = s_read_run (reader, LIMIT_REVISIONS_BYTES);
+        s_read_run (reader, LIMIT_REVISIONS_BYTES, &object->revisions);
     if (members == MEMBERS_PROPOSAL)
-        object->proposal = s_read_run (reader, LIMIT_STATE_BYTES);
+        s_read_run (reader, LIMIT_STATE_BYTES, &object->proposal);
     s_require (reader, members == s_object_members (object));
 }
 
@@ -404,7 +474,10 @@ static bool s_append_data (const object_t *object, buffer_t *buffer)
 int object_codec_encode (const object_t *object, bytes_t data, buffer_t *buffer)
 {
     size_t before = buffer->size;
-    bool failed = pack_array (buffer, MEMBERS_DATA) != 0 ||
+    /* A buffer that grew for the proposal would copy the data once more. */
+    bool failed = (object->proposal.size > 0 &&
+                   buffer_reserve (buffer, data.size + object->proposal.size) != 0) ||
+                  pack_array (buffer, MEMBERS_DATA) != 0 ||
                   (data.size > 0 ? buffer_append (buffer, data.data, data.size) != 0
                                  : !s_append_data (object, buffer)) ||
                   (ballot_any (object) && s_append_ballots (object, before, buffer) != 0);

@@ -11,18 +11,22 @@ bool object_data_is_sound (const object_t *object)
     unsigned latest = 0;
     if (!context_valid (&object->context))
         return false;
-    for (size_t i = 0; i < siblings->count; i++) {
-        const sibling_t *sibling = &siblings->items[i];
-        if (i > 0 && context_compare_dots (siblings->items[i - 1].dot, sibling->dot) >= 0)
+    const sibling_t *items = siblings->items;
+    for (size_t i = 0, count = siblings->count; i < count;) {
+        if ((i > 0 && context_compare_dots (items[i - 1].dot, items[i].dot) >= 0) ||
+            !context_covers (&object->context, items[i].dot))
             return false;
-        /* Without exceptions the last dot of an actor stands for its earlier ones. */
-        bool implied = object->context.ex.count == 0 && i + 1 < siblings->count &&
-                       siblings->items[i + 1].dot.actor == sibling->dot.actor;
-        if (!implied && !context_covers (&object->context, sibling->dot))
-            return false;
-        latest += sibling_is_latest (sibling);
-        if (!sibling_is_sound (sibling))
-            return false;
+        /* One search in the context serves a whole run of dots. */
+        dot_t last =
+            i + 1 < count ? context_last_covered (&object->context, items[i].dot) : items[i].dot;
+        do {
+            latest += sibling_is_latest (&items[i]);
+            bool plain = items[i].flags == 0 && items[i].put_id.size == LIMIT_PUT_ID_BYTES;
+            if (__builtin_expect (!plain, 0) && !sibling_is_sound (&items[i]))
+                return false;
+        } while (++i < count && items[i].dot.actor == last.actor &&
+                 items[i].dot.counter <= last.counter &&
+                 items[i].dot.counter > items[i - 1].dot.counter);
     }
     return latest <= 1;
 }
@@ -46,6 +50,33 @@ void object_data_release (object_t *object)
 {
     object->siblings.count = 0;
     object_codec_clear (object);
+}
+
+/*  Upper bounds for the encoding of a sibling without its value, and of a dot. */
+#define SIBLING_BYTES 80u
+#define DOT_BYTES 20u
+
+bool object_data_fits (const object_t *object, bytes_t data)
+{
+    const context_t *context = &object->context;
+    uint64_t siblings = object->siblings.count;
+    if (siblings > LIMIT_SIBLINGS_COUNT || context->vv.count > LIMIT_ENTRIES_COUNT ||
+        context->ex.count > LIMIT_SIBLINGS_COUNT)
+        return false;
+    /* A put's reply may except each sibling. */
+    uint64_t excepted = siblings < LIMIT_VERSIONS_COUNT ? siblings : LIMIT_VERSIONS_COUNT;
+    uint64_t context_bytes = (context->vv.count + context->ex.count + excepted + 4) * DOT_BYTES;
+    for (size_t i = 0; i < context->scopes.count; i++) {
+        const scope_t *scope = &context->scopes.items[i];
+        context_bytes += scope->field.size + (scope->vv.count + scope->ex.count + 1) * DOT_BYTES;
+    }
+    uint64_t bytes = siblings * SIBLING_BYTES + context_bytes;
+    if (ballot_any (object))
+        bytes += object->proposal.size + object->revisions.size + SIBLING_BYTES;
+    if (data.size == 0 || bytes + data.size > LIMIT_STATE_BYTES) /* The data includes these runs. */
+        for (size_t i = 0; i < siblings; i++)
+            bytes += object->siblings.items[i].value.size + object->siblings.items[i].field.size;
+    return bytes <= LIMIT_STATE_BYTES && context_bytes <= LIMIT_CONTEXT_BYTES;
 }
 
 bytes_t object_data_encode (const object_t *object, bytes_t data)

@@ -13,6 +13,9 @@
  *  very long or not in canonical form. */
 int object_data_decode (bytes_t state, object_t *object, bytes_t *data);
 
+/*  Works as object_fits. With `data`, it reads the siblings only of a state near the limit. */
+bool object_data_fits (const object_t *object, bytes_t data);
+
 /*  Works as object_encode, but copies `data` unless that is empty. */
 bytes_t object_data_encode (const object_t *object, bytes_t data);
 

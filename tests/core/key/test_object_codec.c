@@ -140,3 +140,48 @@ Test (object_codec, judges_each_truncation_and_changed_byte_as_the_generic_codec
         object_codec_clear (&object);
     }
 }
+
+/*  The proposal leaves so much input behind the sibling that its length is checked only once. The
+ *  least numbers of each width become too wide by one changed byte. */
+Test (object_codec, judges_each_fault_of_a_usual_sibling_as_the_generic_codec_does)
+{
+    const uint64_t wide = (uint64_t) UINT32_MAX + 1, counters[] = {1, UINT8_MAX + 1, wide};
+    for (size_t i = 0; i < 3; i++) {
+        bytes_t run = bytes_view (s_filler, i < 2 ? 1 : UINT8_MAX);
+        sibling_t sibling = {.dot = {wide, counters[i]},
+                             .put_id = bytes_view (s_filler, LIMIT_PUT_ID_BYTES),
+                             .hlc = wide,
+                             .value = run,
+                             .ends = i * wide,
+                             .field = run,
+                             .note = i * wide};
+        object_t object = {.siblings = {&sibling, 1}, .proposal = bytes_view (s_filler, 600)};
+        bytes_t state = object_encode (&object);
+        for (size_t at = 0; at <= state.size; at++) {
+            bool alike = s_decodes_alike (state.data, at);
+            for (unsigned step = 0; step <= UINT8_MAX && at < 80; step++) {
+                state.data[at]++;
+                alike = alike && s_decodes_alike (state.data, state.size);
+            }
+            cr_assert (alike, "sibling %zu, at byte %zu", i, at);
+        }
+        bytes_clear (&state);
+    }
+}
+
+Test (object_codec, a_sound_state_has_ascending_dots_that_its_context_covers)
+{
+    dot_t vv[] = {{1, 4}, {2, 2}}, ex = {1, 3};
+    for (unsigned choice = 0; choice < 2000; choice++) {
+        sibling_t items[3] = {0};
+        object_t object = {.context = {.vv = {vv, 2}, .ex = {&ex, choice / 1000}},
+                           .siblings = {items, 3}};
+        bool sound = true;
+        for (unsigned i = 0, rest = choice; i < 3; i++, rest /= 10) {
+            items[i].dot = (dot_t){1 + rest % 2, 1 + rest % 5};
+            sound = sound && context_covers (&object.context, items[i].dot) &&
+                    (i == 0 || context_compare_dots (items[i - 1].dot, items[i].dot) < 0);
+        }
+        cr_assert_eq (object_data_is_sound (&object), sound, "choice %u", choice);
+    }
+}
