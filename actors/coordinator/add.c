@@ -6,7 +6,8 @@
 #include "core/capabilities.h"
 #include "core/key/changes.h"
 #include "core/key/counter_ticket.h"
-#include "core/key/view.h"
+#include "core/key/field_map.h"
+#include "core/key/object_data.h"
 #include "fence.h"
 #include "messages/memory.h"
 #include "reply.h"
@@ -96,13 +97,29 @@ void add_note (operation_t *operation, const attempt_state_t *home, mint_reply_t
         operation->add.next_ticket = bytes_copy (reply->ticket.data, reply->ticket.size);
 }
 
+/*  Returns the items of the edited fields and the key's own value. The caller frees the list. */
+static view_items_t s_view_edited (const object_t *state, edit_list_t edits, uint64_t time_ms)
+{
+    key_name_list_t names = {memory_new (edits.count, sizeof (key_name_t)), edits.count};
+    for (size_t i = 0; i < edits.count; i++)
+        names.items[i].bytes = bytes_lend (edits.items[i].field);
+    field_map_t map;
+    field_map_init (&map, state);
+    object_t part = {.siblings = field_map_pick (&map, names)};
+    view_items_t items = view_items (&part, time_ms);
+    free (part.siblings.items);
+    field_map_clear (&map);
+    free (names.items);
+    return items;
+}
+
 count_list_t add_read_counts (const coordinator_t *self, const operation_t *operation)
 {
     changes_t changes;
     object_t state;
     codec_decode (&changes_schema, operation->write.value, &changes, NULL); /* edits.c made it */
     object_decode (operation->write.state, &state);
-    view_items_t all = view_items (&state, self->time_ms);
+    view_items_t all = s_view_edited (&state, changes.edits, self->time_ms);
     count_list_t counts = {.items = memory_new (changes.edits.count, sizeof *counts.items)};
     for (size_t i = 0; i < changes.edits.count; i++) {
         if (changes.edits.items[i].kind != EDIT_ADD)
@@ -114,7 +131,7 @@ count_list_t add_read_counts (const coordinator_t *self, const operation_t *oper
         counts.items[counts.count++].count = (int64_t) sum > INT64_MIN ? (int64_t) sum : -INT64_MAX;
     }
     free (all.items);
-    object_clear (&state);
+    object_data_release (&state);
     codec_clear (&changes_schema, &changes);
     return counts;
 }

@@ -76,8 +76,28 @@ static int s_write (records_t *self, place_t place, const stored_t *record, cons
     return rc;
 }
 
-static int s_encode (const object_t *object, const encoding_t *known, buffer_t *buffer,
-                     stored_t *record)
+/*  What a record's header needs of the siblings. Those of a large key exceed the processor's cache,
+ *  so one pass finds out which further ones are needed. */
+typedef struct {
+    unsigned kinds;
+    uint32_t live;
+    bool expires; /* A sibling has an expiry time, or notes that of the key. */
+} traits_t;
+
+static traits_t s_find_traits (const object_t *object)
+{
+    traits_t traits = {0};
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        const sibling_t *sibling = &object->siblings.items[i];
+        traits.kinds |= sibling_kind (sibling);
+        traits.live += sibling_is (sibling, KINDS_LIVE);
+        traits.expires |= sibling->note > 0 || (sibling->ends > 0 && sibling->ends < UINT64_MAX);
+    }
+    return traits;
+}
+
+static int s_encode (const object_t *object, traits_t traits, const encoding_t *known,
+                     buffer_t *buffer, stored_t *record)
 {
     static const uint8_t room[RECORD_HEADER_BYTES];
     buffer->size = 0;
@@ -85,18 +105,19 @@ static int s_encode (const object_t *object, const encoding_t *known, buffer_t *
         object_codec_encode (object, known->data, buffer) != 0)
         return -1;
     bytes_t encoded = bytes_view (buffer->data + sizeof room, buffer->size - sizeof room);
-    *record = (stored_t){.flags = (object_ends (object) < UINT64_MAX ? RECORD_ENDS : 0) |
-                                  (object_typed (object) ? RECORD_TYPED : 0),
-                         .live = (uint32_t) object_live (object),
-                         .hash = known->hash != 0 ? known->hash : hash_bytes (encoded),
-                         .bytes = (uint32_t) encoded.size,
-                         .object = encoded};
+    *record = (stored_t){
+        .flags = (traits.expires && object_ends (object) < UINT64_MAX ? RECORD_ENDS : 0) |
+                 (object_typed (object) ? RECORD_TYPED : 0),
+        .live = traits.live,
+        .hash = known->hash != 0 ? known->hash : hash_bytes (encoded),
+        .bytes = (uint32_t) encoded.size,
+        .object = encoded};
     return 0;
 }
 
 int records_encode (const object_t *object, buffer_t *buffer, stored_t *record)
 {
-    return s_encode (object, &(encoding_t){0}, buffer, record);
+    return s_encode (object, s_find_traits (object), &(encoding_t){0}, buffer, record);
 }
 
 bool records_is_wide (const records_t *self, const object_t *object)
@@ -171,16 +192,19 @@ int records_save_as (records_t *self, place_t place, const object_t *object, enc
 {
     bool existed = before->object.size > 0;
     stored_t record;
-    if (s_encode (object, encoding, &self->buffer, &record) != 0)
+    traits_t traits = s_find_traits (object);
+    if (s_encode (object, traits, encoding, &self->buffer, &record) != 0)
         return STORE_FAILED;
     encoding->hash = record.hash;
-    bool folds =
-        (record.flags & RECORD_TYPED) && counter_fold_is_wanted (object, self->shares_most);
+    bool folds = (record.flags & RECORD_TYPED) && (traits.kinds & KINDS_OF_COUNTERS) &&
+                 counter_fold_is_wanted (object, self->shares_most);
     if (record.live > 0 && (folds || records_is_wide (self, object)))
         record.flags |= RECORD_WIDE;
     /* The grace period starts with this exact state, so any change restarts it. */
     bool same = existed && before->seen_ms > 0 && before->hash == record.hash;
-    records_set_time (&record, object, same ? before->seen_ms : wall_ms);
+    bool may_expire = traits.expires || (traits.kinds & KIND_EXPIRY);
+    records_set_time (&record, may_expire ? object : &(object_t){0},
+                      same ? before->seen_ms : wall_ms);
     if (encoding->unchanged) {
         record.flags = before->flags & (uint8_t) ~RECORD_STABLE;
         record.live = before->live;

@@ -19,6 +19,7 @@ enum { AT_MAGIC = RECORD_HEADER_BYTES, AT_COUNT = AT_MAGIC + 4, AT_BASE = AT_COU
 
 #define RUN_MIN_BYTES 16u   /* A shorter run of the base costs less in the tail. */
 #define TAIL_MAX_BYTES 256u /* The tail has room for a context and an expiry time. */
+#define NEAR_BYTES 2048u    /* Most changes shift the rest of a record by less. */
 #define CHANGE_SHARE 4u     /* A change is small up to the record's size divided by this. */
 #define UNUSED_SHARE 8u     /* A base may waste the record's size divided by this. */
 
@@ -174,17 +175,23 @@ static bytes_t s_object (bytes_t record)
     return bytes_view (record.data + header, record.size - header);
 }
 
-/*  Returns true if one of two samples of `after` occurs near the same offset in `before`. This
- *  rejects a wholly new value much faster than the search for a patch would. */
-static bool s_are_alike (bytes_t before, bytes_t after)
+/*  Returns true if `before` has one of two samples of `after`, within `reach` of its offset. */
+static bool s_has_sample (bytes_t before, bytes_t after, size_t reach)
 {
-    size_t reach = after.size / CHANGE_SHARE;
     for (size_t third = 1; third <= 2 && reach >= RUN_MIN_BYTES; third++) {
         size_t at = after.size / 3 * third, from = at - reach, end = MIN (at + reach, before.size);
         if (from < end && memmem (before.data + from, end - from, after.data + at, RUN_MIN_BYTES))
             return true;
     }
     return false;
+}
+
+/*  This rejects a wholly new value much faster than the search for a patch would. */
+static bool s_are_alike (bytes_t before, bytes_t after)
+{
+    size_t reach = after.size / CHANGE_SHARE;
+    return (reach > NEAR_BYTES && s_has_sample (before, after, NEAR_BYTES)) ||
+           s_has_sample (before, after, reach);
 }
 
 extents_t extents_change (bytes_t entry, bytes_t before, bytes_t after)

@@ -97,6 +97,8 @@ void memory_budget_keep (coordinator_t *self, operation_t *operation, bytes_t *p
                          bytes_t *bytes)
 {
     *place = bytes_take (bytes);
+    if (place->owner == BYTES_ALONE && place->size >= BYTES_SHARED_LEAST)
+        *place = bytes_own_to_share (place->data, place->size); /* No message then copies it. */
     memory_budget_add (self, operation, place->size);
 }
 

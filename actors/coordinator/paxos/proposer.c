@@ -187,7 +187,8 @@ static void s_propose (coordinator_t *self, operation_t *operation, const object
                        bytes_t data, bool is_new, effects_t *effects)
 {
     paxos_part_t *paxos = operation->paxos;
-    bytes_t encoded = object_fits (value) ? object_data_encode (value, data) : bytes_view (NULL, 0);
+    bytes_t encoded =
+        object_data_fits (value, data) ? object_data_encode (value, data) : bytes_view (NULL, 0);
     memory_budget_drop (self, operation, &paxos->value);
     memory_budget_keep (self, operation, &paxos->value, &encoded);
     if (paxos->value.size == 0 || (is_new && paxos->value.size > PROPOSAL_MAX_BYTES)) {

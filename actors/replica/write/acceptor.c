@@ -78,8 +78,8 @@ bool acceptor_takes_step (const replica_t *self, const event_t *event, place_t p
                       wall_clocks_time_ms (&self->clocks, event->wall_ms, event->now_us));
 }
 
-status_t acceptor_decline (replica_t *self, const message_t *message, const merging_t *merging,
-                           message_t **reply_p, effects_t *effects)
+status_t acceptor_decline (replica_t *self, const message_t *message, place_t place,
+                           const merging_t *merging, message_t **reply_p, effects_t *effects)
 {
     replicate_reply_t *reply = &(*reply_p)->replicate_reply;
     assert (message->replicate.step == SHORT_PROMISE || message->replicate.step == SHORT_DECIDE);
@@ -87,8 +87,8 @@ status_t acceptor_decline (replica_t *self, const message_t *message, const merg
     if (message->replicate.step == SHORT_DECIDE)
         reply->state = paxos_promise (ballot_promised (&merging->local));
     else if (status == STATUS_OK)
-        acceptor_show (self, &message->replicate, merging->record.object, merging->record.hash,
-                       reply);
+        acceptor_show (self, &message->replicate, place, merging->record.object,
+                       merging->record.hash, reply);
     else
         return status;
     acceptor_answer_look (self, message, reply_p, effects);
@@ -114,11 +114,10 @@ bool acceptor_describe (const replica_t *self, const message_t *message, const o
     return false;
 }
 
-void acceptor_show (const replica_t *self, const replicate_t *vote, bytes_t state, uint64_t hash,
-                    replicate_reply_t *reply)
+void acceptor_show (const replica_t *self, const replicate_t *vote, place_t place, bytes_t state,
+                    uint64_t hash, replicate_reply_t *reply)
 {
-    uint32_t partition = place_of (self->settings.partitions, vote->key).partition;
-    reply->holders = ring_holders (self->ring, partition, self->now_us);
+    reply->holders = ring_holders (self->ring, place.partition, self->now_us);
     if (vote->digest && replica_is_large (self, state.size / DIGEST_FACTOR))
         reply->digest = hash != 0 ? hash : hash_bytes (state);
     if (reply->digest != 0)

@@ -29,8 +29,8 @@ bool acceptor_takes_step (const replica_t *self, const event_t *event, place_t p
                           const merging_t *merging);
 /*  Answers such a step, and takes the reply. Any other result than STATUS_OK is the reason for a
  *  refusal, which the caller sends. */
-status_t acceptor_decline (replica_t *self, const message_t *message, const merging_t *merging,
-                           message_t **reply_p, effects_t *effects);
+status_t acceptor_decline (replica_t *self, const message_t *message, place_t place,
+                           const merging_t *merging, message_t **reply_p, effects_t *effects);
 
 /*  Adds the promise to the reply if the `replicate` is a proposal or hands ballots over. `theirs`
  *  is the received state, and `merged` the result. On a full disk, a vote gets STATUS_READ_ONLY.
@@ -40,8 +40,8 @@ bool acceptor_describe (const replica_t *self, const message_t *message, const o
 
 /*  Adds the encoded state to the reply to a look or a promise, or its hash if that suffices.
  *  `hash` is 0 if the caller does not know it. */
-void acceptor_show (const replica_t *self, const replicate_t *vote, bytes_t state, uint64_t hash,
-                    replicate_reply_t *reply);
+void acceptor_show (const replica_t *self, const replicate_t *vote, place_t place, bytes_t state,
+                    uint64_t hash, replicate_reply_t *reply);
 
 /*  Sends the answer to a look, and takes it. It waits for the flush if the key's revision does. */
 void acceptor_answer_look (replica_t *self, const message_t *look, message_t **reply_p,

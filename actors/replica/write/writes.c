@@ -648,7 +648,7 @@ static void s_follow_vote (replica_t *self, const replicate_t *replicate, place_
     if (replicate->step == SHORT_DECIDE && !merging->same)
         unflushed_add (self, place.hash);
     if (shows)
-        acceptor_show (self, replicate, state, merging->encoding.hash,
+        acceptor_show (self, replicate, place, state, merging->encoding.hash,
                        &(*reply_p)->replicate_reply);
     if (replicate->step == SHORT_COMMIT)
         message_destroy (reply_p);
@@ -667,7 +667,7 @@ static status_t s_store_merge (replica_t *self, const event_t *event, place_t pl
         s_name_unchanged (self, place, replicate->hint, &merging->record);
     if (!disk_space_takes (self, &merging->local, &merging->merged))
         return STATUS_READ_ONLY;
-    if (!object_fits (&merging->merged))
+    if (!object_data_fits (&merging->merged, merging->encoding.data))
         return STATUS_TOO_LARGE;
     bool shows = acceptor_describe (self, message, &merging->theirs, &merging->merged,
                                     &(*reply_p)->replicate_reply);
@@ -707,7 +707,7 @@ static status_t s_merge (replica_t *self, const event_t *event, place_t place, m
                 confirms && context_includes (&theirs->context, &merging.local.context);
             status = s_store_merge (self, event, place, &merging, reply_p, effects);
         } else
-            status = acceptor_decline (self, event->message, &merging, reply_p, effects);
+            status = acceptor_decline (self, event->message, place, &merging, reply_p, effects);
     }
     merging_clear (&merging);
     return status;
@@ -727,7 +727,7 @@ static status_t s_answer_look (replica_t *self, const message_t *message, place_
         replica_halt (self, effects);
     if (rc != STORE_OK && rc != STORE_ABSENT)
         return STATUS_INTERNAL;
-    acceptor_show (self, vote, record.object, record.hash, &(*reply_p)->replicate_reply);
+    acceptor_show (self, vote, place, record.object, record.hash, &(*reply_p)->replicate_reply);
     acceptor_answer_look (self, message, reply_p, effects);
     return STATUS_OK;
 }
