@@ -28,6 +28,7 @@ libsimulator_a_SOURCES += \
 	%D%/machine_faults.c %D%/machine_faults.h \
 	%D%/machine_story.c %D%/machine_story.h \
 	%D%/names.c %D%/names.h \
+	%D%/neighbours.c %D%/neighbours.h \
 	%D%/network.c %D%/network.h \
 	%D%/node_settings.c %D%/node_settings.h \
 	%D%/operator.c %D%/operator.h \

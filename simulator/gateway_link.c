@@ -265,6 +265,8 @@ void gateway_link_answer (sim_t *sim, bytes_t connection, bytes_t frame)
     self->asked--;
     uint64_t at_us = sim->now_us + s_travel_us (self);
     self->down_us = MAX (self->down_us, at_us);
+    if (sim->plan.downlink_bytes > 0)
+        self->down_us += frame.size * 1000000 / sim->plan.downlink_bytes;
     letter_t *letter = letter_new (ROLE_COORDINATOR);
     letter->frame = bytes_copy (frame.data, frame.size);
     queue_push (&self->replies, (action_t){.at_us = self->down_us, .letter = letter});

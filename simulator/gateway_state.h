@@ -13,6 +13,9 @@
 #include "messages/bytes.h"
 
 #define GATEWAYS_MAX_COUNT 4u
+/*  With --users, a client's number modulo this is its token. Token 0 is of one user, and all others
+ *  are of a second one. The nodes check none of them. */
+#define GATEWAY_TOKENS_COUNT 4u
 
 /*  What a gateway says about a client's command. */
 typedef struct {

@@ -25,7 +25,7 @@ void gateways_send (sim_t *sim, uint32_t gateway, uint32_t client, const char *f
  *  comes, it fails `answered`, and returns no bytes. */
 bytes_t gateways_ask (sim_t *sim, uint32_t gateway, const char *command);
 /*  Sends a command of any size. The words `HTTP KEY VALUE` stand for a PUT of the HTTP
- *  gateway, whose reply is `+OK` or an error. */
+ *  gateway, whose reply is `+OK` or an error. `HTTP KEY` is a GET. */
 void gateways_send_words (sim_t *sim, uint32_t gateway, uint32_t client, const bytes_t *words,
                           size_t count);
 

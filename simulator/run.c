@@ -10,6 +10,7 @@
 #include "random_clients.h"
 #include "gateway_link.h"
 #include "gateways.h"
+#include "neighbours.h"
 #include "redis_burst.h"
 #include "redis_clients.h"
 #include "disk_faults.h"
@@ -323,7 +324,9 @@ void sim_run (sim_t *self)
         burst_play (self);
     if (!self->failed && self->plan.redis_burst)
         redis_burst_play (self);
-    if (!self->failed && self->plan.scarcity)
+    if (!self->failed && self->plan.neighbours)
+        neighbours_play (self);
+    else if (!self->failed && self->plan.scarcity)
         scarcity_play (self);
     if (!self->failed && self->plan.turns)
         turn_clients_play (self);

@@ -135,35 +135,37 @@ typedef struct {
     bool two_clusters;   /* two_clusters.h */
     /* The longest commit or flush on disks that are always slow; 0: they are not. */
     uint32_t sluggish_us;
-    uint32_t service_us;   /* a replica's time for one message; 0: none (service_times.h) */
-    uint32_t cpu_bytes;    /* A replica stores so many bytes a second; 0: they take no time. */
-    uint32_t disk_bytes;   /* likewise for its flushes */
-    uint32_t uplink_bytes; /* likewise for a connection from a gateway to a node */
-    bool scarcity;         /* scarcity.h */
-    bool burst;            /* burst.h */
-    bool redis_burst;      /* redis_burst.h */
-    bool turns;            /* turn_clients.h */
-    bool reads_off;        /* clients do not read, so only anti-entropy repairs */
-    uint32_t rest_us;      /* a client's pause after one operation in 32; 0: none */
-    bool restless;         /* with `purges`: a few keys change all the time */
-    bool short_lived;      /* with `purges`: the grace is a day, so only expired keys go */
-    bool purges;           /* a long run with deletes and pauses, in which tombstones are purged */
-    bool expires;          /* clients put values with a ttl */
-    bool counts;           /* clients only add to counts (counter_clients.h) */
-    bool fields;           /* clients read and write fields */
-    bool shop;             /* clients keep sessions, carts and counts (shop_clients.h) */
-    bool resets;           /* with `shop`: they only race for counts that do not end */
-    bool folds;            /* they keep a few counts, for long enough that shares are folded */
-    bool tokens;           /* user_operator.h */
-    bool blind;            /* the clients of the shop also write with `replace` */
-    bool secrets;          /* with `tokens`: secret_operator.h */
-    bool locks;            /* further clients make conditional writes (lock_clients.h) */
-    bool redis;            /* further clients use Redis gateways (redis_clients.h) */
-    bool skewed;           /* with `redis`: the clocks differ by some ms */
-    uint32_t deletes;      /* of 100 operations on keys, at most */
-    uint32_t stall_us;     /* the longest pause of a single thread; 0: only whole processes pause */
-    uint32_t linger_us;    /* the longest delay of a doubled frame; 0: the default */
-    bool lasting;          /* few faults, of half a minute each, so that all nodes detect them */
+    uint32_t service_us;     /* a replica's time for one message; 0: none (service_times.h) */
+    uint32_t cpu_bytes;      /* A replica stores so many bytes a second; 0: they take no time. */
+    uint32_t disk_bytes;     /* likewise for its flushes */
+    uint32_t uplink_bytes;   /* likewise for a connection from a gateway to a node */
+    uint32_t downlink_bytes; /* likewise for its replies */
+    bool neighbours;         /* neighbours.h, which then plays in place of scarcity.h */
+    bool scarcity;           /* scarcity.h */
+    bool burst;              /* burst.h */
+    bool redis_burst;        /* redis_burst.h */
+    bool turns;              /* turn_clients.h */
+    bool reads_off;          /* clients do not read, so only anti-entropy repairs */
+    uint32_t rest_us;        /* a client's pause after one operation in 32; 0: none */
+    bool restless;           /* with `purges`: a few keys change all the time */
+    bool short_lived;        /* with `purges`: the grace is a day, so only expired keys go */
+    bool purges;        /* a long run with deletes and pauses, in which tombstones are purged */
+    bool expires;       /* clients put values with a ttl */
+    bool counts;        /* clients only add to counts (counter_clients.h) */
+    bool fields;        /* clients read and write fields */
+    bool shop;          /* clients keep sessions, carts and counts (shop_clients.h) */
+    bool resets;        /* with `shop`: they only race for counts that do not end */
+    bool folds;         /* they keep a few counts, for long enough that shares are folded */
+    bool tokens;        /* user_operator.h */
+    bool blind;         /* the clients of the shop also write with `replace` */
+    bool secrets;       /* with `tokens`: secret_operator.h */
+    bool locks;         /* further clients make conditional writes (lock_clients.h) */
+    bool redis;         /* further clients use Redis gateways (redis_clients.h) */
+    bool skewed;        /* with `redis`: the clocks differ by some ms */
+    uint32_t deletes;   /* of 100 operations on keys, at most */
+    uint32_t stall_us;  /* the longest pause of a single thread; 0: only whole processes pause */
+    uint32_t linger_us; /* the longest delay of a doubled frame; 0: the default */
+    bool lasting;       /* few faults, of half a minute each, so that all nodes detect them */
     uint32_t clients_count;
     uint32_t keys_count;
     uint32_t ops_count; /* client operations in all */

@@ -457,6 +457,7 @@ struct sim {
     uint64_t gateway_serial;                       /* numbers their processes and connections */
     struct scene *scene;                           /* while scene.h plays; else NULL */
     struct token_history *tokens;                  /* if plan.tokens; else NULL */
+    struct neighbours *neighbours;                 /* while neighbours.h plays; else NULL */
     struct scarcity *scarcity;                     /* while scarcity.h plays; else NULL */
     struct burst *burst;                           /* while burst.h plays; else NULL */
     struct sent_set *sent;                         /* likewise (checkers/needless_repeats.h) */

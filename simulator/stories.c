@@ -14,6 +14,7 @@
 #include "lazy_sessions.h"
 #include "machine_story.h"
 #include "read_scenes.h"
+#include "neighbours.h"
 #include "redis_burst.h"
 #include "return_scenes.h"
 #include "scarcity.h"
@@ -455,6 +456,7 @@ static const story_t s_stories[] = {
     {"burst", 0, burst_direct},
     {"redis-burst", 0, redis_burst_direct},
     {"scarcity", 0, scarcity_direct},
+    {"neighbours", 0, neighbours_direct},
     {"turns", 0, turn_clients_direct},
     {"salvage", 2, directed_salvage},
     {"fields", 1, directed_fields},

@@ -20,14 +20,11 @@ typedef struct {
 void admission_queue_init (admission_queue_t *self, size_t max);
 /*  Puts a new job into the queue `ready`, or lets it wait. */
 void admission_queue_add (admission_queue_t *self, dispatch_t *job, queue_t *ready);
-/*  Moves the jobs that have waited too long to `ended`. Then returns the first job of `ready`,
- *  which may be one that has waited, or NULL. With `all`, no job waits any longer. */
-dispatch_t *admission_queue_next (admission_queue_t *self, cw_client_t *client, queue_t *ready,
-                                  queue_t *ended, bool all);
+/*  Returns the first job of `ready`, which may be one that has waited, or NULL. With `all`, no job
+ *  waits any longer. */
+dispatch_t *admission_queue_next (admission_queue_t *self, queue_t *ready, bool all);
 /*  Returns true if a ready job may begin a try. */
 bool admission_queue_has_room (const admission_queue_t *self, const dispatch_t *job);
-/*  Returns when admission_queue_next is due without an event, or UINT64_MAX. */
-uint64_t admission_queue_due_ms (const admission_queue_t *self, uint64_t now_ms);
 
 /*  Records how a try has ended. CW_NO_NODE stands for a broken connection. */
 void admission_queue_take (admission_queue_t *self, const dispatch_t *job, cw_status_t status,

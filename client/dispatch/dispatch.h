@@ -24,8 +24,8 @@
 /*  What a job does if the dispatcher's window (admission_queue.h) is full. */
 typedef enum {
     PACE_NONE,   /* It is sent all the same. */
+    PACE_SHEDS,  /* Likewise, as its caller has a window. It does not persist after `overloaded`. */
     PACE_BEGUN,  /* It waits among the resends, and its time runs. */
-    PACE_SHEDS,  /* It waits behind them, and ends as `overloaded` if that takes long. */
     PACE_YIELDS, /* It waits behind them before its time begins. Delay shrinks the window too. */
 } dispatch_pace_t;
 
@@ -46,12 +46,12 @@ typedef struct dispatch {
     uint32_t link;        /* with `connections`, the one to prefer; later that of the last try */
     replace_t *replace;   /* makes a write read its context first; else NULL */
     dispatch_pace_t pace; /* A batch needs none. */
-    bool small_write;     /* It fits into one place, and waits for no other job's bytes. */
+    uint32_t waited_ms;   /* the part of `timeout_ms` that has passed before the start */
     bool (*is_withdrawn) (struct dispatch *job); /* asked before each try; may be NULL */
     /* This get only prepares a write, so it need not succeed. Once a refusal has told its
      * `absence`, it asks no node that has failed lately. A `replace` sets this by itself. */
     bool before_write;
-    uint32_t coming_bytes; /* of the write after this get; likewise set by a `replace` */
+    uint32_t coming_bytes; /* of the write after this get; set by a `replace` */
     absence_t absence;     /* the strongest that a refusal has told */
     /* Internal: */
     bool got_absence; /* The last reply has an absence, so its node has not failed. */

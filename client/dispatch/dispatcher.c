@@ -253,8 +253,7 @@ static bool s_send (dispatcher_t *self, dispatch_t *job, request_t *request, uin
 static void s_dispatch (dispatcher_t *self)
 {
     dispatch_t *job;
-    while ((job = admission_queue_next (&self->admission_queue, self->client, &self->ready,
-                                        &self->ended, self->stopped))) {
+    while ((job = admission_queue_next (&self->admission_queue, &self->ready, self->stopped))) {
         uint64_t now_us = clock_now_us (), now_ms = now_us / 1000;
         bool failed = self->blocks ? job->message != NULL : job->status != CW_NO_NODE;
         uint64_t left_ms =
@@ -559,8 +558,7 @@ uint64_t dispatcher_due_ms (const dispatcher_t *self)
     if (self->visited <= self->count || !TAILQ_EMPTY (&self->ended))
         return 0;
     const dispatch_t *ready = TAILQ_FIRST (&self->ready);
-    uint64_t due_ms = MIN (admission_queue_due_ms (&self->admission_queue, self->pass_ms),
-                           ready ? s_deadline (self, ready) : UINT64_MAX);
+    uint64_t due_ms = ready ? s_deadline (self, ready) : UINT64_MAX;
     return MIN (MIN (due_ms, self->look_ms), MIN (self->expiry_ms, self->resume_ms));
 }
 

@@ -94,6 +94,10 @@ int replace_take (replace_t *self, cw_status_t *status, absence_t absence, data_
     int pause_ms;
     if (self->phase == REPLACE_READING) {
         self->read.absence = absence;
+        if (*decoded) {
+            self->read_bytes = (*decoded)->call.frame.size;
+            self->read_ms = clock_now_ms ();
+        }
         pause_ms =
             s_take_read (self, status, *decoded ? &(*decoded)->reply.got : NULL, message) ? 0 : -1;
         data_conclude (*decoded, NULL, NULL);

@@ -35,7 +35,9 @@ typedef struct replace {
     bool unread; /* No owner has answered, so the write leaves siblings */
     cw_status_t found;
     size_t siblings;
-    bytes_t context; /* The caller frees it after the job. */
+    size_t read_bytes; /* of its reply, ... */
+    uint64_t read_ms;  /* ... and when that came */
+    bytes_t context;   /* The caller frees it after the job. */
     /* Internal: */
     cw_call_t get;
     cw_bytes_t field;

@@ -3,12 +3,10 @@
 
 #include <sys/param.h>
 
-#define MIN_COUNT 2.0      /* after refusals */
-#define SLOW_COUNT 16.0    /* after time-outs */
-#define QUEUE_MS 100u      /* A reply has waited if it takes this, beyond twice the quickest. */
-#define LARGE_SHARE 3u     /* of its time, which a large write may wait likewise */
-#define REFUSING_MS 2000u  /* The patience is short for this time after a refusal. */
-#define REFUSING_SHARE 16u /* of the time-out */
+#define MIN_COUNT 2.0   /* after refusals */
+#define SLOW_COUNT 16.0 /* after time-outs */
+#define QUEUE_MS 100u   /* A reply has waited if it takes this, beyond twice the quickest. */
+#define LARGE_SHARE 3u  /* of its time, which a large write may wait likewise */
 
 void window_init (window_t *self, size_t max)
 {
@@ -76,18 +74,4 @@ void window_take_refusal (window_t *self, const window_sample_t *sample)
 void window_take_timeout (window_t *self, const window_sample_t *sample)
 {
     s_shrink (self, sample, SLOW_COUNT);
-}
-
-uint64_t window_patience_ms (const window_t *self, uint64_t timeout_ms, uint64_t now_ms)
-{
-    return 1 + (now_ms < self->refusing_ms ? timeout_ms / REFUSING_SHARE : 2 * timeout_ms / 3);
-}
-
-bool window_refuses (window_t *self, uint64_t waited_ms, uint64_t timeout_ms, uint64_t now_ms)
-{
-    if (waited_ms < window_patience_ms (self, timeout_ms, now_ms))
-        return false;
-    if (now_ms >= self->refusing_ms)
-        self->refusing_ms = now_ms + REFUSING_MS;
-    return true;
 }

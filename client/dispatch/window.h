@@ -4,8 +4,7 @@
  *  grows with each reply. It grows fast while replies come well within their time. It begins wide
  *  open, so it costs nothing before the first failure. The module reads no clock.
  *  client/python/cartwheel/turns.py and client/node/turns.js follow these rules. After a time-out,
- *  they keep room for one large write more, because their small writes do not pass it
- *  (admission_queue.c).
+ *  they keep room for one large write more, because their small writes do not pass it.
  *
  *  The window bounds bytes too: a request takes a *place* for each 16 KB, and one at least.
  */
@@ -21,7 +20,6 @@
 typedef struct {
     double size, max;     /* in places */
     uint64_t shrunk_ms;   /* Requests that began until then say nothing about the present size. */
-    uint64_t refusing_ms; /* Until then, the patience is short. */
     uint64_t quick_ms[2]; /* the time of a read and a write without a queue, plus 1; 0: unknown */
 } window_t;
 
@@ -50,12 +48,5 @@ void window_take_delay (window_t *self, const window_sample_t *sample);
 void window_take_refusal (window_t *self, const window_sample_t *sample);
 /*  A slow disk causes time-outs at any size, so they leave more of the window than refusals do. */
 void window_take_timeout (window_t *self, const window_sample_t *sample);
-
-/*  Returns how long a request with this time-out may wait for room, if it may be refused. For two
- *  seconds after a refusal, that is short: the others then still have their time. Refusals in those
- *  seconds do not prolong them, or a busy pool of workers would be refused for ever. */
-uint64_t window_patience_ms (const window_t *self, uint64_t timeout_ms, uint64_t now_ms);
-/*  Returns true, and notes it, if the request has waited that long. */
-bool window_refuses (window_t *self, uint64_t waited_ms, uint64_t timeout_ms, uint64_t now_ms);
 
 #endif

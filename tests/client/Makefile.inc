@@ -5,7 +5,6 @@ unit_tests += %D%/unit
 	%D%/cases.c %D%/cases.h \
 	%D%/quiet_clock.c %D%/quiet_clock.h \
 	%D%/server.c %D%/server.h \
-	%D%/test_admission_queue.c \
 	%D%/test_affinity.c \
 	%D%/test_client.c \
 	%D%/test_direct_routing.c \

@@ -95,14 +95,3 @@ Test (window, work_that_yields_shrinks_for_a_queue_but_not_for_a_slow_disk)
     }
     cr_expect (least == 2 && s_room (&window) > 16);
 }
-
-Test (window, after_a_refusal_requests_wait_only_briefly)
-{
-    window_t window;
-    window_init (&window, 1);
-    cr_expect (!window_refuses (&window, 2000, 3000, 5000));
-    cr_expect (window_refuses (&window, 2001, 3000, 5000));
-    cr_expect (window_refuses (&window, 200, 3000, 5999));
-    cr_expect (window_refuses (&window, 200, 3000, 6999));
-    cr_expect (!window_refuses (&window, 200, 3000, 7000), "brief waits prolong nothing");
-}

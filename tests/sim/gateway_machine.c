@@ -60,6 +60,9 @@ void gateway_machine_enter (sim_gateway_t *gateway)
 {
     static randombytes_implementation seeded = {.random = s_draw, .buf = s_fill};
     randombytes_set_implementation (&seeded);
+    /* Only its first call draws bytes, so no gateway may be the one to make it. */
+    if (sodium_init () < 0)
+        abort ();
     s_gateway = gateway;
 }
 

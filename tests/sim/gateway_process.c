@@ -34,6 +34,7 @@ typedef struct gateway_process {
     shell_line_t line;
     options_t options;
     service_t service;
+    login_t logins[GATEWAY_TOKENS_COUNT];
     connections_t loop;           /* It has no sockets, and only notices a standstill. */
     redis_connection_t **clients; /* by their numbers; NULL: not connected */
     size_t clients_count;
@@ -41,6 +42,12 @@ typedef struct gateway_process {
     TAILQ_HEAD (, redis_connection) busy; /* those with an open command */
     struct pollfd items[MULTIPLEXER_POLL_COUNT];
 } process_t;
+
+static login_t *s_login (process_t *self, uint32_t client)
+{
+    return options_given (&self->options, "--users") ? &self->logins[client % GATEWAY_TOKENS_COUNT]
+                                                     : NULL;
+}
 
 /* ---- the cluster's settings ---- */
 
@@ -92,10 +99,10 @@ static void s_end_http (order_t *order)
 {
     http_call_t *self = (http_call_t *) order;
     sim_gateway_t *gateway = self->process->gateway;
-    const gateway_news_t news = {
-        .client = self->client,
-        .reply = bytes_text (order->call.status == CW_OK ? "+OK\r\n" : "-ERR\r\n"),
-        .ends = true};
+    bool served = order->call.status == CW_OK || order->call.status == CW_NOT_FOUND;
+    const gateway_news_t news = {.client = self->client,
+                                 .reply = bytes_text (served ? "+OK\r\n" : "-ERR\r\n"),
+                                 .ends = true};
     if (!gateway->ends)
         gateway->listener (gateway->sim, &news);
     self->process->http_count--;
@@ -111,11 +118,13 @@ static void s_begin_http (process_t *process, uint32_t client, words_t words)
     *self = (http_call_t){.words = words, .process = process, .client = client};
     order_t *order = &self->order;
     bytes_write_number (self->put_id, rng_next (&process->gateway->rng), sizeof (uint64_t));
+    bytes_t value = words.count > 2 ? words.items[2] : (bytes_t){0};
     *order = (order_t){
-        .call = {.op = CW_PUT,
+        .call = {.op = words.count > 2 ? CW_PUT : CW_GET,
                  .key = {words.items[1].data, words.items[1].size},
-                 .value = {words.items[2].data, words.items[2].size},
+                 .value = {value.data, value.size},
                  .options = {.timeout_ms = process->options.timeout_ms, .put_id = self->put_id}},
+        .login = s_login (process, client),
         .replace = &self->replace,
         .pace = PACE_SHEDS,
         .done = s_end_http};
@@ -144,6 +153,7 @@ static redis_connection_t *s_connect (process_t *self, uint32_t client)
     connection->caller = (caller_t){.service = &self->service,
                                     .id = client + 1u,
                                     .socket = gateway_machine_descriptor (),
+                                    .login = s_login (self, client),
                                     .window = 1};
     TAILQ_INIT (&connection->caller.jobs);
     return connection;
@@ -270,6 +280,11 @@ static void s_start (sim_gateway_t *gateway, const char *endpoints)
     self->gateway = gateway;
     TAILQ_INIT (&self->busy);
     s_read_options (self, endpoints);
+    for (size_t slot = 0; slot < GATEWAY_TOKENS_COUNT; slot++) {
+        login_t *login = &self->logins[slot];
+        *login =
+            (login_t){&self->options, .slot = slot, .serial = 1, .user = slot > 0, .holders = 1};
+    }
     service->options = &self->options;
     service->cluster.value_bytes = LIMIT_VALUE_BYTES;
     service->no_merge = options_given (&self->options, "--no-merge");

@@ -354,25 +354,6 @@ static void s_begin_crowded (size_t user, dispatch_pace_t pace)
     model.nodes[0].asked = 0;
 }
 
-Test (dispatcher, excess_jobs_are_refused_unsent_and_others_pass_them)
-{
-    s_begin_crowded (0, PACE_SHEDS);
-    for (size_t i = 1; i < JOBS - 1; i++)
-        s_start (i, CW_PUT);
-    cr_expect_eq (model.nodes[0].asked, 2);
-    model.pace = PACE_NONE;
-    task_t *probe = s_start (JOBS - 1, CW_GET);
-    cr_expect_eq (model.nodes[0].asked, 3);
-    s_run (UINT64_MAX);
-    unsigned seen[CW_NO_NODE + 1] = {0};
-    for (size_t i = 1; i < JOBS; i++)
-        seen[model.tasks[i].call.status]++;
-    cr_expect_eq (probe->call.status, CW_OK);
-    cr_expect (seen[CW_OK] >= 20 && seen[CW_OK] == model.nodes[0].asked);
-    cr_expect_eq (seen[CW_OK] + seen[CW_OVERLOADED], JOBS - 1);
-    s_end ();
-}
-
 Test (dispatcher, a_job_that_yields_never_fails_for_waiting)
 {
     s_begin_crowded (1, PACE_YIELDS);

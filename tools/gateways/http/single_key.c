@@ -225,6 +225,10 @@ static void s_start_write (exchange_t *self)
 static void s_judged (order_t *order)
 {
     exchange_t *self = (exchange_t *) order;
+    if (order->call.status == CW_OVERLOADED && !order->job.sent) { /* The write would not wait. */
+        exchange_fail (self, CW_OVERLOADED, order->why);
+        return;
+    }
     bool tagged = !order->replace;
     cw_call_t write = order->call;
     if (!tagged)

@@ -2,6 +2,7 @@
 
 libtools_a_SOURCES += \
 	%D%/auth.c %D%/auth.h \
+	%D%/fair_queue.c %D%/fair_queue.h \
 	%D%/gateway_monitor.c %D%/gateway_monitor.h \
 	%D%/http_server.c %D%/http_server.h \
 	%D%/listener.c %D%/listener.h \
@@ -9,4 +10,5 @@ libtools_a_SOURCES += \
 	%D%/login_table.c %D%/login_table.h \
 	%D%/multiplexer.c %D%/multiplexer.h \
 	%D%/queue_entry.h \
+	%D%/reply_sizes.c %D%/reply_sizes.h \
 	%D%/workers.c %D%/workers.h

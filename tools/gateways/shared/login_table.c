@@ -156,7 +156,8 @@ static entry_t *s_find (login_table_t *self, bytes_t text, login_verdict_t *verd
     vacant->login = (login_t){.options = &self->options,
                               .token = token,
                               .slot = (size_t) (vacant - self->entries),
-                              .serial = self->attempts};
+                              .serial = self->attempts,
+                              .user = bytes_read_number (digest, sizeof (uint64_t))};
     memcpy (vacant->digest, digest, sizeof digest);
     return vacant;
 }

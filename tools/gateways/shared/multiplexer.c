@@ -4,11 +4,12 @@
 #include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "client/routing/directory.h"
 #include "client/process.h"
 #include "client/dispatch/value_limit.h"
-#include "client/dispatch/window.h"
+#include "core/hash.h"
 #include "messages/memory.h"
 #include "tools/cli/connect.h"
 
@@ -16,7 +17,11 @@ enum { SMALL, LARGE, SIZES };
 
 #define LEARN_MS 500u
 #define LEARN_LOOK_US 10000u
-#define LINGER_MS 5000u /* of a login's connections, after its last client */
+#define LINGER_MS 5000u    /* of a login's connections, after its last client */
+#define WINDOW_COUNT 4096u /* places */
+#define MOVE_SHARE \
+    8u /* of its time-out; if an order waits longer, the cause may be one slow node */
+#define BRIEF_SHARE 16u /* of its time-out, which an order waits after a refusal in its flow */
 #define PATHS_COUNT ((size_t) SIZES * (1 + LOGINS_COUNT))
 
 /*  A path has the connections for either the small or the large requests of one login. */
@@ -38,6 +43,7 @@ struct multiplexer {
     uint64_t opened;
     size_t items; /* of the last poll; the number never falls */
     uint64_t connections[MULTIPLEXER_POLL_COUNT];
+    fair_queue_t queue;
 };
 
 static order_t *s_order (dispatch_t *job)
@@ -117,6 +123,8 @@ multiplexer_t *multiplexer_new (const options_t *options, bool lazy)
 {
     multiplexer_t *self = memory_new (1, sizeof *self);
     self->options = options;
+    fair_queue_init (&self->queue, WINDOW_COUNT, (uint64_t) options->timeout_ms);
+    self->queue.windows[FLOW_SMALL].size = FAIR_QUEUE_FIRST_PLACES; /* No size is known yet. */
     for (size_t size = 0; size < SIZES && !lazy; size++)
         s_open (self, NULL, size);
     return self;
@@ -137,33 +145,66 @@ void multiplexer_destroy (multiplexer_t **self_p)
     multiplexer_t *self = *self_p;
     for (size_t i = 0; self && i < self->count; i++)
         s_close (&self->paths[i]);
+    if (self)
+        fair_queue_clear (&self->queue);
     free (self);
     *self_p = NULL;
 }
 
-void multiplexer_start (multiplexer_t *self, order_t *order)
+static uint64_t s_sent_bytes (const order_t *order)
+{
+    return order->request ? value_limit_bytes (order->request) : order->call.value.size;
+}
+
+static void s_send (multiplexer_t *self, order_t *order)
 {
     order->job = (dispatch_t){.timeout_ms = (uint32_t) order->call.options.timeout_ms,
                               .replace = order->call.op == CW_GET ? NULL : order->replace,
                               .is_withdrawn = order->is_withdrawn ? s_is_withdrawn : NULL,
-                              .before_write = order->before_write,
-                              .pace = order->pace};
-    if (order->pace == PACE_SHEDS)
+                              .before_write = order->before_write};
+    if (order->pace != PACE_NONE) {
+        fair_queue_open (&self->queue, &order->entry);
         order->pace = PACE_BEGUN;
-    uint64_t bytes = order->request ? value_limit_bytes (order->request) : order->call.value.size;
-    size_t size = bytes < VALUE_LIMIT_LEAST_BYTES ? SMALL : LARGE;
-    cw_op_t op = order->call.op;
-    order->job.coming_bytes = op == CW_GET && !order->request ? (uint32_t) bytes : 0;
-    order->job.small_write =
-        (op == CW_PUT || op == CW_DELETE || op == CW_ADD) && bytes < WINDOW_PLACE_BYTES;
-    dispatcher_start (s_open (self, order->login, size), &order->job);
+        order->read_bytes = order->entry.writes ? 0 : order->entry.bytes;
+        order->job.pace = PACE_SHEDS;
+        order->job.waited_ms = (uint32_t) (order->sent_ms - order->entry.came_ms);
+    }
+    bool large =
+        s_sent_bytes (order) >= VALUE_LIMIT_LEAST_BYTES || order->read_bytes >= WINDOW_PLACE_BYTES;
+    dispatcher_start (s_open (self, order->login, large ? LARGE : SMALL), &order->job);
+}
+
+void multiplexer_start (multiplexer_t *self, order_t *order)
+{
+    const cw_call_t *call = &order->call;
+    if (order->pace != PACE_NONE) {
+        uint64_t user = order->login ? order->login->user : 0;
+        uint64_t field = hash_bytes (bytes_view (order->with.field.data, order->with.field.size));
+        uint64_t kind = user + field + 2 * (uint64_t) call->op + (order->fields || order->whole);
+        order->sent_ms = clock_now_ms ();
+        order->entry = (fair_entry_t){
+            .owner = order,
+            .user = user,
+            .read = reply_sizes_id (kind, bytes_view (call->key.data, call->key.size)),
+            .sent_bytes = s_sent_bytes (order),
+            .came_ms = order->sent_ms,
+            .writes = call->op != CW_GET || call->value.size > 0};
+    }
+    if (order->pace == PACE_SHEDS) {
+        fair_queue_add (&self->queue, &order->entry);
+        if (fair_queue_next (&self->queue, NULL, order->sent_ms) != &order->entry)
+            return;
+        fair_queue_remove (&order->entry);
+    }
+    s_send (self, order);
 }
 
 void multiplexer_move (multiplexer_t *self, const login_t *login)
 {
-    const path_t *path = &self->paths[(login ? SIZES * (1 + login->slot) : 0) + SMALL];
-    if (path->client)
-        dispatch_move (path->client);
+    const path_t *paths = &self->paths[login ? SIZES * (1 + login->slot) : 0];
+    for (size_t size = 0; size < SIZES; size++)
+        if (paths[size].client)
+            dispatch_move (paths[size].client);
 }
 
 /*  A dispatcher keeps asking for the members, and the nodes would count that as a token's use. */
@@ -219,7 +260,7 @@ long multiplexer_wait_ms (const multiplexer_t *self, long most_ms)
         if (due_ms < now_ms + (uint64_t) most_ms)
             most_ms = due_ms > now_ms ? (long) (due_ms - now_ms) : 0;
     }
-    return most_ms;
+    return self ? fair_queue_wait_ms (&self->queue, most_ms) : most_ms;
 }
 
 void multiplexer_set_wording (multiplexer_t *self, multiplexer_reword_fn *reword)
@@ -233,6 +274,69 @@ void multiplexer_keep_error (order_t *order, const cw_client_t *client)
     order->reason = call_reason (client);
 }
 
+static void s_end (const multiplexer_t *self, order_t *order, const dispatch_outcome_t *outcome)
+{
+    order->call.status = outcome->status;
+    order->reason = outcome->reason;
+    order->why[0] = 0;
+    if (outcome->message[0])
+        snprintf (order->why, sizeof order->why, "%s", outcome->message);
+    if (outcome->message[0] && self->reword)
+        self->reword (outcome->status, order->why, sizeof order->why);
+    order->decoded = outcome->decoded;
+    order->reply = outcome->reply;
+    if (!order->request)
+        data_conclude (outcome->decoded, &order->call.result, NULL);
+    order->done (order);
+}
+
+/*  Ends a waiting order if it has waited too long. Returns whether it did. */
+static bool s_refuses (multiplexer_t *self, fair_entry_t *entry, uint64_t now_ms)
+{
+    static const dispatch_outcome_t refusal = {
+        CW_OVERLOADED, .message = "the cluster is overloaded, so the request was not sent"};
+    order_t *order = entry->owner;
+    uint64_t timeout_ms = (uint64_t) order->call.options.timeout_ms;
+    uint64_t patience_ms =
+        now_ms < entry->flow->refusing_ms ? timeout_ms / BRIEF_SHARE : 2 * timeout_ms / 3;
+    if (now_ms > entry->came_ms + MIN (patience_ms, timeout_ms / MOVE_SHARE))
+        multiplexer_move (self, order->login);
+    if (now_ms <= entry->came_ms + patience_ms)
+        return false;
+    fair_queue_note_refusal (entry->flow, now_ms);
+    fair_queue_remove (entry);
+    order->pace = PACE_BEGUN;
+    s_end (self, order, &refusal);
+    return true;
+}
+
+static void s_tend_queue (multiplexer_t *self)
+{
+    uint64_t now_ms = clock_now_ms ();
+    fair_entry_t *entry;
+    for (flow_t *flow = TAILQ_FIRST (&self->queue.flows); flow; flow = TAILQ_NEXT (flow, link))
+        while ((entry = TAILQ_FIRST (&flow->waiting)) && s_refuses (self, entry, now_ms))
+            continue;
+    while ((entry = fair_queue_next (&self->queue, NULL, now_ms)))
+        if (!s_refuses (self, entry, now_ms)) {
+            fair_queue_remove (entry);
+            ((order_t *) entry->owner)->sent_ms = now_ms;
+            s_send (self, entry->owner);
+        }
+}
+
+/*  Takes an order with a pace, whose job has ended. */
+static void s_account (fair_queue_t *queue, order_t *order, const dispatch_outcome_t *outcome)
+{
+    const replace_t *replace = order->job.replace;
+    uint64_t began_ms = MAX (order->sent_ms, replace ? replace->read_ms : 0);
+    if (outcome->decoded)
+        reply_sizes_note (&queue->sizes, order->entry.read,
+                          replace ? replace->read_bytes : outcome->reply.size);
+    fair_queue_take (queue, &order->entry, &order->job, began_ms, clock_now_ms ());
+    fair_queue_close (queue, &order->entry);
+}
+
 void multiplexer_work (multiplexer_t *self, const struct pollfd *items)
 {
     dispatch_outcome_t outcome;
@@ -241,19 +345,10 @@ void multiplexer_work (multiplexer_t *self, const struct pollfd *items)
             continue;
         dispatcher_wake (path->dispatcher, items + path->first);
         for (dispatch_t *job; (job = dispatcher_next (path->dispatcher, &outcome));) {
-            order_t *order = s_order (job);
-            order->call.status = outcome.status;
-            order->reason = outcome.reason;
-            order->why[0] = 0;
-            if (outcome.message[0])
-                snprintf (order->why, sizeof order->why, "%s", outcome.message);
-            if (outcome.message[0] && self->reword)
-                self->reword (outcome.status, order->why, sizeof order->why);
-            order->decoded = outcome.decoded;
-            order->reply = outcome.reply;
-            if (!order->request)
-                data_conclude (outcome.decoded, &order->call.result, NULL);
-            order->done (order);
+            if (job->pace != PACE_NONE)
+                s_account (&self->queue, s_order (job), &outcome);
+            s_end (self, s_order (job), &outcome);
         }
     }
+    s_tend_queue (self);
 }

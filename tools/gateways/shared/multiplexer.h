@@ -1,12 +1,17 @@
 /*  multiplexer.h - the calls of a gateway's many clients, on client/dispatch/dispatcher.h.
  *
- *  Puts of large values have a dispatcher and connections of their own, so that they delay no other
- *  request. Each login has two more, until a few seconds after its last client has gone.
+ *  Large reads and very large puts have a dispatcher and connections of their own, so that they
+ *  delay no other request. Each login has two more, until a few seconds after its last client has
+ *  gone.
+ *
+ *  An order with PACE_SHEDS waits in a fair_queue.h, and ends as `overloaded` if that takes long.
+ *  It then has PACE_BEGUN, so a further start counts there, and does not wait.
  */
 #ifndef CARTWHEEL_MULTIPLEXER_H
 #define CARTWHEEL_MULTIPLEXER_H
 
 #include "client/dispatch/dispatcher.h"
+#include "fair_queue.h"
 #include "workers.h"
 
 typedef struct multiplexer multiplexer_t;
@@ -23,7 +28,8 @@ typedef struct order {
     const request_t *request;
     login_t *login;       /* held by the caller; NULL: use the gateway's own credentials */
     replace_t *replace;   /* as in dispatch_t; a get ignores it */
-    dispatch_pace_t pace; /* as in dispatch_t; PACE_SHEDS holds only for the first start */
+    dispatch_pace_t pace; /* see above */
+    uint64_t read_bytes;  /* the expected size of a get's reply; an order with a pace needs none */
     bool before_write;    /* as in dispatch_t */
     bool raw;             /* `request` has any op, and its reply is not decoded. */
     void (*done) (struct order *self);
@@ -33,8 +39,11 @@ typedef struct order {
     reason_t reason;
     /* With `request`, in place of call.result: as in dispatch_outcome_t. */
     data_request_t *decoded;
-    bytes_t reply;  /* likewise */
-    dispatch_t job; /* set by multiplexer_start */
+    bytes_t reply; /* likewise */
+    /* Set by multiplexer_start: */
+    dispatch_t job;
+    fair_entry_t entry;
+    uint64_t sent_ms;
 } order_t;
 
 /*  Sets `why` and `reason` of an order that a worker has carried out with this client. */
@@ -52,7 +61,7 @@ void multiplexer_destroy (multiplexer_t **self_p);
 
 /*  Starts a call. Its bytes must stay valid until `done`, which is never called from here. */
 void multiplexer_start (multiplexer_t *self, order_t *order);
-/*  Sends the further small calls of a login to another node, as dispatch_move does. */
+/*  Sends the further calls of a login to another node, as dispatch_move does. */
 void multiplexer_move (multiplexer_t *self, const login_t *login);
 
 #define MULTIPLEXER_LOGIN_OWNERS_COUNT 16u /* max owners for a login, beside the given nodes */

@@ -310,7 +310,7 @@ static bool s_step (const char *step)
     else if (!strcmp (step, "busy") || !strcmp (step, "stuck"))
         s_crowd (*step == 'b');
     else if (!strcmp (step, "loaded"))
-        concurrency_limit_open_load (&s_rig.service.rounds->concurrency_limit, UINT32_MAX);
+        s_rig.service.rounds->due.places[FLOW_LARGE_WRITES] = UINT32_MAX;
     else if (!strcmp (step, "stops"))
         s_rig.service.ends_ms = s_rig.now_us / 1000;
     else if (!strcmp (step, "unsurveyed"))

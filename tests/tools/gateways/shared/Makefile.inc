@@ -3,5 +3,7 @@
 unit_tests += %D%/unit
 %C%_unit_SOURCES = \
 	%D%/test_auth.c \
-	%D%/test_listener.c
+	%D%/test_fair_queue.c \
+	%D%/test_listener.c \
+	%D%/test_reply_sizes.c
 %C%_unit_LDADD = $(tools_test_libraries)

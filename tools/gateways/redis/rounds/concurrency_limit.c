@@ -11,7 +11,6 @@
 #define DISTANCE_MAX_UNITS 3u /* of such a way */
 #define FIRST_COUNT 32.0
 #define MIN_COUNT 2.0
-#define LOADS_MAX_COUNT 1024u /* places */
 
 /*  An answer changes its window by so many requests. The effect shows only a round trip later, so
  *  the steps are small near the allowance. */
@@ -23,7 +22,6 @@
 void concurrency_limit_init (concurrency_limit_t *self, uint64_t timeout_ms)
 {
     *self = (concurrency_limit_t){.unit_ms = MAX (timeout_ms / TIMEOUT_UNITS, UNIT_MIN_MS)};
-    window_init (&self->load_window, LOADS_MAX_COUNT);
     for (size_t lane = 0; lane < LANES_COUNT; lane++) {
         TAILQ_INIT (&self->windows[lane].counted);
         self->windows[lane].limit = FIRST_COUNT;
@@ -108,26 +106,4 @@ void concurrency_limit_close (concurrency_limit_t *self, concurrency_limit_reque
     if (*late_ms == 0 || window->limit > MIN_COUNT)
         *late_ms = now_ms;
     s_shrink (window, waited_ms <= 2 * allowance_ms ? LATE_STEP : VERY_LATE_STEP);
-}
-
-size_t concurrency_limit_load_places (const concurrency_limit_t *self)
-{
-    return window_places (self->loads, self->load_bytes);
-}
-
-bool concurrency_limit_admits_load (const concurrency_limit_t *self)
-{
-    return window_has_room (&self->load_window, concurrency_limit_load_places (self));
-}
-
-void concurrency_limit_open_load (concurrency_limit_t *self, uint64_t bytes)
-{
-    self->loads += bytes > 0;
-    self->load_bytes += bytes;
-}
-
-void concurrency_limit_close_load (concurrency_limit_t *self, uint64_t bytes)
-{
-    self->loads -= bytes > 0;
-    self->load_bytes -= bytes;
 }

@@ -19,15 +19,8 @@
 #include <stdint.h>
 #include <sys/queue.h>
 
-#include "client/dispatch/window.h"
-
-/*  A read says nothing of the time that a large value needs on a link or a disk. So a *load*, which
- *  is a round that brings such a value, also counts against a window of bytes until it ends. That
- *  is the window of the C client. Single loads have a lane, so that other commands pass them. */
-#define CONCURRENCY_LIMIT_LOAD_BYTES \
-    4096u /* The words of a command that is a load have at least so many. */
-
-typedef enum { LANE_SINGLE, LANE_LOADS, LANE_BULK, LANES_COUNT } lane_t;
+/*  Single commands with large values have a lane, so that their delay slows no others. */
+typedef enum { LANE_SINGLE, LANE_LARGE, LANE_BULK, LANES_COUNT } lane_t;
 typedef enum {
     CONCURRENCY_LIMIT_READ,
     CONCURRENCY_LIMIT_DECIDED_READ,
@@ -57,9 +50,6 @@ typedef struct {
     uint64_t shortest_ms[CONCURRENCY_LIMIT_KINDS_COUNT];
     uint64_t late_ms
         [CONCURRENCY_LIMIT_KINDS_COUNT]; /* Since then all answers were late; 0: one was not. */
-    window_t load_window;
-    size_t loads;        /* under way, ... */
-    uint64_t load_bytes; /* ... and their bytes */
 } concurrency_limit_t;
 
 void concurrency_limit_init (concurrency_limit_t *self, uint64_t timeout_ms);
@@ -73,13 +63,5 @@ void concurrency_limit_close (concurrency_limit_t *self, concurrency_limit_reque
                               bool served, uint64_t now_ms);
 /*  Shrinks a window as a very late answer does. */
 void concurrency_limit_shrink (concurrency_limit_t *self, lane_t lane);
-
-/*  Returns true if a load may begin, as far as the window of bytes goes. */
-bool concurrency_limit_admits_load (const concurrency_limit_t *self);
-/*  Count a round from its start to its end. `bytes` is 0 unless it is a load. */
-void concurrency_limit_open_load (concurrency_limit_t *self, uint64_t bytes);
-void concurrency_limit_close_load (concurrency_limit_t *self, uint64_t bytes);
-/*  Returns `flying` for a sample of `load_window`. */
-size_t concurrency_limit_load_places (const concurrency_limit_t *self);
 
 #endif

@@ -135,26 +135,6 @@ void flight_note_catching_up (flight_t *self)
                           "answer");
 }
 
-void flight_note_load (const flight_t *self)
-{
-    concurrency_limit_t *concurrency_limit = &self->round->rounds->concurrency_limit;
-    const dispatch_t *job = &self->order.job;
-    if (self->load_bytes == 0 || !job->write)
-        return;
-    const window_sample_t sample = {.began_ms = self->sent_us / 1000,
-                                    .ended_ms = clock_now_ms (),
-                                    .limit_ms = job->try_ms,
-                                    .flying = concurrency_limit_load_places (concurrency_limit),
-                                    .bytes = self->load_bytes,
-                                    .write = true};
-    if (self->order.call.status == CW_OVERLOADED)
-        window_take_refusal (&concurrency_limit->load_window, &sample);
-    else if (job->doubtful)
-        window_take_timeout (&concurrency_limit->load_window, &sample);
-    else if (self->order.call.status == CW_OK)
-        window_take_success (&concurrency_limit->load_window, &sample);
-}
-
 void flight_clear_request (flight_t *self)
 {
     if (self->request.changes.count > 0 || HAS (request, &self->request, only))
@@ -182,7 +162,7 @@ void flight_land (flight_t *self)
     }
     round_turn_land (round);
     flight_finish (self, NULL);
-    concurrency_limit_close_load (&round->rounds->concurrency_limit, self->load_bytes);
+    fair_queue_close (&round->rounds->due, &round->entry);
     free (self);
     round->rounds->flights--;
     round->busy = false;

@@ -13,7 +13,6 @@ typedef struct {
     order_t order;
     void (*done) (order_t *order); /* takes the outcome of that order */
     concurrency_limit_request_t first;
-    uint64_t load_bytes; /* as in concurrency_limit.h */
     round_t *round;
     request_t request;
     size_t early; /* how many jobs belong to the round; all came before its read */
@@ -52,8 +51,6 @@ void flight_note_wait (const flight_t *self);
 /*  Notes if the request that has just ended rests on owners that are catching up. The jobs then
  *  count as merged, but keep their method. */
 void flight_note_catching_up (flight_t *self);
-/*  Tells the window of bytes how the write of a load has ended. */
-void flight_note_load (const flight_t *self);
 void flight_clear_request (flight_t *self);
 void flight_clear_read (flight_t *self);
 /*  Finishes the taken jobs, frees the flight, and makes the key due if jobs wait. */

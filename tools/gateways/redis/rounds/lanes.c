@@ -3,6 +3,8 @@
 
 #include <sys/param.h>
 
+#include "core/hash.h"
+
 #define MOVE_UNITS 3u
 #define PATIENCE_UNITS 10u
 #define PAUSE_UNITS 5u
@@ -10,62 +12,51 @@
 #define REST_MIN_MS 20u
 #define REST_MAX_UNITS 5u
 #define SHED_TIMEOUTS 10u /* A pipeline's command fails if the nodes shed it for so long. */
-#define LOOK_MS 10
-/*  The patience is short for so long. If its own refusals prolonged that time, a pool of workers
- *  that needs more patience would be refused for ever. */
-#define REFUSING_MS 1000u
 
 /* ---- the lanes ---- */
 
-static uint64_t s_load_bytes (const job_t *job)
+lane_t lanes_lane (const round_t *round)
 {
-    uint64_t bytes = 0;
-    for (size_t i = 0; i < job->action.count; i++)
-        bytes += job->action.words[i].size;
-    return bytes >= CONCURRENCY_LIMIT_LOAD_BYTES ? bytes : 0;
+    const flow_t *flow = round->entry.flow;
+    return flow->bulk ? LANE_BULK : flow->kind == FLOW_SMALL ? LANE_SINGLE : LANE_LARGE;
 }
 
-uint64_t lanes_load_bytes (const round_t *round)
+static bool s_is_bulk (const job_t *job)
 {
-    return TAILQ_EMPTY (&round->waiting) ? 0 : s_load_bytes (TAILQ_FIRST (&round->waiting));
-}
-
-static lane_t s_lane (const job_t *job)
-{
-    bool many = job->parent && job->parent->running >= JOB_PIPELINE_COUNT && job->root->begun;
-    if (job->caller->pipelines || many)
-        return LANE_BULK;
-    return lanes_load_bytes (job->round) > 0 ? LANE_LOADS : LANE_SINGLE;
-}
-
-static void s_insert (round_t *round, lane_t lane)
-{
-    round->lane = lane;
-    round->due_ms = clock_now_ms ();
-    if (round->turn.phase > TURN_ASKED) /* Other gateways wait for it. */
-        TAILQ_INSERT_HEAD (&round->rounds->due[lane], round, due);
-    else
-        TAILQ_INSERT_TAIL (&round->rounds->due[lane], round, due);
+    return job->caller->pipelines ||
+           (job->parent && job->parent->running >= JOB_PIPELINE_COUNT && job->root->begun);
 }
 
 static void s_remove (round_t *round)
 {
-    TAILQ_REMOVE (&round->rounds->due[round->lane], round, due);
-    round->due_ms = 0;
+    fair_queue_remove (&round->entry);
+    round->due = false;
 }
 
 void lanes_add (round_t *round)
 {
-    s_insert (round, MIN (s_lane (TAILQ_FIRST (&round->waiting)),
-                          s_lane (TAILQ_LAST (&round->waiting, job_list))));
+    const job_t *job = TAILQ_FIRST (&round->waiting);
+    const char *verb = job->action.verb->name ? job->action.verb->name : "";
+    uint64_t user = round->login ? round->login->user : 0;
+    round->entry = (fair_entry_t){
+        .owner = round,
+        .user = user,
+        .read = reply_sizes_id (user + hash_bytes (bytes_text (verb)), round->key),
+        .came_ms = clock_now_ms (),
+        .writes = !action_only_reads (&job->action),
+        .bulk = s_is_bulk (job) && s_is_bulk (TAILQ_LAST (&round->waiting, job_list)),
+        .urgent = round->turn.phase > TURN_ASKED}; /* Other gateways wait for it. */
+    for (size_t i = 0; i < job->action.count; i++)
+        round->entry.sent_bytes += job->action.words[i].size;
+    round->due = true;
+    fair_queue_add (&round->rounds->due, &round->entry);
 }
 
 void lanes_join (const job_t *job)
 {
-    round_t *round = job->round;
-    if (round->due_ms > 0 && s_lane (job) < round->lane) {
-        s_remove (round);
-        s_insert (round, s_lane (job));
+    if (job->round->due && job->round->entry.bulk && !s_is_bulk (job)) {
+        s_remove (job->round);
+        lanes_add (job->round);
     }
 }
 
@@ -76,17 +67,12 @@ static uint64_t s_timeout_ms (const service_t *service)
     return (uint64_t) service->options->timeout_ms;
 }
 
-static bool s_is_refusing (const rounds_t *rounds, uint64_t now_ms)
-{
-    return now_ms < rounds->refusing_ms;
-}
-
 /*  Returns how long a single command may wait. */
-static uint64_t s_patience_ms (const rounds_t *rounds, uint64_t now_ms)
+static uint64_t s_patience_ms (const rounds_t *rounds, const flow_t *flow, uint64_t now_ms)
 {
     uint64_t unit_ms = rounds->concurrency_limit.unit_ms,
              timeout_ms = s_timeout_ms (rounds->service);
-    if (s_is_refusing (rounds, now_ms))
+    if (now_ms < flow->refusing_ms)
         return unit_ms;
     return now_ms < rounds->lenient_ms ? timeout_ms : MIN (PATIENCE_UNITS * unit_ms, timeout_ms);
 }
@@ -111,8 +97,9 @@ bool lanes_is_abandoned (const job_t *job)
     return s_is_abandoned (job->root, clock_now_ms ());
 }
 
-/*  Returns true if a command has waited too long. `stands`: its key has waited that long too. */
-static bool s_is_excess (const job_t *root, bool stands, uint64_t now_ms)
+/*  Returns true if a command has waited too long. `stands`: its key has waited that long too.
+ *  `flow` is NULL if it waits for no key yet. */
+static bool s_is_excess (const job_t *root, flow_t *flow, bool stands, uint64_t now_ms)
 {
     const caller_t *caller = root->caller;
     const service_t *service = caller->service;
@@ -122,22 +109,19 @@ static bool s_is_excess (const job_t *root, bool stands, uint64_t now_ms)
         return true;
     if (caller->pipelines)
         return shed && now_ms > root->shed_ms + SHED_TIMEOUTS * s_timeout_ms (service);
-    if (!shed && (!stands || caller->begun))
+    if (!flow || (!shed && (!stands || caller->begun)) ||
+        now_ms <= root->began_us / 1000 + s_patience_ms (service->rounds, flow, now_ms))
         return false;
-    rounds_t *rounds = service->rounds;
-    if (now_ms <= root->began_us / 1000 + s_patience_ms (rounds, now_ms))
-        return false;
-    if (!s_is_refusing (rounds, now_ms))
-        rounds->refusing_ms = now_ms + REFUSING_MS;
+    fair_queue_note_refusal (flow, now_ms);
     return true;
 }
 
 /*  The verdict stays with the root, so that no other key of its command is begun. */
-static void s_judge (job_t *root, bool stands, uint64_t now_ms)
+static void s_judge (job_t *root, flow_t *flow, bool stands, uint64_t now_ms)
 {
     if (root->dropped == DROPPED_NOT && s_is_abandoned (root, now_ms))
         root->dropped = DROPPED_ABANDONED;
-    if (root->dropped == DROPPED_NOT && s_is_excess (root, stands, now_ms))
+    if (root->dropped == DROPPED_NOT && s_is_excess (root, flow, stands, now_ms))
         root->dropped = DROPPED_EXCESS;
 }
 
@@ -155,7 +139,7 @@ bool lanes_refuses (job_t *job)
 {
     job_t *root = job->root;
     if (job->caller->service->max_wait_ms > 0)
-        s_judge (root, false, clock_now_ms ());
+        s_judge (root, NULL, false, clock_now_ms ());
     if (root->dropped == DROPPED_NOT)
         return false;
     s_drop (job);
@@ -170,7 +154,7 @@ static void s_sift (round_t *round, bool stands, uint64_t now_ms)
         next = TAILQ_NEXT (job, waiting);
         const job_t *before = TAILQ_PREV (job, job_list, waiting);
         if (!before || before->root != job->root) /* A unit has one verdict. */
-            s_judge (job->root, stands, now_ms);
+            s_judge (job->root, round->entry.flow, stands, now_ms);
         if (job->root->dropped != DROPPED_NOT) {
             TAILQ_REMOVE (&round->waiting, job, waiting);
             TAILQ_INSERT_TAIL (&dropped, job, waiting);
@@ -182,39 +166,43 @@ static void s_sift (round_t *round, bool stands, uint64_t now_ms)
     }
 }
 
+static bool s_admits (fair_entry_t *entry, uint64_t now_ms)
+{
+    round_t *round = entry->owner;
+    return concurrency_limit_admits (&round->rounds->concurrency_limit, lanes_lane (round), now_ms);
+}
+
+static round_t *s_round (const fair_entry_t *entry)
+{
+    return entry ? entry->owner : NULL;
+}
+
 round_t *lanes_next (rounds_t *rounds)
 {
     uint64_t now_ms = clock_now_ms ();
-    for (size_t i = 0; i < LANES_COUNT; i++) {
-        lane_t lane = rounds->turn++ % LANES_COUNT;
-        round_t *round = TAILQ_FIRST (&rounds->due[lane]);
-        if (!round ||
-            (!concurrency_limit_admits_load (&rounds->concurrency_limit) &&
-             lanes_load_bytes (round) > 0) ||
-            !concurrency_limit_admits (&rounds->concurrency_limit, lane, now_ms))
-            continue;
+    round_t *round = s_round (fair_queue_next (&rounds->due, s_admits, now_ms));
+    if (round) {
         s_remove (round);
         s_sift (round, false, now_ms);
-        return round;
     }
-    return NULL;
+    return round;
 }
 
-static void s_tend_lane (rounds_t *rounds, lane_t lane, uint64_t now_ms)
+static void s_tend_flow (rounds_t *rounds, const flow_t *flow, uint64_t now_ms)
 {
     uint64_t max_wait_ms = rounds->service->max_wait_ms;
-    uint64_t patience_ms = lane != LANE_BULK ? s_patience_ms (rounds, now_ms) : UINT32_MAX;
+    uint64_t patience_ms = flow->bulk ? UINT32_MAX : s_patience_ms (rounds, flow, now_ms);
     uint64_t wait_ms = max_wait_ms > 0 ? MIN (max_wait_ms, patience_ms) : patience_ms;
-    round_t *round = TAILQ_FIRST (&rounds->due[lane]);
-    if (round && (s_is_refusing (rounds, now_ms) ||
-                  now_ms > round->due_ms + MOVE_UNITS * rounds->concurrency_limit.unit_ms))
+    round_t *round = s_round (TAILQ_FIRST (&flow->waiting));
+    if (round && (now_ms < flow->refusing_ms ||
+                  now_ms > round->entry.came_ms + MOVE_UNITS * rounds->concurrency_limit.unit_ms))
         multiplexer_move (rounds->multiplexer, round->login);
-    for (round_t *next; round && now_ms > round->due_ms + wait_ms; round = next) {
-        s_sift (round, now_ms > round->due_ms + patience_ms, now_ms);
-        next = round->lane == lane ? TAILQ_NEXT (round, due) : NULL;
+    for (round_t *next; round && now_ms > round->entry.came_ms + wait_ms; round = next) {
+        s_sift (round, now_ms > round->entry.came_ms + patience_ms, now_ms);
+        next = round->entry.flow == flow ? s_round (TAILQ_NEXT (&round->entry, link)) : NULL;
         if (TAILQ_EMPTY (&round->waiting)) {
             s_remove (round);
-            TAILQ_INSERT_TAIL (&rounds->resting, round, due); /* round_table_wake frees it. */
+            TAILQ_INSERT_TAIL (&rounds->resting, round, resting); /* round_table_wake frees it. */
         }
     }
 }
@@ -224,18 +212,10 @@ void lanes_tend (rounds_t *rounds)
     uint64_t now_ms = clock_now_ms (), unit_ms = rounds->concurrency_limit.unit_ms;
     /* A window that is full of large values explains a silence, so that is no pause. */
     if (rounds->flights > 0 && now_ms > rounds->heard_ms + PAUSE_UNITS * unit_ms &&
-        concurrency_limit_admits_load (&rounds->concurrency_limit))
+        fair_queue_has_room (&rounds->due, FLOW_LARGE_WRITES))
         rounds->lenient_ms = now_ms + CATCH_UP_UNITS * unit_ms;
-    for (lane_t lane = 0; lane < LANES_COUNT; lane++)
-        s_tend_lane (rounds, lane, now_ms);
-}
-
-long lanes_wait_ms (const rounds_t *rounds, long max_ms)
-{
-    for (lane_t lane = 0; lane < LANES_COUNT; lane++)
-        if (!TAILQ_EMPTY (&rounds->due[lane]))
-            return MIN (max_ms, LOOK_MS);
-    return max_ms;
+    for (flow_t *flow = TAILQ_FIRST (&rounds->due.flows); flow; flow = TAILQ_NEXT (flow, link))
+        s_tend_flow (rounds, flow, now_ms);
 }
 
 void lanes_note_shed (round_t *round, size_t count)
@@ -248,5 +228,5 @@ void lanes_note_shed (round_t *round, size_t count)
         rest_ms = MAX (rest_ms, now_ms - job->root->shed_ms);
     }
     round->resume_ms = now_ms + MIN (rest_ms, REST_MAX_UNITS * rounds->concurrency_limit.unit_ms);
-    concurrency_limit_shrink (&rounds->concurrency_limit, round->lane);
+    concurrency_limit_shrink (&rounds->concurrency_limit, lanes_lane (round));
 }

@@ -105,17 +105,17 @@ bool round_rests (round_t *round)
 {
     if (round->resume_ms == 0 || round->resume_ms <= clock_now_ms ())
         return false;
-    TAILQ_INSERT_TAIL (&round->rounds->resting, round, due);
+    TAILQ_INSERT_TAIL (&round->rounds->resting, round, resting);
     return true;
 }
 
 void round_table_wake (rounds_t *self)
 {
     for (round_t *round = TAILQ_FIRST (&self->resting), *next; round; round = next) {
-        next = TAILQ_NEXT (round, due);
+        next = TAILQ_NEXT (round, resting);
         if (round->resume_ms > clock_now_ms ())
             continue;
-        TAILQ_REMOVE (&self->resting, round, due);
+        TAILQ_REMOVE (&self->resting, round, resting);
         round->busy = false;
         round_tend (round);
     }
@@ -123,11 +123,12 @@ void round_table_wake (rounds_t *self)
 
 long round_table_wait_ms (const rounds_t *self, long max_ms)
 {
-    for (round_t *round = TAILQ_FIRST (&self->resting); round; round = TAILQ_NEXT (round, due)) {
+    for (round_t *round = TAILQ_FIRST (&self->resting); round;
+         round = TAILQ_NEXT (round, resting)) {
         long left_ms = (long) (round->resume_ms - clock_now_ms ());
         max_ms = MIN (max_ms, MAX (left_ms, 0));
     }
-    return lanes_wait_ms (self, max_ms);
+    return fair_queue_wait_ms (&self->due, max_ms);
 }
 
 /* ---- jobs ---- */
@@ -195,10 +196,8 @@ rounds_t *rounds_new (service_t *service, multiplexer_t *multiplexer)
     rounds_t *self = memory_new (1, sizeof *self);
     self->service = service;
     self->multiplexer = multiplexer;
-    self->mean_bytes = FLYING_BYTES / 32;
     concurrency_limit_init (&self->concurrency_limit, (uint64_t) service->options->timeout_ms);
-    for (size_t lane = 0; lane < LANES_COUNT; lane++)
-        TAILQ_INIT (&self->due[lane]);
+    fair_queue_init (&self->due, LIMIT_REDIS_ROUNDS_COUNT, (uint64_t) service->options->timeout_ms);
     TAILQ_INIT (&self->resting);
     cw_put_id (self->put_id);
     self->seed = bytes_read_number (self->put_id, 8);
@@ -209,6 +208,8 @@ rounds_t *rounds_new (service_t *service, multiplexer_t *multiplexer)
 
 void rounds_destroy (rounds_t **self_p)
 {
+    if (*self_p)
+        fair_queue_clear (&(*self_p)->due);
     free (*self_p);
     *self_p = NULL;
 }

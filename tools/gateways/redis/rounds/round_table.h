@@ -7,8 +7,7 @@
 #include "rounds.h"
 
 #define BUCKETS_COUNT 65536u
-#define UNITS_COUNT 4096u        /* of one round */
-#define FLYING_BYTES (16u << 20) /* that all rounds are expected to move; more would time out */
+#define UNITS_COUNT 4096u /* of one round */
 #define RIVALS_COUNT 4096u
 #define OUTAGES_COUNT 4096u
 
@@ -43,11 +42,11 @@ typedef struct round {
     rounds_t *rounds;
     login_t *login; /* Each login has its own rounds, so no job sees another user's read. */
     LIST_ENTRY (round) bucket;
-    TAILQ_ENTRY (round) due;
+    TAILQ_ENTRY (round) resting;
+    fair_entry_t entry;
     job_list_t waiting;
     bool busy;           /* it is due, or under way */
-    lane_t lane;         /* in which it is due, or was last */
-    uint64_t due_ms;     /* since when it is there; 0: it is not */
+    bool due;            /* Its entry waits. */
     const job_t *holder; /* only the children of this job run */
     size_t units;        /* the most for the next round; fewer after a refusal */
     unsigned repeats;
@@ -81,14 +80,12 @@ typedef struct {
 struct rounds {
     service_t *service;
     multiplexer_t *multiplexer;
-    TAILQ_HEAD (, round) due[LANES_COUNT], resting;
-    unsigned turn; /* The lanes take turns. */
+    fair_queue_t due;
+    TAILQ_HEAD (, round) resting;
     concurrency_limit_t concurrency_limit;
-    uint64_t heard_ms;    /* when a request was last served, or none was under way */
-    uint64_t lenient_ms;  /* Until then, the backlog is that of a pause (lanes.h). */
-    uint64_t refusing_ms; /* Until then, commands wait only briefly. */
+    uint64_t heard_ms;   /* when a request was last served, or none was under way */
+    uint64_t lenient_ms; /* Until then, the backlog is that of a pause (lanes.h). */
     size_t flights;
-    size_t mean_bytes; /* of the recent reads and writes */
     size_t floor_bytes;
     unsigned pause;                  /* So many further rounds of SETs read first. */
     uint64_t seed;                   /* of the table, since strangers may choose keys */

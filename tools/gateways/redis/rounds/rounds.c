@@ -19,7 +19,6 @@
 #include <czmq.h>
 #include <sys/param.h>
 
-#include "client/dispatch/value_limit.h"
 #include "tools/common/redis_layout.h"
 #include "doubtful_read.h"
 #include "lanes.h"
@@ -49,7 +48,9 @@ static void s_answered (order_t *order)
     if (served || status == CW_OVERLOADED)
         rounds->heard_ms = now_ms;
     flight_note_wait (self);
-    flight_note_load (self);
+    if (self->round->entry.flow->kind != FLOW_SMALL) /* Small ones go by the limit alone. */
+        fair_queue_take (&rounds->due, &self->round->entry, &order->job, self->sent_us / 1000,
+                         now_ms);
     flight_note_catching_up (self);
     self->done (order);
 }
@@ -91,7 +92,7 @@ static void s_send (flight_t *self, cw_op_t op, int timeout_ms, void (*done) (or
     self->order.request = &self->request;
     self->order.before_write = op == CW_GET && doubtful_read_is_allowed (self);
     if (!self->done) { /* Only a flight's first request counts for the limit. */
-        self->first.lane = self->round->lane;
+        self->first.lane = lanes_lane (self->round);
         self->first.kind = op != CW_GET            ? CONCURRENCY_LIMIT_WRITE
                            : self->request.decided ? CONCURRENCY_LIMIT_DECIDED_READ
                                                    : CONCURRENCY_LIMIT_READ;
@@ -101,15 +102,10 @@ static void s_send (flight_t *self, cw_op_t op, int timeout_ms, void (*done) (or
     self->order.done = s_answered;
     self->order.is_withdrawn = s_is_withdrawn;
     self->order.login = self->round->login;
+    self->order.read_bytes =
+        op == CW_GET && !self->round->entry.writes ? self->round->entry.bytes : 0;
     self->sent_us = clock_now_us ();
     multiplexer_start (rounds->multiplexer, &self->order);
-}
-
-/*  Updates the mean size by which rounds_send limits the number of flights. */
-static void s_note_size (const flight_t *self, size_t bytes)
-{
-    rounds_t *rounds = self->round->rounds;
-    rounds->mean_bytes = (15 * rounds->mean_bytes + bytes) / 16;
 }
 
 /* ---- the outcome of a write ---- */
@@ -409,7 +405,6 @@ static void s_write (flight_t *self)
     GIVE (request, &self->request, put_id, bytes_view (self->put_id, sizeof self->put_id));
     if (self->fast_path == FAST_PATH_REPLACE)
         GIVE (request, &self->request, replace, true);
-    s_note_size (self, value_limit_bytes (&self->request));
     rounds->service->figures.writes++;
     s_send (self, self->request.changes.count > 0 || conditional ? CW_WRITE : CW_EXPIRE,
             options->timeout_ms, s_on_write_reply);
@@ -561,7 +556,9 @@ static void s_on_read_reply (order_t *order)
     flight_t *self = (flight_t *) order;
     data_request_t *got = order->decoded;
     assert (order->call.op == CW_GET && TAILQ_EMPTY (&self->taken));
-    s_note_size (self, got ? got->call.frame.size : 0);
+    if (got)
+        reply_sizes_note (&self->round->rounds->due.sizes, self->round->entry.read,
+                          got->call.frame.size);
     if (got && self->detailed) {
         bytes_t state = got->reply.got.object;
         self->details = key_copy_details (state, s_now_ms (self));
@@ -652,8 +649,7 @@ static void s_launch (round_t *round, size_t early, method_t method)
     if (round->turn.phase > TURN_ASKED)
         round->turn.phase = TURN_RUNS;
     flight->began_ms = clock_now_ms ();
-    flight->load_bytes = lanes_load_bytes (round);
-    concurrency_limit_open_load (&rounds->concurrency_limit, flight->load_bytes);
+    fair_queue_open (&rounds->due, &round->entry);
     TAILQ_INIT (&flight->taken);
     if (rounds->flights++ == 0)
         rounds->heard_ms = flight->began_ms;
@@ -680,9 +676,8 @@ static size_t s_plan_turn (round_t *round, size_t early, method_t *method)
 void rounds_send (rounds_t *self)
 {
     round_t *round;
-    size_t max_flights = MIN (1 + FLYING_BYTES / (1 + self->mean_bytes), LIMIT_REDIS_ROUNDS_COUNT);
     round_table_wake (self);
-    while (self->flights < max_flights && (round = lanes_next (self))) {
+    while (self->flights < LIMIT_REDIS_ROUNDS_COUNT && (round = lanes_next (self))) {
         method_t method;
         size_t early = readers_first_plan (round, &method);
         round->busy = early > 0;

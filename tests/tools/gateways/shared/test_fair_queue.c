@@ -1,0 +1,93 @@
+/*  test_fair_queue.c - which of a busy gateway's requests begins next. */
+#include "tests/tools/cases.h"
+#include "tools/gateways/shared/fair_queue.h"
+
+#define PLACES_COUNT 64u
+#define MB (1u << 20)
+
+static fair_queue_t s_queue;
+static fair_entry_t s_entries[512];
+static size_t s_count;
+
+static void s_begin (void)
+{
+    fair_queue_init (&s_queue, PLACES_COUNT, 3000);
+}
+
+/*  Returns the first of them. */
+static fair_entry_t *s_add (size_t count, uint64_t user, const char *key, uint64_t sent_bytes)
+{
+    for (size_t i = 0; i < count; i++) {
+        s_entries[s_count] = (fair_entry_t){.user = user,
+                                            .read = reply_sizes_id (user, bytes_text (key)),
+                                            .sent_bytes = sent_bytes,
+                                            .writes = sent_bytes > 0};
+        fair_queue_add (&s_queue, &s_entries[s_count++]);
+    }
+    return &s_entries[s_count - count];
+}
+
+/*  Returns how many have begun. */
+static size_t s_admit (void)
+{
+    size_t count = 0;
+    for (fair_entry_t *entry; (entry = fair_queue_next (&s_queue, NULL, 1)); count++) {
+        fair_queue_remove (entry);
+        fair_queue_open (&s_queue, entry);
+    }
+    return count;
+}
+
+Test (fair_queue, a_lone_user_gets_the_whole_window_and_two_get_half_each)
+{
+    s_begin ();
+    fair_entry_t *job = s_add (200, 1, "k", 0);
+    cr_expect_eq (s_admit (), PLACES_COUNT);
+    fair_entry_t *shop = s_add (1, 2, "k", 0);
+    cr_expect_eq (s_admit (), 1, "it waits for no room");
+    s_add (200, 2, "k", 0);
+    for (size_t i = 0; i < 100; i++) {
+        fair_queue_close (&s_queue, &job[i]);
+        fair_queue_close (&s_queue, &shop[i]);
+        s_admit ();
+    }
+    cr_expect (job->flow->places == PLACES_COUNT / 2 && shop->flow->places == PLACES_COUNT / 2);
+}
+
+Test (fair_queue, smaller_requests_pass_large_reads_and_writes)
+{
+    s_begin ();
+    fair_entry_t *page = s_add (10, 1, "page:1", 0);
+    reply_sizes_note (&s_queue.sizes, page->read, MB);
+    cr_expect_eq (s_admit (), 1, "the size counts, although it came after the reads");
+    s_add (10, 1, "file:1", MB);
+    cr_expect_eq (s_admit (), 1);
+    s_add (10, 1, "cart:1", 0);
+    s_add (10, 1, "cart:1", 100);
+    s_add (10, 1, "cart:1", 10000);
+    cr_expect_eq (s_admit (), 30);
+}
+
+Test (fair_queue, a_refusal_concerns_only_its_flow_and_prolongs_nothing)
+{
+    s_begin ();
+    fair_entry_t *job = s_add (1, 1, "k", 0);
+    fair_queue_note_refusal (job->flow, 5000);
+    fair_queue_note_refusal (job->flow, 5999);
+    fair_queue_remove (job);
+    cr_expect_eq (s_admit (), 0);
+    cr_expect_eq (s_add (1, 1, "k", 0)->flow->refusing_ms, 6000);
+    cr_expect_eq (s_add (1, 2, "k", 0)->flow->refusing_ms, 0);
+    cr_expect_eq (s_add (1, 1, "k", MB)->flow->refusing_ms, 0);
+}
+
+Test (fair_queue, a_short_time_out_of_one_user_does_not_shrink_the_window)
+{
+    s_begin ();
+    const fair_entry_t *entry = s_add (PLACES_COUNT, 1, "k", 0);
+    s_admit ();
+    fair_queue_take (&s_queue, entry, &(dispatch_t){.timeout_ms = 5, .status = CW_TIMEOUT}, 1, 6);
+    cr_expect_eq ((size_t) s_queue.windows[FLOW_SMALL].size, PLACES_COUNT);
+    fair_queue_take (&s_queue, entry, &(dispatch_t){.timeout_ms = 3000, .status = CW_OK}, 1, 900);
+    cr_expect_eq ((size_t) s_queue.windows[FLOW_SMALL].size, PLACES_COUNT / 2);
+}

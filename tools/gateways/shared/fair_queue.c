@@ -1,0 +1,184 @@
+/*  fair_queue.c - see fair_queue.h. */
+#include "fair_queue.h"
+
+#include <stdlib.h>
+#include <sys/param.h>
+
+#include "messages/memory.h"
+
+#define CLASS_FACTOR 4u /* between the sizes of two classes */
+#define LATE_SHARE 4u   /* A plain request is late after this share of its time-out. */
+#define LOOK_MS 10
+/*  The patience is short for so long. If its own refusals prolonged that time, a pool of workers
+ *  that needs more patience would be refused for ever. */
+#define REFUSING_MS 1000u
+
+void fair_queue_init (fair_queue_t *self, size_t max_places, uint64_t timeout_ms)
+{
+    TAILQ_INIT (&self->flows);
+    self->timeout_ms = timeout_ms;
+    for (size_t kind = 0; kind < FLOW_KINDS_COUNT; kind++)
+        window_init (&self->windows[kind], max_places);
+    self->windows[FLOW_LARGE_READS].size = FAIR_QUEUE_FIRST_PLACES;
+}
+
+void fair_queue_clear (fair_queue_t *self)
+{
+    for (flow_t *flow = TAILQ_FIRST (&self->flows), *next; flow; flow = next) {
+        next = TAILQ_NEXT (flow, link);
+        free (flow);
+    }
+}
+
+/* ---- waiting ---- */
+
+/*  Sets the entry's bytes by the latest guess, and finds or makes the flow for them. */
+static flow_t *s_classify (fair_queue_t *self, fair_entry_t *entry)
+{
+    uint64_t read_bytes = reply_sizes_guess (&self->sizes, entry->read);
+    entry->bytes = MAX (entry->sent_bytes, read_bytes);
+    flow_t wanted = {.user = entry->user, .bulk = entry->bulk}, *flow;
+    for (uint64_t bytes = entry->bytes; bytes >= REPLY_SIZES_LARGE_BYTES; bytes /= CLASS_FACTOR)
+        wanted.size_class++;
+    if (wanted.size_class > 0)
+        wanted.kind = entry->writes ? FLOW_LARGE_WRITES : FLOW_LARGE_READS;
+    for (flow = TAILQ_FIRST (&self->flows); flow; flow = TAILQ_NEXT (flow, link))
+        if (flow->user == wanted.user && flow->kind == wanted.kind &&
+            flow->size_class == wanted.size_class && flow->bulk == wanted.bulk)
+            return flow;
+    flow = memory_resize (NULL, 1, sizeof *flow);
+    *flow = wanted;
+    TAILQ_INIT (&flow->waiting);
+    TAILQ_INSERT_TAIL (&self->flows, flow, link);
+    return flow;
+}
+
+void fair_queue_add (fair_queue_t *self, fair_entry_t *entry)
+{
+    entry->flow = s_classify (self, entry);
+    if (entry->urgent)
+        TAILQ_INSERT_HEAD (&entry->flow->waiting, entry, link);
+    else
+        TAILQ_INSERT_TAIL (&entry->flow->waiting, entry, link);
+}
+
+void fair_queue_remove (fair_entry_t *entry)
+{
+    TAILQ_REMOVE (&entry->flow->waiting, entry, link);
+}
+
+static bool s_is_idle (const flow_t *flow)
+{
+    return flow->places == 0 && TAILQ_EMPTY (&flow->waiting);
+}
+
+/*  Returns the places that the entry's flow would have with it. */
+static size_t s_claim (const fair_entry_t *entry)
+{
+    return entry->flow->places + window_places (1, entry->bytes);
+}
+
+/*  A flow shares with those of other users, and with the other sizes in its window. */
+static bool s_is_within_share (const fair_queue_t *self, const fair_entry_t *entry)
+{
+    const flow_t *own = entry->flow;
+    size_t count = 0, places = 0;
+    for (flow_t *flow = TAILQ_FIRST (&self->flows); flow; flow = TAILQ_NEXT (flow, link))
+        if (flow->user != own->user || (flow->kind == own->kind && flow->bulk == own->bulk)) {
+            count += !s_is_idle (flow);
+            places += flow->places;
+        }
+    return s_claim (entry) * count <= places;
+}
+
+bool fair_queue_has_room (const fair_queue_t *self, flow_kind_t kind)
+{
+    return window_has_room (&self->windows[kind], self->places[kind]);
+}
+
+fair_entry_t *fair_queue_next (fair_queue_t *self, bool (*admits) (fair_entry_t *, uint64_t now_ms),
+                               uint64_t now_ms)
+{
+    for (;;) {
+        fair_entry_t *best = NULL, *least = NULL;
+        for (flow_t *flow = TAILQ_FIRST (&self->flows), *next; flow; flow = next) {
+            fair_entry_t *first = TAILQ_FIRST (&flow->waiting);
+            next = TAILQ_NEXT (flow, link);
+            if (first && (!least || s_claim (first) < s_claim (least)))
+                least = first;
+            if (first && (!best || flow->places < best->flow->places) &&
+                fair_queue_has_room (self, flow->kind) && (!admits || admits (first, now_ms)))
+                best = first;
+            if (s_is_idle (flow) && now_ms >= flow->refusing_ms) {
+                TAILQ_REMOVE (&self->flows, flow, link);
+                free (flow);
+            }
+        }
+        if (!best && least && s_is_within_share (self, least))
+            best = least;
+        if (!best || s_classify (self, best) == best->flow)
+            return best;
+        fair_queue_remove (best); /* A reply has told its size while it waited. */
+        fair_queue_add (self, best);
+    }
+}
+
+long fair_queue_wait_ms (const fair_queue_t *self, long max_ms)
+{
+    for (flow_t *flow = TAILQ_FIRST (&self->flows); flow; flow = TAILQ_NEXT (flow, link))
+        if (!TAILQ_EMPTY (&flow->waiting))
+            return MIN (max_ms, LOOK_MS);
+    return max_ms;
+}
+
+void fair_queue_note_refusal (flow_t *flow, uint64_t now_ms)
+{
+    if (now_ms >= flow->refusing_ms)
+        flow->refusing_ms = now_ms + REFUSING_MS;
+}
+
+/* ---- in flight ---- */
+
+void fair_queue_open (fair_queue_t *self, fair_entry_t *entry)
+{
+    flow_t *flow = entry->flow = s_classify (self, entry);
+    flow->places += window_places (1, entry->bytes);
+    self->places[flow->kind] += window_places (1, entry->bytes);
+    TAILQ_REMOVE (&self->flows, flow, link);
+    TAILQ_INSERT_TAIL (&self->flows, flow, link);
+}
+
+void fair_queue_close (fair_queue_t *self, const fair_entry_t *entry)
+{
+    entry->flow->places -= window_places (1, entry->bytes);
+    self->places[entry->flow->kind] -= window_places (1, entry->bytes);
+}
+
+void fair_queue_take (fair_queue_t *self, const fair_entry_t *entry, const dispatch_t *job,
+                      uint64_t began_ms, uint64_t now_ms)
+{
+    flow_kind_t kind = entry->flow->kind;
+    window_t *window = &self->windows[kind];
+    uint64_t timeout_ms = MAX (self->timeout_ms, job->timeout_ms);
+    const window_sample_t sample = {.began_ms = began_ms,
+                                    .ended_ms = now_ms,
+                                    .limit_ms = timeout_ms / LATE_SHARE,
+                                    .flying = self->places[kind],
+                                    .bytes = entry->bytes,
+                                    .write = job->write || job->gathers};
+    bool served = job->status == CW_OK || job->status == CW_NOT_FOUND;
+    bool needs_time = job->gathers || window_places (1, entry->bytes) > 1;
+    double size = window->size;
+    if (job->status == CW_OVERLOADED)
+        window_take_refusal (window, &sample);
+    else if (served && kind == FLOW_LARGE_READS)
+        window_take_delay (window, &sample);
+    else if (now_ms > began_ms + sample.limit_ms &&
+             (job->status == CW_TIMEOUT || job->doubtful || (served && !needs_time)))
+        window_take_timeout (window, &sample);
+    else if (served && (job->write || kind == FLOW_SMALL)) /* A read proves no room for a write. */
+        window_take_success (window, &sample);
+    /* No link slows a burst of reads on its way to the nodes, so unused room does not grow. */
+    if (kind == FLOW_LARGE_READS && 2 * (double) sample.flying < size)
+        window->size = MIN (window->size, MAX (size, FAIR_QUEUE_FIRST_PLACES));
+}

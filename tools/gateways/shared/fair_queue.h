@@ -1,0 +1,80 @@
+/*  fair_queue.h - which of a busy gateway's requests begins next; for Redis and HTTP; pure.
+ *
+ *  As in FQ-CoDel (RFC 8290), each *flow* has a queue and a patience of its own. A flow has one
+ *  user's requests of about one size. So only those that cause a backlog are refused.
+ *
+ *  Small requests, large reads and large writes each have a window (client/dispatch/window.h),
+ *  which all users share. Room in it goes to the flow with the fewest places in flight. A flow with
+ *  less than an equal share does not even wait for room, as the others' requests may take long.
+ */
+#ifndef CARTWHEEL_FAIR_QUEUE_H
+#define CARTWHEEL_FAIR_QUEUE_H
+
+#include "client/dispatch/dispatch.h"
+#include "client/dispatch/window.h"
+#include "reply_sizes.h"
+
+#define FAIR_QUEUE_FIRST_PLACES 64.0 /* of a window for reads */
+
+typedef enum { FLOW_SMALL, FLOW_LARGE_READS, FLOW_LARGE_WRITES, FLOW_KINDS_COUNT } flow_kind_t;
+
+/*  A request, or a round of them. It waits, is in flight, or neither. */
+typedef struct fair_entry {
+    /* Set by the caller: */
+    void *owner;
+    uint64_t user;
+    read_id_t read;
+    uint64_t sent_bytes;
+    uint64_t came_ms;
+    bool writes;
+    bool bulk;   /* Pipelines have flows of their own. */
+    bool urgent; /* It goes to the head of its flow. */
+    /* Set by the queue: */
+    uint64_t bytes;    /* that it is expected to send or to read, whichever is more */
+    struct flow *flow; /* valid while it waits or is in flight, and until fair_queue_next */
+    TAILQ_ENTRY (fair_entry) link;
+} fair_entry_t;
+
+typedef struct flow {
+    uint64_t user;
+    flow_kind_t kind;
+    unsigned size_class;
+    bool bulk;
+    TAILQ_HEAD (, fair_entry) waiting;
+    size_t places;        /* in flight */
+    uint64_t refusing_ms; /* Until then, its requests should wait only briefly. */
+    TAILQ_ENTRY (flow) link;
+} flow_t;
+
+typedef struct {
+    TAILQ_HEAD (, flow) flows; /* The one that was served last is at the end. */
+    window_t windows[FLOW_KINDS_COUNT];
+    size_t places[FLOW_KINDS_COUNT]; /* in flight */
+    uint64_t timeout_ms;             /* the gateway's */
+    reply_sizes_t sizes;             /* The caller notes the replies. */
+} fair_queue_t;
+
+/*  `self` is zeroed. No window grows beyond `max_places`. */
+void fair_queue_init (fair_queue_t *self, size_t max_places, uint64_t timeout_ms);
+void fair_queue_clear (fair_queue_t *self);
+
+/*  Lets an entry wait, or ends its wait. */
+void fair_queue_add (fair_queue_t *self, fair_entry_t *entry);
+void fair_queue_remove (fair_entry_t *entry);
+/*  Returns the waiting entry that may begin now, or NULL. `admits` is a further window, or NULL. */
+fair_entry_t *fair_queue_next (fair_queue_t *self, bool (*admits) (fair_entry_t *, uint64_t now_ms),
+                               uint64_t now_ms);
+bool fair_queue_has_room (const fair_queue_t *self, flow_kind_t kind);
+/*  Returns the time until the caller should look at the waiting entries, and `max_ms` at most. */
+long fair_queue_wait_ms (const fair_queue_t *self, long max_ms);
+/*  Records that a request of this flow has waited too long. */
+void fair_queue_note_refusal (flow_t *flow, uint64_t now_ms);
+
+/*  An entry that does not wait is in flight between these two calls. */
+void fair_queue_open (fair_queue_t *self, fair_entry_t *entry);
+void fair_queue_close (fair_queue_t *self, const fair_entry_t *entry);
+/*  Tells the window of an entry in flight how one of its jobs has ended. */
+void fair_queue_take (fair_queue_t *self, const fair_entry_t *entry, const dispatch_t *job,
+                      uint64_t began_ms, uint64_t now_ms);
+
+#endif
