@@ -44,7 +44,8 @@
     L (key_name, prefixes, LIMIT_PREFIXES_COUNT) /* of the client's user, if it has any */ \
     F (U32, gateways, 0, UINT32_MAX) /* max gateways that the node lists */ \
     F (BOOL, overrules, 0, 1) /* A get takes the field of this name. */ \
-    F (BOOL, ranks, 0, 1) /* likewise */
+    F (BOOL, ranks, 0, 1) /* likewise */ \
+    F (TEXT, user, 0, LIMIT_USER_NAME_BYTES) /* whose token the client has, if any */
 
 #define FIELDS_attempt(F, L, R) /* one replica that was asked */ \
     F (TEXT, node, 0, LIMIT_NAME_BYTES)                          \

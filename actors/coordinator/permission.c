@@ -189,8 +189,8 @@ void permission_attach (operation_t *operation, const user_row_t *user, bytes_t 
         operation->asker = (user != NULL ? hash_bytes (user->name) : ~hash_bytes (key)) >> 1;
     if (rule != RULE_LIST && rule != RULE_MONITOR && operation->asked != OP_PING)
         return;
-    if (user == NULL ||
-        (user->role != USER_MONITOR && user->prefixes.count == 0 && operation->asked != OP_SCRIPT))
+    bool needs_name = operation->asked == OP_SCRIPT || operation->asked == OP_PING;
+    if (user == NULL || (user->role != USER_MONITOR && user->prefixes.count == 0 && !needs_name))
         return;
     operation->user = memory_new (1, sizeof *user);
     codec_copy (&user_row_schema, user, operation->user);

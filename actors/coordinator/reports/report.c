@@ -57,6 +57,8 @@ void report_ping (coordinator_t *self, operation_t *operation, effects_t *effect
         GIVE (ping_reply, &pong, cluster_id, s_cluster_id (self->ring));
     if (operation->user != NULL && operation->user->prefixes.count > 0)
         GIVE (ping_reply, &pong, prefixes, operation->user->prefixes);
+    if (operation->user != NULL)
+        GIVE (ping_reply, &pong, user, bytes_lend (operation->user->name));
     REPLY (self, operation, ping_reply, &pong, STATUS_OK, effects);
     bytes_clear (&pong.cluster_id);
 }

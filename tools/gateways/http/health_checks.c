@@ -15,6 +15,7 @@ static void s_pinged (order_t *order)
         json_object_del (json, "id");
         json_object_del (json, "clock");
         json_object_del (json, "prefixes");
+        json_object_del (json, "user");
         exchange_write_json ((exchange_t *) order, json);
     }
     exchange_show_text (&order->task);

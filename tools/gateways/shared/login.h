@@ -13,7 +13,7 @@ typedef struct login {
     credentials_t token;
     size_t slot;       /* below LOGINS_COUNT */
     uint64_t serial;   /* differs for each token that has had the slot; from 1 */
-    uint64_t user;     /* a hash of the token, for fair_queue.h */
+    uint64_t user;     /* a hash of its user's name; of the token, if no node has told that */
     size_t holders;    /* reference count; the slot can be reused only at 0 */
     bool proven;       /* A node has accepted the token, and none has refused it since. */
     ping_reply_t pong; /* that has proved it, with its `prefixes`; owned */

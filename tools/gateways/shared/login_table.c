@@ -7,6 +7,7 @@
 
 #include "client/answer.h"
 #include "client/call.h"
+#include "core/hash.h"
 #include "messages/memory.h"
 #include "tools/cli/local_secret.h"
 
@@ -98,6 +99,8 @@ static void s_checked (task_t *task)
     }
     if (entry->verdict != LOGIN_LATER)
         entry->login.proven = entry->verdict == LOGIN_GOOD;
+    if (entry->answer.ping.user.size > 0)
+        entry->login.user = hash_bytes (entry->answer.ping.user);
     if (entry->answer.ping.prefixes.count > 0 && entry->login.pong.prefixes.count == 0)
         codec_copy (&ping_reply_schema, &entry->answer.ping, &entry->login.pong);
     answer_clear (&entry->answer);
