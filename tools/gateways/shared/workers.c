@@ -28,7 +28,8 @@ struct workers {
     int given[2]; /* a pipe of tasks to run */
     int done[2];  /* a pipe of finished tasks */
     worker_t workers[LIMIT_HTTP_THREADS_COUNT];
-    size_t count; /* running threads */
+    size_t count;       /* running threads */
+    fair_queue_t queue; /* Its window has a place for each thread. */
 };
 
 _Static_assert(LIMIT_HTTP_CONNECTIONS_COUNT * sizeof (task_t *) <= 65536 / 2,
@@ -70,7 +71,8 @@ static void *s_work (void *argument)
 workers_t *workers_new (const options_t *options, size_t threads)
 {
     workers_t *self = memory_new (1, sizeof *self);
-    *self = (workers_t){.given = {-1, -1}, .done = {-1, -1}};
+    self->given[0] = self->given[1] = self->done[0] = self->done[1] = -1;
+    fair_queue_init (&self->queue, threads, (uint64_t) options->timeout_ms);
     if (pipe2 (self->given, O_CLOEXEC) || pipe2 (self->done, O_CLOEXEC) ||
         fcntl (self->done[0], F_SETFL, O_NONBLOCK)) {
         command_say ("there is no file descriptor left: %s; see `ulimit -n`", strerror (errno));
@@ -109,17 +111,30 @@ void workers_destroy (workers_t **self_p)
     close (self->given[0]);
     close (self->done[0]);
     close (self->done[1]);
+    fair_queue_clear (&self->queue);
     free (self);
     *self_p = NULL;
 }
 
+static void s_start_tasks (workers_t *self)
+{
+    for (fair_entry_t *entry; (entry = fair_queue_next (&self->queue, NULL, 0));) {
+        task_t *task = entry->owner;
+        fair_queue_remove (entry);
+        fair_queue_open (&self->queue, entry);
+        if (task->login)
+            task->borrowed = login_take_client (task->login);
+        s_write (self->given[1], task);
+    }
+}
+
 void workers_submit (workers_t *self, task_t *task)
 {
-    if (task->login) {
+    if (task->login)
         task->login->holders++;
-        task->borrowed = login_take_client (task->login);
-    }
-    s_write (self->given[1], task);
+    task->entry = (fair_entry_t){.owner = task, .user = task->login ? task->login->user : 0};
+    fair_queue_add (&self->queue, &task->entry);
+    s_start_tasks (self);
 }
 
 int workers_descriptor (const workers_t *self)
@@ -134,6 +149,8 @@ void workers_collect (workers_t *self)
         login_t *login = task->login;
         if (login)
             login_return_client (login, &task->borrowed);
+        fair_queue_close (&self->queue, &task->entry);
+        s_start_tasks (self);
         task->done (task);
         login_hold (&login, NULL);
     }

@@ -1,11 +1,12 @@
 /*  workers.h - worker threads for the blocking calls of libcartwheel, so that no gateway blocks.
  *
  *  A task belongs to the pool from workers_submit until its `done` is called. Each connection has
- *  at most one task, so their number is bounded.
+ *  at most one task, so their number is bounded. Users share the threads by fair_queue.h.
  */
 #ifndef CARTWHEEL_WORKERS_H
 #define CARTWHEEL_WORKERS_H
 
+#include "fair_queue.h"
 #include "login.h"
 
 typedef struct workers workers_t;
@@ -17,6 +18,7 @@ typedef struct task {
     cw_quorum_t quorum;                                   /* of the client in `run` */
     login_t *login;        /* `run` gets a client of this login; NULL: of the gateway. */
     cw_client_t *borrowed; /* internal */
+    fair_entry_t entry;    /* internal */
 } task_t;
 
 /*  `threads` is at most LIMIT_HTTP_THREADS_COUNT. On failure, prints the error and returns NULL. */

@@ -1,12 +1,13 @@
 #!/usr/bin/python3
 """test_tokens.py - what a gateway with --users does with a token for its own sake (docs/operate/security.md)."""
 import json
+import statistics
 import time
 
 import harness
 from commands import environment
 from harness import wait_for
-from http_gateway import Gateway
+from http_gateway import JSON, Gateway
 from redis_gateway import RedisGateway
 from secure import SECONDS, Secure, new_secret
 
@@ -52,6 +53,27 @@ class Tokens(harness.Case):
         self.assertRegex(former.pipeline([["PING"]])[0][1], b"^TRYAGAIN the nodes refuse this gateway")
         for command, reply in (["AUTH", token], b"OK"), (["SET", "cart", "tea"], b"OK"), (["PING"], b"PONG"), (["DBSIZE"], 1):
             wait_for(lambda: user.pipeline([command])[0][1] == reply, command[0], SECONDS, pause=0.2)
+
+    def test_a_user_with_many_tokens_and_requests_gets_half_of_the_threads(self):
+        cluster = self.secure()
+        job = [cluster.must("user", action, "job") for action in ("add", "rotate", "rotate", "rotate")]
+        shop = cluster.must("user", "add", "shop")
+        http = self.enterContext(Gateway(cluster[0].client_endpoint, arguments=("--users", "--timeout", "30000")))
+
+        def count(token):
+            line = http.connect()
+            self.addCleanup(line.close)
+            line.request("PATCH", "/keys/turns", '[{"op": "add", "field": "n"}]', {"Authorization": "Bearer " + token, **JSON})
+            return line
+        for token in (*job, shop):
+            self.assertEqual(count(token).getresponse().status, 200)
+        cluster[0].pause()
+        lines = [count(token) for token in 100 * job + 100 * [shop]]
+        http.ask("GET", "/openapi.json")  # The gateway has then read the earlier requests.
+        cluster[0].resume()
+        turns = [json.load(line.getresponse())["counts"][0] for line in lines]
+        # It is about 120. With a share for each token it would be 250, and in the order of arrival 450.
+        self.assertLess(statistics.median(turns[-100:]), 200)
 
 
 if __name__ == "__main__":
