@@ -38,14 +38,14 @@ void admission_queue_take (admission_queue_t *self, const dispatch_t *job, cw_st
 {
     if (job->pace < PACE_BEGUN)
         return;
-    const window_sample_t sample = {
-        .began_ms = job->began_ms,
-        .ended_ms = MAX (now_ms, job->began_ms),
-        .limit_ms = job->gathers ? job->span_ms
-                                 : MIN (job->try_ms + job->patience.upload_ms, job->span_ms / 2),
-        .flying = window_places (self->tries, self->bytes),
-        .bytes = job->bytes,
-        .write = job->write};
+    uint32_t usual_ms = job->patience.silent_ms + job->patience.upload_ms;
+    const window_sample_t sample = {.began_ms = job->began_ms,
+                                    .ended_ms = MAX (now_ms, job->began_ms),
+                                    .limit_ms = job->gathers ? job->span_ms
+                                                             : MIN (usual_ms, job->span_ms / 2),
+                                    .flying = window_places (self->tries, self->bytes),
+                                    .bytes = job->bytes,
+                                    .write = job->write};
     if (status == CW_OVERLOADED || status == CW_NO_NODE)
         window_take_refusal (&self->window, &sample);
     else if (status == CW_TIMEOUT || status == CW_UNKNOWN)

@@ -37,7 +37,6 @@
 #include "client/routing/usual_node.h"
 #include "value_limit.h"
 
-#define TARGET_MAX_MS 1000u /* of `try_ms`, with several nodes */
 /*  A call tries at most this many nodes beyond those of cw_new. Without the limit, one refusal in a
  *  large overloaded cluster could cause a thousand more requests. */
 #define EXTRA_NODES_COUNT 8u
@@ -139,9 +138,7 @@ void dispatch_begin (dispatch_t *job, cw_client_t *client, size_t nodes, bool pe
         job->timeout_ms = (uint32_t) (MAX (job->replace->hot.deadline_ms, now_ms + 1) - now_ms);
     uint32_t timeout_ms = job->timeout_ms ? job->timeout_ms : (uint32_t) client->timeout_ms;
     uint32_t span_ms = persists ? MIN (timeout_ms, (uint32_t) client->timeout_ms) : timeout_ms;
-    uint32_t try_ms = nodes > 1 ? MIN (span_ms / 4, TARGET_MAX_MS) : span_ms / 2;
     *job = (dispatch_t){.timeout_ms = job->timeout_ms,
-                        .try_ms = job->try_ms ? job->try_ms : 1 + try_ms,
                         .span_ms = span_ms,
                         .stays = job->stays,
                         .link = (uint32_t) (job->link % client->given),

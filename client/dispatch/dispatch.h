@@ -61,7 +61,6 @@ typedef struct dispatch {
     uint64_t deadline_ms;
     uint32_t links, nodes; /* how many the job may use; link i leads to node i % nodes */
     uint32_t span_ms;      /* the most for one try: the time-out, or in a bulk job the client's */
-    uint32_t try_ms;       /* A window (window.h) aims at replies within this time. */
     try_kind_t kind;
     patience_t patience;
     unsigned class;      /* for outlier.h */

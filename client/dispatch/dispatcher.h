@@ -1,8 +1,8 @@
 /*  dispatcher.h - sends all requests of the library, the commands and the gateways.
  *
- *  The dispatcher follows the rules in README.md for each request: it chooses the node, gives each
- *  try an id and time limits, retries, and decides when a write is `unknown`. Only dispatcher_wait
- *  and dispatcher_call block, so any event loop can drive it:
+ *  The dispatcher follows docs/reference/failover.md for each request: it chooses the node, gives
+ *  each try an id and time limits, retries, and decides when a write is `unknown`. Only
+ *  dispatcher_wait and dispatcher_call block, so any event loop can drive it:
  *
  *      count = dispatcher_poll (self, items);
  *      poll (items, count, the time until dispatcher_due_ms (self));

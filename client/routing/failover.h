@@ -1,7 +1,7 @@
 /*  failover.h - while all given nodes fail, their links lead to members from the directory.
  *
  *  To the dispatcher, such a link has merely connected anew. So the tries and time limits are those
- *  of the given nodes, also where a firewall hides the others. README.md has the rules.
+ *  of the given nodes, also where a firewall hides the others. See docs/reference/failover.md.
  *
  *  A link alternates between its given node and the next member. A member that answers `status`
  *  with our cluster's id serves for some seconds.
