@@ -165,6 +165,8 @@ static void s_answer (order_t *order, const char *text)
 {
     bool hinted = !strncmp (text, "hinted ", 7);
     text += hinted ? 7 : 0;
+    bool behind = !strncmp (text, "behind ", 7);
+    text += behind ? 7 : 0;
     bool expiring = !strncmp (text, "expiring ", 9);
     text += expiring ? 9 : 0;
     order->job.absence = s_absence (text);
@@ -191,6 +193,8 @@ static void s_answer (order_t *order, const char *text)
         s_give_written (order, &decoded, text);
     if (hinted)
         decoded.reply.got.no_owner = true;
+    if (behind)
+        decoded.reply.got.catching_up = true;
     if (expiring)
         decoded.reply.got.context =
             context_seal (&(context_t){0}, hash_bytes (order->request->key),

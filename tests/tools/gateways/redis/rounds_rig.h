@@ -19,6 +19,7 @@
  *      <- late timeout   It fails although the key has a majority.
  *      <- likely         A get is `unavailable` with this absence; also `doubtful` and `no_owner`.
  *      <- hinted =5      Only fallbacks have answered it.
+ *      <- behind =5      Its owners are catching up.
  *      <- expiring @500  The context shows that the expiry time is the key's, and not a value's.
  *      <- contested      A write is `ok`, but not `uncontested`.
  *      <- granted        A turn comes at once; `waited`: after others; `ok`: not at all.

@@ -49,6 +49,8 @@ Test (lazy_renewal, needs_a_majority_and_refuses_nothing_without_one)
         {"no majority", LAZY FAILS STORES " | merged 1"},
         {"none for a relaxed key",
          "--relaxed k --no-merge " LAZY FAILS STORES " | merged 0 | a> EXPIRE k 100 | " STORES},
+        {"owners that catch up",
+         LAZY "EXPIRE k 100 | -> get k | <- behind expiring =v @99500 | " STORES},
         {"a late read", "--relaxed k " LAZY "EXPIRE k 100 | -> get k | <- late timeout | " STORES},
     };
     ROUNDS_RIG_RUN (cases);
