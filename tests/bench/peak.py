@@ -64,6 +64,7 @@ class Figures(NamedTuple):
     capacity: float
     steps: dict[float, Window]  # by the factor
     burst: dict[float, Window]  # by the time
+    healthy: float  # the capacity at full speed
     killed: float
 
 
@@ -150,15 +151,16 @@ def keeps_promise(nodes: Sequence[scale.Node], clients: Clients, rate: float) ->
     return share >= PROMISE_SHARE
 
 
-def rate_while_killed(program: Path, load: str) -> float:
-    """Bisects between 0 and the capacity of nodes at full speed. Returns 0 if no trial kept the promise."""
+def rates_at_full_speed(program: Path, load: str) -> tuple[float, float]:
+    """Returns the capacity, and the rate below it that keeps the promise; that is 0 if no trial did."""
     with rig(program, load, 0) as (_, clients):
-        kept, broken = 0.0, capacity(clients, SECONDS / 3)
+        healthy = capacity(clients, SECONDS / 3)
+    kept, broken = 0.0, healthy
     for _trial in range(ROUNDS):
         with rig(program, load, 0) as (nodes, clients):
             rate = (kept + broken) / 2
             kept, broken = (rate, broken) if keeps_promise(nodes, clients, rate) else (kept, rate)
-    return kept
+    return healthy, kept
 
 
 def measure(program: Path, load: str) -> Figures:
@@ -172,7 +174,7 @@ def measure(program: Path, load: str) -> Figures:
         results = clients.open_loop([(factor * most, seconds) for factor, seconds in BURST], 0)
     width = sum(seconds for _, seconds in BURST) / BURST_POINTS
     burst = {(index + 0.5) * width: window(results, index * width, (index + 1) * width) for index in range(BURST_POINTS)}
-    return Figures(most, steps, burst, rate_while_killed(program, load))
+    return Figures(most, steps, burst, *rates_at_full_speed(program, load))
 
 
 def measure_recovery(program: Path, load: str) -> Recovery:
@@ -240,12 +242,13 @@ def draw(found: dict[str, dict[str, Figures]]) -> str:
 
 def table(found: dict[str, dict[str, Figures]], recoveries: dict[tuple[str, str], Recovery]) -> str:
     heads = ["capacity, a second", *(f"completed at {factor:g} ×" for factor in FACTORS), "p99.9 at 3 ×, ms",
-             "full speed, a node killed: a second"]
+             "full speed: a second", "full speed, a node killed: a second"]
     lines = ["| offered load | version | " + " | ".join(heads) + " |", "| --- | --- |" + " ---: |" * len(heads)]
     for load, builds in found.items():
         for name, one in builds.items():
             cells = [f"{one.capacity:,.0f}", *(f"{100 * step.rate / one.capacity:.0f} %" for step in one.steps.values()),
-                     f"{one.steps[3].tail_ms:,.0f}" if one.steps[3].rate else "", f"{one.killed:,.0f}" if one.killed else "none found"]
+                     f"{one.steps[3].tail_ms:,.0f}" if one.steps[3].rate else "", f"{one.healthy:,.0f}",
+                     f"{one.killed:,.0f}" if one.killed else "none found"]
             lines.append("| " + " | ".join([load, name, *cells]) + " |")
     lines = [*lines, ""] if found else []
     lines += [f"| burst | version | capacity, a second | completed in it | served {REST_SECONDS:.2g} s after it |",
