@@ -25,7 +25,7 @@
     F (U64, hlc, 0, UINT64_MAX) /* of the new versions (core/key/backdating.h) */ \
     F (U64, accept_until_us, 0, UINT64_MAX) /* Before then, the replica accepts the result ... */ \
     F (U64, ballot_id, 0, UINT64_MAX)       /* ... under this ballot, ... */ \
-    F (U64, write_id, 0, UINT64_MAX)        /* ... with a revision for this write, ... */ \
+    F (U64, write_id, 0, UINT64_MAX)        /* (for the revision, which each result gets) */ \
     F (U64, accepted_us, 0, UINT64_MAX)     /* ... if it has `found` from this ballot. */ \
     F (U64, accepted_id, 0, UINT64_MAX)
 

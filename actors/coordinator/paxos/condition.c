@@ -67,6 +67,7 @@ message_t *condition_apply (coordinator_t *self, operation_t *operation, const o
     mint->found = object_data_encode (base, data);
     mint->looked_ms = self->time_ms;
     message->dry_mint.ballot_us = operation->paxos->ballot.us;
+    message->dry_mint.write_id = operation->paxos->write.id;
     message->dry_mint.hlc = timestamps_yield (self, operation, base);
     votes_end (self, operation);
     home_describe (operation, mint);

@@ -181,14 +181,12 @@ static void s_yield (coordinator_t *self, operation_t *operation)
     paxos->defeats += paxos->defeats < BACKOFF_DOUBLINGS_MAX;
 }
 
-/*  `data` is as in object_data_encode. `is_new`: the value has a revision that is not known to be
- *  committed. */
-static void s_propose (coordinator_t *self, operation_t *operation, const object_t *value,
-                       bytes_t data, bool is_new, effects_t *effects)
+/*  Takes the `encoded` value, which is empty if it is too large. `is_new`: the value has a revision
+ *  that is not known to be committed. */
+static void s_propose (coordinator_t *self, operation_t *operation, bytes_t encoded, bool is_new,
+                       effects_t *effects)
 {
     paxos_part_t *paxos = operation->paxos;
-    bytes_t encoded =
-        object_data_fits (value, data) ? object_data_encode (value, data) : bytes_view (NULL, 0);
     memory_budget_drop (self, operation, &paxos->value);
     memory_budget_keep (self, operation, &paxos->value, &encoded);
     if (paxos->value.size == 0 || (is_new && paxos->value.size > PROPOSAL_MAX_BYTES)) {
@@ -355,9 +353,9 @@ static void s_on_promise (coordinator_t *self, operation_t *operation, const obj
 {
     paxos_verdict_t verdict = s_judge (self, operation, base);
     condition_note_ballots (operation, seen, base);
-    if (verdict == PAXOS_APPLY && object_fits (base)) {
-        /* Without a proposal, the base has the data that the owners have sent. */
-        bytes_t found = seen->proposal.size == 0 ? operation->paxos->found : (bytes_t){0};
+    /* Without a proposal, the base has the data that the owners have sent. */
+    bytes_t found = seen->proposal.size == 0 ? operation->paxos->found : (bytes_t){0};
+    if (verdict == PAXOS_APPLY && object_data_fits (base, paxos_found_data (found))) {
         s_dry_mint (self, operation, base, paxos_found_data (found), effects);
         return;
     }
@@ -370,8 +368,8 @@ static void s_on_promise (coordinator_t *self, operation_t *operation, const obj
     if (verdict == PAXOS_OVERRULE &&
         revisions_last (base->revisions) <= operation->paxos->write.tag.revision)
         paxos_revise (base, operation->hash, self->time_ms, operation->paxos->ballot.us, 0);
-    s_propose (self, operation, base, (bytes_t){0}, !bytes_equal (base->revisions, seen->revisions),
-               effects);
+    s_propose (self, operation, object_fits (base) ? object_encode (base) : (bytes_t){0},
+               !bytes_equal (base->revisions, seen->revisions), effects);
 }
 
 /*  Returns the promise for the write's commit. */
@@ -463,19 +461,14 @@ static void s_on_dry_mint (coordinator_t *self, operation_t *operation, mint_rep
                            effects_t *effects)
 {
     paxos_part_t *paxos = operation->paxos;
-    object_t value;
-    bytes_t data;
-    if (reply->status != STATUS_OK || object_data_decode (reply->state, &value, &data) != 0) {
-        s_give_up (self, operation,
-                   reply->status != STATUS_OK ? (status_t) reply->status : STATUS_INTERNAL,
-                   "this node cannot apply the write", effects);
+    if (reply->status != STATUS_OK) {
+        s_give_up (self, operation, (status_t) reply->status, "this node cannot apply the write",
+                   effects);
         return;
     }
     home_keep_context (operation, reply);
-    paxos_revise (&value, operation->hash, self->time_ms, paxos->ballot.us, paxos->write.id);
-    s_propose (self, operation, &value, data, true, effects);
+    s_propose (self, operation, bytes_take (&reply->state), true, effects);
     paxos->minted = paxos->proposed = paxos->write.doubtful = true;
-    object_data_release (&value);
 }
 
 /* ---- events ---- */

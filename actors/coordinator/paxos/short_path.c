@@ -133,7 +133,6 @@ static void s_ask_home (coordinator_t *self, operation_t *operation, const objec
     dry->mint.slot = slot;
     fence_fill (self, operation, &dry->mint.versions);
     dry->ballot_id = paxos->ballot.id;
-    dry->write_id = paxos->write.id;
     dry->accepted_us = paxos->previous.us;
     dry->accepted_id = paxos->previous.id;
     dry->accept_until_us = until_us < operation->deadline_us ? until_us : operation->deadline_us;

@@ -232,6 +232,16 @@ static int s_store_proposal (replica_t *self, const event_t *event, place_t plac
                                              &merging->encoding, record, event->wall_ms, NULL);
 }
 
+/*  Returns the owned value to propose: the minted state with the write's revision. */
+static bytes_t s_encode_value (const dry_mint_t *dry, object_t minted)
+{
+    paxos_revise (&minted, hash_bytes (dry->mint.key), dry->mint.looked_ms, dry->ballot_us,
+                  dry->write_id);
+    bytes_t value = object_encode (&minted);
+    bytes_clear (&minted.revisions);
+    return value;
+}
+
 /*  Promises the ballot, and accepts the minted value with its revision. `state` gets that value. */
 static status_t s_accept (replica_t *self, const event_t *event, const object_t *minted,
                           bytes_t *state, effects_t *effects)
@@ -242,10 +252,7 @@ static status_t s_accept (replica_t *self, const event_t *event, const object_t 
     if (self->now_us >= dry->accept_until_us ||
         !acceptor_may_decide (self, place.partition, dry->mint.slot, &dry->mint.versions))
         return STATUS_UNAVAILABLE;
-    object_t value = *minted;
-    paxos_revise (&value, place.hash, dry->mint.looked_ms, dry->ballot_us, dry->write_id);
-    *state = object_encode (&value);
-    bytes_clear (&value.revisions);
+    *state = s_encode_value (dry, *minted);
     merging_t merging = {.theirs = {.promise_us = dry->ballot_us,
                                     .promise_id = dry->ballot_id,
                                     .accepted_us = dry->ballot_us,
@@ -278,7 +285,7 @@ void acceptor_dry_mint (replica_t *self, const event_t *event, effects_t *effect
     if (reply->status == STATUS_OK && accepts)
         reply->status = (uint8_t) s_accept (self, event, &minting.result, &reply->state, effects);
     else if (reply->status == STATUS_OK)
-        reply->state = object_encode (&minting.result);
+        reply->state = s_encode_value (dry, minting.result);
     assert (reply->status == STATUS_OK || reply->state.size == 0); /* A refusal proposes nothing. */
     context_own (&reply->context);
     if (reply->status == STATUS_OK && accepts)

@@ -52,9 +52,9 @@ void acceptor_note_merge (replica_t *self, const replicate_t *replicate, place_t
                           const merging_t *merging);
 void acceptor_note_mint (replica_t *self, const minting_t *minting);
 
-/*  Answers a dry_mint: applies a write to the state in the message. This node need not own the key,
- *  unless it is to accept the result. It then answers after the flush, and has stored nothing if it
- *  refuses. Only the node's own coordinator can send that message. */
+/*  Answers a dry_mint: applies a write to the state in the message, and adds its revision. This
+ *  node need not own the key, unless it is to accept the result. It then answers after the flush,
+ *  and has stored nothing if it refuses. Only the node's own coordinator can send that message. */
 void acceptor_dry_mint (replica_t *self, const event_t *event, effects_t *effects);
 
 /*  Returns false if a purge must leave this state alone: it has an open proposal, or it is a

@@ -803,7 +803,8 @@ static void s_unpack (replica_t *self, message_t *message, place_t place, effect
         bytes_clear (&sent);
 }
 
-/*  Returns a reply that says RESULT_STORED, with the hash of the received state. */
+/*  Returns a reply that says RESULT_STORED, with the hash of the received state. A vote needs no
+ *  hash, and may get 0. */
 static message_t *s_new_reply (const replica_t *self, const replicate_t *replicate, place_t place)
 {
     message_t *message = message_new (MESSAGE_replicate_reply);
@@ -815,7 +816,9 @@ static message_t *s_new_reply (const replica_t *self, const replicate_t *replica
     reply->bypass = replicate->bypass;
     reply->slot = replicate->slot;
     reply->result = RESULT_STORED;
-    reply->hash = replicate->patched != 0 ? replicate->patched : hash_bytes (replicate->state);
+    reply->hash = replicate->patched;
+    if (reply->hash == 0 && !replicate->vote)
+        reply->hash = hash_bytes (replicate->state);
     return message;
 }
 

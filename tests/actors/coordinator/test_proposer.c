@@ -250,16 +250,21 @@ static void s_refuse_patch (owners_t *self, uint8_t slot)
     rig_from (&self->rig, slot + 1u, message);
 }
 
-/*  Answers a dry mint with its base. Returns false if the last step has sent none. */
+/*  Answers a dry mint with its base and a revision. Returns false if none was just sent. */
 static bool s_mint (owners_t *self)
 {
     const effect_t *sent = drive_sent (&self->rig.drive, MESSAGE_dry_mint, 0);
     if (sent == NULL)
         return false;
-    const mint_t *mint = &sent->message->dry_mint.mint;
+    const dry_mint_t *dry = &sent->message->dry_mint;
+    const mint_t *mint = &dry->mint;
+    object_t value;
+    cr_assert_eq (object_decode (mint->found, &value), 0);
+    paxos_revise (&value, hash_bytes (mint->key), mint->looked_ms, dry->ballot_us, dry->write_id);
     message_t *message = message_new (MESSAGE_mint_reply);
     message->mint_reply.request = mint->request;
-    message->mint_reply.state = bytes_share (mint->found);
+    message->mint_reply.state = object_encode (&value);
+    object_clear (&value);
     rig_from (&self->rig, 1, message);
     return true;
 }

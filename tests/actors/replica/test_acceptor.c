@@ -135,6 +135,25 @@ static dot_t s_first_share (rig_t *rig, uint64_t ballot_us)
     return dot;
 }
 
+Test (acceptor, a_dry_mint_has_the_revision_and_the_tag_that_a_get_would_find)
+{
+    rig_t rig;
+    rig_open (&rig, DURABILITY_BATCH);
+    message_t *dry = message_new (MESSAGE_dry_mint);
+    dry->dry_mint = (dry_mint_t){.ballot_us = 1000,
+                                 .write_id = 7,
+                                 .mint = {.key = bytes_copy (KEY, strlen (KEY)),
+                                          .put_id = context_dot_as_id ((dot_t){7, 1})}};
+    rig_ask (&rig, dry);
+    object_t state;
+    cr_assert_eq (object_decode (rig_only (&rig, MESSAGE_mint_reply)->mint_reply.state, &state), 0);
+    revision_tag_t tag = revisions_find (state.revisions, 7);
+    cr_assert_eq (tag.revision, 1000);
+    cr_assert_eq (tag.digest, paxos_tag (&state, hash_bytes (bytes_text (KEY)), 0).digest);
+    object_clear (&state);
+    rig_close (&rig);
+}
+
 Test (acceptor, no_context_from_before_a_purge_covers_a_new_share)
 {
     rig_t rig;
