@@ -97,12 +97,21 @@ void add_note (operation_t *operation, const attempt_state_t *home, mint_reply_t
         operation->add.next_ticket = bytes_copy (reply->ticket.data, reply->ticket.size);
 }
 
-/*  Returns the items of the edited fields and the key's own value. The caller frees the list. */
-static view_items_t s_view_edited (const object_t *state, edit_list_t edits, uint64_t time_ms)
+/*  Returns the items of the edited fields and the key's own value. The caller frees the list.
+ *  Most other fields are dropped from the decoded `state`, and so need no place in the map. */
+static view_items_t s_view_edited (object_t *state, edit_list_t edits, uint64_t time_ms)
 {
     key_name_list_t names = {memory_new (edits.count, sizeof (key_name_t)), edits.count};
-    for (size_t i = 0; i < edits.count; i++)
+    uint64_t named = sibling_field_bit (bytes_text (""));
+    for (size_t i = 0; i < edits.count; i++) {
         names.items[i].bytes = bytes_lend (edits.items[i].field);
+        named |= sibling_field_bit (edits.items[i].field);
+    }
+    size_t kept = 0;
+    for (size_t i = 0; i < state->siblings.count; i++)
+        if (named & sibling_field_bit (state->siblings.items[i].field))
+            state->siblings.items[kept++] = state->siblings.items[i];
+    state->siblings.count = kept;
     field_map_t map;
     field_map_init (&map, state);
     object_t part = {.siblings = field_map_pick (&map, names)};

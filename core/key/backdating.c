@@ -26,9 +26,10 @@ static const sibling_t *s_newest_read (const backdating_t *write, const object_t
                                        uint64_t below)
 {
     const sibling_t *newest = NULL;
-    for (size_t i = 0; i < base->siblings.count; i++) {
+    /* An actor's last sibling is mostly its newest, so few need a search in the context. */
+    for (size_t i = base->siblings.count; i-- > 0;) {
         const sibling_t *sibling = &base->siblings.items[i];
-        if (sibling->hlc < below && (newest == NULL || s_is_newer (sibling, newest)) &&
+        if (sibling->hlc < below && (newest == NULL || !s_is_newer (newest, sibling)) &&
             !sibling_is (sibling, KIND_MARK | KIND_EXPIRY) &&
             object_covers (write->context, sibling))
             newest = sibling;

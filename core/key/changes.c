@@ -292,8 +292,8 @@ static void s_take_shares (applying_t *self, const object_t *local, sibling_list
     }
     field_index_clear (&index);
     for (size_t i = 0; i < siblings->count; i++)
-        if (siblings->items[i].dot.counter > 0)
-            siblings->items[kept++] = siblings->items[i];
+        if (siblings->items[i].dot.counter > 0 && kept++ < i)
+            siblings->items[kept - 1] = siblings->items[i];
     siblings->count = kept;
 }
 

@@ -318,20 +318,12 @@ static int s_by_put (const void *a, const void *b)
 
 /*  Drops siblings that have the put_id and the field of a dropped sibling. One put_id may have
  *  served several fields. Shares with one origin are no twins: they hold different adds. */
-static void s_drop_twins (const object_t *local, sibling_list_t *kept)
+static void s_drop_twins (sibling_t *gone, size_t dropped, sibling_list_t *kept)
 {
-    sibling_t *gone = memory_new (local->siblings.count - kept->count, sizeof *gone);
-    size_t dropped = 0, count = 0;
+    size_t count = 0;
     uint64_t fields = 0;
-    for (size_t i = 0, next = 0; i < local->siblings.count; i++) {
-        const sibling_t *sibling = &local->siblings.items[i];
-        if (next < kept->count && context_compare_dots (kept->items[next].dot, sibling->dot) == 0)
-            next++;
-        else if (sibling->put_id.size > 0 && !sibling_is (sibling, KINDS_COUNTED)) {
-            gone[dropped++] = *sibling;
-            fields |= sibling_field_bit (sibling->field);
-        }
-    }
+    for (size_t i = 0; i < dropped; i++)
+        fields |= sibling_field_bit (gone[i].field);
     qsort (gone, dropped, sizeof *gone, s_by_put);
     for (size_t i = 0; i < kept->count; i++)
         if ((!(fields & sibling_field_bit (kept->items[i].field)) ||
@@ -339,18 +331,26 @@ static void s_drop_twins (const object_t *local, sibling_list_t *kept)
             count++ < i)
             kept->items[count - 1] = kept->items[i];
     kept->count = count;
-    free (gone);
 }
 
 void object_keep (const object_t *local, object_goes_fn *goes, const void *argument,
                   sibling_list_t *kept)
 {
     kept->items = memory_resize (NULL, local->siblings.count + 1, sizeof *kept->items);
-    for (size_t i = 0; i < local->siblings.count; i++)
-        if (!goes (&local->siblings.items[i], argument))
-            s_lend_to (&local->siblings.items[i], &kept->items[kept->count++]);
-    if (kept->count > 0 && kept->count < local->siblings.count)
-        s_drop_twins (local, kept);
+    sibling_list_t gone = {0};
+    for (size_t i = 0; i < local->siblings.count; i++) {
+        const sibling_t *sibling = &local->siblings.items[i];
+        if (!goes (sibling, argument))
+            s_lend_to (sibling, &kept->items[kept->count++]);
+        else if (sibling->put_id.size > 0 && !sibling_is (sibling, KINDS_COUNTED) &&
+                 local->siblings.count > 1) {
+            gone.items = memory_grow (gone.items, gone.count, sizeof *gone.items);
+            gone.items[gone.count++] = *sibling;
+        }
+    }
+    if (kept->count > 0 && gone.count > 0)
+        s_drop_twins (gone.items, gone.count, kept);
+    free (gone.items);
 }
 
 /*  The argument is the time. */

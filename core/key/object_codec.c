@@ -375,7 +375,9 @@ static inline uint8_t *s_write_size (uint8_t *at, size_t size)
 static inline uint8_t *s_write_run (uint8_t *at, const bytes_t *run)
 {
     at = s_write_size (at, run->size);
-    if (run->size > 0)
+    if (run->size == LIMIT_PUT_ID_BYTES) /* A constant size needs no call. */
+        memcpy (at, run->data, LIMIT_PUT_ID_BYTES);
+    else if (run->size > 0)
         memmove (at, run->data, run->size); /* gcc expands a bounded memcpy to a slow `rep movs` */
     return at + run->size;
 }

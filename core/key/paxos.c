@@ -10,10 +10,12 @@
 
 #define UNUSED_BYTE 0xc1u /* No MessagePack begins with it. */
 
-static uint64_t s_digest (uint64_t digest, dot_t dot, uint64_t expires_ms)
+/*  It runs for each sibling. `flatten` leaves only the few instructions that hash 32 bytes. */
+__attribute__ ((flatten)) static uint64_t s_digest (uint64_t digest, dot_t dot, uint64_t expires_ms)
 {
     const uint64_t words[] = {digest, dot.actor, dot.counter, expires_ms};
     uint8_t bytes[sizeof words];
+#pragma GCC unroll 4
     for (size_t i = 0; i < sizeof words / sizeof *words; i++)
         bytes_write_number (bytes + 8 * i, words[i], 8);
     return hash_bytes (bytes_view (bytes, sizeof bytes));
