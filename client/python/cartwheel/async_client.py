@@ -8,12 +8,12 @@ from typing import Any, AsyncIterator, Dict, Iterable, List, Optional, Sequence,
 
 import zmq
 
-from . import short
+from . import short, sums
 from .arguments import (Add, Bytes, Change, Delete, Get, Put, Quorum, Request, expire_request,
                         persist_request, seconds, to_bytes, write_request)
 from .atomic import create
-from .base import TIMEOUT, Base
-from .calls import CartwheelError, Merge, Reply, Steps, T, add, write
+from .base import TIMEOUT, Base, request_of
+from .calls import CartwheelError, Merge, Reply, Steps, T, about_key, add, write
 from .cluster import Endpoints
 from .fields import FieldMapping, members_of, names_of, read_mapping, read_set, write_mapping, write_set
 from .link import Map
@@ -189,16 +189,15 @@ class AsyncClient(Base):
 
     async def many(self, requests: Iterable[Request], *, timeout: Optional[float] = None) -> List[Union[Reply, CartwheelError]]:
         """Like Client.many, but `timeout` applies to each call, from when it leaves the queue."""
-        async def call(one: Request) -> Reply:
-            return await self._run(self._one(one, timeout), one.key, not isinstance(one, Get))
+        async def call(request: Map) -> Reply:
+            return await self._run(self._begin(about_key, request, timeout), request["key"], request["op"] != "get")
         batch = list(requests)
-        for one in batch:  # This only validates. The time-out of these steps would begin now.
-            self._one(one, timeout)
-        ends = await asyncio.gather(*map(call, batch), return_exceptions=True)
+        wanted = [request_of(one) for one in batch]  # A wrong argument raises before anything is sent.
+        ends = await asyncio.gather(*map(call, wanted), return_exceptions=True)
         for end in ends:
             if not isinstance(end, (Reply, CartwheelError)):
                 raise end
-        return ends
+        return list(map(sums.finish, batch, ends))
 
     async def ask(self, op: str, *, timeout: Optional[float] = None, **fields: Any) -> Map:
         return await self._run(self._any(op, fields, timeout))

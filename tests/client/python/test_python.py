@@ -210,6 +210,14 @@ class Python(harness.Case):
         put, wrong, got = asyncio.run(run())
         self.assertEqual((put.acks, wrong.status, got.found), (1, "bad_request", False))
 
+    def test_many_of_asyncio_prepares_each_call_once_and_applies_sum(self):
+        async def run():
+            async with AsyncClient(self.node.client_endpoint, timeout=10) as client:
+                await client.many([cartwheel.Add("sum of many", 3)])
+                return await client.many([Get("sum of many", sum=True)])
+        with mock.patch.object(Get, "request", autospec=True, side_effect=Get.request) as prepare:
+            self.assertEqual((asyncio.run(run())[0].values, prepare.call_count), ([b"3"], 1))
+
     def test_the_time_out_of_many_of_asyncio_begins_with_each_call(self):
         skipped, clock = [], time.monotonic
 
