@@ -5,11 +5,10 @@
  */
 import { bytesOf, getRequest, putRequest } from "./arguments.js";
 import { CartwheelError } from "./error.js";
-import { now, pause } from "./link.js";
+import { now, pause, RETRY_MS } from "./link.js";
 
 const PAUSE_MS = 8; // the bound of the first pause, which is random; it doubles
 const PAUSE_MAX_MS = 256;
-const LEFT_MS = 100; // an attempt with less time would only turn the refusal into `unknown`
 
 /*  Puts the value that `choose` makes of a read. If there is none, resolves to the read. `run`
  *  sends a request with a time-out, and `left` gives the time that the call has left. */
@@ -29,7 +28,7 @@ export async function change (key, choose, options, run, left) {
       if (error.status !== "changed") throw error;
     }
     const ms = maxMs * Math.random();
-    if (now() + ms + Math.max(LEFT_MS, 2 * (now() - began)) >= deadline) {
+    if (now() + ms + Math.max(RETRY_MS, 2 * (now() - began)) >= deadline) {
       throw new CartwheelError("timeout", "other writes of the key came first until the time limit; nothing was stored");
     }
     await pause(ms);

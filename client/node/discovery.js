@@ -3,7 +3,7 @@
  *  A call still makes its tries at the given nodes. `exchange` hands such a try to the *spare*: a
  *  connection on which a member has named our cluster's id. failover.md has the rules.
  */
-import { isTcp, keyOf, Link, now, pause, suits } from "./link.js";
+import { ANSWER_MS, isTcp, keyOf, Link, LOOK_MS, now, pause, RETRY_MS, suits } from "./link.js";
 import { reasonOf } from "./reasons.js";
 
 /** @typedef {import("./roll_call.js").RollCall} RollCall */
@@ -15,9 +15,6 @@ const DOUBLINGS = 3; // ... up to 2 s
 const HOLD_MS = 1000; // a try's max wait for a spare, before it goes to a node that has failed
 const AGE_MS = 10000; // between two `status` requests, or AGE_MEMBER_MS per member if longer
 const AGE_MEMBER_MS = 1000;
-const ANSWER_MS = 2000; // time-out of a request in the background
-const LOOK_MS = 20; // A try without a connection chooses its link again at this interval.
-const LEFT_MS = 100; // a refused try with less time is not sent again
 const MEMBERS = 16;
 
 /** @type {(link: Link) => boolean} */
@@ -104,7 +101,7 @@ export class Discovery {
       if (this.#on && link && answer.reply) this.#note(link, answer.reply);
       if (answer?.reply && sendsAway(answer.reply) && !refusal && this.#members.length > 0 && this.#given.every(fails)) {
         refusal = answer;
-        limit = until - LEFT_MS;
+        limit = until - RETRY_MS;
       } else if (answer?.sent || answer?.reply || answer?.silent || answer?.denied) return { ...answer, heldUp };
       if (now() >= limit + heldUp || this.#closed) return { sent: false, ...refusal, heldUp };
     }

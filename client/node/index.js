@@ -14,7 +14,7 @@ import { change } from "./atomic.js";
 import { nodesOf } from "./cluster.js";
 import { CartwheelError } from "./error.js";
 import { bothSpellings, countPresent, deletesOf, drain, idsOf, mapOf, putsOfMap, putsOfSet, setOf } from "./fields.js";
-import { now, pause, suits, WRITES } from "./link.js";
+import { now, pause, RETRY_MS, suits, WRITES } from "./link.js";
 import { Nodes } from "./nodes.js";
 import { LARGE_BYTES, limitsOf } from "./patience.js";
 import { ABSENCE, readBefore } from "./prior.js";
@@ -29,7 +29,6 @@ export const { version } = createRequire(import.meta.url)("./package.json");
 const TIMEOUT_MS = 2000;
 const CONNECT_MS = 100; // limit of the wait for a connection; connecting continues afterwards
 const CONNECT_AGAIN_MS = 250; // the same to resend a write
-const RETRY_MS = 100; // a retry with less time would only turn a refusal into `unknown`
 const SHED_MS = 20; // pause before retrying nodes that shed load; it doubles
 const SHED_MS_MOST = 500;
 const HOPELESS = 2; // time-outs that a queued call waits while no node replies at all

@@ -7,7 +7,7 @@
  */
 import { createXXHash3 } from "hash-wasm";
 import { Discovery } from "./discovery.js";
-import { isTcp, keyOf, Link, now } from "./link.js";
+import { ANSWER_MS, isTcp, keyOf, Link, now } from "./link.js";
 import { SHUN_MS } from "./outlier.js";
 import { RollCall } from "./roll_call.js";
 
@@ -18,7 +18,6 @@ const CONNECTIONS = 128; // limit of connections to such nodes
 const RING_AGE_MS = 10000; // Dynamo's clients ask a random node every 10 s
 const RING_HURRY_MS = 1000; // first refresh after a failure; the delay grows while nothing changes
 const DOUBTS = 16384; // put_ids that are remembered
-const RING_PATIENCE_MS = 2000;
 // After this time without confirmation, any ring replaces ours: a new cluster starts at a low
 // version.
 const RING_TRUST_MS = 30000;
@@ -214,7 +213,7 @@ export class Nodes {
     this.#pause = this.#doubted ? Math.min(2 * this.#pause, RING_AGE_MS) : RING_HURRY_MS;
     this.#asking = true;
     this.#doubted = false;
-    const { reply } = await link.exchange({ op: "ring" }, time + RING_PATIENCE_MS, time + RING_PATIENCE_MS);
+    const { reply } = await link.exchange({ op: "ring" }, time + ANSWER_MS, time + ANSWER_MS);
     this.#asking = false;
     const ring = readRing(reply);
     if (ring === null) this.#doubted = true;

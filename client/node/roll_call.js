@@ -4,13 +4,12 @@
  *  there is a former cluster. It has connections of its own, and no call waits for it.
  */
 import { Affinity, MEANINGS } from "./affinity.js";
-import { Link, now } from "./link.js";
+import { ANSWER_MS, Link, now } from "./link.js";
 
 /** @typedef {Record<string, any>} Fields */
 /** @typedef {import("./affinity.js").Identity} Identity */
 /** @typedef {{ endpoint: string, key: any }} Address */
 
-const ANSWER_MS = 2000; // for a connection, and again for the reply
 const WATCH_MS = 5000; // between two roll calls while the own cluster serves
 const DOUBT_MS = 1000; // otherwise
 

@@ -12,13 +12,12 @@ from typing import Callable, Optional
 
 from .arguments import Bytes, to_bytes
 from .calls import CartwheelError, Reply, Steps, about_key, rest
-from .link import Map
+from .link import RETRY, Map
 from .nodes import Nodes
 from .short import countdown
 
 PAUSE = 0.008  # seconds: the bound of the first pause, which is random; it doubles
 PAUSE_MAX = 0.256
-LEFT = 0.1     # an attempt with less time would only turn the refusal into `unknown`
 
 
 def change(nodes: Nodes, get: Map, put: Map, choose: Callable[[Reply], Optional[Bytes]],
@@ -40,7 +39,7 @@ def change(nodes: Nodes, get: Map, put: Map, choose: Callable[[Reply], Optional[
             if error.status != "changed":
                 raise
         until = time.monotonic() + pause * random.random()
-        if until + max(LEFT, 2 * (time.monotonic() - began)) >= deadline:
+        if until + max(RETRY, 2 * (time.monotonic() - began)) >= deadline:
             raise CartwheelError("timeout", "other writes of the key came first until the time "
                                  "limit; nothing was stored")
         yield rest(nodes, until)

@@ -19,7 +19,7 @@ import msgpack  # type: ignore[import]
 
 from .arguments import Bytes, given, to_bytes
 from .diagnosis import NO_NODE
-from .link import WRITES, Answer, Link, Map, Try, lacks_descriptors, suits
+from .link import RETRY, WRITES, Answer, Link, Map, Try, lacks_descriptors, suits
 from .nodes import Nodes
 from .patience import LARGE_BYTES, limits_of
 from .reasons import reason_of
@@ -29,7 +29,6 @@ from .watch import Terms
 KEY_BYTES = 1024
 CONNECT = 0.1        # seconds of the wait for a connection; connecting continues afterwards
 CONNECT_AGAIN = 0.25 # the same to resend a write: ZeroMQ reconnects after 0.1 to 0.2 s
-RETRY = 0.1          # a retry with less time would only turn a refusal into `unknown`
 LARGE = 900 * 1024   # bytes: for such a value the client first asks for the node's limit
 ENVELOPE = 256       # bytes: at most what a try and the transport add to a request
 SHED = 0.02          # seconds before retrying nodes that shed load; doubles with each round
@@ -387,11 +386,12 @@ class Call:
         answer = yield from self.nodes.discovery.exchange(ping, True)
         self.sent |= answer.sent
         self.silences += answer.sent and answer.verdict == "silent"
-        most = value_limit(answer.reply)
-        if most is not None and self.request["op"] == "write":
-            most += max(most, 1 << 20)  # docs/reference/protocol.md, Transport
-        if most is not None and self.size > most:
-            raise self.too_large(most)
+        most = (answer.reply or {}).get("value_limit")
+        if isinstance(most, int):
+            if self.request["op"] == "write":
+                most += max(most, 1 << 20)  # docs/reference/protocol.md, Transport
+            if self.size > most:
+                raise self.too_large(most)
         return answer.reply is not None
 
     def too_large(self, most: int) -> CartwheelError:
@@ -492,12 +492,6 @@ class Call:
             link.endpoint, " or the other endpoints" if self.nodes.reach() > 1 else "", self.timeout,
             link.progress().cause or "check that the node is running, that this is its listen/client endpoint, and "
             "whether it wants a token or a certificate"))
-
-
-def value_limit(pong: Optional[Map]) -> Optional[int]:
-    """The node's limit on values, if its reply has one."""
-    most = pong.get("value_limit") if pong is not None else None
-    return most if isinstance(most, int) else None
 
 
 def complete(request: Map) -> Map:

@@ -11,7 +11,7 @@ import time
 from collections import Counter
 from typing import Any, Callable, Dict, Generator, List, Optional, Tuple
 
-from .link import Answer, Link, Map, Try
+from .link import ANSWER, LOOK, RETRY, Answer, Link, Map, Try
 from .reasons import reason_of
 from .ring import endpoint_of, key_of
 from .roll_call import Address, Errand, RollCall
@@ -20,9 +20,6 @@ CONNECT = 0.25  # seconds to connect; the time doubles after each pass over the 
 DOUBLINGS = 3   # ... up to 2
 HOLD = 1.0      # a try's max wait for a spare, before it goes to a node that has just failed
 AGE = 10.0      # between two `status` requests, or a second per member if that is longer
-ANSWER = 2.0    # time-out of a request in the background
-LOOK = 0.02     # A try without a connection chooses its link again at this interval.
-LEFT = 0.1      # a refused try with less time is not sent again
 FIRST = 0.25    # a blocking client's max wait for its first `status`
 MEMBERS = 16
 
@@ -110,7 +107,7 @@ class Discovery:
             if roams and link and answer.reply is not None and not self.closed:
                 self._note(link, answer.reply, now)
                 if not refusal and self._members and _sends_away(answer.reply) and self._all_fail(now):
-                    limit, refusal, answer = one.until - LEFT, answer, Answer(sent=False)
+                    limit, refusal, answer = one.until - RETRY, answer, Answer(sent=False)
             if answer.sent:
                 return answer
             if now >= limit or self.closed:

@@ -18,14 +18,12 @@ import zmq
 
 from .calls import CartwheelError, Steps
 from .diagnosis import DELAY
-from .link import PROBE, WRITES, Answer, Link, Own, Try, lacks_descriptors
+from .link import ANSWER, LOOK, PROBE, WRITES, Answer, Link, Own, Try, lacks_descriptors
 from .nodes import Nodes
 from .turns import BUSY, Turns, Waiter, places
 from .watch import Terms
 
-PASSES = 64         # limit of passes in one step, so that a flood cannot delay time-outs
-LOOK = 0.025        # seconds between two looks at the tries in flight
-RING_SECONDS = 2.0  # time-out of a ring request
+PASSES = 64  # limit of passes in one step, so that a flood cannot delay time-outs
 
 Done = Callable[[Any, Optional[BaseException]], None]
 
@@ -45,7 +43,7 @@ class Flight:
         self.steps, self.done = steps, done
         self.coming = coming  # bytes of the write that follows the call's read
         self.attempt: Optional[Try] = None
-        self.weight = 0
+        self.weight = self.ahead = 0  # its bytes in flight, and the places of other calls when its try began
         self.waited = 0.0  # as in Nodes
         self.ended = False
 
@@ -143,8 +141,8 @@ class Engine:
         return places(len(self._flying), self._bytes)
 
     def _is_beyond(self, flight: Flight) -> bool:
-        """Whether the other calls in flight fill the window."""
-        return places(len(self._flying) - 1, self._bytes - flight.weight) + 1 > self._turns.window
+        """Whether the other calls fill the window: those in flight now, or at the start of the call's try."""
+        return max(flight.ahead, places(len(self._flying) - 1, self._bytes - flight.weight)) + 1 > self._turns.window
 
     def _take_off(self) -> bool:
         """Starts queued calls while there is room. Returns whether it started any."""
@@ -184,7 +182,7 @@ class Engine:
             if flight in self._flying:
                 weight = max(attempt.weight, flight.coming)
                 self._bytes += weight - flight.weight
-                flight.weight, attempt.crowd = weight, self._places()
+                flight.weight, flight.ahead = weight, self._places() - places(1, weight)
             self._begin(attempt)
             return
         if link is not None and self.nodes.wants_ring(link, time.monotonic()):
@@ -205,7 +203,7 @@ class Engine:
         flight.done(result, error)
 
     def _ask_ring(self, link: Link) -> Steps[None]:
-        until = time.monotonic() + RING_SECONDS
+        until = time.monotonic() + ANSWER
         answer = yield Try(link, {"op": "ring"}, until, until)
         self.nodes.take_ring(answer.reply, time.monotonic())
 
@@ -275,9 +273,8 @@ class Engine:
                 small = attempt.terms if places(1, attempt.weight) == 1 else None
                 until = began + small.limits.patience / 1000 if small else attempt.until
                 self._turns.take(status, began, until, time.monotonic(), self._places(), attempt.weight)
-            crowded = attempt.crowd - places(1, flight.weight) + 1 > self._turns.window
             frozen = 2 * self._turns.heard < began + time.monotonic()  # Then the call must go on to another node.
-            if status in BUSY and not frozen and (self._resends or crowded or self._is_beyond(flight)):
+            if status in BUSY and not frozen and (self._resends or self._is_beyond(flight)):
                 self._flying.remove(flight)
                 self._bytes -= flight.weight
                 flight.attempt, flight.weight = None, 0

@@ -29,6 +29,9 @@ from .watch import Terms, Watch, shows_work
 FRAME_BYTES = 1 << 30  # a larger reply closes the connection
 MARGIN_MS = 10         # the node's time-out is this much shorter, so that its "timeout" arrives
 TIMEOUT_MS = 20000     # the longest time-out that a node accepts
+RETRY = 0.1            # seconds: a retry with less time would only turn a refusal into `unknown`
+ANSWER = 2.0           # time-out of a request in the background
+LOOK = 0.025           # between two looks at a try that waits for a connection or a reply
 PATIENCE = 5.0         # seconds after which a socket that does not connect is replaced
 NAME_PATIENCE = 1.0    # the same if its host name has another address, or it connects only once
 GREET = 1.0            # between two pings that ask for a node's cluster
@@ -87,13 +90,11 @@ class Try:
     until: float
     id: bytes = b""  # set when sent; unique, so that late replies are recognised
     flight: Any = None
-    patience: float = 0.0  # if set, a time-out that begins at the sending
     weight: int = 0        # bytes that count as in flight
     terms: Optional[Terms] = None
     # If set, a read has gone on without this try's answer. The function takes that, and returns
     # whether it completes the call.
     overdue: Optional[Callable[[Answer], bool]] = None
-    crowd: int = 0         # the places that were in flight at its start
     sent_ms: int = 0
     took_ms: int = 0       # until its reply
     stage: str = ""        # of a get that needs `overrules`: "asking" by a ping, or "telling"
@@ -336,8 +337,6 @@ class Link:
     def send(self, one: Try, now: float) -> bool:
         """Sends a try's request. Returns False if the connection is gone."""
         assert self.socket is not None
-        if one.patience:
-            one.until = now + one.patience
         time_ms, one.sent_ms = int(1000 * (one.until - now)), int(1000 * now)
         identity = next(_numbers).to_bytes(8, "big")
         one.request["id"] = identity

@@ -11,11 +11,11 @@ from collections import deque
 from functools import partial
 from typing import Callable, Deque, List, Optional, Union
 
-from .calls import RETRY, SHED, SHED_MOST, Call, CartwheelError, Reply, Steps, received, ticket_request, to_reply, unknown_add
+from .calls import SHED, SHED_MOST, Call, CartwheelError, Reply, Steps, received, ticket_request, to_reply, unknown_add
 from .engine import Engine
-from .link import Map
+from .link import RETRY, Map
 
-ANSWER = 1 << 20  # assumed size of a get's reply, at first
+REPLY_BYTES = 1 << 20  # assumed size of a get's reply, at first
 
 # Runs the engine until the function returns true or the time passes.
 Drive = Callable[[Callable[[], bool], float], None]
@@ -30,7 +30,7 @@ class Many:
         self.ends: List[Union[Reply, CartwheelError, None]] = [None] * len(requests)
         self.waiting: Deque[int] = deque(range(len(requests)))
         self.flying = 0
-        self.answer = float(ANSWER)  # expected size of a get's reply, from recent replies
+        self.answer = float(REPLY_BYTES)  # expected size of a get's reply, from recent replies
         self.pause = SHED            # between two rounds
         self.denied = False          # The nodes refuse the token.
         self.until = time.monotonic() + timeout

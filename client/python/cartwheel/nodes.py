@@ -146,14 +146,13 @@ class Nodes:
         return len(self.given) + (min(len(self.others), STRANGERS) if self.direct else 0)
 
     def failed(self, link: Link, now: float, reason: str) -> None:
-        """Records a node's failure, and a failover if there is another node."""
-        self._doubted, others = True, self.reach() > 1
-        self.traffic.failovers += others
+        """Records a node's failure and the call's failover."""
+        self._doubted = True
+        self.traffic.failovers += 1
         link.speed.means = [max(two) for two in zip(link.speed.means, self._current.speed.means)]  # A dead node is not the quickest.
         if now >= link.avoided_until:  # concurrent failures count as one
             pause = AVOID * 2 ** link.failures
-            if others:
-                log.warning("%s: %s; for %g s it is asked after the other nodes", link.endpoint, reason, pause)
+            log.warning("%s: %s; for %g s it is asked after the other nodes", link.endpoint, reason, pause)
             link.avoided_until = now + pause
             link.failures = min(link.failures + 1, DOUBLINGS)
 

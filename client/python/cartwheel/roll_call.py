@@ -11,12 +11,11 @@ from itertools import zip_longest
 from typing import Callable, Dict, Generator, List, Optional, Sequence, Tuple
 
 from .affinity import MEANINGS, Affinity, Identity
-from .link import Answer, Link, Map, Try
+from .link import ANSWER, Answer, Link, Map, Try
 
 # A blocking client runs only during its calls. So the wait for a connection counts steps, not time.
 STEP, STEPS = 0.1, 20
-ANSWER = 2.0  # seconds for a reply
-WATCH = 5.0   # between two roll calls while the own cluster serves
+WATCH = 5.0   # seconds between two roll calls while the own cluster serves
 DOUBT = 1.0   # otherwise
 
 Errand = Generator[Try, Answer, None]
@@ -89,7 +88,7 @@ class RollCall:
         for _ in range(STEPS):
             if link in self.links and not answer.sent and not link.is_denied():
                 now = time.monotonic()
-                answer = yield Try(link, {"op": "status"}, now + STEP, now + ANSWER, patience=ANSWER)
+                answer = yield Try(link, {"op": "status"}, now + STEP, now + STEP + ANSWER)
         status = answer.reply or {"status": "ok"}
         busy = status.get("status") != "ok" or link.is_denied()  # Such a node may well be a member.
         self._close(link)
