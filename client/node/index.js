@@ -135,7 +135,7 @@ class Call {
     this.#nodes.traffic.requests++;
     for (let time = now(); !this.#winner && time + (this.#status === "no_node" || this.#overdue ? 0 : margin) < deadline; time = now()) {
       if (this.#nodes.closed) throw new CartwheelError(this.#doubtful ? "unknown" : "no_node", "the client was closed");
-      if (this.#overdue && (link === this.#overdue.link || this.#shed > 0)) {
+      if (this.#overdue && (reached.has(link) || this.#shed > 0)) {
         await Promise.race([this.#overdue.ended, ...this.#shed > 0 || reached.size >= reach ? [] : [pause(patience)]]);
         link = this.#nodes.next(link, asked, this.#homes);
         continue;

@@ -357,8 +357,8 @@ export class Link {
   #noteWork (reply, terms) {
     const isProbe = typeof reply.id === "string";
     const probed = isProbe && this.#sent.get(Number(reply.id))?.terms;
-    if (terms) this.#pulse.earliest = Math.min(this.#pulse.earliest, terms.sent);
     if (showsWork(reply)) {
+      if (terms) this.#pulse.earliest = Math.min(this.#pulse.earliest, terms.sent);
       if (isProbe || reply.id === this.#sent.keys().next().value) this.#pulse.worked = now();
     } else if (probed) probed.refused = reply.status === "unavailable";
   }

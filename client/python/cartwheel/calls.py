@@ -248,7 +248,7 @@ class Call:
             if self.nodes.closed:
                 raise CartwheelError("unknown" if self.doubtful else "no_node", "the client was closed")
             terms = self.terms(link, len(reached | {link}) < reach, now, deadline)
-            if self.overdue and (link is self.slow or self.shed):
+            if self.overdue and (link in reached or self.shed):
                 until = deadline if self.shed or len(reached) >= reach else min(deadline, now + patience)
                 yield Try(link, {}, until, until, terms=terms)
                 now = time.monotonic()
@@ -295,7 +295,8 @@ class Call:
             limits = limits._replace(patience=limits.patience << self.silences // reach)
         terms = Terms(limits, pings=reach > 1 or (self.nodes.discovery.has_members() and suits(self.request)),
                       hedges=self.kind == "read" and others_remain and not self.overdue and now >= self.nodes.wary,
-                      probe=self.probe if others_remain and "key" in self.request else None)
+                      probe=self.probe if others_remain and isinstance(self.request.get("key"), (bytes, str)) else None,
+                      batched=self.batched)
         if self.kind == "plain":
             span = int(1000 * (deadline - now)) - limits.patience
             if mean <= limits.patience < span:

@@ -185,7 +185,8 @@ class Engine:
                 flight.weight, flight.ahead = weight, self._places() - places(1, weight)
             self._begin(attempt)
             return
-        if link is not None and self.nodes.wants_ring(link, time.monotonic()):
+        # A request in the background may have closed its link for good.
+        if link is not None and flight.done is not _raise and self.nodes.wants_ring(link, time.monotonic()):
             self._launch(self._ask_ring(link))
 
     def _launch(self, steps: Steps[None]) -> None:
@@ -219,10 +220,9 @@ class Engine:
         if link.socket is None:
             self._open(link)
         link.waiting.append(attempt)
-        self._remind(attempt, attempt.connect_until)
-        if not link.connected and attempt.connect_until > time.monotonic() + DELAY:
-            self._remind(attempt, time.monotonic() + DELAY)
         self._send(link)
+        if not attempt.id:  # After DELAY, the link is examined.
+            self._remind(attempt, min(attempt.connect_until, time.monotonic() + DELAY))
 
     def _remind(self, attempt: Try, when: float) -> None:
         heapq.heappush(self._times, (when, next(self._order), attempt, attempt.id))
@@ -323,13 +323,16 @@ class Engine:
             if live and when > now:
                 return False
             heapq.heappop(self._times)
-            if live and not identity and attempt.request:
+            if not live:
+                continue
+            until = attempt.until + (attempt.terms.extension() / 1000 if attempt.terms else 0)
+            if not identity and attempt.request:
                 attempt.link.examine(now)
-                if when < attempt.connect_until:
-                    continue
-            if live:
+                until = attempt.connect_until
+            if until <= now:
                 self._give_up(attempt)
                 return True
+            self._remind(attempt, until)
         return False
 
     def _give_up(self, attempt: Try) -> None:

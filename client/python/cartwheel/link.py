@@ -366,12 +366,13 @@ class Link:
         if not isinstance(identity, bytes):
             return
         probes, one = identity.startswith(PROBE), self.sent.get(identity.removeprefix(PROBE))
-        if one and one.terms and probes:
-            one.terms.refused |= reply.get("status") == "unavailable" and not shows_work(reply)
-        elif one and one.terms and one.request["op"] != "ping":
-            self.pulse.earliest = min(self.pulse.earliest, one.terms.sent)
-        if shows_work(reply) and (probes or identity == next(iter(self.sent), None)):
-            self.pulse.worked = self.pulse.heard
+        if shows_work(reply):
+            if probes or identity == next(iter(self.sent), None):
+                self.pulse.worked = self.pulse.heard
+            if one and one.terms and not probes and one.request["op"] != "ping":
+                self.pulse.earliest = min(self.pulse.earliest, one.terms.sent)
+        elif one and one.terms and probes:
+            one.terms.refused |= reply.get("status") == "unavailable"
 
     def receive(self) -> Optional[Tuple[Try, Map]]:
         """Receives one message. Returns its try and reply, or None if it ends no try."""

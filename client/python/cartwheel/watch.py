@@ -26,10 +26,15 @@ class Terms:
     probe: Optional[Callable[[], Dict[str, Any]]] = None  # makes a probe, if the try may leave a cut-off node
     arrival: int = 0       # If set, the node must begin the write in this time, and is not left before.
     lost: float = math.inf  # when a plain write is given up, in time for a resend
+    batched: bool = False  # As in many.py, the time restarts with each answer to an earlier try.
     sent: float = 0.0
     moved: float = 0.0     # when the node last answered an earlier try
     probed: float = 0.0
     refused: bool = False  # Its probe was answered `unavailable`.
+
+    def extension(self) -> float:
+        """What is added to `lost`, and to the try's deadline."""
+        return max(self.moved - self.sent, 0) if self.batched else 0
 
 
 class Watch:
@@ -48,7 +53,7 @@ class Watch:
             if one.sent >= earliest:
                 one.moved = now
             due = self._pulse(quiet, one.limits.patience + min(upload, one.limits.patience), now) if one.pings else ""
-            if now >= one.lost:
+            if now >= one.lost + one.extension():
                 due = "silent"
             elif not due and one.hedges and now >= max(one.sent, one.moved) + one.limits.hedge:
                 due = "late"

@@ -1,6 +1,8 @@
 /*  test_index.mjs - the tries of each call, also those of atomic.js, and what the replies mean. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { Client } from "../../../client/node/index.js";
+import { Link, now } from "../../../client/node/link.js";
 import { bytes, found, refusal, run, SILENT, STORED } from "./scripted.mjs";
 
 const [UNAVAILABLE, UNKNOWN, FULL] = ["unavailable", "unknown", "too_many_siblings"].map((status) => refusal(status));
@@ -40,6 +42,20 @@ test("tries at two nodes", async () => {
     const done = await run(call, replies, 2);
     assert.deepEqual([done.asked, done.status], [asked, status], JSON.stringify(replies));
   }
+});
+
+test("a late read asks each other node once, even if its own is ranked last", async (t) => {
+  let tries = 0;
+  t.mock.method(Link.prototype, "exchange", async function () {
+    assert.ok(++tries <= 3, "a node was asked twice");
+    if (tries > 1) return { reply: UNAVAILABLE, sent: true, heldUp: 0 };
+    this.avoidedUntil = Infinity;
+    this.speed.shun(now());
+    const overdue = new Promise((resolve) => setImmediate(resolve, { reply: found(["v"]) }));
+    return { sent: true, verdict: "late", overdue, heldUp: 0 };
+  });
+  const client = new Client([1, 2, 3].map((port) => `127.0.0.1:${port}`), { timeout: 60000, discovery: false });
+  assert.deepEqual([(await get(client)).values, tries], [[bytes("v")], 3]);
 });
 
 test("a resend has the same put_id, and says again", async () => {

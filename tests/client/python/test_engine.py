@@ -1,0 +1,59 @@
+#!/usr/bin/python3
+"""test_engine.py - tries that wait, at nodes that answer as they are told."""
+import concurrent.futures
+import time
+import unittest
+from unittest import mock
+
+import harness
+from cartwheel import CartwheelError, Client, Get, Put
+from cartwheel.link import Link
+from fakes import FakeNode
+
+
+class Queueing(FakeNode):
+    """Answers its `sluggish` requests one after the other."""
+
+    def serve(self):
+        if super().serve() and len(self.delayed) > 1:
+            self.delayed[-1] = (self.delayed[-2][0] + 0.1, self.delayed[-1][1])
+
+
+class Engine(unittest.TestCase):
+    def play(self, nodes, call, **options):
+        for node in nodes:
+            self.addCleanup(node.close)
+        with Client([node.endpoint for node in nodes], **options) as client, concurrent.futures.ThreadPoolExecutor(1) as pool:
+            ending = pool.submit(call, client)
+            while not ending.done():
+                for node in nodes:
+                    node.send_delayed()
+                    if node.socket.poll(2):
+                        node.serve()
+            return ending.result()
+
+    def test_a_batch_in_a_queue_that_moves_outlasts_its_time_out_without_resends(self):
+        node = Queueing(["sluggish"])
+        batch = [*(Put("k", "v", if_unchanged=tag) for tag in 20 * [None, bytes(16)]), Get("k")]
+        ends = self.play([node], lambda client: client.many(batch), timeout=1.5)
+        self.assertEqual(([end for end in ends if isinstance(end, CartwheelError)], len(node.requests)), ([], len(batch)))
+
+    def test_a_late_read_asks_each_other_node_once_even_if_its_own_is_ranked_last(self):
+        def get(client):
+            slow = client._nodes.given[0]
+            slow.speed.shun(int(1000 * time.monotonic()))
+            for link in client._nodes.given:
+                link.avoided_until = time.monotonic() + 60
+            return client.get("k")
+        nodes = [FakeNode([step]) for step in ("slow", "unavailable", "unavailable")]
+        self.assertEqual(self.play(nodes, get, timeout=3).values, [b"k"])
+        self.assertLessEqual(sum(len(node.requests) for node in nodes), 3)
+
+    def test_the_connection_of_a_second_ping_is_not_reopened_for_the_ring(self):
+        with mock.patch.object(Link, "open", autospec=True, side_effect=Link.open) as opening:
+            self.play([FakeNode(["silent"]), FakeNode(["slow"], {})], lambda client: client.put("k", "v"), timeout=6, direct=True)
+        self.assertEqual([call.args[0].endpoint for call in opening.call_args_list if call.args[0].socket], [])
+
+
+if __name__ == "__main__":
+    harness.main()
