@@ -102,7 +102,7 @@ export class Discovery {
       if (answer?.reply && sendsAway(answer.reply) && !refusal && this.#members.length > 0 && this.#given.every(fails)) {
         refusal = answer;
         limit = until - RETRY_MS;
-      } else if (answer?.sent || answer?.reply || answer?.silent || answer?.denied) return { ...answer, heldUp };
+      } else if (answer?.sent || answer?.reply || answer?.silent || answer?.denied) return Object.assign(answer, { heldUp });
       if (now() >= limit + heldUp || this.#closed) return { sent: false, ...refusal, heldUp };
     }
   }

@@ -69,11 +69,9 @@ function isWhole (request, { status, values, context, acks, count, counts, ticke
 
 /*  The payload size of a request or a reply. */
 const sizeOf = (bytes) => (isBytes(bytes) ? bytes.length : 0);
-const listOf = (items) => (Array.isArray(items) ? items : []);
-const weightOf = ({ value, values, context, fields, changes }) => [
-  value, context, ...listOf(values), ...listOf(fields).flatMap((one) => listOf(one?.values)),
-  ...listOf(changes).flatMap((one) => [one?.field, one?.value]),
-].reduce((sum, bytes) => sum + sizeOf(bytes), 0);
+const sumOf = (items, size) => (Array.isArray(items) ? items.reduce((sum, one) => sum + size(one), 0) : 0);
+const weightOf = ({ value, values, context, fields, changes }) => sizeOf(value) + sizeOf(context) + sumOf(values, sizeOf) +
+  sumOf(fields, (one) => sumOf(one?.values, sizeOf)) + sumOf(changes, (one) => sizeOf(one?.field) + sizeOf(one?.value));
 
 /*  The options for the read of a call that reads and writes. With `times`, the context has the end
  *  for `keepTtl`. */
@@ -195,12 +193,11 @@ class Call {
   }
 
   /*  Makes a try. Returns early if the overdue one succeeds. */
-  async #send (link, terms, deadline) {
+  #send (link, terms, deadline) {
     const ms = this.#nodes.reach < 2 ? this.#timeout : this.#unanswered > 0 ? CONNECT_AGAIN_MS : CONNECT_MS;
     this.#nodes.traffic.resends += this.#sent;
     const answer = this.#nodes.discovery.exchange(link, this.#nextRequest(), Math.min(deadline, now() + ms), deadline, terms);
-    if (this.#overdue) await Promise.race([answer, this.#overdue.ended]);
-    return this.#winner ?? answer;
+    return this.#overdue ? Promise.race([answer, this.#overdue.ended.then(() => this.#winner ?? answer)]) : answer;
   }
 
   #isSuccess (reply) {

@@ -280,7 +280,7 @@ export class Link {
       if (!this.connected) this.open();
       const admits = this.connected && ((this.wanted !== "" && !suits(request)) || this.#isTrusted());
       const answer = admits && this.#sent.size < this.#window ? await this.#try(request, until + heldUp, terms) : null;
-      if (answer !== null) return { ...answer, heldUp };
+      if (answer !== null) return Object.assign({ heldUp }, answer);
       const time = now();
       const left = connectUntil + heldUp - time;
       if (left <= 0 || this.#closed) return { sent: false, heldUp };
@@ -315,13 +315,13 @@ export class Link {
   }
 
   /*  Sends a request and waits for its reply. Returns null if there is no connection. */
-  async #send (request, until, terms) {
+  #send (request, until, terms) {
     if (!this.connected) return null;
     const id = ++number;
     const sentAt = Math.floor(now());
     const time = Math.floor(until) - sentAt;
     const timeout = Math.max(1, Math.min(Math.max(time - MARGIN_MS, time >> 1), TIMEOUT_MS));
-    const message = { ...request, id, timeout };
+    const message = Object.assign({}, request, { id, timeout }); // In V8, a spread with further fields is far slower.
     if (this.#aheadMs !== null && WRITES.has(request.op)) {
       // The node does not execute a write that arrives later.
       message.until = sentAt + this.#aheadMs + Math.min(timeout, terms?.arrival || timeout);

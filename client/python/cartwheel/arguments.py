@@ -73,6 +73,8 @@ def _name(field: Optional[Bytes]) -> Optional[bytes]:
 
 def flag(value: object, name: str) -> Optional[bool]:
     """True or None. Text, as from os.environ, means what it says: `strict="no"` is not true."""
+    if value is False:
+        return None
     if isinstance(value, str):
         if value.lower() not in _FLAG_WORDS:
             raise TypeError("%s: True or False is wanted, not %.40r" % (name, value))

@@ -8,6 +8,7 @@ tries of a conditional write.
 from __future__ import annotations
 
 import errno
+import itertools
 import math
 import os
 import random
@@ -136,7 +137,7 @@ class Reply:
 
 
 def _are(kind: type, items: object) -> bool:
-    return isinstance(items, list) and all(isinstance(item, kind) for item in items)
+    return isinstance(items, list) and all(map(isinstance, items, itertools.repeat(kind)))
 
 
 def _has_values(found: Map) -> bool:
@@ -148,7 +149,7 @@ def _is_got(reply: Map) -> bool:
     """Whether the reply to a get has all required fields."""
     values, fields = reply.get("values"), reply.get("fields", [])
     return isinstance(reply.get("context"), bytes) and _has_values(reply) and isinstance(fields, list) and \
-        all(isinstance(one, dict) and isinstance(one.get("name"), bytes) and _has_values(one) for one in fields) and \
+        (not fields or all(isinstance(one, dict) and isinstance(one.get("name"), bytes) and _has_values(one) for one in fields)) and \
         ("omitted" in reply or (bool(values or fields) or "count" in reply) == (reply["status"] == "ok"))
 
 
@@ -163,7 +164,7 @@ def _is_whole(request: Map, reply: Map) -> bool:
         return isinstance(reply.get("ttl_ms", 0), int)
     if op == "add":
         return isinstance(reply.get("count"), int) and isinstance(reply.get("ticket"), bytes)
-    adds = any(one["op"] == "add" for one in request.get("changes", ()))
+    adds = "changes" in request and any(one["op"] == "add" for one in request["changes"])
     if (adds and not _are(int, reply.get("counts"))) or (
             "ticket" in request and not isinstance(reply.get("ticket"), bytes)):
         return False
@@ -179,11 +180,6 @@ def _size(request: Map) -> int:
     return len(value) if request["op"] == "put" and isinstance(value, bytes) else 0
 
 
-def received(reply: Map) -> int:
-    """The bytes of the values in the reply to a get."""
-    return sum(len(value) for one in (reply, *reply.get("fields", ())) for value in one["values"])
-
-
 def _sentence(text: object) -> str:
     """Makes a node's message safe to log."""
     return "".join(sign if sign.isprintable() else " " for sign in str(text))[:1000]
@@ -191,41 +187,37 @@ def _sentence(text: object) -> str:
 
 class Call:
     """One call with its retries and failovers."""
+    status, message = "no_node", ""
+    reason: Optional[str] = None
+    server: Optional[Link] = None    # the node whose reply completed the call
+    overdue: Optional[Try] = None    # the try of a read that is awaited beside later ones
+    slow: Optional[Link] = None      # its given node
+    winner: Optional[Answer] = None  # its answer, if that is a success
+    sent = False
+    void = False       # An add's ticket is void: no node will count it.
+    unsettled = False  # The call has ended for lack of time or of nodes.
+    received = 0       # bytes of the values in the reply to a get
+    unanswered = silences = 0  # tries in doubt at this node, and tries at silent nodes
+    inconclusive = shed = 0    # replies in this round that were not final, and those that were `overloaded`
+    absence, siblings = UNSAID, False  # A get `before_write` keeps the strongest `absence` of its refusals.
 
     def __init__(self, nodes: Nodes, request: Map, timeout: float, began: float = math.inf,
                  before_write: bool = False) -> None:
-        self.nodes, self.request, self.timeout = nodes, request, timeout
+        self.nodes, self.request, self.timeout, self.before_write = nodes, request, timeout, before_write
         self.began = began  # before any wait in a queue
         self.write = request["op"] in WRITES or "ticket" in request
-        self.void = False  # an add's ticket is void: no node will count it
         self.size = self.weight = _size(request)
-        self.decided = "if_unchanged" in request or bool(request.get("decided"))
+        self.conditional = "if_unchanged" in request
+        self.decided = self.conditional or bool(request.get("decided"))
         self.kind = ("large" if self.size >= LARGE_BYTES else "once" if self.decided or "ticket" in request else
                      "plain" if self.write else "read")  # as in patience.py
         self.group = self.write + 2 * (self.decided or request.get("quorum") == "each")  # as in outlier.py
-        self.overdue: Optional[Try] = None  # the try of a read that is awaited beside later ones
-        self.slow: Optional[Link] = None    # its given node
-        self.winner: Optional[Answer] = None  # its answer, if that is a success
-        self.silences = 0
-        self.batched = False    # It makes one round at a time, so that other calls get its place.
-        self.unsettled = False  # The call has ended for lack of time or of nodes.
-        nodes.traffic.requests += 1
-        self.server: Optional[Link] = None  # the node whose reply completed the call
         self.homes = nodes.homes(request.get("key"))
-        self.status, self.message = "no_node", ""
-        self.reason: Optional[str] = None
-        self.sent = False
-        self.conditional = "if_unchanged" in request
-        self.doubtful = self.conditional and (
-            "again" in request or request.get("put_id") in nodes.doubts)
-        # Unanswered tries at this node, and replies in this round that were not final.
-        self.unanswered = self.inconclusive = 0
-        self.shed = 0                            # how many were `overloaded`
-        # A get that only prepares a write keeps the strongest `absence` of its refusals.
-        self.before_write, self.absence, self.siblings = before_write, UNSAID, False
+        self.doubtful = self.conditional and ("again" in request or request.get("put_id") in nodes.doubts)
+        nodes.traffic.requests += 1
 
     def steps(self, deadline: Optional[float] = None) -> Steps[Map]:
-        """A batch gives the deadline, and runs a call again if it has ended `unsettled`."""
+        """A batch gives the deadline. The call then makes one round, and is run again if it has ended `unsettled`."""
         # Time spent waiting for other threads counts against the time-out. For concurrent calls,
         # time in the queue counts only since the last reply of any node.
         came = max(self.began, self.nodes.heard) if self.nodes.insist else self.began
@@ -235,7 +227,7 @@ class Call:
         finally:
             if self.overdue:
                 self.overdue.link.sent.pop(self.overdue.id, None)
-            self.overdue = None
+                self.overdue = None
 
     def tries(self, deadline: float) -> Steps[Map]:
         now, reach, waited = time.monotonic(), self.nodes.reach(), self.nodes.waited
@@ -255,7 +247,9 @@ class Call:
                 link = self.nodes.next(link, asked, self.homes, now)
                 continue
             asked.add(link)
-            answer = yield from self.send(link, terms, deadline)
+            self.nodes.traffic.resends += self.sent
+            fits = self.size < LARGE or (yield from self.fits(link, terms, deadline))
+            answer = (yield from self.send(link, self.next_request(), terms, deadline)) if fits else Answer(sent=False)
             deadline, waited = deadline + self.nodes.waited - waited, self.nodes.waited
             if self.is_success(answer.reply):
                 return self.succeed(answer, link)
@@ -312,15 +306,10 @@ class Call:
             return {"op": "ttl", "key": key, "strict": True, "r": self.nodes.roll_call.majority}
         return given({"op": "ttl", "key": to_bytes(key)[:KEY_BYTES - 1] + b"\0", "r": self.request.get("w") or self.request.get("r")})
 
-    def send(self, link: Link, terms: Terms, deadline: float) -> Steps[Answer]:
+    def send(self, link: Link, request: Map, terms: Terms, deadline: float) -> Steps[Answer]:
         wait = (CONNECT_AGAIN if self.unanswered else CONNECT) if self.nodes.reach() > 1 else min(self.timeout / 2, link.patience())
-
-        def new(request: Map, watched: Terms) -> Try:
-            return Try(link, request, min(deadline, time.monotonic() + wait), deadline, weight=self.weight, terms=watched)
-        self.nodes.traffic.resends += self.sent
-        if self.size >= LARGE and not (yield from self.fits(new({"op": "ping"}, Terms(terms.limits._replace(upload=0), terms.pings)))):
-            return Answer(sent=False)
-        return (yield from self.nodes.discovery.exchange(new(self.next_request(), terms), suits(self.request)))
+        limit = min(deadline, time.monotonic() + wait)
+        return self.nodes.discovery.exchange(link, request, limit, deadline, suits(self.request), self.weight, terms)
 
     def is_success(self, reply: Optional[Map]) -> bool:
         return reply is not None and (reply.get("status") == "ok" or reply.get("status") == "not_found" and not self.conditional) and \
@@ -333,8 +322,10 @@ class Call:
             self.nodes.shun(self.slow, now)
         self.server = link
         self.nodes.served(link, answer.reply.get("region"))
-        size = received(answer.reply) if self.request["op"] == "get" else self.size
-        if answer.attempt and "key" in self.request and size < LARGE_BYTES:
+        if self.request["op"] == "get":
+            for one in (answer.reply, *answer.reply.get("fields", ())):
+                self.received += sum(map(len, one["values"]))
+        if answer.attempt and "key" in self.request and self.size + self.received < LARGE_BYTES:
             self.nodes.timed(link, self.group, answer.attempt.took_ms, now)
         return answer.reply
 
@@ -380,11 +371,11 @@ class Call:
         """Returns the next try's request, with `again` if an earlier try may have been stored."""
         if "put_id" in self.request and (self.doubtful or bytes(self.request["put_id"]) in self.nodes.doubts):
             return {**self.request, "again": True}
-        return dict(self.request)
+        return self.request
 
-    def fits(self, ping: Try) -> Steps[bool]:
+    def fits(self, link: Link, terms: Terms, deadline: float) -> Steps[bool]:
         """Returns whether the node is there to accept the value. Raises if it is too large."""
-        answer = yield from self.nodes.discovery.exchange(ping, True)
+        answer = yield from self.send(link, {"op": "ping"}, Terms(terms.limits._replace(upload=0), terms.pings, batched=self.batched), deadline)
         self.sent |= answer.sent
         self.silences += answer.sent and answer.verdict == "silent"
         most = (answer.reply or {}).get("value_limit")
@@ -517,13 +508,15 @@ def _field(found: Map) -> Field:
 
 
 def to_reply(found: Map) -> Reply:
-    fields = found.get("fields", ())
-    return Reply(found.get("values", []), found.get("context", b""), found.get("acks", 0),
-                 found.get("stale") is True, found.get("explain"), found.get("count"),
-                 {one["name"]: _field(one) for one in fields},
-                 {one["name"]: one["count"] for one in fields if "count" in one},
-                 _times(found), found.get("ends"), found.get("has_fields") is True,
-                 found.get("no_owner") is True, found.get("tag", b""), found.get("revision", 0))
+    reply, get = object.__new__(Reply), found.get  # The constructor of a frozen dataclass is several times slower.
+    vars(reply).update(values=get("values", []), context=get("context", b""), acks=get("acks", 0), stale=get("stale") is True,
+                       explain=get("explain"), count=get("count"), fields={}, counts={}, times=_times(found), ends=get("ends"),
+                       has_fields=get("has_fields") is True, no_owner=get("no_owner") is True, tag=get("tag", b""), revision=get("revision", 0))
+    for one in get("fields", ()):
+        reply.fields[one["name"]] = _field(one)
+        if "count" in one:
+            reply.counts[one["name"]] = one["count"]
+    return reply
 
 
 def ask(nodes: Nodes, request: Map, timeout: float, began: float = math.inf) -> Steps[Map]:

@@ -15,6 +15,7 @@ from .link import ANSWER, LOOK, RETRY, Answer, Link, Map, Try
 from .reasons import reason_of
 from .ring import endpoint_of, key_of
 from .roll_call import Address, Errand, RollCall
+from .watch import Terms
 
 CONNECT = 0.25  # seconds to connect; the time doubles after each pass over the members ...
 DOUBLINGS = 3   # ... up to 2
@@ -44,7 +45,7 @@ def _fails(link: Link, now: float) -> bool:
 
 
 def _sends_away(reply: Map) -> bool:
-    return reason_of(reply) == "ask_another"
+    return reply.get("status") != "ok" and reason_of(reply) == "ask_another"
 
 
 def _errand(one: Try, take: Callable[[Optional[Map]], object]) -> Errand:
@@ -91,23 +92,22 @@ class Discovery:
         if not self.closed:
             self._roll_call.tend(link, self._known, now)
 
-    def exchange(self, one: Try, anywhere: bool) -> Exchange:
-        """Makes a try. Waits to connect are short, so that a new address or spare is used soon."""
-        roams = anywhere and self._on
-        limit, refusal = one.connect_until, None
+    def exchange(self, given: Link, request: Map, limit: float, until: float, anywhere: bool, weight: int = 0,
+                 terms: Optional[Terms] = None) -> Exchange:
+        """Makes a try, if it can be sent by `limit`. Waits to connect are short, so that a new address or spare is used soon."""
+        roams, refusal = anywhere and self._on, None
         while True:
             now = time.monotonic()
             if anywhere:
-                self.check(one.link, now)
-            link = self._choose(one.link, now) if roams and self._members else one.link
-            look = min(limit, now + LOOK) if self._members or one.link.name or one.link.wanted else limit
-            answer = yield (Try(link, dict(one.request), look, one.until, weight=one.weight, terms=one.terms)
-                            if link else Try(one.link, {}, look, look))
+                self.check(given, now)
+            link = self._choose(given, now) if roams and self._members else given
+            look = min(limit, now + LOOK) if self._members or given.name or given.wanted else limit
+            answer = yield Try(link, dict(request), look, until, weight, terms) if link else Try(given, {}, look, look)
             now = time.monotonic()
             if roams and link and answer.reply is not None and not self.closed:
                 self._note(link, answer.reply, now)
                 if not refusal and self._members and _sends_away(answer.reply) and self._all_fail(now):
-                    limit, refusal, answer = one.until - RETRY, answer, Answer(sent=False)
+                    limit, refusal, answer = until - RETRY, answer, Answer(sent=False)
             if answer.sent:
                 return answer
             if now >= limit or self.closed:
@@ -180,7 +180,7 @@ class Discovery:
         self._turn += 1
         spare = self.spare = Link(*self._members[index], once=True)
         until = now + CONNECT * 2 ** min(passes, DOUBLINGS)
-        answer = yield from self.exchange(Try(spare, {"op": "status"}, until, until), False)
+        answer = yield from self.exchange(spare, {"op": "status"}, until, until, False)
         if self._take(answer.reply, False):
             self._proven, self._turn = True, 0
             self._switched()

@@ -18,7 +18,7 @@ import zmq
 
 from .calls import CartwheelError, Steps
 from .diagnosis import DELAY
-from .link import ANSWER, LOOK, PROBE, WRITES, Answer, Link, Own, Try, lacks_descriptors
+from .link import ANSWER, LOOK, POLLIN, POLLOUT, PROBE, WRITES, Answer, Link, Own, Try, lacks_descriptors
 from .nodes import Nodes
 from .turns import BUSY, Turns, Waiter, places
 from .watch import Terms
@@ -93,10 +93,12 @@ class Engine:
 
     def step(self) -> Optional[float]:
         """Does all pending work. Returns the time of the next step, if no descriptor fires."""
-        busy = True
         for _ in range(PASSES):
-            if busy:
-                busy = any([self._look(link) for link in list(self._links)])
+            busy = False
+            for link in list(self._links):
+                busy |= self._look(link)
+            if not busy:
+                break
         busy |= self._expire()  # after reading, so that a received reply never times out
         busy |= self._watch_tries()
         busy |= self._take_off()
@@ -186,7 +188,7 @@ class Engine:
             self._begin(attempt)
             return
         # A request in the background may have closed its link for good.
-        if link is not None and flight.done is not _raise and self.nodes.wants_ring(link, time.monotonic()):
+        if self.nodes.direct and link is not None and flight.done is not _raise and self.nodes.wants_ring(link, time.monotonic()):
             self._launch(self._ask_ring(link))
 
     def _launch(self, steps: Steps[None]) -> None:
@@ -265,15 +267,15 @@ class Engine:
 
         If a try has failed because too many were in flight, its call waits for room again. While
         other calls are served, neither the try nor that wait counts against its time-out."""
-        flight, began = attempt.flight, attempt.sent_ms / 1000
+        flight, began, now = attempt.flight, attempt.sent_ms / 1000, time.monotonic()
         if self.nodes.insist and answer.sent and flight in self._flying and flight.attempt is attempt:
             status = None if answer.reply is None else answer.reply.get("status", "")
             # A read that succeeds says nothing of the room for the large write after it.
             if status in BUSY or attempt.request["op"] in WRITES or places(1, flight.coming) == 1 and attempt.request["op"] != "ping":
                 small = attempt.terms if places(1, attempt.weight) == 1 else None
                 until = began + small.limits.patience / 1000 if small else attempt.until
-                self._turns.take(status, began, until, time.monotonic(), self._places(), attempt.weight)
-            frozen = 2 * self._turns.heard < began + time.monotonic()  # Then the call must go on to another node.
+                self._turns.take(status, began, until, now, self._places(), attempt.weight)
+            frozen = 2 * self._turns.heard < began + now  # Then the call must go on to another node.
             if status in BUSY and not frozen and (self._resends or self._is_beyond(flight)):
                 self._flying.remove(flight)
                 self._bytes -= flight.weight
@@ -285,21 +287,21 @@ class Engine:
     def _look(self, link: Link) -> bool:
         """Receives replies and sends waiting tries. Returns whether anything happened."""
         events = link.events()
-        link.connected = bool(events & zmq.POLLOUT)
+        link.connected = bool(events & POLLOUT)
         link.reached |= link.connected
         if link.connected and link.is_trusted():
             link.missed = math.inf
         elif not link.connected:
             link.ahead_ms = None  # the next connection may reach another node
             link.tickets.clear()
-        if events & zmq.POLLIN:
+        if events & POLLIN:
             found = link.receive()
             self._turns.heard = time.monotonic()  # A late reply shows a slow node too.
             if found is not None:
-                link.heard = time.monotonic()
+                link.heard = self._turns.heard
                 link.window += 1
                 link.silent, link.diagnosis = False, None
-                self._conclude(found[0], Answer(found[1], attempt=found[0]))
+                self._conclude(found[0], Answer(found[1], True, "", found[0]))
             return True
         if link.waiting and link.has_room():
             self._send(link)

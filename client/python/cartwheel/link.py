@@ -15,7 +15,7 @@ import re
 import sys
 import time
 from dataclasses import dataclass, field
-from typing import Any, Callable, Dict, List, Optional, Tuple
+from typing import Any, Callable, Dict, List, NamedTuple, Optional, Tuple
 
 import msgpack  # type: ignore[import]
 import zmq
@@ -48,6 +48,9 @@ IDLE_S, PROBE_S, PROBES = 10, 2, 3
 DESCRIPTORS = 8  # that the first socket of a context needs; libzmq aborts if some are missing
 TICKETS = 64     # kept for one connection
 WRITES = ("put", "delete", "write", "expire", "persist")  # the ops that have a put_id
+# Each `&` of pyzmq's enums costs microseconds, and so do its multipart methods. Frames go through
+# zmq.Socket's own methods, because those of zmq.green read the events inside a message.
+POLLIN, POLLOUT, DONTWAIT, SNDMORE = map(int, (zmq.POLLIN, zmq.POLLOUT, zmq.DONTWAIT, zmq.SNDMORE))
 
 # Accepts only a single TCP address: ZeroMQ must not interpret other syntax from a node.
 _TCP = re.compile(r"tcp://[!-)+-.0-:<-~]+\Z")
@@ -88,10 +91,10 @@ class Try:
     request: Map
     connect_until: float
     until: float
+    weight: int = 0  # bytes that count as in flight
+    terms: Optional[Terms] = None
     id: bytes = b""  # set when sent; unique, so that late replies are recognised
     flight: Any = None
-    weight: int = 0        # bytes that count as in flight
-    terms: Optional[Terms] = None
     # If set, a read has gone on without this try's answer. The function takes that, and returns
     # whether it completes the call.
     overdue: Optional[Callable[[Answer], bool]] = None
@@ -100,8 +103,7 @@ class Try:
     stage: str = ""        # of a get that needs `overrules`: "asking" by a ping, or "telling"
 
 
-@dataclass(frozen=True)
-class Answer:
+class Answer(NamedTuple):
     """The outcome of a try: its reply, or else whether the request was sent."""
     reply: Optional[Map] = None
     sent: bool = True
@@ -231,7 +233,7 @@ class Link:
 
     def take_ticket(self, key: bytes) -> Optional[bytes]:
         ticket = self.tickets.pop(key, None)
-        return ticket if ticket and self.events() & zmq.POLLOUT else None
+        return ticket if ticket and self.events() & POLLOUT else None
 
     def is_trusted(self) -> bool:
         if self.wanted:
@@ -267,8 +269,10 @@ class Link:
     def post(self, request: Map) -> bool:
         """Sends a message. Returns False if the connection is gone."""
         assert self.socket is not None
+        body = msgpack.packb(request)
         try:
-            self.socket.send_multipart((b"", msgpack.packb(request)), zmq.DONTWAIT)
+            zmq.Socket.send(self.socket, b"", DONTWAIT | SNDMORE)
+            zmq.Socket.send(self.socket, body, DONTWAIT)
         except zmq.Again:
             return False
         return True
@@ -294,13 +298,13 @@ class Link:
         looked, self.looked = self.looked, time.monotonic()
         stirred = self.wanted and self.looked > looked + RECONNECT / 2 and _is_readable(self.descriptor)
         events = int(self.socket.get(zmq.EVENTS))
-        if not events & zmq.POLLOUT or (stirred and not events & zmq.POLLIN):
+        if not events & POLLOUT or (stirred and not events & POLLIN):
             self._forget_cluster()
         return events
 
     def handshake_failure(self) -> int:
         """Returns the event after which ZeroMQ has given this socket up, or 0."""
-        if self.watch is not None and not self.connected and int(self.watch.get(zmq.EVENTS)) & zmq.POLLIN:
+        if self.watch is not None and not self.connected and int(self.watch.get(zmq.EVENTS)) & POLLIN:
             self.ended = int.from_bytes(self.watch.recv_multipart()[0][:2], sys.byteorder)
         return self.ended
 
@@ -349,7 +353,7 @@ class Link:
         # Without `overrules`, a node takes such a get for a Redis gateway's. A node of 0.8.0 refuses
         # the field, and ZeroMQ reconnects unnoticed. So each get asks until a ping offers it.
         ambiguous = one.request.get("newest") and one.request.get("fields") and one.request.get("times")
-        if not self._transmit(one, "" if not ambiguous else "telling" if self.overrules else "asking"):
+        if not (self._transmit(one, "telling" if self.overrules else "asking") if ambiguous else self.post(one.request)):
             return False
         one.id = identity  # set last: an empty id marks an unsent try
         self.sent[identity] = one
@@ -361,10 +365,7 @@ class Link:
             request = {**request, "overrules": False} if stage == "telling" else {"op": "ping", "id": request["id"]}
         return self.post(request)
 
-    def _note_work(self, reply: Map) -> None:
-        identity, self.pulse.heard = reply.get("id"), 1000 * time.monotonic()
-        if not isinstance(identity, bytes):
-            return
+    def _note_work(self, reply: Map, identity: bytes) -> None:
         probes, one = identity.startswith(PROBE), self.sent.get(identity.removeprefix(PROBE))
         if shows_work(reply):
             if probes or identity == next(iter(self.sent), None):
@@ -378,17 +379,20 @@ class Link:
         """Receives one message. Returns its try and reply, or None if it ends no try."""
         assert self.socket is not None
         try:
-            frames = self.socket.recv_multipart(zmq.DONTWAIT)
+            frames = [zmq.Socket.recv(self.socket, DONTWAIT)]
+            while self.socket.get(zmq.RCVMORE):
+                frames.append(zmq.Socket.recv(self.socket, DONTWAIT))
         except zmq.Again:  # the connection has just broken
             frames = []
         self.aligned &= len(frames) == 2
         reply = read(frames[1]) if len(frames) == 2 and not frames[0] else None
-        if reply is not None:
-            self._note_cluster(reply)
-            self._note_work(reply)
-        identity = reply.get("id") if reply is not None else None
-        one = self.sent.pop(identity, None) if isinstance(identity, bytes) else None
-        if one is None or reply is None:
+        if reply is None or not isinstance(identity := reply.get("id"), bytes):
+            return None
+        self.pulse.heard = 1000 * time.monotonic()
+        self._note_cluster(reply)
+        self._note_work(reply, identity)
+        one = self.sent.pop(identity, None)
+        if one is None:
             return None
         clock, one.took_ms = reply.get("clock"), int(self.pulse.heard) - one.sent_ms
         if isinstance(clock, int):  # an upper bound: the node read it after the sending
@@ -403,7 +407,7 @@ class Link:
 
 def _is_readable(descriptor: int) -> bool:
     poller = zmq.Poller()
-    poller.register(descriptor, zmq.POLLIN)
+    poller.register(descriptor, POLLIN)
     return bool(poller.poll(0))
 
 
@@ -417,7 +421,7 @@ def _align(socket: "zmq.Socket[bytes]") -> None:
     address = "inproc://cartwheel-%d" % next(_numbers)
     socket.bind(address)
     socket.connect(address)
-    socket.send(b"", zmq.DONTWAIT)
+    socket.send(b"", DONTWAIT)
     socket.get(zmq.EVENTS)  # attaches the receiving end
     socket.recv(zmq.DONTWAIT)
     socket.unbind(address)

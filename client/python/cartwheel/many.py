@@ -11,7 +11,7 @@ from collections import deque
 from functools import partial
 from typing import Callable, Deque, List, Optional, Union
 
-from .calls import SHED, SHED_MOST, Call, CartwheelError, Reply, Steps, received, ticket_request, to_reply, unknown_add
+from .calls import SHED, SHED_MOST, Call, CartwheelError, Reply, Steps, ticket_request, to_reply, unknown_add
 from .engine import Engine
 from .link import RETRY, Map
 
@@ -87,7 +87,7 @@ class Many:
             call = self.calls[index] = Call(self.nodes, {**request, "ticket": ticket}, self.timeout)
         found = yield from call.steps(self.until)
         if not call.write:
-            self.answer += (received(found) - self.answer) / 4
+            self.answer += (call.received - self.answer) / 4
         return to_reply(found)
 
     def _take(self, index: int, reply: Optional[Reply], error: Optional[BaseException]) -> None:

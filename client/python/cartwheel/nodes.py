@@ -113,6 +113,8 @@ class Nodes:
                 return link
             self.discovery.check(link, now)
             self._doubted |= not link.connected and now > link.opened + RING_HURRY
+        if now >= self._current.avoided_until and not _is_shunned(self._current, now) and not self._is_far(self._current):
+            return self._current
         start = self.given.index(self._current)
         turns = self.given[start:] + self.given[:start]
         usable = [link for link in turns if now >= link.avoided_until] or [self._current]
@@ -167,8 +169,8 @@ class Nodes:
 
     def timed(self, link: Link, group: int, took_ms: int, now: float) -> None:
         """Records the time of a small request, as in outlier.py."""
-        others = [one.speed for one in (*self.given, *(one for one in self.others.values() if one.connected))
-                  if one is not link and one.region in ("", link.region) and now >= one.avoided_until]
+        known = self.given + [one for one in self.others.values() if one.connected] if self.others else self.given
+        others = [one.speed for one in known if one is not link and one.region in ("", link.region) and now >= one.avoided_until]
         if link.speed.take(others, group, took_ms, int(1000 * now)):
             self.shun(link, now)
 

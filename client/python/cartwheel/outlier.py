@@ -30,7 +30,7 @@ class Speed:
         for one in others:
             if now >= one.shunned_until:  # Its mean may date from a time when all nodes were slow.
                 one.means[group] = min(one.means[group], FACTOR * mean)
-        best = min(others, key=lambda one: one.means[group], default=None)
+        best = min(others, key=lambda one: one.means[group]) if others and took > SLACK_MS else None
         if best is None or now < self.shunned_until or took <= SLACK_MS + FACTOR * best.means[group] or now - took < self.struck:
             return False
         self.strikes, self.struck = self.strikes + 1 if now - took <= self.struck + STRIKE_MS else 1, now

@@ -5,6 +5,7 @@ limits meanwhile. They are those of libcartwheel, and tests/client/cases.json ha
 """
 from __future__ import annotations
 
+from functools import lru_cache
 from typing import NamedTuple
 
 LARGE_BYTES = 32768
@@ -19,6 +20,7 @@ class Limits(NamedTuple):
     stuck: int     # A node that finishes no work for so long is cut off.
 
 
+@lru_cache(maxsize=256)
 def limits_of(timeout: int, kind: str, size: int, mean: int) -> Limits:
     """`kind` is read, plain, once or large. `size` is the bytes written, and `mean` the node's usual time."""
     patience = min(timeout // 3, max(PATIENCE_MIN_MS, min(timeout // 6, PATIENCE_MAX_MS)))

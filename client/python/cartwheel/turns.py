@@ -26,7 +26,7 @@ C = TypeVar("C", bound=Hashable)
 
 def places(count: int, size: int) -> int:
     """Returns the places that so many calls take, with so many bytes in all."""
-    return max(count, size // PLACE_BYTES)
+    return count if size < count * PLACE_BYTES else size // PLACE_BYTES
 
 
 class Waiter(NamedTuple):
@@ -103,6 +103,8 @@ class Turns(Generic[C]):
                 self._quickest = min(self._quickest, took)
                 spare = max(limit / 2 - self._quickest, self._quickest / 4)  # A queue leaves it half of its time.
                 took, limit = took - self._quickest, min(self._quickest + limit / LARGE_SHARE, spare)
+            elif self.window == IN_FLIGHT:
+                return
             if own == 1 or took <= limit:
                 step = 1 if 4 * took <= limit else 0.125 if 2 * took <= limit else 0
                 self.window = min(self.window + own * max(step, min(own / self.window, 1)), IN_FLIGHT)
