@@ -139,7 +139,8 @@ export class Nodes {
     }
     const start = this.given.indexOf(this.#current);
     const turns = [...this.given.slice(start), ...this.given.slice(0, start)];
-    const usable = turns.filter((link) => time >= link.avoidedUntil);
+    const isSlow = isShunned(this.#current) && time >= this.#current.avoidedUntil; // A slow node is better than a dead one.
+    const usable = turns.filter((link) => time >= link.avoidedUntil && (!isSlow || link === this.#current || !link.failures || link.prove()));
     const near = usable.filter((link) => !this.#isFar(link));
     return near.find((link) => !isShunned(link)) ?? near[0] ?? usable.find((link) => !isShunned(link)) ?? usable[0] ?? this.#current;
   }

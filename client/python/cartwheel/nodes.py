@@ -118,6 +118,8 @@ class Nodes:
         start = self.given.index(self._current)
         turns = self.given[start:] + self.given[:start]
         usable = [link for link in turns if now >= link.avoided_until] or [self._current]
+        if usable[0] is self._current and _is_shunned(self._current, now):  # A slow node is better than a dead one.
+            usable = [link for link in usable if link is self._current or not link.failures or self._proven(link)]
         return min(usable, key=lambda link: (self._is_far(link), _is_shunned(link, now)))
 
     def _is_far(self, link: Link) -> bool:
@@ -125,7 +127,7 @@ class Nodes:
         return bool(link.region) and link.region != next((one.region for one in self.given if one.region), "")
 
     def _proven(self, link: Link) -> bool:
-        """Whether a home is connected and healthy.
+        """Whether a node is connected and healthy.
 
         Reconnects after a time-out, without waiting. The old connection to a vanished machine
         looks alive for seconds, but a new one succeeds only to a live node."""

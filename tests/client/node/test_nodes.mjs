@@ -58,3 +58,13 @@ test("the next node", () => {
     assert.equal(nodes.next(nodes.given[1], new Set(asked.map((index) => nodes.given[index])), []).endpoint, wanted);
   }
 });
+
+test("a slow node is left for a failed one only when that is connected", () => {
+  const nodes = newNodes();
+  const [slow, failed, healthy] = nodes.given;
+  nodes.shun(slow);
+  failed.failures = 1;
+  assert.equal(nodes.first([]), healthy);
+  failed.prove = () => true;
+  assert.equal(nodes.first([]), failed);
+});

@@ -27,6 +27,15 @@ class Choice(unittest.TestCase):
             nodes.served(nodes.given[index], region)
             self.assertIs(nodes.first([], 0), nodes.given[stays])
 
+    def test_a_slow_node_is_left_for_a_failed_one_only_when_that_is_connected(self):
+        nodes = new_nodes(2)
+        slow, failed = nodes.given
+        nodes.shun(slow, 0)
+        nodes.failed(failed, 0, "")
+        self.assertIs(nodes.first([], 1), slow)
+        failed.connected = True
+        self.assertIs(nodes.first([], 1), failed)
+
     def test_the_next_node(self):
         for asked, avoided, wanted in ([1], [], 2), ([1, 2], [], 3), ([1], [2], 3), ([1, 2, 3], [0], 0), ([0, 1, 2, 3], [], 2):
             nodes = new_nodes(4)
