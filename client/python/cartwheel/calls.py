@@ -239,7 +239,7 @@ class Call:
         while not self.winner and now + (0 if self.status == "no_node" or self.overdue else margin) < deadline:
             if self.nodes.closed:
                 raise CartwheelError("unknown" if self.doubtful else "no_node", "the client was closed")
-            terms = self.terms(link, len(reached | {link}) < reach, now, deadline)
+            terms = self.terms(link, len(reached) + (link not in reached) < reach, now, deadline)
             if self.overdue and (link in reached or self.shed):
                 until = deadline if self.shed or len(reached) >= reach else min(deadline, now + patience)
                 yield Try(link, {}, until, until, terms=terms)

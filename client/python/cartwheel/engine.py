@@ -20,6 +20,7 @@ from .calls import CartwheelError, Steps
 from .diagnosis import DELAY
 from .link import ANSWER, LOOK, POLLIN, POLLOUT, PROBE, WRITES, Answer, Link, Own, Try, lacks_descriptors
 from .nodes import Nodes
+from .patience import LARGE_BYTES
 from .turns import BUSY, Turns, Waiter, places
 from .watch import Terms
 
@@ -81,7 +82,7 @@ class Engine:
 
     def has_room(self) -> bool:
         """Whether a new call would be sent at once."""
-        return self._places() + 1 <= self._turns.window
+        return places(len(self._flying), self._bytes) + 1 <= self._turns.window
 
     def cancel(self, flight: Flight) -> None:
         """Abandons a call. A node may still execute a request that was sent."""
@@ -199,10 +200,11 @@ class Engine:
 
     def _end(self, flight: Flight, result: Any, error: Optional[BaseException]) -> None:
         flight.ended = True
-        self._turns.remove(flight)
         if flight in self._flying:
             self._flying.remove(flight)
             self._bytes -= flight.weight
+        else:
+            self._turns.remove(flight)
         flight.done(result, error)
 
     def _ask_ring(self, link: Link) -> Steps[None]:
@@ -243,7 +245,8 @@ class Engine:
                 self._end(attempt.flight, None, error)
                 continue
             link.waiting.pop(0)
-            self._watch_at = min(self._watch_at, now + LOOK)
+            if self._watch_at == math.inf:
+                self._watch_at = now + LOOK
             self._remind(attempt, attempt.until)
 
     def _forget(self, attempt: Try) -> bool:
@@ -271,8 +274,8 @@ class Engine:
         if self.nodes.insist and answer.sent and flight in self._flying and flight.attempt is attempt:
             status = None if answer.reply is None else answer.reply.get("status", "")
             # A read that succeeds says nothing of the room for the large write after it.
-            if status in BUSY or attempt.request["op"] in WRITES or places(1, flight.coming) == 1 and attempt.request["op"] != "ping":
-                small = attempt.terms if places(1, attempt.weight) == 1 else None
+            if status in BUSY or attempt.request["op"] in WRITES or flight.coming < LARGE_BYTES and attempt.request["op"] != "ping":
+                small = attempt.terms if attempt.weight < LARGE_BYTES else None
                 until = began + small.limits.patience / 1000 if small else attempt.until
                 self._turns.take(status, began, until, now, self._places(), attempt.weight)
             frozen = 2 * self._turns.heard < began + now  # Then the call must go on to another node.

@@ -30,10 +30,10 @@ class Many:
         self.ends: List[Union[Reply, CartwheelError, None]] = [None] * len(requests)
         self.waiting: Deque[int] = deque(range(len(requests)))
         self.flying = 0
-        self.answer = float(REPLY_BYTES)  # expected size of a get's reply, from recent replies
+        self.answer = REPLY_BYTES    # expected size of a get's reply, from recent replies
         self.pause = SHED            # between two rounds
         self.denied = False          # The nodes refuse the token.
-        self.until = time.monotonic() + timeout
+        self.until, self.margin = time.monotonic() + timeout, min(RETRY, timeout / 4)
 
     def run(self) -> List[Union[Reply, CartwheelError]]:
         insisted, self.nodes.insist = self.nodes.insist, True
@@ -53,15 +53,15 @@ class Many:
         self.engine.begin(self._steps(index), partial(self._take, index))
 
     def _goes_on(self) -> bool:
-        has_time = time.monotonic() + min(RETRY, self.timeout / 4) < self.until
+        has_time = time.monotonic() + self.margin < self.until
         return has_time and bool(self.waiting) and not self.nodes.closed and not self.denied
 
     def _round(self) -> None:
         """Begins each waiting call once. Returns when the next round is due, or the batch is over."""
         for _ in range(len(self.waiting)):
-            if not self.engine.has_room():
+            while not self.engine.has_room() and self._goes_on():
                 self.drive(self.engine.has_room, self.until)
-            if not self.engine.has_room() or not self._goes_on():
+            if not self._goes_on():
                 break
             self._begin()
         self.drive(lambda: not self.flying or self._goes_on(), float("inf"))
@@ -79,7 +79,7 @@ class Many:
     def _steps(self, index: int) -> Steps[Reply]:
         call, request = self.calls[index], self.requests[index]
         if request["op"] == "get":
-            call.weight = int(self.answer)
+            call.weight = self.answer
         if request["op"] == "add" and not call.doubtful:
             if call.write:  # The ticket's node may have ended.
                 call = self.calls[index] = Call(self.nodes, ticket_request(request), self.timeout)
@@ -87,7 +87,7 @@ class Many:
             call = self.calls[index] = Call(self.nodes, {**request, "ticket": ticket}, self.timeout)
         found = yield from call.steps(self.until)
         if not call.write:
-            self.answer += (call.received - self.answer) / 4
+            self.answer += (call.received - self.answer) // 4
         return to_reply(found)
 
     def _take(self, index: int, reply: Optional[Reply], error: Optional[BaseException]) -> None:

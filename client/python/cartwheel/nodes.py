@@ -164,6 +164,8 @@ class Nodes:
         link.avoided_until, link.failures = 0.0, 0
         if isinstance(region, str):
             link.region = region
+        if link is self._current and link.region == self.given[0].region:
+            return
         now = time.monotonic()
         returns = _is_shunned(self._current, now) and now >= self._current.avoided_until
         if link in self.given and not returns:
