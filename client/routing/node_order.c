@@ -38,17 +38,20 @@ uint64_t node_order_bit (size_t node)
 size_t node_order_choose (const cw_client_t *client, node_choice_t choice, uint64_t now_ms)
 {
     size_t chosen = choice.first % choice.links;
+    bool leaves_slow = outlier_is_shunned (&client->links[chosen].outlier, now_ms);
     unsigned best = 0;
-    for (size_t i = 0; i < choice.links && best < 255; i++) {
+    for (size_t i = 0; i < choice.links && best < 511; i++) {
         size_t index = (choice.first + i) % choice.links;
         const link_t *link = &client->links[index];
-        unsigned merit =
-            128u * !silence_holds (client, link) +
-            64u * !(choice.asked & node_order_bit (index % choice.nodes)) +
-            32u * !node_order_is_avoided (client, index, now_ms) +
-            16u * !s_is_remote (client, index) + 8u * !outlier_is_shunned (&link->outlier, now_ms) +
-            4u * (!client->direct || link->home == client->traffic.requests) +
-            2u * (index < client->given) + (choice.connects || link_number (link) != 0);
+        unsigned merit = 256u * !silence_holds (client, link) +
+                         128u * !(choice.asked & node_order_bit (index % choice.nodes)) +
+                         64u * !node_order_is_avoided (client, index, now_ms) +
+                         32u * !s_is_remote (client, index) +
+                         16u * !outlier_is_shunned (&link->outlier, now_ms) +
+                         8u * !(leaves_slow && link->failures > 0) +
+                         4u * (!client->direct || link->home == client->traffic.requests) +
+                         2u * (index < client->given) +
+                         (choice.connects || link_number (link) != 0);
         if (merit > best) {
             best = merit;
             chosen = index;

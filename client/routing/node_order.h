@@ -6,7 +6,8 @@
  *  all others. The client's region is that of the first node of cw_new that has named one.
  *
  *  A failed node is avoided for half a second, doubling with each failure up to 16 s. A reply ends
- *  the backoff. If no other node is left, an avoided node is still tried.
+ *  the backoff. If no other node is left, an avoided node is still tried. In place of a slow node,
+ *  one that has not failed since its last reply is preferred.
  */
 #ifndef CARTWHEEL_NODE_ORDER_H
 #define CARTWHEEL_NODE_ORDER_H

@@ -127,3 +127,14 @@ Test (node_order, a_reply_does_not_forget_the_question_for_the_members)
     cr_expect_eq (self.links[0].failover.asked_ms, NOW_MS);
     cr_expect_eq (self.links[0].failover.stays, 0);
 }
+
+Test (node_order, leaves_a_slow_node_for_one_that_has_not_failed)
+{
+    fixture_t self;
+    s_begin (&self);
+    outlier_shun (&self.links[0].outlier, NOW_MS);
+    cr_expect_eq (s_first (&self, NOW_MS), 1);
+    node_order_failed (&self.client, 1, "", NOW_MS);
+    cr_expect_eq (s_first (&self, NOW_MS + 5000), 2);
+    cr_expect_eq (s_first (&self, NOW_MS + OUTLIER_SHUN_MS), 0);
+}
