@@ -50,7 +50,8 @@ def main():
         for address in {addresses[0] for addresses, _ in stores.values()}:
             wire = Wire(case, address)
             for first in range(0, ITEMS, 1000):
-                wire.pipeline([("ZINCRBY", "best", random.randrange(1000), "item %d" % i) for i in range(ITEMS)[first:first + 1000]])
+                sales = [("ZINCRBY", "best", random.randrange(1000), "item %d" % i) for i in range(ITEMS)[first:first + 1000]]
+                wire.pipeline([("MULTI",), *sales, ("EXEC",)])
             assert wire("ZCARD", "best") == ITEMS
         rounds = [[measure(*store) for store in stores.values()] for _ in range(ROUNDS)]
         row("one ranking in", "commands a second", "p99, ms", "CPU µs")
