@@ -435,9 +435,9 @@ static void s_try_answer (coordinator_t *self, operation_t *operation, uint64_t 
     object_t object;
     bytes_t merged;
     get_merge (self, operation, &object, &merged);
-    s_answer_or_ask (self, operation, &object, NULL, now_us, effects);
-    if (operation->answered && alone)
-        kept_states_note (&self->kept_states, operation, &object, now_us);
+    if (alone)
+        kept = kept_states_take (&self->kept_states, operation, &object, merged, now_us);
+    s_answer_or_ask (self, operation, &object, kept, now_us, effects);
     object_clear (&object);
     bytes_clear (&merged);
 }

@@ -1,14 +1,17 @@
 /*  kept_states.c - see kept_states.h. */
 #include "kept_states.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 #include "messages/memory.h"
 #include "core/hash.h"
 #include "core/key/key_expiry.h"
+#include "core/key/object_codec.h"
 #include "core/memory_share.h"
 
 #define TRUST_MAX 2u
+#define BUSY_US 1000000u
 #define PREFIXES_BYTES (LIMIT_PREFIXES_COUNT * sizeof (key_name_t) + LIMIT_PREFIXES_BYTES)
 
 void kept_states_init (kept_states_t *self, const settings_t *settings, uint64_t memory_bytes)
@@ -127,6 +130,14 @@ static ptrdiff_t s_unanimous (const operation_t *operation)
     return first;
 }
 
+static void s_index (kept_states_t *self, kept_state_t *kept)
+{
+    s_charge (self, kept, kept->index_bytes);
+    object_decode (kept->state, &kept->object); /* A get has decoded the same bytes. */
+    field_map_init (&kept->map, &kept->object);
+    kept->indexed = true;
+}
+
 kept_state_t *kept_states_use (kept_states_t *self, const operation_t *operation, uint64_t now_us)
 {
     kept_state_t *kept = s_find (self, operation);
@@ -136,12 +147,9 @@ kept_state_t *kept_states_use (kept_states_t *self, const operation_t *operation
     s_unlist (self, kept);
     s_list_as_newest (self, kept, now_us);
     kept->trust = TRUST_MAX;
-    if (!kept->indexed) {
-        s_charge (self, kept, kept->index_bytes);
-        object_decode (kept->state, &kept->object); /* The first get has decoded the same bytes. */
-        field_map_init (&kept->map, &kept->object);
-        kept->indexed = true;
-    }
+    kept->busy_until_us = now_us + BUSY_US;
+    if (!kept->indexed)
+        s_index (self, kept);
     return kept;
 }
 
@@ -160,11 +168,10 @@ static uint64_t s_index_bytes (const object_t *object, uint64_t state_bytes)
            (object_has (object, KINDS_COUNTED | KIND_MARK) ? shares_bytes : 0);
 }
 
-void kept_states_note (kept_states_t *self, const operation_t *operation, const object_t *object,
-                       uint64_t now_us)
+/*  Keeps the answers' state in place of the former one, if that may pay. Returns it, or NULL. */
+static kept_state_t *s_replace (kept_states_t *self, const operation_t *operation,
+                                const object_t *object, uint64_t now_us)
 {
-    if (!s_serves (operation))
-        return;
     kept_state_t *kept = s_find (self, operation);
     unsigned trust = kept != NULL && kept->trust > 0 ? kept->trust - 1 : 0;
     if (kept != NULL)
@@ -172,11 +179,11 @@ void kept_states_note (kept_states_t *self, const operation_t *operation, const 
     ptrdiff_t place = s_unanimous (operation);
     bytes_t state = place >= 0 ? operation->states[place] : bytes_view (NULL, 0);
     if (state.size < self->min_bytes || !object_has_fields (object))
-        return;
+        return NULL;
     uint64_t bytes = sizeof *kept + operation->key.size + state.size;
     uint64_t index_bytes = s_index_bytes (object, state.size);
     if (bytes + index_bytes > self->max_bytes)
-        return;
+        return NULL;
     uint64_t digest = operation->quorum.items[place].digest;
     kept = memory_new (1, sizeof *kept);
     kept->key = bytes_copy (operation->key.data, operation->key.size);
@@ -192,6 +199,41 @@ void kept_states_note (kept_states_t *self, const operation_t *operation, const 
     *bucket = kept;
     s_list_as_newest (self, kept, now_us);
     s_charge (self, kept, bytes);
+    return kept;
+}
+
+/*  Returns a view of the state without its ballots, or no bytes. */
+static bytes_t s_data (bytes_t state)
+{
+    object_t outline = {0};
+    bytes_t data = state.size > 0 ? object_codec_outline (state, &outline) : state;
+    object_clear (&outline);
+    return data;
+}
+
+kept_state_t *kept_states_take (kept_states_t *self, const operation_t *operation,
+                                const object_t *object, bytes_t merged, uint64_t now_us)
+{
+    if (!s_serves (operation))
+        return NULL;
+    kept_state_t *kept = s_find (self, operation);
+    if (kept == NULL || now_us >= kept->busy_until_us) {
+        s_replace (self, operation, object, now_us);
+        return NULL;
+    }
+    assert (kept->indexed);
+    bytes_t data = s_data (merged);
+    if (data.size > 0 && bytes_equal (data, s_data (kept->state)))
+        return kept;
+    if (s_unanimous (operation) < 0)
+        return NULL;
+    uint64_t busy_until_us = kept->busy_until_us;
+    kept = s_replace (self, operation, object, now_us);
+    if (kept != NULL) {
+        kept->busy_until_us = busy_until_us;
+        s_index (self, kept);
+    }
+    return kept;
 }
 
 /* ---- facts ---- */

@@ -41,7 +41,7 @@ typedef struct kept_state {
     struct kept_state *older, *newer; /* by their last use */
     bytes_t key, state;
     uint64_t key_hash, digest;
-    uint64_t used_us;
+    uint64_t used_us, busy_until_us;
     uint64_t bytes, index_bytes; /* what it is charged; what its index adds to that */
     unsigned trust;              /* Gets ask for digests until they have found so many changes. */
     bool indexed;                /* The following members are valid. */
@@ -72,9 +72,13 @@ bytes_t kept_states_find (const kept_states_t *self, const operation_t *operatio
 /*  If all answers of the get are the kept state, returns it with its index. Otherwise returns NULL.
  *  The result is valid until the next call that changes the table. */
 kept_state_t *kept_states_use (kept_states_t *self, const operation_t *operation, uint64_t now_us);
-/*  Takes a get that was answered from `object` instead. Keeps its state if that may pay. */
-void kept_states_note (kept_states_t *self, const operation_t *operation, const object_t *object,
-                       uint64_t now_us);
+/*  Takes any other answers, with their merge and its decoded `object`. Keeps their state if that
+ *  may pay. Likewise returns an indexed state with the versions of `object`, or NULL.
+ *
+ *  A key is *busy* for a second after a get has found its kept state. Its new states are indexed at
+ *  once. Its index also serves states that differ only in their ballots, as during a vote. */
+kept_state_t *kept_states_take (kept_states_t *self, const operation_t *operation,
+                                const object_t *object, bytes_t merged, uint64_t now_us);
 
 /*  If the facts do not hold at this time, empties them and returns true. The caller then fills in
  *  `seen` and `last_ms`. */

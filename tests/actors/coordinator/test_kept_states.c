@@ -119,6 +119,31 @@ Test (kept_states, a_write_that_one_owner_has_is_seen)
     bytes_clear (&new);
 }
 
+Test (kept_states, a_busy_keys_index_serves_during_a_vote_and_follows_a_write)
+{
+    bytes_t old = s_state (MILK, ACTOR), new = s_state (TEA, ACTOR + 1);
+    object_t object;
+    object_decode (old, &object);
+    object.promise_us = object.promise_id = 1;
+    bytes_t promised = object_encode (&object);
+    rig_t rig;
+    s_keep (&rig, old);
+    s_expect (&rig, promised, promised, 1, NODE (1));
+    cr_expect (bytes_equal (s_table (&rig)->newest->state, old));
+    s_expect (&rig, new, new, 1, NODE (1));
+    cr_expect (bytes_equal (s_table (&rig)->newest->state, new) && s_table (&rig)->newest->indexed);
+    rig_close (&rig);
+    s_keep (&rig, old);
+    s_table (&rig)->newest->busy_until_us = 0;
+    s_expect (&rig, promised, promised, 1, NODE (1));
+    s_expect (&rig, promised, promised, 1, 0); /* Ballots that last are kept. */
+    rig_close (&rig);
+    object_clear (&object);
+    bytes_clear (&promised);
+    bytes_clear (&old);
+    bytes_clear (&new);
+}
+
 Test (kept_states, a_changed_state_comes_from_this_node_and_is_kept_at_once)
 {
     bytes_t old = s_state (MILK, ACTOR), new = s_state (TEA, ACTOR + 1);
