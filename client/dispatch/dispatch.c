@@ -527,10 +527,11 @@ dispatch_step_t dispatch_after_refusal (dispatch_t *job, cw_client_t *client, ui
     assert (!s_is_success (job->status) && job->message);
     if (job->got_absence)
         return s_ask_another_about_absence (job, client, now_ms);
-    /* A node that took most of the try is slow or starting, and is asked again. So is one that a
-     * plain write has reached too late. */
-    bool slow = 2 * now_ms > job->began_ms + job->until_ms ||
-                (job->status == CW_OVERLOADED && job->binds_ms > 0 && now_ms >= job->binds_ms);
+    /* A node that took most of the try is slow or starting, and is asked again. So is one that
+     * could not begin a plain write before its `until`. */
+    bool expired = (job->status == CW_OVERLOADED || job->status == CW_UNAVAILABLE) &&
+                   job->binds_ms > 0 && now_ms >= job->binds_ms;
+    bool slow = expired || 2 * now_ms > job->began_ms + job->until_ms;
     bool in_doubt = job->write && job->status == CW_UNKNOWN;
     bool excused = !job->pinned && !job->at_owner &&
                    failover_excuses (client, &client->links[job->link], job->reason);
