@@ -62,7 +62,8 @@ bool cluster_check_admits (const cw_client_t *client, const link_t *link)
     switch (s_belonging (link)) {
     case LINK_UNASKED: return false;
     case LINK_UNTOLD: return true;
-    case LINK_IN_NO_CLUSTER: return own == 0;
+    case LINK_IN_NO_CLUSTER: /* A starting node holds a request back, and may then serve it. */
+        return own == 0 && !directory_is_split (client->directory);
     case LINK_IN_CLUSTER: break;
     }
     /* A remembered member serves only after the given addresses have had their say. */

@@ -268,6 +268,14 @@ bool directory_is_starting (const directory_t *self)
     return self->shared->starting;
 }
 
+bool directory_is_split (directory_t *self)
+{
+    self = s_lock (self);
+    bool split = self->members.affinity.split_count > 0;
+    pthread_mutex_unlock (&self->lock);
+    return split;
+}
+
 bool directory_trusts_first (const cw_client_t *client)
 {
     return !client->service || client->given == 1;

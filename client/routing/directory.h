@@ -66,6 +66,8 @@ uint64_t directory_digest (const directory_t *self);
 affinity_cluster_t directory_cluster (directory_t *self);
 /*  Returns `starting` of affinity_t. */
 bool directory_is_starting (const directory_t *self);
+/*  Returns true if the given addresses have answered for several clusters at the start. */
+bool directory_is_split (directory_t *self);
 
 /*  Returns false for a service with several given addresses, which begins with a roll call. */
 bool directory_trusts_first (const cw_client_t *client);
