@@ -208,7 +208,8 @@ static void s_listen (sim_t *sim, const gateway_news_t *news)
     }
     if (news->merged)
         s_note_merge (sim, client);
-    if (((news->merged || news->catching_up) && scenario_calm (&sim->plan)) ||
+    bool calm = scenario_calm (&sim->plan) && !sim->plan.double_removal; /* That kills owners. */
+    if (((news->merged || news->catching_up) && calm) ||
         (news->merged && !sim->redis_clients->merges))
         sim_fail (sim, "needless-merge", "a command on redis-%u has merged", client->key);
     bool refused = bytes_begin (news->reply, bytes_text ("-TRYAGAIN ")) ||
