@@ -35,6 +35,13 @@ uint64_t node_order_bit (size_t node)
     return UINT64_C (1) << (node % 64);
 }
 
+/*  A token's spare port is closed, except during a change of the secret. */
+static bool s_is_unused_spare (const cw_client_t *client, size_t node)
+{
+    return node >= client->spares && node < 2 * client->spares &&
+           link_number (&client->links[node]) == 0;
+}
+
 size_t node_order_choose (const cw_client_t *client, node_choice_t choice, uint64_t now_ms)
 {
     size_t chosen = choice.first % choice.links;
@@ -43,11 +50,12 @@ size_t node_order_choose (const cw_client_t *client, node_choice_t choice, uint6
     for (size_t i = 0; i < choice.links && best < 511; i++) {
         size_t index = (choice.first + i) % choice.links;
         const link_t *link = &client->links[index];
+        bool slow = outlier_is_shunned (&link->outlier, now_ms) ||
+                    (leaves_slow && s_is_unused_spare (client, index));
         unsigned merit = 256u * !silence_holds (client, link) +
                          128u * !(choice.asked & node_order_bit (index % choice.nodes)) +
                          64u * !node_order_is_avoided (client, index, now_ms) +
-                         32u * !s_is_remote (client, index) +
-                         16u * !outlier_is_shunned (&link->outlier, now_ms) +
+                         32u * !s_is_remote (client, index) + 16u * !slow +
                          8u * !(leaves_slow && link->failures > 0) +
                          4u * (!client->direct || link->home == client->traffic.requests) +
                          2u * (index < client->given) +
@@ -98,7 +106,7 @@ void node_order_timed (cw_client_t *client, size_t node, unsigned class, uint32_
     for (size_t i = 0; i < client->given && count < COMPARED_COUNT; i++) {
         link_t *other = &client->links[i];
         if (other->digest != link->digest && !node_order_is_avoided (client, i, now_ms) &&
-            !silence_holds (client, other) &&
+            !silence_holds (client, other) && !s_is_unused_spare (client, i) &&
             (!other->region[0] || strcmp (other->region, link->region) == 0))
             others[count++] = &other->outlier;
     }

@@ -119,6 +119,9 @@ void usual_node_leave (cw_client_t *client, uint64_t now_ms)
             !node_order_is_avoided (client, node, now_ms) && !silence_holds (client, link)) {
             client->current = node;
             client->usual.left_ms = now_ms;
+            /* A backlog makes one node after the other look slow, until the last has all load. */
+            for (size_t k = 0; k < client->count; k++)
+                outlier_forgive (&client->links[k].outlier);
             return;
         }
     }

@@ -19,6 +19,11 @@ void outlier_shun (outlier_t *self, uint64_t now_ms)
     self->strikes = STRIKES_COUNT - 1;
 }
 
+void outlier_forgive (outlier_t *self)
+{
+    self->shunned_until_ms = self->struck_ms = self->strikes = 0;
+}
+
 void outlier_take (outlier_t *self, outlier_t *const *others, size_t count, unsigned class,
                    uint32_t took_ms, uint64_t now_ms)
 {
@@ -43,5 +48,5 @@ void outlier_take (outlier_t *self, outlier_t *const *others, size_t count, unsi
         return;
     outlier_shun (self, now_ms);
     if (outlier_is_shunned (best, now_ms))
-        best->shunned_until_ms = best->struck_ms = best->strikes = 0;
+        outlier_forgive (best);
 }

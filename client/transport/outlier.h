@@ -27,6 +27,8 @@ typedef struct {
 
 bool outlier_is_shunned (const outlier_t *self, uint64_t now_ms);
 void outlier_shun (outlier_t *self, uint64_t now_ms);
+/*  Ends the shunning, and clears the strikes. */
+void outlier_forgive (outlier_t *self);
 /*  Takes the time of a small reply. `others` are the nodes that the client could use instead. */
 void outlier_take (outlier_t *self, outlier_t *const *others, size_t count, unsigned class,
                    uint32_t took_ms, uint64_t now_ms);

@@ -138,3 +138,13 @@ Test (node_order, leaves_a_slow_node_for_one_that_has_not_failed)
     cr_expect_eq (s_first (&self, NOW_MS + 5000), 2);
     cr_expect_eq (s_first (&self, NOW_MS + OUTLIER_SHUN_MS), 0);
 }
+
+Test (node_order, leaves_no_slow_node_for_a_spare_port)
+{
+    fixture_t self;
+    s_begin (&self);
+    self.client.spares = NODES / 2;
+    outlier_shun (&self.links[0].outlier, NOW_MS);
+    outlier_shun (&self.links[1].outlier, NOW_MS);
+    cr_expect_eq (s_first (&self, NOW_MS), 0);
+}
