@@ -532,6 +532,8 @@ dispatch_step_t dispatch_after_refusal (dispatch_t *job, cw_client_t *client, ui
     bool expired = (job->status == CW_OVERLOADED || job->status == CW_UNAVAILABLE) &&
                    job->binds_ms > 0 && now_ms >= job->binds_ms;
     bool slow = expired || 2 * now_ms > job->began_ms + job->until_ms;
+    if (expired && job->status == CW_OVERLOADED) /* The next writes get a later `until`. */
+        client->links[job->link].outlier.mean_ms[job->class] = (uint32_t) (now_ms - job->began_ms);
     bool in_doubt = job->write && job->status == CW_UNKNOWN;
     bool excused = !job->pinned && !job->at_owner &&
                    failover_excuses (client, &client->links[job->link], job->reason);

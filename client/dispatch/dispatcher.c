@@ -382,8 +382,10 @@ static void s_receive (dispatcher_t *self, size_t index, dispatch_outcome_t *out
         job = s_take_hedged (self, link, &head);
     if (job && s_answered (self, job, &head, reply))
         *outcome = (dispatch_outcome_t){.reply = reply, .context = head.context};
-    else if (!job)
+    else if (!job) {
+        try_queue_take_stray (&self->try_queues[index], link, &head, self->pass_ms);
         discovery_take (self->client, link, reply);
+    }
     codec_clear (&write_reply_schema, &head);
 }
 

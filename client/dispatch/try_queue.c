@@ -64,6 +64,16 @@ void try_queue_take_reply (const try_queue_t *self, link_t *link, const dispatch
         link->watch.worked_ms = now_ms;
 }
 
+void try_queue_take_stray (const try_queue_t *self, link_t *link, const write_reply_t *head,
+                           uint64_t now_ms)
+{
+    const dispatch_t *oldest = TAILQ_FIRST (&self->flying);
+    bool is_about_key =
+        head->context.size > 0 || bytes_equal (head->status, bytes_text ("overloaded"));
+    if (oldest && is_about_key && (int64_t) (try_queue_number (head->id) - oldest->id) < 0)
+        link->watch.worked_ms = now_ms;
+}
+
 /* ---- probes ---- */
 
 /*  Returns since when a try has waited without a sign that its node works. */

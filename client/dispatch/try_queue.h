@@ -35,6 +35,10 @@ dispatch_t *try_queue_find (const try_queue_t *self, uint64_t number);
 /*  Records the reply to a flying try. */
 void try_queue_take_reply (const try_queue_t *self, link_t *link, const dispatch_t *job,
                            bytes_t status, uint64_t now_ms);
+/*  Records any other reply. One to a try that was given up shows that the node's queue moves.
+ *  Otherwise each later try would seem stuck too, and its resend would lengthen that queue. */
+void try_queue_take_stray (const try_queue_t *self, link_t *link, const write_reply_t *head,
+                           uint64_t now_ms);
 /*  Returns when a try that was just sent needs its first look. */
 uint64_t try_queue_look_ms (const dispatch_t *job, const cw_client_t *client);
 /*  Watches `count` links for silence (silence.h), each with its queue, and sends their probes.

@@ -145,7 +145,10 @@ class Call {
       const { reply, sent, silent, verdict, heldUp } = answer;
       if (this.#isSuccess(reply)) return this.#succeed(answer, link, turn, patience);
       if (sent) reached.add(link);
-      this.#take(answer, link, time, now() - time > Math.min((deadline - time) / 2, terms.arrival || Infinity));
+      const expired = now() - time > (terms.arrival || Infinity);
+      this.#take(answer, link, time, expired || now() - time > (deadline - time) / 2);
+      // The next writes get a later `until`.
+      if (expired && reply?.status === "overloaded") link.speed.means[this.#group] = Math.floor(now() - time);
       deadline += heldUp;
       const late = reply ? LATE.has(this.#status) : sent && verdict === "silent";
       if (late) this.#turns.timedOut(time, this.#bytes);

@@ -258,7 +258,10 @@ class Call:
             began, now = now, time.monotonic()
             if answer.sent:
                 reached.add(link)
-            self.take(answer, link, now - began > min((deadline - began) / 2, terms.arrival / 1000 or math.inf))
+            expired = 0 < terms.arrival < 1000 * (now - began)
+            self.take(answer, link, expired or now - began > (deadline - began) / 2)
+            if expired and answer.reply and self.status == "overloaded":  # The next writes get a later `until`.
+                link.speed.means[self.group] = int(1000 * (now - began))
             if self.again(answer):
                 continue
             self.unanswered = 0

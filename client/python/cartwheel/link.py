@@ -368,7 +368,8 @@ class Link:
     def _note_work(self, reply: Map, identity: bytes) -> None:
         probes, one = identity.startswith(PROBE), self.sent.get(identity.removeprefix(PROBE))
         if shows_work(reply):
-            if probes or identity == next(iter(self.sent), None):
+            given_up = one is None and ("context" in reply or reply.get("status") == "overloaded")  # Its queue moves.
+            if probes or given_up or identity == next(iter(self.sent), None):
                 self.pulse.worked = self.pulse.heard
             if one and one.terms and not probes and one.request["op"] != "ping":
                 self.pulse.earliest = min(self.pulse.earliest, one.terms.sent)
