@@ -45,9 +45,10 @@ static void s_take_wait (window_t *self, const window_sample_t *sample, uint64_t
     uint64_t *quick_ms = &self->quick_ms[sample->write];
     *quick_ms = *quick_ms > 0 ? MIN (*quick_ms, took_ms) : took_ms;
     uint64_t bound_ms = 2 * *quick_ms + queue_ms;
+    size_t own = window_places (1, sample->bytes);
     if (took_ms <= bound_ms)
         s_grow (self, sample->bytes, took_ms - *quick_ms, bound_ms - *quick_ms);
-    else if ((double) sample->flying > MIN_COUNT * (double) window_places (1, sample->bytes))
+    else if ((double) sample->flying > MIN_COUNT && sample->flying >= 2 * own)
         s_shrink (self, sample, MIN_COUNT);
     else /* This client has made no queue, so the cluster has become slower. */
         *quick_ms += (took_ms - *quick_ms) / 4;

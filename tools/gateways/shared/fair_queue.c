@@ -13,13 +13,21 @@
  *  that needs more patience would be refused for ever. */
 #define REFUSING_MS 1000u
 
+/*  The windows for large values begin at so many places, and grow beyond them only while they are
+ *  used. Otherwise a burst would fill the links before its first reply has told of the delay. */
+static const double s_first_places[FLOW_KINDS_COUNT] = {
+    [FLOW_LARGE_READS] = FAIR_QUEUE_FIRST_PLACES,
+    [FLOW_LARGE_WRITES] = 4 * FAIR_QUEUE_FIRST_PLACES};
+
 void fair_queue_init (fair_queue_t *self, size_t max_places, uint64_t timeout_ms)
 {
     TAILQ_INIT (&self->flows);
     self->timeout_ms = timeout_ms;
-    for (size_t kind = 0; kind < FLOW_KINDS_COUNT; kind++)
+    for (size_t kind = 0; kind < FLOW_KINDS_COUNT; kind++) {
         window_init (&self->windows[kind], max_places);
-    self->windows[FLOW_LARGE_READS].size = FAIR_QUEUE_FIRST_PLACES;
+        if (kind != FLOW_SMALL)
+            self->windows[kind].size = MIN (s_first_places[kind], (double) max_places);
+    }
 }
 
 void fair_queue_clear (fair_queue_t *self)
@@ -178,7 +186,6 @@ void fair_queue_take (fair_queue_t *self, const fair_entry_t *entry, const dispa
         window_take_timeout (window, &sample);
     else if (served && (job->write || kind == FLOW_SMALL)) /* A read proves no room for a write. */
         window_take_success (window, &sample);
-    /* No link slows a burst of reads on its way to the nodes, so unused room does not grow. */
-    if (kind == FLOW_LARGE_READS && 2 * (double) sample.flying < size)
-        window->size = MIN (window->size, MAX (size, FAIR_QUEUE_FIRST_PLACES));
+    if (kind != FLOW_SMALL && 2 * (double) sample.flying < size)
+        window->size = MIN (window->size, MAX (size, s_first_places[kind]));
 }

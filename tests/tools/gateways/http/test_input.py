@@ -321,9 +321,9 @@ class Window(harness.Case):
                 node.replies = lambda step, request, replies=node.replies: [] if request["op"] == "get" else replies(step, request)
                 for i in range(8):
                     line = stack.enter_context(contextlib.closing(gateway.connect()))
-                    line.request("PUT", "/keys/large%d%s" % (i, query), bytes(8 << 20), headers)
+                    line.request("PUT", "/keys/large%d%s" % (i, query), bytes(1 << 19), headers)
                 harness.wait_for(lambda: len({one["key"] for one in node.requests} - {b"k"}) == 8, "eight reads")
-                code, _, text = gateway.ask("PUT", "/keys/ninth?timeout=300", bytes(8 << 20))
+                code, _, text = gateway.ask("PUT", "/keys/ninth?timeout=300", bytes(1 << 19))
                 self.assertEqual((code, json.loads(text)["status"]), (503, "overloaded"))
                 self.assertNotIn(b"ninth", [one["key"] for one in node.requests])
 

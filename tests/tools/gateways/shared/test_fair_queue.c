@@ -91,3 +91,22 @@ Test (fair_queue, a_short_time_out_of_one_user_does_not_shrink_the_window)
     fair_queue_take (&s_queue, entry, &(dispatch_t){.timeout_ms = 3000, .status = CW_OK}, 1, 900);
     cr_expect_eq ((size_t) s_queue.windows[FLOW_SMALL].size, PLACES_COUNT / 2);
 }
+
+Test (fair_queue, the_window_for_large_writes_grows_only_in_use_and_falls_to_one)
+{
+    const dispatch_t stored = {.timeout_ms = 3000, .status = CW_OK, .write = true};
+    fair_queue_init (&s_queue, 4096, 3000);
+    const fair_entry_t *first = s_add (1, 1, "k", MB);
+    s_admit ();
+    for (size_t i = 0; i < 10; i++)
+        fair_queue_take (&s_queue, first, &stored, 1, 100);
+    s_add (10, 1, "k", MB);
+    cr_expect_eq (s_admit (), 3);
+    fair_queue_take (&s_queue, first, &stored, 1, 100);
+    cr_expect_eq (s_admit (), 1);
+    for (size_t i = 2; i < 5; i++)
+        fair_queue_close (&s_queue, &first[i]);
+    fair_queue_take (&s_queue, first, &stored, 1, 1500);
+    fair_queue_close (&s_queue, &first[1]);
+    cr_expect_eq (s_admit (), 0);
+}
