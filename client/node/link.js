@@ -359,7 +359,7 @@ export class Link {
     const probed = isProbe && this.#sent.get(Number(reply.id))?.terms;
     if (showsWork(reply)) {
       if (terms) this.#pulse.earliest = Math.min(this.#pulse.earliest, terms.sent);
-      const givenUp = !this.#sent.has(reply.id) && ("context" in reply || reply.status === "overloaded"); // Its queue moves.
+      const givenUp = reply.id !== 0 && !this.#sent.has(reply.id) && ("context" in reply || reply.status === "overloaded"); // Its queue moves.
       if (isProbe || givenUp || reply.id === this.#sent.keys().next().value) this.#pulse.worked = now();
     } else if (probed) probed.refused = reply.status === "unavailable";
   }

@@ -250,7 +250,8 @@ class Call:
             self.nodes.traffic.resends += self.sent
             fits = self.size < LARGE or (yield from self.fits(link, terms, deadline))
             answer = (yield from self.send(link, self.next_request(), terms, deadline)) if fits else Answer(sent=False)
-            deadline, waited = deadline + self.nodes.waited - waited, self.nodes.waited
+            if not self.batched:  # Only a settled call prolongs a batch.
+                deadline, waited = deadline + self.nodes.waited - waited, self.nodes.waited
             if self.is_success(answer.reply):
                 return self.succeed(answer, link)
             if self.winner:

@@ -18,7 +18,7 @@ import zmq
 
 from .calls import CartwheelError, Steps
 from .diagnosis import DELAY
-from .link import ANSWER, LOOK, POLLIN, POLLOUT, PROBE, WRITES, Answer, Link, Own, Try, lacks_descriptors
+from .link import ANSWER, LOOK, POLLIN, POLLOUT, PING, PROBE, WRITES, Answer, Link, Own, Try, lacks_descriptors
 from .nodes import Nodes
 from .patience import LARGE_BYTES
 from .turns import BUSY, Turns, Waiter, places
@@ -364,7 +364,7 @@ class Engine:
 
     def _act(self, due: str, attempt: Try, terms: Terms) -> None:
         if due == "ping":
-            attempt.link.post({"op": "ping", "id": b"ping"})
+            attempt.link.post({"op": "ping", "id": PING})
         elif due == "second ping":
             self._launch(self._ping_beside(attempt.link, time.monotonic() + terms.limits.patience / 1000))
         elif due == "probe" and terms.probe:

@@ -38,6 +38,7 @@ GREET = 1.0            # between two pings that ask for a node's cluster
 GREET_SOON = 0.1       # the same after an answer without one
 RECONNECT = 0.1        # ZeroMQ's pause before it replaces a broken connection
 GREETING = b"greeting"  # the id of such a ping
+PING = b"ping"  # the id of a ping that watches a try
 PROBE = b"probe"        # The id of a probe is this and the id of its try.
 DENIED = 0.5           # the age at which a socket with a failed handshake is replaced
 CONNECT_MS = 2000      # the kernel would keep trying a vanished machine for two minutes
@@ -368,10 +369,11 @@ class Link:
     def _note_work(self, reply: Map, identity: bytes) -> None:
         probes, one = identity.startswith(PROBE), self.sent.get(identity.removeprefix(PROBE))
         if shows_work(reply):
-            given_up = one is None and ("context" in reply or reply.get("status") == "overloaded")  # Its queue moves.
+            status = reply.get("status")
+            given_up = one is None and identity != PING and ("context" in reply or status == "overloaded")  # Its queue moves.
             if probes or given_up or identity == next(iter(self.sent), None):
                 self.pulse.worked = self.pulse.heard
-            if one and one.terms and not probes and one.request["op"] != "ping":
+            if one and one.terms and not probes and one.request["op"] != "ping" and status in ("ok", "not_found", "changed"):
                 self.pulse.earliest = min(self.pulse.earliest, one.terms.sent)
         elif one and one.terms and probes:
             one.terms.refused |= reply.get("status") == "unavailable"

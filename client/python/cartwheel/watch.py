@@ -26,7 +26,7 @@ class Terms:
     probe: Optional[Callable[[], Dict[str, Any]]] = None  # makes a probe, if the try may leave a cut-off node
     arrival: int = 0       # If set, the node must begin the write in this time, and is not left before.
     lost: float = math.inf  # when a plain write is given up, in time for a resend
-    batched: bool = False  # As in many.py, the time restarts with each answer to an earlier try.
+    batched: bool = False  # As in many.py, the time restarts with each earlier try that is settled.
     sent: float = 0.0
     moved: float = 0.0     # when the node last answered an earlier try
     probed: float = 0.0

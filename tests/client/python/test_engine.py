@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """test_engine.py - tries that wait, at nodes that answer as they are told."""
 import concurrent.futures
+import math
 import time
 import unittest
 from unittest import mock
@@ -37,6 +38,13 @@ class Engine(unittest.TestCase):
         batch = [*(Put("k", "v", if_unchanged=tag) for tag in 20 * [None, bytes(16)]), Get("k")]
         ends = self.play([node], lambda client: client.many(batch), timeout=1.5)
         self.assertEqual(([end for end in ends if isinstance(end, CartwheelError)], len(node.requests)), ([], len(batch)))
+
+    def test_only_a_settled_try_gives_later_ones_more_time(self):
+        for status, earliest in ("ok", 5), ("read_only", math.inf), ("overloaded", math.inf):
+            link = Link("tcp://127.0.0.1:1", None)
+            link.sent[b"1"] = mock.Mock(request={"op": "put"}, terms=mock.Mock(sent=5))
+            link._note_work({"status": status}, b"1")
+            self.assertEqual(link.pulse.earliest, earliest, status)
 
     def test_a_late_read_asks_each_other_node_once_even_if_its_own_is_ranked_last(self):
         def get(client):
