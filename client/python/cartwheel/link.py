@@ -373,8 +373,10 @@ class Link:
             given_up = one is None and identity != PING and ("context" in reply or status == "overloaded")  # Its queue moves.
             if probes or given_up or identity == next(iter(self.sent), None):
                 self.pulse.worked = self.pulse.heard
-            if one and one.terms and not probes and one.request["op"] != "ping" and status in ("ok", "not_found", "changed"):
+            if one and one.terms and not probes and one.request["op"] != "ping":
                 self.pulse.earliest = min(self.pulse.earliest, one.terms.sent)
+                if status in ("ok", "not_found", "changed"):
+                    self.pulse.earliest_settled = min(self.pulse.earliest_settled, one.terms.sent)
         elif one and one.terms and probes:
             one.terms.refused |= reply.get("status") == "unavailable"
 

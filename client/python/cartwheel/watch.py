@@ -29,18 +29,20 @@ class Terms:
     batched: bool = False  # As in many.py, the time restarts with each earlier try that is settled.
     sent: float = 0.0
     moved: float = 0.0     # when the node last answered an earlier try
+    settled: float = 0.0   # the same without refusals
     probed: float = 0.0
     refused: bool = False  # Its probe was answered `unavailable`.
 
     def extension(self) -> float:
         """What is added to `lost`, and to the try's deadline."""
-        return max(self.moved - self.sent, 0) if self.batched else 0
+        return max(self.settled - self.sent, 0) if self.batched else 0
 
 
 class Watch:
     def __init__(self) -> None:
         self.heard = self.worked = 0.0  # the last message, and the last sign of work
         self.earliest = math.inf        # the first sending among the tries answered since the last look
+        self.earliest_settled = math.inf  # the same without refusals
         self._pinged = self._doubled = self._probed = 0.0
 
     def look(self, tries: Dict[bytes, Terms], now: float) -> Iterator[Tuple[str, bytes]]:
@@ -48,10 +50,13 @@ class Watch:
         `ping`, `second ping`, `probe`, or one of the verdicts `silent`, `late` and `stuck`."""
         oldest = next(iter(tries.values()))
         earliest, self.earliest = self.earliest, math.inf
+        settled, self.earliest_settled = self.earliest_settled, math.inf
         quiet, upload = max(oldest.sent, self.heard), max(one.limits.upload for one in tries.values())
         for identity, one in tries.items():
             if one.sent >= earliest:
                 one.moved = now
+            if one.sent >= settled:
+                one.settled = now
             due = self._pulse(quiet, one.limits.patience + min(upload, one.limits.patience), now) if one.pings else ""
             if now >= one.lost + one.extension():
                 due = "silent"

@@ -39,12 +39,12 @@ class Engine(unittest.TestCase):
         ends = self.play([node], lambda client: client.many(batch), timeout=1.5)
         self.assertEqual(([end for end in ends if isinstance(end, CartwheelError)], len(node.requests)), ([], len(batch)))
 
-    def test_only_a_settled_try_gives_later_ones_more_time(self):
+    def test_a_refusal_postpones_a_hedge_but_only_a_settled_try_prolongs_a_batch(self):
         for status, earliest in ("ok", 5), ("read_only", math.inf), ("overloaded", math.inf):
             link = Link("tcp://127.0.0.1:1", None)
             link.sent[b"1"] = mock.Mock(request={"op": "put"}, terms=mock.Mock(sent=5))
             link._note_work({"status": status}, b"1")
-            self.assertEqual(link.pulse.earliest, earliest, status)
+            self.assertEqual((link.pulse.earliest, link.pulse.earliest_settled), (5, earliest), status)
 
     def test_a_late_read_asks_each_other_node_once_even_if_its_own_is_ranked_last(self):
         def get(client):
