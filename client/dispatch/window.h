@@ -5,6 +5,7 @@
  *  open, so it costs nothing before the first failure. The module reads no clock.
  *  client/python/cartwheel/turns.py and client/node/turns.js follow these rules. After a time-out,
  *  they keep room for one large write more, because their small writes do not pass it.
+ *  They also keep half of a large write's time free of queues. A gateway has a shorter `limit_ms`.
  *
  *  The window bounds bytes too: a request takes a *place* for each 16 KB, and one at least.
  */

@@ -180,7 +180,7 @@ export class Nodes {
 
   served (link) {
     link.avoidedUntil = link.failures = 0;
-    const returns = isShunned(this.#current) && now() >= this.#current.avoidedUntil;
+    const returns = this.#current.speed.wasShunned(now()) && now() >= this.#current.avoidedUntil;
     if (returns || !this.given.includes(link)) return;
     this.#current = link.region === this.given[0].region ? link : this.given[0];
   }

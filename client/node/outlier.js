@@ -1,4 +1,4 @@
-/*  outlier.js - finds a node that is much slower than the others, which is then *shunned*. Times are in ms.
+/*  outlier.js - finds a node that is much slower than the others. The client *shuns* it. Times are in ms.
  *
  *  The rule is that of libcartwheel, and tests/client/cases.json has examples. It reads no clock.
  */
@@ -18,6 +18,11 @@ export class Speed {
   shun (time) {
     this.shunnedUntil = this.#struck = time + SHUN_MS;
     this.#strikes = STRIKES - 1;
+  }
+
+  /** Also true for some seconds afterwards, while other nodes still answer the calls of that time. @param {number} time */
+  wasShunned (time) {
+    return this.shunnedUntil > 0 && time < this.shunnedUntil + STRIKE_MS;
   }
 
   /** Records a reply of the class `group`. Returns whether the node is to be shunned.

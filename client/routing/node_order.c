@@ -130,7 +130,7 @@ void node_order_served (cw_client_t *client, size_t node, bytes_t region)
     }
     const link_t *current = &client->links[client->current];
     bool returns =
-        current->failures == 0 && outlier_is_shunned (&current->outlier, link->answered_us / 1000);
+        current->failures == 0 && outlier_was_shunned (&current->outlier, link->answered_us / 1000);
     if (node < client->given && !returns)
         client->current = node_order_is_local (client, node) ? node : 0;
 }

@@ -13,6 +13,11 @@ bool outlier_is_shunned (const outlier_t *self, uint64_t now_ms)
     return now_ms < self->shunned_until_ms;
 }
 
+bool outlier_was_shunned (const outlier_t *self, uint64_t now_ms)
+{
+    return self->shunned_until_ms > 0 && now_ms < self->shunned_until_ms + FORGIVE_MS;
+}
+
 void outlier_shun (outlier_t *self, uint64_t now_ms)
 {
     self->shunned_until_ms = self->struck_ms = now_ms + OUTLIER_SHUN_MS;

@@ -26,6 +26,8 @@ typedef struct {
 } outlier_t;
 
 bool outlier_is_shunned (const outlier_t *self, uint64_t now_ms);
+/*  Also true for some seconds afterwards, while other nodes still answer the calls of that time. */
+bool outlier_was_shunned (const outlier_t *self, uint64_t now_ms);
 void outlier_shun (outlier_t *self, uint64_t now_ms);
 /*  Ends the shunning, and clears the strikes. */
 void outlier_forgive (outlier_t *self);

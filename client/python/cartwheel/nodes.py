@@ -167,7 +167,7 @@ class Nodes:
         if link is self._current and link.region == self.given[0].region:
             return
         now = time.monotonic()
-        returns = _is_shunned(self._current, now) and now >= self._current.avoided_until
+        returns = self._current.speed.was_shunned(1000 * now) and now >= self._current.avoided_until
         if link in self.given and not returns:
             self._current = link if link.region == self.given[0].region else self.given[0]
 

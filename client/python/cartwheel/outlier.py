@@ -1,4 +1,4 @@
-"""outlier.py - finds a node that is much slower than the others, which is then *shunned*. Times are in ms.
+"""outlier.py - finds a node that is much slower than the others. The client *shuns* it. Times are in ms.
 
 The rule is that of libcartwheel, and tests/client/cases.json has examples. It reads no clock.
 """
@@ -22,6 +22,10 @@ class Speed:
         """After the node's return, one late reply is enough."""
         self.shunned_until = self.struck = now + SHUN_MS
         self.strikes = STRIKES - 1
+
+    def was_shunned(self, now: float) -> bool:
+        """Also true for some seconds afterwards, while other nodes still answer the calls of that time."""
+        return self.shunned_until > 0 and now < self.shunned_until + STRIKE_MS
 
     def take(self, others: Sequence[Speed], group: int, took: int, now: int) -> bool:
         """Records a reply of the class `group`. Returns whether the node is to be shunned."""

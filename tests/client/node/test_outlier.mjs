@@ -24,5 +24,7 @@ test("a client leaves a slow node within its region, and returns", (t) => {
     nodes.shun(Object.assign(nodes.given[0], { region: "west" }));
     nodes.served(Object.assign(nodes.given[1], { region }));
     for (time of [19000, 21000]) assert.equal(nodes.given.indexOf(nodes.first([])), time < 20000 ? meanwhile : 0);
+    nodes.served(nodes.given[1]); // This call began before the return.
+    assert.equal(nodes.first([]), nodes.given[0]);
   }
 });

@@ -23,3 +23,9 @@ class Outliers(unittest.TestCase):
             nodes.shun(nodes.given[0], now)
             nodes.served(nodes.given[1], region)
             self.assertEqual([nodes.given.index(nodes.first([], now + later)) for later in (19, 21)], [meanwhile, 0])
+
+    def test_a_call_that_began_before_the_return_does_not_undo_it(self):
+        nodes, now = new_nodes(2), time.monotonic()
+        nodes.shun(nodes.given[0], now - 20)
+        nodes.served(nodes.given[1])
+        self.assertIs(nodes.first([], now + 1), nodes.given[0])
