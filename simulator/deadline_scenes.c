@@ -3,16 +3,19 @@
 
 #include <string.h>
 
+#include "gateway_link.h"
 #include "gateways.h"
 #include "names.h"
 #include "network.h"
 #include "scene.h"
+#include "sick_node.h"
 
 #define NODES_COUNT 3u
 #define TIMEOUT_US 3000000u /* a gateway's default */
 #define SLACK_US 150000u
 #define LEAVE_US 1000000u
 #define LARGE_BYTES 40000u
+#define LATE_PERCENT 2u /* A gateway tries a sick node every 20 s, for up to four late calls. */
 
 /*  Each has a verb, the bytes of its value, a last word, and the most flushes that it waits for. */
 static const struct {
@@ -102,6 +105,51 @@ static void s_play_failing (sim_t *sim)
     }
 }
 
+typedef struct {
+    unsigned calls, late;
+    size_t busiest; /* the node with most of the gateway's requests */
+} load_t;
+
+/*  Makes up to 20 small calls a second, of all kinds. Each must succeed within `limit_us`. */
+static load_t s_load (sim_t *sim, unsigned seconds, uint64_t limit_us)
+{
+    load_t load = {0};
+    uint64_t end_us = sim->now_us + seconds * UINT64_C (1000000);
+    while (sim->now_us < end_us && !sim->failed) {
+        size_t kind = rng_below (&sim->rng_nodes, CALLS_COUNT);
+        if (s_calls[kind].bytes < LARGE_BYTES) {
+            load.calls++;
+            load.late += s_call (sim, kind, 0, limit_us) > SLACK_US;
+        }
+        sim_pass (sim, sim->now_us + 40000, false);
+    }
+    unsigned counts[NODES_COUNT];
+    for (size_t i = 0; i < NODES_COUNT; i++) {
+        counts[i] = gateway_link_take_count (&sim->gateways->items[0], &sim->nodes[i]);
+        load.busiest = counts[i] > counts[load.busiest] ? i : load.busiest;
+    }
+    return load;
+}
+
+static void s_play_sick (sim_t *sim)
+{
+    gateways_start_given (sim, 1, (const uint32_t[]){(1u << NODES_COUNT) - 1},
+                          sim->plan.seed % 2 == 0 ? "--no-discovery" : "", NULL);
+    scene_pass (sim, 8);
+    size_t sick = s_load (sim, 5, SLACK_US).busiest;
+    sick_node_set (sim, &sim->nodes[sick], sick_node_draw (&sim->rng_faults));
+    s_load (sim, 10, TIMEOUT_US);
+    load_t load = s_load (sim, 45, TIMEOUT_US);
+    if (100 * load.late > LATE_PERCENT * load.calls)
+        sim_fail (sim, "leaves-slow", "node%zu is sick, and %u of %u calls are late", sick + 1,
+                  load.late, load.calls);
+    sick_node_set (sim, &sim->nodes[sick], (sickness_t){0});
+    s_load (sim, 30, TIMEOUT_US);
+    if (s_load (sim, 5, SLACK_US).busiest != sick)
+        sim_fail (sim, "leaves-slow", "the gateway does not return to node%zu", sick + 1);
+    gateways_stop (sim);
+}
+
 static bool s_is_mint (const message_t *message)
 {
     return message->type == MESSAGE_mint;
@@ -149,4 +197,9 @@ bool deadline_scenes_slow (scenario_t *plan)
 bool deadline_scenes_failing (scenario_t *plan)
 {
     return s_plan (plan, s_play_failing);
+}
+
+bool deadline_scenes_sick (scenario_t *plan)
+{
+    return s_plan (plan, s_play_sick);
 }

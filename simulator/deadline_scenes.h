@@ -2,6 +2,9 @@
  *
  *  Checker `in-time`: a call succeeds if it has time enough, and a healthy majority is in reach. It
  *  takes no longer than its work, and the time to leave one failing node.
+ *
+ *  Checker `leaves-slow`: from 10 s after a gateway's node has become sick, at most 2 % of the
+ *  calls are late. Half a minute after the recovery, that node has most requests again.
  */
 #ifndef CARTWHEEL_SIM_DEADLINE_SCENES_H
 #define CARTWHEEL_SIM_DEADLINE_SCENES_H
@@ -12,6 +15,8 @@
 bool deadline_scenes_slow (scenario_t *plan);
 /*  The gateway's node is frozen, or reaches no peer. */
 bool deadline_scenes_failing (scenario_t *plan);
+/*  The gateway's node loses packets or stutters (sick_node.h), and recovers. */
+bool deadline_scenes_sick (scenario_t *plan);
 /*  A write reaches its owners after its `until`, but within its time-out. None may store it. */
 bool deadline_scenes_until (scenario_t *plan);
 

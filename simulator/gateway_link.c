@@ -29,6 +29,7 @@ struct gateway_link {
     uint64_t broken_us;      /* when the gateway finds the connection broken; UINT64_MAX: never */
     uint64_t up_us, down_us; /* when the last request and the last reply arrive */
     uint32_t asked;          /* requests without a reply */
+    unsigned sent;           /* requests since gateway_link_take_count */
     queue_t replies;         /* by their times of arrival */
     letter_t *lent;
 };
@@ -190,6 +191,7 @@ static void s_send_request (gateway_link_t *self, bytes_t frame)
     letter->frame = bytes_copy (frame.data, frame.size);
     right_cluster_sent (self->gateway, self->node, frame);
     letter->asked = self->asked++;
+    self->sent++;
     trace_bytes (&sim->trace, sim->now_us, frame, "gateway%u sends a request to node%zu",
                  self->gateway->index + 1, self->node->index + 1);
     sim_after (sim, self->up_us - sim->now_us,
@@ -233,6 +235,17 @@ bool gateway_link_receive (gateway_link_t *self, bytes_t *reply)
     self->lent = arrival.letter;
     *reply = bytes_lend (self->lent->frame);
     return true;
+}
+
+unsigned gateway_link_take_count (sim_gateway_t *gateway, const node_t *node)
+{
+    unsigned count = 0;
+    for (gateway_link_t *one = LIST_FIRST (&gateway->links); one; one = LIST_NEXT (one, link))
+        if (one->node == node) {
+            count += one->sent;
+            one->sent = 0;
+        }
+    return count;
 }
 
 /* ---- the node's end ---- */

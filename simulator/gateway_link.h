@@ -33,6 +33,8 @@ bool gateway_link_is_readable (const gateway_link_t *self);
 void gateway_link_send (gateway_link_t *self, bytes_t message);
 /*  Returns false if no reply has arrived. The reply is valid until the next call. */
 bool gateway_link_receive (gateway_link_t *self, bytes_t *reply);
+/*  Returns the requests that the gateway's links have sent to the node since the last call. */
+unsigned gateway_link_take_count (sim_gateway_t *gateway, const struct node *node);
 
 /*  Returns true if the connection, as a node names it, is one of these. */
 bool gateway_link_has (bytes_t connection);

@@ -551,6 +551,7 @@ static const story_t s_stories[] = {
     {"busy-rename", 0, busy_key_rename},
     {"deadline-slow", 0, deadline_scenes_slow},
     {"deadline-failing", 0, deadline_scenes_failing},
+    {"deadline-sick", 0, deadline_scenes_sick},
     {"deadline-until", 0, deadline_scenes_until},
     {"lazy-sessions", 0, lazy_sessions_direct},
     {"machines", 0, machine_story_direct},

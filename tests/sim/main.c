@@ -17,7 +17,6 @@
 #define REPORT_EVERY 25
 #define OPS_MOST 100000u
 #define KNOWN_COUNT 32u
-#define SHARDS_MARK "--shards "
 #ifndef KNOWN_FAILURES /* the makefile gives the whole path */
 #define KNOWN_FAILURES "tests/known-failures"
 #endif
@@ -36,6 +35,7 @@ typedef struct {
     bool stories;         /* each seed runs in each story */
     bool shards;          /* each run gets shards */
     bool no_shards;       /* none does; without either, the seed decides */
+    bool no_samples;      /* The nodes take no samples of latency, unless the story needs them. */
     const story_t *story; /* NULL: that of each seed */
     const char *known;
     const char *kept;
@@ -117,6 +117,8 @@ static void s_print_replay (run_t run, const options_t *options)
 {
     printf ("sim --story %s --seed %" PRIu64, run.story->name, run.seed);
     printf (s_gets_shards (run, options) ? " --shards" : " --no-shards");
+    if (options->no_samples)
+        printf (" --no-samples");
     if (options->ops > 0)
         printf (" --ops %u", options->ops);
     if (options->schedule > 0)
@@ -137,7 +139,7 @@ static void s_report_failure (run_t run, const sim_t *sim, const options_t *opti
 static const char *s_known (run_t run, const options_t *options, const totals_t *totals)
 {
     if (options->ops > 0 || options->schedule > 0 || options->checker != NULL ||
-        s_gets_shards (run, options) != shard_draw_is_due (run.seed))
+        options->no_samples || s_gets_shards (run, options) != shard_draw_is_due (run.seed))
         return NULL;
     for (size_t i = 0; i < totals->known_count; i++)
         if (totals->known[i].run.story == run.story && totals->known[i].run.seed == run.seed)
@@ -157,6 +159,7 @@ static sim_t *s_new (run_t run, const options_t *options, totals_t *totals, bool
     stories_draw (run.story, run.seed, options->ops, &plan);
     if (s_gets_shards (run, options))
         shard_draw (&plan);
+    plan.settings.samples_latency |= !options->no_samples;
     sim_t *sim = sim_new_planned (&plan, verbose);
     sim->gateway_program = &gateway_process_program;
     sim->only = options->checker;
@@ -265,12 +268,20 @@ static const story_t *s_story (const char *name)
     return NULL;
 }
 
+/*  Returns true if the line begins with `mark`, and then skips it. */
+static bool s_take_mark (char **line, const char *mark)
+{
+    bool found = strncmp (*line, mark, strlen (mark)) == 0;
+    *line += found ? strlen (mark) : 0;
+    return found;
+}
+
 /*  A line of seeds.txt is a seed, with or without a story before it. After both, the number of
- *  operations may follow. The run gets shards only if the line begins with SHARDS_MARK. */
+ *  operations may follow. The run gets shards or samples only by the marks before them. */
 static int s_run_kept (char *line, const options_t *options, totals_t *totals)
 {
-    bool shards = strncmp (line, SHARDS_MARK, strlen (SHARDS_MARK)) == 0;
-    line += shards ? strlen (SHARDS_MARK) : 0;
+    bool shards = s_take_mark (&line, "--shards ");
+    bool samples = s_take_mark (&line, "--samples ");
     char *rest, *end, *first = strtok_r (line, " ", &rest), *second = strtok_r (NULL, " ", &rest);
     if (!first)
         return -1;
@@ -284,6 +295,7 @@ static int s_run_kept (char *line, const options_t *options, totals_t *totals)
     own.ops = (uint32_t) ops;
     own.shards = shards;
     own.no_shards = !shards;
+    own.no_samples = !samples;
     s_run ((run_t){story, seed}, &own, totals);
     return 0;
 }
@@ -337,7 +349,7 @@ static int s_usage (void)
              "usage: sim [--story NAME | --stories] [--seeds N] [--first S] [--seed S] [--ops K]\n"
              "           [--kept FILE] [--known FILE] [--checker NAME] [--schedule N] [--twice N]\n"
              "           [--for SECONDS] [--stop | --keep-going] [--hashes] [--verbose]\n"
-             "           [--shards | --no-shards]\n");
+             "           [--shards | --no-shards] [--no-samples]\n");
     return 2;
 }
 
@@ -358,7 +370,7 @@ static bool *s_flag (const char *name, options_t *options)
     } flags[] = {{"--verbose", &options->verbose}, {"--hashes", &options->hashes},
                  {"--shards", &options->shards},   {"--no-shards", &options->no_shards},
                  {"--stop", &options->stop},       {"--keep-going", &options->keep_going},
-                 {"--stories", &options->stories}};
+                 {"--stories", &options->stories}, {"--no-samples", &options->no_samples}};
     for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++)
         if (strcmp (name, flags[i].name) == 0)
             return flags[i].flag;
