@@ -216,6 +216,7 @@ class Call {
     this.#nodes.served(link);
     this.#nodes.askRing(link);
     if (this.#request.key && Math.max(this.#bytes, received) < LARGE_BYTES) this.#nodes.timed(link, this.#group, took);
+    else if (this.#kind === "large" && this.#turns.stands) this.#nodes.moveOn(link);
     this.#turns.heard();
     this.#turns.served({ sent: this.#bytes, sends: turn.sends, received, began, until: began + (this.#kind === "large" ? this.#timeout : patience) });
     return reply;

@@ -185,6 +185,14 @@ export class Nodes {
     this.#current = link.region === this.given[0].region ? link : this.given[0];
   }
 
+  /** Leaves the current node `link` for the next healthy one, so that a backlog of large writes uses all.
+   *  With a single coordinator, its disk and those of its peers would wait for each other.
+   *  @param {Link} link */
+  moveOn (link) {
+    const other = this.next(link, new Set(), []);
+    if (link === this.#current && this.given.includes(other) && !(other.failures || this.#isFar(other) || isShunned(other))) this.#current = other;
+  }
+
   /** Records the time of a small request, as in outlier.js.
    *  @type {(link: Link, group: number, ms: number) => void} */
   timed (link, group, ms) {

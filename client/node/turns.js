@@ -72,6 +72,9 @@ export class Turns {
 
   get #places () { return placesOf(this.#flying, this.#bytes); }
 
+  /*  Whether there is a standing backlog. */
+  get stands () { return now() >= (this.#waiting.oldest?.turn.since ?? Infinity) + STANDING_MS; }
+
   get #hasRoom () { return this.#places + 1 <= this.#window; }
 
   #begin (turn) {
@@ -121,7 +124,7 @@ export class Turns {
   #choose () {
     const { oldest, newest } = this.#waiting;
     const time = now();
-    if (time < oldest.turn.since + STANDING_MS || time > this.#heardAt + QUIET_MS || ++this.#passes % OLDEST_SHARE === 0) return oldest;
+    if (!this.stands || time > this.#heardAt + QUIET_MS || ++this.#passes % OLDEST_SHARE === 0) return oldest;
     const others = this.#byKey.get(newest.name);
     return others.writes > 0 ? others.oldest : newest;
   }

@@ -331,6 +331,8 @@ class Call:
                 self.received += sum(map(len, one["values"]))
         if answer.attempt and "key" in self.request and self.size + self.received < LARGE_BYTES:
             self.nodes.timed(link, self.group, answer.attempt.took_ms, now)
+        elif self.kind == "large" and self.nodes.backlog:
+            self.nodes.move_on(link, now)
         return answer.reply
 
     def take_overdue(self, answer: Answer) -> bool:

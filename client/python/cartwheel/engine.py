@@ -169,6 +169,7 @@ class Engine:
             self._end(late, None, CartwheelError(
                 "overloaded", "the call waited %g s for its turn; nothing was sent" % self.queue_timeout))
             late = self._turns.oldest()
+        self.nodes.backlog = late is not None and self._turns.stands(time.monotonic())
         return began
 
     def _resume(self, flight: Flight, answer: Optional[Answer]) -> None:

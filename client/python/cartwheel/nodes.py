@@ -65,6 +65,7 @@ class Nodes:
         self.insist = False  # calls are concurrent, so a call that all nodes shed is retried
         self._open, self._close = open_link, close_link
         self._current = self.given[0]
+        self.backlog = False  # Calls have long waited for their turn; the engine sets it.
         self._ring: Optional[Ring] = None
         self._asking = self._doubted = False
         self._due = self._hurry = self._confirmed = 0.0
@@ -170,6 +171,14 @@ class Nodes:
         returns = self._current.speed.was_shunned(1000 * now) and now >= self._current.avoided_until
         if link in self.given and not returns:
             self._current = link if link.region == self.given[0].region else self.given[0]
+
+    def move_on(self, link: Link, now: float) -> None:
+        """Leaves the current node `link` for the next healthy one, so that a backlog of large writes uses all.
+
+        With a single coordinator, its disk and those of its peers would wait for each other."""
+        other = self.next(link, (), (), now)
+        if link is self._current and other in self.given and not (other.failures or self._is_far(other) or _is_shunned(other, now)):
+            self._current = other
 
     def timed(self, link: Link, group: int, took_ms: int, now: float) -> None:
         """Records the time of a small request, as in outlier.py."""

@@ -75,10 +75,14 @@ class Turns(Generic[C]):
         """Returns since when the oldest call waits; infinity if none does."""
         return next(iter(self._waiting.values())).since if self._waiting else math.inf
 
+    def stands(self, now: float) -> bool:
+        """Whether there is a standing backlog."""
+        return self.since() + STANDING <= now
+
     def pop(self, now: float) -> C:
         """Removes and returns the next call. There must be one."""
         call = next(iter(self._waiting))
-        if self.since() + STANDING <= now <= self.heard + QUIET:
+        if self.stands(now) and now <= self.heard + QUIET:
             self._passes += 1
             if self._passes % OLDEST_SHARE:
                 call = next(reversed(self._waiting))

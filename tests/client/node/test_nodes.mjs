@@ -68,3 +68,12 @@ test("a slow node is left for a failed one only when that is connected", () => {
   failed.prove = () => true;
   assert.equal(nodes.first([]), failed);
 });
+
+test("a backlog moves on only to a healthy node of the region", () => {
+  for (const [trait, wanted] of [[{}, 1], [{ failures: 1 }, 0], [{ region: "east" }, 0]]) {
+    const nodes = newNodes();
+    nodes.given.forEach((link, index) => Object.assign(link, index === 0 ? { region: "west" } : trait));
+    nodes.moveOn(nodes.given[0]);
+    assert.equal(nodes.first([]), nodes.given[wanted]);
+  }
+});

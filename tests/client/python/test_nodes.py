@@ -36,6 +36,14 @@ class Choice(unittest.TestCase):
         failed.connected = True
         self.assertIs(nodes.first([], 1), failed)
 
+    def test_a_backlog_moves_on_only_to_a_healthy_node_of_the_region(self):
+        for trait, wanted in ({}, 1), ({"failures": 1}, 0), ({"region": "east"}, 0):
+            nodes = new_nodes(2)
+            nodes.served(nodes.given[0], "west")
+            vars(nodes.given[1]).update(trait)
+            nodes.move_on(nodes.given[0], 0)
+            self.assertIs(nodes.first([], 0), nodes.given[wanted])
+
     def test_the_next_node(self):
         for asked, avoided, wanted in ([1], [], 2), ([1, 2], [], 3), ([1], [2], 3), ([1, 2, 3], [0], 0), ([0, 1, 2, 3], [], 2):
             nodes = new_nodes(4)
