@@ -141,9 +141,11 @@ bytes_t codec_raw (bytes_t raw)
     return raw.size == 0 ? bytes_view ("\xc0", 1) : raw;
 }
 
-const field_t *codec_field (const schema_t *schema, const char *name, size_t size, size_t *index)
+const field_t *codec_field_from (const schema_t *schema, const char *name, size_t size,
+                                 size_t first, size_t *index)
 {
-    for (size_t i = 0; i < schema->count; i++) {
+    for (size_t left = schema->count, i = first; left > 0; left--, i++) {
+        i = i < schema->count ? i : 0;
         const field_t *field = &schema->fields[i];
         if (field->name_size != size || field->name[0] != name[0] ||
             memcmp (field->name, name, size) != 0 || codec_is_flat (field))
@@ -153,6 +155,11 @@ const field_t *codec_field (const schema_t *schema, const char *name, size_t siz
         return field;
     }
     return NULL;
+}
+
+const field_t *codec_field (const schema_t *schema, const char *name, size_t size, size_t *index)
+{
+    return codec_field_from (schema, name, size, 0, index);
 }
 
 /* ---- clear ---- */

@@ -178,5 +178,7 @@ void codec_print (const schema_t *schema, const void *item, buffer_t *buffer);
 
 /*  The schema's field of that name, or NULL; `index` may be NULL. A FLAT record has no name. */
 const field_t *codec_field (const schema_t *schema, const char *name, size_t size, size_t *index);
+/*  The same, but the search begins at index `first`. Most maps have the order of their schema. */
+const field_t *codec_field_from (const schema_t *schema, const char *name, size_t size, size_t first, size_t *index);
 
 #endif

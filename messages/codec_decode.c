@@ -275,10 +275,10 @@ static const char *s_read_array (reader_t *reader, const schema_t *schema, void 
     return NULL;
 }
 
-/*  Finds the field of that name, or the FLAT record that has it. */
+/*  Finds the field of that name, or the FLAT record that has it. The search begins at `*index`. */
 static const field_t *s_find (const schema_t *schema, msgpack_object_str name, size_t *index)
 {
-    const field_t *field = codec_field (schema, name.ptr, name.size, index);
+    const field_t *field = codec_field_from (schema, name.ptr, name.size, *index, index);
     if (field != NULL)
         return field;
     for (*index = 0; *index < schema->count; ++*index) {
@@ -289,20 +289,19 @@ static const field_t *s_find (const schema_t *schema, msgpack_object_str name, s
     return NULL;
 }
 
-/*  Reads the value that follows a name in a map. */
+/*  Reads the value that follows a name in a map. `*index` moves from the last field to this one. */
 static const char *s_read_named (reader_t *reader, const schema_t *schema, msgpack_object_str name,
-                                 void *item)
+                                 void *item, size_t *index)
 {
-    size_t index = 0;
-    const field_t *field = s_find (schema, name, &index);
+    const field_t *field = s_find (schema, name, index);
     if (field == NULL) {
         s_skip (reader);
         return NULL;
     }
-    bool repeated = codec_has (schema, item, index);
-    codec_mark (item, index);
+    bool repeated = codec_has (schema, item, *index);
+    codec_mark (item, *index);
     if (codec_is_flat (field))
-        return s_read_named (reader, field->of, name, codec_member (field, item));
+        return s_read_named (reader, field->of, name, codec_member (field, item), &(size_t){0});
     return repeated ? "a field is given twice"
                     : s_read_field (reader, field, codec_member (field, item));
 }
@@ -312,11 +311,11 @@ static const char *s_read_map (reader_t *reader, const schema_t *schema, void *i
     const msgpack_object head = s_take (reader);
     if (head.type != MSGPACK_OBJECT_MAP)
         return "a record is not a map";
-    for (size_t i = 0; i < head.via.map.size; i++) {
+    for (size_t i = 0, index = 0; i < head.via.map.size; i++) {
         const msgpack_object name = s_take (reader);
         if (name.type != MSGPACK_OBJECT_STR)
             return "a field's name is not a str";
-        const char *wrong = s_read_named (reader, schema, name.via.str, item);
+        const char *wrong = s_read_named (reader, schema, name.via.str, item, &index);
         if (wrong != NULL)
             return wrong;
     }

@@ -44,6 +44,7 @@ typedef struct {
     op_t op;
     char *why;
     size_t size; /* of `why` */
+    size_t last; /* the index of the field that was found last */
 } reading_t;
 
 /*  The field that a name in the request's map means. */
@@ -179,10 +180,12 @@ static void s_find_id (reading_t *self)
     GIVE (request, self->request, id, bytes_view (id, size));
 }
 
-static named_t s_named (msgpack_object_str name)
+static named_t s_named (reading_t *self, msgpack_object_str name)
 {
     size_t index = 0;
-    const field_t *field = codec_field (&request_schema, name.ptr, name.size, &index);
+    const field_t *field =
+        codec_field_from (&request_schema, name.ptr, name.size, self->last, &index);
+    self->last = index;
     bool admin = field == NULL;
     if (admin)
         field = codec_field (&admin_request_schema, name.ptr, name.size, &index);
@@ -198,7 +201,7 @@ static int s_check_names (reading_t *self)
         msgpack_object key = self->map.ptr[i].key;
         if (key.type != MSGPACK_OBJECT_STR)
             return s_wrong (self, "a field's name is not a str");
-        named_t named = s_named (key.via.str);
+        named_t named = s_named (self, key.via.str);
         char quoted[QUOTE_TEXT_BYTES];
         if ((seen[named.admin] & named.bit) != 0)
             return s_wrong (self, "%s: it is given twice", s_quote (key.via.str, quoted));
@@ -404,7 +407,7 @@ static int s_check_word (reading_t *self, const field_t *field, const void *memb
 static int s_read_field (reading_t *self, const msgpack_object_kv *pair)
 {
     request_t *request = self->request;
-    named_t named = s_named (pair->key.via.str);
+    named_t named = s_named (self, pair->key.via.str);
     const field_t *field = named.field;
     const op_fields_t *row = named.admin ? &op_table_admin[self->op] : &op_table[self->op];
     char quoted[QUOTE_TEXT_BYTES];

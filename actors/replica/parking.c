@@ -107,15 +107,18 @@ static bool s_is_cold (replica_t *self, const need_t *need, place_t place)
     return store_probe_put (self->store, database, key, need->put_bytes) == STORE_COLD || cold;
 }
 
-/*  Loads what the step reads of the partition into the processor's cache, while the probe runs. */
-static void s_prefetch (const replica_t *self, const need_t *need, uint32_t partition)
+/*  Loads what the step reads beside the record into the processor's cache, while the probe runs. */
+static void s_prefetch (const replica_t *self, const need_t *need, place_t place)
 {
+    uint32_t partition = place.partition;
+    unflushed_prefetch (&self->records.unflushed, place.hash);
     for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++)
         __builtin_prefetch (&ring_slot (self->ring, partition, slot)->version);
     if (need->put_bytes == 0)
         return;
     __builtin_prefetch (&self->records.census[partition].counts[0], 1);
     __builtin_prefetch (&self->records.census[partition].counts[DELTA_COUNTS - 1], 1);
+    due_prefetch (&self->records.due, partition, place.hash);
 }
 
 /* ---- lanes ---- */
@@ -268,7 +271,7 @@ void parking_put (replica_t *replica, message_t **message_p)
     place_t place = place_of (replica->settings.partitions, need.key);
     uint64_t ticket = place.hash | TICKET_LANE;
     lane_t *lane = self->lanes > 0 ? *s_link (self, ticket) : NULL;
-    s_prefetch (replica, &need, place.partition);
+    s_prefetch (replica, &need, place);
     bool bulk = (*message_p)->type == MESSAGE_read && (*message_p)->read.bulk;
     bool queues = bulk && s_must_queue (replica);
     if (lane == NULL && !queues && !s_is_cold (replica, &need, place))

@@ -68,6 +68,14 @@ void unflushed_follow (replica_t *replica)
         self->newest = 0;
 }
 
+void unflushed_prefetch (const unflushed_t *self, uint64_t hash)
+{
+    if (self->keys != NULL)
+        __builtin_prefetch (&self->keys[hash % KEYS_COUNT]);
+    if (self->revised != NULL)
+        __builtin_prefetch (&self->revised[hash % KEYS_COUNT]);
+}
+
 void unflushed_note_read (unflushed_t *self, uint64_t hash)
 {
     if (self->newest == 0)

@@ -44,6 +44,8 @@ bool unflushed_has_revision (const struct replica *replica, uint64_t hash);
 /*  Call after each flush. */
 void unflushed_follow (struct replica *replica);
 
+/*  Begins to load a key's entries into the processor's cache. */
+void unflushed_prefetch (const unflushed_t *self, uint64_t hash);
 /*  Call whenever a key's record is read. */
 void unflushed_note_read (unflushed_t *self, uint64_t hash);
 

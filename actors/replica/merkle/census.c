@@ -108,12 +108,16 @@ void census_describe (const records_t *self, uint32_t partition, deltas_t *delta
     memcpy (delta.counts, self->census[partition].counts, sizeof delta.counts);
     delta_write (deltas, bits, &delta);
     const uint64_t *hashes = merkle_leaves (&self->merkle, partition);
-    const uint32_t *times[DUE_KINDS];
-    bool timed = false;
+    const uint32_t *times[DUE_KINDS], *kept[DUE_KINDS];
+    unsigned timed = 0; /* The first so many of `kept` are the `times` that exist. */
     for (due_kind_t kind = 0; kind < DUE_KINDS; kind++)
-        timed |= (times[kind] = due_read (&self->due, kind, partition)) != NULL;
-    for (uint32_t leaf = 0; (hashes != NULL || timed) && leaf < 1u << bits; leaf++) {
-        if (!timed && hashes[leaf] == 0)
+        if ((times[kind] = due_read (&self->due, kind, partition)) != NULL)
+            kept[timed++] = times[kind];
+    for (uint32_t leaf = 0; (hashes != NULL || timed > 0) && leaf < 1u << bits; leaf++) {
+        bool used = hashes != NULL && hashes[leaf] != 0;
+        for (unsigned i = 0; i < timed; i++)
+            used |= kept[i][leaf] != DUE_NEVER;
+        if (!used)
             continue;
         delta = (delta_t){.partition = partition, .leaf = leaf, .hash = hashes ? hashes[leaf] : 0};
         for (due_kind_t kind = 0; kind < DUE_KINDS; kind++)

@@ -79,6 +79,16 @@ static void s_set (due_row_t *row, uint32_t leaf, uint32_t time)
         row->most = time;
 }
 
+void due_prefetch (const due_t *self, uint32_t partition, uint64_t key_hash)
+{
+    uint32_t leaf = merkle_node (self->partitions, self->depth, key_hash);
+    for (due_kind_t kind = 0; kind < DUE_KINDS; kind++) {
+        const uint32_t *times = due_read (self, kind, partition);
+        if (times != NULL)
+            __builtin_prefetch (&times[leaf], 1);
+    }
+}
+
 void due_lower (due_t *self, due_kind_t kind, uint32_t partition, uint32_t leaf, uint32_t time)
 {
     assert (leaf < self->leaves);

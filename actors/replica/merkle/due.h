@@ -73,6 +73,8 @@ uint32_t due_earlier (uint32_t one, uint32_t other);
 due_span_t due_span (uint64_t until_ms, uint64_t beyond_ms);
 bool due_is (uint32_t time, due_span_t span);
 
+/*  Begins to load the times of a key's leaf into the processor's cache. */
+void due_prefetch (const due_t *self, uint32_t partition, uint64_t key_hash);
 /*  Lowers one time. DUE_NEVER changes nothing. */
 void due_lower (due_t *self, due_kind_t kind, uint32_t partition, uint32_t leaf, uint32_t time);
 
