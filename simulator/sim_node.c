@@ -599,6 +599,11 @@ void sim_node_tick (sim_t *sim, node_t *self, role_id_t role)
     }
 }
 
+static bool s_is_busy (const actor_t *actor)
+{
+    return actor->core && actor->role->busy && actor->role->busy (actor->core);
+}
+
 void sim_node_stop (sim_t *sim, node_t *self)
 {
     for (size_t i = 0; i < ROLES_COUNT && self->up && !sim->failed; i++)
@@ -608,7 +613,10 @@ void sim_node_stop (sim_t *sim, node_t *self)
     sim_pass (sim, sim->now_us + (uint64_t) self->settings.timeout_ms * 1000 + 2000000, false);
     for (size_t i = 0; i < ROLES_COUNT && self->up && !sim->failed; i++) {
         actor_t *actor = &self->actors[s_roles[i]->id];
-        if (actor->core && actor->role->busy && actor->role->busy (actor->core))
+        /* Operators may still ask for `status`. A real actor exits between two such requests. */
+        for (unsigned k = 0; k < 100 && s_is_busy (actor); k++)
+            sim_pass (sim, sim->now_us + 10000, false);
+        if (s_is_busy (actor))
             sim_fail (sim, "answered", "node%zu %s still owes an answer long after it was stopped",
                       self->index + 1, role_name (s_roles[i]->id));
     }

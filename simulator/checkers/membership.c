@@ -202,6 +202,15 @@ static uint64_t *s_claim (const sim_t *sim)
     return target;
 }
 
+/*  A lone node (core/machines.h) may get a second slot. It keeps that until its region has a node
+ *  for each replica. */
+static bool s_may_keep_slot (const sim_t *sim, const node_t *shard)
+{
+    uint32_t nodes = membership_near (sim, shard);
+    return shard->settings.shards > 1 && (nodes == 1 || !one_machine_is_strict (sim)) &&
+           nodes < membership_replicas (sim);
+}
+
 /*  Whether the partition has the owners that the claim gives it, as many as there can be. */
 static bool s_is_shared (const sim_t *sim, size_t partition, const uint64_t *target)
 {
@@ -214,6 +223,9 @@ static bool s_is_shared (const sim_t *sim, size_t partition, const uint64_t *tar
     int count = __builtin_popcount (owners);
     if (sim->plan.plot == PLOT_RESIZE && count <= 3 && count <= membership_replicas (sim))
         owners &= claimed;
+    for (size_t i = 0; sim->plan.sharded && i < sim->plan.nodes_count; i++)
+        if (s_may_keep_slot (sim, &sim->nodes[i]))
+            owners &= claimed | ~(1u << i);
     return owners == claimed && (uint32_t) __builtin_popcount (owners) == s_count_owners (sim);
 }
 

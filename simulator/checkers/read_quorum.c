@@ -6,6 +6,7 @@
 #include "simulator/names.h"
 #include "slot_table.h"
 #include "inventory.h"
+#include "one_machine.h"
 #include "ttl.h"
 
 static uint32_t s_partition (const sim_t *sim, bytes_t key)
@@ -76,7 +77,9 @@ bool read_quorum_meets (const sim_t *sim, locality_t read, locality_t write)
 
 bool read_quorum_overlaps (const sim_t *sim, const call_t *read, const past_write_t *write)
 {
-    uint32_t nodes = sim->plan.nodes_count - sim->plan.shards_count, n = sim->plan.settings.n;
+    /* A node that was lone may own several slots of a partition. */
+    uint32_t coshards = one_machine_is_strict (sim) ? sim->plan.shards_count : 0;
+    uint32_t nodes = sim->plan.nodes_count - coshards, n = sim->plan.settings.n;
     if (s_is_stranded (sim, write, read->sent_us))
         return false;
     if (sim->plan.first_n > 0)

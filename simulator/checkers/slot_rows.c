@@ -176,12 +176,22 @@ static bool s_leaps (const node_t *writer, const slot_t *before, const slot_t *r
            (row->phase == SLOT_REBUILD || row->copied);
 }
 
+/*  Whether a removed node has forced `before`, and the writer forces `row` without knowing it. */
+static bool s_is_rival (sim_t *sim, const slot_t *known, const slot_t *before, const slot_t *row)
+{
+    const row_version_t *entry = s_find (sim, sim->observed.cluster, before);
+    return known->force < before->force && before->force == row->force && entry != NULL &&
+           entry->writer < SIM_NODES && sim->nodes[entry->writer].standing == STANDING_REMOVED;
+}
+
 /*  Checks the writer of a new row. */
 static void s_check_writer (sim_t *sim, const node_t *writer, uint64_t cluster,
                             const slot_t *before, const slot_t *row)
 {
     if (!sim->observed.founded || cluster != sim->observed.cluster || !before)
         return;
+    const slot_t *known = &writer->view.slots[slot_table_place (sim, row)];
+    before = s_is_rival (sim, known, before, row) ? known : before;
     const char *why = s_leaps (writer, before, row) ? NULL : s_objection (sim, writer, before, row);
     if (why)
         sim_fail (sim, "row-writer",
