@@ -176,7 +176,7 @@ class Nodes:
         """Leaves the current node `link` for the next healthy one, so that a backlog of large writes uses all.
 
         With a single coordinator, its disk and those of its peers would wait for each other."""
-        other = self.next(link, (), (), now)
+        other = self.next(link, [], [], now)
         if link is self._current and other in self.given and not (other.failures or self._is_far(other) or _is_shunned(other, now)):
             self._current = other
 
