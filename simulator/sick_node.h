@@ -1,8 +1,8 @@
 /*  sick_node.h - a node that is up, but much slower than the others (a gray failure).
  *
- *  A *lossy* node loses packets on all its links, also those of gateways. TCP resends them, so a
- *  loss only delays a frame and the frames behind it. A *stuttering* node stands still at a fixed
- *  period, as under a CPU quota.
+ *  A *lossy* node loses packets on all its links, also those of gateways. TCP resends them, so the
+ *  node's frames arrive late, but in order. A *stuttering* node pauses at a fixed period, as under
+ *  a CPU quota.
  *
  *  A sickness strikes all shards of the node, and outlasts restarts and faults_heal. While no node
  *  is sick, this module draws no random number.

@@ -20,7 +20,7 @@ export class Speed {
     this.#strikes = STRIKES - 1;
   }
 
-  /** Also true for some seconds afterwards, while other nodes still answer the calls of that time. @param {number} time */
+  /** Whether the node is shunned, or was so lately that calls of that time may still be in flight. @param {number} time */
   wasShunned (time) {
     return this.shunnedUntil > 0 && time < this.shunnedUntil + STRIKE_MS;
   }

@@ -26,7 +26,7 @@ typedef struct {
 } outlier_t;
 
 bool outlier_is_shunned (const outlier_t *self, uint64_t now_ms);
-/*  Also true for some seconds afterwards, while other nodes still answer the calls of that time. */
+/*  Whether the node is shunned, or was so lately that calls of that time may still be in flight. */
 bool outlier_was_shunned (const outlier_t *self, uint64_t now_ms);
 void outlier_shun (outlier_t *self, uint64_t now_ms);
 /*  Ends the shunning, and clears the strikes. */

@@ -24,7 +24,7 @@ class Speed:
         self.strikes = STRIKES - 1
 
     def was_shunned(self, now: float) -> bool:
-        """Also true for some seconds afterwards, while other nodes still answer the calls of that time."""
+        """Whether the node is shunned, or was so lately that calls of that time may still be in flight."""
         return self.shunned_until > 0 and now < self.shunned_until + STRIKE_MS
 
     def take(self, others: Sequence[Speed], group: int, took: int, now: int) -> bool:
