@@ -1,4 +1,4 @@
-"""peak_load.py - the clients of peak.py and shards.py: native requests, and the shop's mix through Redis gateways.
+"""peak_load.py - the clients of peak.py, shards.py and the torture: native requests, and the shop's mix by Redis.
 
 In an open loop, requests arrive at random and at a set rate, whether or not earlier ones were answered. A latency
 counts from the scheduled start, so neither a slow cluster nor a late client hides any of it.
@@ -136,15 +136,19 @@ class Native(Clients):
         super().__init__()
         self.context = zmq.Context()
         self.poller = zmq.Poller()
-        self.nodes = [self.context.socket(zmq.DEALER) for _ in endpoints]
+        self.nodes = [self.connect(endpoint) for endpoint in endpoints]
         self.monitors = {node.get_monitor_socket(zmq.EVENT_DISCONNECTED): node for node in self.nodes}
         self.sent: dict[int, tuple[object, bytes]] = {}  # to which node, and what
         self.stored = [0]
-        for (monitor, node), endpoint in zip(self.monitors.items(), endpoints):
+        for monitor, node in self.monitors.items():
             node.set_hwm(0)
-            node.connect(endpoint)
             self.poller.register(node, zmq.POLLIN)
             self.poller.register(monitor, zmq.POLLIN)
+
+    def connect(self, endpoint: str) -> "zmq.Socket[bytes]":
+        node = self.context.socket(zmq.DEALER)
+        node.connect(endpoint)
+        return node
 
     def request(self, number: int) -> dict[str, object]:
         return ({"op": "get", "key": b"%016d" % random.choice(self.stored)} if number % 2 else

@@ -3,6 +3,7 @@
 EXTRA_DIST += \
 	%D%/README.md \
 	%D%/backup.py \
+	%D%/burst.py \
 	%D%/checker.py \
 	%D%/claims.py \
 	%D%/clients.py \

@@ -12,35 +12,23 @@ import collections
 import contextlib
 import itertools
 import os
-import resource
 import signal
 import socket
 import statistics
-import time
 
-import zmq.asyncio
-
+import burst
 import clients
 import harness
 from checker import Finding
-from cluster import connect
 from faults import Fault
 from real_redis import encode
 
 PIPELINES, PIPELINE_COMMANDS = 8, 400
-CLIENT_SECONDS = 2  # then a client of the burst hangs up
-MEASURE_SECONDS = 3
-BURST_FACTOR, LIGHT_FACTOR = 3, 0.1  # of the capacity
-MIN_BURST_RATE = 400  # a second; on a busy machine the measured capacity may be far too low
-BURST_SECONDS, RECOVERY_SECONDS, LIGHT_SECONDS = 6, 5, 3
 MIN_GOODPUT = 0.3  # of the capacity, which other rounds on the machine change from second to second
 MIN_SERVED = 0.9  # of the light load before a burst, and of that share after it
 ABANDONED_WRITES = 8  # for each gateway
 PAUSE_SECONDS = clients.CALL_MS / 1000 + 1.5  # beyond each gateway's time-out
-
-
-def increment(number, field):
-    return encode(("HINCRBY", "peak/%d" % (number % (PIPELINES * PIPELINE_COMMANDS)), field, 1))
+LATE_WRITE_SECONDS = 2  # for a gateway to send what it has found after its pause
 
 
 class SlowDisks(Fault):
@@ -57,7 +45,7 @@ class SlowDisks(Fault):
     async def pipeline(self, turn):
         reader, writer = await asyncio.open_connection(*self.rig.redis[turn % len(self.rig.redis)].address)
         with contextlib.closing(writer):
-            writer.writelines(increment(turn + PIPELINES * number, "batch") for number in range(PIPELINE_COMMANDS))
+            writer.writelines(encode(("HINCRBY", "peak/%d" % (turn + PIPELINES * number), "batch", 1)) for number in range(PIPELINE_COMMANDS))
             return [await reader.readline() for _ in range(PIPELINE_COMMANDS)]
 
     async def batch(self):
@@ -77,131 +65,38 @@ class SlowDisks(Fault):
             os.unlink(node.order)
 
 
-class Load:
-    """A subclass has `visit`, which tells whether one request was served in time, and `close`."""
-    measuring_clients = 32
-
-    async def capacity(self):
-        began = time.monotonic()
-
-        async def client():
-            served = 0
-            while time.monotonic() < began + MEASURE_SECONDS:
-                served += await self.visit()
-            return served
-        return sum(await asyncio.gather(*(client() for _ in range(self.measuring_clients)))) / (time.monotonic() - began)
-
-    async def arrive(self, rate, seconds):
-        """An open loop: no visitor waits for an earlier one. Returns the visits, which may still run."""
-        began, visits = time.monotonic(), []
-        while (passed := time.monotonic() - began) < seconds:
-            visits += [asyncio.create_task(self.visit()) for _ in range(len(visits), 1 + int(passed * rate))]
-            await asyncio.sleep(0.005)
-        return visits
-
-
-class Visitors(Load):
-    """Each has a connection to a Redis gateway to itself, and sends one increment."""
-
-    def __init__(self, rig, gateways=None):
-        self.idle = [(one.address, []) for one in gateways or rig.redis]
-        self.numbers = itertools.count()
-
-    async def ask(self, number, request, seconds):
-        """The reply, which has one line; or nothing."""
-        address, idle = self.idle[number % len(self.idle)]
-        line, reply = idle.pop() if idle else None, b""
-
-        async def exchange():
-            nonlocal line
-            line = line or await asyncio.open_connection(*address)
-            line[1].write(request)
-            return await line[0].readline()
-        with contextlib.suppress(OSError, asyncio.TimeoutError):
-            reply = await asyncio.wait_for(exchange(), seconds)
-        if reply:
-            idle.append(line)
-        elif line:
-            line[1].close()
-        return reply
-
-    async def visit(self):
-        number = next(self.numbers)
-        return (await self.ask(number, increment(number, "burst"), CLIENT_SECONDS)).startswith(b":")
-
-    def close(self):
-        for _, idle in self.idle:
-            for _, writer in idle:
-                writer.close()
-
-
-class Callers(Load):
-    """Puts of new keys, each followed by a get, through one DEALER for each node. None is sent again."""
-    measuring_clients = 256  # Fewer would only wait for flushes.
-
-    def __init__(self, rig):
-        self.clients = [rig.stack.enter_context(contextlib.closing(connect(node))) for node in rig.members]
-        self.sockets = [zmq.asyncio.Socket.from_socket(one.socket) for one in self.clients]
-        self.readers = [asyncio.create_task(self.read(one)) for one in self.sockets]
-        self.numbers, self.waiting = itertools.count(), {}
-
-    async def read(self, source):
-        while True:
-            reply = harness.unpack((await source.recv_multipart())[-1])
-            if not (waiter := self.waiting.pop(reply["id"])).done():
-                waiter.set_result(reply["status"])
-
-    async def visit(self):
-        number = next(self.numbers)
-        request = {"op": "get"} if number % 2 else {"op": "put", "value": b"x"}
-        request.update(id=number, key=b"peak/plain/%d" % (number // 2), timeout=1000 * CLIENT_SECONDS)
-        self.waiting[number] = waiter = asyncio.get_running_loop().create_future()
-        with contextlib.suppress(zmq.Again, asyncio.TimeoutError):
-            await self.sockets[number % len(self.sockets)].send_multipart([b"", harness.pack(request)], zmq.DONTWAIT)
-            return await asyncio.wait_for(waiter, CLIENT_SECONDS) in harness.FINE
-        return False
-
-    def close(self):
-        for reader in self.readers:
-            reader.cancel()
-        # Only the client may close its socket, once the loop has ended. A second close by the shadow would hit a newer socket.
-        for one in self.clients:
-            one.socket.disconnect(one.endpoint)
+def judge_burst(figures):
+    """Returns the broken promises, or None if the machine was too busy for the light load or for the clients."""
+    before, after = statistics.fmean(figures.before), statistics.fmean(figures.after)
+    if before < MIN_SERVED or figures.lag > burst.MAX_LAG_SECONDS:
+        return None
+    return ["collapses"] * (figures.goodput < MIN_GOODPUT * figures.capacity) + ["outlasts"] * (after < MIN_SERVED * before)
 
 
 class Burst(SlowDisks):
-    name, load = "burst", Visitors
+    name = "burst"
     judged = False
 
-    async def phases(self):
-        """The capacity, and the outcomes before the burst, in its second half, and after the time to recover."""
-        with contextlib.closing(self.load(self.rig)) as visitors:
-            capacity = await visitors.capacity()
-            light = LIGHT_FACTOR * capacity, LIGHT_SECONDS
-            burst = max(BURST_FACTOR * capacity, MIN_BURST_RATE), BURST_SECONDS / 2
-            visits = [await visitors.arrive(*phase) for phase in (light, burst, burst, (light[0], RECOVERY_SECONDS), light)]
-            before, _, during, _, after = [await asyncio.gather(*one) for one in visits]
-        return capacity, before, during, after
+    def measure(self):
+        return burst.measure(burst.Increments, [one.address for one in self.rig.redis])
 
     def check(self):
-        resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
-        capacity, before, during, after = asyncio.run(self.phases())
-        goodput = sum(during) / (BURST_SECONDS / 2)
-        text = "capacity %d/s; served: %d of %d before the burst, %d/s in its second half, %d of %d from %d s after it" % (
-            capacity, sum(before), len(before), goodput, sum(after), len(after), RECOVERY_SECONDS)
-        self.rig.history.tell(text)
-        self.judged = statistics.fmean(before) >= MIN_SERVED  # or the machine is too busy for the light load
-        if self.judged and goodput < MIN_GOODPUT * capacity:
-            self.rig.findings.append(Finding(self.name + "-collapses", text))
-        if self.judged and statistics.fmean(after) < MIN_SERVED * statistics.fmean(before):
-            self.rig.findings.append(Finding(self.name + "-outlasts", text))
+        figures = self.measure()
+        self.rig.history.tell(str(figures))
+        broken = judge_burst(figures)
+        self.judged = broken is not None
+        self.rig.findings += [Finding("%s-%s" % (self.name, one), str(figures)) for one in broken or ()]
 
     def struck(self):
         return self.evidence and self.judged
 
 
 class PlainBurst(Burst):
-    name, load = "plain-burst", Callers
+    name = "plain-burst"
+
+    def measure(self):
+        return burst.measure(burst.GetsAndPuts, {node.client_endpoint: getattr(node, "client_class", harness.Client)
+                                                 for node in self.rig.members})
 
 
 class PausedGateway(Fault):
@@ -233,7 +128,7 @@ class PausedGateway(Fault):
             confirmed = [key for key in self.lines if other.pipeline([("SET", key, "new")]) == [("+", b"OK")]]
             self.evidence = bool(confirmed)
             self.end()
-            self.rig.go_on(CLIENT_SECONDS)
+            self.rig.go_on(LATE_WRITE_SECONDS)
             replaced = [key for key in confirmed if other.pipeline([("GET", key)]) == [("$", b"old")]]
         for gateway, times in collections.Counter(self.lines[key][0] for key in replaced).items():
             self.rig.findings.append(Finding("late-write-" + gateway.words[0], "%s has replaced %d of %d confirmed values" % (

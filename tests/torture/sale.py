@@ -7,8 +7,10 @@ Hundreds of commands are open at once, which is too much for the search of one_o
 """
 import asyncio
 import contextlib
+import itertools
 import math
 import re
+import time
 
 import clients
 import outages
@@ -45,10 +47,30 @@ def judge(buys, stock, until):
         return
 
 
-class Buyers(overload.Visitors):
+class Buyers:
+    """Each has a connection to a Redis gateway to itself."""
+
     def __init__(self, rig, gateways, keys, rng):
-        super().__init__(rig, gateways)
+        self.idle, self.numbers = [(one.address, []) for one in gateways], itertools.count()
         self.rig, self.gateways, self.keys, self.rng = rig, gateways, keys, rng
+
+    async def ask(self, number, request, seconds):
+        """The reply, which has one line; or nothing."""
+        address, idle = self.idle[number % len(self.idle)]
+        line, reply = idle.pop() if idle else None, b""
+
+        async def exchange():
+            nonlocal line
+            line = line or await asyncio.open_connection(*address)
+            line[1].write(request)
+            return await line[0].readline()
+        with contextlib.suppress(OSError, asyncio.TimeoutError):
+            reply = await asyncio.wait_for(exchange(), seconds)
+        if reply:
+            idle.append(line)
+        elif line:
+            line[1].close()
+        return reply
 
     async def visit(self):
         number, history = next(self.numbers), self.rig.history
@@ -60,6 +82,19 @@ class Buyers(overload.Visitors):
         elif reply.startswith(b"-TRYAGAIN"):
             buy.outcome = REFUSED
         return buy
+
+    async def arrive(self, rate, seconds):
+        """An open loop: no buyer waits for an earlier one. Returns the visits, which may still run."""
+        began, visits = time.monotonic(), []
+        while (passed := time.monotonic() - began) < seconds:
+            visits += [asyncio.create_task(self.visit()) for _ in range(len(visits), 1 + int(passed * rate))]
+            await asyncio.sleep(0.005)
+        return visits
+
+    def close(self):
+        for _, idle in self.idle:
+            for _, writer in idle:
+                writer.close()
 
 
 class Sale(overload.SlowDisks):

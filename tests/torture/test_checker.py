@@ -2,6 +2,7 @@
 """test_checker.py - the checker on made-up histories, and the rules of the plan."""
 import unittest
 
+import burst
 import checker
 import faults
 import overload
@@ -163,6 +164,20 @@ class Plans(unittest.TestCase):
     def test_other_seeds_have_the_peaks_and_the_shards(self):
         drawn = {one for seed in range(20) for episode in plan.draw(seed, plan.SHORT_SECONDS) for one in episode.faults}
         self.assertLessEqual({*overload.ALL, visitors.OneZone, faults.KillShard, faults.Reshard}, drawn)
+
+
+class Bursts(unittest.TestCase):
+    def judge(self, **changes):
+        return overload.judge_burst(burst.Figures(1000, 900, [True] * 10, [True] * 10, lag=0.1)._replace(**changes))
+
+    def test_work_completes_in_a_burst_and_after_it(self):
+        self.assertEqual(self.judge(), [])
+        self.assertEqual(self.judge(goodput=290), ["collapses"])
+        self.assertEqual(self.judge(after=[True] * 8 + [False] * 2), ["outlasts"])
+
+    def test_a_machine_that_is_too_busy_gives_no_verdict(self):
+        self.assertIsNone(self.judge(goodput=0, lag=2))
+        self.assertIsNone(self.judge(before=[True, False]))
 
 
 if __name__ == "__main__":
