@@ -23,6 +23,8 @@ MIN_BURST_RATE = 400  # a second; on a busy machine the measured capacity may be
 MIN_LIGHT_RATE = 10
 BURST_SECONDS, RECOVERY_SECONDS, LIGHT_SECONDS = 6, 5, 3
 MAX_LAG_SECONDS = TIMEOUT_SECONDS / 2  # The time-out of a request runs from its scheduled start.
+# For each node. It reads only 32 messages ahead on a connection, and cannot refuse those that wait at the sender.
+CONNECTIONS = 32
 PRIORITY = -10  # for `nice`; other rounds must not delay the clients
 
 
@@ -54,7 +56,7 @@ class GetsAndPuts(Native):
 
     def __init__(self, nodes):
         self.client_classes = nodes
-        super().__init__(list(nodes))
+        super().__init__(list(nodes) * CONNECTIONS)
 
     def connect(self, endpoint):
         return self.client_classes[endpoint](endpoint).socket
