@@ -134,7 +134,6 @@ class Native(Clients):
 
     def __init__(self, endpoints: Sequence[str]) -> None:
         super().__init__()
-        self.context = zmq.Context()
         self.poller = zmq.Poller()
         self.nodes = [self.connect(endpoint) for endpoint in endpoints]
         self.monitors = {node.get_monitor_socket(zmq.EVENT_DISCONNECTED): node for node in self.nodes}
@@ -146,7 +145,7 @@ class Native(Clients):
             self.poller.register(monitor, zmq.POLLIN)
 
     def connect(self, endpoint: str) -> "zmq.Socket[bytes]":
-        node = self.context.socket(zmq.DEALER)
+        node: zmq.Socket[bytes] = zmq.Context.instance().socket(zmq.DEALER)
         node.connect(endpoint)
         return node
 
@@ -186,7 +185,10 @@ class Native(Clients):
         del self.sent[number]
 
     def close(self) -> None:
-        self.context.destroy(linger=0)
+        for monitor, node in self.monitors.items():
+            node.disable_monitor()
+            monitor.close(linger=0)
+            node.close(linger=0)
 
 
 def reply_end(data: bytes, start: int = 0) -> int:

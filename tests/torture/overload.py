@@ -18,7 +18,6 @@ import statistics
 
 import burst
 import clients
-import harness
 from checker import Finding
 from faults import Fault
 from real_redis import encode
@@ -95,8 +94,7 @@ class PlainBurst(Burst):
     name = "plain-burst"
 
     def measure(self):
-        return burst.measure(burst.GetsAndPuts, {node.client_endpoint: getattr(node, "client_class", harness.Client)
-                                                 for node in self.rig.members})
+        return burst.measure(burst.GetsAndPuts, {node.client_endpoint: node.client_class for node in self.rig.members})
 
 
 class PausedGateway(Fault):

@@ -54,7 +54,7 @@ class Buyers:
         self.idle, self.numbers = [(one.address, []) for one in gateways], itertools.count()
         self.rig, self.gateways, self.keys, self.rng = rig, gateways, keys, rng
 
-    async def ask(self, number, request, seconds):
+    async def ask(self, number, request):
         """The reply, which has one line; or nothing."""
         address, idle = self.idle[number % len(self.idle)]
         line, reply = idle.pop() if idle else None, b""
@@ -65,7 +65,7 @@ class Buyers:
             line[1].write(request)
             return await line[0].readline()
         with contextlib.suppress(OSError, asyncio.TimeoutError):
-            reply = await asyncio.wait_for(exchange(), seconds)
+            reply = await asyncio.wait_for(exchange(), clients.HANG_SECONDS)
         if reply:
             idle.append(line)
         elif line:
@@ -75,7 +75,7 @@ class Buyers:
     async def visit(self):
         number, history = next(self.numbers), self.rig.history
         buy = Command(self.rng.choice(self.keys), ("DECR",), self.gateways[number % len(self.gateways)].name, history.now())
-        reply = await self.ask(number, encode(("DECR", buy.key)), clients.HANG_SECONDS)
+        reply = await self.ask(number, encode(("DECR", buy.key)))
         buy.ended = history.now()
         if reply.startswith(b":"):
             buy.outcome, buy.reply = DONE, int(reply[1:])
@@ -83,11 +83,11 @@ class Buyers:
             buy.outcome = REFUSED
         return buy
 
-    async def arrive(self, rate, seconds):
+    async def arrive(self):
         """An open loop: no buyer waits for an earlier one. Returns the visits, which may still run."""
         began, visits = time.monotonic(), []
-        while (passed := time.monotonic() - began) < seconds:
-            visits += [asyncio.create_task(self.visit()) for _ in range(len(visits), 1 + int(passed * rate))]
+        while (passed := time.monotonic() - began) < SALE_SECONDS:
+            visits += [asyncio.create_task(self.visit()) for _ in range(len(visits), 1 + int(passed * BUYERS_RATE))]
             await asyncio.sleep(0.005)
         return visits
 
@@ -125,7 +125,7 @@ class Sale(overload.SlowDisks):
 
     async def sell(self):
         with contextlib.closing(Buyers(self.rig, self.gateways, list(self.stocks), self.rng)) as buyers:
-            return await asyncio.gather(*await buyers.arrive(BUYERS_RATE, SALE_SECONDS))
+            return await asyncio.gather(*await buyers.arrive())
 
     def check(self):
         began, merges = self.rig.history.now(), self.merges()

@@ -311,6 +311,7 @@ class Node:
         self.log = os.path.join(self.folder, "stderr")
         self.process = None
         self.client = None
+        self.client_class = Client  # A secure node gets one that has a token.
         self.end = None  # how the story ended, once the folder is gone
         nodes.append(self)
         atexit.register(self.close)
@@ -371,7 +372,7 @@ class Node:
             host, port = host_port(endpoint)
             return "tcp://%s:%d" % (host, port + 4 * shard)
         return [self] + [types.SimpleNamespace(name="%s#%d" % (self.name, shard + 1), client_endpoint=shifted(self.client_endpoint, shard),
-                                               monitor=shifted(self.monitor, shard), client_class=getattr(self, "client_class", Client))
+                                               monitor=shifted(self.monitor, shard), client_class=self.client_class)
                          for shard in range(1, int(self.settings.get("node/shards", 1)))]
 
     def has_all_shards(self, status):
