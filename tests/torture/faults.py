@@ -14,7 +14,7 @@ import disk
 from clients import master_of
 from history import BREAK, FAST_CLOCK, FIRST_PAGE, KILL, STOP, WRONG_CLOCK, Mark
 from rig import PORTS
-from sharded import names_of
+from sharded import data_paths, names_of
 from users import TTL_SECONDS
 
 PAGE_BYTES = 4096
@@ -391,11 +391,11 @@ class FlippedBits(Loss):
         offset, bit = self.rng.randrange(first, last), self.rng.randrange(8)
         with open(path, "r+b") as file:
             os.pwrite(file.fileno(), bytes([os.pread(file.fileno(), 1, offset)[0] ^ 1 << bit]), offset)
-        return "%s:%d.%d" % (os.path.basename(path), offset, bit)
+        return "%s:%d.%d" % (os.path.relpath(path, self.node.data), offset, bit)
 
-    def damage(self):
-        files = sorted(glob.glob(self.node.data + "/*.db") + glob.glob(self.node.data + "/log.*"))
-        chosen = [self.node.data + "/data.db"] * 2 + self.rng.choices(files, k=2)
+    def damage(self, folder):
+        files = sorted(glob.glob(folder + "/*.db") + glob.glob(folder + "/log.*"))
+        chosen = [folder + "/data.db"] * 2 + self.rng.choices(files, k=2)
         return [self.flip(path, PAGE_BYTES, os.path.getsize(path))
                 for path in chosen if os.path.getsize(path) > PAGE_BYTES]
 
@@ -403,7 +403,8 @@ class FlippedBits(Loss):
         self.number = self.rng.choice((signal.SIGKILL, signal.SIGTERM))
         text = super().begin()
         self.rig.excused.add(self.node)
-        return "%s, and bits flip at %s" % (text, " ".join(self.damage()))
+        folder = self.rng.choice(data_paths(self.node)) if self.rig.most_shards > 1 else self.node.data
+        return "%s, and bits flip at %s" % (text, " ".join(self.damage(folder)))
 
     def struck(self):
         return self.has_logged("damaged|salvag")
@@ -412,10 +413,10 @@ class FlippedBits(Loss):
 class FirstPage(FlippedBits):
     name = "first-page"
 
-    def damage(self):
+    def damage(self, folder):
         mark = self.rig.history.mark(FIRST_PAGE)
         mark.ended = mark.began
-        return [self.flip(self.node.data + "/data.db", 0, HEADER_BYTES)]
+        return [self.flip(folder + "/data.db", 0, HEADER_BYTES)]
 
     def struck(self):
         """Each start reads this page, whether or not it tells of the damage."""

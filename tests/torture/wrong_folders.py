@@ -13,10 +13,11 @@ from cluster import ask
 from faults import Fault
 from harness import Node
 from rig import PARTITIONS, PORTS, SETTINGS
+from sharded import data_paths
 
 WATCH_SECONDS = 8
 NEWS_SECONDS = 2  # until all members know of a new process
-OTHER_PORTS = (7111, 7112, 7113, 7114)
+OTHER_PORTS = (7301, 7302, 7303, 7304)
 # Users have only the usual client port, so none writes to another cluster.
 SAME_PORTS = (7121, PORTS["peer"], PORTS["gossip"], 7124)
 
@@ -28,10 +29,13 @@ class WrongFolder(Fault):
         self.stopped: list[Node] = []
         self.doubles: list[Node] = []
         self.rig.wait_healthy()
-        self.cluster_id = self.rig.need(lambda: self.cluster_of(self.rig.members[0]), "never-healthy")
+        self.cluster_id = self.rig.need(lambda: (ask(self.rig.members[0], op="status") or {}).get("cluster_id"), "never-healthy")
 
-    def cluster_of(self, node: Node) -> str | None:
-        return (ask(node, op="status") or {}).get("cluster_id") if node.alive() else None
+    def admitted(self, double: Node) -> list[str]:
+        """The names of its shards that are in the cluster."""
+        running = {double.name, *double.shards()} if double.alive() else set()
+        return [shard.name for shard in double.members()
+                if shard.name in running and (ask(shard, op="status") or {}).get("cluster_id") == self.cluster_id]
 
     def stop(self, node: Node) -> None:
         self.rig.held.add(node)
@@ -43,7 +47,8 @@ class WrongFolder(Fault):
         self.doubles.append(Node(
             name or node.name, n=3, r=2, w=2, partitions=PARTITIONS, start=False, host=node.host,
             endpoints=["tcp://%s:%d" % (node.host.address, port) for port in ports],
-            settings={**SETTINGS, "cluster/seeds": seeds or None, "node/region": node.settings.get("node/region")}))
+            settings={**SETTINGS, "cluster/seeds": seeds or None,
+                      **{path: node.settings.get(path) for path in ("node/region", "node/zone", "node/shards")}}))
         self.doubles[-1].program = node.program
         return self.doubles[-1]
 
@@ -57,9 +62,8 @@ class WrongFolder(Fault):
             one.launch()
         self.rig.until(lambda: any(self.SAYS in one.errors() for one in self.doubles), WATCH_SECONDS)
         self.evidence = any(self.has_struck(one) for one in self.doubles)
-        for one in self.doubles:
-            if self.cluster_of(one) == self.cluster_id:
-                self.rig.findings.append(Finding("admitted-" + self.name, "%s is in the cluster" % one.name))
+        self.rig.findings += [Finding("admitted-" + self.name, name + " is in the cluster")
+                              for one in self.doubles for name in self.admitted(one)]
         for one in self.doubles:
             one.close()
         self.restart()
@@ -88,17 +92,29 @@ class ReusedAddress(WrongFolder):
 class AllOwners(WrongFolder):
     name, SAYS = "all-owners", "may have had the last copy"
 
+    def owners(self) -> list[set[str]]:
+        """The names of the shards that own each partition. A member names only those of its own region."""
+        rings = [self.rig.need(functools.partial(ask, member, op="ring"), "never-healthy") for member in self.rig.members]
+        return [{ring["nodes"][index]["name"] for ring in rings for index in ring["owners"][partition]} for partition in range(PARTITIONS)]
+
+    def choose(self) -> list[Node]:
+        """Nodes of which each shard owns a partition that no other node has. The cluster would rightly rebuild any other shard."""
+        owners = self.owners()
+        for names in self.rng.sample(owners, len(owners)):
+            nodes = [node for node in self.rig.members if any(shard.name in names for shard in node.members())]
+            shards = {shard.name for node in nodes for shard in node.members()}
+            if shards == {name for some in owners if some <= shards for name in some}:
+                return nodes
+        return self.rig.members
+
     def begin(self) -> str:
-        partition, names = self.rng.randrange(PARTITIONS), set()
-        for member in self.rig.members:  # each names the owners of its own region
-            ring = self.rig.need(functools.partial(ask, member, op="ring"), "never-healthy")
-            names |= {ring["nodes"][index]["name"] for index in ring["owners"][partition]}
-        for node in self.rig.members:
-            if node.name in names:
-                self.stop(node)
-                for path in glob.glob(self.copy(node, SAME_PORTS).data + "/log.*"):
+        nodes = self.choose()
+        for node in nodes:
+            self.stop(node)
+            for folder in data_paths(self.copy(node, SAME_PORTS)):
+                for path in glob.glob(folder + "/log.*"):
                     os.unlink(path)
-        return "%s, all owners of a partition, start on folders without logs" % ", ".join(sorted(names))
+        return "%s, with all owners of a partition, start on folders without logs" % ", ".join(node.name for node in nodes)
 
     def has_struck(self, double: Node) -> bool:
         """If all members are owners, none is left to tell of a last copy."""

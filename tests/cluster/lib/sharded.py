@@ -15,12 +15,16 @@ def names_of(node, shards):
 def shard_of(node, number):
     """What `ask` needs to reach the node's shard of that number, from 1."""
     host, port = harness.host_port(node.client_endpoint)
-    return types.SimpleNamespace(client_endpoint="tcp://%s:%d" % (host, port + 4 * (number - 1)),
-                                 client_class=getattr(node, "client_class", harness.Client))
+    return types.SimpleNamespace(client_endpoint="tcp://%s:%d" % (host, port + 4 * (number - 1)), client_class=node.client_class)
 
 
 def folders(path):
     return sorted(name for name in os.listdir(path) if name.startswith("shard-"))
+
+
+def data_paths(node):
+    """The data folder of each shard. The first contains the others."""
+    return [node.data] + [os.path.join(node.data, name) for name in folders(node.data)]
 
 
 class Sharded(Cluster):
