@@ -17,6 +17,6 @@ from .calls import CartwheelError, Field, Reply, Times
 from .client import Client
 from .nodes import Traffic
 
-__version__ = "0.10.0"
+__version__ = "0.11.0"
 __all__ = ["Add", "AsyncClient", "CartwheelError", "Change", "Client", "Delete", "Field", "Get",
            "Put", "Reply", "Times", "Traffic"]
