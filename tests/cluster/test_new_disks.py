@@ -59,9 +59,9 @@ class NewDisks(ClusterCase):
     def test_a_stale_name(self):
         self.return_under_a_stale_name(None, "the member at %s has not admitted this node yet")
 
-    @needs_last
-    def test_a_stale_name_at_a_seed_of_the_last_release(self):
-        self.return_under_a_stale_name(releases.LAST, "these seeds may have the cluster's data: %s. They run")
+    @unittest.skipUnless(releases.OLDEST, releases.NO_OLDEST)
+    def test_a_stale_name_at_a_seed_of_080(self):
+        self.return_under_a_stale_name(releases.OLDEST, "these seeds may have the cluster's data: %s. They run")
 
     def test_empty_seeds_wait_for_the_one_with_the_data(self):
         cluster = self.new_cluster(3, seeds=seeds_all, partitions=4, settings={"cluster/bootstrap": "all-seeds"})
