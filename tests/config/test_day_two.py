@@ -11,10 +11,8 @@ import unittest
 import harness
 import installed
 import releases
-from harness import wait_for
 
 MACHINES = {}
-SECONDS = 150
 SERVICES = "cartwheel-redis@shop cartwheel-backup@shop cartwheel-web@shop"
 SHOP = r"""while sleep 0.3; do
     order=order:$(date +%s%N)
@@ -29,33 +27,8 @@ def setUpModule():
     MACHINES.update(installed.boot(*("db%d" % number for number in range(1, 7)), "ops"))
 
 
-class DayTwo(installed.Operator):
-    def on(self, name, script):
-        self.machine = MACHINES[name]
-        return self.sh(script)
-
-    def wait(self, name, script, what, fits=lambda said: True):
-        """Waits until the script succeeds, and its output fits. A failure shows the last output."""
-        self.machine, last = MACHINES[name], None
-
-        def succeeds():
-            nonlocal last
-            last = self.machine.run(script)
-            return last.returncode == 0 and fits(last.stdout)
-        try:
-            wait_for(succeeds, what, SECONDS, pause=0.5)
-        except AssertionError as error:
-            self.fail("%s\n%s%s" % (error, last.stdout[:3000], self.journal()))
-
-    def wait_page(self, path, what, fits):
-        self.wait("ops", r"exec 3<>/dev/tcp/127.0.0.1/7180; printf 'GET %s HTTP/1.0\r\nHost: localhost\r\n\r\n' >&3; cat <&3" % path, what, fits)
-
-    def catch_up(self):
-        """Waits until the backup has all writes so far. Returns a time after that round."""
-        now = float(self.on("ops", "date +%s.%N"))
-        self.wait("ops", "grep ^cartwheel_backup_complete /var/lib/cartwheel-backup/shop.prom", "a whole round of the backup",
-                  lambda said: float(said.split()[-1]) > now + 1)
-        return self.on("ops", "date -u -d '1 second' +%FT%T.%3NZ")
+class DayTwo(installed.ShopOperator):
+    machines = MACHINES
 
     def restart_all(self, *nodes):
         """The services start while the nodes are down, as after a power cut."""
@@ -89,7 +62,7 @@ class DayTwo(installed.Operator):
     def test_the_page(self):
         page = re.sub(r"apt-get install --allow-downgrades \S+", installed.INSTALL + "/root/old.deb", installed.read("day-two.md"))
         page = re.sub(r"apt-get install \./\S+", installed.INSTALL + "/root/package.deb", page)
-        sections = {text.split("\n")[0]: re.findall(r"(?ms)^```console\n.*?^```$", text) for text in page.split("\n## ")[1:]}
+        sections = installed.sections(page)
         last = "db4", "db5", "db6"
 
         def follow(*blocks):

@@ -10,11 +10,13 @@ from pathlib import Path
 import harness
 import machine
 import network
+from harness import wait_for
 from pages import pattern
 from releases import BUILD
 from sources import SOURCE
 
 INSTALL = "dpkg --force-unsafe-io --install "
+SECONDS = 150
 
 
 def boot(*names):
@@ -37,6 +39,11 @@ def boot(*names):
 
 def read(name):
     return Path(SOURCE, "docs/operate", name).read_text().replace("10.0.0.", "10.77.0.")
+
+
+def sections(page):
+    """Returns the page's blocks of commands, by the title of their section."""
+    return {text.split("\n")[0]: re.findall(r"(?ms)^```console\n.*?^```$", text) for text in page.split("\n## ")[1:]}
 
 
 class Operator(harness.Case):
@@ -63,3 +70,34 @@ class Operator(harness.Case):
                     self.secret = re.search(r"(?m)^cws1_\S+", said)[0]
                 if printed.startswith("cwu"):
                     self.tokens = re.findall(r"(?m)^cwu1_\S+", said)
+
+
+class ShopOperator(Operator):
+    """Works on `self.machines`, by their names. They run the shop of production.md."""
+
+    def on(self, name, script):
+        self.machine = self.machines[name]
+        return self.sh(script)
+
+    def wait(self, name, script, what, fits=lambda said: True):
+        """Waits until the script succeeds, and its output fits. A failure shows the last output."""
+        self.machine, last = self.machines[name], None
+
+        def succeeds():
+            nonlocal last
+            last = self.machine.run(script)
+            return last.returncode == 0 and fits(last.stdout)
+        try:
+            wait_for(succeeds, what, SECONDS, pause=0.5)
+        except AssertionError as error:
+            self.fail("%s\n%s%s" % (error, last.stdout[:3000], self.journal()))
+
+    def wait_page(self, path, what, fits):
+        self.wait("ops", r"exec 3<>/dev/tcp/127.0.0.1/7180; printf 'GET %s HTTP/1.0\r\nHost: localhost\r\n\r\n' >&3; cat <&3" % path, what, fits)
+
+    def catch_up(self):
+        """Waits until the backup has all writes so far. Returns a time after that round."""
+        now = float(self.on("ops", "date +%s.%N"))
+        self.wait("ops", "grep ^cartwheel_backup_complete /var/lib/cartwheel-backup/shop.prom", "a whole round of the backup",
+                  lambda said: float(said.split()[-1]) > now + 1)
+        return self.on("ops", "date -u -d '1 second' +%FT%T.%3NZ")

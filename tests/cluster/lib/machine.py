@@ -116,7 +116,6 @@ class Machine:
         try:
             _make_root(self.root, _packages("systemd, " + _output("dpkg-deb", "--field", package, "Depends")))
             shutil.copy(package, self.root / "root/package.deb")
-            self.cgroup.mkdir()
             self.boot()
         except BaseException:
             self.close()
@@ -128,6 +127,7 @@ class Machine:
             if self.host:
                 self.host.enter()
         log = self.folder / "log"
+        self.cgroup.mkdir()
         with open(self.folder / "info", "w+") as info, open(log, "w") as output:
             self.process = subprocess.Popen([
                 "bwrap", "--as-pid-1", "--die-with-parent", "--new-session", "--info-fd", str(info.fileno()),
@@ -159,8 +159,8 @@ class Machine:
                               env=ENVIRONMENT, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
                               timeout=SECONDS)
 
-    def close(self):
-        """A power cut: all processes of the namespace end with its first one."""
+    def lose_power(self):
+        """All processes of the namespace end with its first one. `boot` starts the machine again."""
         if self.process is not None and self.process.poll() is None:
             os.kill(self.pid or self.process.pid, signal.SIGKILL)
             self.process.wait()
@@ -168,5 +168,8 @@ class Machine:
             wait_for(lambda: "populated 0" in (self.cgroup / "cgroup.events").read_text(), "the machine's processes to end", SECONDS)
             for folder, _, _ in os.walk(self.cgroup, topdown=False):
                 os.rmdir(folder)
+
+    def close(self):
+        self.lose_power()
         if self.folder.exists():
             shutil.rmtree(self.folder)
