@@ -4,6 +4,7 @@
 #include <glob.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <unistd.h>
@@ -12,6 +13,7 @@
 #include "core/release.h"
 #include "messages/limits.h"
 #include "messages/secret_text.h"
+#include "service_log.h"
 #include "tools/common/print.h"
 
 const command_group_t command_groups[] = {
@@ -58,11 +60,11 @@ void command_say (const char *format, ...)
     va_start (arguments, format);
     vsnprintf (text, sizeof text, format, arguments);
     va_end (arguments);
-    flockfile (stderr); /* A service's monitor may speak at the same time. */
-    fputs ("cartwheel: ", stderr);
-    print_escaped (stderr, bytes_text (secret_text_hide (text)), false);
-    fputc ('\n', stderr);
-    funlockfile (stderr);
+    char *escaped = print_text (bytes_text (secret_text_hide (text)), false);
+    char *line = print_format ("cartwheel: %s\n", escaped);
+    service_log_write (line);
+    free (line);
+    free (escaped);
 }
 
 bool command_agrees (const char *question)

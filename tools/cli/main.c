@@ -12,6 +12,7 @@
 #include "connect.h"
 #include "help.h"
 #include "key.h"
+#include "service_log.h"
 #include "client/call.h"
 #include "messages/credentials.h"
 #include "tools/common/descriptors.h"
@@ -160,5 +161,6 @@ int main (int argc, char *argv[])
     bool parsed = options_parse (&options, argc - 1, argv + 1) == 0;
     command_exit_t result = parsed ? s_dispatch (&options) : COMMAND_USAGE;
     options_clear (&options);
+    service_log_flush ();
     return (int) result;
 }

@@ -17,6 +17,7 @@
 #include "tools/backup/shared/prefix_list.h"
 #include "messages/memory.h"
 #include "tools/cli/interrupt.h"
+#include "tools/cli/service_log.h"
 #include "tools/cli/cluster_monitor.h"
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
@@ -395,6 +396,7 @@ static command_exit_t s_follow (const options_t *options, cluster_monitor_t *mon
 
 command_exit_t follow_export_run (const options_t *options)
 {
+    service_log_start ();
     cluster_monitor_t *monitor = s_new_monitor (options);
     command_exit_t result = COMMAND_DONE;
     for (bool moved = true; moved && result == COMMAND_DONE;)

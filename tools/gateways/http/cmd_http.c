@@ -4,10 +4,12 @@
 #include "tools/cli/command.h"
 #include "gateway.h"
 #include "tools/cli/interrupt.h"
+#include "tools/cli/service_log.h"
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     (void) client;
+    service_log_start ();
     const char *listen = options_text (options, "--listen");
     int signals = interrupt_open_for_server (); /* before there are other threads */
     gateway_t gateway;

@@ -13,6 +13,7 @@
 #include "tools/gateways/redis/sentinel/sentinel.h"
 #include "tools/gateways/redis/sentinel/sentinel_group.h"
 #include "tools/cli/interrupt.h"
+#include "tools/cli/service_log.h"
 #include "tools/gateways/shared/auth.h"
 #include "tools/gateways/shared/gateway_monitor.h"
 
@@ -453,6 +454,7 @@ static void s_end (redis_server_t *self)
 
 command_exit_t redis_server_run (const options_t *options)
 {
+    service_log_start ();
     int signals = interrupt_open_for_server (); /* before there are other threads */
     redis_server_t *self = memory_new (1, sizeof *self);
     command_exit_t result = s_begin (self, options);

@@ -10,6 +10,7 @@
 
 #include "tools/cli/command.h"
 #include "tools/cli/interrupt.h"
+#include "tools/cli/service_log.h"
 #include "tools/cli/cluster_monitor.h"
 #include "tools/common/print.h"
 #include "server.h"
@@ -47,6 +48,7 @@ static void s_serve (server_t *server, poller_t *poller, event_feed_t *events,
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     (void) client;
+    service_log_start ();
     const char *listen = options_text (options, "--listen");
     const char *monitor = options_text (options, "--monitor");
     monitor = monitor ? monitor : getenv ("CARTWHEEL_MONITOR");
