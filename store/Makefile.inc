@@ -3,6 +3,7 @@
 libstore_a_SOURCES = \
 	%D%/file_limit.c %D%/file_limit.h \
 	%D%/folder.c %D%/folder.h %D%/folder_lock.c \
+	%D%/folder_pin.c %D%/folder_pin.h \
 	%D%/host_limits.c %D%/host_limits.h \
 	%D%/hot_records.c %D%/hot_records.h \
 	%D%/identity_row.c %D%/identity_row.h \

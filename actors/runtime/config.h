@@ -16,6 +16,7 @@
 #include "core/settings.h"
 #include "messages/credentials.h"
 #include "scheduling.h"
+#include "store/folder_pin.h"
 
 typedef enum { ENGINE_BDB, ENGINE_MEMORY } engine_t;
 
@@ -31,7 +32,8 @@ typedef struct {
     address_set_t addresses;              /* of --all-addresses; set by the program */
 
     /* Paths: absolute, or relative to the current folder; they need not exist. */
-    char data[LIMIT_PATH_BYTES + 1]; /* node/data */
+    char data[LIMIT_PATH_BYTES + 1]; /* node/data, or its pinned path */
+    folder_pin_t pin;                /* set by node_pin_folder */
 
     scheduling_mode_t scheduling;
     engine_t engine;

@@ -32,6 +32,7 @@ void log_init (log_t *self, const char *node, level_t level)
 {
     snprintf (self->node, sizeof self->node, "%s", node);
     self->level = level;
+    self->pin = NULL;
     self->fd = STDERR_FILENO;
     self->dropped = 0;
     pthread_mutex_init (&self->lock, NULL);
@@ -56,6 +57,15 @@ static void s_quote (char *to, const char *text, size_t most)
     *to = '\0';
 }
 
+/*  Returns the text with the name of the data folder. `copy` (LIMIT_SENTENCE_BYTES) may hold it. */
+static const char *s_reveal (const log_t *self, const char *text, char *copy)
+{
+    if (!self->pin || !strstr (text, self->pin->path))
+        return text;
+    snprintf (copy, LIMIT_SENTENCE_BYTES, "%s", text);
+    return folder_pin_reveal (self->pin, copy);
+}
+
 static bool s_put_line (const log_t *self, const char *who, level_t level, const char *text)
 {
     uint64_t wall_ms = host_wall_ms ();
@@ -66,7 +76,7 @@ static bool s_put_line (const log_t *self, const char *who, level_t level, const
     strftime (stamp, sizeof stamp, "%Y-%m-%dT%H:%M:%S", &date);
     char node[2 * LIMIT_NAME_BYTES + 3], message[2 * LIMIT_SENTENCE_BYTES + 3];
     s_quote (node, self->node, LIMIT_NAME_BYTES);
-    s_quote (message, text, LIMIT_SENTENCE_BYTES);
+    s_quote (message, s_reveal (self, text, (char[LIMIT_SENTENCE_BYTES]){0}), LIMIT_SENTENCE_BYTES);
     char line[sizeof node + sizeof message + 128];
     snprintf (line, sizeof line, "time=%s.%03uZ level=%s node=%s thread=%s message=%s\n", stamp,
               (unsigned) (wall_ms % 1000), level_name (level), node, who,
@@ -107,6 +117,8 @@ bytes_t log_event (const log_t *self, level_t level, const char *text)
 {
     if (level > LEVEL_NOTICE || !s_is_enabled (self, level))
         return bytes_view (NULL, 0);
+    char copy[LIMIT_SENTENCE_BYTES];
+    text = s_reveal (self, text, copy);
     size_t size = strlen (text);
     log_event_t event = {.has = 0};
     GIVE (log_event, &event, node, bytes_text (self->node));

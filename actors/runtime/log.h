@@ -14,13 +14,15 @@
 #include <pthread.h>
 
 #include "core/effects.h"
+#include "store/folder_pin.h"
 
 typedef struct {
     char node[LIMIT_NAME_BYTES + 1];
-    level_t level;         /* less urgent lines are not written */
-    int fd;                /* standard error, but for tests */
-    pthread_mutex_t lock;  /* held from the poll for room until the write */
-    unsigned long dropped; /* lines, since the last one that was written */
+    level_t level;           /* less urgent lines are not written */
+    const folder_pin_t *pin; /* Lines get its name in place of its path. It begins as NULL. */
+    int fd;                  /* standard error, but for tests */
+    pthread_mutex_t lock;    /* held from the poll for room until the write */
+    unsigned long dropped;   /* lines, since the last one that was written */
 } log_t;
 
 void log_init (log_t *self, const char *node, level_t level);

@@ -75,17 +75,50 @@ static listen_t s_listen (node_t *self, listen_id_t id)
 
 /* ---- the data folder ---- */
 
+static int s_cannot_create (const config_t *config, char *why)
+{
+    snprintf (why, LIMIT_SENTENCE_BYTES,
+              "node/data: cannot create %.512s: %s; choose a folder that this user can write to",
+              config->data, strerror (errno));
+    return -1;
+}
+
+int node_pin_folder (config_t *config, bool create, char *why)
+{
+    if ((create && host_make_folder (config->data) != 0) ||
+        folder_pin_open (&config->pin, config->data) != 0)
+        return s_cannot_create (config, why);
+    memcpy (config->data, config->pin.path, sizeof config->pin.path);
+    return 0;
+}
+
+bool node_explain_end (const config_t *config, char *why)
+{
+    char fate[LIMIT_SENTENCE_BYTES];
+    folder_place_t place = folder_pin_check (&config->pin, fate);
+    if (place == FOLDER_IN_PLACE || config->engine == ENGINE_MEMORY) {
+        folder_pin_reveal (&config->pin, why);
+        return false;
+    }
+    snprintf (
+        why, LIMIT_SENTENCE_BYTES,
+        "the folder `%.300s` was deleted, moved or replaced while the node ran: it %.320s; %s",
+        config->pin.name, fate,
+        place == FOLDER_DELETED
+            ? "restore a backup, and start again; if other nodes have copies, they fill an "
+              "empty folder"
+            : "that folder has all writes that this node has taken, and the node has changed "
+              "no other; to get those writes, see \"A folder was mounted over or moved\" in "
+              "recovery.md");
+    return true;
+}
+
 /*  Takes it for this process. 0, or -1 with a sentence. */
 static int s_take_folder (node_t *self, char *why)
 {
     const config_t *config = self->config;
-    if (host_make_folder (config->data) != 0) {
-        snprintf (
-            why, LIMIT_SENTENCE_BYTES,
-            "node/data: cannot create %.512s: %s; choose a folder that this user can write to",
-            config->data, strerror (errno));
-        return -1;
-    }
+    if (host_make_folder (config->data) != 0)
+        return s_cannot_create (config, why);
     if (config->engine == ENGINE_MEMORY)
         return 0;
     self->lock = folder_lock (config->data, why);
@@ -117,6 +150,8 @@ static int s_open_store (node_t *self, char *why)
         .argument = &report,
     };
     self->store = bdb_open (&options, why);
+    if (self->store)
+        bdb_watch (self->store, &config->pin);
     self->port_used |= report.socket != NULL;
     recovery_report_end (&report);
     self->recovery_us = options.recovery_us;
@@ -130,6 +165,11 @@ static void s_warn_of_files (node_t *self)
     char warning[LIMIT_SENTENCE_BYTES];
     if (copy_on_write_warning (config->data, warning))
         node_log (self, LEVEL_WARNING, "%s", warning);
+    if (copy_on_write_is_overlay (config->data))
+        node_log (self, LEVEL_WARNING,
+                  "%.512s is on overlayfs, where this node may miss a write that its disk rejects, "
+                  "and then serve old values; put node/data on a volume",
+                  config->data);
     int file = folder_open (config->data, bdb_file_name (STORE_DATA), O_RDONLY);
     uint32_t page_bytes = file < 0 ? 0 : page_size_of (file); /* fixed when the folder was made */
     if (file >= 0)
@@ -288,6 +328,7 @@ node_t *node_new (const config_t *config, const char *version, char *why)
     self->limits.input = config->input;
     self->resolver = resolver_new ();
     log_init (&self->log, config->settings.name, config->level);
+    self->log.pin = &config->pin;
     bool good = s_take_folder (self, why) == 0;
     if (good) {
         self->security = security_new (config, &self->log, why);
@@ -433,6 +474,7 @@ int node_salvage (const config_t *config, char *why)
     log_t log;
     struct stat status;
     log_init (&log, config->settings.name, config->level);
+    log.pin = &config->pin;
     if (stat (config->data, &status) == 0 && status.st_uid != geteuid () && geteuid () == 0) {
         snprintf (why, LIMIT_SENTENCE_BYTES,
                   "the node would be unable to use files that root writes; run this as the owner "

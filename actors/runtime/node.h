@@ -11,6 +11,13 @@
 
 typedef struct node node_t;
 
+/*  Pins the data folder (folder_pin.h) for the life of the process, and puts the pin's path into
+ *  `config->data`. With `create`, a missing folder is created. 0, or -1 with a sentence in `why`. */
+int node_pin_folder (config_t *config, bool create, char *why);
+/*  Prepares the last sentence of a node for the operator. If the folder has left its place, that is
+ *  the cause of all else: the function then replaces the sentence, and returns true. */
+bool node_explain_end (const config_t *config, char *why);
+
 /*  Opens the store and starts all roles; the node serves when this returns. A damaged store is
  *  replaced as below. `config` and `version` (of the program) stay the caller's and must outlive
  *  the node. After a failure the result is NULL, and nothing is left running. `why`

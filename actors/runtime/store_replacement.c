@@ -239,6 +239,10 @@ static int s_salvage (salvage_work_t *self, bool accept_loss, char *why)
         s_rescue_security (self);
         result = s_write_store (self, why);
     }
+    char fate[LIMIT_SENTENCE_BYTES]; /* After a mount, overlay_read has missed pages. */
+    if (result == 0 && folder_pin_check (&config->pin, fate) != FOLDER_IN_PLACE)
+        result = s_refuse (why, "the folder `%.300s` %.400s, so its salvage was given up",
+                           config->data, fate);
     if (result == 0 && self->others &&
         former_members_write (config->data, self->copy.from, &config->settings,
                               self->copy.cutoff_ms > 0) != 0)

@@ -20,6 +20,7 @@
 #include "control_file.h"
 #include "copy_on_write.h"
 #include "store/folder.h"
+#include "store/folder_pin.h"
 #include "log_files.h"
 #include "recovery_check.h"
 
@@ -32,6 +33,7 @@
 struct backup {
     const backup_source_t *source;
     const char *folder;
+    folder_pin_t target; /* of that folder */
     char *why;
     status_t status; /* of the first failure */
     int file;        /* being written; -1: none */
@@ -78,7 +80,7 @@ static int s_refuse_damaged (struct backup *self, size_t database)
 static int s_open (struct backup *self, const char *name)
 {
     char path[PATH_MAX];
-    folder_path (self->folder, name, path);
+    folder_path (self->target.path, name, path);
     self->file = open (path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, FILE_MODE);
     if (self->file < 0)
         return s_fail (self, name, errno);
@@ -180,7 +182,7 @@ static bool s_has_damaged_meta (const backup_source_t *source, size_t i)
 static void s_copy_databases (struct backup *self)
 {
     const backup_source_t *source = self->source;
-    copy_on_write_disable (self->folder);
+    copy_on_write_disable (self->target.path);
     source->store->backup = self;
     int error = source->env->set_backup_callbacks (source->env, s_database_open, s_database_write,
                                                    s_database_close);
@@ -189,8 +191,8 @@ static void s_copy_databases (struct backup *self)
         if (s_has_damaged_meta (source, i))
             error = s_refuse_damaged (self, i);
         else
-            error =
-                source->env->dbbackup (source->env, source->databases[i], self->folder, DB_EXCL);
+            error = source->env->dbbackup (source->env, source->databases[i], self->target.path,
+                                           DB_EXCL);
         if (error)
             s_refuse (self, STATUS_INTERNAL, "%s cannot be copied: %s; see this node's log",
                       source->databases[i], db_strerror (error));
@@ -269,14 +271,15 @@ static void s_copy_log (struct backup *self)
     if (s_open (self, FOLDER_COPIED) == 0)
         s_write (self, text, (size_t) size, 0);
     s_close (self);
-    int copy = self->status == STATUS_OK ? control_file_create (self->folder) : -1;
+    int copy = self->status == STATUS_OK ? control_file_create (self->target.path) : -1;
     if (copy < 0) {
         s_fail (self, CONTROL_FILE_NAME, errno);
         return;
     }
     flushed.salt = 0; /* The log grew during its copy, which may have notes behind a hole. */
     int error = control_file_write (copy, flushed);
-    if (!error && (fsync (copy) || folder_sync (self->folder) || folder_sync_name (self->folder)))
+    if (!error &&
+        (fsync (copy) || folder_sync (self->target.path) || folder_sync_name (self->folder)))
         error = errno;
     if (error)
         s_fail (self, CONTROL_FILE_NAME, error);
@@ -316,7 +319,7 @@ static void s_check_room (struct backup *self)
 {
     const backup_source_t *source = self->source;
     uint64_t need = 2 * LIMIT_DISK_RESERVE_BYTES; /* with some log */
-    uint64_t free_bytes = folder_free_bytes (self->folder);
+    uint64_t free_bytes = folder_free_bytes (self->target.path);
     for (size_t i = 0; i < source->count; i++) {
         char path[PATH_MAX];
         struct stat status;
@@ -343,8 +346,8 @@ static void s_make_folder (struct backup *self, bool *made)
     }
     *made = mkdir (self->folder, FOLDER_MODE) == 0;
     /* An existing folder is kept, with its owner. */
-    if ((!*made && errno != EEXIST) || !realpath (self->folder, to) ||
-        !realpath (self->source->folder, from)) {
+    if ((!*made && errno != EEXIST) || folder_pin_open (&self->target, self->folder) != 0 ||
+        !realpath (self->target.path, to) || !realpath (self->source->folder, from)) {
         s_refuse (self, STATUS_BAD_REQUEST,
                   "folder: %.512s cannot be created: %s; its parent folder must exist, and the "
                   "node's user must be able to write there",
@@ -355,11 +358,11 @@ static void s_make_folder (struct backup *self, bool *made)
     if (strncmp (from, to, size) == 0 && (to[size] == '/' || to[size] == '\0'))
         s_refuse (self, STATUS_BAD_REQUEST,
                   "folder: %.512s is in this node's data folder; choose one outside", self->folder);
-    else if (access (self->folder, R_OK) != 0)
+    else if (access (self->target.path, R_OK) != 0)
         s_refuse (self, STATUS_BAD_REQUEST,
                   "folder: %.512s cannot be read: %s; make this node's user its owner",
                   self->folder, strerror (errno));
-    else if (!folder_empty (self->folder))
+    else if (!folder_empty (self->target.path))
         s_refuse (self, STATUS_BAD_REQUEST,
                   "folder: %.512s is not empty; name an empty or new folder for the backup",
                   self->folder);
@@ -370,13 +373,13 @@ static void s_undo (struct backup *self, bool made)
 {
     char path[PATH_MAX];
     for (size_t i = 0; i < self->count; i++) {
-        folder_path (self->folder, self->names[i], path);
+        folder_path (self->target.path, self->names[i], path);
         (void) unlink (path);
     }
-    folder_path (self->folder, CONTROL_FILE_NAME, path);
+    folder_path (self->target.path, CONTROL_FILE_NAME, path);
     if (self->count > 0)
         (void) unlink (path);
-    if (made)
+    if (made && folder_pin_check (&self->target, NULL) == FOLDER_IN_PLACE)
         (void) rmdir (self->folder);
 }
 
@@ -394,8 +397,12 @@ status_t backup_make (const backup_source_t *source, const char *folder, uint64_
         s_copy_databases (&self);
     if (self.status == STATUS_OK)
         s_copy_log (&self);
+    char fate[LIMIT_SENTENCE_BYTES];
+    if (folder_pin_check (&self.target, fate) != FOLDER_IN_PLACE)
+        s_refuse (&self, STATUS_UNAVAILABLE, BACKUP_DISPLACED, folder, fate);
     if (self.status != STATUS_OK)
         s_undo (&self, made);
+    folder_pin_close (&self.target);
     for (size_t i = 0; i < self.count; i++)
         free (self.names[i]);
     free (self.names);

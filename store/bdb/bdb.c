@@ -280,8 +280,9 @@ static int s_flush (store_t *base)
     if (!error)
         error = self->env->log_flush (self->env, NULL);
     if (!error)
-        error =
-            presence_of_folder (self->folder) ? watermark_note (&self->watermark) : DIAGNOSIS_GONE;
+        error = presence_of_folder (self->folder, self->failure.pin)
+                    ? watermark_note (&self->watermark)
+                    : DIAGNOSIS_GONE;
     if (!error)
         error = log_files_roll (self->env, before, atomic_load (&self->watermark.mark));
     return error ? failure_set (&self->failure, "flushing the log", error) : STORE_OK;
@@ -313,7 +314,8 @@ static int s_checkpoint_make (bdb_t *self, bool hurry, bool gently)
  *  gone, a last checkpoint saves its changes. The caller has claimed the files. */
 static int s_check_names (bdb_t *self)
 {
-    if (!presence_of_files (self->folder, &self->watermark, self->databases))
+    if (!presence_of_folder (self->folder, self->failure.pin) ||
+        !presence_of_files (self->folder, &self->watermark, self->databases))
         return DIAGNOSIS_GONE;
     if (presence_of_log (self->folder, &self->watermark))
         return 0;
@@ -457,6 +459,7 @@ static int s_compact (store_t *base, store_compaction_t *job)
     if (!failure_enter (&self->failure))
         return STORE_FAILED;
     int error = repack_slice (&self->repack, &source, job);
+    folder_pin_reveal (self->failure.pin, job->why);
     return s_probed (self, "compacting", error);
 }
 
@@ -537,6 +540,7 @@ static int s_close (bdb_t *self, char *why)
     scrub_destroy (&self->scrub);
     btrees_destroy (&self->trees);
     cache_stop (self->cache);
+    io_error_bind (&self->failure.io_error);
     environment_close (self->env, self->databases, atomic_load (&self->failure.failed));
     bool whole = failure_enter (&self->failure); /* The close flushes the log. */
     if (!whole && why)
@@ -551,6 +555,11 @@ static int s_close (bdb_t *self, char *why)
     free (self->folder);
     free (self);
     return whole ? 0 : -1;
+}
+
+void bdb_watch (store_t *self, const folder_pin_t *pin)
+{
+    s_self (self)->failure.pin = pin;
 }
 
 int bdb_close (store_t **self_p, char *why)

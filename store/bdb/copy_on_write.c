@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <linux/fs.h>
+#include <linux/magic.h>
 #include <stdio.h>
 #include <sys/ioctl.h>
 #include <sys/vfs.h>
@@ -45,6 +46,11 @@ bool copy_on_write_applies (const char *path)
     uint32_t kind = s_kind (path);
     return kind == KIND_BTRFS ? !s_in_place (path, false)
                               : kind == KIND_ZFS || kind == KIND_BCACHEFS;
+}
+
+bool copy_on_write_is_overlay (const char *folder)
+{
+    return s_kind (folder) == OVERLAYFS_SUPER_MAGIC;
 }
 
 bool copy_on_write_warning (const char *folder, char *sentence)

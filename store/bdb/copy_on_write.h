@@ -15,6 +15,9 @@ void copy_on_write_disable (const char *folder);
 /*  Returns true if the file is copied on write. */
 bool copy_on_write_applies (const char *path);
 
+/*  Returns true if the folder is on overlayfs, which hides failed write-backs from page_cache.h. */
+bool copy_on_write_is_overlay (const char *folder);
+
 /*  Returns true if the store in the folder is copied on write. If so, `sentence`
  *  (LIMIT_SENTENCE_BYTES) has the danger and the remedy. */
 bool copy_on_write_warning (const char *folder, char *sentence);

@@ -1,6 +1,7 @@
 /*  failure.c - see failure.h. */
 #include "failure.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -19,8 +20,13 @@ void failure_note (failure_t *self, const char *sentence)
 int failure_set (failure_t *self, const char *doing, int error)
 {
     pthread_mutex_lock (&self->lock);
-    if (self->error[0] == '\0')
+    if (self->error[0] == '\0') {
         self->damaged = diagnosis_explain (self->error, self->folder, doing, error, self->said);
+        folder_pin_reveal (self->pin, self->error);
+    }
+    if (error ==
+        DIAGNOSIS_GONE) /* The close would write pages into the files that have the names. */
+        io_error_note (ENOENT);
     pthread_mutex_unlock (&self->lock);
     self->failed = true;
     return STORE_FAILED;

@@ -6,10 +6,12 @@
 
 #include "io_error.h"
 #include "messages/limits.h"
+#include "store/folder_pin.h"
 
 /*  The caller sets `folder` and `lock`, and zeroes the rest. */
 typedef struct {
-    const char *folder; /* borrowed */
+    const char *folder;      /* borrowed */
+    const folder_pin_t *pin; /* likewise, or NULL (bdb_watch) */
     io_error_t io_error;
     _Atomic bool failed;
     _Atomic bool damaged;             /* the failure is damage (store_damaged) */

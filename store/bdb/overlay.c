@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "store/folder.h"
+#include "store/folder_pin.h"
 #include "log_files.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
@@ -78,7 +79,8 @@ static int s_mirror (const overlay_t *self, const char *name)
     }
     int to = open (shadow, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, FILE_MODE);
     bool database = s_ends (name, ".db");
-    if (to < 0 || (database && (!realpath (original, whole) || symlink (whole, link) != 0)))
+    const char *target = *original == '/' ? original : realpath (original, whole); /* keeps a pin */
+    if (to < 0 || (database && (!target || symlink (target, link) != 0)))
         error = errno;
     if (!error)
         error = s_copy (from, to,
@@ -207,16 +209,8 @@ void overlay_close (overlay_t *self)
 
 void overlay_explain (const overlay_t *self, char *sentence)
 {
-    char *at = self->shadow ? strstr (sentence, self->shadow) : NULL;
-    while (at) { /* Berkeley DB names files of it too */
-        char *rest = memory_string (at + strlen (self->shadow));
-        size_t room = LIMIT_SENTENCE_BYTES - (size_t) (at - sentence);
-        int size = snprintf (at, room, "%.512s", self->folder);
-        size_t used = size < 0 ? 0 : (size_t) size < room ? (size_t) size : room - 1;
-        snprintf (at + used, room - used, "%s", rest);
-        free (rest);
-        at = strstr (at + used, self->shadow);
-    }
+    if (self->shadow)
+        folder_pin_replace (self->shadow, self->folder, sentence);
 }
 
 static bool s_is_empty (const uint8_t *data, size_t size)

@@ -12,9 +12,10 @@
 #include "store/folder.h"
 #include "log_files.h"
 
-bool presence_of_folder (const char *folder)
+bool presence_of_folder (const char *folder, const folder_pin_t *pin)
 {
-    return control_file_exists (folder) || errno != ENOENT;
+    return (control_file_exists (folder) || errno != ENOENT) &&
+           folder_pin_check (pin, NULL) == FOLDER_IN_PLACE;
 }
 
 static bool s_is_named (const char *folder, const char *name, int file)

@@ -8,10 +8,11 @@
 
 #include <stdbool.h>
 
+#include "store/folder_pin.h"
 #include "watermark.h"
 
-/*  Returns true if the folder still has a control file. It costs each flush one system call. */
-bool presence_of_folder (const char *folder);
+/*  Returns true if the folder is in its place, and has a control file. `pin` may be NULL. */
+bool presence_of_folder (const char *folder, const folder_pin_t *pin);
 /*  Returns true if the names of the control file and of the databases lead to the open files. The
  *  caller of this and the next function has claimed the files (checkpoint.h). */
 bool presence_of_files (const char *folder, const watermark_t *watermark, DB *const *databases);

@@ -53,6 +53,8 @@ static int s_create (const char *path, int flags, ...)
     va_start (arguments, flags);
     mode_t mode = flags & O_CREAT ? (mode_t) va_arg (arguments, int) : 0;
     va_end (arguments);
+    if (flags & O_CREAT && (errno = io_error_first ()))
+        return -1;
     int file = file_limit_open (path, flags, mode);
     if (file < 0 || !(flags & O_CREAT) || (s_is_log (path) && s_defer_name (file)))
         return file;

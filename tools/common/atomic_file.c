@@ -58,14 +58,22 @@ static int s_follow (const char *name, char path[PATH_MAX])
 static bool s_is_direct (const char *name, const struct stat *status)
 {
     bool device = strncmp (name, "/dev/", 5) == 0 && strncmp (name, "/dev/shm/", 9) != 0;
-    return !S_ISREG (status->st_mode) || device || strncmp (name, "/proc/", 6) == 0;
+    bool pinned = sscanf (name, "/proc/self/fd/%*[0-9]/%c", &(char){0}) == 1;
+    return !S_ISREG (status->st_mode) || device || (strncmp (name, "/proc/", 6) == 0 && !pinned);
 }
 
-static char *s_beside (const char *path, unsigned number)
+static const char *s_base (const char *path)
 {
-    size_t size = strlen (path) + 48;
+    const char *slash = strrchr (path, '/');
+    return slash ? slash + 1 : path;
+}
+
+static char *s_beside (const atomic_file_t *self, unsigned number)
+{
+    size_t size = sizeof self->folder.path + strlen (self->path) + 48;
     char *name = memory_new (size, 1);
-    snprintf (name, size, "%s.%ld-%u", path, (long) getpid (), number);
+    snprintf (name, size, "%s/%s.%ld-%u", self->folder.path, s_base (self->path), (long) getpid (),
+              number);
     return name;
 }
 
@@ -76,13 +84,15 @@ static char *s_beside (const char *path, unsigned number)
 static int s_create (atomic_file_t *self, mode_t mode)
 {
     char folder[PATH_MAX];
-    snprintf (folder, sizeof folder, "%s", self->path);
-    int file = open (dirname (folder), O_TMPFILE | O_WRONLY | O_CLOEXEC, mode);
+    snprintf (folder, sizeof folder, "%.*s.", (int) (s_base (self->path) - self->path), self->path);
+    if (folder_pin_open (&self->folder, folder) != 0)
+        return -1;
+    int file = open (self->folder.path, O_TMPFILE | O_WRONLY | O_CLOEXEC, mode);
     if (file >= 0 || (errno != EOPNOTSUPP && errno != EISDIR && errno != EINVAL))
         return file;
     for (unsigned i = 0; i < TRIES_MOST; i++) {
         free (self->beside);
-        self->beside = s_beside (self->path, i);
+        self->beside = s_beside (self, i);
         file = open (self->beside, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
         if (file >= 0 || errno != EEXIST)
             break;
@@ -151,7 +161,7 @@ static int s_place (atomic_file_t *self, const char *path, bool fresh)
     if (!self->beside && (errno != EEXIST || fresh))
         return -1;
     for (unsigned i = 0; !self->beside && i < TRIES_MOST; i++) {
-        char *beside = s_beside (path, i);
+        char *beside = s_beside (self, i);
         if (s_name (self, beside) == 0)
             self->beside = beside;
         else {
@@ -171,15 +181,23 @@ static int s_place (atomic_file_t *self, const char *path, bool fresh)
 
 int atomic_file_commit (atomic_file_t *self, const char *suffix, bool fresh, char *why)
 {
-    char path[PATH_MAX + 16];
-    snprintf (path, sizeof path, "%s%s", self->path ? self->path : "the output", suffix);
+    char name[PATH_MAX + 16], path[PATH_MAX + 64], fate[LIMIT_SENTENCE_BYTES];
+    snprintf (name, sizeof name, "%s%s", self->path ? self->path : "the output", suffix);
+    snprintf (path, sizeof path, "%s/%s", self->folder.path, s_base (name));
+    if (folder_pin_check (&self->folder, fate) != FOLDER_IN_PLACE) {
+        snprintf (why, LIMIT_SENTENCE_BYTES, "%.512s cannot be written: its folder %.400s", name,
+                  fate);
+        atomic_file_discard (self);
+        errno = ENOENT;
+        return -1;
+    }
     bool whole = fflush (self->file) == 0 && !ferror (self->file);
     if (whole && self->path)
         whole = fsync (fileno (self->file)) == 0 && s_place (self, path, fresh) == 0;
     bool placed = whole && self->path;
     whole = whole && (!placed || folder_sync_name (path) == 0);
     if (!whole)
-        s_fail (path, "written", why);
+        s_fail (name, "written", why);
     int error = errno;
     if (!whole && placed && fresh) /* A later run must not rely on a name that may vanish. */
         unlink (path);
@@ -194,6 +212,7 @@ void atomic_file_discard (atomic_file_t *self)
         fclose (self->file);
     if (self->beside)
         unlink (self->beside);
+    folder_pin_close (&self->folder);
     free (self->beside);
     free (self->path);
     *self = (atomic_file_t){0};

@@ -3,7 +3,8 @@
  *  The new file has no name, or a temporary one, until it is complete. So the old file stays intact
  *  until then, concurrent writers do not mix, and an aborted write leaves nothing behind. The new
  *  file inherits the old one's owner and mode, and symbolic links keep pointing to it. A pipe, a
- *  device and `-` (standard output) are written in place.
+ *  device and `-` (standard output) are written in place. If the folder is moved or mounted over
+ *  meanwhile, the commit fails.
  */
 #ifndef CARTWHEEL_ATOMIC_FILE_H
 #define CARTWHEEL_ATOMIC_FILE_H
@@ -12,6 +13,8 @@
 #include <stdio.h>
 #include <sys/types.h>
 
+#include "store/folder_pin.h"
+
 typedef enum {
     ATOMIC_FILE_SECRET = 0600, /* only for the owner */
     ATOMIC_FILE_PUBLIC = 0644,
@@ -19,9 +22,10 @@ typedef enum {
 } atomic_file_mode_t;       /* for a new file */
 
 typedef struct {
-    FILE *file;   /* to be written to */
-    char *path;   /* after following links; owned. NULL: written in place */
-    char *beside; /* the temporary name; owned. NULL: it has none */
+    FILE *file;          /* to be written to */
+    char *path;          /* after following links; owned. NULL: written in place */
+    char *beside;        /* the temporary name, below `folder`; owned. NULL: it has none */
+    folder_pin_t folder; /* of `path` */
 } atomic_file_t;
 
 /*  Returns 0, or -1 with the cause in `why` (LIMIT_SENTENCE_BYTES). */

@@ -342,7 +342,7 @@ static void s_announce (const node_t *node, const config_t *config)
               "data in %.512s",
               PACKAGE_VERSION, config->settings.name, config->settings.cluster, config->client,
               config->peer, config->gossip,
-              *config->settings.monitor ? config->settings.monitor : "off", config->data);
+              *config->settings.monitor ? config->settings.monitor : "off", config->pin.name);
     for (size_t i = 0; config->addresses.count > 1 && i < config->addresses.count; i++)
         node_log (node, LEVEL_NOTICE, "--all-addresses: listening on %s",
                   config->addresses.items[i].host);
@@ -380,7 +380,7 @@ static int s_save (const config_t *config, const char *file)
 {
     char sentence[LIMIT_SENTENCE_BYTES];
     folder_export_t result = folder_export (config, file, sentence);
-    fprintf (stderr, "cartwheeld: %s\n", sentence);
+    fprintf (stderr, "cartwheeld: %s\n", folder_pin_reveal (&config->pin, sentence));
     if (result == FOLDER_EXPORT_DAMAGED)
         return EXIT_DAMAGED;
     return result == FOLDER_EXPORT_WHOLE ? EXIT_DONE : EXIT_FAILED;
@@ -409,7 +409,9 @@ static int s_run (config_t *config, int signals, bool service, const char *own_f
                (config->settings.shard == 0 || preflight_client_port (config, why) == 0);
     node_t *node = fit ? node_new (config, PACKAGE_VERSION, why) : NULL;
     if (!node)
-        return service && preflight_is_denied (config) ? EXIT_SETTINGS : EXIT_FAILED;
+        return !node_explain_end (config, why) && service && preflight_is_denied (config)
+                   ? EXIT_SETTINGS
+                   : EXIT_FAILED;
     s_announce (node, config);
     if (own_file)
         default_config_announce (own_file, config);
@@ -426,6 +428,8 @@ static int s_run (config_t *config, int signals, bool service, const char *own_f
             asked = s_heed (node, signals);
     } while (state == NODE_RUNS && !asked);
     bool failed = state != NODE_RUNS;
+    if (failed)
+        node_explain_end (config, why);
     bool recalls = failed && config->settings.sharers == 0 && folder_shards (config->data) != 0;
     if (!recalls) /* See s_serve. After this, systemd would wait for the process to end. */
         systemd_tell ("STOPPING=1\nSTATUS=%s", failed ? why : "finishing the requests in progress");
@@ -433,6 +437,8 @@ static int s_run (config_t *config, int signals, bool service, const char *own_f
         node_log (node, LEVEL_NOTICE, "stopping: %s", asked == SIGINT ? "SIGINT" : "SIGTERM");
     if (node_destroy (&node, why) != 0)
         failed = true;
+    if (node_explain_end (config, why))
+        return EXIT_FAILED;
     return state == NODE_UNFIT ? EXIT_SETTINGS : failed ? EXIT_FAILED : EXIT_DONE;
 }
 
@@ -441,6 +447,10 @@ static int s_serve (const arguments_t *arguments, config_t *config, int signals)
 {
     char why[LIMIT_SENTENCE_BYTES] = "";
     const char *own_file = arguments->file || arguments->service ? NULL : arguments->draft.file;
+    if (node_pin_folder (config, true, why) != 0) {
+        log_print ("cartwheeld: %s\n", why);
+        return EXIT_SETTINGS;
+    }
     if (shard_config_set (config) != 1)
         return supervisor_run (config, signals, own_file);
     int status = s_run (config, signals, arguments->service, own_file, why);
@@ -462,7 +472,8 @@ static int s_serve_shard (int link)
     }
     int signals = s_block_signals ();
     s_prepare_sockets ();
-    int status = s_run (config, signals, true, NULL, why);
+    bool pinned = node_pin_folder (config, false, why) == 0; /* A shard's folder may be a volume. */
+    int status = pinned ? s_run (config, signals, true, NULL, why) : EXIT_FAILED;
     if (status != EXIT_DONE)
         shard_link_send (link, (shard_note_t){.kind = SHARD_FAILED}, why);
     config_destroy (&config);
@@ -482,6 +493,8 @@ static int s_perform (arguments_t *arguments)
     int status = s_configure (arguments, signals, &config, why);
     if (status > 0 && *why)
         log_print ("cartwheeld: %s\n", why);
+    if (status < 0 && offline) /* Both report a missing folder in their own words. */
+        (void) node_pin_folder (config, false, why);
     if (status < 0 && offline && arguments->save)
         status = s_save (config, arguments->save);
     else if (status < 0 && offline)

@@ -18,6 +18,7 @@
 void config_draft_open (config_draft_t *self, const char *file, const char *initial)
 {
     self->file = memory_string (file);
+    (void) stat (file, &self->read);
     if (config_file_text (file, &self->text) == 0 || !initial ||
         (errno != ENOENT && errno != ENOTDIR))
         return;

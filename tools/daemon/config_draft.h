@@ -7,6 +7,8 @@
 #ifndef CARTWHEEL_CONFIG_DRAFT_H
 #define CARTWHEEL_CONFIG_DRAFT_H
 
+#include <sys/stat.h>
+
 #include "actors/runtime/config.h"
 
 #define CONFIG_DRAFT_VALUE_BYTES (LIMIT_CONFIG_LINE_BYTES + 1)
@@ -14,6 +16,7 @@
 typedef struct {
     char *file;
     bytes_t text;       /* empty if the file cannot be read, which config_draft_load reports */
+    struct stat read;   /* of the file, when its text was read */
     bool fresh;         /* the file does not exist yet */
     bool changed;       /* the text was edited */
     bool borrowed;      /* edits hold for this start only */

@@ -261,7 +261,7 @@ static int s_open (export_t *self, const config_t *config, char *sentence)
                                   shard_folders_is_part (config->data, sentence)
                             : shards != 1;
     if (self->lacks_shard)
-        fprintf (stderr, "cartwheeld: %s\n", sentence);
+        fprintf (stderr, "cartwheeld: %s\n", folder_pin_reveal (&config->pin, sentence));
     for (unsigned shard = 0; shard < LIMIT_SHARDS_COUNT && config->engine != ENGINE_MEMORY;
          shard++) {
         part_t *part = &self->parts[self->parts_count];
@@ -303,15 +303,17 @@ static int s_export (export_t *self, const config_t *config, FILE *file, char *s
 }
 
 /*  Reports the damage that names no key. Returns whether there is any. */
-static bool s_tell_damage (const part_t *part)
+static bool s_tell_damage (const part_t *part, const folder_pin_t *pin)
 {
+    char name[LIMIT_SENTENCE_BYTES];
+    snprintf (name, sizeof name, "%.512s", part->folder);
     buffer_t text;
     buffer_init (&text, SIZE_MAX);
     salvage_describe (&part->report, &text);
     bool damaged = text.size > 0;
     if (damaged)
-        fprintf (stderr, "cartwheeld: %s is damaged: %.*s\n", part->folder, (int) text.size,
-                 (const char *) text.data);
+        fprintf (stderr, "cartwheeld: %s is damaged: %.*s\n", folder_pin_reveal (pin, name),
+                 (int) text.size, (const char *) text.data);
     buffer_clear (&text);
     return damaged;
 }
@@ -356,7 +358,7 @@ folder_export_t folder_export (const config_t *config, const char *path, char *s
              s_export (self, config, output.file, sentence) == 0) {
         bool damaged = self->missing > 0 || self->lacks_shard;
         for (size_t i = 0; i < self->parts_count; i++)
-            damaged |= s_tell_damage (&self->parts[i]);
+            damaged |= s_tell_damage (&self->parts[i], &config->pin);
         result = s_finish (self, &output, path, !damaged, sentence);
     }
     archive_clear (&self->archive);

@@ -16,14 +16,16 @@ static unsigned s_current (const shard_backup_t *self)
 static void s_undo (const shard_backup_t *self)
 {
     char path[PATH_MAX];
-    if (!(self->copied & 1))
+    if (!*self->pin.path)
         return;
     for (unsigned shard = 1; shard < LIMIT_SHARDS_COUNT; shard++) {
-        folder_of_shard (self->folder, shard, path);
+        folder_of_shard (self->pin.path, shard, path);
         if ((self->copied | self->waiting) >> shard & 1)
             folder_delete (path);
     }
-    (self->existed ? folder_delete_files : folder_delete) (self->folder);
+    folder_delete_files (self->pin.path);
+    if (!self->existed && folder_pin_check (&self->pin, NULL) == FOLDER_IN_PLACE)
+        (void) rmdir (self->folder);
 }
 
 static void s_end (shard_backup_t *self, const shard_view_t *view, status_t status, const char *why)
@@ -34,6 +36,7 @@ static void s_end (shard_backup_t *self, const shard_view_t *view, status_t stat
     for (unsigned shard = 0; shard < LIMIT_SHARDS_COUNT; shard++)
         if (self->askers >> shard & 1)
             shard_link_send (view->links[shard], result, why);
+    folder_pin_close (&self->pin);
     *self = (shard_backup_t){0};
 }
 
@@ -48,8 +51,11 @@ static void s_end_without (shard_backup_t *self, const shard_view_t *view, unsig
 
 static void s_proceed (shard_backup_t *self, const shard_view_t *view)
 {
-    char path[PATH_MAX];
-    if (view->layout != self->layout)
+    char path[PATH_MAX], fate[LIMIT_SENTENCE_BYTES], why[LIMIT_SENTENCE_BYTES];
+    if (folder_pin_check (&self->pin, fate) != FOLDER_IN_PLACE) {
+        snprintf (why, sizeof why, BACKUP_DISPLACED, self->folder, fate);
+        s_end (self, view, STATUS_UNAVAILABLE, why);
+    } else if (view->layout != self->layout)
         s_end (self, view, STATUS_UNAVAILABLE,
                "slots of this node moved during the backup, so it was removed; try again when "
                "`cartwheel status` shows no move");
@@ -93,6 +99,8 @@ void shard_backup_take (shard_backup_t *self, const shard_view_t *view, unsigned
     else if (note->status != STATUS_OK)
         s_end (self, view, note->status, note->text);
     else {
+        if (shard == 0)
+            (void) folder_pin_open (&self->pin, self->folder);
         self->bytes += note->bytes;
         self->copied |= UINT64_C (1) << shard;
         self->waiting &= ~self->copied;

@@ -8,6 +8,7 @@
 #define CARTWHEEL_SHARD_BACKUP_H
 
 #include "actors/runtime/shard_link.h"
+#include "store/folder_pin.h"
 
 /*  The supervisor's view of its shards. */
 typedef struct {
@@ -19,6 +20,7 @@ typedef struct {
 /*  It begins as {0}. */
 typedef struct {
     char folder[LIMIT_PATH_BYTES + 1];
+    folder_pin_t pin; /* of that folder, once the first shard has filled it */
     bool existed;     /* that folder was there before */
     uint64_t askers;  /* the shards that wait for the result; 0: no backup runs */
     uint64_t waiting; /* those that have yet to copy; the lowest is doing it */

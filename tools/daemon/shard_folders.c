@@ -109,12 +109,16 @@ bool shard_folders_salvage (const config_t *node)
     uint64_t shards = folder_shards (node->data) | 1;
     bool all = true;
     for (unsigned shard = 0; shard < LIMIT_SHARDS_COUNT; shard++) {
-        char why[LIMIT_SENTENCE_BYTES], path[PATH_MAX];
+        char why[LIMIT_SENTENCE_BYTES] = "", path[PATH_MAX];
         folder_of_shard (node->data, shard, path);
         if (!(shards >> shard & 1) || (shards != 1 && !salvage_has_store (path)))
             continue;
         config_t *config = shard_config_new (node, shard, 0, why);
+        bool pinned = config && shard > 0 && node_pin_folder (config, false, why) == 0;
         bool done = config && node_salvage (config, why) == 0;
+        folder_pin_reveal (config ? &config->pin : NULL, why);
+        if (pinned)
+            folder_pin_close (&config->pin);
         config_destroy (&config);
         if (shards != 1)
             fprintf (stderr, "cartwheeld: shard %u: %s\n", shard + 1, done ? "salvaged" : why);

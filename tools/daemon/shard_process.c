@@ -27,7 +27,7 @@ static pid_t s_fork (const config_t *config, int link)
         return -1;
     pid_t child = fork ();
     if (child == 0) {
-        if (fcntl (link, F_SETFD, 0) == 0)
+        if (fcntl (link, F_SETFD, 0) == 0 && fcntl (config->pin.file, F_SETFD, 0) == 0)
             execv ("/proc/self/exe", arguments);
         _exit (EXIT_NOT_RUN);
     }

@@ -9,6 +9,7 @@
 #include "actors/runtime/copy_file.h"
 #include "actors/runtime/host.h"
 #include "actors/runtime/log.h"
+#include "actors/runtime/node.h"
 #include "actors/runtime/shard_config.h"
 #include "actors/runtime/systemd.h"
 #include "core/ring.h"
@@ -100,6 +101,8 @@ static void s_stop (supervisor_t *self, int number, int status, const char *why)
 static void s_fail (supervisor_t *self, unsigned i, int status)
 {
     shard_t *shard = &self->shards[i];
+    if (node_explain_end (self->node, shard->why))
+        s_stop (self, SIGTERM, EXIT_FAILED, shard->why);
     if (self->stops || (i == 0 && (!shard->tried || status == EXIT_SETTINGS))) {
         s_stop (self, SIGTERM, status, shard->why);
         return;
@@ -169,7 +172,7 @@ static void s_reap (supervisor_t *self, unsigned i)
     else if (!*shard->why)
         snprintf (shard->why, sizeof shard->why, "the process of shard %u exited with %d", i + 1,
                   status);
-    if (shard->discards)
+    if (shard->discards && status == EXIT_DONE) /* Else its name may lead to another folder. */
         s_retire (self, i);
     else
         s_fail (self, i, status == EXIT_DONE || status == EXIT_SETTINGS ? status : EXIT_FAILED);
@@ -385,13 +388,12 @@ static bool s_turn (supervisor_t *self, int signals)
 static int s_take_folder (supervisor_t *self)
 {
     const char *data = self->node->data;
-    int folder = host_make_folder (data) == 0 ? open (data, O_RDONLY | O_DIRECTORY) : -1;
+    int folder = open (data, O_RDONLY | O_DIRECTORY);
     if (folder < 0) {
         self->status = EXIT_SETTINGS;
-        snprintf (
-            self->why, sizeof self->why,
-            "node/data: cannot create %.512s: %s; choose a folder that this user can write to",
-            data, strerror (errno));
+        snprintf (self->why, sizeof self->why,
+                  "node/data: cannot open %.512s: %s; choose a folder that this user can write to",
+                  data, strerror (errno));
         return -1;
     }
     int ms = 0;
@@ -425,6 +427,7 @@ int supervisor_run (const config_t *node, int signals, const char *own_file)
     self->node = node;
     self->own_file = own_file;
     log_init (&self->log, node->settings.name, node->level);
+    self->log.pin = &node->pin;
     for (unsigned i = 0; i < LIMIT_SHARDS_COUNT; i++)
         self->view.links[i] = -1;
     const char *watchdog = systemd_watches () ? getenv ("WATCHDOG_USEC") : NULL;
@@ -444,7 +447,7 @@ int supervisor_run (const config_t *node, int signals, const char *own_file)
     }
     int status = self->status;
     if (status != EXIT_DONE)
-        log_print ("cartwheeld: %s\n", self->why);
+        log_print ("cartwheeld: %s\n", folder_pin_reveal (&node->pin, self->why));
     free (self);
     return status;
 }

@@ -24,11 +24,12 @@ static bool s_thin (backup_upkeep_t *self)
         disk_reserve_restore (thinning->path, reserve);
     }
     if (rc != 0)
-        command_say ("old files were not thinned: %s", thinning->why);
+        command_say ("old files were not thinned: %s",
+                     folder_pin_reveal (self->pin, thinning->why));
     else if (thinning->damaged)
         command_say (
             "warning: a merged file in %s was damaged, and is written again; check the disk",
-            thinning->path);
+            self->pin ? self->pin->name : thinning->path);
     self->broken = self->broken || rc == THINNING_BROKEN;
     return rc == THINNING_BROKEN || thinning->damaged;
 }
@@ -59,7 +60,7 @@ static bool s_scrub (backup_upkeep_t *self)
             /* A damaged file before a daily root stays until it expires, and is told once. */
             uint64_t told = file->rounds.id + file->rounds.first;
             if (told != self->told)
-                command_say ("warning: %s", folder.why);
+                command_say ("warning: %s", folder_pin_reveal (self->pin, folder.why));
             damaged = damaged || told != self->told;
             self->told = told;
             folder.broken = false;
@@ -69,7 +70,7 @@ static bool s_scrub (backup_upkeep_t *self)
             file = s_earlier (&folder, file);
     }
     if (rc < 0) {
-        command_say ("warning: %s", folder.why);
+        command_say ("warning: %s", folder_pin_reveal (self->pin, folder.why));
         self->broken = self->broken || backup_folder_check (&folder) != 0;
     }
     damaged = damaged || folder.broken;

@@ -12,11 +12,12 @@
 #include "backup_writer.h"
 #include "thinning.h"
 
-/*  The caller sets `keep_ms`, and zeroes the rest. */
+/*  The caller sets the first two fields, and zeroes the rest. */
 typedef struct {
     uint64_t keep_ms;
-    atomic_bool broken;  /* The last round has no intact chain. The caller may reset this. */
-    atomic_bool damaged; /* Any damage was found. The caller may reset this too. */
+    const folder_pin_t *pin; /* the writer's, for messages; or NULL */
+    atomic_bool broken;      /* The last round has no intact chain. The caller may reset this. */
+    atomic_bool damaged;     /* Any damage was found. The caller may reset this too. */
     atomic_bool stop;
     pthread_t thread;
     bool running;           /* The thread has yet to be joined, and owns the next five fields. */

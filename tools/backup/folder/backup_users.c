@@ -54,7 +54,7 @@ void backup_users_clear (backup_users_t *self)
     users_file_clear (&self->file);
 }
 
-void backup_users_save (backup_users_t *self, cw_client_t *client, const char *folder,
+void backup_users_save (backup_users_t *self, cw_client_t *client, const folder_pin_t *folder,
                         const char *cluster_id, uint64_t now_ms)
 {
     answer_t answer;
@@ -69,14 +69,14 @@ void backup_users_save (backup_users_t *self, cw_client_t *client, const char *f
         return;
     }
     if (status == CW_OK && !self->loaded &&
-        users_file_load (&self->file, folder, cluster_id, false, why) != 0)
-        command_say ("warning: %s; a new file replaces it", why);
+        users_file_load (&self->file, folder->path, cluster_id, false, why) != 0)
+        command_say ("warning: %s; a new file replaces it", folder_pin_reveal (folder, why));
     self->loaded = self->loaded || status == CW_OK;
-    bool saved = status == CW_OK && users_file_save (&self->file, folder, cluster_id,
+    bool saved = status == CW_OK && users_file_save (&self->file, folder->path, cluster_id,
                                                      answer.user.object, now_ms, why) == 0;
     if (!saved && !self->failing)
         command_say ("the users were not saved in this round: %s",
-                     status == CW_OK ? why : cw_error (client));
+                     status == CW_OK ? folder_pin_reveal (folder, why) : cw_error (client));
     self->failing = !saved;
     answer_clear (&answer);
 }

@@ -10,6 +10,7 @@
 
 #include <jansson.h>
 
+#include "store/folder_pin.h"
 #include "tools/cli/command.h"
 #include "users_file.h"
 
@@ -23,7 +24,7 @@ typedef struct {
 
 void backup_users_clear (backup_users_t *self);
 /*  Saves the users if they have changed. It logs a failure, which does not stop the backup. */
-void backup_users_save (backup_users_t *self, cw_client_t *client, const char *folder,
+void backup_users_save (backup_users_t *self, cw_client_t *client, const folder_pin_t *folder,
                         const char *cluster_id, uint64_t now_ms);
 
 /*  Restores the users that the folder has for the cluster with this id, or only counts them if

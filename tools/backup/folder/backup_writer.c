@@ -22,6 +22,7 @@
 static int s_note (backup_writer_t *self, int rc)
 {
     self->full = rc != 0 && (errno == ENOSPC || errno == EDQUOT);
+    folder_pin_reveal (&self->pin, self->why);
     return rc;
 }
 
@@ -30,6 +31,7 @@ static int s_fail (backup_writer_t *self)
     s_note (self, -1);
     snprintf (self->why, sizeof self->why, "the folder %.512s cannot be written: %s", self->path,
               errno == EWOULDBLOCK ? "another process has locked it" : strerror (errno));
+    folder_pin_reveal (&self->pin, self->why);
     return -1;
 }
 
@@ -37,6 +39,9 @@ int backup_writer_lock (backup_writer_t *self)
 {
     if (mkdir (self->path, S_IRWXU) == 0 ? folder_sync_name (self->path) != 0 : errno != EEXIST)
         return s_fail (self);
+    if (folder_pin_open (&self->pin, self->path) != 0)
+        return s_fail (self);
+    self->path = self->pin.path;
     char *path = print_format ("%s/.lock", self->path);
     self->lock = fopen (path, "ae");
     int rc = self->lock && flock (fileno (self->lock), LOCK_EX | LOCK_NB) == 0 ? 0 : s_fail (self);
@@ -106,6 +111,7 @@ void backup_writer_clear (backup_writer_t *self)
     if (self->lock)
         fclose (self->lock);
     self->lock = NULL;
+    folder_pin_close (&self->pin);
 }
 
 /* ---- resuming ---- */
@@ -201,6 +207,15 @@ int backup_writer_add (backup_writer_t *self, bytes_t key, const object_t *objec
 
 int backup_writer_commit (backup_writer_t *self)
 {
+    char fate[LIMIT_SENTENCE_BYTES];
+    if (folder_pin_check (&self->pin, fate) != FOLDER_IN_PLACE) {
+        snprintf (
+            self->why, sizeof self->why,
+            "the folder %.400s cannot be written: it %.400s; nothing was written to another folder",
+            self->pin.name, fate);
+        self->full = false;
+        return -1;
+    }
     backup_rounds_t rounds = self->rounds;
     rounds.cluster_id = bytes_text (self->cluster_id);
     rounds.has = 2 * CODEC_BIT (backup_rounds, undo) - 1; /* All fields are present. */

@@ -30,11 +30,13 @@ typedef struct {
     atomic_file_t output;
     round_output_t file;
     FILE *lock;
-    bool full; /* The last failure was a lack of room on the disk. */
+    folder_pin_t pin; /* of a locked folder; `path` is then the pin's */
+    bool full;        /* The last failure was a lack of room on the disk. */
     char why[LIMIT_SENTENCE_BYTES];
 } backup_writer_t;
 
-/*  Creates the folder if it is missing, and locks it against other writers of rounds. */
+/*  Creates the folder if it is missing, pins it, and locks it against other writers of rounds.
+ *  Once it has left its place, each commit fails. The writer must not be moved afterwards. */
 int backup_writer_lock (backup_writer_t *self);
 /*  Discards an open file, and the outlines. */
 void backup_writer_discard (backup_writer_t *self);

@@ -92,11 +92,13 @@ command_exit_t follow_export_thin (const options_t *options)
     backup_folder_t folder;
     command_exit_t result = COMMAND_DONE;
     uint64_t deleted = 0;
-    if (backup_folder_open (&folder, options_text (options, "--thin")) != 0) {
-        command_say ("%s", folder.why);
+    const char *name = options_text (options, "--thin");
+    folder_pin_t pin = {0};
+    if (backup_folder_open (&folder, folder_pin_open (&pin, name) == 0 ? pin.path : name) != 0) {
+        command_say ("%s", folder_pin_reveal (&pin, folder.why));
         result = COMMAND_REFUSED;
     } else if (folder.histories == 0) {
-        command_say ("%s has no files of a backup", folder.path);
+        command_say ("%s has no files of a backup", name);
         result = COMMAND_REFUSED;
     }
     flock (folder.directory, LOCK_UN);
@@ -108,12 +110,13 @@ command_exit_t follow_export_thin (const options_t *options)
                                .now_ms = MIN (last->ended, timestamp_now_ms ()),
                                .shipped = true};
         if (!last->undo && thinning_run (&thinning) != 0) {
-            command_say ("old files were not thinned: %s", thinning.why);
+            command_say ("old files were not thinned: %s", folder_pin_reveal (&pin, thinning.why));
             result = COMMAND_REFUSED;
         }
         deleted += thinning.deleted;
     }
     backup_folder_close (&folder);
+    folder_pin_close (&pin);
     char *files = print_count (deleted, "old file");
     if (result == COMMAND_DONE || deleted > 0)
         fprintf (stderr, "merged and deleted %s\n", files);
@@ -187,7 +190,7 @@ static void s_ask_cluster (follow_export_t *self)
 {
     cw_client_t *client = member_poll_client (&self->follower.members);
     if (client && backup_clock_set (&self->clock, client) && self->options->certificate)
-        backup_users_save (&self->users, client, self->writer.path, self->writer.cluster_id,
+        backup_users_save (&self->users, client, &self->writer.pin, self->writer.cluster_id,
                            backup_clock_min_ms (&self->clock));
 }
 
@@ -211,7 +214,7 @@ static void s_tell (follow_export_t *self)
     const backup_rounds_t *round = &self->writer.rounds;
     char *time = timestamp_print (round->ended), *why = follower->members.why;
     if (round->whole && !self->told_whole)
-        command_say ("%s can restore moments from %s on", self->writer.path, time);
+        command_say ("%s can restore moments from %s on", self->writer.pin.name, time);
     else if (!round->whole && (self->told_whole || clock_now_ms () >= self->told_ms + TELL_MS)) {
         uint32_t compared = follower->pass == follower->tracker.pass ? follower->scan.done : 0;
         command_say ("the backup is incomplete at %s, with %u of %u partitions compared%s%s", time,
@@ -271,7 +274,7 @@ static void s_load (follow_export_t *self, backup_folder_t *folder)
     if (backup_writer_resume (writer, folder, &tracker->table) != 0) {
         command_say ("warning: %s; a new full copy begins, and earlier moments may need "
                      "--skip-damaged; check the disk",
-                     folder->why);
+                     folder_pin_reveal (&writer->pin, folder->why));
         self->damage_ms = timestamp_now_ms ();
     } else if (writer->copies)
         command_say ("--exclude has changed, so a new full copy begins");
@@ -279,7 +282,7 @@ static void s_load (follow_export_t *self, backup_folder_t *folder)
         command_say (
             "warning: %s has the backup of another cluster; that stays as it is, and a new "
             "history begins",
-            writer->path);
+            writer->pin.name);
     const backup_file_t *whole = backup_folder_before (folder, backup_clock_max_ms (&self->clock));
     self->complete_ms = whole ? whole->rounds.began : 0;
     self->told_whole = self->told_whole && !writer->copies;
@@ -293,9 +296,9 @@ static bool s_resume (follow_export_t *self)
     memcpy (writer->cluster_id, self->follower.members.cluster_id, sizeof writer->cluster_id);
     bool usable = backup_folder_open (&folder, writer->path) == 0;
     if (!usable)
-        command_say ("%s", folder.why);
+        command_say ("%s", folder_pin_reveal (&writer->pin, folder.why));
     else if (folder.tip && folder.tip->rounds.undo) {
-        command_say ("%s is an undo folder; choose a new folder", writer->path);
+        command_say ("%s is an undo folder; choose a new folder", writer->pin.name);
         usable = false;
     } else
         s_load (self, &folder);
@@ -358,6 +361,7 @@ static command_exit_t s_follow (const options_t *options, cluster_monitor_t *mon
     const char *metrics = options_text (options, "--metrics");
     self->options = options;
     self->upkeep.keep_ms = s_keep_ms (options);
+    self->upkeep.pin = &self->writer.pin;
     self->writer.excluded = prefix_list_read (options);
     self->writer.diffs = true;
     self->writer.path = options_text (options, "--follow");

@@ -81,7 +81,7 @@ static void s_quote (buffer_t *line, const char *word)
 static void s_print_undo (const rollback_t *self)
 {
     static const char *const repeated[] = {"--node", "--certificate", "--server-key"};
-    const char *path = self->undo.path, *value;
+    const char *path = self->undo.pin.name, *value;
     size_t size = strlen (path);
     while (size > 1 && path[size - 1] == '/')
         size--;

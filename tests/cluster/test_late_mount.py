@@ -1,0 +1,173 @@
+#!/usr/bin/python3
+"""test_late_mount.py - a program changes only the folder that it has opened, whatever takes that folder's place. The steps
+of recovery.md then bring the writes of the meantime back, and count nothing twice."""
+import os
+import pathlib
+import re
+import shutil
+import signal
+import subprocess
+
+import commands
+import disk
+import harness
+from cluster import Cluster
+from harness import Node
+
+NO_MOUNTS = disk.enter()
+END_SECONDS = 60
+SECTION = "A folder was mounted over or moved"
+
+
+def files(folder) -> dict:
+    return {str(path.relative_to(folder)): path.is_file() and hash(path.read_bytes()) for path in pathlib.Path(folder).rglob("*")}
+
+
+class LateMount(harness.Case):
+    options = None
+
+    def setUp(self) -> None:
+        if NO_MOUNTS:
+            self.skipTest(NO_MOUNTS)
+        super().setUp()
+
+    def new_node(self, shards: int = 1) -> Node:
+        node = Node(settings={"store/engine": "bdb", "node/shards": shards}, endpoints=harness.endpoints_in_a_row(), start=False)
+        self.addCleanup(node.close)
+        return node
+
+    def mount(self, *arguments: str) -> None:
+        subprocess.run(["mount", *arguments], check=True)
+        self.addCleanup(subprocess.run, ["umount", "-lq", arguments[-1]], check=False, stderr=subprocess.DEVNULL)
+
+    def run_on(self, node: Node, *arguments: str) -> str:
+        ran = commands.Ran("--node", node.client_endpoint, *arguments)
+        self.assertEqual(ran.status, 0, ran)
+        return ran.out.decode().strip()
+
+    def start(self, node: Node, members: int) -> None:
+        def is_healthy() -> bool:
+            rows = node.client.op("status")["members"]
+            return [row["state"] for row in rows] == ["up"] * members and \
+                commands.Ran("--node", node.client_endpoint, "status").out.startswith(b"healthy")
+        node.start()
+        harness.wait_for(is_healthy, "health", 120, 0.3)
+
+    def lose_volume(self, node: Node) -> None:
+        """Leaves a stopped node an empty mount point, as a boot without its volume does."""
+        os.rename(node.folder + "/lib/cartwheel", node.folder + "/volume")
+        os.mkdir(node.folder + "/lib/cartwheel")
+
+    def expect_end(self, node: Node, fate: str) -> None:
+        self.assertEqual(node.wait_end(END_SECONDS), 1)
+        self.assertIn("the folder `%s` was deleted, moved or replaced while the node ran: it %s" % (node.settings["node/data"], fate),
+                      node.errors().splitlines()[-1])
+        self.assertIn(SECTION, node.errors().splitlines()[-1])
+        self.assertNotIn("/proc/", node.errors())
+
+    def mount_volume(self, node: Node) -> None:
+        before = files(node.folder + "/volume")
+        self.mount("--bind", node.folder + "/volume", node.folder + "/lib/cartwheel")
+        self.expect_end(node, "is hidden by a mount")
+        self.assertEqual(files(node.folder + "/volume"), before)
+
+    def follow_the_page(self, node: Node) -> None:
+        page = pathlib.Path(os.environ["CARTWHEEL_SOURCE"], "docs/operate/recovery.md").read_text()
+        steps = "".join(re.findall(r"```console\n(.*?)```", page.split("## " + SECTION)[1].split("\n## ")[0], re.S))
+        steps = re.sub(r"/(?:var(?=/lib)|mnt(?=/)|root(?=/))", node.folder, steps)
+        path = os.path.dirname(commands.PROGRAM) + ":" + os.environ["PATH"]
+        done = subprocess.run(["sh", "-ec", steps], capture_output=True, check=False,
+                              env=commands.environment(PATH=path, HOME=node.folder, CARTWHEEL_NODE=node.client_endpoint))
+        self.assertEqual(done.returncode, 0, done)
+        self.assertNotIn(b"/proc/", done.stderr)
+        os.rmdir(node.folder + "/below")
+
+    def play(self, node: Node, members: int) -> None:
+        node.settings["node/data"] = node.folder + "/lib/cartwheel/node"
+        self.start(node, members)
+        for arguments in ("put", "old", "milk"), ("add", "orders", "100"):
+            self.run_on(node, *arguments)
+        node.stop()
+        self.lose_volume(node)
+        self.start(node, members)
+        for arguments in ("put", "new", "tea"), ("add", "orders", "50"):
+            self.run_on(node, *arguments)
+        self.mount_volume(node)
+        self.start(node, members)
+        self.run_on(node, "add", "orders", "7")
+        for _ in range(2):
+            self.follow_the_page(node)
+            self.assertEqual([self.run_on(node, "get", key) for key in ("old", "new", "orders")], ["milk", "tea", "157"])
+
+    def test_a_node_alone(self) -> None:
+        self.play(self.new_node(), 1)
+
+    def test_shards(self) -> None:
+        self.play(self.new_node(2), 2)
+
+    def test_a_member(self) -> None:
+        cluster = Cluster(2, start=False, durability="batch", settings={"store/engine": "bdb"})
+        self.addCleanup(cluster.close)
+        cluster[0].start()
+        self.play(cluster[1], 2)
+
+    def test_a_stop_after_a_swap(self) -> None:
+        node = self.new_node().start().restart()
+        shutil.copytree(node.data, node.folder + "/copy")
+        self.run_on(node, "put", "cart", "milk")
+        before = files(node.folder + "/copy")
+        node.pause()
+        os.rename(node.data, node.folder + "/moved")
+        os.rename(node.folder + "/copy", node.data)
+        node.process.send_signal(signal.SIGTERM)
+        node.resume()
+        self.expect_end(node, "was moved to `%s/moved`" % os.path.realpath(node.folder))
+        self.assertEqual(files(node.data), before)
+        node.restart(settings={"node/data": node.folder + "/moved"})
+        self.assertEqual(self.run_on(node, "get", "cart"), "milk")
+
+    def test_no_shard_restarts_in_another_folder(self) -> None:
+        node = self.new_node(2)
+        self.start(node, 2)
+        node.pause()
+        for pid in node.shards().values():
+            os.kill(pid, signal.SIGKILL)
+        self.mount("-t", "tmpfs", "none", node.data)
+        node.resume()
+        self.expect_end(node, "is hidden by a mount")
+        self.assertEqual(files(node.data), {})
+
+    def test_replaced_databases_stay_as_they_are(self) -> None:
+        node = self.new_node().start().restart()
+        copy = shutil.copy(node.data + "/data.db", node.folder)
+        self.run_on(node, "put", "cart", "milk")
+        before = pathlib.Path(copy).read_bytes()
+        os.rename(copy, node.data + "/data.db")
+        self.assertEqual(node.wait_end(END_SECONDS), 1)
+        self.assertTrue(pathlib.Path(node.data, "data.db").read_bytes() == before)
+
+    def test_a_continuous_backup(self) -> None:
+        node = self.new_node().start()
+        folder = node.folder + "/backup"
+        follower = commands.start("--node", node.client_endpoint, "export", "--follow", folder, "--every", "1")
+        self.addCleanup(follower.kill)
+        self.assertTrue(any(b"%s can restore moments" % folder.encode() in line for line in follower.stderr))
+        self.mount("-t", "tmpfs", "none", folder)
+        said = follower.communicate(timeout=END_SECONDS)[1].decode()
+        self.assertIn("the folder %s cannot be written: it is hidden by a mount" % folder, said)
+        self.assertEqual((follower.returncode, files(folder)), (commands.REFUSED, {}))
+
+    def test_the_warning_of_overlayfs(self) -> None:
+        node = self.new_node()
+        self.mount("-t", "tmpfs", "none", node.data)
+        node.start().stop()
+        self.assertNotIn("overlayfs", node.errors())
+        for name in "lower", "upper", "work", "both":
+            os.mkdir(node.data + "/" + name)
+        self.mount("-t", "overlay", "none", "-o", "lowerdir={0}/lower,upperdir={0}/upper,workdir={0}/work".format(node.data), node.data + "/both")
+        node.restart(settings={"node/data": node.data + "/both"}).stop()
+        self.assertIn(node.data + "/both is on overlayfs", node.errors())
+
+
+if __name__ == "__main__":
+    harness.main()
