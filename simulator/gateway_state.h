@@ -13,6 +13,7 @@
 #include "messages/bytes.h"
 
 #define GATEWAYS_MAX_COUNT 4u
+#define GATEWAY_AVOIDED_COUNT 4u
 /*  With --users, a client's number modulo this is its token. Token 0 is of one user, and all others
  *  are of a second one. The nodes check none of them. */
 #define GATEWAY_TOKENS_COUNT 4u
@@ -48,10 +49,12 @@ typedef struct {
     uint32_t given; /* a bit for each given node; 0: they are drawn at each start */
     struct {
         uint64_t cluster, name; /* of its last request for a key; the name is a hash */
-        uint64_t former;        /* the cluster that it has left */
+        uint64_t stranger;      /* another cluster that it has asked at a given address */
+        uint64_t stranger_us;   /* when it first did */
         uint64_t alive_us;      /* when a node of `cluster` last ran */
         bool split;             /* Its addresses have led to two clusters before that request. */
-    } served;                   /* for checkers/right_cluster.c */
+        uint64_t avoided[GATEWAY_AVOIDED_COUNT]; /* clusters that it has left or skipped, or 0 */
+    } served;                                    /* for checkers/right_cluster.c */
     LIST_HEAD (, gateway_link) links;
 } sim_gateway_t;
 

@@ -206,19 +206,41 @@ static void s_interrupt_production (sim_t *sim)
     sim_node_fall (sim, &sim->nodes[1], FAULT_KILL);
     s_read_for (sim, 45);
     s_expect_cluster (sim, GATEWAY_OF_ONE, STAGING);
-    if (strcmp (sim->nodes[0].settings.cluster, sim->nodes[STAGING].settings.cluster) == 0)
-        s_expect_cluster (sim, GATEWAY_OF_TWO, STAGING);
     s_start_within (sim, 0, 5);
     s_start_within (sim, 1, 5);
     s_read_for (sim, 20);
     s_expect_cluster (sim, GATEWAY_OF_TWO, 0);
 }
 
+/*  All nodes stop, and production is restored at the reused address. Then its old machines boot,
+ *  and the restored node stops for a while. */
+static void s_restore_production (sim_t *sim)
+{
+    node_t *node = &sim->nodes[2];
+    for (size_t i = 0; i <= STAGING; i++)
+        sim_node_fall (sim, &sim->nodes[i], FAULT_KILL);
+    memory_store_wipe (node->store);
+    memcpy (node->settings.cluster, sim->nodes[0].settings.cluster, sizeof node->settings.cluster);
+    node->settings.seeds_count = 0;
+    s_add_seed (sim, node, node->index);
+    s_start_within (sim, node->index, 5);
+    s_read_for (sim, 55);
+    s_expect_cluster (sim, GATEWAY_OF_TWO, node->index);
+    s_start_within (sim, 0, 5);
+    s_start_within (sim, 1, 5);
+    s_read_for (sim, 15);
+    sim_node_fall (sim, node, FAULT_KILL);
+    s_read_for (sim, 45);
+    s_start_within (sim, node->index, 5);
+    s_read_for (sim, 10);
+    s_expect_cluster (sim, GATEWAY_OF_TWO, node->index);
+}
+
 static void s_play_acts (sim_t *sim)
 {
     static void (*const acts[]) (sim_t *) = {
-        s_found_staging,  s_found_production, s_replace_founder,     s_replace_two,
-        s_start_gateways, s_reuse_address,    s_interrupt_production};
+        s_found_staging,  s_found_production, s_replace_founder,      s_replace_two,
+        s_start_gateways, s_reuse_address,    s_interrupt_production, s_restore_production};
     for (size_t i = 0; i < sizeof acts / sizeof *acts && !sim->failed; i++)
         acts[i](sim);
     gateways_stop (sim);

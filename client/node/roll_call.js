@@ -1,13 +1,14 @@
 /*  roll_call.js - asks the given addresses and the learned members for their cluster, for affinity.js.
  *
- *  A roll call begins when a given address leads to another cluster, and from time to time while
- *  there is a former cluster. It has connections of its own, and no call waits for it.
+ *  A roll call begins when a given address leads to another cluster. It has connections of its
+ *  own, and no call waits for it.
  */
 import { Affinity, MEANINGS } from "./affinity.js";
 import { ANSWER_MS, Link, now } from "./link.js";
 
 /** @typedef {Record<string, any>} Fields */
 /** @typedef {import("./affinity.js").Identity} Identity */
+/** @typedef {{ named: Identity | null, refused: boolean }} Answer */
 /** @typedef {{ endpoint: string, key: any }} Address */
 
 const WATCH_MS = 5000; // between two roll calls while the own cluster serves
@@ -36,7 +37,6 @@ export class RollCall {
   #links = [];
   #closed = false;
   #doubtAt = 0;
-  #watchAt = 0;
   #told = "";
   majority = 2; // of a key's owners
   trouble = ""; // why no node may serve; empty: no roll call has said so
@@ -71,41 +71,41 @@ export class RollCall {
   tend (link, members) {
     const affinity = this.#affinity;
     if (!affinity || this.#links.length > 0 || this.#closed) return;
-    const doubts = link.isStranger && link.named !== "";
-    if (!(doubts ? now() >= this.#doubtAt : affinity.former.length > 0 && now() >= this.#watchAt)) return;
-    const lives = !doubts && !this.trouble;
-    this.#links = [...this.#given, ...(lives ? [] : members())].map((one) => new Link(one.endpoint, link.own, one.key));
+    if (!link.isStranger || link.named === "" || now() < this.#doubtAt) return;
+    this.#links = [...this.#given, ...members()].map((one) => new Link(one.endpoint, link.own, one.key));
     Promise.all(this.#links.map((one) => this.#ask(one, affinity.own.id))).then((answers) => {
       // A token is good at only one of a node's ports. The spare ones come last, in the same order.
       const count = this.#given.length - (link.own?.sparePorts ?? 0);
       const spares = answers.slice(count, this.#given.length);
       const given = answers.slice(0, count).map((one, index) => one.named ?? spares[index]?.named ?? null);
-      if (!this.#closed) this.#conclude(affinity, given, lives || answers.some((one) => one.lives));
+      if (!this.#closed) this.#conclude(affinity, given, answers);
     });
   }
 
-  /** A node that is overloaded, or refuses the token, may well be a member.
-   *  @type {(link: Link, own: string) => Promise<{ named: Identity | null, lives: boolean }>} */
+  /** @type {(link: Link, own: string) => Promise<Answer>} */
   async #ask (link, own) {
     const { reply, denied } = await link.exchange({ op: "status" }, now() + ANSWER_MS, now() + 2 * ANSWER_MS);
     link.close();
-    if (reply?.status !== "ok") return { named: null, lives: Boolean(reply || denied) };
-    const named = reply.cluster_id === own && hasLeft(reply) ? null : identityOf(reply);
-    return { named, lives: named?.id === own };
+    if (reply?.status !== "ok") return { named: null, refused: Boolean(reply || denied) };
+    return { named: reply.cluster_id === own && hasLeft(reply) ? null : identityOf(reply), refused: false };
   }
 
-  /** @type {(affinity: Affinity, given: (Identity | null)[], lives: boolean) => void} */
-  #conclude (affinity, given, lives) {
+  /** @type {(affinity: Affinity, given: (Identity | null)[], answers: Answer[]) => void} */
+  #conclude (affinity, given, answers) {
     const before = affinity.own;
-    const verdict = affinity.decide(given, lives, now());
+    const lives = answers.some((one) => one.named?.id === before.id);
+    const verdict = affinity.decide(given, lives, now(), answers.some((one) => one.refused));
     const strangers = given.flatMap((one, index) =>
       (one && one.id !== before.id ? [`${this.#given[index].endpoint} leads to cluster ${shown(one)}`] : [])).join(", ");
-    const sentence = strangers &&
+    let sentence = strangers &&
       `${strangers}, but this client ${affinity.own === before ? "belongs" : "belonged"} to ${shown(before)}; ${MEANINGS[verdict]}`;
+    if (["refuses", "avoids"].includes(verdict)) {
+      const silent = given.flatMap((one, index) => (one ? [] : [this.#given[index].endpoint]));
+      sentence += `; to use that cluster instead, drop the silent addresses: ${silent.join(", ")}`;
+    }
     this.#links = [];
-    this.trouble = ["waits", "refuses", "split"].includes(verdict) ? sentence : "";
+    this.trouble = ["waits", "refuses", "avoids", "split"].includes(verdict) ? sentence : "";
     this.#doubtAt = now() + (sentence && verdict === "stays" ? WATCH_MS : DOUBT_MS);
-    this.#watchAt = now() + WATCH_MS;
     for (const link of this.#given) link.wanted = affinity.own.id;
     if (affinity.own !== before) this.#changed();
     if (sentence && sentence !== this.#told) this.#warn(sentence);

@@ -1,65 +1,80 @@
 /*  affinity.c - see affinity.h. */
 #include "affinity.h"
 
+#include <stdio.h>
 #include <string.h>
 
-/*  Returns the first answer with this id, or NULL. */
-static const affinity_cluster_t *s_find (affinity_roll_t roll, const char *id)
+/*  Returns the place of this id in `avoided`, or `avoided_count`. */
+static size_t s_find (const affinity_t *self, const char *id)
 {
-    for (size_t i = 0; *id && i < roll.count; i++)
-        if (strcmp (roll.given[i].id, id) == 0)
-            return &roll.given[i];
-    return NULL;
+    size_t place = 0;
+    while (place < self->avoided_count && strcmp (self->avoided[place], id) != 0)
+        place++;
+    return place;
 }
 
-static affinity_verdict_t s_settle (affinity_t *self, const affinity_cluster_t *cluster,
-                                    affinity_verdict_t verdict)
+static void s_forget (affinity_t *self, size_t place)
 {
-    if (cluster)
-        self->own = *cluster;
+    if (place < self->avoided_count)
+        memmove (self->avoided + place, self->avoided + place + 1,
+                 (--self->avoided_count - place) * sizeof *self->avoided);
+}
+
+void affinity_avoid (affinity_t *self, const char *id)
+{
+    if (!*id || strcmp (id, self->own.id) == 0)
+        return;
+    s_forget (self, s_find (self, id));
+    if (self->avoided_count == AFFINITY_AVOIDED_COUNT)
+        s_forget (self, 0);
+    snprintf (self->avoided[self->avoided_count++], sizeof *self->avoided, "%s", id);
+}
+
+static affinity_verdict_t s_move (affinity_t *self, const affinity_cluster_t *cluster,
+                                  affinity_verdict_t verdict)
+{
+    const affinity_cluster_t left = self->own;
+    self->own = *cluster;
     self->starting = false;
+    s_forget (self, s_find (self, cluster->id));
+    affinity_avoid (self, left.id);
     return verdict;
 }
 
-static affinity_verdict_t s_follow (affinity_t *self, const affinity_cluster_t *cluster)
+/*  A refusal makes no cluster avoided: a restored one refuses tokens until it has its users. */
+static affinity_verdict_t s_stay (affinity_t *self, affinity_roll_t roll)
 {
-    if (self->former_count == AFFINITY_FORMER_COUNT)
-        memmove (self->former, self->former + 1, --self->former_count * sizeof *self->former);
-    memcpy (self->former[self->former_count++], self->own.id, sizeof self->own.id);
-    return s_settle (self, cluster, AFFINITY_FOLLOWS);
+    for (size_t i = 0; roll.member_answers && i < roll.count; i++)
+        affinity_avoid (self, roll.given[i].id);
+    self->starting = false;
+    return AFFINITY_STAYS;
 }
 
 affinity_verdict_t affinity_decide (affinity_t *self, affinity_roll_t roll, uint64_t now_ms)
 {
     uint64_t follow_ms = self->follow_ms ? self->follow_ms : now_ms + AFFINITY_WAIT_MS;
     self->follow_ms = 0;
-    for (size_t i = 0; i < self->former_count; i++)
-        if (s_find (roll, self->former[i])) {
-            self->former_count = i;
-            return s_settle (self, s_find (roll, self->former[i]), AFFINITY_RETURNS);
-        }
-    if (s_find (roll, self->own.id))
-        return s_settle (self, NULL, AFFINITY_STAYS);
-
     const affinity_cluster_t *other = NULL;
     size_t answers = 0;
     bool split = false;
     for (size_t i = 0; i < roll.count; i++)
-        if (*roll.given[i].id) {
+        if (*self->own.id && strcmp (roll.given[i].id, self->own.id) == 0)
+            roll.member_answers = true;
+        else if (*roll.given[i].id) {
             split |= other && strcmp (other->id, roll.given[i].id) != 0;
             other = &roll.given[i];
             answers++;
         }
     bool unanimous = other && !split && answers == roll.count;
-    if (roll.member_answers)
-        return self->starting && unanimous ? s_settle (self, other, AFFINITY_ADOPTS)
-                                           : s_settle (self, NULL, AFFINITY_STAYS);
+    if (roll.member_answers || roll.refused)
+        return self->starting && unanimous ? s_move (self, other, AFFINITY_ADOPTS)
+                                           : s_stay (self, roll);
     if (!other)
         return AFFINITY_SILENT;
     if (!*self->own.id) {
         /* The restart of one cluster's node must not decide for the other cluster. */
         if (!split && answers >= self->split_count)
-            return s_settle (self, other, AFFINITY_ADOPTS);
+            return s_move (self, other, AFFINITY_ADOPTS);
         self->split_count = answers > self->split_count ? answers : self->split_count;
         return AFFINITY_SPLIT;
     }
@@ -67,8 +82,10 @@ affinity_verdict_t affinity_decide (affinity_t *self, affinity_roll_t roll, uint
         return AFFINITY_SPLIT;
     if (!unanimous && (!*other->name || strcmp (other->name, self->own.name) != 0))
         return AFFINITY_REFUSES;
+    if (!unanimous && s_find (self, other->id) < self->avoided_count)
+        return AFFINITY_AVOIDS;
     if (unanimous || now_ms >= follow_ms)
-        return s_follow (self, other);
+        return s_move (self, other, AFFINITY_FOLLOWS);
     self->follow_ms = follow_ms;
     return AFFINITY_WAITS;
 }

@@ -31,21 +31,19 @@ struct directory {
     size_t start;      /* random, so that clients spread over the members */
     silence_t silence; /* It needs no lock. */
     roll_call_t *roll_call;
-    bool watches; /* That roll call only looks for a former cluster, so it asks no members. */
     uint64_t called_ms, pause_ms; /* the end of the last one, and the pause after it */
     affinity_verdict_t verdict;
     char sentence[LIMIT_SENTENCE_BYTES]; /* about that verdict */
     cw_log_t *log;
     /* Each request reads these, so they need no lock. */
-    _Atomic uint64_t digest, due_ms;
-    atomic_bool starting;
+    _Atomic uint64_t digest;
+    atomic_bool starting, calling;
 };
 
 directory_t *directory_new (void)
 {
     directory_t *self = memory_new (1, sizeof *self);
     self->shared = self;
-    self->due_ms = UINT64_MAX;
     pthread_mutex_init (&self->lock, NULL);
     return self;
 }
@@ -93,9 +91,7 @@ static void s_publish (directory_t *self)
     const affinity_t *affinity = &self->members.affinity;
     self->digest = routing_table_digest (bytes_text (affinity->own.id));
     self->starting = affinity->starting;
-    self->due_ms = self->roll_call              ? 0
-                   : affinity->former_count > 0 ? self->called_ms + WATCH_MS
-                                                : UINT64_MAX;
+    self->calling = self->roll_call != NULL;
 }
 
 /*  Returns true if the member gets an entry. */
@@ -294,11 +290,10 @@ void directory_adopt (const cw_client_t *client, bytes_t id, bytes_t name)
 }
 
 /*  A client that routes by the ring may know the members only from there. */
-static void s_begin_roll_call (directory_t *self, const cw_client_t *client, bool doubts)
+static void s_begin_roll_call (directory_t *self, const cw_client_t *client)
 {
     self->roll_call = roll_call_new (client);
-    self->watches = !doubts && !self->starting && self->verdict < AFFINITY_SILENT;
-    if (self->watches || !(client->gateway || client->seeks_owners || client->direct))
+    if (!(client->gateway || client->seeks_owners || client->direct))
         return;
     const directory_members_t *known = &self->members;
     for (size_t i = 0; i < known->count; i++)
@@ -313,7 +308,6 @@ static void s_conclude_roll_call (directory_t *self, const cw_client_t *client,
 {
     affinity_t *affinity = &self->members.affinity;
     const affinity_cluster_t before = affinity->own;
-    roll.member_answers |= self->watches;
     self->verdict = affinity_decide (affinity, roll, now_ms);
     bool changed = strcmp (before.id, affinity->own.id) != 0;
     if (changed) {
@@ -327,19 +321,19 @@ static void s_conclude_roll_call (directory_t *self, const cw_client_t *client,
         log (client->log_argument, sentence);
     memcpy (self->sentence, sentence, sizeof sentence);
     self->called_ms = now_ms;
-    self->pause_ms = !*sentence || changed || self->watches ? FIRST_MS
-                     : self->verdict == AFFINITY_STAYS      ? WATCH_MS
-                                                            : DOUBT_MS;
+    self->pause_ms = !*sentence || changed             ? FIRST_MS
+                     : self->verdict == AFFINITY_STAYS ? WATCH_MS
+                                                       : DOUBT_MS;
     roll_call_destroy (&self->roll_call);
 }
 
 void directory_tend (cw_client_t *client, bool doubts, uint64_t now_ms)
 {
-    if (!doubts && now_ms < client->directory->shared->due_ms)
+    if (!doubts && !client->directory->shared->calling)
         return;
     directory_t *self = s_lock (client->directory);
-    if (!self->roll_call && now_ms >= (doubts ? self->called_ms + self->pause_ms : self->due_ms))
-        s_begin_roll_call (self, client, doubts);
+    if (!self->roll_call && doubts && now_ms >= self->called_ms + self->pause_ms)
+        s_begin_roll_call (self, client);
     affinity_roll_t roll;
     if (self->roll_call &&
         roll_call_work (self->roll_call, client, self->members.affinity.own.id, now_ms, &roll))

@@ -143,22 +143,22 @@ bool roll_call_work (roll_call_t *self, cw_client_t *client, const char *own, ui
         return false;
     self->waited_ms += self->stepped_ms ? MIN (now_ms - self->stepped_ms, STEP_MS) : 0;
     self->stepped_ms = now_ms;
-    bool given_done = true, members_done = true, lives = false;
+    bool given_done = true, members_done = true, lives = false, refused = false;
     for (size_t i = 0; i < self->count; i++) {
         respondent_t *node = &self->nodes[i];
         const char *id = self->answers[i].id;
         bool done = s_ask (node, &self->answers[i], client, own, now_ms);
         *(i < self->given + self->spares ? &given_done : &members_done) &= done;
-        /* A node that is overloaded, or refuses the token, may well be a member. */
         node->busy |= link_is_denied (&node->link);
-        lives |= *own && (strcmp (id, own) == 0 || node->busy);
+        refused |= *own && node->busy;
+        lives |= *own && strcmp (id, own) == 0;
         if (*id && !self->heard) {
             self->heard = true;
             self->waited_ms = 0;
         }
     }
-    *roll = (affinity_roll_t){self->answers, self->given, lives};
-    uint64_t wait_ms = !self->heard ? EMPTY_MS : lives || !*own ? BRIEF_MS : SILENT_MS;
+    *roll = (affinity_roll_t){self->answers, self->given, lives, refused};
+    uint64_t wait_ms = !self->heard ? EMPTY_MS : lives || refused || !*own ? BRIEF_MS : SILENT_MS;
     if (!(given_done && (members_done || lives)) && self->waited_ms < wait_ms)
         return false;
     for (size_t i = 0; i < self->spares; i++) /* A token is good at only one of a node's ports. */
@@ -185,6 +185,18 @@ static void s_list_strangers (const roll_call_t *self, const char *own, char lis
     }
 }
 
+static void s_append_silent (const roll_call_t *self, char sentence[LIMIT_SENTENCE_BYTES])
+{
+    const char *before = "; to use that cluster instead, drop the silent addresses: ";
+    for (size_t i = 0; i < self->given; i++)
+        if (!*self->answers[i].id) {
+            size_t size = strlen (sentence);
+            snprintf (sentence + size, LIMIT_SENTENCE_BYTES - size, "%s%s", before,
+                      self->nodes[i].link.endpoint);
+            before = ", ";
+        }
+}
+
 void roll_call_describe (const roll_call_t *self, affinity_verdict_t verdict,
                          const affinity_cluster_t *before, const affinity_cluster_t *after,
                          char sentence[LIMIT_SENTENCE_BYTES])
@@ -193,10 +205,11 @@ void roll_call_describe (const roll_call_t *self, affinity_verdict_t verdict,
         [AFFINITY_STAYS] = "such an address is skipped; correct the given addresses",
         [AFFINITY_ADOPTS] = "all given addresses agree, so the remembered members are ignored",
         [AFFINITY_FOLLOWS] = "no member answers, so it follows its given addresses",
-        [AFFINITY_RETURNS] = "it returns to its former cluster",
         [AFFINITY_WAITS] = ("no member answers, and it waits 30 s for its silent addresses before "
                             "it follows the others"),
         [AFFINITY_REFUSES] = "no member answers; start one, or correct the given addresses",
+        [AFFINITY_AVOIDS] = ("no member answers, and that cluster was left or skipped before; "
+                             "start a member, or replace the addresses that lead there"),
         [AFFINITY_SPLIT] = "no member answers; start one, or give addresses of one cluster only"};
     char list[LIST_CHARS];
     s_list_strangers (self, before->id, list);
@@ -210,4 +223,6 @@ void roll_call_describe (const roll_call_t *self, affinity_verdict_t verdict,
                   "the given addresses have answered for several clusters, so none is served: %s; "
                   "start again with addresses of one cluster only",
                   list);
+    if (verdict == AFFINITY_REFUSES || verdict == AFFINITY_AVOIDS)
+        s_append_silent (self, sentence);
 }

@@ -4,6 +4,7 @@
 #include "core/hash.h"
 
 #define WAIT_US 30000000u
+#define SKIP_US 5000000u /* A gateway has skipped a stranger this long after it has asked there. */
 
 static uint64_t s_cluster (const node_t *node)
 {
@@ -19,6 +20,21 @@ static uint32_t s_nodes (const sim_t *sim, uint64_t cluster)
     return nodes;
 }
 
+/*  Returns the cluster's place among the avoided ones, or else the first free place. */
+static size_t s_place (const sim_gateway_t *gateway, uint64_t cluster)
+{
+    size_t place = 0;
+    while (place + 1 < GATEWAY_AVOIDED_COUNT && gateway->served.avoided[place] != 0 &&
+           gateway->served.avoided[place] != cluster)
+        place++;
+    return place;
+}
+
+static void s_avoid (sim_gateway_t *gateway, uint64_t cluster)
+{
+    gateway->served.avoided[s_place (gateway, cluster)] = cluster;
+}
+
 void right_cluster_watch (sim_gateway_t *gateway)
 {
     const sim_t *sim = gateway->sim;
@@ -26,6 +42,10 @@ void right_cluster_watch (sim_gateway_t *gateway)
         return;
     if (gateway->served.cluster != 0 && s_nodes (sim, gateway->served.cluster) != 0)
         gateway->served.alive_us = sim->now_us;
+    else
+        gateway->served.stranger = 0;
+    if (gateway->served.stranger != 0 && sim->now_us >= gateway->served.stranger_us + SKIP_US)
+        s_avoid (gateway, gateway->served.stranger);
     uint32_t answering = gateway->given & ~s_nodes (sim, 0);
     for (size_t i = 0; gateway->served.cluster == 0 && i < sim->plan.nodes_count; i++)
         if ((answering >> i & 1) && (answering & ~s_nodes (sim, s_cluster (&sim->nodes[i]))))
@@ -41,8 +61,6 @@ static const char *s_objection (const sim_gateway_t *gateway, uint64_t cluster, 
         return "no given address leads there";
     if (gateway->served.cluster == 0)
         return gateway->served.split && others ? "its addresses have led to two clusters" : NULL;
-    if (cluster == gateway->served.former)
-        return NULL;
     if (s_nodes (sim, gateway->served.cluster) != 0)
         return "its own cluster runs";
     if (others == 0)
@@ -51,6 +69,8 @@ static const char *s_objection (const sim_gateway_t *gateway, uint64_t cluster, 
         return "an address leads to a third cluster";
     if (name != gateway->served.name)
         return "an address is silent, and the name differs";
+    if (gateway->served.avoided[s_place (gateway, cluster)] == cluster)
+        return "an address is silent, and it has left or skipped that cluster";
     return sim->now_us < gateway->served.alive_us + WAIT_US ? "it has not waited for 30 s" : NULL;
 }
 
@@ -63,6 +83,10 @@ void right_cluster_sent (sim_gateway_t *gateway, const node_t *node, bytes_t fra
         return;
     bool keyed = HAS (request, &request, key);
     codec_clear (&request_schema, &request);
+    if ((gateway->given >> node->index & 1) && gateway->served.stranger != cluster) {
+        gateway->served.stranger = cluster;
+        gateway->served.stranger_us = gateway->sim->now_us;
+    }
     if (!keyed)
         return;
     uint64_t name = hash_bytes (bytes_text (node->settings.cluster));
@@ -71,7 +95,8 @@ void right_cluster_sent (sim_gateway_t *gateway, const node_t *node, bytes_t fra
         sim_fail (gateway->sim, "right-cluster",
                   "gateway%u turns to the cluster of node%zu, but %s", gateway->index + 1,
                   node->index + 1, objection);
-    gateway->served.former = cluster == gateway->served.former ? 0 : gateway->served.cluster;
+    s_avoid (gateway, gateway->served.cluster);
+    gateway->served.stranger = 0;
     gateway->served.cluster = cluster;
     gateway->served.name = name;
 }

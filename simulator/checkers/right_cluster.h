@@ -3,9 +3,9 @@
  *  Checker `right-cluster`: a gateway whose given addresses lead to two clusters at its start sends
  *  none. Any other changes its cluster only to one at a given address, and only in these cases:
  *
- *  - It returns to its former cluster.
  *  - No node of its cluster runs, and all given addresses lead to the new one.
  *  - None has run for 30 s, the name is the same, and no given address leads to a third cluster.
+ *    The gateway has neither left the new cluster before, nor skipped it while its own ran.
  *
  *  The checker looks at the nodes themselves, and assumes that no link is cut. It judges only
  *  gateways of gateways_start_given.

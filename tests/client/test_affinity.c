@@ -24,19 +24,21 @@ static size_t s_parse (const char *words, affinity_cluster_t *clusters)
 
 static void s_play (json_t *row)
 {
-    static const char *const verdicts[] = {"stays",  "adopts", "follows", "returns",
-                                           "silent", "waits",  "refuses", "split"};
+    static const char *const verdicts[] = {"stays", "adopts",  "follows", "silent",
+                                           "waits", "refuses", "avoids",  "split"};
     affinity_cluster_t given[GIVEN_COUNT] = {0};
     s_parse (json_string_value (json_object_get (row, "own")), given);
     affinity_t affinity = {.own = given[0], .starting = json_object_get (row, "starts") != NULL};
     const json_t *calls = json_object_get (row, "calls");
     for (size_t i = 0; i < json_array_size (calls); i++) {
-        int second, member_answers;
+        int second;
+        json_t *member;
         const char *words, *expected, *own;
-        cr_assert_eq (json_unpack (json_array_get (calls, i), "[isbss]", &second, &words,
-                                   &member_answers, &expected, &own),
+        cr_assert_eq (json_unpack (json_array_get (calls, i), "[isoss]", &second, &words, &member,
+                                   &expected, &own),
                       0);
-        affinity_roll_t roll = {given, s_parse (words, given), member_answers};
+        affinity_roll_t roll = {given, s_parse (words, given), json_is_true (member),
+                                json_is_null (member)};
         const char *verdict = verdicts[affinity_decide (&affinity, roll, 1000 * (uint64_t) second)];
         cr_expect (strcmp (verdict, expected) == 0 && strcmp (affinity.own.id, own) == 0,
                    "%s, at %d s: %s %s", json_string_value (json_object_get (row, "name")), second,

@@ -33,6 +33,7 @@ class Library:
 
     def which(self):
         answer = self.caller.call("get", key=b"which")
+        self.said = str(answer)
         return b"".join(answer.get("values", [])).decode() if answer["status"] in ("ok", "not_found") else None
 
 
@@ -134,13 +135,13 @@ class TwoClusters(ClusterCase):
     def answers(self):
         return dict(zip((one.name for one in self.readers), self.pool.map(lambda one: one.which(), self.readers)))
 
-    def served_by(self, wanted, before=None):
-        """Waits until that cluster serves all. Meanwhile no other one may serve, except `before`."""
+    def served_by(self, wanted):
+        """Waits until that cluster serves all. Meanwhile no other one may serve."""
         limit = time.monotonic() + SECONDS / 2
 
         def agree():
             answers = self.answers()
-            self.assertLessEqual(set(answers.values()), {wanted, before, None}, answers)
+            self.assertLessEqual(set(answers.values()), {wanted, None}, answers)
             self.assertLess(time.monotonic(), limit, (answers, [one.log() for one in self.services]))
             return set(answers.values()) == {wanted}
         self.wait(agree, wanted)
@@ -157,6 +158,14 @@ class TwoClusters(ClusterCase):
     def all_log(self, *words):
         for service in self.services:
             self.wait(lambda: all(word in service.log() for word in words), "%s to log %s" % (service.name, words))
+
+    def all_avoid(self, stranger, silent):
+        """Waits until each reader's error names both addresses. Meanwhile no cluster may serve."""
+        words = stranger + " leads to cluster", "left or skipped", "the silent addresses: " + silent
+        libraries = [one for one in self.readers if isinstance(one, Library)]
+        self.wait(lambda: self.served_by_none() or all(word in one.said for one in libraries for word in words), "the libraries' errors")
+        self.all_log(*words)
+        self.served_by_none()
 
     def test_a_given_address_goes_to_another_cluster(self):
         shop, [staging] = self.found("shop", "shop", 2), self.found("staging", "staging")
@@ -206,7 +215,7 @@ class TwoClusters(ClusterCase):
         self.all_log("so it follows")
         self.saved_from(rebuilt)
 
-    def test_a_silent_address_gets_time_and_brings_all_back(self):
+    def test_a_silent_address_gets_time_and_the_left_cluster_takes_nobody_back(self):
         [shop], [rebuilt] = self.found("shop", "shop"), self.found("rebuilt", "shop")
         self.place(shop, self.first)
         self.start_all(self.first, self.second)
@@ -219,12 +228,42 @@ class TwoClusters(ClusterCase):
         self.served_by("rebuilt")
         self.all_log("waits 30 s", "so it follows")
         self.saved_from(rebuilt)
-        self.restart()
-        self.served_by("rebuilt")
+
         self.place(shop, self.second)
-        self.served_by("shop", before="rebuilt")
-        self.all_log("returns to its former")
+        self.restart()
+        self.all_log(self.second + " leads to cluster shop", "is skipped")
+        self.served_by("rebuilt")
+        self.saved_from(rebuilt)
+        rebuilt.stop()
+        self.all_avoid(self.second, silent=self.first)
+        rebuilt.start()
+        self.served_by("rebuilt")
+
+    def test_a_skipped_cluster_is_avoided_until_an_address_changes(self):
+        [shop], [copy] = self.found("shop", "shop"), self.found("copy", "shop")
+        self.place(shop, self.second)
+        self.start_services(self.first, self.second)
+        self.served_by("shop")
         self.saved_from(shop)
+        self.place(copy, self.first)
+        self.restart()
+        self.all_log("is skipped")
+        self.served_by("shop")
+        shop.stop()
+        self.restart()
+        self.all_avoid(self.first, silent=self.second)
+
+        for service in self.services:  # So does 0.10.0 write a cluster that it has left.
+            service.stop()
+            [file] = service.folder.glob("*.members")
+            self.assertNotIn("\nformer ", file.read_text(), "0.10.0 would return there")
+            file.write_text(file.read_text().replace("\navoid ", "\nformer "))
+            service.start()
+        self.all_avoid(self.first, silent=self.second)
+        for service in self.services:
+            service.given = self.first, self.third
+        self.restart()
+        self.all_log("waits 30 s")
 
     def test_a_first_start_with_two_clusters_is_refused(self):
         [shop], [staging] = self.found("shop", "shop"), self.found("staging", "staging")

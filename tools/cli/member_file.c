@@ -66,9 +66,8 @@ static bool s_take_line (const member_file_t *self, char *line, found_t *found)
         return s_copy (affinity->own.id, sizeof affinity->own.id, value);
     else if (strcmp (name, "name") == 0)
         return s_copy (affinity->own.name, sizeof affinity->own.name, value);
-    else if (strcmp (name, "former") == 0)
-        return affinity->former_count < AFFINITY_FORMER_COUNT &&
-               s_copy (affinity->former[affinity->former_count++], sizeof *affinity->former, value);
+    else if (strcmp (name, "avoid") == 0 || strcmp (name, "former") == 0)
+        affinity_avoid (affinity, value);
     else if (strcmp (name, "region") == 0)
         return s_copy (members->region, sizeof members->region, value);
     else if (strcmp (name, "node") == 0) {
@@ -109,17 +108,21 @@ typedef enum {
     MATCH_COUNT
 } match_t;
 
+static bool s_has_same_addresses (const member_file_t *self, const found_t *found)
+{
+    size_t given = 1;
+    for (const char *at = self->options->endpoints; (at = strchr (at, ' ')); at++)
+        given++;
+    return found->shared == found->given && found->given == given;
+}
+
 static match_t s_match (const member_file_t *self, const found_t *found)
 {
     if (found->state != FILE_WHOLE)
         return found->state == FILE_ABSENT ? MATCH_VACANT : MATCH_SPOILED;
     if (found->same_instance)
         return MATCH_OWN;
-    size_t given = 1;
-    for (const char *at = self->options->endpoints; (at = strchr (at, ' ')); at++)
-        given++;
-    bool same = found->has_instance ? found->shared == found->given && found->given == given
-                                    : found->shared > 0;
+    bool same = found->has_instance ? s_has_same_addresses (self, found) : found->shared > 0;
     return same ? MATCH_SAME_NODES : MATCH_OTHER;
 }
 
@@ -153,9 +156,9 @@ static size_t s_claim (const member_file_t *self, const found_t *files)
 
 /*  Returns the file that a new instance begins with, or NULL. That of a stopped instance with some
  *  of its addresses may be its own, from before a change of its options. */
-static const found_t *s_inherit (const member_file_t *self, const found_t *files)
+static found_t *s_inherit (const member_file_t *self, found_t *files)
 {
-    const found_t *best = NULL;
+    found_t *best = NULL;
     for (size_t i = 0; i < FILES_COUNT; i++)
         if (files[i].state == FILE_WHOLE && files[i].shared > (best ? best->shared : 0) &&
             (s_match (self, &files[i]) == MATCH_SAME_NODES || s_is_free (self, i, F_OFD_GETLK)))
@@ -173,7 +176,7 @@ static void s_recall (member_file_t *self, const char *stem)
     }
     size_t number = s_claim (self, files);
     self->path = number < FILES_COUNT ? s_path (stem, number) : NULL;
-    const found_t *found = self->path ? &files[number] : NULL;
+    found_t *found = self->path ? &files[number] : NULL;
     if (!found)
         command_say (
             "warning: too many services share %s.members; name another folder with --state", stem);
@@ -183,6 +186,8 @@ static void s_recall (member_file_t *self, const char *stem)
         command_say ("warning: %s is damaged; it is written anew when a node answers", self->path);
     else if (s_match (self, found) >= MATCH_VACANT)
         found = s_inherit (self, files);
+    if (found && !s_has_same_addresses (self, found))
+        found->members.affinity.avoided_count = 0;
     if (found && found->state == FILE_WHOLE && found->shared > 0)
         directory_recall (self->options->directory, &found->members);
     free (files);
@@ -243,8 +248,8 @@ static char *s_format (const member_file_t *self, const directory_members_t *mem
     buffer_print (&text, "instance %s\ncluster %s\n", self->instance, affinity->own.id);
     if (*affinity->own.name)
         buffer_print (&text, "name %s\n", affinity->own.name);
-    for (size_t i = 0; i < affinity->former_count; i++)
-        buffer_print (&text, "former %s\n", affinity->former[i]);
+    for (size_t i = 0; i < affinity->avoided_count; i++)
+        buffer_print (&text, "avoid %s\n", affinity->avoided[i]);
     if (*members->region)
         buffer_print (&text, "region %s\n", members->region);
     for (size_t i = 0; i < members->count; i++) {

@@ -5,10 +5,11 @@
  *  NAME@2.members and so on. Each locks its byte of .NAME.lock while it runs.
  *
  *      given ENDPOINT        for each given node
- *      instance HOST PLACE   PLACE is --listen or --follow; 0.9.0 lacks this, `name` and `former`
+ *      instance HOST PLACE   PLACE is --listen or --follow; 0.9.0 lacks this and `name`
  *      cluster ID
  *      name NAME             of the cluster
- *      former ID             for each former cluster (client/routing/affinity.h)
+ *      avoid ID              for each avoided cluster (affinity.h); void if an address has changed
+ *      former ID             the same from 0.10.0; never written, since 0.10.0 would return there
  *      region NAME           only with regions
  *      node ENDPOINT [KEY]   for each other member; with certificates, its public key in Z85
  */

@@ -1,7 +1,7 @@
 """roll_call.py - asks the given addresses and the learned members for their cluster, for affinity.py.
 
-A roll call begins when a given address leads to another cluster, and from time to time while there
-is a former cluster. It has connections of its own, and no call waits for it.
+A roll call begins when a given address leads to another cluster. It has connections of its own,
+and no call waits for it.
 """
 from __future__ import annotations
 
@@ -47,7 +47,8 @@ class RollCall:
         self.trouble = ""  # why no node may serve; empty: no roll call has said so
         self._answers: Dict[Link, Optional[Identity]] = {}
         self._lives = False  # The own cluster has answered in this roll call.
-        self._doubt_at = self._watch_at = 0.0
+        self._refused = False  # A node has refused it.
+        self._doubt_at = 0.0
         self._told = ""
         self.majority = 2  # of a key's owners
 
@@ -72,14 +73,11 @@ class RollCall:
     def tend(self, link: Link, members: Callable[[], Sequence[Address]], now: float) -> None:
         """Begins a roll call if one is due. Call it before each try at `link`."""
         affinity = self._affinity
-        if affinity is None or self.links:
+        if affinity is None or self.links or not (link.is_stranger() and link.named) or now < self._doubt_at:
             return
-        doubts = link.is_stranger() and bool(link.named)
-        if not (now >= self._doubt_at if doubts else affinity.former and now >= self._watch_at):
-            return
-        self._answers, self._lives = {}, not doubts and not self.trouble
+        self._answers, self._lives, self._refused = {}, False, False
         self.links = [Link(one.endpoint, one.key) for one in self._given]
-        self.links += [] if self._lives else [Link(*member) for member in members()]
+        self.links += [Link(*member) for member in members()]
         for one in self.links:
             self._launch(self._ask(one, affinity))
 
@@ -90,14 +88,15 @@ class RollCall:
                 now = time.monotonic()
                 answer = yield Try(link, {"op": "status"}, now + STEP, now + STEP + ANSWER)
         status = answer.reply or {"status": "ok"}
-        busy = status.get("status") != "ok" or link.is_denied()  # Such a node may well be a member.
+        busy = status.get("status") != "ok" or link.is_denied()
         self._close(link)
         if link not in self.links:
             return
         named = _identity_of(status)
         ours = named is not None and named.id == affinity.own.id
         self._answers[link] = None if ours and _has_left(status) else named
-        self._lives |= busy or (ours and not _has_left(status))
+        self._lives |= ours and not _has_left(status)
+        self._refused |= busy
         if len(self._answers) == len(self.links):
             self._conclude(affinity, time.monotonic())
 
@@ -105,15 +104,18 @@ class RollCall:
         before, given = affinity.own, [self._answers[link] for link in self.links[:len(self._given)]]
         count = sum(not link.spare_port for link in self._given)  # A token is good at only one of a node's ports.
         given = [one or spare for one, spare in zip_longest(given[:count], given[count:])]
-        verdict, self.links = affinity.decide(given, self._lives, now), []
+        verdict, self.links = affinity.decide(given, self._lives, now, self._refused), []
         strangers = ", ".join("%s leads to cluster %s" % (link.endpoint, _shown(one))
                               for link, one in zip(self._given, given) if one and one.id != before.id)
         sentence = strangers and "%s, but this client %s to %s; %s" % (
             strangers, "belongs" if affinity.own == before else "belonged", _shown(before), MEANINGS[verdict])
+        if verdict in ("refuses", "avoids"):
+            sentence += "; to use that cluster instead, drop the silent addresses: " + ", ".join(
+                link.endpoint for link, one in zip(self._given, given) if not one)
         if sentence and sentence != self._told:
             logging.getLogger("cartwheel").warning("%s", sentence)
-        self._told, self.trouble = sentence, sentence if verdict in ("waits", "refuses", "split") else ""
-        self._doubt_at, self._watch_at = now + (WATCH if sentence and verdict == "stays" else DOUBT), now + WATCH
+        self._told, self.trouble = sentence, sentence if verdict in ("waits", "refuses", "avoids", "split") else ""
+        self._doubt_at = now + (WATCH if sentence and verdict == "stays" else DOUBT)
         if affinity.own != before:
             self._require(affinity.own.id)
             self._changed(affinity.own.id)

@@ -12,7 +12,7 @@ test("each case of a library", () => {
   for (const { name, own, calls } of cases) {
     const affinity = new Affinity(identity(own));
     for (const [second, given, memberAnswers, ...expected] of calls) {
-      const verdict = affinity.decide(given.split(" ").map(identity), memberAnswers, 1000 * second);
+      const verdict = affinity.decide(given.split(" ").map(identity), Boolean(memberAnswers), 1000 * second, memberAnswers === null);
       assert.deepEqual([verdict, affinity.own.id], expected, `${name}, at ${second} s`);
     }
   }

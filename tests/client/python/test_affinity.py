@@ -18,7 +18,8 @@ class Table(unittest.TestCase):
         for case in cases:
             affinity = Affinity(identity(case["own"]))
             for second, given, member_answers, *expected in case["calls"]:
-                verdict = affinity.decide([identity(word) for word in given.split()], member_answers, second)
+                verdict = affinity.decide([identity(word) for word in given.split()], bool(member_answers), second,
+                                          refused=member_answers is None)
                 self.assertEqual([verdict, affinity.own.id], expected, (case["name"], second))
 
 
