@@ -39,7 +39,7 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "Two clusters of one name claim the same address, so clients may write to either: unite them with `cartwheel join --merge`, or `remove` the member that had the address. `cartwheel status` names the nodes"
+          summary: "Two clusters of one name claim the same address, so clients may write to either. `cartwheel status` names the nodes. Before you change anything, find your case in members.md#two-clusters-of-one-name"
 
       - alert: CartwheelLocksUnavailable
         expr: cartwheel_partitions_undecidable > 0

@@ -307,11 +307,40 @@ class Log(Operator):
         cluster, other = self.begin(1), self.new_cluster(1, prefix="other").start()
         self.assertEqual(ask(other[0], SECONDS, op="put", key=b"other", value=b"v")["status"], "ok")
         other[0].restart(settings={"cluster/seeds": cluster[0].gossip})
-        self.paste(other[0], self.logs(cluster[0], "To keep that of node1"))
+        for node in cluster[0], other[0]:
+            self.assertNotIn("--merge", self.logs(node, "both hold data. %s (%s) is in cluster" % (node.name, node.gossip)))
+        self.must(other[0], "join", "--merge", cluster[0].gossip)
         cluster.nodes += other.nodes
         self.paste(cluster[0], self.sees(cluster[0], "each key has one copy"))
         self.expect(cluster, 2)
         self.assertEqual(ask(cluster[0], SECONDS, op="get", key=b"other", r=2)["values"], [b"v"])
+
+    def test_a_restored_cluster_meets_an_old_machine(self):
+        """The second case of members.md: a count stays right, and a deleted key stays deleted."""
+        cluster = self.begin(2, r=1, w=1)
+        restored, old = cluster.nodes
+        export = os.path.join(restored.folder, "export")
+        for words in ("add", "orders", "100"), ("put", "session", "open"), ("export", export):
+            self.must(restored, *words)
+        cluster.stop()
+        wipe(restored)
+        restored.start()
+        for words in ("import", export), ("add", "orders", "50"), ("delete", "session"):
+            self.must(restored, *words)
+        old.launch()
+        ids = [wait_for(lambda: (ask(node, op="status") or {}).get("cluster_id"), "an id", SECONDS) for node in cluster.nodes]
+        for node in cluster.nodes:
+            self.sees(node, "members.md#two-clusters-of-one-name")
+            said = " ".join(self.said(node).split())
+            for one, cluster_id in zip(cluster.nodes, ids):
+                self.assertIn("%s (%s) is in cluster %s" % (one.name, one.gossip, cluster_id), said)
+            self.assertNotIn("merge", said + node.errors())
+        old.stop()
+        os.rename(old.data, old.data + "-old")
+        self.join(cluster, old)
+        self.expect(cluster, 2)
+        self.assertEqual(self.must(old, "get", "orders"), "150")
+        self.assertEqual(self.command(old, "get", "session").status, 1)
 
     def test_a_cache_larger_than_the_memory(self):
         cluster = self.begin(1, settings={"store/cache": "%dMB" % (2 * os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") >> 20)})

@@ -103,19 +103,21 @@ class NewDisks(ClusterCase):
         harness.count["checks"] += 1
         return wait_for(said, "%s to say %s" % (node.name, pattern), SECONDS, pause=0.5)
 
-    def way_out(self, node):
-        return self.verdict(node, r"degraded: .*node1 \(\S+\) is in a second cluster.*`cartwheel (join --merge \S+)`")[1]
+    def reports(self, node):
+        said = self.verdict(node, r"degraded: .*two clusters of this name.*members\.md#two-clusters-of-one-name").string
+        self.assertNotIn("merge", said)
 
     def test_both_clusters_are_degraded_until_they_are_merged(self):
         cluster = self.found_again()
-        commands = [self.way_out(node) for node in cluster.nodes]
+        for node in cluster.nodes:
+            self.reports(node)
         for node in cluster.nodes[:2]:
             with Web(node) as web:
                 web.may_say = b"leads to another cluster"
                 wait_for(lambda: web.status().get("summary", "").startswith("Two clusters have this name."), "the page")
                 self.assertEqual(web.status()["state"], "degraded")
                 self.assertEqual(set(parse_metrics(web.ask("/metrics")[2].decode())[0]["cartwheel_second_cluster"].values()), {1})
-        self.assertEqual(Ran("--node", cluster[0].client_endpoint, *commands[0].split()).status, DONE)
+        self.assertEqual(Ran("--node", cluster[0].client_endpoint, "join", "--merge", cluster[1].gossip).status, DONE)
         self.expect_whole(cluster, foundings=2)
         for node in cluster.nodes:
             self.verdict(node, "healthy: ")
@@ -123,7 +125,7 @@ class NewDisks(ClusterCase):
 
     def test_both_clusters_are_healthy_after_a_removal(self):
         cluster = self.found_again()
-        self.way_out(cluster[0])
+        self.reports(cluster[0])
         wait_for(lambda: self.client_of(cluster[1]).op("remove", node="node1")["status"] == "ok", "the removal", SECONDS, pause=0.5)
         for node in cluster.nodes:
             self.verdict(node, "healthy: ")
@@ -132,7 +134,8 @@ class NewDisks(ClusterCase):
     def test_the_other_cluster_runs_the_last_release(self):
         for old in (0, 1):
             with self.found_again(old) as cluster:
-                self.way_out(cluster[1 - old])
+                for node in cluster.nodes:
+                    self.reports(node)
 
 
 if __name__ == "__main__":

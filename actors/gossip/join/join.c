@@ -94,25 +94,14 @@ static void s_check_gossip (gossip_t *self, const hello_t *hello, effects_t *eff
                      HELLO_TEXT (occupant->name), HELLO_TEXT (hello->name));
 }
 
-/*  Says what to do if two clusters of one name both hold data. If a node of the other cluster has a
- *  member's name, it was that member, lost its folder, and founded a cluster alone. */
-static void s_advise (const gossip_t *self, const hello_t *hello, char *why)
+bool join_differs (const gossip_t *self, const hello_t *hello, char *why)
 {
-    const member_t *taken = s_namesake (self, hello->name, hello->node);
-    bool former = taken != NULL && taken->node != self->node &&
-                  !failure_detector_reachable (&self->detector, taken->node);
-    if (former)
-        snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "there are two clusters of this name, and both hold data: %.*s is a member of "
-                  "this one, but founded another after it lost its folder. To bring it back with "
-                  "its new data, run `cartwheel join --merge %s` at that node",
-                  HELLO_TEXT (hello->name), self->settings.gossip);
-    else
-        snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "there are two clusters of this name, and both hold data: choose the one to "
-                  "keep; no data is lost. To keep that of %s, run `cartwheel join --merge %s` at "
-                  "each node of the other, such as the one at %.*s",
-                  self->settings.name, self->settings.gossip, HELLO_TEXT (hello->gossip));
+    if (hello_differs (self, hello, why))
+        return true;
+    if (s_meet (self, hello) != MEET_RIVAL)
+        return false;
+    second_cluster_explain (self, "both hold data", hello, why);
+    return true;
 }
 
 static bool s_hears (const gossip_t *self, const hello_t *hello)
@@ -128,13 +117,11 @@ static void s_consider (gossip_t *self, const hello_t *hello, bool told, effects
         bootstrap_hear (self, hello, effects);
     strangers_inquire (self, hello, effects);
     bool stays = self->table.members_count > 1 && s_meet (self, hello) == MEET_YIELD;
-    if (stays && gossip_may_complain (self, bytes_text ("stranger")))
-        effects_log (effects, LEVEL_WARNING,
-                     "%.*s (%.*s) is in another cluster of this name, which this node was not told "
-                     "to join: an address of a dead member may be in use again. To join it, run "
-                     "`cartwheel join --merge %.*s` at each node of this cluster",
-                     HELLO_TEXT (hello->name), HELLO_TEXT (hello->gossip),
-                     HELLO_TEXT (hello->gossip));
+    if (!stays || !gossip_may_complain (self, bytes_text ("stranger")))
+        return;
+    char text[LIMIT_SENTENCE_BYTES];
+    second_cluster_explain (self, "this node was not told to join the other", hello, text);
+    effects_log (effects, LEVEL_WARNING, "%s", text);
 }
 
 void join_greet (gossip_t *self, const hello_t *hello, const message_t *message, effects_t *effects)
@@ -146,12 +133,9 @@ void join_greet (gossip_t *self, const hello_t *hello, const message_t *message,
     bootstrap_listen (self, hello, told);
     if (hello->node == self->node)
         incarnation_meet (self, hello, message->origin.nonce, true, effects);
-    else if (hello_differs (self, hello, why))
+    else if (join_differs (self, hello, why))
         hello_refuse (self, hello, false, why, effects);
-    else if (s_meet (self, hello) == MEET_RIVAL) {
-        s_advise (self, hello, why);
-        hello_refuse (self, hello, false, why, effects);
-    } else if (s_meet (self, hello) == MEET_YIELD && told)
+    else if (s_meet (self, hello) == MEET_YIELD && told)
         bootstrap_dissolve (self, hello, effects);
     else if (!removal_refuse (self, hello, effects) && !upgrade_refuse (self, hello, effects)) {
         s_consider (self, hello, told, effects);
@@ -208,12 +192,12 @@ void join_greeting (gossip_t *self, const message_t *message, effects_t *effects
     bootstrap_listen (self, hello, told);
     if (hello->node == self->node)
         incarnation_meet (self, hello, message->origin.nonce, false, effects);
-    else if (hello_differs (self, hello, why)) {
+    else if (join_differs (self, hello, why)) {
         if (gossip_may_complain (self, hello->gossip))
             effects_log (effects, LEVEL_WARNING, "%s", why);
     } else if (s_meet (self, hello) == MEET_YIELD && told)
         bootstrap_dissolve (self, hello, effects);
-    else if (s_meet (self, hello) != MEET_RIVAL) {
+    else {
         s_consider (self, hello, told, effects);
         incarnation_shown (self, message, effects);
         s_prove (self, message);
@@ -222,10 +206,6 @@ void join_greeting (gossip_t *self, const message_t *message, effects_t *effects
             !cluster_state_gone (&self->table, self->node))
             /* its endpoint may be a new one */
             push_digest (self, hello->node, hello->gossip, false, effects);
-    } else if (gossip_may_complain (self, hello->gossip)) {
-        s_advise (self, hello, why);
-        effects_log (effects, LEVEL_WARNING, "%.*s (%.*s): %s", HELLO_TEXT (hello->name),
-                     HELLO_TEXT (hello->gossip), why);
     }
 }
 

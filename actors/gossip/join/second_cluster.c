@@ -14,6 +14,7 @@
 /*  A report must be younger by this much to replace the finding. Its age lacks the time in transit,
  *  so two nodes could otherwise keep a finding alive between them. */
 #define YOUNGER_MS 1000u
+#define SIDE_BYTES 256u
 
 void second_cluster_clear (gossip_t *self)
 {
@@ -125,6 +126,17 @@ static bool s_is_vacated (const gossip_t *self, bytes_t endpoint)
     return false;
 }
 
+static overlap_side_t s_own_side (const gossip_t *self)
+{
+    return (overlap_side_t){gossip_cluster (self), bytes_text (self->settings.name),
+                            bytes_text (self->settings.gossip)};
+}
+
+static overlap_side_t s_side_of (const hello_t *hello)
+{
+    return (overlap_side_t){hello->cluster, bytes_lend (hello->name), bytes_lend (hello->gossip)};
+}
+
 /*  Takes a hello from another cluster. */
 static void s_meet (gossip_t *self, const hello_t *hello)
 {
@@ -133,10 +145,7 @@ static void s_meet (gossip_t *self, const hello_t *hello)
     if (!bytes_equal (hello->cluster_name, bytes_text (self->settings.cluster)) ||
         hello->outlook == OUTLOOK_LEFT)
         return;
-    const overlap_side_t own = {gossip_cluster (self), bytes_text (self->settings.name),
-                                bytes_text (self->settings.gossip)};
-    const overlap_side_t other = {hello->cluster, bytes_lend (hello->name),
-                                  bytes_lend (hello->gossip)};
+    const overlap_side_t own = s_own_side (self), other = s_side_of (hello);
     const foreign_sender_t *prober = s_entry (self, second->probers, hello->node);
     if (s_has_lasted (prober)) {
         uint32_t age_ms = (uint32_t) ((self->now_us - prober->last_us) / 1000);
@@ -163,6 +172,39 @@ void second_cluster_hear (gossip_t *self, const message_t *message, const hello_
 
 /* ---- the report ---- */
 
+/*  The names are cut short enough that the end of the sentence always fits. */
+static void s_explain (const gossip_t *self, const char *finding, const overlap_side_t *own,
+                       const overlap_side_t *other, char *text)
+{
+    size_t nodes = 0, reachable = 0;
+    for (size_t i = 0; i < self->table.members_count; i++) {
+        const member_t *row = &self->table.members[i].now;
+        if (row->node == 0 || row->state > MEMBER_LEAVING || row->shard > 0)
+            continue;
+        nodes++;
+        reachable +=
+            row->node == self->node || failure_detector_reachable (&self->detector, row->node);
+    }
+    char here[SIDE_BYTES], there[SIDE_BYTES];
+    snprintf (here, sizeof here, "%.*s (%.*s)", HELLO_TEXT (own->name), HELLO_TEXT (own->gossip));
+    snprintf (there, sizeof there, "%.*s (%.*s)", HELLO_TEXT (other->name),
+              HELLO_TEXT (other->gossip));
+    snprintf (text, LIMIT_SENTENCE_BYTES,
+              "there are two clusters of this name, and %.200s. %s is in cluster %016llx, which "
+              "has %s%zu of %zu nodes reachable. %s is in cluster %016llx. Before you change "
+              "anything, find your case in members.md#two-clusters-of-one-name",
+              finding, here, (unsigned long long) own->cluster,
+              gossip_data (self) ? "keys, and " : "", reachable, nodes, there,
+              (unsigned long long) other->cluster);
+}
+
+void second_cluster_explain (const gossip_t *self, const char *finding, const hello_t *hello,
+                             char *text)
+{
+    const overlap_side_t own = s_own_side (self), other = s_side_of (hello);
+    s_explain (self, finding, &own, &other, text);
+}
+
 void second_cluster_beat (gossip_t *self, effects_t *effects)
 {
     bool logged = self->second.logged;
@@ -171,14 +213,11 @@ void second_cluster_beat (gossip_t *self, effects_t *effects)
         return;
     const overlap_side_t *prober = &self->second.overlap.prober;
     const overlap_side_t *occupant = &self->second.overlap.occupant;
-    char text[LIMIT_SENTENCE_BYTES];
-    snprintf (text, sizeof text,
-              "there are two clusters of this name: %.*s (%.*s) is in a second cluster, but has "
-              "the address of a member of the cluster of %.*s. To unite them, run `cartwheel join "
-              "--merge %.*s` at each node of the second cluster. To keep both, run `cartwheel "
-              "remove` for that member in the first one (see members.md)",
-              HELLO_TEXT (occupant->name), HELLO_TEXT (occupant->gossip), HELLO_TEXT (prober->name),
-              HELLO_TEXT (prober->gossip));
+    bool probes = prober->cluster == gossip_cluster (self);
+    char finding[SIDE_BYTES], text[LIMIT_SENTENCE_BYTES];
+    snprintf (finding, sizeof finding, "%.*s has the address of a member of the cluster of %.*s",
+              HELLO_TEXT (occupant->name), HELLO_TEXT (prober->name));
+    s_explain (self, finding, probes ? prober : occupant, probes ? occupant : prober, text);
     if (!logged)
         effects_log (effects, LEVEL_WARNING, "%s", text);
     message_t *message = message_new (MESSAGE_overlap_report);

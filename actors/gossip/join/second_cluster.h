@@ -1,7 +1,7 @@
 /*  second_cluster.h - notices that a member's address leads into another cluster of the same name.
  *
- *  That happens if a node loses its disk and founds again, or if its address is reused. Clients may
- *  then write to either cluster, so neither is healthy.
+ *  That follows a restore, a founding on a new disk, or the reuse of an address. Clients may then
+ *  write to either cluster. A node cannot tell which one is wanted, so it only reports facts.
  *
  *  A node probes only present members. So a node that keeps getting another cluster's probes is the
  *  *occupant* of a member's address, as that cluster resolves it. The *prober's* greetings tell the
@@ -37,6 +37,10 @@ typedef struct {
 void second_cluster_hear (gossip_t *self, const message_t *message, const hello_t *hello);
 /*  Returns a list with the present finding, or an empty one. The caller owns it. */
 overlap_list_t second_cluster_tell (const gossip_t *self);
+/*  Writes the `finding`, what this node knows of its cluster and the sender's, and where the manual
+ *  goes on. `text` takes LIMIT_SENTENCE_BYTES. */
+void second_cluster_explain (const gossip_t *self, const char *finding, const hello_t *hello,
+                             char *text);
 /*  Call each second. Tells the coordinator of the finding, and logs it once. */
 void second_cluster_beat (gossip_t *self, effects_t *effects);
 void second_cluster_clear (gossip_t *self);

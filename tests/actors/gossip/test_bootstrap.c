@@ -237,9 +237,7 @@ Test (bootstrap, a_lost_founder_that_was_written_to_is_told_what_to_do)
     mesh_run (&mesh, 60 * SECOND);
     cr_assert_eq (mesh_ring (&mesh, 0)->identity.cluster, cluster, "what it took stays there");
     cr_assert (mesh_said (&mesh, 0, "both hold data"), "%s", mesh.nodes[0].log);
-    cr_assert (mesh_said (&mesh, 1, "node1 is a member of this one") ||
-                   mesh_said (&mesh, 2, "node1 is a member of this one"),
-               "%s", mesh.nodes[1].log);
+    cr_assert (mesh_said (&mesh, 1, "node1 has the address of a member"), "%s", mesh.nodes[1].log);
     mesh_stop (&mesh, 0);
     mesh_wipe (&mesh.nodes[0]);
     mesh_start (&mesh, 0);

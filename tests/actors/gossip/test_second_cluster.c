@@ -41,7 +41,13 @@ Test (second_cluster, all_nodes_report_it_until_the_member_is_removed_or_the_occ
         rig_cluster (&mesh, 5, 4, 3);
         s_reuse (&mesh, mesh.nodes[0].settings.cluster);
         cr_assert_eq (s_reporters (&mesh), 0x1f);
-        cr_assert (mesh_said (&mesh, OTHER, "node4 (tcp://n4:3) is in a second cluster"));
+        for (size_t i = 0; i < mesh.count; i++) {
+            cr_assert (mesh_said (&mesh, i, "node4 has the address of a member of the cluster"));
+            cr_assert (mesh_said (&mesh, i, "node4 (tcp://n4:3) is in cluster "));
+            cr_assert (mesh_said (&mesh, i, i < OCCUPANT ? "3 of 4 nodes" : "2 of 2 nodes"));
+            cr_assert (mesh_said (&mesh, i, "find your case in members.md"));
+            cr_assert_not (mesh_said (&mesh, i, "merge"), "%s", mesh.nodes[i].log);
+        }
         if (stops)
             mesh_stop (&mesh, OCCUPANT);
         else
@@ -91,6 +97,7 @@ Test (second_cluster, a_seed_is_no_cause)
     mesh_run (&mesh, 7 * SECOND);
     rig_cut (&mesh, 0, false);
     cr_assert_eq (s_reporters (&mesh), 0);
-    cr_assert (mesh_said (&mesh, 0, "both hold data"));
+    cr_assert (mesh_said (&mesh, 0, "both hold data. node1 (tcp://n1:3) is in cluster "));
+    cr_assert_not (mesh_said (&mesh, 0, "merge"), "%s", mesh.nodes[0].log);
     mesh_close (&mesh);
 }

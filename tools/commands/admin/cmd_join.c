@@ -56,7 +56,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 }
 
 static const option_t s_options[] = {
-    {"--merge", .help = "move the node here from another cluster, with its data"},
+    {"--merge",
+     .help = "move the node here from another cluster, with its data; never after a restore"},
     {0},
 };
 
@@ -71,7 +72,9 @@ const command_t command_join = {
             "what would move.\n\n"
             "To merge two clusters of the same name, run it with --merge for each node of one of "
             "them, one at a time. If both have a key, both values are kept; with last-write-wins, "
-            "only the newest is.",
+            "only the newest is. Never merge two clusters if one was filled from a backup or an "
+            "export of the other: counts would double, and deleted keys would return. A merge "
+            "cannot be undone, so first find your case in members.md.",
     .example = "  cartwheel --node tcp://127.0.0.1:7401 join tcp://127.0.0.1:7103\n",
     .options = s_options,
     .most = 1,

@@ -404,8 +404,16 @@ static void s_note (FILE *out, const view_t *view)
 {
     const status_reply_t *status = view->status_reply;
     if (status->second_cluster.size > 0) {
+        /* The sentence of 0.10.0 advises a merge, which is wrong after a restore. */
+        const member_status_t *own = s_member (status, status->node);
+        bool advises = own && release_of_version (own->version) / 1000 == 10;
         fputs ("; ", out);
-        print_escaped (out, status->second_cluster, false);
+        if (advises)
+            fputs ("there are two clusters of this name. Before you change anything, find your "
+                   "case in members.md#two-clusters-of-one-name",
+                   out);
+        else
+            print_escaped (out, status->second_cluster, false);
     }
     s_note_releases (out, view);
     if (s_name (out, view, "; overloaded: requests are refused on ", shortage_is_disk) > 0)

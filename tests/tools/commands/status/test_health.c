@@ -221,6 +221,15 @@ Test (health, a_second_cluster_is_degraded)
     s_check (&second);
 }
 
+Test (health, the_advice_of_0_10_to_merge_is_not_passed_on)
+{
+    static const health_case_t second = {
+        HEALTH_DEGRADED, "...find your case in members.md#two-clusters-of-one-name",
+        "Two clusters have this name. ...", .status.second_cluster = TEXT ("run join --merge"),
+        .members = {{.state = TEXT ("up"), .reachable = true, .version = TEXT ("0.10.0")}}};
+    s_check (&second);
+}
+
 Test (health, an_old_release_is_named_with_the_way_to_upgrade)
 {
     static const health_case_t cases[] = {

@@ -60,7 +60,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: cartwheel, instance: web}
             exp_annotations:
-              summary: "Two clusters of one name claim the same address, so clients may write to either: unite them with `cartwheel join --merge`, or `remove` the member that had the address. `cartwheel status` names the nodes"
+              summary: "Two clusters of one name claim the same address, so clients may write to either. `cartwheel status` names the nodes. Before you change anything, find your case in members.md#two-clusters-of-one-name"
       - {eval_time: 8m, alertname: CartwheelSecondCluster, exp_alerts: []}
 
   # The deciding region is cut off from node1. In the view of node2, one of its nodes has failed.
