@@ -31,6 +31,7 @@ struct directory {
     size_t start;      /* random, so that clients spread over the members */
     silence_t silence; /* It needs no lock. */
     roll_call_t *roll_call;
+    bool suspects; /* A service has a given address of no member, so a roll call is due. */
     uint64_t called_ms, pause_ms; /* the end of the last one, and the pause after it */
     affinity_verdict_t verdict;
     char sentence[LIMIT_SENTENCE_BYTES]; /* about that verdict */
@@ -91,7 +92,7 @@ static void s_publish (directory_t *self)
     const affinity_t *affinity = &self->members.affinity;
     self->digest = routing_table_digest (bytes_text (affinity->own.id));
     self->starting = affinity->starting;
-    self->calling = self->roll_call != NULL;
+    self->calling = self->roll_call || self->suspects;
 }
 
 /*  Returns true if the member gets an entry. */
@@ -132,6 +133,16 @@ static const member_status_t *s_own_row (const status_reply_t *status)
         if (bytes_equal (status->members.items[i].name, status->node))
             return &status->members.items[i];
     return NULL;
+}
+
+/*  Returns true if the client has several addresses, and one of them is not that of a member. */
+static bool s_has_odd_address (const cw_client_t *client, const member_status_list_t *members)
+{
+    size_t count = client->given - client->spares, known = 0;
+    for (size_t i = 0; i < count; i++)
+        for (size_t k = 0; k < members->count; k++)
+            known += bytes_equal (members->items[k].client, bytes_text (client->links[i].endpoint));
+    return count > 1 && known < count;
 }
 
 static void s_fill (directory_t *self, const cw_client_t *client, const status_reply_t *status,
@@ -185,6 +196,10 @@ size_t directory_take (directory_t *self, const cw_client_t *client, link_t *lin
     if (ours && asked_ms >= self->asked_ms) {
         self->asked_ms = asked_ms;
         s_fill (self, client, &status, given);
+        /* No request goes to such an address, so another cluster there would not be avoided. */
+        self->suspects = client->service && asked_ms >= self->called_ms + WATCH_MS &&
+                         s_has_odd_address (client, &status.members);
+        s_publish (self);
     }
     pthread_mutex_unlock (&self->lock);
     size_t members = ours ? status.members.count : 0;
@@ -332,8 +347,10 @@ void directory_tend (cw_client_t *client, bool doubts, uint64_t now_ms)
     if (!doubts && !client->directory->shared->calling)
         return;
     directory_t *self = s_lock (client->directory);
-    if (!self->roll_call && doubts && now_ms >= self->called_ms + self->pause_ms)
+    if (!self->roll_call && (doubts || self->suspects) &&
+        now_ms >= self->called_ms + self->pause_ms)
         s_begin_roll_call (self, client);
+    self->suspects = false;
     affinity_roll_t roll;
     if (self->roll_call &&
         roll_call_work (self->roll_call, client, self->members.affinity.own.id, now_ms, &roll))

@@ -75,7 +75,7 @@ bool directory_trusts_first (const cw_client_t *client);
 void directory_adopt (const cw_client_t *client, bytes_t id, bytes_t name);
 
 /*  Advances the roll call of the client's directory, and applies the rule when it is over. One
- *  begins if the caller `doubts`. */
+ *  begins if the caller `doubts`, or a service has learned that a given address is no member's. */
 void directory_tend (cw_client_t *client, bool doubts, uint64_t now_ms);
 /*  Drops the roll call and its connections, as a forked child must. */
 void directory_end_roll_call (directory_t *self);

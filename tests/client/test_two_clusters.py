@@ -47,9 +47,9 @@ class Service:
         self.start()
         case.addCleanup(lambda: (self.process.kill(), self.process.wait()))
 
-    def start(self):
+    def start(self, program=PROGRAM):
         with open(self.folder / "log", "wb") as log:
-            self.process = harness.launch([*self.words, "--node", " ".join(self.given)], log, other=PROGRAM)
+            self.process = harness.launch([*self.words, "--node", " ".join(self.given)], log, other=program)
 
     def stop(self):
         self.process.terminate()
@@ -241,17 +241,16 @@ class TwoClusters(ClusterCase):
 
     def test_a_skipped_cluster_is_avoided_until_an_address_changes(self):
         [shop], [copy] = self.found("shop", "shop"), self.found("copy", "shop")
-        self.place(shop, self.second)
+        self.place(shop, self.first)
         self.start_services(self.first, self.second)
         self.served_by("shop")
         self.saved_from(shop)
-        self.place(copy, self.first)
-        self.restart()
+        self.place(copy, self.second)
         self.all_log("is skipped")
         self.served_by("shop")
         shop.stop()
         self.restart()
-        self.all_avoid(self.first, silent=self.second)
+        self.all_avoid(self.second, silent=self.first)
 
         for service in self.services:  # So does 0.10.0 write a cluster that it has left.
             service.stop()
@@ -259,9 +258,9 @@ class TwoClusters(ClusterCase):
             self.assertNotIn("\nformer ", file.read_text(), "0.10.0 would return there")
             file.write_text(file.read_text().replace("\navoid ", "\nformer "))
             service.start()
-        self.all_avoid(self.first, silent=self.second)
+        self.all_avoid(self.second, silent=self.first)
         for service in self.services:
-            service.given = self.first, self.third
+            service.given = self.third, self.second
         self.restart()
         self.all_log("waits 30 s")
 
@@ -309,6 +308,19 @@ class TwoClusters(ClusterCase):
 @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
 class LastRelease(TwoClusters):
     program = releases.LAST
+
+    def test_its_gateway_reads_a_file_with_an_avoided_cluster(self):
+        [shop], [copy] = self.found("shop", "shop"), self.found("copy", "shop")
+        self.place(shop, self.first)
+        self.readers.append(gateway := Service(self, "redis", (self.first, self.second)))
+        self.served_by("shop")
+        self.place(copy, self.second)
+        file = gateway.folder / "redis.members"
+        self.wait(lambda: file.exists() and "\navoid " in file.read_text(), "the avoided cluster")
+        gateway.stop()
+        gateway.start(releases.command_of(releases.LAST))
+        self.wait(lambda: "is skipped" in gateway.log(), "the gateway to know its cluster")
+        self.served_by("shop")
 
 
 if __name__ == "__main__":
