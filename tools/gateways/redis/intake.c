@@ -38,6 +38,7 @@ typedef struct {
     const char *refusal; /* This text says why the commands cannot be one transaction. */
     size_t bytes;        /* that it will take to run */
     size_t count;        /* of commands */
+    size_t keys;         /* that they name, with repeats */
     job_t *latest;       /* that has started */
 } multi_t;
 
@@ -125,6 +126,7 @@ static bool s_note (multi_t *multi, job_t *job)
             multi->key_database != multi->database || !bytes_equal (*multi->key, *key);
         multi->guarded |= watched_key_is (&job->caller->watched, multi->database, *key);
         multi->bytes += action->verb->advance ? sizeof *job : 0;
+        multi->keys++;
     }
     multi->several |= action->verb->keys == KEYS_ANY;
     if (s_uses_keys (action)) {
@@ -203,6 +205,7 @@ static job_t *s_end_multi (caller_t *caller, job_t *job, bool executes)
         resp_null_array (reply);
     else {
         collected->exclusive |= multi->several;
+        collected->batch = multi->several && multi->keys >= JOB_BATCH_COUNT;
         if (multi->guarded)
             watched_key_guard (&caller->watched, collected, s_uses_unwatched_keys (multi, caller));
         job_destroy (&job);
@@ -323,6 +326,7 @@ job_t *intake_take (caller_t *caller, words_t words)
         return job;
     }
     job->exclusive = !action_key (action, 0) || action_key (action, 1) || verb->takes_tag;
+    job->batch = action_key (action, JOB_BATCH_COUNT - 1) != NULL;
     job->conditional = s_is_conditional (caller, action);
     if (verb->arrive)
         verb->arrive (job);

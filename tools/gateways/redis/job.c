@@ -89,6 +89,7 @@ job_t *job_new (caller_t *caller, const verb_t *verb, words_t words)
                     .words = words};
     buffer_init (&self->action.reply.buffer, LIMIT_REDIS_REPLY_BYTES);
     TAILQ_INIT (&self->children);
+    TAILQ_INIT (&self->backlog);
     caller->request_bytes += sizeof *self + words.bytes;
     caller->service->figures.held_bytes += sizeof *self + words.bytes;
     return self;

@@ -22,6 +22,7 @@
 #include "watched_key.h"
 
 #define JOB_PIPELINE_COUNT 16u /* So many open commands make a pipeline (lanes.h). */
+#define JOB_BATCH_COUNT 64u    /* So many keys make a command or a MULTI a batch (lanes.h). */
 /*  With --sentinel, a client may have gone to another gateway after so short a wait (lanes.h). */
 #define JOB_FAILOVER_MS 100u
 
@@ -115,12 +116,14 @@ struct job {
     caller_t *caller;
     unsigned database;
     uint64_t began_us;
-    uint64_t arrived_ms; /* This root job did not reach the machine earlier. */
-    uint64_t shed_ms;    /* when the nodes first refused this root job as overloaded, or 0 */
-    waits_t waits;       /* of a root job */
-    dropped_t dropped;   /* of a root job */
-    bool begun;          /* A round has begun for this root job. */
-    bool exclusive;      /* no other job of its connection runs beside it */
+    uint64_t arrived_ms;  /* This root job did not reach the machine earlier. */
+    uint64_t shed_ms;     /* when the nodes first refused this root job as overloaded, or 0 */
+    waits_t waits;        /* of a root job */
+    dropped_t dropped;    /* of a root job */
+    bool begun;           /* A round has begun for this root job. */
+    bool batch;           /* This root job names many keys, so it yields as a pipeline does. */
+    uint64_t judged_pass; /* the last pass in which lanes.h has looked for this root's client */
+    bool exclusive;       /* no other job of its connection runs beside it */
     bool conditional; /* This root job has a condition or an exact key: it is decided or fails. */
     bool in_doubt;    /* A write of this root job has an unknown outcome. */
     bool merged;      /* This root job has had a second try (ordering.h). */
@@ -145,6 +148,10 @@ struct job {
 
     struct round *round; /* for which it waits */
     TAILQ_ENTRY (job) waiting;
+    size_t admitted;    /* of a root: its jobs that wait for a round, and are not deferred */
+    job_list_t backlog; /* of a root: its deferred jobs */
+    bool deferred;      /* It does not make its key due yet (lanes.h). */
+    TAILQ_ENTRY (job) behind;
     bool ordered;                 /* Its write depends on its read (ordering.h). */
     bool follows_read;            /* An earlier command of its MULTI only reads the key. */
     bool second;                  /* It waits for its second try. */

@@ -47,6 +47,27 @@ Test (lanes, what_has_begun_and_pipelines_only_wait)
     ROUNDS_RIG_RUN (cases);
 }
 
+#define KEYS_64 FOUR_KEYS (FOUR_KEYS (FOUR_KEYS (" k")))
+#define FOUR_KEYS(keys) keys keys keys keys
+#define BEYOND "a> MULTI\nEXISTS" FOUR_KEYS (KEYS_64) " j\nEXEC | -> get k | a< +OK +QUEUED | "
+
+Test (lanes, a_batch_waits_as_a_pipeline_does)
+{
+    static const rounds_case_t cases[] = {
+        {"in that lane, and beyond the patience for a single command",
+         "busy | a> MULTI\nEXISTS" KEYS_64
+         " j\nEXEC | -> get k | -> get j | a< +OK +QUEUED | <- none | <- overloaded | +2000 | -> "
+         "get j | <- overloaded | +600 | -> get j | <- none | a< *1 :0"},
+        {"a key beyond the window waits for a place",
+         BEYOND "<- none | -> get j | <- none | a< *1 :0"},
+        {"or for another client",
+         BEYOND "b> GET j | -> get j | <-2 =v | b< $1 v | <- none | a< *1 :1"},
+        {"--max-wait refuses it with the first ones",
+         "--max-wait 200 | " BEYOND "+201 | <- overloaded | a" OVERLOADED},
+    };
+    ROUNDS_RIG_RUN (cases);
+}
+
 Test (lanes, a_round_that_the_nodes_shed_rests_and_does_not_merge)
 {
     static const rounds_case_t cases[] = {

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "lanes.h"
 #include "lazy_renewal.h"
 #include "round_turn.h"
 
@@ -98,7 +99,7 @@ void flight_finish (flight_t *self, const job_t *root)
         job->root->merged |=
             (self->method == METHOD_MERGING || job->second) && !job->round->relaxed;
         job->root->catching_up |= self->catching_up;
-        job->round = NULL;
+        lanes_leave (job);
         self->early--;
         job_finish (job);
     }

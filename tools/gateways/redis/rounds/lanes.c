@@ -23,7 +23,7 @@ lane_t lanes_lane (const round_t *round)
 
 static bool s_is_bulk (const job_t *job)
 {
-    return job->caller->pipelines ||
+    return job->caller->pipelines || job->root->batch ||
            (job->parent && job->parent->running >= JOB_PIPELINE_COUNT && job->root->begun);
 }
 
@@ -38,25 +38,55 @@ void lanes_add (round_t *round)
     const job_t *job = TAILQ_FIRST (&round->waiting);
     const char *verb = job->action.verb->name ? job->action.verb->name : "";
     uint64_t user = round->login ? round->login->user : 0;
+    bool dropped = job->root->dropped != DROPPED_NOT; /* Its refusal waits for no other key. */
     round->entry = (fair_entry_t){
         .owner = round,
         .user = user,
         .read = reply_sizes_id (user + hash_bytes (bytes_text (verb)), round->key),
-        .came_ms = clock_now_ms (),
+        .came_ms = dropped ? job->root->arrived_ms : clock_now_ms (),
         .writes = !action_only_reads (&job->action),
         .bulk = s_is_bulk (job) && s_is_bulk (TAILQ_LAST (&round->waiting, job_list)),
-        .urgent = round->turn.phase > TURN_ASKED}; /* Other gateways wait for it. */
+        .urgent = dropped || round->turn.phase > TURN_ASKED}; /* Other gateways wait for a turn. */
     for (size_t i = 0; i < job->action.count; i++)
         round->entry.sent_bytes += job->action.words[i].size;
     round->due = true;
     fair_queue_add (&round->rounds->due, &round->entry);
 }
 
-void lanes_join (const job_t *job)
+static void s_admit (job_t *job)
 {
-    if (job->round->due && job->round->entry.bulk && !s_is_bulk (job)) {
-        s_remove (job->round);
-        lanes_add (job->round);
+    round_t *round = job->round;
+    job->deferred = false;
+    job->root->admitted++;
+    if (round->due && round->entry.bulk && !s_is_bulk (job))
+        s_remove (round);
+    else if (round->busy)
+        return;
+    round->busy = true;
+    lanes_add (round);
+}
+
+void lanes_join (job_t *job)
+{
+    job->deferred = job->root->admitted >= LIMIT_REDIS_WINDOW_COUNT;
+    if (job->deferred)
+        TAILQ_INSERT_TAIL (&job->root->backlog, job, behind);
+    else
+        s_admit (job);
+}
+
+void lanes_leave (job_t *job)
+{
+    job_t *root = job->root, *next;
+    job->round = NULL;
+    if (job->deferred)
+        TAILQ_REMOVE (&root->backlog, job, behind);
+    else
+        root->admitted--;
+    while ((root->admitted < LIMIT_REDIS_WINDOW_COUNT || root->dropped != DROPPED_NOT) &&
+           (next = TAILQ_FIRST (&root->backlog))) {
+        TAILQ_REMOVE (&root->backlog, next, behind);
+        s_admit (next);
     }
 }
 
@@ -107,7 +137,7 @@ static bool s_is_excess (const job_t *root, flow_t *flow, bool stands, uint64_t 
     if (service->max_wait_ms > 0 && (shed || !root->begun) &&
         now_ms > root->arrived_ms + service->max_wait_ms)
         return true;
-    if (caller->pipelines)
+    if (caller->pipelines || root->batch)
         return shed && now_ms > root->shed_ms + SHED_TIMEOUTS * s_timeout_ms (service);
     if (!flow || (!shed && (!stands || caller->begun)) ||
         now_ms <= root->began_us / 1000 + s_patience_ms (service->rounds, flow, now_ms))
@@ -119,15 +149,19 @@ static bool s_is_excess (const job_t *root, flow_t *flow, bool stands, uint64_t 
 /*  The verdict stays with the root, so that no other key of its command is begun. */
 static void s_judge (job_t *root, flow_t *flow, bool stands, uint64_t now_ms)
 {
-    if (root->dropped == DROPPED_NOT && s_is_abandoned (root, now_ms))
+    /* The look for the client is a system call, so the keys of a root share one in each pass. */
+    uint64_t pass = root->caller->service->pass;
+    if (root->dropped == DROPPED_NOT && root->judged_pass != pass && s_is_abandoned (root, now_ms))
         root->dropped = DROPPED_ABANDONED;
+    root->judged_pass = pass;
     if (root->dropped == DROPPED_NOT && s_is_excess (root, flow, stands, now_ms))
         root->dropped = DROPPED_EXCESS;
 }
 
 static void s_drop (job_t *job)
 {
-    job->round = NULL;
+    if (job->round)
+        lanes_leave (job);
     job_fail (job, OUTCOME_AGAIN,
               job->root->dropped == DROPPED_EXCESS
                   ? "the cluster is overloaded; wait before the next try"

@@ -9,6 +9,7 @@
  *    wait for the whole time-out, unless refusals have begun.
  *  - A pipeline is not refused, nor any connection for which a round has begun since it was idle.
  *    Only --max-wait bounds their waits.
+ *  - A *batch* is a command or a MULTI with many keys. It shares the lane and rules of pipelines.
  */
 #ifndef CARTWHEEL_LANES_H
 #define CARTWHEEL_LANES_H
@@ -19,8 +20,14 @@
 lane_t lanes_lane (const round_t *round);
 /*  Makes a key due. It has waiting jobs, and is in no list. */
 void lanes_add (round_t *round);
-/*  Takes a job that has joined its key. A single command takes the key out of the bulk lane. */
-void lanes_join (const job_t *job);
+/*  Takes a job that has joined its key, and makes the key due. A single command takes the key out of
+ *  the bulk lane.
+ *
+ *  An EXEC starts all its jobs at once, but only a window of them make their keys due. The others
+ *  are *deferred*. Such a job still runs with its unit, or when another command makes its key due. */
+void lanes_join (job_t *job);
+/*  Takes a job that is about to end, and admits the next deferred one. */
+void lanes_leave (job_t *job);
 /*  Removes and returns the next key that may have a round, or NULL. It may have lost its jobs. */
 round_t *lanes_next (rounds_t *rounds);
 /*  Refuses the commands that have waited too long for their turn. */

@@ -152,7 +152,6 @@ void rounds_start_job (job_t *job)
     job_classify (job, TAILQ_LAST (&job->round->waiting, job_list));
     TAILQ_INSERT_TAIL (&job->round->waiting, job, waiting);
     lanes_join (job);
-    round_tend (job->round);
 }
 
 void rounds_keep_turn (job_t *job, bytes_t key)
@@ -177,7 +176,7 @@ static bool s_resume (job_list_t *jobs, size_t most)
 {
     job_t *job = TAILQ_FIRST (jobs);
     for (; job && most-- > 0; job = TAILQ_NEXT (job, sibling))
-        if (job->round)
+        if (job->round && !job->deferred)
             round_tend (job->round);
         else
             s_resume (&job->children, SIZE_MAX);
