@@ -15,6 +15,8 @@
 #define SESSION_MS 400000              /* It outlasts the faults. */
 #define SLACK_MS 100                   /* between the cluster's time and the true one */
 #define NOTICED_S 12u
+#define PAGES_MAX_COUNT 40u
+#define FAILURES_COUNT 4u /* of reads; then no further page is served */
 #define KEY " " NAMES_SCENE
 
 /*  The first two are the replies of PTTL. */
@@ -152,5 +154,58 @@ static void s_play (sim_t *sim)
 bool lazy_sessions_direct (scenario_t *plan)
 {
     scene_plan (plan, NODES_COUNT, 3, s_play);
+    return true;
+}
+
+/* ---- pages that store their session even after a failed read ---- */
+
+static bool s_is_error (bytes_t reply)
+{
+    return bytes_begin (reply, bytes_text ("-"));
+}
+
+/*  Returns true if the page's read has failed. */
+static bool s_serve_page (sim_t *sim, rng_t *rng)
+{
+    static const char *const reads[] = {"GET", "EXISTS", "MGET", "GETEX"};
+    static const char *const writes[] = {"SET" KEY, "SETEX" KEY " 900", "MSET" KEY, "GETSET" KEY};
+    uint32_t site = (uint32_t) rng_below (rng, NODES_COUNT);
+    char command[64];
+    for (size_t i = 0; i < NODES_COUNT; i++)
+        if (rng_below (rng, 6) > 0)
+            scene_cut (sim, &sim->nodes[i], true);
+    scene_pass (sim, rng_below (rng, NOTICED_S));
+    snprintf (command, sizeof command, "%s" KEY, reads[rng_below (rng, 4)]);
+    bool failed = s_is_error (gateways_ask (sim, site, command));
+    for (size_t i = 0; i < NODES_COUNT; i++)
+        scene_cut (sim, &sim->nodes[i], false);
+    scene_pass (sim, NOTICED_S);
+    snprintf (command, sizeof command, "%s %s", writes[rng_below (rng, 4)],
+              failed ? "nobody" : "anna");
+    if (s_is_error (gateways_ask (sim, site, command)) && !failed)
+        sim_fail (sim, "session-kept", "%s fails, although its page has read the session", command);
+    return failed;
+}
+
+static void s_play_pages (sim_t *sim)
+{
+    rng_t rng;
+    rng_seed (&rng, sim->plan.seed ^ 0x70616765);
+    gateways_start (sim, NODES_COUNT, "--sessions *", NULL);
+    scene_reach (sim, !s_is_error (gateways_ask (sim, 0, "SET" KEY " anna")), "a visitor logs in");
+    unsigned failures = 0;
+    for (unsigned i = 0; i < PAGES_MAX_COUNT && failures < FAILURES_COUNT && !sim->failed; i++) {
+        failures += s_serve_page (sim, &rng);
+        bytes_t reply = gateways_ask (sim, (uint32_t) rng_below (&rng, NODES_COUNT), "GET" KEY);
+        if (!bytes_equal (reply, bytes_text ("$4\r\nanna\r\n")))
+            sim_fail (sim, "session-kept", "page %u has logged its visitor out", i + 1);
+    }
+    scene_reach (sim, failures > 0, "a read fails");
+    gateways_stop (sim);
+}
+
+bool lazy_sessions_direct_pages (scenario_t *plan)
+{
+    scene_plan (plan, NODES_COUNT, 3, s_play_pages);
     return true;
 }

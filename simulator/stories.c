@@ -554,6 +554,7 @@ static const story_t s_stories[] = {
     {"deadline-sick", 0, deadline_scenes_sick},
     {"deadline-until", 0, deadline_scenes_until},
     {"lazy-sessions", 0, lazy_sessions_direct},
+    {"careless-pages", 0, lazy_sessions_direct_pages},
     {"machines", 0, machine_story_direct},
     {"shards", 0, machine_story_direct_shards},
     {"slow-node", 0, slow_scene_direct},

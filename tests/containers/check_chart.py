@@ -99,6 +99,10 @@ class Chart(unittest.TestCase):
         self.assertEqual([one["port"] for one in clients["ports"]][-6:], [7145, 7148, 7195, 7201, 7204, 7251])
         self.assertEqual(objects["NetworkPolicy/cartwheel-redis"]["spec"]["ingress"][1], {"from": [peer], "ports": [{"port": 6379}]})
 
+    def test_sessions_reach_the_redis_gateways(self):
+        gateway = self.render({"redis": {"sessions": ["php", "*.s:*"], "options": ["--no-merge"]}})["Deployment/cartwheel-redis"]
+        self.assertEqual(pod_of(gateway)["containers"][0]["command"][-5:], ["--sessions", "php", "--sessions", "*.s:*", "--no-merge"])
+
     def test_prometheus_gets_no_password_and_rules_for_its_release(self):
         objects = self.render({"prometheus": ALL["prometheus"]})
         self.assertNotIn("--token", pod_of(objects["Deployment/cartwheel-web"])["containers"][0]["command"])
@@ -115,6 +119,7 @@ class Chart(unittest.TestCase):
                              ({"resources": {"limits": {"memroy": "1Gi"}}}, "memroy"), ({"settings": {"log.level": "info"}}, "log.level"),
                              ({"networkPolicy": {"clients": [{"namespaceSelector": {"team": "shop"}}]}}, "team"),
                              ({"settings": {"node/shards": 2}}, "node/shards"), ({"allowOpen": True}, "existingSecret"),
+                             ({"redis": {"sessions": ["flask"]}}, "sessions"), ({"http": {"sessions": ["php"]}}, "sessions"),
                              ({"zones": True, "nodes": 4}, "1.35")):
             done = self.helm(values, "template", "--kube-version", "1.34.0", "cartwheel")
             self.assertEqual((done.returncode, word in done.stderr), (1, True), (values, done.stderr))

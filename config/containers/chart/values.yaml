@@ -44,6 +44,7 @@ upgradeWhileDown: false
 redis: # gateways at NAME-redis:6379
   enabled: true
   replicas: 2
+  sessions: [] # for --sessions: express, django, rails, php, opencart, or a pattern such as "session:*"
   options: [] # of `cartwheel redis`, such as [--relaxed, "cache:*"]
   resources:
     requests: {cpu: 150m, memory: 128Mi} # Without a request, a gateway starves on a busy host.

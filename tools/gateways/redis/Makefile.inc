@@ -6,6 +6,7 @@ libtools_a_SOURCES += \
 	%D%/intake.c %D%/intake.h \
 	%D%/job.c %D%/job.h \
 	%D%/key_count.c %D%/key_count.h \
+	%D%/key_patterns.c %D%/key_patterns.h \
 	%D%/on_connection.c \
 	%D%/on_keyspace.c \
 	%D%/on_scripts.c \
@@ -18,6 +19,7 @@ libtools_a_SOURCES += \
 	%D%/renaming.c %D%/renaming.h \
 	%D%/resp_parser.c %D%/resp_parser.h \
 	%D%/scan_page.c %D%/scan_page.h \
+	%D%/session_guard.c %D%/session_guard.h \
 	%D%/shared_scripts.c %D%/shared_scripts.h \
 	%D%/slow_log.c %D%/slow_log.h \
 	%D%/store_error.c %D%/store_error.h \

@@ -1,4 +1,5 @@
 /*  cmd_redis.c - `cartwheel redis`: serves keys over the Redis protocol until it is interrupted. */
+#include "key_patterns.h"
 #include "redis_server.h"
 #include "tools/cli/member_file.h"
 #include "tools/gateways/shared/listener.h"
@@ -7,7 +8,7 @@
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     (void) client;
-    return redis_server_run (options);
+    return key_patterns_check (options) ? redis_server_run (options) : COMMAND_USAGE;
 }
 
 static const option_t s_options[] = {
@@ -20,13 +21,19 @@ static const option_t s_options[] = {
     {"--short-password",
      .help = "accept a password of fewer than 16 characters, which is easier to guess"},
     LOGIN_TABLE_OPTION,
+    {"--sessions", "GLOB",
+     "keys that match are sessions: relax them, renew them lazily, and let no connection replace "
+     "one after a failed read; a logout is then not certain while nodes are down, and a lock that "
+     "matches is not safe; express, django, rails, php and opencart stand for their patterns; "
+     "may be repeated",
+     .filled = true},
     {"--relaxed", "GLOB",
      "on keys that match, let all writes merge, and allow any MULTI; that is faster and "
      "needs no majority, but no command is atomic across gateways; may be repeated",
      .filled = true},
     {"--exact", "GLOB",
      "on keys that match, decide each command by a majority, even a read, and merge none; for "
-     "stock and money; it wins over --relaxed, and may be repeated",
+     "stock and money; it wins over --relaxed and --sessions, and may be repeated",
      .filled = true},
     {"--lazy-renewal", "GLOB",
      "on keys that match, do not store a renewal that gains less than a hundredth of its time; "

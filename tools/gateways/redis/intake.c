@@ -115,7 +115,6 @@ static bool s_note (multi_t *multi, job_t *job)
 {
     const action_t *action = &job->action;
     const bytes_t *key;
-    int64_t database;
     multi->bytes += sizeof *job + job->words.bytes;
     for (size_t i = 0; !multi->spoiled && (key = action_key (action, i)); i++) {
         if (!multi->key) {
@@ -136,9 +135,7 @@ static bool s_note (multi_t *multi, job_t *job)
         multi->sorted |= action->verb->type == KEY_ZSET;
     }
     multi->strict |= !refusal_is_relaxed (job->caller->service->options, action);
-    if (resp_is (action->words[0], "select") && resp_read_integer (action->words[1], &database) &&
-        (uint64_t) database < REDIS_LAYOUT_DATABASES_COUNT)
-        multi->database = (unsigned) database;
+    action_follow_select (action, &multi->database);
     multi->count++;
     const char *obstacle = s_find_obstacle (multi, job);
     multi->refusal = obstacle ? obstacle : multi->refusal;

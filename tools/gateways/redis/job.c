@@ -204,8 +204,15 @@ void job_run (job_t *self, key_copy_t *key)
         LIMIT_REDIS_REPLY_BYTES -
         MIN (self->root->family_bytes, LIMIT_REDIS_REPLY_BYTES - SMALL_BYTES);
     key->keeps_end = self->spared;
-    if (!self->root->aborted && self->outcome != OUTCOME_REFUSED)
+    /* A read that was sent before this job may have failed while it waited. */
+    if (!self->parent && session_guard_forbids (self))
+        job_fail (self, OUTCOME_AGAIN, SESSION_GUARD_REFUSAL);
+    self->action.guarded =
+        self->script.size > 0 && session_guard_holds (self, action_key (&self->action, 0));
+    if (!self->root->aborted && self->outcome == OUTCOME_GOOD)
         action_run (&self->action, key);
+    if (self->action.stopped)
+        job_fail (self, OUTCOME_AGAIN, SESSION_GUARD_REFUSAL);
     self->changed = key->changes != changes;
     self->ordered |= self->changed && key->type == KEY_NONE; /* Its expiry time has passed. */
     s_account (self);
@@ -274,11 +281,13 @@ void job_note_refusal (job_t *self)
 void job_finish (job_t *self)
 {
     job_t *parent = self->parent;
-    if (!parent)
-        slow_log_note_end (self);
-    job_drop_children (self);
     if (self->action.reply.buffer.overflowed)
         job_fail (self, OUTCOME_REFUSED, "a reply has at most 64 MiB; ask for less at a time");
+    if (!parent) {
+        slow_log_note_end (self);
+        session_guard_note (self);
+    }
+    job_drop_children (self);
     if (self->outcome != OUTCOME_GOOD && !parent)
         s_explain (self);
     bool refused = resp_refusal (&self->action.reply).size > 0;

@@ -16,6 +16,7 @@
 #include "refusal_log.h"
 #include "resp_parser.h"
 #include "tools/gateways/redis/lua/script_cache.h"
+#include "session_guard.h"
 #include "slow_log.h"
 #include "tools/cli/cluster_monitor.h"
 #include "tools/gateways/shared/login_table.h"
@@ -90,6 +91,7 @@ typedef struct caller {
     job_list_t jobs;  /* that have started, in the order of their replies */
     job_t *multi;     /* collects the commands between MULTI and EXEC */
     watched_key_t watched;
+    session_guard_t guard;
     size_t script_reads, script_writes; /* open requests of shared_scripts.h */
     size_t request_bytes, reply_bytes;  /* that its jobs hold */
     size_t unsent_bytes;

@@ -3,6 +3,7 @@
 #include <sodium.h>
 #include <stdio.h>
 
+#include "key_patterns.h"
 #include "tools/common/redis_layout.h"
 #include "messages/memory.h"
 #include "tools/gateways/redis/commands/pattern.h"
@@ -275,8 +276,9 @@ static bool s_no_commands (job_t *self)
 static void s_write_patterns (resp_t *reply, const options_t *options, const char *option)
 {
     buffer_t text = {.maximum = LIMIT_REDIS_REPLY_BYTES};
-    for (size_t i = 0; i < options_given (options, option); i++)
-        buffer_print (&text, "%s%s", i > 0 ? " " : "", options_nth (options, option, i));
+    const char *glob;
+    for (size_t i = 0; (glob = key_patterns_nth (options, option, i)); i++)
+        buffer_print (&text, "%s%s", i > 0 ? " " : "", glob);
     resp_bulk (reply, buffer_view (&text));
     buffer_clear (&text);
 }
@@ -296,7 +298,8 @@ static bool s_config_get (job_t *self)
                     {"slowlog-max-len", .value = slow_count},
                     {"relaxed", .option = "--relaxed"},
                     {"exact", .option = "--exact"},
-                    {"lazy-renewal", .option = "--lazy-renewal"}};
+                    {"lazy-renewal", .option = "--lazy-renewal"},
+                    {"sessions", .option = "--sessions"}};
     enum { COUNT = sizeof settings / sizeof *settings };
     unsigned wanted = 0;
     bytes_t pattern;

@@ -90,7 +90,8 @@ static bool s_each (job_t *self)
 static void s_run_last_pair (action_t *self, const char *name, key_copy_t *key)
 {
     const verb_t *verb = verb_find (on_strings, bytes_text (name));
-    action_t last = {verb, self->words + self->count - 3, 3, self->value_bytes, self->reply};
+    action_t last = {verb, self->words + self->count - 3, 3, self->value_bytes,
+                     .reply = self->reply};
     action_run (&last, key);
     self->reply = last.reply;
 }

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "connection.h"
+#include "key_patterns.h"
 #include "messages/memory.h"
 #include "redis_report.h"
 #include "store_error.h"
@@ -371,13 +372,15 @@ static bool s_begin_monitor (redis_server_t *self, const options_t *options)
     /* A gateway of a group reports as its own user, even if all its clients have tokens. */
     monitor_plan_t plan = {.surveys = true,
                            .searches = self->sentinel.group != NULL,
-                           .decides = service->no_merge && !options_given (options, "--relaxed"),
+                           .decides =
+                               service->no_merge && !key_patterns_nth (options, "--relaxed", 0),
                            .borrows = s_only_users (service) && !self->sentinel.group,
                            .judges = s_needs_readiness (self)};
     if (plan.searches && !(service->group = sentinel_group_new (&self->connections,
                                                                 connections_publish, &plan.report)))
         return false;
     gateway_monitor_describe (&plan.report, options, &self->listener);
+    GIVE (gateway_status, &plan.report, patterns, key_patterns_hash (options));
     self->monitor = (gateway_monitor_t){.cluster = cluster_monitor_new (options, &plan),
                                         .facts = &service->cluster,
                                         .logins = service->logins,

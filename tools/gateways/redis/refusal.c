@@ -4,6 +4,7 @@
 #include <ctype.h>
 #include <sys/param.h>
 
+#include "key_patterns.h"
 #include "tools/gateways/redis/commands/pattern.h"
 
 #define NAME_BYTES 32u
@@ -97,38 +98,13 @@ bool refusal_explain (action_t *action, bool subcommand)
     return reason != NULL;
 }
 
-static bool s_matches (const options_t *options, const char *option, const bytes_t *key)
-{
-    const char *glob;
-    for (size_t i = 0; (glob = options_nth (options, option, i)); i++)
-        if (key ? pattern_matches (bytes_text (glob), *key) : !strcmp (glob, "*"))
-            return true;
-    return false;
-}
-
-bool refusal_is_exact (const options_t *options, bytes_t key)
-{
-    return s_matches (options, "--exact", &key);
-}
-
-bool refusal_is_lazy (const options_t *options, bytes_t key)
-{
-    return s_matches (options, "--lazy-renewal", &key);
-}
-
-bool refusal_relaxes (const options_t *options, const bytes_t *key)
-{
-    return s_matches (options, "--relaxed", key) &&
-           !(key ? refusal_is_exact (options, *key) : options_given (options, "--exact"));
-}
-
 bool refusal_is_relaxed (const options_t *options, const action_t *action)
 {
     const bytes_t *key;
     for (size_t i = 0; (key = action_key (action, i)); i++)
-        if (!refusal_relaxes (options, key))
+        if (!key_patterns_relax (options, key))
             return false;
-    return action->verb->keys != KEYS_ANY || refusal_relaxes (options, NULL);
+    return action->verb->keys != KEYS_ANY || key_patterns_relax (options, NULL);
 }
 
 bool refusal_check (const options_t *options, action_t *action)
@@ -141,7 +117,7 @@ bool refusal_check (const options_t *options, action_t *action)
                            RESP_QUOTE (action->words[0]));
     const bytes_t *key;
     for (size_t i = 0; verb->inexact && (key = action_key (action, i)); i++)
-        if (refusal_is_exact (options, *key))
+        if (key_patterns_match (options, "--exact", key))
             return resp_error (&action->reply,
                                RESP_REFUSED "%.*s is not atomic, and one of its keys matches "
                                             "--exact; copy the value, and delete the old key",

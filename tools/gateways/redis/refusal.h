@@ -16,12 +16,5 @@ bool refusal_is_probe (const action_t *action);
 bool refusal_check (const options_t *options, action_t *action);
 /*  Whether each key of the command matches a --relaxed. For a listing, that has to be `*`. */
 bool refusal_is_relaxed (const options_t *options, const action_t *action);
-/*  Returns true if a pattern of --exact matches the key. */
-bool refusal_is_exact (const options_t *options, bytes_t key);
-/*  Returns true if one of --lazy-renewal does. */
-bool refusal_is_lazy (const options_t *options, bytes_t key);
-/*  Returns true if one of --relaxed does, and none of --exact; with NULL, if that holds for all
- *  keys. */
-bool refusal_relaxes (const options_t *options, const bytes_t *key);
 
 #endif

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "client/clock.h"
-#include "core/hash.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
 
@@ -15,9 +14,9 @@
 /*  Any client may read a report, so it has no names of files or users. */
 static const char *const s_flags[] = {"--users",        "--password",    "--token",  "--no-merge",
                                       "--no-discovery", "--allow-flush", "--strict", NULL};
-static const char *const s_values[] = {"--relaxed", "--exact", "--max-wait", "--quorum",
-                                       "--r",       "--w",     "--timeout",  "--lazy-renewal",
-                                       NULL};
+static const char *const s_values[] = {"--relaxed",  "--exact", "--max-wait", "--quorum",
+                                       "--r",        "--w",     "--timeout",  "--lazy-renewal",
+                                       "--sessions", NULL};
 
 static bool s_is_among (const char *name, const char *const *names)
 {
@@ -45,20 +44,6 @@ static char *s_list_options (const options_t *options)
     return list;
 }
 
-/*  Returns a hash of the option's values. Their order and their repeats do not change it. */
-static uint64_t s_hash_values (const options_t *options, const char *name)
-{
-    uint64_t sum = 0;
-    const char *value;
-    for (size_t i = 0; (value = options_nth (options, name, i)); i++) {
-        size_t first = 0;
-        while (strcmp (options_nth (options, name, first), value) != 0)
-            first++;
-        sum += first == i ? hash_bytes (bytes_text (value)) : 0;
-    }
-    return sum;
-}
-
 void gateway_monitor_describe (gateway_status_t *report, const options_t *options,
                                const listener_t *listener)
 {
@@ -69,10 +54,6 @@ void gateway_monitor_describe (gateway_status_t *report, const options_t *option
     GIVE (gateway_status, report, options, member_file_fit (list, LIMIT_GATEWAY_OPTIONS_BYTES));
     free (list);
     free (address);
-    if (strcmp (options->command->name, "redis") == 0)
-        GIVE (gateway_status, report, patterns,
-              (uint32_t) (s_hash_values (options, "--relaxed") +
-                          3 * s_hash_values (options, "--exact")));
 }
 
 void gateway_monitor_measure (gateway_monitor_t *self, gateway_counts_t counts,

@@ -26,7 +26,8 @@ spec:
       containers:
         - name: gateway
           command: [cartwheel, {{ .name }}, --users, --listen, "0.0.0.0:{{ .port }}"
-            {{- with .metrics }}, --metrics, "0.0.0.0:{{ . }}"{{ end }}{{ include "cartwheel.options" $values.options }}]
+            {{- with .metrics }}, --metrics, "0.0.0.0:{{ . }}"{{ end }}
+            {{- range $values.sessions }}, --sessions, {{ quote . }}{{ end }}{{ include "cartwheel.options" $values.options }}]
           {{- include "cartwheel.client" (list $ .password) | nindent 10 }}
           ports:
             - {name: {{ .name }}, containerPort: {{ .port }}}

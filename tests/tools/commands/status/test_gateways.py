@@ -39,8 +39,8 @@ class Gateways(ClusterCase):
 
         def run(*words):
             return Ran("--node", cluster[0].client_endpoint, "--timeout", "30000", *words)
-        first = RedisGateway(self, cluster[:1], "--exact", "stock:*", "--exact", "money:*")
-        same = RedisGateway(self, cluster[1:2], "--exact", "money:*", "--exact", "stock:*", "--exact", "money:*")
+        first = RedisGateway(self, cluster[:1], "--exact", "stock:*", "--exact", "money:*", "--sessions", "express")
+        same = RedisGateway(self, cluster[1:2], "--exact", "money:*", "--exact", "stock:*", "--exact", "money:*", "--relaxed", "sess:*")
         with Gateway(cluster[1].client_endpoint) as http:
             self.assertNotIn("gateways_warning", listed(run, url(first), url(same), http.url))
         other = RedisGateway(self, cluster[:1], "--relaxed", "stock:*", "--exact", "money:*")

@@ -30,6 +30,7 @@ unit_tests += %D%/unit
 	%D%/test_sandbox.c \
 	%D%/test_script.c \
 	%D%/test_script_cache.c \
+	%D%/test_session_guard.c \
 	%D%/test_slow_log.c \
 	%D%/test_store_error.c \
 	%D%/test_verb.c

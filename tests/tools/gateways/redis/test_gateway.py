@@ -56,6 +56,14 @@ class Refusals(Base):
             self.fails("^ERR unknown (sub)?command", probe)
         self.assertEqual(wire("EXISTS", "a"), 0)
 
+    def test_the_names_and_patterns_of_sessions(self):
+        wire = self.serve("--sessions", "express", "--relaxed", "cache:*", "--sessions", "s:?")
+        self.assertEqual(wire("CONFIG", "GET", "relaxed", "exact", "lazy-renewal", "sessions")[1::2],
+                         [b"cache:* sess:* s:?", b"", b"sess:* s:?", b"sess:* s:?"])
+        for word in "flask", "sess:", "Express", r"sess\*":
+            ran = Ran("--node", self.node.client_endpoint, "redis", "--listen", "127.0.0.1:%d" % free_port(), "--sessions", word)
+            self.assertEqual((ran.status, 'not "%s"' % word in ran.err), (USAGE, True), ran)
+
     def test_unless_allowed(self):
         wire = self.serve("--relaxed", "s:*", "--relaxed", "t?")
         for command in ("SET % 1 PX 900000 nx", "SET % 1 XX", "SET % 1 GET", "GETDEL %", "SETNX % 1", "GETSET % 1",

@@ -11,6 +11,7 @@ Test (lazy_renewal, spares_a_gain_below_a_hundredth)
         {"no gain", LAZY "EXPIRE k 100" READS (100000) "a< :1 | spared 1"},
         {"the most", LAZY "PEXPIRE k 100000\nPTTL k" READS (99001) "a< :1 :99001 | spared 1"},
         {"GETEX", LAZY "GETEX k EX 100\nGETEX k PX 100000" READS (99500) "a< $1 v $1 v | spared 2"},
+        {"a session", "--sessions k* | a> EXPIRE k 100" READS (100000) "a< :1 | spared 1"},
         {"a hundredth", LAZY "EXPIRE k 100" READS (99000) STORES},
         {"a shorter time", LAZY "EXPIRE k 100" READS (100001) STORES},
         {"no expiry time", LAZY "EXPIRE k 100 | -> get k | <- =v | " STORES},

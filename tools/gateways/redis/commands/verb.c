@@ -8,6 +8,7 @@
 
 #include "core/bytes_map.h"
 #include "messages/memory.h"
+#include "tools/common/redis_layout.h"
 
 const verb_t *verb_find (const verb_t *table, bytes_t name)
 {
@@ -96,6 +97,26 @@ action_class_t action_class (const action_t *self)
         return action_only_reads (self) ? ACTION_READ : ACTION_RENEWAL;
     return self->verb->fast_path == FAST_PATH_REPLACE && s_only_sets (self) ? ACTION_SET
                                                                             : ACTION_CHANGE;
+}
+
+bool action_replaces (const action_t *self)
+{
+    if (self->verb->fast_path != FAST_PATH_REPLACE)
+        return self->verb->name &&
+               (resp_is (self->words[0], "mset") || resp_is (self->words[0], "getset"));
+    for (size_t i = 3; i < self->count && self->verb->arity < 0; i++)
+        if (resp_is (self->words[i], "nx") && !resp_is (self->words[i - 1], "ifeq"))
+            return false;
+    return true;
+}
+
+void action_follow_select (const action_t *self, unsigned *database)
+{
+    int64_t number;
+    if (self->count == 2 && resp_is (self->words[0], "select") &&
+        resp_read_integer (self->words[1], &number) &&
+        (uint64_t) number < REDIS_LAYOUT_DATABASES_COUNT)
+        *database = (unsigned) number;
 }
 
 void action_show (action_t *self, const item_t *item)

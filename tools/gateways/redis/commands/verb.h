@@ -21,6 +21,8 @@ typedef struct {
     size_t count;
     uint64_t value_bytes; /* the setting limits/value */
     resp_t reply;
+    bool guarded; /* This script must not replace its key (session_guard.h). */
+    bool stopped; /* It has tried to, and has changed nothing. */
 } action_t;
 
 /*  Which arguments are keys. KEYS_ANY: none is, but the command concerns all keys. KEYS_COUNTED:
@@ -118,6 +120,10 @@ bool action_only_reads (const action_t *self);
 /*  Returns whether its class is VERB_CONDITIONAL, or it is a SET with NX, XX, GET or IFEQ. */
 bool action_is_conditional (const action_t *self);
 action_class_t action_class (const action_t *self);
+/*  Returns whether it gives a key that exists a new value: an MSET, a GETSET, or a SET without NX. */
+bool action_replaces (const action_t *self);
+/*  If it is a valid SELECT, this sets `database`. */
+void action_follow_select (const action_t *self, unsigned *database);
 /*  Replies with what the item shows, or with null. */
 void action_show (action_t *self, const item_t *item);
 /*  Adds to an item, and replies with the sum or an error. */

@@ -140,6 +140,9 @@ static void s_dispatch (lua_State *lua, script_t *self, action_t *call)
         if (!declared)
             sandbox_refuse (lua, "a script can use only its first declared key, KEYS[1]; keep the "
                                  "data in the fields of one hash, or keep this script in Redis");
+        self->action->stopped = self->action->guarded && action_replaces (call);
+        if (self->action->stopped)
+            sandbox_refuse (lua, "the script would replace a guarded session");
         s_run_on_key (lua, call, self->key);
     }
 }

@@ -8,7 +8,7 @@
 
 #include "lanes.h"
 #include "messages/memory.h"
-#include "tools/gateways/redis/refusal.h"
+#include "tools/gateways/redis/key_patterns.h"
 
 /* ---- the table ---- */
 
@@ -37,9 +37,9 @@ static round_t *s_open (const job_t *job, bytes_t name)
     round = memory_resize (NULL, 1, sizeof *round + key.size);
     *round = (round_t){.rounds = self,
                        .units = UNITS_COUNT,
-                       .exact = refusal_is_exact (self->service->options, name),
-                       .lazy = refusal_is_lazy (self->service->options, name),
-                       .relaxed = refusal_relaxes (self->service->options, &name)};
+                       .exact = key_patterns_match (self->service->options, "--exact", &name),
+                       .lazy = key_patterns_match (self->service->options, "--lazy-renewal", &name),
+                       .relaxed = key_patterns_relax (self->service->options, &name)};
     round->key = bytes_view (memcpy (round + 1, key.data, key.size), key.size);
     login_hold (&round->login, job->caller->login);
     TAILQ_INIT (&round->waiting);
@@ -92,6 +92,7 @@ void rounds_forget (caller_t *caller)
 {
     for (size_t i = 0; i < LIMIT_REDIS_FLOORS_COUNT; i++)
         round_use (&caller->floors[i], NULL);
+    session_guard_clear (&caller->guard);
 }
 
 /* ---- pauses ---- */
@@ -136,6 +137,11 @@ long round_table_wait_ms (const rounds_t *self, long max_ms)
 void rounds_start_job (job_t *job)
 {
     job_begin (job);
+    if (!job->parent && session_guard_forbids (job)) {
+        job_fail (job, OUTCOME_AGAIN, SESSION_GUARD_REFUSAL);
+        job_finish (job);
+        return;
+    }
     if (job->action.verb->advance) {
         job_advance (job);
         return;

@@ -33,7 +33,7 @@ void rounds_release (job_t *job, bytes_t key);
 void rounds_resume (caller_t *caller);
 /*  Returns true if a key of the job's database is in use, or among a connection's last writes. */
 bool rounds_know (const job_t *job, bytes_t key);
-/*  Drops the floors of a connection that ends. */
+/*  Drops the floors and the guard of a connection that ends. */
 void rounds_forget (caller_t *caller);
 
 #endif

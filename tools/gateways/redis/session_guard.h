@@ -1,0 +1,33 @@
+/*  session_guard.h - keeps a connection from replacing a session that it has failed to read.
+ *
+ *  Some applications store a session at the end of each page, even if its read has failed. That
+ *  write is empty, and would log the visitor out. So a failed read of a key of --sessions *guards*
+ *  that key on its connection, until a read succeeds there or a minute has passed.
+ *
+ *  A read counts by the reply that its client gets. So if a command or an EXEC fails, the reads of
+ *  all its keys have failed. A script is no read, because its client may never see the value.
+ */
+#ifndef CARTWHEEL_SESSION_GUARD_H
+#define CARTWHEEL_SESSION_GUARD_H
+
+#include "tools/gateways/redis/commands/verb.h"
+
+#define SESSION_GUARD_MS 60000u
+#define SESSION_GUARD_KEYS_COUNT 1024u /* of a connection; a further key replaces the oldest */
+#define SESSION_GUARD_REFUSAL \
+    "the last read of this session has failed, so this write could wipe it; read the key again"
+
+typedef struct {
+    struct guarded_key *keys; /* owned */
+    size_t count;
+} session_guard_t;
+
+void session_guard_clear (session_guard_t *self);
+/*  Notes the reads of a root job that ends, and still has its children. */
+void session_guard_note (const struct job *root);
+/*  Returns true if the key is guarded on the job's connection. */
+bool session_guard_holds (const struct job *job, const bytes_t *key);
+/*  Returns true if a root job would replace a guarded key. */
+bool session_guard_forbids (const struct job *root);
+
+#endif
