@@ -120,7 +120,7 @@ bool action_only_reads (const action_t *self);
 /*  Returns whether its class is VERB_CONDITIONAL, or it is a SET with NX, XX, GET or IFEQ. */
 bool action_is_conditional (const action_t *self);
 action_class_t action_class (const action_t *self);
-/*  Returns whether it gives a key that exists a new value: an MSET, a GETSET, or a SET without NX. */
+/*  Returns whether it replaces a key that exists: an MSET, a GETSET, or a SET without NX. */
 bool action_replaces (const action_t *self);
 /*  If it is a valid SELECT, this sets `database`. */
 void action_follow_select (const action_t *self, unsigned *database);

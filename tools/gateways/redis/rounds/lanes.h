@@ -20,11 +20,11 @@
 lane_t lanes_lane (const round_t *round);
 /*  Makes a key due. It has waiting jobs, and is in no list. */
 void lanes_add (round_t *round);
-/*  Takes a job that has joined its key, and makes the key due. A single command takes the key out of
- *  the bulk lane.
+/*  Takes a job that has joined its key, and makes the key due. A single command takes the key out
+ *  of the bulk lane.
  *
  *  An EXEC starts all its jobs at once, but only a window of them make their keys due. The others
- *  are *deferred*. Such a job still runs with its unit, or when another command makes its key due. */
+ *  are *deferred*. Such a job still runs with its unit, or if another job makes its key due. */
 void lanes_join (job_t *job);
 /*  Takes a job that is about to end, and admits the next deferred one. */
 void lanes_leave (job_t *job);
