@@ -10,6 +10,8 @@
 #include "messages/limits.h"
 #include "store/store.h"
 
+#define JOIN_HOSTS_COUNT 16u
+
 typedef enum { POLICY_SIBLINGS, POLICY_LAST_WRITE_WINS } policy_t;
 
 /*  A policy as conflict/policy names it. */
@@ -36,6 +38,9 @@ typedef struct {
     /* Gossip endpoints, in order; valid while the node runs. */
     char (*seeds)[LIMIT_ENDPOINT_BYTES + 1];
     size_t seeds_count;
+    /* The client endpoints in `cartwheeld --join` (hello_greet_hosts in actors/gossip/hello.h). */
+    char join_hosts[JOIN_HOSTS_COUNT][LIMIT_ENDPOINT_BYTES + 1];
+    size_t join_hosts_count;
     bool join_manual; /* wait for the op `join` */
     bool all_seeds;   /* cluster/bootstrap (actors/gossip/join/seed_poll.h) */
     bool lose_data;   /* `cartwheeld --lose-data` (actors/gossip/last_copy.h) */

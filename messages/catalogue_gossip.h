@@ -142,7 +142,8 @@
 #define TAIL_greeting(F, L, R)                                            \
     /* To a shard of the same node: a member that can confirm it. */      \
     F (TEXT, via, 0, LIMIT_ENDPOINT_BYTES)                                \
-    F (U8, seed, 0, UINT8_MAX) /* that of a `greet` which polls; or 0 */
+    F (U8, seed, 0, UINT8_MAX) /* that of a `greet` which polls; or 0 */ \
+    F (BOOL, slotless, 0, 1) /* From its first shard: the cluster knows of no slot of it. */
 #define FIELDS_greeting(F, L, R)                                                         \
     R (hello, hello)                                                                     \
     L (member, you, 1)           /* the receiver's row, if the sender has one */         \

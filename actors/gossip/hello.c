@@ -4,9 +4,12 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "messages/endpoint.h"
 #include "messages/memory.h"
 #include "core/capabilities.h"
 #include "gossip_state.h"
+
+#define GOSSIP_PORT_OFFSET 2u /* from the client port, as `cartwheeld --listen` sets them */
 
 bool hello_valid (const hello_t *hello)
 {
@@ -157,6 +160,26 @@ void hello_greet_seed (const gossip_t *self, size_t index, effects_t *effects)
     s_greet (self, seed, gossip_had_endpoint (self, seed) ? 0 : index + 1, effects);
 }
 
+static bool s_is_member_at (const gossip_t *self, bytes_t client)
+{
+    for (size_t i = 0; i < self->table.members_count; i++) {
+        const member_t *row = &self->table.members[i].newest;
+        if (row->state <= MEMBER_LEAVING && bytes_equal (row->client, client))
+            return true;
+    }
+    return false;
+}
+
+void hello_greet_hosts (const gossip_t *self, effects_t *effects)
+{
+    for (size_t i = 0; i < self->settings.join_hosts_count; i++) {
+        bytes_t host = bytes_text (self->settings.join_hosts[i]);
+        char gossip[ENDPOINT_TEXT_BYTES];
+        if (!s_is_member_at (self, host) && endpoint_shift (host, GOSSIP_PORT_OFFSET, gossip))
+            hello_greet (self, bytes_text (gossip), effects);
+    }
+}
+
 /*  The highest store mark that the row's process has told this process, or an earlier one. */
 static uint64_t s_mark (const gossip_t *self, const member_t *row)
 {
@@ -215,6 +238,7 @@ void hello_answer (const gossip_t *self, const hello_t *hello, effects_t *effect
         cluster_state_excluded (&self->table, LIMIT_EXCLUDED_COUNT, &greeting->excluded);
         if (shard_duty_is_sibling (self, &entry->newest))
             greeting->via = s_other_node (self);
+        greeting->slotless = shard_duty_vouches (self, &entry->newest);
     }
     greeting->seed = s_polled_seed (self);
     s_reply (self, hello, &message, effects);

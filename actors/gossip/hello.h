@@ -30,6 +30,9 @@ void hello_greet (const gossip_t *self, bytes_t endpoint, effects_t *effects);
  *  recognize itself. It names none if a member has had that address, because a node of another
  *  cluster may have the address now (strangers.h). */
 void hello_greet_seed (const gossip_t *self, size_t index, effects_t *effects);
+/*  Greets each host of --join that is not a member's address, because all members may have moved.
+ *  The hosts are no seeds: an answer from another cluster is a stranger's (strangers.h). */
+void hello_greet_hosts (const gossip_t *self, effects_t *effects);
 /*  Answers a hello, with the sender's row if the table has one. */
 void hello_answer (const gossip_t *self, const hello_t *hello, effects_t *effects);
 /*  Refuses the sender of a hello, and says why. This node's log gets the reason at times. `final`:

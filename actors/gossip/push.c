@@ -228,6 +228,9 @@ void push_beat (gossip_t *self, effects_t *effects)
     if (!pauses)
         s_ask_unheard (self, effects);
     s_greet_down (self, greetings, effects);
+    if (self->settings.join_hosts_count > 0 && !failure_detector_all_reachable (&self->detector) &&
+        (alone || !failure_detector_large (&self->detector) || s_greets (self)))
+        hello_greet_hosts (self, effects);
     if (alone || s_greets (self))
         s_greet_seed (self, effects);
     s_greet_removed (self, alone, effects);

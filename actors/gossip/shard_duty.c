@@ -24,6 +24,28 @@ bool shard_duty_waits (const gossip_t *self)
     return self->settings.sharers > 0 && self->duty.shards != 0;
 }
 
+bool shard_duty_is_slotless (const gossip_t *self, uint64_t node)
+{
+    for (uint32_t partition = 0; partition < self->table.identity.partitions; partition++)
+        for (uint8_t slot = 0; slot < self->table.identity.n; slot++) {
+            const slot_t *row = cluster_state_newest_slot (&self->table, partition, slot);
+            if (row->owner == node || row->pending == node)
+                return false;
+        }
+    return true;
+}
+
+bool shard_duty_vouches (const gossip_t *self, const member_t *row)
+{
+    for (size_t i = 0; shard_duty_leads (self, row) && i < self->detector.count; i++) {
+        const watched_peer_t *peer = &self->detector.items[i];
+        const member_t *other = cluster_state_member (&self->table, peer->node);
+        if (peer->heard && peer->reachable && other != NULL && !shard_duty_leads (self, other))
+            return shard_duty_is_slotless (self, row->node);
+    }
+    return false;
+}
+
 /* ---- the report ---- */
 
 static uint64_t s_shards (const gossip_t *self)

@@ -25,6 +25,12 @@ typedef struct {
 bool shard_duty_leads (const gossip_t *self, const member_t *row);
 /*  Returns true if the row is of a shard under this node's supervisor. */
 bool shard_duty_is_sibling (const gossip_t *self, const member_t *row);
+/*  Returns true if no row of the table has the member as a slot's owner or next owner. */
+bool shard_duty_is_slotless (const gossip_t *self, uint64_t node);
+/*  Returns true if this first shard may confirm that further one (join/incarnation.h): it has
+ *  caught up with another node's table, in which the shard has no slot. So the shard's folder
+ *  cannot lack data. Otherwise a shard whose ports are closed could never leave. */
+bool shard_duty_vouches (const gossip_t *self, const member_t *row);
 /*  Returns the row of the first shard of the node with that name, or NULL if it is no member. */
 const member_t *shard_duty_first (const gossip_t *self, bytes_t name);
 /*  Returns why this further shard has to leave, or NULL if it has to stay. */

@@ -51,6 +51,7 @@ struct actor {
 typedef struct {
     const role_t *role;
     void *core;
+    const settings_t *settings;
     const log_t *log;
     const char *folder;
     zsock_t *pipe;
@@ -148,17 +149,28 @@ static void s_tell_transport (shell_t *self, const message_t *message)
         s_rekey (self, &message->access.keyring);
 }
 
-/*  Sends a greeting of a seed to each address of its name, if that has several. They may be several
- *  nodes, and this one among them (actors/gossip/join/bootstrap.h). Returns whether it did. */
+static bool s_is_join_host (const settings_t *settings, const char *name)
+{
+    endpoint_t host;
+    for (size_t i = 0; i < settings->join_hosts_count; i++)
+        if (!endpoint_parse (settings->join_hosts[i], &host) && streq (host.host, name))
+            return true;
+    return false;
+}
+
+/*  Sends a greeting of a seed or a host of --join to each address of its name, if that has several.
+ *  They may be several nodes, and this one among them (actors/gossip/join/bootstrap.h). Returns
+ *  whether it did. */
 static bool s_greet_each (shell_t *self, const effect_t *effect)
 {
     resolver_t *resolver = self->resolver;
     char text[ENDPOINT_TEXT_BYTES], address[RESOLVER_ADDRESS_BYTES];
     endpoint_t seed;
-    if (effect->message->type != MESSAGE_greet || effect->message->greet.seed == 0 || !resolver)
+    if (effect->message->type != MESSAGE_greet || !resolver)
         return false;
     snprintf (text, sizeof text, "%.*s", (int) effect->endpoint.size, effect->endpoint.data);
-    if (endpoint_parse (text, &seed) || seed.kind != HOST_NAME)
+    if (endpoint_parse (text, &seed) || seed.kind != HOST_NAME ||
+        (effect->message->greet.seed == 0 && !s_is_join_host (self->settings, seed.host)))
         return false;
     size_t count = resolver_find (resolver, seed.host, 0, address);
     for (size_t i = 0; count > 1 && i < count; i++) {
@@ -482,6 +494,7 @@ static void s_report_halt (shell_t *self)
 static int s_shell_init (shell_t *self, const actor_options_t *options, zsock_t *pipe, char *why)
 {
     self->role = options->role;
+    self->settings = options->setup->settings;
     self->log = options->log;
     self->folder = options->folder;
     self->resolver = options->resolver;

@@ -88,7 +88,8 @@ client_socket_t *client_socket_new_spare (listen_t listen, const keyring_t *keyr
                             .local = s_shift (listen.local, keyring->spare, local),
                             .addresses = listen.addresses,
                             .curve = socket_new_keys (keyring),
-                            .limits = listen.limits};
+                            .limits = listen.limits,
+                            .late = true};
     if (spare.endpoint)
         return client_socket_new (spare, value_bytes, drops, why);
     snprintf (why, LIMIT_SENTENCE_BYTES,

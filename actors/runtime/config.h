@@ -55,6 +55,7 @@ typedef struct {
     bool secured;        /* derived: there is or must be a secret, and no line `open` before it */
     bool secret_named;   /* derived: security/secret is not the default, and must exist */
     bool curve_given;    /* derived: security/curve is set, to either value */
+    bool has_served;     /* set by the program: later binds are `late` (socket.h) */
     input_hooks_t input; /* set by the program, not by a file */
 } config_t;
 

@@ -66,6 +66,7 @@ static void *monitor_create (const setup_t *setup)
     monitor_t *self = memory_new (1, sizeof *self);
     self->listen.setting = more->listen.setting; /* a constant */
     self->listen.curve = more->listen.curve;
+    self->listen.late = more->listen.late;
     self->listen.addresses = more->listen.addresses; /* The configuration outlives the actors. */
     if (more->listen.endpoint && *more->listen.endpoint)
         self->listen.endpoint = memory_string (more->listen.endpoint);

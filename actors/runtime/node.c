@@ -69,6 +69,7 @@ static listen_t s_listen (node_t *self, listen_id_t id)
     listen.setting = names[id][0];
     listen.endpoint = names[id][1];
     listen.addresses = &config->addresses;
+    listen.late = config->has_served;
     listen.local = id == LISTEN_CLIENT ? config->local : NULL;
     return listen;
 }

@@ -183,8 +183,10 @@ int preflight_client_port (const config_t *config, char *why)
 {
     void *context = zmq_ctx_new (); /* Only the end of a context waits until its ports are free. */
     void *socket = context ? zmq_socket (context, ZMQ_PULL) : NULL;
-    const listen_t listen = {
-        .setting = "listen/client", .endpoint = config->client, .addresses = &config->addresses};
+    const listen_t listen = {.setting = "listen/client",
+                             .endpoint = config->client,
+                             .addresses = &config->addresses,
+                             .late = config->has_served};
     int result = socket ? socket_bind (socket, listen, why) : 0;
     if (socket)
         zmq_close (socket);

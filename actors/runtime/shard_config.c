@@ -48,6 +48,7 @@ static const char *s_make_further (config_t *self, const config_t *node, unsigne
     memset (self->seeds, 0, sizeof self->seeds);
     memcpy (self->seeds[0], node->settings.gossip, sizeof self->seeds[0]);
     settings->seeds_count = 1;
+    settings->join_hosts_count = 0;
     settings->join_manual = settings->all_seeds = false;
     self->local[0] = '\0';
     if (snprintf (settings->name, sizeof settings->name, "%s#%u", node->settings.name, shard + 1) >=

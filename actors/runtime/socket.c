@@ -2,6 +2,7 @@
 #include "socket.h"
 
 #include <inttypes.h>
+#include <netdb.h>
 
 #include "core/secret_change.h"
 #include "core/memory_share.h"
@@ -93,13 +94,47 @@ static void s_require_curve (void *self, listen_t listen)
     zmq_setsockopt (handle, ZMQ_ZAP_DOMAIN, listen.setting, strlen (listen.setting));
 }
 
-static int s_bind (void *self, const char *setting, const char *endpoint, bool again, char *why)
+/*  Binds an address that the machine does not have now. libzmq cannot set IP_FREEBIND, so it gets a
+ *  socket that listens already. Returns 0, or -1 with errno. */
+static int s_bind_lost (void *self, const char *endpoint)
+{
+    const struct addrinfo hints = {.ai_flags = AI_NUMERICHOST, .ai_socktype = SOCK_STREAM};
+    const int yes = 1;
+    struct addrinfo *found;
+    endpoint_t place;
+    char port[sizeof "65535"];
+    if (endpoint_parse (endpoint, &place))
+        return -1;
+    snprintf (port, sizeof port, "%u", place.port);
+    if (getaddrinfo (place.host, port, &hints, &found) != 0)
+        return -1;
+    int fd = socket (found->ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    bool listens = fd >= 0 && setsockopt (fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) == 0 &&
+                   setsockopt (fd, IPPROTO_IP, IP_FREEBIND, &yes, sizeof yes) == 0 &&
+                   bind (fd, found->ai_addr, found->ai_addrlen) == 0 &&
+                   listen (fd, zsock_backlog (self)) == 0;
+    zsock_set_use_fd (self, listens ? fd : -1);
+    int rc = listens ? zmq_bind (zsock_resolve (self), endpoint) : -1, error = errno;
+    zsock_set_use_fd (self, -1);
+    if (rc != 0 && fd >= 0)
+        close (fd);
+    freeaddrinfo (found);
+    errno = error;
+    return rc;
+}
+
+static int s_bind (void *self, listen_t listen, const char *setting, const char *endpoint,
+                   char *why)
 {
     zsock_set_ipv6 (self, strchr (endpoint, '[') != NULL);
-    int rc = zmq_bind (zsock_resolve (self), endpoint);
-    for (int ms = 0; rc != 0 && again && zmq_errno () == EADDRINUSE && ms < REBIND_MS; ms++) {
-        zclock_sleep (1);
+    int rc;
+    for (int ms = 0;; ms++) {
         rc = zmq_bind (zsock_resolve (self), endpoint);
+        if (rc != 0 && (listen.again || listen.late) && (errno == EADDRNOTAVAIL || errno == ENODEV))
+            rc = s_bind_lost (self, endpoint);
+        if (rc == 0 || !listen.again || errno != EADDRINUSE || ms == REBIND_MS)
+            break;
+        zclock_sleep (1);
     }
     if (rc == 0)
         return 0;
@@ -115,12 +150,12 @@ static int s_bind_addresses (void *self, listen_t listen, char *why)
     endpoint_t own;
     if (!listen.addresses || endpoint_parse (listen.endpoint, &own) ||
         !address_set_has (listen.addresses, &own))
-        return s_bind (self, listen.setting, listen.endpoint, listen.again, why);
+        return s_bind (self, listen, listen.setting, listen.endpoint, why);
     for (size_t i = 0; i < listen.addresses->count; i++) {
         char text[ENDPOINT_TEXT_BYTES];
         endpoint_write (text, bytes_text (listen.addresses->items[i].host), own.port);
         bool is_local = listen.local && streq (text, listen.local);
-        if (!is_local && s_bind (self, listen.setting, text, listen.again, why) != 0)
+        if (!is_local && s_bind (self, listen, listen.setting, text, why) != 0)
             return -1;
     }
     return 0;
@@ -141,9 +176,8 @@ int socket_bind (void *self, listen_t listen, char *why)
         s_require_curve (self, listen);
     if (s_bind_addresses (self, listen, why) != 0)
         return -1;
-    return listen.local && *listen.local
-               ? s_bind (self, "listen/local", listen.local, listen.again, why)
-               : 0;
+    return listen.local && *listen.local ? s_bind (self, listen, "listen/local", listen.local, why)
+                                         : 0;
 }
 
 void socket_expect (void *self, const curve_t *curve, const void *key, size_t size)

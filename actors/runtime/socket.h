@@ -33,6 +33,7 @@ typedef struct {
     const char *local;                /* a second endpoint, listen/local; NULL or empty: none */
     const address_set_t *addresses;   /* or NULL */
     bool again; /* this process has just closed the port, which libzmq frees in the background */
+    bool late;  /* The node has served, so an address that the machine has lost is no error. */
 } listen_t;
 
 /*  A socket between threads; closing discards its queue. It waits for a file descriptor
@@ -49,8 +50,8 @@ void socket_close (void **self_p);
 /*  Returns `bound`, scaled to the memory of the socket's node (core/memory_share.h). */
 uint64_t socket_share (listen_t listen, uint32_t bound);
 
-/*  With CURVE, `setting` is the ZAP domain. 0, or -1 with a sentence in `why`
- *  (LIMIT_SENTENCE_BYTES). */
+/*  With CURVE, `setting` is the ZAP domain. With `again` or `late`, a lost address is bound too,
+ *  and serves when it returns. 0, or -1 with a sentence in `why` (LIMIT_SENTENCE_BYTES). */
 int socket_bind (void *self, listen_t listen, char *why);
 
 /*  With CURVE, before connecting: sets the key that the other side must have, as

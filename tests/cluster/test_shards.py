@@ -171,6 +171,22 @@ class Shards(harness.Case):
         self.assertEqual(cluster.settle().slots(), {"node1": 16, "node2": 8, "node2#2": 8})
         cluster.stop()
 
+    def test_a_raise_is_undone_while_the_new_ports_are_closed(self):
+        if no_network:
+            self.skipTest(no_network)
+        net = network.Network(2)
+        self.addCleanup(net.close)
+        cluster = self.make(1, 1, network=net).settle()
+        node = cluster[1]
+        cluster.fill()
+        node.host.filter('iifname "eth0" tcp dport 7105-7108')
+        cluster.reshard(node, 2)
+        wait_for(lambda: "this shard takes no slots" in node.errors(), "the warning", SECONDS)
+        cluster.reshard(node, 1)
+        self.assertEqual((cluster.settle().slots(), cluster.lost()), ({"node1": 16, "node2": 16}, []))
+        wait_for(lambda: not folders(node.data), "the end of the shard's folder", SECONDS)
+        cluster.stop()
+
     def test_a_shard_that_is_not_reached_holds_up_no_removal_and_no_leave(self):
         if no_network:
             self.skipTest(no_network)

@@ -257,6 +257,8 @@ static config_t *s_load (const arguments_t *arguments)
         config->settings.lose_data = arguments->lose_data;
     if (config && arguments->draft.all_addresses)
         listen_option_add_addresses (config, arguments->listen);
+    if (config)
+        join_option_add_hosts (&config->settings, &arguments->join);
     return config;
 }
 
@@ -297,6 +299,7 @@ static int s_configure (arguments_t *arguments, int signals, config_t **config, 
     *config = s_load (arguments);
     if (!*config || (starts && default_config_save (draft, *config, why) != 0))
         return EXIT_SETTINGS;
+    listen_option_warn_of_loopback (*config);
     return secures && secure_option_save (*config, obtained, why) != 0 ? EXIT_SETTINGS : -1;
 }
 
@@ -412,6 +415,7 @@ static int s_run (config_t *config, int signals, bool service, const char *own_f
         return !node_explain_end (config, why) && service && preflight_is_denied (config)
                    ? EXIT_SETTINGS
                    : EXIT_FAILED;
+    config->has_served = true;
     s_announce (node, config);
     if (own_file)
         default_config_announce (own_file, config);

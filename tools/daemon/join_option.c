@@ -315,3 +315,15 @@ int join_option_apply (const join_option_t *option, config_draft_t *draft, const
     codec_clear (&status_reply_schema, &self.status);
     return result;
 }
+
+void join_option_add_hosts (settings_t *settings, const join_hosts_t *hosts)
+{
+    for (size_t i = 0; i < hosts->count; i++) {
+        char text[ENDPOINT_TEXT_BYTES];
+        endpoint_t host;
+        host_address_parse (hosts->names[i], &host);
+        endpoint_write (text, bytes_text (host.host), host.port);
+        if (strlen (text) <= LIMIT_ENDPOINT_BYTES)
+            memcpy (settings->join_hosts[settings->join_hosts_count++], text, strlen (text) + 1);
+    }
+}

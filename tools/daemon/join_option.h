@@ -1,7 +1,7 @@
 /*  join_option.h - `cartwheeld --join`: takes a node's configuration from a member of the cluster.
  *
- *  This only edits the draft. Gossip then joins by cluster/seeds, as with any file. The seeds never
- *  include this node, so it cannot found a cluster by mistake.
+ *  The option edits the draft. Gossip then joins by cluster/seeds, as with any file. The seeds
+ *  never include this node, so it cannot found a cluster by mistake.
  *
  *  A new node waits for a host. A member starts without one, so the option may stay in a service.
  *  A comment in the file names the host, and spares a restart the question.
@@ -10,8 +10,6 @@
 #define CARTWHEEL_JOIN_OPTION_H
 
 #include "config_draft.h"
-
-#define JOIN_HOSTS_COUNT 16u
 
 typedef struct {
     char *names[JOIN_HOSTS_COUNT]; /* Each has passed host_address_parse. */
@@ -29,5 +27,7 @@ typedef struct {
  *  That is empty if SIGINT or SIGTERM came. */
 int join_option_apply (const join_option_t *option, config_draft_t *draft, const config_t *config,
                        char *why);
+/*  Gives gossip the hosts, at which a member looks for the others if their addresses are new. */
+void join_option_add_hosts (settings_t *settings, const join_hosts_t *hosts);
 
 #endif

@@ -8,6 +8,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "actors/runtime/log.h"
 #include "client/node_list.h"
 
 #define PORTS_COUNT 4u
@@ -128,6 +129,24 @@ void listen_option_add_addresses (config_t *config, const char *text)
         if ((may_be_public || endpoint_sheltered (one)) && !host_address_is_loopback (one) &&
             !address_set_has (&config->addresses, one) && host_address_try (one, 0) == 0)
             config->addresses.items[config->addresses.count++] = *one;
+}
+
+void listen_option_warn_of_loopback (const config_t *config)
+{
+    endpoint_t told, bound;
+    if (endpoint_parse (config->settings.client, &told) || told.kind != HOST_NAME ||
+        strcasestr (told.host, "localhost") || endpoint_parse (config->client, &bound) ||
+        !host_address_is_loopback (&bound))
+        return;
+    log_t log;
+    char text[LIMIT_SENTENCE_BYTES];
+    snprintf (text, sizeof text,
+              "this node advertises %s, but listens only on the loopback address %.64s, which no "
+              "other machine reaches. Give --listen an address that `ip address` shows, or a name "
+              "that has such an address in /etc/hosts or DNS",
+              told.host, bound.host);
+    log_init (&log, config->settings.name, config->level);
+    log_write (&log, "main", LEVEL_WARNING, text);
 }
 
 bool listen_option_is_local (const config_t *config)

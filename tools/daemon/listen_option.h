@@ -19,6 +19,10 @@ int listen_option_choose (config_draft_t *draft, const endpoint_t *member, char 
  *  except loopback. An open node gets only private ones, unless security/trusted is set. */
 void listen_option_add_addresses (config_t *config, const char *text);
 
+/*  Logs a warning if the node advertises a name other than localhost, and has bound it to loopback.
+ *  Debian gives a machine's own name such an address. */
+void listen_option_warn_of_loopback (const config_t *config);
+
 /*  Whether the node listens on loopback alone. */
 bool listen_option_is_local (const config_t *config);
 

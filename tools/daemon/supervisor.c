@@ -103,6 +103,8 @@ static void s_fail (supervisor_t *self, unsigned i, int status)
     shard_t *shard = &self->shards[i];
     if (node_explain_end (self->node, shard->why))
         s_stop (self, SIGTERM, EXIT_FAILED, shard->why);
+    if (self->stops && i > 0 && shard->alive_us <= shard->started_us)
+        return; /* A further shard that could not start does not make the stop fail. */
     if (self->stops || (i == 0 && (!shard->tried || status == EXIT_SETTINGS))) {
         s_stop (self, SIGTERM, status, shard->why);
         return;
@@ -198,6 +200,7 @@ static void s_start (supervisor_t *self, unsigned i)
     if (config && (i == 0 || shard_config_make_folder (self->node->data, i, shard->why) == 0)) {
         config->settings.lose_data &= !shard->was_member;
         config->settings.lacking_bytes = self->lacking_bytes;
+        config->has_served |= self->shards[0].tried;
         pid = shard_process_start (config, &self->view.links[i], shard->why);
     }
     config_destroy (&config);

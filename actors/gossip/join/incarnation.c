@@ -165,8 +165,8 @@ static bool s_has_peers (const gossip_t *self)
     return false;
 }
 
-/*  Greets up to GREETED members, others each time, and all seeds. Returns whether one of them is
- *  another node. */
+/*  Greets up to GREETED members, others each time, all seeds, and the hosts of --join. Returns
+ *  whether a member or a seed is another node. */
 static bool s_greet_all (gossip_t *self, effects_t *effects)
 {
     size_t count = self->table.members_count, greeted = 0;
@@ -180,6 +180,8 @@ static bool s_greet_all (gossip_t *self, effects_t *effects)
     }
     for (size_t i = 0; i < self->settings.seeds_count; i++)
         hello_greet_seed (self, i, effects);
+    if (greeted > 0)
+        hello_greet_hosts (self, effects);
     return greeted > 0 || !gossip_seeds_own (self);
 }
 
@@ -449,11 +451,11 @@ void incarnation_shown (gossip_t *self, const message_t *greeting, effects_t *ef
     const hello_t *hello = &greeting->greeting.hello;
     if (!s_is_of_cluster (self, hello))
         return; /* a node outside the cluster cannot have a folder put aside */
-    if (!s_trusts_sender (self, hello) && gossip_cluster (self) != 0 &&
-        self->incarnation.unconfirmed)
+    bool trusted = s_trusts_sender (self, hello) ||
+                   (greeting->greeting.slotless && shard_duty_is_slotless (self, self->node));
+    if (!trusted && gossip_cluster (self) != 0 && self->incarnation.unconfirmed)
         removal_outlived (self, &greeting->greeting, effects); /* It may have removed all others. */
-    if (!s_trusts_sender (self, hello) &&
-        (self->phase == GOSSIP_LOOKING || self->incarnation.unconfirmed)) {
+    if (!trusted && (self->phase == GOSSIP_LOOKING || self->incarnation.unconfirmed)) {
         bytes_t via = greeting->greeting.via;
         if (via.size > 0 && bytes_printable (via))
             hello_greet (self, via, effects);
@@ -464,8 +466,8 @@ void incarnation_shown (gossip_t *self, const message_t *greeting, effects_t *ef
     if (shown && self->table.identity.unconfirmed > 0 &&
         s_check_late (self, &greeting->greeting, effects))
         return;
-    if (shown || !s_awaits_row (self, hello))
-        incarnation_answered (self, hello);
+    if ((shown || !s_awaits_row (self, hello)) && self->incarnation.unconfirmed)
+        cluster_state_set_unconfirmed (&self->table, 0, 0);
     if (!shown)
         return;
     bool outlives = removal_outlived (self, &greeting->greeting, effects);

@@ -64,7 +64,8 @@ void incarnation_tick (gossip_t *self, effects_t *effects);
 uint64_t incarnation_wake (const gossip_t *self);
 
 /*  Returns true if that member can confirm this node. The shards of a node are restored together,
- *  so they cannot confirm each other while another node may have newer copies. */
+ *  so they cannot confirm each other while another node may have newer copies. The exception is a
+ *  shard without slots (shard_duty_vouches). */
 bool incarnation_trusts (const gossip_t *self, const member_t *row);
 /*  Greets the member if this node is unconfirmed. The greeting goes to the endpoint in `hello`, or
  *  to that in the member's row if `hello` is NULL. */

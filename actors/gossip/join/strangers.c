@@ -55,9 +55,10 @@ static bool s_member_told (const gossip_t *self, const hello_t *hello, const mes
     /* A sender that has this node as a seed is no stranger, if its cluster has no data. */
     if (message->type == MESSAGE_greet)
         return message->greet.seed != 0 && !hello->data;
-    /* While no member is down, an answer comes from a seed under another name. */
+    /* While no member is down, an answer comes from a seed under another name. With --join, it may
+     * come from a host of that option. */
     return s_is_answer (self, message) && !gossip_seeds_own (self) &&
-           failure_detector_all_reachable (&self->detector);
+           self->settings.join_hosts_count == 0 && failure_detector_all_reachable (&self->detector);
 }
 
 bool strangers_told (const gossip_t *self, const hello_t *hello, const message_t *message)

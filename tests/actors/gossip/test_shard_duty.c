@@ -7,7 +7,7 @@ enum { OTHER, FIRST, SECOND_SHARD, THIRD_SHARD, NODES };
 
 static mesh_t s_mesh;
 
-static void s_begin (void)
+static void s_open (size_t running)
 {
     mesh_open (&s_mesh, NODES, 16, 2);
     mesh_seed (&s_mesh, FIRST, OTHER);
@@ -21,10 +21,15 @@ static void s_begin (void)
         snprintf (settings->shard_of, sizeof settings->shard_of, "node2");
         mesh_seed (&s_mesh, i, FIRST);
     }
-    for (size_t i = 0; i < NODES; i++) {
+    for (size_t i = 0; i < running; i++) {
         mesh_start (&s_mesh, i);
         cr_assert (mesh_settle (&s_mesh, 0, i + 1, 30 * SECOND));
     }
+}
+
+static void s_begin (void)
+{
+    s_open (NODES);
 }
 
 static void s_end (void)
@@ -100,4 +105,37 @@ Test (shard_duty, only_another_node_confirms_a_shard)
     cr_assert (mesh_settle (&s_mesh, 0, NODES, 30 * SECOND));
     for (size_t i = FIRST; i < NODES; i++)
         cr_assert_eq (s_mesh.nodes[i].folder.identity.unconfirmed, 0);
+}
+
+static void s_restart_with (uint8_t shards)
+{
+    for (size_t i = FIRST; i < NODES; i++) {
+        mesh_stop (&s_mesh, i);
+        s_mesh.nodes[i].settings.shards = shards;
+    }
+    for (size_t i = FIRST; i < NODES; i++)
+        mesh_start (&s_mesh, i);
+    mesh_run (&s_mesh, 20 * SECOND);
+}
+
+Test (shard_duty, a_shard_that_no_other_node_has_ever_reached_leaves)
+{
+    mesh_close (&s_mesh);
+    s_open (THIRD_SHARD);
+    s_mesh.cut[OTHER][THIRD_SHARD] = true;
+    mesh_start (&s_mesh, THIRD_SHARD);
+    s_mesh.letters_count--; /* Its coordinator does not report that the ports are open. */
+    message_destroy (&s_mesh.letters[s_mesh.letters_count].message);
+    mesh_run (&s_mesh, 15 * SECOND);
+    cr_assert_eq (s_state (THIRD_SHARD), MEMBER_JOINING);
+    s_restart_with (2);
+    cr_assert_eq (s_state (THIRD_SHARD), MEMBER_LEFT);
+}
+
+Test (shard_duty, the_first_shard_confirms_no_shard_that_has_slots)
+{
+    s_mesh.cut[OTHER][THIRD_SHARD] = true;
+    s_restart_with (3);
+    cr_assert_eq (s_mesh.nodes[FIRST].folder.identity.unconfirmed, 0);
+    cr_assert_gt (s_mesh.nodes[THIRD_SHARD].folder.identity.unconfirmed, 0);
 }

@@ -85,3 +85,66 @@ Test (strangers, a_seed_at_a_members_address_leads_into_no_other_cluster)
         mesh_close (&mesh);
     }
 }
+
+/*  The machines of the nodes before `end` have new addresses, and those are the hosts of --join. */
+static void s_renumber (mesh_t *mesh, size_t end)
+{
+    for (size_t i = 0; i < end; i++) {
+        settings_t *settings = &mesh->nodes[i].settings;
+        mesh_stop (mesh, i);
+        snprintf (settings->gossip, sizeof settings->gossip, "tcp://new%zu:3", i + 1);
+        settings->join_hosts_count = mesh->count;
+        for (size_t k = 0; k < mesh->count; k++)
+            snprintf (settings->join_hosts[k], sizeof *settings->join_hosts, "tcp://new%zu:1",
+                      k + 1);
+    }
+}
+
+Test (strangers, members_with_new_addresses_meet_at_the_hosts_of_join)
+{
+    for (int cut = 0; cut < 2; cut++) {
+        mesh_t mesh;
+        rig_cluster (&mesh, 4, 4, 3);
+        s_renumber (&mesh, 4);
+        for (size_t i = 0; i < 4; i++) {
+            for (size_t k = 0; k < 4; k++)
+                mesh.cut[i][k] = cut && i / 2 != k / 2; /* Two pairs meet first. */
+            mesh_start (&mesh, i);
+        }
+        mesh_run (&mesh, 20 * SECOND);
+        cr_assert_eq (mesh_reaches (&mesh, 0, 3), !cut);
+        memset (mesh.cut, 0, sizeof mesh.cut);
+        mesh_run (&mesh, 10 * SECOND);
+        cr_assert (mesh_settled (&mesh, 0, 4));
+        for (size_t i = 0; i < 4; i++)
+            cr_assert (mesh_reaches (&mesh, i, (i + 1) % 4) && mesh.nodes[i].asides == 0);
+        mesh_close (&mesh);
+    }
+}
+
+Test (strangers, a_host_of_join_in_another_cluster_dissolves_neither_cluster)
+{
+    for (size_t full = 0; full < 3; full += 2) {
+        mesh_t mesh;
+        rig_cluster (&mesh, 3, 2, 3);
+        s_renumber (&mesh, 2);
+        settings_t *other = &mesh.nodes[2].settings;
+        snprintf (other->gossip, sizeof other->gossip, "tcp://new3:3");
+        other->seeds_count = 0;
+        mesh_fill (&mesh, full, 1);
+        mesh_start (&mesh, 2);
+        mesh_run (&mesh, 5 * SECOND);
+        mesh_start (&mesh, 0);
+        mesh_run (&mesh, 10 * SECOND);
+        mesh_start (&mesh, 1);
+        mesh_run (&mesh, 20 * SECOND);
+        /* An answer of that host may also come when all members are up again. */
+        message_t *late = message_new (MESSAGE_greeting);
+        hello_fill (mesh.nodes[2].drive.core, &late->greeting.hello);
+        mesh_tell (&mesh, 1, ROLE_GOSSIP, late);
+        mesh_run (&mesh, 10 * SECOND);
+        cr_assert (mesh_settled (&mesh, 0, 2) && mesh_settled (&mesh, 2, 3));
+        cr_assert_not (s_together (&mesh, 0, 2));
+        mesh_close (&mesh);
+    }
+}
