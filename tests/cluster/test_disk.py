@@ -185,7 +185,7 @@ class Alone(Full):
         wait_for(lambda: (ask(node, op="status") or {}).get("ready"), "the first shard", 30)
         self.assertRegex(node.errors(), r"(?s)the disk lacks \d+ MB for node/shards = 4.*running 1 shards")
         self.assertEqual((put(node, b"yes"), cluster.lost(), list(node.shards())), ("ok", [], ["node1"]))
-        self.assertRegex(Ran("--node", node.client_endpoint, "status").out, rb"3 shards of node1 have not started; its disk lacks \d+ MB")
+        self.assertRegex(Ran("--node", node.client_endpoint, "status").out, rb"(?s)^degraded.*3 shards of node1 have not started; its disk lacks \d+ MB")
         cluster.stop()
 
     def test_a_raise_is_undone_on_a_disk_that_has_filled(self):

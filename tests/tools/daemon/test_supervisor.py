@@ -111,7 +111,9 @@ class Processes(Case):
             node.start()
             self.wait_logged("shard 2 is down.*listen/client")
             self.assertEqual(folders(node.data), ["shard-2"])
-            self.assertIn(b"1 shard of node1 has not started; if that lasts", Ran("--node", node.client_endpoint, "status").out)
+            wait_for(lambda: (ask(node, op="status") or {}).get("ready"), "the first shard", SECONDS)
+            self.assertRegex(Ran("--node", node.client_endpoint, "status").out,
+                             b"(?s)^moving: .*1 shard still to join.*1 shard of node1 has not started; if that lasts")
             self.assertNotIn("data.db", os.listdir(node.data + "/shard-2"))  # so it cannot have asked to join
             self.cluster.reshard(node, 1)
             self.wait_logged("shard 2 never joined")

@@ -10,7 +10,8 @@
 /*  A summary of the other members' answers. It owns both names; each is NULL if no member fits. */
 typedef struct {
     uint64_t hints;
-    char *silent; /* a member without an answer */
+    uint64_t missing_shards, lacking_bytes; /* as in machine_status_t */
+    char *silent;                           /* a member without an answer */
     char *paused; /* the client endpoint of a member that has hints, and delivers none */
 } others_t;
 
@@ -33,13 +34,21 @@ static bool s_pauses_hints (const json_t *reply)
     return false;
 }
 
+static uint64_t s_number (const json_t *object, const char *name)
+{
+    json_int_t number = json_integer_value (json_object_get (object, name));
+    return number > 0 ? (uint64_t) number : 0;
+}
+
 static void s_count (others_t *self, const member_status_t *member, const json_t *replies)
 {
     char *name = print_text (member->name, true), *plain = print_text (member->name, false);
     const json_t *reply = json_object_get (replies, name);
     reply = reply ? reply : json_object_get (replies, plain);
-    json_int_t hints = json_integer_value (json_object_get (reply, "hints"));
-    self->hints += hints > 0 ? (uint64_t) hints : 0;
+    uint64_t hints = s_number (reply, "hints");
+    self->hints += hints;
+    self->missing_shards += s_number (json_object_get (reply, "machines"), "missing_shards");
+    self->lacking_bytes += s_number (json_object_get (reply, "machines"), "lacking_bytes");
     if (!reply && !self->silent)
         self->silent = memory_string (plain);
     if (hints > 0 && s_pauses_hints (reply) && !self->paused)
@@ -59,6 +68,9 @@ health_t catch_up_judge (const status_reply_t *status, const json_t *replies, ch
             s_count (&others, &status->members.items[i], replies);
     status_reply_t all = *status;
     all.hints += others.hints;
+    all.machines.missing_shards =
+        (uint8_t) (others.missing_shards < UINT8_MAX ? others.missing_shards : UINT8_MAX);
+    all.machines.lacking_bytes = others.lacking_bytes;
     health_t health = health_judge (&all, line);
     char *judged = *line;
     if (others.paused)

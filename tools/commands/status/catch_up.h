@@ -4,6 +4,8 @@
  *  lacks each write that the others have kept for it. An operator who is told `healthy` there stops
  *  the next node. So `status` and `top` say it only if every member has answered that it has no
  *  hints. All releases report that number, so the rule holds during an upgrade too.
+ *
+ *  Likewise, only a node itself knows that shards of its node/shards have not joined yet.
  */
 #ifndef CARTWHEEL_CATCH_UP_H
 #define CARTWHEEL_CATCH_UP_H

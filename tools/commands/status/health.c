@@ -428,6 +428,11 @@ static void s_note (FILE *out, const view_t *view)
         fputs (", so writes are refused there: free some space", out);
     if (s_name (out, view, "; disk space is short on ", s_has_low_disk) > 0)
         fputs (", so no slots are copied there: free some space", out);
+    if (status->machines.lacking_bytes > 0)
+        fputs (
+            "; a disk has no room for new shards: free some space and restart its node, or lower "
+            "node/shards",
+            out);
     if (!replacement_note (out, status) &&
         s_name (out, view, "; the same advertise/peer is set on ", s_is_contested) > 0)
         fputs (", so one of them gets no data: correct the setting and restart that node", out);
@@ -536,11 +541,14 @@ static void s_degraded (FILE *out, const view_t *view, const char *node, const c
 static void s_moving (FILE *out, const view_t *view, const char *cluster)
 {
     size_t slots = view->status_reply->transfers.count;
+    unsigned shards = view->status_reply->machines.missing_shards;
     fprintf (out, "moving: cluster %s, all %zu nodes reachable", cluster, view->members);
     if (view->joining > 0)
         fprintf (out, ", %zu joining", view->joining);
     if (view->leaving > 0)
         fprintf (out, ", %zu leaving", view->leaving);
+    if (shards > 0)
+        fprintf (out, ", %u shard%s still to join", shards, shards == 1 ? "" : "s");
     if (slots > 0)
         fprintf (out, ", %zu slot%s being moved to or from this node", slots,
                  slots == 1 ? "" : "s");
@@ -561,11 +569,12 @@ static health_t s_ready (FILE *out, const view_t *view, const char *node, const 
         s_suffer (out, status);
         s_degraded (out, view, node, cluster);
     } else if (health == HEALTH_DEGRADED || s_is_young (view) ||
+               status->machines.lacking_bytes > 0 ||
                (status->regions.count > 1 && status->undecidable > 0)) {
         health = HEALTH_DEGRADED;
         s_degraded (out, view, node, cluster);
     } else if (health == HEALTH_MOVING || status->transfers.count || status->steps ||
-               status->moves || vote_report_changes (status)) {
+               status->moves || status->machines.missing_shards || vote_report_changes (status)) {
         health = HEALTH_MOVING;
         s_moving (out, view, cluster);
     } else if (status->hints) {

@@ -20,7 +20,8 @@ static void s_judge (const char *text)
     json_t *replies = cases_load (text);
     char *line;
     health_t health = catch_up_judge (&status, replies, &line);
-    cr_expect_eq (health, line[0] == 'h' ? HEALTH_FINE : HEALTH_CATCHING_UP);
+    cr_expect_eq (health == HEALTH_FINE, line[0] == 'h');
+    cr_expect_eq (health == HEALTH_CATCHING_UP, line[0] == 'c');
     cases_take (line);
     json_decref (replies);
 }
@@ -33,6 +34,16 @@ Test (catch_up, each_member_must_say_that_it_has_no_hints)
         {"{'b':{'hints':0}}", "catching up: cluster x, ...; c has not said whether it has hints"},
         {"{'b':{'hints':1,'paused':['hints']},'c':{'hints':0}}",
          "catching up: ...run `cartwheel --node tcp://host:1 resume hints`"},
+    };
+    CASES_RUN (cases, s_judge);
+}
+
+Test (catch_up, no_member_may_lack_a_shard)
+{
+    static const case_t cases[] = {
+        {"{'b':{'machines':{'missing_shards':2}},'c':{}}", "moving: ..., 2 shards still to join"},
+        {"{'b':{'machines':{'missing_shards':2,'lacking_bytes':9}},'c':{}}",
+         "degraded: ...; a disk has no room for new shards: ..."},
     };
     CASES_RUN (cases, s_judge);
 }
