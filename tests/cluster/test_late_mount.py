@@ -82,15 +82,15 @@ class LateMount(harness.Case):
         self.assertNotIn(b"/proc/", done.stderr)
         os.rmdir(node.folder + "/below")
 
-    def play(self, node: Node, members: int) -> None:
+    def play(self, node: Node, members: int, both: list) -> None:
         node.settings["node/data"] = node.folder + "/lib/cartwheel/node"
         self.start(node, members)
-        for arguments in ("put", "old", "milk"), ("add", "orders", "100"):
+        for arguments in ("put", "old", "milk"), ("put", "both", "first"), ("add", "orders", "100"):
             self.run_on(node, *arguments)
         node.stop()
         self.lose_volume(node)
         self.start(node, members)
-        for arguments in ("put", "new", "tea"), ("add", "orders", "50"):
+        for arguments in ("put", "new", "tea"), ("put", "both", "second"), ("add", "orders", "50"):
             self.run_on(node, *arguments)
         self.mount_volume(node)
         self.start(node, members)
@@ -98,18 +98,24 @@ class LateMount(harness.Case):
         for _ in range(2):
             self.follow_the_page(node)
             self.assertEqual([self.run_on(node, "get", key) for key in ("old", "new", "orders")], ["milk", "tea", "157"])
+            self.assertEqual(sorted(node.client.op("get", key=b"both")["values"]), both)
 
     def test_a_node_alone(self) -> None:
-        self.play(self.new_node(), 1)
+        self.play(self.new_node(), 1, [b"first", b"second"])
+
+    def test_last_write_wins(self) -> None:
+        node = self.new_node()
+        node.settings["conflict/policy"] = "last-write-wins"
+        self.play(node, 1, [b"second"])
 
     def test_shards(self) -> None:
-        self.play(self.new_node(2), 2)
+        self.play(self.new_node(2), 2, [b"first", b"second"])
 
     def test_a_member(self) -> None:
         cluster = Cluster(2, start=False, durability="batch", settings={"store/engine": "bdb"})
         self.addCleanup(cluster.close)
         cluster[0].start()
-        self.play(cluster[1], 2)
+        self.play(cluster[1], 2, [b"second"])
 
     def test_a_stop_after_a_swap(self) -> None:
         node = self.new_node().start().restart()
@@ -156,6 +162,35 @@ class LateMount(harness.Case):
         said = follower.communicate(timeout=END_SECONDS)[1].decode()
         self.assertIn("the folder %s cannot be written: it is hidden by a mount" % folder, said)
         self.assertEqual((follower.returncode, files(folder)), (commands.REFUSED, {}))
+
+    def test_the_copy_of_shards(self) -> None:
+        node = self.new_node(2)
+        self.start(node, 2)
+        folder, second = pathlib.Path(node.folder, "copy"), node.shards()["node1#2"]
+        os.kill(second, signal.SIGSTOP)
+        backup = commands.start("--node", node.client_endpoint, "backup", str(folder))
+        self.addCleanup(backup.kill)
+        harness.wait_for(lambda: "a backup of" in node.errors(), "the first shard's copy", END_SECONDS)
+        self.mount("-t", "tmpfs", "none", str(folder))
+        (folder / "data.db").write_text("another store")
+        os.kill(second, signal.SIGCONT)
+        self.assertIn("%s is hidden by a mount" % folder, backup.communicate(timeout=END_SECONDS)[1].decode())
+        self.assertEqual((folder / "data.db").read_text(), "another store")
+
+    def test_the_file_of_a_service(self) -> None:
+        node = self.new_node().start()
+        state = pathlib.Path(node.folder, "state")
+        state.mkdir()
+        gateway = commands.start("--node", node.client_endpoint, "redis", "--state", str(state),
+                                 "--listen", harness.free_endpoints(1)[0].removeprefix("tcp://"))
+        self.addCleanup(gateway.communicate)
+        self.addCleanup(gateway.kill)
+        harness.wait_for(lambda: list(state.glob("*.members")), "the file", END_SECONDS)
+        self.mount("-t", "tmpfs", "none", str(state))
+        os.set_blocking(gateway.stderr.fileno(), False)
+        warning = b"the folder %s is hidden by a mount" % bytes(state)
+        harness.wait_for(lambda: warning in (gateway.stderr.read() or b""), "the warning", END_SECONDS)
+        self.assertEqual(files(state), {})
 
     def test_the_warning_of_overlayfs(self) -> None:
         node = self.new_node()

@@ -215,6 +215,9 @@ void member_file_open (member_file_t *self, const options_t *options, const char
     int size = (int) strcspn (folder, given ? "" : ":"); /* systemd may list several folders. */
     char *stem = print_format ("%.*s/%s", size, folder, name);
     char *lock = print_format ("%.*s/.%s.lock", size, folder, name);
+    char *place = memory_text (folder, (size_t) size);
+    (void) folder_pin_open (&self->folder, place);
+    free (place);
     self->instance = s_name_instance (options);
     self->lock = open (lock, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
     s_recall (self, stem);
@@ -226,6 +229,7 @@ void member_file_close (member_file_t *self)
 {
     if (self->instance && self->lock >= 0)
         close (self->lock);
+    folder_pin_close (&self->folder);
     free (self->instance);
     free (self->path);
     free (self->saved);
@@ -263,13 +267,25 @@ static char *s_format (const member_file_t *self, const directory_members_t *mem
     return whole;
 }
 
-static bool s_write (const char *path, const char *text, char *why)
+/*  In another folder, the file may be another service's, or remember another cluster. */
+static bool s_is_in_place (const member_file_t *self, char *why)
+{
+    char fate[LIMIT_SENTENCE_BYTES];
+    if (folder_pin_check (&self->folder, fate) == FOLDER_IN_PLACE)
+        return true;
+    snprintf (why, LIMIT_SENTENCE_BYTES,
+              "the folder %.400s %.400s, and only a restart opens another", self->folder.name,
+              fate);
+    return false;
+}
+
+static bool s_write (const member_file_t *self, const char *text, char *why)
 {
     atomic_file_t output;
-    if (atomic_file_open (&output, path, ATOMIC_FILE_PUBLIC, why) != 0)
+    if (atomic_file_open (&output, self->path, ATOMIC_FILE_PUBLIC, why) != 0)
         return false;
     fputs (text, output.file);
-    bool written = atomic_file_commit (&output, "", false, why) == 0;
+    bool written = s_is_in_place (self, why) && atomic_file_commit (&output, "", false, why) == 0;
     atomic_file_discard (&output);
     return written;
 }
@@ -283,7 +299,8 @@ void member_file_save (member_file_t *self)
     if (!*members.affinity.own.id)
         return;
     char why[LIMIT_SENTENCE_BYTES], *text = s_format (self, &members);
-    bool has = (self->saved && strcmp (text, self->saved) == 0) || s_write (self->path, text, why);
+    bool has = s_is_in_place (self, why) &&
+               ((self->saved && strcmp (text, self->saved) == 0) || s_write (self, text, why));
     if (!has && !self->fails)
         command_say ("warning: %s; the members are not remembered, so the next start needs a given "
                      "node; correct that, or name another folder with --state",

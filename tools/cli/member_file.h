@@ -18,6 +18,7 @@
 
 #include "messages/codec.h"
 #include "options.h"
+#include "store/folder_pin.h"
 
 #define MEMBER_FILE_OPTION                                                                \
     {                                                                                     \
@@ -29,7 +30,8 @@
 /*  One thread at a time may use it. */
 typedef struct {
     const options_t *options;
-    char *path; /* NULL: nothing is remembered */
+    char *path;          /* NULL: nothing is remembered */
+    folder_pin_t folder; /* of `path`; closed if it was missing at the start */
     char *instance;
     int lock;    /* valid with `instance`; -1: none */
     char *saved; /* what the file has, or NULL */

@@ -3,9 +3,12 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "store/folder.h"
+
+#define FOLDER_MODE 0750
 
 static unsigned s_current (const shard_backup_t *self)
 {
@@ -16,15 +19,15 @@ static unsigned s_current (const shard_backup_t *self)
 static void s_undo (const shard_backup_t *self)
 {
     char path[PATH_MAX];
-    if (!*self->pin.path)
-        return;
-    for (unsigned shard = 1; shard < LIMIT_SHARDS_COUNT; shard++) {
+    bool accepted = self->copied & 1 && *self->pin.path;
+    for (unsigned shard = 1; accepted && shard < LIMIT_SHARDS_COUNT; shard++) {
         folder_of_shard (self->pin.path, shard, path);
         if ((self->copied | self->waiting) >> shard & 1)
             folder_delete (path);
     }
-    folder_delete_files (self->pin.path);
-    if (!self->existed && folder_pin_check (&self->pin, NULL) == FOLDER_IN_PLACE)
+    if (accepted)
+        folder_delete_files (self->pin.path);
+    if (self->made && folder_pin_check (&self->pin, NULL) == FOLDER_IN_PLACE)
         (void) rmdir (self->folder);
 }
 
@@ -83,7 +86,8 @@ static void s_ask (shard_backup_t *self, const shard_view_t *view, unsigned shar
     if (!begins)
         return;
     snprintf (self->folder, sizeof self->folder, "%s", folder);
-    self->existed = access (folder, F_OK) == 0;
+    self->made = *folder == '/' && mkdir (folder, FOLDER_MODE) == 0;
+    (void) folder_pin_open (&self->pin, folder);
     self->waiting = view->needed | 1;
     self->layout = view->layout;
     s_proceed (self, view);
@@ -99,8 +103,6 @@ void shard_backup_take (shard_backup_t *self, const shard_view_t *view, unsigned
     else if (note->status != STATUS_OK)
         s_end (self, view, note->status, note->text);
     else {
-        if (shard == 0)
-            (void) folder_pin_open (&self->pin, self->folder);
         self->bytes += note->bytes;
         self->copied |= UINT64_C (1) << shard;
         self->waiting &= ~self->copied;
