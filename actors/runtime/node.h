@@ -12,7 +12,7 @@
 typedef struct node node_t;
 
 /*  Pins the data folder (folder_pin.h) for the life of the process, and puts the pin's path into
- *  `config->data`. With `create`, a missing folder is created. 0, or -1 with a sentence in `why`. */
+ *  `config->data`. With `create`, a missing folder is made. 0, or -1 with a sentence in `why`. */
 int node_pin_folder (config_t *config, bool create, char *why);
 /*  Prepares the last sentence of a node for the operator. If the folder has left its place, that is
  *  the cause of all else: the function then replaces the sentence, and returns true. */

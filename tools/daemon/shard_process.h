@@ -12,7 +12,8 @@
 #include "actors/runtime/config.h"
 
 /*  Returns the child's id, and the parent's end of its link (shard_link.h). The child inherits the
- *  blocked signals, and the pin of the node's folder. On failure, returns -1 with a sentence in `why` (LIMIT_SENTENCE_BYTES). */
+ *  blocked signals, and the pin of the node's folder. On failure, returns -1 with a sentence in
+ *  `why` (LIMIT_SENTENCE_BYTES). */
 pid_t shard_process_start (const config_t *config, int *link, char *why);
 
 /*  In the child: returns its configuration, which the caller destroys, or NULL if the parent has

@@ -10,8 +10,8 @@
  *  The supervisor then deletes its folder, or moves it aside if it still has records.
  *
  *  A shard that ends is restarted, after a pause that grows while it keeps failing. The whole node
- *  ends only if its first shard cannot start, or is refused for good, as a node alone would. It also
- *  ends if its folder has left its place. The caller has pinned that folder (node_pin_folder).
+ *  ends only if its first shard cannot start, or is refused for good, as a node alone would. It
+ *  also ends if its folder has left its place. The caller has pinned that (node_pin_folder).
  */
 #ifndef CARTWHEEL_SUPERVISOR_H
 #define CARTWHEEL_SUPERVISOR_H
