@@ -55,6 +55,7 @@ struct cw_client {
     uint64_t lonely_ms;      /* the last wait for that, while the node knew no other member */
     uint64_t crowded_ms;     /* Until then, all nodes count as overloaded. */
     uint64_t wary_ms;        /* Until then, a round of `overloaded` is remembered. */
+    uint64_t upload_pace;    /* as in patience.h */
     int timeout_ms;
     uint64_t id; /* of the last try; starts at a random number */
     cw_traffic_t traffic;

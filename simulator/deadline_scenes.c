@@ -179,6 +179,53 @@ bool deadline_scenes_until (scenario_t *plan)
     return true;
 }
 
+/*  Begins an HTTP PUT of so many bytes, which are all `letter`. */
+static void s_begin_put (sim_t *sim, char letter, size_t bytes)
+{
+    char value[LARGE_BYTES];
+    const bytes_t words[] = {bytes_text ("HTTP"), bytes_text ("burst-page"),
+                             bytes_view (memset (value, letter, bytes), bytes)};
+    bytes_clear (&sim->gateways->reply);
+    gateways_send_words (sim, 0, 0, words, 3);
+}
+
+static void s_await_put (sim_t *sim)
+{
+    const bytes_t *reply = &sim->gateways->reply;
+    SCENE_AWAIT (sim, 4, bytes_begin (*reply, bytes_text ("+OK")), "the put is acknowledged");
+}
+
+/*  The node pauses during an upload, and goes on soon after the client's next write. */
+static void s_play_abandoned (sim_t *sim)
+{
+    node_t *node = &sim->nodes[0];
+    s_begin (sim);
+    sim->plan.uplink_bytes = 10 * LARGE_BYTES;
+    s_begin_put (sim, 'o', LARGE_BYTES);
+    sim_pass (sim, sim->now_us + 50000, false);
+    node->paused_until_us = node->resumed_us =
+        sim->now_us + scenario_between (&sim->rng_faults, 1300000, 2500000);
+    s_await_put (sim);
+    s_begin_put (sim, 'n', 1);
+    s_await_put (sim);
+    scene_reach (sim, sim->now_us < node->paused_until_us, "both puts end during the pause");
+    scene_pass (sim, 4);
+    if (!bytes_equal (gateways_ask (sim, 0, "GET burst-page"), bytes_text ("$1\r\nn\r\n")))
+        sim_fail (sim, "in-time", "a large put that was given up replaces a later one");
+    gateways_stop (sim);
+}
+
+/*  The link gets slower and slower. Each call has the time for only one upload. */
+static void s_play_uploads (sim_t *sim)
+{
+    s_begin (sim);
+    for (uint64_t upload_us = 700000; upload_us < TIMEOUT_US && !sim->failed; upload_us *= 2) {
+        sim->plan.uplink_bytes = (uint32_t) (LARGE_BYTES * UINT64_C (1000000) / upload_us);
+        s_call (sim, 1, 0, upload_us + SLACK_US);
+    }
+    gateways_stop (sim);
+}
+
 static bool s_plan (scenario_t *plan, void (*play) (sim_t *sim))
 {
     scene_plan (plan, NODES_COUNT, NODES_COUNT, play);
@@ -202,4 +249,16 @@ bool deadline_scenes_failing (scenario_t *plan)
 bool deadline_scenes_sick (scenario_t *plan)
 {
     return s_plan (plan, s_play_sick);
+}
+
+bool deadline_scenes_abandoned (scenario_t *plan)
+{
+    s_plan (plan, s_play_abandoned);
+    plan->settings.policy = POLICY_LAST_WRITE_WINS;
+    return true;
+}
+
+bool deadline_scenes_uploads (scenario_t *plan)
+{
+    return s_plan (plan, s_play_uploads);
 }

@@ -19,5 +19,9 @@ bool deadline_scenes_failing (scenario_t *plan);
 bool deadline_scenes_sick (scenario_t *plan);
 /*  A write reaches its owners after its `until`, but within its time-out. None may store it. */
 bool deadline_scenes_until (scenario_t *plan);
+/*  Under last-write-wins, a large put that was given up does not replace a later one. */
+bool deadline_scenes_abandoned (scenario_t *plan);
+/*  A large put on a slow link is uploaded once. */
+bool deadline_scenes_uploads (scenario_t *plan);
 
 #endif

@@ -553,6 +553,8 @@ static const story_t s_stories[] = {
     {"deadline-failing", 0, deadline_scenes_failing},
     {"deadline-sick", 0, deadline_scenes_sick},
     {"deadline-until", 0, deadline_scenes_until},
+    {"deadline-abandoned", 0, deadline_scenes_abandoned},
+    {"deadline-uploads", 0, deadline_scenes_uploads},
     {"lazy-sessions", 0, lazy_sessions_direct},
     {"careless-pages", 0, lazy_sessions_direct_pages},
     {"machines", 0, machine_story_direct},

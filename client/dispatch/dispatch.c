@@ -108,6 +108,12 @@ static void s_take_absence (dispatch_t *job, cw_client_t *client, bytes_t reply)
 bool dispatch_take_reply (dispatch_t *job, cw_client_t *client, cw_status_t status,
                           const write_reply_t *head, bytes_t reply, const char *message)
 {
+    link_t *link = &client->links[job->link];
+    if (job->key.size > 0)
+        link->keyed = link_number (link);
+    if (job->kind == TRY_LARGE)
+        client->upload_pace = patience_next_pace (client->upload_pace, job->queued_bytes,
+                                                  link->answered_us / 1000 - job->began_ms);
     job->status = status;
     if (status != CW_OVERLOADED) /* That refusal says nothing about a majority. */
         job->late = !s_is_success (status) && refusal_reason_is_late (reply);
@@ -184,9 +190,11 @@ static void s_classify_request (dispatch_t *job, const cw_client_t *client,
     job->gathers = owners_gathers (client, request);
     job->is_turn_step = HAS (request, request, holder);
     job->class = (job->write ? OUTLIER_WRITE : 0u) | (decided || each ? OUTLIER_WIDE : 0u);
+    bool once = decided || job->is_turn_step || HAS (request, request, ticket);
+    job->plain = job->write && !once;
     if (s_written_bytes (request) >= PATIENCE_LARGE_BYTES)
         job->kind = TRY_LARGE;
-    else if (decided || job->is_turn_step || HAS (request, request, ticket))
+    else if (once)
         job->kind = TRY_ONCE;
     else
         job->kind = job->write ? TRY_PLAIN : TRY_READ;
@@ -335,14 +343,32 @@ void dispatch_route (dispatch_t *job, cw_client_t *client, const call_t *call, u
     s_plan_try (job, client, s_written_bytes (&call->request), now_ms);
 }
 
-/*  Returns true if the request needs the node's limit on values, its clock or its abilities. */
-static bool s_needs_greeting (const dispatch_t *job, cw_client_t *client, link_t *link,
-                              request_t *request, bool large)
+/*  Returns true if the try is a plain write that the job may give up for another node. */
+static bool s_expires_early (const dispatch_t *job)
 {
-    bool needs_clock = job->write && (client->greets || dispatch_restores (request));
-    if (large ? !greeting_is_answered (link) : needs_clock && greeting_is_due (link))
-        return true;
-    return greeting_precedes_get (link, request);
+    return job->plain && !job->stays && (job->nodes > 1 || job->may_leave);
+}
+
+static uint64_t s_upload_ms (const dispatch_t *job, const cw_client_t *client)
+{
+    return job->kind == TRY_LARGE
+               ? patience_upload_ms (&job->patience, client->upload_pace, job->queued_bytes)
+               : 0;
+}
+
+/*  Greets the node if the request needs its limit on values, its clock, its abilities, or a sign of
+ *  life. Returns true if the try has to wait for the answer. */
+static bool s_greet (const dispatch_t *job, cw_client_t *client, link_t *link, request_t *request)
+{
+    bool large_first = job->kind == TRY_LARGE && link->keyed != link_number (link);
+    bool needs_clock = job->write && (client->greets || large_first || dispatch_restores (request));
+    bool binds_long = s_expires_early (job) && s_upload_ms (job, client) > job->patience.silent_ms;
+    if (binds_long || value_limit_bytes (request) >= VALUE_LIMIT_LEAST_BYTES)
+        return greeting_await (link, binds_long ? job->began_ms : 0);
+    bool waits = (needs_clock && greeting_is_due (link)) || greeting_precedes_get (link, request);
+    if (waits)
+        greeting_send (link);
+    return waits;
 }
 
 /*  Sets the times of a try that is sent now, in the job and in its request. */
@@ -354,28 +380,28 @@ static void s_limit_try (dispatch_t *job, const cw_client_t *client, request_t *
     job->until_ms = MIN (now_ms + job->span_ms, deadline_ms);
     job->binds_ms = 0;
     envelope_limit (request, job->write, link, now_ms, job->until_ms);
-    if (job->kind != TRY_PLAIN || job->stays)
+    if (!job->plain || job->stays)
         return;
-    if (job->until_ms == deadline_ms && deadline_ms > now_ms + 2 * resend_ms &&
-        s_mean_ms (job, client) <= resend_ms)
+    uint32_t mean_ms = s_mean_ms (job, client);
+    if (job->kind == TRY_PLAIN && job->until_ms == deadline_ms &&
+        deadline_ms > now_ms + 2 * resend_ms && mean_ms <= resend_ms)
         job->until_ms -= resend_ms;
-    job->binds_ms = job->nodes > 1 || job->may_leave
-                        ? MIN (now_ms + job->patience.hedge_ms, job->until_ms)
-                        : job->until_ms;
+    uint64_t arrival_ms = now_ms + patience_of (job->span_ms, TRY_PLAIN, 0, mean_ms).hedge_ms;
+    arrival_ms += s_upload_ms (job, client);
+    job->binds_ms = s_expires_early (job) ? MIN (arrival_ms, job->until_ms) : job->until_ms;
     /* A `replace` has a lease, which is shorter still. The node computes it from `until`. */
     if (HAS (request, request, until) && !request->replace)
         request->until = MIN (request->until, link_clock (link, job->binds_ms));
 }
 
-bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request, uint64_t now_ms,
-                      uint64_t deadline_ms, buffer_t *buffer)
+bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request,
+                      uint64_t ahead_bytes, uint64_t now_ms, uint64_t deadline_ms, buffer_t *buffer)
 {
     link_t *link = &client->links[job->link];
     bool large = value_limit_bytes (request) >= VALUE_LIMIT_LEAST_BYTES;
-    if (s_needs_greeting (job, client, link, request, large)) {
-        greeting_send (link);
+    job->queued_bytes = ahead_bytes + s_written_bytes (request);
+    if (s_greet (job, client, link, request))
         return false;
-    }
     uint8_t id[LINK_ID_BYTES];
     envelope_id (client, request, id);
     envelope_quorum (client, request);
@@ -532,7 +558,8 @@ dispatch_step_t dispatch_after_refusal (dispatch_t *job, cw_client_t *client, ui
     bool expired = (job->status == CW_OVERLOADED || job->status == CW_UNAVAILABLE) &&
                    job->binds_ms > 0 && now_ms >= job->binds_ms;
     bool slow = expired || 2 * now_ms > job->began_ms + job->until_ms;
-    if (expired && job->status == CW_OVERLOADED) /* The next writes get a later `until`. */
+    /* The next writes get a later `until`. After a large one, the pace sees to that. */
+    if (expired && job->status == CW_OVERLOADED && job->kind == TRY_PLAIN)
         client->links[job->link].outlier.mean_ms[job->class] = (uint32_t) (now_ms - job->began_ms);
     bool in_doubt = job->write && job->status == CW_UNKNOWN;
     bool excused = !job->pinned && !job->at_owner &&

@@ -8,8 +8,10 @@
  *  A try has the job's whole deadline. It is given up earlier if its node is silent (silence.h) or
  *  cut off (try_queue.h). A late read is *hedged*: a second node gets it too, and both are awaited.
  *  A write never has two such tries, because the loser could undo the caller's next write. For the
- *  same reason, a plain write has an early `until`, and is not given up before that. If it seems
- *  lost, it is sent again shortly before the deadline.
+ *  same reason, a plain write has an early `until`, and is not given up before that. If a small
+ *  one seems lost, it is sent again shortly before the deadline. A large one also gets the time of
+ *  its upload. If that is long, its node must first answer a greeting, so that a frozen node is
+ *  left as soon as with a small write.
  */
 #ifndef CARTWHEEL_CLIENT_DISPATCH_H
 #define CARTWHEEL_CLIENT_DISPATCH_H
@@ -78,6 +80,7 @@ typedef struct dispatch {
     counter_t counter;
     resend_t resend;
     uint32_t bytes;         /* of the request, its expected reply, and the write after it */
+    uint64_t queued_bytes;  /* of a large try, as in patience.h */
     uint32_t refusals;      /* that came at once */
     uint32_t slow_refusals; /* that took most of a try */
     cw_status_t status;     /* of the last reply; CW_NO_NODE: no node was reached */
@@ -99,6 +102,7 @@ typedef struct dispatch {
     bool blocks;    /* It is the job of a blocking call, and dispatch_route has seen it. */
     bool strict;    /* Only owners count for the request. */
     bool write;     /* The present request is a write. */
+    bool plain;     /* It is a write of any size that has no tag and no ticket. */
     bool sent;      /* A try of the present request has left this process. */
     bool doubtful;  /* a try of this write has an unknown outcome */
     bool repeats;   /* this try goes to the node of the last one, which knows the put_id */
@@ -141,9 +145,11 @@ void dispatch_choose (dispatch_t *job, cw_client_t *client, const request_t *req
 void dispatch_route (dispatch_t *job, cw_client_t *client, const call_t *call, uint64_t now_ms);
 
 /*  Encodes a try, and sets its times. Returns false if its link has to greet the node first.
- *  If the node would not take the request, the job is refused and the buffer is left empty. */
-bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request, uint64_t now_ms,
-                      uint64_t deadline_ms, buffer_t *buffer);
+ *  If the node would not take the request, the job is refused and the buffer is left empty.
+ *  `ahead_bytes` are those of try_queue_bytes_ahead. */
+bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request,
+                      uint64_t ahead_bytes, uint64_t now_ms, uint64_t deadline_ms,
+                      buffer_t *buffer);
 
 typedef enum { DISPATCH_RETRY, DISPATCH_PAUSE, DISPATCH_END } dispatch_step_t;
 

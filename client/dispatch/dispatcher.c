@@ -226,8 +226,8 @@ static bool s_send (dispatcher_t *self, dispatch_t *job, request_t *request, uin
     if (tries->number == 0 || tries->number != link_number (link) ||
         (link_pollfd (link).events & POLLOUT) || !s_may_carry (self, link, true, now_ms))
         return false;
-    if (!dispatch_encode (job, self->client, request, now_ms, s_deadline (self, job),
-                          &self->buffer))
+    if (!dispatch_encode (job, self->client, request, try_queue_bytes_ahead (tries, job), now_ms,
+                          s_deadline (self, job), &self->buffer))
         return false;
     if (self->buffer.size == 0) {
         s_end_try (self, &tries->held, &self->ended, job);

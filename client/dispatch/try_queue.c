@@ -34,6 +34,15 @@ dispatch_t *try_queue_find (const try_queue_t *self, uint64_t number)
     return job;
 }
 
+uint64_t try_queue_bytes_ahead (const try_queue_t *self, const dispatch_t *job)
+{
+    uint64_t bytes = 0;
+    const dispatch_t *earlier = job->kind == TRY_LARGE ? TAILQ_FIRST (&self->flying) : NULL;
+    for (; earlier; earlier = TAILQ_NEXT (earlier, queue))
+        bytes += earlier->write ? earlier->bytes : 0;
+    return bytes;
+}
+
 /*  A library pings only for a try that could go elsewhere. */
 static silence_wait_t s_wait (const dispatch_t *job, const cw_client_t *client, bool flying)
 {

@@ -32,6 +32,8 @@ void try_queue_open (try_queue_t *self, link_t *link, uint64_t now_us);
 uint64_t try_queue_number (bytes_t id);
 /*  Returns the first job whose flying try has this number or a later one, or NULL. */
 dispatch_t *try_queue_find (const try_queue_t *self, uint64_t number);
+/*  Returns the bytes of the flying writes, behind which a large try would wait; else 0. */
+uint64_t try_queue_bytes_ahead (const try_queue_t *self, const dispatch_t *job);
 /*  Records the reply to a flying try. */
 void try_queue_take_reply (const try_queue_t *self, link_t *link, const dispatch_t *job,
                            bytes_t status, uint64_t now_ms);

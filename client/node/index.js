@@ -16,7 +16,7 @@ import { CartwheelError } from "./error.js";
 import { bothSpellings, countPresent, deletesOf, drain, idsOf, mapOf, putsOfMap, putsOfSet, setOf } from "./fields.js";
 import { now, pause, RETRY_MS, suits, WRITES } from "./link.js";
 import { Nodes } from "./nodes.js";
-import { LARGE_BYTES, limitsOf } from "./patience.js";
+import { LARGE_BYTES, limitsOf, nextPace } from "./patience.js";
 import { ABSENCE, readBefore } from "./prior.js";
 import { reasonOf } from "./reasons.js";
 import { answerOf, replyOf, requireOwner, toBuffer } from "./reply.js";
@@ -103,6 +103,7 @@ class Call {
   #shedMs = SHED_MS;
   #bytes;
   #kind; // as in patience.js
+  #smallKind; // the same, whatever the request's size
   #group; // as in outlier.js
   #silences = 0;
   #watched = []; // the terms of each try
@@ -117,7 +118,8 @@ class Call {
     this.#write = WRITES.has(request.op) || request.ticket !== undefined;
     const decided = Boolean(request.decided || request.if_unchanged);
     this.#bytes = weightOf(request);
-    this.#kind = this.#bytes >= LARGE_BYTES ? "large" : decided || request.ticket ? "once" : this.#write ? "plain" : "read";
+    this.#smallKind = decided || request.ticket ? "once" : this.#write ? "plain" : "read";
+    this.#kind = this.#bytes >= LARGE_BYTES ? "large" : this.#smallKind;
     this.#group = this.#write + 2 * (decided || request.quorum === "each");
     this.#homes = nodes.homes(request.key);
     if (request.if_unchanged && request.put_id) this.#doubtful = request.again || nodes.isInDoubt(request.put_id);
@@ -142,13 +144,14 @@ class Call {
       const terms = this.#terms(link, reached.size + !reached.has(link) < reach, deadline);
       const answer = await this.#send(link, terms, deadline);
       if (this.#winner) break;
-      const { reply, sent, silent, verdict, heldUp } = answer;
+      const { reply, sent, silent, verdict, heldUp, took } = answer;
+      if (terms.queued && reply && sent) this.#nodes.pace = nextPace(this.#nodes.pace, terms.queued, took);
       if (this.#isSuccess(reply)) return this.#succeed(answer, link, turn, patience);
       if (sent) reached.add(link);
       const expired = now() - time > (terms.arrival || Infinity);
       this.#take(answer, link, time, expired || now() - time > (deadline - time) / 2);
       // The next writes get a later `until`.
-      if (expired && reply?.status === "overloaded") link.speed.means[this.#group] = Math.floor(now() - time);
+      if (expired && reply?.status === "overloaded" && this.#kind === "plain") link.speed.means[this.#group] = Math.floor(now() - time);
       deadline += heldUp;
       const late = reply ? LATE.has(this.#status) : sent && verdict === "silent";
       if (late) this.#turns.timedOut(time, this.#bytes);
@@ -182,8 +185,11 @@ class Call {
     if (this.#kind === "plain") {
       const span = Math.floor(deadline - now()) - limits.patience;
       if (mean <= limits.patience && limits.patience < span) Object.assign(terms, { lost: now() + span, arrival: span });
-      if (terms.pings) terms.arrival = limits.hedge;
+    } else if (this.#kind === "large") {
+      terms.large = { pace: this.#nodes.pace, bytes: this.#bytes };
+      limits.hedge = limitsOf(this.#timeout, this.#smallKind, 0, mean).hedge;
     }
+    if (terms.pings && this.#smallKind === "plain") terms.arrival = limits.hedge;
     this.#watched.push(terms);
     return terms;
   }

@@ -11,6 +11,7 @@ import { decode, encode } from "@msgpack/msgpack";
 import { addressesOf } from "./address.js";
 import { hasCiphers, loadCiphers } from "./curve.js";
 import { Speed } from "./outlier.js";
+import { uploadOf } from "./patience.js";
 import { showsWork, Watch } from "./watch.js";
 import { ADMITTED, CONNECTED, Connection, DENIED, UNCONNECTED } from "./zmtp.js";
 
@@ -114,7 +115,7 @@ export class Link {
   // Limit of requests in flight. A broken connection sets it to half of the requests lost, and each
   // reply adds one.
   #window = Infinity;
-  #aheadMs = null; // upper bound of the node's clock minus ours; null: unknown
+  #aheadMs = null; // the node's clock minus ours; null: unknown
   #pong = null; // promise of the answer to a ping, for this connection
   // For the next add, by key. They end with the connection, because its node may have ended.
   #tickets = new Map();
@@ -144,6 +145,7 @@ export class Link {
   /*  Whether this given node has said that it is not in the client's cluster. */
   get isStranger () { return this.wanted !== "" && this.#named !== null && this.#named !== this.wanted; }
   get busy () { return this.#sent.size > 0; }
+  get #sentBytes () { return [...this.#sent.values()].reduce((sum, request) => sum + request.bytes, 0); }
 
   /*  Returns how far the attempts to connect have come, and why no further. */
   get progress () {
@@ -295,13 +297,18 @@ export class Link {
 
   /*  Like #send, but first pings if the request depends on the node. A frame far over the limit on
    *  values makes the node disconnect, which loses all requests in flight. A get with three options
-   *  counts as a Redis gateway's unless it has `overrules`, which a node of 0.8.0 refuses. */
+   *  counts as a Redis gateway's unless it has `overrules`, which a node of 0.8.0 refuses.
+   *  A large write needs the node's clock. If its upload may take long, it also needs a sign of life,
+   *  or a frozen node would hold it for all that time. */
   async #try (request, until, terms) {
     const size = request.op === "write"
       ? encode(request).length + ENVELOPE_BYTES : request.value?.length ?? 0;
     const ambiguous = request.newest && request.fields && request.times;
-    if (size < LARGE_BYTES && !ambiguous) return this.#send(request, until, terms);
-    const asked = this.#pong ??= this.#send({ op: "ping" }, until, terms && { limits: { ...terms.limits, upload: 0 }, pings: terms.pings });
+    const checks = terms?.large && (this.#aheadMs === null ||
+      (terms.arrival && uploadOf(terms.limits, terms.large.pace, terms.large.bytes + this.#sentBytes) > terms.limits.patience));
+    if (size < LARGE_BYTES && !ambiguous && !checks) return this.#send(request, until, terms);
+    const ping = () => this.#send({ op: "ping" }, until, terms && { limits: { ...terms.limits, upload: 0 }, pings: terms.pings });
+    const asked = checks ? ping() : this.#pong ??= ping();
     const answer = await asked;
     if (answer?.reply?.status !== "ok" && this.#pong === asked) this.#pong = null;
     if (!answer?.reply) return answer && { ...answer, sent: false, silent: true };
@@ -322,6 +329,10 @@ export class Link {
     const time = Math.floor(until) - sentAt;
     const timeout = Math.max(1, Math.min(Math.max(time - MARGIN_MS, time >> 1), TIMEOUT_MS));
     const message = Object.assign({}, request, { id, timeout }); // In V8, a spread with further fields is far slower.
+    if (terms?.large) {
+      terms.queued = terms.large.bytes + this.#sentBytes;
+      terms.arrival &&= terms.limits.hedge + uploadOf(terms.limits, terms.large.pace, terms.queued);
+    }
     if (this.#aheadMs !== null && WRITES.has(request.op)) {
       // The node does not execute a write that arrives later.
       message.until = sentAt + this.#aheadMs + Math.min(timeout, terms?.arrival || timeout);
@@ -341,8 +352,11 @@ export class Link {
     if (reply) this.#noteWork(reply, request?.terms);
     if (!request) return;
     this.#sent.delete(reply.id);
-    // The node read its clock after the request was sent, so this is an upper bound.
-    if (Number.isInteger(reply.clock)) this.#aheadMs = reply.clock - request.sentAt;
+    // The node read its clock between the sending and now. After a slow request, an offset from the sending
+    // would let `until` outlast its try. So an earlier, smaller offset stays, as far as this reply allows it.
+    if (Number.isInteger(reply.clock)) {
+      this.#aheadMs = Math.min(reply.clock - request.sentAt, Math.max(reply.clock - Math.floor(now()), this.#aheadMs ?? Infinity));
+    }
     this.silent = false;
     this.failure = null;
     this.missedAt = Infinity;
@@ -421,8 +435,7 @@ export class Link {
       quiet.pingedAt = now();
       this.#connection.ping();
     }
-    const bytes = [...this.#sent.values()].reduce((sum, request) => sum + request.bytes, 0);
-    if (now() < quiet.pingedAt + PONG_MS + bytes / SLOW_BYTES_PER_MS) return;
+    if (now() < quiet.pingedAt + PONG_MS + this.#sentBytes / SLOW_BYTES_PER_MS) return;
     await this.#catchUp();
     if (quiet === this.#quiet && this.#isQuiet) this.#drop();
   }

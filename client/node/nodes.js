@@ -9,6 +9,7 @@ import { createXXHash3 } from "hash-wasm";
 import { Discovery } from "./discovery.js";
 import { ANSWER_MS, isTcp, keyOf, Link, now } from "./link.js";
 import { SHUN_MS } from "./outlier.js";
+import { FIRST_PACE } from "./patience.js";
 import { RollCall } from "./roll_call.js";
 
 const AVOID_MS = 500; // doubled by each further failure ...
@@ -58,6 +59,7 @@ export function homesOf (ring, hash) {
 const isShunned = (link) => now() < link.speed.shunnedUntil;
 
 export class Nodes {
+  pace = FIRST_PACE; // as in patience.js
   #current;
   #ring = null;
   #hasher = null;

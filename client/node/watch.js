@@ -13,6 +13,8 @@
  *  @property {(() => object) | null} [probe] makes a probe, if the try may leave a cut-off node
  *  @property {number} [arrival] If set, the node must begin the write in this time, and is not left before.
  *  @property {number} [lost] when a plain write is given up, in time for a resend
+ *  @property {{ pace: number, bytes: number }} [large] of a large write, whose `arrival` grows by its upload when it is sent
+ *  @property {number} [queued] as in patience.js, once such a write is sent
  *  @property {number} sent
  *  @property {number} [moved] when the node last answered an earlier try
  *  @property {number} [probed]

@@ -80,7 +80,8 @@ bool greeting_take (link_t *link, bytes_t frame)
         return false;
     bool answers =
         pong.id.size == LINK_ID_BYTES && memcmp (pong.id.data, s_prefix, sizeof s_prefix) == 0;
-    if (answers) {
+    bool refused = bytes_equal (pong.status, bytes_text ("overloaded"));
+    if (answers && !(refused && greeting_is_answered (link))) {
         link->measured = link_number (link);
         link->value_bytes = HAS (ping_reply, &pong, value_limit) ? pong.value_limit : UINT64_MAX;
         link->bundle_count = pong.bundles;
@@ -88,14 +89,16 @@ bool greeting_take (link_t *link, bytes_t frame)
         link->ranks = pong.ranks;
         link->name = routing_table_digest (pong.node);
         link->cluster = routing_table_digest (pong.cluster_id);
-        link->provisional = bytes_equal (pong.status, bytes_text ("overloaded")) ||
-                            (pong.bundles > 0 && link->cluster == 0);
+        link->provisional = refused || (pong.bundles > 0 && link->cluster == 0);
         s_note_belonging (link, &pong);
+    }
+    if (answers) {
         uint32_t earlier_ms =
             (uint32_t) (link->greeted_ms -
                         bytes_read_number (pong.id.data + sizeof s_prefix, TIME_BYTES));
+        link->measured_ms = link->greeted_ms - earlier_ms;
         if (pong.clock > 0)
-            link_set_clock (link, pong.clock, link->greeted_ms - earlier_ms);
+            link_set_clock (link, pong.clock, link->measured_ms);
     }
     codec_clear (&ping_reply_schema, &pong);
     return answers;
@@ -121,4 +124,14 @@ void greeting_send (link_t *link)
     if (codec_encode (&request_schema, &request, &buffer) == 0)
         link_send (link, buffer_view (&buffer));
     buffer_clear (&buffer);
+}
+
+bool greeting_await (link_t *link, uint64_t since_ms)
+{
+    if (greeting_is_answered (link) && link->measured_ms >= since_ms)
+        return false;
+    if (link->greeted_ms < since_ms)
+        link->greeted = 0; /* That greeting is too old to delay this one. */
+    greeting_send (link);
+    return true;
 }

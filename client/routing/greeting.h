@@ -26,6 +26,9 @@ int greeting_encode (const link_t *link, const request_t *request, buffer_t *buf
 
 /*  Greets without waiting, unless a greeting is under way. */
 void greeting_send (link_t *link);
+/*  Greets unless the node has answered a greeting that was sent at `since_ms` or later. Returns
+ *  true while that answer is missing. */
+bool greeting_await (link_t *link, uint64_t since_ms);
 /*  Takes a reply that belongs to no other request. Returns whether it answers greeting_send. */
 bool greeting_take (link_t *link, bytes_t frame);
 /*  Records the cluster that the node has named on this connection. An empty id is ignored. */

@@ -5,7 +5,10 @@
 
 #define PATIENCE_MAX_MS 1000u
 #define UPLOAD_BYTES_A_MS 1000u
-#define COPIES_COUNT 4u /* of a large value, behind which a probe may wait on the node's link */
+#define COPIES_COUNT 4u   /* of a large value, behind which a probe may wait on the node's link */
+#define FIRST_PACE 10000u /* 0.8 Mbit/s */
+#define PACE_BYTES 1000000u
+#define PACE_FACTOR 3u /* An upload may take so many times as long as the last one. */
 
 uint32_t patience_silent_ms (uint32_t timeout_ms)
 {
@@ -23,4 +26,15 @@ patience_t patience_of (uint32_t timeout_ms, try_kind_t kind, uint32_t bytes, ui
     else if (kind != TRY_ONCE)
         self.hedge_ms = MAX (self.silent_ms, MIN (3 * mean_ms, timeout_ms / 2));
     return self;
+}
+
+uint64_t patience_upload_ms (const patience_t *self, uint64_t pace, uint64_t queued_bytes)
+{
+    return MAX (self->upload_ms, (pace ? pace : FIRST_PACE) * queued_bytes / PACE_BYTES);
+}
+
+uint64_t patience_next_pace (uint64_t pace, uint64_t queued_bytes, uint64_t took_ms)
+{
+    pace = pace ? pace : FIRST_PACE;
+    return MAX (pace - pace / 4, PACE_FACTOR * took_ms * PACE_BYTES / queued_bytes);
 }

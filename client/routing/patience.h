@@ -3,6 +3,11 @@
  *
  *  None of them limits the node, which has the call's whole deadline. A try that is merely slow is
  *  therefore never cut off (Dean and Barroso, "The Tail at Scale", 2013).
+ *
+ *  A large plain write expires like a small one, plus the time of its upload. That time must be
+ *  chosen before the upload, and a write that misses it is uploaded again. So the client keeps a
+ *  *pace*: the ms that it allows for each MB. It begins with that of a slow link, rises at once
+ *  after a slow write, and falls gradually. A zero stands for the first pace.
  */
 #ifndef CARTWHEEL_CLIENT_PATIENCE_H
 #define CARTWHEEL_CLIENT_PATIENCE_H
@@ -30,5 +35,11 @@ typedef struct {
 uint32_t patience_silent_ms (uint32_t timeout_ms);
 /*  `bytes` are those of a write. `mean_ms` is the node's usual time for such a request, or 0. */
 patience_t patience_of (uint32_t timeout_ms, try_kind_t kind, uint32_t bytes, uint32_t mean_ms);
+
+/*  Returns the time to allow for the upload of a large write. `queued_bytes` are its own, and those
+ *  of the unanswered writes before it on the connection. */
+uint64_t patience_upload_ms (const patience_t *self, uint64_t pace, uint64_t queued_bytes);
+/*  Returns the pace after such a write was answered in `took_ms`. */
+uint64_t patience_next_pace (uint64_t pace, uint64_t queued_bytes, uint64_t took_ms);
 
 #endif

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <xxhash.h>
 
 #include "messages/memory.h"
@@ -30,6 +31,7 @@ void link_close (link_t *self)
 {
     zmtp_destroy (&self->zmtp);
     self->silent = self->greeted = self->measured = self->timed = 0; /* connections count anew */
+    self->keyed = 0;
     self->failover = (link_failover_t){0};
     self->named = (link_named_t){0};
     self->watch = (link_watch_t){0};
@@ -157,11 +159,15 @@ int link_receive (link_t *self, bytes_t *reply)
 }
 
 /*  The node read its clock after the request was sent. The offset is therefore never too small, and
- *  too large by the request's travel time. */
+ *  too large by the request's time at most. After a slow request, `until` would then outlast its
+ *  try. So an earlier, smaller offset stays, as far as this reply allows it. */
 void link_set_clock (link_t *self, uint64_t clock_ms, uint64_t sent_ms)
 {
+    uint64_t ahead_ms = clock_ms - sent_ms; /* modulo 2^64 if our clock is ahead */
+    if (self->timed == link_number (self) && (int64_t) (ahead_ms - self->ahead_ms) > 0)
+        ahead_ms -= MIN (ahead_ms - self->ahead_ms, clock_now_ms () - sent_ms);
     self->timed = link_number (self);
-    self->ahead_ms = clock_ms - sent_ms; /* modulo 2^64 if our clock is ahead */
+    self->ahead_ms = ahead_ms;
 }
 
 uint64_t link_clock (const link_t *self, uint64_t time_ms)

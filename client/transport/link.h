@@ -80,6 +80,7 @@ typedef struct link {
     uint8_t key[CW_KEY_BYTES];   /* with CURVE, the node's public key */
     zmtp_t *zmtp;                /* NULL: it is closed */
     uint64_t silent;      /* number of the connection if its last request timed out; else 0 */
+    uint64_t keyed;       /* number of the connection that last answered a request about a key */
     uint64_t answered_us; /* when the last expected reply arrived */
     link_discovery_t status, ring, ping; /* of failover.c, direct_routing.c and silence.c */
     link_discovery_t probe;              /* of try_queue.c */
@@ -93,7 +94,7 @@ typedef struct link {
     uint64_t replies_number;
     /* The node's clock, from the replies on one connection: */
     uint64_t timed;    /* number of that connection; 0: no reply had a clock */
-    uint64_t ahead_ms; /* upper bound of its lead over this machine's clock */
+    uint64_t ahead_ms; /* its lead over this machine's clock */
     /* For node_order.c: */
     uint64_t avoided_until_ms;         /* after a failure, the node is tried last until then */
     unsigned failures;                 /* consecutive failures, capped at the longest backoff */
@@ -103,6 +104,7 @@ typedef struct link {
     uint64_t greeted;       /* number of the connection that carried the last greeting */
     uint64_t greeted_ms;    /* when it was sent */
     uint64_t measured;      /* number of the connection on which the node answered one */
+    uint64_t measured_ms;   /* when that one was sent */
     uint64_t value_bytes;   /* its limit on values */
     uint32_t bundle_count;  /* the node's max number of requests in a bundle; 0: no bundles */
     bool overrules, ranks;  /* A get may have the fields of these names. */

@@ -30,3 +30,17 @@ Test (patience, follows_the_table)
 {
     cases_play ("patience", s_play);
 }
+
+static void s_play_upload (json_t *row)
+{
+    patience_t patience = patience_of (2000, TRY_LARGE, s_number (row, "bytes"), 0);
+    uint32_t pace = s_number (row, "pace"), queued = s_number (row, "queued");
+    cr_expect_eq (patience_upload_ms (&patience, pace, queued), s_number (row, "upload"));
+    cr_expect_eq (patience_next_pace (pace, queued, s_number (row, "took")),
+                  s_number (row, "next"));
+}
+
+Test (patience, uploads_follow_the_table)
+{
+    cases_play ("uploads", s_play_upload);
+}

@@ -22,7 +22,7 @@ from .arguments import Bytes, given, to_bytes
 from .diagnosis import NO_NODE
 from .link import RETRY, WRITES, Answer, Link, Map, Try, lacks_descriptors, suits
 from .nodes import Nodes
-from .patience import LARGE_BYTES, limits_of
+from .patience import LARGE_BYTES, limits_of, next_pace, upload_of
 from .reasons import reason_of
 from .tokens import UNKNOWN
 from .watch import Terms
@@ -209,8 +209,8 @@ class Call:
         self.size = self.weight = _size(request)
         self.conditional = "if_unchanged" in request
         self.decided = self.conditional or bool(request.get("decided"))
-        self.kind = ("large" if self.size >= LARGE_BYTES else "once" if self.decided or "ticket" in request else
-                     "plain" if self.write else "read")  # as in patience.py
+        self.small_kind = "once" if self.decided or "ticket" in request else "plain" if self.write else "read"
+        self.kind = "large" if self.size >= LARGE_BYTES else self.small_kind  # as in patience.py
         self.group = self.write + 2 * (self.decided or request.get("quorum") == "each")  # as in outlier.py
         self.homes = nodes.homes(request.get("key"))
         self.doubtful = self.conditional and ("again" in request or request.get("put_id") in nodes.doubts)
@@ -248,8 +248,10 @@ class Call:
                 continue
             asked.add(link)
             self.nodes.traffic.resends += self.sent
-            fits = self.size < LARGE or (yield from self.fits(link, terms, deadline))
+            fits = not self.pings_first(link, terms) or (yield from self.fits(link, terms, deadline))
             answer = (yield from self.send(link, self.next_request(), terms, deadline)) if fits else Answer(sent=False)
+            if terms.queued and answer.attempt:
+                self.nodes.pace = next_pace(self.nodes.pace, terms.queued, answer.attempt.took_ms)
             if not self.batched:  # Only a settled call prolongs a batch.
                 deadline, waited = deadline + self.nodes.waited - waited, self.nodes.waited
             if self.is_success(answer.reply):
@@ -261,8 +263,8 @@ class Call:
                 reached.add(link)
             expired = 0 < terms.arrival < 1000 * (now - began)
             self.take(answer, link, expired or now - began > (deadline - began) / 2)
-            if expired and answer.reply and self.status == "overloaded":  # The next writes get a later `until`.
-                link.speed.means[self.group] = int(1000 * (now - began))
+            if expired and answer.reply and self.status == "overloaded" and self.kind == "plain":
+                link.speed.means[self.group] = int(1000 * (now - began))  # The next writes get a later `until`.
             if self.again(answer):
                 continue
             self.unanswered = 0
@@ -299,9 +301,19 @@ class Call:
             span = int(1000 * (deadline - now)) - limits.patience
             if mean <= limits.patience < span:
                 terms.lost, terms.arrival = 1000 * now + span, span
-            if terms.pings:
-                terms.arrival = limits.hedge
+        elif self.kind == "large":
+            terms.pace = self.nodes.pace
+            terms.limits = limits._replace(hedge=limits_of(int(1000 * self.timeout), self.small_kind, 0, mean).hedge)
+        if terms.pings and self.small_kind == "plain":
+            terms.arrival = terms.limits.hedge
         return terms
+
+    def pings_first(self, link: Link, terms: Terms) -> bool:
+        """Whether a large write needs the node's limit on values, its clock, or a sign of life.
+
+        Without that sign, a frozen node would hold the write for all the time that its upload may take."""
+        return self.kind == "large" and (self.size >= LARGE or link.ahead_ms is None or (
+            terms.arrival > 0 and upload_of(terms.limits, terms.pace, link.queued(self.size)) > terms.limits.patience))
 
     def probe(self) -> Map:
         """A read that needs as many replicas as the request. Of another key, it waits for no large value."""

@@ -24,6 +24,7 @@ import zmq.asyncio
 from .diagnosis import ADMITTED, DELAY, NO_NODE, UNRESOLVED, Diagnosis, Progress
 from .names import name_of
 from .outlier import Speed
+from .patience import upload_of
 from .watch import Terms, Watch, shows_work
 
 FRAME_BYTES = 1 << 30  # a larger reply closes the connection
@@ -133,6 +134,7 @@ class Link:
     untold: bool = False  # It is too old to name one, or refuses all requests.
     looked: float = 0.0   # when the socket's events were last read
     greet_at: float = 0.0
+    greeted_ms: int = 0
     spare_port: bool = False  # of a token; these follow the other given nodes, in the same order
     socket: Optional["zmq.Socket[bytes]"] = None
     descriptor: int = -1
@@ -144,7 +146,7 @@ class Link:
     silent: bool = False   # the last request timed out
     aligned: bool = True   # Each receive has brought two frames, as `_align` requires.
     reached: bool = False  # this socket has connected at least once
-    ahead_ms: Optional[int] = None  # upper bound of the node's clock minus ours; None: unknown
+    ahead_ms: Optional[int] = None  # the node's clock minus ours; None: unknown
     overrules: bool = False  # The node's last ping has offered this field of a get.
     address: str = ""      # the endpoint that the socket connects to
     missed: float = math.inf  # since when calls have found the link without a connection
@@ -263,7 +265,7 @@ class Link:
         required = self.wanted or self.cluster
         if not required or self.named == required or self.socket is None or not self.connected or time.monotonic() < self.greet_at:
             return False
-        self.greet_at = time.monotonic() + GREET
+        self.greet_at, self.greeted_ms = time.monotonic() + GREET, int(1000 * time.monotonic())
         self.post({"op": "ping", "id": GREETING})
         return True
 
@@ -339,6 +341,10 @@ class Link:
             return True
         return not (self.connected or self.events()) and time.monotonic() > self.opened + self.patience()
 
+    def queued(self, size: int) -> int:
+        """The bytes of a write that is sent now, and of the unanswered ones before it."""
+        return size + sum(one.weight for one in self.sent.values() if one.request["op"] in WRITES)
+
     def send(self, one: Try, now: float) -> bool:
         """Sends a try's request. Returns False if the connection is gone."""
         assert self.socket is not None
@@ -346,8 +352,12 @@ class Link:
         identity = next(_numbers).to_bytes(8, "big")
         one.request["id"] = identity
         timeout = one.request["timeout"] = max(1, min(max(time_ms - MARGIN_MS, time_ms // 2), TIMEOUT_MS))
-        if one.terms:
-            one.terms.sent, timeout = 1000 * now, min(timeout, one.terms.arrival or timeout)
+        if terms := one.terms:
+            if terms.pace:
+                terms.queued = self.queued(one.weight)
+                if terms.arrival:
+                    terms.arrival = terms.limits.hedge + upload_of(terms.limits, terms.pace, terms.queued)
+            terms.sent, timeout = 1000 * now, min(timeout, terms.arrival or timeout)
         if self.ahead_ms is not None and one.request["op"] in WRITES:
             # The node does not execute a write that arrives later.
             one.request["until"] = one.sent_ms + self.ahead_ms + timeout
@@ -380,6 +390,13 @@ class Link:
         elif one and one.terms and probes:
             one.terms.refused |= reply.get("status") == "unavailable"
 
+    def _note_clock(self, clock: object, sent_ms: int) -> None:
+        """The node read its clock between the sending and now. After a slow request, an offset from the sending
+        would let `until` outlast its try. So an earlier, smaller offset stays, as far as this reply allows it."""
+        if isinstance(clock, int):
+            most, least = clock - sent_ms, clock - int(self.pulse.heard)
+            self.ahead_ms = most if self.ahead_ms is None else min(most, max(least, self.ahead_ms))
+
     def receive(self) -> Optional[Tuple[Try, Map]]:
         """Receives one message. Returns its try and reply, or None if it ends no try."""
         assert self.socket is not None
@@ -397,11 +414,11 @@ class Link:
         self._note_cluster(reply)
         self._note_work(reply, identity)
         one = self.sent.pop(identity, None)
+        if one or identity == GREETING:
+            self._note_clock(reply.get("clock"), one.sent_ms if one else self.greeted_ms)
         if one is None:
             return None
-        clock, one.took_ms = reply.get("clock"), int(self.pulse.heard) - one.sent_ms
-        if isinstance(clock, int):  # an upper bound: the node read it after the sending
-            self.ahead_ms = clock - one.sent_ms
+        one.took_ms = int(self.pulse.heard) - one.sent_ms
         if one.stage and reply.get("status") == ("ok" if one.stage == "asking" else "bad_request"):
             self.overrules = reply.get("overrules") is True
             self.sent[one.id] = one

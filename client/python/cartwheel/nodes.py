@@ -15,6 +15,7 @@ from typing import Callable, Collection, Dict, List, Optional
 from .discovery import Discovery
 from .link import Link, Map
 from .outlier import SHUN_MS
+from .patience import FIRST_PACE
 from .ring import Ring
 from .roll_call import Errand, RollCall
 
@@ -56,6 +57,7 @@ class Nodes:
         self.direct = direct
         self.closed = False
         self.traffic = Traffic()
+        self.pace = FIRST_PACE  # as in patience.py
         self.doubts: Dict[bytes, None] = {}  # the put_ids of the last calls that ended in doubt
         self.heard = 0.0  # when any node last replied to a call
         self.crowded = 0.0  # Until then, all nodes count as overloaded.

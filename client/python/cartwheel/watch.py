@@ -27,6 +27,8 @@ class Terms:
     arrival: int = 0       # If set, the node must begin the write in this time, and is not left before.
     lost: float = math.inf  # when a plain write is given up, in time for a resend
     batched: bool = False  # As in many.py, the time restarts with each earlier try that is settled.
+    pace: int = 0          # If set, the write is large, and its `arrival` grows by its upload when it is sent.
+    queued: int = 0        # as in patience.py, once such a write is sent
     sent: float = 0.0
     moved: float = 0.0     # when the node last answered an earlier try
     settled: float = 0.0   # the same without refusals
