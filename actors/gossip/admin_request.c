@@ -56,7 +56,7 @@ static void s_join (gossip_t *self, const admin_t *admin, effects_t *effects)
     if (own != NULL && own->newest.state > MEMBER_UP) {
         admin_reply (admin->request, STATUS_BAD_REQUEST,
                      "this node is leaving the cluster; to join again, wait until it has left, "
-                     "then restart it with an empty data folder",
+                     "then move its data folder aside, and restart it",
                      effects);
         return;
     }
@@ -212,7 +212,7 @@ static const char *s_cancel_leave (gossip_t *self, const member_t *own, effects_
         return NULL;
     if (s_is_too_late (self, own))
         return "it is too late to call the leave off; when this node has left, it may join again "
-               "with an empty data folder";
+               "after you move its data folder aside";
     gossip_turn (self, MEMBER_UP);
     effects_log (effects, LEVEL_NOTICE,
                  "the leave is called off: this node stays, and gets its slots back");

@@ -374,8 +374,8 @@ static void s_check_name (gossip_t *self, effects_t *effects)
             bytes_equal (row->name, own->name) &&
             failure_detector_reachable (&self->detector, row->node)) {
             gossip_halt (self, effects,
-                         "another member has this node's name, and joined earlier: choose another "
-                         "node/name, and start with an empty folder");
+                         "another member has this node's name, and joined earlier: move the data "
+                         "folder aside, keep it, and start with another node/name");
             return;
         }
     }

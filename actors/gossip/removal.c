@@ -45,15 +45,33 @@ void removal_succeed (gossip_t *self, effects_t *effects)
     }
 }
 
+void removal_explain (uint8_t shard, const char *data, char *why)
+{
+    if (shard == 0)
+        snprintf (why, LIMIT_SENTENCE_BYTES,
+                  "this node was removed from the cluster, and %s. To join again, move its data "
+                  "folder aside, keep it, and start the node",
+                  data);
+    else
+        snprintf (why, LIMIT_SENTENCE_BYTES,
+                  "this shard was removed from the cluster, and %s. Move only its folder, "
+                  "shard-%u, out of node/data, and keep it. The other shards need their folders",
+                  data, shard + 1u);
+}
+
+void removal_halt (gossip_t *self, const char *data, effects_t *effects)
+{
+    char why[LIMIT_SENTENCE_BYTES];
+    removal_explain (self->settings.shard, data, why);
+    gossip_halt (self, effects, why);
+}
+
 bool removal_ends (gossip_t *self, effects_t *effects)
 {
     const member_t *own = cluster_state_member (&self->table, self->node);
     if (own == NULL || own->state != MEMBER_REMOVED)
         return false;
-    gossip_halt (
-        self, effects,
-        "this node was removed from the cluster; move its data folder aside, and keep it: it may "
-        "have the only copy of writes with w = 1. To join again, start with an empty folder");
+    removal_halt (self, REMOVAL_LAST_COPY, effects);
     return true;
 }
 
@@ -103,8 +121,8 @@ bool removal_refuse (gossip_t *self, const hello_t *hello, effects_t *effects)
                      HELLO_TEXT (hello->name), HELLO_TEXT (hello->gossip));
     else if (!left && gossip_may_complain (self, hello->gossip))
         effects_log (effects, LEVEL_WARNING,
-                     "refused %.*s (%.*s): it was removed from the cluster; it can join again with "
-                     "an empty folder",
+                     "refused %.*s (%.*s): it was removed from the cluster; its own log says how "
+                     "it can join again",
                      HELLO_TEXT (hello->name), HELLO_TEXT (hello->gossip));
     hello_answer (self, hello, effects); /* its row says that it was removed or has left */
     return true;

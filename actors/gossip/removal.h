@@ -23,6 +23,13 @@ void removal_enter (gossip_t *self, uint64_t node);
  *  this node before its folder was lost, if other members did not know of it when this process
  *  joined. A member that may have a last copy is left to the operator. */
 void removal_succeed (gossip_t *self, effects_t *effects);
+#define REMOVAL_LAST_COPY \
+    "its folder may have the only copy of some writes (`cartwheeld --export` reads them)"
+/*  Writes how a removed member joins again. `shard` is its number in its node, and `data` says what
+ *  has become of its data. `why` takes LIMIT_SENTENCE_BYTES. */
+void removal_explain (uint8_t shard, const char *data, char *why);
+/*  Ends this node with that sentence. */
+void removal_halt (gossip_t *self, const char *data, effects_t *effects);
 /*  Whether this node's row in effect says that it was removed. The node ends then. */
 bool removal_ends (gossip_t *self, effects_t *effects);
 /*  A greeting has the removed members. Returns whether this node is one of them, and that removal

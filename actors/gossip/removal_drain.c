@@ -3,6 +3,7 @@
 
 #include "gossip_state.h"
 #include "hello.h"
+#include "removal.h"
 
 #define PATIENCE_US 30000000u /* for a member to admit the node */
 #define LATE_US 3000000u      /* the longest pause between two checks, which are a second apart */
@@ -114,11 +115,7 @@ bool removal_drain_refused (gossip_t *self, effects_t *effects)
 {
     if (!self->drain.on)
         return false;
-    gossip_halt (
-        self, effects,
-        "this node was removed from the cluster, and no member has taken over its data; move its "
-        "data folder aside, and keep it: it may have the only copy of writes with w = 1 "
-        "(`cartwheeld --export` reads it). To join again, start with an empty folder");
+    removal_halt (self, "no member has taken over its data: " REMOVAL_LAST_COPY, effects);
     return true;
 }
 
@@ -137,10 +134,7 @@ void removal_drain_beat (gossip_t *self, effects_t *effects)
     if (drain->until_us == 0 || self->now_us < drain->until_us)
         return;
     if (left)
-        gossip_halt (
-            self, effects,
-            "this node was removed from the cluster while it ran, and has handed over all "
-            "its data; move its data folder aside, and start with an empty folder to join again");
+        removal_halt (self, "has handed over all its data", effects);
     else if (own == NULL)
         removal_drain_refused (self, effects);
 }

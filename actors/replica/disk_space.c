@@ -54,7 +54,7 @@ static void s_set_read_only (replica_t *self, bool full, uint64_t wall_ms, effec
         snprintf (
             text, sizeof text,
             "the disk is nearly full (%s%llu MB free): writes are refused until %llu MB are free; "
-            "delete keys, delete other files on the disk, or move the folder to a larger disk",
+            "delete keys, delete files outside node/data, or move the folder to a larger disk",
             estimated, (unsigned long long) (parts * s_left (self) >> 20),
             (unsigned long long) resume >> 20);
     else
@@ -174,7 +174,8 @@ void disk_space_count_hints (replica_t *self, uint64_t wall_ms, effects_t *effec
         snprintf (
             text, sizeof text,
             "limits/hints is reached: this node keeps no more writes for nodes that are down, so "
-            "they must catch up by repair. Start or remove those nodes, or raise limits/hints");
+            "they must catch up by repair. Start those nodes, or raise limits/hints. Remove a "
+            "member only if it will never return");
     else
         snprintf (text, sizeof text,
                   "limits/hints has room again: this node keeps writes for nodes that are down");

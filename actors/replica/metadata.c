@@ -34,8 +34,8 @@ void metadata_load (replica_t *self, const message_t *message, effects_t *effect
         self->halted = true;
         effects_halt (
             effects,
-            "the cluster metadata in the data folder is damaged: restore it from a backup, or move "
-            "it aside and start empty (`cartwheeld --export` reads the keys in it)");
+            "the cluster metadata in the data folder is damaged: move the folder aside, and keep "
+            "it (`cartwheeld --export` reads its keys); then restore a backup, or start empty");
     } else
         replica_halt (self, effects);
 }

@@ -181,7 +181,9 @@ static void s_warn_of_files (node_t *self)
             "a power cut can tear pages above 4KB, and this node then loses the keys on them; "
             "store/page is %u bytes, and the folder's pages have %u: set store/page = 4KB%s",
             config->page_bytes, page_bytes,
-            page_bytes > WHOLE_PAGE_BYTES ? ", and rebuild the node in an empty folder" : "");
+            page_bytes > WHOLE_PAGE_BYTES
+                ? ", and rebuild the node if other members have all its keys (see recovery.md)"
+                : "");
 }
 
 static bool s_is_damaged (const node_t *self)

@@ -166,7 +166,7 @@ static int s_check_plan (salvage_work_t *self, bool accept_loss, char *why)
             why,
             "the folder `%.200s` is damaged, and this node knows of no other copy: %.400s; to "
             "continue with the intact keys, run `cartwheeld --salvage` with this node's "
-            "configuration and start again, or restore it from a backup%s",
+            "configuration and start again, or move the folder aside and restore a backup%s",
             folder, self->found,
             self->others || self->listed
                 ? ""

@@ -18,8 +18,8 @@ static const char s_large[] = "a value is larger than limits/value; raise that, 
 static const char s_wide[] = "the key has 10000 fields; remove some, and import again";
 static const char s_crowded[] = "another sibling would exceed limits/siblings, or 4 times "
                                 "limits/value in all; merge or delete some, and import again";
-static const char s_huge[] =
-    "its version history is too large to store; delete the key, and import again";
+static const char s_huge[] = "its version history is too large to store; to replace the cluster's "
+                             "values by the file's, delete the key, and import again";
 static const char s_folded[] =
     "the count was folded, so it is unknown which adds the cluster and the file have in common; to "
     "restore the file's count, delete the key's count and import again";

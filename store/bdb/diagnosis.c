@@ -23,12 +23,12 @@ typedef struct {
 } diagnosis_t;
 
 static const char s_restore[] =
-    "save its intact keys with `cartwheeld --export`, or restore it from a backup";
+    "save its intact keys with `cartwheeld --export`, or move it aside and restore a backup";
 static const char s_look[] =
     "check the disk, and start again; if only some blocks are bad, `cartwheeld --salvage` keeps "
     "the other keys; "
-    "otherwise restore the folder from a backup, or move it away and start with an empty one, "
-    "which the other nodes fill again";
+    "otherwise move the folder aside, and keep it; then restore a backup, or start with an empty "
+    "one if other nodes have copies";
 static const char s_page[] = "is damaged: a page is corrupt";
 static const char s_log[] = "is damaged: its log is corrupt";
 static const char s_space[] = "free some space and start again; no acknowledged write is lost";
@@ -94,11 +94,14 @@ static const diagnosis_t s_damages[] = {
 #define SYSTEM_LAST 171
 
 static const diagnosis_t s_disk = {0, NULL, "is on a disk that failed to read or write", s_look};
-static const diagnosis_t s_none = {0, NULL, "does not exist", "make it, or correct node/data"};
+static const diagnosis_t s_none = {
+    0, NULL, "does not exist",
+    "mount its volume if it has one; otherwise make it, or correct node/data"};
 static const diagnosis_t s_file = {0, NULL, "is not a folder", "correct node/data"};
-static const diagnosis_t s_other = {0, NULL, "could not be used",
-                                    "start again, which runs recovery; if the error returns, run "
-                                    "`cartwheeld --salvage`, or restore the folder from a backup"};
+static const diagnosis_t s_other = {
+    0, NULL, "could not be used",
+    "start again, which runs recovery; if the error returns, run "
+    "`cartwheeld --salvage`, or move the folder aside and restore a backup"};
 
 static const diagnosis_t s_unreadable = {0, NULL, "is damaged: it cannot be read", s_restore};
 

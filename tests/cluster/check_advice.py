@@ -44,6 +44,8 @@ def rows(path):
 
 
 class List(unittest.TestCase):
+    maxDiff = None
+
     def test_each_message_of_the_log_is_listed(self):
         listed = {row[0] for row in rows("tests/cluster/advice.md")}
         advising = {row[0] for row in rows("docs/reference/log-messages.md") if not row[1].startswith("nothing")}
@@ -53,6 +55,22 @@ class List(unittest.TestCase):
         for _, tests in rows("tests/cluster/advice.md"):
             for path, name in re.findall(r"`(?:(\S+):)?(test_\w+)`", tests):
                 self.assertIn("def %s(" % name, pathlib.Path(SOURCE, "tests", path or "cluster/check_advice.py").read_text())
+
+    def test_no_advice_drops_data_without_a_condition(self):
+        """Each pair is a piece of advice, and what the same message must then say too."""
+        rules = ((r"(?<!not )(?<! a )\b(start|restart|join|rebuild|or) [^.;:,]*an empty (data )?(folder|one)", "keep it|other nodes have copies|write the keys again"),
+                 (r"(?i)(start|back)[^.;]* or (run )?`?(cartwheel )?remove\b", "never return|without that data"),
+                 (r"(and add|and|with) --replace$", "has not switched yet|cannot be used"),
+                 (r"join --merge", "Never merge"))
+        messages = []
+        for folder in "actors", "core", "store", "tools":
+            for path in pathlib.Path(SOURCE, folder).rglob("*.c"):
+                code = re.sub(r"(?s)/\*.*?\*/|'\\?\"'", "", path.read_text())
+                messages += [re.sub(r'"[\s\\]*"', "", text)[1:].rstrip('" \n') for text in re.findall(r'(?:"(?:\\.|[^"\\\n])*"[\s\\]*)+', code)]
+        self.assertGreater(len(messages), 1000)
+        helps = ("The command is safe to repeat", "is not an empty folder", " and start with an empty one")  # a help, or a part
+        self.assertEqual([text for text in messages for advice, condition in rules
+                          if re.search(advice, text) and not re.search(condition, text) and not any(one in text for one in helps)], [])
 
 
 class Status(Operator):
@@ -115,7 +133,7 @@ class Status(Operator):
         cluster = self.begin(4)
         node = cluster[3]
         self.assertEqual(ask(node, SECONDS, op="leave")["status"], "ok")
-        self.sees(node, "join again with an empty data folder")
+        self.sees(node, "to join again, move its data folder aside")
         node.stop()
         wipe(node)
         self.join(cluster, node)
@@ -262,6 +280,19 @@ class Log(Operator):
         self.paste(node, advice)
         self.expect(cluster, 3)
 
+    def test_a_changed_name(self):
+        """The node has the only copy, and its name comes from a host that was renamed."""
+        cluster = self.begin(1)
+        node = cluster[0]
+        node.stop()
+        node.settings["node/name"] = "renamed"
+        node.launch()
+        setting, value = re.match(r"to start with its data, set (\S+) = (\w+)", self.logs(node, "to start with its data")).groups()
+        node.wait_end()
+        self.assertNotIn("empty", node.errors())
+        node.restart(settings={setting: value})
+        self.expect(cluster, 1)
+
     def test_a_removed_node_joins_again(self):
         cluster = self.begin(3)
         node = cluster[2]
@@ -396,7 +427,7 @@ class Folders(Operator):
         token[2][0][0][1] += 1000000  # the counter of the first actor
         context = msgpack.packb(token) + xxhash.xxh3_64_digest(msgpack.packb(token))
         self.assertEqual(ask(cluster[0], SECONDS, op="put", key=b"reverted", value=b"w", context=context)["status"], "ok")
-        words = "restart the node with an empty folder"
+        words = "and members that are up have all its keys, move the data folder aside"
         node = wait_for(lambda: next((one for one in cluster.nodes if words in one.errors()), None), words, SECONDS)
         node.stop()
         wipe(node)
@@ -429,7 +460,7 @@ class Folders(Operator):
             node, export = cluster[-1], os.path.join(cluster[-1].folder, "export")
             wound(node, "charter", "0xc1")
             node.launch()
-            self.logs(node, "move it aside and start empty (`cartwheeld --export` reads the keys in it)")
+            self.logs(node, "move the folder aside, and keep it (`cartwheeld --export` reads its keys)")
             node.wait_end()
             status, _, errors = harness.run("--export", export, "--config", node.config)
             self.assertEqual(status, 0, errors)

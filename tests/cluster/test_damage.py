@@ -211,7 +211,7 @@ class Alone(Damaged):
         self.assertEqual(node.wait_end(), 1, what)
         last = node.errors().splitlines()[-1]
         self.assertRegex(last, "^cartwheeld: ")
-        for words in node.data, "is damaged", "`cartwheeld --salvage`", "restore it from a backup":
+        for words in node.data, "is damaged", "`cartwheeld --salvage`", "move the folder aside and restore a backup":
             self.assertIn(words, last, what)
         self.assertEqual(self.asides(node), 0, what)
 

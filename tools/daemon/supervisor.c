@@ -114,8 +114,12 @@ static void s_fail (supervisor_t *self, unsigned i, int status)
     shard->pause_us = shard->pause_us < PAUSE_MAX_US ? shard->pause_us : PAUSE_MAX_US;
     shard->due_us = self->now_us + shard->pause_us;
     shard->tried = true;
-    s_log (self, LEVEL_ERROR, "shard %u is down, and restarts in %.2g s: %.900s", i + 1,
-           (double) shard->pause_us / 1e6, shard->why);
+    /* The reason may speak of "this node" and its "data folder", which are the shard's alone. */
+    char folder[64] = "";
+    if (i > 0)
+        snprintf (folder, sizeof folder, " (its data folder is only shard-%u in node/data)", i + 1);
+    s_log (self, LEVEL_ERROR, "shard %u is down, and restarts in %.2g s%s: %.900s", i + 1,
+           (double) shard->pause_us / 1e6, folder, shard->why);
 }
 
 static void s_forget (supervisor_t *self, unsigned i)

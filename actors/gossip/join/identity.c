@@ -7,13 +7,15 @@
 #include "core/region.h"
 #include "actors/gossip/hello.h"
 
-static bool s_disagree (char *why, const char *what, const char *stored, const char *configured)
+/*  `what` is the setting's meaning. A node's name is by default its host's, which may change. */
+static bool s_disagree (char *why, const char *what, const char *setting, const char *stored,
+                        const char *configured)
 {
     snprintf (
         why, LIMIT_SENTENCE_BYTES,
-        "the data folder belongs to %.255s %.255s, and the configuration says %.255s: use the "
-        "folder's own configuration, or an empty folder",
-        what, stored, configured);
+        "the data folder belongs to %.16s %.255s, and the configuration says %.255s: to start "
+        "with its data, set %.16s = %.255s. If it is another node's folder, correct node/data",
+        what, stored, configured, setting, stored);
     return false;
 }
 
@@ -23,8 +25,8 @@ static bool s_disagree_for_good (char *why, const char *what, const char *stored
 {
     snprintf (why, LIMIT_SENTENCE_BYTES,
               "the data folder belongs to a cluster with %s = %s, and the configuration says %s: "
-              "use the folder's own configuration. To change the setting, run `cartwheel export`, "
-              "restart all nodes with empty folders and the new value, and run `cartwheel import`",
+              "use the folder's own configuration. Only a new cluster can have another value (see "
+              "members.md)",
               what, stored, configured);
     return false;
 }
@@ -58,13 +60,14 @@ bool identity_agrees (const identity_t *identity, const settings_t *settings, ch
     if (!identity_is_readable (identity, why))
         return false;
     if (!bytes_equal (identity->node_name, bytes_text (settings->name)))
-        return s_disagree (why, "node", hello_clean (identity->node_name, text), settings->name);
+        return s_disagree (why, "node", "node/name", hello_clean (identity->node_name, text),
+                           settings->name);
     if (!bytes_equal (identity->cluster_name, bytes_text (settings->cluster)))
-        return s_disagree (why, "cluster", hello_clean (identity->cluster_name, text),
-                           settings->cluster);
+        return s_disagree (why, "cluster", "cluster/name",
+                           hello_clean (identity->cluster_name, text), settings->cluster);
     if (region_id (identity->region) != region_id (bytes_text (settings->region)))
-        return s_disagree (why, "region", hello_clean (region_shown (identity->region), text),
-                           settings->region);
+        return s_disagree (why, "region", "node/region",
+                           hello_clean (region_shown (identity->region), text), settings->region);
     if (identity->partitions != settings->partitions)
         return s_disagree_number (why, "cluster/partitions", identity->partitions,
                                   settings->partitions);

@@ -517,10 +517,11 @@ void incarnation_row (gossip_t *self, const message_t *message, const member_t *
     }
     if (row->state == MEMBER_LEFT) {
         bool known = own != NULL && own->newest.state == MEMBER_LEFT;
-        if (cluster_state_offer_member (&self->table, row) && !known)
-            effects_log (effects, LEVEL_ERROR,
-                         "this node was removed from the cluster; to join again, restart it with "
-                         "an empty folder");
+        char why[LIMIT_SENTENCE_BYTES];
+        removal_explain (0, REMOVAL_LAST_COPY, why);
+        /* The supervisor sets the folder of a further shard aside, and says so. */
+        if (cluster_state_offer_member (&self->table, row) && !known && self->settings.shard == 0)
+            effects_log (effects, LEVEL_ERROR, "%s", why);
         return;
     }
     if (own == NULL || own->newest.state >= MEMBER_LEFT)
@@ -558,8 +559,8 @@ static void s_yield (gossip_t *self, const hello_t *hello, effects_t *effects)
 {
     char text[LIMIT_SENTENCE_BYTES];
     snprintf (text, sizeof text,
-              "another process of this node answers at %.*s: stop one of the two, or start this "
-              "one with an empty folder and another node/name",
+              "another process of this node answers at %.*s: stop the one that runs on a "
+              "copy. To run both, move that copy aside, keep it, and choose another node/name",
               HELLO_TEXT (hello->gossip));
     gossip_halt (self, effects, text);
 }

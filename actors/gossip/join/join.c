@@ -302,12 +302,11 @@ static void s_decide_name (gossip_t *self, const hello_t *hello, const member_t 
 /*  A node that the table has asks to join, perhaps because another member admitted it. */
 static void s_known (gossip_t *self, const ask_join_t *ask, const member_t *row, effects_t *effects)
 {
-    if (row->state >= MEMBER_LEFT)
-        hello_refuse (self, &ask->hello, true,
-                      "this node was removed from the cluster; move its data folder aside, and "
-                      "start with an empty folder to join again",
-                      effects);
-    else if (!bytes_equal (row->name, ask->hello.name))
+    char why[LIMIT_SENTENCE_BYTES];
+    if (row->state >= MEMBER_LEFT) {
+        removal_explain (row->shard, REMOVAL_LAST_COPY, why);
+        hello_refuse (self, &ask->hello, true, why, effects);
+    } else if (!bytes_equal (row->name, ask->hello.name))
         hello_refuse (self, &ask->hello, true,
                       "the cluster knows this node's data folder under another node/name", effects);
     else if (ask->hello.cluster == 0)

@@ -115,7 +115,8 @@ static void s_check_actors (replica_t *self, uint32_t partition, const context_t
     if (!minter_check (&self->minter, partition, seen, &self->rng) && replica_may_complain (self))
         effects_log (effects, LEVEL_WARNING,
                      "a client has seen writes of this node that are missing from its disk; if the "
-                     "machine was reverted to a snapshot, restart the node with an empty folder");
+                     "machine was reverted to a snapshot, and members that are up have all its "
+                     "keys, move the data folder aside, keep it, and restart the node");
 }
 
 /*  The cluster's time (core/wall_clocks.h). */

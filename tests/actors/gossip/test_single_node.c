@@ -4,6 +4,8 @@
  */
 #include "tests/core/drive.h"
 
+#include <stdio.h>
+
 #include "actors/gossip/gossip_state.h"
 
 #define RETRY_US 1000000u /* "again each second" */
@@ -253,7 +255,12 @@ Test (single_node, each_disagreement_halts_with_a_sentence)
         cr_assert_not_null (halt);
         cr_assert_not_null (strstr (halt->text, named.stored), "%s", halt->text);
         cr_assert_not_null (strstr (halt->text, named.configured), "%s", halt->text);
-        const char *advice = strstr (halt->text, "cluster/n ") ? "replicas 2" : "empty folder";
+        char advice[LIMIT_SENTENCE_BYTES];
+        if (strstr (halt->text, "a cluster with"))
+            strcpy (advice, strstr (halt->text, "cluster/n ") ? "replicas 2" : "a new cluster");
+        else
+            snprintf (advice, sizeof advice, "/name = %s", named.stored);
+        cr_assert_null (strstr (halt->text, "empty"), "%s", halt->text);
         cr_assert_not_null (strstr (halt->text, advice), "what to do: %s", halt->text);
         cr_assert_eq (drive.effects.wake_us, UINT64_MAX);
         drive_tick (&drive, 2 * RETRY_US);

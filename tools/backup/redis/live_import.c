@@ -159,7 +159,8 @@ static void s_refresh (live_import_t *self)
         return;
     const redis_info_t *info = redis_source_info (self->move->source);
     if (info->replicas < self->info.replicas)
-        command_say ("warning: Redis has lost a replica; if that is the master now, start the "
+        command_say ("warning: Redis has lost a replica; if that is the master now, and the "
+                     "application has not switched yet, start the "
                      "import again with its address and --replace");
     self->pass_due = self->pass_due || info->era != self->info.era;
     self->info = *info;

@@ -234,7 +234,8 @@ bool redis_mirror_look (redis_mirror_t *self)
     if (evicts && !self->rules.evicting) {
         progress_bar_break (&self->move->progress);
         command_say ("warning: Redis evicts keys, and those of the export then count as refused; "
-                     "raise its maxmemory, and run the export again with --replace");
+                     "raise its maxmemory. If the application has not switched yet, run the export "
+                     "again with --replace");
     }
     self->rules.evicting = self->rules.evicting || evicts;
     self->info = *info;

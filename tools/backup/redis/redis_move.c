@@ -153,7 +153,8 @@ bool redis_move_refresh (redis_move_t *self)
     redis_source_refresh (self->source);
     if (redis_source_info (self->source)->is_replica && !self->reads_replica)
         redis_link_fail (link, true,
-                         memory_string ("has become a replica, as in a failover; give the address "
+                         memory_string ("has become a replica, as in a failover; if the "
+                                        "application has not switched yet, give the address "
                                         "of its new master, and add --replace"));
     return redis_move_check_link (self, link);
 }

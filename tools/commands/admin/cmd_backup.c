@@ -52,7 +52,8 @@ const command_t command_backup = {
             "says which backup to take.\n\n"
             "FOLDER is on the node's machine. It must be empty or not exist, and the node's user "
             "must be able to create it. Give exactly one --node.\n\n"
-            "To restore, stop the node, replace its data folder with the copy, and start it. If "
+            "To restore, stop the node, move its data folder aside, put the copy there, and start "
+            "it. If "
             "the node took writes after the backup and other members have them, it sets the copy "
             "aside and fetches its data from those members.",
     .example = "  cartwheel --node tcp://127.0.0.1:7201 backup /var/backups/node2-monday\n",

@@ -59,9 +59,10 @@ static command_exit_t s_await (const options_t *options, bytes_t cluster_id,
         const member_status_t *away = secret_change_find_absent (&answer.status);
         bool whole = away == NULL, late = clock_now_ms () >= until_ms;
         if (!whole && late)
-            command_say (
-                "%.*s does not reach %.*s; start or remove that member, then run this again",
-                (int) member->name.size, member->name.data, (int) away->name.size, away->name.data);
+            command_say ("%.*s does not reach %.*s; start that member, or remove it if it will "
+                         "never return; then run this again",
+                         (int) member->name.size, member->name.data, (int) away->name.size,
+                         away->name.data);
         answer_clear (&answer);
         if (whole || late)
             return whole ? COMMAND_DONE : COMMAND_REFUSED;
@@ -130,7 +131,8 @@ static command_exit_t s_finish (const options_t *options, cw_client_t *client)
             json_pack ("{s:b,s:O}", "done", result == COMMAND_DONE, "locked_out", names), stdout,
             2);
     else if (result == COMMAND_DONE)
-        puts ("All members use the new secret. Delete the first line on each, and send SIGHUP.");
+        puts ("All members use the new secret. Where its file has two lines, delete the first, and "
+              "send SIGHUP.");
     json_decref (names);
     return result;
 }

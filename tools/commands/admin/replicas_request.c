@@ -100,7 +100,8 @@ static cw_status_t s_admit (cw_client_t *client, const request_t *self, bool act
             status =
                 call_fail (client, CW_BAD_REQUEST,
                            "region %.*s is down or cut off, and an order given there could undo "
-                           "this one: bring it back, or remove its members; nothing was changed",
+                           "this one: bring it back, or remove its members if they will never "
+                           "return; nothing was changed",
                            (int) away->name.size, (const char *) away->name.data);
     }
     answer_clear (&answer);

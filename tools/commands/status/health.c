@@ -610,10 +610,10 @@ health_t health_judge (const status_reply_t *status, char **line)
     char *node = print_text (status->node, false);
     health_t health = HEALTH_LEFT;
     if (self && s_is (self, "left"))
-        fprintf (out,
-                 "%s has left cluster %s: it can be stopped, or join again with an empty data "
-                 "folder",
-                 node, cluster);
+        fprintf (
+            out,
+            "%s has left cluster %s: it can be stopped; to join again, move its data folder aside",
+            node, cluster);
     else
         health = status->ready ? s_ready (out, &view, node, cluster)
                                : s_unready (out, &view, node, cluster);

@@ -100,10 +100,10 @@ static cw_client_t *s_reach_member (member_change_t *self, cw_client_t *client)
         free (endpoint);
     } else if (self->status == CW_OK)
         s_went (self, client,
-                call_fail (
-                    client, CW_BAD_REQUEST,
-                    "%s does not answer, so it cannot hand over its data: start it, or remove it",
-                    self->node.name));
+                call_fail (client, CW_BAD_REQUEST,
+                           "%s does not answer, so it cannot hand over its data: start it, or "
+                           "remove it if it will never return",
+                           self->node.name));
     answer_clear (&answer);
     return node;
 }

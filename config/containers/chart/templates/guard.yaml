@@ -32,7 +32,7 @@ here, before Helm records a revision. A hook then asks the cluster. A rollback r
 {{- end }}
 
 {{- if $steps }}
-{{- fail (printf "Nodes must leave the cluster before their pods go. Run:\n%s\nThen repeat this upgrade, and run:\n  kubectl -n %s delete pvc %s" (join "\n" $steps) $namespace (join " " $claims)) }}
+{{- fail (printf "Nodes must leave the cluster before their pods go. Run:\n%s\nThen repeat this upgrade. Only when it has succeeded, run:\n  kubectl -n %s delete pvc %s" (join "\n" $steps) $namespace (join " " $claims)) }}
 {{- end }}
 {{- if and $down (not .Values.upgradeWhileDown) }}
 {{- fail (printf "Not ready: %s. A rollout would stop a second node, and commands would fail. Wait until all pods are ready, or run `helm rollback`, or add --set upgradeWhileDown=true." (join ", " $down)) }}
