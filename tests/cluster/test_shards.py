@@ -2,6 +2,7 @@
 import glob
 import os
 import shutil
+import socket
 
 import harness
 import network
@@ -169,6 +170,21 @@ class Shards(harness.Case):
         self.assertEqual((cluster.slots(), cluster.lost()), ({"node1": 16, "node2": 16}, []))
         node.host.unfilter(firewall)
         self.assertEqual(cluster.settle().slots(), {"node1": 16, "node2": 8, "node2#2": 8})
+        cluster.stop()
+
+    def test_a_removed_shard_names_only_its_own_folder(self):
+        cluster = self.make(2, 1, 1).settle()
+        node = cluster[0]
+        cluster.fill()
+        node.stop()
+        with socket.create_server(harness.host_port(shard_of(node, 2).client_endpoint)):  # so that the shard stays down
+            node.start()
+            wait_for(lambda: Ran("--node", node.client_endpoint, "remove", "node1#2").status == DONE, "the removal", SECONDS, pause=0.5)
+        wait_for(lambda: "only shard-2 in node/data): this shard was removed" in node.errors(), "the advice", SECONDS)
+        self.assertIn("Move only its folder, shard-2, out of node/data", node.errors())
+        self.assertNotIn("this node was removed", node.errors())
+        shutil.move(node.data + "/shard-2", node.folder)
+        self.assertEqual(cluster.settle().lost(), [])
         cluster.stop()
 
     def test_a_raise_is_undone_while_the_new_ports_are_closed(self):

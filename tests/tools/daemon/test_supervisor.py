@@ -27,8 +27,8 @@ def has_ended(pid):
 class Case(harness.Case):
     options = None
 
-    def make(self, *shards, **options):
-        self.cluster = Sharded(*shards, **options)
+    def make(self, shards, **options):
+        self.cluster = Sharded(shards, **options)
         self.addCleanup(self.cluster.close)
         self.one = self.cluster[0]
         return self.one
@@ -127,18 +127,6 @@ class Processes(Case):
         self.assertIn("one disk has all copies, that of node1", said)
         self.assertIn("about 0 keys in this shard", said)
         node.stop()
-
-    def test_a_removed_shard_names_only_its_own_folder(self):
-        node = self.make(2, 1, 1)
-        self.cluster.settle().fill(50)
-        node.stop()
-        with socket.create_server(harness.host_port(shard_of(node, 2).client_endpoint)):  # so that the shard stays down
-            node.start()
-            wait_for(lambda: Ran("--node", node.client_endpoint, "remove", "node1#2").status == DONE, "the removal", SECONDS, pause=0.5)
-        self.wait_logged("only shard-2 in node/data.: this shard was removed.* Move only its folder, shard-2, out of node/data")
-        self.assertNotIn("this node was removed", node.errors())
-        shutil.move(node.data + "/shard-2", self.scratch())
-        self.assertEqual(self.cluster.settle().lost(), [])
 
     def test_no_shard_leaves_or_merges_alone(self):
         node = self.make(2)
