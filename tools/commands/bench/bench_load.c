@@ -335,6 +335,8 @@ static void s_loop (run_t *run)
     bool more = true;
     while (more || self->free_count < places) {
         uint64_t due_us = s_begin_due (run, now_us, &more);
+        if (!more && self->free_count == places)
+            break; /* No request is in flight, and none will be. */
         uint64_t tick_us = run->second_us + SECOND_US;
         /* Requests that are in flight at the end count towards the last second. */
         if (tick_us >= run->end_us && tick_us < run->end_us + SECOND_US)

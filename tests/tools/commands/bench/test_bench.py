@@ -36,6 +36,11 @@ class Commands(CommandCase):
         self.assertEqual(process.returncode, DONE, err)
         return json.loads(out)
 
+    def test_one_request_in_flight_ends_on_time(self):
+        ran = self.run_on("bench", "--json", "--seconds", "1", "--clients", "1", "--depth", "1", "--keys", "16")
+        self.assertLess(json.loads(ran.out)["seconds"], 1.9)
+        self.assertNotIn("no answer", ran.err)
+
     def test_bench(self):
         ran = self.run_on("bench", "--json", "--seconds", "1", "--clients", "2", "--depth", "8", "--keys", "300", "--size",
                           "50", "--reads", "70", "--csv", self.path("csv"), "--svg", self.path("svg"))
