@@ -86,6 +86,14 @@ bool call_meets_other_key (const cw_client_t *client, size_t link)
     return link_meets_other_key (&client->links[link]);
 }
 
+bool call_is_refused (const cw_client_t *client)
+{
+    for (size_t i = 0; i < client->given; i++)
+        if (client->links[i].zmtp && !zmtp_is_refused (client->links[i].zmtp))
+            return false;
+    return true;
+}
+
 bool call_finds_nothing_at (const cw_client_t *client, const char *endpoint)
 {
     return client->given == 1 && strcmp (client->links[0].endpoint, endpoint) == 0 &&

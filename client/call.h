@@ -53,6 +53,8 @@ const char *call_connection_failure (const cw_client_t *client);
 bool call_was_turned_away (const cw_client_t *client, cw_status_t status);
 /*  Whether the link's failure suggests that the node has another key than the client expects. */
 bool call_meets_other_key (const cw_client_t *client, size_t link);
+/*  Whether the machine of each given endpoint has said that nothing listens there. */
+bool call_is_refused (const cw_client_t *client);
 /*  Returns true if this is the only given endpoint, and nothing has accepted a connection there. */
 bool call_finds_nothing_at (const cw_client_t *client, const char *endpoint);
 

@@ -26,6 +26,7 @@ typedef struct {
     char *host;
     addresses_t known;  /* of the last lookup that found any */
     bool looking;       /* one is under way */
+    bool unstarted;     /* The last one got no thread. */
     uint64_t looked_ms; /* when the last one ended; 0: none has */
     uint64_t wanted_ms; /* when it was last requested */
 } name_t;
@@ -205,6 +206,7 @@ static void s_begin (resolver_t *self, name_t *name, uint64_t pause_ms)
     pthread_t thread;
     name->looking = pthread_create (&thread, NULL, s_thread, lookup) == 0;
     pthread_sigmask (SIG_SETMASK, &before, NULL);
+    name->unstarted = !name->looking;
     if (name->looking) {
         self->users++;
         pthread_detach (thread);
@@ -248,6 +250,15 @@ bool resolver_knows (resolver_t *self, const char *host, const char *address)
     bool knows = name && s_has (&name->known, address);
     pthread_mutex_unlock (&self->lock);
     return knows;
+}
+
+bool resolver_lacks_thread (resolver_t *self, const char *host)
+{
+    pthread_mutex_lock (&self->lock);
+    const name_t *name = s_name (self, host);
+    bool lacks = name && name->unstarted;
+    pthread_mutex_unlock (&self->lock);
+    return lacks;
 }
 
 uint64_t resolver_news (const resolver_t *self)

@@ -39,6 +39,9 @@ void resolver_doubt (resolver_t *self, const char *host);
 /*  Whether this is one of the addresses that are known of the name. */
 bool resolver_knows (resolver_t *self, const char *host, const char *address);
 
+/*  Whether the last lookup of the name failed because no thread could be started. */
+bool resolver_lacks_thread (resolver_t *self, const char *host);
+
 /*  A number that changes whenever the addresses of any name change. It takes no lock. */
 uint64_t resolver_news (const resolver_t *self);
 

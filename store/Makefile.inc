@@ -9,7 +9,8 @@ libstore_a_SOURCES = \
 	%D%/identity_row.c %D%/identity_row.h \
 	%D%/record.c %D%/record.h \
 	%D%/steady_clock.h \
-	%D%/store.c %D%/store.h
+	%D%/store.c %D%/store.h \
+	%D%/thread_limit.h
 EXTRA_DIST += \
 	%D%/README.md
 # The actors walk over a store, so this is as pure as they are.

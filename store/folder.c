@@ -20,6 +20,7 @@
 #define FILE_MODE 0640
 #define FOLDER_MODE 0750
 #define USAGE_MAX_DEPTH 4
+#define FEW_INODES 16u  /* A task that has failed may have deleted some files since. */
 #define NAMES_MOST 1000 /* of folders made in the same second */
 
 int folder_path (const char *folder, const char *name, char path[PATH_MAX])
@@ -73,7 +74,7 @@ int folder_write_mark (const char *folder, const char *name, const char *text, c
     snprintf (why, LIMIT_SENTENCE_BYTES,
               "node/data: cannot write in %.512s: %s; give this user write permission, or free "
               "some space",
-              folder, strerror (errno));
+              folder, folder_strerror (folder, errno));
     return -1;
 }
 
@@ -129,6 +130,25 @@ uint64_t folder_free_bytes (const char *folder)
 uint64_t folder_free_share (const char *folder, unsigned sharers)
 {
     return folder_free_bytes (folder) / (sharers > 0 ? sharers : 1);
+}
+
+bool folder_lacks_inodes (const char *path)
+{
+    char copy[PATH_MAX];
+    snprintf (copy, sizeof copy, "%s", path);
+    struct statvfs disk;
+    for (char *at = copy; statvfs (at, &disk) != 0; at = dirname (at))
+        if (errno != ENOENT || strcmp (at, ".") == 0 || strcmp (at, "/") == 0)
+            return false;
+    return disk.f_files > 0 && disk.f_favail < FEW_INODES && disk.f_bavail > FEW_INODES;
+}
+
+const char *folder_strerror (const char *path, int error)
+{
+    bool inodes = error == ENOSPC && folder_lacks_inodes (path);
+    errno = error;
+    return inodes ? "No inodes left on device (see `df -i`, and delete some files)"
+                  : strerror (error);
 }
 
 int folder_sync_file (const char *folder, const char *name)

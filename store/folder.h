@@ -60,6 +60,12 @@ uint64_t folder_free_bytes (const char *folder);
 /*  Likewise the part of one of so many stores, which may all fill it at once. 0 counts as 1. */
 uint64_t folder_free_share (const char *folder, unsigned sharers);
 
+/*  Whether the file system of `path`, which need not exist, has free space but no free inodes. The
+ *  kernel then answers ENOSPC, as for a full disk. */
+bool folder_lacks_inodes (const char *path);
+/*  Like strerror, for an error of creating or writing `path`. It names a lack of inodes. */
+const char *folder_strerror (const char *path, int error);
+
 /*  Syncs the content of a file. Returns 0, or -1 with errno. */
 int folder_sync_file (const char *folder, const char *name);
 /*  Syncs the names in a folder. Returns 0, or -1 with errno. */

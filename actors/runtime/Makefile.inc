@@ -13,6 +13,7 @@ libactors_a_SOURCES = \
 	%D%/connection_limit.c %D%/connection_limit.h \
 	%D%/contact_table.c %D%/contact_table.h \
 	%D%/copy_file.c %D%/copy_file.h \
+	%D%/cut_connections.c %D%/cut_connections.h \
 	%D%/drop_counters.c %D%/drop_counters.h \
 	%D%/event_log.c %D%/event_log.h \
 	%D%/failed_handshakes.c %D%/failed_handshakes.h \
@@ -43,6 +44,7 @@ libactors_a_SOURCES = \
 	%D%/store_replacement.c %D%/store_replacement.h \
 	%D%/syncer.c \
 	%D%/systemd.c %D%/systemd.h \
+	%D%/thread.c %D%/thread.h \
 	%D%/transport.c %D%/transport.h \
 	%D%/tsan.h \
 	%D%/unclean_stop.c %D%/unclean_stop.h \

@@ -7,6 +7,7 @@
 #include "messages/memory.h"
 #include "client_socket.h"
 #include "connection_limit.h"
+#include "thread.h"
 #include "tsan.h"
 #include "copy_file.h"
 #include "host.h"
@@ -14,6 +15,7 @@
 #include "secure_folder.h"
 #include "transport.h"
 #include "zap.h"
+#include "store/thread_limit.h"
 
 /*  The items of a poll that transport.h leaves to us. */
 #define ITEM_PIPE 0
@@ -42,7 +44,7 @@
 #define COMMON_US 50000u
 
 struct actor {
-    zactor_t *thread;
+    thread_t *thread;
     const actor_options_t *options; /* while it starts */
     char *why;                      /* likewise: gets the reason for a failure */
 };
@@ -558,7 +560,6 @@ static void s_shell_clear (shell_t *self)
 static void s_thread (zsock_t *pipe, void *argument)
 {
     actor_t *actor = argument;
-    zsock_signal (pipe, 0); /* zactor_new returns; the start's outcome is a signal of its own */
     shell_t self = {.killed = false};
     TSAN_TAKE (actor);
     pthread_setname_np (pthread_self (), role_name (actor->options->role->id));
@@ -582,15 +583,13 @@ actor_t *actor_new (const actor_options_t *options, char *why)
     self->why = why;
     why[0] = '\0';
     TSAN_GIVE (self);
-    self->thread = zactor_new (s_thread, self);
+    self->thread = thread_new (s_thread, self);
     if (!self->thread) {
-        snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "%s: cannot start a thread; check the user's process limit (ulimit -u)",
-                  role_name (options->role->id));
+        snprintf (why, LIMIT_SENTENCE_BYTES, THREAD_LIMIT_ERROR);
         free (self);
         return NULL;
     }
-    int status = zsock_wait (self->thread);
+    int status = zsock_wait (thread_pipe (self->thread));
     TSAN_TAKE (self);
     self->options = NULL;
     self->why = NULL;
@@ -604,11 +603,9 @@ void actor_destroy (actor_t **self_p, bool hurry)
     actor_t *self = *self_p;
     if (!self)
         return;
-    if (hurry) {
-        zsock_set_sndtimeo (self->thread, 0);
-        zstr_send (self->thread, "$KILL");
-    }
-    zactor_destroy (&self->thread); /* sends $TERM and waits for the thread's last signal */
+    if (hurry)
+        zstr_send (thread_pipe (self->thread), "$KILL");
+    thread_destroy (&self->thread);
     TSAN_TAKE (self);
     free (self);
     *self_p = NULL;

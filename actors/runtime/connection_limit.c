@@ -43,7 +43,7 @@ struct connection_limit {
     bool stopped;              /* libzmq sends no more notices */
     atomic_uint news;          /* how often it was shut; the owner's thread reads it */
     pthread_t thread;
-    bool running; /* the thread was started */
+    bool unwatched; /* The thread could not be started. */
 };
 
 /* ---- descriptors ---- */
@@ -231,7 +231,9 @@ connection_limit_t *connection_limit_new (void *socket, connection_limit_kind_t 
                  ZMQ_EVENT_MONITOR_STOPPED;
     self->watch = socket_watch (socket, listen.curve,
                                 listen.curve ? events | FAILED_HANDSHAKES_EVENTS : events);
-    self->running = pthread_create (&self->thread, NULL, s_watch, self) == 0;
+    pthread_mutex_lock (&self->all->mutex);
+    self->unwatched = pthread_create (&self->thread, NULL, s_watch, self) != 0;
+    pthread_mutex_unlock (&self->all->mutex);
     return self;
 }
 
@@ -241,7 +243,7 @@ void connection_limit_destroy (connection_limit_t **self_p)
     if (!self)
         return;
     zmq_socket_monitor (zsock_resolve (self->socket), NULL, 0); /* this ends the thread */
-    if (self->running)
+    if (!self->unwatched)
         pthread_join (self->thread, NULL);
     socket_close (&self->watch);
     failed_handshakes_destroy (&self->handshakes);
@@ -254,6 +256,16 @@ void connection_limit_destroy (connection_limit_t **self_p)
     s_release (self);
     free (self);
     *self_p = NULL;
+}
+
+bool connection_limits_are_watched (connection_limits_t *all)
+{
+    bool watched = true;
+    pthread_mutex_lock (&all->mutex);
+    for (const connection_limit_t *one = all->first; one; one = one->next)
+        watched = watched && !one->unwatched;
+    pthread_mutex_unlock (&all->mutex);
+    return watched;
 }
 
 unsigned connection_limit_news (connection_limit_t *self)

@@ -155,7 +155,7 @@ static void s_keep (monitor_t *self, const publish_t *notice, uint64_t now_us, e
     effects_log (effects, LEVEL_WARNING,
                  "events cannot be kept in %.512s/timeline: %s; check the disk, or `cartwheel "
                  "timeline` will not show them",
-                 self->folder, strerror (errno));
+                 self->folder, folder_strerror (self->folder, errno));
 }
 
 static void s_publish (const monitor_t *self, const publish_t *notice)

@@ -10,22 +10,26 @@
 #include "store/host_limits.h"
 #include "store/bdb/page.h"
 #include "store/salvage/salvage.h"
+#include "store/thread_limit.h"
 #include "actor.h"
 #include "unclean_stop.h"
 #include "helpers.h"
 #include "connection_limit.h"
 #include "host.h"
 #include "copy_file.h"
+#include "cut_connections.h"
 #include "former_members.h"
 #include "recovery_report.h"
 #include "store_replacement.h"
 #include "role_table.h"
 #include "security.h"
+#include "thread.h"
 
 /*  libzmq closes sockets in the background, so a renewed node may have to wait for its ports. */
 #define PORTS_MS 5000
 #define PORTS_PAUSE_MS 50
 
+#define SPARE_THREADS 2u
 #define WHOLE_PAGE_BYTES 4096u /* the most that common disks write at once */
 
 struct node {
@@ -80,7 +84,7 @@ static int s_cannot_create (const config_t *config, char *why)
 {
     snprintf (why, LIMIT_SENTENCE_BYTES,
               "node/data: cannot create %.512s: %s; choose a folder that this user can write to",
-              config->data, strerror (errno));
+              config->data, folder_strerror (config->data, errno));
     return -1;
 }
 
@@ -263,7 +267,10 @@ static int s_start_all (node_t *self, char *why)
         if (!self->actors[i])
             return -1;
     }
-    return 0;
+    if (connection_limits_are_watched (&self->limits))
+        return 0;
+    snprintf (why, LIMIT_SENTENCE_BYTES, THREAD_LIMIT_ERROR);
+    return -1;
 }
 
 typedef enum {
@@ -341,6 +348,9 @@ node_t *node_new (const config_t *config, const char *version, char *why)
         good = s_is_damaged (self) && node_renew (self, why) == 0;
     if (good && config->engine == ENGINE_BDB)
         s_warn_of_files (self);
+    if (good && !thread_has_room (SPARE_THREADS))
+        node_log (self, LEVEL_WARNING,
+                  "nearly no threads are left for disk reads and host names; " THREAD_LIMIT_ADVICE);
     if (!good) {
         self->failed = true;
         node_destroy (&self, NULL);
@@ -380,6 +390,7 @@ node_state_t node_wait (node_t *self, int fd, int timeout_ms, char *why)
         {.fd = fd, .events = ZMQ_POLLIN},
     };
     zmq_poll (items, 2, timeout_ms);
+    cut_connections_reset ();
     if (!s_failure (self, why))
         return NODE_RUNS;
     return self->aside || s_is_damaged (self) ? NODE_ASIDE : self->unfit ? NODE_UNFIT : NODE_FAILED;

@@ -1,6 +1,7 @@
 /*  peer_sockets.c - see peer_sockets.h. */
 #include "peer_sockets.h"
 
+#include "cut_connections.h"
 #include "messages/endpoint.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
@@ -194,6 +195,7 @@ static void s_connect (peer_socket_t *self, bytes_t key)
     if (!socket)
         return;
     socket_limit (socket, self->curve, options->message_bytes, options->frames);
+    cut_connections_mark (socket);
     zsock_set_immediate (socket, 1); /* no queue for a peer that is not there */
     zsock_set_connect_timeout (socket, CONNECT_MS);
     zsock_set_reconnect_ivl (socket, RECONNECT_MS);

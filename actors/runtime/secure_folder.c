@@ -65,7 +65,7 @@ static void s_add (const char *folder, const user_row_list_t *rows, bool creates
         snprintf (text, sizeof text,
                   "cannot write %.512s/" FOLDER_SECURED ": %s; correct that, and restart the node, "
                   "or a salvage may forget that the folder is secure",
-                  folder, strerror (errno));
+                  folder, folder_strerror (folder, errno));
         log_write (log, "main", LEVEL_ERROR, text);
     }
     buffer_clear (&buffer);

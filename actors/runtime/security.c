@@ -7,6 +7,7 @@
 #include "core/secret_change.h"
 #include "messages/memory.h"
 #include "secure_folder.h"
+#include "store/thread_limit.h"
 
 /*  The actors use at most the former and the current keys, so a third entry is always free. */
 #define CURVES_COUNT 3u
@@ -180,8 +181,7 @@ static int s_start_handler (security_t *self, char *why)
     }
     if (self->zap)
         return 0;
-    snprintf (why, LIMIT_SENTENCE_BYTES,
-              "cannot start a thread; check the user's process limit (ulimit -u)");
+    snprintf (why, LIMIT_SENTENCE_BYTES, THREAD_LIMIT_ERROR);
     return -1;
 }
 

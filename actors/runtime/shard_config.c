@@ -173,7 +173,7 @@ int shard_config_make_folder (const char *data, unsigned shard, char *why)
         snprintf (why, LIMIT_SENTENCE_BYTES,
                   "node/data: cannot create %.512s: %s; give this user write permission, or free "
                   "some space",
-                  path, strerror (errno));
+                  path, folder_strerror (path, errno));
         return -1;
     }
     return 0;

@@ -69,7 +69,7 @@ static int s_check_asides (const config_t *config, char *why)
 static int s_cannot_move (const config_t *config, char *why)
 {
     return s_refuse (why, "cannot move the files in %.512s: %s; correct that, and start again",
-                     config->data, strerror (errno));
+                     config->data, folder_strerror (config->data, errno));
 }
 
 static int s_move_aside (const config_t *config, const log_t *log)
@@ -189,7 +189,7 @@ static int s_write_store (salvage_work_t *self, char *why)
     char path[PATH_MAX];
     int result = mkdir (s_stage (config, STAGE_WRITING, path), FOLDER_MODE) == 0
                      ? salvage_copy (&self->copy, path, why)
-                     : s_refuse (why, "%s", strerror (errno));
+                     : s_refuse (why, "%s", folder_strerror (config->data, errno));
     if (result == 0)
         return 0;
     folder_delete (path);

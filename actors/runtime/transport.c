@@ -5,6 +5,7 @@
 #include "core/memory_share.h"
 #include "messages/memory.h"
 #include "contact_table.h"
+#include "cut_connections.h"
 #include "host.h"
 #include "frame_sizes.h"
 #include "poll.h"
@@ -55,6 +56,7 @@ static int s_open_router (transport_t *self, const transport_options_t *options,
     void *router = socket_open (options->peers.curve, ZMQ_ROUTER);
     socket_limit (router, options->peers.curve, frame_sizes_message (options->role),
                   frame_sizes_queue (options->role));
+    cut_connections_mark (router);
     zsock_set_router_mandatory (router, 1); /* else a message without a route counts as sent */
     /* A peer may reconnect with its routing id before the old connection is seen to be broken. */
     zsock_set_router_handover (router, 1);

@@ -6,6 +6,7 @@
 #include "messages/key_list.h"
 #include "messages/certificate.h"
 #include "messages/memory.h"
+#include "thread.h"
 #include "tsan.h"
 #include "host.h"
 
@@ -35,7 +36,7 @@ typedef struct {
 #define KINDS 4
 
 struct zap {
-    zactor_t *thread;
+    thread_t *thread;
     const log_t *log;
     outbox_t *monitor;
     message_t *allowed_keys;
@@ -233,7 +234,6 @@ static void s_run (zsock_t *pipe, void *argument)
     zap_t *self = argument;
     TSAN_TAKE (self);
     pthread_setname_np (pthread_self (), "guard");
-    zsock_signal (pipe, 0);
     zmq_pollitem_t items[] = {
         {.socket = zsock_resolve (pipe), .events = ZMQ_POLLIN},
         {.socket = self->zap, .events = ZMQ_POLLIN},
@@ -269,7 +269,7 @@ zap_t *zap_new (const curve_t *curve, const prefix_t *prefix, const log_t *log,
     assert (bound == 0); /* the context is the node's own */
     (void) bound;
     TSAN_GIVE (self);
-    self->thread = zactor_new (s_run, self);
+    self->thread = thread_new (s_run, self);
     if (!self->thread)
         zap_destroy (&self);
     return self;
@@ -279,7 +279,7 @@ void zap_learn (zap_t *self, const message_t *allowed_keys)
 {
     message_t *copy = message_copy (allowed_keys);
     TSAN_GIVE (copy);
-    zmq_send (zsock_resolve (self->thread), &copy, sizeof copy, 0);
+    zmq_send (zsock_resolve (thread_pipe (self->thread)), &copy, sizeof copy, 0);
 }
 
 void zap_tell (const access_t *access)
@@ -302,7 +302,7 @@ void zap_destroy (zap_t **self_p)
     zap_t *self = *self_p;
     if (!self)
         return;
-    zactor_destroy (&self->thread);
+    thread_destroy (&self->thread);
     TSAN_TAKE (self);
     socket_close (&self->zap);
     socket_close (&self->refused);

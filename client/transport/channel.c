@@ -40,6 +40,7 @@
 
 static const char s_unresolved[] =
     "its name cannot be resolved; check the spelling and the name server";
+static const char s_no_thread[] = "its name cannot be looked up; raise the limit on threads";
 
 struct channel {
     char *host;
@@ -237,10 +238,11 @@ static void s_connect (channel_t *self, uint64_t now_ms)
     struct sockaddr_storage address;
     self->again_ms = now_ms + self->pause_ms;
     if (s_find_address (self, &address) != 0) {
-        self->failure = s_unresolved;
+        self->failure =
+            resolver_lacks_thread (self->resolver, self->host) ? s_no_thread : s_unresolved;
         return;
     }
-    if (self->failure == s_unresolved)
+    if (self->failure == s_unresolved || self->failure == s_no_thread)
         self->failure = "";
     int fd = socket (address.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (fd < 0) {

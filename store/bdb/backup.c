@@ -62,7 +62,7 @@ static int s_fail (struct backup *self, const char *name, int error)
 {
     s_refuse (self, STATUS_READ_ONLY,
               "folder: cannot write %.512s/%.64s: %s; the partial copy was removed", self->folder,
-              name, strerror (error));
+              name, folder_strerror (self->folder, error));
     return error;
 }
 
@@ -351,7 +351,7 @@ static void s_make_folder (struct backup *self, bool *made)
         s_refuse (self, STATUS_BAD_REQUEST,
                   "folder: %.512s cannot be created: %s; its parent folder must exist, and the "
                   "node's user must be able to write there",
-                  self->folder, strerror (errno));
+                  self->folder, folder_strerror (self->folder, errno));
         return;
     }
     size_t size = strlen (from);

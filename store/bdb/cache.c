@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <time.h>
 
+#include "diagnosis.h"
 #include "store/steady_clock.h"
 #include "store/host_limits.h"
 #include "messages/memory.h"
@@ -286,7 +287,7 @@ int cache_start (cache_t *self)
     self->started = !error;
     if (self->started)
         pthread_setname_np (self->thread, "cache");
-    return error;
+    return error ? DIAGNOSIS_THREADS : 0;
 }
 
 void cache_stop (cache_t *self)

@@ -13,6 +13,8 @@
 #include <string.h>
 
 #include "messages/limits.h"
+#include "store/folder.h"
+#include "store/thread_limit.h"
 
 /*  A cause is known by its number or by words in the message. Earlier rows win. */
 typedef struct {
@@ -43,6 +45,8 @@ static const diagnosis_t s_causes[] = {
      "DB 5.3 of your distribution"},
     {DIAGNOSIS_CACHED, NULL, "has pages in the kernel's cache that its disk failed to write",
      "end the programs that map or lock its files, or mount the disk anew, and start again"},
+    {DIAGNOSIS_THREADS, NULL, "is not opened, because no thread can be started",
+     THREAD_LIMIT_ADVICE},
     {EWOULDBLOCK, NULL, "is in use by another cartwheeld",
      "stop that one first, or give this node a folder of its own (node/data)"},
     {ENOSPC, "No space left", "is on a disk that has no space left", s_space},
@@ -97,6 +101,9 @@ static const diagnosis_t s_disk = {0, NULL, "is on a disk that failed to read or
 static const diagnosis_t s_none = {
     0, NULL, "does not exist",
     "mount its volume if it has one; otherwise make it, or correct node/data"};
+static const diagnosis_t s_inodes = {
+    0, NULL, "is on a disk that has no inodes left",
+    "delete other files there (see `df -i`), and start again; no acknowledged write is lost"};
 static const diagnosis_t s_file = {0, NULL, "is not a folder", "correct node/data"};
 static const diagnosis_t s_other = {
     0, NULL, "could not be used",
@@ -154,8 +161,10 @@ bool diagnosis_explain (char *sentence, const char *folder, const char *doing, i
     const diagnosis_t *damage = cause ? NULL : s_find_damage (doing, error, said);
     if (!cause)
         cause = damage ? damage : &s_other;
+    if (cause->error == ENOSPC && folder_lacks_inodes (folder))
+        cause = &s_inodes;
     error = error == DIAGNOSIS_GONE ? ENOENT : error == DIAGNOSIS_SETTING ? EINVAL : error;
-    error = error == DIAGNOSIS_CACHED ? EIO : error;
+    error = error == DIAGNOSIS_CACHED ? EIO : error == DIAGNOSIS_THREADS ? EAGAIN : error;
     snprintf (sentence, LIMIT_SENTENCE_BYTES,
               "the folder `%.300s` %s; %s (error while %s: %s%s%.400s)", folder, cause->what,
               cause->remedy, doing, db_strerror (error), said[0] ? "; " : "", said);

@@ -17,6 +17,8 @@
 #define DIAGNOSIS_SETTING (-1002)
 /* This error means that the kernel keeps a page which the disk lacks (page_cache.h). */
 #define DIAGNOSIS_CACHED (-1003)
+/* This error means that no thread can be started. EAGAIN means a locked folder. */
+#define DIAGNOSIS_THREADS (-1009)
 
 /*  Writes the message to `sentence` (LIMIT_SENTENCE_BYTES). `doing` is the activity, such as
  *  "opening". `error` is an errno or an error of Berkeley DB, and `said` is Berkeley DB's own

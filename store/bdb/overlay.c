@@ -172,7 +172,7 @@ int overlay_open_inside (overlay_t *self, const char *folder, char *why)
     int error = s_create (self, folder, path);
     if (error)
         snprintf (why, LIMIT_SENTENCE_BYTES, "its log cannot be copied to %.300s: %s", path,
-                  strerror (error));
+                  folder_strerror (folder, error));
     return error ? -1 : 0;
 }
 
@@ -191,7 +191,7 @@ int overlay_open (overlay_t *self, const char *folder, char *why)
     snprintf (why, LIMIT_SENTENCE_BYTES,
               "%.300s cannot be examined: %s; its log is copied to %.300s for that, and $TMPDIR "
               "may name another folder",
-              folder, strerror (error), path);
+              folder, folder_strerror (tmp, error), path);
     return -1;
 }
 

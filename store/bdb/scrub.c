@@ -42,7 +42,8 @@ struct scrub {
     unsigned database;
     uint64_t offset;     /* of the next or running read */
     uint64_t settled_at; /* Changes before this log position were on disk when the read began. */
-    bool reading;        /* `thread` is to be joined */
+    bool reading;        /* `slice` has begun, and is not judged yet */
+    bool joins;          /* `thread` is to be joined */
     bool discarded;      /* the running read's result is to be ignored */
     pthread_t thread;
     slice_t slice;
@@ -87,7 +88,7 @@ static void *s_read (void *argument)
     return NULL;
 }
 
-/*  If no thread can be made, the next slice tries again. */
+/*  If no thread can be started, the caller waits for the read. */
 static void s_start (scrub_t *self)
 {
     const checkpoint_t *pages = self->source.pages;
@@ -103,8 +104,11 @@ static void s_start (scrub_t *self)
     pthread_attr_t attributes;
     pthread_attr_init (&attributes);
     pthread_attr_setstacksize (&attributes, STACK_BYTES);
-    self->reading = pthread_create (&self->thread, &attributes, s_read, slice) == 0;
+    self->reading = true;
+    self->joins = pthread_create (&self->thread, &attributes, s_read, slice) == 0;
     pthread_attr_destroy (&attributes);
+    if (!self->joins)
+        s_read (slice);
 }
 
 /* ---- pages that have failed ---- */
@@ -143,8 +147,9 @@ static int s_rewrite (const scrub_t *self, db_pgno_t number, found_t found, stor
 static int s_finish (scrub_t *self, store_scrub_t *job)
 {
     const slice_t *slice = &self->slice;
-    pthread_join (self->thread, NULL);
-    self->reading = false;
+    if (self->joins)
+        pthread_join (self->thread, NULL);
+    self->reading = self->joins = false;
     job->took_us = slice->took_us;
     if (self->discarded || !slice->opened)
         return 0;
@@ -223,7 +228,7 @@ void scrub_discard_read (scrub_t *self)
 void scrub_destroy (scrub_t **self_p)
 {
     scrub_t *self = *self_p;
-    if (self && self->reading)
+    if (self && self->joins)
         pthread_join (self->thread, NULL);
     free (self);
     *self_p = NULL;

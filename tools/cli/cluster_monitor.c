@@ -16,6 +16,7 @@
 #include "messages/memory.h"
 #include "node_probe.h"
 #include "region_report.h"
+#include "store/thread_limit.h"
 #include "tools/common/timestamp.h"
 
 #define ROUND_MS 1000u      /* between two rounds, if the service needs facts */
@@ -399,13 +400,17 @@ static cluster_monitor_t *s_new (const options_t *options, directory_t *director
 static bool s_start (cluster_monitor_t *self)
 {
     self->own = connect_cluster (&self->options);
-    if (!self->own || self->wake < 0 || self->news < 0)
+    if (!self->own || self->wake < 0 || self->news < 0) {
+        command_say ("cannot start the thread that watches the nodes; see `ulimit -n`");
         return false;
+    }
     sigset_t all, before;
     sigfillset (&all);
     pthread_sigmask (SIG_SETMASK, &all, &before);
     bool started = pthread_create (&self->thread, NULL, s_run, self) == 0;
     pthread_sigmask (SIG_SETMASK, &before, NULL);
+    if (!started)
+        command_say ("cannot start the thread that watches the nodes; %s", THREAD_LIMIT_ADVICE);
     return started;
 }
 
@@ -415,10 +420,8 @@ cluster_monitor_t *cluster_monitor_new (const options_t *options, const monitor_
     directory_t *directory = plan->surveys ? NULL : directory_new_beside (options->directory);
     cluster_monitor_t *self = s_new (options, directory, options->command->name, plan);
     self->runs = s_start (self);
-    if (!self->runs) {
-        command_say ("cannot start the thread that watches the nodes; see `ulimit -n -u`");
+    if (!self->runs)
         cluster_monitor_destroy (&self);
-    }
     return self;
 }
 

@@ -67,7 +67,7 @@ cluster_monitor_t *cluster_monitor_new (const options_t *options, const monitor_
  *  round also yields a search with one reply.
  *
  *  `name` is that of member_file_open, and `address` begins with web:// or backup://. Without
- *  discovery, or if no thread can start, this monitor does nothing. */
+ *  discovery, or if no thread can start, this monitor does nothing. The second is logged. */
 cluster_monitor_t *cluster_monitor_new_unlisted (const options_t *options, const char *name,
                                                  const char *address);
 /*  Waits for the round, saves the members, and reports the service's end unless it `borrows`. */

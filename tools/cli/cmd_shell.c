@@ -18,6 +18,7 @@
 #include "line_editor.h"
 #include "messages/memory.h"
 #include "shell_line.h"
+#include "store/thread_limit.h"
 #include "tools/common/print.h"
 #include "messages/utf8.h"
 
@@ -73,7 +74,7 @@ static pid_t s_start (const shell_line_t *words, int output)
         command_say ("a word is too long for a command line; `put KEY -` reads a large value from "
                      "standard input");
     else if (error)
-        command_say ("the command cannot be started: %s", strerror (error));
+        command_say ("the command cannot be started: %s", thread_limit_strerror (error));
     return error ? 0 : process;
 }
 

@@ -2,6 +2,7 @@
 #include "command.h"
 
 #include <glob.h>
+#include <poll.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,11 +11,15 @@
 #include <unistd.h>
 
 #include "client/call.h"
+#include "client/clock.h"
 #include "core/release.h"
 #include "messages/limits.h"
 #include "messages/secret_text.h"
 #include "service_log.h"
 #include "tools/common/print.h"
+
+#define SILENCE_MS 60000u /* of a node that a command polls */
+#define AGAIN_MS 200
 
 const command_group_t command_groups[] = {
     {"Read and write keys",
@@ -141,6 +146,28 @@ command_exit_t command_ask (answer_t *answer, cw_client_t *client, const char *o
 {
     cw_status_t status = answer_ask (answer, client, op, request);
     return status == CW_OK ? COMMAND_DONE : command_fail (client, status);
+}
+
+/*  A node that has ended refuses connections, and the command then fails at once. */
+static bool s_may_answer (const cw_client_t *client, cw_status_t status)
+{
+    return status == CW_TIMEOUT || status == CW_UNKNOWN || status == CW_OVERLOADED ||
+           (status == CW_NO_NODE && !call_is_refused (client) &&
+            !call_was_turned_away (client, status));
+}
+
+cw_status_t command_poll (answer_t *answer, cw_client_t *client, const char *op,
+                          const request_t *request)
+{
+    uint64_t until_ms = clock_now_ms () + SILENCE_MS;
+    cw_status_t status = answer_ask (answer, client, op, request);
+    if (s_may_answer (client, status))
+        command_say ("the node does not answer; still waiting");
+    while (s_may_answer (client, status) && clock_now_ms () < until_ms) {
+        poll (NULL, 0, AGAIN_MS);
+        status = answer_ask (answer, client, op, request);
+    }
+    return status;
 }
 
 command_exit_t command_refuse_old (const status_reply_t *status)

@@ -67,6 +67,10 @@ command_exit_t command_reach_cluster (cw_client_t *client);
 /*  Calls answer_ask. Returns COMMAND_DONE, or the result of command_fail. */
 command_exit_t command_ask (answer_t *answer, cw_client_t *client, const char *op,
                             const request_t *request);
+/*  Calls answer_ask for a command that waits for long work. If the node is silent or overloaded,
+ *  this says so, and asks again for up to a minute. */
+cw_status_t command_poll (answer_t *answer, cw_client_t *client, const char *op,
+                          const request_t *request);
 /*  Prints `cartwheel: ...` on standard error, and escapes all bytes outside printable ASCII. */
 void command_say (const char *format, ...) __attribute__ ((format (printf, 1, 2)));
 /*  The i-th command; NULL: there are no more. */

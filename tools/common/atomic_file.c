@@ -20,7 +20,8 @@
 static int s_fail (const char *path, const char *doing, char *why)
 {
     int error = errno;
-    snprintf (why, LIMIT_SENTENCE_BYTES, "%.512s cannot be %s: %s", path, doing, strerror (error));
+    snprintf (why, LIMIT_SENTENCE_BYTES, "%.512s cannot be %s: %s", path, doing,
+              folder_strerror (path, error));
     errno = error;
     return -1;
 }
@@ -145,12 +146,35 @@ int atomic_file_open (atomic_file_t *self, const char *name, atomic_file_mode_t 
 
 /* ---- committing ---- */
 
+static bool s_lacks_links (int error)
+{
+    return error == EPERM || error == EOPNOTSUPP || error == ENOSYS;
+}
+
 /*  Links an unnamed file to `name`, which must not exist. */
 static int s_name (const atomic_file_t *self, const char *name)
 {
     char link[64];
     snprintf (link, sizeof link, "/proc/self/fd/%d", fileno (self->file));
     return linkat (AT_FDCWD, link, AT_FDCWD, name, AT_SYMLINK_FOLLOW);
+}
+
+/*  Renames a file, unless `to` exists. FAT and many file systems under FUSE have no hard links.
+ *  Some also lack RENAME_NOREPLACE, so that only a look before the rename is left. */
+static int s_rename_fresh (const char *from, const char *to)
+{
+    if (link (from, to) == 0) {
+        unlink (from);
+        return 0;
+    }
+    if (!s_lacks_links (errno))
+        return -1;
+    int rc = renameat2 (AT_FDCWD, from, AT_FDCWD, to, RENAME_NOREPLACE);
+    if (rc == 0 || (errno != EINVAL && !s_lacks_links (errno)))
+        return rc;
+    if (lstat (to, &(struct stat){0}) == 0)
+        errno = EEXIST;
+    return errno == ENOENT ? rename (from, to) : -1;
 }
 
 /*  Moves the file to `path`. Replaces an existing file unless `fresh` is set. */
@@ -170,10 +194,8 @@ static int s_place (atomic_file_t *self, const char *path, bool fresh)
                 return -1;
         }
     }
-    if (fresh ? link (self->beside, path) : rename (self->beside, path))
+    if (fresh ? s_rename_fresh (self->beside, path) : rename (self->beside, path))
         return -1;
-    if (fresh)
-        unlink (self->beside);
     free (self->beside);
     self->beside = NULL;
     return 0;
@@ -192,12 +214,14 @@ int atomic_file_commit (atomic_file_t *self, const char *suffix, bool fresh, cha
         return -1;
     }
     bool whole = fflush (self->file) == 0 && !ferror (self->file);
-    if (whole && self->path)
-        whole = fsync (fileno (self->file)) == 0 && s_place (self, path, fresh) == 0;
-    bool placed = whole && self->path;
+    bool synced = whole && self->path && fsync (fileno (self->file)) == 0;
+    bool placed = synced && s_place (self, path, fresh) == 0;
+    bool unlinked = synced && !placed && !self->beside && s_lacks_links (errno);
+    whole = whole && (placed || !self->path);
     whole = whole && (!placed || folder_sync_name (path) == 0);
     if (!whole)
-        s_fail (name, "written", why);
+        s_fail (name, unlinked ? "written, because its file system refuses hard links" : "written",
+                why);
     int error = errno;
     if (!whole && placed && fresh) /* A later run must not rely on a name that may vanish. */
         unlink (path);

@@ -5,6 +5,9 @@
  *  file inherits the old one's owner and mode, and symbolic links keep pointing to it. A pipe, a
  *  device and `-` (standard output) are written in place. If the folder is moved or mounted over
  *  meanwhile, the commit fails.
+ *
+ *  A file system without hard links works too. If it also lacks RENAME_NOREPLACE, two writers of a
+ *  `fresh` file may both succeed.
  */
 #ifndef CARTWHEEL_ATOMIC_FILE_H
 #define CARTWHEEL_ATOMIC_FILE_H

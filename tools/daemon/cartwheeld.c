@@ -17,6 +17,7 @@
 #include "actors/runtime/shard_config.h"
 #include "actors/runtime/shard_link.h"
 #include "actors/runtime/systemd.h"
+#include "actors/runtime/thread.h"
 #include "tools/common/descriptors.h"
 #include "tools/common/init_process.h"
 #include "exit_status.h"
@@ -31,6 +32,7 @@
 #include "shard_process.h"
 #include "supervisor.h"
 #include "store/folder.h"
+#include "store/thread_limit.h"
 #include "tools/cli/interrupt.h"
 #include "messages/memory.h"
 #include "messages/secret_text.h"
@@ -40,6 +42,7 @@
 #endif
 
 #define MISTAKES_BYTES (512u * 1024)
+#define ZMQ_THREADS 6u /* two for each context: CZMQ's, that of CURVE, and that of the preflight */
 
 typedef struct {
     const char *file;   /* NULL: the default one */
@@ -326,8 +329,9 @@ static int s_block_signals (void)
     return interrupt_open (SIGHUP);
 }
 
-/*  Allows as many file descriptors as the user may have: each client and each peer takes one. */
-static void s_prepare_sockets (void)
+/*  Allows as many file descriptors as the user may have: each client and each peer takes one.
+ *  Returns false, with a sentence in `why`, if libzmq would abort for lack of threads. */
+static bool s_prepare_sockets (char *why)
 {
     zsys_handler_set (NULL); /* CZMQ would take SIGINT and SIGTERM for itself */
     struct rlimit limit;
@@ -336,6 +340,10 @@ static void s_prepare_sockets (void)
         setrlimit (RLIMIT_NOFILE, &limit);
     }
     zsys_set_max_sockets (LIMIT_SOCKETS_COUNT);
+    bool has_room = thread_has_room (ZMQ_THREADS);
+    if (!has_room)
+        snprintf (why, LIMIT_SENTENCE_BYTES, THREAD_LIMIT_ERROR);
+    return has_room;
 }
 
 static void s_announce (const node_t *node, const config_t *config)
@@ -475,9 +483,9 @@ static int s_serve_shard (int link)
         return EXIT_FAILED;
     }
     int signals = s_block_signals ();
-    s_prepare_sockets ();
-    bool pinned = node_pin_folder (config, false, why) == 0; /* A shard's folder may be a volume. */
-    int status = pinned ? s_run (config, signals, true, NULL, why) : EXIT_FAILED;
+    /* A shard's folder may be a volume. */
+    bool fit = s_prepare_sockets (why) && node_pin_folder (config, false, why) == 0;
+    int status = fit ? s_run (config, signals, true, NULL, why) : EXIT_FAILED;
     if (status != EXIT_DONE)
         shard_link_send (link, (shard_note_t){.kind = SHARD_FAILED}, why);
     config_destroy (&config);
@@ -492,9 +500,8 @@ static int s_perform (arguments_t *arguments)
     config_t *config = NULL;
     bool offline = !arguments->check && (arguments->save || arguments->salvage);
     int signals = offline || arguments->check ? -1 : s_block_signals ();
-    if (!offline)
-        s_prepare_sockets ();
-    int status = s_configure (arguments, signals, &config, why);
+    bool prepared = offline || s_prepare_sockets (why);
+    int status = prepared ? s_configure (arguments, signals, &config, why) : EXIT_FAILED;
     if (status > 0 && *why)
         log_print ("cartwheeld: %s\n", why);
     if (status < 0 && offline) /* Both report a missing folder in their own words. */

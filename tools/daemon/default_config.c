@@ -172,7 +172,7 @@ int default_config_save (const config_draft_t *draft, const config_t *config, ch
         snprintf (
             why, LIMIT_SENTENCE_BYTES,
             "the folder %.300s cannot be created: %s; name another with --set node/data=FOLDER",
-            folder, strerror (errno));
+            folder, folder_strerror (folder, errno));
         return -1;
     }
     if (atomic_file_open (&output, draft->file, ATOMIC_FILE_PUBLIC, why) != 0)

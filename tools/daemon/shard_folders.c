@@ -229,7 +229,7 @@ int shard_folders_set_aside (const char *data, unsigned shard, char *name, size_
     folder_of_shard (data, shard, folder);
     if (folder_aside (folder, name, size) != 0) {
         snprintf (why, LIMIT_SENTENCE_BYTES, "%.512s cannot be moved aside: %s; move it elsewhere",
-                  folder, strerror (errno));
+                  folder, folder_strerror (folder, errno));
         return -1;
     }
     size_t length = strlen (name);

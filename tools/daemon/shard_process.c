@@ -46,7 +46,7 @@ pid_t shard_process_start (const config_t *config, int *link, char *why)
         child = s_fork (config, ends[1]);
     if (child < 0)
         snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "a shard cannot be started: %s; raise the limits on processes and open files, or "
+                  "a shard cannot be started: %s; raise the limits on threads and open files, or "
                   "lower node/shards",
                   strerror (errno));
     if (ends[1] >= 0)

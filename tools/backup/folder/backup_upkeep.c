@@ -5,6 +5,7 @@
 
 #include "client/clock.h"
 #include "disk_reserve.h"
+#include "store/thread_limit.h"
 #include "tools/cli/command.h"
 
 #define THINNING_MS 60000u  /* between two runs of the thinning */
@@ -123,6 +124,10 @@ void backup_upkeep_step (backup_upkeep_t *self, const backup_writer_t *writer, u
     if (self->thins)
         s_plan_thinning (self, writer, now_ms);
     self->running = pthread_create (&self->thread, NULL, s_run, self) == 0;
+    if (!self->running) {
+        command_say ("old files were not thinned or checked: %s", THREAD_LIMIT_ERROR);
+        self->scrubbing_ms = self->thinning_ms = clock_now_ms () + THINNING_MS;
+    }
 }
 
 void backup_upkeep_stop (backup_upkeep_t *self)

@@ -30,7 +30,8 @@ static int s_fail (backup_writer_t *self)
 {
     s_note (self, -1);
     snprintf (self->why, sizeof self->why, "the folder %.512s cannot be written: %s", self->path,
-              errno == EWOULDBLOCK ? "another process has locked it" : strerror (errno));
+              errno == EWOULDBLOCK ? "another process has locked it"
+                                   : folder_strerror (self->path, errno));
     folder_pin_reveal (&self->pin, self->why);
     return -1;
 }

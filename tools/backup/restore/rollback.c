@@ -9,6 +9,7 @@
 
 #include "messages/memory.h"
 #include "newer_writes.h"
+#include "tools/backup/shared/temp_file.h"
 #include "tools/cli/key.h"
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
@@ -127,7 +128,7 @@ static void s_count (rollback_t *self, bytes_t key, uint64_t *outcome)
 
 static command_exit_t s_fail_survey (const rollback_t *self)
 {
-    const char *why = strerror (errno);
+    const char *why = temp_file_strerror (errno);
     progress_bar_break (&self->progress);
     command_say (
         "the temporary copy of the keys failed: %s; set TMPDIR to a folder with room for it", why);

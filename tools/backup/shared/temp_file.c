@@ -4,12 +4,23 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "store/folder.h"
 #include "tools/common/print.h"
+
+static const char *s_folder (void)
+{
+    const char *folder = getenv ("TMPDIR");
+    return folder && *folder ? folder : "/tmp";
+}
+
+const char *temp_file_strerror (int error)
+{
+    return folder_strerror (s_folder (), error);
+}
 
 FILE *temp_file_open (void)
 {
-    const char *folder = getenv ("TMPDIR");
-    char *path = print_format ("%s/cartwheel-XXXXXX", folder && *folder ? folder : "/tmp");
+    char *path = print_format ("%s/cartwheel-XXXXXX", s_folder ());
     int descriptor = mkstemp (path);
     if (descriptor >= 0)
         unlink (path);

@@ -6,5 +6,7 @@
 
 /*  Returns a new file without a name in $TMPDIR or /tmp, or NULL with errno. */
 FILE *temp_file_open (void);
+/*  Like strerror, for an error of such a file. It names a lack of inodes. */
+const char *temp_file_strerror (int error);
 
 #endif

@@ -10,6 +10,7 @@
 #include "json_reader.h"
 #include "entry_loader.h"
 #include "messages/memory.h"
+#include "tools/backup/shared/temp_file.h"
 #include "tools/cli/key.h"
 #include "tools/common/json_text.h"
 #include "tools/common/print.h"
@@ -204,7 +205,7 @@ static command_exit_t s_write (text_import_t *self)
     if (entry_spool_error (self->spool)) {
         command_say (
             "the temporary copy of the input failed: %s; set TMPDIR to a folder with room for it",
-            strerror (entry_spool_error (self->spool)));
+            temp_file_strerror (entry_spool_error (self->spool)));
         return COMMAND_REFUSED;
     }
     if (result == COMMAND_DONE && !key_selection_check (&self->selection, self->name)) {

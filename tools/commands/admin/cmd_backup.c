@@ -26,7 +26,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     cw_status_t status = cw_backup (client, folder, &reply);
     if (status == CW_TIMEOUT)
         command_say ("waiting for the node to finish the backup");
-    while (status == CW_TIMEOUT && answer_ask (NULL, client, "ping", NULL) == CW_OK)
+    while (status == CW_TIMEOUT && command_poll (NULL, client, "ping", NULL) == CW_OK)
         status = cw_backup (client, folder, &reply);
     backup_reply_t copied;
     command_exit_t result = command_decode (client, status, &reply, &backup_reply_schema, &copied);

@@ -39,7 +39,7 @@ static cw_status_t s_watch (answer_t *answer, cw_client_t *client, const char *o
             break;
         poll (NULL, 0, PAUSE_MS);
         answer_clear (answer);
-        status = answer_ask (answer, client, op, &request);
+        status = command_poll (answer, client, op, &request);
     }
     progress_bar_break (&bar);
     return status;

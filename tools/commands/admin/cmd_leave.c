@@ -49,7 +49,8 @@ static void s_complain (leaving_t *leaving, const status_reply_t *condition)
 static command_exit_t s_look (leaving_t *leaving, cw_client_t *client)
 {
     answer_t answer;
-    command_exit_t result = command_ask (&answer, client, "status", NULL);
+    cw_status_t status = command_poll (&answer, client, "status", NULL);
+    command_exit_t result = status == CW_OK ? COMMAND_DONE : command_fail (client, status);
     if (result == COMMAND_DONE) {
         const member_status_t *own = node_view_own (&answer.status);
         bool listed = own != NULL; /* it stays listed for a while after leaving */

@@ -13,10 +13,10 @@
 #include "tools/common/print.h"
 
 /*  Sends the op to one member, with the action unless that is NULL. Unless `spare` is 0, the port
- *  at that offset is tried too. */
+ *  at that offset is tried too. `polls`: as command_poll does. */
 static command_exit_t s_ask (const options_t *options, bytes_t cluster_id,
                              const member_status_t *member, uint16_t spare, const char *op,
-                             const char *action, answer_t *answer)
+                             const char *action, answer_t *answer, bool polls)
 {
     request_t request = {0};
     options_t one = *options;
@@ -26,8 +26,11 @@ static command_exit_t s_ask (const options_t *options, bytes_t cluster_id,
         GIVE_ADMIN (&request, action, bytes_text (action));
     cw_client_t *client = connect_member (&one, one.endpoints, one.server_keys, one.timeout_ms);
     cluster_check_expect (client, cluster_id);
-    command_exit_t result = client ? command_ask (answer, client, op, &request)
-                                   : command_fail_reply ("a member has no endpoint");
+    cw_status_t status =
+        client ? (polls ? command_poll : answer_ask) (answer, client, op, &request) : CW_NO_NODE;
+    command_exit_t result = status == CW_OK ? COMMAND_DONE
+                            : client        ? command_fail (client, status)
+                                            : command_fail_reply ("a member has no endpoint");
     if (result != COMMAND_DONE)
         command_say (
             "the change has stopped at %.*s. Each member must have had "
@@ -45,7 +48,8 @@ static command_exit_t s_await (const options_t *options, bytes_t cluster_id,
     for (uint64_t until_ms = clock_now_ms () + wait_ms;;) {
         answer_t answer = {.status = {.has = 0}};
         poll (NULL, 0, wait_ms > 0 ? SECRET_CHANGE_RECONNECT_MS : 0);
-        command_exit_t result = s_ask (options, cluster_id, member, spare, "status", NULL, &answer);
+        command_exit_t result =
+            s_ask (options, cluster_id, member, spare, "status", NULL, &answer, wait_ms > 0);
         if (result != COMMAND_DONE)
             return result;
         bytes_t name = answer.status.node;
@@ -75,7 +79,7 @@ static command_exit_t s_step (const options_t *options, const status_reply_t *st
     const member_status_t *member = &status->members.items[step->member];
     uint16_t spare = step->spare ? status->spare : 0;
     command_exit_t result = step->action ? s_ask (options, status->cluster_id, member, spare,
-                                                  "secret", step->action, NULL)
+                                                  "secret", step->action, NULL, false)
                                          : COMMAND_DONE;
     return result == COMMAND_DONE && step->awaits
                ? s_await (options, status->cluster_id, member, spare, step->wait_ms)
@@ -116,7 +120,7 @@ static command_exit_t s_finish (const options_t *options, cw_client_t *client)
     json_t *names = json_array ();
     if (result == COMMAND_DONE)
         result = s_ask (options, status->cluster_id, &status->members.items[0], status->spare,
-                        "user", "list", &users);
+                        "user", "list", &users, false);
     if (result == COMMAND_DONE)
         s_name_locked_out (&users.user.users, names);
     key_step_t step;

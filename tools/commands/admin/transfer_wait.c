@@ -158,7 +158,8 @@ static command_exit_t s_look (transfer_wait_t *self, cw_client_t *client, outloo
 {
     answer_t answer;
     const status_reply_t *view = &answer.status;
-    cw_status_t status = answer_ask (&answer, client, "status", NULL);
+    cw_status_t status = self->wanted ? answer_ask (&answer, client, "status", NULL)
+                                      : command_poll (&answer, client, "status", NULL);
     if (status != CW_OK)
         return self->wanted && status != CW_FORBIDDEN ? COMMAND_LATE
                                                       : command_fail (client, status);

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "client/cartwheel.h"
+#include "store/thread_limit.h"
 #include "tools/common/print.h"
 #include "tour.h"
 
@@ -143,7 +144,7 @@ static int s_add_concurrently (shopper_t *phone, shopper_t *laptop)
     phone->start = NULL;
     laptop->start = NULL;
     if (error) {
-        tour_complain ("a thread cannot be started");
+        tour_complain (THREAD_LIMIT_ERROR);
         return -1;
     }
     if (phone->status != CW_OK || laptop->status != CW_OK)

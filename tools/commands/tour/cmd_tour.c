@@ -9,6 +9,7 @@
 
 #include "tools/cli/command.h"
 #include "messages/memory.h"
+#include "store/thread_limit.h"
 #include "tools/common/print.h"
 
 /*  Returns only if that folder has no such program. */
@@ -55,7 +56,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         _exit ((int) s_become_tour (options));
     }
     if (child < 0 || waitpid (child, &status, 0) < 0) {
-        command_say ("the tour cannot be started: %s", strerror (errno));
+        command_say ("the tour cannot be started: %s", thread_limit_strerror (errno));
         return COMMAND_REFUSED;
     }
     return WIFEXITED (status) ? (command_exit_t) WEXITSTATUS (status) : COMMAND_REFUSED;

@@ -18,7 +18,8 @@ int data_folder_make (data_folder_t *self, const tour_t *tour)
     if (tour->data) {
         self->path = memory_string (tour->data);
         if (mkdir (self->path, 0755) && errno != EEXIST) {
-            tour_complain ("%s cannot be created: %s", self->path, strerror (errno));
+            tour_complain ("%s cannot be created: %s", self->path,
+                           folder_strerror (self->path, errno));
             return -1;
         }
         if (folder_empty (self->path))
@@ -34,7 +35,7 @@ int data_folder_make (data_folder_t *self, const tour_t *tour)
         return 0;
     }
     tour_complain ("%s cannot be created: %s; set TMPDIR to a folder on a disk", self->path,
-                   strerror (errno));
+                   folder_strerror (self->path, errno));
     return -1;
 }
 

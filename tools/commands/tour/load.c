@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "store/thread_limit.h"
 
 /*  Time-out of one call, including the library's retries. */
 #define LOAD_CALL_MS 10000
@@ -77,7 +78,8 @@ int load_begin (load_t *self, const tour_t *tour, const local_cluster_t *cluster
     }
     if (self->workers[clients - 1].started)
         return 0;
-    tour_complain ("%zu threads cannot be started; try fewer with --clients", clients);
+    tour_complain ("%zu threads cannot be started; try fewer with --clients, or %s", clients,
+                   THREAD_LIMIT_ADVICE);
     return -1;
 }
 

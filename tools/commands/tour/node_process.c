@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "client/answer.h"
+#include "store/thread_limit.h"
 
 #define NODE_STOP_MS 60000u
 #define NODE_LOOK_MS 10u
@@ -42,7 +43,7 @@ int node_process_start (node_process_t *self, const char *program)
     if (self->pid != -1)
         return 0;
     self->pid = 0;
-    tour_complain ("cannot start a process: %s", strerror (errno));
+    tour_complain ("cannot start a process: %s", thread_limit_strerror (errno));
     return -1;
 }
 

@@ -12,6 +12,7 @@
 #include "messages/limits.h"
 #include "messages/memory.h"
 #include "messages/text_file.h"
+#include "store/thread_limit.h"
 
 #define RECORDS_BYTES ((size_t) 2 * 1024 * 1024 * 1024)
 /*  A node's default limit on values. */
@@ -51,7 +52,7 @@ static int s_read_apt (bytes_t *text)
     pid_t child;
     int input = s_run_apt (&child);
     if (input == -1) {
-        tour_complain ("apt-cache cannot be started: %s", strerror (errno));
+        tour_complain ("apt-cache cannot be started: %s", thread_limit_strerror (errno));
         return -1;
     }
     buffer_t output;

@@ -116,6 +116,9 @@ void watches_begin (exchange_t *exchange)
     watch_t *watch = self->count < WATCHES_COUNT ? s_start (exchange) : NULL;
     if (watch)
         self->items[self->count++] = watch;
+    else if (self->count < WATCHES_COUNT)
+        exchange_fail (exchange, CW_OVERLOADED,
+                       "the gateway has reached its limit on threads or on open files");
     else
         exchange_fail (exchange, CW_OVERLOADED, "the gateway has too many watches");
 }

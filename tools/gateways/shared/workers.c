@@ -15,6 +15,7 @@
 
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "store/thread_limit.h"
 #include "tools/cli/command.h"
 #include "tools/cli/connect.h"
 
@@ -87,7 +88,8 @@ workers_t *workers_new (const options_t *options, size_t threads)
             worker->client ? pthread_create (&worker->thread, NULL, s_work, worker) : EINVAL;
         if (error) {
             cw_destroy (&worker->client);
-            command_say ("cannot start a thread for %s: %s", options->endpoints, strerror (error));
+            command_say ("cannot start a thread for %s: %s", options->endpoints,
+                         thread_limit_strerror (error));
             workers_destroy (&self);
             return NULL;
         }

@@ -1,0 +1,89 @@
+/*  cut_connections.c - see cut_connections.h. */
+#include "cut_connections.h"
+
+#include <czmq.h>
+#include <netinet/tcp.h>
+
+#include "messages/memory.h"
+#include "store/folder.h"
+
+#define MARK_IDLE_S 59 /* The mark is a keepalive time that no other socket has. */
+#define TIMEOUTS_COUNT 4
+#define SLOW_US 500000u /* a round trip that shows a queue */
+#define RECENT_MS 3000u
+#define TABLE_FIELD "\nFDSize:"
+
+typedef struct {
+    int file;
+    struct sockaddr_in6 host; /* or an IPv4 address; without a port */
+    bool silent;              /* It has had TIMEOUTS_COUNT time-outs in a row. */
+    bool slow;                /* Its acknowledgements come, but late. */
+} connection_t;
+
+void cut_connections_mark (void *socket)
+{
+    zsock_set_tcp_keepalive_idle (socket, MARK_IDLE_S);
+}
+
+/*  False if the descriptor is no marked connection. */
+static bool s_read (int file, connection_t *self)
+{
+    int idle_s = 0;
+    socklen_t size = sizeof idle_s;
+    if (getsockopt (file, IPPROTO_TCP, TCP_KEEPIDLE, &idle_s, &size) != 0 || idle_s != MARK_IDLE_S)
+        return false;
+    struct tcp_info info;
+    *self = (connection_t){.file = file};
+    if (getsockopt (file, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){sizeof info}) != 0 ||
+        getpeername (file, (void *) &self->host, &(socklen_t){sizeof self->host}) != 0)
+        return false;
+    self->host.sin6_port = 0; /* An IPv4 address has its port at the same place. */
+    /* Without a route, the kernel counts probes in place of retransmissions. */
+    self->silent = info.tcpi_backoff >= TIMEOUTS_COUNT &&
+                   (info.tcpi_retransmits >= TIMEOUTS_COUNT || info.tcpi_probes >= TIMEOUTS_COUNT);
+    self->slow = info.tcpi_rtt >= SLOW_US && info.tcpi_last_ack_recv < RECENT_MS;
+    return true;
+}
+
+static bool s_is_cut (const connection_t *self, const connection_t *all, size_t count)
+{
+    for (size_t i = 0; self->silent && i < count; i++)
+        if (all[i].slow && memcmp (&all[i].host, &self->host, sizeof self->host) == 0)
+            return false;
+    return self->silent;
+}
+
+/*  libzmq may close the descriptor at any time, and its number may be reused. So this works on a
+ *  copy. libzmq then reads the end of the stream, and its close discards the unsent bytes. */
+static void s_reset (int file)
+{
+    int copy = fcntl (file, F_DUPFD_CLOEXEC, 0);
+    if (copy < 0)
+        return;
+    connection_t now;
+    if (s_read (copy, &now) && now.silent) {
+        const struct linger none = {.l_onoff = 1};
+        setsockopt (copy, SOL_SOCKET, SO_LINGER, &none, sizeof none);
+        shutdown (copy, SHUT_RDWR);
+    }
+    close (copy);
+}
+
+void cut_connections_reset (void)
+{
+    char status[1024];
+    folder_load ("/proc/self", "status", status, sizeof status);
+    const char *field = strstr (status, TABLE_FIELD);
+    long files = field ? strtol (field + strlen (TABLE_FIELD), NULL, 10) : FD_SETSIZE;
+    connection_t one, *all = NULL;
+    size_t count = 0;
+    for (int file = 0; file < files; file++)
+        if (s_read (file, &one)) {
+            all = memory_grow (all, count, sizeof *all);
+            all[count++] = one;
+        }
+    for (size_t i = 0; i < count; i++)
+        if (s_is_cut (&all[i], all, count))
+            s_reset (all[i].file);
+    free (all);
+}
