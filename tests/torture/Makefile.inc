@@ -10,6 +10,7 @@ EXTRA_DIST += \
 	%D%/faults.py \
 	%D%/history.py \
 	%D%/libraries.py \
+	%D%/machine_faults.py \
 	%D%/main.py \
 	%D%/one_clock.py \
 	%D%/one_order.py \

@@ -8,6 +8,7 @@ import shutil
 
 import checker
 import disk
+import machine_faults
 import network
 import one_clock
 import one_order
@@ -120,6 +121,8 @@ class Round:
         faults[0].check()
         self.end(faults[0])
         self.late += self.history.now() - began
+
+    machine = peak
 
     def shortage(self, faults, _rng):
         began = self.history.now()
@@ -293,7 +296,7 @@ class Round:
 
 def run(seed, options):
     """For a process of its own that has no thread yet."""
-    why = network.enter() or disk.enter()
+    why = (machine_faults if plan.has_machine_faults(seed) else network).enter() or disk.enter()
     if why is None and shutil.which("nft") is None:
         why = "there is no `nft` (nftables)"
     if why is not None:

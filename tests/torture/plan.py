@@ -8,6 +8,7 @@
     single   a healthy cluster gets one fault, of one node or gateway
     hot      all racers use one key, while a gateway's connections break, or it is restarted or killed; several times
     peak     all are up, but slow, overloaded or paused; or a flash sale
+    machine  the name server fails, or a log is stuck, while connections break
     shortage two of five nodes are dead, or two of three zones cut off, while new visitors arrive
     lull     no fault, until the keys that have expired so far are purged
 
@@ -20,6 +21,7 @@ import dataclasses
 import random
 
 import faults as f
+import machine_faults
 import overload
 import sale
 import visitors
@@ -34,12 +36,13 @@ LAGGING = (f.RegionCut, f.OneWay, f.PeerPort, f.GossipPort, f.Resets, f.Slow, f.
 GRAVE = (f.LostFolder, f.FlippedBits, f.FirstPage, f.Join, f.Leave, f.Remove, f.Replicas)
 SINGLE = (*(fault for fault in PASSING if fault is not f.Split), f.LostFolder, *(f.LostLinks, f.LostReplies, f.Pause) * 3)
 HOT = (*[f.GatewayCut] * 3, f.StopGateway, f.KillGateway)
-FIRST_SEED, SHORT_ROUNDS, SHORT_SECONDS = 792, 5, 60  # these rounds have each fault
+FIRST_SEED, SHORT_ROUNDS, SHORT_SECONDS = 792, 5, 60  # these rounds have most faults
 USUAL_SECONDS = {"storm": 9, "inquiry": 25, "lag": 12, "locks": 25, "single": 9}
 FIRST_SWAP, SWAP_PERIOD = 2, 6  # places in a plan; swaps come on top of its seconds
 LULL_SECONDS, LULL_PERIOD = 100, 4  # So does the lull in the middle of every fourth round of this length or more.
 HOT_PERIOD = 8  # A hot episode follows the first, and then each eighth; it is on top too.
 PEAK_PERIOD = 8  # And so do the peaks. They compare rates, so the seeds of the short form have none.
+MACHINE_PERIOD = 9  # The last round of so many begins with the faults of the machine.
 
 
 @dataclasses.dataclass
@@ -59,6 +62,11 @@ def story_of(seed):
 def has_peaks(seed):
     story = story_of(seed)
     return (seed - FIRST_SEED) % PEAK_PERIOD >= SHORT_ROUNDS and not story.upgrade and len(set(story.regions)) == 1
+
+
+def has_machine_faults(seed):
+    story = story_of(seed)
+    return (seed - FIRST_SEED + 1) % MACHINE_PERIOD == 0 and not story.upgrade and story.shards == 1 and len(set(story.regions)) == 1
 
 
 def _deck(cards, rng):
@@ -113,4 +121,5 @@ def draw(seed, seconds):
         episodes.insert(0, Episode("shortage", [visitors.OneZone if story.zones else visitors.TwoDead], seed))
     if has_lull:
         episodes.insert(len(episodes) // 2, Episode("lull", [], 0))
-    return [Episode("peak", [fault], seed) for fault in overload.ALL if has_peaks(seed)] + episodes
+    episodes[:0] = [Episode("peak", [fault], seed) for fault in overload.ALL if has_peaks(seed)]
+    return [Episode("machine", [fault], seed) for fault in machine_faults.ALL if has_machine_faults(seed)] + episodes
