@@ -99,7 +99,7 @@ dnl Since version 6, its name in pkg-config is msgpack-c.
 PKG_CHECK_EXISTS([msgpack-c], [cartwheel_msgpack=msgpack-c], [cartwheel_msgpack=msgpack])
 cartwheel_library([MSGPACK], [$cartwheel_msgpack >= 3.1], [msgpack-c], [libmsgpack-dev])
 cartwheel_library([XXHASH], [libxxhash >= 0.8], [libxxhash], [libxxhash-dev])
-cartwheel_library([MICROHTTPD], [libmicrohttpd >= 0.9.75], [libmicrohttpd], [libmicrohttpd-dev])
+cartwheel_library([MICROHTTPD], [libmicrohttpd >= 0.9.75 gnutls], [libmicrohttpd with GnuTLS], [libmicrohttpd-dev])
 cartwheel_library([EVENT], [libevent_core >= 2.1.12 libevent_openssl], [libevent], [libevent-dev])
 cartwheel_library([OPENSSL], [openssl >= 1.1.1], [OpenSSL], [libssl-dev])
 cartwheel_library([JANSSON], [jansson >= 2.13], [jansson], [libjansson-dev])

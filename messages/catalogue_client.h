@@ -262,7 +262,9 @@
     F (TEXT, announced, 0, LIMIT_ENDPOINT_BYTES) /* where clients reach it */            \
     F (TEXT, sentinel, 0, LIMIT_ENDPOINT_BYTES)  /* where they reach its Sentinel */     \
     F (U64, instance, 0, INT64_MAX) /* a random number of its process */                 \
-    F (U64, user, 0, INT64_MAX) /* who has reported; the node sets it (permission.h) */
+    F (U64, user, 0, INT64_MAX) /* who has reported; the node sets it (permission.h) */ \
+    F (U64, rejected, 0, UINT64_MAX) /* connections that have met its limit */           \
+    F (U64, certificate_expiry, 0, UINT64_MAX) /* ms since 1970; only with TLS */
 
 #define FIELDS_transfer(F, L, R)                      \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1) \

@@ -217,6 +217,25 @@ groups:
         annotations:
           summary: "The Redis gateway at {{ or $labels.machine $labels.instance }} has refused a command, and a library may hide that; its log says which and why"
 
+      - alert: CartwheelGatewayFull
+        expr: |
+          increase(cartwheel_redis_connections_rejected_total[10m]) > 0
+            or (increase(cartwheel_gateway_connections_rejected_total[10m]) > 0 unless on (gateway, machine) last_over_time(cartwheel_redis_info[10m]))
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The gateway at {{ or $labels.machine $labels.instance }} has reached its limit of connections, and has refused or closed some"
+
+      - alert: CartwheelCertificateExpires
+        expr: |
+          (cartwheel_redis_certificate_expiry_timestamp_seconds
+            or (cartwheel_gateway_certificate_expiry_timestamp_seconds unless on (gateway, machine) last_over_time(cartwheel_redis_info[10m])))
+            - time() < 14 * 86400
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The TLS certificate of the service at {{ or $labels.machine $labels.instance }} has expired, or expires within 14 days"
+
       - alert: CartwheelKeyNearLimit
         expr: increase(cartwheel_near_limit_writes_total[1h]) > 0
         for: 1m

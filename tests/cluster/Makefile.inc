@@ -42,6 +42,7 @@ EXTRA_DIST += \
 	%D%/lib/samples.py \
 	%D%/lib/secure.py \
 	%D%/lib/sequences.py \
+	%D%/lib/services.py \
 	%D%/lib/sharded.py \
 	%D%/lib/sources.py \
 	%D%/lib/subscriber.py \

@@ -65,9 +65,9 @@ class Client(harness.Client):
                    recv_monitor_message(self.watch)["event"] == zmq.EVENT_DISCONNECTED for _ in range(times))
 
 
-def make_pair(folder, *names, hosts=()):
+def make_pair(folder, *names, hosts=(), days=30):
     certificate, key = (os.path.join(folder, name) for name in names)
     subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
                     "-nodes", "-subj", "/CN=test", "-addext", "subjectAltName=IP:" + ",IP:".join(hosts or [address()]),
-                    "-out", certificate, "-keyout", key], check=True, capture_output=True)
+                    "-days", str(days), "-out", certificate, "-keyout", key], check=True, capture_output=True)
     return certificate, key

@@ -39,6 +39,7 @@ class Gateway:
         self.process = start("http", "--listen", self.url[7:], *nodes, *arguments, env=environment(**(env or {})), **process)
         self.said = self.process.stderr.readline().decode()
         self.line = None
+        self.may_say = None  # Later lines of its log must have these bytes.
 
     def __enter__(self):
         assert self.url in self.said, self.said
@@ -49,7 +50,8 @@ class Gateway:
             self.line.close()
         self.process.send_signal(signal.SIGTERM)
         out, rest = self.process.communicate(timeout=SECONDS)
-        assert kind or (self.process.returncode, out, rest) == (DONE, b"", b""), (self.process.returncode, rest)
+        rest = [line for line in rest.splitlines() if not (self.may_say and self.may_say in line)]
+        assert kind or (self.process.returncode, out, rest) == (DONE, b"", []), (self.process.returncode, rest)
 
     def connect(self):
         return http.client.HTTPConnection(address(), self.port, timeout=SECONDS)

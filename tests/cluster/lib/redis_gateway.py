@@ -17,10 +17,11 @@ LOOSE = ("--relaxed", "*", "--allow-flush")
 
 class RedisGateway:
     """Runs until the end of the test, and must then stop cleanly. It may have merged commands only with `merges`.
-    Only with `follows` may it have changed its cluster, as after the restart of a node without a disk."""
+    Only with `follows` may it have changed its cluster, as after the restart of a node without a disk.
+    Only with `fills` may it have reached its limit of connections."""
 
-    def __init__(self, case, nodes, *options, merges=False, follows=False, **process):
-        self.case, self.merges, self.follows = case, merges, follows
+    def __init__(self, case, nodes, *options, merges=False, follows=False, fills=False, **process):
+        self.case, self.merges, self.follows, self.fills = case, merges, follows, fills
         self.address = harness.host_port(harness.free_endpoints(1)[0])
         named = [word for node in nodes for word in ("--node", node.client_endpoint)]
         self.launch = lambda: start("redis", "--listen", "%s:%d" % self.address, "--timeout", "30000", *named, *options, **process)
@@ -34,6 +35,7 @@ class RedisGateway:
         said = self.process.communicate(timeout=SECONDS)[1].decode()
         others = [line for line in said.splitlines() if not line.startswith(("cartwheel: refused ", "cartwheel: the cluster has several regions",
                                                                                  "cartwheel: clients are "))
+                  and not (self.fills and " has reached its limit of " in line)
                   and not (self.merges and " merged, " in line)
                   and not (self.follows and line.endswith("so it follows its given addresses"))]
         self.case.assertEqual((self.process.returncode, others), (DONE, []), said)

@@ -35,7 +35,7 @@ static const option_t s_options[] = {
      .help = "file with the password that clients must send as `Authorization: Bearer PASSWORD` "
              "(default: the password in $CARTWHEEL_HTTP_TOKEN)"},
     LOGIN_TABLE_OPTION,
-    LISTENER_TLS_OPTIONS ("HTTPS"),
+    TLS_PAIR_OPTIONS ("HTTPS"),
     OPTIONS_NO_DISCOVERY,
     MEMBER_FILE_OPTION,
     {0},

@@ -410,6 +410,7 @@ command_exit_t gateway_begin (gateway_t *self, const char *listen, const char *t
     gateway_monitor_describe (&plan.report, options, &self->http.listener);
     self->monitor = (gateway_monitor_t){.cluster = cluster_monitor_new (options, &plan),
                                         .facts = &self->cluster,
+                                        .tls = &self->http.listener.tls,
                                         .logins = self->logins,
                                         .measured_ms = clock_now_ms ()};
     if (!self->monitor.cluster)
@@ -422,15 +423,6 @@ command_exit_t gateway_begin (gateway_t *self, const char *listen, const char *t
                                            .connection_bytes = LIMIT_HTTP_CONNECTION_BYTES,
                                            .idle_s = GATEWAY_IDLE_S};
     return http_server_begin (&self->http, &serving);
-}
-
-/*  Stops accepting connections. Requests in progress continue. */
-static void s_close (gateway_t *self)
-{
-    self->ends = true;
-    int listener = MHD_quiesce_daemon (self->http.daemon);
-    if (listener >= 0)
-        close (listener);
 }
 
 static bool s_has_clients (const gateway_t *self)
@@ -448,6 +440,7 @@ void gateway_serve (gateway_t *self, int signals)
         (struct pollfd){.fd = cluster_monitor_descriptor (self->monitor.cluster), .events = POLLIN};
     uint64_t until_ms = UINT64_MAX;
     while (!self->ends || self->asleep || (s_has_clients (self) && clock_now_ms () < until_ms)) {
+        self->counts.rejected = self->http.rejected;
         gateway_monitor_measure (&self->monitor, self->counts, &self->latencies);
         gateway_monitor_tend (&self->monitor, self->checks.until_ms > 0, self->exchanges > 0);
         size_t count = STORE + gateway_poll (self, items + STORE);
@@ -468,7 +461,8 @@ void gateway_serve (gateway_t *self, int signals)
             continue;
         until_ms = self->ends ? 0 : clock_now_ms () + GATEWAY_FINISH_MS;
         if (!self->ends)
-            s_close (self);
+            http_server_quiesce (&self->http);
+        self->ends = true;
     }
 }
 

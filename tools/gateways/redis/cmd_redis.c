@@ -60,7 +60,7 @@ static const option_t s_options[] = {
      .filled = true},
     {"--sentinel-announce", "HOST:PORT",
      .help = "address at which clients reach this gateway (default: that of --listen)"},
-    LISTENER_TLS_OPTIONS ("TLS"),
+    TLS_PAIR_OPTIONS ("TLS"),
     OPTIONS_NO_DISCOVERY,
     MEMBER_FILE_OPTION,
     {0},

@@ -29,7 +29,6 @@
 #define TURN_MS_BYTES 16u   /* So many bytes of input prolong a turn by 1 ms. */
 #define PIPELINE_BYTES 512u /* So much input behind an open command makes a pipeline too. */
 #define STANDSTILL_MIN_MS (2 * CONNECTION_TICK_MS)
-#define KEEPALIVE_S 300
 #define LINGER_S 5
 
 typedef struct connection {
@@ -382,7 +381,7 @@ static void s_on_event (struct bufferevent *socket, short what, void *argument)
 static struct bufferevent *s_wrap (const connections_t *self, int socket)
 {
     setsockopt (socket, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof (int));
-    setsockopt (socket, IPPROTO_TCP, TCP_KEEPIDLE, &(int){KEEPALIVE_S}, sizeof (int));
+    listener_keep_alive (socket);
     if (!self->tls)
         return bufferevent_socket_new (self->base, socket, BEV_OPT_CLOSE_ON_FREE);
     return bufferevent_openssl_socket_new (self->base, socket, SSL_new (self->tls),

@@ -39,6 +39,7 @@ typedef struct {
     bool no_merge;         /* A command fails in place of its second try (ordering.h). */
     unsigned max_wait_ms;  /* --max-wait, or 0 */
     unsigned port;
+    const struct tls_pair *tls;
     const struct sentinel *sentinel; /* with --sentinel; else NULL */
     gateway_status_t identity;       /* as the nodes list this gateway; owned */
     struct sentinel_group *group;    /* with --sentinel-group; else NULL */

@@ -192,6 +192,10 @@ static void s_write_metrics (const service_t *service, buffer_t *text)
     for (size_t i = 0; i < service->refusals.count; i++)
         buffer_print (text, "%s{command=\"%s\"} %" PRIu64 "\n", name, refused[i].name,
                       refused[i].count);
+    name = "cartwheel_redis_certificate_expiry_timestamp_seconds";
+    buffer_print (text, "# HELP %s When its certificate expires.\n# TYPE %s gauge\n", name, name);
+    if (service->tls->enabled)
+        buffer_print (text, "%s %" PRIu64 "\n", name, service->tls->expiry_ms / 1000);
 }
 
 /*  Returns the status code. */

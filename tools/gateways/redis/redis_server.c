@@ -1,8 +1,10 @@
 /*  redis_server.c - see redis_server.h. */
 #include "redis_server.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <event2/listener.h>
+#include <openssl/pem.h>
 #include <unistd.h>
 
 #include "connection.h"
@@ -21,7 +23,6 @@
 #define END_LOOK_MS 50   /* between two ticks while the gateway stops */
 #define FACTS_MS 500     /* the wait for the monitor's first round */
 #define FINISH_MS 10000u /* for slow clients at shutdown */
-#define BACKLOG_COUNT 4096
 
 /*  An item of the multiplexer's poll, as libevent knows it. */
 typedef struct {
@@ -34,12 +35,14 @@ enum { ON_SIGNAL, ON_WORKERS, ON_MONITOR, ON_TICK, ON_DUE, ON_METRICS, EVENTS_CO
 
 enum { PORT_DATA, PORT_SENTINEL, PORTS_COUNT };
 
+#define ACCEPTORS_COUNT ((size_t) PORTS_COUNT * LISTENER_SOCKETS_COUNT)
+
 typedef struct {
     service_t service;
     connections_t connections;
     listener_t listener;
     sentinel_t sentinel;
-    struct evconnlistener *acceptors[PORTS_COUNT];
+    struct evconnlistener *acceptors[ACCEPTORS_COUNT]; /* by port, then by socket; NULL: none */
     http_server_t metrics;
     gateway_monitor_t monitor;
     multiplexer_t *multiplexer;
@@ -59,23 +62,32 @@ static void s_on_accept (struct evconnlistener *acceptor, int socket, struct soc
 {
     (void) address, (void) size;
     redis_server_t *self = argument;
-    bool asks_sentinel = acceptor == self->acceptors[PORT_SENTINEL];
+    bool asks_sentinel = false;
+    for (size_t i = (size_t) PORT_SENTINEL * LISTENER_SOCKETS_COUNT; i < ACCEPTORS_COUNT; i++)
+        asks_sentinel |= acceptor == self->acceptors[i];
+    uint64_t rejected = self->service.figures.rejected;
     if (asks_sentinel && self->away)
         close (socket);
     else
         connections_accept (&self->connections, socket, asks_sentinel);
+    if (self->service.figures.rejected > rejected)
+        listener_log_full (&self->listener, self->connections.most);
 }
 
 /*  Without a free descriptor the listener stays readable, so it rests until the next tick. */
 static void s_on_accept_error (struct evconnlistener *acceptor, void *argument)
 {
-    (void) argument;
+    redis_server_t *self = argument;
+    if (errno == EMFILE || errno == ENFILE) {
+        self->service.figures.rejected++;
+        listener_log_full (&self->listener, self->service.figures.connections);
+    }
     evconnlistener_disable (acceptor);
 }
 
 static void s_stop_accepting (redis_server_t *self)
 {
-    for (size_t i = 0; i < PORTS_COUNT; i++) {
+    for (size_t i = 0; i < ACCEPTORS_COUNT; i++) {
         if (self->acceptors[i])
             evconnlistener_free (self->acceptors[i]);
         self->acceptors[i] = NULL;
@@ -197,6 +209,7 @@ static void s_on_tick (int descriptor, short what, void *argument)
     const gateway_counts_t counts = {.requests = figures->commands,
                                      .errors = figures->unavailable + figures->unknown +
                                                figures->overloaded + figures->refused,
+                                     .rejected = figures->rejected,
                                      .overloaded = figures->overloaded,
                                      .refused = figures->refused,
                                      .merged = figures->merged};
@@ -204,8 +217,11 @@ static void s_on_tick (int descriptor, short what, void *argument)
     s_tend_monitor (self);
     if (self->metrics.daemon)
         http_server_run (&self->metrics);
-    for (size_t i = 0; i < PORTS_COUNT && self->acceptors[i]; i++)
-        evconnlistener_enable (self->acceptors[i]);
+    listener_tend (&self->listener);
+    listener_tend (&self->sentinel.listener);
+    for (size_t i = 0; i < ACCEPTORS_COUNT; i++)
+        if (self->acceptors[i])
+            evconnlistener_enable (self->acceptors[i]);
     s_step_down (self);
     uint64_t ends_ms = self->service.ends_ms;
     if (ends_ms > 0 && clock_now_ms () >= ends_ms + FINISH_MS)
@@ -298,47 +314,51 @@ static void s_serve (redis_server_t *self, int signals)
 
 /* ---- start and stop ---- */
 
-static command_exit_t s_begin_tls (redis_server_t *self, const options_t *options)
+/*  Each open connection holds a reference to the context with which it began. */
+static bool s_install (void *argument, const tls_files_t *files)
 {
-    command_exit_t result = listener_read_tls (&self->listener, options);
-    if (result != COMMAND_DONE || !self->listener.certificate)
-        return result;
-    SSL_CTX *tls = self->connections.tls = SSL_CTX_new (TLS_server_method ());
-    if (!tls)
-        return listener_fail_tls ();
+    connections_t *connections = argument;
+    SSL_CTX *tls = SSL_CTX_new (TLS_server_method ());
+    BIO *pem = BIO_new_mem_buf (files->key.data, (int) files->key.size);
+    /* Without the empty password, OpenSSL would ask on the terminal. */
+    EVP_PKEY *key = PEM_read_bio_PrivateKey (pem, NULL, NULL, "");
+    bool good = tls && key && SSL_CTX_use_certificate (tls, sk_X509_value (files->chain, 0)) &&
+                SSL_CTX_use_PrivateKey (tls, key) && SSL_CTX_check_private_key (tls);
+    for (int i = 1; good && i < sk_X509_num (files->chain); i++)
+        good = SSL_CTX_add1_chain_cert (tls, sk_X509_value (files->chain, i));
+    EVP_PKEY_free (key);
+    BIO_free (pem);
+    SSL_CTX_free (good ? connections->tls : tls);
+    if (!good)
+        return false;
     SSL_CTX_set_min_proto_version (tls, TLS1_2_VERSION);
     SSL_CTX_set_options (tls, SSL_OP_NO_RENEGOTIATION);
-    SSL_CTX_set_default_passwd_cb_userdata (tls, ""); /* or OpenSSL asks on the terminal */
-    if (!SSL_CTX_use_certificate_chain_file (tls, options_text (options, "--tls-certificate")) ||
-        !SSL_CTX_use_PrivateKey_file (tls, options_text (options, "--tls-key"), SSL_FILETYPE_PEM) ||
-        !SSL_CTX_check_private_key (tls))
-        return listener_fail_tls ();
-    return COMMAND_DONE;
+    connections->tls = tls;
+    return true;
 }
 
-/*  On failure, returns NULL and sets errno. */
-static struct evconnlistener *s_new_acceptor (redis_server_t *self, const listener_t *listener)
+static command_exit_t s_open_port (redis_server_t *self, size_t port, listener_t *listener)
 {
-    const unsigned flags = LEV_OPT_CLOSE_ON_FREE | LEV_OPT_CLOSE_ON_EXEC | LEV_OPT_REUSEABLE;
-    struct event_base *base = self->connections.base;
-    struct evconnlistener *acceptor =
-        listener->inherited
-            ? evconnlistener_new (base, s_on_accept, self, flags, 0, LISTENER_INHERITED_SOCKET)
-            : evconnlistener_new_bind (base, s_on_accept, self, flags, BACKLOG_COUNT,
-                                       (const struct sockaddr *) &listener->address,
-                                       sizeof listener->address);
-    if (acceptor)
-        evconnlistener_set_error_cb (acceptor, s_on_accept_error);
-    return acceptor;
+    struct evconnlistener **acceptors = self->acceptors + port * LISTENER_SOCKETS_COUNT;
+    int sockets[LISTENER_SOCKETS_COUNT];
+    command_exit_t result = listener_open (listener, true, sockets);
+    for (size_t i = 0; i < LISTENER_SOCKETS_COUNT && sockets[i] >= 0; i++) {
+        acceptors[i] =
+            evconnlistener_new (self->connections.base, s_on_accept, self,
+                                LEV_OPT_CLOSE_ON_FREE | LEV_OPT_CLOSE_ON_EXEC, 0, sockets[i]);
+        assert (acceptors[i]);
+        evconnlistener_set_error_cb (acceptors[i], s_on_accept_error);
+    }
+    return result;
 }
 
 static command_exit_t s_listen (redis_server_t *self, const options_t *options)
 {
     listener_t *listener = &self->listener;
-    command_exit_t result =
-        listener_resolve_main (listener, options_text (options, "--listen"), "127.0.0.1:6379");
+    command_exit_t result = listener_resolve_main (listener, options_text (options, "--listen"),
+                                                   "127.0.0.1:6379", options);
     if (result == COMMAND_DONE)
-        result = s_begin_tls (self, options);
+        result = tls_pair_open (&listener->tls, options, s_install, &self->connections);
     if (result == COMMAND_DONE)
         result = sentinel_begin (&self->sentinel, options, listener);
     if (result != COMMAND_DONE)
@@ -351,18 +371,17 @@ static command_exit_t s_listen (redis_server_t *self, const options_t *options)
         command_say ("--user requires a password; for the tokens of `cartwheel user`, use --users");
         return COMMAND_USAGE;
     }
+    self->service.tls = &listener->tls;
     self->service.port = listener->endpoint.port;
     self->connections.most = listener_make_room (LIMIT_REDIS_CONNECTIONS_COUNT);
     self->connections.base = event_base_new ();
     self->service.sentinel = options_given (options, "--sentinel") ? &self->sentinel : NULL;
-    const listener_t *ports[] = {listener,
-                                 self->service.sentinel ? &self->sentinel.listener : NULL};
-    for (size_t i = 0; i < PORTS_COUNT && ports[i]; i++)
-        if (!(self->acceptors[i] = s_new_acceptor (self, ports[i])))
-            return listener_fail (ports[i], errno);
-    return options_given (options, "--metrics")
-               ? redis_report_serve (&self->service, &self->metrics)
-               : COMMAND_DONE;
+    result = s_open_port (self, PORT_DATA, listener);
+    if (result == COMMAND_DONE && self->service.sentinel)
+        result = s_open_port (self, PORT_SENTINEL, &self->sentinel.listener);
+    if (result == COMMAND_DONE && options_given (options, "--metrics"))
+        result = redis_report_serve (&self->service, &self->metrics);
+    return result;
 }
 
 /*  On failure, prints the error and returns false. */
@@ -383,6 +402,7 @@ static bool s_begin_monitor (redis_server_t *self, const options_t *options)
     GIVE (gateway_status, &plan.report, patterns, key_patterns_hash (options));
     self->monitor = (gateway_monitor_t){.cluster = cluster_monitor_new (options, &plan),
                                         .facts = &service->cluster,
+                                        .tls = service->tls,
                                         .logins = service->logins,
                                         .measured_ms = service->began_ms};
     return self->monitor.cluster != NULL;
@@ -451,7 +471,6 @@ static void s_end (redis_server_t *self)
     free (self->service.key_count);
     script_cache_clear (&self->service.scripts);
     slow_log_clear (&self->service.slow_log);
-    listener_clear (&self->listener);
     free (self->service.password);
 }
 

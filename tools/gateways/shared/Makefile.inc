@@ -11,4 +11,5 @@ libtools_a_SOURCES += \
 	%D%/multiplexer.c %D%/multiplexer.h \
 	%D%/queue_entry.h \
 	%D%/reply_sizes.c %D%/reply_sizes.h \
+	%D%/tls_pair.c %D%/tls_pair.h \
 	%D%/workers.c %D%/workers.h

@@ -48,7 +48,7 @@ void gateway_monitor_describe (gateway_status_t *report, const options_t *option
                                const listener_t *listener)
 {
     char *address = print_format ("%s%s://%s", options->command->name,
-                                  listener->certificate ? "s" : "", listener->text);
+                                  listener->tls.enabled ? "s" : "", listener->text);
     char *list = s_list_options (options);
     member_file_introduce (options, address, report);
     GIVE (gateway_status, report, options, member_file_fit (list, LIMIT_GATEWAY_OPTIONS_BYTES));
@@ -70,6 +70,9 @@ void gateway_monitor_measure (gateway_monitor_t *self, gateway_counts_t counts,
     GIVE (gateway_status, report, error_rate, (double) (counts.errors - report->errors) / seconds);
     GIVE (gateway_status, report, requests, counts.requests);
     GIVE (gateway_status, report, errors, counts.errors);
+    GIVE (gateway_status, report, rejected, counts.rejected);
+    if (self->tls->enabled)
+        GIVE (gateway_status, report, certificate_expiry, self->tls->expiry_ms);
     GIVE (gateway_status, report, p99, histogram_percentile (latencies, 99));
     histogram_clear (latencies);
     if (HAS (gateway_status, report, patterns)) {

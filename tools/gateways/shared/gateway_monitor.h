@@ -12,20 +12,21 @@
 #include "login_table.h"
 #include "tools/cli/cluster_monitor.h"
 
-/*  Set the first four, and zero the rest. */
+/*  Set the first five, and zero the rest. */
 typedef struct {
     cluster_monitor_t *cluster;
     const cluster_facts_t *facts; /* the last that the gateway has taken */
-    login_table_t *logins;        /* NULL: none */
-    uint64_t measured_ms;         /* at first, the gateway's start */
-    uint64_t attempts;            /* for login_table_in_use */
+    const tls_pair_t *tls;
+    login_table_t *logins; /* NULL: none */
+    uint64_t measured_ms;  /* at first, the gateway's start */
+    uint64_t attempts;     /* for login_table_in_use */
     uint64_t lent_until_ms;
     size_t slot; /* of the last login that has lent its token */
 } gateway_monitor_t;
 
 /*  Since the gateway's start. Only a Redis gateway has the last three. */
 typedef struct {
-    uint64_t requests, errors, overloaded, refused, merged;
+    uint64_t requests, errors, rejected, overloaded, refused, merged;
 } gateway_counts_t;
 
 /*  Fills in what does not change while the gateway runs. The caller clears the report. */

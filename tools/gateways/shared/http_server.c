@@ -2,6 +2,7 @@
 #include "http_server.h"
 
 #include <errno.h>
+#include <gnutls/gnutls.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <poll.h>
@@ -10,7 +11,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/epoll.h>
 #include <sys/param.h>
+#include <unistd.h>
 
 #include "client/clock.h"
 #include "messages/memory.h"
@@ -25,7 +28,7 @@
 bool http_server_is_own_host (const http_server_t *self, const char *host)
 {
     endpoint_t endpoint;
-    if (!host || self->listener.certificate)
+    if (!host || self->listener.tls.enabled)
         return true;
     if (strlen (host) > LIMIT_NAME_BYTES)
         return false;
@@ -70,18 +73,69 @@ bool http_server_has_password (struct MHD_Connection *connection, const char *pa
     return strlen (given) == strlen (password) && !sodium_memcmp (given, password, strlen (given));
 }
 
+/* ---- TLS ---- */
+
+/*  libmicrohttpd cannot change its certificate. So each connection gets the current credentials
+ *  before its handshake, and holds them until it ends. */
+typedef struct http_credentials {
+    gnutls_certificate_credentials_t pair;
+    size_t holders;
+} credentials_t;
+
+static void s_release (credentials_t *credentials)
+{
+    if (!credentials || --credentials->holders > 0)
+        return;
+    gnutls_certificate_free_credentials (credentials->pair);
+    free (credentials);
+}
+
+static bool s_install (void *argument, const tls_files_t *files)
+{
+    http_server_t *self = argument;
+    const gnutls_datum_t certificate = {files->certificate.data,
+                                        (unsigned) files->certificate.size};
+    const gnutls_datum_t key = {files->key.data, (unsigned) files->key.size};
+    gnutls_certificate_credentials_t pair;
+    if (gnutls_certificate_allocate_credentials (&pair) < 0)
+        return false;
+    if (gnutls_certificate_set_x509_key_mem (pair, &certificate, &key, GNUTLS_X509_FMT_PEM) < 0) {
+        gnutls_certificate_free_credentials (pair);
+        return false;
+    }
+    s_release (self->credentials);
+    self->credentials = memory_new (1, sizeof *self->credentials);
+    *self->credentials = (credentials_t){pair, 1};
+    return true;
+}
+
+static credentials_t *s_hold (credentials_t *credentials, struct MHD_Connection *connection)
+{
+    gnutls_credentials_set (
+        MHD_get_connection_info (connection, MHD_CONNECTION_INFO_GNUTLS_SESSION)->tls_session,
+        GNUTLS_CRD_CERTIFICATE, credentials->pair);
+    credentials->holders++;
+    return credentials;
+}
+
+/*  libmicrohttpd starts only with a certificate or this callback, which s_hold always replaces. */
+static int s_no_certificate (void)
+{
+    return -1;
+}
+
 /* ---- the address ---- */
 
 const char *http_server_scheme (const http_server_t *self)
 {
-    return self->listener.certificate ? "https" : "http";
+    return self->listener.tls.enabled ? "https" : "http";
 }
 
 command_exit_t http_server_resolve (http_server_t *self, const char *listen, const char *example,
                                     const options_t *options)
 {
     *self = (http_server_t){0};
-    command_exit_t result = listener_resolve_main (&self->listener, listen, example);
+    command_exit_t result = listener_resolve_main (&self->listener, listen, example, options);
     if (result != COMMAND_DONE)
         return result;
     if (options_given (options, "--tls-key") &&
@@ -89,7 +143,7 @@ command_exit_t http_server_resolve (http_server_t *self, const char *listen, con
         command_say ("this system's libmicrohttpd has no TLS; use a proxy such as nginx");
         return COMMAND_REFUSED;
     }
-    return listener_read_tls (&self->listener, options);
+    return tls_pair_open (&self->listener.tls, options, s_install, self);
 }
 
 /* ---- room for new connections ---- */
@@ -99,6 +153,7 @@ typedef struct {
     uint64_t since_ms;
     uint64_t served_ms; /* of http_server_note_served */
     int socket;
+    credentials_t *credentials; /* NULL: no TLS */
 } guest_t;
 
 static void s_move (guest_t *guest, connection_queue_t *list)
@@ -117,6 +172,11 @@ static size_t s_count_admitted (const http_server_t *self)
     return self->busy.count + self->idle.count;
 }
 
+static size_t s_count_all (const http_server_t *self)
+{
+    return s_count_admitted (self) + self->strangers.count + self->closing.count;
+}
+
 static void s_on_connection (void *argument, struct MHD_Connection *connection, void **context,
                              enum MHD_ConnectionNotificationCode what)
 {
@@ -126,11 +186,17 @@ static void s_on_connection (void *argument, struct MHD_Connection *connection, 
         guest->queue_entry.connection = guest;
         guest->socket =
             MHD_get_connection_info (connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
+        guest->credentials = self->credentials ? s_hold (self->credentials, connection) : NULL;
+        listener_keep_alive (guest->socket);
         s_move (guest, &self->strangers);
+        if (s_count_admitted (self) + self->strangers.count > self->options.connections) {
+            self->rejected++;
+            listener_log_full (&self->listener, self->options.connections);
+        }
         return;
     }
-    self->freed |= s_count_admitted (self) + self->strangers.count + self->closing.count >
-                   self->options.connections;
+    self->freed |= s_count_all (self) > self->options.connections;
+    s_release (((guest_t *) *context)->credentials);
     s_move (*context, NULL);
     free (*context);
     *context = NULL;
@@ -208,12 +274,35 @@ bool http_server_has_lost (int socket)
 
 /* ---- the loop ---- */
 
+/*  The socket is polled for edges, so that a full server does not spin. */
+static void s_accept_ipv6 (http_server_t *self)
+{
+    struct epoll_event events[2];
+    for (int i = epoll_wait (self->ipv6.poller, events, 2, 0); i-- > 0;)
+        self->ipv6.pending |= events[i].data.fd == self->ipv6.socket;
+    while (self->ipv6.pending &&
+           s_count_all (self) < self->options.connections + HTTP_SERVER_SPARE_COUNT) {
+        struct sockaddr_in6 address;
+        socklen_t size = sizeof address;
+        int socket = accept4 (self->ipv6.socket, (struct sockaddr *) &address, &size,
+                              SOCK_NONBLOCK | SOCK_CLOEXEC);
+        if (socket < 0) {
+            self->ipv6.pending = errno != EAGAIN;
+            return;
+        }
+        MHD_add_connection (self->daemon, socket, (struct sockaddr *) &address, size);
+    }
+}
+
 void http_server_run (http_server_t *self)
 {
+    listener_tend (&self->listener);
     self->freed = false;
     MHD_run (self->daemon);
     if (self->freed) /* After being full, libmicrohttpd accepts again only in its next run. */
         MHD_run (self->daemon);
+    if (self->ipv6.open && self->ipv6.socket >= 0)
+        s_accept_ipv6 (self);
     s_make_room (self, &self->strangers, s_count_admitted (self));
     s_make_room (self, &self->idle, self->busy.count);
 }
@@ -226,61 +315,82 @@ static size_t s_keep (void *argument, struct MHD_Connection *connection, char *t
     return strlen (text);
 }
 
-static struct MHD_Daemon *s_start (http_server_t *self, const http_server_options_t *options,
-                                   unsigned flags)
+static struct MHD_Daemon *s_start (http_server_t *self, int socket)
 {
-    /* Without a certificate, the list ends at once. */
-    struct MHD_OptionItem tls[] = {
-        {self->listener.certificate ? MHD_OPTION_HTTPS_MEM_CERT : MHD_OPTION_END, 0,
-         self->listener.certificate},
-        {MHD_OPTION_HTTPS_MEM_KEY, 0, self->listener.key},
-        {MHD_OPTION_HTTPS_PRIORITIES, 0, (void *) HTTP_SERVER_PRIORITIES},
-        {MHD_OPTION_END, 0, NULL}};
-    bool inherits = self->listener.inherited && !(flags & MHD_USE_NO_LISTEN_SOCKET);
-    struct MHD_OptionItem place[] = {{MHD_OPTION_SOCK_ADDR, 0, &self->listener.address},
-                                     {MHD_OPTION_END, 0, NULL}};
-    if (inherits)
-        *place = (struct MHD_OptionItem){MHD_OPTION_LISTEN_SOCKET, LISTENER_INHERITED_SOCKET, NULL};
-    flags |= MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME;
-    if (self->listener.certificate)
-        flags |= MHD_USE_TLS;
-    if (self->listener.address.ss_family == AF_INET6)
-        flags |= MHD_USE_IPv6;
+    const http_server_options_t *options = &self->options;
+    bool tls = self->listener.tls.enabled;
     return MHD_start_daemon (
-        flags, self->listener.endpoint.port, NULL, NULL, options->handle, options->argument,
-        MHD_OPTION_ARRAY, place, MHD_OPTION_NOTIFY_COMPLETED, s_on_completed, self,
-        MHD_OPTION_NOTIFY_CONNECTION, s_on_connection, self, MHD_OPTION_CONNECTION_LIMIT,
+        MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | (tls ? MHD_USE_TLS : 0), 0, NULL, NULL,
+        options->handle, options->argument, MHD_OPTION_LISTEN_SOCKET, socket,
+        MHD_OPTION_NOTIFY_COMPLETED, s_on_completed, self, MHD_OPTION_NOTIFY_CONNECTION,
+        s_on_connection, self, MHD_OPTION_CONNECTION_LIMIT,
         options->connections + HTTP_SERVER_SPARE_COUNT, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
         options->connection_bytes, MHD_OPTION_CONNECTION_TIMEOUT, options->idle_s,
-        MHD_OPTION_UNESCAPE_CALLBACK, s_keep, NULL, MHD_OPTION_ARRAY, tls, MHD_OPTION_END);
+        MHD_OPTION_UNESCAPE_CALLBACK, s_keep, NULL,
+        /* Without TLS, the list ends here. */
+        tls ? MHD_OPTION_HTTPS_PRIORITIES : MHD_OPTION_END, HTTP_SERVER_PRIORITIES,
+        MHD_OPTION_HTTPS_CERT_CALLBACK, s_no_certificate, MHD_OPTION_END);
+}
+
+/*  Consumes the socket. On failure, returns false and sets errno. */
+static bool s_watch_ipv6 (http_server_t *self, int socket)
+{
+    int library = http_server_descriptor (self), poller = epoll_create1 (EPOLL_CLOEXEC);
+    self->ipv6.open = true;
+    self->ipv6.socket = socket;
+    self->ipv6.poller = poller;
+    return poller >= 0 &&
+           !epoll_ctl (poller, EPOLL_CTL_ADD, library,
+                       &(struct epoll_event){EPOLLIN, {.fd = library}}) &&
+           !epoll_ctl (poller, EPOLL_CTL_ADD, socket,
+                       &(struct epoll_event){EPOLLIN | EPOLLET, {.fd = socket}});
 }
 
 command_exit_t http_server_begin (http_server_t *self, const http_server_options_t *options)
 {
-    errno = 0;
+    int sockets[LISTENER_SOCKETS_COUNT];
+    command_exit_t result = listener_open (&self->listener, false, sockets);
+    if (result != COMMAND_DONE)
+        return result;
     self->options = *options;
-    self->daemon = s_start (self, options, 0);
-    if (self->daemon)
+    self->daemon = s_start (self, sockets[LISTENER_MAIN]);
+    int ipv6 = sockets[LISTENER_IPV6_LOOPBACK];
+    if (self->daemon && (ipv6 < 0 || s_watch_ipv6 (self, ipv6)))
         return COMMAND_DONE;
-    int error = errno;
-    /* The library gives no reason. If it also fails without a socket, the files are at fault. */
-    self->daemon =
-        self->listener.certificate ? s_start (self, options, MHD_USE_NO_LISTEN_SOCKET) : NULL;
-    if (self->listener.certificate && !self->daemon)
-        return listener_fail_tls ();
-    return listener_fail (&self->listener, error);
+    command_say ("cannot serve HTTP on %s: %s", self->listener.text, strerror (errno));
+    return COMMAND_REFUSED;
+}
+
+static void s_close_ipv6 (http_server_t *self)
+{
+    if (self->ipv6.open && self->ipv6.socket >= 0)
+        close (self->ipv6.socket);
+    self->ipv6.socket = -1;
+}
+
+void http_server_quiesce (http_server_t *self)
+{
+    int socket = MHD_quiesce_daemon (self->daemon);
+    if (socket >= 0)
+        close (socket);
+    s_close_ipv6 (self);
 }
 
 void http_server_end (http_server_t *self)
 {
     if (self->daemon)
         MHD_stop_daemon (self->daemon);
-    listener_clear (&self->listener);
+    s_close_ipv6 (self);
+    if (self->ipv6.open)
+        close (self->ipv6.poller);
+    s_release (self->credentials);
     *self = (http_server_t){0};
 }
 
 int http_server_descriptor (const http_server_t *self)
 {
+    if (self->ipv6.open)
+        return self->ipv6.poller;
     return MHD_get_daemon_info (self->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd;
 }
 
@@ -291,7 +401,7 @@ long http_server_timeout_ms (http_server_t *self, long most_ms)
     MHD_UNSIGNED_LONG_LONG wait_ms;
     if (MHD_get_timeout (self->daemon, &wait_ms) != MHD_YES || (long) wait_ms >= most_ms)
         return most_ms;
-    self->hurried = self->listener.certificate && wait_ms == 0 ? self->hurried + 1 : 0;
+    self->hurried = self->listener.tls.enabled && wait_ms == 0 ? self->hurried + 1 : 0;
     if (self->hurried < HTTP_SERVER_HURRIED_COUNT)
         return (long) wait_ms;
     self->hurried = 0;

@@ -29,7 +29,16 @@ typedef struct {
 typedef struct {
     struct MHD_Daemon *daemon; /* NULL: it does not run */
     listener_t listener;
-    unsigned hurried; /* polls in a row without a wait */
+    struct http_credentials *credentials; /* for new connections; NULL: no TLS */
+    /* libmicrohttpd takes only one listening socket, so this module accepts on ::1. */
+    struct {
+        bool open;
+        int socket;
+        int poller;   /* an epoll of that socket and of the library's descriptor */
+        bool pending; /* Connections may wait in the socket. */
+    } ipv6;
+    uint64_t rejected; /* connections that have met the limit */
+    unsigned hurried;  /* polls in a row without a wait */
     http_server_options_t options;
     connection_queue_t strangers; /* connections on which no request has passed the access checks */
     connection_queue_t busy, idle; /* the others, during a request and between requests */
@@ -44,6 +53,8 @@ command_exit_t http_server_resolve (http_server_t *self, const char *listen, con
 /*  Starts listening; returns like http_server_resolve. `handle` gets paths and parameters
  *  undecoded. */
 command_exit_t http_server_begin (http_server_t *self, const http_server_options_t *options);
+/*  Accepts no more connections. Requests in progress continue. */
+void http_server_quiesce (http_server_t *self);
 void http_server_end (http_server_t *self);
 
 /*  "http" or "https". */
@@ -52,7 +63,7 @@ const char *http_server_scheme (const http_server_t *self);
 /*  The descriptor to poll for input, and the poll's time-out, at most `most_ms`. */
 int http_server_descriptor (const http_server_t *self);
 long http_server_timeout_ms (http_server_t *self, long most_ms);
-/*  Serves the connections, after that poll. */
+/*  Serves the connections, after that poll. Call it once a second or more often. */
 void http_server_run (http_server_t *self);
 /*  Notes that the connection's request has passed the access checks. */
 void http_server_admit (http_server_t *self, struct MHD_Connection *connection);

@@ -5,61 +5,25 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <netdb.h>
+#include <netinet/tcp.h>
 #include <stdlib.h>
+#include <strings.h>
 #include <sys/param.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "messages/memory.h"
+#include "client/clock.h"
 #include "tools/common/print.h"
-#include "messages/text_file.h"
 
-#define PEM_BYTES (64u * 1024)
+#define INHERITED_SOCKET 3
+#define BACKLOG_COUNT 4096
 #define SPARE_FILES 300u /* descriptors for everything but the connections of clients */
+#define FULL_LOG_MS 60000u
 
-/* ---- TLS ---- */
-
-/*  Reads the file of an option. On failure, prints the error and returns NULL. */
-static char *s_read_pem (const options_t *options, const char *option)
-{
-    const char *path = options_text (options, option);
-    bytes_t pem;
-    int error = text_file_read (path, PEM_BYTES, &pem);
-    char *text = pem.size > 0 ? memory_text (pem.data, pem.size) : NULL;
-    const char *why = error == EFBIG ? "it is too large" : error ? strerror (error) : "it is empty";
-    if (!text)
-        command_say ("%s %s cannot be read: %s", option, path, why);
-    bytes_clear (&pem);
-    return text;
-}
-
-command_exit_t listener_read_tls (listener_t *self, const options_t *options)
-{
-    bool wanted = options_given (options, "--tls-certificate");
-    if (wanted != (options_given (options, "--tls-key") > 0)) {
-        command_say ("--tls-certificate and --tls-key must be given together");
-        return COMMAND_USAGE;
-    }
-    if (!wanted)
-        return COMMAND_DONE;
-    self->certificate = s_read_pem (options, "--tls-certificate");
-    self->key = self->certificate ? s_read_pem (options, "--tls-key") : NULL;
-    return self->key ? COMMAND_DONE : COMMAND_USAGE;
-}
-
-command_exit_t listener_fail_tls (void)
-{
-    command_say ("--tls-certificate and --tls-key are not a certificate and its key; both must "
-                 "be PEM files, and the key must have no password");
-    return COMMAND_USAGE;
-}
-
-void listener_clear (listener_t *self)
-{
-    free (self->certificate);
-    free (self->key);
-    *self = (listener_t){0};
-}
+/*  Some firewalls forget an idle connection after four minutes. A dead one ends after three. */
+#define KEEPALIVE_IDLE_S 60
+#define KEEPALIVE_INTERVAL_S 15
+#define KEEPALIVE_PROBES_COUNT 8
 
 /* ---- the address ---- */
 
@@ -89,7 +53,9 @@ command_exit_t listener_resolve (listener_t *self, const char *option, const cha
     struct addrinfo *found = NULL;
     char port[8];
     snprintf (port, sizeof port, "%u", self->endpoint.port);
-    int rc = getaddrinfo (self->endpoint.host, port, &hints, &found);
+    self->both_loopbacks = !strcasecmp (self->endpoint.host, "localhost");
+    int rc = getaddrinfo (self->both_loopbacks ? "127.0.0.1" : self->endpoint.host, port, &hints,
+                          &found);
     if (rc) {
         command_say ("%s %s: %s", option, self->endpoint.host, gai_strerror (rc));
         return COMMAND_REFUSED;
@@ -118,14 +84,14 @@ uint16_t listener_write_host (const struct sockaddr_storage *address, char host[
 static int s_inherited_option (int name)
 {
     int value = 0;
-    getsockopt (LISTENER_INHERITED_SOCKET, SOL_SOCKET, name, &value, &(socklen_t){sizeof value});
+    getsockopt (INHERITED_SOCKET, SOL_SOCKET, name, &value, &(socklen_t){sizeof value});
     return value;
 }
 
 /*  A host's name in --listen stays in `endpoint`, because clients may call the server by it. */
 static command_exit_t s_inherit (listener_t *self)
 {
-    const int socket = LISTENER_INHERITED_SOCKET;
+    const int socket = INHERITED_SOCKET;
     if (s_inherited_option (SO_PROTOCOL) != IPPROTO_TCP || !s_inherited_option (SO_ACCEPTCONN) ||
         getsockname (socket, (struct sockaddr *) &self->address,
                      &(socklen_t){sizeof self->address})) {
@@ -143,13 +109,16 @@ static command_exit_t s_inherit (listener_t *self)
     snprintf (self->text, sizeof self->text, "%s", text + strlen ("tcp://"));
     self->local = s_local (&self->address);
     self->inherited = true;
+    self->both_loopbacks = self->both_loopbacks && !strcmp (host, "127.0.0.1");
     return COMMAND_DONE;
 }
 
-command_exit_t listener_resolve_main (listener_t *self, const char *listen, const char *example)
+command_exit_t listener_resolve_main (listener_t *self, const char *listen, const char *example,
+                                      const options_t *options)
 {
     const char *process = getenv ("LISTEN_PID"), *count = getenv ("LISTEN_FDS");
     command_exit_t result = listener_resolve (self, "--listen", listen, example);
+    self->both_loopbacks = self->both_loopbacks || !options_given (options, "--listen");
     if (result != COMMAND_DONE || !process || strtol (process, NULL, 10) != getpid () || !count ||
         !strcmp (count, "0"))
         return result;
@@ -161,11 +130,82 @@ command_exit_t listener_resolve_main (listener_t *self, const char *listen, cons
     return COMMAND_USAGE;
 }
 
-command_exit_t listener_fail (const listener_t *self, int error)
+/* ---- sockets ---- */
+
+static void s_set (int socket, int level, int name, int value)
 {
-    command_say ("cannot listen on %s: %s; choose another with %s ADDRESS:PORT", self->text,
-                 strerror (error), self->option);
-    return COMMAND_REFUSED;
+    setsockopt (socket, level, name, &value, sizeof value);
+}
+
+/*  On failure, returns -1 and sets errno. */
+static int s_listen (const struct sockaddr *address, socklen_t size, bool dual_stack)
+{
+    int made = socket (address->sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    if (made < 0)
+        return -1;
+    s_set (made, SOL_SOCKET, SO_REUSEADDR, 1);
+    if (address->sa_family == AF_INET6 && !dual_stack)
+        s_set (made, IPPROTO_IPV6, IPV6_V6ONLY, 1);
+    if (bind (made, address, size) == 0 && listen (made, BACKLOG_COUNT) == 0)
+        return made;
+    int error = errno;
+    close (made);
+    errno = error;
+    return -1;
+}
+
+command_exit_t listener_open (listener_t *self, bool dual_stack,
+                              int sockets[LISTENER_SOCKETS_COUNT])
+{
+    sockets[LISTENER_IPV6_LOOPBACK] = -1;
+    sockets[LISTENER_MAIN] = self->inherited ? INHERITED_SOCKET
+                                             : s_listen ((const struct sockaddr *) &self->address,
+                                                         sizeof self->address, dual_stack);
+    if (sockets[LISTENER_MAIN] < 0) {
+        command_say ("cannot listen on %s: %s; choose another with %s ADDRESS:PORT", self->text,
+                     strerror (errno), self->option);
+        return COMMAND_REFUSED;
+    }
+    if (!self->both_loopbacks)
+        return COMMAND_DONE;
+    const struct sockaddr_in6 six = {.sin6_family = AF_INET6,
+                                     .sin6_port = htons (self->endpoint.port),
+                                     .sin6_addr = in6addr_loopback};
+    sockets[LISTENER_IPV6_LOOPBACK] = s_listen ((const struct sockaddr *) &six, sizeof six, false);
+    /* A machine without IPv6 needs no warning. */
+    if (sockets[LISTENER_IPV6_LOOPBACK] < 0 && errno != EAFNOSUPPORT && errno != EADDRNOTAVAIL)
+        self->ipv6_error = errno;
+    return COMMAND_DONE;
+}
+
+void listener_tend (listener_t *self)
+{
+    if (self->ipv6_error)
+        command_say ("warning: cannot listen on [::1]:%u: %s; give clients 127.0.0.1, because "
+                     "localhost may lead them to another program",
+                     self->endpoint.port, strerror (self->ipv6_error));
+    self->ipv6_error = 0;
+    tls_pair_tend (&self->tls);
+}
+
+/* ---- connections ---- */
+
+void listener_keep_alive (int socket)
+{
+    s_set (socket, IPPROTO_TCP, TCP_KEEPIDLE, KEEPALIVE_IDLE_S);
+    s_set (socket, IPPROTO_TCP, TCP_KEEPINTVL, KEEPALIVE_INTERVAL_S);
+    s_set (socket, IPPROTO_TCP, TCP_KEEPCNT, KEEPALIVE_PROBES_COUNT);
+    s_set (socket, SOL_SOCKET, SO_KEEPALIVE, 1);
+}
+
+void listener_log_full (listener_t *self, size_t max_connections)
+{
+    if (clock_now_ms () < self->full_ms)
+        return;
+    self->full_ms = clock_now_ms () + FULL_LOG_MS;
+    command_say ("warning: %s has reached its limit of %zu connections, so some are refused or "
+                 "closed; look for a client that leaks connections, and check `ulimit -n`",
+                 self->text, max_connections);
 }
 
 size_t listener_make_room (size_t connections)

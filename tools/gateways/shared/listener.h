@@ -1,7 +1,10 @@
-/*  listener.h - the address on which a gateway or `cartwheel web` serves, and its files for TLS.
+/*  listener.h - the address on which a gateway or `cartwheel web` serves, and its sockets.
  *
  *  systemd may pass the socket of --listen, as sd_listen_fds(3) describes. It then stays open
  *  during a restart, so new connections wait for the next process.
+ *
+ *  Clients differ in the address that they try for `localhost`. So that name and the default of
+ *  --listen mean 127.0.0.1, and also ::1 if it can be bound.
  *
  *  A function with an exit status has printed the error, unless it returns COMMAND_DONE.
  */
@@ -12,18 +15,21 @@
 #include <sys/socket.h>
 
 #include "messages/endpoint.h"
-#include "tools/cli/command.h"
+#include "tls_pair.h"
 
-#define LISTENER_INHERITED_SOCKET 3
+enum { LISTENER_MAIN, LISTENER_IPV6_LOOPBACK, LISTENER_SOCKETS_COUNT };
 
-typedef struct {
+typedef struct listener {
     const char *option;
     char text[ENDPOINT_TEXT_BYTES]; /* ADDRESS:PORT */
-    bool inherited;                 /* LISTENER_INHERITED_SOCKET listens there already. */
+    bool inherited;                 /* A socket from systemd listens there already. */
     endpoint_t endpoint;
     struct sockaddr_storage address;
-    bool local;              /* only this machine can reach it */
-    char *certificate, *key; /* of TLS, as PEM; owned; NULL: no TLS */
+    bool local;          /* only this machine can reach it */
+    bool both_loopbacks; /* It also serves ::1. */
+    int ipv6_error;      /* why ::1 cannot be bound, until that is logged */
+    uint64_t full_ms;    /* The next line about the limit comes no earlier. */
+    tls_pair_t tls;
 } listener_t;
 
 /*  A server that stops accepts no more connections, but its clients cannot know that yet. So it
@@ -32,24 +38,24 @@ typedef struct {
 #define LISTENER_GRACE_MS 500u
 #define LISTENER_DUE_MS 2000u
 
-/*  The options that listener_read_tls reads. */
-/* clang-format off */
-#define LISTENER_TLS_OPTIONS(protocol)                                                             \
-    {"--tls-certificate", "FILE", .help = "serve " protocol " with this certificate chain (PEM)"}, \
-    {"--tls-key", "FILE", .help = "private key of that certificate (PEM, without a password)"}
-/* clang-format on */
-
 /*  Resolves the option's value `listen`, which is ADDRESS:PORT like `example`. */
 command_exit_t listener_resolve (listener_t *self, const char *option, const char *listen,
                                  const char *example);
 /*  The same for --listen. If the process has inherited a socket, its address counts instead. */
-command_exit_t listener_resolve_main (listener_t *self, const char *listen, const char *example);
-command_exit_t listener_read_tls (listener_t *self, const options_t *options);
-void listener_clear (listener_t *self);
+command_exit_t listener_resolve_main (listener_t *self, const char *listen, const char *example,
+                                      const options_t *options);
+/*  Gives the caller the listening sockets, which do not block; one that is absent is -1. With
+ *  `dual_stack`, [::] may take IPv4 too. */
+command_exit_t listener_open (listener_t *self, bool dual_stack,
+                              int sockets[LISTENER_SOCKETS_COUNT]);
+/*  Logs what listener_open has left out, and tends the pair for TLS. Call it after the service's
+ *  first line, once a second or more often. */
+void listener_tend (listener_t *self);
 
-/*  These report that the address cannot be bound, and that the library refuses the two files. */
-command_exit_t listener_fail (const listener_t *self, int error);
-command_exit_t listener_fail_tls (void);
+/*  Lets TCP end an accepted connection whose other machine has died. */
+void listener_keep_alive (int socket);
+/*  Logs that a new connection has met the limit, at most once a minute. */
+void listener_log_full (listener_t *self, size_t max_connections);
 
 /*  Writes the host of an IP address, and returns its port. An IPv4 client of an IPv6 socket has
  *  its usual form. */

@@ -33,6 +33,7 @@ static void s_serve (server_t *server, poller_t *poller, event_feed_t *events,
         monitor_search_destroy (&search);
         poller_work (poller);
         event_feed_work (events, poller);
+        poller->page = &gateway->http.listener; /* The poller may have begun anew. */
         server_work (server);
         size_t count = OTHERS + poller_poll (poller, items + OTHERS);
         count += event_feed_poll (events, items + count);
@@ -91,7 +92,7 @@ static const option_t s_options[] = {
     {"--token", "FILE", .help = "file with the password that the page asks for"},
     {"--operate", .help = "let the page write keys and change the members; requires --token or "
                           "$CARTWHEEL_HTTP_TOKEN"},
-    LISTENER_TLS_OPTIONS ("HTTPS"),
+    TLS_PAIR_OPTIONS ("HTTPS"),
     {"--monitor", "ENDPOINT",
      .help = "take events only from this endpoint, a node's listen/monitor (default: "
              "$CARTWHEEL_MONITOR, or all nodes)"},

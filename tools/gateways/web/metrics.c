@@ -10,6 +10,7 @@
 
 #include "messages/memory.h"
 #include "status_report.h"
+#include "tools/gateways/shared/listener.h"
 
 #define INCOMPLETE_LAG_S 1e9 /* of a backup whose first copy is not complete */
 
@@ -325,8 +326,17 @@ static void s_gateways (FILE *out, const poller_t *poller)
         {"gateway_overloaded_total", "overloaded", 1, "Redis commands that had waited too long."},
         {"gateway_refused_total", "refused", 1, "Redis commands that it does not serve."},
         {"gateway_merged_commands_total", "merged", 1, "Redis commands that it has merged."},
+        {"gateway_connections_rejected_total", "rejected", 1, "Connections that met its limit."},
+        {"gateway_certificate_expiry_timestamp_seconds", "certificate_expiry", 1e3,
+         "When its TLS certificate expires."},
     };
     json_t *rows = report_services (poller, true);
+    rows = rows ? rows : json_array ();
+    const listener_t *page = poller->page;
+    if (page && page->tls.enabled)
+        json_array_append_new (rows,
+                               json_pack ("{s:s+,s:I}", "address", "web://", page->text,
+                                          "certificate_expiry", (json_int_t) page->tls.expiry_ms));
     for (size_t i = 0; i < sizeof metrics / sizeof *metrics; i++) {
         s_head (out, metrics[i].name, metrics[i].unit > 1 ? "gauge" : "counter", metrics[i].help);
         for (size_t k = 0; k < json_array_size (rows); k++) {

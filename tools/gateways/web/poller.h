@@ -62,8 +62,9 @@ typedef struct {
     json_int_t planned;   /* the version of the ring of that reply */
     uint64_t plan_due_ms; /* no plan is asked for earlier */
     rebalance_t progress;
-    bool refused;         /* The log has said that a node refuses the page. */
-    uint64_t admitted_ms; /* the last time that no node refused it */
+    bool refused;                /* The log has said that a node refuses the page. */
+    uint64_t admitted_ms;        /* the last time that no node refused it */
+    const struct listener *page; /* the page's own, for the metric of its certificate; or NULL */
 } poller_t;
 
 /*  Starts with the nodes of the command line. Returns -1 with errno if an endpoint is invalid, or

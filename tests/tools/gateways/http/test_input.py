@@ -292,6 +292,8 @@ class Crowds(GatewayCase):
         for line in crowd:
             line.close()
             use(line)
+        self.assertIn(b"limit of 1000 connections", gateway.process.stderr.readline())
+        gateway.may_say = b"has reached its limit"
 
     def test_the_fields_of_fallbacks_are_not_shown(self):
         node = Told()

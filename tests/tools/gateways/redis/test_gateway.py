@@ -295,7 +295,7 @@ class Connections(Base):
             resource.setrlimit(resource.RLIMIT_NOFILE, (600, 600))  # 300 places
 
         password = 'any "characters": ü$!#\\ @'
-        self.gateway = RedisGateway(self, [self.node], env=environment(CARTWHEEL_REDIS_PASSWORD=password), preexec_fn=confine)
+        self.gateway = RedisGateway(self, [self.node], env=environment(CARTWHEEL_REDIS_PASSWORD=password), preexec_fn=confine, fills=True)
         wire = self.gateway.connect()
         wire("AUTH", password)
         for _ in range(290):
@@ -376,7 +376,7 @@ class Connections(Base):
         self.assertEqual([name for name in figures if "`%s`" % name not in section], [])
         with open(os.path.join(SOURCE, "config/prometheus/rules.yml"), encoding="utf-8") as file:
             self.assertEqual(set(re.findall(r"cartwheel_redis_(\w+)", file.read())) & set(figures),
-                             {"merged_commands_total", "overloaded_total", "refused_total"})
+                             {"connections_rejected_total", "merged_commands_total", "overloaded_total", "refused_total"})
 
     def test_a_gateway_that_has_stood_still_drops_the_writes_of_clients_that_have_gone(self):
         stays = self.serve("--timeout", "1500")

@@ -373,6 +373,54 @@ tests:
           - {labels: '{alertname="CartwheelNotReady"}', value: 1}
           - {labels: '{alertname="CartwheelNoneToSpare"}', value: 1}
 
+  # A scraped gateway and a reported one reach their limits. The first is reported too.
+  - interval: 1m
+    input_series:
+      - {series: 'cartwheel_redis_connections_rejected_total{instance="scraped"}', values: 0x10 5x20}
+      - {series: 'cartwheel_redis_info{instance="scraped", gateway="redis://a", machine="app1"}', values: 1x30}
+      - {series: 'cartwheel_gateway_connections_rejected_total{instance="page", gateway="redis://a", machine="app1"}', values: 0x10 5x20}
+      - {series: 'cartwheel_gateway_connections_rejected_total{instance="page", gateway="http://a", machine="app2"}', values: 0x10 5x20}
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: CartwheelGatewayFull
+      - eval_time: 15m
+        alertname: CartwheelGatewayFull
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: scraped}
+            exp_annotations:
+              summary: "The gateway at scraped has reached its limit of connections, and has refused or closed some"
+          - exp_labels: {severity: warning, instance: page, gateway: "http://a", machine: app2}
+            exp_annotations:
+              summary: "The gateway at app2 has reached its limit of connections, and has refused or closed some"
+      - eval_time: 25m
+        alertname: CartwheelGatewayFull
+
+  # Three certificates have 14 days left after 10 minutes, and are renewed after 20.
+  - interval: 1m
+    input_series:
+      - {series: 'cartwheel_gateway_certificate_expiry_timestamp_seconds{instance="page", gateway="web://a"}', values: 1210200x20 9000000x10}
+      - {series: 'cartwheel_redis_certificate_expiry_timestamp_seconds{instance="scraped"}', values: 1210200x20 9000000x10}
+      - {series: 'cartwheel_redis_info{instance="scraped", gateway="rediss://a", machine="app1"}', values: 1x30}
+      - {series: 'cartwheel_gateway_certificate_expiry_timestamp_seconds{instance="page", gateway="rediss://a", machine="app1"}', values: 1210200x20 9000000x10}
+      - {series: 'cartwheel_gateway_certificate_expiry_timestamp_seconds{instance="page", gateway="https://a", machine="app2"}', values: 1210200x20 9000000x10}
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: CartwheelCertificateExpires
+      - eval_time: 15m
+        alertname: CartwheelCertificateExpires
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: page, gateway: "web://a"}
+            exp_annotations:
+              summary: "The TLS certificate of the service at page has expired, or expires within 14 days"
+          - exp_labels: {severity: warning, instance: scraped}
+            exp_annotations:
+              summary: "The TLS certificate of the service at scraped has expired, or expires within 14 days"
+          - exp_labels: {severity: warning, instance: page, gateway: "https://a", machine: app2}
+            exp_annotations:
+              summary: "The TLS certificate of the service at app2 has expired, or expires within 14 days"
+      - eval_time: 25m
+        alertname: CartwheelCertificateExpires
+
   # The page reports three gateways. One of them is scraped too, and one is quiet.
   - interval: 1m
     input_series:

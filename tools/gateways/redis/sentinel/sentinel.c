@@ -69,6 +69,9 @@ command_exit_t sentinel_begin (sentinel_t *self, const options_t *options, const
         result = s_check_group (self, options);
     if (result != COMMAND_DONE || announced)
         return result;
+    /* A Sentinel names a wildcard by the address at which it was reached, so that must serve. */
+    if (endpoint_wildcard (&self->master) && data->address.ss_family == AF_INET)
+        self->listener.both_loopbacks = false;
     bool other_family =
         data->address.ss_family == AF_INET && self->listener.address.ss_family != AF_INET;
     if ((data->local && !self->listener.local) ||

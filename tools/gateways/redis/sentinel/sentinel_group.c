@@ -261,7 +261,9 @@ sentinel_group_t *sentinel_group_new (connections_t *connections,
     const sentinel_t *sentinel = service->sentinel;
     SSL_CTX *tls = connections->tls ? SSL_CTX_new (TLS_client_method ()) : NULL;
     if (connections->tls && !tls) {
-        listener_fail_tls ();
+        command_say (
+            "cannot start TLS for the other gateways of the group; check the configuration "
+            "of OpenSSL");
         return NULL;
     }
     sentinel_group_t *self = memory_new (1, sizeof *self);

@@ -1,0 +1,125 @@
+#!/usr/bin/python3
+"""test_tls_pair.py - each service with TLS takes a renewed certificate, and tells of its expiry (tools/gateways/shared/tls_pair.h)."""
+import os
+import pathlib
+import re
+import socket
+import ssl
+import subprocess
+import tempfile
+import urllib.request
+
+import harness
+from certificates import make_pair
+from harness import address, wait_for
+from real_redis import SECONDS
+from services import ASK, Service
+from web_gateway import free_port
+
+KEPT = "old TLS certificate stays in use: "
+
+
+class TlsPair(harness.Case):
+    options = {"engine": "memory", "partitions": 4}
+
+    def setUp(self):
+        super().setUp()
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="cartwheel-tls-")))
+        self.context = ssl.create_default_context()
+        self.context.check_hostname, self.context.verify_mode = False, ssl.CERT_NONE
+
+    def pair(self, name, days=30):
+        folder = self.folder / name
+        folder.mkdir()
+        certificate, key = make_pair(folder, "tls.crt", "tls.key", days=max(days, 1))
+        if days < 0:
+            request = subprocess.check_output(["openssl", "req", "-new", "-key", key, "-subj", "/CN=test"])
+            (folder / "index").touch()
+            (folder / "config").write_text("[ca]\ndefault_ca = own\n[own]\ndatabase = index\nserial = serial\nnew_certs_dir = .\n"
+                                           "default_md = sha256\npolicy = names\n[names]\ncommonName = supplied\n")
+            (folder / "request").write_bytes(request)
+            subprocess.run(["openssl", "ca", "-config", "config", "-batch", "-notext", "-selfsign", "-create_serial", "-in", "request",
+                            "-keyfile", key, "-out", certificate, "-startdate", "20200101000000Z", "-enddate", "20200201000000Z"],
+                           cwd=folder, check=True, capture_output=True)
+        return folder
+
+    def switch(self, folder):
+        """As Kubernetes renews a secret."""
+        (self.folder / "next").symlink_to(folder)
+        os.rename(self.folder / "next", self.folder / "data")
+
+    def serve(self, folder):
+        self.switch(folder)
+        self.metrics = "%s:%d" % (address(), free_port())
+        self.ports = {kind: free_port() for kind in ASK}
+        self.services = [Service(self, kind, "--listen", "%s:%d" % (address(), port), "--tls-certificate", self.folder / "data/tls.crt",
+                                 "--tls-key", self.folder / "data/tls.key", *["--metrics", self.metrics] * (kind == "redis"))
+                         for kind, port in self.ports.items()]
+
+    def all_say(self, pattern, times=1):
+        for service in self.services:
+            service.says(pattern, times)
+
+    def all_show(self, folder):
+        """Returns the new connections."""
+        connections = []
+        for service in self.services:
+            connection = self.enterContext(self.context.wrap_socket(socket.create_connection((address(), self.ports[service.kind]), SECONDS)))
+            self.assertEqual(connection.getpeercert(True), ssl.PEM_cert_to_DER_cert((folder / "tls.crt").read_text()), service.kind)
+            service.check(connection)
+            connections.append(connection)
+        return connections
+
+    def all_report(self, folder):
+        end = subprocess.check_output(["openssl", "x509", "-noout", "-enddate", "-in", folder / "tls.crt"], text=True)
+        expiry = ssl.cert_time_to_seconds(end.strip().partition("=")[2])
+        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=self.context))
+
+        def samples():
+            text = ""
+            for url in "http://" + self.metrics, "https://%s:%d" % (address(), self.ports["web"]):
+                with opener.open(url + "/metrics", timeout=SECONDS) as page:
+                    text += page.read().decode()
+            return [(name, float(value)) for name, value in re.findall(r"(?m)^cartwheel_(\w+)_certificate_expiry_timestamp_seconds.* (\S+)$", text)]
+        wait_for(lambda: sorted(samples()) == [(name, expiry) for name in ("gateway", "gateway", "gateway", "redis")], "the metrics", SECONDS)
+
+    def test_a_renewed_pair_serves_new_connections(self):
+        first, second = self.pair("first", 3), self.pair("second")
+        self.serve(first)
+        self.all_say("warning: the TLS certificate in .* expires at")
+        old = self.all_show(first)
+        self.switch(second)
+        self.all_say("new TLS certificate is in use")
+        for service, connection in zip(self.services, old):
+            service.check(connection)
+        self.all_show(second)
+        self.all_report(second)
+        self.all_say("warning")
+
+    def test_the_old_pair_stays_until_the_new_one_is_good(self):
+        first, second, written = self.pair("first"), self.pair("second"), self.pair("written")
+        self.serve(first)
+        self.switch(self.pair("expired", -1))
+        self.all_say(KEPT + "the new certificate has expired")
+        chain = (second / "tls.crt").read_text()
+        (written / "tls.crt").write_text(chain)
+        self.switch(written)
+        self.all_say(KEPT + ".* not a certificate and its key")
+        self.all_show(first)
+        (written / "tls.crt").write_text(chain + chain[:200])
+        (written / "tls.key").write_text((second / "tls.key").read_text())
+        self.all_say(KEPT + ".* not a certificate and its key", 2)
+        self.all_show(first)
+        (written / "tls.crt").write_text(chain)
+        self.all_say("new TLS certificate is in use")
+        self.all_show(second)
+
+    def test_an_expired_certificate_is_reported(self):
+        expired = self.pair("expired", -1)
+        self.serve(expired)
+        self.all_say("warning: the TLS certificate in .* has expired at 2020-02-01T00:00:00Z")
+        self.all_report(expired)
+
+
+if __name__ == "__main__":
+    harness.main()
