@@ -11,6 +11,7 @@ EXTRA_DIST += \
 	%D%/flask_shop.py.in \
 	%D%/limits.mjs.in \
 	%D%/limits.php.in \
+	%D%/mediawiki.sh.in \
 	%D%/predis.php.in \
 	%D%/rails_shop.rb.in \
 	%D%/sentinel.mjs.in \

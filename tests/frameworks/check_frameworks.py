@@ -18,6 +18,7 @@ import sys
 import tempfile
 import threading
 import urllib.error
+import urllib.parse
 import urllib.request
 
 import harness
@@ -86,6 +87,7 @@ class Frameworks(ClusterCase):
 
     def follow(self, title, name, command):
         self.burst(title, name, command)
+        self.pause(title, name, command)
         cluster = self.new_cluster(3, partitions=4)
         cluster.start()
         gateway, address = self.start(title, cluster.nodes, name, command)
@@ -193,6 +195,24 @@ class Frameworks(ClusterCase):
         visit("/")
         gateway.restart()
         harness.wait_for(lambda: visit("/look") == visits, "the session after an outage", SECONDS)
+
+    def pause(self, title, name, command):
+        """The node stands still until the gateway has failed the page's first command."""
+        cluster = self.new_cluster(1, partitions=4)
+        cluster.start()
+        gateway, address = self.start(title, cluster.nodes, name, command,
+                                      lambda *options: RedisGateway(self, cluster.nodes, "--timeout", "3000", *options, merges=True))
+        browser, url = new_browser(), "http://%s:%d/" % address
+        self.assertEqual([fetch(url, browser) for _ in range(3)], [b"1", b"2", b"3"])
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            cluster[0].pause()
+            try:
+                page = pool.submit(fetch, url, browser)
+                harness.wait_for(lambda: gateway.figure("unavailable_commands") > 0, "a failed command", SECONDS)
+            finally:
+                cluster[0].resume()
+            self.assertIsInstance(page.exception(), (urllib.error.HTTPError, type(None)))
+        self.assertIn(fetch(url + "look", browser), (b"3", b"4"))
 
     def contend(self, name, command, *paths):
         """Two copies of the application have a gateway each."""
@@ -314,6 +334,43 @@ class Frameworks(ClusterCase):
     def test_php(self):
         for locks in 0, 1:
             self.follow("PHP", "shop.php", 'php -q -c recipe -d redis.session.locking_enabled=%d -S "$HOST:$PORT"' % locks)
+
+    def test_mediawiki(self):
+        """A whole application. Its visitors log in before and while two of five nodes are dead, and log out after their return."""
+        cluster = self.new_cluster(5, partitions=16)
+        cluster.start()
+        gateway, address = self.start("MediaWiki", cluster.nodes, "mediawiki.sh", "sh",
+                                      lambda *options: RedisGateway(self, cluster.nodes, *options, merges=True))
+
+        def call(browser, **fields):
+            with browser.open("http://%s:%d/api.php?format=json" % address, urllib.parse.urlencode(fields).encode(), SECONDS) as reply:
+                return json.load(reply)
+
+        def token(browser, kind):
+            return call(browser, action="query", meta="tokens", type=kind)["query"]["tokens"][kind + "token"]
+
+        def log_in():
+            browser = new_browser()
+            reply = call(browser, action="clientlogin", username="Anna", password="s" * 64, logintoken=token(browser, "login"),
+                         loginreturnurl="http://%s:%d/" % address)
+            self.assertEqual(reply.get("clientlogin", {}).get("status"), "PASS", reply)
+            return browser
+
+        def logged_in():
+            return ["anon" not in call(browser, action="query", meta="userinfo")["query"]["userinfo"] for browser in browsers]
+        browsers = [log_in() for _ in range(4)]
+        self.assertGreaterEqual(len(gateway.connect()("KEYS", "*MWSession*")), len(browsers))
+        cluster.kill(cluster[3:])
+        cluster.wait_ready()
+        browsers += [log_in() for _ in range(4)]
+        self.assertEqual(logged_in(), [True] * 8)
+        for node in cluster[3:]:
+            node.start()
+        cluster.wait_ready()
+        self.assertEqual(logged_in(), [True] * 8)
+        self.assertEqual(call(browsers[0], action="logout", token=token(browsers[0], "csrf")), {})
+        self.assertEqual(logged_in(), [False] + [True] * 7)
+        self.assertEqual(gateway.figure("refused_commands"), 0)
 
     def test_express_in_an_outage(self):
         self.outage("Express", "express.mjs", "node")
