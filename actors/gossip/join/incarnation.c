@@ -385,7 +385,7 @@ void incarnation_ask (gossip_t *self, uint64_t node, const hello_t *hello, effec
     const member_t *member = cluster_state_member (&self->table, node);
     if (hello != NULL && hello_valid (hello) && s_is_of_cluster (self, hello))
         hello_greet (self, hello->gossip, effects);
-    else if (member != NULL)
+    else if (member != NULL && incarnation_trusts (self, member))
         hello_greet (self, member->gossip, effects);
 }
 
