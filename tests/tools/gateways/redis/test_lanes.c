@@ -68,6 +68,24 @@ Test (lanes, a_batch_waits_as_a_pipeline_does)
     ROUNDS_RIG_RUN (cases);
 }
 
+#define GETS "> " FOUR (FOUR ("GET k")) " | "
+#define EXISTS_15 "EXISTS k k k k k k k k k k k k k k k\n"
+#define NAMES_4(key) key "a" key "b" key "c" key "d"
+#define NAMES_16(key) NAMES_4 (key "a") NAMES_4 (key "b") NAMES_4 (key "c") NAMES_4 (key "d")
+#define NAMES_64(key) NAMES_16 (key "a") NAMES_16 (key "b") NAMES_16 (key "c") NAMES_16 (key "d")
+#define FULL_LANE "d> MULTI\nEXISTS" NAMES_64 (" other") "\nEXEC | d< +OK +QUEUED | "
+#define ON_ONE_KEY "a> MULTI\n" FOUR_KEYS (FOUR_KEYS (EXISTS_15 EXISTS_15)) "EXEC | a< +OK ... | "
+
+Test (lanes, a_long_multi_on_one_key_is_refused_between_two_pipelines)
+{
+    static const rounds_case_t cases[] = {
+        {"with its deferred jobs",
+         "--max-wait 200 | b" GETS "-> get k | " ON_ONE_KEY "c" GETS "stuck | " FULL_LANE
+         "<- overloaded | +600 | a" OVERLOADED " | b< -TRYAGAIN ... | c< -TRYAGAIN ..."},
+    };
+    ROUNDS_RIG_RUN (cases);
+}
+
 Test (lanes, a_round_that_the_nodes_shed_rests_and_does_not_merge)
 {
     static const rounds_case_t cases[] = {

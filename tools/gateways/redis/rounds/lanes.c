@@ -58,7 +58,8 @@ static void s_admit (job_t *job)
     round_t *round = job->round;
     job->deferred = false;
     job->root->admitted++;
-    if (round->due && round->entry.bulk && !s_is_bulk (job))
+    /* s_sift may have taken all jobs from the key, and is about to refuse this one. */
+    if (round->due && round->entry.bulk && !s_is_bulk (job) && !TAILQ_EMPTY (&round->waiting))
         s_remove (round);
     else if (round->busy)
         return;
