@@ -204,8 +204,7 @@ void job_run (job_t *self, key_copy_t *key)
         LIMIT_REDIS_REPLY_BYTES -
         MIN (self->root->family_bytes, LIMIT_REDIS_REPLY_BYTES - SMALL_BYTES);
     key->keeps_end = self->spared;
-    /* A read that was sent before this job may have failed while it waited. */
-    if (!self->parent && session_guard_forbids (self))
+    if (self->root->action.stopped)
         job_fail (self, OUTCOME_AGAIN, SESSION_GUARD_REFUSAL);
     self->action.guarded =
         self->script.size > 0 && session_guard_holds (self, action_key (&self->action, 0));

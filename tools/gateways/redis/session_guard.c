@@ -87,8 +87,12 @@ static void s_note_read (const job_t *job, unsigned database)
     bool failed = job->root->outcome != OUTCOME_GOOD;
     if (!failed && bytes_begin (buffer_view (&job->action.reply.buffer), bytes_text ("-")))
         return;
+    /* The guard's own refusal does not prolong it, or a MULTI that reads first would never pass. */
+    bool held = failed && job->root->why && strcmp (job->root->why, SESSION_GUARD_REFUSAL) == 0;
     const bytes_t *key;
     for (size_t i = 0; (key = action_key (&job->action, i)); i++) {
+        if (held && s_holds (self, database, key))
+            continue;
         s_remove (self, s_find (self, s_hash (database, *key)));
         if (failed && key_patterns_match (job->caller->service->options, "--sessions", key))
             s_add (self, s_hash (database, *key));

@@ -27,6 +27,11 @@ Test (session_guard, any_failed_read_guards_its_keys)
          "-TRYAGAIN ... | " WRITE ("SET k v") " | a> SELECT 0 | a< +OK | " STORES ("a")},
         {"a write that waits behind it", SESSIONS
          "a> GET k | -> get k... | a> SET k v | <- no_node | a< -TRYAGAIN (no_node) " HELD},
+        {"an MSET that does", SESSIONS
+         "a> GET k | -> get k... | a> MSET k v | <- no_node | a< -TRYAGAIN (no_node) " HELD},
+        {"a MULTI that does",
+         SESSIONS "a> GET k | -> get k... | a> MULTI\nDEL k\nHSET k f v\nEXEC | <- no_node | -> "
+                  "get k... | a< -TRYAGAIN (no_node) +OK +QUEUED +QUEUED | <- =v | a< " HELD},
         {"an exact key", "--exact k " GUARDED WRITE ("SET k v")},
         {"but not a key that is only relaxed",
          "--sessions j* --relaxed k | " FAILS ("GET k") STORES ("a")},
@@ -51,6 +56,9 @@ Test (session_guard, holds_back_only_what_replaces_the_key)
          GUARDED "a> MULTI\nDEL k\nHSET k f v\nEXEC | a< +OK +QUEUED +QUEUED " HELD},
         {"a script", GUARDED "a> EVAL \"redis.call('DEL', 'k') redis.pcall('SET', 'k', 1)\" 1 k | "
                              "-> get k... | <- =v | a< " HELD},
+        {"DEL and HSET in a script",
+         GUARDED "a> EVAL \"redis.call('DEL', 'k') redis.call('HSET', 'k', 'f', 1)\" 1 k | "
+                 "-> get k... | <- =v | a< " HELD},
         {"SET NX",
          GUARDED "a> SET k v NX | -> get k... | <- none | -> write k ... | <- ok | a< +OK"},
         {"a delete", GUARDED "a> DEL k | -> get k... | <- =v | -> write k ... | <- ok | a< :1"},
@@ -71,6 +79,9 @@ Test (session_guard, ends_with_a_read_or_after_a_minute)
         {"nor that of another connection",
          GUARDED "b> GET k | -> get k... | <- none | b< $-1 | " WRITE ("SET k v")},
         {"a minute", GUARDED "+59999 | " WRITE ("SET k v") " | +1 | " STORES ("a")},
+        {"which a MULTI that it holds back does not prolong",
+         GUARDED "+59999 | a> MULTI\nGET k\nSET k v\nEXEC | a< +OK +QUEUED +QUEUED " HELD
+                 " | +1 | " STORES ("a")},
     };
     ROUNDS_RIG_RUN (cases);
 }

@@ -15,6 +15,7 @@ typedef struct {
     bytes_t source;
     key_copy_t *key;
     action_t call; /* The script has called this command last. */
+    bool deleted;  /* It has called DEL or UNLINK. */
 } script_t;
 
 static script_t *s_script (lua_State *lua)
@@ -140,7 +141,9 @@ static void s_dispatch (lua_State *lua, script_t *self, action_t *call)
         if (!declared)
             sandbox_refuse (lua, "a script can use only its first declared key, KEYS[1]; keep the "
                                  "data in the fields of one hash, or keep this script in Redis");
-        self->action->stopped = self->action->guarded && action_replaces (call);
+        self->deleted |= resp_is (call->words[0], "del") || resp_is (call->words[0], "unlink");
+        self->action->stopped = self->action->guarded &&
+                                (action_replaces (call) || (self->deleted && call->verb->creates));
         if (self->action->stopped)
             sandbox_refuse (lua, "the script would replace a guarded session");
         s_run_on_key (lua, call, self->key);

@@ -55,6 +55,9 @@ bool flight_take (flight_t *self, key_copy_t *copy)
             root = job->root;
             runs = flight_may_run (job);
             units += runs;
+            /* A read that was sent before this unit may have failed while it waited. */
+            if (!root->exclusive)
+                job->root->action.stopped = session_guard_forbids (root);
         }
         if (!runs)
             continue;
