@@ -12,6 +12,7 @@ import subprocess
 
 import harness
 import network
+from commands import environment
 from harness import address, wait_for
 from real_redis import SECONDS, Wire
 from services import Service
@@ -19,6 +20,7 @@ from web_gateway import Web, free_port, parse_metrics
 
 DEFAULTS = {"redis": 6379, "http": 7190, "web": 7180}
 LOOPBACKS = ("127.0.0.1", "::1")
+PASSWORD = "a long password for the test"
 NO_IPV6 = pathlib.Path("/proc/sys/net/ipv6/conf/lo/disable_ipv6")
 
 
@@ -67,6 +69,16 @@ class Listener(harness.Case):
             scraper = self.connect(host, metrics)
             scraper.sendall(b"GET /metrics HTTP/1.0\r\n\r\n")
             self.assertIn(b" 200 ", scraper.recv(100))
+
+    def test_a_sentinel_on_localhost_names_an_address_that_serves(self):
+        self.needs_ipv6()
+        data, sentinel = free_port(), free_port()
+        Service(self, "redis", "--listen", "0.0.0.0:%d" % data, "--sentinel", "localhost:%d" % sentinel,
+                env=environment(CARTWHEEL_REDIS_PASSWORD=PASSWORD))
+        for host in LOOPBACKS:
+            wire = Wire(self, (host, sentinel))
+            wire("AUTH", PASSWORD)
+            wait_for(lambda: wire("SENTINEL", "get-master-addr-by-name", "mymaster") == [b"127.0.0.1", b"%d" % data], "the master", SECONDS)
 
     def test_a_taken_port_on_ipv6_stops_no_start(self):
         self.needs_ipv6()

@@ -69,9 +69,6 @@ command_exit_t sentinel_begin (sentinel_t *self, const options_t *options, const
         result = s_check_group (self, options);
     if (result != COMMAND_DONE || announced)
         return result;
-    /* A Sentinel names a wildcard by the address at which it was reached, so that must serve. */
-    if (endpoint_wildcard (&self->master) && data->address.ss_family == AF_INET)
-        self->listener.both_loopbacks = false;
     bool other_family =
         data->address.ss_family == AF_INET && self->listener.address.ss_family != AF_INET;
     if ((data->local && !self->listener.local) ||
@@ -95,7 +92,8 @@ static void s_write_host (const job_t *job, const endpoint_t *address, resp_t *r
         return;
     }
     listener_write_host (&reached, host);
-    resp_text (reply, host);
+    /* A Sentinel on localhost serves ::1, which a data port on 0.0.0.0 does not. */
+    resp_text (reply, address->kind == HOST_IPV4 && !strcmp (host, "::1") ? "127.0.0.1" : host);
 }
 
 static void s_write_number (resp_t *reply, size_t number)
