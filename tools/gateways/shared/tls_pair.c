@@ -99,10 +99,10 @@ static const char *s_install (tls_pair_t *self, reading_t *reading)
     return NULL;
 }
 
-static bool s_is_pipe (const options_t *options, const char *option)
+static bool s_is_stream (const options_t *options, const char *option)
 {
     struct stat facts;
-    return stat (options_text (options, option), &facts) == 0 && S_ISFIFO (facts.st_mode);
+    return stat (options_text (options, option), &facts) == 0 && !S_ISREG (facts.st_mode);
 }
 
 command_exit_t tls_pair_open (tls_pair_t *self, const options_t *options,
@@ -118,7 +118,7 @@ command_exit_t tls_pair_open (tls_pair_t *self, const options_t *options,
     }
     if (!self->enabled)
         return COMMAND_DONE;
-    self->once = s_is_pipe (options, "--tls-certificate") || s_is_pipe (options, "--tls-key");
+    self->once = s_is_stream (options, "--tls-certificate") || s_is_stream (options, "--tls-key");
     reading_t reading = s_read (self);
     const char *why = s_install (self, &reading);
     command_exit_t result = why ? COMMAND_USAGE : COMMAND_DONE;

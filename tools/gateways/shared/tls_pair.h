@@ -41,7 +41,7 @@ typedef struct tls_pair {
     uint64_t read_ms;             /* when the next reading is due */
     uint64_t warn_ms;             /* when the next warning of the expiry is due */
     bool expired;                 /* at the last warning */
-    bool once;                    /* A file is a pipe, which cannot be read again. */
+    bool once;                    /* A file is a pipe or terminal: a second read would block. */
 } tls_pair_t;
 
 /*  Installs the first pair, if the options name one. Prints any error. */

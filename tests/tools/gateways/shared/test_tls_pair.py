@@ -114,6 +114,16 @@ class TlsPair(harness.Case):
         self.all_say("new TLS certificate is in use")
         self.all_show(second)
 
+    def test_a_key_from_a_terminal_is_read_once(self):
+        """The warning follows the first look for new files."""
+        folder, (keyboard, terminal) = self.pair("typed", 3), os.openpty()
+        self.addCleanup(os.close, terminal)
+        self.addCleanup(os.close, keyboard)
+        os.write(keyboard, (folder / "tls.key").read_bytes() + b"\x04")
+        service = Service(self, "redis", "--listen", "%s:%d" % (address(), free_port()), "--tls-certificate", folder / "tls.crt",
+                          "--tls-key", "/dev/stdin", stdin=terminal)
+        service.says("warning: the TLS certificate in .* expires at")
+
     def test_an_expired_certificate_is_reported(self):
         expired = self.pair("expired", -1)
         self.serve(expired)
