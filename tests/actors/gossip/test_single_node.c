@@ -257,7 +257,8 @@ Test (single_node, each_disagreement_halts_with_a_sentence)
         cr_assert_not_null (strstr (halt->text, named.configured), "%s", halt->text);
         char advice[LIMIT_SENTENCE_BYTES];
         if (strstr (halt->text, "a cluster with"))
-            strcpy (advice, strstr (halt->text, "cluster/n ") ? "replicas 2" : "a new cluster");
+            snprintf (advice, sizeof advice, "%s",
+                      strstr (halt->text, "cluster/n ") ? "replicas 2" : "a new cluster");
         else
             snprintf (advice, sizeof advice, "/name = %s", named.stored);
         cr_assert_null (strstr (halt->text, "empty"), "%s", halt->text);
