@@ -29,6 +29,7 @@ typedef struct {
     shard_report_t report;
     status_t status;
     uint64_t bytes;
+    bool created; /* The supervisor has created the folder of a SHARD_COPY. */
     char text[LIMIT_PATH_BYTES + 1];
 } shard_note_t;
 

@@ -277,7 +277,12 @@ static void s_hear_supervisor (checkpointer_t *self, const event_t *event, effec
     shard_note_t note;
     while (self->link >= 0 && shard_link_receive (self->link, &note) > 0)
         if (note.kind == SHARD_COPY) {
-            shard_note_t result = s_back_up (self, note.text, event, effects);
+            shard_note_t result = {.kind = SHARD_COPIED,
+                                   .status = STATUS_UNAVAILABLE,
+                                   .text = "folder: a part of the copy has vanished; try again"};
+            /* After a mount, a new folder of that name would be in another volume. */
+            if (!note.created || access (note.text, F_OK) == 0)
+                result = s_back_up (self, note.text, event, effects);
             shard_link_send (self->link, result, result.text);
         } else if (note.kind == SHARD_BACKUP_END && self->awaited)
             s_end_backup (self, &note, effects);

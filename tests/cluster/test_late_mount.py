@@ -175,7 +175,7 @@ class LateMount(harness.Case):
         (folder / "data.db").write_text("another store")
         os.kill(second, signal.SIGCONT)
         self.assertIn("%s is hidden by a mount" % folder, backup.communicate(timeout=END_SECONDS)[1].decode())
-        self.assertEqual((folder / "data.db").read_text(), "another store")
+        self.assertEqual((os.listdir(folder), (folder / "data.db").read_text()), (["data.db"], "another store"))
 
     def test_the_file_of_a_service(self) -> None:
         node = self.new_node().start()

@@ -72,6 +72,7 @@ class Shards(harness.Case):
         node.launch()
         wait_for(lambda: "its folder may hold the only copy" in node.errors(), "the error about the folder", SECONDS)
         kept, = glob.glob(node.data + "/aside-*-shard-2")
+        self.assertRegex(node.errors(), "kept as %s, .* only if the cluster lacks keys, because keys that were deleted" % kept)
         status, _, said = harness.run("--config", node.config, "--set", "node/data=" + kept, "--export", copy)
         self.assertEqual(status, 3, said)
         self.assertRegex(said, r"(?s)has only shard 2 of its node.*exported [1-9]\d* keys; those of other shards are missing")

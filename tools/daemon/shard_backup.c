@@ -52,24 +52,35 @@ static void s_end_without (shard_backup_t *self, const shard_view_t *view, unsig
     s_end (self, view, STATUS_UNAVAILABLE, why);
 }
 
-static void s_proceed (shard_backup_t *self, const shard_view_t *view)
+static void s_order_copy (shard_backup_t *self, const shard_view_t *view)
 {
-    char path[PATH_MAX], fate[LIMIT_SENTENCE_BYTES], why[LIMIT_SENTENCE_BYTES];
+    char path[PATH_MAX];
+    unsigned shard = s_current (self);
+    folder_of_shard (self->pin.path, shard, path);
+    bool created = shard > 0 && *self->pin.path && mkdir (path, FOLDER_MODE) == 0;
+    folder_of_shard (self->folder, shard, path);
+    if (!shard_link_send (view->links[shard],
+                          (shard_note_t){.kind = SHARD_COPY, .created = created}, path))
+        s_end_without (self, view, shard);
+}
+
+/*  `failure` is the note of a shard that could not copy, or NULL. */
+static void s_proceed (shard_backup_t *self, const shard_view_t *view, const shard_note_t *failure)
+{
+    char fate[LIMIT_SENTENCE_BYTES], why[LIMIT_SENTENCE_BYTES];
     if (folder_pin_check (&self->pin, fate) != FOLDER_IN_PLACE) {
         snprintf (why, sizeof why, BACKUP_DISPLACED, self->folder, fate);
         s_end (self, view, STATUS_UNAVAILABLE, why);
-    } else if (view->layout != self->layout)
+    } else if (failure)
+        s_end (self, view, failure->status, failure->text);
+    else if (view->layout != self->layout)
         s_end (self, view, STATUS_UNAVAILABLE,
                "slots of this node moved during the backup, so it was removed; try again when "
                "`cartwheel status` shows no move");
     else if (self->waiting == 0)
         s_end (self, view, STATUS_OK, "");
-    else {
-        folder_of_shard (self->folder, s_current (self), path);
-        if (!shard_link_send (view->links[s_current (self)], (shard_note_t){.kind = SHARD_COPY},
-                              path))
-            s_end_without (self, view, s_current (self));
-    }
+    else
+        s_order_copy (self, view);
 }
 
 static void s_ask (shard_backup_t *self, const shard_view_t *view, unsigned shard,
@@ -90,7 +101,7 @@ static void s_ask (shard_backup_t *self, const shard_view_t *view, unsigned shar
     (void) folder_pin_open (&self->pin, folder);
     self->waiting = view->needed | 1;
     self->layout = view->layout;
-    s_proceed (self, view);
+    s_proceed (self, view, NULL);
 }
 
 void shard_backup_take (shard_backup_t *self, const shard_view_t *view, unsigned shard,
@@ -101,12 +112,12 @@ void shard_backup_take (shard_backup_t *self, const shard_view_t *view, unsigned
     else if (self->waiting == 0 || shard != s_current (self))
         return;
     else if (note->status != STATUS_OK)
-        s_end (self, view, note->status, note->text);
+        s_proceed (self, view, note);
     else {
         self->bytes += note->bytes;
         self->copied |= UINT64_C (1) << shard;
         self->waiting &= ~self->copied;
-        s_proceed (self, view);
+        s_proceed (self, view, NULL);
     }
 }
 

@@ -154,7 +154,8 @@ static void s_retire (supervisor_t *self, unsigned i)
     else {
         s_log (self, LEVEL_ERROR,
                "shard %u has left the cluster, but its folder may hold the only copy of some keys; "
-               "it is kept as %.512s/%s: load it with `cartwheeld --export` and `cartwheel import`",
+               "it is kept as %.512s/%s, and `cartwheeld --export` reads it. Import it only if the "
+               "cluster lacks keys, because keys that were deleted since would return",
                i + 1, self->node->data, name);
         s_forget (self, i);
     }
@@ -193,9 +194,22 @@ static unsigned s_sharers (const supervisor_t *self)
     return (unsigned) __builtin_popcountll (shards | self->shards[0].report.shards);
 }
 
+/*  With the memory engine, a node outlives its folder, which a cleaner of /tmp may delete. A shard
+ *  needs one to start, so a new and empty folder takes over the pin's descriptor. */
+static void s_renew_folder (const config_t *node)
+{
+    folder_pin_t pin = {0};
+    if (node->engine == ENGINE_MEMORY && folder_pin_check (&node->pin, NULL) == FOLDER_DELETED &&
+        host_make_folder (node->pin.name) == 0 && folder_pin_open (&pin, node->pin.name) == 0 &&
+        folder_empty (pin.path))
+        (void) dup3 (pin.file, node->pin.file, O_CLOEXEC);
+    folder_pin_close (&pin);
+}
+
 static void s_start (supervisor_t *self, unsigned i)
 {
     shard_t *shard = &self->shards[i];
+    s_renew_folder (self->node);
     config_t *config = shard_config_new (self->node, i, s_sharers (self), shard->why);
     shard->started_us = self->now_us;
     shard->discards = false;

@@ -79,6 +79,16 @@ class Processes(Case):
             self.assertEqual(status, wanted, said)
             self.assertRegex(said.splitlines()[-1], "^cartwheeld: the data folder belongs to node node1,")
 
+    def test_a_shard_without_a_store_restarts_after_its_folder_was_deleted(self):
+        node = self.make(2, settings={"store/engine": "memory"})
+        self.cluster.settle()
+        shutil.rmtree(node.data)
+        os.kill(node.shards()["node1#2"], signal.SIGKILL)
+        self.wait_logged("shard 2 is down")
+        wait_for(lambda: ask(shard_of(node, 2), op="status"), "the new shard", SECONDS)
+        self.assertEqual(os.listdir(node.data), ["shard-2"])
+        node.stop()
+
     def test_commands_for_one_node_reach_all_of_its_shards(self):
         node = self.make(2)
         self.cluster.settle()
