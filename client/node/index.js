@@ -213,8 +213,8 @@ class Call {
     return (reply?.status === "ok" || (reply?.status === "not_found" && !this.#request.if_unchanged)) && isWhole(this.#request, reply);
   }
 
-  #succeed ({ reply, took = 0 }, link, turn, patience) {
-    const [received, began] = [weightOf(reply), now() - took];
+  #succeed ({ reply, took = 0, pinged = 0 }, link, turn, patience) {
+    const [received, began] = [weightOf(reply), now() - took - pinged];
     for (const terms of this.#watched) terms.needless = true;
     if (typeof reply.region === "string") link.region = reply.region;
     if (this.#request[KEEP]) link.keepTicket(this.#request.key, reply.ticket);
@@ -222,7 +222,7 @@ class Call {
     this.#nodes.served(link);
     this.#nodes.askRing(link);
     if (this.#request.key && Math.max(this.#bytes, received) < LARGE_BYTES) this.#nodes.timed(link, this.#group, took);
-    else if (this.#kind === "large" && this.#turns.stands) this.#nodes.moveOn(link);
+    else if (this.#kind === "large" && this.#turns.spreads) this.#nodes.moveOn(link);
     this.#turns.heard();
     this.#turns.served({ sent: this.#bytes, sends: turn.sends, received, began, until: began + (this.#kind === "large" ? this.#timeout : patience) });
     return reply;

@@ -263,7 +263,7 @@ export class Link {
    *  - `silent`: the node did not even report its limit on values.
    *  - `verdict`: that of watch.js, by the `terms`; a time-out is `silent` too. After `late`,
    *    `overdue` is a promise of the try's answer.
-   *  - `took`: the time of the reply.
+   *  - `took`: the time of the reply. `pinged`: that of the ping before a large write.
    *  - `denied`: a message, if the node has refused the token.
    *  - `heldUp`: the time for which the event loop was blocked. Both deadlines are extended by
    *    it. */
@@ -318,7 +318,9 @@ export class Link {
       return this.#send(answer.reply.overrules === true ? { ...request, overrules: false } : request, until, terms);
     }
     const reply = excessOf(request.op, size, answer.reply.value_limit ?? Infinity);
-    return reply ? { sent: false, reply } : this.#send(request, until, terms);
+    if (reply) return { sent: false, reply };
+    const written = await this.#send(request, until, terms);
+    return written && checks ? { ...written, pinged: answer.took } : written;
   }
 
   /*  Sends a request and waits for its reply. Returns null if there is no connection. */

@@ -5,15 +5,20 @@
  *
  *  Behind a standing backlog, each call would be late. So the newest call then goes first, unless
  *  it would pass a call on its key, and one of the two writes.
+ *
+ *  The C client holds a write back while its socket is full. Here the write's time would run meanwhile.
+ *  So large writes have a window of their own, which begins small, like TCP's slow start.
  */
 import { CartwheelError } from "./error.js";
 import { now } from "./link.js";
+import { LARGE_BYTES } from "./patience.js";
 
 const IN_FLIGHT = 256; // places; one call may exceed them
 const PLACE_BYTES = 16384; // A call takes a place for so many bytes, and one at least.
 const IN_FLIGHT_FIRST = 128; // until the usual size of a call is known
 const IN_FLIGHT_MIN = 2; // after refusals
 const IN_FLIGHT_SLOW = 16; // after time-outs, which a slow disk causes at any number
+const UPLOADS_FIRST = 16; // places for large writes, until the link has carried more in time
 const LARGE_SHARE = 3; // of its time, which a large write may wait, beyond twice the quickest
 const LATELY = 16; // calls in the moving mean
 const GONE = 1024; // empty places that may remain at the front of a queue
@@ -53,6 +58,8 @@ export class Turns {
   #flying = 0;
   #bytes = 0;
   #window = IN_FLIGHT_FIRST; // limit of the places in flight
+  #uploads = new Set(); // the turns of the large writes in flight
+  #uploadWindow = UPLOADS_FIRST;
   #quickest = Infinity; // the time of a large write without a queue
   #shrunkAt = -Infinity;
   #crowdedUntil = 0;
@@ -75,13 +82,20 @@ export class Turns {
   /*  Whether there is a standing backlog. */
   get stands () { return now() >= (this.#waiting.oldest?.turn.since ?? Infinity) + STANDING_MS; }
 
-  get #hasRoom () { return this.#places + 1 <= this.#window; }
+  /*  Whether large writes should use all nodes. During the slow start, the client's own link may cause the backlog. */
+  get spreads () { return this.stands && this.#uploadWindow >= this.#window; }
+
+  get #uploadPlaces () { return placesOf(0, [...this.#uploads].reduce((sum, turn) => sum + turn.sends, 0)); }
+
+  /*  A single large write delays no other call. */
+  get #hasRoom () { return this.#places + 1 <= this.#window && (this.#uploads.size < 2 || this.#uploadPlaces < this.#uploadWindow); }
 
   #begin (turn) {
     turn.weight = turn.sends + (turn.reads ? this.#usual : 0);
     turn.ahead = this.#places;
     this.#flying++;
     this.#bytes += turn.weight;
+    if (turn.sends >= LARGE_BYTES) this.#uploads.add(turn);
   }
 
   /*  Takes { sends: bytes, reads: whether the reply has values, key, writes }. Returns a promise
@@ -132,6 +146,7 @@ export class Turns {
   /*  Releases a finished call's place. */
   end (turn) {
     this.#flying--;
+    this.#uploads.delete(turn);
     this.#bytes = this.#flying > 0 ? this.#bytes - turn.weight : 0;
     while (this.#hasRoom && this.#resends.length > 0) {
       const next = this.#resends.shift();
@@ -207,6 +222,9 @@ export class Turns {
     if (!isLarge || took <= limit) {
       const step = 4 * took <= limit ? 1 : 2 * took <= limit ? 1 / 8 : 0;
       this.#window = Math.min(this.#window + own * Math.max(step, Math.min(own / this.#window, 1)), IN_FLIGHT);
+      if (isLarge && 2 * this.#uploadPlaces >= this.#uploadWindow) { // An unused window proves nothing.
+        this.#uploadWindow += own * Math.max(step, Math.min(own / this.#uploadWindow, 1));
+      }
     } else if (this.#places >= IN_FLIGHT_MIN * own) {
       this.shed(began);
     } else { // This client has made no queue, so the cluster has become slower.
@@ -218,6 +236,7 @@ export class Turns {
   shed (beganAt = now(), min = IN_FLIGHT_MIN) {
     if (beganAt < this.#shrunkAt) return;
     this.#window = Math.min(this.#window, Math.max(Math.min(this.#window, this.#places) / 2, min));
+    this.#uploadWindow = Math.min(this.#uploadWindow, Math.max(this.#window, UPLOADS_FIRST));
     this.#shrunkAt = now();
   }
 

@@ -27,12 +27,13 @@ class Relay(threading.Thread):
     """Stands for two nodes, and for a third one that owns all keys. It passes their requests to one real node.
 
     The one that gets the first large write freezes. With `upload`, none freezes, and each large write takes so many seconds.
+    With `serial`, that time begins after the write before it, as on one slow link.
     `writes` has those writes, each with the node's clock at its coming, and `statuses` has their replies'.
     `last` has served the last request about a key."""
 
-    def __init__(self, test, upload=0):
+    def __init__(self, test, upload=0, serial=False):
         super().__init__()
-        self.node, self.upload = test.cluster[0], upload
+        self.node, self.upload, self.serial = test.cluster[0], upload, serial
         *self.endpoints, self.owner = harness.free_endpoints(3)
         self.sockets = [zmq.Context.instance().socket(zmq.ROUTER) for _ in range(3)]
         for socket, endpoint in zip(self.sockets, (*self.endpoints, self.owner)):
@@ -60,7 +61,8 @@ class Relay(threading.Thread):
                 if socket is self.frozen:
                     continue
                 if is_large:
-                    uploads.append((time.monotonic() + self.upload, socket, route, body))
+                    begins = uploads[-1][0] if self.serial and uploads else time.monotonic()
+                    uploads.append((begins + self.upload, socket, route, body))
                 else:
                     self.pass_on(client, socket, route, body)
         client.close()
@@ -184,6 +186,15 @@ class Slow(Case):
         relays = self.connect(upload=2)
         self.call("put", value=10 * LARGE)
         self.expect_statuses(relays, "ok")
+
+    def test_a_batch_that_outlasts_its_time_out_is_sent_once(self):
+        # The C client waits for room in its socket, and a relay reads all at once.
+        relays = {language: Relay(self, upload=0.4, serial=True) for language in self.callers if language != "C"}
+        for language, relay in relays.items():
+            self.callers[language].connect(relay.endpoints[:1], timeout=6000)
+            self.callers[language].send("many", value=2 * LARGE, count=20)
+        self.assertEqual({language: self.callers[language].receive()["failed"] for language in relays}, dict.fromkeys(relays, 0))
+        self.expect_statuses(relays, *20 * ["ok"])
 
     def test_no_long_upload_goes_to_a_frozen_node(self):
         relays = self.connect()

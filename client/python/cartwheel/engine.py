@@ -46,6 +46,7 @@ class Flight:
         self.attempt: Optional[Try] = None
         self.weight = self.ahead = 0  # its bytes in flight, and the places of other calls when its try began
         self.waited = 0.0  # as in Nodes
+        self.pinged = math.inf  # when the ping before its large write was sent
         self.ended = False
 
 
@@ -64,6 +65,7 @@ class Engine:
         self._resends: Deque[Tuple[Flight, Answer, float]] = deque()  # with the start of the failed try
         self._flying: Set[Flight] = set()
         self._bytes = 0  # bytes of the calls in _flying
+        self._uploads: Dict[Flight, int] = {}  # the same for each large write, if the window follows its end
         self._times: List[Tuple[float, int, Try, bytes]] = []
         self._order = itertools.count()
         self._watch_at = math.inf
@@ -82,7 +84,7 @@ class Engine:
 
     def has_room(self) -> bool:
         """Whether a new call would be sent at once."""
-        return places(len(self._flying), self._bytes) + 1 <= self._turns.window
+        return self._turns.has_room(self._places(), self._uploads.values())
 
     def cancel(self, flight: Flight) -> None:
         """Abandons a call. A node may still execute a request that was sent."""
@@ -134,7 +136,7 @@ class Engine:
         if forked:
             self._context = None
         self._links, self._times = {}, []
-        self._turns, self._flying, self._bytes = Turns(), set(), 0
+        self._turns, self._flying, self._bytes, self._uploads = Turns(), set(), 0, {}
         self._resends = deque()
         self.nodes.renew()
 
@@ -169,7 +171,7 @@ class Engine:
             self._end(late, None, CartwheelError(
                 "overloaded", "the call waited %g s for its turn; nothing was sent" % self.queue_timeout))
             late = self._turns.oldest()
-        self.nodes.backlog = late is not None and self._turns.stands(time.monotonic())
+        self.nodes.backlog = late is not None and self._turns.spreads(time.monotonic())
         return began
 
     def _resume(self, flight: Flight, answer: Optional[Answer]) -> None:
@@ -187,6 +189,8 @@ class Engine:
                 weight = max(attempt.weight, flight.coming)
                 self._bytes += weight - flight.weight
                 flight.weight, flight.ahead = weight, self._places() - places(1, weight)
+                if self.nodes.insist and (flight.coming if attempt.request.get("op") == "get" else weight) >= LARGE_BYTES:
+                    self._uploads[flight] = weight
             self._begin(attempt)
             return
         # A request in the background may have closed its link for good.
@@ -199,11 +203,15 @@ class Engine:
         self._resume(Flight(steps, _raise), None)
         self.nodes.waited = waited
 
+    def _release(self, flight: Flight) -> None:
+        self._flying.remove(flight)
+        self._bytes -= flight.weight
+        self._uploads.pop(flight, None)
+
     def _end(self, flight: Flight, result: Any, error: Optional[BaseException]) -> None:
         flight.ended = True
         if flight in self._flying:
-            self._flying.remove(flight)
-            self._bytes -= flight.weight
+            self._release(flight)
         else:
             self._turns.remove(flight)
         flight.done(result, error)
@@ -274,15 +282,15 @@ class Engine:
         flight, began, now = attempt.flight, attempt.sent_ms / 1000, time.monotonic()
         if self.nodes.insist and answer.sent and flight in self._flying and flight.attempt is attempt:
             status = None if answer.reply is None else answer.reply.get("status", "")
+            pinged, flight.pinged = flight.pinged, began if status == "ok" and attempt.request["op"] == "ping" else math.inf
             # A read that succeeds says nothing of the room for the large write after it.
             if status in BUSY or attempt.request["op"] in WRITES or flight.coming < LARGE_BYTES and attempt.request["op"] != "ping":
                 small = attempt.terms if attempt.weight < LARGE_BYTES else None
                 until = began + small.limits.patience / 1000 if small else attempt.until
-                self._turns.take(status, began, until, now, self._places(), attempt.weight)
+                self._turns.take(status, min(began, pinged), until, now, self._places(), attempt.weight, self._uploads.values())
             frozen = 2 * self._turns.heard < began + now  # Then the call must go on to another node.
             if status in BUSY and not frozen and (self._resends or self._is_beyond(flight)):
-                self._flying.remove(flight)
-                self._bytes -= flight.weight
+                self._release(flight)
                 flight.attempt, flight.weight = None, 0
                 self._resends.append((flight, answer, began))
                 return

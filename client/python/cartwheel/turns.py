@@ -2,17 +2,21 @@
 
 The window has the rules of client/dispatch/window.h. Behind a standing backlog, each call would be late. So
 the newest call then goes first, unless it would pass a call on its key, and one of the two writes.
+
+The C client holds a write back while its socket is full. ZeroMQ's queue hides that state, and a write
+would expire in it. So large writes have a window of their own, which begins small, like TCP's slow start.
 """
 from __future__ import annotations
 
 import math
 from collections import Counter, OrderedDict
-from typing import Dict, Generic, Hashable, NamedTuple, Optional, TypeVar
+from typing import Collection, Dict, Generic, Hashable, NamedTuple, Optional, TypeVar
 
 IN_FLIGHT = 256      # limit of the places in flight; other calls wait in a queue
 PLACE_BYTES = 16384  # A call takes a place for so many bytes, and one at least.
 IN_FLIGHT_MIN = 2    # after refusals
 IN_FLIGHT_SLOW = 16  # after time-outs, which a slow disk causes at any number
+UPLOADS_FIRST = 16   # places for large writes, until the link has carried more in time
 STANDING = 0.25      # A backlog stands if its oldest call has waited so many seconds.
 OLDEST_SHARE = 8     # It still gets one of so many turns.
 QUIET = 1.0          # After so long without a reply, no call passes: the old ones are to fail.
@@ -38,6 +42,7 @@ class Waiter(NamedTuple):
 class Turns(Generic[C]):
     def __init__(self) -> None:
         self.window = float(IN_FLIGHT)
+        self._upload_window = float(UPLOADS_FIRST)
         self.progress = -math.inf  # when a try last succeeded, or the window got smaller
         self._shrunk = self.heard = -math.inf
         self._quickest = math.inf  # the time of a large write without a queue
@@ -94,8 +99,17 @@ class Turns(Generic[C]):
 
     # ---- the window ----
 
-    def take(self, status: object, began: float, until: float, now: float, flying: int, size: int = 0) -> None:
-        """Records the end of a try that sent `size` bytes, with `flying` places in flight.
+    def has_room(self, flying: int, uploads: Collection[int]) -> bool:
+        """`uploads` has the sizes of the large writes in flight. A single one delays no other call."""
+        return flying + 1 <= self.window and (len(uploads) < 2 or places(0, sum(uploads)) < self._upload_window)
+
+    def spreads(self, now: float) -> bool:
+        """Whether large writes should use all nodes. During the slow start, the client's own link may cause the backlog."""
+        return self.stands(now) and self._upload_window >= self.window
+
+    def take(self, status: object, began: float, until: float, now: float, flying: int, size: int = 0,
+             uploads: Collection[int] = ()) -> None:
+        """Records the end of a try that sent `size` bytes, with `flying` places and these `uploads` in flight.
 
         Its `status` is None if no reply came in time."""
         if status is not None:
@@ -112,6 +126,8 @@ class Turns(Generic[C]):
             if own == 1 or took <= limit:
                 step = 1 if 4 * took <= limit else 0.125 if 2 * took <= limit else 0
                 self.window = min(self.window + own * max(step, min(own / self.window, 1)), IN_FLIGHT)
+                if own > 1 and 2 * places(0, sum(uploads)) >= self._upload_window:  # An unused window proves nothing.
+                    self._upload_window += own * max(step, min(own / self._upload_window, 1))
             elif flying >= IN_FLIGHT_MIN * own:
                 self._shrink(began, now, flying, IN_FLIGHT_MIN)
             else:  # This client has made no queue, so the cluster has become slower.
@@ -125,4 +141,5 @@ class Turns(Generic[C]):
             window = max(min(self.window, flying) / 2, least)
             if window < self.window:
                 self.window, self.progress = window, now
+            self._upload_window = min(self._upload_window, max(window, UPLOADS_FIRST))
             self._shrunk = now

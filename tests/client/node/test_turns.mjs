@@ -10,6 +10,27 @@ function fill (turns, turn = { sends: 0 }) {
   return count;
 }
 
+/*  Returns turns whose large writes are past their slow start. Each has taken `took` ms. */
+function started (sends, took) {
+  const turns = new Turns();
+  const wide = { sends: 2 ** 22 };
+  turns.take(wide);
+  for (let places = 0; places < 128; places += sends / 2 ** 14) turns.served({ sent: sends, began: performance.now() - took });
+  turns.end(wide);
+  return turns;
+}
+
+test("large writes begin with few places, and gain those that they use", () => {
+  for (const [used, count] of [[1, 4], [4, 8]]) {
+    const [turns, sends] = [new Turns(), 2 ** 16];
+    const flying = Array.from({ length: used }, () => ({ sends }));
+    flying.forEach((turn) => turns.take(turn));
+    for (let reply = 0; reply < 4; reply++) turns.served({ sent: sends });
+    flying.forEach((turn) => turns.end(turn));
+    assert.equal(fill(turns, { sends }), count);
+  }
+});
+
 test("the limits by number and by bytes", () => {
   for (const [served, turn, count] of [[[], { sends: 0 }, 128], [[0, 0], { sends: 0 }, 130], [Array(200).fill(0), { sends: 0 }, 256],
     [[], { sends: 2 ** 20 }, 2], [[2 ** 24], { sends: 0, reads: true }, 4], [[2 ** 24], { sends: 0 }, 256]]) {
@@ -31,7 +52,7 @@ test("shedding halves the calls in flight", () => {
 test("large writes that have waited long halve the bytes in flight, and their reads add no room", (t) => {
   let time = 0;
   t.mock.method(performance, "now", () => time);
-  const [turns, sends] = [new Turns(), 2 ** 17];
+  const [turns, sends] = [started(2 ** 17, 50), 2 ** 17];
   const flying = Array.from({ length: 16 }, () => ({ sends }));
   flying.forEach((turn) => turns.take(turn));
   for (time of [50, 400]) turns.served({ sent: sends, began: 0, until: 600 });
@@ -44,7 +65,8 @@ test("a queue leaves a large write half of its time", (t) => {
   let time;
   t.mock.method(performance, "now", () => time);
   for (const [quickest, count] of [[600, 1], [1100, 4]]) {
-    const [turns, sends] = [new Turns(), 2 ** 20];
+    time = 0;
+    const [turns, sends] = [started(2 ** 20, quickest), 2 ** 20];
     const flying = [{ sends }, { sends }];
     flying.forEach((turn) => turns.take(turn));
     for (time of [quickest, 1200]) turns.served({ sent: sends, began: 0, until: 2000 });

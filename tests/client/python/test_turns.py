@@ -66,16 +66,24 @@ class Window(unittest.TestCase):
                 turns.take("ok", 0, 2, took, 128, 2**20)
             self.assertEqual(turns.window, window)
 
+    def test_large_writes_begin_with_few_places_and_gain_those_that_they_use(self):
+        for used, count in (1, 4), (4, 8):
+            turns = Turns()
+            for _ in range(4):
+                turns.take("ok", 0, 2, 0.05, 4 * used, 2**16, used * [2**16])
+            self.assertEqual([turns.has_room(0, flying * [2**16]) for flying in (count - 1, count)], [True, False])
+        self.assertTrue(Turns().has_room(64, [2**20]))
+
     def test_the_value_of_a_set_takes_its_places_before_the_read(self):
         unused = self.enterContext(socket.socket())
         unused.bind(("127.0.0.1", 0))
 
         async def ends():
             async with cartwheel.AsyncClient("%s:%d" % unused.getsockname(), timeout=600, queue_timeout=0.001) as client:
-                calls = [asyncio.ensure_future(client.set("k", bytes(2**19))) for _ in range(9)]
-                await asyncio.wait(calls[8:], timeout=60)
+                calls = [asyncio.ensure_future(client.set("k", bytes(2**19))) for _ in range(3)]
+                await asyncio.wait(calls[2:], timeout=60)
             return [error.status for error in await asyncio.gather(*calls, return_exceptions=True)]
-        self.assertEqual(asyncio.run(ends()), ["no_node"] * 8 + ["overloaded"])
+        self.assertEqual(asyncio.run(ends()), ["no_node"] * 2 + ["overloaded"])
 
     def test_a_large_write_that_times_out_leaves_room_for_small_calls(self):
         turns = Turns()
