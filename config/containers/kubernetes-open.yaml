@@ -123,4 +123,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 10Gi}
-# checksum: 166166370e742501
+# checksum: 4c0122d43300a91c

@@ -216,4 +216,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 10Gi}
-# checksum: 68a968e06c499e1d
+# checksum: a71081780ceba07b
