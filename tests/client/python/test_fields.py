@@ -11,6 +11,7 @@ GET, PUT = Get("k"), Put("k", "", ttl=5)
 
 def run(call, *arguments, replies):
     nodes = new_nodes()
+    nodes.given[0].ahead_ms = 0  # Without the node's clock, a ping precedes a large write.
     return Run(nodes, call(nodes, *arguments, TIMEOUT), replies)
 
 
