@@ -362,6 +362,11 @@ static void s_lack_room (repack_t *self, store_compaction_t *job)
 {
     self->step = STEP_END;
     job->status = STATUS_READ_ONLY;
+    if (folder_lacks_inodes (self->path)) {
+        snprintf (job->why, sizeof job->why, "%s cannot be compacted: %s",
+                  self->source.pages->files[self->database], folder_strerror (self->path, ENOSPC));
+        return;
+    }
     snprintf (job->why, sizeof job->why,
               "%s cannot be compacted: a copy of its records needs about %" PRIu64
               " MB free, and the disk has %" PRIu64
