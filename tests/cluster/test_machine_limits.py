@@ -191,5 +191,6 @@ class Limits(harness.Case):
 
 
 if __name__ == "__main__":
+    tempfile.tempdir = "/tmp"  # Other users cannot enter the TMPDIR of tests/run.
     no_disks = disk.enter() if os.getuid() == 0 else "this test needs root"  # before ZeroMQ makes a thread
     harness.main()
