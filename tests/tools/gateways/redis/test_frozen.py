@@ -115,7 +115,8 @@ class Tapped(ClusterCase):
             self.assertEqual([wire("INCR", "%s:%d" % (key, number)) for number in range(10)], [1] * 10)
             self.assertEqual(wire("SET", key + ":large", bytes(950 * 1024)), b"OK")
             self.assertEqual(len(wire("KEYS", key + ":*")), 11)
-            self.assertEqual((frozen[0].count(key.encode()), frozen[0].count(LIST)), (1, int(mark == LIST)), frozen[0].sent)
+            tries = frozen[0].count(key.encode()) - frozen[0].count(PROBE)  # A probe names the key too.
+            self.assertEqual((tries, frozen[0].count(LIST)), (1, int(mark == LIST)), frozen[0].sent)
         return wire
 
 
