@@ -46,8 +46,6 @@ struct connection_limit {
     bool unwatched; /* The thread could not be started. */
 };
 
-static atomic_uint s_unwatched_count; /* of the process, because the monitor's is in no list */
-
 /* ---- descriptors ---- */
 
 /*  The number of free descriptors, up to `wanted`; 0 if the machine has none. Searches from the
@@ -233,8 +231,9 @@ connection_limit_t *connection_limit_new (void *socket, connection_limit_kind_t 
                  ZMQ_EVENT_MONITOR_STOPPED;
     self->watch = socket_watch (socket, listen.curve,
                                 listen.curve ? events | FAILED_HANDSHAKES_EVENTS : events);
+    pthread_mutex_lock (&self->all->mutex);
     self->unwatched = pthread_create (&self->thread, NULL, s_watch, self) != 0;
-    s_unwatched_count += self->unwatched;
+    pthread_mutex_unlock (&self->all->mutex);
     return self;
 }
 
@@ -246,7 +245,6 @@ void connection_limit_destroy (connection_limit_t **self_p)
     zmq_socket_monitor (zsock_resolve (self->socket), NULL, 0); /* this ends the thread */
     if (!self->unwatched)
         pthread_join (self->thread, NULL);
-    s_unwatched_count -= self->unwatched;
     socket_close (&self->watch);
     failed_handshakes_destroy (&self->handshakes);
     pthread_mutex_lock (&self->all->mutex);
@@ -260,9 +258,14 @@ void connection_limit_destroy (connection_limit_t **self_p)
     *self_p = NULL;
 }
 
-bool connection_limits_are_watched (void)
+bool connection_limits_are_watched (connection_limits_t *all)
 {
-    return s_unwatched_count == 0;
+    bool watched = true;
+    pthread_mutex_lock (&all->mutex);
+    for (const connection_limit_t *one = all->first; one; one = one->next)
+        watched = watched && !one->unwatched;
+    pthread_mutex_unlock (&all->mutex);
+    return watched;
 }
 
 unsigned connection_limit_news (connection_limit_t *self)

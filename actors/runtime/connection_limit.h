@@ -45,8 +45,8 @@ connection_limit_t *connection_limit_new (void *socket, connection_limit_kind_t 
 /*  To be called before the socket is closed. */
 void connection_limit_destroy (connection_limit_t **self_p);
 
-/*  False if the thread of a socket of this process could not be started. */
-bool connection_limits_are_watched (void);
+/*  False if the thread of one of these sockets could not be started. */
+bool connection_limits_are_watched (connection_limits_t *all);
 
 /*  How often the socket was shut since the last call. */
 unsigned connection_limit_news (connection_limit_t *self);

@@ -39,7 +39,6 @@ struct node {
     int lock;        /* of the data folder; -1: the engine needs none */
     bool copy;       /* the folder was restored, and has not merged since */
     bool unclean;    /* the machine stopped under the last process, which did not sync each write */
-    bool unwatched;  /* the log has said that a port has no thread for its limit */
     prefix_t prefix; /* node_renew replaces the fields from here on */
     uint64_t nonce;
     security_t *security;
@@ -268,7 +267,7 @@ static int s_start_all (node_t *self, char *why)
         if (!self->actors[i])
             return -1;
     }
-    if (connection_limits_are_watched ())
+    if (connection_limits_are_watched (&self->limits))
         return 0;
     snprintf (why, LIMIT_SENTENCE_BYTES, THREAD_LIMIT_ERROR);
     return -1;
@@ -392,12 +391,6 @@ node_state_t node_wait (node_t *self, int fd, int timeout_ms, char *why)
     };
     zmq_poll (items, 2, timeout_ms);
     cut_connections_reset ();
-    bool unwatched = !connection_limits_are_watched (); /* of a port bound anew */
-    if (unwatched && !self->unwatched)
-        node_log (self, LEVEL_WARNING,
-                  "a port has no thread to limit its connections; " THREAD_LIMIT_ADVICE
-                  ", then restart this node");
-    self->unwatched = unwatched;
     if (!s_failure (self, why))
         return NODE_RUNS;
     return self->aside || s_is_damaged (self) ? NODE_ASIDE : self->unfit ? NODE_UNFIT : NODE_FAILED;

@@ -101,7 +101,7 @@ class Limits(harness.Case):
         """Raises the limit until a node starts. Each start before that must end, and name the limit."""
         program = self.public(harness.program())
         for count in range(1, 40):
-            node = Node(start=False, interval=1000)
+            node = Node(start=False)
             self.addCleanup(node.close)
             node.write_config()
             for path in node.folder, node.data:
@@ -110,24 +110,19 @@ class Limits(harness.Case):
             wait_for(lambda: process.poll() is not None or "serving clients" in said(), "the start with %d threads" % count, SECONDS)
             if process.poll() is None:
                 wait_for(lambda: THREADS in said(), "the warning", SECONDS)
-                return node, process, said
+                return node
             self.assertEqual(process.returncode, 1, said())
             self.assertIn(THREADS, said().splitlines()[-1])
         return self.fail("no node has started")
 
     def test_threads_of_a_node(self):
-        node, _, _ = self.start_with_fewest_threads()
+        node = self.start_with_fewest_threads()
         words = [PROGRAM, "--node", node.client_endpoint]
         self.expect(DONE, "healthy", [*words, "status", "--wait"])
         self.expect(DONE, "no damage", [*words, "scrub"])
 
     def test_threads_of_a_secure_node(self):
-        secret = new_secret()
-        node, process, said = self.start_with_fewest_threads(CARTWHEEL_SECRET=secret)
-        subprocess.run(["prlimit", "--pid", str(process.pid), "--nproc=1"], user=os.stat("/proc/%d" % process.pid).st_uid, check=True)
-        for words in ["status", "--wait"], ["user", "add", "anna", "--operator"], ["user", "remove", "anna"]:  # The monitor port is bound anew.
-            self.expect(DONE, "", [PROGRAM, "--node", node.client_endpoint, *words], CARTWHEEL_SECRET=secret)
-        wait_for(lambda: "a port has no thread" in said(), "the warning", SECONDS)
+        self.start_with_fewest_threads(CARTWHEEL_SECRET=new_secret())
 
     def test_threads_of_commands(self):
         program = self.public(PROGRAM)
