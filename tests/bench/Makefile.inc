@@ -63,6 +63,7 @@ EXTRA_DIST += \
 	%D%/disk_writes.py \
 	%D%/disturbance.py \
 	%D%/extents.py \
+	%D%/failover.py \
 	%D%/fields.py \
 	%D%/follow.py \
 	%D%/instructions.py \
@@ -255,6 +256,8 @@ bench.churn.needs = all %D%/churn_load$(EXEEXT) %D%/clock_shift.so
 bench.churn_cost = $(bench_python) $(srcdir)/%D%/churn_cost.py
 bench.churn_cost.needs = $(bench.churn.needs)
 bench.extents = $(bench_python) $(srcdir)/%D%/extents.py
+bench.failover = $(bench_python) $(srcdir)/%D%/failover.py
+bench.failover.needs = all test-programs
 bench.fields = $(bench_python) $(srcdir)/%D%/fields.py
 bench.follow = $(bench_python) $(srcdir)/%D%/follow.py $(PARTS)
 bench.instructions = $(bench_python) $(srcdir)/%D%/instructions.py

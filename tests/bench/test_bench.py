@@ -33,6 +33,7 @@ OWN = {"link": {"LOADS": "10", "SIZE": "10000"},  # Its LOADS are per cent of a 
        "region-locks": {"CUTS": "1"},
        "region-sale": {"GATEWAY_COUNTS": "2", "RATE": "50"},
        "follow": {"PARTS": "size restore", "SESSIONS": "100", "LIVE_KEYS": "1000"},
+       "failover": {"SITUATIONS": "killed", "ADDRESSES": "three"},
        "churn": {"MINUTES": "0.1"},
        "peak": {"BENCH_BEFORE": ""},
        "flash-sale": {"GATEWAYS": "2", "FLUSHES": "3", "RATE": "50", "BENCH_BEFORE": ""},

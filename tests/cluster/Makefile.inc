@@ -16,6 +16,8 @@ EXTRA_DIST += \
 	%D%/lib/direct_caller.py \
 	%D%/lib/disk.py \
 	%D%/lib/export_files.py \
+	%D%/lib/failover_rig.py \
+	%D%/lib/failover_ways.py \
 	%D%/lib/fakes.py \
 	%D%/lib/following.py \
 	%D%/lib/harness.py \
@@ -38,6 +40,7 @@ EXTRA_DIST += \
 	%D%/lib/redis_commands.py \
 	%D%/lib/redis_gateway.py \
 	%D%/lib/reference.py \
+	%D%/lib/relay.py \
 	%D%/lib/releases.py \
 	%D%/lib/samples.py \
 	%D%/lib/secure.py \

@@ -24,16 +24,20 @@ def command_of(program):
     return os.path.join(BUILD if program == harness.program() else os.path.dirname(program), "cartwheel")
 
 
-def python_client(folder):
-    """Unpacks the last release's Python client there. Returns its PYTHONPATH, or None without git's history."""
+def unpack(folder, *paths):
+    """Unpacks these paths of the last release's sources there. Returns False without git's history."""
     source = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../..")
     with open(source + "/tests/releases/commits") as commits:
         commit = commits.read().split()[-1]
-    archive = subprocess.run(["git", "--git-dir=%s/.git" % source, "archive", commit, "client/python"], capture_output=True)
-    if archive.returncode != 0:
-        return None
-    subprocess.run(["tar", "-x", "-C", folder], input=archive.stdout, check=True)
-    return folder + "/client/python"
+    archive = subprocess.run(["git", "--git-dir=%s/.git" % source, "archive", commit, *paths], capture_output=True)
+    if archive.returncode == 0:
+        subprocess.run(["tar", "-x", "-C", folder], input=archive.stdout, check=True)
+    return archive.returncode == 0
+
+
+def python_client(folder):
+    """Unpacks the last release's Python client there. Returns its PYTHONPATH, or None without git's history."""
+    return folder + "/client/python" if unpack(folder, "client/python") else None
 
 
 def restart(case, cluster, node, program, load, meanwhile=None):
