@@ -4,7 +4,7 @@
 
     with Client("tcp://127.0.0.1:7101") as client:
         client.set("greeting", "hello")
-        print(client.get("greeting").value)
+        print(client.get("greeting").text)
         client.update(
             "cart", lambda siblings: b"\\n".join({b"milk", *b"\\n".join(siblings).split(b"\\n")}))
 
@@ -15,8 +15,9 @@ from .arguments import Add, Change, Delete, Get, Put
 from .async_client import AsyncClient
 from .calls import CartwheelError, Field, Reply, Times
 from .client import Client
+from .lock import AsyncLock, Lock
 from .nodes import Traffic
 
 __version__ = "0.11.0"
-__all__ = ["Add", "AsyncClient", "CartwheelError", "Change", "Client", "Delete", "Field", "Get",
-           "Put", "Reply", "Times", "Traffic"]
+__all__ = ["Add", "AsyncClient", "AsyncLock", "CartwheelError", "Change", "Client", "Delete", "Field",
+           "Get", "Lock", "Put", "Reply", "Times", "Traffic"]

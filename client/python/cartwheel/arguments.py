@@ -1,11 +1,12 @@
 """arguments.py - validates a call's arguments before anything is queued.
 
-An invalid argument raises a TypeError or a ValueError that names it."""
+An invalid argument raises a TypeError or a ValueError that names it, and says what to write."""
 from __future__ import annotations
 
 import operator
 from dataclasses import dataclass
-from typing import Any, Iterable, Literal, Optional, Union
+from datetime import datetime, timedelta
+from typing import Any, Callable, Iterable, List, Literal, Optional, Union
 
 import msgpack  # type: ignore[import]
 
@@ -16,9 +17,22 @@ TAG_BYTES = 16
 
 Bytes = Union[bytes, str]
 Quorum = Literal["local", "each"]
+Ttl = Union[int, timedelta]  # seconds
+Seconds = Union[float, timedelta]
+# Takes the key, the field or None, and the siblings. False: no resolver; None: that of the client.
+Resolve = Union[Callable[[bytes, Optional[bytes], List[bytes]], Bytes], Literal["newest", False], None]
 
 _FLAG_WORDS = {**dict.fromkeys(("true", "yes", "on", "1"), True),
                **dict.fromkeys(("false", "no", "off", "0", ""), False)}
+
+
+def _as_text(value: object) -> str:
+    """Says how to make text of a value."""
+    if isinstance(value, (dict, list, tuple, bool)):
+        return "write json.dumps(...)"
+    if hasattr(value, "__await__"):
+        return "await it, or write a function without `async`"
+    return 'write "" for an empty one' if value is None else "write str(...)"
 
 
 def to_bytes(value: Bytes, name: str = "value") -> bytes:
@@ -26,7 +40,7 @@ def to_bytes(value: Bytes, name: str = "value") -> bytes:
     try:
         return value.encode() if isinstance(value, str) else bytes(memoryview(value))
     except TypeError:
-        raise TypeError("%s: bytes or str are wanted, not %s" % (name, type(value).__name__)) from None
+        raise TypeError("%s: bytes or str are wanted, not %s; %s" % (name, type(value).__name__, _as_text(value))) from None
     except UnicodeEncodeError as error:
         raise ValueError("%s: %s" % (name, error)) from None
 
@@ -38,7 +52,8 @@ def _opaque(value: Optional[bytes], name: str) -> Optional[bytes]:
     try:
         return bytes(memoryview(value))
     except TypeError:
-        raise TypeError("%s: bytes are wanted, not %s" % (name, type(value).__name__)) from None
+        source = "os.urandom(16)" if name == "put_id" else "reply.tag" if name == "if_unchanged" else "reply.context"
+        raise TypeError("%s: bytes are wanted, not %s; write %s" % (name, type(value).__name__, source)) from None
 
 
 def _number(value: Optional[int], name: str) -> Optional[int]:
@@ -49,7 +64,7 @@ def _number(value: Optional[int], name: str) -> Optional[int]:
     try:
         number = operator.index(value)
     except TypeError:
-        raise TypeError("%s: a whole number is wanted, not %s" % (name, type(value).__name__)) from None
+        raise TypeError("%s: a whole number is wanted, not %s; write int(...)" % (name, type(value).__name__)) from None
     if not LEAST <= number <= MOST:
         raise ValueError("%s: %d is out of range" % (name, number))
     return number
@@ -59,6 +74,58 @@ def _needed(value: int, name: str) -> Optional[int]:
     if value is None:
         raise TypeError("%s: a whole number is wanted, not None" % name)
     return _number(value, name)
+
+
+def _not_a_duration(value: object, name: str, unit: str) -> TypeError:
+    advice = "subtract datetime.now() from it" if isinstance(value, datetime) else "write 30, or timedelta(seconds=30)"
+    return TypeError("%s: %s or a timedelta are wanted, not %s; %s" % (name, unit, type(value).__name__, advice))
+
+
+def _ttl(value: Optional[Ttl], name: str = "ttl") -> Optional[int]:
+    """A timedelta is rounded up to whole seconds."""
+    if isinstance(value, timedelta):
+        return -(-value // timedelta(seconds=1))
+    if value is None:
+        return None
+    if isinstance(value, bool) or not hasattr(value, "__index__"):  # `ttl=True` would be one second
+        raise _not_a_duration(value, name, "whole seconds")
+    return _number(value, name)
+
+
+def _needed_ttl(value: Ttl, name: str) -> int:
+    whole = _ttl(value, name)
+    if whole is None:
+        raise _not_a_duration(value, name, "whole seconds")
+    return whole
+
+
+def lock_ttl(ttl: Ttl) -> int:
+    whole = _needed_ttl(ttl, "ttl")
+    if whole < 1:
+        raise ValueError("ttl: a lock lasts 1 second or more, not %r" % (ttl,))
+    return whole
+
+
+def _duration(value: Any, name: str) -> float:
+    if isinstance(value, timedelta):
+        return value.total_seconds()
+    if isinstance(value, bool) or not hasattr(value, "__float__"):
+        raise _not_a_duration(value, name, "seconds")
+    return float(value)
+
+
+def lock_wait(wait: Seconds) -> float:
+    span = _duration(wait, "wait")
+    if not span >= 0:
+        raise ValueError("wait: 0 seconds or more are wanted, not %r; write math.inf for no limit" % (wait,))
+    return span
+
+
+def resolver(resolve: Resolve) -> Resolve:
+    if not (resolve is None or resolve is False or resolve == "newest" or callable(resolve)):
+        kind = ValueError if isinstance(resolve, str) else TypeError
+        raise kind('resolve: a function of the key, the field and the values is wanted, or "newest", not %.40r' % (resolve,))
+    return resolve
 
 
 def given(fields: Map) -> Map:
@@ -118,12 +185,11 @@ def checked(fields: Map) -> Map:
     return fields
 
 
-def seconds(timeout: Any) -> float:
-    if isinstance(timeout, bool) or not hasattr(timeout, "__float__"):
-        raise TypeError("timeout: seconds are wanted, not %s" % type(timeout).__name__)
-    if not 0.001 <= timeout <= 3600:
+def seconds(timeout: Seconds, name: str = "timeout") -> float:
+    span = _duration(timeout, name)
+    if not 0.001 <= span <= 3600:
         raise ValueError("a timeout is 0.001 to 3600 seconds, not %r" % (timeout,))
-    return float(timeout)
+    return span
 
 
 @dataclass(frozen=True)
@@ -141,13 +207,17 @@ class Get:
     quorum: Quorum = "local"
     decided: bool = False
     sum: bool = False
+    resolve: Resolve = None
 
     def request(self) -> Map:
-        flag(self.sum, "sum")  # The client applies it to the reply.
+        flag(self.sum, "sum")  # The client applies it to the reply, and `resolve` too.
+        newest = flag(self.newest, "newest")
+        if self.resolve is not None and callable(resolver(self.resolve)) and newest:
+            raise ValueError("resolve: a function cannot be combined with `newest`; drop one of the two")
         return {"op": "get", "key": to_bytes(self.key, "key"), "floor": _opaque(self.floor, "floor") or None,
                 "r": _number(self.r, "r"), "strict": flag(self.strict, "strict"), "explain": flag(self.explain, "explain"),
                 "field": _name(self.field), "fields": _only_bool(self.fields, "fields"),
-                "times": flag(self.times, "times"), "newest": flag(self.newest, "newest"),
+                "times": flag(self.times, "times"), "newest": newest or self.resolve == "newest" or None,
                 "quorum": _quorum(self.quorum), "decided": flag(self.decided, "decided")}
 
 
@@ -161,7 +231,7 @@ class Put:
     w: Optional[int] = None
     strict: bool = False
     explain: bool = False
-    ttl: Optional[int] = None
+    ttl: Optional[Ttl] = None
     field: Optional[Bytes] = None
     keep_ttl: bool = False
     quorum: Quorum = "local"
@@ -169,7 +239,7 @@ class Put:
     again: bool = False
 
     def request(self) -> Map:
-        return {"op": "put", "ttl": _number(self.ttl, "ttl"), "key": to_bytes(self.key, "key"), "value": to_bytes(self.value, "value"),
+        return {"op": "put", "ttl": _ttl(self.ttl), "key": to_bytes(self.key, "key"), "value": to_bytes(self.value, "value"),
                 "context": _opaque(self.context, "context") or None, "put_id": _opaque(self.put_id, "put_id"),
                 "w": _number(self.w, "w"), "strict": flag(self.strict, "strict"), "explain": flag(self.explain, "explain"),
                 "field": _name(self.field), "keep_ttl": flag(self.keep_ttl, "keep_ttl"),
@@ -213,13 +283,13 @@ class Add:
     field: Optional[Bytes] = None
     w: Optional[int] = None
     strict: bool = False
-    ttl: Optional[int] = None
+    ttl: Optional[Ttl] = None
     quorum: Quorum = "local"
 
     def request(self) -> Map:
         return {**_writing("add", self.key, self.w, self.strict, self.quorum),
                 "field": _name(self.field),
-                "amount": _needed(self.amount, "amount"), "ttl": _number(self.ttl, "ttl")}
+                "amount": _needed(self.amount, "amount"), "ttl": _ttl(self.ttl)}
 
 
 Request = Union[Get, Put, Delete, Add]
@@ -231,9 +301,9 @@ class Change:
     request: Map
 
     @staticmethod
-    def put(value: Bytes, *, field: Optional[Bytes] = None, ttl: Optional[int] = None) -> Change:
+    def put(value: Bytes, *, field: Optional[Bytes] = None, ttl: Optional[Ttl] = None) -> Change:
         return Change(given({"op": "put", "field": _name(field), "value": to_bytes(value),
-                             "ttl": _number(ttl, "ttl")}))
+                             "ttl": _ttl(ttl)}))
 
     @staticmethod
     def delete(*, field: Optional[Bytes] = None) -> Change:
@@ -246,7 +316,7 @@ class Change:
 
 
 def write_request(key: Bytes, changes: Iterable[Change], context: Optional[bytes],
-                  ttl: Optional[int], persist: bool, keep_ttl: bool, put_id: Optional[bytes],
+                  ttl: Optional[Ttl], persist: bool, keep_ttl: bool, put_id: Optional[bytes],
                   w: Optional[int], strict: bool, quorum: Quorum, if_unchanged: Optional[bytes],
                   again: bool) -> Map:
     if not isinstance(changes, Iterable):
@@ -260,12 +330,12 @@ def write_request(key: Bytes, changes: Iterable[Change], context: Optional[bytes
     return {**_writing("write", key, w, strict, quorum), **_condition(if_unchanged, again),
             "changes": [one.request for one in changes],
             "context": _opaque(context, "context"), "put_id": _opaque(put_id, "put_id"),
-            "ttl": _number(ttl, "ttl"), "persist": flag(persist, "persist"),
+            "ttl": _ttl(ttl), "persist": flag(persist, "persist"),
             "keep_ttl": flag(keep_ttl, "keep_ttl")}
 
 
-def expire_request(key: Bytes, ttl: int, w: Optional[int], strict: bool, quorum: Quorum) -> Map:
-    return {**_writing("expire", key, w, strict, quorum), "ttl": _needed(ttl, "seconds")}
+def expire_request(key: Bytes, ttl: Ttl, w: Optional[int], strict: bool, quorum: Quorum) -> Map:
+    return {**_writing("expire", key, w, strict, quorum), "ttl": _needed_ttl(ttl, "seconds")}
 
 
 def persist_request(key: Bytes, w: Optional[int], strict: bool, quorum: Quorum) -> Map:

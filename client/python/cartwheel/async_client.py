@@ -8,15 +8,17 @@ from typing import Any, AsyncIterator, Dict, Iterable, List, Optional, Sequence,
 
 import zmq
 
-from . import short, sums
-from .arguments import (Add, Bytes, Change, Delete, Get, Put, Quorum, Request, expire_request,
+from . import short
+from .arguments import (Add, Bytes, Change, Delete, Get, Put, Quorum, Request, Resolve, Seconds, Ttl, expire_request,
                         persist_request, seconds, to_bytes, write_request)
 from .atomic import create
-from .base import TIMEOUT, Base, request_of
+from .base import TIMEOUT, Base, finish, request_of
 from .calls import CartwheelError, Merge, Reply, Steps, T, about_key, add, write
 from .cluster import Endpoints
-from .fields import FieldMapping, members_of, names_of, read_mapping, read_set, write_mapping, write_set
+from .fields import FieldMapping, mapping_of, members_of, names_of, read_all, read_set, write_mapping, write_set
 from .link import Map
+from .lock import AsyncLock
+from .resolve import resolved
 
 
 class AsyncClient(Base):
@@ -27,25 +29,26 @@ class AsyncClient(Base):
     While the cluster is busy, calls wait for their turn, and `timeout` begins with it. With
     `queue_timeout`, a call that has waited so many seconds raises `overloaded` instead."""
 
-    def __init__(self, *endpoints: Endpoints, timeout: float = TIMEOUT, direct: bool = False,
+    def __init__(self, *endpoints: Endpoints, timeout: Seconds = TIMEOUT, direct: bool = False,
                  certificate: Optional[str] = None, server_keys: Sequence[str] = (),
                  context: Optional["zmq.Context[Any]"] = None, discovery: Optional[bool] = None,
-                 token: Optional[str] = None, queue_timeout: Optional[float] = None) -> None:
+                 token: Optional[str] = None, queue_timeout: Optional[Seconds] = None,
+                 resolve: Resolve = None) -> None:
         self._loop: Optional[asyncio.AbstractEventLoop] = None
         with contextlib.suppress(RuntimeError):  # a server may import a module before its loop runs
             self._loop = asyncio.get_running_loop()
         self._timer: Optional[asyncio.Handle] = None
         self._timer_due = 0.0  # not every handle of uvloop has `when`
-        super().__init__(endpoints, timeout, direct, discovery, certificate, server_keys, context, token,
+        super().__init__(endpoints, timeout, direct, discovery, certificate, server_keys, context, token, resolve,
                          lambda fd: self._own_loop().add_reader(fd, self._step),
                          lambda fd: self._own_loop().remove_reader(fd))
         self._nodes.insist = True
         if queue_timeout is not None:
-            self._engine.queue_timeout = seconds(queue_timeout)
+            self._engine.queue_timeout = seconds(queue_timeout, "queue_timeout")
 
-    async def set(self, key: Bytes, value: Bytes, *, ttl: Optional[int] = None,
+    async def set(self, key: Bytes, value: Bytes, *, ttl: Optional[Ttl] = None,
                   r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
-                  timeout: Optional[float] = None, field: Optional[Bytes] = None,
+                  timeout: Optional[Seconds] = None, field: Optional[Bytes] = None,
                   keep_ttl: bool = False, quorum: Quorum = "local") -> Reply:
         put = Put(key, value, None, None, w, strict, ttl=ttl, field=field, keep_ttl=keep_ttl,
                   quorum=quorum)
@@ -53,74 +56,74 @@ class AsyncClient(Base):
         return await self._run(self._set(get, put, timeout), key, writes=True, coming=value)
 
     async def remove(self, key: Bytes, *, r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
-                     timeout: Optional[float] = None, field: Optional[Bytes] = None,
+                     timeout: Optional[Seconds] = None, field: Optional[Bytes] = None,
                      quorum: Quorum = "local") -> bool:
         get = Get(key, None, r, strict, field=field, quorum=quorum)
         delete = Delete(key, b"", w, strict, field=field, quorum=quorum)
         return await self._run(self._remove(get, delete, timeout), key, writes=True)
 
-    async def exists(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False, timeout: Optional[float] = None,
+    async def exists(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False, timeout: Optional[Seconds] = None,
                      field: Optional[Bytes] = None, quorum: Quorum = "local") -> bool:
         get = Get(key, None, r, strict, field=field, quorum=quorum)
         return await self._run(self._exists(get, timeout), key)
 
     async def get_fields(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False,
-                         timeout: Optional[float] = None,
+                         timeout: Optional[Seconds] = None,
                          newest: bool = False, quorum: Quorum = "local",
-                         sum: bool = False) -> Dict[bytes, bytes]:
-        get = Get(key, None, r, strict, newest=newest, quorum=quorum, sum=sum)
-        return await self._run(read_mapping(self._nodes, get, self._seconds(timeout)), key)
+                         sum: bool = False, resolve: Resolve = None) -> Dict[bytes, bytes]:
+        get = self._resolving(Get(key, None, r, strict, newest=newest, quorum=quorum, sum=sum, resolve=resolve))
+        return mapping_of(get, await self._run(read_all(self._nodes, get, self._seconds(timeout)), key))
 
-    async def set_fields(self, key: Bytes, fields: FieldMapping, *, ttl: Optional[int] = None,
+    async def set_fields(self, key: Bytes, fields: FieldMapping, *, ttl: Optional[Ttl] = None,
                          r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
-                         timeout: Optional[float] = None, quorum: Quorum = "local") -> None:
+                         timeout: Optional[Seconds] = None, quorum: Quorum = "local") -> None:
         get = Get(key, None, r, strict, quorum=quorum)
         put = Put(key, b"", w=w, strict=strict, ttl=ttl, quorum=quorum)
         steps = write_mapping(self._nodes, get, put, fields, self._seconds(timeout))
         await self._run(steps, key, writes=True)
 
     async def members(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False,
-                      timeout: Optional[float] = None, quorum: Quorum = "local") -> Set[bytes]:
+                      timeout: Optional[Seconds] = None, quorum: Quorum = "local") -> Set[bytes]:
         get = Get(key, None, r, strict, quorum=quorum)
         steps = read_set(self._nodes, get, self._seconds(timeout))
         return await self._run(steps, key)
 
-    async def add_members(self, key: Bytes, members: Iterable[Bytes], *, ttl: Optional[int] = None,
+    async def add_members(self, key: Bytes, members: Iterable[Bytes], *, ttl: Optional[Ttl] = None,
                           w: Optional[int] = None, strict: bool = False,
-                          timeout: Optional[float] = None, quorum: Quorum = "local") -> None:
+                          timeout: Optional[Seconds] = None, quorum: Quorum = "local") -> None:
         put = Put(key, b"", w=w, strict=strict, ttl=ttl, quorum=quorum)
         steps = write_set(self._nodes, put, members, self._seconds(timeout))
         await self._run(steps, key, writes=True)
 
     async def remove_fields(self, key: Bytes, fields: Iterable[Bytes], *, r: Optional[int] = None,
                             w: Optional[int] = None, strict: bool = False,
-                            timeout: Optional[float] = None, quorum: Quorum = "local") -> int:
+                            timeout: Optional[Seconds] = None, quorum: Quorum = "local") -> int:
         steps = self._remove_names(key, names_of(fields, "fields"), r, w, strict, quorum, timeout)
         return await self._run(steps, key, writes=True)
 
     async def remove_members(self, key: Bytes, members: Iterable[Bytes], *, r: Optional[int] = None,
                              w: Optional[int] = None, strict: bool = False,
-                             timeout: Optional[float] = None, quorum: Quorum = "local") -> int:
+                             timeout: Optional[Seconds] = None, quorum: Quorum = "local") -> int:
         steps = self._remove_names(key, members_of(members), r, w, strict, quorum, timeout)
         return await self._run(steps, key, writes=True)
 
-    async def expire(self, key: Bytes, seconds: int, *, w: Optional[int] = None, strict: bool = False,
-                     timeout: Optional[float] = None, quorum: Quorum = "local") -> bool:
+    async def expire(self, key: Bytes, seconds: Ttl, *, w: Optional[int] = None, strict: bool = False,
+                     timeout: Optional[Seconds] = None, quorum: Quorum = "local") -> bool:
         request = expire_request(key, seconds, w, strict, quorum)
         return await self._run(self._begin(short.set_end, request, timeout), key, writes=True)
 
     async def persist(self, key: Bytes, *, w: Optional[int] = None, strict: bool = False,
-                      timeout: Optional[float] = None, quorum: Quorum = "local") -> bool:
+                      timeout: Optional[Seconds] = None, quorum: Quorum = "local") -> bool:
         request = persist_request(key, w, strict, quorum)
         return await self._run(self._begin(short.set_end, request, timeout), key, writes=True)
 
     async def ttl(self, key: Bytes, *, field: Optional[Bytes] = None, r: Optional[int] = None,
-                  strict: bool = False, timeout: Optional[float] = None,
+                  strict: bool = False, timeout: Optional[Seconds] = None,
                   quorum: Quorum = "local") -> Optional[float]:
         request = Get(key, None, r, strict, field=field, quorum=quorum).request()
         return await self._run(self._begin(short.time_left, request, timeout), key)
 
-    async def keys(self, prefix: Bytes = b"", *, timeout: Optional[float] = None) -> AsyncIterator[bytes]:
+    async def keys(self, prefix: Bytes = b"", *, timeout: Optional[Seconds] = None) -> AsyncIterator[bytes]:
         start, patience = to_bytes(prefix, "prefix"), self._seconds(timeout)
         for partition in range(await self._run(short.partitions(self._nodes, patience))):
             after: Optional[bytes] = b""
@@ -130,16 +133,16 @@ class AsyncClient(Base):
                     yield key
 
     async def get(self, key: Bytes, *, floor: Optional[bytes] = None, r: Optional[int] = None,
-                  strict: bool = False, explain: bool = False, timeout: Optional[float] = None,
+                  strict: bool = False, explain: bool = False, timeout: Optional[Seconds] = None,
                   field: Optional[Bytes] = None, fields: bool = False, times: bool = False,
                   newest: bool = False, quorum: Quorum = "local", decided: bool = False,
-                  sum: bool = False) -> Reply:
-        get = Get(key, floor, r, strict, explain, field, fields, times, newest, quorum, decided, sum)
-        return await self._run(self._one(get, timeout), key)
+                  sum: bool = False, resolve: Resolve = None) -> Reply:
+        get = self._resolving(Get(key, floor, r, strict, explain, field, fields, times, newest, quorum, decided, sum, resolve))
+        return resolved(get, await self._run(self._one(get, timeout), key))
 
     async def put(self, key: Bytes, value: Bytes, context: Optional[bytes] = None, *,
                   put_id: Optional[bytes] = None, w: Optional[int] = None, strict: bool = False,
-                  explain: bool = False, timeout: Optional[float] = None, ttl: Optional[int] = None,
+                  explain: bool = False, timeout: Optional[Seconds] = None, ttl: Optional[Ttl] = None,
                   field: Optional[Bytes] = None, keep_ttl: bool = False,
                   quorum: Quorum = "local",
                   if_unchanged: Optional[bytes] = None, again: bool = False) -> Reply:
@@ -149,7 +152,7 @@ class AsyncClient(Base):
 
     async def delete(self, key: Bytes, context: Optional[bytes] = None, *,
                      w: Optional[int] = None, strict: bool = False,
-                     explain: bool = False, timeout: Optional[float] = None, put_id: Optional[bytes] = None,
+                     explain: bool = False, timeout: Optional[Seconds] = None, put_id: Optional[bytes] = None,
                      field: Optional[Bytes] = None, quorum: Quorum = "local",
                      if_unchanged: Optional[bytes] = None, again: bool = False) -> Reply:
         delete = Delete(key, context, w, strict, explain, put_id, field, quorum,
@@ -157,49 +160,54 @@ class AsyncClient(Base):
         return await self._run(self._one(delete, timeout), key, writes=True)
 
     async def add(self, key: Bytes, amount: int = 1, *, field: Optional[Bytes] = None,
-                  w: Optional[int] = None, strict: bool = False, timeout: Optional[float] = None,
-                  ttl: Optional[int] = None, quorum: Quorum = "local") -> int:
+                  w: Optional[int] = None, strict: bool = False, timeout: Optional[Seconds] = None,
+                  ttl: Optional[Ttl] = None, quorum: Quorum = "local") -> int:
         request = Add(key, amount, field, w, strict, ttl, quorum=quorum).request()
         return await self._run(self._begin(add, request, timeout), key, writes=True)
 
     async def write(self, key: Bytes, changes: Iterable[Change], context: Optional[bytes] = None, *,
-                    ttl: Optional[int] = None, persist: bool = False, keep_ttl: bool = False,
+                    ttl: Optional[Ttl] = None, persist: bool = False, keep_ttl: bool = False,
                     put_id: Optional[bytes] = None, w: Optional[int] = None, strict: bool = False,
-                    timeout: Optional[float] = None, quorum: Quorum = "local",
+                    timeout: Optional[Seconds] = None, quorum: Quorum = "local",
                     if_unchanged: Optional[bytes] = None, again: bool = False) -> Reply:
         request = write_request(key, changes, context, ttl, persist, keep_ttl, put_id, w, strict,
                                 quorum, if_unchanged, again)
         return await self._run(self._begin(write, request, timeout), key, writes=True)
 
-    async def create(self, key: Bytes, value: Bytes, *, ttl: Optional[int] = None,
+    async def create(self, key: Bytes, value: Bytes, *, ttl: Optional[Ttl] = None,
                      field: Optional[Bytes] = None,
-                     timeout: Optional[float] = None) -> Optional[Reply]:
+                     timeout: Optional[Seconds] = None) -> Optional[Reply]:
         request = Put(key, value, ttl=ttl, field=field).request()
         return await self._run(self._begin(create, request, timeout), key, writes=True, coming=value)
 
     async def update(self, key: Bytes, merge: Merge, *, floor: Optional[bytes] = None,
                      put_id: Optional[bytes] = None, r: Optional[int] = None,
-                     w: Optional[int] = None, strict: bool = False, timeout: Optional[float] = None,
-                     ttl: Optional[int] = None, field: Optional[Bytes] = None,
+                     w: Optional[int] = None, strict: bool = False, timeout: Optional[Seconds] = None,
+                     ttl: Optional[Ttl] = None, field: Optional[Bytes] = None,
                      keep_ttl: bool = False, quorum: Quorum = "local", atomic: bool = False) -> Reply:
-        get = Get(key, floor, r, strict, field=field, quorum=quorum)
+        get = Get(key, floor, r, strict, field=field, quorum=quorum, resolve=self._resolve)
         put = Put(key, b"", None, put_id, w, strict, ttl=ttl, field=field, keep_ttl=keep_ttl,
                   quorum=quorum)
-        return await self._run(self._update(get, put, merge, atomic, timeout), key, writes=True)
+        return resolved(get, await self._run(self._update(get, put, merge, atomic, timeout), key, writes=True))
 
-    async def many(self, requests: Iterable[Request], *, timeout: Optional[float] = None) -> List[Union[Reply, CartwheelError]]:
+    def lock(self, name: Bytes, *, ttl: Ttl = 30, wait: Seconds = 5, timeout: Optional[Seconds] = None) -> AsyncLock:
+        """For `async with`. A cancelled task still releases its lock."""
+        return AsyncLock(lambda step: self._run(self._one(step, timeout), name, not isinstance(step, Get)), name, ttl, wait,
+                         self._seconds(timeout), self._is_closed)
+
+    async def many(self, requests: Iterable[Request], *, timeout: Optional[Seconds] = None) -> List[Union[Reply, CartwheelError]]:
         """Like Client.many, but `timeout` applies to each call, from when it leaves the queue."""
         async def call(request: Map) -> Reply:
             return await self._run(self._begin(about_key, request, timeout), request["key"], request["op"] != "get")
-        batch = list(requests)
+        batch = self._batch(requests)
         wanted = [request_of(one) for one in batch]  # A wrong argument raises before anything is sent.
         ends = await asyncio.gather(*map(call, wanted), return_exceptions=True)
         for end in ends:
             if not isinstance(end, (Reply, CartwheelError)):
                 raise end
-        return list(map(sums.finish, batch, ends))
+        return list(map(finish, batch, ends))
 
-    async def ask(self, op: str, *, timeout: Optional[float] = None, **fields: Any) -> Map:
+    async def ask(self, op: str, *, timeout: Optional[Seconds] = None, **fields: Any) -> Map:
         return await self._run(self._any(op, fields, timeout))
 
     async def close(self) -> None:

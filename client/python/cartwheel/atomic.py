@@ -27,7 +27,7 @@ def change(nodes: Nodes, get: Map, put: Map, choose: Callable[[Reply], Optional[
     deadline = time.monotonic() + left()
     while True:
         began = time.monotonic()
-        seen = yield from about_key(nodes, {**get, "decided": True}, left())
+        seen = yield from about_key(nodes, {**get, "decided": True, "keep_ttl": None}, left())
         chosen = choose(seen)
         if chosen is None:
             return replace(seen, acks=0)

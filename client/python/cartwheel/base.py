@@ -4,19 +4,20 @@ from __future__ import annotations
 import os
 import time
 from dataclasses import replace
-from typing import Any, Callable, List, Optional, Sequence, Tuple
+from typing import Any, Callable, Iterable, List, Optional, Sequence, Tuple, Union
 
 import zmq
 
 from . import cluster, short, sums, tokens
-from .arguments import Add, Bytes, Delete, Get, Put, Quorum, Request, checked, flag, seconds
+from .arguments import Add, Bytes, Delete, Get, Put, Quorum, Request, Resolve, Seconds, checked, flag, resolver, seconds
 from .atomic import change
-from .calls import Merge, Reply, Steps, T, about_key, ask
+from .calls import CartwheelError, Merge, Reply, Steps, T, about_key, ask
 from .certificate import read_public, read_secret
 from .engine import Engine
 from .fields import remove_names
 from .link import Link, Map, Own
 from .nodes import Nodes, Traffic
+from .resolve import resolved
 
 TIMEOUT = 2.0
 
@@ -27,10 +28,19 @@ def request_of(request: Request) -> Map:
     return request.request()
 
 
+def finish(request: Request, end: Union[Reply, CartwheelError]) -> Union[Reply, CartwheelError]:
+    """Applies `sum` and `resolve` to the outcome of a request in a batch."""
+    if not isinstance(request, Get) or not isinstance(end, Reply):
+        return end
+    return resolved(request, sums.summed(end) if flag(request.sum, "sum") else end)
+
+
 def _requests(get: Get, put: Put) -> Tuple[Map, Map]:
-    """Of a read, and of the put over it. With `times`, the context has the end for `keep_ttl`."""
+    """Of a read, and of the put over it. With `times`, the context has the end for `keep_ttl`.
+
+    A merge gets all siblings, so the resolver `newest` needs their times too."""
     read, write = get.request(), put.request()
-    return {**read, "times": write["keep_ttl"]}, write
+    return {**read, "newest": None, "times": write["keep_ttl"] or read["newest"], "keep_ttl": write["keep_ttl"]}, write
 
 
 def _links(given: Sequence[cluster.Endpoints], certificate: Optional[str], server_keys: Sequence[str],
@@ -63,15 +73,16 @@ def _links(given: Sequence[cluster.Endpoints], certificate: Optional[str], serve
 class Base:
     """The part that both clients share: the nodes, and the start of each call."""
 
-    def __init__(self, endpoints: Sequence[cluster.Endpoints], timeout: float, direct: bool, discovery: Optional[bool],
+    def __init__(self, endpoints: Sequence[cluster.Endpoints], timeout: Seconds, direct: bool, discovery: Optional[bool],
                  certificate: Optional[str], server_keys: Sequence[str], context: Optional["zmq.Context[Any]"],
-                 token: Optional[str], watch: Callable[[int], object], unwatch: Callable[[int], object]) -> None:
+                 token: Optional[str], resolve: Resolve,
+                 watch: Callable[[int], object], unwatch: Callable[[int], object]) -> None:
         if context is not None and not isinstance(context, zmq.Context):
             raise TypeError("context: a zmq.Context is wanted, not %s" % type(context).__name__)
         if server_keys and isinstance(server_keys, (str, bytes)):
             raise TypeError("server_keys: a list of files is wanted, not one file")
         given, own = _links(endpoints, certificate, server_keys, token)
-        self._timeout = seconds(timeout)
+        self._timeout, self._resolve = seconds(timeout), resolver(resolve)
         if discovery is None:
             discovery = os.environ.get("CARTWHEEL_DISCOVERY") != "off"
         self._engine = Engine(given, own, bool(flag(direct, "direct")), bool(flag(discovery, "discovery")),
@@ -88,23 +99,34 @@ class Base:
         The logger `cartwheel` names each failed node at the level WARNING."""
         return replace(self._nodes.traffic)
 
-    def _seconds(self, timeout: Optional[float]) -> float:
+    def _seconds(self, timeout: Optional[Seconds]) -> float:
         return self._timeout if timeout is None else seconds(timeout)
 
+    def _resolving(self, get: Get) -> Get:
+        """Gives a get the client's resolver, unless it has its own."""
+        inherits = self._resolve and get.resolve is None and not flag(get.newest, "newest")
+        return replace(get, resolve=self._resolve) if inherits else get
+
+    def _batch(self, requests: Iterable[Request]) -> List[Request]:
+        return [self._resolving(one) if isinstance(one, Get) else one for one in requests] if self._resolve else list(requests)
+
+    def _is_closed(self) -> bool:
+        return self._nodes.closed
+
     def _begin(self, call: Callable[[Nodes, Map, float, float], Steps[T]], request: Map,
-               timeout: Optional[float]) -> Steps[T]:
+               timeout: Optional[Seconds]) -> Steps[T]:
         return call(self._nodes, request, self._seconds(timeout), time.monotonic())
 
-    def _one(self, request: Request, timeout: Optional[float]) -> Steps[Reply]:
+    def _one(self, request: Request, timeout: Optional[Seconds]) -> Steps[Reply]:
         if isinstance(request, Get):
             return sums.read(self._nodes, request, self._seconds(timeout), time.monotonic())
         return self._begin(about_key, request_of(request), timeout)
 
-    def _any(self, op: str, fields: Map, timeout: Optional[float]) -> Steps[Map]:
+    def _any(self, op: str, fields: Map, timeout: Optional[Seconds]) -> Steps[Map]:
         return self._begin(ask, checked({"op": op, **fields}), timeout)
 
     def _update(self, get: Get, put: Put, merge: Merge, atomic: bool,
-                timeout: Optional[float]) -> Steps[Reply]:
+                timeout: Optional[Seconds]) -> Steps[Reply]:
         if not callable(merge):
             raise TypeError("merge: a function of the siblings is wanted, not %s" % type(merge).__name__)
         if flag(atomic, "atomic"):
@@ -114,17 +136,17 @@ class Base:
                           self._seconds(timeout), time.monotonic())
         return short.update(self._nodes, *_requests(get, put), merge, self._seconds(timeout), time.monotonic())
 
-    def _set(self, get: Get, put: Put, timeout: Optional[float]) -> Steps[Reply]:
+    def _set(self, get: Get, put: Put, timeout: Optional[Seconds]) -> Steps[Reply]:
         return short.replace(self._nodes, *_requests(get, put), self._seconds(timeout), time.monotonic())
 
-    def _exists(self, get: Get, timeout: Optional[float]) -> Steps[bool]:
+    def _exists(self, get: Get, timeout: Optional[Seconds]) -> Steps[bool]:
         return self._begin(short.exists, get.request(), timeout)
 
-    def _remove(self, get: Get, delete: Delete, timeout: Optional[float]) -> Steps[bool]:
+    def _remove(self, get: Get, delete: Delete, timeout: Optional[Seconds]) -> Steps[bool]:
         return short.remove(self._nodes, get.request(), delete.request(), self._seconds(timeout), time.monotonic())
 
     def _remove_names(self, key: Bytes, names: List[bytes], r: Optional[int], w: Optional[int],
-                      strict: bool, quorum: Quorum, timeout: Optional[float]) -> Steps[int]:
+                      strict: bool, quorum: Quorum, timeout: Optional[Seconds]) -> Steps[int]:
         get = Get(key, None, r, strict, quorum=quorum)
         put = Put(key, b"", w=w, strict=strict, quorum=quorum)
         return remove_names(self._nodes, get, put, names, self._seconds(timeout))

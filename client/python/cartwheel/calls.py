@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import errno
 import itertools
+import json
 import math
 import os
 import random
@@ -60,6 +61,8 @@ class CartwheelError(Exception):
     - `no_node`: no node was reachable, and nothing was sent.
     - `no_socket`: the program has run out of sockets or file descriptors, and nothing was sent.
     - `conflict`: the program read `Reply.value`, and there are several values.
+    - `locked`: others have held a lock for all of its `wait`.
+    - `lock_lost`: a lock has ended before its holder released it.
 
     After `unknown`, a write may or may not be stored: either read first, or repeat it with the
     same put_id.
@@ -79,11 +82,32 @@ class CartwheelError(Exception):
         return "%s: %s" % (self.status, self.args[0])
 
 
-def _only(values: List[bytes]) -> Optional[bytes]:
-    if len(values) > 1:
-        raise CartwheelError("conflict", "the key has %d values, written by clients that had not seen each other's: `update` merges "
-                             "them, `newest` picks one, and `values` has them all" % len(values))
-    return values[0] if values else None
+class _Siblings:
+    """The forms of a reply's or a field's one value. Each is None if there is no value."""
+    _resolved: Optional[bytes] = None  # by resolve.py
+
+    def _siblings(self) -> List[bytes]:
+        raise NotImplementedError
+
+    @property
+    def value(self) -> Optional[bytes]:
+        """Without a resolver, it raises a CartwheelError, `conflict`, if there are several values."""
+        values = self._siblings()
+        if len(values) > 1 and self._resolved is None:
+            raise CartwheelError("conflict", "the key has %d values, written by clients that had not seen each other's: `update` merges "
+                                 "them, `resolve` or `newest` picks one, and `values` has them all" % len(values))
+        return self._resolved if len(values) > 1 else values[0] if values else None
+
+    @property
+    def text(self) -> Optional[str]:
+        """The value, decoded as UTF-8."""
+        value = self.value
+        return None if value is None else value.decode()
+
+    def json(self) -> Any:
+        """The value, parsed as JSON."""
+        value = self.value
+        return None if value is None else json.loads(value)
 
 
 @dataclass(frozen=True)
@@ -93,19 +117,17 @@ class Times:
     ends: Optional[int] = None  # by its own `ttl` or with its key; None: never
 
 
-class Field(List[bytes]):
+class Field(List[bytes], _Siblings):
     """The siblings of one field of a key; usually one."""
     times: Sequence[Times] = ()  # for a get with `times`: of each sibling
 
-    @property
-    def value(self) -> Optional[bytes]:
-        """Like `Reply.value`: the only value or None. Raises `conflict` if there are several."""
-        return _only(self)
+    def _siblings(self) -> List[bytes]:
+        return self
 
 
 @dataclass(frozen=True)
-class Reply:
-    """A reply about a key or a field. `values` has all siblings, and `value` the only one."""
+class Reply(_Siblings):
+    """A reply about a key or a field. `values` has all siblings, and `value` the only or resolved one."""
     # All live siblings; empty if not found. If there are several, merge them and put the result.
     values: List[bytes] = field(default_factory=list)
     context: bytes = b""         # for the next put or delete of this key
@@ -130,10 +152,8 @@ class Reply:
         """For a get, an update or a set: whether there is a value, a field or a count."""
         return bool(self.values or self.fields) or self.count is not None
 
-    @property
-    def value(self) -> Optional[bytes]:
-        """The only value or None. Raises a CartwheelError, `conflict`, if there are several."""
-        return _only(self.values)
+    def _siblings(self) -> List[bytes]:
+        return self.values
 
 
 def _are(kind: type, items: object) -> bool:

@@ -12,17 +12,19 @@ from typing import Any, Callable, Dict, Iterable, Iterator, List, Optional, Sequ
 
 import zmq
 
-from . import short, sums
-from .arguments import (Add, Bytes, Change, Delete, Get, Put, Quorum, Request, expire_request,
+from . import short
+from .arguments import (Add, Bytes, Change, Delete, Get, Put, Quorum, Request, Resolve, Seconds, Ttl, expire_request,
                         persist_request, to_bytes, write_request)
 from .async_client import AsyncClient
 from .atomic import create
-from .base import TIMEOUT, Base, request_of
+from .base import TIMEOUT, Base, finish, request_of
 from .calls import CartwheelError, Merge, Reply, Steps, T, add, complete, write
 from .cluster import Endpoints
-from .fields import FieldMapping, members_of, names_of, read_mapping, read_set, write_mapping, write_set
+from .fields import FieldMapping, mapping_of, members_of, names_of, read_all, read_set, write_mapping, write_set
 from .link import Map
+from .lock import Lock
 from .many import Many
+from .resolve import resolved
 
 __all__ = ["AsyncClient", "Client", "Delete", "Get", "Put"]
 
@@ -53,6 +55,10 @@ class Client(Base):
     $CARTWHEEL_NODE, else the cluster file (failover.md), else tcp://127.0.0.1:7101.
 
     - `timeout`: seconds for a whole call, including all retries.
+    - `resolve`: makes one value of concurrent ones, so that `value` and `get_fields` raise no
+      `conflict`. It is "newest", which is `newest` for each read, or a function. That gets the key,
+      the field or None, and two or more values, and returns one value. `values` then still has
+      all, and the context covers them. A read stores nothing.
     - `direct`: sends requests straight to a node that holds the key, which saves one hop. The
       client fetches the ring periodically, and connects to the endpoints that the nodes
       announce. Leave it off behind a load balancer or a firewall. It has no effect without the
@@ -66,23 +72,23 @@ class Client(Base):
     - `server_keys`: the nodes' public certificate files, one for each endpoint.
 
     Threads that share a client wait for each other, so give each thread its own. After a `fork`,
-    both processes may use it. Keys and values are bytes; a str is sent as UTF-8. A failed call
-    raises CartwheelError. An invalid argument raises a TypeError or a ValueError that names
-    it."""
+    both processes may use it. Keys and values are bytes; a str is sent as UTF-8. A duration is
+    seconds or a timedelta; a `ttl` is rounded up to whole seconds. A failed call raises
+    CartwheelError. An invalid argument raises a TypeError or a ValueError that names it."""
 
-    def __init__(self, *endpoints: Endpoints, timeout: float = TIMEOUT, direct: bool = False,
+    def __init__(self, *endpoints: Endpoints, timeout: Seconds = TIMEOUT, direct: bool = False,
                  certificate: Optional[str] = None, server_keys: Sequence[str] = (),
                  context: Optional["zmq.Context[Any]"] = None, discovery: Optional[bool] = None,
-                 token: Optional[str] = None) -> None:
+                 token: Optional[str] = None, resolve: Resolve = None) -> None:
         self._watched: Set[int] = set()
         self._pid = os.getpid()
         self._locks: Dict[Tuple[int, object], threading.RLock] = {}
-        super().__init__(endpoints, timeout, direct, discovery, certificate, server_keys, context, token,
+        super().__init__(endpoints, timeout, direct, discovery, certificate, server_keys, context, token, resolve,
                          self._watched.add, self._watched.discard)
         _remember(self)
 
-    def set(self, key: Bytes, value: Bytes, *, ttl: Optional[int] = None, r: Optional[int] = None,
-            w: Optional[int] = None, strict: bool = False, timeout: Optional[float] = None,
+    def set(self, key: Bytes, value: Bytes, *, ttl: Optional[Ttl] = None, r: Optional[int] = None,
+            w: Optional[int] = None, strict: bool = False, timeout: Optional[Seconds] = None,
             field: Optional[Bytes] = None, keep_ttl: bool = False,
             quorum: Quorum = "local") -> Reply:
         """Replaces the value of a key or of its `field`: reads it, then puts with that context.
@@ -97,7 +103,7 @@ class Client(Base):
         return self._run(self._set(get, put, timeout), timeout)
 
     def remove(self, key: Bytes, *, r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
-               timeout: Optional[float] = None, field: Optional[Bytes] = None,
+               timeout: Optional[Seconds] = None, field: Optional[Bytes] = None,
                quorum: Quorum = "local") -> bool:
         """Removes a key with all its fields, or only `field`. Returns whether there was anything.
 
@@ -107,7 +113,7 @@ class Client(Base):
         delete = Delete(key, b"", w, strict, field=field, quorum=quorum)
         return self._run(self._remove(get, delete, timeout), timeout)
 
-    def exists(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False, timeout: Optional[float] = None,
+    def exists(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False, timeout: Optional[Seconds] = None,
                field: Optional[Bytes] = None, quorum: Quorum = "local") -> bool:
         """Whether the key has a value, a field or a count. With `field`, checks only that field.
 
@@ -116,19 +122,19 @@ class Client(Base):
         return self._run(self._exists(get, timeout), timeout)
 
     def get_fields(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False,
-                   timeout: Optional[float] = None, newest: bool = False,
-                   quorum: Quorum = "local", sum: bool = False) -> Dict[bytes, bytes]:
+                   timeout: Optional[Seconds] = None, newest: bool = False,
+                   quorum: Quorum = "local", sum: bool = False, resolve: Resolve = None) -> Dict[bytes, bytes]:
         """Returns the value of each field of a key, by name.
 
-        Raises a CartwheelError, `conflict`, if a field has several values, unless `newest` is
-        set. Raises `unavailable` if no owner answers. Use `get` with `fields` to read siblings and
-        counts. `sum` is as in `get`."""
-        get = Get(key, None, r, strict, newest=newest, quorum=quorum, sum=sum)
-        return self._run(read_mapping(self._nodes, get, self._seconds(timeout)), timeout)
+        Raises a CartwheelError, `conflict`, if a field has several values, unless there is a
+        resolver or `newest` is set. Raises `unavailable` if no owner answers. Use `get` with `fields`
+        to read siblings and counts. `sum` and `resolve` are as in `get`."""
+        get = self._resolving(Get(key, None, r, strict, newest=newest, quorum=quorum, sum=sum, resolve=resolve))
+        return mapping_of(get, self._run(read_all(self._nodes, get, self._seconds(timeout)), timeout))
 
-    def set_fields(self, key: Bytes, fields: FieldMapping, *, ttl: Optional[int] = None,
+    def set_fields(self, key: Bytes, fields: FieldMapping, *, ttl: Optional[Ttl] = None,
                    r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
-                   timeout: Optional[float] = None, quorum: Quorum = "local") -> None:
+                   timeout: Optional[Seconds] = None, quorum: Quorum = "local") -> None:
         """Like `set` for each entry of a mapping; other fields are unchanged.
 
         `ttl` is that of each field. The entries are one write, unless there are over 4096, or one
@@ -140,7 +146,7 @@ class Client(Base):
         self._run(steps, timeout)
 
     def members(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False,
-                timeout: Optional[float] = None, quorum: Quorum = "local") -> Set[bytes]:
+                timeout: Optional[Seconds] = None, quorum: Quorum = "local") -> Set[bytes]:
         """The key as a set: the names of its fields, without the prefix that a Redis set gives them.
 
         Raises `unavailable` if no owner answers."""
@@ -148,9 +154,9 @@ class Client(Base):
         steps = read_set(self._nodes, get, self._seconds(timeout))
         return self._run(steps, timeout)
 
-    def add_members(self, key: Bytes, members: Iterable[Bytes], *, ttl: Optional[int] = None,
+    def add_members(self, key: Bytes, members: Iterable[Bytes], *, ttl: Optional[Ttl] = None,
                     w: Optional[int] = None, strict: bool = False,
-                    timeout: Optional[float] = None, quorum: Quorum = "local") -> None:
+                    timeout: Optional[Seconds] = None, quorum: Quorum = "local") -> None:
         """Adds members to a set without reading it.
 
         They are one write, as in `set_fields`. `remove` and `exists` take a member as `field`."""
@@ -160,7 +166,7 @@ class Client(Base):
 
     def remove_fields(self, key: Bytes, fields: Iterable[Bytes], *, r: Optional[int] = None,
                       w: Optional[int] = None, strict: bool = False,
-                      timeout: Optional[float] = None, quorum: Quorum = "local") -> int:
+                      timeout: Optional[Seconds] = None, quorum: Quorum = "local") -> int:
         """Like `remove` for each name, and one write as in `set_fields`. Returns how many of the
         fields were there."""
         steps = self._remove_names(key, names_of(fields, "fields"), r, w, strict, quorum, timeout)
@@ -168,13 +174,13 @@ class Client(Base):
 
     def remove_members(self, key: Bytes, members: Iterable[Bytes], *, r: Optional[int] = None,
                        w: Optional[int] = None, strict: bool = False,
-                       timeout: Optional[float] = None, quorum: Quorum = "local") -> int:
+                       timeout: Optional[Seconds] = None, quorum: Quorum = "local") -> int:
         """`remove_fields` for a set."""
         steps = self._remove_names(key, members_of(members), r, w, strict, quorum, timeout)
         return self._run(steps, timeout)
 
-    def expire(self, key: Bytes, seconds: int, *, w: Optional[int] = None, strict: bool = False,
-               timeout: Optional[float] = None, quorum: Quorum = "local") -> bool:
+    def expire(self, key: Bytes, seconds: Ttl, *, w: Optional[int] = None, strict: bool = False,
+               timeout: Optional[Seconds] = None, quorum: Quorum = "local") -> bool:
         """Makes the whole key end in `seconds`. Returns whether the key was there.
 
         It writes no value, so it never undoes a `remove`. It replaces the `ttl` of the key's own
@@ -183,13 +189,13 @@ class Client(Base):
         return self._run(self._begin(short.set_end, request, timeout), timeout)
 
     def persist(self, key: Bytes, *, w: Optional[int] = None, strict: bool = False,
-                timeout: Optional[float] = None, quorum: Quorum = "local") -> bool:
+                timeout: Optional[Seconds] = None, quorum: Quorum = "local") -> bool:
         """Like `expire`, but the key never ends."""
         request = persist_request(key, w, strict, quorum)
         return self._run(self._begin(short.set_end, request, timeout), timeout)
 
     def ttl(self, key: Bytes, *, field: Optional[Bytes] = None, r: Optional[int] = None,
-            strict: bool = False, timeout: Optional[float] = None,
+            strict: bool = False, timeout: Optional[Seconds] = None,
             quorum: Quorum = "local") -> Optional[float]:
         """The seconds until the key or its `field` ends, rounded up.
 
@@ -197,7 +203,7 @@ class Client(Base):
         request = Get(key, None, r, strict, field=field, quorum=quorum).request()
         return self._run(self._begin(short.time_left, request, timeout), timeout)
 
-    def keys(self, prefix: Bytes = b"", *, timeout: Optional[float] = None) -> Iterator[bytes]:
+    def keys(self, prefix: Bytes = b"", *, timeout: Optional[Seconds] = None) -> Iterator[bytes]:
         """Yields the keys that begin with `prefix`, in no particular order.
 
         Keys that are created or deleted meanwhile may or may not appear. `timeout` applies to
@@ -210,16 +216,17 @@ class Client(Base):
                 yield from found
 
     def get(self, key: Bytes, *, floor: Optional[bytes] = None, r: Optional[int] = None,
-            strict: bool = False, explain: bool = False, timeout: Optional[float] = None,
+            strict: bool = False, explain: bool = False, timeout: Optional[Seconds] = None,
             field: Optional[Bytes] = None, fields: bool = False, times: bool = False,
             newest: bool = False, quorum: Quorum = "local", decided: bool = False,
-            sum: bool = False) -> Reply:
+            sum: bool = False, resolve: Resolve = None) -> Reply:
         """Reads all live values of a key or of one `field`. A missing key has no values.
 
         - `fields`: the reply also has all fields, and its context covers them. If no owner
           answers, it is `stale`.
         - `newest`: of several siblings, the reply has only the one that was written last. Its
           context covers them all.
+        - `resolve`: replaces the client's resolver for this call, as `newest` does. False: none.
         - `sum`: adds each count to the values that are numbers, as Redis clients see them. A count
           without a value becomes one, which has no `times`. The counts are still reported.
         - `times`: the reply and each field have `times`, one for each value.
@@ -228,12 +235,12 @@ class Client(Base):
         - `r`: replicas that must reply.
         - `decided`: a linearizable read. The reply has `tag` and `revision`, also for a missing
           key (docs/develop/conditional-writes.md)."""
-        get = Get(key, floor, r, strict, explain, field, fields, times, newest, quorum, decided, sum)
-        return self._run(self._one(get, timeout), timeout)
+        get = self._resolving(Get(key, floor, r, strict, explain, field, fields, times, newest, quorum, decided, sum, resolve))
+        return resolved(get, self._run(self._one(get, timeout), timeout))
 
     def put(self, key: Bytes, value: Bytes, context: Optional[bytes] = None, *,
             put_id: Optional[bytes] = None, w: Optional[int] = None, strict: bool = False,
-            explain: bool = False, timeout: Optional[float] = None, ttl: Optional[int] = None,
+            explain: bool = False, timeout: Optional[Seconds] = None, ttl: Optional[Ttl] = None,
             field: Optional[Bytes] = None, keep_ttl: bool = False,
             quorum: Quorum = "local",
             if_unchanged: Optional[bytes] = None, again: bool = False) -> Reply:
@@ -257,7 +264,7 @@ class Client(Base):
 
     def delete(self, key: Bytes, context: Optional[bytes] = None, *,
                w: Optional[int] = None, strict: bool = False, explain: bool = False,
-               timeout: Optional[float] = None, put_id: Optional[bytes] = None,
+               timeout: Optional[Seconds] = None, put_id: Optional[bytes] = None,
                field: Optional[Bytes] = None, quorum: Quorum = "local",
                if_unchanged: Optional[bytes] = None, again: bool = False) -> Reply:
         """Deletes exactly the versions that the context covers; with `field`, only in that field.
@@ -269,8 +276,8 @@ class Client(Base):
         return self._run(self._one(delete, timeout), timeout)
 
     def add(self, key: Bytes, amount: int = 1, *, field: Optional[Bytes] = None,
-            w: Optional[int] = None, strict: bool = False, timeout: Optional[float] = None,
-            ttl: Optional[int] = None, quorum: Quorum = "local") -> int:
+            w: Optional[int] = None, strict: bool = False, timeout: Optional[Seconds] = None,
+            ttl: Optional[Ttl] = None, quorum: Quorum = "local") -> int:
         """Adds to the count of a key or of its `field`, once, regardless of retries.
 
         Returns the new count as one node knows it; `get` returns it as `count`. After `unknown`,
@@ -280,9 +287,9 @@ class Client(Base):
         return self._run(self._begin(add, request, timeout), timeout)
 
     def write(self, key: Bytes, changes: Iterable[Change], context: Optional[bytes] = None, *,
-              ttl: Optional[int] = None, persist: bool = False, keep_ttl: bool = False,
+              ttl: Optional[Ttl] = None, persist: bool = False, keep_ttl: bool = False,
               put_id: Optional[bytes] = None, w: Optional[int] = None, strict: bool = False,
-              timeout: Optional[float] = None, quorum: Quorum = "local",
+              timeout: Optional[Seconds] = None, quorum: Quorum = "local",
               if_unchanged: Optional[bytes] = None, again: bool = False) -> Reply:
         """Makes 1 to 32768 changes to one key. A reader sees all of them or none.
 
@@ -297,9 +304,9 @@ class Client(Base):
                                 quorum, if_unchanged, again)
         return self._run(self._begin(write, request, timeout), timeout)
 
-    def create(self, key: Bytes, value: Bytes, *, ttl: Optional[int] = None,
+    def create(self, key: Bytes, value: Bytes, *, ttl: Optional[Ttl] = None,
                field: Optional[Bytes] = None,
-               timeout: Optional[float] = None) -> Optional[Reply]:
+               timeout: Optional[Seconds] = None) -> Optional[Reply]:
         """Stores a value only if the key, or its `field`, has nothing. Otherwise returns None.
 
         Of concurrent calls one succeeds. The reply has `tag` and `revision`. After `unknown`, call
@@ -309,7 +316,7 @@ class Client(Base):
 
     def update(self, key: Bytes, merge: Merge, *, floor: Optional[bytes] = None,
                put_id: Optional[bytes] = None, r: Optional[int] = None, w: Optional[int] = None,
-               strict: bool = False, timeout: Optional[float] = None, ttl: Optional[int] = None,
+               strict: bool = False, timeout: Optional[Seconds] = None, ttl: Optional[Ttl] = None,
                field: Optional[Bytes] = None, keep_ttl: bool = False,
                quorum: Quorum = "local", atomic: bool = False) -> Reply:
         """Reads a key or one `field`, calls `merge`, and puts its result over the versions read.
@@ -322,25 +329,38 @@ class Client(Base):
         With `atomic`, no other conditional write comes between the read and the put. Only the last
         result of `merge` is stored, so it need not be idempotent. If that is None, the reply's
         `acks` is 0. After `unknown`, the change is made once or never."""
-        get = Get(key, floor, r, strict, field=field, quorum=quorum)
+        get = Get(key, floor, r, strict, field=field, quorum=quorum, resolve=self._resolve)
         put = Put(key, b"", None, put_id, w, strict, ttl=ttl, field=field, keep_ttl=keep_ttl,
                   quorum=quorum)
-        return self._run(self._update(get, put, merge, atomic, timeout), timeout)
+        return resolved(get, self._run(self._update(get, put, merge, atomic, timeout), timeout))
 
-    def many(self, requests: Iterable[Request], *, timeout: Optional[float] = None) -> List[Union[Reply, CartwheelError]]:
+    def lock(self, name: Bytes, *, ttl: Ttl = 30, wait: Seconds = 5, timeout: Optional[Seconds] = None) -> Lock:
+        """For `with client.lock(name) as lock`. The lock is the key `name`, and ends after `ttl`.
+
+        The `with` raises `locked` if others hold the lock for all of `wait`. The body begins only
+        within `ttl` of the request that took the lock. Only `lock.extend` renews it. Send
+        `lock.revision` to the guarded resource, for fencing (docs/develop/conditional-writes.md).
+
+        The end of the body releases the lock. If the lock has ended before, that raises `lock_lost`,
+        unless the body has raised. A release that no node takes is only logged. `timeout` is for
+        each request."""
+        return Lock(lambda step: self._run(self._one(step, timeout), timeout), name, ttl, wait,
+                    self._seconds(timeout), self._is_closed)
+
+    def many(self, requests: Iterable[Request], *, timeout: Optional[Seconds] = None) -> List[Union[Reply, CartwheelError]]:
         """Runs a batch of gets, puts, deletes and adds, pipelined and in no particular order.
 
         Returns a reply or an error for each; the errors are not raised. `timeout` restarts
         whenever a call completes. A large batch therefore outlasts a rolling restart, but fails
         soon if no node is reachable."""
-        batch = list(requests)
+        batch = self._batch(requests)
         wanted = [complete(request_of(one)) for one in batch]
         with self._turn(timeout):
             self._engine.step()  # reads pending messages, such as a ring
             ends = Many(self._engine, wanted, self._seconds(timeout), self._drive).run()
-        return list(map(sums.finish, batch, ends))
+        return list(map(finish, batch, ends))
 
-    def ask(self, op: str, *, timeout: Optional[float] = None, **fields: Any) -> Map:
+    def ask(self, op: str, *, timeout: Optional[Seconds] = None, **fields: Any) -> Map:
         """Sends a read-only op: `status`, `ring`, `inspect`, `keys`, ... Returns the reply."""
         return self._run(self._any(op, fields, timeout), timeout)
 
@@ -355,7 +375,7 @@ class Client(Base):
     def __exit__(self, *why: object) -> None:
         self.close()
 
-    def _run(self, steps: Steps[T], timeout: Optional[float]) -> T:
+    def _run(self, steps: Steps[T], timeout: Optional[Seconds]) -> T:
         ends: List[Any] = []
         with self._turn(timeout):
             self._engine.step()  # reads pending messages, such as a ring
@@ -367,7 +387,7 @@ class Client(Base):
         return result  # type: ignore[no-any-return]
 
     @contextlib.contextmanager
-    def _turn(self, timeout: Optional[float]) -> Iterator[None]:
+    def _turn(self, timeout: Optional[Seconds]) -> Iterator[None]:
         """Admits one thread at a time. Cleans up after an exception such as KeyboardInterrupt."""
         waits = self._seconds(timeout)
         lock, deadline, discovery = self._lock(), time.monotonic() + waits, self._nodes.discovery

@@ -14,6 +14,7 @@ from .arguments import Bytes, Change, Get, Put, to_bytes
 from .calls import CartwheelError, Reply, Steps, about_key
 from .link import Map
 from .nodes import Nodes
+from .resolve import resolved
 from .short import MEMBER, NAME_BYTES, overwrite, require_owner, spellings
 from .sums import read
 
@@ -70,19 +71,19 @@ class _Writer:
                 most = (len(part) + 1) // 2
 
 
-def _read_all(nodes: Nodes, get: Get, timeout: float) -> Steps[Reply]:
+def read_all(nodes: Nodes, get: Get, timeout: float) -> Steps[Reply]:
     seen = yield from read(nodes, replace(get, fields=True), timeout, math.inf)
     return require_owner(seen)
 
 
-def read_mapping(nodes: Nodes, get: Get, timeout: float) -> Steps[Dict[bytes, bytes]]:
-    seen = yield from _read_all(nodes, get, timeout)
+def mapping_of(get: Get, seen: Reply) -> Dict[bytes, bytes]:
+    """The value of each field, from the reply of `read_all`."""
     for name, values in seen.fields.items():
-        if len(values) > 1:
-            raise CartwheelError("conflict", "the field %r has %d values: `newest` picks one, "
+        if len(values) > 1 and not get.resolve:
+            raise CartwheelError("conflict", "the field %r has %d values: `resolve` or `newest` picks one, "
                                  "`update` with `field` merges them, and `get` shows them all"
                                  % (name, len(values)))
-    return {name: values[0] for name, values in seen.fields.items() if values}
+    return {name: value for name, values in resolved(get, seen).fields.items() if (value := values.value) is not None}
 
 
 def write_mapping(nodes: Nodes, get: Get, put: Put, fields: FieldMapping,
@@ -97,7 +98,7 @@ def write_mapping(nodes: Nodes, get: Get, put: Put, fields: FieldMapping,
 
 
 def read_set(nodes: Nodes, get: Get, timeout: float) -> Steps[Set[bytes]]:
-    seen = yield from _read_all(nodes, get, timeout)
+    seen = yield from read_all(nodes, get, timeout)
     return {name[len(MEMBER):] if name.startswith(MEMBER) else name for name in seen.fields}
 
 
@@ -110,7 +111,7 @@ def remove_names(nodes: Nodes, get: Get, put: Put, names: List[bytes],
                  timeout: float) -> Steps[int]:
     """Returns how many of the names were there, in either spelling."""
     writer = _Writer(nodes, put, timeout)
-    seen = yield from _read_all(nodes, get, timeout)
+    seen = yield from read_all(nodes, get, timeout)
     there = [name for name in names if any(one in seen.fields for one in spellings(name))]
     stored = dict.fromkeys(one for name in there for one in spellings(name) if one in seen.fields)
     yield from writer.drain([Change.delete(field=name) for name in stored], seen.context)

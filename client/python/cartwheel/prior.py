@@ -24,10 +24,10 @@ def read_before(nodes: Nodes, get: Map, purpose: Purpose,
                 left: Callable[[], float]) -> Steps[Tuple[Reply, Optional[CartwheelError]]]:
     """Returns what the write replaces, and the read's error if the write goes ahead despite that.
 
-    If fewer than r owners have found nothing, the reply has no context. With `times`, the write
-    has `keep_ttl`."""
-    best_effort = not any(get.get(name) for name in ("r", "strict", "floor", "times"))
-    failure = None
+    If fewer than r owners have found nothing, the reply has no context. The get has the
+    write's `keep_ttl`."""
+    best_effort = not any(get.get(name) for name in ("r", "strict", "floor", "keep_ttl"))
+    get, failure = {**get, "keep_ttl": None}, None
     while True:
         lowered = failure is not None
         call = Call(nodes, given({**get, "r": 1} if lowered else get), left(), before_write=best_effort)

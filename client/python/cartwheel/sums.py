@@ -3,10 +3,10 @@ from __future__ import annotations
 
 import re
 from dataclasses import replace
-from typing import List, Optional, Union
+from typing import List, Optional
 
-from .arguments import Get, Request, flag
-from .calls import CartwheelError, Field, Reply, Steps, about_key
+from .arguments import Get, flag
+from .calls import Field, Reply, Steps, about_key
 from .nodes import Nodes
 
 DIGITS = 17  # of a fraction
@@ -36,11 +36,6 @@ def summed(reply: Reply) -> Reply:
         fields[name] = Field(_sums(reply.fields[name], count))
         fields[name].times = reply.fields[name].times
     return replace(reply, values=_sums(reply.values, reply.count), fields=fields)
-
-
-def finish(request: Request, end: Union[Reply, CartwheelError]) -> Union[Reply, CartwheelError]:
-    """Applies the option to the outcome of a request in a batch."""
-    return summed(end) if isinstance(end, Reply) and isinstance(request, Get) and flag(request.sum, "sum") else end
 
 
 def read(nodes: Nodes, get: Get, timeout: float, began: float) -> Steps[Reply]:

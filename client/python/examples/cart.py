@@ -4,15 +4,16 @@
 The cart is a set of events, one a line. `+ITEM TAG` adds an item, and `-ITEM TAG` removes the
 item with that tag. The union of two carts has the changes of both, in any order and however
 often it is repeated. So no device waits for another: the store keeps concurrent writes as
-siblings, and the next reader merges them.
+siblings, and each reader's resolver merges them.
 """
 import os
 import sys
 from collections.abc import Iterable
+from typing import Optional
 
 # The next line is not needed once the package is installed.
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-from cartwheel import Client  # noqa: E402
+from cartwheel import Client, Reply  # noqa: E402
 
 KEY = "cart/" + os.urandom(4).hex()
 
@@ -28,31 +29,35 @@ def put_in(*items: str) -> list[str]:
     return ["+%s %s" % (item, os.urandom(4).hex()) for item in items]
 
 
-def left(siblings: Iterable[bytes]) -> list[str]:
+def resolve(key: bytes, field: Optional[bytes], siblings: list[bytes]) -> str:
+    return unite(siblings)
+
+
+def left(cart: Reply) -> list[str]:
     """The lines that add an item that no other line removes."""
-    lines = unite(siblings).splitlines()
+    lines = (cart.text or "").splitlines()
     return [line for line in lines if line[0] == "+" and "-" + line[1:] not in lines]
 
 
-def take_out(siblings: Iterable[bytes], item: str) -> list[str]:
-    return ["-" + line[1:] for line in left(siblings) if line.startswith("+%s " % item)]
+def take_out(cart: Reply, item: str) -> list[str]:
+    return ["-" + line[1:] for line in left(cart) if line.startswith("+%s " % item)]
 
 
-def items(siblings: Iterable[bytes]) -> str:
-    return ", ".join(line[1:].split()[0] for line in left(siblings))
+def items(cart: Reply) -> str:
+    return ", ".join(line[1:].split()[0] for line in left(cart))
 
 
 endpoints = sys.argv[1:] or [os.environ.get("CARTWHEEL_NODE", "tcp://127.0.0.1:7101")]
-with Client(*endpoints) as phone, Client(*reversed(endpoints)) as laptop:
+with Client(*endpoints, resolve=resolve) as phone, Client(*reversed(endpoints), resolve=resolve) as laptop:
     cart = phone.update(KEY, lambda siblings: unite(siblings, put_in("milk", "bread")))
-    print("the phone fills a cart:", items(cart.values))
+    print("the phone fills a cart:", items(cart))
 
     # Both read, then both write with the context of their read. Neither write waits or fails.
     on_phone, on_laptop = phone.get(KEY), laptop.get(KEY)
     phone.put(KEY, unite(on_phone.values, put_in("eggs")), on_phone.context)
-    laptop.put(KEY, unite(on_laptop.values, put_in("apples") + take_out(on_laptop.values, "milk")), on_laptop.context)
+    laptop.put(KEY, unite(on_laptop.values, put_in("apples") + take_out(on_laptop, "milk")), on_laptop.context)
     print("at the same time the phone adds eggs, and the laptop adds apples and takes out the milk")
-    print("the store keeps", len(phone.get(KEY).values), "carts")
 
-    cart = laptop.update(KEY, unite)
-    print("whoever looks next unites them:", items(cart.values))
+    cart = phone.get(KEY)
+    print("the store keeps", len(cart.values), "carts")
+    print("whoever looks next unites them:", items(cart))

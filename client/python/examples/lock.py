@@ -2,51 +2,39 @@
 """lock.py - a lock that expires, with its fencing token.
 
 A holder may stall until its lock has expired, and not notice. So the resource refuses a token below
-the highest that it has seen. After `unknown`, do not use the lock: it expires. $CARTWHEEL_NODE
-names other nodes than the default one.
+the highest that it has seen. $CARTWHEEL_NODE names other nodes than the default one.
 """
 import os
 import sys
-from typing import Optional
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), ".."))  # not needed once it is installed
-from cartwheel import CartwheelError, Client, Reply  # noqa: E402
-
-LEASE_SECONDS = 60
-
-
-def acquire(client: Client, name: str, holder: str) -> Optional[Reply]:
-    """Returns None if the lock is taken. The reply's `revision` is the fencing token."""
-    return client.create("lock/" + name, holder, ttl=LEASE_SECONDS)
-
-
-def release(client: Client, name: str, lock: Reply) -> None:
-    try:
-        client.delete("lock/" + name, if_unchanged=lock.tag)
-    except CartwheelError as error:
-        if error.status != "changed":  # the lock has expired, and may have another holder
-            raise
+from cartwheel import CartwheelError, Client  # noqa: E402
 
 
 class Printer:
     """The resource that the lock guards."""
     highest = 0
 
-    def use(self, holder: str, lock: Optional[Reply]) -> None:
-        if lock is None:
-            print(holder, "has to wait")
-            return
-        self.highest = max(self.highest, lock.revision)
-        print(holder, "prints" if lock.revision == self.highest else "is fenced off")
+    def use(self, holder: str, revision: int) -> None:
+        self.highest = max(self.highest, revision)
+        print(holder, "prints" if revision == self.highest else "is fenced off")
+
+
+def print_if_free(client: Client, room: str, printer: Printer, holder: str) -> None:
+    try:
+        with client.lock(room, ttl=60, wait=0) as lock:
+            printer.use(holder, lock.revision)
+    except CartwheelError as error:
+        if error.status != "locked":
+            raise
+        print(holder, "has to wait")
 
 
 if __name__ == "__main__":
     with Client(timeout=10) as office:
-        printer, room = Printer(), os.urandom(16).hex()
-        annas = acquire(office, room, "anna")
-        printer.use("anna", annas)
-        printer.use("ben", acquire(office, room, "ben"))
-        if annas:
-            release(office, room, annas)
-        printer.use("ben", acquire(office, room, "ben"))
-        printer.use("anna", annas)
+        printer, room = Printer(), "lock/" + os.urandom(16).hex()
+        with office.lock(room, ttl=60) as annas:
+            printer.use("anna", annas.revision)
+            print_if_free(office, room, printer, "ben")
+        print_if_free(office, room, printer, "ben")
+        printer.use("anna", annas.revision)  # a job of hers that was held up

@@ -1,5 +1,6 @@
 """test_arguments.py - the request that each call's arguments make, and the arguments that are refused."""
 import unittest
+from datetime import datetime, timedelta
 
 from cartwheel.arguments import (Add, Change, Delete, Get, Put, checked, expire_request, flag, given, persist_request, seconds,
                                  write_request)
@@ -53,6 +54,19 @@ class Arguments(unittest.TestCase):
                 ("strict", TypeError, lambda: flag("perhaps", "strict"))):
             with self.subTest(name), self.assertRaisesRegex(kind, "^%s: " % name):
                 make()
+
+    def test_a_refusal_says_what_to_write(self):
+        for put, words in ((Put("k", 5), "str(...)"), (Put("k", {}), "json.dumps(...)"), (Put("k", "v", "text"), "reply.context"),
+                           (Put("k", "v", ttl=1.5), "timedelta(seconds=30)"), (Put("k", "v", ttl=datetime.now()), "datetime.now()")):
+            with self.assertRaises(TypeError) as caught:
+                put.request()
+            self.assertIn(words, str(caught.exception))
+
+    def test_a_timedelta_is_a_duration(self):
+        span = timedelta(seconds=1.5)
+        requests = (Put("k", "v", ttl=span).request(), Add("k", ttl=span).request(), Change.put("v", ttl=span).request,
+                    write([], ttl=span), expire_request("k", span, None, False, "local"))
+        self.assertEqual(([one["ttl"] for one in requests], seconds(span)), (5 * [2], 1.5))
 
     def test_a_flag_in_text_means_what_it_says(self):
         self.assertEqual([flag(one, "") for one in ("Yes", "on", "1", "true", True, 2)], 6 * [True])

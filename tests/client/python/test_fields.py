@@ -3,7 +3,7 @@ import unittest
 
 from cartwheel import fields
 from cartwheel.arguments import Get, Put
-from cartwheel.calls import CartwheelError
+from cartwheel.calls import CartwheelError, to_reply
 from scripted import STORED, TIMEOUT, Run, found, new_nodes, refusal
 
 GET, PUT = Get("k"), Put("k", "", ttl=5)
@@ -40,8 +40,8 @@ class Fields(unittest.TestCase):
         self.assertEqual((done.sent("context")[1], done.sent("changes")[1][1]), (b"read", {"op": "put", "field": b"b", "value": b"2", "ttl": 5}))
 
     def test_a_mapping_has_one_value_for_each_name(self):
-        self.assertEqual(run(fields.read_mapping, GET, replies=[having(a=[b"1"], count=[])]).end, {b"a": b"1"})
-        self.assertEqual(run(fields.read_mapping, GET, replies=[having(a=[b"1", b"2"])]).status, "conflict")
+        self.assertEqual(fields.mapping_of(GET, run(fields.read_all, GET, replies=[having(a=[b"1"], count=[])]).end), {b"a": b"1"})
+        self.assertRaisesRegex(CartwheelError, "^conflict", fields.mapping_of, GET, to_reply(having(a=[b"1", b"2"])))
 
     def test_only_fields_that_are_there_are_removed(self):
         done = run(fields.remove_names, GET, PUT, [b"a", b"c"], replies=[having(a=[b"1"], b=[b"2"]), STORED])
