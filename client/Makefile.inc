@@ -49,6 +49,7 @@ EXTRA_DIST += \
 	%D%/node/index.d.ts \
 	%D%/node/index.js \
 	%D%/node/link.js \
+	%D%/node/lock.js \
 	%D%/node/nodes.js \
 	%D%/node/outlier.js \
 	%D%/node/package-lock.json \
@@ -58,6 +59,7 @@ EXTRA_DIST += \
 	%D%/node/prior.js \
 	%D%/node/reasons.js \
 	%D%/node/reply.js \
+	%D%/node/resolve.js \
 	%D%/node/roll_call.js \
 	%D%/node/sums.js \
 	%D%/node/token.js \

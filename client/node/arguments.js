@@ -17,16 +17,28 @@ const TAG_BYTES = 16;
 
 const shown = (given) => inspect(given, { depth: 0, breakLength: Infinity, maxStringLength: 40, maxArrayLength: 4 });
 
-export function refuse (name, wanted, given) {
-  throw new CartwheelError("bad_request", `${name}: ${wanted}, not ${shown(given)}`);
+/** @type {(name: string, wanted: string, given: unknown, advice?: string) => never} */
+export const refuse = (name, wanted, given, advice) => {
+  throw new CartwheelError("bad_request", `${name}: ${wanted}, not ${shown(given)}${advice ? `; ${advice}` : ""}`);
+};
+
+/*  What to write in place of an argument that is neither text nor bytes. */
+function conversionOf (given) {
+  if (!isGiven(given) || typeof given === "function" || typeof given === "symbol") return "";
+  if (typeof given !== "object") return "write String(x)";
+  if (typeof given.then === "function") return "write await x";
+  if (given instanceof ArrayBuffer) return "write Buffer.from(x)";
+  if (given instanceof Date) return "write x.toISOString()";
+  if (given instanceof Map || given instanceof Set) return "write JSON.stringify([...x]), or call setFields or addMembers";
+  return "write JSON.stringify(x), and read it with json()";
 }
 
 const CONDITION = ["ifUnchanged", "again"];
 const COMMON = ["timeout", "strict", "quorum", "explain"];
 /*  The options of each call, as in index.d.ts. Those of `ask` are fields, which the node checks. */
 const OPTIONS = {
-  Client: ["timeout", "direct", "discovery", "token", "certificate", "serverKeys", "logger", "queueTimeout"],
-  get: ["field", "fields", "times", "newest", "sum", "bigint", "floor", "decided", "r", ...COMMON],
+  Client: ["timeout", "direct", "discovery", "token", "certificate", "serverKeys", "logger", "queueTimeout", "resolve"],
+  get: ["field", "fields", "times", "newest", "resolve", "sum", "bigint", "floor", "decided", "r", ...COMMON],
   put: ["context", "field", "ttl", "keepTtl", "putId", "w", ...CONDITION, ...COMMON],
   delete: ["field", "putId", "w", ...CONDITION, ...COMMON],
   create: ["field", "ttl", "timeout"],
@@ -39,13 +51,14 @@ const OPTIONS = {
   expire: ["w", "timeout", "strict", "quorum"],
   persist: ["w", "timeout", "strict", "quorum"],
   ttl: ["field", "r", "timeout", "strict", "quorum"],
-  getFields: ["newest", "sum", "floor", "r", ...COMMON],
+  getFields: ["newest", "resolve", "sum", "floor", "r", ...COMMON],
   setFields: ["ttl", "floor", "r", "w", ...COMMON],
   members: ["floor", "r", ...COMMON],
   addMembers: ["ttl", "w", ...COMMON],
   removeFields: ["r", "w", ...COMMON],
   removeMembers: ["r", "w", ...COMMON],
   keys: ["timeout"],
+  withLock: ["ttl", "wait", "timeout"],
 };
 /*  The members of each change of a `write`, beside its op. */
 const CHANGES = new Map([
@@ -58,7 +71,7 @@ const isGiven = (value) => value !== undefined && value !== null;
 function faultOf (call, options, surplus) {
   const known = OPTIONS[call];
   if (Object.prototype.toString.call(options) !== "[object Object]") {
-    return `options: an object, such as { ${known?.[0] ?? "timeout"} }, not ${shown(options)}`;
+    return `options: an object, such as { ${known?.includes("ttl") ? "ttl: 60" : "timeout: 2000"} }, not ${shown(options)}`;
   }
   // One object with both quorums may serve reads and writes.
   const shared = isGiven(options.r) && isGiven(options.w) ? ["r", "w"] : [];
@@ -111,7 +124,7 @@ export function bytesOf (name, given) {
     if (/\p{Surrogate}/u.test(given)) refuse(name, "a string without half of a surrogate pair", given);
     return Buffer.from(given);
   }
-  if (!ArrayBuffer.isView(given)) refuse(name, "a string or bytes (a Buffer or Uint8Array)", given);
+  if (!ArrayBuffer.isView(given)) refuse(name, "a string or bytes (a Buffer or Uint8Array)", given, conversionOf(given));
   return Buffer.from(given.buffer, given.byteOffset, given.byteLength);
 }
 
@@ -143,7 +156,21 @@ function putIdOf (name, given) {
 
 function countOf (name, given) {
   const count = toNumber(given);
-  return Number.isSafeInteger(count) ? count : refuse(name, "a whole number", given);
+  if (Number.isSafeInteger(count)) return count;
+  if (name !== "ttl" && name !== "seconds") return refuse(name, "a whole number", given);
+  const advice = given instanceof Date ? "write Math.ceil((x - Date.now()) / 1000)" : Number.isFinite(count) ? "write Math.ceil(x)" : "";
+  return refuse(name, "a whole number of seconds", given, advice);
+}
+
+/*  The `ttl` of a lock. */
+export function leaseOf (given) {
+  const seconds = countOf("ttl", given);
+  return seconds >= 1 ? seconds : refuse("ttl", "1 second or more", given);
+}
+
+export function waitOf (given) {
+  const ms = toNumber(given);
+  return typeof ms === "number" && ms >= 0 ? ms : refuse("wait", "0 to Infinity milliseconds", given);
 }
 
 export const flagOf = (name, given) => (typeof given === "boolean" ? given : refuse(name, "true or false", given));

@@ -7,8 +7,8 @@ import { bytesOf, getRequest, putRequest } from "./arguments.js";
 import { CartwheelError } from "./error.js";
 import { now, pause, RETRY_MS } from "./link.js";
 
-const PAUSE_MS = 8; // the bound of the first pause, which is random; it doubles
-const PAUSE_MAX_MS = 256;
+export const PAUSE_MS = 8; // the bound of the first pause, which is random; it doubles
+export const PAUSE_MAX_MS = 256;
 
 /*  Puts the value that `choose` makes of a read. If there is none, resolves to the read. `run`
  *  sends a request with a time-out, and `left` gives the time that the call has left. */

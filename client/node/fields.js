@@ -3,7 +3,7 @@
 import { randomBytes } from "node:crypto";
 import { bytesOf, PUT_ID_BYTES, refuse, valueOf, writeRequest } from "./arguments.js";
 import { CartwheelError } from "./error.js";
-import { nameOf } from "./reply.js";
+import { nameOf, RESOLVED } from "./reply.js";
 
 /** @typedef {import("./index.js").Bytes} Bytes */
 /** @typedef {import("./index.js").Change} Change */
@@ -106,12 +106,12 @@ export async function drain (key, changes, options, send, putIds = new Map()) {
 export function mapOf ({ fields }) {
   const map = new Map();
   for (const [name, values] of fields) {
-    if (values.length > 1) {
+    if (values.length > 1 && !RESOLVED.has(values)) {
       throw new CartwheelError("conflict", `the field ${JSON.stringify(`${name}`)} has ` +
-        `${values.length} values: \`newest\` picks one, \`update\` with \`field\` merges them, ` +
-        "and `get` shows them all");
+        `${values.length} values: give the client the option \`resolve\`; \`newest\` picks one, ` +
+        "`update` with `field` merges them, and `get` shows them all");
     }
-    if (values.length === 1) map.set(name, values[0]);
+    if (values.length > 0) map.set(name, values.value);
   }
   return map;
 }

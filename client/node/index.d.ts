@@ -2,9 +2,9 @@
  *
  *      import { Client } from "cartwheel";
  *
- *      const client = new Client(["tcp://127.0.0.1:7101"]);
+ *      const client = new Client(["tcp://127.0.0.1:7101"], { resolve: "newest" });
  *      await client.set("greeting", "hello");
- *      console.log(`${(await client.get("greeting")).value}`);
+ *      console.log((await client.get("greeting")).text);
  *      client.close();
  *
  *  `put` replaces only the versions that its `context` covers. Other values remain as siblings
@@ -51,19 +51,25 @@ export interface Reply<Count = number> {
   explain?: Array<Record<string, unknown>>;
 }
 
+/** The one value of a key or a field. */
+export interface Value {
+  /** The only value, or what `resolve` has made of several, or null if there is none. Without
+   *  `resolve`, several throw a CartwheelError with the status `conflict`. */
+  readonly value: Buffer | null;
+  /** `value` as UTF-8 text. */
+  readonly text: string | null;
+  /** `text`, parsed as JSON. Returns null if there is no value. `T` is not checked. */
+  json<T = any> (): T | null;
+}
+
 /** The siblings of a field; usually one. */
-export interface FieldValues extends Array<Buffer> {
+export interface FieldValues extends Array<Buffer>, Value {
   /** For a get with `times`: those of each sibling. */
   times?: Times[];
-  /** The only value, or null if there is none. Throws if there are several. */
-  readonly value: Buffer | null;
 }
 
 /** A reply with convenience accessors. */
-export interface Answer<Count = number> extends Reply<Count> {
-  /** The only value, or null if there is none. Throws a CartwheelError with the status `conflict`
-   *  if there are several. */
-  readonly value: Buffer | null;
+export interface Answer<Count = number> extends Reply<Count>, Value {
   /** For a get, an update or a set: whether there is a value, a field or a count. */
   readonly found: boolean;
   /** For a get with `fields`: the values of each field, by name. A name is a string, or a Buffer if
@@ -92,6 +98,33 @@ export interface Condition {
 }
 
 export type Merge = (siblings: Buffer[]) => Bytes | null | undefined | Promise<Bytes | null | undefined>;
+
+/** Makes one value of two or more siblings. `key` and `field` are strings, or Buffers if they are not
+ *  UTF-8, and `field` is null for the key's own value. An exception rejects the read. */
+export type Resolver = (key: string | Buffer, field: string | Buffer | null, values: Buffer[]) => Bytes | Promise<Bytes>;
+
+/** What a read does with siblings. With a function, `value` is its result, and `values` still has all
+ *  siblings. "newest" is the option `newest`, and false resolves nothing. The reply's context covers
+ *  all siblings, so the next write replaces them. A read stores nothing. */
+export type Resolve = Resolver | "newest" | false;
+
+export interface LockOptions {
+  /** Seconds until the lock ends by itself; 30 by default. */
+  ttl?: Numeric;
+  /** Milliseconds to wait while another client holds it; 5000 by default. 0 makes one try, and
+   *  Infinity has no limit. */
+  wait?: Numeric;
+  /** For each request. */
+  timeout?: Numeric;
+}
+
+export interface Lock {
+  /** The fencing token. It is higher for each holder, and rises with `extend`. */
+  readonly revision: number;
+  /** Makes the lock end in `ttl` seconds from now; by default, that of `withLock`. Rejects with
+   *  `lock_lost` if the lock has ended. */
+  extend (ttl?: Numeric): Promise<void>;
+}
 
 export interface Options {
   /** Limits the whole call, with all retries, from the moment it leaves the client's queue. The
@@ -125,6 +158,8 @@ export interface GetOptions extends Options, FieldOptions {
   /** Of several siblings, the reply has only the one that was written last. Its context covers them
    *  all. */
   newest?: boolean;
+  /** In place of the client's. */
+  resolve?: Resolve;
   /** Adds each count to the values that are numbers, as Redis clients see them. A count without a
    *  value becomes one, which has no `times`. The counts are still reported. */
   sum?: boolean;
@@ -206,6 +241,8 @@ export const version: string;
  *  - `no_node`: no node was reachable, and nothing was sent.
  *  - `no_socket`: the program has no file descriptor left, and nothing was sent.
  *  - `conflict`: the program read the `value` of a reply that has several.
+ *  - `locked`: another client has held the lock for the whole wait.
+ *  - `lock_lost`: the lock has ended while the program relied on it.
  *
  *  An invalid argument, or an option that the call does not have, fails before anything is sent,
  *  usually as `bad_request`, and `message` names it. An invalid time-out is a RangeError. After
@@ -244,10 +281,11 @@ export class Client {
    *  - `serverKeys`: the nodes' public certificate files, one for each endpoint.
    *  - `logger`: an object such as `console`, which gets a warning for each failover.
    *  - `queueTimeout`: a call that has waited so many ms for its turn fails as `overloaded`, and
-   *    nothing was sent. By default, calls wait without a limit. */
+   *    nothing was sent. By default, calls wait without a limit.
+   *  - `resolve`: what `get` and `getFields` do with siblings. `update` still gives `merge` all. */
   constructor (endpoints?: string | string[], options?: {
     timeout?: Numeric; direct?: boolean; discovery?: boolean; certificate?: string; serverKeys?: string[];
-    token?: string; logger?: { warn (sentence: string): void } | null; queueTimeout?: Numeric;
+    token?: string; logger?: { warn (sentence: string): void } | null; queueTimeout?: Numeric; resolve?: Resolve;
   });
 
   /** The current counters. */
@@ -267,13 +305,13 @@ export class Client {
 
   /** Whether the key has a value, a field or a count. With `field`, checks only that field. It
    *  costs a `get` of the same data. A member of a Redis set counts as in `remove`. */
-  exists (key: Bytes, options?: Omit<GetOptions, "fields" | "newest" | "sum" | "times">): Promise<boolean>;
+  exists (key: Bytes, options?: Omit<GetOptions, "fields" | "newest" | "resolve" | "sum" | "times">): Promise<boolean>;
 
   /** The value of each field of a key, by name as in `Answer.fields`. Rejects with `conflict` if a
-   *  field has several values, unless `newest` is set, and with `unavailable` if no owner answers.
-   *  Use `get` with `fields` to read siblings and counts. `sum` is as in `get`. */
+   *  field has several values, unless `resolve` or `newest` is set, and with `unavailable` if no
+   *  owner answers. Use `get` with `fields` to read siblings and counts. `sum` is as in `get`. */
   getFields (key: Bytes,
-    options?: Options & { r?: Numeric; newest?: boolean; sum?: boolean }): Promise<Map<string | Buffer, Buffer>>;
+    options?: Options & Pick<GetOptions, "r" | "newest" | "resolve" | "sum">): Promise<Map<string | Buffer, Buffer>>;
 
   /** Like `set` for each entry of a Map or an object; other fields are unchanged. `ttl` is that of
    *  each field. The entries are one write, unless there are over 4096, or one message cannot
@@ -364,7 +402,17 @@ export class Client {
    *  concurrent write, so the change must be idempotent. If it returns null or undefined, the key
    *  is unchanged. With a `ttl`, even an unchanged value is written. `keepTtl` keeps the end. */
   update (key: Bytes, merge: Merge,
-    options?: Omit<GetOptions, "fields" | "newest" | "times"> & Omit<PutOptions, "context">): Promise<Answer>;
+    options?: Omit<GetOptions, "fields" | "newest" | "resolve" | "times"> & Omit<PutOptions, "context">): Promise<Answer>;
+
+  /** Runs `body` while this client holds the lock whose key is `name`, and resolves to its result.
+   *  It waits with backoff, and rejects with `locked` after `wait`. `body` never begins once `ttl`
+   *  has passed since the write that took the lock was sent. Only `extend` renews the lock.
+   *
+   *  The lock is released when `body` ends, also after an exception. If it was lost meanwhile, the
+   *  call rejects with `lock_lost`, unless `body` has thrown. A release that reaches no node is only a
+   *  warning, to the `logger` or else the process. The lock is not reentrant. */
+  withLock<T> (name: Bytes, options: LockOptions, body: (lock: Lock) => T): Promise<Awaited<T>>;
+  withLock<T> (name: Bytes, body: (lock: Lock) => T, options?: LockOptions): Promise<Awaited<T>>;
 
   /** Sends another read-only op, such as `status`, `ring`, `inspect` or `keys`, with the given
    *  fields. Resolves to the whole reply. */

@@ -15,11 +15,13 @@ import { nodesOf } from "./cluster.js";
 import { CartwheelError } from "./error.js";
 import { bothSpellings, countPresent, deletesOf, drain, idsOf, mapOf, putsOfMap, putsOfSet, setOf } from "./fields.js";
 import { now, pause, RETRY_MS, suits, WRITES } from "./link.js";
+import { withLock } from "./lock.js";
 import { Nodes } from "./nodes.js";
 import { LARGE_BYTES, limitsOf, nextPace } from "./patience.js";
 import { ABSENCE, readBefore } from "./prior.js";
 import { reasonOf } from "./reasons.js";
 import { answerOf, replyOf, requireOwner, toBuffer } from "./reply.js";
+import { isResolver, resolved, resolverOf, RESOLVERS } from "./resolve.js";
 import { summed } from "./sums.js";
 import { Turns } from "./turns.js";
 
@@ -349,12 +351,17 @@ class Call {
 
 export class Client {
   #nodes;
+  #logger;
+  #resolve;
   #timeout;
   #turns;
 
   constructor (endpoints, options = {}, ...surplus) {
     checkClientOptions(options, surplus);
     const { timeout = TIMEOUT_MS, direct = false, logger } = options;
+    this.#logger = logger;
+    this.#resolve = options.resolve ?? false;
+    if (!isResolver(this.#resolve)) throw new TypeError(`resolve: ${RESOLVERS}`);
     const discovery = switchOf("discovery", options.discovery ?? process.env.CARTWHEEL_DISCOVERY !== "off");
     const { given, own, keys } = nodesOf(endpoints, options);
     this.#timeout = timeoutOf(timeout);
@@ -435,7 +442,7 @@ export class Client {
 
   async getFields (key, options = {}, ...surplus) {
     checkOptions("getFields", options, surplus);
-    return mapOf(await this.#getAll(key, options));
+    return mapOf(await this.#getResolved(key, { ...options, fields: true }, requireOwner));
   }
 
   async setFields (key, fields, options = {}, ...surplus) {
@@ -517,7 +524,13 @@ export class Client {
 
   async get (key, options = {}, ...surplus) {
     checkOptions("get", options, surplus);
-    return this.#get(key, options);
+    return this.#getResolved(key, options);
+  }
+
+  async #getResolved (key, options, check = (seen) => seen) {
+    const resolve = resolverOf(options, this.#resolve);
+    const seen = check(await this.#get(key, resolve === "newest" ? { ...options, newest: true } : options));
+    return resolve ? resolved(seen, resolve, getRequest(key, options)) : seen;
   }
 
   async put (key, value, options = {}, ...surplus) {
@@ -603,17 +616,19 @@ export class Client {
     checkOptions("update", options, surplus);
     if (typeof merge !== "function") throw new CartwheelError("bad_request", `merge: a function of the siblings, not ${typeof merge}`);
     const put = putRequest(key, "", { ...options, context: null }); // validates the arguments before the read
-    if (flagOf("atomic", options.atomic ?? false)) return this.#change(key, (seen) => merge([...seen.values]), options);
-    return this.#inOneTurn(put, options, (left, lend) => this.#merge(key, (values) => lend(merge(values)), options, left));
+    const times = this.#resolve === "newest"; // for the siblings that `merge` leaves
+    return resolved(await (flagOf("atomic", options.atomic ?? false)
+      ? this.#change(key, (seen) => merge([...seen.values]), { ...options, times })
+      : this.#inOneTurn(put, options, (left, lend) => this.#merge(key, (values) => lend(merge(values)), options, left, times))), this.#resolve, put);
   }
 
-  async #merge (key, merge, options, left) {
+  async #merge (key, merge, options, left, times) {
     let { floor, putId } = options;
     let wrote = null;
     // A put id belongs to one value, so only the first round uses the caller's.
     for (let round = 1; round <= ROUNDS; round++, putId = undefined) {
       try {
-        const { seen, failure } = await readBefore((given) => this.#get(key, given),
+        const { seen, failure } = await readBefore((given) => this.#get(key, times ? { ...given, times } : given),
           { ...options, ...seenBy(options), floor }, "update", left);
         if (wrote !== null && seen.values.length <= 1) return seen;
         const made = await merge([...seen.values]) ?? null;
@@ -634,6 +649,20 @@ export class Client {
       }
     }
     return wrote;
+  }
+
+  async withLock (name, options, body, ...surplus) {
+    if (typeof options === "function") [options, body] = [body, options];
+    checkOptions("withLock", options ??= {}, surplus);
+    const [{ key }, timeout] = [getRequest(name, {}), this.#checked(options.timeout)];
+    return withLock({
+      get: () => this.#get(key, { decided: true, timeout }),
+      put: (token, ttl, ifUnchanged) => this.#put(key, token, { ttl, ifUnchanged, timeout }),
+      delete: (ifUnchanged) => this.#delete(key, null, { ifUnchanged, timeout }),
+      timeout,
+      isClosed: () => this.#nodes.closed,
+      warn: (sentence) => (this.#logger ? this.#logger.warn(`cartwheel: ${sentence}`) : process.emitWarning(`cartwheel: ${sentence}`)),
+    }, key, options, body);
   }
 
   async ask (op, options = {}, ...surplus) {

@@ -3,18 +3,28 @@ import { CartwheelError } from "./error.js";
 
 export const toBuffer = (bytes) => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 
+/** @type {WeakMap<Buffer[], Buffer>} The one value that resolve.js has made of a list of siblings. */
+export const RESOLVED = new WeakMap();
+
 function only (values) {
   if (values.length < 2) return values[0] ?? null;
+  if (RESOLVED.has(values)) return RESOLVED.get(values);
   throw new CartwheelError("conflict", `the key has ${values.length} values, written by clients that had not seen each other's: ` +
-    "`update` merges them, `newest` picks one, and `values` has them all");
+    "give the client the option `resolve`; `update` merges them, `newest` picks one, and `values` has them all");
 }
 
 /*  Not enumerable, so that a copy, a comparison or the JSON of a reply has only the node's data. */
+const TEXT = {
+  text: { get () { return this.value?.toString() ?? null; } },
+  json: { value () { return JSON.parse(this.text ?? "null"); } },
+};
+const FIELD = { ...TEXT, value: { get () { return only(this); } } };
 const SHORT = {
+  ...TEXT,
   found: { get () { return this.values.length > 0 || this.fields.size > 0 || this.count !== undefined; } },
   value: { get () { return only(this.values); } },
 };
-const NONE = { fields: { get: () => new Map() }, counts: { get: () => new Map() } };
+const FIELDLESS = { ...SHORT, fields: { get: () => new Map() }, counts: { get: () => new Map() } };
 
 /*  A field's name as a string, so that a Map finds it; a Buffer if it is not UTF-8. */
 export function nameOf (bytes) {
@@ -24,12 +34,11 @@ export function nameOf (bytes) {
 }
 
 function valuesOf ({ values, times }) {
-  const list = Object.defineProperty(values.map(toBuffer), "value", { get () { return only(this); } });
+  const list = Object.defineProperties(values.map(toBuffer), FIELD);
   return times ? Object.assign(list, { times }) : list;
 }
 
-export const replyOf = (found) =>
-  Object.defineProperties(found, found.fields ? SHORT : { ...SHORT, ...NONE });
+export const replyOf = (found) => Object.defineProperties(found, found.fields ? SHORT : FIELDLESS);
 
 /** Throws if only fallbacks have answered the read, which must have no floor (client/dispatch/prior_read.h).
  *  @param {import("./index.js").Reply} seen */

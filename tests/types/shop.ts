@@ -33,6 +33,21 @@ async function add (key: Uint8Array, item: string): Promise<void> {
   console.log(status.members, await empty("cart"));
 }
 
+async function resolving (): Promise<number> {
+  const shop = new Client(undefined, { resolve: (key, field, values) => (field === null ? Buffer.concat(values) : `${key}`) });
+  const text: string | null = (await shop.get("cart", { resolve: "newest" })).text;
+  const cart = (await shop.get("cart")).json<{ items: string[] }>();
+  console.log(text, cart?.items.length, await shop.getFields("cart", { resolve: false }));
+  // @ts-expect-error: a resolver returns a value
+  await shop.get("cart", { resolve: () => null });
+  // @ts-expect-error: there is no such resolver
+  new Client(undefined, { resolve: "oldest" });
+  // @ts-expect-error: the key may be missing
+  cart.items;
+  await shop.withLock("report", (lock) => lock.extend());
+  return shop.withLock("report", { ttl: 30, wait: 5000 }, async (lock) => lock.revision);
+}
+
 async function everyday (): Promise<string> {
   const stored = await client.set("greeting", "hello", { ttl: 60 });
   for await (const key of client.keys("greet")) console.log(key.toString(), await client.exists(key));
@@ -75,5 +90,5 @@ async function wrong (): Promise<void> {
   await client.set("cart", "milk", { context: Buffer.alloc(0) });
 }
 
-await add(Buffer.from("cart"), "eggs").then(everyday).then(wrong).finally(() => client.close());
+await add(Buffer.from("cart"), "eggs").then(resolving).then(everyday).then(wrong).finally(() => client.close());
 secure.close();

@@ -13,17 +13,18 @@ export const found = (values = [], more = {}) =>
 export const refusal = (status, more = {}) => ({ status, message: "told to say so", ...more });
 
 /*  Resolves to the call's result or error as `end`, the index of each try's node as `asked`, and
- *  `sent`, which lists one field of all tries. */
-export async function run (call, replies, count = 1) {
+ *  `sent`, which lists one field of all tries. A reply may be a function of the requests so far. */
+export async function run (call, replies, count = 1, options = {}) {
   const endpoints = Array.from({ length: count }, (_, index) => `tcp://10.0.0.${index}:7101`);
   const [left, requests, asked] = [[...replies], [], []];
   Link.prototype.exchange = async function (request) {
     requests.push(request);
     asked.push(endpoints.indexOf(this.endpoint));
     assert.ok(left.length > 0, `one ${request.op} too many`);
-    return { reply: left.shift() ?? undefined, sent: true, heldUp: 0 };
+    const next = left.shift();
+    return { reply: (typeof next === "function" ? next(requests) : next) ?? undefined, sent: true, heldUp: 0 };
   };
-  const client = new Client(endpoints, { timeout: 60000, discovery: false });
+  const client = new Client(endpoints, { timeout: 60000, discovery: false, ...options });
   const end = await call(client).catch((error) => (error.name === "CartwheelError" ? error : Promise.reject(error)));
   client.close();
   assert.equal(left.length, 0, "replies were not asked for");

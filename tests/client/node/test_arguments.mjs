@@ -40,6 +40,13 @@ test("a refusal names the argument", () => {
   ]) assert.throws(make, { status, message: new RegExp(`^${name}: `) });
 });
 
+test("a refusal says what to write", () => {
+  for (const [given, advice] of [[5, "String(x)"], [{}, "JSON.stringify(x)"], [new Set(), "addMembers"], [new ArrayBuffer(1), "Buffer.from(x)"],
+    [Promise.resolve(), "await x"]]) assert.throws(() => putRequest("k", given, {}), (error) => error.message.includes(advice));
+  for (const ttl of [0.5, new Date()]) assert.throws(() => putRequest("k", "v", { ttl }), /seconds.*Math.ceil/);
+  assert.throws(() => checkOptions("set", "EX", [60]), /\{ ttl: 60 \}/);
+});
+
 test("time-outs and switches may be text", () => {
   assert.deepEqual([1, "250", 3600000n].map(timeoutOf), [1, 250, 3600000]);
   for (const wrong of [0, 3600001, "", NaN]) assert.throws(() => timeoutOf(wrong), RangeError);

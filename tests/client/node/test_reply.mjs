@@ -12,6 +12,13 @@ test("found and value", () => {
   assert.throws(() => answerOf({}, found(["a", "b"]), Number).value, { status: "conflict" });
 });
 
+test("text and json", () => {
+  for (const [values, text, json] of [[[], null, null], [['{"é":1}'], '{"é":1}', { é: 1 }]]) {
+    const answer = answerOf({ fields: true }, found(values, { fields: [{ name: bytes("f"), values: values.map(bytes) }] }), Number);
+    for (const one of [answer, answer.fields.get("f")]) assert.deepEqual([one.text, one.json()], [text, json]);
+  }
+});
+
 test("a field's name is a string if it is UTF-8", () => {
   const odd = Buffer.from([0xff]);
   const fields = [{ name: bytes("é"), values: [bytes("v")] }, { name: odd, values: [], count: -5 }];
