@@ -42,7 +42,8 @@ class Nodes(Situation):
 
     def test_killed(self):
         self.found()
-        self.begin(Plan("three", "add"), Plan("one", "create", without=COMMAND), Plan("name", "put"), Plan("hidden", "large"))
+        self.begin(Plan("three", "add", may_fail=ADD), Plan("one", "create", may_fail=ADD, without=COMMAND), Plan("name", "put", may_fail=ADD),
+                   Plan("hidden", "large", may_fail=ADD))
         self.fail_victim(self.victim.kill)
         self.expect_service()
         self.expect_stored()

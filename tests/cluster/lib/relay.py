@@ -1,7 +1,10 @@
 """relay.py - a TCP relay inside the test, which stands for a load balancer or for a slow link."""
-import asyncio
+import collections
 import contextlib
+import select
+import socket
 import threading
+import time
 
 PORT = 7101
 
@@ -12,47 +15,40 @@ class Relay:
 
     def __init__(self, address, targets):
         self.address, self.targets, self.delay = address, list(targets), 0
-        self.loop, self.ends, self.connections = asyncio.new_event_loop(), asyncio.Event(), set()
-        self.server = self.loop.run_until_complete(asyncio.start_server(self.serve, address, PORT))
-        self.thread = threading.Thread(target=self.loop.run_until_complete, args=[self.run()], daemon=True)
-        self.thread.start()
+        self.listener = socket.create_server((address, PORT))
+        threading.Thread(target=self.accept, daemon=True).start()
 
-    async def run(self):
-        await self.ends.wait()
-        self.server.close()
-        for task in self.connections:
-            task.cancel()
-        await asyncio.gather(*self.connections, return_exceptions=True)
+    def accept(self):
+        with contextlib.suppress(OSError):
+            while True:
+                threading.Thread(target=self.serve, args=self.listener.accept()[:1], daemon=True).start()
 
-    async def serve(self, reader, writer):
-        self.connections.add(asyncio.current_task())
-        with contextlib.closing(writer), contextlib.suppress(asyncio.CancelledError):
+    def serve(self, near):
+        with contextlib.suppress(OSError), near:
             for target in self.targets:
-                try:
-                    far_reader, far_writer = await asyncio.open_connection(target, PORT)
-                except OSError:
-                    continue
-                with contextlib.closing(far_writer):
-                    await asyncio.gather(self.carry(reader, far_writer, False), self.carry(far_reader, writer, True))
-                return
+                with socket.socket() as far:
+                    if far.connect_ex((target, PORT)) == 0:
+                        return self.carry(near, far)
 
-    async def carry(self, reader, writer, is_reply):
-        pieces = asyncio.Queue()  # (when it is due, bytes); the last one is empty
-
-        async def read():
-            with contextlib.suppress(OSError):
-                while data := await reader.read(1 << 16):
-                    pieces.put_nowait((self.loop.time() + self.delay * is_reply, data))
-            pieces.put_nowait((0, b""))
-
-        async def write():
-            while (piece := await pieces.get())[1] and not writer.is_closing():
-                await asyncio.sleep(piece[0] - self.loop.time())
-                writer.write(piece[1])
-            writer.close()
-        await asyncio.gather(read(), write())
+    def carry(self, near, far):
+        """Returns when one side ends."""
+        poll, replies = select.poll(), collections.deque()  # of (when it is due, bytes)
+        for end in near, far:
+            end.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            poll.register(end, select.POLLIN)
+        while True:
+            for file, _ in poll.poll(max(0, 1000 * (replies[0][0] - time.monotonic())) if replies else None):
+                source = near if file == near.fileno() else far
+                if not (data := source.recv(1 << 16)):
+                    return
+                if source is near:
+                    far.sendall(data)
+                else:
+                    replies.append((time.monotonic() + self.delay, data))
+            while replies and replies[0][0] <= time.monotonic():
+                near.sendall(replies.popleft()[1])
 
     def close(self):
-        self.loop.call_soon_threadsafe(self.ends.set)
-        self.thread.join()
-        self.loop.close()
+        """Takes no more connections. Those that are open end with their clients."""
+        self.listener.shutdown(socket.SHUT_RDWR)
+        self.listener.close()
