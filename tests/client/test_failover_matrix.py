@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 """test_failover_matrix.py - each way into a cluster meets each fault of nodes, links and names (docs/reference/failover.md).
 
-A test is one situation, with real nodes. The ways in are the libraries, the command and both gateways. No call may fail unless
-its Plan allows that, and only the right cluster may answer. Afterwards each increment has counted once, no late write has
+A test is one situation, with real nodes. The ways in are the libraries, the command and both gateways. Unless a situation
+says otherwise, no call may fail, and only the right cluster may answer. Afterwards each increment has counted once, no late write has
 replaced a later one, and a conditional write is stored if it said so. Times are printed; `make bench OF=failover` compares them.
 
     make test OF=client/failover_matrix SITUATIONS='frozen killed' WAYS=python
@@ -26,8 +26,6 @@ from failover_ways import SECONDS
 LAST_WRITE_WINS = {"conflict/policy": "last-write-wins"}
 # The command learns no members, and remembers no cluster and no address of a name.
 COMMAND = ("command",)
-# Only the node that got an increment knows whether it has counted.
-ADD = ("add",)
 # These clients of that release run too, and must fail. This version's faults are in tests/known-failures.
 FAULTS_OF_0_10 = {"blackholed": ["python"], "cut_off": ["python"], "forgotten_connections": ["python"], "late_replies": ["command"],
                   "names_fail": ["python"], "replaced": ["python", "node"]}
@@ -35,6 +33,7 @@ FAULTS_OF_0_10 = {"blackholed": ["python"], "cut_off": ["python"], "forgotten_co
 
 class Nodes(Situation):
     """One node fails. The balancer's health check notices that at once."""
+    unknown_increments = 1  # Only the node that got an increment knows whether it has counted.
 
     def fail_victim(self, how):
         how()
@@ -42,8 +41,7 @@ class Nodes(Situation):
 
     def test_killed(self):
         self.found()
-        self.begin(Plan("three", "add", may_fail=ADD), Plan("one", "create", may_fail=ADD, without=COMMAND), Plan("name", "put", may_fail=ADD),
-                   Plan("hidden", "large", may_fail=ADD))
+        self.begin(Plan("three", "add"), Plan("one", "create", without=COMMAND), Plan("name", "put"), Plan("hidden", "large"))
         self.fail_victim(self.victim.kill)
         self.expect_service()
         self.expect_stored()
@@ -55,7 +53,7 @@ class Nodes(Situation):
                 node.restart()
                 self.cluster.wait_ready()
         self.found(durability="batch")
-        self.begin(Plan("three", "get", may_fail=ADD), Plan("one", "add", may_fail=ADD, without=COMMAND), Plan("direct", "put", may_fail=ADD))
+        self.begin(Plan("three", "get"), Plan("one", "add", without=COMMAND), Plan("direct", "put"))
         self.expect_service(meanwhile=restart)
         self.expect_stored()
 
@@ -69,11 +67,11 @@ class Nodes(Situation):
 
     def test_frozen(self):
         """With last-write-wins, a write that the node begins after its pause would replace the later ones."""
-        self.freeze(Plan("three", "put", 30, ADD), Plan("three", "large", may_fail=ADD), Plan("one", "create", may_fail=ADD, without=COMMAND),
-                    Plan("hidden", "get", may_fail=ADD), settings=LAST_WRITE_WINS)
+        self.freeze(Plan("three", "put", 30), Plan("three", "large"), Plan("one", "create", without=COMMAND), Plan("hidden", "get"),
+                    settings=LAST_WRITE_WINS)
 
     def test_frozen_with_short_timeouts(self):
-        self.freeze(Plan("three", "get", 0.1), Plan("three", "put", 2, ADD), Plan("three", "add", 2, ADD), Plan("direct", "create", 2, ADD))
+        self.freeze(Plan("three", "get", 0.1), Plan("three", "put", 2), Plan("three", "add", 2), Plan("direct", "create", 2))
 
     def test_frozen_before_the_start(self):
         """Its kernel accepts the connection, and no handshake follows."""
@@ -86,8 +84,7 @@ class Nodes(Situation):
 
     def test_blackholed(self):
         self.found()
-        self.begin(Plan("three", "create", may_fail=ADD), Plan("one", "large", may_fail=ADD, without=COMMAND), Plan("balancer", "put", may_fail=ADD),
-                   Plan("hidden", "get", may_fail=ADD))
+        self.begin(Plan("three", "create"), Plan("one", "large", without=COMMAND), Plan("balancer", "put"), Plan("hidden", "get"))
         self.fail_victim(lambda: [self.hosts[0].filter("", hook=hook) for hook in ("input", "output")])
         self.expect_service()
         for name in "filter0", "filter1":
@@ -97,7 +94,7 @@ class Nodes(Situation):
     def test_cut_off(self):
         """Its clients still reach it, and its peers do not. At first it holds their requests, and then it refuses them."""
         self.found()
-        self.begin(Plan("three", "put", may_fail=ADD), Plan("three", "create", may_fail=ADD), Plan("one", "put", may_fail=ADD, without=COMMAND))
+        self.begin(Plan("three", "put"), Plan("three", "create"), Plan("one", "put", without=COMMAND))
         self.network.split(self.hosts[:1], self.hosts[1:])
         self.expect_service(meanwhile=lambda: [self.cluster.wait_down(peer, [self.victim], SECONDS) for peer in self.cluster.nodes[1:]])
         self.network.heal()
@@ -105,8 +102,9 @@ class Nodes(Situation):
 
     def test_lossy(self):
         """A fifth of the packets from its clients is lost."""
+        self.unknown_increments = 0
         self.found(settings=LAST_WRITE_WINS)
-        self.begin(Plan("three", "large", may_fail=ADD), Plan("one", "add", 30))
+        self.begin(Plan("three", "large"), Plan("one", "add"))
         loss = self.hosts[0].filter("ip saddr %s tcp dport 7101 numgen inc mod 5 0" % network.HUB)
         self.expect_service(calls=2 * len(CALLS))
         self.assertGreater(self.hosts[0].unfilter(loss), 0)
@@ -118,7 +116,7 @@ class Nodes(Situation):
             node.environment = {"LD_PRELOAD": os.environ["FAILDISK_LIB"], "CARTWHEEL_FAILDISK_FOLDER": node.data,
                                 "CARTWHEEL_FAILDISK_ORDER": os.path.join(node.folder, "order")}
         self.found(durability="batch", prepare=prepare)
-        self.begin(Plan("three", "put", may_fail=ADD), Plan("three", "create", may_fail=ADD))
+        self.begin(Plan("three", "put"), Plan("three", "create"))
         order = self.victim.environment["CARTWHEEL_FAILDISK_ORDER"]
         with open(order, "w") as file:
             print("fdatasync fsync hang", file=file)
@@ -167,6 +165,7 @@ class Names(Situation):
 
     def test_names_fail(self):
         """One machine had both a node and the name server. A gateway's /ready looks at the nodes every few seconds."""
+        self.unknown_increments = 1
         self.begin_by_name(Plan("names", "get", without=COMMAND), Plan("name", "put", without=COMMAND))
         self.names.names = {}
         self.victim.kill()

@@ -45,7 +45,7 @@ def enter():
 
 @dataclasses.dataclass(frozen=True)
 class Plan:
-    """What an application is given, and what it may suffer. The addresses are:
+    """What an application is given. The addresses are:
 
     three     those of all nodes                  names     a name for each node
     one       that of the first node              name      one name with the addresses of all nodes
@@ -54,7 +54,6 @@ class Plan:
     addresses: str
     first: str            # the call that meets the fault
     timeout: float = PATIENT
-    may_fail: tuple = ()  # Each of these calls may fail, as often as it is listed.
     without: tuple = ()   # ways in that cannot serve in this situation
 
     def __str__(self):
@@ -118,8 +117,9 @@ class Application:
         return call
 
     def cycle(self):
-        """The calls in turn, from the plan's first one on."""
-        return itertools.islice(itertools.cycle(CALLS), CALLS.index(self.plan.first), None)
+        """The calls in turn, from the plan's first one on. An increment may use up its time-out, so a long one has none."""
+        calls = [kind for kind in CALLS if kind != "add" or self.plan.timeout <= PATIENT]
+        return itertools.islice(itertools.cycle(calls), calls.index(self.plan.first), None)
 
     def check_store(self, read):
         """`read` gives the values and the count of a key."""
@@ -147,6 +147,7 @@ class Application:
 
 class Situation(ClusterCase):
     """`cluster` has three nodes. The fault is meant for `victim`, the first one, which all applications use at first."""
+    unknown_increments = 0  # So many increments of each application may end as `unknown`.
     versions = []     # of the clients that run
     faults = {}       # by a situation's name: the ways in that fail there in the last release
     names = None      # the name server
@@ -256,7 +257,7 @@ class Situation(ClusterCase):
 
     def expect_service(self, meanwhile=None, seconds=0, calls=len(CALLS) + 1):
         """Each application goes on until so many calls in a row are served, after `meanwhile` and after so many seconds.
-        It stops at the first failure that its plan does not allow."""
+        It stops at the first failure that is not allowed."""
         over, began = threading.Event(), time.monotonic()
 
         def disturb():
@@ -267,7 +268,7 @@ class Situation(ClusterCase):
                 over.set()
 
         def go_on(application):
-            allowed, in_a_row, is_first = list(application.plan.may_fail), 0, not application.measured
+            allowed, in_a_row, is_first = self.unknown_increments, 0, not application.measured
             for kind in application.cycle():
                 is_over = over.is_set() and time.monotonic() >= began + seconds
                 call = application.call(kind, self.serving)
@@ -275,8 +276,8 @@ class Situation(ClusterCase):
                 in_a_row = 0 if call.failed else in_a_row + is_over
                 if in_a_row >= (calls if application.plan.timeout >= HASTY else 1):
                     break
-                if call.failed and kind in allowed:
-                    allowed.remove(kind)
+                if (kind, call.status) == ("add", "unknown") and allowed:
+                    allowed -= 1
                 elif call.failed and not self.is_excused(application, call) and not self.report:
                     return application.outages.append(str(call))
                 if time.monotonic() > began + seconds + (SERVED_SECONDS if not self.report else 2 * PATIENT) and call.failed:

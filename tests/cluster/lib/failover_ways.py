@@ -143,8 +143,6 @@ class Command(Way):
 
 
 class Gateway(Way):
-    """`address` serves the keys, and `health` has /ready."""
-
     def launch(self, program, options, *words):
         self.folder = tempfile.TemporaryDirectory(prefix="cartwheel-")
         self.file = pathlib.Path(self.folder.name, "log")
@@ -161,9 +159,6 @@ class Gateway(Way):
             answer = connection.getresponse()
             return answer.status, answer.read()
 
-    def is_ready(self):
-        return self.ask(self.health, "GET", "/ready")[0] == 200
-
     def log(self):
         return self.file.read_text()
 
@@ -176,8 +171,12 @@ class Gateway(Way):
 
 class Http(Gateway):
     def __init__(self, program, options):
-        self.address = self.health = harness.host_port(harness.free_endpoints(1)[0])
+        self.address = harness.host_port(harness.free_endpoints(1)[0])
         self.launch(program, options, "http")
+
+    def is_ready(self):
+        """Each of these paths has clients of its own."""
+        return all(self.ask(self.address, "GET", path)[0] == 200 for path in ("/ready", "/ping", "/keys?prefix=which"))
 
     def call(self, method, path, body=None, headers=(), result=bytes):
         code, text = self.ask(self.address, method, "/keys/" + path, body, headers)
@@ -200,8 +199,11 @@ class Http(Gateway):
 
 class Redis(Gateway):
     def __init__(self, program, options):
-        self.address, self.health = map(harness.host_port, harness.free_endpoints(2))
-        self.launch(program, options, "redis", "--metrics", "%s:%d" % self.health)
+        self.address, self.metrics = map(harness.host_port, harness.free_endpoints(2))
+        self.launch(program, options, "redis", "--metrics", "%s:%d" % self.metrics)
+
+    def is_ready(self):
+        return self.ask(self.metrics, "GET", "/ready")[0] == 200
 
     def call(self, *command):
         with contextlib.ExitStack() as stack:
