@@ -29,7 +29,7 @@ EXTRA_PROGRAMS =
 
 # ---- what a release holds and a clean-up removes ----
 
-EXTRA_DIST = .ci/run .clang-format .clang-tidy .dockerignore .editorconfig .shellcheckrc ARCHITECTURE.md CONTRIBUTING.md LICENSE NEWS.md README.md SECURITY.md m4/README.md package.json
+EXTRA_DIST = .ci/run .clang-format .clang-tidy .dockerignore .editorconfig .github/workflows/ci.yml .shellcheckrc ARCHITECTURE.md CONTRIBUTING.md LICENSE NEWS.md README.md SECURITY.md m4/README.md package.json
 # Automake puts this list into one argument, which Linux limits to 128 KB. Its own list repeats a
 # source for each program that has it.
 DISTFILES = $(sort $(DIST_COMMON) $(DIST_SOURCES) $(EXTRA_DIST))
@@ -37,7 +37,7 @@ AUTOMAKE_OPTIONS = -Wno-override
 AM_DISTCHECK_CONFIGURE_FLAGS = --enable-werror
 CLEANFILES = coverage.info
 clean-local:
-	-rm -rf frameworks fuzz-build release web-browser web-pictures
+	-rm -rf frameworks fuzz-build release site web-browser web-pictures
 	-find . -name '*.gcda' -o -name '*.gcno' | xargs rm -f
 
 include actors/Makefile.inc

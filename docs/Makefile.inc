@@ -6,6 +6,7 @@ EXTRA_DIST += \
 	%D%/comparison.md \
 	%D%/develop \
 	%D%/getting-started.md \
+	%D%/install.md \
 	%D%/internals \
 	%D%/operate \
 	%D%/page.png \
@@ -13,13 +14,25 @@ EXTRA_DIST += \
 	%D%/redis \
 	%D%/reference \
 	%D%/shards.svg \
-	%D%/shop.svg
+	%D%/shop.svg \
+	%D%/site/build.py \
+	%D%/site/client_pages.py \
+	%D%/site/man_pages.py \
+	%D%/site/mkdocs.yml \
+	%D%/site/theme
 dist_man_MANS = \
 	%D%/man/cartwheel-cluster.1 \
 	%D%/man/cartwheel.1 \
 	%D%/man/cartwheel.cfg.5 \
 	%D%/man/cartwheeld.8 \
 	%D%/man/libcartwheel.3
+
+# The manual as a site, in site/.
+docs:
+	rm -rf site
+	$(PYTHON3) -B $(srcdir)/%D%/site/build.py site
+	@echo 'The manual is at file://$(abs_builddir)/site/index.html'
+.PHONY: docs
 
 # What a user without the sources reads, and starts from. The guides are installed in one folder, because messages name
 # them without a path.

@@ -1,8 +1,9 @@
 #   installed.sed - a guide as it is installed: with the examples where they are then, without the chapter on building, and with no
 #   link to what stays in the sources.
 /^## Build it$/,/^## One node$/{/^## One node$/!d;}
+/^<!-- Do not edit/,+1d
 # Make each link relative to docs/, and drop the folders of the installed guides.
-s/\]\(\.\.\/(\.\.|man|redis|develop|operate|reference|internals|getting-started|benchmarks|comparison|README)/](\1/g
+s/\]\(\.\.\/(\.\.|man|redis|develop|operate|reference|internals|getting-started|install|benchmarks|comparison|README)/](\1/g
 s/(\]\(|docs\/)(redis|develop|operate|reference)\//\1/g
 # NEWS.md and SECURITY.md are in the top folder of the sources, and are installed beside the guides.
 s/\]\(\.\.\/(NEWS|SECURITY)\.md/](\1.md/g
@@ -14,6 +15,6 @@ s/\]\((algorithms|disk-format)\.md/](internals\/\1.md/g
 s/\]\(\.\.\/config\/(node\.cfg|three|five|prometheus)/](examples\/\1/g
 s/(\]\(examples\/[a-z]+\/)README\.md/\1/g
 s/\[([^]]*)\]\(man\/[^)]*\)/\1/g
-s/\[([^]]*)\]\((\.\.|internals|benchmarks|comparison|README)[^)]*\)/\1 (in the sources)/g
+s/\[([^]]*)\]\((\.\.|install|internals|benchmarks|comparison|README)[^)]*\)/\1 (in the sources)/g
 s/(^|[^a-z/.])config\/(node\.cfg|three|five|prometheus)/\1{docdir}\/examples\/\2/g
 s/(^|[^a-z/.])docs\/([a-z-]+\.md)/\1\2/g

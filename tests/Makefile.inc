@@ -112,6 +112,7 @@ include %D%/client/Makefile.inc
 include %D%/cluster/Makefile.inc
 include %D%/containers/Makefile.inc
 include %D%/core/Makefile.inc
+include %D%/docs/Makefile.inc
 include %D%/durability/Makefile.inc
 include %D%/formats/Makefile.inc
 include %D%/frameworks/Makefile.inc

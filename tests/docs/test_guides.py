@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""test_guides.py - README.md, those of config/ and config/five/, and the operator's pages in docs/, from top to bottom, as a
+"""test_guides.py - README.md, those of config/ and its clusters, and the operator's pages in docs/, from top to bottom, as a
 reader would type them, in one shell.
 
 Blocks marked `sh` are run; a block marked `text` behind one has lines that its output must have, in order, with `...` for
@@ -80,6 +80,9 @@ class Guides(Reader):
     def test_five_nodes(self):
         self.follow("config/five/README.md", "cartwheel-cluster stop config/five")
 
+    def test_three_nodes(self):
+        self.follow("config/three/README.md", "cartwheel-cluster stop config/three")
+
     def test_one_node(self):
         self.follow("config/README.md", "kill $(jobs -p) 2>/dev/null || true")
 
@@ -96,10 +99,12 @@ class Guides(Reader):
         os.symlink(os.path.join(os.path.abspath(SOURCE), "client"), os.path.join(self.clone, "client"))
         os.makedirs(os.path.join(self.folder, "cartwheel"))
         shutil.copy(os.path.join(self.clone, "config/node.cfg"), os.path.join(self.folder, "cartwheel/node1.cfg"))
-        said = self.follow("README.md", "kill $(jobs -p) 2>/dev/null || true; cartwheel-cluster stop config/three")
+        said = self.follow("README.md", "kill $(jobs -p) 2>/dev/null || true")
         self.assertIn("\n" + output, said)
         with open(os.path.join(self.clone, "build/Makefile"), encoding="utf-8") as file:
             rules = file.read()
+        with open(os.path.join(SOURCE, "docs/install.md"), encoding="utf-8") as file:
+            page += file.read()
         for words in re.findall(r"`(?:sudo )?make ([^`]*)`", page):
             self.assertRegex(words, r"^-C build \S+$")
             self.assertTrue("\n%s:" % words.split()[-1] in rules, words)

@@ -8,6 +8,6 @@ const page = 'tools/gateways/web/page/**';
 export default [
     js.configs.recommended,
     { ignores: [page], languageOptions: { globals: globals.node } },
-    // Tests of the page hand functions to the browser.
-    { files: [`${page}/*.js`, 'tests/tools/gateways/web/*.js'], languageOptions: { globals: globals.browser } },
+    // The site's script runs there too, and tests hand functions to the browser.
+    { files: [`${page}/*.js`, 'docs/site/theme/*.js', 'tests/docs/*.js', 'tests/tools/gateways/web/*.js'], languageOptions: { globals: globals.browser } },
 ];

@@ -20,7 +20,7 @@ from load import Load
 from releases import BUILD
 from sources import SOURCE
 
-NEEDED = ("dpkg-deb", "dpkg-shlibdeps", "systemd-analyze", "systemd-sysusers", "systemd-tmpfiles", "cc", "pkg-config", "npm")
+NEEDED = ("dpkg-deb", "dpkg-shlibdeps", "systemd-analyze", "systemd-sysusers", "systemd-tmpfiles", "cc", "pkg-config", "npm", "mkdocs")
 MAINTAINER = "Anna Lind <anna@example.org>"
 
 
@@ -40,8 +40,9 @@ class Package(harness.Case):
         self.assertEqual(self.run_all("env", "-C", release, "LC_ALL=C", "sha256sum", "--check", "SHA256SUMS"), "".join(name + ": OK\n" for name in names))
         top = "cartwheel-" + self.run_all(harness.program(), "--version").split()[-1]
         found = [name for name in names if name.endswith(".deb")]
-        self.assertEqual(set(names) - set(found), {"README.md", "helm-%s.tgz" % top, *(top + end for end in ("-py3-none-any.whl", ".tar.gz", ".tar.xz", ".tgz"))})
+        self.assertEqual(set(names) - set(found), {"README.md", "helm-%s.tgz" % top, *(top + end for end in ("-manual.tar.gz", "-py3-none-any.whl", ".tar.gz", ".tar.xz", ".tgz"))})
         self.assertIn(top + "/configure\n", self.run_all("tar", "-tf", os.path.join(release, top + ".tar.xz")))
+        self.assertIn(top + "-manual/docs/reference/settings.html\n", self.run_all("tar", "-tf", os.path.join(release, top + "-manual.tar.gz")))
         with open(os.path.join(release, "README.md"), encoding="utf-8") as file:
             self.assertIn(MAINTAINER, file.read())
         self.assertEqual([name.split("_")[0] for name in found], ["cartwheel", "libcartwheel-dev", "python3-cartwheel"])
@@ -134,7 +135,7 @@ class Package(harness.Case):
             self.assertIn("Sleepycat", file.read())
         linked = {name for name in os.listdir(self.root + "/usr/bin") if name != "cartwheel-cluster" and
                   "[libdb-" in self.run_all("readelf", "--dynamic", self.root + "/usr/bin/" + name)}
-        self.assertEqual(linked, {"cartwheeld"}, "README.md and the copyright file say so")
+        self.assertEqual(linked, {"cartwheeld"}, "docs/install.md and the copyright file say so")
         self.run_all("bash", "-c", ". '%s/usr/share/bash-completion/completions/cartwheel' && complete -p cartwheel" % self.root)
         sources = r"(^|[^a-z/.-])(config|docs|tests|tools)/[a-z].*"
         named = subprocess.run(["grep", "-rnIE", sources, self.root + "/usr/share/doc/cartwheel"], stdout=subprocess.PIPE, text=True)

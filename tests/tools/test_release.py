@@ -14,6 +14,7 @@ class Release(unittest.TestCase):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="cartwheel-")))
         (self.folder / "Makefile").write_text("INSTRUMENT = \n")
         self.mock("npm", "")
+        self.mock("mkdocs", "")
 
     def mock(self, name, text):
         (self.folder / name).write_text("#!/bin/sh\n" + text + "\n")
@@ -28,7 +29,7 @@ class Release(unittest.TestCase):
         status, said = self.script("tools/release", ".", target, **more)
         self.assertEqual(status, 1, said)
         self.assertIn(words, said)
-        self.assertEqual(sorted(os.listdir(self.folder)), ["Makefile", "npm"])
+        self.assertEqual(sorted(os.listdir(self.folder)), ["Makefile", "mkdocs", "npm"])
 
     def test_it_needs_a_maintainer(self):
         self.refused("set DEBEMAIL")

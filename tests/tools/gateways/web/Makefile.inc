@@ -31,7 +31,7 @@ suite.alerts.needs = all web-browser/usr/bin/prometheus
 
 web-browser/node_modules/playwright-core:
 	@command -v chromium >/dev/null && command -v npm >/dev/null || \
-	    { echo 'make suite OF=web needs a browser: bash tools/install web' >&2; exit 1; }
+	    { echo 'this test needs a browser: bash tools/install web' >&2; exit 1; }
 	npm install --silent --no-audit --no-fund --prefix web-browser playwright-core@1
 
 # The same, and a browser looks at `cartwheel web`.

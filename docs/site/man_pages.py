@@ -1,0 +1,228 @@
+#!/usr/bin/python3
+"""man_pages.py [--check] - writes the pages of docs/reference/ that are made from docs/man/.
+
+A forge shows a manual page as troff, so these pages are committed. Each setting, command and option
+of the node gets a heading, to which other pages can link. With --check nothing is written, and the
+pages that are out of date are printed.
+
+The script knows the part of mdoc(7) that the manual pages use, and refuses any other macro.
+`mandoc -T markdown` gives list items no anchors.
+"""
+import re
+import sys
+from pathlib import Path
+from typing import Iterator, NamedTuple
+
+DOCS = Path(__file__).resolve().parent.parent
+COMMAND = "python3 docs/site/man_pages.py"
+
+
+class Target(NamedTuple):
+    file: str
+    title: str
+    section: str  # whose items get headings
+
+
+TARGETS = {
+    "cartwheel.1": Target("commands.md", "Commands", "COMMANDS"),
+    "cartwheel.cfg.5": Target("settings.md", "Settings", "SETTINGS"),
+    "cartwheeld.8": Target("cartwheeld.md", "cartwheeld", "DESCRIPTION"),
+    "cartwheel-cluster.1": Target("cartwheel-cluster.md", "cartwheel-cluster", "DESCRIPTION"),
+}
+CODE = {"Ar", "Cm", "Dv", "Ev", "Fl", "Ic", "Li", "Nm", "Pa", "Ql", "Sy", "Va"}
+ENCLOSING = {"Op": "[]", "Pq": "()", "Dq": '""', "Qq": '""', "Sq": "``"}
+INLINE = CODE | set(ENCLOSING) | {"No", "Ns", "Pc", "Po", "Sx", "Xr"}
+CLOSING = set(".,:;)]?!")
+ESCAPES = {"-": "-", "e": "\\", "&": "", "(oq": "'", "(cq": "'", "(dq": '"'}
+GUIDES = {page.name: page.relative_to(DOCS) for page in DOCS.glob("*/*.md")}
+
+
+def anchor(heading: str) -> str:
+    """As on GitHub."""
+    return re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-")
+
+
+def unescape(text: str) -> str:
+    def replace(found: re.Match[str]) -> str:
+        if found[1] not in ESCAPES:
+            raise ValueError(f"the escape {found[0]} is not known")
+        return ESCAPES[found[1]]
+
+    return re.sub(r"\\(\(..|.)", replace, text)
+
+
+def prose(text: str) -> str:
+    """Markdown for plain text. An option becomes code, and the name of a guide a link."""
+    text = re.sub(r"[\\*\[\]`]", r"\\\g<0>", unescape(text)).replace("<", "&lt;")
+    text = re.sub(r"(?<![\w-])--[a-z][a-z-]*|\$[A-Z_]+|~/[\w./]*\w", r"`\g<0>`", text)
+    return re.sub(r"[a-z-]+\.md\b",
+                  lambda name: f"[{name[0]}](../{GUIDES[name[0]]})" if name[0] in GUIDES else name[0], text)
+
+
+class Page:
+    """One manual page, which is converted line by line."""
+
+    def __init__(self, source: Path, settings: set[str]) -> None:
+        self.source, self.target, self.settings = source, TARGETS[source.name], settings
+        self.lines: list[str] = []
+        self.section = ""
+        self.subsection = False
+        self.lists: list[bool] = []  # for each open list: whether its items are headings
+        self.literal = False
+
+    def pieces(self, words: list[str]) -> Iterator[tuple[str, str]]:
+        """Yields each word of a macro line with its macro. `Ns` stands where no space follows."""
+        macro = "No"
+        while words:
+            word, *words = words
+            if word in ENCLOSING:
+                end = len(words)
+                while end and words[end - 1] in CLOSING:
+                    end -= 1
+                yield from (("No", ENCLOSING[word][0]), ("Ns", ""), *self.pieces(words[:end]),
+                            ("Ns", ""), ("No", ENCLOSING[word][1]))
+                words = words[end:]
+            elif word == "Xr":
+                yield word, ".".join(words[:2])
+                words = words[2:]
+            elif word in ("Po", "("):
+                yield from (("No", "("), ("Ns", ""))
+            elif word in CLOSING or word == "Pc":
+                yield from (("Ns", ""), ("No", word.replace("Pc", ")")))
+            elif word == "Ns":
+                macro = "No"
+                yield word, ""
+            elif word in INLINE:
+                macro = word
+                if word == "Nm" and (not words or words[0] in CLOSING):
+                    yield word, self.source.stem
+            else:
+                yield macro, "-" * (macro == "Fl" and word != "|") + unescape(word.strip('"'))
+
+    def marked(self, macro: str, text: str) -> str:
+        if macro == "Xr":
+            name = "%s(%s)" % tuple(text.rsplit(".", 1))
+            return f"[{name}]({TARGETS[text].file})" if text in TARGETS else name
+        if macro == "Sx":
+            return f"[{text.capitalize()}](#{anchor(text)})"
+        if macro == "Sy" and text in self.settings:
+            return f"[`{text}`]({TARGETS['cartwheel.cfg.5'].file}#{anchor(text)})"
+        return f"`{text}`" if macro in CODE else text
+
+    def inline(self, words: list[str], plain: bool = False) -> str:
+        line, space = "", ""
+        for macro, text in self.pieces(words):
+            line += "" if macro == "Ns" else space + (text if plain else self.marked(macro, text))
+            space = "" if macro == "Ns" else " "
+        return re.sub(r"`( ?)`", r"\1", line)
+
+    def add(self, *lines: str) -> None:
+        indent = "  " * self.lists.count(False)
+        for line in lines:
+            if line or self.lines[-1]:
+                self.lines.append(line and indent + line)
+
+    def text(self, line: str) -> None:
+        """Each sentence gets one line."""
+        if self.lines[-1] and not self.lines[-1].endswith("."):
+            self.lines[-1] += " " + line
+        else:
+            self.add(line)
+
+    def item(self, words: list[str]) -> None:
+        tag = self.inline(words, plain=True)
+        if not self.lists[-1]:
+            self.lines.append("  " * (self.lists.count(False) - 1) + (f"- `{tag}`:" if tag else "-"))
+            return
+        level = "####" if self.subsection else "###"
+        if words[0] == "Cm":
+            self.add("", f"{level} {self.source.stem} {words[1]}", "")
+            self.add(*([f"`{self.source.stem} {tag}`", ""] if words[2:] else []))
+        elif words[0] == "Fl":
+            self.add("", f"{level} {re.findall(r'--[a-z-]+', tag)[0]}", "")
+            self.add(*([f"`{tag}`", ""] if words[2:] else []))
+        else:
+            self.add("", f"{level} {tag}", "")
+
+    def synopsis(self, words: list[str]) -> None:
+        text = self.inline(words, plain=True)
+        if words[0] == "Nm":
+            self.lines.insert(-1, text)
+        elif words[0] != "Pp":
+            self.lines[-2] += " " + text
+
+    def example(self, command: str) -> None:
+        if self.lines[-2:] == ["```", ""]:
+            self.lines.insert(-2, command)
+        else:
+            self.add("", "```", command, "```", "")
+
+    def macro(self, name: str, rest: str) -> None:
+        words = re.findall(r'"[^"]*"|\S+', rest)
+        if name == "Sh":
+            self.section, self.subsection = rest, False
+            self.add(*([] if rest == "NAME" else ["", f"## {rest.capitalize()}", ""]))
+            self.add(*(["```", "```"] if rest == "SYNOPSIS" else []))
+        elif self.section == "SYNOPSIS":
+            self.synopsis([name, *words])
+        elif name == "Nd":
+            self.lines[-1] += f": {prose(rest)}. This page is also `man {self.source.stem}`."
+        elif name == "Ss":
+            self.subsection = True
+            self.add("", f"### {rest}", "")
+        elif name == "Bl":
+            self.lists.append(not self.lists and self.section == self.target.section and "-tag" in words)
+            self.add("")
+        elif name == "It":
+            self.item(words)
+        elif name in ("Bd", "Ed"):
+            self.literal = name == "Bd"
+            self.add(*(["", "```"] if self.literal else ["```", ""]))
+        elif name == "Dl":
+            self.example(unescape(rest))
+        elif name in ("El", "Pp"):
+            self.lists = self.lists[:-1] if name == "El" else self.lists
+            self.add("")
+        elif name in INLINE:
+            self.text(self.inline([name, *words]))
+        elif name not in ("Dd", "Dt", "Os", '\\"'):
+            raise ValueError(f"the macro .{name} is not known")
+
+    def markdown(self) -> str:
+        self.lines = [f"# {self.target.title}", "",
+                      f"<!-- Do not edit: `{COMMAND}` makes this page from {self.source.name}. -->", ""]
+        for number, line in enumerate(self.source.read_text(encoding="utf-8").splitlines(), 1):
+            try:
+                if line.startswith("."):
+                    self.macro(*line[1:].partition(" ")[::2])
+                elif self.literal:
+                    self.add(unescape(line))
+                else:
+                    self.text(prose(line))
+            except ValueError as error:
+                sys.exit(f"{self.source}:{number}: {error} to {Path(__file__).name}")
+        return re.sub(r"(?ms)(^### [a-z]+/\w+\n\n)(?!#)(.*?)(?=\n\n#)", setting, "\n".join(self.lines).rstrip() + "\n")
+
+
+def setting(found: re.Match[str]) -> str:
+    """In cartwheel.cfg.5 a setting begins with `required;`, or with its default in parentheses."""
+    default, text = re.split(r"(?<=^required);\s|\)\s", found[2], maxsplit=1)
+    default = "**Required.**" if default == "required" else f"**Default:** {default[1:]}"
+    unit = text.startswith(("ms", "s "))
+    return f"{found[1]}{default}\n\n{text[0] if unit else text[0].upper()}{text[1:].rstrip('.')}."
+
+
+def main() -> None:
+    if sys.argv[1:] not in ([], ["--check"]):
+        sys.exit(f"usage: {COMMAND} [--check]")
+    settings = set(re.findall(r"(?m)^\.It Sy (\S+)$", (DOCS / "man/cartwheel.cfg.5").read_text(encoding="utf-8")))
+    for source, target in TARGETS.items():
+        page, text = DOCS / "reference" / target.file, Page(DOCS / "man" / source, settings).markdown()
+        if not sys.argv[1:]:
+            page.write_text(text, encoding="utf-8")
+        elif not page.exists() or page.read_text(encoding="utf-8") != text:
+            print(f"docs/reference/{target.file} differs from docs/man/{source}: run `{COMMAND}`")
+
+
+if __name__ == "__main__":
+    main()
