@@ -79,6 +79,9 @@ EXTRA_DIST += \
 	%D%/peak_load.py \
 	%D%/peak_pages.mjs \
 	%D%/peak_pages.py \
+	%D%/peers.py \
+	%D%/tables.py \
+	%D%/through_kill.py \
 	%D%/plots.py \
 	%D%/pump.py \
 	%D%/scale.py \
@@ -124,7 +127,7 @@ bench_plotted = $(bench_command) --only '$(BENCH_LOADS)' --json $(2).json $(benc
 	echo 'all figures are in $(abs_builddir)/$(2).json, plots in $(2).svg'
 bench.loads = $(call bench_plotted,loads,bench)
 bench.loads.needs = all $(bench_program)
-bench.peers = $(call bench_plotted,peers,bench-peers)
+bench.peers = $(call bench_plotted,peers,bench-peers) && $(bench_python) $(srcdir)/%D%/peers.py bench-peers.json
 bench.peers.needs = all $(bench_program)
 
 # The table and the plot that open the page of benchmarks. WRITE=1 puts them there.
@@ -148,6 +151,9 @@ bench.disk_writes.needs = all %D%/slow_disk$(EXEEXT)
 CLEANFILES += bench-peak.svg
 bench.peak = $(bench_python) $(srcdir)/%D%/peak.py
 bench.peak.needs = all %D%/slow.so %D%/slow_flush.so
+
+# The throughput before a node is killed, and for 30 s after it. WRITE=1 puts the table on that page.
+bench.through_kill = $(bench_python) $(srcdir)/%D%/through_kill.py
 
 # The rate with 1, 2, 4 and 8 shards, on simulated cores. WRITE=1 puts the plot on that page, and
 # the table into README.md. Takes about 15 minutes.

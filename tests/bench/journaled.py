@@ -3,6 +3,7 @@
 
 Each of a store's three servers has its own disk: ext4 with a journal, over slow_disk.c. The script runs
 the program `bench` on them, and prints the table of shop.py. BENCH_BEFORE adds the rows of another build.
+With WRITE=1 it replaces that table in docs/benchmarks.md.
 
 Environment: LATENCY_US (1000) of each request to a disk.
 """
@@ -15,10 +16,11 @@ import harness
 import large_rig
 import plots
 import shop
+import tables
 
 LATENCY_US = int(os.environ.get("LATENCY_US", 1000))
 DISK_BYTES = 1 << 30
-PLACES = "three shop", "three gateways", "redis two"
+PLACES = "three shop", "three gateways", "redis two", "redis primary"
 
 
 def main():
@@ -31,8 +33,11 @@ def main():
                               env={**os.environ, "BENCH_DISKS": ":".join(str(disk.disk) for disk in disks)}, check=False)
         if done.returncode != 0:
             sys.exit(done.returncode)
-        print("", "With a journaled disk of %g ms for each server:" % (LATENCY_US / 1000), "",
-              *shop.table(plots.read(figures), PLACES), sep="\n")
+        head = "on disks of %g ms" % (LATENCY_US / 1000)
+        lines = shop.table(plots.read(figures), PLACES, head)
+    print("", *lines, sep="\n")
+    if os.environ.get("WRITE") == "1":
+        tables.replace(shop.SECTION, head, lines)
 
 
 if __name__ == "__main__":

@@ -74,6 +74,7 @@ const load_t loads_peers[] = {
     {"three batch", ASK_SWAP, 1, 1, 100},
     {"three redis", ASK_GET, 64, 1, 100},
     {"three redis", ASK_PUT, 64, 1, 100},
+    {"three shop", ASK_PUT, 64, 1, 100},
     {"three redis", ASK_GET, 64, 16, 100},
     {"three redis", ASK_PUT, 64, 16, 100},
     {"three redis", ASK_GET, 1, 1, 100},
@@ -93,6 +94,7 @@ const load_t loads_peers[] = {
     {"redis", ASK_PUT, 64, 1, 100},
     {"redis two", ASK_GET, 64, 1, 100},
     {"redis two", ASK_PUT, 64, 1, 100},
+    {"redis primary", ASK_PUT, 64, 1, 100},
     {"redis memory", ASK_PUT, 64, 1, 100},
     {"memcached", ASK_GET, 64, 1, 100},
     {"memcached", ASK_PUT, 64, 1, 100},
@@ -101,7 +103,8 @@ const size_t loads_peers_count = sizeof loads_peers / sizeof *loads_peers;
 
 #define IN_EACH_STORE(ask, clients) \
     {"three shop", ask, clients, 1, KIB}, {"three relaxed", ask, clients, 1, KIB}, \
-    {"redis two", ask, clients, 1, KIB}, {"redis memory", ask, clients, 1, KIB}
+    {"redis two", ask, clients, 1, KIB}, {"redis primary", ask, clients, 1, KIB}, \
+    {"redis memory", ask, clients, 1, KIB}
 const load_t loads_shop[] = {
     IN_EACH_STORE (ASK_SHOP, 64),
     IN_EACH_STORE (ASK_SHOP, 1),

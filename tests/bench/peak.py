@@ -246,9 +246,10 @@ def table(found: dict[str, dict[str, Figures]], recoveries: dict[tuple[str, str]
     lines = ["| offered load | version | " + " | ".join(heads) + " |", "| --- | --- |" + " ---: |" * len(heads)]
     for load, builds in found.items():
         for name, one in builds.items():
+            is_top = one.killed > one.healthy * (1 - 1.5 / 2 ** ROUNDS)  # Each trial has kept the promise.
             cells = [f"{one.capacity:,.0f}", *(f"{100 * step.rate / one.capacity:.0f} %" for step in one.steps.values()),
                      f"{one.steps[3].tail_ms:,.0f}" if one.steps[3].rate else "", f"{one.healthy:,.0f}",
-                     f"{one.killed:,.0f}" if one.killed else "none found"]
+                     "at least " * is_top + f"{one.killed:,.0f}" if one.killed else "none found"]
             lines.append("| " + " | ".join([load, name, *cells]) + " |")
     lines = [*lines, ""] if found else []
     lines += [f"| burst | version | capacity, a second | completed in it | served {REST_SECONDS:.2g} s after it |",

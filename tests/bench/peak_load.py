@@ -99,10 +99,12 @@ class Clients(abc.ABC):
         """Each client waits for its reply before it sends again."""
         return self.pool([(clients, seconds)])
 
-    def pool(self, phases: Sequence[tuple[int, float]]) -> list[Result]:
-        """A phase is a number of such clients and its seconds."""
+    def pool(self, phases: Sequence[tuple[int, float]], between: Callable[[], None] = lambda: None) -> list[Result]:
+        """A phase is a number of such clients and its seconds. `between` is called when one phase follows another."""
         self.began, end = time.monotonic(), 0.0
         for clients, seconds in phases:
+            if end:
+                between()
             end += seconds
             while self.now() < end:
                 for _ in range(clients - len(self.open)):

@@ -46,6 +46,7 @@ const char *peers_missing (peer_t peer)
         [PEER_ETCD] = "/usr/bin/etcd",
         [PEER_REDIS] = "/usr/bin/redis-server",
         [PEER_REDIS_TWO] = "/usr/bin/redis-server",
+        [PEER_REDIS_PRIMARY] = "/usr/bin/redis-server",
         [PEER_REDIS_MEMORY] = "/usr/bin/redis-server",
         [PEER_MEMCACHED] = "/usr/bin/memcached",
     };
@@ -80,26 +81,29 @@ static void s_start_etcd (servers_t *self)
 
 /*  The first one, or a replica of `first`. Each has a folder for itself. */
 static void s_start_redis_one (servers_t *self, const address_text_t *own,
-                               const address_text_t *first, bool disk)
+                               const address_text_t *first, peer_t peer)
 {
+    bool flushes = own == first || peer != PEER_REDIS_PRIMARY;
     char replica[64] = "";
     servers_make_data (self, self->count);
     if (own != first)
         snprintf (replica, sizeof replica, "--replicaof %s %s", first->host, first->port);
     servers_run (self,
                  "/usr/bin/redis-server --bind %s --port %s --dir data%zu --save \"\" "
-                 "--repl-diskless-sync-delay 0 --appendfsync always --appendonly %s %s",
-                 own->host, own->port, self->count + 1, disk ? "yes" : "no", replica);
+                 "--repl-diskless-sync-delay 0 --appendfsync %s --appendonly %s %s",
+                 own->host, own->port, self->count + 1, flushes ? "always" : "no",
+                 peer == PEER_REDIS_MEMORY ? "no" : "yes", replica);
 }
 
-static void s_start_redis (servers_t *self, size_t replicas, bool disk)
+static void s_start_redis (servers_t *self, peer_t peer)
 {
+    size_t replicas = peer == PEER_REDIS ? 0 : 2;
     address_text_t first = s_address ();
-    s_start_redis_one (self, &first, &first, disk);
+    s_start_redis_one (self, &first, &first, peer);
     s_reach (self, &first);
     for (size_t i = 0; i < replicas; i++) {
         address_text_t own = s_address ();
-        s_start_redis_one (self, &own, &first, disk);
+        s_start_redis_one (self, &own, &first, peer);
     }
     self->protocol = replicas > 0 ? &protocol_redis_two : &protocol_redis;
 }
@@ -156,7 +160,7 @@ void peers_start (servers_t *self, peer_t peer)
     else if (peer == PEER_MEMCACHED)
         s_start_memcached (self);
     else
-        s_start_redis (self, peer == PEER_REDIS ? 0 : 2, peer != PEER_REDIS_MEMORY);
+        s_start_redis (self, peer);
     peers_await (self);
 }
 

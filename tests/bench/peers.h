@@ -4,7 +4,14 @@
 
 #include "servers.h"
 
-typedef enum { PEER_ETCD, PEER_REDIS, PEER_REDIS_TWO, PEER_REDIS_MEMORY, PEER_MEMCACHED } peer_t;
+typedef enum {
+    PEER_ETCD,
+    PEER_REDIS,         /* alone; it flushes each write */
+    PEER_REDIS_TWO,     /* with two replicas; all three flush each write */
+    PEER_REDIS_PRIMARY, /* with two replicas, which leave their flushes to the kernel */
+    PEER_REDIS_MEMORY,  /* with two replicas, and no disk */
+    PEER_MEMCACHED
+} peer_t;
 
 /*  NULL when it is installed, else a sentence. */
 const char *peers_missing (peer_t peer);

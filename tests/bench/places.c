@@ -53,7 +53,7 @@ static const place_t PLACES[] = {
      .promise = "as of three nodes, but the last put wins. Any node may die, and no other one has "
                 "to be named"},
     {"three shop", "three nodes, batch, behind `cartwheel redis`", NODES (3, 3, "batch"),
-     .gateway = "redis"},
+     .gateway = "redis", .promise = "likewise, and a put is on two disks"},
     {"three gateways", "three nodes, batch, each behind a `cartwheel redis`", NODES (3, 3, "batch"),
      .gateway = "redis", .each = true},
     {"three relaxed", "three nodes, batch, behind `cartwheel redis --relaxed`",
@@ -74,9 +74,10 @@ static const place_t PLACES[] = {
      PEER (PEER_REDIS, "a put is on one disk. The last put wins")},
     {"redis two", "Redis with two replicas, WAIT 1, appendfsync always",
      PEER (PEER_REDIS_TWO,
-           "a put is on one disk, and one more process has heard of it. The last put "
-           "wins; only one node takes puts, and when it dies another one has to be "
-           "named, which may have missed some")},
+           "a put is on two disks, which flush one after the other. The last put wins; only one "
+           "node takes puts, and when it dies another one has to be named")},
+    {"redis primary", "Redis with two replicas, WAIT 1, appendfsync always on the primary alone",
+     PEER (PEER_REDIS_PRIMARY, "likewise, on one disk and in one more process")},
     {"redis memory", "Redis with two replicas, WAIT 1, nothing on disk",
      PEER (PEER_REDIS_MEMORY, "likewise, in the memory of two processes")},
     {"memcached", "memcached",

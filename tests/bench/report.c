@@ -119,7 +119,7 @@ void report_promises (const run_t *run)
 static json_t *s_row (const run_t *run, const row_t *row)
 {
     static const char *const NAMES[FIGURES] = {"p50_us", "p99_us",   "p999_us", "ops_s",
-                                               "cpu_us", "switches", "pages"};
+                                               "cpu_us", "switches", "pages",   "mean_us"};
     json_t *json = json_object (), *rounds = json_object (), *threads = json_object ();
     json_object_set_new (json, "name", json_string (row->name));
     json_object_set_new (json, "place", json_string (row->site->place->about));

@@ -91,6 +91,7 @@ static void s_note (row_t *row, size_t round, const outcome_t *outcome)
     row->figures[FIGURE_P99][round] = (double) histogram_percentile (&outcome->latency, 99) / 1e3;
     row->figures[FIGURE_P999][round] =
         (double) histogram_percentile (&outcome->latency, 99.9) / 1e3;
+    row->figures[FIGURE_MEAN][round] = (double) histogram_mean (&outcome->latency) / 1e3;
     row->figures[FIGURE_RATE][round] = operations / outcome->seconds;
     row->figures[FIGURE_CPU][round] = (double) usage_cpu_ns (&outcome->usage) / 1e3 / operations;
     row->figures[FIGURE_SWITCHES][round] = (double) usage_switches (&outcome->usage) / operations;

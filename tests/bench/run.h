@@ -42,6 +42,7 @@ typedef enum {
     FIGURE_CPU,      /* us of all the server's threads, an operation */
     FIGURE_SWITCHES, /* of context, an operation */
     FIGURE_PAGES,    /* that the servers read from their files, an operation */
+    FIGURE_MEAN,     /* us */
     FIGURES
 } figure_t;
 

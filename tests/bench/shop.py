@@ -8,10 +8,9 @@ import os
 import re
 import shutil
 import sys
-import textwrap
-from pathlib import Path
 
 import plots
+import tables
 
 #  by the name in places.c: the store, its colour, and what an answered write survives
 STORES = {
@@ -20,9 +19,13 @@ STORES = {
     "three relaxed": ("Cartwheel, `--relaxed`", "#9ecae9", "the same; but two gateways may give the same count"),
     "three lazy": ("Cartwheel, `--lazy-renewal`", "#72b7b2",
                    "the same; but a session may end 1 % early. All its renewals are slight here, which is the best case"),
-    "redis two": ("Redis, `appendfsync always`", "#79706e", "a power cut of all; the loss of the primary, if the right replica takes over"),
+    "redis two": ("Redis, all three flush", "#57504e",
+                  "a power cut of all; the loss of any server, if the right replica takes over. It is on two disks, like Cartwheel's"),
+    "redis primary": ("Redis, the primary flushes", "#8c8280",
+                      "a power cut of all, or the loss of the primary, but not both. It is on one disk, and in a replica's memory"),
     "redis memory": ("Redis, no disk", "#bab0ac", "the loss of the primary, if the right replica takes over; no power cut of all"),
 }
+SECTION = "A shop's mix"
 PARTS = {"shop": "the whole mix", "sessions": "sessions alone", "carts": "carts alone", "limits": "limits alone", "locks": "locks alone"}
 
 
@@ -32,20 +35,20 @@ def loads_of(run):
             for load in run["loads"] for place, part in [re.match(r"(.*): (\w+)", load["name"]).groups()]}
 
 
-def table(run, places):
+def table(run, places, head="store"):
     loads = loads_of(run)
     if absent := set(places) - {place for place, _, _ in loads}:
         raise SystemExit("%s did not run: bash tools/install peers" % " and ".join(sorted(absent)))
-    lines = ["| store | an answered write survives | commands a second | p50, ms | p99, ms | CPU µs | one client: p50, ms |",
-             "| --- | --- |" + " ---: |" * 5]
+    lines = [f"| {head} | an answered write survives | commands a second | p50, ms | p99, ms | CPU µs | one client: p50, ms | its mean, ms |",
+             "| --- | --- |" + " ---: |" * 6]
     for place, side in itertools.product(places, ("", ", before")):
         if (place + side, "shop", 64) not in loads:
             continue
         name, _, survives = STORES[place]
         many, one = loads[place + side, "shop", 64], loads[place + side, "shop", 1]
         lines.append(f"| {name}{side} | {survives} | {round(many['ops_s'], -2):,.0f} | {many['p50_us'] / 1000:.1f} | "
-                     f"{many['p99_us'] / 1000:.1f} | {many['cpu_us']:.0f} | {one['p50_us'] / 1000:.2f} |")
-    return lines + ["", textwrap.fill(f"Medians of {len(many['rounds']['ops_s'])} rounds of {run['seconds']:g} s: {run['machine']}.", 100)]
+                     f"{many['p99_us'] / 1000:.1f} | {many['cpu_us']:.0f} | {one['p50_us'] / 1000:.2f} | {one['mean_us'] / 1000:.2f} |")
+    return lines + ["", tables.note(run)]
 
 
 def main():
@@ -57,11 +60,7 @@ def main():
                   for place, (name, colour, _) in STORES.items() if (place, part, 64) in loads]
         for part, heading in PARTS.items()})
     if os.environ.get("WRITE") == "1":
-        page = Path(os.environ["CARTWHEEL_SOURCE"], "docs/benchmarks.md")
-        text, count = re.subn(r"(?ms)^\| store \|.*?(?=\n\n!\[)", lambda _: "\n".join(lines), page.read_text(encoding="utf-8"), count=1)
-        assert count, "%s has no table of stores before a picture" % page
-        page.write_text(text, encoding="utf-8")
-        shutil.copyfile("bench-shop.svg", page.with_name("shop.svg"))
+        shutil.copyfile("bench-shop.svg", tables.replace(SECTION, "store", lines).with_name("shop.svg"))
 
 
 if __name__ == "__main__":

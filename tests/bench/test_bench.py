@@ -77,6 +77,7 @@ class Bench(harness.Case):
         for name, load in loads.items():
             self.assertEqual((load["failed"], load["operations"]), (0, OPERATIONS), name)
             self.assertLessEqual(load["p50_us"], load["p999_us"], name)
+            self.assertGreater(load["mean_us"], load["p50_us"] / 3, name)  # Half of the requests take p50 or longer.
             self.assertGreater(load["cpu_us"], 0, name)
             self.assertIn(name, said)
         self.assertGreater(loads["three: put, 1 client"]["cpu_us_by_thread"]["replica"], 0)
@@ -88,7 +89,7 @@ class Bench(harness.Case):
         missing = [path for path in ("/usr/bin/etcd", "/usr/bin/redis-server", "/usr/bin/memcached") if not os.path.exists(path)]
         if missing:
             self.skipTest("%s not installed" % ", ".join(missing))
-        bench = self.start("--only", "^(etcd|redis two|memcached): ", harness.program(), "peers")
+        bench = self.start("--only", "^(etcd|redis two|redis primary|memcached): ", harness.program(), "peers")
         said = bench.communicate(timeout=120)[0]
         self.assertEqual(bench.returncode, 0, said)
         self.assertRegex(said, r"etcd: put, 64 clients +\d")
