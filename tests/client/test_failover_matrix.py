@@ -28,7 +28,7 @@ LAST_WRITE_WINS = {"conflict/policy": "last-write-wins"}
 COMMAND = ("command",)
 # These clients of that release run too, and must fail. This version's faults are in tests/known-failures.
 FAULTS_OF_0_10 = {"blackholed": ["python"], "cut_off": ["python"], "forgotten_connections": ["python"], "late_replies": ["command"],
-                  "names_fail": ["python"], "replaced": ["python", "node"]}
+                  "names_fail": ["http", "redis"], "replaced": ["python", "node"]}
 
 
 class Nodes(Situation):
@@ -144,9 +144,9 @@ class Links(Situation):
         self.expect_recovery()
 
     def test_forgotten_connections(self):
-        """A NAT drops the packets of all connections that exist. New ones work."""
+        """A NAT drops the packets of all connections that exist. New ones work. After 5 s, TCP would give up by itself."""
         self.found()
-        self.begin(Plan("one", "add"), Plan("one", "put"), Plan("three", "create"), Plan("fixed", "get"))
+        self.begin(Plan("one", "add", 4), Plan("one", "put", 4), Plan("three", "create", 4), Plan("fixed", "get"))
         for host in self.hosts:
             lines = subprocess.check_output(["ss", "-Htn", "state", "established", "dst", host.address + ":7101"], text=True).splitlines()
             ports = [line.split()[2].rpartition(":")[2] for line in lines]

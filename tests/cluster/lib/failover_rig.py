@@ -305,7 +305,7 @@ class Situation(ClusterCase):
     def is_excused(self, application, call):
         """Whether the call may have failed by its short time-out alone."""
         timeout = application.plan.timeout
-        return timeout < HASTY or (timeout < PATIENT and self.processors.readings and
+        return timeout < HASTY or (timeout < PATIENT and application.version == "this" and self.processors.readings and
                                    self.processors.starved(1000 * call.began, 1000 * call.ended))
 
     def expect_stored(self):
