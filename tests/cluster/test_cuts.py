@@ -37,11 +37,18 @@ class Cuts(ClusterCase):
         reply = ask(self.nodes[0], 1, op="put", key=self.new_key(), value=b"milk", w=2, strict=True, timeout=300)
         return reply is not None and reply["status"] == "ok"
 
+    def sockets(self, options):
+        """What `ss` says of the first node's connections to the second one."""
+        return network._run("ss", options, "state", "established", "dst", self.net.hosts[1].address, prepare=self.net.hosts[0].enter)
+
     def connections(self):
-        """The local ports of the first node's connections to the second one, with the bytes that wait in each."""
-        words = "ss", "-Htn", "state", "established", "dst", self.net.hosts[1].address
-        lines = network._run(*words, prepare=self.net.hosts[0].enter)
-        return {(ours, theirs): int(waiting) for waiting, ours, theirs in re.findall(r"(\d+) +\S+:(\d+) +\S+:(\d+)", lines)}
+        """Their ports, with the bytes that wait in each."""
+        found = re.findall(r"(\d+) +\S+:(\d+) +\S+:(\d+)", self.sockets("-Htn"))
+        return {(ours, theirs): int(waiting) for waiting, ours, theirs in found}
+
+    def most_delivered(self):
+        """The bytes that the busiest of them has delivered."""
+        return max(map(int, re.findall(r"bytes_acked:(\d+)", self.sockets("-Htni"))))
 
     def put_large(self, size):
         """Sends a write, and does not wait for its reply."""
@@ -84,8 +91,7 @@ class Cuts(ClusterCase):
         network._run("tc", "qdisc", "replace", "dev", self.net.hosts[1].link, "root", "tbf", "rate", "200kbit", "burst", "4kb",
                      "latency", "4s")
         self.put_large(200000)
-        wait_for(lambda: max(self.connections().values()) > 50000, "the write to leave")
-        wait_for(lambda: max(self.connections().values()) < 2000, "the write to arrive", 60, pause=0.5)
+        wait_for(lambda: self.most_delivered() > 200000, "the write to arrive", 60, pause=0.5)
         self.assertLessEqual(before.keys(), self.connections().keys())
 
 
