@@ -25,23 +25,24 @@ void cut_connections_mark (void *socket)
     zsock_set_tcp_keepalive_idle (socket, MARK_IDLE_S);
 }
 
-/*  False if the descriptor is no marked connection. */
+/*  False unless the descriptor is a marked connection that is silent or slow. */
 static bool s_read (int file, connection_t *self)
 {
     int idle_s = 0;
-    socklen_t size = sizeof idle_s;
-    if (getsockopt (file, IPPROTO_TCP, TCP_KEEPIDLE, &idle_s, &size) != 0 || idle_s != MARK_IDLE_S)
-        return false;
     struct tcp_info info;
-    *self = (connection_t){.file = file};
-    if (getsockopt (file, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){sizeof info}) != 0 ||
-        getpeername (file, (void *) &self->host, &(socklen_t){sizeof self->host}) != 0)
+    if (getsockopt (file, IPPROTO_TCP, TCP_KEEPIDLE, &idle_s, &(socklen_t){sizeof idle_s}) != 0 ||
+        idle_s != MARK_IDLE_S ||
+        getsockopt (file, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){sizeof info}) != 0)
         return false;
-    self->host.sin6_port = 0; /* An IPv4 address has its port at the same place. */
+    *self = (connection_t){.file = file};
     /* Without a route, the kernel counts probes in place of retransmissions. */
     self->silent = info.tcpi_backoff >= TIMEOUTS_COUNT &&
                    (info.tcpi_retransmits >= TIMEOUTS_COUNT || info.tcpi_probes >= TIMEOUTS_COUNT);
     self->slow = info.tcpi_rtt >= SLOW_US && info.tcpi_last_ack_recv < RECENT_MS;
+    if (!(self->silent || self->slow) ||
+        getpeername (file, (void *) &self->host, &(socklen_t){sizeof self->host}) != 0)
+        return false;
+    self->host.sin6_port = 0; /* An IPv4 address has its port at the same place. */
     return true;
 }
 
