@@ -284,8 +284,7 @@ class Situation(ClusterCase):
                     return application.outages.append("it is not served again: %s" % call)
                 if call.failed or not is_over:
                     time.sleep(PAUSE)
-            if not self.becomes_ready(application):
-                application.outages.append("it serves, but /ready fails")
+            self.expect_readiness(application)
         if not meanwhile:
             over.set()
         self.each(lambda application: application.outages or go_on(application), disturb)
@@ -296,11 +295,11 @@ class Situation(ClusterCase):
             application.errors += ["%s serves: %s" % (self.serving, call) for call in application.measured if not call.failed]
         self.each(fail)
 
-    def becomes_ready(self, application):
+    def expect_readiness(self, application):
         limit = time.monotonic() + PATIENT
-        while not (is_ready := application.client.is_ready()) and time.monotonic() < limit:
+        while (paths := application.client.unready()) and time.monotonic() < limit:
             time.sleep(PAUSE)
-        return is_ready
+        application.outages += ["it serves keys, but %s fails" % path for path in paths]
 
     def is_excused(self, application, call):
         """Whether the call may have failed by its short time-out alone."""

@@ -72,8 +72,9 @@ class Way:
     def start(self):
         """Waits until the way takes calls. A library makes its client here."""
 
-    def is_ready(self):
-        return True
+    def unready(self):
+        """The health checks that fail."""
+        return []
 
     def log(self):
         return ""
@@ -174,9 +175,9 @@ class Http(Gateway):
         self.address = harness.host_port(harness.free_endpoints(1)[0])
         self.launch(program, options, "http")
 
-    def is_ready(self):
+    def unready(self):
         """Each of these paths has clients of its own."""
-        return all(self.ask(self.address, "GET", path)[0] == 200 for path in ("/ready", "/ping", "/keys?prefix=which"))
+        return [path for path in ("/ready", "/ping", "/keys?prefix=which") if self.ask(self.address, "GET", path)[0] != 200]
 
     def call(self, method, path, body=None, headers=(), result=bytes):
         code, text = self.ask(self.address, method, "/keys/" + path, body, headers)
@@ -202,8 +203,8 @@ class Redis(Gateway):
         self.address, self.metrics = map(harness.host_port, harness.free_endpoints(2))
         self.launch(program, options, "redis", "--metrics", "%s:%d" % self.metrics)
 
-    def is_ready(self):
-        return self.ask(self.metrics, "GET", "/ready")[0] == 200
+    def unready(self):
+        return ["/ready"] if self.ask(self.metrics, "GET", "/ready")[0] != 200 else []
 
     def call(self, *command):
         with contextlib.ExitStack() as stack:
