@@ -26,9 +26,15 @@ from failover_ways import SECONDS
 LAST_WRITE_WINS = {"conflict/policy": "last-write-wins"}
 # The command learns no members, and remembers no cluster and no address of a name.
 COMMAND = ("command",)
-# These clients of that release run too, and must fail. This version's faults are in tests/known-failures.
-FAULTS_OF_0_10 = {"blackholed": ["python"], "cut_off": ["python"], "forgotten_connections": ["python"], "late_replies": ["command"],
-                  "names_fail": ["http", "redis"], "replaced": ["python", "node"]}
+# These applications of that release run too, and must fail. This version's faults are in tests/known-failures.
+FAULTS_OF_0_10 = {  # situation: addresses, first call, ways in
+    "blackholed": ("hidden", "get", "python"),
+    "cut_off": ("one", "put", "python", "node"),
+    "forgotten_connections": ("one", "add", "python"),
+    "late_replies": ("three", "get", "command"),
+    "names_fail": ("names", "get", "http", "redis"),
+    "replaced": ("one", "get", "python", "node"),
+}
 
 
 class Nodes(Situation):
@@ -138,7 +144,7 @@ class Links(Situation):
         self.begin(Plan("three", "put"), Plan("three", "get"), Plan("one", "add"))
         for relay in relays:
             relay.delay = 1.3
-        self.expect_service(calls=2)
+        self.expect_service(calls=2, ready=False)
         for relay in relays:
             relay.delay = 0
         self.expect_recovery()

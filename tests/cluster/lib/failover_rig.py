@@ -149,7 +149,7 @@ class Situation(ClusterCase):
     """`cluster` has three nodes. The fault is meant for `victim`, the first one, which all applications use at first."""
     unknown_increments = 0  # So many increments of each application may end as `unknown`.
     versions = []     # of the clients that run
-    faults = {}       # by a situation's name: the ways in that fail there in the last release
+    faults = {}       # by a situation's name: a Plan's addresses and first call, and the ways in that fail with it in the last release
     names = None      # the name server
     report = None     # a benchmark's method, in place of `judge`; all applications then go on after a failure
 
@@ -208,16 +208,18 @@ class Situation(ClusterCase):
                        direct=plan.addresses == "direct", blind=self.victim.settings.get("conflict/policy") == "last-write-wins",
                        host=self.hidden if plan.addresses == "hidden" else None)
 
-    def takes_part(self, version, way):
+    def takes_part(self, plan, version, way):
         """In a test, the last release only shows that its faults are found."""
-        return version.name == "this" or self.report or way in self.faults.get(self.name, ())
+        if way not in version.ways or way in plan.without or (plan.addresses == "direct" and way not in version.callers):
+            return False
+        fault = self.faults.get(self.name, ())
+        return version.name == "this" or self.report or (fault[:2] == (plan.addresses, plan.first) and way in fault[2:])
 
     def launch(self, *plans):
         """Starts the applications, which make no call yet."""
+        plans = [plan for plan in plans if plan.addresses in chosen("ADDRESSES", ADDRESSES) and plan.first in chosen("CALLS", CALLS)]
         for plan, version, way in itertools.product(plans, self.versions, chosen("WAYS", WAYS)):
-            lacks_option = plan.addresses == "direct" and way not in version.callers
-            if way in version.ways and way not in plan.without and not lacks_option and self.takes_part(version, way) and \
-                    plan.addresses in chosen("ADDRESSES", ADDRESSES) and plan.first in chosen("CALLS", CALLS):
+            if self.takes_part(plan, version, way):
                 self.applications.append(Application(version, way, plan, self.options_of(plan)))
                 self.addCleanup(self.applications[-1].client.close)
         if not self.applications:
@@ -255,9 +257,9 @@ class Situation(ClusterCase):
 
     # ---- what is expected ----
 
-    def expect_service(self, meanwhile=None, seconds=0, calls=len(CALLS) + 1):
+    def expect_service(self, meanwhile=None, seconds=0, calls=len(CALLS) + 1, ready=True):
         """Each application goes on until so many calls in a row are served, after `meanwhile` and after so many seconds.
-        It stops at the first failure that is not allowed."""
+        It stops at the first failure that is not allowed. With `ready`, a gateway must then pass its health checks."""
         over, began = threading.Event(), time.monotonic()
 
         def disturb():
@@ -284,7 +286,8 @@ class Situation(ClusterCase):
                     return application.outages.append("it is not served again: %s" % call)
                 if call.failed or not is_over:
                     time.sleep(PAUSE)
-            self.expect_readiness(application)
+            if ready:
+                self.expect_readiness(application)
         if not meanwhile:
             over.set()
         self.each(lambda application: application.outages or go_on(application), disturb)
@@ -338,7 +341,7 @@ class Situation(ClusterCase):
             elif one.findings() and one.version == "this":
                 findings += ["%s: %s" % (one, text) for text in one.findings()] + one.client.log().splitlines()[1:]
         released = [one for one in self.applications if one.version != "this"]
-        if released and not any(one.findings() for one in released) and not os.environ.keys() & {"ADDRESSES", "CALLS"}:
+        if released and not any(one.findings() for one in released) and "WAYS" not in os.environ:
             findings.append("the situation does not find the fault of %s" % released[0].version)
         if findings:
             self.fail("\n".join(["", *findings]))
