@@ -95,7 +95,7 @@ def signature(function: Function) -> str:
     if any(ast.unparse(one).endswith("property") for one in function.decorator_list):
         return function.name + returns.replace(" ->", ":")
     arguments = re.sub(r"^self(, )?", "", ast.unparse(function.args))
-    words = re.sub(r"\[[^=]*\]|: ", lambda found: found[0].replace(" ", "\0"), arguments)  # keeps each on one line
+    words = re.sub(r"(?<!,) | (?!\*|\w+[:=])", "\0", arguments)  # A line breaks only between arguments.
     head = f"{'async ' * isinstance(function, ast.AsyncFunctionDef)}def {function.name}("
     lines = textwrap.fill(head.replace(" ", "\0") + words + ")" + returns.replace(" ", "\0"), COLUMNS,
                           subsequent_indent="    ", break_long_words=False, break_on_hyphens=False)
