@@ -147,7 +147,7 @@ class Package:
 
 
 def python_page(source: Path) -> str:
-    module, package = ast.parse(source.read_text(encoding="utf-8")), Package(source.parent)
+    module, package = ast.parse(source.with_name("__init__.py").read_text(encoding="utf-8")), Package(source.parent)
     names: Sequence[str] = next(ast.literal_eval(node.value) for node in module.body
                                 if isinstance(node, ast.Assign) and ast.unparse(node.targets[0]) == "__all__")
     classes = sorted(filter(package.classes.__contains__, names), key=lambda name: (name != "Client", "Client" not in name))
@@ -161,6 +161,6 @@ def python_page(source: Path) -> str:
 #  by the file from which a page is made: the page, and its function
 PAGES: dict[str, tuple[str, Callable[[Path], str]]] = {
     "client/cartwheel.h": ("docs/reference/c.md", c_page),
-    "client/python/cartwheel/__init__.py": ("docs/reference/python.md", python_page),
+    "client/python/cartwheel/client.py": ("docs/reference/python.md", python_page),
     "client/node/index.d.ts": ("docs/reference/node.md", node_page),
 }
