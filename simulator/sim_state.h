@@ -26,7 +26,7 @@
     STEP (DROP, drop)
 
 #define STEP(upper, lower) STEP_##upper,
-typedef enum { STEPS (STEP) STEP_COUNT } step_t;
+typedef enum { STEPS (STEP) STEP_COUNT } move_step_t;
 #undef STEP
 
 /*  The most nodes that the checkers hold: those of a trial, and a second process of one. */

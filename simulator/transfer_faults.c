@@ -8,7 +8,7 @@
 #define EFFECTS_MOST 12u /* that are carried out before the node dies */
 #define SECRET_US 20000u /* longer than most rows take to the taker */
 
-const char *step_name (step_t step)
+const char *step_name (move_step_t step)
 {
 #define STEP(upper, lower) #lower,
     static const char *const names[] = {STEPS (STEP)};
@@ -20,7 +20,7 @@ const char *step_name (step_t step)
 typedef struct {
     const char *message; /* the name of its type */
     role_id_t role;      /* that takes it */
-    step_t step;
+    move_step_t step;
 } clue_t;
 
 static const clue_t s_clues[] = {{"offer", ROLE_GOSSIP, STEP_OFFER},
@@ -38,7 +38,7 @@ static void s_schedule_kill (sim_t *sim, node_t *node)
 }
 
 /*  Strikes one of the two, or both. */
-static void s_strike (sim_t *sim, step_t step, node_t *giver, node_t *taker)
+static void s_strike (sim_t *sim, move_step_t step, node_t *giver, node_t *taker)
 {
     if (sim->healed || sim->faults_paused ||
         !scenario_chance (&sim->rng_faults, sim->plan.rate[FAULT_STEP]))

@@ -12,7 +12,7 @@
 
 #include "sim_state.h"
 
-const char *step_name (step_t step);
+const char *step_name (move_step_t step);
 
 /*  A role of the node is about to take the message. */
 void transfer_faults_taken (sim_t *sim, node_t *self, role_id_t role, const message_t *message);

@@ -12,8 +12,8 @@
 #include "messages/memory.h"
 #include "reply.h"
 
-bool add_open (coordinator_t *self, operation_t *operation, const request_t *request,
-               effects_t *effects)
+step_t add_open (coordinator_t *self, operation_t *operation, const request_t *request,
+                 effects_t *effects)
 {
     ticket_t ticket;
     operation->needs |= CAPABILITY_TYPES;
@@ -21,15 +21,14 @@ bool add_open (coordinator_t *self, operation_t *operation, const request_t *req
         HAS (request, request, amount) && !operation->write.several ? request->amount : 1;
     self->statistics.adds += operation->add.amount != 0;
     if (!HAS (request, request, ticket) || operation->add.amount == 0)
-        return true;
-    if (counter_ticket_open (request->ticket, operation->hash, &ticket) != 0) {
-        reply_failure (self, operation, effects, STATUS_BAD_CONTEXT,
-                       "ticket: it is damaged, or belongs to another key; nothing was counted");
-        return false;
-    }
+        return STEP_CONTINUE;
+    if (counter_ticket_open (request->ticket, operation->hash, &ticket) != 0)
+        return reply_failure (
+            self, operation, effects, STATUS_BAD_CONTEXT,
+            "ticket: it is damaged, or belongs to another key; nothing was counted");
     operation->add.ticket = operation_keep (operation, request->ticket);
     operation->add.home = ticket.node;
-    return true;
+    return STEP_CONTINUE;
 }
 
 /*  The attempt at the slot of that node. */
@@ -46,13 +45,13 @@ static bool s_stops (const coordinator_t *self, uint64_t node)
     return (ring_refuses (self->ring, node) & REFUSES_ADDS) != 0;
 }
 
-bool add_find_home (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                    effects_t *effects)
+step_t add_find_home (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                      effects_t *effects)
 {
     ticket_t ticket;
     uint32_t age_ms;
     if (operation->add.home == 0)
-        return true;
+        return STEP_CONTINUE;
     const attempt_state_t *home = s_attempt (operation, operation->add.home);
     uint64_t nonce = ring_stamp (self->ring, operation->add.home, now_us, &age_ms).nonce;
     counter_ticket_open (operation->add.ticket, operation->hash, &ticket);
@@ -60,16 +59,16 @@ bool add_find_home (coordinator_t *self, operation_t *operation, uint64_t now_us
         operation->add.is_void = true;
         operation->add.home = 0;
         bytes_clear (&operation->add.ticket);
-        return true;
+        return STEP_CONTINUE;
     }
     if (home->result == RESULT_PENDING && nonce != 0 && !s_stops (self, home->node))
-        return true;
-    reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
-                   "%.*s issued this ticket, and is not reachable; this attempt counted nothing; "
-                   "send it again with the same ticket",
-                   (int) reply_node_name (self, home->node).size,
-                   (const char *) reply_node_name (self, home->node).data);
-    return false;
+        return STEP_CONTINUE;
+    return reply_failure (
+        self, operation, effects, STATUS_UNAVAILABLE,
+        "%.*s issued this ticket, and is not reachable; this attempt counted nothing; "
+        "send it again with the same ticket",
+        (int) reply_node_name (self, home->node).size,
+        (const char *) reply_node_name (self, home->node).data);
 }
 
 bool add_may_ask (const coordinator_t *self, const operation_t *operation,
@@ -168,20 +167,19 @@ bool add_follow_home (coordinator_t *self, operation_t *operation)
     return true;
 }
 
-bool add_take_ticket (coordinator_t *self, operation_t *operation, const attempt_state_t *home,
-                      mint_reply_t *reply, uint64_t now_us, effects_t *effects)
+step_t add_take_ticket (coordinator_t *self, operation_t *operation, const attempt_state_t *home,
+                        mint_reply_t *reply, uint64_t now_us, effects_t *effects)
 {
     add_note (operation, home, reply);
-    if (operation->add.is_void) {
-        reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
-                       "the ticket is void, because its node has restarted or no longer holds the "
-                       "key; this attempt counted nothing; unless an earlier attempt had an "
-                       "unknown outcome, send the add again with the ticket of this reply");
-        return true;
-    }
+    if (operation->add.is_void)
+        return reply_failure (
+            self, operation, effects, STATUS_UNAVAILABLE,
+            "the ticket is void, because its node has restarted or no longer holds the "
+            "key; this attempt counted nothing; unless an earlier attempt had an "
+            "unknown outcome, send the add again with the ticket of this reply");
     if (operation->add.amount == 0) {
         add_answer (self, operation, 0, now_us, effects);
-        return true;
+        return STEP_DONE;
     }
     operation->add.home = home->node;
     operation->add.own_ticket = true;
@@ -191,20 +189,20 @@ bool add_take_ticket (coordinator_t *self, operation_t *operation, const attempt
     for (size_t i = 0; i < operation->quorum.count; i++)
         operation->quorum.items[i].mints = 0; /* A request for a ticket is not a mint. */
     s_start_over (self, operation);
-    return false;
+    return STEP_CONTINUE;
 }
 
-bool add_is_lost (coordinator_t *self, operation_t *operation, effects_t *effects)
+step_t add_fail_if_home_is_down (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
     if (operation->op != OP_ADD || operation->add.home == 0)
-        return false;
+        return STEP_CONTINUE;
     const attempt_state_t *home = s_attempt (operation, operation->add.home);
     if (home != NULL && home->result != RESULT_DOWN)
-        return false;
-    reply_failure (self, operation, effects, STATUS_UNKNOWN,
-                   "the node that counts this add is not reachable any more; it may have been "
-                   "counted; send it again with the same ticket");
-    return true;
+        return STEP_CONTINUE;
+    return reply_failure (
+        self, operation, effects, STATUS_UNKNOWN,
+        "the node that counts this add is not reachable any more; it may have been "
+        "counted; send it again with the same ticket");
 }
 
 void add_answer (coordinator_t *self, operation_t *operation, size_t acks, uint64_t now_us,

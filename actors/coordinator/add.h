@@ -15,24 +15,21 @@
 
 #include "coordinator_state.h"
 
-/*  Takes the amount and the ticket. Returns false if the ticket is damaged; the client then has its
- *  answer. */
-bool add_open (coordinator_t *self, operation_t *operation, const request_t *request,
-               effects_t *effects);
+/*  Takes the amount and the ticket. Refuses the request if the ticket is damaged. */
+step_t add_open (coordinator_t *self, operation_t *operation, const request_t *request,
+                 effects_t *effects);
 
-/*  Finds the home of the ticket. Returns false if it is stopping or not reachable; the client then
- *  has its answer. */
-bool add_find_home (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                    effects_t *effects);
+/*  Finds the home of the ticket. Refuses the request if that node is stopping or unreachable. */
+step_t add_find_home (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                      effects_t *effects);
 
 /*  Whether this home may be asked to mint. True for each home of other writes. */
 bool add_may_ask (const coordinator_t *self, const operation_t *operation,
                   const attempt_state_t *home);
 
-/*  Takes a ticket from a home. Returns true if the operation is over, else the home is to be asked
- *  to count. */
-bool add_take_ticket (coordinator_t *self, operation_t *operation, const attempt_state_t *home,
-                      mint_reply_t *reply, uint64_t now_us, effects_t *effects);
+/*  Takes a ticket from a home. If the operation continues, that home is to be asked to count. */
+step_t add_take_ticket (coordinator_t *self, operation_t *operation, const attempt_state_t *home,
+                        mint_reply_t *reply, uint64_t now_us, effects_t *effects);
 
 /*  Takes the counts and the next ticket for the client. */
 void add_note (operation_t *operation, const attempt_state_t *home, mint_reply_t *reply);
@@ -41,8 +38,8 @@ void add_note (operation_t *operation, const attempt_state_t *home, mint_reply_t
  *  owns the list. Such a write has no ticket and no home. */
 count_list_t add_read_counts (const coordinator_t *self, const operation_t *operation);
 
-/*  Whether the home was asked to count and became unreachable. The client then has its answer. */
-bool add_is_lost (coordinator_t *self, operation_t *operation, effects_t *effects);
+/*  Replies `unknown` if the home was asked to count, and has become unreachable. */
+step_t add_fail_if_home_is_down (coordinator_t *self, operation_t *operation, effects_t *effects);
 
 /*  The answer `ok`. */
 void add_answer (coordinator_t *self, operation_t *operation, size_t acks, uint64_t now_us,

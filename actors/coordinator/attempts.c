@@ -43,7 +43,7 @@ static void s_watch_backlog (coordinator_t *self, const quorum_t *quorum, effect
             pings_send (self, quorum->items[i].node, BACKLOG_US, effects);
 }
 
-bool attempts_open (coordinator_t *self, operation_t *operation, effects_t *effects)
+step_t attempts_open (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
     quorum_t *quorum = &operation->quorum;
     quorum_init (quorum, self->ring, operation->partition, operation->id);
@@ -55,37 +55,33 @@ bool attempts_open (coordinator_t *self, operation_t *operation, effects_t *effe
     quorum_defer_coshards (quorum);
     /* Fallbacks are computed only if they are needed. */
     if (quorum_count (quorum, QUORUM_PENDING, true) >= operation->need)
-        return true;
+        return STEP_CONTINUE;
     size_t able = quorum_available (quorum, self->ring, operation->strict);
     if (able >= operation->need)
-        return true;
-    if (operation->each && quorum->parts_count > 0) {
-        reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
-                       "a region has too few owners that are reachable and ready, and the request "
-                       "needs each; try again later, or with the quorum `local`");
-        return false;
-    }
-    if (quorum->by_machine && !operation->strict) {
-        reply_failure (
+        return STEP_CONTINUE;
+    if (operation->each && quorum->parts_count > 0)
+        return reply_failure (
+            self, operation, effects, STATUS_UNAVAILABLE,
+            "a region has too few owners that are reachable and ready, and the request "
+            "needs each; try again later, or with the quorum `local`");
+    if (quorum->by_machine && !operation->strict)
+        return reply_failure (
             self, operation, effects, STATUS_UNAVAILABLE,
             "too few machines that hold this key, or could stand in, are reachable (%zu; "
             "the request needs %u), and the nodes of a machine count once; try again "
             "when more machines are up, or with a smaller w",
             able, operation->need);
-        return false;
-    }
     bool refused = quorum_count (quorum, QUORUM_RESULT (RESULT_REFUSED), true) > 0;
-    reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
-                   "too few nodes that hold this %s%s are reachable%s (%zu; the request needs %u); "
-                   "try again when more nodes are %s%s",
-                   operation->op == OP_KEYS ? "partition" : "key",
-                   operation->strict ? "" : ", or could stand in,",
-                   refused ? " and not being rebuilt" : "", able, operation->need,
-                   refused ? "ready" : "up",
-                   operation->op == OP_KEYS  ? ""
-                   : operation->op == OP_GET ? ", or with a smaller r"
-                                             : ", or with a smaller w");
-    return false;
+    return reply_failure (
+        self, operation, effects, STATUS_UNAVAILABLE,
+        "too few nodes that hold this %s%s are reachable%s (%zu; the request needs %u); "
+        "try again when more nodes are %s%s",
+        operation->op == OP_KEYS ? "partition" : "key",
+        operation->strict ? "" : ", or could stand in,", refused ? " and not being rebuilt" : "",
+        able, operation->need, refused ? "ready" : "up",
+        operation->op == OP_KEYS  ? ""
+        : operation->op == OP_GET ? ", or with a smaller r"
+                                  : ", or with a smaller w");
 }
 
 /* ---- to the replicas ---- */
@@ -192,15 +188,15 @@ static uint64_t s_first_hop (const attempt_state_t *attempt)
     return attempt->relay != 0 ? attempt->relay : attempt->node;
 }
 
-/*  Returns true if the attempt's last message must not be repeated yet. It may send a ping. */
-static bool s_withholds (coordinator_t *self, const operation_t *operation,
-                         attempt_state_t *attempt, effects_t *effects)
+/*  Holds back the repeat of a message until a ping shows its loss. Returns true if it has. */
+static bool s_withhold (coordinator_t *self, const operation_t *operation, attempt_state_t *attempt,
+                        effects_t *effects)
 {
     uint64_t node = s_first_hop (attempt);
     if (attempt->carried_us == 0 ||
         (node != attempt->node && peer_health_suspects (&self->peer_health, node)))
         return false;
-    if (!pings_allow_repeat (self, node, operation->id, attempt->carried_us, effects)) {
+    if (!pings_confirm_loss (self, node, operation->id, attempt->carried_us, effects)) {
         attempt->withheld = !attempt->queued && node == attempt->node;
         return true;
     }
@@ -233,7 +229,7 @@ void attempts_ask (coordinator_t *self, operation_t *operation, attempt_state_t 
 {
     bool same = (attempt->carrier == (*message_p)->type || attempt->flushing) &&
                 attempt->edition == operation->edition;
-    if (same && s_withholds (self, operation, attempt, effects)) {
+    if (same && s_withhold (self, operation, attempt, effects)) {
         s_begin_try (self, operation, attempt, *message_p, now_us);
         message_destroy (message_p);
         return;
@@ -397,8 +393,8 @@ static uint64_t s_queued_us (coordinator_t *self, const operation_t *operation,
     return until_us < operation->deadline_us ? until_us : operation->deadline_us;
 }
 
-bool attempts_overdue (coordinator_t *self, const operation_t *operation, attempt_state_t *attempt,
-                       uint64_t now_us, effects_t *effects)
+bool attempts_time_out (coordinator_t *self, const operation_t *operation, attempt_state_t *attempt,
+                        uint64_t now_us, effects_t *effects)
 {
     if (!attempt->asked || attempt->result != RESULT_PENDING || now_us < attempt->due_us)
         return false;
@@ -445,5 +441,5 @@ void attempts_note_overdue (coordinator_t *self, operation_t *operation, uint64_
                             effects_t *effects)
 {
     for (size_t i = 0; i < operation->quorum.count; i++)
-        attempts_overdue (self, operation, &operation->quorum.items[i], now_us, effects);
+        attempts_time_out (self, operation, &operation->quorum.items[i], now_us, effects);
 }

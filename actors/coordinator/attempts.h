@@ -13,9 +13,9 @@
 #include "coordinator_state.h"
 
 /*  Fills the operation's quorum with the slots of its partition, in the order in which to ask them.
- *  If fewer than `need` nodes are reachable, it sends the client `unavailable` and returns false.
+ *  If fewer than `need` nodes are reachable, it ends the operation as `unavailable`.
  *  Fallbacks count unless the operation is strict. */
-bool attempts_open (coordinator_t *self, operation_t *operation, effects_t *effects);
+step_t attempts_open (coordinator_t *self, operation_t *operation, effects_t *effects);
 
 /*  Sends a message to the replica of a node. Takes it. */
 void attempts_send (const coordinator_t *self, uint64_t node, message_t **message_p,
@@ -70,10 +70,10 @@ void attempts_learn (coordinator_t *self, const attempt_state_t *attempt, peer_h
 /*  A node has answered a request, whose operation may be over. */
 void attempts_hear (coordinator_t *self, uint64_t node, uint64_t request);
 
-/*  Whether the attempt's time-out has just ended. The attempt is then late, and the miss counts
- *  against its node (peer_health.h). */
-bool attempts_overdue (coordinator_t *self, const operation_t *operation, attempt_state_t *attempt,
-                       uint64_t now_us, effects_t *effects);
+/*  Ends or prolongs the attempt's time-out, if that is due. Returns true if it has ended. The
+ *  attempt is then late, and the miss counts against its node (peer_health.h). */
+bool attempts_time_out (coordinator_t *self, const operation_t *operation, attempt_state_t *attempt,
+                        uint64_t now_us, effects_t *effects);
 /*  The same for all attempts of an operation. */
 void attempts_note_overdue (coordinator_t *self, operation_t *operation, uint64_t now_us,
                             effects_t *effects);

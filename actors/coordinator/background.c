@@ -136,7 +136,7 @@ void background_store_stats (coordinator_t *self, const store_stats_reply_t *sta
 
 /* ---- read repair ---- */
 
-bool background_may_repair (coordinator_t *self, uint64_t node, uint64_t now_us)
+bool background_take_repair (coordinator_t *self, uint64_t node, uint64_t now_us)
 {
     uint64_t max = SLICE_REPAIRS * (uint64_t) self->allowance.slices; /* a second */
     uint64_t more = (now_us - self->repairs_us) * max / 1000000;

@@ -23,8 +23,8 @@ void background_progress (coordinator_t *self, message_t *message);
 void background_store_stats (coordinator_t *self, const store_stats_reply_t *stats,
                              uint64_t now_us);
 
-/*  Whether the budget of read repair allows one more key on `node`. If so, the key is counted. */
-bool background_may_repair (coordinator_t *self, uint64_t node, uint64_t now_us);
+/*  Charges one key on `node` to the budget of read repair. Returns false if that is used up. */
+bool background_take_repair (coordinator_t *self, uint64_t node, uint64_t now_us);
 /*  Publishes the read repairs since the last call: one event for each peer. */
 void background_publish_repairs (coordinator_t *self, effects_t *effects);
 

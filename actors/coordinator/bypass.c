@@ -102,8 +102,8 @@ static bool s_has_fallback (const quorum_t *quorum)
     return false;
 }
 
-bool bypass_awaits_owners (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                           effects_t *effects)
+bool bypass_wait_for_owners (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                             effects_t *effects)
 {
     quorum_t *quorum = &operation->quorum;
     if (!s_has_fallback (quorum) || quorum_count (quorum, QUORUM_GOOD, true) >= operation->need)

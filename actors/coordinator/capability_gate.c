@@ -15,24 +15,24 @@ static uint32_t s_needs (const coordinator_t *self, const operation_t *operation
     return needs == 0 ? 0 : needs & ~ring_identity (self->ring)->used;
 }
 
-bool capability_gate_refuses (coordinator_t *self, operation_t *operation, bool patient,
+step_t capability_gate_check (coordinator_t *self, operation_t *operation, bool patient,
                               uint64_t now_us, effects_t *effects)
 {
     bool asked = false;
     if (!s_needs (self, operation))
-        return false;
+        return STEP_CONTINUE;
     const member_t *older = ring_lacking (self->ring, s_needs (self, operation), &asked);
     if (older == NULL || asked || (patient && warmup_is_awaited (self, older->node, now_us)))
-        return false;
-    reply_failure_for (self, operation, effects, REASON_OLDER_MEMBER,
-                       "such requests need support on all members, and %.*s has not confirmed it: "
-                       "start or upgrade that node; nothing was stored",
-                       (int) older->name.size, (const char *) older->name.data);
-    return true;
+        return STEP_CONTINUE;
+    return reply_failure_for (
+        self, operation, effects, REASON_OLDER_MEMBER,
+        "such requests need support on all members, and %.*s has not confirmed it: "
+        "start or upgrade that node; nothing was stored",
+        (int) older->name.size, (const char *) older->name.data);
 }
 
-bool capability_gate_waits (const coordinator_t *self, const operation_t *operation,
-                            effects_t *effects)
+bool capability_gate_request (const coordinator_t *self, const operation_t *operation,
+                              effects_t *effects)
 {
     if (!s_needs (self, operation))
         return false;

@@ -8,14 +8,14 @@
 
 #include "coordinator_state.h"
 
-/*  Whether the operation needs a capability that a member lacks. The client then has its reply,
- *  which names that member. A `patient` operation waits for a member that may yet answer. */
-bool capability_gate_refuses (coordinator_t *self, operation_t *operation, bool patient,
+/*  Refuses an operation that needs a capability that a member lacks, and names that member. A
+ *  `patient` operation waits for a member that may yet answer. */
+step_t capability_gate_check (coordinator_t *self, operation_t *operation, bool patient,
                               uint64_t now_us, effects_t *effects);
 
-/*  Whether the operation needs a capability that is not in use yet. If so, asks gossip to adopt
- *  it. */
-bool capability_gate_waits (const coordinator_t *self, const operation_t *operation,
-                            effects_t *effects);
+/*  Asks gossip to adopt the capabilities that the operation needs. Returns false, and does not
+ *  ask, if all of them are in use. */
+bool capability_gate_request (const coordinator_t *self, const operation_t *operation,
+                              effects_t *effects);
 
 #endif

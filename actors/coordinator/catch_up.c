@@ -97,7 +97,7 @@ bool catch_up_take (coordinator_t *self, operation_t *operation, const read_repl
     operation_wake (operation, self->stepped_us);
     bool starved = operation->starved;
     bool usable = (QUORUM_RESULT (reply->result) & QUORUM_READ) &&
-                  memory_budget_has_room (self, operation, reply->state.size);
+                  memory_budget_request (self, operation, reply->state.size);
     operation->starved = starved; /* No request is refused for an informant. */
     informant->result = usable ? RESULT_FOUND : RESULT_REFUSED;
     if (!usable)
@@ -169,7 +169,7 @@ static informant_state_t s_read (coordinator_t *self, operation_t *operation, ui
         return warmup_is_awaited (self, node, now_us) ? INFORMANT_LATE : INFORMANT_FAILED;
     if (informant->asked_us == 0 ||
         (now_us >= informant->sent_us + AGAIN_US &&
-         pings_allow_repeat (self, node, informant->request, informant->sent_us, effects)))
+         pings_confirm_loss (self, node, informant->request, informant->sent_us, effects)))
         s_send (self, operation, informant, effects);
     bool late = now_us >= informant->asked_us + search->patience_us ||
                 peer_health_suspects (&self->peer_health, node);
@@ -299,8 +299,8 @@ static void s_set_times (const coordinator_t *self, operation_t *operation)
     operation->catch_up->patience_us = time_us / LATE_SHARE;
 }
 
-bool catch_up_waits (coordinator_t *self, operation_t *operation, unsigned answered,
-                     effects_t *effects)
+bool catch_up_search (coordinator_t *self, operation_t *operation, unsigned answered,
+                      effects_t *effects)
 {
     const catch_up_t *search = operation->catch_up;
     if (search != NULL && search->until_us == 0)

@@ -186,10 +186,10 @@ static void s_note_due (coordinator_t *self, uint64_t due_us)
         self->next_due_us = due_us;
 }
 
-/*  Call it after each step of an operation. `over` is what the step has returned. */
-static void s_after_step (coordinator_t *self, operation_t *operation, bool over)
+/*  Call it after each step of an operation. */
+static void s_after_step (coordinator_t *self, operation_t *operation, step_t step)
 {
-    if (over)
+    if (step.done)
         s_remove (self, operation);
     else
         s_note_due (self, operation->due_us);
@@ -230,45 +230,50 @@ static handler_t s_handler (const operation_t *operation)
     return delegate_handles (operation->op) ? HANDLER_DELEGATED : HANDLER_REPORT;
 }
 
-/*  Returns whether the operation is over. A reply of a type that its handler never asks for is
- *  ignored. */
-static bool s_pass_reply (coordinator_t *self, operation_t *operation, message_t *message,
-                          uint64_t now_us, effects_t *effects)
+/*  A reply of a type that its handler never asks for is ignored. */
+static step_t s_pass_reply (coordinator_t *self, operation_t *operation, message_t *message,
+                            uint64_t now_us, effects_t *effects)
 {
     message_type_t type = message->type;
     switch (s_handler (operation)) {
     case HANDLER_GET:
-        return type == MESSAGE_read_reply &&
-               get_on_reply (self, operation, message, now_us, effects);
+        if (type == MESSAGE_read_reply)
+            return get_on_reply (self, operation, message, now_us, effects);
+        break;
     case HANDLER_PUT: return put_reply (self, operation, message, now_us, effects);
     case HANDLER_PROPOSER: return proposer_reply (self, operation, message, now_us, effects);
     case HANDLER_KEYS:
-        return type == MESSAGE_scan_reply &&
-               key_listing_reply (self, operation, message, now_us, effects);
+        if (type == MESSAGE_scan_reply)
+            return key_listing_reply (self, operation, message, now_us, effects);
+        break;
     case HANDLER_INSPECT:
-        return type == MESSAGE_read_reply &&
-               inspect_reply (self, operation, message, now_us, effects);
-    case HANDLER_TURN: return false; /* leases_take gets its messages. */
+        if (type == MESSAGE_read_reply)
+            return inspect_reply (self, operation, message, now_us, effects);
+        break;
+    case HANDLER_TURN: break; /* leases_take gets its messages. */
     case HANDLER_SCRIPT:
-        return type == MESSAGE_shelve_reply &&
-               script_op_reply (self, operation, &message->shelve_reply, effects);
+        if (type == MESSAGE_shelve_reply)
+            return script_op_reply (self, operation, &message->shelve_reply, effects);
+        break;
     case HANDLER_GOSSIP:
-        return type == MESSAGE_admin_reply &&
-               delegate_change_reply (self, operation, message, effects);
+        if (type == MESSAGE_admin_reply)
+            return delegate_change_reply (self, operation, message, effects);
+        break;
     case HANDLER_DELEGATED:
-        return type == MESSAGE_delegated_reply &&
-               delegate_take_reply (self, operation, message, effects);
+        if (type == MESSAGE_delegated_reply)
+            return delegate_take_reply (self, operation, message, effects);
+        break;
     case HANDLER_REPORT:
-        if (operation->op != OP_STATUS && operation->op != OP_STATS)
-            return false;
-        return type == MESSAGE_store_stats_reply && report_reply (self, operation, now_us, effects);
+        if (type == MESSAGE_store_stats_reply &&
+            (operation->op == OP_STATUS || operation->op == OP_STATS))
+            return report_reply (self, operation, now_us, effects);
+        break;
     }
-    abort ();
+    return STEP_CONTINUE;
 }
 
-/*  Returns whether the operation is over. */
-static bool s_pass_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                         effects_t *effects)
+static step_t s_pass_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                           effects_t *effects)
 {
     assert (operation->phase != PHASE_WAITING);
     switch (s_handler (operation)) {
@@ -291,62 +296,58 @@ static bool s_pass_tick (coordinator_t *self, operation_t *operation, uint64_t n
 
 /* ---- requests of clients ---- */
 
-/*  Notes the backup or the gateway that has sent the request (reports/follower_list.h). Returns
- *  false if a gateway's report is malformed. The client then has its reply. */
-static bool s_note_follower (coordinator_t *self, const request_t *request, operation_t *operation,
-                             uint64_t now_us, effects_t *effects)
+/*  Notes the backup or the gateway that has sent the request (reports/follower_list.h). Refuses
+ *  a gateway's report that is malformed. */
+static step_t s_note_follower (coordinator_t *self, const request_t *request,
+                               operation_t *operation, uint64_t now_us, effects_t *effects)
 {
     if (operation->op == OP_CHANGES && operation->user == NULL) /* A backup reads all keys. */
         follower_list_note (&self->followers, request, now_us);
     if (HAS_ADMIN (request, gateway) &&
         !follower_list_note_gateway (&self->followers, request->admin.gateway, operation->asker,
-                                     now_us)) {
-        reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
-                       "gateway: an encoded map with `name` and `address` is needed");
-        return false;
-    }
-    return true;
+                                     now_us))
+        return reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
+                              "gateway: an encoded map with `name` and `address` is needed");
+    return STEP_CONTINUE;
 }
 
-/*  Checks and takes the fields that only some ops have. Returns false if one is refused. The client
- *  then has its reply. */
-static bool s_take_fields (coordinator_t *self, const request_t *request, operation_t *operation,
-                           effects_t *effects)
+/*  Checks and takes the fields that only some ops have. */
+static step_t s_take_fields (coordinator_t *self, const request_t *request, operation_t *operation,
+                             effects_t *effects)
 {
-    if (operation->op == OP_KEYS && !key_listing_open (self, request, operation, effects))
-        return false;
-    if (!operation_input_open_contexts (self, request, operation, effects))
-        return false;
-    if (HAS (request, request, object) && !restore_take (self, operation, request, effects))
-        return false;
-    if (timestamps_is_needed (operation) && !timestamps_apply (self, operation, request, effects))
-        return false;
-    if (operation->op == OP_ADD && !add_open (self, operation, request, effects))
-        return false;
-    return true;
+    if (operation->op == OP_KEYS && key_listing_open (self, request, operation, effects).done)
+        return STEP_DONE;
+    if (operation_input_open_contexts (self, request, operation, effects).done)
+        return STEP_DONE;
+    if (HAS (request, request, object) && restore_take (self, operation, request, effects).done)
+        return STEP_DONE;
+    if (timestamps_is_needed (operation) &&
+        timestamps_apply (self, operation, request, effects).done)
+        return STEP_DONE;
+    return operation->op == OP_ADD ? add_open (self, operation, request, effects) : STEP_CONTINUE;
 }
 
-/*  Begins an admitted operation. Returns whether it is over already. An op that may need the ring
- *  goes through waiting_begin, which calls put_begin, get_begin or the like. */
-static bool s_begin (coordinator_t *self, const request_t *request, operation_t *operation,
-                     uint64_t now_us, effects_t *effects)
+/*  Begins an admitted operation. An op that may need the ring goes through waiting_begin, which
+ *  calls put_begin, get_begin or the like. */
+static step_t s_begin (coordinator_t *self, const request_t *request, operation_t *operation,
+                       uint64_t now_us, effects_t *effects)
 {
     assert (operation->phase == PHASE_RUNNING && !operation->answered);
     if (forward_is_needed (self, operation, request))
         return forward_begin (self, operation, request->admin.node, effects);
-    if (!s_note_follower (self, request, operation, now_us, effects))
-        return true;
+    if (s_note_follower (self, request, operation, now_us, effects).done)
+        return STEP_DONE;
     switch ((int) operation->op) {
     case OP_STATS: return report_begin (operation, effects);
-    case OP_PING: report_ping (self, operation, effects); return true;
-    case OP_BACKGROUND: background_set (self, operation, request, effects); return true;
+    case OP_PING: report_ping (self, operation, effects); return STEP_DONE;
+    case OP_BACKGROUND: background_set (self, operation, request, effects); return STEP_DONE;
     default: break;
     }
     if (delegate_handles (operation->op))
         return delegate_send (operation, request, effects);
     bool concerns_cluster = operation->op == OP_STATUS || op_reconfigures (operation->op);
-    if (!concerns_cluster && !s_take_fields (self, request, operation, effects))
-        return true;
+    if (!concerns_cluster && s_take_fields (self, request, operation, effects).done)
+        return STEP_DONE;
     return waiting_begin (self, operation, now_us, effects);
 }
 
@@ -357,13 +358,13 @@ static bool s_admit (coordinator_t *self, const request_t *request, operation_t 
     /* Requests that wait for another member's report count only against further such requests. */
     size_t in_progress =
         self->unanswered - (forward_is_needed (self, operation, request) ? 0 : self->forwarded);
-    if (!admission_allows (&self->admission, in_progress, event->asked, event->now_us)) {
+    if (!admission_admit (&self->admission, in_progress, event->asked, event->now_us)) {
         overload_note_full (self);
         return false;
     }
     if (event->crowded) /* The client does not read its replies. */
         return false;
-    if (!memory_budget_admits (self, operation, event))
+    if (!memory_budget_admit (self, operation, event))
         return false;
     if (!s_insert (self, operation))
         return false;
@@ -396,7 +397,7 @@ static void s_start (coordinator_t *self, op_t op, const request_t *request, con
     }
     if (HAS (request, request, key) && op != OP_INSPECT)
         throttle_arrived (&self->throttle);
-    if (overload_refuses (self, op, request, event, effects)) {
+    if (overload_shed (self, op, request, event, effects)) {
         reply_refusal (self, event->client, request->id, effects, STATUS_OVERLOADED,
                        "the request would not finish in time; try again later");
         return;
@@ -408,10 +409,10 @@ static void s_start (coordinator_t *self, op_t op, const request_t *request, con
         operation_destroy (&self->spares, &operation);
         return;
     }
-    bool over = s_begin (self, request, operation, event->now_us, effects);
-    if (!over && operation->phase == PHASE_WAITING && operation_writes (operation))
+    step_t step = s_begin (self, request, operation, event->now_us, effects);
+    if (!step.done && operation->phase == PHASE_WAITING && operation_writes (operation))
         operation->request = bytes_share (event->frame);
-    s_after_step (self, operation, over);
+    s_after_step (self, operation, step);
 }
 
 /*  Checks a request in the protocol's order: the map, op and fields (request_decode), then sizes,
@@ -425,9 +426,9 @@ static void s_on_request (coordinator_t *self, const event_t *event, effects_t *
     op_t op = request_decode (event->frame, &request, why, sizeof why);
     if (op == OP_COUNT)
         reply_refusal (self, event->client, request.id, effects, STATUS_BAD_REQUEST, "%s", why);
-    else if (request_limits_fit (self, &request, event->client, effects) &&
-             permission_given (self, op, &request, event, &user, effects) &&
-             request_limits_in_time (self, &request, event, effects))
+    else if (!request_limits_check_sizes (self, &request, event->client, effects).done &&
+             !permission_check (self, op, &request, event, &user, effects).done &&
+             !request_limits_check_time (self, &request, event, effects).done)
         s_start (self, op, &request, event, user, effects);
     request_clear (&request);
 }
@@ -487,13 +488,13 @@ static void s_on_bypass (coordinator_t *self, const event_t *event, effects_t *e
         assert (reply == NULL);
         return;
     }
-    bool over = false;
+    step_t step = STEP_CONTINUE;
     if (reply != NULL && operation->op == OP_GET)
-        over = get_on_reply (self, operation, reply, event->now_us, effects);
+        step = get_on_reply (self, operation, reply, event->now_us, effects);
     else if (reply != NULL)
-        over = put_reply (self, operation, reply, event->now_us, effects);
+        step = put_reply (self, operation, reply, event->now_us, effects);
     message_destroy (&reply);
-    s_after_step (self, operation, over);
+    s_after_step (self, operation, step);
 }
 
 /*  Takes the answer to a ping. It may show that earlier messages are lost (load/pings.h). */
@@ -537,7 +538,7 @@ static void s_on_forwarded (coordinator_t *self, const message_t *message, effec
         return;
     if (body->reply.size == 0)
         s_start_report (self, body, self->settings.timeout_ms, effects);
-    else if (operation != NULL && forward_take (self, operation, body, effects))
+    else if (operation != NULL && forward_take (self, operation, body, effects).done)
         s_remove (self, operation);
 }
 
@@ -606,22 +607,22 @@ static void s_on_message (coordinator_t *self, const event_t *event, effects_t *
 
 /* ---- the clock ---- */
 
-/*  Ticks an operation that is due, and sets its next due time. Returns whether it is over. */
-static bool s_tick_operation (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                              effects_t *effects)
+/*  Ticks an operation that is due, and sets its next due time. */
+static step_t s_tick_operation (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                                effects_t *effects)
 {
     operation->due_us = now_us < operation->deadline_us ? operation->deadline_us : UINT64_MAX;
     if (operation->phase == PHASE_WAITING)
         return waiting_begin (self, operation, now_us, effects);
     operation->late = !operation->answered && stalls_is_only_late (self, operation);
-    if (s_pass_tick (self, operation, now_us, effects))
-        return true;
+    if (s_pass_tick (self, operation, now_us, effects).done)
+        return STEP_DONE;
     for (size_t i = 0; i < operation->quorum.count; i++) {
         const attempt_state_t *attempt = &operation->quorum.items[i];
         if (attempt->result == RESULT_PENDING)
             operation_wake (operation, attempt->due_us);
     }
-    return false;
+    return STEP_CONTINUE;
 }
 
 /*  Advances each operation that is due, and finds the next due time. */
@@ -635,9 +636,10 @@ static void s_tick_operations (coordinator_t *self, uint64_t now_us, effects_t *
         operation_t *operation = self->table[i];
         if (operation == NULL)
             continue;
-        bool over =
-            operation->due_us <= now_us && s_tick_operation (self, operation, now_us, effects);
-        s_after_step (self, operation, over);
+        step_t step = operation->due_us <= now_us
+                          ? s_tick_operation (self, operation, now_us, effects)
+                          : STEP_CONTINUE;
+        s_after_step (self, operation, step);
     }
 }
 
@@ -677,7 +679,8 @@ static void s_on_tick (coordinator_t *self, uint64_t now_us, effects_t *effects)
 }
 
 /*  Returns true if an answered write still waits for an owner that is loaded. */
-static bool s_awaits_loaded_owner (coordinator_t *self, operation_t *operation, uint64_t now_us)
+static bool s_awaits_loaded_owner (const coordinator_t *self, const operation_t *operation,
+                                   uint64_t now_us)
 {
     bool waits = false;
     for (size_t i = 0; operation->answered && i < operation->quorum.count; i++)

@@ -167,7 +167,7 @@ uint64_t cross_region_wait_us (const coordinator_t *self, const operation_t *ope
 
 /* ---- an operation ---- */
 
-bool cross_region_lingers (const coordinator_t *self, operation_t *operation, uint64_t now_us)
+bool cross_region_prolong (const coordinator_t *self, operation_t *operation, uint64_t now_us)
 {
     uint64_t end_us = operation->began_us + WAIT_US + HINT_US;
     if (!operation->answered || now_us >= end_us || s_needs_room (self))

@@ -40,9 +40,9 @@ uint64_t cross_region_wait_us (const coordinator_t *self, const operation_t *ope
  *  bytes there (pings_show_loaded). Once it is answered, it waits as long as for a link. */
 bool cross_region_is_behind (const coordinator_t *self, const operation_t *operation,
                              const attempt_state_t *attempt, uint64_t now_us);
-/*  Returns true if an answered write should outlive its deadline, because a distant or loaded
- *  owner has not stored the state yet, and no hint for that owner has. */
-bool cross_region_lingers (const coordinator_t *self, operation_t *operation, uint64_t now_us);
+/*  Lets an answered write outlive its deadline if a distant or loaded owner has not stored the
+ *  state yet, and no hint for that owner has. Returns true if it has set that later tick. */
+bool cross_region_prolong (const coordinator_t *self, operation_t *operation, uint64_t now_us);
 
 /*  Returns a bit for each remote slot whose outbox entry has one of `results` (QUORUM_RESULT). */
 unsigned cross_region_outbox (const coordinator_t *self, const operation_t *operation,

@@ -8,8 +8,8 @@
 
 /* ---- to gossip ---- */
 
-bool delegate_change (operation_t *operation, const request_t *request, uint64_t now_us,
-                      effects_t *effects)
+step_t delegate_change (operation_t *operation, const request_t *request, uint64_t now_us,
+                        effects_t *effects)
 {
     message_t *message = message_new (MESSAGE_admin);
     admin_t *admin = &message->admin;
@@ -31,11 +31,11 @@ bool delegate_change (operation_t *operation, const request_t *request, uint64_t
     if (HAS_ADMIN (request, node))
         admin->node = bytes_copy (request->admin.node.data, request->admin.node.size);
     effects_send_here (effects, ROLE_GOSSIP, &message);
-    return false;
+    return STEP_CONTINUE;
 }
 
-bool delegate_change_reply (coordinator_t *self, operation_t *operation, const message_t *message,
-                            effects_t *effects)
+step_t delegate_change_reply (coordinator_t *self, operation_t *operation, const message_t *message,
+                              effects_t *effects)
 {
     const admin_reply_t *reply = &message->admin_reply;
     if (reply->status == STATUS_OK) {
@@ -50,18 +50,18 @@ bool delegate_change_reply (coordinator_t *self, operation_t *operation, const m
     else
         reply_failure (self, operation, effects, (status_t) reply->status, "%.*s",
                        (int) reply->message.size, (const char *) reply->message.data);
-    return true;
+    return STEP_DONE;
 }
 
-bool delegate_change_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                           effects_t *effects)
+step_t delegate_change_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                             effects_t *effects)
 {
     if (now_us < operation->deadline_us)
-        return false;
-    reply_failure (self, operation, effects, STATUS_TIMEOUT,
-                   "the change is not recorded yet, but is in progress; `status` shows when it is "
-                   "done, and it is safe to ask again");
-    return true;
+        return STEP_CONTINUE;
+    return reply_failure (
+        self, operation, effects, STATUS_TIMEOUT,
+        "the change is not recorded yet, but is in progress; `status` shows when it is "
+        "done, and it is safe to ask again");
 }
 
 /* ---- to the monitor, the checkpointer or the replica ---- */
@@ -72,7 +72,7 @@ bool delegate_handles (op_t op)
            op == OP_CHANGES;
 }
 
-bool delegate_send (operation_t *operation, const request_t *request, effects_t *effects)
+step_t delegate_send (operation_t *operation, const request_t *request, effects_t *effects)
 {
     message_t *message = message_new (MESSAGE_delegated);
     delegated_t *delegated = &message->delegated;
@@ -96,7 +96,7 @@ bool delegate_send (operation_t *operation, const request_t *request, effects_t 
                      : operation->op == OP_EVENTS ? ROLE_MONITOR
                                                   : ROLE_REPLICA;
     effects_send_here (effects, role, &message);
-    return false;
+    return STEP_CONTINUE;
 }
 
 /*  Removes the changed keys that lack the client's prefix, or that its token may not read. */
@@ -117,20 +117,18 @@ static void s_drop_foreign (const operation_t *operation, delegated_reply_t *rep
     reply->keys.count = reply->digests.count = reply->unchanged.size = kept;
 }
 
-bool delegate_take_reply (coordinator_t *self, operation_t *operation, message_t *message,
-                          effects_t *effects)
+step_t delegate_take_reply (coordinator_t *self, operation_t *operation, message_t *message,
+                            effects_t *effects)
 {
     delegated_reply_t *reply = &message->delegated_reply;
-    if (reply->status != STATUS_OK) {
-        reply_failure (self, operation, effects, (status_t) reply->status, "%.*s",
-                       (int) reply->message.size, (const char *) reply->message.data);
-        return true;
-    }
+    if (reply->status != STATUS_OK)
+        return reply_failure (self, operation, effects, (status_t) reply->status, "%.*s",
+                              (int) reply->message.size, (const char *) reply->message.data);
     if (operation->op == OP_BACKUP) {
         backup_reply_t backup_reply = {0};
         GIVE (backup_reply, &backup_reply, bytes, reply->bytes);
         REPLY (self, operation, backup_reply, &backup_reply, STATUS_OK, effects);
-        return true;
+        return STEP_DONE;
     }
     if (operation->op == OP_COMPACT) {
         compact_reply_t compacted = {0};
@@ -138,7 +136,7 @@ bool delegate_take_reply (coordinator_t *self, operation_t *operation, message_t
         GIVE (compact_reply, &compacted, before, reply->before);
         GIVE (compact_reply, &compacted, bytes, reply->bytes);
         REPLY (self, operation, compact_reply, &compacted, STATUS_OK, effects);
-        return true;
+        return STEP_DONE;
     }
     if (operation->op == OP_SCRUB) {
         scrub_reply_t scrubbed = {0};
@@ -146,7 +144,7 @@ bool delegate_take_reply (coordinator_t *self, operation_t *operation, message_t
         GIVE (scrub_reply, &scrubbed, bytes, reply->bytes);
         GIVE (scrub_reply, &scrubbed, mended, reply->mended);
         REPLY (self, operation, scrub_reply, &scrubbed, STATUS_OK, effects);
-        return true;
+        return STEP_DONE;
     }
     if (operation->op == OP_CHANGES) {
         changes_reply_t page = {0};
@@ -161,22 +159,22 @@ bool delegate_take_reply (coordinator_t *self, operation_t *operation, message_t
         if (operation->user != NULL)
             GIVE (changes_reply, &page, filtered, true);
         REPLY (self, operation, changes_reply, &page, STATUS_OK, effects);
-        return true;
+        return STEP_DONE;
     }
     events_reply_t events_reply = {0};
     GIVE (events_reply, &events_reply, events, bytes_lend (reply->events));
     REPLY (self, operation, events_reply, &events_reply, STATUS_OK, effects);
-    return true;
+    return STEP_DONE;
 }
 
-bool delegate_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                    effects_t *effects)
+step_t delegate_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                      effects_t *effects)
 {
     if (now_us < operation->deadline_us)
-        return false;
-    reply_failure (self, operation, effects, STATUS_TIMEOUT,
-                   operation->op == OP_BACKUP ? "the backup is not finished yet, but continues; "
-                                                "ask again with the same `folder` to get its result"
-                                              : "this node is busy; try again, or raise `timeout`");
-    return true;
+        return STEP_CONTINUE;
+    return reply_failure (self, operation, effects, STATUS_TIMEOUT,
+                          operation->op == OP_BACKUP
+                              ? "the backup is not finished yet, but continues; "
+                                "ask again with the same `folder` to get its result"
+                              : "this node is busy; try again, or raise `timeout`");
 }

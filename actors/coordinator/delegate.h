@@ -3,8 +3,6 @@
  *
  *  Gossip handles `join`, `leave` and `remove`. The monitor keeps the events of `events`, and the
  *  checkpointer makes a `backup`: both may wait for the disk. None of these requests needs a ring.
- *
- *  Each function returns whether the operation is over and may be destroyed.
  */
 #ifndef CARTWHEEL_DELEGATE_H
 #define CARTWHEEL_DELEGATE_H
@@ -12,21 +10,21 @@
 #include "coordinator_state.h"
 
 /*  A change of the membership: begins, gets its admin_reply, and may be overdue. */
-bool delegate_change (operation_t *operation, const request_t *request, uint64_t now_us,
-                      effects_t *effects);
-bool delegate_change_reply (coordinator_t *self, operation_t *operation, const message_t *message,
-                            effects_t *effects);
-bool delegate_change_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                           effects_t *effects);
+step_t delegate_change (operation_t *operation, const request_t *request, uint64_t now_us,
+                        effects_t *effects);
+step_t delegate_change_reply (coordinator_t *self, operation_t *operation, const message_t *message,
+                              effects_t *effects);
+step_t delegate_change_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                             effects_t *effects);
 
 /*  Returns true for the ops that the monitor, the checkpointer or the replica handles. Those of
  *  gossip are op_reconfigures. */
 bool delegate_handles (op_t op);
 /*  These three start such an op, take its reply, and check its time-out. */
-bool delegate_send (operation_t *operation, const request_t *request, effects_t *effects);
-bool delegate_take_reply (coordinator_t *self, operation_t *operation, message_t *message,
-                          effects_t *effects);
-bool delegate_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                    effects_t *effects);
+step_t delegate_send (operation_t *operation, const request_t *request, effects_t *effects);
+step_t delegate_take_reply (coordinator_t *self, operation_t *operation, message_t *message,
+                            effects_t *effects);
+step_t delegate_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                      effects_t *effects);
 
 #endif

@@ -108,8 +108,8 @@ static uint64_t s_lasts_ms (const changes_t *changes)
     return last_ms;
 }
 
-bool edits_take (coordinator_t *self, operation_t *operation, const request_t *request,
-                 effects_t *effects)
+step_t edits_take (coordinator_t *self, operation_t *operation, const request_t *request,
+                   effects_t *effects)
 {
     changes_t changes = {.edits = s_edits (operation, request, self->time_ms),
                          .ends = s_end (operation->asked, request, self->time_ms),
@@ -137,5 +137,5 @@ bool edits_take (coordinator_t *self, operation_t *operation, const request_t *r
             operation->seen.fields |= changes.edits.items[i].field.size > 0;
     }
     free (changes.edits.items);
-    return mistake == NULL;
+    return mistake != NULL ? STEP_DONE : STEP_CONTINUE;
 }

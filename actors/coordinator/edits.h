@@ -15,9 +15,9 @@ bool edits_are_needed (op_t op, const request_t *request);
  *  only deletes is a delete, which a full disk takes. Other writes are puts. */
 op_t edits_op (op_t op, const request_t *request);
 
-/*  Puts the changes into the operation, whose context is open. False: they contradict each other or
- *  the request, and the client has its refusal. */
-bool edits_take (coordinator_t *self, operation_t *operation, const request_t *request,
-                 effects_t *effects);
+/*  Puts the changes into the operation, whose context is open. Refuses the request if they
+ *  contradict it or each other. */
+step_t edits_take (coordinator_t *self, operation_t *operation, const request_t *request,
+                   effects_t *effects);
 
 #endif

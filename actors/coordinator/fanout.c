@@ -109,15 +109,15 @@ static void s_cover (coordinator_t *self, operation_t *operation, uint8_t slot, 
 
 /*  Returns true if the attempt's slot still needs a copy. While the client waits, a hint on this
  *  node does not replace the owner, because this node may count toward the quorum already. */
-static bool s_is_needed (const coordinator_t *self, operation_t *operation,
+static bool s_is_needed (const coordinator_t *self, const operation_t *operation,
                          const attempt_state_t *attempt)
 {
-    quorum_t *quorum = &operation->quorum;
+    const quorum_t *quorum = &operation->quorum;
     if (attempt->hint)
         return !quorum_has (quorum, attempt->slot, QUORUM_STORED);
     return !fence_is_stored (operation, attempt->slot) ||
            (!operation->answered && !quorum_is_far (quorum, attempt->slot) &&
-            quorum_find (quorum, attempt->slot, ring_self (self->ring)) != NULL);
+            quorum_place (quorum, attempt->slot, ring_self (self->ring)) < quorum->count);
 }
 
 void fanout_state (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
@@ -238,7 +238,7 @@ bool fanout_take (coordinator_t *self, operation_t *operation, const message_t *
     if (stored && !fence_counts (operation, attempt, reply->version))
         return false;
     if (!stored &&
-        fence_refused (self, operation, attempt, reply->status, &reply->rows, now_us, effects))
+        fence_take_refusal (self, operation, attempt, reply->status, &reply->rows, now_us, effects))
         return true;
     attempt->status = (status_t) reply->status;
     if (stored) {

@@ -222,8 +222,9 @@ static void s_ask_later (operation_t *operation, attempt_state_t *attempt, uint6
     operation_wake (operation, attempt->due_us);
 }
 
-bool fence_refused (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
-                    uint8_t status, const slot_list_t *rows, uint64_t now_us, effects_t *effects)
+bool fence_take_refusal (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
+                         uint8_t status, const slot_list_t *rows, uint64_t now_us,
+                         effects_t *effects)
 {
     bool newer;
     if (status != STATUS_UNAVAILABLE || attempt->hint || !s_examine (self, operation, rows, &newer))
@@ -243,8 +244,8 @@ bool fence_refused (coordinator_t *self, operation_t *operation, attempt_state_t
     return true;
 }
 
-bool fence_owner_lags (operation_t *operation, attempt_state_t *attempt, uint64_t version,
-                       uint64_t now_us)
+bool fence_wait_for_owner (operation_t *operation, attempt_state_t *attempt, uint64_t version,
+                           uint64_t now_us)
 {
     uint64_t patience_us = (operation->deadline_us - operation->began_us) / LAG_SHARE;
     if (attempt->hint || version >= operation->versions[attempt->slot] ||

@@ -34,17 +34,18 @@ void fence_admit (const coordinator_t *self, const operation_t *operation,
 /*  Resets the attempt, as if its node had never been asked. */
 void fence_renew (attempt_state_t *attempt);
 
-/*  Whether a replica refused the attempt because this node's ring is older. Nothing was carried
- *  out, so the attempt is repeated: at once if the present ring has not been tried yet (the attempt
- *  is then reset), else after the next snapshot. */
-bool fence_refused (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
-                    uint8_t status, const slot_list_t *rows, uint64_t now_us, effects_t *effects);
+/*  Takes a refusal, and returns true, if its cause is that this node's ring is older. Nothing was
+ *  carried out, so the attempt is repeated: at once if the present ring has not been tried yet (the
+ *  attempt is then reset), else after the next snapshot. */
+bool fence_take_refusal (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
+                         uint8_t status, const slot_list_t *rows, uint64_t now_us,
+                         effects_t *effects);
 
 /*  Returns true if an owner has refused a read under an older `version` of its slot. That happens
  *  at the end of a move, if the new owner gets the slot's new row later than this node. The attempt
  *  is then repeated after a pause. After a quarter of the time-out, such a refusal is final. */
-bool fence_owner_lags (operation_t *operation, attempt_state_t *attempt, uint64_t version,
-                       uint64_t now_us);
+bool fence_wait_for_owner (operation_t *operation, attempt_state_t *attempt, uint64_t version,
+                           uint64_t now_us);
 
 /*  Whether an answer under this slot version counts. */
 bool fence_counts (const operation_t *operation, const attempt_state_t *attempt, uint64_t version);

@@ -176,13 +176,13 @@ static bool s_join_group (coordinator_t *self, const operation_t *operation)
     return ask_all;
 }
 
-bool get_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
+step_t get_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
 {
     assert (operation->op == OP_GET && operation->paxos == NULL);
     assert (operation->phase == PHASE_RUNNING && self->ring != NULL);
     self->statistics.gets++;
-    if (!attempts_open (self, operation, effects))
-        return true; /* Too few nodes are reachable. */
+    if (attempts_open (self, operation, effects).done)
+        return STEP_DONE; /* Too few nodes are reachable. */
     operation->get.expects_kept = kept_states_expect (&self->kept_states, operation);
     s_ask_enough (self, operation, now_us, effects);
     bool spare = operation->quorum.count > operation->need; /* owners that are not asked */
@@ -190,7 +190,7 @@ bool get_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, ef
         s_ask_owners (self, operation, now_us, effects);
     operation->get.hedge_us = spare ? now_us + hedge_begin (&self->hedge) : UINT64_MAX;
     s_hedge (self, operation, now_us, effects);
-    return false;
+    return STEP_CONTINUE;
 }
 
 /* ---- taking answers ---- */
@@ -205,7 +205,7 @@ static void s_keep_found (coordinator_t *self, operation_t *operation, attempt_s
         digests_hold (attempt, reply->digest);
         return;
     }
-    if (!memory_budget_has_room (self, operation, reply->state.size)) {
+    if (!memory_budget_request (self, operation, reply->state.size)) {
         attempt->result = RESULT_REFUSED;
         return;
     }
@@ -237,9 +237,9 @@ static read_outcome_t s_judge_read (coordinator_t *self, operation_t *operation,
             return READ_OUTDATED;
         return reply->result == RESULT_FOUND ? READ_FOUND : READ_ABSENT;
     }
-    if (fence_refused (self, operation, attempt, reply->status, &reply->rows, now_us, effects))
+    if (fence_take_refusal (self, operation, attempt, reply->status, &reply->rows, now_us, effects))
         return READ_POSTPONED;
-    if (fence_owner_lags (operation, attempt, reply->version, now_us))
+    if (fence_wait_for_owner (operation, attempt, reply->version, now_us))
         return READ_POSTPONED;
     return READ_REFUSED;
 }
@@ -483,7 +483,7 @@ void get_repair (coordinator_t *self, operation_t *operation, uint64_t now_us, e
     for (size_t i = 0; i < operation->quorum.count && merged.size > 0; i++) {
         attempt_state_t *attempt = &operation->quorum.items[i];
         if (!s_needs_repair (operation, i, merged) ||
-            !background_may_repair (self, attempt->node, now_us))
+            !background_take_repair (self, attempt->node, now_us))
             continue;
         differ = true;
         message_t *message =
@@ -512,10 +512,10 @@ static void s_collect (coordinator_t *self, operation_t *operation, uint64_t now
 {
     assert (!operation->answered);
     if (s_knows_enough (operation)) {
-        if (bypass_awaits_owners (self, operation, now_us, effects))
+        if (bypass_wait_for_owners (self, operation, now_us, effects))
             return; /* Fallbacks make up r, but enough owners may still answer. */
-        if (catch_up_waits (self, operation, quorum_owners (&operation->quorum, QUORUM_READ),
-                            effects))
+        if (catch_up_search (self, operation, quorum_owners (&operation->quorum, QUORUM_READ),
+                             effects))
             return;
         s_try_answer (self, operation, now_us, effects);
         if (operation->answered)
@@ -534,38 +534,39 @@ static void s_collect (coordinator_t *self, operation_t *operation, uint64_t now
                        operation->need);
 }
 
-/*  The client has its reply. Waits for late answers, and then repairs. Returns true if it has. */
-static bool s_finish (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                      effects_t *effects)
+/*  The client has its reply. Waits for late answers, and then repairs. */
+static step_t s_finish (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                        effects_t *effects)
 {
     assert (operation->answered);
     if (quorum_outstanding (&operation->quorum) > 0 && now_us < operation->began_us + LATE_US) {
         operation_wake (operation, operation->began_us + LATE_US);
-        return false;
+        return STEP_CONTINUE;
     }
     get_repair (self, operation, now_us, effects);
-    return true;
+    return STEP_DONE;
 }
 
-/*  Takes the next step after an answer or a tick. Returns whether the operation is over. */
-static bool s_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                       effects_t *effects)
+/*  Takes the next step after an answer or a tick. */
+static step_t s_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                         effects_t *effects)
 {
     assert (operation->op == OP_GET);
     s_resolve_digests (self, operation, now_us, effects);
     if (!operation->answered)
         s_collect (self, operation, now_us, effects);
-    return operation->answered && s_finish (self, operation, now_us, effects);
+    return operation->answered ? s_finish (self, operation, now_us, effects) : STEP_CONTINUE;
 }
 
-bool get_on_reply (coordinator_t *self, operation_t *operation, message_t *message, uint64_t now_us,
-                   effects_t *effects)
+step_t get_on_reply (coordinator_t *self, operation_t *operation, message_t *message,
+                     uint64_t now_us, effects_t *effects)
 {
     self->reads = (read_group_t){0}; /* Each answer ends the group. */
     if (!get_take (self, operation, message, now_us, effects))
-        return false;
-    return reply_overloaded (self, operation, effects) ||
-           s_advance (self, operation, now_us, effects);
+        return STEP_CONTINUE;
+    if (reply_fail_if_starved (self, operation, effects).done)
+        return STEP_DONE;
+    return s_advance (self, operation, now_us, effects);
 }
 
 /*  Sends the failure for a deadline that has passed. */
@@ -586,16 +587,16 @@ static void s_give_up (coordinator_t *self, operation_t *operation, uint64_t now
                        (unsigned long long) ((now_us - operation->began_us) / 1000));
 }
 
-bool get_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
+step_t get_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
 {
     assert (operation->phase == PHASE_RUNNING && operation->paxos == NULL);
     attempts_note_overdue (self, operation, now_us, effects);
     s_hedge (self, operation, now_us, effects);
-    if (s_advance (self, operation, now_us, effects))
-        return true;
+    if (s_advance (self, operation, now_us, effects).done)
+        return STEP_DONE;
     if (!operation->answered && now_us >= operation->deadline_us) {
         s_give_up (self, operation, now_us, effects);
         return s_advance (self, operation, now_us, effects);
     }
-    return false;
+    return STEP_CONTINUE;
 }

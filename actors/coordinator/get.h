@@ -7,11 +7,11 @@
 #include "coordinator_state.h"
 
 /*  These three run a get that is not decided. They begin it, take a read_reply, and handle its
- *  time-outs. Each returns whether the operation is over and may be destroyed. */
-bool get_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects);
-bool get_on_reply (coordinator_t *self, operation_t *operation, message_t *message, uint64_t now_us,
-                   effects_t *effects);
-bool get_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects);
+ *  time-outs. */
+step_t get_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects);
+step_t get_on_reply (coordinator_t *self, operation_t *operation, message_t *message,
+                     uint64_t now_us, effects_t *effects);
+step_t get_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects);
 
 /*  `inspect` and decided gets share the following steps. */
 

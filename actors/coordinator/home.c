@@ -114,11 +114,11 @@ void home_retry (coordinator_t *self, operation_t *operation, uint64_t now_us, e
     for (size_t i = 0; i < count; i++) {
         attempt_state_t *home = &quorum->items[i];
         if (home->behind)
-            attempts_overdue (self, operation, home, now_us, effects);
+            attempts_time_out (self, operation, home, now_us, effects);
         bool down = home->minting && home->result == RESULT_DOWN && home->due_us != UINT64_MAX;
         if (down)
             home->due_us = UINT64_MAX;
-        else if (!home->minting || !attempts_overdue (self, operation, home, now_us, effects))
+        else if (!home->minting || !attempts_time_out (self, operation, home, now_us, effects))
             continue;
         if (down || home->tries >= MINT_TRIES_MAX ||
             peer_health_suspects (&self->peer_health, home->node) ||

@@ -62,14 +62,14 @@ static void s_ask (coordinator_t *self, operation_t *operation, size_t count, ui
     }
 }
 
-bool key_listing_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                        effects_t *effects)
+step_t key_listing_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                          effects_t *effects)
 {
-    if (!attempts_open (self, operation, effects))
-        return true;
+    if (attempts_open (self, operation, effects).done)
+        return STEP_DONE;
     bool all = operation->each || operation->quorum.parts_count > 0;
     s_ask (self, operation, all ? LIMIT_N : operation->need, now_us, effects);
-    return false;
+    return STEP_CONTINUE;
 }
 
 /*  The smallest wanted key from the positions `at` of the pages on; NULL at the end of all. */
@@ -117,7 +117,7 @@ static uint64_t s_pass (const operation_t *operation, size_t *at, bytes_t key)
     return digest;
 }
 
-static void s_answer (coordinator_t *self, operation_t *operation, effects_t *effects)
+static step_t s_answer (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
     size_t at[LIMIT_N] = {0};
     bytes_t next = s_bound (operation);
@@ -153,114 +153,104 @@ static void s_answer (coordinator_t *self, operation_t *operation, effects_t *ef
     GIVE (keys_reply, &listed, next, buffer_take (&buffer));
     REPLY (self, operation, keys_reply, &listed, STATUS_OK, effects);
     codec_clear (&keys_reply_schema, &listed);
+    return STEP_DONE;
 }
 
-bool key_listing_open (coordinator_t *self, const request_t *request, operation_t *operation,
-                       effects_t *effects)
+step_t key_listing_open (coordinator_t *self, const request_t *request, operation_t *operation,
+                         effects_t *effects)
 {
     uint32_t partitions = self->settings.partitions;
-    if (request->partition >= partitions) {
-        reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
-                       "partition: an integer from 0 to %u is needed", partitions - 1);
-        return false;
-    }
+    if (request->partition >= partitions)
+        return reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
+                              "partition: an integer from 0 to %u is needed", partitions - 1);
     operation->partition = request->partition;
     operation->keys.limit = HAS (request, request, limit) ? request->limit : 1000;
     operation->keys.start = request->start;
     operation->keys.digests = request->digests;
     bytes_t prefix = request->prefix;
-    if (!permission_narrow (operation, &prefix)) {
-        s_answer (self, operation, effects);
-        return false;
-    }
+    if (!permission_narrow (operation, &prefix))
+        return s_answer (self, operation, effects);
     operation->keys.prefix = bytes_copy (prefix.data, prefix.size);
     if (!HAS (request, request, after) || request->after.size == 0)
-        return true;
+        return STEP_CONTINUE;
     bytes_t after = operation->user != NULL && sealed_key_is (request->after)
                         ? sealed_key_open (request->after, self->access.keyring.cursor_key)
                         : bytes_copy (request->after.data, request->after.size);
     operation->keys.after = after;
-    if (after.size == 0 || after.size > LIMIT_KEY_BYTES) {
-        reply_failure (
+    if (after.size == 0 || after.size > LIMIT_KEY_BYTES)
+        return reply_failure (
             self, operation, effects, STATUS_BAD_REQUEST,
             "after: it is damaged, or older than the cluster's secret; begin the listing again");
-        return false;
-    }
-    if (ring_partition (partitions, hash_bytes (after)) != request->partition) {
-        reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
-                       "after: this position belongs to another partition; send the `next` of the "
-                       "previous reply");
-        return false;
-    }
-    return true;
+    if (ring_partition (partitions, hash_bytes (after)) != request->partition)
+        return reply_failure (
+            self, operation, effects, STATUS_BAD_REQUEST,
+            "after: this position belongs to another partition; send the `next` of the "
+            "previous reply");
+    return STEP_CONTINUE;
 }
 
-/*  No owner is left to ask. Returns whether the operation is over. */
-static bool s_fail (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                    effects_t *effects)
+/*  No owner is left to ask. */
+static step_t s_fail (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                      effects_t *effects)
 {
     if (warmup_awaits_slots (self, operation, now_us)) {
         warmup_postpone (self, operation, now_us);
-        return false;
+        return STEP_CONTINUE;
     }
-    reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
-                   "fewer than r=%u owners of this partition could answer; try again later",
-                   operation->need);
-    return true;
+    return reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
+                          "fewer than r=%u owners of this partition could answer; try again later",
+                          operation->need);
 }
 
-bool key_listing_reply (coordinator_t *self, operation_t *operation, message_t *message,
-                        uint64_t now_us, effects_t *effects)
+step_t key_listing_reply (coordinator_t *self, operation_t *operation, message_t *message,
+                          uint64_t now_us, effects_t *effects)
 {
     scan_reply_t *reply = &message->scan_reply;
     attempt_state_t *attempt = attempts_find (self, operation, message, reply->slot, now_us);
     if (attempt == NULL)
-        return false;
+        return STEP_CONTINUE;
     bool found = reply->result == RESULT_FOUND ||
                  fence_still_opens (operation, attempt, reply->status, &reply->rows);
     if (found && !fence_counts (operation, attempt, reply->version))
-        return false;
-    if (!found &&
-        fence_refused (self, operation, attempt, reply->status, &reply->rows, now_us, effects)) {
+        return STEP_CONTINUE;
+    if (!found && fence_take_refusal (self, operation, attempt, reply->status, &reply->rows, now_us,
+                                      effects)) {
         if (!attempt->behind)
             s_ask (self, operation, 1, now_us, effects);
-        return false;
+        return STEP_CONTINUE;
     }
-    if (!found && fence_owner_lags (operation, attempt, reply->version, now_us)) {
+    if (!found && fence_wait_for_owner (operation, attempt, reply->version, now_us)) {
         s_ask (self, operation, 1, now_us, effects);
-        return false;
+        return STEP_CONTINUE;
     }
     uint64_t bytes = s_page_bytes (reply);
     attempt->result = found ? RESULT_FOUND : RESULT_REFUSED;
-    if (found && !memory_budget_has_room (self, operation, bytes))
-        return reply_overloaded (self, operation, effects);
+    if (found && !memory_budget_request (self, operation, bytes))
+        return reply_fail_if_starved (self, operation, effects);
     if (found) {
         codec_copy (&scan_reply_schema, reply,
                     &operation->pages[attempt - operation->quorum.items]);
         memory_budget_add (self, operation, bytes);
     } else
         s_ask (self, operation, 1, now_us, effects);
-    if (quorum_count (&operation->quorum, QUORUM_READ, true) >= operation->need) {
-        s_answer (self, operation, effects);
-        return true;
-    }
+    if (quorum_count (&operation->quorum, QUORUM_READ, true) >= operation->need)
+        return s_answer (self, operation, effects);
     if (quorum_outstanding (&operation->quorum) > 0)
-        return false;
+        return STEP_CONTINUE;
     return s_fail (self, operation, now_us, effects);
 }
 
-bool key_listing_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                       effects_t *effects)
+step_t key_listing_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                         effects_t *effects)
 {
     attempts_note_overdue (self, operation, now_us, effects);
-    if (now_us >= operation->deadline_us) {
-        reply_failure (self, operation, effects, STATUS_TIMEOUT,
-                       "only %zu of r=%u owners answered in time; try again",
-                       quorum_count (&operation->quorum, QUORUM_READ, true), operation->need);
-        return true;
-    }
+    if (now_us >= operation->deadline_us)
+        return reply_failure (self, operation, effects, STATUS_TIMEOUT,
+                              "only %zu of r=%u owners answered in time; try again",
+                              quorum_count (&operation->quorum, QUORUM_READ, true),
+                              operation->need);
     s_ask (self, operation, LIMIT_N, now_us, effects);
     if (quorum_outstanding (&operation->quorum) > 0)
-        return false;
+        return STEP_CONTINUE;
     return s_fail (self, operation, now_us, effects);
 }

@@ -2,23 +2,22 @@
  *  key).
  *
  *  If an owner's page ends before the partition does, the merged page ends there too, so that no
- *  key is skipped. Each function returns whether the operation is over and may be destroyed.
+ *  key is skipped.
  */
 #ifndef CARTWHEEL_KEY_LISTING_H
 #define CARTWHEEL_KEY_LISTING_H
 
 #include "coordinator_state.h"
 
-bool key_listing_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                        effects_t *effects);
-bool key_listing_reply (coordinator_t *self, operation_t *operation, message_t *message,
-                        uint64_t now_us, effects_t *effects);
-bool key_listing_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                       effects_t *effects);
+step_t key_listing_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                          effects_t *effects);
+step_t key_listing_reply (coordinator_t *self, operation_t *operation, message_t *message,
+                          uint64_t now_us, effects_t *effects);
+step_t key_listing_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                         effects_t *effects);
 
-/*  Takes the request's fields, before key_listing_begin. Returns false if it has answered the
- *  client. */
-bool key_listing_open (coordinator_t *self, const request_t *request, operation_t *operation,
-                       effects_t *effects);
+/*  Takes the request's fields, before key_listing_begin. It may answer the client at once. */
+step_t key_listing_open (coordinator_t *self, const request_t *request, operation_t *operation,
+                         effects_t *effects);
 
 #endif

@@ -33,7 +33,7 @@ void lookup_take (coordinator_t *self, operation_t *operation, const message_t *
     if ((reply->result != RESULT_FOUND && reply->result != RESULT_ABSENT) ||
         reply->slot >= ring_identity (self->ring)->n ||
         reply->version != operation->versions[reply->slot] ||
-        !memory_budget_has_room (self, operation, reply->state.size))
+        !memory_budget_request (self, operation, reply->state.size))
         return;
     catch_up_note (self, operation, reply->slot, &reply->holders);
     lookup->digests[reply->slot] = reply->digest;
@@ -69,7 +69,7 @@ static bool s_ask (coordinator_t *self, operation_t *operation, const slot_t *ro
 {
     lookup_t *lookup = &operation->write.lookup;
     if ((lookup->awaited >> row->slot & 1) &&
-        !pings_allow_repeat (self, row->owner, operation->id, lookup->asked_us, effects))
+        !pings_confirm_loss (self, row->owner, operation->id, lookup->asked_us, effects))
         return false;
     lookup->awaited |= (uint16_t) (1u << row->slot);
     lookup->digests[row->slot] = 0;
@@ -137,7 +137,7 @@ bool lookup_advance (coordinator_t *self, operation_t *operation, uint64_t now_u
     if (asked)
         lookup->asked_us = now_us;
     if (enough || (!operation->strict && (!awaited || late))) {
-        if (catch_up_waits (self, operation, lookup->answers, effects))
+        if (catch_up_search (self, operation, lookup->answers, effects))
             return false;
         s_merge (self, operation, catch_up_found (operation));
         catch_up_end (self, operation);

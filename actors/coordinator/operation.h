@@ -10,6 +10,15 @@
 #define OPERATION_SPARES_MOST 256u
 #define OPERATION_ROOM_BYTES 128u
 
+/*  The result of each function that may end a request. It is a struct, so that the compiler refuses
+ *  it in place of a bool, and a bool in its place. */
+typedef struct {
+    bool done; /* The client has its reply, and the caller must destroy the operation, if any. */
+} step_t;
+
+#define STEP_DONE ((step_t){.done = true})
+#define STEP_CONTINUE ((step_t){.done = false})
+
 /*  A member that may hold a hint for a slot of the key, for `inspect`. */
 typedef struct {
     uint64_t node;

@@ -10,8 +10,8 @@
 #include "reply.h"
 #include "actors/coordinator/paxos/leases.h"
 
-bool operation_input_open_contexts (coordinator_t *self, const request_t *request,
-                                    operation_t *operation, effects_t *effects)
+step_t operation_input_open_contexts (coordinator_t *self, const request_t *request,
+                                      operation_t *operation, effects_t *effects)
 {
     seen_times_t *seen = &operation->seen;
     const char *bad = NULL;
@@ -25,12 +25,12 @@ bool operation_input_open_contexts (coordinator_t *self, const request_t *reques
     if (request->context.size == 0 && !request->replace)
         seen->expires = SEEN_NOTHING_ALIVE;
     if (bad == NULL)
-        return true;
-    reply_failure (self, operation, effects, STATUS_BAD_CONTEXT,
-                   "%s: it is damaged, or belongs to another key; read the key again, and use the "
-                   "context of that reply",
-                   bad);
-    return false;
+        return STEP_CONTINUE;
+    return reply_failure (
+        self, operation, effects, STATUS_BAD_CONTEXT,
+        "%s: it is damaged, or belongs to another key; read the key again, and use the "
+        "context of that reply",
+        bad);
 }
 
 static void s_take_get (operation_t *operation, const request_t *request)

@@ -8,8 +8,8 @@
 operation_t *operation_input_read (coordinator_t *self, op_t asked, const request_t *request,
                                    const event_t *event);
 
-/*  Opens the request's contexts into the operation. After false, the client has its refusal. */
-bool operation_input_open_contexts (coordinator_t *self, const request_t *request,
-                                    operation_t *operation, effects_t *effects);
+/*  Opens the request's contexts into the operation. Refuses the request if one is damaged. */
+step_t operation_input_open_contexts (coordinator_t *self, const request_t *request,
+                                      operation_t *operation, effects_t *effects);
 
 #endif

@@ -97,19 +97,25 @@ static bool s_may_confirm (const operation_t *operation)
            operation->edition == 0;
 }
 
-bool overwrite_is_early (operation_t *operation, uint64_t now_us)
+static uint64_t s_safe_us (const operation_t *operation)
 {
-    uint64_t safe_us = operation->began_us + OVERWRITE_WAIT_MS * (uint64_t) 1000;
-    if (!operation->write.overwrite.wanted || !operation->write.repeats.again || now_us >= safe_us)
-        return false;
-    operation_wake (operation, safe_us);
-    return true;
+    return operation->began_us + OVERWRITE_WAIT_MS * (uint64_t) 1000;
 }
 
-bool overwrite_waits (const coordinator_t *self, operation_t *operation, uint64_t now_us)
+bool overwrite_is_early (const operation_t *operation, uint64_t now_us)
 {
+    return operation->write.overwrite.wanted && operation->write.repeats.again &&
+           now_us < s_safe_us (operation);
+}
+
+bool overwrite_wait (const coordinator_t *self, operation_t *operation, uint64_t now_us)
+{
+    if (overwrite_is_early (operation, now_us)) {
+        operation_wake (operation, s_safe_us (operation));
+        return true;
+    }
     if (!s_may_confirm (operation))
-        return overwrite_is_early (operation, now_us);
+        return false;
     size_t need = s_need (self, operation);
     return s_count (self, operation, false) < need && s_count (self, operation, true) >= need;
 }

@@ -30,10 +30,10 @@ void overwrite_describe (const coordinator_t *self, const operation_t *operation
 void overwrite_note (operation_t *operation, const attempt_state_t *attempt, bool covered);
 
 /*  Returns true while another try may still use its lease. The write must not succeed then. */
-bool overwrite_is_early (operation_t *operation, uint64_t now_us);
+bool overwrite_is_early (const operation_t *operation, uint64_t now_us);
 /*  Returns true if a write that has w acknowledgements should still wait, either until the leases
- *  of its other tries end, or until more owners confirm it. */
-bool overwrite_waits (const coordinator_t *self, operation_t *operation, uint64_t now_us);
+ *  of its other tries end, or until more owners confirm it. It requests a tick for the first. */
+bool overwrite_wait (const coordinator_t *self, operation_t *operation, uint64_t now_us);
 bool overwrite_has_replaced (const coordinator_t *self, const operation_t *operation);
 
 /*  Returns true if a read has found nothing but what the write with the context `floor` has made or

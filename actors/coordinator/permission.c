@@ -50,11 +50,11 @@ void permission_learn (coordinator_t *self, allowed_keys_t *allowed_keys)
     *allowed_keys = (allowed_keys_t){.nodes = {0}};
 }
 
-static bool s_certificate_allows (coordinator_t *self, op_t op, const request_t *request,
-                                  const event_t *event, effects_t *effects)
+static step_t s_check_certificate (coordinator_t *self, op_t op, const request_t *request,
+                                   const event_t *event, effects_t *effects)
 {
     if (!self->guarded || key_list_has (&self->allowed_keys.operators, event->key))
-        return true;
+        return STEP_CONTINUE;
     if (!key_list_has (&self->allowed_keys.clients, event->key))
         reply_refusal (self, event->client, request->id, effects, STATUS_FORBIDDEN,
                        "this client's certificate is not in security/clients any more");
@@ -64,8 +64,8 @@ static bool s_certificate_allows (coordinator_t *self, op_t op, const request_t 
                        "security/operators of this node, and send the node SIGHUP",
                        op_name (op));
     else
-        return true;
-    return false;
+        return STEP_CONTINUE;
+    return STEP_DONE;
 }
 
 /*  Returns NULL if the token allows the request. Otherwise returns the reason, worded to follow the
@@ -120,13 +120,13 @@ static void s_note_use (coordinator_t *self, const user_row_t *user, const event
     effects_send_here (effects, ROLE_GOSSIP, &message);
 }
 
-bool permission_given (coordinator_t *self, op_t op, const request_t *request, const event_t *event,
-                       const user_row_t **user_p, effects_t *effects)
+step_t permission_check (coordinator_t *self, op_t op, const request_t *request,
+                         const event_t *event, const user_row_t **user_p, effects_t *effects)
 {
     const keyring_t *keyring = &self->access.keyring;
     *user_p = NULL;
     if (keyring->stage == KEYS_NONE)
-        return s_certificate_allows (self, op, request, event, effects);
+        return s_check_certificate (self, op, request, event, effects);
     const user_row_t *user = *user_p = user_table_find (&self->access.tokens, event->key);
     bool known = user != NULL || bytes_equal (event->key, keyring->operator_key);
     bool offered = keyring->stage == KEYS_OFFERED;
@@ -135,11 +135,9 @@ bool permission_given (coordinator_t *self, op_t op, const request_t *request, c
                                         key_list_has (&self->allowed_keys.operators, event->key)
                                   : event->key.size == 0);
     const char *why = NULL, *lack = user != NULL ? s_lack (user, s_rules[op], request->key) : NULL;
-    if (!known && !certified) {
-        reply_refusal_for (self, event->client, request->id, effects, REASON_UNKNOWN_TOKEN,
-                           CREDENTIALS_UNKNOWN);
-        return false;
-    }
+    if (!known && !certified)
+        return reply_refusal_for (self, event->client, request->id, effects, REASON_UNKNOWN_TOKEN,
+                                  CREDENTIALS_UNKNOWN);
     if (user != NULL && !HAS_ADMIN (request, gateway)) /* A report is no client's request. */
         s_note_use (self, user, event, effects);
     if (known && event->guessable)
@@ -156,8 +154,8 @@ bool permission_given (coordinator_t *self, op_t op, const request_t *request, c
                        "%s: the user %.*s %s", op_name (op), (int) user->name.size, user->name.data,
                        lack);
     else
-        return known || s_certificate_allows (self, op, request, event, effects);
-    return false;
+        return known ? STEP_CONTINUE : s_check_certificate (self, op, request, event, effects);
+    return STEP_DONE;
 }
 
 void permission_report (const coordinator_t *self, status_reply_t *status)

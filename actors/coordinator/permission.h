@@ -29,10 +29,10 @@ permission_rule_t permission_rule (op_t op);
 void permission_learn (coordinator_t *self, allowed_keys_t *allowed_keys);
 void permission_learn_access (coordinator_t *self, access_t *access);
 
-/*  Returns true if the request is allowed, and otherwise sends the refusal. `user_p` gets the
- *  client's token or NULL, which is valid during this step. */
-bool permission_given (coordinator_t *self, op_t op, const request_t *request, const event_t *event,
-                       const user_row_t **user_p, effects_t *effects);
+/*  Refuses the request unless it is allowed. `user_p` gets the client's token or NULL, which is
+ *  valid during this step. */
+step_t permission_check (coordinator_t *self, op_t op, const request_t *request,
+                         const event_t *event, const user_row_t **user_p, effects_t *effects);
 
 /*  Adds how clients are admitted, and the stage of a change of the secret, to a `status` reply. */
 void permission_report (const coordinator_t *self, status_reply_t *status);

@@ -10,8 +10,7 @@
  *      put_begin, s_ask_home, s_on_minted, s_replicate, s_count_acks, s_settle
  *
  *  Then come refused and repeated mints, the phases that only some writes have, and the dispatch
- *  of replies and ticks. A function that takes `effects` and returns a bool says whether the
- *  operation is over, unless its comment says otherwise.
+ *  of replies and ticks.
  */
 #include "put.h"
 
@@ -72,8 +71,8 @@ static void s_enter (operation_t *operation, operation_phase_t phase)
 }
 
 /*  Each of these enters a phase, or continues it. s_replicate only continues: its caller enters. */
-typedef bool (phase_fn) (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                         effects_t *effects);
+typedef step_t (phase_fn) (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                           effects_t *effects);
 static phase_fn s_lookup, s_ask_home, s_ask_counter_home, s_replicate, s_settle;
 
 /* ---- the beginning ---- */
@@ -100,29 +99,29 @@ static void s_ensure_put_id (coordinator_t *self, operation_t *operation)
 }
 
 /*  A restore brings the state from a backup, so no home mints (restore.h). */
-static bool s_begin_restore (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                             effects_t *effects)
+static step_t s_begin_restore (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                               effects_t *effects)
 {
-    if (!restore_may_begin (self, operation, effects))
-        return true;
+    if (restore_check_folder (self, operation, effects).done)
+        return STEP_DONE;
     return put_replicate (self, operation, now_us, effects);
 }
 
-bool put_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
+step_t put_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
 {
     assert (operation_writes (operation) && operation->paxos == NULL);
     assert (operation->phase == PHASE_RUNNING && self->ring != NULL);
     self->statistics.puts += operation->op == OP_PUT;
     self->statistics.deletes += operation->op == OP_DELETE;
-    if (!attempts_open (self, operation, effects))
-        return true; /* Too few nodes are reachable. */
-    if (!add_find_home (self, operation, now_us, effects))
-        return true; /* The write is an increment, and the home of its ticket is gone. */
+    if (attempts_open (self, operation, effects).done)
+        return STEP_DONE; /* Too few nodes are reachable. */
+    if (add_find_home (self, operation, now_us, effects).done)
+        return STEP_DONE; /* The write is an increment, and the home of its ticket is gone. */
     if (operation->asked == OP_RESTORE)
         return s_begin_restore (self, operation, now_us, effects);
     if (!overwrite_open (self, operation)) { /* The write has `replace`, which is not safe now. */
         reply_unminted (self, operation, STATUS_CHANGED, effects);
-        return true;
+        return STEP_DONE;
     }
     s_ensure_put_id (self, operation);
     if (operation->write.lookup.required)
@@ -132,14 +131,14 @@ bool put_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, ef
 
 /* ---- PHASE_MINT ---- */
 
-static bool s_ask_home (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                        effects_t *effects)
+static step_t s_ask_home (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                          effects_t *effects)
 {
     if (operation->op == OP_ADD)
         return s_ask_counter_home (self, operation, now_us, effects);
     s_enter (operation, PHASE_MINT);
     home_ask_next (self, operation, now_us, effects);
-    return false;
+    return STEP_CONTINUE;
 }
 
 /*  Keeps what the client and the other slots need from the home's reply. */
@@ -159,7 +158,7 @@ static void s_keep_minted (coordinator_t *self, operation_t *operation, const at
     home_keep_context (operation, reply);
     write->overwrite.doubted |= !reply->replaced;
     overwrite_note (operation, home, reply->replaced);
-    if (!memory_budget_has_room (self, operation, reply->state.size))
+    if (!memory_budget_request (self, operation, reply->state.size))
         bytes_clear (&reply->state); /* Anti-entropy will bring it to the other slots. */
     bytes_t state = message_keep (message, &reply->state);
     memory_budget_keep (self, operation, &write->state, &state);
@@ -207,8 +206,8 @@ static minted_t s_judge_minted (const operation_t *operation, const mint_reply_t
 
 /*  A home has minted. If its reply lacks a state that is needed, the mint is repeated, and finds
  *  its version by put_id. */
-static bool s_on_minted (coordinator_t *self, operation_t *operation, attempt_state_t *home,
-                         message_t *message, uint64_t now_us, effects_t *effects)
+static step_t s_on_minted (coordinator_t *self, operation_t *operation, attempt_state_t *home,
+                           message_t *message, uint64_t now_us, effects_t *effects)
 {
     const mint_reply_t *reply = &message->mint_reply;
     bool counts = fence_counts (operation, home, reply->version);
@@ -229,7 +228,7 @@ static bool s_on_minted (coordinator_t *self, operation_t *operation, attempt_st
         home_ask (self, operation, home, now_us, effects);
         break;
     }
-    return false;
+    return STEP_CONTINUE;
 }
 
 /* ---- PHASE_REPLICATE ---- */
@@ -237,8 +236,8 @@ static bool s_on_minted (coordinator_t *self, operation_t *operation, attempt_st
 static phase_fn s_count_acks;
 
 /*  Sends the state to each slot that still needs it. This goes on in PHASE_SETTLE. */
-static bool s_replicate (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                         effects_t *effects)
+static step_t s_replicate (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                           effects_t *effects)
 {
     assert (operation_is_minted (operation));
     fanout_state (self, operation, now_us, effects);
@@ -284,18 +283,18 @@ static acks_t s_judge_acks (coordinator_t *self, operation_t *operation, size_t 
             quorum_count (&operation->quorum, QUORUM_STORED | QUORUM_PENDING, operation->strict);
         return possible > acks ? ACKS_AWAITED : ACKS_TOO_FEW;
     }
-    if (bypass_awaits_owners (self, operation, now_us, effects))
+    if (bypass_wait_for_owners (self, operation, now_us, effects))
         return ACKS_AWAITED; /* Fallbacks make up w, but enough owners may still answer. */
     if (s_awaits_extra (self, operation, acks))
         return ACKS_AWAITED;
-    if (overwrite_waits (self, operation, now_us))
+    if (overwrite_wait (self, operation, now_us))
         return ACKS_AWAITED; /* The write has `replace`, which needs more than w. */
     return ACKS_ENOUGH;
 }
 
 /*  Answers the client as soon as w nodes have stored the write, or no further node can. */
-static bool s_count_acks (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                          effects_t *effects)
+static step_t s_count_acks (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                            effects_t *effects)
 {
     if (operation->phase == PHASE_SETTLE)
         return s_settle (self, operation, now_us, effects);
@@ -308,11 +307,11 @@ static bool s_count_acks (coordinator_t *self, operation_t *operation, uint64_t 
     case ACKS_TOO_FEW: put_answer_too_few (self, operation, acks, effects); break;
     case ACKS_AWAITED: break;
     }
-    return operation->answered && s_settle (self, operation, now_us, effects);
+    return operation->answered ? s_settle (self, operation, now_us, effects) : STEP_CONTINUE;
 }
 
-bool put_replicate (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                    effects_t *effects)
+step_t put_replicate (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                      effects_t *effects)
 {
     assert (operation_writes (operation));
     assert (operation->paxos != NULL || operation->asked == OP_RESTORE);
@@ -346,25 +345,25 @@ static bool s_is_at_all_owners (const operation_t *operation)
 }
 
 /*  The client has its reply. The operation ends when no slot is left to wait for. */
-static bool s_settle (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                      effects_t *effects)
+static step_t s_settle (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                        effects_t *effects)
 {
     s_enter (operation, PHASE_SETTLE);
     if (cross_region_give_up (self, operation, now_us))
         fanout_state (self, operation, now_us, effects);
     if (!fanout_done (operation) || s_awaits_twin (operation))
-        return false;
+        return STEP_CONTINUE;
     if (s_is_at_all_owners (operation))
         histogram_add (&self->statistics.filling.settle, now_us - operation->began_us);
-    return true;
+    return STEP_DONE;
 }
 
 /* ---- a second home has minted ---- */
 
 /*  A home was *passed over* if it was late, and another one was asked. Now it has minted too, and
  *  its version is a *twin* of the first. The client's context must cover both. */
-static bool s_on_twin (coordinator_t *self, operation_t *operation, attempt_state_t *home,
-                       mint_reply_t *reply, uint64_t now_us, effects_t *effects)
+static step_t s_on_twin (coordinator_t *self, operation_t *operation, attempt_state_t *home,
+                         mint_reply_t *reply, uint64_t now_us, effects_t *effects)
 {
     assert (operation_is_minted (operation));
     if (!fence_counts (operation, home, reply->version)) {
@@ -385,16 +384,16 @@ static bool s_on_twin (coordinator_t *self, operation_t *operation, attempt_stat
 
 /* ---- PHASE_LOOKUP: only for a write that depends on the key's expiry time (lookup.h) ---- */
 
-static bool s_lookup (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                      effects_t *effects)
+static step_t s_lookup (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                        effects_t *effects)
 {
     s_enter (operation, PHASE_LOOKUP);
     if (!lookup_advance (self, operation, now_us, effects))
-        return false;
+        return STEP_CONTINUE;
     if (!lookup_finds_nothing_to_renew (operation))
         return s_ask_home (self, operation, now_us, effects);
     put_answer_missing (self, operation, now_us, effects);
-    return true;
+    return STEP_DONE;
 }
 
 /* ---- PHASE_TICKET: only for an increment (add.h) ---- */
@@ -410,25 +409,25 @@ static bool s_has_asked_home (const operation_t *operation, const attempt_state_
 
 /*  Asks a home for a ticket if the increment has none, and otherwise for the mint. No fallback can
  *  count, so the write fails at once if no home can be asked. */
-static bool s_ask_counter_home (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                                effects_t *effects)
+static step_t s_ask_counter_home (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                                  effects_t *effects)
 {
     s_enter (operation, operation->add.home == 0 ? PHASE_TICKET : PHASE_MINT);
     bool asked_before = s_has_asked_home (operation, NULL);
     if (home_ask_next (self, operation, now_us, effects) || asked_before)
-        return false;
+        return STEP_CONTINUE;
     reply_unminted (self, operation, STATUS_UNAVAILABLE, effects);
-    return true;
+    return STEP_DONE;
 }
 
-static bool s_on_ticket (coordinator_t *self, operation_t *operation, attempt_state_t *home,
-                         mint_reply_t *reply, uint64_t now_us, effects_t *effects)
+static step_t s_on_ticket (coordinator_t *self, operation_t *operation, attempt_state_t *home,
+                           mint_reply_t *reply, uint64_t now_us, effects_t *effects)
 {
-    if (add_take_ticket (self, operation, home, reply, now_us, effects))
-        return true;
+    if (add_take_ticket (self, operation, home, reply, now_us, effects).done)
+        return STEP_DONE;
     s_enter (operation, PHASE_MINT);
     home_ask_next (self, operation, now_us, effects);
-    return false;
+    return STEP_CONTINUE;
 }
 
 /*  An increment needs a new ticket if its home has lost the slot before it could mint. */
@@ -441,13 +440,13 @@ static void s_review_ticket (coordinator_t *self, operation_t *operation)
 /* ---- a home refuses ---- */
 
 /*  The home has refused because this node's ring is outdated. */
-static bool s_on_old_ring (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                           effects_t *effects)
+static step_t s_on_old_ring (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                             effects_t *effects)
 {
     s_review_ticket (self, operation);
     if (!home_is_awaited (operation))
         home_ask_next (self, operation, now_us, effects);
-    return false;
+    return STEP_CONTINUE;
 }
 
 static void s_note_refusal (const coordinator_t *self, operation_t *operation,
@@ -511,30 +510,30 @@ static refusal_kind_t s_judge_refusal (const operation_t *operation, const attem
 }
 
 /*  Asks another home if that can help. Otherwise the write fails, once no mint is awaited. */
-static bool s_on_refusal (coordinator_t *self, operation_t *operation, attempt_state_t *home,
-                          uint64_t now_us, effects_t *effects)
+static step_t s_on_refusal (coordinator_t *self, operation_t *operation, attempt_state_t *home,
+                            uint64_t now_us, effects_t *effects)
 {
     assert (operation->phase == PHASE_TICKET || operation->phase == PHASE_MINT);
     status_t status = home->status;
     fence_add_owners (self, operation);
     if (s_may_mint_elsewhere (self, operation, status) &&
         home_ask_next (self, operation, now_us, effects))
-        return false;
+        return STEP_CONTINUE;
     switch (s_judge_refusal (operation, home, status)) {
-    case REFUSAL_AWAITS_HOME: return false;
+    case REFUSAL_AWAITS_HOME: return STEP_CONTINUE;
     case REFUSAL_IN_DOUBT: put_answer_unconfirmed (self, operation, effects); break;
     case REFUSAL_NO_KEY: put_answer_missing (self, operation, now_us, effects); break;
     case REFUSAL_FINAL: reply_unminted (self, operation, status, effects); break;
     }
-    return true;
+    return STEP_DONE;
 }
 
 /*  Takes a mint_reply whose status is not `ok`. */
-static bool s_on_unminted (coordinator_t *self, operation_t *operation, attempt_state_t *home,
-                           mint_reply_t *reply, uint64_t now_us, effects_t *effects)
+static step_t s_on_unminted (coordinator_t *self, operation_t *operation, attempt_state_t *home,
+                             mint_reply_t *reply, uint64_t now_us, effects_t *effects)
 {
     bool old_ring =
-        fence_refused (self, operation, home, reply->status, &reply->rows, now_us, effects);
+        fence_take_refusal (self, operation, home, reply->status, &reply->rows, now_us, effects);
     if (!old_ring)
         s_note_refusal (self, operation, home, (status_t) reply->status);
     if (operation_is_minted (operation)) /* Another home has minted meanwhile. */
@@ -547,17 +546,17 @@ static bool s_on_unminted (coordinator_t *self, operation_t *operation, attempt_
 /* ---- replies of replicas ---- */
 
 /*  Several homes may have been asked, so such a reply can also arrive after PHASE_MINT. */
-static bool s_on_mint_reply (coordinator_t *self, operation_t *operation, message_t *message,
-                             uint64_t now_us, effects_t *effects)
+static step_t s_on_mint_reply (coordinator_t *self, operation_t *operation, message_t *message,
+                               uint64_t now_us, effects_t *effects)
 {
     mint_reply_t *reply = &message->mint_reply;
     attempt_state_t *home = attempts_find (self, operation, message, reply->slot, now_us);
     if (home == NULL || !home->minting)
-        return false; /* The reply is a duplicate, or this node was not asked. */
+        return STEP_CONTINUE; /* The reply is a duplicate, or this node was not asked. */
     if (reply->status != STATUS_OK)
         return s_on_unminted (self, operation, home, reply, now_us, effects);
     if (!context_valid (&reply->context))
-        return false;
+        return STEP_CONTINUE;
     home->minting = false;
     switch ((int) operation->phase) {
     case PHASE_TICKET: return s_on_ticket (self, operation, home, reply, now_us, effects);
@@ -566,8 +565,8 @@ static bool s_on_mint_reply (coordinator_t *self, operation_t *operation, messag
     }
 }
 
-bool put_reply (coordinator_t *self, operation_t *operation, message_t *message, uint64_t now_us,
-                effects_t *effects)
+step_t put_reply (coordinator_t *self, operation_t *operation, message_t *message, uint64_t now_us,
+                  effects_t *effects)
 {
     assert (operation_writes (operation));
     switch ((int) message->type) {
@@ -575,14 +574,14 @@ bool put_reply (coordinator_t *self, operation_t *operation, message_t *message,
     case MESSAGE_replicate_reply:
         if (!operation_is_minted (operation) ||
             !fanout_take (self, operation, message, now_us, effects))
-            return false;
+            return STEP_CONTINUE;
         return s_replicate (self, operation, now_us, effects);
     case MESSAGE_read_reply:
         if (operation->phase != PHASE_LOOKUP)
-            return false;
+            return STEP_CONTINUE;
         lookup_take (self, operation, message);
         return s_lookup (self, operation, now_us, effects);
-    default: return false;
+    default: return STEP_CONTINUE;
     }
 }
 
@@ -597,7 +596,7 @@ typedef enum {
     DEADLINE_UNMINTED, /* No home has made a version. */
 } deadline_t;
 
-static deadline_t s_judge_deadline (operation_t *operation, size_t acks, uint64_t now_us)
+static deadline_t s_judge_deadline (const operation_t *operation, size_t acks, uint64_t now_us)
 {
     if (acks >= operation->need)
         return overwrite_is_early (operation, now_us) ? DEADLINE_LEASED : DEADLINE_STORED;
@@ -630,19 +629,19 @@ static void s_answer_at_deadline (coordinator_t *self, operation_t *operation, u
     }
 }
 
-static bool s_on_deadline (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                           effects_t *effects)
+static step_t s_on_deadline (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                             effects_t *effects)
 {
     attempts_note_overdue (self, operation, now_us, effects);
-    if (cross_region_lingers (self, operation, now_us))
+    if (cross_region_prolong (self, operation, now_us))
         return s_replicate (self, operation, now_us, effects);
     fanout_end (self, operation, now_us, effects);
     if (operation->phase != PHASE_SETTLE)
         s_answer_at_deadline (self, operation, now_us, effects);
-    return true;
+    return STEP_DONE;
 }
 
-bool put_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
+step_t put_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
 {
     assert (operation_writes (operation));
     if (now_us >= operation->deadline_us)
@@ -655,7 +654,7 @@ bool put_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, eff
     case PHASE_MINT:
         s_review_ticket (self, operation);
         home_retry (self, operation, now_us, effects);
-        return add_is_lost (self, operation, effects);
+        return add_fail_if_home_is_down (self, operation, effects);
     default:
         assert (operation->phase == PHASE_REPLICATE || operation->phase == PHASE_SETTLE);
         if (operation->paxos != NULL) /* A conditional write fails early if this node is cut off. */

@@ -1,8 +1,5 @@
 /*  put.h - writes or deletes a key (Dynamo 4.5, 5): one home mints, and the others merge its state.
  *  put.c describes the phases.
- *
- *  Each function returns whether the operation is over and may be destroyed. Its client then has a
- *  reply.
  */
 #ifndef CARTWHEEL_PUT_H
 #define CARTWHEEL_PUT_H
@@ -10,15 +7,15 @@
 #include "coordinator_state.h"
 
 /*  Begins a put, a delete or an add without a condition. The node must have a ring. */
-bool put_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects);
+step_t put_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects);
 /*  Sends out a `write.state` that no home has minted: that of a restore, or the commit of a
  *  conditional write. The quorum must be open. */
-bool put_replicate (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                    effects_t *effects);
+step_t put_replicate (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                      effects_t *effects);
 /*  Takes a mint_reply, a replicate_reply, or a read_reply (lookup.h). It ignores other messages. */
-bool put_reply (coordinator_t *self, operation_t *operation, message_t *message, uint64_t now_us,
-                effects_t *effects);
+step_t put_reply (coordinator_t *self, operation_t *operation, message_t *message, uint64_t now_us,
+                  effects_t *effects);
 /*  Handles the time-outs of attempts, and the client's deadline. */
-bool put_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects);
+step_t put_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects);
 
 #endif

@@ -93,12 +93,18 @@ attempt_state_t *quorum_slot (quorum_t *self, uint8_t slot)
     return NULL;
 }
 
+size_t quorum_place (const quorum_t *self, uint8_t slot, uint64_t node)
+{
+    size_t i = 0;
+    while (i < self->count && (self->items[i].slot != slot || self->items[i].node != node))
+        i++;
+    return i;
+}
+
 attempt_state_t *quorum_find (quorum_t *self, uint8_t slot, uint64_t node)
 {
-    for (size_t i = 0; i < self->count; i++)
-        if (self->items[i].slot == slot && self->items[i].node == node)
-            return &self->items[i];
-    return NULL;
+    size_t i = quorum_place (self, slot, node);
+    return i < self->count ? &self->items[i] : NULL;
 }
 
 attempt_state_t *quorum_add (quorum_t *self, uint8_t slot, uint64_t node, bool hint)

@@ -98,6 +98,8 @@ bool quorum_counts (const quorum_t *self, uint8_t slot);
 attempt_state_t *quorum_slot (quorum_t *self, uint8_t slot);
 /*  The attempt for a slot at a node, or NULL. */
 attempt_state_t *quorum_find (quorum_t *self, uint8_t slot, uint64_t node);
+/*  Returns the place of that attempt in `items`, or `count`. */
+size_t quorum_place (const quorum_t *self, uint8_t slot, uint64_t node);
 
 /*  Another attempt for a slot, PENDING and not asked. NULL when there are LIMIT_ATTEMPTS_COUNT. */
 attempt_state_t *quorum_add (quorum_t *self, uint8_t slot, uint64_t node, bool hint);

@@ -95,9 +95,9 @@ void reply_send (coordinator_t *self, operation_t *operation, status_t status,
 }
 
 /*  `operation` is NULL if the request never became one. */
-static void s_refuse (coordinator_t *self, bytes_t client, bytes_t id, effects_t *effects,
-                      status_t status, reason_t reason, const operation_t *operation,
-                      const char *text)
+static step_t s_refuse (coordinator_t *self, bytes_t client, bytes_t id, effects_t *effects,
+                        status_t status, reason_t reason, const operation_t *operation,
+                        const char *text)
 {
     error_reply_t failure = {0};
     GIVE (error_reply, &failure, status, bytes_text (status_name (status)));
@@ -124,19 +124,21 @@ static void s_refuse (coordinator_t *self, bytes_t client, bytes_t id, effects_t
     GIVE (error_reply, &failure, clock, self->stepped_us / 1000);
     s_send (self, client, NULL, status, &error_reply_schema, &failure, effects);
     codec_clear (&error_reply_schema, &failure);
+    return STEP_DONE;
 }
 
-static void s_fail (coordinator_t *self, operation_t *operation, effects_t *effects,
-                    status_t status, reason_t reason, const char *text)
+static step_t s_fail (coordinator_t *self, operation_t *operation, effects_t *effects,
+                      status_t status, reason_t reason, const char *text)
 {
     if (operation->client.size > 0)
         s_refuse (self, operation->client, operation->reply_id, effects, status, reason, operation,
                   text);
     s_done (self, operation);
+    return STEP_DONE;
 }
 
-void reply_failure (coordinator_t *self, operation_t *operation, effects_t *effects,
-                    status_t status, const char *format, ...)
+step_t reply_failure (coordinator_t *self, operation_t *operation, effects_t *effects,
+                      status_t status, const char *format, ...)
 {
     char text[LIMIT_SENTENCE_BYTES];
     va_list arguments;
@@ -144,11 +146,11 @@ void reply_failure (coordinator_t *self, operation_t *operation, effects_t *effe
     vsnprintf (text, sizeof text, format, arguments);
     va_end (arguments);
     secret_text_hide (text);
-    s_fail (self, operation, effects, status, REASON_NONE, text);
+    return s_fail (self, operation, effects, status, REASON_NONE, text);
 }
 
-void reply_failure_for (coordinator_t *self, operation_t *operation, effects_t *effects,
-                        reason_t reason, const char *format, ...)
+step_t reply_failure_for (coordinator_t *self, operation_t *operation, effects_t *effects,
+                          reason_t reason, const char *format, ...)
 {
     char text[LIMIT_SENTENCE_BYTES];
     va_list arguments;
@@ -156,11 +158,11 @@ void reply_failure_for (coordinator_t *self, operation_t *operation, effects_t *
     vsnprintf (text, sizeof text, format, arguments);
     va_end (arguments);
     secret_text_hide (text);
-    s_fail (self, operation, effects, reason_status (reason), reason, text);
+    return s_fail (self, operation, effects, reason_status (reason), reason, text);
 }
 
-void reply_refusal (coordinator_t *self, bytes_t client, bytes_t id, effects_t *effects,
-                    status_t status, const char *format, ...)
+step_t reply_refusal (coordinator_t *self, bytes_t client, bytes_t id, effects_t *effects,
+                      status_t status, const char *format, ...)
 {
     char text[LIMIT_SENTENCE_BYTES];
     va_list arguments;
@@ -169,13 +171,13 @@ void reply_refusal (coordinator_t *self, bytes_t client, bytes_t id, effects_t *
     va_end (arguments);
     secret_text_hide (text);
     assert (status != STATUS_TIMEOUT && status != STATUS_UNKNOWN);
-    s_refuse (self, client, id, effects, status, REASON_NONE, NULL, text);
+    return s_refuse (self, client, id, effects, status, REASON_NONE, NULL, text);
 }
 
-void reply_refusal_for (coordinator_t *self, bytes_t client, bytes_t id, effects_t *effects,
-                        reason_t reason, const char *text)
+step_t reply_refusal_for (coordinator_t *self, bytes_t client, bytes_t id, effects_t *effects,
+                          reason_t reason, const char *text)
 {
-    s_refuse (self, client, id, effects, reason_status (reason), reason, NULL, text);
+    return s_refuse (self, client, id, effects, reason_status (reason), reason, NULL, text);
 }
 
 bytes_t reply_node_name (const coordinator_t *self, uint64_t node)
@@ -204,15 +206,14 @@ attempt_list_t reply_explain (const coordinator_t *self, const operation_t *oper
     return list;
 }
 
-bool reply_overloaded (coordinator_t *self, operation_t *operation, effects_t *effects)
+step_t reply_fail_if_starved (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
     if (!operation->starved || operation->answered)
-        return false;
-    reply_failure (
+        return STEP_CONTINUE;
+    return reply_failure (
         self, operation, effects, STATUS_OVERLOADED,
         "the requests in progress on this node use %llu MB; try again later, or ask another node",
         (unsigned long long) (self->bytes >> 20));
-    return true;
 }
 
 void reply_unminted (coordinator_t *self, operation_t *operation, status_t status,

@@ -8,22 +8,23 @@
 #include "core/region.h"
 
 /*  Sends the operation's client a status other than `ok` and `not_found`, with a sentence for
- *  people. For a time-out and for `unknown`, the reply has `acks`. */
-void reply_failure (coordinator_t *self, operation_t *operation, effects_t *effects,
-                    status_t status, const char *format, ...)
+ *  people. For a time-out and for `unknown`, the reply has `acks`. Returns STEP_DONE, which a
+ *  caller ignores if it has still to repair or to replicate. */
+step_t reply_failure (coordinator_t *self, operation_t *operation, effects_t *effects,
+                      status_t status, const char *format, ...)
     __attribute__ ((format (printf, 5, 6)));
 
 /*  The same for a request that never became an operation. `id` is RAW and may be empty. */
-void reply_refusal (coordinator_t *self, bytes_t client, bytes_t id, effects_t *effects,
-                    status_t status, const char *format, ...)
+step_t reply_refusal (coordinator_t *self, bytes_t client, bytes_t id, effects_t *effects,
+                      status_t status, const char *format, ...)
     __attribute__ ((format (printf, 6, 7)));
 
 /*  Like the two above, with a reason and its status. */
-void reply_failure_for (coordinator_t *self, operation_t *operation, effects_t *effects,
-                        reason_t reason, const char *format, ...)
+step_t reply_failure_for (coordinator_t *self, operation_t *operation, effects_t *effects,
+                          reason_t reason, const char *format, ...)
     __attribute__ ((format (printf, 5, 6)));
-void reply_refusal_for (coordinator_t *self, bytes_t client, bytes_t id, effects_t *effects,
-                        reason_t reason, const char *text);
+step_t reply_refusal_for (coordinator_t *self, bytes_t client, bytes_t id, effects_t *effects,
+                          reason_t reason, const char *text);
 
 /*  Sends a reply with the op's own record. REPLY fills its `status` and `id` first: REPLY (self,
  *  operation, got, &reply, STATUS_OK, effects). */
@@ -62,8 +63,8 @@ attempt_list_t reply_explain (const coordinator_t *self, const operation_t *oper
 /*  A member's name, borrowed from the ring. */
 bytes_t reply_node_name (const coordinator_t *self, uint64_t node);
 /*  If the operation is starved (memory_budget.h) and its client has no reply yet, sends
- *  `overloaded`. Returns whether it did. */
-bool reply_overloaded (coordinator_t *self, operation_t *operation, effects_t *effects);
+ *  `overloaded`, and ends it. */
+step_t reply_fail_if_starved (coordinator_t *self, operation_t *operation, effects_t *effects);
 
 /*  Tells the client why a home refused to mint. */
 void reply_unminted (coordinator_t *self, operation_t *operation, status_t status,

@@ -8,60 +8,51 @@
 #include "core/key/object.h"
 
 /*  Applies the limits of a put to the restored state. */
-static bool s_is_allowed (coordinator_t *self, operation_t *operation, const object_t *object,
-                          effects_t *effects)
+static step_t s_check_limits (coordinator_t *self, operation_t *operation, const object_t *object,
+                              effects_t *effects)
 {
     bool latest = self->settings.policy == POLICY_LAST_WRITE_WINS;
     uint64_t most = self->settings.value_bytes;
     for (size_t i = 0; i < object->siblings.count; i++)
-        if (object->siblings.items[i].value.size > most) {
-            reply_failure (
+        if (object->siblings.items[i].value.size > most)
+            return reply_failure (
                 self, operation, effects, STATUS_TOO_LARGE,
                 "object: a value has %zu bytes, but the setting limits/value allows only %llu",
                 object->siblings.items[i].value.size, (unsigned long long) most);
-            return false;
-        }
     size_t crowd = 0, fields = 0;
     if (object->siblings.count > self->settings.siblings_count)
         fields = object_fields (object, &crowd);
-    if (fields > LIMIT_FIELDS_COUNT) {
-        reply_failure (self, operation, effects, STATUS_TOO_LARGE,
-                       "object: it has %zu fields, but the limit is %u", fields,
-                       LIMIT_FIELDS_COUNT);
-        return false;
-    }
-    if (crowd > self->settings.siblings_count) {
-        reply_failure_for (
+    if (fields > LIMIT_FIELDS_COUNT)
+        return reply_failure (self, operation, effects, STATUS_TOO_LARGE,
+                              "object: it has %zu fields, but the limit is %u", fields,
+                              LIMIT_FIELDS_COUNT);
+    if (crowd > self->settings.siblings_count)
+        return reply_failure_for (
             self, operation, effects, REASON_SIBLINGS_LIMIT,
             "object: it has %zu siblings, but the setting limits/siblings allows only %u", crowd,
             self->settings.siblings_count);
-        return false;
-    }
-    if (latest && hlc_is_ahead (object_hlc (object), self->time_ms)) {
-        reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
-                       "object: its timestamp is ahead of this node's clock, so it would override "
-                       "newer writes; set the clocks (NTP)");
-        return false;
-    }
-    return true;
+    if (latest && hlc_is_ahead (object_hlc (object), self->time_ms))
+        return reply_failure (
+            self, operation, effects, STATUS_BAD_REQUEST,
+            "object: its timestamp is ahead of this node's clock, so it would override "
+            "newer writes; set the clocks (NTP)");
+    return STEP_CONTINUE;
 }
 
-bool restore_take (coordinator_t *self, operation_t *operation, const request_t *request,
-                   effects_t *effects)
+step_t restore_take (coordinator_t *self, operation_t *operation, const request_t *request,
+                     effects_t *effects)
 {
     static const object_t empty = {.siblings = {NULL, 0}};
     object_t object, whole;
-    if (object_decode (request->object, &object) != 0) {
-        reply_failure (
+    if (object_decode (request->object, &object) != 0)
+        return reply_failure (
             self, operation, effects, STATUS_BAD_REQUEST,
             "object: it is damaged; send it unchanged, as `get` with `whole` returned it");
-        return false;
-    }
     object_adapt (&object, self->settings.policy == POLICY_LAST_WRITE_WINS);
-    bool allowed = s_is_allowed (self, operation, &object, effects);
+    step_t step = s_check_limits (self, operation, &object, effects);
     object_t data = ballot_strip (&object); /* Ballots hold only in their own cluster. */
     object_merge (&data, &empty, &whole);   /* makes its context canonical */
-    if (allowed) {
+    if (!step.done) {
         bytes_t state = object_encode (&whole);
         memory_budget_keep (self, operation, &operation->write.state, &state);
         codec_clear (&context_schema, &operation->write.context);
@@ -77,15 +68,15 @@ bool restore_take (coordinator_t *self, operation_t *operation, const request_t 
     }
     object_clear (&whole);
     object_clear (&object);
-    return allowed;
+    return step;
 }
 
-bool restore_may_begin (coordinator_t *self, operation_t *operation, effects_t *effects)
+step_t restore_check_folder (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
     if (!ring_may_be_older (self->ring, operation->partition))
-        return true;
-    reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
-                   "this node has reached no other member since its start; start one, and then "
-                   "import again");
-    return false;
+        return STEP_CONTINUE;
+    return reply_failure (
+        self, operation, effects, STATUS_UNAVAILABLE,
+        "this node has reached no other member since its start; start one, and then "
+        "import again");
 }

@@ -25,7 +25,7 @@ static void s_reconsider (coordinator_t *self, operation_t *operation, uint64_t 
 }
 
 /*  Whether a node became unreachable. A node that is back is no longer suspected. */
-static bool s_lost_sight (coordinator_t *self, const peers_t *peers, uint64_t now_us)
+static bool s_take_peers (coordinator_t *self, const peers_t *peers, uint64_t now_us)
 {
     bool lost = false;
     for (size_t i = 0; i < peers->peers.count; i++) {
@@ -81,7 +81,7 @@ void ring_updates_take (coordinator_t *self, const event_t *event, effects_t *ef
         if (first && self->ring != NULL && ring_identity (self->ring)->boots > 1)
             peer_health_back (&self->peer_health, ring_self (self->ring), event->now_us);
     } else if (self->ring != NULL) {
-        look = s_lost_sight (self, &message->peers, event->now_us);
+        look = s_take_peers (self, &message->peers, event->now_us);
         ring_apply_peers (self->ring, &message->peers, event->now_us);
         self->throttle.elsewhere = message->peers.withheld;
         self->own_samples.probes = message->peers.probes;

@@ -60,25 +60,24 @@ static const char *s_read (script_part_t *script, const request_t *request)
     return NULL;
 }
 
-void script_op_begin (coordinator_t *self, operation_t *operation, const request_t *request,
-                      effects_t *effects)
+step_t script_op_begin (coordinator_t *self, operation_t *operation, const request_t *request,
+                        effects_t *effects)
 {
     const char *wrong = s_read (&operation->script, request);
-    if (wrong != NULL) {
-        reply_failure (self, operation, effects, STATUS_BAD_REQUEST, "%s", wrong);
-        return;
-    }
+    if (wrong != NULL)
+        return reply_failure (self, operation, effects, STATUS_BAD_REQUEST, "%s", wrong);
     operation->script.until_us =
         self->stepped_us + (operation->deadline_us - operation->began_us) / PATIENCE_SHARE;
     operation_wake (operation, operation->script.until_us);
     s_ask (self, operation, ring_self (self->ring), request->value, effects);
     if (operation->script.action != SCRIPT_GET)
         s_ask_others (self, operation, request->value, effects);
+    return STEP_CONTINUE;
 }
 
 /*  `source` is NULL unless a `get` has found its script. */
-static bool s_answer (coordinator_t *self, operation_t *operation, const bytes_t *source,
-                      effects_t *effects)
+static step_t s_answer (coordinator_t *self, operation_t *operation, const bytes_t *source,
+                        effects_t *effects)
 {
     script_reply_t reply = {0};
     bool misses = operation->script.action == SCRIPT_GET && source == NULL;
@@ -86,32 +85,32 @@ static bool s_answer (coordinator_t *self, operation_t *operation, const bytes_t
     if (source != NULL)
         GIVE (script_reply, &reply, value, bytes_lend (*source));
     REPLY (self, operation, script_reply, &reply, status, effects);
-    return true;
+    return STEP_DONE;
 }
 
-bool script_op_reply (coordinator_t *self, operation_t *operation, const shelve_reply_t *reply,
-                      effects_t *effects)
+step_t script_op_reply (coordinator_t *self, operation_t *operation, const shelve_reply_t *reply,
+                        effects_t *effects)
 {
     script_part_t *script = &operation->script;
     if (script->awaited == 0) /* It has not begun. */
-        return false;
+        return STEP_CONTINUE;
     script->answers++;
     if (reply->found)
         return s_answer (self, operation, &reply->source, effects);
     if (!script->spread)
         s_ask_others (self, operation, (bytes_t){0}, effects);
-    return script->answers >= script->awaited && s_answer (self, operation, NULL, effects);
+    return script->answers < script->awaited ? STEP_CONTINUE
+                                             : s_answer (self, operation, NULL, effects);
 }
 
-bool script_op_tick (coordinator_t *self, operation_t *operation, effects_t *effects)
+step_t script_op_tick (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
     if (self->stepped_us < operation->script.until_us) {
         operation_wake (operation, operation->script.until_us);
-        return false;
+        return STEP_CONTINUE;
     }
     if (operation->script.answers > 0)
         return s_answer (self, operation, NULL, effects);
-    reply_failure (self, operation, effects, STATUS_TIMEOUT,
-                   "no member has answered in time; try again");
-    return true;
+    return reply_failure (self, operation, effects, STATUS_TIMEOUT,
+                          "no member has answered in time; try again");
 }

@@ -14,11 +14,10 @@
 #include "coordinator_state.h"
 
 /*  Asks the members, or refuses the request. It has views into `operation->request`. */
-void script_op_begin (coordinator_t *self, operation_t *operation, const request_t *request,
-                      effects_t *effects);
-/*  Both return whether the operation is over. */
-bool script_op_reply (coordinator_t *self, operation_t *operation, const shelve_reply_t *reply,
-                      effects_t *effects);
-bool script_op_tick (coordinator_t *self, operation_t *operation, effects_t *effects);
+step_t script_op_begin (coordinator_t *self, operation_t *operation, const request_t *request,
+                        effects_t *effects);
+step_t script_op_reply (coordinator_t *self, operation_t *operation, const shelve_reply_t *reply,
+                        effects_t *effects);
+step_t script_op_tick (coordinator_t *self, operation_t *operation, effects_t *effects);
 
 #endif

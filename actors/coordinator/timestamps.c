@@ -38,8 +38,8 @@ bool timestamps_is_needed (const operation_t *operation)
     return operation_writes (operation) && operation->asked != OP_RESTORE;
 }
 
-bool timestamps_apply (coordinator_t *self, operation_t *operation, const request_t *request,
-                       effects_t *effects)
+step_t timestamps_apply (coordinator_t *self, operation_t *operation, const request_t *request,
+                         effects_t *effects)
 {
     bool latest = self->settings.policy == POLICY_LAST_WRITE_WINS &&
                   (operation->op == OP_PUT || operation->op == OP_DELETE);
@@ -49,22 +49,23 @@ bool timestamps_apply (coordinator_t *self, operation_t *operation, const reques
     operation->write.lead_ms = s_lead_ms (self);
     if (HAS (request, request, ttl))
         operation->write.expires_ms = self->time_ms + request->ttl * (uint64_t) 1000;
-    return !operation->write.several || edits_take (self, operation, request, effects);
+    return operation->write.several ? edits_take (self, operation, request, effects)
+                                    : STEP_CONTINUE;
 }
 
-bool timestamps_review (coordinator_t *self, operation_t *operation, effects_t *effects)
+step_t timestamps_review (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
     char why[LIMIT_SENTENCE_BYTES];
     request_t request;
     if (operation->request.size == 0 || !timestamps_is_needed (operation) ||
         operation->write.lead_ms == s_lead_ms (self))
-        return true;
+        return STEP_CONTINUE;
     request_decode (operation->request, &request, why, sizeof why); /* it was checked before */
     if (operation->write.several)
         memory_budget_drop (self, operation, &operation->write.value);
-    bool taken = timestamps_apply (self, operation, &request, effects);
+    step_t step = timestamps_apply (self, operation, &request, effects);
     request_clear (&request);
-    return taken;
+    return step;
 }
 
 uint64_t timestamps_yield (const coordinator_t *self, const operation_t *operation,

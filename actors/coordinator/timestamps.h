@@ -17,12 +17,11 @@ void timestamps_step (coordinator_t *self, const event_t *event);
 /*  Returns true for each write except a restore, whose versions have their times already. */
 bool timestamps_is_needed (const operation_t *operation);
 
-/*  Dates a write whose context is decoded, and takes its changes (edits.h). Returns false if it has
- *  refused the request. */
-bool timestamps_apply (coordinator_t *self, operation_t *operation, const request_t *request,
-                       effects_t *effects);
+/*  Dates a write whose context is decoded, and takes its changes (edits.h). It may refuse those. */
+step_t timestamps_apply (coordinator_t *self, operation_t *operation, const request_t *request,
+                         effects_t *effects);
 /*  Repeats timestamps_apply if the cluster's time was corrected while the write waited to begin. */
-bool timestamps_review (coordinator_t *self, operation_t *operation, effects_t *effects);
+step_t timestamps_review (coordinator_t *self, operation_t *operation, effects_t *effects);
 
 /*  Returns the time of the versions that a conditional write adds to `base`. Its context must be
  *  chosen. */

@@ -42,28 +42,29 @@ static bool s_awaits_ring (const coordinator_t *self, const operation_t *operati
 }
 
 /*  Begins an op that takes its arguments from the request. */
-static bool s_begin_with_request (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                                  effects_t *effects)
+static step_t s_begin_with_request (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                                    effects_t *effects)
 {
     char why[LIMIT_SENTENCE_BYTES];
     request_t request;
     request_decode (operation->request, &request, why, sizeof why); /* it was checked before */
+    step_t step = STEP_DONE;
     if (operation->op == OP_PLAN)
         report_plan (self, operation, &request, effects);
     else if (operation->op == OP_SCRIPT)
-        script_op_begin (self, operation, &request, effects);
+        step = script_op_begin (self, operation, &request, effects);
     else
-        delegate_change (operation, &request, now_us, effects);
+        step = delegate_change (operation, &request, now_us, effects);
     request_clear (&request);
-    return operation->answered;
+    return step;
 }
 
-static bool s_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                     effects_t *effects)
+static step_t s_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                       effects_t *effects)
 {
     operation->phase = PHASE_RUNNING;
-    if (!timestamps_review (self, operation, effects))
-        return true;
+    if (timestamps_review (self, operation, effects).done)
+        return STEP_DONE;
     if (operation->paxos != NULL)
         return proposer_begin (self, operation, now_us, effects);
     switch ((int) operation->op) {
@@ -72,7 +73,7 @@ static bool s_begin (coordinator_t *self, operation_t *operation, uint64_t now_u
     case OP_INSPECT: return inspect_begin (self, operation, now_us, effects);
     case OP_TURN: return leases_advance (self, operation, effects);
     case OP_STATUS: return report_begin (operation, effects);
-    case OP_RING: report_ring (self, operation, effects); return true;
+    case OP_RING: report_ring (self, operation, effects); return STEP_DONE;
     case OP_PUT:
     case OP_DELETE:
     case OP_ADD: return put_begin (self, operation, now_us, effects);
@@ -94,64 +95,62 @@ static const char *s_obstacle (const coordinator_t *self, const operation_t *ope
     return NULL;
 }
 
-/*  Whether the operation cannot begin after its wait. The client then has its reply. */
-static bool s_refuses_to_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                                effects_t *effects)
+/*  Refuses an operation that cannot begin after its wait. */
+static step_t s_check_node (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                            effects_t *effects)
 {
     if (operation->op == OP_STATUS)
-        return false;
+        return STEP_CONTINUE;
     const char *obstacle = s_obstacle (self, operation);
     bool late = operation->until_ms != 0 && now_us / 1000 > operation->until_ms;
     if (obstacle != NULL)
-        reply_failure_for (self, operation, effects, REASON_ASK_ANOTHER, "%s", obstacle);
-    else if (operation->phase == PHASE_WAITING && (late || now_us >= operation->deadline_us))
-        reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
-                       "this node has just started, and has not reached the key's owners yet; "
-                       "nothing was done; try again");
-    else
-        return false;
-    return true;
+        return reply_failure_for (self, operation, effects, REASON_ASK_ANOTHER, "%s", obstacle);
+    if (operation->phase == PHASE_WAITING && (late || now_us >= operation->deadline_us))
+        return reply_failure (
+            self, operation, effects, STATUS_UNAVAILABLE,
+            "this node has just started, and has not reached the key's owners yet; "
+            "nothing was done; try again");
+    return STEP_CONTINUE;
 }
 
-/*  Whether the request's own r or w exceeds n. The client then has its reply. */
-static bool s_refuses_quorum (coordinator_t *self, operation_t *operation, effects_t *effects)
+/*  Refuses a request whose own r or w exceeds n. */
+static step_t s_check_quorum (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
     if (operation->given <= self->rule.n ||
         (self->ring == NULL && operation->given <= LIMIT_REPLICAS))
-        return false;
+        return STEP_CONTINUE;
     quorum_rule_t rule = self->ring != NULL
                              ? quorum_rule (self->ring, &self->settings, operation->partition)
                              : self->rule;
     /* With n = 0, this node has not heard of an open slot yet. */
     if (operation->given <= rule.n || rule.n == 0)
-        return false;
-    reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
-                   "%s: the quorum cannot be larger than the number of replicas, n=%u",
-                   operation_writes (operation) ? "w" : "r", rule.n);
-    return true;
+        return STEP_CONTINUE;
+    return reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
+                          "%s: the quorum cannot be larger than the number of replicas, n=%u",
+                          operation_writes (operation) ? "w" : "r", rule.n);
 }
 
-bool waiting_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                    effects_t *effects)
+step_t waiting_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                      effects_t *effects)
 {
     bool patient = warmup_has_time (self, operation, now_us);
     if (patient && s_awaits_ring (self, operation, now_us)) {
         warmup_postpone (self, operation, now_us);
-        return false;
+        return STEP_CONTINUE;
     }
-    if (s_refuses_quorum (self, operation, effects) ||
-        s_refuses_to_begin (self, operation, now_us, effects))
-        return true;
+    if (s_check_quorum (self, operation, effects).done ||
+        s_check_node (self, operation, now_us, effects).done)
+        return STEP_DONE;
     if (!operation_reads (operation) && !operation_writes (operation))
         return s_begin (self, operation, now_us, effects);
     fence_need (self, operation);
-    if (capability_gate_refuses (self, operation, patient, now_us, effects))
-        return true;
+    if (capability_gate_check (self, operation, patient, now_us, effects).done)
+        return STEP_DONE;
     if (warmup_awaits_owner (self, operation, now_us) ||
         warmup_awaits_slots (self, operation, now_us) ||
-        capability_gate_waits (self, operation, effects)) {
+        capability_gate_request (self, operation, effects)) {
         warmup_postpone (self, operation, now_us);
-        return false;
+        return STEP_CONTINUE;
     }
     return s_begin (self, operation, now_us, effects);
 }

@@ -13,9 +13,9 @@
 #include "coordinator_state.h"
 
 /*  Starts the op's own state machine, refuses the operation, or postpones it. An operation in
- *  PHASE_WAITING comes here again when it is due. Returns whether the operation is over. */
-bool waiting_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                    effects_t *effects);
+ *  PHASE_WAITING comes here again when it is due. */
+step_t waiting_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                      effects_t *effects);
 
 /*  Takes gossip's report that this node is in no cluster. */
 void waiting_no_cluster (coordinator_t *self, const no_cluster_t *news);

@@ -252,7 +252,7 @@ static void s_print_counts (const totals_t *totals)
     printf ("of members; %" PRIu64 " slots moved, %" PRIu64 " moves called off; struck at steps:",
             score->moves, score->aborts);
     for (int i = 0; i < STEP_COUNT; i++)
-        printf (" %s %" PRIu64, step_name ((step_t) i), score->steps[i]);
+        printf (" %s %" PRIu64, step_name ((move_step_t) i), score->steps[i]);
     printf ("\n");
 }
 

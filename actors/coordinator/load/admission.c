@@ -42,7 +42,7 @@ static uint64_t s_share (const admission_t *self, uint32_t own, uint64_t now_us)
     return own >= MANY_REQUESTS && limit < self->most ? limit - limit / OTHERS_SHARE : limit;
 }
 
-bool admission_allows (admission_t *self, size_t in_progress, uint32_t own, uint64_t now_us)
+bool admission_admit (admission_t *self, size_t in_progress, uint32_t own, uint64_t now_us)
 {
     if (now_us >= self->until_us) {
         self->limit = s_next (self);

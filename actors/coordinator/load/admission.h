@@ -36,9 +36,9 @@ void admission_init (admission_t *self, uint64_t most);
  *  noted. */
 void admission_note (admission_t *self, uint64_t took_us);
 
-/*  Whether another request may begin. `own` is the client's number of requests in progress. Under
+/*  Notes a request, and returns true if it may begin. Its client has `own` in progress. Under
  *  overload, a client with many leaves room for others. */
-bool admission_allows (admission_t *self, size_t in_progress, uint32_t own, uint64_t now_us);
+bool admission_admit (admission_t *self, size_t in_progress, uint32_t own, uint64_t now_us);
 
 /*  How many requests may be in progress now. */
 uint64_t admission_limit (const admission_t *self, uint64_t now_us);

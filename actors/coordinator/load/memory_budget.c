@@ -29,7 +29,7 @@ static uint64_t s_expected (const coordinator_t *self, const operation_t *operat
     /* clang-format on */
 }
 
-bool memory_budget_admits (const coordinator_t *self, operation_t *operation, const event_t *event)
+bool memory_budget_admit (const coordinator_t *self, operation_t *operation, const event_t *event)
 {
     operation->kept = event->frame.size;
     operation->expected = event->frame.size + s_expected (self, operation);
@@ -58,7 +58,7 @@ void memory_budget_open (coordinator_t *self, operation_t *operation)
     s_charge (self, operation);
 }
 
-bool memory_budget_has_room (coordinator_t *self, operation_t *operation, uint64_t bytes)
+bool memory_budget_request (coordinator_t *self, operation_t *operation, uint64_t bytes)
 {
     operation->key_bytes = bytes > operation->key_bytes ? bytes : operation->key_bytes;
     uint64_t usual = bytes < USUAL_MOST ? bytes : USUAL_MOST;

@@ -16,14 +16,14 @@
 
 #include "actors/coordinator/coordinator_state.h"
 
-/*  Whether there is space for the operation of this request. Its charge is noted, and counts from
+/*  Notes the charge of a new operation, and returns true if there is space. The charge counts from
  *  memory_budget_open on. A client with many requests in progress has less space than others. */
-bool memory_budget_admits (const coordinator_t *self, operation_t *operation, const event_t *event);
+bool memory_budget_admit (const coordinator_t *self, operation_t *operation, const event_t *event);
 void memory_budget_open (coordinator_t *self, operation_t *operation);
 
 /*  Returns true if the operation may keep a state of this size, and otherwise sets `starved`. The
  *  size also goes into the average, and into `key_bytes`. */
-bool memory_budget_has_room (coordinator_t *self, operation_t *operation, uint64_t bytes);
+bool memory_budget_request (coordinator_t *self, operation_t *operation, uint64_t bytes);
 /*  Charges bytes that the operation holds until its end. */
 void memory_budget_add (coordinator_t *self, operation_t *operation, uint64_t bytes);
 /*  Moves bytes to a field of the operation and charges them; clears the field again. Whole states

@@ -153,8 +153,8 @@ static void s_note_cause (overload_t *self, shortage_t cause, uint64_t now_us)
 /*  Returns true if a queue is a reason to refuse a request that would wait too long.
  *  Before pings show a long queue, a few large values have made it too long. Such a queue is also
  *  often empty for a moment, so it counts for a while. */
-static bool s_has_queue (coordinator_t *self, op_t op, const request_t *request,
-                         uint64_t percent_us, effects_t *effects)
+static bool s_detect_queue (coordinator_t *self, op_t op, const request_t *request,
+                            uint64_t percent_us, effects_t *effects)
 {
     overload_t *overload = &self->overload;
     uint64_t now_us = self->stepped_us;
@@ -172,8 +172,8 @@ static bool s_has_queue (coordinator_t *self, op_t op, const request_t *request,
     return now_us < overload->queued_us;
 }
 
-bool overload_refuses (coordinator_t *self, op_t op, const request_t *request, const event_t *event,
-                       effects_t *effects)
+bool overload_shed (coordinator_t *self, op_t op, const request_t *request, const event_t *event,
+                    effects_t *effects)
 {
     overload_t *overload = &self->overload;
     s_count_time (overload, self->unanswered, event->now_us);
@@ -196,7 +196,7 @@ bool overload_refuses (coordinator_t *self, op_t op, const request_t *request, c
     const shares_t *waits = tight ? &s_lasts : &s_begins;
     uint64_t limit_us =
         percent_us * (event->asked >= MANY_REQUESTS_COUNT ? waits->wait_heavy : waits->wait);
-    bool queue = s_has_queue (self, op, request, percent_us, effects);
+    bool queue = s_detect_queue (self, op, request, percent_us, effects);
     /* The queues alone may be too long for a write. */
     if (queue && wait_us < limit_us && s_needs_flush (op) &&
         s_find_queue (self, op, request, limit_us, effects) != 0)

@@ -97,7 +97,7 @@ bool pings_show_gone (const coordinator_t *self, uint64_t node, uint64_t request
            (pings->held == 0 || (int64_t) (request - pings->held) < 0);
 }
 
-bool pings_allow_repeat (coordinator_t *self, uint64_t node, uint64_t request, uint64_t sent_us,
+bool pings_confirm_loss (coordinator_t *self, uint64_t node, uint64_t request, uint64_t sent_us,
                          effects_t *effects)
 {
     if (pings_show_gone (self, node, request, sent_us))

@@ -27,7 +27,7 @@ void pings_hear (pings_t *self, uint64_t now_us);
 /*  Returns true if the node does not have a message of `request` from `sent_us` in any queue. */
 bool pings_show_gone (const coordinator_t *self, uint64_t node, uint64_t request, uint64_t sent_us);
 /*  Returns the same, and sends a ping if the result is false. */
-bool pings_allow_repeat (coordinator_t *self, uint64_t node, uint64_t request, uint64_t sent_us,
+bool pings_confirm_loss (coordinator_t *self, uint64_t node, uint64_t request, uint64_t sent_us,
                          effects_t *effects);
 
 /*  If the replica has answered others since `sent_us`, and may not have reached a message of that

@@ -4,8 +4,8 @@
 #include "early_prepare.h"
 #include "core/key/key_expiry.h"
 
-bool decided_get_restarts (const coordinator_t *self, const operation_t *operation,
-                           const object_t *object)
+bool decided_get_restart_if_expired (const coordinator_t *self, operation_t *operation,
+                                     const object_t *object)
 {
     paxos_part_t *paxos = operation->paxos;
     if (!key_expiry_falls_between (object, paxos->asked_ms, self->time_ms))
@@ -15,8 +15,8 @@ bool decided_get_restarts (const coordinator_t *self, const operation_t *operati
     return true;
 }
 
-bool decided_get_may_read (coordinator_t *self, const operation_t *operation, const object_t *seen,
-                           const object_t *base)
+bool decided_get_take_look (const coordinator_t *self, operation_t *operation, const object_t *seen,
+                            const object_t *base)
 {
     paxos_part_t *paxos = operation->paxos;
     if (paxos->floor == 0) {
@@ -28,5 +28,5 @@ bool decided_get_may_read (coordinator_t *self, const operation_t *operation, co
     }
     bool closed =
         paxos_is_closed (seen, paxos->awaited) || revisions_last (seen->revisions) >= paxos->floor;
-    return closed && !decided_get_restarts (self, operation, seen);
+    return closed && !decided_get_restart_if_expired (self, operation, seen);
 }

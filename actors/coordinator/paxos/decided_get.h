@@ -8,13 +8,13 @@
 /*  Returns true if a part of `object` has expired since the get's first look began. A write that
  *  the look has missed may have renewed that part in time. So the get must look again, and that
  *  look then counts as its first. */
-bool decided_get_restarts (const coordinator_t *self, const operation_t *operation,
-                           const object_t *object);
+bool decided_get_restart_if_expired (const coordinator_t *self, operation_t *operation,
+                                     const object_t *object);
 
 /*  Returns true if each write that was proposed before the get began is committed, or never will
  *  be, and the get does not restart. Such a write has left its promise at a majority, so the first
  *  look shows that promise or a higher one. The get need not wait for later ballots. */
-bool decided_get_may_read (coordinator_t *self, const operation_t *operation, const object_t *seen,
-                           const object_t *base);
+bool decided_get_take_look (const coordinator_t *self, operation_t *operation, const object_t *seen,
+                            const object_t *base);
 
 #endif

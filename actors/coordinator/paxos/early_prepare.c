@@ -45,17 +45,18 @@ ballot_t early_prepare_note_chosen (early_prepare_t *self, const operation_t *op
     return entry->unused ? paxos_successor (ballot) : ballot;
 }
 
-bool early_prepare_find (early_prepare_t *self, const operation_t *operation, uint64_t time_ms,
-                         ballot_t *ballot)
+bool early_prepare_find (const early_prepare_t *self, const operation_t *operation,
+                         uint64_t time_ms, ballot_t *ballot)
 {
-    const busy_key_t *entry = s_entry (self, operation);
+    const busy_key_t *entry = &self->keys[operation->hash % BUSY_KEYS_COUNT];
     *ballot = paxos_successor (entry->chosen);
     return early_prepare_is_unused (self, operation, *ballot) && s_is_recent (time_ms, *ballot);
 }
 
-bool early_prepare_is_unused (early_prepare_t *self, const operation_t *operation, ballot_t ballot)
+bool early_prepare_is_unused (const early_prepare_t *self, const operation_t *operation,
+                              ballot_t ballot)
 {
-    const busy_key_t *entry = s_entry (self, operation);
+    const busy_key_t *entry = &self->keys[operation->hash % BUSY_KEYS_COUNT];
     return entry->unused && entry->hash == operation->hash &&
            ballot_compare (paxos_successor (entry->chosen), ballot) == 0;
 }

@@ -43,11 +43,12 @@ ballot_t early_prepare_note_chosen (early_prepare_t *self, const operation_t *op
                                     early_prepare_win_t win);
 
 /*  Returns true if the key has an unused ballot that is recent enough for a write, and sets it. */
-bool early_prepare_find (early_prepare_t *self, const operation_t *operation, uint64_t time_ms,
-                         ballot_t *ballot);
+bool early_prepare_find (const early_prepare_t *self, const operation_t *operation,
+                         uint64_t time_ms, ballot_t *ballot);
 
 /*  Returns true if this coordinator has saved the ballot, and has proposed nothing under it. */
-bool early_prepare_is_unused (early_prepare_t *self, const operation_t *operation, ballot_t ballot);
+bool early_prepare_is_unused (const early_prepare_t *self, const operation_t *operation,
+                              ballot_t ballot);
 
 /*  Forgets the operation's ballot, if that is a saved one. Call it before each proposal. */
 void early_prepare_spend (early_prepare_t *self, const operation_t *operation);

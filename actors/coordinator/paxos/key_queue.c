@@ -101,19 +101,20 @@ void key_queue_note_long (key_queue_t *self, const operation_t *operation, uint6
     bucket->long_us = now_us + 2ull * RIVAL_US;
 }
 
-bool key_queue_is_long (key_queue_t *self, const operation_t *operation, uint64_t now_us)
+bool key_queue_is_long (const key_queue_t *self, const operation_t *operation, uint64_t now_us)
 {
-    const key_bucket_t *bucket = s_bucket (self, operation);
+    const key_bucket_t *bucket = &self->buckets[operation->hash % KEY_BUCKETS_COUNT];
     return bucket->long_hash == operation->hash && now_us < bucket->long_us;
 }
 
-bool key_queue_has_rival (key_queue_t *self, const operation_t *operation, uint64_t now_us)
+bool key_queue_has_rival (const key_queue_t *self, const operation_t *operation, uint64_t now_us)
 {
-    const key_bucket_t *bucket = s_bucket (self, operation);
+    const key_bucket_t *bucket = &self->buckets[operation->hash % KEY_BUCKETS_COUNT];
     return bucket->rival_hash == operation->hash && now_us - bucket->rival_us < RIVAL_US;
 }
 
-bool key_queue_is_uncontested (key_queue_t *self, const operation_t *operation, uint64_t now_us)
+bool key_queue_is_uncontested (const key_queue_t *self, const operation_t *operation,
+                               uint64_t now_us)
 {
     return operation->paxos->unrivalled && !key_queue_has_rival (self, operation, now_us);
 }

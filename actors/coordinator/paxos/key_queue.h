@@ -41,14 +41,15 @@ void key_queue_outdate (key_queue_t *self, const operation_t *operation, bytes_t
  *  not prolonged. So a write that keeps being refused begins a ballot each second, which shows it
  *  to the winner's coordinator. */
 void key_queue_note_rival (key_queue_t *self, const operation_t *operation, uint64_t now_us);
-bool key_queue_has_rival (key_queue_t *self, const operation_t *operation, uint64_t now_us);
+bool key_queue_has_rival (const key_queue_t *self, const operation_t *operation, uint64_t now_us);
 
 /*  Keeps the key off the short path (short_path.h), for longer than the note of a rival holds. A
  *  refusal on that path begins no ballot. */
 void key_queue_note_long (key_queue_t *self, const operation_t *operation, uint64_t now_us);
-bool key_queue_is_long (key_queue_t *self, const operation_t *operation, uint64_t now_us);
+bool key_queue_is_long (const key_queue_t *self, const operation_t *operation, uint64_t now_us);
 
 /*  Returns true if a chosen write has met no sign that another client's write was refused. */
-bool key_queue_is_uncontested (key_queue_t *self, const operation_t *operation, uint64_t now_us);
+bool key_queue_is_uncontested (const key_queue_t *self, const operation_t *operation,
+                               uint64_t now_us);
 
 #endif

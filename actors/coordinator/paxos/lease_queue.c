@@ -92,7 +92,7 @@ bool lease_queue_is_awaited (const lease_queue_t *self, uint64_t hash)
     return second < self->count && self->items[second].client != 0;
 }
 
-bool lease_queue_defers (lease_queue_t *self, uint64_t hash, uint64_t client, uint64_t now_us)
+bool lease_queue_defer (lease_queue_t *self, uint64_t hash, uint64_t client, uint64_t now_us)
 {
     size_t first = s_find (self, hash, 0);
     if (first == self->count)

@@ -50,6 +50,6 @@ bool lease_queue_is_awaited (const lease_queue_t *self, uint64_t hash);
 
 /*  Takes a conditional write of `client`, and returns true if it has to wait. A holder that asks
  *  again was defeated by a writer without a turn. Its next write then goes first, for a lease. */
-bool lease_queue_defers (lease_queue_t *self, uint64_t hash, uint64_t client, uint64_t now_us);
+bool lease_queue_defer (lease_queue_t *self, uint64_t hash, uint64_t client, uint64_t now_us);
 
 #endif

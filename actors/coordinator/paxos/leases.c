@@ -85,7 +85,7 @@ void leases_take (coordinator_t *self, const turn_t *turn, effects_t *effects)
 bool leases_defer (coordinator_t *self, operation_t *write)
 {
     if (self->lease_queue.count == 0 ||
-        !lease_queue_defers (&self->lease_queue, write->hash, s_client (write), self->stepped_us))
+        !lease_queue_defer (&self->lease_queue, write->hash, s_client (write), self->stepped_us))
         return false;
     operation_wake (write, self->stepped_us + DEFER_US);
     return true;
@@ -94,8 +94,8 @@ bool leases_defer (coordinator_t *self, operation_t *write)
 /* ---- at the client's node ---- */
 
 /*  One lost ping proves nothing, so a keeper is given up only by an ask that has waited for it. */
-static bool s_can_keep (coordinator_t *self, const turn_part_t *turn, uint64_t node,
-                        effects_t *effects)
+static bool s_probe_keeper (coordinator_t *self, const turn_part_t *turn, uint64_t node,
+                            effects_t *effects)
 {
     if (node == ring_self (self->ring))
         return true;
@@ -126,7 +126,7 @@ static uint64_t s_find_keeper (coordinator_t *self, const operation_t *operation
     }
     for (size_t i = 0; i < count; i++) {
         uint64_t node = owners[((operation->hash & 0xffff) + i) % count];
-        if (s_can_keep (self, &operation->turn, node, effects))
+        if (s_probe_keeper (self, &operation->turn, node, effects))
             return node;
     }
     return 0;
@@ -145,7 +145,7 @@ static void s_pass_on (coordinator_t *self, const operation_t *operation, effect
         s_send (self, operation->turn.keeper, turn, effects);
 }
 
-bool leases_advance (coordinator_t *self, operation_t *operation, effects_t *effects)
+step_t leases_advance (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
     turn_part_t *turn = &operation->turn;
     if (turn->step <= TURN_END) {
@@ -171,5 +171,5 @@ bool leases_advance (coordinator_t *self, operation_t *operation, effects_t *eff
         }
         REPLY (self, operation, turn_reply, &reply, STATUS_OK, effects);
     }
-    return operation->answered;
+    return (step_t){.done = operation->answered};
 }

@@ -99,7 +99,7 @@ static void s_give_up (coordinator_t *self, operation_t *operation, status_t sta
                        "%s; the write may still take effect; send it again with the same put_id "
                        "and tag, and with `again`",
                        why);
-    else if (reply_overloaded (self, operation, effects))
+    else if (reply_fail_if_starved (self, operation, effects).done)
         return;
     else if (operation->op == OP_GET)
         reply_failure (self, operation, effects,
@@ -257,7 +257,7 @@ static void s_answer_stored (coordinator_t *self, operation_t *operation, const 
     key_queue_outdate (&self->key_queue, operation, state->revisions, true, self->stepped_us);
     if (operation->op != OP_GET)
         s_answer_changed (self, operation, effects);
-    else if (decided_get_restarts (self, operation, state))
+    else if (decided_get_restart_if_expired (self, operation, state))
         s_look (self, operation);
     else
         get_answer (self, operation, state, self->stepped_us, effects);
@@ -270,14 +270,15 @@ static paxos_verdict_t s_judge (const coordinator_t *self, const operation_t *op
     return operation->op == OP_GET ? PAXOS_CHANGED : condition_judge (self, operation, state);
 }
 
-/*  Returns true if the committed data decides the request, whatever becomes of an open proposal. */
-static bool s_settles (coordinator_t *self, operation_t *operation, const object_t *seen,
-                       const object_t *base, effects_t *effects)
+/*  Settles the request, and returns true, if the committed data decides it, whatever becomes of an
+ *  open proposal. */
+static bool s_try_settling (coordinator_t *self, operation_t *operation, const object_t *seen,
+                            const object_t *base, effects_t *effects)
 {
     paxos_part_t *paxos = operation->paxos;
     bool lags =
         seen->proposal.size > 0 && revisions_last (seen->revisions) < paxos->write.tag.revision;
-    if (operation->op == OP_GET ? !decided_get_may_read (self, operation, seen, base) : lags)
+    if (operation->op == OP_GET ? !decided_get_take_look (self, operation, seen, base) : lags)
         return false;
     bool stored = votes_show_stored (self, operation, seen);
     key_queue_outdate (&self->key_queue, operation, seen->revisions, stored, self->stepped_us);
@@ -361,7 +362,7 @@ static void s_on_promise (coordinator_t *self, operation_t *operation, const obj
     }
     /* A refusal leaves a saved ballot to the next write. */
     if (early_prepare_is_unused (&self->early_prepare, operation, operation->paxos->ballot) &&
-        s_settles (self, operation, seen, base, effects))
+        s_try_settling (self, operation, seen, base, effects))
         return;
     /* An earlier try may still run, and a plain write may make its tag match again. An empty
      * revision rules that out. */
@@ -445,7 +446,7 @@ static void s_on_vote_end (coordinator_t *self, operation_t *operation, const ob
     operation->paxos->minted = false;
     if (operation->phase == PHASE_PREPARE && granted)
         s_on_promise (self, operation, seen, &base, effects);
-    else if (!s_settles (self, operation, seen, &base, effects)) {
+    else if (!s_try_settling (self, operation, seen, &base, effects)) {
         if (operation->phase == PHASE_READ)
             s_on_look (self, operation, seen);
         else
@@ -535,15 +536,16 @@ static bool s_advance_short (coordinator_t *self, operation_t *operation, effect
 }
 
 /*  Returns true if the late dry mint is lost. Otherwise it gets more time. */
-static bool s_lost_dry_mint (coordinator_t *self, operation_t *operation, effects_t *effects)
+static bool s_check_dry_mint (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
     operation->paxos->resume_us = self->stepped_us + DRY_MINT_US;
-    return pings_allow_repeat (self, ring_self (self->ring), operation->id,
+    return pings_confirm_loss (self, ring_self (self->ring), operation->id,
                                operation->paxos->entered_us, effects);
 }
 
 /*  Runs phases until one has to wait. */
-static bool s_run (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
+static step_t s_run (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                     effects_t *effects)
 {
     for (bool ended = true; ended && !operation->answered;)
         switch ((int) operation->phase) {
@@ -552,7 +554,7 @@ static bool s_run (coordinator_t *self, operation_t *operation, uint64_t now_us,
         case PHASE_DRY_MINT:
             ended =
                 now_us >= operation->paxos->resume_us &&
-                (operation->phase == PHASE_BACKOFF || s_lost_dry_mint (self, operation, effects));
+                (operation->phase == PHASE_BACKOFF || s_check_dry_mint (self, operation, effects));
             if (ended)
                 s_look (self, operation);
             else
@@ -562,17 +564,18 @@ static bool s_run (coordinator_t *self, operation_t *operation, uint64_t now_us,
         case PHASE_SHORT_ACCEPT:
         case PHASE_SHORT_DECIDE: ended = s_advance_short (self, operation, effects); break;
         case PHASE_REPLICATE:
-            return put_replicate (self, operation, now_us, effects) ||
-                   (operation->answered && operation->paxos->at_peers);
+            if (put_replicate (self, operation, now_us, effects).done)
+                return STEP_DONE;
+            return (step_t){.done = operation->answered && operation->paxos->at_peers};
         default: ended = s_advance_vote (self, operation, now_us, effects);
         }
     if (operation->answered)
         key_queue_leave (&self->key_queue, operation, self->stepped_us);
-    return operation->answered;
+    return (step_t){.done = operation->answered};
 }
 
-bool proposer_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                     effects_t *effects)
+step_t proposer_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                       effects_t *effects)
 {
     self->statistics.gets += operation->op == OP_GET;
     self->statistics.puts += operation->op == OP_PUT;
@@ -595,8 +598,8 @@ void proposer_follow (coordinator_t *self, operation_t *operation, uint64_t now_
     operation_wake (operation, now_us);
 }
 
-bool proposer_reply (coordinator_t *self, operation_t *operation, message_t *message,
-                     uint64_t now_us, effects_t *effects)
+step_t proposer_reply (coordinator_t *self, operation_t *operation, message_t *message,
+                       uint64_t now_us, effects_t *effects)
 {
     bool minted =
         message->type == MESSAGE_mint_reply && message->from.node == ring_self (self->ring);
@@ -607,12 +610,12 @@ bool proposer_reply (coordinator_t *self, operation_t *operation, message_t *mes
     else if (minted && operation->phase == PHASE_SHORT_ACCEPT)
         short_path_take (self, operation, &message->mint_reply);
     else
-        return false;
+        return STEP_CONTINUE;
     return s_run (self, operation, now_us, effects);
 }
 
-bool proposer_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                    effects_t *effects)
+step_t proposer_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                      effects_t *effects)
 {
     attempts_note_overdue (self, operation, now_us, effects);
     if (now_us >= operation->deadline_us)

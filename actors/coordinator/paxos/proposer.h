@@ -18,8 +18,6 @@
 
 #include "actors/coordinator/coordinator_state.h"
 
-/*  Each function that returns a bool says whether the operation is over and may be destroyed. */
-
 /*  Gives a new operation its `paxos`, if the request has `decided` or `if_unchanged`. */
 void proposer_take (coordinator_t *self, operation_t *operation, const request_t *request);
 
@@ -27,12 +25,12 @@ void proposer_take (coordinator_t *self, operation_t *operation, const request_t
  *  the next tick. Returns NULL if the node is busy. */
 operation_t *proposer_new_recovery (coordinator_t *self, bytes_t key);
 
-bool proposer_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                     effects_t *effects);
-bool proposer_reply (coordinator_t *self, operation_t *operation, message_t *message,
-                     uint64_t now_us, effects_t *effects);
-bool proposer_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                    effects_t *effects);
+step_t proposer_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                       effects_t *effects);
+step_t proposer_reply (coordinator_t *self, operation_t *operation, message_t *message,
+                       uint64_t now_us, effects_t *effects);
+step_t proposer_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                      effects_t *effects);
 
 /*  Call after a new snapshot, in place of fence_follow. */
 void proposer_follow (coordinator_t *self, operation_t *operation, uint64_t now_us);

@@ -290,7 +290,7 @@ votes_outcome_t votes_advance (coordinator_t *self, operation_t *operation, uint
     if (s_is_complete (self, &rule, operation)) {
         bool reads = operation->phase == PHASE_READ || operation->phase == PHASE_PREPARE;
         bool waits =
-            reads && catch_up_waits (self, operation, s_slots (operation, QUORUM_READ), effects);
+            reads && catch_up_search (self, operation, s_slots (operation, QUORUM_READ), effects);
         return waits ? VOTES_AWAITED : VOTES_ENOUGH;
     }
     if (operation->paxos->spared != 0) {
@@ -323,7 +323,7 @@ void votes_take (coordinator_t *self, operation_t *operation, message_t *message
         return;
     }
     if (!stored && reply->status == STATUS_UNAVAILABLE) { /* The owner is asked again. */
-        fence_refused (self, operation, owner, reply->status, &reply->rows, now_us, effects);
+        fence_take_refusal (self, operation, owner, reply->status, &reply->rows, now_us, effects);
         return;
     }
     if (stored && !fence_counts (operation, owner, reply->version))
@@ -334,7 +334,7 @@ void votes_take (coordinator_t *self, operation_t *operation, message_t *message
     owner->status = (status_t) reply->status;
     owner->result = RESULT_REFUSED;
     owner->digest = 0;
-    if (!stored || full || !memory_budget_has_room (self, operation, reply->state.size))
+    if (!stored || full || !memory_budget_request (self, operation, reply->state.size))
         return;
     catch_up_note (self, operation, owner->slot, &reply->holders);
     if (reply->digest != 0) {

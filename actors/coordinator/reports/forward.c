@@ -11,7 +11,7 @@ bool forward_is_needed (const coordinator_t *self, const operation_t *operation,
            !bytes_equal (request->admin.node, bytes_text (self->settings.name));
 }
 
-bool forward_begin (coordinator_t *self, operation_t *operation, bytes_t name, effects_t *effects)
+step_t forward_begin (coordinator_t *self, operation_t *operation, bytes_t name, effects_t *effects)
 {
     size_t count = 0;
     const member_t *members = self->ring ? ring_members (self->ring, &count) : NULL;
@@ -34,16 +34,16 @@ bool forward_begin (coordinator_t *self, operation_t *operation, bytes_t name, e
         message->forwarded.stats = operation->op == OP_STATS;
         attempts_send (self, node, &message, effects);
     }
-    return operation->answered;
+    return (step_t){.done = operation->answered};
 }
 
-bool forward_take (coordinator_t *self, operation_t *operation, const forwarded_t *answer,
-                   effects_t *effects)
+step_t forward_take (coordinator_t *self, operation_t *operation, const forwarded_t *answer,
+                     effects_t *effects)
 {
     status_reply_t status;
     stats_reply_t stats;
     if (operation->forward.to != answer->node)
-        return false;
+        return STEP_CONTINUE;
     if (operation->op == OP_STATUS &&
         codec_decode (&status_reply_schema, answer->reply, &status, NULL) == 0) {
         REPLY (self, operation, status_reply, &status, STATUS_OK, effects);
@@ -56,13 +56,13 @@ bool forward_take (coordinator_t *self, operation_t *operation, const forwarded_
         REPLY (self, operation, stats_reply, &stats, STATUS_OK, effects);
         codec_clear (&stats_reply_schema, &stats);
     }
-    return operation->answered;
+    return (step_t){.done = operation->answered};
 }
 
-bool forward_tick (coordinator_t *self, operation_t *operation, effects_t *effects)
+step_t forward_tick (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
     if (self->stepped_us >= operation->deadline_us)
         reply_failure (self, operation, effects, STATUS_TIMEOUT,
                        "that member did not answer in time; try again");
-    return operation->answered;
+    return (step_t){.done = operation->answered};
 }

@@ -88,7 +88,7 @@ static int s_by_slot (const void *a, const void *b)
     return bytes_compare (other->role, one->role); /* "owner", then "fallback" */
 }
 
-static bool s_answer (coordinator_t *self, operation_t *operation, effects_t *effects)
+static step_t s_answer (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
     inspect_reply_t inspected = {0};
     const quorum_t *quorum = &operation->quorum;
@@ -116,7 +116,7 @@ static bool s_answer (coordinator_t *self, operation_t *operation, effects_t *ef
     GIVE (inspect_reply, &inspected, replicas, replicas);
     REPLY (self, operation, inspect_reply, &inspected, STATUS_OK, effects);
     codec_clear (&inspect_reply_schema, &inspected);
-    return true;
+    return STEP_DONE;
 }
 
 /*  Asks each owner that was not asked yet, is to be asked anew, or has timed out. */
@@ -165,7 +165,7 @@ static bool s_take (coordinator_t *self, operation_t *operation, message_t *mess
         holder->pending = false;
         object_t object;
         if (reply->result == RESULT_FOUND &&
-            memory_budget_has_room (self, operation, reply->state.size) &&
+            memory_budget_request (self, operation, reply->state.size) &&
             object_decode (reply->state, &object) == 0) {
             object_clear (&object);
             memory_budget_keep (self, operation, &holder->state, &reply->state);
@@ -190,29 +190,30 @@ static bool s_complete (const operation_t *operation)
     return quorum_outstanding (&operation->quorum) == 0;
 }
 
-bool inspect_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                    effects_t *effects)
+step_t inspect_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                      effects_t *effects)
 {
     quorum_init (&operation->quorum, self->ring, operation->partition, operation->id);
     fence_open (self, operation);
     s_ask_owners (self, operation, now_us, effects);
     s_ask_holders (self, operation, effects);
     operation_wake (operation, s_reply_us (operation));
-    return s_complete (operation) && s_answer (self, operation, effects);
+    return s_complete (operation) ? s_answer (self, operation, effects) : STEP_CONTINUE;
 }
 
-bool inspect_reply (coordinator_t *self, operation_t *operation, message_t *message,
-                    uint64_t now_us, effects_t *effects)
+step_t inspect_reply (coordinator_t *self, operation_t *operation, message_t *message,
+                      uint64_t now_us, effects_t *effects)
 {
     bool taken =
         s_take (self, operation, message) || get_take (self, operation, message, now_us, effects);
     s_ask_owners (self, operation, now_us, effects);
-    if (reply_overloaded (self, operation, effects))
-        return true;
-    return taken && s_complete (operation) && s_answer (self, operation, effects);
+    if (reply_fail_if_starved (self, operation, effects).done)
+        return STEP_DONE;
+    return taken && s_complete (operation) ? s_answer (self, operation, effects) : STEP_CONTINUE;
 }
 
-bool inspect_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
+step_t inspect_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                     effects_t *effects)
 {
     attempts_note_overdue (self, operation, now_us, effects);
     for (size_t i = 0; i < operation->get.holders_count; i++)
@@ -221,5 +222,5 @@ bool inspect_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
     s_ask_owners (self, operation, now_us, effects);
     operation_wake (operation, s_reply_us (operation));
     bool over = now_us >= s_reply_us (operation) || s_complete (operation);
-    return over && s_answer (self, operation, effects);
+    return over ? s_answer (self, operation, effects) : STEP_CONTINUE;
 }

@@ -1,18 +1,16 @@
 /*  inspect.h - reports each replica's state of a key, and each hint for one of its slots. The reply
  *  has nil for replicas that did not answer.
- *
- *  Each function returns whether the operation is over and may be destroyed.
  */
 #ifndef CARTWHEEL_INSPECT_H
 #define CARTWHEEL_INSPECT_H
 
 #include "actors/coordinator/coordinator_state.h"
 
-bool inspect_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                    effects_t *effects);
-bool inspect_reply (coordinator_t *self, operation_t *operation, message_t *message,
-                    uint64_t now_us, effects_t *effects);
-bool inspect_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                   effects_t *effects);
+step_t inspect_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                      effects_t *effects);
+step_t inspect_reply (coordinator_t *self, operation_t *operation, message_t *message,
+                      uint64_t now_us, effects_t *effects);
+step_t inspect_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                     effects_t *effects);
 
 #endif

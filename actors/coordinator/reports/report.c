@@ -189,7 +189,7 @@ static bool s_all_known (const coordinator_t *self, uint64_t now_us)
     return true;
 }
 
-static bool s_ready (coordinator_t *self, uint64_t now_us)
+static bool s_survey_readiness (coordinator_t *self, uint64_t now_us)
 {
     if (self->ring == NULL || self->stopping)
         return false;
@@ -388,7 +388,7 @@ static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_
     GIVE (status_reply, &status, cluster, bytes_text (self->settings.cluster));
     GIVE (status_reply, &status, version, self->ring ? ring_version (self->ring) : 0);
     GIVE (status_reply, &status, uptime, (now_us - self->started_us) / 1000000);
-    GIVE (status_reply, &status, ready, s_ready (self, now_us));
+    GIVE (status_reply, &status, ready, s_survey_readiness (self, now_us));
     GIVE (status_reply, &status, members,
           s_member_statuses (self, ring_refused (&self->store_stats)));
     GIVE (status_reply, &status, hints, self->store_stats.hints);
@@ -509,7 +509,7 @@ static void s_stats (coordinator_t *self, operation_t *operation, effects_t *eff
     codec_clear (&stats_reply_schema, &stats_reply);
 }
 
-bool report_begin (operation_t *operation, effects_t *effects)
+step_t report_begin (operation_t *operation, effects_t *effects)
 {
     message_t *message = message_new (MESSAGE_store_stats);
     /* Only a request gets a short timer. The `stats` event has none, so an idle node can sleep. */
@@ -522,16 +522,17 @@ bool report_begin (operation_t *operation, effects_t *effects)
         operation_wake (operation,
                         operation->began_us + (half_us < STATS_WAIT_US ? half_us : STATS_WAIT_US));
     }
-    return false;
+    return STEP_CONTINUE;
 }
 
-bool report_reply (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
+step_t report_reply (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                     effects_t *effects)
 {
     if (operation->client.size == 0 && operation->forward.from == 0) {
         operation->answered = true;
         uint64_t interval_us = self->settings.monitor_ms * (uint64_t) 1000;
         if (now_us < self->turned_us + interval_us / 2) /* the last event was late, and is enough */
-            return true;
+            return STEP_DONE;
         self->turned_us = now_us;
         statistics_turn (&self->statistics);
         stats_t stats;
@@ -541,16 +542,16 @@ bool report_reply (coordinator_t *self, operation_t *operation, uint64_t now_us,
         s_status (self, operation, now_us, effects);
     else
         s_stats (self, operation, effects);
-    return true;
+    return STEP_DONE;
 }
 
-bool report_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
+step_t report_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                    effects_t *effects)
 {
     if (self->stats_came_us > 0 && now_us < self->stats_came_us + STATS_AGE_US)
         return report_reply (self, operation, now_us, effects);
     if (now_us < operation->deadline_us)
-        return false;
-    reply_failure (self, operation, effects, STATUS_TIMEOUT,
-                   "the node's storage did not answer in time; try again");
-    return true;
+        return STEP_CONTINUE;
+    return reply_failure (self, operation, effects, STATUS_TIMEOUT,
+                          "the node's storage did not answer in time; try again");
 }

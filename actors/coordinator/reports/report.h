@@ -13,11 +13,12 @@ void report_plan (coordinator_t *self, operation_t *operation, const request_t *
 
 /*  report_begin asks this node's replica for store_stats. report_reply then answers `status` or
  *  `stats`, or publishes the event if the operation has no client. If a slow disk delays the
- *  answer, report_tick uses the previous one. Each returns whether the operation is over. */
-bool report_begin (operation_t *operation, effects_t *effects);
-bool report_reply (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                   effects_t *effects);
-bool report_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects);
+ *  answer, report_tick uses the previous one. */
+step_t report_begin (operation_t *operation, effects_t *effects);
+step_t report_reply (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                     effects_t *effects);
+step_t report_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                    effects_t *effects);
 
 /*  Keeps the event's overlap_report for `status`. It expires unless gossip repeats it. */
 void report_take_overlap (coordinator_t *self, const event_t *event);

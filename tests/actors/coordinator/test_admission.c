@@ -31,7 +31,7 @@ static void s_run (queue_t *self, uint64_t for_us, unsigned each_us, unsigned ev
             self->first = (self->first + 1) % MOST;
             self->count--;
         }
-        if (!admission_allows (&self->admission, self->count, own, self->now_us)) {
+        if (!admission_admit (&self->admission, self->count, own, self->now_us)) {
             self->refused++;
             continue;
         }
@@ -77,7 +77,7 @@ Test (admission, twice_as_much_as_can_be_served)
     cr_assert_lt (queue.refused, 255000, "it is never idle: one half is served");
     cr_assert_lt (admission_limit (&queue.admission, queue.now_us), MOST);
     /* A client with few requests in progress gets the remaining room. */
-    cr_assert (admission_allows (&queue.admission, queue.count, 0, queue.now_us));
+    cr_assert (admission_admit (&queue.admission, queue.count, 0, queue.now_us));
     s_run (&queue, 3000 * MS, 20, 25, 100);
     s_run (&queue, 60 * MS, 20, 15, 100);
     cr_assert_eq (queue.refused, 0, "it is over");
@@ -91,7 +91,7 @@ Test (admission, who_waits_for_its_answers_is_served)
     uint64_t now_us = 1000 * MS;
     for (int i = 0; i < 5; i++) {
         for (size_t sent = 0; sent < 4000; sent++)
-            cr_assert (admission_allows (&admission, sent, 1000, now_us));
+            cr_assert (admission_admit (&admission, sent, 1000, now_us));
         uint64_t began_us = now_us;
         for (size_t answered = 0; answered < 4000; answered++)
             admission_note (&admission, (now_us += 2 * MS) - began_us);
@@ -103,20 +103,20 @@ Test (admission, who_waits_for_its_answers_is_served_after_a_crowd_too)
     admission_t admission;
     admission_init (&admission, MOST);
     uint64_t now_us = 1000 * MS;
-    cr_assert_not (admission_allows (&admission, MOST, 1000, now_us));
+    cr_assert_not (admission_admit (&admission, MOST, 1000, now_us));
     for (int i = 0; i < 5; i++)
         for (size_t sent = 0; sent < 3000; sent++, now_us += 100)
-            cr_assert (admission_allows (&admission, sent, 1000, now_us));
+            cr_assert (admission_admit (&admission, sent, 1000, now_us));
 }
 
 Test (admission, slow_answers_to_a_few_are_no_queue)
 {
     queue_t queue = s_queue ();
     for (int i = 0; i < 100; i++) {
-        cr_assert_not (admission_allows (&queue.admission, MOST, 100, queue.now_us), "a crowd");
+        cr_assert_not (admission_admit (&queue.admission, MOST, 100, queue.now_us), "a crowd");
         admission_note (&queue.admission, 5000 * MS);
-        cr_assert (admission_allows (&queue.admission, ADMISSION_LEAST * 3 / 4 - 1, 100,
-                                     queue.now_us += 100 * MS));
+        cr_assert (admission_admit (&queue.admission, ADMISSION_LEAST * 3 / 4 - 1, 100,
+                                    queue.now_us += 100 * MS));
     }
 }
 
@@ -125,8 +125,8 @@ Test (admission, it_is_never_more_than_configured)
     admission_t admission;
     admission_init (&admission, 4);
     for (unsigned i = 0; i < 100; i++) {
-        cr_assert (admission_allows (&admission, 3, 1, i * 100 * MS));
-        cr_assert_not (admission_allows (&admission, 4, 1, i * 100 * MS));
+        cr_assert (admission_admit (&admission, 3, 1, i * 100 * MS));
+        cr_assert_not (admission_admit (&admission, 4, 1, i * 100 * MS));
         if (i % 2 == 0)
             admission_note (&admission, 5000 * MS);
     }

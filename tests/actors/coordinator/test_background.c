@@ -394,7 +394,7 @@ Test (background, read_repair_has_its_share_of_the_slices)
     for (int few = 0; few < 2; few++) {
         self->allowance.slices = few ? 1 : LIMIT_SLICES_COUNT;
         rig.drive.now_us += 5000 * MS;
-        while (background_may_repair (self, 2, rig.drive.now_us))
+        while (background_take_repair (self, 2, rig.drive.now_us))
             mended[few]++;
     }
     cr_assert_eq (mended[0], 64 * mended[1]);

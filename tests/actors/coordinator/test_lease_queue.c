@@ -57,13 +57,13 @@ Test (lease_queue, a_defeated_holder_writes_first)
 {
     s_step (TURN_ASK, 1, 1);
     s_step (TURN_ASK, 1, 1);
-    cr_assert_not (lease_queue_defers (&s_lines, KEY, 9, s_now_us));
+    cr_assert_not (lease_queue_defer (&s_lines, KEY, 9, s_now_us));
     cr_assert_eq (s_step (TURN_ASK, 1, 2), 1);
-    cr_assert (lease_queue_defers (&s_lines, KEY, 9, s_now_us));
-    cr_assert_not (lease_queue_defers (&s_lines, KEY + 1, 9, s_now_us));
-    cr_assert_not (lease_queue_defers (&s_lines, KEY, 9, s_now_us + LEASE_US));
-    cr_assert_not (lease_queue_defers (&s_lines, KEY, 1, s_now_us));
-    cr_assert_not (lease_queue_defers (&s_lines, KEY, 9, s_now_us));
+    cr_assert (lease_queue_defer (&s_lines, KEY, 9, s_now_us));
+    cr_assert_not (lease_queue_defer (&s_lines, KEY + 1, 9, s_now_us));
+    cr_assert_not (lease_queue_defer (&s_lines, KEY, 9, s_now_us + LEASE_US));
+    cr_assert_not (lease_queue_defer (&s_lines, KEY, 1, s_now_us));
+    cr_assert_not (lease_queue_defer (&s_lines, KEY, 9, s_now_us));
     s_clear ();
 }
 

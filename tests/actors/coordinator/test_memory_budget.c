@@ -120,9 +120,9 @@ Test (memory_budget, one_giant_goes_on_and_so_do_small_ones)
     memory_budget_add (rig.drive.core, operation, 300 * MB);
     cr_assert_eq (s_core (&rig)->giants, 1);
     cr_assert_lt (s_core (&rig)->bytes, LIMIT_IN_FLIGHT_BYTES);
-    cr_assert (memory_budget_has_room (rig.drive.core, operation, 300 * MB), "it goes on");
+    cr_assert (memory_budget_request (rig.drive.core, operation, 300 * MB), "it goes on");
     operation_t *second = s_operation (&rig, other);
-    cr_assert_not (memory_budget_has_room (rig.drive.core, second, 300 * MB),
+    cr_assert_not (memory_budget_request (rig.drive.core, second, 300 * MB),
                    "there is one at a time");
     cr_assert (second->starved);
     second->starved = false;
