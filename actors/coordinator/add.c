@@ -185,9 +185,6 @@ step_t add_take_ticket (coordinator_t *self, operation_t *operation, const attem
     operation->add.own_ticket = true;
     operation->add.ticket = operation->add.next_ticket;
     operation->add.next_ticket = bytes_view (NULL, 0);
-    operation->write.doubtful = false;
-    for (size_t i = 0; i < operation->quorum.count; i++)
-        operation->quorum.items[i].mints = 0; /* A request for a ticket is not a mint. */
     s_start_over (self, operation);
     return STEP_CONTINUE;
 }

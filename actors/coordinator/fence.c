@@ -231,9 +231,6 @@ bool fence_take_refusal (coordinator_t *self, operation_t *operation, attempt_st
         return false;
     if (!newer && attempt->edition == operation->edition)
         return true; /* it refused an earlier message: nothing is known about the last one */
-    /* If the mint was repeated, one refusal does not show the outcome of the other try. */
-    if (attempt->minting && attempt->mints > 1)
-        operation->write.doubtful = true;
     if (!newer) {
         attempt->setbacks = 0;
         fence_renew (attempt);

@@ -1,6 +1,8 @@
 /*  home.c - see home.h. */
 #include "home.h"
 
+#include <assert.h>
+
 #include "add.h"
 #include "attempts.h"
 #include "overwrite.h"
@@ -26,6 +28,37 @@ bool home_minted_nothing (const operation_t *operation)
     for (size_t i = 0; i < operation->quorum.count; i++)
         possible = possible || operation->quorum.items[i].minting;
     return !possible || operation->phase == PHASE_TICKET;
+}
+
+bool home_is_in_doubt (const operation_t *operation)
+{
+    return operation->write.doubtful && operation->phase != PHASE_TICKET;
+}
+
+void home_note_doubt (operation_t *operation)
+{
+    assert (operation_writes (operation) && operation->paxos == NULL);
+    operation->write.doubtful = true;
+}
+
+void home_settle_doubt (operation_t *operation, const attempt_state_t *home)
+{
+    assert (!operation_is_minted (operation) && !home_is_awaited (operation));
+    for (size_t i = 0; i < operation->quorum.count; i++)
+        if (&operation->quorum.items[i] != home && operation->quorum.items[i].mints > 0)
+            return;
+    if (home->status == STATUS_NOT_FOUND) /* Any earlier try has gone with the key. */
+        operation->write.doubtful = false;
+    else if (home->status == STATUS_CHANGED) /* A home refuses `replace` in all copies of a mint. */
+        operation->write.doubtful &= operation->write.repeats.again;
+}
+
+void home_forget_mints (operation_t *operation)
+{
+    assert (operation->phase == PHASE_TICKET);
+    operation->write.doubtful = false;
+    for (size_t i = 0; i < operation->quorum.count; i++)
+        operation->quorum.items[i].mints = 0;
 }
 
 void home_describe (const operation_t *operation, mint_t *mint)

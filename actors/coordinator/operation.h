@@ -173,7 +173,7 @@ typedef struct {
     uint32_t edits;      /* the number of changes in `value` */
     bool has_context;    /* The request has one, even if that covers nothing. */
     bool own_id;         /* put_id was drawn here, so no other coordinator has this write. */
-    bool doubtful;       /* The outcome of some mint is unknown, so a version may exist. */
+    bool doubtful;       /* Some mint may have made a version. Only home.c uses this. */
     uint64_t expires_ms; /* the value's expiry time since 1970; 0: never */
     uint64_t hlc;        /* the newest time seen; under last-write-wins, the write's own */
     int64_t lead_ms;     /* the cluster's time minus this node's, when the write was dated */

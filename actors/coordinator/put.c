@@ -120,7 +120,7 @@ step_t put_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, 
     if (operation->asked == OP_RESTORE)
         return s_begin_restore (self, operation, now_us, effects);
     if (!overwrite_open (self, operation)) { /* The write has `replace`, which is not safe now. */
-        reply_unminted (self, operation, STATUS_CHANGED, effects);
+        put_answer_unminted (self, operation, STATUS_CHANGED, effects);
         return STEP_DONE;
     }
     s_ensure_put_id (self, operation);
@@ -218,13 +218,13 @@ static step_t s_on_minted (coordinator_t *self, operation_t *operation, attempt_
         s_note_home (self, operation, home, counts, reply->durable, now_us);
         return s_replicate (self, operation, now_us, effects);
     case MINTED_SLOT_CHANGED:
-        operation->write.doubtful = true;
+        home_note_doubt (operation);
         fence_expire (self, operation, home);
         fence_add_owners (self, operation);
         home_ask_next (self, operation, now_us, effects);
         break;
     case MINTED_NEEDS_STATE:
-        operation->write.doubtful = true;
+        home_note_doubt (operation);
         home_ask (self, operation, home, now_us, effects);
         break;
     }
@@ -398,25 +398,15 @@ static step_t s_lookup (coordinator_t *self, operation_t *operation, uint64_t no
 
 /* ---- PHASE_TICKET: only for an increment (add.h) ---- */
 
-/*  Returns true if any node but `except`, which may be NULL, was asked to mint. */
-static bool s_has_asked_home (const operation_t *operation, const attempt_state_t *except)
-{
-    for (size_t i = 0; i < operation->quorum.count; i++)
-        if (&operation->quorum.items[i] != except && operation->quorum.items[i].mints > 0)
-            return true;
-    return false;
-}
-
 /*  Asks a home for a ticket if the increment has none, and otherwise for the mint. No fallback can
  *  count, so the write fails at once if no home can be asked. */
 static step_t s_ask_counter_home (coordinator_t *self, operation_t *operation, uint64_t now_us,
                                   effects_t *effects)
 {
     s_enter (operation, operation->add.home == 0 ? PHASE_TICKET : PHASE_MINT);
-    bool asked_before = s_has_asked_home (operation, NULL);
-    if (home_ask_next (self, operation, now_us, effects) || asked_before)
+    if (home_ask_next (self, operation, now_us, effects))
         return STEP_CONTINUE;
-    reply_unminted (self, operation, STATUS_UNAVAILABLE, effects);
+    put_answer_unminted (self, operation, STATUS_UNAVAILABLE, effects);
     return STEP_DONE;
 }
 
@@ -425,6 +415,7 @@ static step_t s_on_ticket (coordinator_t *self, operation_t *operation, attempt_
 {
     if (add_take_ticket (self, operation, home, reply, now_us, effects).done)
         return STEP_DONE;
+    home_forget_mints (operation);
     s_enter (operation, PHASE_MINT);
     home_ask_next (self, operation, now_us, effects);
     return STEP_CONTINUE;
@@ -455,7 +446,8 @@ static void s_note_refusal (const coordinator_t *self, operation_t *operation,
     home->minting = false;
     home->status = status;
     home->due_us = UINT64_MAX;
-    operation->write.doubtful |= status == STATUS_UNKNOWN;
+    if (status == STATUS_UNKNOWN)
+        home_note_doubt (operation);
     /* A home that cannot mint may still take the state, unless the slot has another owner. */
     if ((status != STATUS_UNAVAILABLE && status != STATUS_CHANGED) ||
         fence_is_elsewhere (self, operation, home))
@@ -478,37 +470,6 @@ static bool s_may_mint_elsewhere (const coordinator_t *self, const operation_t *
     }
 }
 
-/*  Returns true if an earlier mint may have made a version, although `home` has now refused. */
-static bool s_is_in_doubt (const operation_t *operation, const attempt_state_t *home)
-{
-    if (!operation->write.doubtful || operation->phase == PHASE_TICKET)
-        return false;
-    if (s_has_asked_home (operation, home))
-        return true;
-    if (home->status == STATUS_NOT_FOUND)
-        return false; /* The key is absent or has expired, and any earlier try has gone with it. */
-    if (home->status == STATUS_CHANGED) /* A home refuses `replace` in all copies of a mint. */
-        return operation->write.repeats.again;
-    return true;
-}
-
-typedef enum {
-    REFUSAL_AWAITS_HOME, /* Another home has yet to answer. */
-    REFUSAL_IN_DOUBT,    /* A version may exist. */
-    REFUSAL_NO_KEY,      /* The write needs a key that the home lacks. */
-    REFUSAL_FINAL,       /* Nothing was written, and the home's status says why. */
-} refusal_kind_t;
-
-static refusal_kind_t s_judge_refusal (const operation_t *operation, const attempt_state_t *home,
-                                       status_t status)
-{
-    if (home_is_awaited (operation))
-        return REFUSAL_AWAITS_HOME;
-    if (s_is_in_doubt (operation, home))
-        return REFUSAL_IN_DOUBT;
-    return status == STATUS_NOT_FOUND ? REFUSAL_NO_KEY : REFUSAL_FINAL;
-}
-
 /*  Asks another home if that can help. Otherwise the write fails, once no mint is awaited. */
 static step_t s_on_refusal (coordinator_t *self, operation_t *operation, attempt_state_t *home,
                             uint64_t now_us, effects_t *effects)
@@ -519,12 +480,15 @@ static step_t s_on_refusal (coordinator_t *self, operation_t *operation, attempt
     if (s_may_mint_elsewhere (self, operation, status) &&
         home_ask_next (self, operation, now_us, effects))
         return STEP_CONTINUE;
-    switch (s_judge_refusal (operation, home, status)) {
-    case REFUSAL_AWAITS_HOME: return STEP_CONTINUE;
-    case REFUSAL_IN_DOUBT: put_answer_unconfirmed (self, operation, effects); break;
-    case REFUSAL_NO_KEY: put_answer_missing (self, operation, now_us, effects); break;
-    case REFUSAL_FINAL: reply_unminted (self, operation, status, effects); break;
-    }
+    if (home_is_awaited (operation))
+        return STEP_CONTINUE; /* Another home has yet to answer. */
+    home_settle_doubt (operation, home);
+    if (home_is_in_doubt (operation))
+        put_answer_unconfirmed (self, operation, effects);
+    else if (status == STATUS_NOT_FOUND) /* The write needs a key that the home lacks. */
+        put_answer_missing (self, operation, now_us, effects);
+    else
+        put_answer_unminted (self, operation, status, effects);
     return STEP_DONE;
 }
 
@@ -536,6 +500,8 @@ static step_t s_on_unminted (coordinator_t *self, operation_t *operation, attemp
         fence_take_refusal (self, operation, home, reply->status, &reply->rows, now_us, effects);
     if (!old_ring)
         s_note_refusal (self, operation, home, (status_t) reply->status);
+    else if (!home->minting && home->mints > 1)
+        home_note_doubt (operation); /* One refusal does not show the outcome of the other try. */
     if (operation_is_minted (operation)) /* Another home has minted meanwhile. */
         return s_replicate (self, operation, now_us, effects);
     if (old_ring)

@@ -1,9 +1,12 @@
 /*  put_answer.c - see put_answer.h. */
 #include "put_answer.h"
 
+#include <assert.h>
+
 #include "actors/coordinator/paxos/key_queue.h"
 #include "add.h"
 #include "floors.h"
+#include "home.h"
 #include "lookup.h"
 #include "overwrite.h"
 #include "reply.h"
@@ -116,6 +119,45 @@ void put_answer_late (coordinator_t *self, operation_t *operation, size_t acks, 
 }
 
 /* ---- nothing was written ---- */
+
+void put_answer_unminted (coordinator_t *self, operation_t *operation, status_t status,
+                          effects_t *effects)
+{
+    assert (!operation_is_minted (operation) && !home_is_in_doubt (operation));
+    assert (operation->paxos != NULL ? !operation->paxos->proposed : !home_is_awaited (operation));
+    if (status == STATUS_BAD_REQUEST) { /* A home has no other cause for it. */
+        reply_failure_for (self, operation, effects, REASON_PUT_ID_USED,
+                           "put_id: a value with this put_id was removed, so nothing was stored; "
+                           "give a new write a new put_id, and a resend `again`");
+        return;
+    }
+    const char *text = "no owner of this key can accept the write; try again later";
+    bool fields = operation->field.size > 0 || (operation->write.several && operation->seen.fields);
+    if (status == STATUS_TOO_MANY_SIBLINGS && fields)
+        text = "the field has too many siblings, or the key's values have reached 4 times "
+               "limits/value: get the field and put a merged value with that context, or remove "
+               "other fields";
+    else if (status == STATUS_TOO_MANY_SIBLINGS)
+        text = "the key has too many siblings: get it, merge its values, and put the result with "
+               "the context of that get";
+    else if (status == STATUS_READ_ONLY)
+        text = "the node's disk is full or failing: reads still work, but writes need free space";
+    else if (status == STATUS_TOO_LARGE && (operation->op == OP_ADD || operation->write.adds))
+        text = "the count is at its limit, or the key has no room for it; nothing was counted";
+    else if (status == STATUS_TOO_LARGE)
+        text = fields ? "the key has 10000 fields, or has reached its size "
+                        "limit: remove some fields, or use another key"
+                      : "the key's values and contexts together exceed the size limit of a record: "
+                        "get it, merge its values, and put the result with the context of that get";
+    else if (status == STATUS_CHANGED)
+        text = "replace: the owners cannot do without a read now, and nothing was stored; get the "
+               "key, and write with the context of that reply";
+    else if (status == STATUS_BAD_CONTEXT)
+        text = "context: it is damaged; get the key and use the context of that reply";
+    else if (status == STATUS_INTERNAL)
+        text = "the node cannot read its copy of this key; its log says what to do";
+    reply_failure (self, operation, effects, status, "%s", text);
+}
 
 void put_answer_unread (coordinator_t *self, operation_t *operation, effects_t *effects)
 {

@@ -1,7 +1,7 @@
 /*  put_answer.h - the replies to the client of a write. put.c decides which one is due.
  *
  *  Each function sends the operation's only reply. `acks` is the number of acknowledgements that
- *  count toward w. reply_unminted (reply.h) passes on the refusal of a home.
+ *  count toward w.
  */
 #ifndef CARTWHEEL_PUT_ANSWER_H
 #define CARTWHEEL_PUT_ANSWER_H
@@ -20,6 +20,10 @@ void put_answer_too_few (coordinator_t *self, operation_t *operation, size_t ack
 void put_answer_late (coordinator_t *self, operation_t *operation, size_t acks, uint64_t now_us,
                       effects_t *effects);
 
+/*  Tells the client why the write was refused, and that nothing was stored. It asserts that no
+ *  mint is awaited or in doubt (home.h), and that a conditional write has proposed nothing. */
+void put_answer_unminted (coordinator_t *self, operation_t *operation, status_t status,
+                          effects_t *effects);
 /*  Sends `unavailable`, because too few owners have answered the lookup (lookup.h). */
 void put_answer_unread (coordinator_t *self, operation_t *operation, effects_t *effects);
 /*  Sends `not_found` if r owners confirm that the key is absent or has expired. Otherwise it is

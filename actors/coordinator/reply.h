@@ -66,8 +66,4 @@ bytes_t reply_node_name (const coordinator_t *self, uint64_t node);
  *  `overloaded`, and ends it. */
 step_t reply_fail_if_starved (coordinator_t *self, operation_t *operation, effects_t *effects);
 
-/*  Tells the client why a home refused to mint. */
-void reply_unminted (coordinator_t *self, operation_t *operation, status_t status,
-                     effects_t *effects);
-
 #endif

@@ -21,6 +21,7 @@
 #include "messages/memory.h"
 #include "actors/coordinator/load/pings.h"
 #include "actors/coordinator/put.h"
+#include "actors/coordinator/put_answer.h"
 #include "actors/coordinator/reply.h"
 #include "phases.h"
 #include "short_path.h"
@@ -111,7 +112,7 @@ static void s_give_up (coordinator_t *self, operation_t *operation, status_t sta
     else if (status == STATUS_NOT_FOUND)
         reply_failure (self, operation, effects, status, "the key has no value to renew");
     else
-        reply_unminted (self, operation, status, effects);
+        put_answer_unminted (self, operation, status, effects);
 }
 
 static void s_answer_changed (coordinator_t *self, operation_t *operation, effects_t *effects)
