@@ -42,7 +42,8 @@
 #include "actors/replica/write/relay.h"
 #include "repair_source.h"
 #include "actors/replica/purge/tombstones.h"
-#include "actors/replica/write/writes.h"
+#include "actors/replica/write/merge_handler.h"
+#include "actors/replica/write/mint_handler.h"
 
 /*  The states of the replica:
  *
@@ -53,13 +54,14 @@
  *
  *  The states of a write, and the queue whose replies leave when it gets there:
  *
- *  open       It is in the store's open batch (write/writes.c). A crash loses it.
+ *  open       It is in the store's open batch (write/writes.h). A crash loses it.
  *  committed  s_drained has given the batch a sequence. `commits` is sent, and is then empty.
  *  flushed    s_synced has raised `flushed` to that sequence. `flushes` is sent up to there.
  *
  *  `acks` follows `flushes` with the durability `batch`, and otherwise `commits`.
  *
- *  A plain put goes from replica_step through s_take and s_handle_urgent to write/writes.c. */
+ *  A plain put goes from replica_step through s_take and s_handle_urgent to
+ *  write/mint_handler.c or write/merge_handler.c. */
 
 #define FLUSH_REPEAT_US 100000u /* a sync that got lost on its way is asked for again */
 
@@ -362,8 +364,8 @@ static void s_handle_urgent (replica_t *self, const event_t *event, effects_t *e
     switch ((int) message->type) {
     /* Gets and puts. */
     case MESSAGE_read:            read_answer_send (self, message, effects); break;
-    case MESSAGE_mint:            writes_mint (self, event, effects); break;
-    case MESSAGE_replicate:       writes_replicate (self, event, effects); break;
+    case MESSAGE_mint:            mint_handler_take (self, event, effects); break;
+    case MESSAGE_replicate:       merge_handler_take (self, event, effects); break;
     case MESSAGE_synced:          s_synced (self, &message->synced, effects); break;
     /* Requests that go on to another replica, and its replies. */
     case MESSAGE_bypass:          relay_bypass (self->ring, message, event->now_us, effects); break;
@@ -434,7 +436,7 @@ static int s_background (replica_t *self, const event_t *event, task_t *task, ef
     case MESSAGE_branches:    repair_source_branches (self, message, effects); break;
     default:
         assert (message->type == MESSAGE_replicate); /* the last kind that s_may_wait admits */
-        writes_replicate (self, &arrival, effects);
+        merge_handler_take (self, &arrival, effects);
         break;
     }
     /* clang-format on */

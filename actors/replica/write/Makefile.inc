@@ -5,7 +5,9 @@ libcore_a_SOURCES += \
 	%D%/additions.c %D%/additions.h \
 	%D%/dual_writes.c %D%/dual_writes.h \
 	%D%/key_limits.c %D%/key_limits.h \
+	%D%/merge_handler.c %D%/merge_handler.h \
 	%D%/merging.c %D%/merging.h \
+	%D%/mint_handler.c %D%/mint_handler.h \
 	%D%/minter.c %D%/minter.h \
 	%D%/minting.c %D%/minting.h \
 	%D%/own_context.c %D%/own_context.h \

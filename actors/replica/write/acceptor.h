@@ -1,6 +1,6 @@
 /*  acceptor.h - a replica's part in conditional writes (core/key/paxos.h).
  *
- *  A vote is a `replicate`, which writes.c merges like any other. Its reply has the resulting
+ *  A vote is a `replicate`, which is merged like any other. Its reply has the resulting
  *  state, from which the coordinator learns whether its ballot still holds. A reply with a state
  *  or its hash waits for the flush in every durability (replica_acks), because a promise must
  *  survive a crash.

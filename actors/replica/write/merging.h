@@ -1,4 +1,4 @@
-/*  merging.h - the merge of a received state with this node's record, for writes.c.
+/*  merging.h - the merge of a received state with this node's record, for merge_handler.c.
  *
  *  Two cases need no new list of siblings, and no encoding of it. A promise or a proposal brings no
  *  data, so the result has the record's. A successor of the record (core/key/fast_forward.h) has

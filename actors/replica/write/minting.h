@@ -1,5 +1,5 @@
 /*  minting.h - a mint under way, and the steps that make its result: the expiry time, the new
- *  versions, and the marks of counters. writes.c loads, stores and answers.
+ *  versions, and the marks of counters. mint_handler.c loads, stores and answers.
  */
 #ifndef CARTWHEEL_MINTING_H
 #define CARTWHEEL_MINTING_H
