@@ -11,7 +11,7 @@
 #include "messages/memory.h"
 #include "messages/request.h"
 #include "tools/gateways/redis/commands/ranking.h"
-#include "tools/gateways/redis/resp_parser.h"
+#include "tools/gateways/redis/jobs/resp_parser.h"
 #include "tools/gateways/redis/commands/verb.h"
 
 int LLVMFuzzerTestOneInput (const uint8_t *data, size_t size);

@@ -13,8 +13,6 @@ NOISE = re.compile(r'/\*.*?\*/|"(?:[^"\\\n]|\\.)*"', re.S)
 FUNCTION = re.compile(r'^(?!static\b)[a-z_][^;{}()=#]*?\b(\w+) \([^;{}]*\)\n\{', re.M)
 INLINE = re.compile(r'^static inline [^;{}()]*?\b(\w+) \([^;{}]*\)\n\{(.*?)^\}', re.M | re.S)
 INCLUDE = re.compile(r'^#include "(?:[^"]*/)?([^"/]+)"', re.M)
-# These subfolders are parts of the folder above them, and may include its files.
-PARTS = {'tools/gateways/redis/rounds', 'tools/gateways/redis/sentinel'}
 FOLDER_INCLUDE = re.compile(r'^#include "([^"]*)/([^"/]+)"', re.M)
 
 
@@ -50,8 +48,7 @@ def folder_includes(folder):
     for path in sorted(folder.glob('*/**/*.[ch]')):
         others = steps.setdefault(str(path.parent), {})
         for other, name in FOLDER_INCLUDE.findall(path.read_text()):
-            if str(path.parent) not in PARTS or other != str(path.parent.parent):
-                others.setdefault(other, f'{path.name} includes {name}')
+            others.setdefault(other, f'{path.name} includes {name}')
     return {one: {other: why for other, why in others.items() if other in steps and other != one}
             for one, others in steps.items()}
 

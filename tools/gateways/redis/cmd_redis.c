@@ -1,5 +1,5 @@
 /*  cmd_redis.c - `cartwheel redis`: serves keys over the Redis protocol until it is interrupted. */
-#include "key_patterns.h"
+#include "tools/gateways/redis/jobs/key_patterns.h"
 #include "redis_server.h"
 #include "tools/cli/member_file.h"
 #include "tools/gateways/shared/listener.h"

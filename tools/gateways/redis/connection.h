@@ -16,12 +16,12 @@
 #include <event2/event.h>
 #include <openssl/ssl.h>
 
-#include "job.h"
+#include "tools/gateways/redis/jobs/job.h"
 #include "tools/gateways/shared/queue_entry.h"
 
 #define CONNECTION_TICK_MS 500 /* the longest sleep of an idle event loop */
 
-typedef struct {
+typedef struct connections {
     service_t *service;
     struct event_base *base;
     SSL_CTX *tls; /* NULL: none */

@@ -2,7 +2,7 @@
 #include "intake.h"
 
 #include "messages/memory.h"
-#include "refusal.h"
+#include "tools/gateways/redis/jobs/refusal.h"
 #include "tools/gateways/redis/rounds/rounds.h"
 #include "tools/gateways/redis/sentinel/sentinel.h"
 #include "tools/gateways/redis/sentinel/sentinel_group.h"

@@ -2,7 +2,7 @@
 #ifndef CARTWHEEL_INTAKE_H
 #define CARTWHEEL_INTAKE_H
 
-#include "job.h"
+#include "tools/gateways/redis/jobs/job.h"
 
 /*  Consumes the words, and returns a job that has not started. No exclusive job of the connection
  *  may be unfinished. */

@@ -6,7 +6,7 @@
 #ifndef CARTWHEEL_KEY_COUNT_H
 #define CARTWHEEL_KEY_COUNT_H
 
-#include "job.h"
+#include "tools/gateways/redis/jobs/job.h"
 
 /*  Updates the service's `keys`, if a node answers. With `waits`, the job is suspended until then.
  *  Otherwise a count starts only if the last one is old. A client with a token gets a count of its

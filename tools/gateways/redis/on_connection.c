@@ -3,7 +3,7 @@
 #include <sodium.h>
 #include <stdio.h>
 
-#include "key_patterns.h"
+#include "tools/gateways/redis/jobs/key_patterns.h"
 #include "tools/common/redis_layout.h"
 #include "messages/memory.h"
 #include "tools/gateways/redis/commands/pattern.h"

@@ -2,10 +2,8 @@
 #ifndef CARTWHEEL_REDIS_REPORT_H
 #define CARTWHEEL_REDIS_REPORT_H
 
-#include "job.h"
+#include "tools/gateways/redis/jobs/job.h"
 #include "tools/gateways/shared/http_server.h"
-
-#define REDIS_VERSION "7.0.0"
 
 /*  Replies to INFO, whose arguments name sections. It is the `advance` of that job. */
 bool redis_report_info (job_t *job);

@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "connection.h"
-#include "key_patterns.h"
+#include "tools/gateways/redis/jobs/key_patterns.h"
 #include "messages/memory.h"
 #include "redis_report.h"
 #include "store_error.h"
@@ -395,8 +395,9 @@ static bool s_begin_monitor (redis_server_t *self, const options_t *options)
                                service->no_merge && !key_patterns_nth (options, "--relaxed", 0),
                            .borrows = s_only_users (service) && !self->sentinel.group,
                            .judges = s_needs_readiness (self)};
-    if (plan.searches && !(service->group = sentinel_group_new (&self->connections,
-                                                                connections_publish, &plan.report)))
+    connections_t *all = &self->connections;
+    const sentinel_group_setup_t setup = {service, all->base, all->tls, all, connections_publish};
+    if (plan.searches && !(service->group = sentinel_group_new (setup, &plan.report)))
         return false;
     gateway_monitor_describe (&plan.report, options, &self->listener);
     GIVE (gateway_status, &plan.report, patterns, key_patterns_hash (options));

@@ -4,7 +4,7 @@
 #include "client/clock.h"
 #include "core/key/paxos.h"
 #include "messages/memory.h"
-#include "refusal.h"
+#include "tools/gateways/redis/jobs/refusal.h"
 #include "rename_plan.h"
 #include "tools/gateways/redis/rounds/round_table.h"
 #include "tools/gateways/redis/rounds/rounds.h"

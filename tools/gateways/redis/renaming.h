@@ -14,7 +14,7 @@
 #ifndef CARTWHEEL_RENAMING_H
 #define CARTWHEEL_RENAMING_H
 
-#include "job.h"
+#include "tools/gateways/redis/jobs/job.h"
 
 /*  A plain write since the read of the source stays under the old name, as if it had come after the
  *  RENAME. A removal or a renewal would be lost there, so it makes the job copy again. A later put

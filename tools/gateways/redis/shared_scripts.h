@@ -8,7 +8,7 @@
 #ifndef CARTWHEEL_SHARED_SCRIPTS_H
 #define CARTWHEEL_SHARED_SCRIPTS_H
 
-#include "job.h"
+#include "tools/gateways/redis/jobs/job.h"
 
 /*  Brings those of the scripts into the gateway's cache that it lacks, and a node has. */
 void shared_scripts_fetch (caller_t *caller, const bytes_t *digests, size_t count);

@@ -3,7 +3,7 @@
 
 #include "messages/memory.h"
 #include "tools/common/redis_layout.h"
-#include "tools/gateways/redis/resp_parser.h"
+#include "tools/gateways/redis/jobs/resp_parser.h"
 #include "tools/gateways/redis/lua/script.h"
 
 #define TIMEOUT_MS 2000

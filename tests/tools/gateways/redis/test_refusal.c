@@ -1,6 +1,6 @@
 /*  test_refusal.c - what the gateway refuses, and what --relaxed and --allow-flush change. */
 #include "tests/tools/command_line.h"
-#include "tools/gateways/redis/refusal.h"
+#include "tools/gateways/redis/jobs/refusal.h"
 
 /*  Notes the refusal of a command, or `relaxed` or `strict`. */
 static void s_judge (const options_t *options, const char *text)

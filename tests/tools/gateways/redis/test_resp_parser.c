@@ -2,7 +2,7 @@
 #include <sys/param.h>
 
 #include "tests/tools/cases.h"
-#include "tools/gateways/redis/resp_parser.h"
+#include "tools/gateways/redis/jobs/resp_parser.h"
 
 /*  Notes each word in brackets, a semicolon after each command, and `!` before an error. */
 static void s_parse (const char *input, size_t step, bool stranger)

@@ -1,6 +1,6 @@
 /*  test_session_guard.c - which writes a failed read of a session holds back, and how long. */
 #include "rounds_rig.h"
-#include "tools/gateways/redis/job.h"
+#include "tools/gateways/redis/jobs/job.h"
 #include "tests/tools/command_line.h"
 
 #define SESSIONS "--sessions k* | "

@@ -3,7 +3,6 @@
 libtools_a_SOURCES += \
 	%D%/concurrency_limit.c %D%/concurrency_limit.h \
 	%D%/doubtful_read.c %D%/doubtful_read.h \
-	%D%/fallback_log.c %D%/fallback_log.h \
 	%D%/fast_path.c %D%/fast_path.h \
 	%D%/flight.c %D%/flight.h \
 	%D%/lanes.c %D%/lanes.h \

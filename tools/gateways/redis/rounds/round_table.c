@@ -8,7 +8,7 @@
 
 #include "lanes.h"
 #include "messages/memory.h"
-#include "tools/gateways/redis/key_patterns.h"
+#include "tools/gateways/redis/jobs/key_patterns.h"
 
 /* ---- the table ---- */
 

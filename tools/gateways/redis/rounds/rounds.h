@@ -8,7 +8,7 @@
 #ifndef CARTWHEEL_ROUNDS_H
 #define CARTWHEEL_ROUNDS_H
 
-#include "tools/gateways/redis/job.h"
+#include "tools/gateways/redis/jobs/job.h"
 #include "tools/gateways/shared/multiplexer.h"
 
 typedef struct rounds rounds_t;

@@ -3,7 +3,6 @@
 
 #include <stdlib.h>
 
-#include "tools/gateways/redis/redis_report.h"
 #include "sentinel_group.h"
 #include "subscriptions.h"
 #include "tools/common/print.h"

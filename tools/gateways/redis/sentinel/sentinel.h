@@ -10,7 +10,7 @@
 #ifndef CARTWHEEL_SENTINEL_H
 #define CARTWHEEL_SENTINEL_H
 
-#include "tools/gateways/redis/job.h"
+#include "tools/gateways/redis/jobs/job.h"
 #include "tools/gateways/shared/listener.h"
 
 #define SENTINEL_NEEDS_CREDENTIALS                                                            \

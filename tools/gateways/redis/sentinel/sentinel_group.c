@@ -16,8 +16,7 @@
 
 struct sentinel_group {
     group_list_t list;
-    connections_t *connections;
-    sentinel_group_publish_fn *publish;
+    sentinel_group_setup_t setup;
     const char *name; /* of the master */
     group_wires_t wires;
     group_member_t own, master;
@@ -38,7 +37,7 @@ void sentinel_group_write_id (const group_member_t *member, char id[SENTINEL_GRO
 /*  Takes ownership of the text. */
 static void s_publish (sentinel_group_t *self, const char *channel, char *text)
 {
-    self->publish (self->connections, channel, text);
+    self->setup.publish (self->setup.connections, channel, text);
     free (text);
 }
 
@@ -86,7 +85,7 @@ static void s_note_pause (sentinel_group_t *self)
 static void s_review (void *argument)
 {
     sentinel_group_t *self = argument;
-    service_t *service = self->connections->service;
+    service_t *service = self->setup.service;
     s_note_pause (self);
     const group_standing_t *members[PEERS_COUNT];
     for (size_t i = 0; i < self->count; i++) {
@@ -254,13 +253,11 @@ static bytes_t s_write_address (const endpoint_t *address)
     return member_file_fit (text + strlen ("tcp://"), LIMIT_ENDPOINT_BYTES);
 }
 
-sentinel_group_t *sentinel_group_new (connections_t *connections,
-                                      sentinel_group_publish_fn *publish, gateway_status_t *report)
+sentinel_group_t *sentinel_group_new (sentinel_group_setup_t setup, gateway_status_t *report)
 {
-    const service_t *service = connections->service;
-    const sentinel_t *sentinel = service->sentinel;
-    SSL_CTX *tls = connections->tls ? SSL_CTX_new (TLS_client_method ()) : NULL;
-    if (connections->tls && !tls) {
+    const sentinel_t *sentinel = setup.service->sentinel;
+    SSL_CTX *tls = setup.tls ? SSL_CTX_new (TLS_client_method ()) : NULL;
+    if (setup.tls && !tls) {
         command_say (
             "cannot start TLS for the other gateways of the group; check the configuration "
             "of OpenSSL");
@@ -268,10 +265,9 @@ sentinel_group_t *sentinel_group_new (connections_t *connections,
     }
     sentinel_group_t *self = memory_new (1, sizeof *self);
     self->list.group = sentinel->group;
-    self->connections = connections;
-    self->publish = publish;
+    self->setup = setup;
     self->name = sentinel->name;
-    self->wires = (group_wires_t){.base = connections->base,
+    self->wires = (group_wires_t){.base = setup.base,
                                   .tls = tls,
                                   .resolver = resolver_new (),
                                   .changed = s_review,

@@ -8,7 +8,7 @@
 #ifndef CARTWHEEL_SENTINEL_GROUP_H
 #define CARTWHEEL_SENTINEL_GROUP_H
 
-#include "tools/gateways/redis/connection.h"
+#include "tools/gateways/redis/jobs/job.h"
 #include "group_list.h"
 
 #define SENTINEL_GROUP_ID_BYTES 41u
@@ -18,12 +18,17 @@ typedef struct sentinel_group sentinel_group_t;
 /*  The rows of SENTINEL on the data port, by their second word (group_peer.h). */
 extern const verb_t sentinel_group_questions[];
 
-typedef void sentinel_group_publish_fn (connections_t *connections, const char *channel,
-                                        const char *text);
+/*  What a group needs of its gateway. All of it must outlive the group. */
+typedef struct {
+    service_t *service;
+    struct event_base *base;
+    bool tls;
+    struct connections *connections;
+    void (*publish) (struct connections *connections, const char *channel, const char *text);
+} sentinel_group_setup_t;
 
 /*  Adds the group to the gateway's report. On failure, prints the error and returns NULL. */
-sentinel_group_t *sentinel_group_new (connections_t *connections,
-                                      sentinel_group_publish_fn *publish, gateway_status_t *report);
+sentinel_group_t *sentinel_group_new (sentinel_group_setup_t setup, gateway_status_t *report);
 /*  Destroy the loop of libevent afterwards. */
 void sentinel_group_destroy (sentinel_group_t **self_p);
 

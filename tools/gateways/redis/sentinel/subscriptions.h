@@ -4,7 +4,7 @@
 #ifndef CARTWHEEL_SUBSCRIPTIONS_H
 #define CARTWHEEL_SUBSCRIPTIONS_H
 
-#include "tools/gateways/redis/job.h"
+#include "tools/gateways/redis/jobs/job.h"
 
 extern const verb_t subscriptions_verbs[];
 

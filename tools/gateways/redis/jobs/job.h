@@ -12,7 +12,7 @@
 #include "core/histogram.h"
 #include "tools/common/redis_layout.h"
 #include "tools/gateways/redis/lua/cpu_meter.h"
-#include "tools/gateways/redis/rounds/fallback_log.h"
+#include "fallback_log.h"
 #include "refusal_log.h"
 #include "resp_parser.h"
 #include "tools/gateways/redis/lua/script_cache.h"
@@ -21,6 +21,8 @@
 #include "tools/cli/cluster_monitor.h"
 #include "tools/gateways/shared/login_table.h"
 #include "watched_key.h"
+
+#define REDIS_VERSION "7.0.0" /* that INFO and HELLO name */
 
 #define JOB_PIPELINE_COUNT 16u /* So many open commands make a pipeline (lanes.h). */
 #define JOB_BATCH_COUNT 64u    /* So many keys make a command or a MULTI a batch (lanes.h). */
