@@ -9,7 +9,7 @@
 
 #include "messages/codec.h"
 
-/*  `owners` is as in claim_target, and names only first shards. Replaces each by the shard of that
+/*  `owners` is as in claim_follow, and names only first shards. Replaces each by the shard of that
  *  node which is to own the slot. Only shards that are joining or up get one. */
 void aligned_slots_deal (uint32_t partitions, uint8_t n, const member_list_t *members,
                          uint64_t *owners);

@@ -551,10 +551,3 @@ void claim_follow (claim_t *self, const member_list_t *members, uint64_t *owners
                             : self->holders[self->assignment.owners[place]].node;
     aligned_slots_deal (self->partitions, self->n, members, owners);
 }
-
-void claim_target (uint32_t partitions, uint8_t n, const member_list_t *members, uint64_t *owners)
-{
-    claim_t *claim = claim_new (partitions, n);
-    claim_follow (claim, members, owners);
-    claim_destroy (&claim);
-}

@@ -14,19 +14,15 @@
 
 #include "messages/codec.h"
 
-/*  Fills `owners` (partitions * n, at partition * n + slot) with node ids. With fewer than n
- *  members some slots get 0. Only members that are joining or up hold slots. Takes O(members *
- *  (partitions * n + members * log (members))) time. */
-void claim_target (uint32_t partitions, uint8_t n, const member_list_t *members, uint64_t *owners);
-
 /*  An incremental claim. If the membership log only grew at its end, as after a join or a leave,
- *  each new entry costs O(partitions * n + members * log (members)). Otherwise a call costs as much
- *  as claim_target. */
+ *  each new entry costs O(partitions * n + members * log (members)). Otherwise a call costs
+ *  O(members * (partitions * n + members * log (members))). */
 typedef struct claim claim_t;
 
 claim_t *claim_new (uint32_t partitions, uint8_t n);
 void claim_destroy (claim_t **self_p);
-/*  As claim_target, with the claim's partitions and n. */
+/*  Fills `owners` (partitions * n, at partition * n + slot) with node ids. With fewer than n
+ *  members some slots get 0. Only members that are joining or up hold slots. */
 void claim_follow (claim_t *self, const member_list_t *members, uint64_t *owners);
 
 #endif

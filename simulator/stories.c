@@ -604,11 +604,6 @@ static const story_t *s_choose (uint64_t seed, bool hosts)
     return s_stories;
 }
 
-unsigned stories_period (void)
-{
-    return s_period (false);
-}
-
 const story_t *stories_of_seed (uint64_t seed)
 {
     return s_choose (seed, false);

@@ -10,7 +10,7 @@
 
 typedef struct {
     const char *name;
-    /* Of stories_period consecutive seeds, twice this many default to the story. With 0, one does,
+    /* In each period of the seeds, twice this many default to the story. With 0, one does,
      * and no other story builds on this one. */
     unsigned weight;
     bool (*direct) (scenario_t *plan); /* false: the plan does not suit the story */
@@ -23,7 +23,6 @@ const story_t *stories_find (const char *name);
 
 /*  Returns the story that a seed runs if none is named. */
 const story_t *stories_of_seed (uint64_t seed);
-unsigned stories_period (void);
 
 /*  Draws a plan with `ops_count` client operations. If that is 0, the seed draws the number. */
 void stories_draw (const story_t *story, uint64_t seed, uint32_t ops_count, scenario_t *plan);

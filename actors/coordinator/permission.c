@@ -12,6 +12,16 @@
 #define FORMER_US 60000000u /* `secret finish` waits this long after a use of old credentials. */
 #define NOTE_US 10000000u   /* between two reports of a token's use */
 
+/*  A rule says which tokens may send an op. An operator's token may send all ops. */
+typedef enum {
+    RULE_OPERATE, /* only operators; so it is for an op without a row */
+    RULE_ANYONE,
+    RULE_READ,  /* tokens whose prefixes cover the request's key */
+    RULE_WRITE, /* likewise, unless they are read-only */
+    RULE_LIST,  /* tokens with access to any keys; a reply with keys must call permission_shows */
+    RULE_MONITOR
+} permission_rule_t;
+
 static const permission_rule_t s_rules[OP_COUNT] = {
     [OP_PING] = RULE_ANYONE,      [OP_RING] = RULE_ANYONE,        [OP_STATUS] = RULE_ANYONE,
     [OP_GET] = RULE_READ,         [OP_TTL] = RULE_READ,           [OP_INSPECT] = RULE_READ,
@@ -25,11 +35,6 @@ static const permission_rule_t s_rules[OP_COUNT] = {
     [OP_SECRET] = RULE_OPERATE,   [OP_TURN] = RULE_WRITE,         [OP_SCRIPT] = RULE_LIST,
     [OP_SPREAD] = RULE_OPERATE,
 };
-
-permission_rule_t permission_rule (op_t op)
-{
-    return s_rules[op];
-}
 
 void permission_learn_access (coordinator_t *self, access_t *access)
 {
@@ -74,7 +79,7 @@ static const char *s_lack (const user_row_t *user, permission_rule_t rule, bytes
 {
     if (user->role == USER_OPERATOR || rule == RULE_ANYONE)
         return NULL;
-    if (rule == RULE_MISSING || rule == RULE_OPERATE)
+    if (rule == RULE_OPERATE)
         return "is no operator; use the cluster's secret, or a token made with --operator";
     if (rule == RULE_MONITOR)
         return user->role == USER_MONITOR

@@ -12,19 +12,6 @@
 #include "messages/request.h"
 #include "coordinator_state.h"
 
-/*  A rule says which tokens may send an op. An operator's token may send all ops. */
-typedef enum {
-    RULE_MISSING, /* The op has no rule, which fails test_permission.c. Only operators pass. */
-    RULE_OPERATE, /* only operators */
-    RULE_ANYONE,
-    RULE_READ,  /* tokens whose prefixes cover the request's key */
-    RULE_WRITE, /* likewise, unless they are read-only */
-    RULE_LIST,  /* tokens with access to any keys; a reply with keys must call permission_shows */
-    RULE_MONITOR
-} permission_rule_t;
-
-permission_rule_t permission_rule (op_t op);
-
 /*  Both move the keys out of the message. */
 void permission_learn (coordinator_t *self, allowed_keys_t *allowed_keys);
 void permission_learn_access (coordinator_t *self, access_t *access);

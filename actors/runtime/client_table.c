@@ -109,13 +109,3 @@ client_t *client_table_get (client_table_t *self, bytes_t name)
     self->count++;
     return &entry->client;
 }
-
-size_t client_table_count (const client_table_t *self)
-{
-    return self->count;
-}
-
-uint64_t client_table_held (const client_table_t *self)
-{
-    return send_window_held (self->whole);
-}

@@ -24,8 +24,4 @@ void client_table_destroy (client_table_t **self_p);
 /*  The client with this routing id; a new one if it is not known. Valid until the next call. */
 client_t *client_table_get (client_table_t *self, bytes_t name);
 
-/*  The number of known clients, and the bytes that are out to all of them. */
-size_t client_table_count (const client_table_t *self);
-uint64_t client_table_held (const client_table_t *self);
-
 #endif

@@ -7,7 +7,7 @@
 #include <time.h>
 
 #include "core/capabilities.h"
-#include "core/claim.h"
+#include "tests/core/claim_target.h"
 #include "actors/gossip/gossip_state.h"
 #include "core/ring.h"
 #include "messages/memory.h"

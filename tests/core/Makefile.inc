@@ -2,6 +2,7 @@
 
 unit_tests += %D%/unit
 %C%_unit_SOURCES = \
+	%D%/claim_target.h \
 	%D%/drive.h \
 	%D%/test_assignment.c \
 	%D%/test_availability.c \

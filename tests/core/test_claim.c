@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/claim.h"
+#include "claim_target.h"
 #include "core/hash.h"
 #include "core/ring.h"
 #include "core/rng.h"

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/claim.h"
+#include "claim_target.h"
 #include "core/hash.h"
 #include "core/machines.h"
 #include "core/ring.h"

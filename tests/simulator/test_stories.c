@@ -6,13 +6,26 @@
 
 #define SEEDS 400u
 
+/*  Returns after how many seeds the stories repeat. */
+static unsigned s_find_period (void)
+{
+    unsigned period = 1;
+    for (unsigned seed = 0; seed < 500;)
+        if (stories_of_seed (seed) != stories_of_seed (seed + period))
+            period++, seed = 0;
+        else
+            seed++;
+    return period;
+}
+
 Test (stories, any_period_of_seeds_has_the_turns_of_each_story)
 {
     const uint64_t firsts[] = {1, 4999990, 281474976710000};
+    unsigned period = s_find_period ();
     for (size_t f = 0; f < sizeof firsts / sizeof firsts[0]; f++)
         for (size_t i = 0; stories_at (i); i++) {
             unsigned turns = 0;
-            for (unsigned k = 0; k < stories_period (); k++)
+            for (unsigned k = 0; k < period; k++)
                 turns += stories_of_seed (firsts[f] + k) == stories_at (i);
             cr_assert (turns > 0 && turns >= 2 * stories_at (i)->weight, "%s",
                        stories_at (i)->name);
@@ -21,9 +34,10 @@ Test (stories, any_period_of_seeds_has_the_turns_of_each_story)
 
 Test (stories, the_period_is_a_prime)
 {
-    cr_assert_leq (stories_period (), 250, "docs/internals/simulation.md names this bound");
-    for (unsigned divisor = 2; divisor < stories_period (); divisor++)
-        cr_assert (stories_period () % divisor != 0);
+    unsigned period = s_find_period ();
+    cr_assert_leq (period, 250, "docs/internals/simulation.md names this bound");
+    for (unsigned divisor = 2; divisor < period; divisor++)
+        cr_assert (period % divisor != 0);
 }
 
 Test (stories, a_story_is_found_by_its_name)

@@ -175,15 +175,6 @@ int archive_add (archive_t *self, bytes_t key, const object_t *object)
     return rc;
 }
 
-int archive_add_values (archive_t *self, bytes_t key, value_list_t values)
-{
-    export_record_t record = {0};
-    GIVE (export_record, &record, key, key);
-    GIVE (export_record, &record, values, values);
-    self->keys++;
-    return s_write_key (self, &record);
-}
-
 int archive_finish (archive_t *self)
 {
     export_record_t record = {0};

@@ -46,8 +46,6 @@ typedef enum { ARCHIVE_KEY, ARCHIVE_END, ARCHIVE_DAMAGED } archive_found_t;
 int archive_create (archive_t *self, FILE *file, bytes_t cluster, bytes_t node, uint64_t wall_ms);
 /*  Adds a key with its state, which may be a tombstone. Markers of damaged records are left out. */
 int archive_add (archive_t *self, bytes_t key, const object_t *object);
-/*  Adds a key whose versions are unknown. */
-int archive_add_values (archive_t *self, bytes_t key, value_list_t values);
 /*  Writes the last record. */
 int archive_finish (archive_t *self);
 

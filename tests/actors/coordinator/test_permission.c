@@ -58,12 +58,26 @@ static request_t s_wish (const char *op)
 static const char *const s_wishes[] = {"join", "leave", "remove", "background"};
 #define WISHES (sizeof s_wishes / sizeof *s_wishes)
 
-Test (permission, each_op_has_a_rule)
+static bool s_allows (op_t op, uint8_t role)
 {
-    for (op_t op = 0; op < OP_COUNT; op++) {
-        cr_expect_neq (permission_rule (op), RULE_MISSING, "%s has no rule", op_name (op));
-        cr_expect_eq (permission_rule (op) == RULE_OPERATE, op_guarded (op), "%s", op_name (op));
-    }
+    static coordinator_t node;
+    user_row_t token = {.key = s_key (SHOP), .name = bytes_text ("shop"), .role = role};
+    const user_row_t *user;
+    effects_t effects;
+    effects_init (&effects);
+    node.access = (access_t){.keyring.stage = KEYS_FINISHED, .tokens = {&token, 1}};
+    node.note_us = &(uint64_t){UINT64_MAX};
+    const event_t event = {.client = bytes_text (CLIENT), .key = token.key};
+    step_t step = permission_check (&node, op, &(request_t){0}, &event, &user, &effects);
+    effects_clear (&effects);
+    return !step.done;
+}
+
+Test (permission, tokens_and_certificates_reserve_the_same_ops_for_operators)
+{
+    for (op_t op = 0; op < OP_COUNT; op++)
+        cr_expect_neq (s_allows (op, USER_WRITE) || s_allows (op, USER_MONITOR), op_guarded (op),
+                       "%s", op_name (op));
 }
 
 Test (permission, without_certificates_everybody_may_do_everything)

@@ -5,7 +5,7 @@
 
 #include <msgpack.h>
 
-#include "core/claim.h"
+#include "tests/core/claim_target.h"
 #include "actors/coordinator/reports/plan.h"
 
 #define PARTITIONS 64u

@@ -4,7 +4,7 @@
 #include "tests/core/drive.h"
 
 #include "core/capabilities.h"
-#include "core/claim.h"
+#include "tests/core/claim_target.h"
 #include "actors/gossip/moves/placement.h"
 
 #define N 3

@@ -1,6 +1,8 @@
 /*  test_send_window.c - bytes that ZeroMQ holds are counted, whichever side frees them last. No
  *  receiver can take the whole window.
  */
+#include <malloc.h>
+
 #include "toys.h"
 
 #include "actors/runtime/send_window.h"
@@ -159,17 +161,18 @@ Test (send_window, clients_who_have_read_all_are_forgotten)
     char text[NAME_BYTES];
     client_t *deaf = client_table_get (clients, bytes_text ("deaf"));
     send_window_send (deaf->window, zsock_resolve (pair.from), bytes_text ("reply"));
+    size_t before = mallinfo2 ().uordblks;
     for (unsigned i = 0; i < 10000; i++) {
         client_t *client = client_table_get (clients, s_name (text, i));
         cr_assert_eq (client_table_get (clients, s_name (text, i)), client);
         client->asked = i == 17; /* it waits for an answer */
     }
-    cr_assert_leq (client_table_count (clients), 128);
+    cr_assert_leq (mallinfo2 ().uordblks, before + 128 * 1024, "1 KiB for each of 128 clients");
     cr_assert_eq (client_table_get (clients, bytes_text ("deaf")), deaf);
     cr_assert_eq (client_table_get (clients, s_name (text, 17))->asked, 1);
-    cr_assert_gt (client_table_held (clients), 0);
+    cr_assert_gt (send_window_held (deaf->window), 0);
     s_read (&pair, 5);
-    cr_assert_eq (client_table_held (clients), 0);
+    cr_assert_eq (send_window_held (deaf->window), 0);
     client_table_destroy (&clients);
     client_table_destroy (&clients);
     s_close (&pair);
