@@ -18,7 +18,6 @@
 #include "messages/limits.h"
 
 #define FILE_MODE 0640
-#define FOLDER_MODE 0750
 #define USAGE_MAX_DEPTH 4
 #define FEW_INODES 16u  /* A task that has failed may have deleted some files since. */
 #define NAMES_MOST 1000 /* of folders made in the same second */

@@ -11,6 +11,8 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#define FOLDER_MODE 0750 /* of each folder that a node makes */
+
 /*  The prefix of a subfolder with a store that was moved aside. */
 #define FOLDER_ASIDE "aside-"
 /*  The prefix of a subfolder that is the data folder of a further shard. */

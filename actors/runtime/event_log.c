@@ -17,7 +17,6 @@
 #include "messages/skim.h"
 #include "store/folder.h"
 
-#define FOLDER_MODE 0750
 #define FILE_MODE 0640
 #define HEAD_BYTES 12u
 #define SIZE_AT 4u

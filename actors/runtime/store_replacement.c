@@ -24,7 +24,6 @@
 
 /*  If a store is replaced this often, an operator must check the disk. */
 #define ASIDES_MOST 4
-#define FOLDER_MODE 0750
 #define ADVICE_EXPORT "save its intact keys with `cartwheeld --export`, or restore it from a backup"
 
 /*  The new store is in a subfolder, whose name shows the next step after a crash. */

@@ -24,7 +24,6 @@
 #include "log_files.h"
 #include "recovery_check.h"
 
-#define FOLDER_MODE 0750
 #define FILE_MODE 0640
 #define PIECE_BYTES (1u << 20)
 #define FILES_MOST 65536u /* logs, 32 MB each */

@@ -8,8 +8,6 @@
 
 #include "store/folder.h"
 
-#define FOLDER_MODE 0750
-
 static unsigned s_current (const shard_backup_t *self)
 {
     return (unsigned) __builtin_ctzll (self->waiting);
