@@ -43,21 +43,16 @@ json_t *gateway_note_merge (const json_t *view, const json_t *replies)
     return rows;
 }
 
-#define PATTERNS_DIFFER                                                                        \
-    "the Redis gateways differ in --relaxed or --exact, so one may merge writes that another " \
-    "decides; give all the same patterns"
-
 static const char *s_warn (const json_t *gateways)
 {
     const json_t *first = NULL;
-    bool sessions = false;
     for (size_t i = 0; i < json_array_size (gateways); i++) {
         const json_t *row = json_array_get (gateways, i);
-        sessions |= strstr (s_text (row, "options"), "--sessions ") != NULL;
         const json_t *patterns = s_is (row, "stopped") ? NULL : json_object_get (row, "patterns");
         if (first && patterns && !json_equal (first, patterns))
-            return sessions ? PATTERNS_DIFFER "; those of --sessions count as relaxed"
-                            : PATTERNS_DIFFER;
+            return "the Redis gateways differ in --relaxed or --exact, so one may merge writes "
+                   "that another decides; give all the same patterns; those of --sessions count as "
+                   "relaxed";
         first = first ? first : patterns;
     }
     return NULL;

@@ -49,10 +49,6 @@ Test (gateway_note, only_the_patterns_of_running_redis_gateways_are_compared)
               BOTH ", has been silent for 20 s: check that it runs\n");
     s_expect (first, LIST (ROW ("b", "\"patterns\":7")),
               BOTH "\nwarning: the Redis gateways differ in --relaxed or --exact, so one may merge "
-                   "writes that another decides; give all the same patterns\n");
-    s_expect (first, LIST (ROW ("b", "\"patterns\":7,\"options\":\"--sessions php\"")),
-              BOTH ", with --sessions php\nwarning: the Redis gateways differ in --relaxed or "
-                   "--exact, so one may merge "
                    "writes that another decides; give all the same patterns; those of --sessions "
                    "count as relaxed\n");
 }
