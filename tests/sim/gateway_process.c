@@ -286,6 +286,7 @@ static void s_start (sim_gateway_t *gateway, const char *endpoints)
             (login_t){&self->options, .slot = slot, .serial = 1, .user = slot > 0, .holders = 1};
     }
     service->options = &self->options;
+    key_patterns_init (&service->patterns, &self->options);
     service->cluster.value_bytes = LIMIT_VALUE_BYTES;
     service->no_merge = options_given (&self->options, "--no-merge");
     service->slow_log.min_us = UINT64_MAX;
@@ -317,6 +318,7 @@ static void s_stop (sim_gateway_t *gateway)
     rounds_destroy (&service->rounds);
     multiplexer_destroy (&service->multiplexer);
     slow_log_clear (&service->slow_log);
+    key_patterns_clear (&service->patterns);
     options_clear (&self->options);
     shell_line_clear (&self->line);
     free (self->clients);

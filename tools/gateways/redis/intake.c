@@ -134,7 +134,7 @@ static bool s_note (multi_t *multi, job_t *job)
         multi->looks |= action_only_reads (action);
         multi->sorted |= action->verb->type == KEY_ZSET;
     }
-    multi->strict |= !refusal_is_relaxed (job->caller->service->options, action);
+    multi->strict |= !refusal_is_relaxed (&job->caller->service->patterns, action);
     action_follow_select (action, &multi->database);
     multi->count++;
     const char *obstacle = s_find_obstacle (multi, job);
@@ -259,7 +259,7 @@ static bool s_find_verb (job_t *job)
         action->verb = action->verb->on_one_key;
     if (action->verb->choose)
         action->verb = action->verb->choose (action);
-    return refusal_check (caller->service->options, action);
+    return refusal_check (caller->service->options, &caller->service->patterns, action);
 }
 
 static bool s_check_keys (action_t *action)
@@ -296,7 +296,8 @@ static bool s_is_conditional (const caller_t *caller, const action_t *action)
     for (size_t i = 0; caller->watched.tagged && (key = action_key (action, i)); i++)
         if (watched_key_is (&caller->watched, caller->database, *key))
             return true;
-    return action_is_conditional (action) && !refusal_is_relaxed (caller->service->options, action);
+    return action_is_conditional (action) &&
+           !refusal_is_relaxed (&caller->service->patterns, action);
 }
 
 job_t *intake_take (caller_t *caller, words_t words)

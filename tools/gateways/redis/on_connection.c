@@ -273,12 +273,11 @@ static bool s_no_commands (job_t *self)
 }
 
 /*  Writes the patterns of an option, with blanks between them. */
-static void s_write_patterns (resp_t *reply, const options_t *options, const char *option)
+static void s_write_patterns (resp_t *reply, const key_patterns_t *patterns, patterns_kind_t kind)
 {
     buffer_t text = {.maximum = LIMIT_REDIS_REPLY_BYTES};
-    const char *glob;
-    for (size_t i = 0; (glob = key_patterns_nth (options, option, i)); i++)
-        buffer_print (&text, "%s%s", i > 0 ? " " : "", glob);
+    for (size_t i = 0; i < patterns->counts[kind]; i++)
+        buffer_print (&text, "%s%s", i > 0 ? " " : "", patterns->globs[kind][i]);
     resp_bulk (reply, buffer_view (&text));
     buffer_clear (&text);
 }
@@ -290,16 +289,17 @@ static bool s_config_get (job_t *self)
     snprintf (slow_us, sizeof slow_us, "%" PRIu64, service->slow_log.min_us);
     snprintf (slow_count, sizeof slow_count, "%u", SLOW_LOG_COUNT);
     const struct {
-        const char *name, *value, *option;
+        const char *name, *value;
+        patterns_kind_t kind; /* if `value` is NULL */
     } settings[] = {{"databases", .value = "16"},
                     {"save", .value = ""},
                     {"appendonly", .value = "no"},
                     {"slowlog-log-slower-than", .value = slow_us},
                     {"slowlog-max-len", .value = slow_count},
-                    {"relaxed", .option = "--relaxed"},
-                    {"exact", .option = "--exact"},
-                    {"lazy-renewal", .option = "--lazy-renewal"},
-                    {"sessions", .option = "--sessions"}};
+                    {"relaxed", .kind = PATTERNS_RELAXED},
+                    {"exact", .kind = PATTERNS_EXACT},
+                    {"lazy-renewal", .kind = PATTERNS_LAZY},
+                    {"sessions", .kind = PATTERNS_SESSIONS}};
     enum { COUNT = sizeof settings / sizeof *settings };
     unsigned wanted = 0;
     bytes_t pattern;
@@ -320,8 +320,8 @@ static bool s_config_get (job_t *self)
             continue;
         resp_texts (&self->action.reply,
                     (const char *[]){settings[i].name, settings[i].value, NULL});
-        if (settings[i].option)
-            s_write_patterns (&self->action.reply, service->options, settings[i].option);
+        if (!settings[i].value)
+            s_write_patterns (&self->action.reply, &service->patterns, settings[i].kind);
     }
     return true;
 }

@@ -392,7 +392,7 @@ static bool s_begin_monitor (redis_server_t *self, const options_t *options)
     monitor_plan_t plan = {.surveys = true,
                            .searches = self->sentinel.group != NULL,
                            .decides =
-                               service->no_merge && !key_patterns_nth (options, "--relaxed", 0),
+                               service->no_merge && service->patterns.counts[PATTERNS_RELAXED] == 0,
                            .borrows = s_only_users (service) && !self->sentinel.group,
                            .judges = s_needs_readiness (self)};
     connections_t *all = &self->connections;
@@ -400,7 +400,7 @@ static bool s_begin_monitor (redis_server_t *self, const options_t *options)
     if (plan.searches && !(service->group = sentinel_group_new (setup, &plan.report)))
         return false;
     gateway_monitor_describe (&plan.report, options, &self->listener);
-    GIVE (gateway_status, &plan.report, patterns, key_patterns_hash (options));
+    GIVE (gateway_status, &plan.report, patterns, key_patterns_hash (&service->patterns));
     self->monitor = (gateway_monitor_t){.cluster = cluster_monitor_new (options, &plan),
                                         .facts = &service->cluster,
                                         .tls = service->tls,
@@ -414,6 +414,7 @@ static command_exit_t s_begin (redis_server_t *self, const options_t *options)
     service_t *service = self->connections.service = &self->service;
     *service = (service_t){
         .options = options, .began_ms = clock_now_ms (), .cluster.value_bytes = LIMIT_VALUE_BYTES};
+    key_patterns_init (&self->service.patterns, options);
     STAILQ_INIT (&service->woken);
     TAILQ_INIT (&service->pings);
     command_exit_t result = s_listen (self, options);
@@ -472,6 +473,7 @@ static void s_end (redis_server_t *self)
     free (self->service.key_count);
     script_cache_clear (&self->service.scripts);
     slow_log_clear (&self->service.slow_log);
+    key_patterns_clear (&self->service.patterns);
     free (self->service.password);
 }
 

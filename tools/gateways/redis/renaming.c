@@ -321,7 +321,7 @@ static void s_begin (job_t *job)
 {
     const options_t *options = job->caller->service->options;
     renaming_t *self = job->state = memory_new (1, sizeof *self);
-    self->decided = !refusal_is_relaxed (options, &job->action);
+    self->decided = !refusal_is_relaxed (&job->caller->service->patterns, &job->action);
     self->until_ms = clock_now_ms () + (uint64_t) options->timeout_ms;
     self->source.name = bytes_lend (job->action.words[1]);
     self->target.name = bytes_lend (job->action.words[2]);

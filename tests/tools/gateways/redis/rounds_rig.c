@@ -337,6 +337,7 @@ static void s_begin (const options_t *options)
     s_rig.connections =
         (connections_t){.service = service, .base = event_base_new (), .most = CLIENTS_COUNT};
     service->options = options;
+    key_patterns_init (&service->patterns, options);
     s_rig.connections.pass_ms = BEGIN_US / 1000;
     service->max_wait_ms = options_number (options, "--max-wait");
     service->sentinel = options_given (options, "--sentinel") ? &s_rig.sentinel : NULL;
@@ -364,6 +365,7 @@ static void s_end (void)
     rounds_destroy (&s_rig.service.rounds);
     script_cache_clear (&s_rig.service.scripts);
     slow_log_clear (&s_rig.service.slow_log);
+    key_patterns_clear (&s_rig.service.patterns);
     event_base_free (s_rig.connections.base);
     s_rig.now_us = 0;
 }

@@ -14,12 +14,15 @@ static void s_judge (const options_t *options, const char *text)
     EACH_ROW (row, rows)
         action.verb = *row ? *row : action.verb;
     buffer_init (&action.reply.buffer, 1024);
+    key_patterns_t patterns;
+    key_patterns_init (&patterns, options);
     if (!action.verb)
         refusal_explain (&action, false);
-    else if (refusal_check (options, &action))
-        cases_note ("%s", refusal_is_relaxed (options, &action) ? "relaxed" : "strict");
+    else if (refusal_check (options, &patterns, &action))
+        cases_note ("%s", refusal_is_relaxed (&patterns, &action) ? "relaxed" : "strict");
     cases_note ("%.*s", SHOWN (action.reply.buffer));
     buffer_clear (&action.reply.buffer);
+    key_patterns_clear (&patterns);
 }
 
 Test (refusal, depends_on_the_command_and_the_options)

@@ -91,6 +91,7 @@ Test (session_guard, keeps_only_the_latest_keys)
     command_line_t line;
     cr_assert (command_line_parse (&line, "redis --sessions *"));
     service_t service = {.options = &line.options};
+    key_patterns_init (&service.patterns, &line.options);
     caller_t caller = {.service = &service};
     unsigned number;
     const bytes_t words[] = {bytes_text ("GET"), bytes_view (&number, sizeof number)};
@@ -104,5 +105,6 @@ Test (session_guard, keeps_only_the_latest_keys)
     for (number = 0; number <= SESSION_GUARD_KEYS_COUNT; number++)
         cr_expect_eq (session_guard_holds (&job, &words[1]), number > 0);
     session_guard_clear (&caller.guard);
+    key_patterns_clear (&service.patterns);
     command_line_clear (&line);
 }

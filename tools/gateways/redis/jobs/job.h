@@ -13,6 +13,7 @@
 #include "tools/common/redis_layout.h"
 #include "tools/gateways/redis/lua/cpu_meter.h"
 #include "fallback_log.h"
+#include "key_patterns.h"
 #include "refusal_log.h"
 #include "resp_parser.h"
 #include "tools/gateways/redis/lua/script_cache.h"
@@ -35,6 +36,7 @@ typedef TAILQ_HEAD (job_list, job) job_list_t;
 /*  The state that all connections share. */
 typedef struct {
     const options_t *options;
+    key_patterns_t patterns;
     char *password;        /* owned; NULL: none is required */
     login_table_t *logins; /* with --users; else NULL */
     bool guarded;          /* Clients must log in, with the password or a token. */

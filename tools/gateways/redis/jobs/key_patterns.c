@@ -1,7 +1,10 @@
 /*  key_patterns.c - see key_patterns.h. */
 #include "key_patterns.h"
 
+#include <stdlib.h>
+
 #include "core/hash.h"
+#include "messages/memory.h"
 #include "tools/cli/command.h"
 #include "tools/gateways/redis/commands/pattern.h"
 
@@ -32,7 +35,7 @@ static bool s_has_wildcard (const char *glob)
 bool key_patterns_check (const options_t *options)
 {
     const char *glob;
-    for (size_t i = 0; (glob = key_patterns_nth (options, "--sessions", i)); i++)
+    for (size_t i = 0; (glob = s_expand (options_nth (options, "--sessions", i))); i++)
         if (!s_has_wildcard (glob)) {
             command_say ("--sessions must be express, django, rails, php, opencart or a pattern "
                          "with a wildcard, such as 'session:*', not \"%s\"",
@@ -42,44 +45,60 @@ bool key_patterns_check (const options_t *options)
     return true;
 }
 
-const char *key_patterns_nth (const options_t *options, const char *option, size_t i)
+void key_patterns_init (key_patterns_t *self, const options_t *options)
 {
-    size_t own = strcmp (option, "--sessions") == 0 ? 0 : options_given (options, option);
-    if (i < own || strcmp (option, "--exact") == 0)
-        return options_nth (options, option, i);
-    return s_expand (options_nth (options, "--sessions", i - own));
+    static const char *const names[] = {[PATTERNS_RELAXED] = "--relaxed",
+                                        [PATTERNS_EXACT] = "--exact",
+                                        [PATTERNS_LAZY] = "--lazy-renewal"};
+    for (patterns_kind_t kind = 0; kind < PATTERNS_KINDS; kind++) {
+        size_t own = kind == PATTERNS_SESSIONS ? 0 : options_given (options, names[kind]);
+        self->counts[kind] =
+            own + (kind == PATTERNS_EXACT ? 0 : options_given (options, "--sessions"));
+        self->globs[kind] = memory_new (self->counts[kind], sizeof (const char *));
+        for (size_t i = 0; i < self->counts[kind]; i++)
+            self->globs[kind][i] = i < own
+                                       ? options_nth (options, names[kind], i)
+                                       : s_expand (options_nth (options, "--sessions", i - own));
+    }
 }
 
-bool key_patterns_match (const options_t *options, const char *option, const bytes_t *key)
+void key_patterns_clear (key_patterns_t *self)
 {
-    const char *glob;
-    for (size_t i = 0; (glob = key_patterns_nth (options, option, i)); i++)
-        if (key ? pattern_matches (bytes_text (glob), *key) : !strcmp (glob, "*"))
+    for (patterns_kind_t kind = 0; kind < PATTERNS_KINDS; kind++)
+        free (self->globs[kind]);
+    *self = (key_patterns_t){0};
+}
+
+bool key_patterns_match (const key_patterns_t *self, patterns_kind_t kind, const bytes_t *key)
+{
+    const char **globs = self->globs[kind];
+    for (size_t i = 0; i < self->counts[kind]; i++)
+        if (key ? pattern_matches (bytes_text (globs[i]), *key) : !strcmp (globs[i], "*"))
             return true;
     return false;
 }
 
-bool key_patterns_relax (const options_t *options, const bytes_t *key)
+bool key_patterns_relax (const key_patterns_t *self, const bytes_t *key)
 {
-    return key_patterns_match (options, "--relaxed", key) &&
-           !(key ? key_patterns_match (options, "--exact", key)
-                 : options_given (options, "--exact"));
+    return key_patterns_match (self, PATTERNS_RELAXED, key) &&
+           !(key ? key_patterns_match (self, PATTERNS_EXACT, key)
+                 : self->counts[PATTERNS_EXACT] > 0);
 }
 
-static uint64_t s_hash (const options_t *options, const char *option)
+static uint64_t s_hash (const key_patterns_t *self, patterns_kind_t kind)
 {
+    const char **globs = self->globs[kind];
     uint64_t sum = 0;
-    const char *glob;
-    for (size_t i = 0; (glob = key_patterns_nth (options, option, i)); i++) {
+    for (size_t i = 0; i < self->counts[kind]; i++) {
         size_t first = 0;
-        while (strcmp (key_patterns_nth (options, option, first), glob) != 0)
+        while (strcmp (globs[first], globs[i]) != 0)
             first++;
-        sum += first == i ? hash_bytes (bytes_text (glob)) : 0;
+        sum += first == i ? hash_bytes (bytes_text (globs[i])) : 0;
     }
     return sum;
 }
 
-uint32_t key_patterns_hash (const options_t *options)
+uint32_t key_patterns_hash (const key_patterns_t *self)
 {
-    return (uint32_t) (s_hash (options, "--relaxed") + 3 * s_hash (options, "--exact"));
+    return (uint32_t) (s_hash (self, PATTERNS_RELAXED) + 3 * s_hash (self, PATTERNS_EXACT));
 }

@@ -9,17 +9,30 @@
 #include "messages/bytes.h"
 #include "tools/cli/options.h"
 
+typedef enum {
+    PATTERNS_RELAXED,
+    PATTERNS_EXACT,
+    PATTERNS_LAZY,
+    PATTERNS_SESSIONS,
+    PATTERNS_KINDS
+} patterns_kind_t;
+
+/*  A zeroed one has no patterns. */
+typedef struct {
+    const char **globs[PATTERNS_KINDS]; /* The arrays are owned, and the texts are the options'. */
+    size_t counts[PATTERNS_KINDS];
+} key_patterns_t;
+
 /*  Returns false after printing an error, if a value of --sessions is neither a glob nor a name. */
 bool key_patterns_check (const options_t *options);
-/*  Returns the i-th pattern of one of these options, or NULL. */
-const char *key_patterns_nth (const options_t *options, const char *option, size_t i);
-/*  Returns true if a pattern of the option matches the key; with NULL, if one is `*`. */
-bool key_patterns_match (const options_t *options, const char *option, const bytes_t *key);
-/*  Returns true if one of --relaxed does, and none of --exact; with NULL, if that holds for all
- *  keys. */
-bool key_patterns_relax (const options_t *options, const bytes_t *key);
+void key_patterns_init (key_patterns_t *self, const options_t *options);
+void key_patterns_clear (key_patterns_t *self);
+/*  Returns true if a pattern of this kind matches the key; with NULL, if one is `*`. */
+bool key_patterns_match (const key_patterns_t *self, patterns_kind_t kind, const bytes_t *key);
+/*  Returns true if a relaxed one does, and no exact one; with NULL, if that holds for all keys. */
+bool key_patterns_relax (const key_patterns_t *self, const bytes_t *key);
 /*  Returns a hash of the relaxed and the exact patterns, which `status` compares between gateways.
  *  Their order and their repeats do not change it. */
-uint32_t key_patterns_hash (const options_t *options);
+uint32_t key_patterns_hash (const key_patterns_t *self);
 
 #endif

@@ -4,7 +4,6 @@
 #include <ctype.h>
 #include <sys/param.h>
 
-#include "key_patterns.h"
 #include "tools/gateways/redis/commands/pattern.h"
 
 #define NAME_BYTES 32u
@@ -98,16 +97,16 @@ bool refusal_explain (action_t *action, bool subcommand)
     return reason != NULL;
 }
 
-bool refusal_is_relaxed (const options_t *options, const action_t *action)
+bool refusal_is_relaxed (const key_patterns_t *patterns, const action_t *action)
 {
     const bytes_t *key;
     for (size_t i = 0; (key = action_key (action, i)); i++)
-        if (!key_patterns_relax (options, key))
+        if (!key_patterns_relax (patterns, key))
             return false;
-    return action->verb->keys != KEYS_ANY || key_patterns_relax (options, NULL);
+    return action->verb->keys != KEYS_ANY || key_patterns_relax (patterns, NULL);
 }
 
-bool refusal_check (const options_t *options, action_t *action)
+bool refusal_check (const options_t *options, const key_patterns_t *patterns, action_t *action)
 {
     const verb_t *verb = action->verb;
     if (verb->flushes && !options_given (options, "--allow-flush"))
@@ -117,7 +116,7 @@ bool refusal_check (const options_t *options, action_t *action)
                            RESP_QUOTE (action->words[0]));
     const bytes_t *key;
     for (size_t i = 0; verb->inexact && (key = action_key (action, i)); i++)
-        if (key_patterns_match (options, "--exact", key))
+        if (key_patterns_match (patterns, PATTERNS_EXACT, key))
             return resp_error (&action->reply,
                                RESP_REFUSED "%.*s is not atomic, and one of its keys matches "
                                             "--exact; copy the value, and delete the old key",

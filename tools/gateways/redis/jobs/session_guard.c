@@ -94,7 +94,7 @@ static void s_note_read (const job_t *job, unsigned database)
         if (held && s_holds (self, database, key))
             continue;
         s_remove (self, s_find (self, s_hash (database, *key)));
-        if (failed && key_patterns_match (job->caller->service->options, "--sessions", key))
+        if (failed && key_patterns_match (&job->caller->service->patterns, PATTERNS_SESSIONS, key))
             s_add (self, s_hash (database, *key));
     }
 }

@@ -35,11 +35,12 @@ static round_t *s_open (const job_t *job, bytes_t name)
     if (round)
         return round;
     round = memory_resize (NULL, 1, sizeof *round + key.size);
-    *round = (round_t){.rounds = self,
-                       .units = UNITS_COUNT,
-                       .exact = key_patterns_match (self->service->options, "--exact", &name),
-                       .lazy = key_patterns_match (self->service->options, "--lazy-renewal", &name),
-                       .relaxed = key_patterns_relax (self->service->options, &name)};
+    *round =
+        (round_t){.rounds = self,
+                  .units = UNITS_COUNT,
+                  .exact = key_patterns_match (&self->service->patterns, PATTERNS_EXACT, &name),
+                  .lazy = key_patterns_match (&self->service->patterns, PATTERNS_LAZY, &name),
+                  .relaxed = key_patterns_relax (&self->service->patterns, &name)};
     round->key = bytes_view (memcpy (round + 1, key.data, key.size), key.size);
     login_hold (&round->login, job->caller->login);
     TAILQ_INIT (&round->waiting);
