@@ -6,6 +6,8 @@
 #define SESSIONS "--sessions k* | "
 #define FAILS(read) "a> " read " | -> get k... | <- no_node | a< -TRYAGAIN (no_node) | "
 #define GUARDED SESSIONS FAILS ("GET k")
+#define READER "EVAL \"return redis.call('GET', 'k')\" 1 k"
+#define WRITER "EVAL \"return redis.call('SET', 'k', 'v')\" 1 k"
 #define HELD "-TRYAGAIN ...read the key again"
 #define WRITE(write) "a> " write " | a< " HELD
 #define STORES(client) client "> SET k v | -> write k ... | <- ok | " client "< +OK"
@@ -17,6 +19,12 @@ Test (session_guard, any_failed_read_guards_its_keys)
         {"EXISTS", SESSIONS FAILS ("EXISTS k") WRITE ("SET k v")},
         {"GETEX", SESSIONS FAILS ("GETEX k EX 9") WRITE ("SET k v")},
         {"HGETALL", SESSIONS FAILS ("HGETALL k") WRITE ("SET k v")},
+        {"GETSET", SESSIONS FAILS ("GETSET k v") WRITE ("SET k v")},
+        {"SET GET", SESSIONS FAILS ("SET k v GET") WRITE ("SET k v")},
+        {"a script", SESSIONS FAILS (READER) WRITE ("SET k v")},
+        {"a script, against another one",
+         SESSIONS FAILS (READER) "a> " WRITER " | -> get k... | <- =v | a< " HELD},
+        {"but not WATCH", SESSIONS FAILS ("WATCH k") STORES ("a")},
         {"an overload",
          SESSIONS "busy | a> GET k | +1020 | a< -TRYAGAIN the cluster... | " WRITE ("SET k v")},
         {"another key of its MGET", SESSIONS
@@ -61,6 +69,14 @@ Test (session_guard, holds_back_only_what_replaces_the_key)
                  "-> get k... | <- =v | a< " HELD},
         {"SET NX",
          GUARDED "a> SET k v NX | -> get k... | <- none | -> write k ... | <- ok | a< +OK"},
+        {"the retry of a GETSET",
+         SESSIONS FAILS ("GETSET k v") "a> GETSET k v | -> get k... | <- none | -> write k ... | "
+                                       "<- ok | a< $-1"},
+        {"the retry of a script",
+         SESSIONS FAILS (WRITER) "a> " WRITER
+                                 " | -> get k... | <- none | -> write k ... | <- ok | a< +OK"},
+        {"unless a read has failed too",
+         GUARDED FAILS (WRITER) "a> " WRITER " | -> get k... | <- =v | a< " HELD},
         {"a delete", GUARDED "a> DEL k | -> get k... | <- =v | -> write k ... | <- ok | a< :1"},
         {"a renewal",
          GUARDED "a> EXPIRE k 9 | -> expire k... | <- ok | a< :1 | " WRITE ("SET k v")},
@@ -74,6 +90,10 @@ Test (session_guard, ends_with_a_read_or_after_a_minute)
 {
     static const rounds_case_t cases[] = {
         {"a read", GUARDED "a> GET k | -> get k... | <- none | a< $-1 | " STORES ("a")},
+        {"one in a script",
+         GUARDED "a> " READER " | -> get k... | <- none | a< $-1 | " STORES ("a")},
+        {"but no other script",
+         GUARDED "a> EVAL \"return 1\" 1 k | -> get k... | <- none | a< :1 | " WRITE ("SET k v")},
         {"but not that of another key",
          GUARDED "a> GET k2 | -> get k2... | <- none | a< $-1 | " WRITE ("SET k v")},
         {"nor that of another connection",

@@ -99,15 +99,31 @@ action_class_t action_class (const action_t *self)
                                                                             : ACTION_CHANGE;
 }
 
-bool action_replaces (const action_t *self)
+static bool s_is (const action_t *self, const char *name)
 {
-    if (self->verb->fast_path != FAST_PATH_REPLACE)
-        return self->verb->name &&
-               (resp_is (self->words[0], "mset") || resp_is (self->words[0], "getset"));
-    for (size_t i = 3; i < self->count && self->verb->arity < 0; i++)
-        if (resp_is (self->words[i], "nx") && !resp_is (self->words[i - 1], "ifeq"))
-            return false;
-    return true;
+    return self->verb->name && self->count > 0 && resp_is (self->words[0], name);
+}
+
+static bool s_is_set_with (const action_t *self, const char *option)
+{
+    for (size_t i = 3; i < self->count && s_is (self, "set"); i++)
+        if (resp_is (self->words[i], option) && !resp_is (self->words[i - 1], "ifeq"))
+            return true;
+    return false;
+}
+
+bool action_reads (const action_t *self)
+{
+    return self->verb->class == VERB_READS || s_is (self, "getex") || s_is (self, "getdel") ||
+           s_is (self, "getset") || s_is_set_with (self, "get");
+}
+
+bool action_replaces (const action_t *self, bool *deleted)
+{
+    *deleted |= s_is (self, "del") || s_is (self, "unlink");
+    if (self->verb->fast_path == FAST_PATH_REPLACE)
+        return !s_is_set_with (self, "nx");
+    return s_is (self, "mset") || s_is (self, "getset") || (*deleted && self->verb->creates);
 }
 
 void action_follow_select (const action_t *self, unsigned *database)

@@ -21,8 +21,9 @@ typedef struct {
     size_t count;
     uint64_t value_bytes; /* the setting limits/value */
     resp_t reply;
-    bool guarded; /* This script must not replace its key (session_guard.h). */
-    bool stopped; /* It has tried to, and has changed nothing. */
+    bool guarded;  /* This script must not replace its key (session_guard.h). */
+    bool stopped;  /* It has tried to, and has changed nothing. */
+    bool has_read; /* Its last run has read its key. */
 } action_t;
 
 /*  Which arguments are keys. KEYS_ANY: none is, but the command concerns all keys. KEYS_COUNTED:
@@ -120,8 +121,11 @@ bool action_only_reads (const action_t *self);
 /*  Returns whether its class is VERB_CONDITIONAL, or it is a SET with NX, XX, GET or IFEQ. */
 bool action_is_conditional (const action_t *self);
 action_class_t action_class (const action_t *self);
-/*  Returns whether it replaces a key that exists: an MSET, a GETSET, or a SET without NX. */
-bool action_replaces (const action_t *self);
+/*  Returns whether its class is VERB_READS, or it is a GETEX, GETDEL, GETSET or a SET with GET. */
+bool action_reads (const action_t *self);
+/*  Returns whether it replaces a key that exists: an MSET, a GETSET, a SET without NX, or a command
+ *  that `creates` after a delete. `deleted` notes that among the commands of a MULTI or script. */
+bool action_replaces (const action_t *self, bool *deleted);
 /*  If it is a valid SELECT, this sets `database`. */
 void action_follow_select (const action_t *self, unsigned *database);
 /*  Replies with what the item shows, or with null. */

@@ -205,13 +205,13 @@ void job_run (job_t *self, key_copy_t *key)
         MIN (self->root->family_bytes, LIMIT_REDIS_REPLY_BYTES - SMALL_BYTES);
     key->keeps_end = self->spared;
     if (self->root->action.stopped)
-        job_fail (self, OUTCOME_AGAIN, SESSION_GUARD_REFUSAL);
+        job_hold_back (self);
     self->action.guarded =
         self->script.size > 0 && session_guard_holds (self, action_key (&self->action, 0));
     if (!self->root->aborted && self->outcome == OUTCOME_GOOD)
         action_run (&self->action, key);
     if (self->action.stopped)
-        job_fail (self, OUTCOME_AGAIN, SESSION_GUARD_REFUSAL);
+        job_hold_back (self);
     self->changed = key->changes != changes;
     self->ordered |= self->changed && key->type == KEY_NONE; /* Its expiry time has passed. */
     s_account (self);
@@ -230,6 +230,14 @@ void job_fail (job_t *self, outcome_t outcome, const char *why)
     free (self->why);
     self->outcome = self->stored ? OUTCOME_UNKNOWN : outcome;
     self->why = memory_string (why);
+}
+
+void job_hold_back (job_t *self)
+{
+    self->root->held |= self->outcome == OUTCOME_GOOD && self->root->outcome == OUTCOME_GOOD;
+    job_fail (self, OUTCOME_AGAIN,
+              "the last read of this session has failed, so this write could wipe it; read the key "
+              "again");
 }
 
 outcome_t job_outcome (cw_status_t status, bool write)

@@ -137,6 +137,7 @@ struct job {
     bool catching_up; /* Its reply rests on owners that are catching up. */
     bool watches;     /* Plain writes defeat it too: an EXEC after a WATCH, or a RENAME. */
     bool aborted;     /* In an EXEC: its watched key has changed, so its commands do not run. */
+    bool held;        /* The session guard is why this root job has failed. */
     bool done;
     bool changed;      /* it or a child has written */
     outcome_t outcome; /* the gravest of it and its children */
@@ -196,6 +197,8 @@ void job_run (job_t *self, key_copy_t *key);
 void job_forget_run (job_t *self);
 /*  Sets an outcome, whose error becomes the reply of the job and of its parents. */
 void job_fail (job_t *self, outcome_t outcome, const char *why);
+/*  Fails a job that would replace a guarded key (session_guard.h). */
+void job_hold_back (job_t *self);
 /*  The outcome for a status of the store. */
 outcome_t job_outcome (cw_status_t status, bool write);
 /*  Counts and logs the job's error as a refusal. job_finish does so for RESP_REFUSED. */

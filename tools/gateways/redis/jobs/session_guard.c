@@ -6,12 +6,12 @@
 #include "client/clock.h"
 #include "core/hash.h"
 #include "job.h"
-#include "key_patterns.h"
 #include "messages/memory.h"
 
 typedef struct guarded_key {
     uint64_t hash; /* of its database and name */
     uint64_t until_ms;
+    uint64_t retry; /* The command with this s_retry_id may replace it; 0: none. */
 } guarded_key_t;
 
 /* ---- the guarded keys ---- */
@@ -42,30 +42,40 @@ static void s_remove (session_guard_t *self, size_t i)
         memmove (self->keys + i, self->keys + i + 1, (--self->count - i) * sizeof *self->keys);
 }
 
-static void s_add (session_guard_t *self, uint64_t hash)
+static void s_add (session_guard_t *self, uint64_t hash, uint64_t retry)
 {
     if (self->count == SESSION_GUARD_KEYS_COUNT)
         s_remove (self, 0);
     self->keys = memory_resize (self->keys, self->count + 1, sizeof *self->keys);
-    self->keys[self->count++] = (guarded_key_t){hash, clock_now_ms () + SESSION_GUARD_MS};
+    self->keys[self->count++] = (guarded_key_t){hash, clock_now_ms () + SESSION_GUARD_MS, retry};
 }
 
-static bool s_holds (const session_guard_t *self, unsigned database, const bytes_t *key)
+/*  Returns the guard of the key, or NULL if it has none in force. */
+static const guarded_key_t *s_guard (const session_guard_t *self, unsigned database, bytes_t key)
 {
-    size_t i = key && self->count > 0 ? s_find (self, s_hash (database, *key)) : self->count;
-    return i < self->count && clock_now_ms () < self->keys[i].until_ms;
-}
-
-bool session_guard_holds (const job_t *job, const bytes_t *key)
-{
-    return s_holds (&job->caller->guard, job->database, key);
+    size_t i = self->count > 0 ? s_find (self, s_hash (database, key)) : 0;
+    return i < self->count && clock_now_ms () < self->keys[i].until_ms ? &self->keys[i] : NULL;
 }
 
 /* ---- commands ---- */
 
-static bool s_is (const action_t *action, const char *name)
+/*  Returns a number that the tries of a script share, or those of a GETSET; otherwise 0. */
+static uint64_t s_retry_id (const action_t *action)
 {
-    return action->verb->name && strcmp (action->verb->name, name) == 0;
+    if (action->verb->keys == KEYS_COUNTED)
+        return hash_bytes (action->words[1]) | 1;
+    return action_reads (action) && action_replaces (action, &(bool){false}) ? 2 : 0;
+}
+
+static bool s_holds (const job_t *job, unsigned database, bytes_t key)
+{
+    const guarded_key_t *guard = s_guard (&job->caller->guard, database, key);
+    return guard && (guard->retry == 0 || guard->retry != s_retry_id (&job->action));
+}
+
+bool session_guard_holds (const job_t *job, const bytes_t *key)
+{
+    return key && s_holds (job, job->database, *key);
 }
 
 /*  These walk the commands of a root job: those of an EXEC, or else the job itself. The first has
@@ -87,15 +97,15 @@ static void s_note_read (const job_t *job, unsigned database)
     bool failed = job->root->outcome != OUTCOME_GOOD;
     if (!failed && bytes_begin (buffer_view (&job->action.reply.buffer), bytes_text ("-")))
         return;
-    /* The guard's own refusal does not prolong it, or a MULTI that reads first would never pass. */
-    bool held = failed && job->root->why && strcmp (job->root->why, SESSION_GUARD_REFUSAL) == 0;
     const bytes_t *key;
     for (size_t i = 0; (key = action_key (&job->action, i)); i++) {
-        if (held && s_holds (self, database, key))
-            continue;
+        const guarded_key_t *old = s_guard (self, database, *key);
+        if (old && job->root->held)
+            continue; /* Otherwise a MULTI that reads first would never pass. */
+        uint64_t retry = old && s_holds (job, database, *key) ? 0 : s_retry_id (&job->action);
         s_remove (self, s_find (self, s_hash (database, *key)));
         if (failed && key_patterns_match (&job->caller->service->patterns, PATTERNS_SESSIONS, key))
-            s_add (self, s_hash (database, *key));
+            s_add (self, s_hash (database, *key), retry);
     }
 }
 
@@ -106,8 +116,8 @@ void session_guard_note (const job_t *root)
         return;
     unsigned database = root->database;
     for (const job_t *job = s_first (root); job; job = s_next (job, &database))
-        if (job->action.verb->class == VERB_READS || s_is (&job->action, "getex") ||
-            s_is (&job->action, "getdel"))
+        if (action_reads (&job->action) || job->action.has_read ||
+            (job->action.verb->keys == KEYS_COUNTED && root->outcome != OUTCOME_GOOD))
             s_note_read (job, database);
     if (self->count == 0 || clock_now_ms () >= self->keys[self->count - 1].until_ms)
         session_guard_clear (self);
@@ -117,19 +127,15 @@ bool session_guard_forbids (const job_t *root)
 {
     const session_guard_t *self = &root->caller->guard;
     unsigned database = root->database;
-    bool deleted = false; /* A MULTI replaces a hash by DEL and HSET. */
+    bool deleted = false;
     for (const job_t *job = s_first (root); job && self->count > 0; job = s_next (job, &database)) {
         const action_t *action = &job->action;
-        bool deletes = s_is (action, "del") || s_is (action, "unlink");
-        bool renames = s_is (action, "rename") && action_has_several_keys (action);
-        bool replaces = renames || action_replaces (action) || (deleted && action->verb->creates);
+        bool renames = action->verb->name && resp_is (action->words[0], "rename") &&
+                       action_has_several_keys (action);
         const bytes_t *key;
-        for (size_t i = renames; (deletes || replaces) && (key = action_key (action, i)); i++) {
-            bool holds = s_holds (self, database, key);
-            deleted |= holds;
-            if (holds && replaces)
+        for (size_t i = renames; (key = action_key (action, i)); i++)
+            if (s_holds (job, database, *key) && (renames || action_replaces (action, &deleted)))
                 return true;
-        }
     }
     return false;
 }

@@ -5,7 +5,9 @@
  *  that key on its connection, until a read succeeds there or a minute has passed.
  *
  *  A read counts by the reply that its client gets. So if a command or an EXEC fails, the reads of
- *  all its keys have failed. A script is no read, because its client may never see the value.
+ *  all its keys have failed. A script that fails counts as a read, and one that succeeds if it has
+ *  read. Such a read, or a GETSET, may also replace the key. A guard that it alone has started lets
+ *  its retry pass. WATCH is no read, because its reply says nothing about the key.
  */
 #ifndef CARTWHEEL_SESSION_GUARD_H
 #define CARTWHEEL_SESSION_GUARD_H
@@ -14,8 +16,6 @@
 
 #define SESSION_GUARD_MS 60000u
 #define SESSION_GUARD_KEYS_COUNT 1024u /* of a connection; a further key replaces the oldest */
-#define SESSION_GUARD_REFUSAL \
-    "the last read of this session has failed, so this write could wipe it; read the key again"
 
 typedef struct {
     struct guarded_key *keys; /* owned */
@@ -25,7 +25,7 @@ typedef struct {
 void session_guard_clear (session_guard_t *self);
 /*  Notes the reads of a root job that ends, and still has its children. */
 void session_guard_note (const struct job *root);
-/*  Returns true if the key is guarded on the job's connection. */
+/*  Returns true if the job must not replace the key. */
 bool session_guard_holds (const struct job *job, const bytes_t *key);
 /*  Returns true if a root job would replace a guarded key. */
 bool session_guard_forbids (const struct job *root);

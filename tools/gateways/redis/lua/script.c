@@ -141,9 +141,8 @@ static void s_dispatch (lua_State *lua, script_t *self, action_t *call)
         if (!declared)
             sandbox_refuse (lua, "a script can use only its first declared key, KEYS[1]; keep the "
                                  "data in the fields of one hash, or keep this script in Redis");
-        self->deleted |= resp_is (call->words[0], "del") || resp_is (call->words[0], "unlink");
-        self->action->stopped = self->action->guarded &&
-                                (action_replaces (call) || (self->deleted && call->verb->creates));
+        self->action->has_read |= action_reads (call);
+        self->action->stopped = self->action->guarded && action_replaces (call, &self->deleted);
         if (self->action->stopped)
             sandbox_refuse (lua, "the script would replace a guarded session");
         s_run_on_key (lua, call, self->key);
@@ -358,6 +357,7 @@ bool script_run (sandbox_t *sandbox, action_t *action, bytes_t source, key_copy_
 {
     key_copy_t before = key ? key_copy_save (key) : (key_copy_t){0};
     script_t self = {.action = action, .source = source, .key = key};
+    action->has_read = false;
     bool refused = s_run (&self, sandbox, s_evaluate) == SANDBOX_REFUSED;
     if (refused && key)
         key_copy_restore (key, &before);

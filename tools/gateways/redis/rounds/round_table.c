@@ -139,7 +139,7 @@ void rounds_start_job (job_t *job)
 {
     job_begin (job);
     if (!job->parent && session_guard_forbids (job)) {
-        job_fail (job, OUTCOME_AGAIN, SESSION_GUARD_REFUSAL);
+        job_hold_back (job);
         job_finish (job);
         return;
     }
