@@ -23,6 +23,7 @@ static void s_serve (server_t *server, poller_t *poller, event_feed_t *events,
     enum { SIGNALS, BROWSERS, OTHERS };
     struct pollfd items[OTHERS + 2 * LIMIT_WEB_NODES_COUNT + GATEWAY_POLL_COUNT];
     gateway_t *gateway = &server->proxy.gateway;
+    poller->page = &gateway->http.listener;
     items[SIGNALS] = (struct pollfd){.fd = signals, .events = POLLIN};
     items[BROWSERS] =
         (struct pollfd){.fd = http_server_descriptor (&gateway->http), .events = POLLIN};
@@ -33,7 +34,6 @@ static void s_serve (server_t *server, poller_t *poller, event_feed_t *events,
         monitor_search_destroy (&search);
         poller_work (poller);
         event_feed_work (events, poller);
-        poller->page = &gateway->http.listener; /* The poller may have begun anew. */
         server_work (server);
         size_t count = OTHERS + poller_poll (poller, items + OTHERS);
         count += event_feed_poll (events, items + count);

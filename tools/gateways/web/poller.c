@@ -603,8 +603,10 @@ static void s_follow_directory (poller_t *self)
     const options_t *options = self->options;
     affinity_cluster_t own = directory_cluster (options->directory);
     if (strcmp (own.id, self->cluster_id) != 0) {
+        const struct listener *page = self->page;
         poller_end (self);
         poller_begin (self, options);
+        self->page = page;
         memcpy (self->cluster_id, own.id, sizeof own.id);
     }
     directory_tend (self->client, self->doubts, clock_now_ms ());
