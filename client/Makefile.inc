@@ -84,6 +84,7 @@ EXTRA_DIST += \
 	%D%/python/cartwheel/engine.py \
 	%D%/python/cartwheel/fields.py \
 	%D%/python/cartwheel/link.py \
+	%D%/python/cartwheel/lock.py \
 	%D%/python/cartwheel/many.py \
 	%D%/python/cartwheel/names.py \
 	%D%/python/cartwheel/nodes.py \
@@ -92,6 +93,7 @@ EXTRA_DIST += \
 	%D%/python/cartwheel/py.typed \
 	%D%/python/cartwheel/prior.py \
 	%D%/python/cartwheel/reasons.py \
+	%D%/python/cartwheel/resolve.py \
 	%D%/python/cartwheel/ring.py \
 	%D%/python/cartwheel/roll_call.py \
 	%D%/python/cartwheel/short.py \
