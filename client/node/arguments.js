@@ -22,7 +22,7 @@ export const refuse = (name, wanted, given, advice) => {
   throw new CartwheelError("bad_request", `${name}: ${wanted}, not ${shown(given)}${advice ? `; ${advice}` : ""}`);
 };
 
-/*  What to write in place of an argument that is neither text nor bytes. */
+/*  Returns advice on how to convert an argument that is neither text nor bytes. */
 function conversionOf (given) {
   if (!isGiven(given) || typeof given === "function" || typeof given === "symbol") return "";
   if (typeof given !== "object") return "write String(x)";

@@ -94,7 +94,7 @@ static status_t s_load (replica_t *self, minting_t *minting, effects_t *effects)
 
 /* ---- what the key's state changes in the request ---- */
 
-/*  What a minting_t may point to after s_adapt. Only `replaces` needs a first value. */
+/*  Holds the copies to which s_adapt points a minting_t. Only `replaces` must be initialised. */
 typedef struct {
     bool replaces;       /* `own` is in use, and must be cleared. */
     mint_t own;          /* the request with this node's context, for a write with `replace` */

@@ -18,7 +18,7 @@ typedef struct sentinel_group sentinel_group_t;
 /*  The rows of SENTINEL on the data port, by their second word (group_peer.h). */
 extern const verb_t sentinel_group_questions[];
 
-/*  What a group needs of its gateway. All of it must outlive the group. */
+/*  The parts of the gateway that a group uses. Each must outlive the group. */
 typedef struct {
     service_t *service;
     struct event_base *base;
