@@ -341,7 +341,7 @@ class Situation(ClusterCase):
             elif one.findings() and one.version == "this":
                 findings += ["%s: %s" % (one, text) for text in one.findings()] + one.client.log().splitlines()[1:]
         released = [one for one in self.applications if one.version != "this"]
-        if released and not any(one.findings() for one in released) and "WAYS" not in os.environ:
+        if released and not any(one.outages for one in released) and "WAYS" not in os.environ:
             findings.append("the situation does not find the fault of %s" % released[0].version)
         if findings:
             self.fail("\n".join(["", *findings]))
