@@ -8,7 +8,7 @@ replaced a later one, and a conditional write is stored if it said so. Times are
     make test OF=client/failover_matrix SITUATIONS='frozen killed' WAYS=python
 
 Environment: SITUATIONS, WAYS (c python asyncio node command http redis), and ADDRESSES and CALLS (a Plan's) choose by name.
-Needs root, or leave to make a user namespace, and nftables.
+CI runs only the situations of the stage `failover` in tests/run. Needs root, or leave to make a user namespace, and nftables.
 """
 import os
 import subprocess
