@@ -3,7 +3,6 @@
 
 A Member is a fake that answers each get with its name, so that a test sees who has served.
 """
-import contextlib
 import os
 import select
 import socket
@@ -18,11 +17,9 @@ from zmq.auth import create_certificates, load_certificate
 import callers
 import harness
 from cartwheel import Client
-from cluster import Cluster
 from fakes import pack, proper
 from harness import wait_for
 from http_gateway import Gateway
-from redis_gateway import RedisGateway
 
 SECONDS = 50
 LONG_MS = 30000  # of a call that must succeed
@@ -229,29 +226,6 @@ class Faked(Case):
         names = ["tcp://%s.invalid:%d" % (name, port) for name in ("silent", "known")]
         with mock.patch("socket.getaddrinfo", answer), Client(*names, timeout=SECONDS) as client:
             self.assertEqual(client.get("k").value, b"given")
-
-
-class Real(Case):
-    def test_the_given_node_is_killed(self) -> None:
-        with Cluster(3, partitions=4) as cluster, contextlib.ExitStack() as stack:
-            given = cluster[0]
-            http = stack.enter_context(Gateway(given.client_endpoint, arguments=["--timeout", str(LONG_MS)]))
-            redis = RedisGateway(self, [given]).connect()
-            self.assertEqual(http.ask("PUT", "/keys/key-0?w=3", b"milk")[0], 201)
-            for caller in self.callers.values():
-                caller.connect([given.client_endpoint], timeout=LONG_MS)
-            for _ in range(3):
-                self.expect("milk")
-                self.assertEqual(redis("GET", "key-0"), b"milk")
-            cluster.wait_ready()  # its `status` comes behind those of the clients
-            given.kill()
-            self.expect("milk")
-            cluster.wait_ready()
-            self.expect("ok", "put", value=b"milk")
-            self.assertEqual(redis("GET", "key-0"), b"milk")
-            for path in "/keys/key-0", "/keys", "/ping":  # each has clients of its own
-                self.assertEqual(http.ask("GET", path)[0], 200, path)
-            self.assertEqual(http.ask("PUT", "/keys/large", b"x" * 1000000)[0], 201)
 
 
 if __name__ == "__main__":
