@@ -38,7 +38,8 @@ bool call_settles (cw_status_t status, bool write);
 /*  The end of a call that begins now. `timeout_ms` 0: the client's. */
 uint64_t call_deadline_ms (const cw_client_t *client, int timeout_ms);
 
-/*  Adds links to the nodes of cw_new, in turn, until there are `count`. Not with direct routing. */
+/*  Adds links to the nodes of cw_new, in turn, until there are `count`. Only before the first
+ *  call. */
 void call_add_links (cw_client_t *client, size_t count);
 
 /*  Returns the number of links to the nodes of cw_new. */

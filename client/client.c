@@ -67,7 +67,7 @@ static int s_link_all (cw_client_t *self, const char *endpoints, nodes_t nodes)
         self->links = memory_resize (self->links, self->count + 1, sizeof *self->links);
         link_t *link = &self->links[self->count];
         link_init (link, endpoint, self->own,
-                   self->own ? nodes.items[self->count].public_key : NULL);
+                   self->own ? nodes.items[self->count].public_key : NULL, NULL);
         self->count++;
         rc = link_open (link);
     }
@@ -144,27 +144,18 @@ void cw_destroy (cw_client_t **self_p)
     *self_p = NULL;
 }
 
-static void s_end_failovers (cw_client_t *self)
-{
-    for (size_t i = 0; i < self->given; i++)
-        if (self->links[i].failover.away) {
-            link_close (&self->links[i]);
-            link_open (&self->links[i]); /* cannot fail: the endpoint was accepted earlier */
-        }
-}
-
 static void s_forget_ring (cw_client_t *self)
 {
     direct_routing_destroy (&self->homes);
     while (self->count > self->given)
         link_clear (&self->links[--self->count]);
+    self->members.version = self->members.count = 0;
 }
 
 void cw_set_discovery (cw_client_t *self, bool discovery)
 {
     assert (self);
     self->discovers = self->seeks_owners = discovery;
-    s_end_failovers (self);
     if (!discovery && !self->direct)
         s_forget_ring (self);
 }
@@ -172,7 +163,6 @@ void cw_set_discovery (cw_client_t *self, bool discovery)
 void cw_set_direct (cw_client_t *self, bool direct)
 {
     assert (self);
-    s_end_failovers (self);
     if (direct == self->direct)
         return;
     s_forget_ring (self);

@@ -14,10 +14,18 @@ typedef struct {
     uint64_t until_ms;
 } contested_t;
 
+/*  The state of a check in cluster_check.c. */
+typedef struct {
+    uint64_t began_ms; /* 0: none goes on */
+    uint64_t stepped_ms, waited_ms;
+    bool heard;  /* A node has named a cluster. */
+    bool doubts; /* The caller wants a check. */
+} cluster_check_t;
+
 struct cw_client {
     pid_t process;           /* owner of the connections; a forked child opens its own */
     cw_certificate_t *own;   /* with CURVE; else NULL */
-    link_t *links;           /* to the nodes of cw_new, then to those that only the ring names */
+    link_t *links;           /* to the nodes of cw_new, then to members (failover.h, owners.h) */
     size_t count;            /* of all links */
     size_t given;            /* the first links, those of cw_new */
     size_t spares;           /* The last of these lead to the spare ports of a token. */
@@ -49,13 +57,23 @@ struct cw_client {
     struct directory *directory;
     /* Digests of clusters' ids, for cluster_check.c; 0: none. */
     uint64_t expected, cluster;
-    struct silence *silence; /* borrowed from a gateway's directory (silence.h); else NULL */
-    bool checks;             /* It runs an event loop, and so checks silent nodes for all. */
-    uint64_t learn_ms;       /* when to ask for the members again */
-    uint64_t lonely_ms;      /* the last wait for that, while the node knew no other member */
-    uint64_t crowded_ms;     /* Until then, all nodes count as overloaded. */
-    uint64_t wary_ms;        /* Until then, a round of `overloaded` is remembered. */
-    uint64_t upload_pace;    /* as in patience.h */
+    cluster_check_t check;
+    health_table_t *health_table; /* borrowed from a service's directory; else NULL */
+    bool checks; /* It runs an event loop, and so checks unresponsive nodes for all. */
+    struct {
+        uint64_t version;         /* of the directory, when its members got their links */
+        size_t count;             /* of those */
+        bool needed;              /* All given nodes fail. */
+        uint64_t search_until_ms; /* A call that the given nodes have refused needs them too. */
+        uint64_t learn_ms;        /* when to ask for the members again */
+        uint64_t lonely_ms;       /* the last wait for that, while the node knew no other member */
+        uint64_t looked_ms;       /* when the idle given links were last read */
+    } members;                    /* for failover.c */
+    struct {
+        uint64_t reduced_ms; /* Until then, no read is hedged. */
+        uint64_t spent_ms;   /* Until then, one `overloaded` speaks for all nodes. */
+    } retry_budget;          /* for retry.c */
+    uint64_t upload_pace;    /* as in try_limits.h */
     int timeout_ms;
     uint64_t id; /* of the last try; starts at a random number */
     cw_traffic_t traffic;

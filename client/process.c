@@ -6,9 +6,13 @@
 #include <unistd.h>
 
 static _Atomic pid_t s_id; /* 0: forks are not watched, so the kernel is asked */
+static _Atomic (resolver_t *) s_resolver;
+static _Atomic uint64_t s_number;
 
+/*  A child does not inherit the resolver, whose lock may stay held for ever. */
 static void s_note (void)
 {
+    s_resolver = NULL;
     s_id = getpid ();
 }
 
@@ -24,6 +28,27 @@ pid_t process_id (void)
     pthread_once (&once, s_watch_forks);
     pid_t id = s_id;
     return id != 0 ? id : getpid ();
+}
+
+uint64_t process_next_number (void)
+{
+    return ++s_number;
+}
+
+resolver_t *process_resolver (void)
+{
+    process_id (); /* From here on, forks are watched. */
+    if (!s_resolver) {
+        resolver_t *none = NULL, *made = resolver_new ();
+        if (!atomic_compare_exchange_strong (&s_resolver, &none, made))
+            resolver_destroy (&made);
+    }
+    return s_resolver;
+}
+
+bool process_take_failed_name (char *host, size_t size)
+{
+    return s_resolver && resolver_take_failure (s_resolver, host, size);
 }
 
 size_t process_max_descriptors (void)

@@ -1,11 +1,19 @@
-/*  process.h - the id of this process, without a system call for each request, and its limits. */
+/*  process.h - what all clients of a process share. Any thread may call these functions. */
 #ifndef CARTWHEEL_PROCESS_H
 #define CARTWHEEL_PROCESS_H
 
 #include <sys/types.h>
 
-/*  As getpid, also in the child of a fork. Any thread may call it. */
+#include "messages/resolver.h"
+
+/*  As getpid, also in the child of a fork, but without a system call. */
 pid_t process_id (void);
+/*  Returns 1, 2, 3 and so on. */
+uint64_t process_next_number (void);
+/*  Returns the resolver that keeps the addresses of all host names. It is never destroyed. */
+resolver_t *process_resolver (void);
+/*  Works like resolver_take_failure on that resolver. */
+bool process_take_failed_name (char *host, size_t size);
 /*  Returns the number of file descriptors that the process may open. */
 size_t process_max_descriptors (void);
 

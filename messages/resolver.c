@@ -6,6 +6,7 @@
 #include <pthread.h>
 #include <signal.h>
 #include <stdatomic.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -16,6 +17,8 @@
 
 #define FRESH_MS 30000u
 #define DOUBT_MS 1000u
+#define RENEWING_MS 250u
+#define CONFIRMED_MS 2000u
 
 typedef struct {
     char items[LIMIT_ADDRESSES_COUNT][RESOLVER_ADDRESS_BYTES];
@@ -27,16 +30,20 @@ typedef struct {
     addresses_t known;  /* of the last lookup that found any */
     bool looking;       /* one is under way */
     bool unstarted;     /* The last one got no thread. */
+    bool failed;        /* The last one found no address. */
+    bool untold;        /* resolver_take_failure has yet to return it. */
+    uint64_t began_ms;  /* when the last one began */
     uint64_t looked_ms; /* when the last one ended; 0: none has */
     uint64_t wanted_ms; /* when it was last requested */
 } name_t;
 
 struct resolver {
-    pthread_mutex_t lock; /* guards all below but `news` */
+    pthread_mutex_t lock; /* guards all below but the atomic ones */
     size_t users;         /* its owner, and each lookup that is under way */
     name_t *names;
     size_t count;
     atomic_uint_fast64_t news;
+    atomic_bool has_untold;
 };
 
 /*  The arguments of a lookup's thread. */
@@ -181,6 +188,10 @@ static void *s_thread (void *argument)
     name_t *name = s_name (self, lookup->host); /* it stays while it is being looked up */
     name->looking = false;
     name->looked_ms = s_now_ms ();
+    name->untold = found.count == 0 && name->known.count > 0 && (name->untold || !name->failed);
+    name->failed = found.count == 0;
+    if (name->untold)
+        self->has_untold = true;
     if (found.count > 0 && s_differ (&found, &name->known)) {
         name->known = found;
         atomic_fetch_add_explicit (&self->news, 1, memory_order_release);
@@ -208,10 +219,12 @@ static void s_begin (resolver_t *self, name_t *name, uint64_t pause_ms)
     pthread_sigmask (SIG_SETMASK, &before, NULL);
     name->unstarted = !name->looking;
     if (name->looking) {
+        name->began_ms = s_now_ms ();
         self->users++;
         pthread_detach (thread);
     } else { /* as good as a name server that does not answer */
         name->looked_ms = s_now_ms ();
+        name->failed = true;
         free (lookup->host);
         free (lookup);
     }
@@ -234,31 +247,72 @@ size_t resolver_find (resolver_t *self, const char *host, size_t turn,
     return count;
 }
 
-void resolver_doubt (resolver_t *self, const char *host)
+static void s_ask (resolver_t *self, const char *host, uint64_t pause_ms)
 {
     pthread_mutex_lock (&self->lock);
     name_t *name = s_want (self, host);
     if (name)
-        s_begin (self, name, DOUBT_MS);
+        s_begin (self, name, pause_ms);
     pthread_mutex_unlock (&self->lock);
+}
+
+void resolver_doubt (resolver_t *self, const char *host)
+{
+    s_ask (self, host, DOUBT_MS);
+}
+
+void resolver_renew (resolver_t *self, const char *host)
+{
+    s_ask (self, host, 0);
+}
+
+/*  Returns a copy of the name's entry, or zeros. */
+static name_t s_copy (resolver_t *self, const char *host)
+{
+    pthread_mutex_lock (&self->lock);
+    const name_t *name = s_name (self, host), copy = name ? *name : (name_t){0};
+    pthread_mutex_unlock (&self->lock);
+    return copy;
+}
+
+bool resolver_is_renewing (resolver_t *self, const char *host)
+{
+    const name_t name = s_copy (self, host);
+    return name.looking && !name.failed && s_now_ms () < name.began_ms + RENEWING_MS;
+}
+
+bool resolver_is_fresh (resolver_t *self, const char *host)
+{
+    const name_t name = s_copy (self, host);
+    return name.looked_ms > 0 && !name.failed && s_now_ms () < name.looked_ms + CONFIRMED_MS;
+}
+
+bool resolver_take_failure (resolver_t *self, char *host, size_t size)
+{
+    if (!self->has_untold)
+        return false;
+    pthread_mutex_lock (&self->lock);
+    size_t i = 0;
+    while (i < self->count && !self->names[i].untold)
+        i++;
+    bool found = self->has_untold = i < self->count;
+    if (found) {
+        self->names[i].untold = false;
+        snprintf (host, size, "%s", self->names[i].host);
+    }
+    pthread_mutex_unlock (&self->lock);
+    return found;
 }
 
 bool resolver_knows (resolver_t *self, const char *host, const char *address)
 {
-    pthread_mutex_lock (&self->lock);
-    const name_t *name = s_name (self, host);
-    bool knows = name && s_has (&name->known, address);
-    pthread_mutex_unlock (&self->lock);
-    return knows;
+    const name_t name = s_copy (self, host);
+    return s_has (&name.known, address);
 }
 
 bool resolver_lacks_thread (resolver_t *self, const char *host)
 {
-    pthread_mutex_lock (&self->lock);
-    const name_t *name = s_name (self, host);
-    bool lacks = name && name->unstarted;
-    pthread_mutex_unlock (&self->lock);
-    return lacks;
+    return s_copy (self, host).unstarted;
 }
 
 uint64_t resolver_news (const resolver_t *self)

@@ -36,6 +36,16 @@ size_t resolver_find (resolver_t *self, const char *host, size_t turn,
 /*  The address did not help: looks the name up again, at most once a second. */
 void resolver_doubt (resolver_t *self, const char *host);
 
+/*  Looks the name up now, unless a lookup is under way. */
+void resolver_renew (resolver_t *self, const char *host);
+/*  Whether a lookup is worth a wait: it began in the last 250 ms, and the last one did not fail. */
+bool resolver_is_renewing (resolver_t *self, const char *host);
+/*  Whether the name's last lookup has found addresses, and ended in the last 2 s. */
+bool resolver_is_fresh (resolver_t *self, const char *host);
+/*  Writes a name that has addresses but whose lookups fail, once for each such time. Returns false
+ *  if there is none, and then takes no lock. */
+bool resolver_take_failure (resolver_t *self, char *host, size_t size);
+
 /*  Whether this is one of the addresses that are known of the name. */
 bool resolver_knows (resolver_t *self, const char *host, const char *address);
 

@@ -43,24 +43,14 @@ static void s_close (gateway_link_t *self)
     self->due_us = self->gateway->sim->now_us + RECONNECT_US;
 }
 
-void gateway_link_redirect (gateway_link_t *self, const char *endpoint)
-{
-    const sim_t *sim = self->gateway->sim;
-    s_close (self);
-    self->due_us = 0;
-    self->refused = false;
-    self->node = NULL;
-    for (size_t i = 0; i < sim->hosts_count; i++)
-        if (strcmp (endpoint, sim->nodes[i].settings.client) == 0)
-            self->node = &sim->nodes[i];
-}
-
 gateway_link_t *gateway_link_new (sim_gateway_t *gateway, const char *endpoint)
 {
     gateway_link_t *self = memory_new (1, sizeof *self);
     self->gateway = gateway;
     LIST_INSERT_HEAD (&gateway->links, self, link);
-    gateway_link_redirect (self, endpoint);
+    for (size_t i = 0; i < gateway->sim->hosts_count; i++)
+        if (strcmp (endpoint, gateway->sim->nodes[i].settings.client) == 0)
+            self->node = &gateway->sim->nodes[i];
     return self;
 }
 

@@ -15,8 +15,6 @@ typedef struct gateway_link gateway_link_t;
 /*  It connects on first use. */
 gateway_link_t *gateway_link_new (sim_gateway_t *gateway, const char *endpoint);
 void gateway_link_destroy (gateway_link_t **self_p);
-/*  Closes the connection. Later ones go to this endpoint. */
-void gateway_link_redirect (gateway_link_t *self, const char *endpoint);
 
 /*  Advances connecting. Returns whether frames can be sent. */
 bool gateway_link_open (gateway_link_t *self);

@@ -38,7 +38,7 @@ void admission_queue_take (admission_queue_t *self, const dispatch_t *job, cw_st
 {
     if (job->pace < PACE_BEGUN)
         return;
-    uint32_t usual_ms = job->patience.silent_ms + job->patience.upload_ms;
+    uint32_t usual_ms = job->limits.silent_ms + job->limits.upload_ms;
     const window_sample_t sample = {.began_ms = job->began_ms,
                                     .ended_ms = MAX (now_ms, job->began_ms),
                                     .limit_ms = job->gathers ? job->span_ms

@@ -1,17 +1,17 @@
-/*  dispatch.c - decides where each try of a job goes, how long it may take, and what follows if it
- *  fails. dispatcher.c owns the queues and the sockets, and calls these functions in each state:
+/*  dispatch.c - decides where each try of a job goes, and how long it may take. dispatcher.c owns
+ *  the queues and the sockets, and calls these functions in each state:
  *
  *      state   entered by                 what holds
- *      ready   _begin, DISPATCH_RETRY     No try is under way. `status` is the latest outcome.
- *      held    _prepare, _choose, _route  `link` and `patience` are set.
+ *      ready   _begin, RETRY_NOW          No try is under way. `status` is the latest outcome.
+ *      held    _prepare, _choose, _route  `link` and `limits` are set.
  *      flying  _encode                    The node may carry out the request.
- *      paused  DISPATCH_PAUSE             A round has failed, and the job persists.
- *      ended   _take_reply, DISPATCH_END  _conclude gives the status, and frees `message`.
+ *      paused  RETRY_AFTER_PAUSE          A round has failed, and the job persists.
+ *      ended   _take_reply, RETRY_NEVER   _conclude gives the status, and frees `message`.
  *
- *  A job also ends at its deadline. A *round* asks each node once; `asked` has those that failed.
- *  The *given* links are the caller's endpoints, and further links lead to owners of keys. Only a
- *  write becomes `doubtful` by a try, and it stays so. A blocking call gets its link from _route,
- *  any other job from _choose. After a failed try, _after_refusal or _after_loss gives the step.
+ *  A job also ends at its deadline. The *given* links are the caller's endpoints, and further links
+ *  lead to learned members and to owners of keys. Only a write becomes `doubtful` by a try, and it
+ *  stays so. A blocking call gets its link from _route, any other job from _choose. After a failed
+ *  try, retry.h gives the step.
  */
 #include "dispatch.h"
 
@@ -28,24 +28,10 @@
 #include "client/routing/greeting.h"
 #include "client/routing/direct_routing.h"
 #include "messages/memory.h"
-#include "messages/credentials.h"
-#include "client/routing/node_order.h"
 #include "client/routing/owners.h"
 #include "refusal_reason.h"
-#include "client/routing/silence.h"
-#include "client/ticket_cache.h"
 #include "client/routing/usual_node.h"
 #include "value_limit.h"
-
-/*  A call tries at most this many nodes beyond those of cw_new. Without the limit, one refusal in a
- *  large overloaded cluster could cause a thousand more requests. */
-#define EXTRA_NODES_COUNT 8u
-/*  A round of `overloaded` makes a client *wary* for WARY_MS: it hedges no reads.
- *  After a second round in that time it is *crowded*: one such refusal speaks for all nodes, until
- *  none has come for CROWDED_MS. The client's `wary_ms` and `crowded_ms` are when these end. */
-#define CROWDED_MS 2000u
-#define WARY_MS 4000u
-#define REST_MS 500u /* the mean of dispatch_rest_ms at most */
 
 static bool s_is_success (cw_status_t status)
 {
@@ -77,14 +63,14 @@ static void s_note_served (const dispatch_t *job, cw_client_t *client, bytes_t r
     uint64_t now_ms = client->links[job->link].answered_us / 1000;
     if (job->is_turn_step)
         return;
-    bool small = job->key.size > 0 && job->kind != TRY_LARGE && reply_bytes < PATIENCE_LARGE_BYTES;
+    bool small = job->key.size > 0 && job->kind != TRY_LARGE && reply_bytes < TRY_LARGE_BYTES;
     link_t *overtaken = job->hedged.id != 0 && small ? &client->links[job->hedged.link] : NULL;
     if (overtaken && !job->hedged.at_owner)
-        outlier_shun (&overtaken->outlier, now_ms);
-    else if (overtaken && now_ms >= overtaken->avoided_until_ms)
-        node_order_avoid (overtaken, now_ms); /* It has had less time, which proves less. */
+        outlier_mark_slow (&overtaken->health.outlier, now_ms);
+    else if (overtaken) /* An owner has had less time, which proves less. */
+        node_health_observe (&overtaken->health, SEEN_FAILURE, now_ms);
     node_order_served (client, job->link, region);
-    if (job->at_owner || (client->silence && job->chose_current && job->link != current))
+    if (job->at_owner || (client->health_table && job->chose_current && job->link != current))
         client->current = current;
     /* A busy key is slow at any node. */
     if (small && !(job->gathers && owners_has_rival (client, job->key, now_ms)))
@@ -112,8 +98,8 @@ bool dispatch_take_reply (dispatch_t *job, cw_client_t *client, cw_status_t stat
     if (job->key.size > 0)
         link->keyed = link_number (link);
     if (job->kind == TRY_LARGE)
-        client->upload_pace = patience_next_pace (client->upload_pace, job->queued_bytes,
-                                                  link->answered_us / 1000 - job->began_ms);
+        client->upload_pace = try_limits_next_pace (client->upload_pace, job->queued_bytes,
+                                                    link->answered_us / 1000 - job->began_ms);
     job->status = status;
     if (status != CW_OVERLOADED) /* That refusal says nothing about a majority. */
         job->late = !s_is_success (status) && refusal_reason_is_late (reply);
@@ -171,11 +157,6 @@ bool dispatch_withdraws (dispatch_t *job)
     return true;
 }
 
-static uint32_t s_written_bytes (const request_t *request)
-{
-    return (uint32_t) (value_limit_bytes (request) + request->object.size);
-}
-
 /*  Sets what depends on the kind of the job's request. */
 static void s_classify_request (dispatch_t *job, const cw_client_t *client,
                                 const request_t *request)
@@ -192,7 +173,8 @@ static void s_classify_request (dispatch_t *job, const cw_client_t *client,
     job->class = (job->write ? OUTLIER_WRITE : 0u) | (decided || each ? OUTLIER_WIDE : 0u);
     bool once = decided || job->is_turn_step || HAS (request, request, ticket);
     job->plain = job->write && !once;
-    if (s_written_bytes (request) >= PATIENCE_LARGE_BYTES)
+    job->written_bytes = (uint32_t) (value_limit_bytes (request) + request->object.size);
+    if (job->written_bytes >= TRY_LARGE_BYTES)
         job->kind = TRY_LARGE;
     else if (once)
         job->kind = TRY_ONCE;
@@ -219,52 +201,73 @@ request_t *dispatch_prepare (dispatch_t *job, cw_client_t *client, data_request_
     return request;
 }
 
-/*  Returns the best link from `first` on. A repeat prefers the node of the last try. */
-static uint32_t s_choose_link (const dispatch_t *job, const cw_client_t *client, size_t first,
-                               bool connects, uint64_t now_ms)
+node_choice_t dispatch_choice (const dispatch_t *job, size_t first)
 {
-    uint64_t asked = job->repeats ? ~node_order_bit (job->link % job->nodes) : job->asked;
-    if (job->hedged.id != 0 && job->hedged.link < job->links)
-        asked |= node_order_bit (job->hedged.link % job->nodes);
-    const node_choice_t choice = {job->links, job->nodes, first, asked, connects};
-    return (uint32_t) node_order_choose (client, choice, now_ms);
+    return (node_choice_t){.links = job->links,
+                           .nodes = job->nodes,
+                           .members_end = job->members_end,
+                           .first = first,
+                           .asked = job->asked,
+                           .connects = job->blocks,
+                           .spills = job->spill.goes_on};
 }
 
-/*  Returns true if the job has a node beside the try's that is neither in `asked` nor silent. */
-static bool s_has_other (const dispatch_t *job, const cw_client_t *client, uint64_t asked)
+/*  Returns the best link from `first` on. A repeat prefers the node of the last try. */
+static uint32_t s_choose_link (const dispatch_t *job, const cw_client_t *client, size_t first,
+                               uint64_t now_ms)
 {
-    for (size_t i = 0; i < job->nodes; i++)
-        if ((job->link >= job->links || i != job->link % job->nodes) &&
-            !(asked & node_order_bit (i)) && !silence_holds (client, &client->links[i]))
-            return true;
-    return false;
+    node_choice_t choice = dispatch_choice (job, first);
+    if (job->repeats)
+        choice.asked = ~node_order_bit (choice, job->link);
+    if (job->hedged.id != 0)
+        choice.asked |= node_order_bit (choice, job->hedged.link);
+    return (uint32_t) node_order_choose (client, choice, now_ms);
 }
 
 static uint32_t s_mean_ms (const dispatch_t *job, const cw_client_t *client)
 {
-    return client->links[job->link].outlier.mean_ms[job->class];
+    return client->links[job->link].health.outlier.mean_ms[job->class];
 }
 
-/*  Decides how the try at the chosen link is watched. It writes so many bytes. */
-static void s_plan_try (dispatch_t *job, const cw_client_t *client, uint32_t bytes, uint64_t now_ms)
+/*  Returns true if the job has left this node, and what it waited for has come since. The node then
+ *  seems frozen or stuck only because all its replies are late. */
+static bool s_is_only_far (const dispatch_t *job, const link_t *link, uint64_t bit)
 {
-    bool unasked = !job->stays && s_has_other (job, client, job->asked);
-    bool learned = !job->stays && !unasked && !job->pinned && failover_knows_members (client);
-    job->patience = patience_of (job->span_ms, job->kind, bytes, s_mean_ms (job, client));
-    job->may_leave = (job->nodes > 1 || job->at_owner || learned) &&
-                     (client->silence || !job->stays) &&
-                     !silence_holds (client, &client->links[job->link]);
-    job->may_hedge = job->kind == TRY_READ && unasked && job->hedged.id == 0 &&
-                     job->status != CW_OVERLOADED && now_ms >= client->wary_ms;
-    job->is_probed = !job->may_hedge && job->key.size > 0 && (unasked || learned);
+    return (job->left & bit) && link->watch.late_ms >= job->left_ms &&
+           !node_health_is_unresponsive (&link->health);
 }
 
-bool dispatch_leaves (const dispatch_t *job, const cw_client_t *client)
+/*  Decides how the try at the chosen link is watched. */
+static void s_plan_try (dispatch_t *job, const cw_client_t *client, uint64_t now_ms)
 {
     const link_t *link = &client->links[job->link];
-    if (!client->silence)
-        return job->may_leave && link->watch.silent_ms > job->began_ms;
-    return silence_holds (client, link) && (job->may_leave || s_has_other (job, client, 0));
+    const node_choice_t choice = dispatch_choice (job, 0);
+    bool unasked = !job->stays && node_order_has_other (client, choice, job->link, now_ms);
+    bool learned = !job->stays && job->members_end > 0;
+    job->limits =
+        try_limits_of (job->span_ms, job->kind, job->written_bytes, s_mean_ms (job, client));
+    job->has_others = job->links > 1 || job->at_owner || learned;
+    job->is_patient = s_is_only_far (job, link, node_order_bit (choice, job->link));
+    job->may_hedge = job->kind == TRY_READ && unasked && job->hedged.id == 0 &&
+                     job->status != CW_OVERLOADED && now_ms >= client->retry_budget.reduced_ms;
+    job->is_probed =
+        !job->may_hedge && !job->is_patient && job->key.size > 0 && (unasked || learned);
+}
+
+bool dispatch_leaves (const dispatch_t *job, const cw_client_t *client, bool waits, uint64_t now_ms)
+{
+    const link_t *link = &client->links[job->link];
+    node_choice_t choice = dispatch_choice (job, 0);
+    bool fails = link_state (link, now_ms) >= NODE_UNRESPONSIVE;
+    if (waits && job->link >= job->links && !job->at_owner) /* a member that is not ready */
+        return fails || node_order_has_other (client, choice, job->link, now_ms);
+    if (!fails || job->is_patient || (job->stays && !client->health_table))
+        return false;
+    /* A library's health checks rest between its calls. So before it returns to a node that has
+     * failed in this round, this node gets a chance of its own. */
+    if (client->health_table || link->watch.unanswered_ms > job->began_ms)
+        choice.asked = 0;
+    return node_order_has_other (client, choice, job->link, now_ms);
 }
 
 void dispatch_hedge (dispatch_t *job, const cw_client_t *client)
@@ -290,69 +293,67 @@ void dispatch_unhedge (dispatch_t *job, const cw_client_t *client, uint64_t now_
     job->link = job->hedged.link;
     job->at_owner = job->hedged.at_owner;
     job->hedged.id = 0;
-    s_plan_try (job, client, 0, now_ms);
+    s_plan_try (job, client, now_ms);
     job->may_hedge &= job->asked != 0; /* One round of hedges is enough. */
     job->is_probed = false;            /* No probe has had the time to vouch for it. */
 }
 
 void dispatch_choose (dispatch_t *job, cw_client_t *client, const request_t *request, bool spread,
-                      size_t watched, uint64_t now_ms)
+                      size_t watched, size_t owners_end, uint64_t now_ms)
 {
     assert (!job->blocks);
     if (job->at_owner && job->repeats && direct_routing_open (client, job->link, now_ms) == 0)
         return;
-    job->given_link = s_choose_link (
-        job, client, job->asked || spread ? job->given_link : client->current, false, now_ms);
+    size_t first = job->asked || spread ? job->given_link : client->current;
+    job->members_end = failover_suits (client, request) ? (uint32_t) watched : 0;
+    job->given_link = s_choose_link (job, client, first, now_ms);
     job->chose_current = job->given_link == client->current;
-    job->link = job->rerouted
-                    ? job->given_link
-                    : (uint32_t) owners_choose (client, request, job->given_link, watched, now_ms);
+    job->link = job->rerouted ? job->given_link
+                              : (uint32_t) owners_choose (client, request, job->given_link,
+                                                          owners_end, now_ms);
     job->at_owner = job->link != job->given_link;
-    s_plan_try (job, client, s_written_bytes (request), now_ms);
+    s_plan_try (job, client, now_ms);
 }
 
 /*  Chooses a blocking call's first link. */
 static void s_route_first_try (dispatch_t *job, cw_client_t *client, const call_t *call,
                                uint64_t now_ms)
 {
-    job->link = s_choose_link (job, client, client->current, true, now_ms);
+    job->blocks = true;
+    job->link = s_choose_link (job, client, client->current, now_ms);
     if (call->keyed && client->direct) {
         job->link = (uint32_t) direct_routing_first (client, call->request.key, job->write,
                                                      job->link, now_ms);
         job->links = job->nodes = (uint32_t) client->count;
     }
     job->persists = job->counter.needed;
-    job->pinned = !failover_suits (client, &call->request);
     job->unchecked =
         !client->service && !client->expected && !failover_is_for_any_member (&call->request);
-    job->blocks = true;
 }
 
 void dispatch_route (dispatch_t *job, cw_client_t *client, const call_t *call, uint64_t now_ms)
 {
-    silence_catch_up (client, now_ms);
+    job->members_end = failover_suits (client, &call->request) ? (uint32_t) client->count : 0;
     if (!job->blocks)
         s_route_first_try (job, client, call, now_ms);
     else if (job->tries > 0 && !job->repeats)
-        job->link = s_choose_link (job, client, job->link + 1, true, now_ms);
+        job->link = s_choose_link (job, client, job->link + 1, now_ms);
     if (direct_routing_open (client, job->link, now_ms))
         job->link = (uint32_t) (job->tries % client->given);
-    if (job->pinned)
-        failover_end (client, &client->links[job->link], now_ms);
     job->tries++;
-    s_plan_try (job, client, s_written_bytes (&call->request), now_ms);
+    s_plan_try (job, client, now_ms);
 }
 
 /*  Returns true if the try is a plain write that the job may give up for another node. */
 static bool s_expires_early (const dispatch_t *job)
 {
-    return job->plain && !job->stays && (job->nodes > 1 || job->may_leave);
+    return job->plain && !job->stays && (job->nodes > 1 || job->at_owner || job->members_end > 0);
 }
 
 static uint64_t s_upload_ms (const dispatch_t *job, const cw_client_t *client)
 {
     return job->kind == TRY_LARGE
-               ? patience_upload_ms (&job->patience, client->upload_pace, job->queued_bytes)
+               ? try_limits_upload_ms (&job->limits, client->upload_pace, job->queued_bytes)
                : 0;
 }
 
@@ -362,7 +363,7 @@ static bool s_greet (const dispatch_t *job, cw_client_t *client, link_t *link, r
 {
     bool large_first = job->kind == TRY_LARGE && link->keyed != link_number (link);
     bool needs_clock = job->write && (client->greets || large_first || dispatch_restores (request));
-    bool binds_long = s_expires_early (job) && s_upload_ms (job, client) > job->patience.silent_ms;
+    bool binds_long = s_expires_early (job) && s_upload_ms (job, client) > job->limits.silent_ms;
     if (binds_long || value_limit_bytes (request) >= VALUE_LIMIT_LEAST_BYTES)
         return greeting_await (link, binds_long ? job->began_ms : 0);
     bool waits = (needs_clock && greeting_is_due (link)) || greeting_precedes_get (link, request);
@@ -376,7 +377,7 @@ static void s_limit_try (dispatch_t *job, const cw_client_t *client, request_t *
                          uint64_t now_ms, uint64_t deadline_ms)
 {
     const link_t *link = &client->links[job->link];
-    uint64_t resend_ms = job->patience.silent_ms;
+    uint64_t resend_ms = job->limits.silent_ms;
     job->until_ms = MIN (now_ms + job->span_ms, deadline_ms);
     job->binds_ms = 0;
     envelope_limit (request, job->write, link, now_ms, job->until_ms);
@@ -386,7 +387,7 @@ static void s_limit_try (dispatch_t *job, const cw_client_t *client, request_t *
     if (job->kind == TRY_PLAIN && job->until_ms == deadline_ms &&
         deadline_ms > now_ms + 2 * resend_ms && mean_ms <= resend_ms)
         job->until_ms -= resend_ms;
-    uint64_t arrival_ms = now_ms + patience_of (job->span_ms, TRY_PLAIN, 0, mean_ms).hedge_ms;
+    uint64_t arrival_ms = now_ms + try_limits_of (job->span_ms, TRY_PLAIN, 0, mean_ms).hedge_ms;
     arrival_ms += s_upload_ms (job, client);
     job->binds_ms = s_expires_early (job) ? MIN (arrival_ms, job->until_ms) : job->until_ms;
     /* A `replace` has a lease, which is shorter still. The node computes it from `until`. */
@@ -399,7 +400,7 @@ bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request,
 {
     link_t *link = &client->links[job->link];
     bool large = value_limit_bytes (request) >= VALUE_LIMIT_LEAST_BYTES;
-    job->queued_bytes = ahead_bytes + s_written_bytes (request);
+    job->queued_bytes = ahead_bytes + job->written_bytes;
     if (s_greet (job, client, link, request))
         return false;
     uint8_t id[LINK_ID_BYTES];
@@ -420,233 +421,13 @@ bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request,
     return true;
 }
 
-/* ---- a failed try ---- */
-
-/*  Counts the silent nodes as asked, unless all are silent. Returns the number of the others. */
-static uint32_t s_skip_silent (dispatch_t *job, const cw_client_t *client)
-{
-    uint64_t silent = 0;
-    uint32_t others = 0;
-    for (size_t i = 0; client->silence && i < job->nodes; i++)
-        if (silence_holds (client, &client->links[i]))
-            silent |= node_order_bit (i);
-        else
-            others++;
-    job->asked |= others > 0 ? silent : 0;
-    return others > 0 ? others : job->nodes;
-}
-
-/*  A node has told the key's absence, but another one may be on the large side of a network
- *  partition. Each is asked once at most, and the write keeps most of the time. */
-static dispatch_step_t s_ask_another_about_absence (dispatch_t *job, const cw_client_t *client,
-                                                    uint64_t now_ms)
-{
-    if (job->link < job->links)
-        job->asked |= node_order_bit (job->link % job->nodes);
-    job->rerouted = true;
-    size_t next = s_choose_link (job, client, job->link + 1, true, now_ms);
-    bool hopeful = !(job->asked & node_order_bit (next % job->nodes)) &&
-                   !node_order_is_avoided (client, next, now_ms) &&
-                   !silence_holds (client, &client->links[next]);
-    bool early = job->timeout_ms == 0 || now_ms + job->timeout_ms / 3 * 2 < job->deadline_ms;
-    return hopeful && early && job->tries <= client->given + EXTRA_NODES_COUNT ? DISPATCH_RETRY
-                                                                               : DISPATCH_END;
-}
-
-/*  Lets other jobs avoid the node. Many tries that fail together count as one failure. */
-static void s_note_node_failure (const dispatch_t *job, cw_client_t *client, const char *reason,
-                                 uint64_t now_ms)
-{
-    if (job->links <= 1 && !job->at_owner)
-        return; /* There is no other node. */
-    if (job->blocks ? job->repeats : node_order_is_avoided (client, job->link, now_ms))
-        return;
-    node_order_failed (client, job->link, reason, now_ms);
-    direct_routing_doubt (client);
-}
-
-static bool s_has_asked_all (const dispatch_t *job)
-{
-    return job->asked == (job->nodes < 64 ? node_order_bit (job->nodes) - 1 : UINT64_MAX);
-}
-
-/*  Where a job stands in its round, after a failure. */
-typedef enum {
-    ROUND_GOES_ON, /* A node is left to ask. */
-    ROUND_REFUSED, /* So many nodes have refused that the job gives up. */
-    ROUND_OVER,    /* All nodes were asked, or as many as one call may ask. */
-} round_state_t;
-
-/*  `awake` is the result of s_skip_silent, and `minority` says that most nodes are silent. */
-static round_state_t s_classify_round (const dispatch_t *job, const cw_client_t *client,
-                                       uint32_t awake, bool minority)
-{
-    size_t max_tries = client->given + EXTRA_NODES_COUNT;
-    /* If most nodes are silent, a request that needs a majority is not worth a second round. */
-    bool hopeless = job->strict && !job->doubtful && minority;
-    uint32_t refusals = job->refusals + (hopeless ? job->slow_refusals : 0);
-    if (refusals >= MIN (awake, max_tries))
-        return ROUND_REFUSED;
-    if (s_has_asked_all (job) || job->tries > max_tries)
-        return ROUND_OVER;
-    return ROUND_GOES_ON;
-}
-
-/*  Counts the try's node as asked in this round, and returns the next step. */
-static dispatch_step_t s_advance_round (dispatch_t *job, const cw_client_t *client)
-{
-    job->asked |= node_order_bit (job->link % job->nodes);
-    uint32_t awake = s_skip_silent (job, client);
-    assert (awake > 0 && awake <= job->nodes);
-    if (job->repeats)
-        return DISPATCH_RETRY;
-    /* Without a refusal that says otherwise, mostly silent nodes mean a lost majority. */
-    bool minority = awake < job->nodes && silence_holds_most (client, job->nodes);
-    job->late &= job->message || !minority;
-    switch (s_classify_round (job, client, awake, minority)) {
-    case ROUND_GOES_ON: return DISPATCH_RETRY;
-    case ROUND_REFUSED: return DISPATCH_END;
-    case ROUND_OVER: break;
-    }
-    if (s_has_asked_all (job))
-        job->asked = 0;
-    return job->persists ? DISPATCH_PAUSE : DISPATCH_RETRY;
-}
-
-/*  Decides what follows a failed try. `in_doubt` says that the try may have stored something, and
- *  `given_up` that the client has stopped waiting for it. */
-static dispatch_step_t s_after_failure (dispatch_t *job, cw_client_t *client, bool in_doubt,
-                                        bool given_up, const char *reason, uint64_t now_ms)
-{
-    assert (job->write || !in_doubt);
-    job->doubtful |= in_doubt;
-    bool silent = silence_holds (client, &client->links[job->link]);
-    job->repeats = in_doubt && !job->repeats && !silent && !given_up;
-    job->rerouted |= !silent; /* After a silent owner, the next owner is as good as any node. */
-    s_note_node_failure (job, client, reason, now_ms);
-    if (job->absence.level != ABSENCE_UNSAID)
-        return s_ask_another_about_absence (job, client, now_ms);
-    /* A failure at an owner uses up no try at another given node. */
-    if (job->at_owner && (job->link >= job->links || !job->gathers)) {
-        job->refusals = 0;
-        return DISPATCH_RETRY;
-    }
-    return s_advance_round (job, client);
-}
-
-/*  Limits the resends after `overloaded`, which would multiply the load. */
-static dispatch_step_t s_limit_resends (const dispatch_t *job, cw_client_t *client,
-                                        dispatch_step_t step, uint64_t now_ms)
-{
-    if (now_ms >= client->crowded_ms && step == DISPATCH_RETRY)
-        return step;
-    if (now_ms < client->wary_ms)
-        client->crowded_ms = now_ms + CROWDED_MS;
-    client->wary_ms = now_ms + WARY_MS;
-    if (job->doubtful)
-        return step;
-    return job->persists && job->pace != PACE_SHEDS ? DISPATCH_PAUSE : DISPATCH_END;
-}
-
-dispatch_step_t dispatch_after_refusal (dispatch_t *job, cw_client_t *client, uint64_t now_ms)
-{
-    assert (!s_is_success (job->status) && job->message);
-    if (job->got_absence)
-        return s_ask_another_about_absence (job, client, now_ms);
-    /* A node that took most of the try is slow or starting, and is asked again. So is one that
-     * could not begin a plain write before its `until`. */
-    bool expired = (job->status == CW_OVERLOADED || job->status == CW_UNAVAILABLE) &&
-                   job->binds_ms > 0 && now_ms >= job->binds_ms;
-    bool slow = expired || 2 * now_ms > job->began_ms + job->until_ms;
-    /* The next writes get a later `until`. After a large one, the pace sees to that. */
-    if (expired && job->status == CW_OVERLOADED && job->kind == TRY_PLAIN)
-        client->links[job->link].outlier.mean_ms[job->class] = (uint32_t) (now_ms - job->began_ms);
-    bool in_doubt = job->write && job->status == CW_UNKNOWN;
-    bool excused = !job->pinned && !job->at_owner &&
-                   failover_excuses (client, &client->links[job->link], job->reason);
-    /* An `unknown` and its repeat at the same node count as one refusal. */
-    job->refusals += !excused && !slow && (!in_doubt || job->repeats);
-    job->slow_refusals += slow && job->link < job->links;
-    /* A job that persists gives up early only if each node reports a damaged key (`internal`), or
-     * refuses the token. */
-    if (job->persists && job->status != CW_INTERNAL && job->status != CW_FORBIDDEN)
-        job->refusals = 0;
-    dispatch_step_t step = s_after_failure (job, client, in_doubt, false, job->message, now_ms);
-    return job->status == CW_OVERLOADED ? s_limit_resends (job, client, step, now_ms) : step;
-}
-
-/*  Ends a try that was not sent, because its link leads to a stranger. */
-static dispatch_step_t s_after_stranger (dispatch_t *job, cw_client_t *client, uint64_t now_ms)
-{
-    char message[CALL_MESSAGE_CHARS];
-    link_t *link = &client->links[job->link];
-    cluster_check_refuse (client, link, message);
-    if (job->status == CW_NO_NODE && !client->expected && link->named.digest == 0)
-        dispatch_refuse (job, CW_UNAVAILABLE, REASON_ASK_ANOTHER, message); /* as that node would */
-    else if (job->status == CW_NO_NODE)
-        dispatch_refuse (job, CW_NO_NODE, REASON_NONE, message);
-    job->refusals += client->expected != 0;
-    return s_after_failure (job, client, false, false, "not in this client's cluster", now_ms);
-}
-
-dispatch_step_t dispatch_after_loss (dispatch_t *job, cw_client_t *client, bool sent,
-                                     bool timed_out, uint64_t now_ms)
-{
-    link_t *link = &client->links[job->link];
-    ticket_cache_drop (client, link);
-    if (!sent && !job->doubtful)
-        bytes_clear (&job->counter.ticket);
-    /* A new token may not have reached this node yet, so the other nodes are tried too. */
-    if (!sent && link_is_denied (link)) {
-        dispatch_refuse (job, CW_FORBIDDEN, REASON_UNKNOWN_TOKEN, CREDENTIALS_UNKNOWN);
-        return dispatch_after_refusal (job, client, now_ms);
-    }
-    if (!sent && !job->unchecked && job->link < client->given &&
-        cluster_check_rejects (client, link))
-        return s_after_stranger (job, client, now_ms);
-    /* A node that has answered is not to blame while the first roll call goes on. */
-    if (!sent && !job->unchecked && link->named.number == link_number (link) &&
-        !cluster_check_admits (client, link))
-        timed_out = false;
-    if (!sent && link_number (link) == 0)
-        silence_note (client, link);
-    /* A node that still finishes probes has only lost this request, and causes no failover. */
-    bool works = link->watch.proven_ms > job->began_ms &&
-                 now_ms < link->watch.proven_ms + job->patience.silent_ms;
-    bool fails = timed_out && !works;
-    if (fails)
-        link->silent = link_number (link);
-    if (fails && job->at_owner)
-        link->measured = link->greeted = 0; /* The owner must answer a new greeting. */
-    /* A mere connection to a node that the caller has not named does not count as reaching it. */
-    bool stranger = job->link >= client->given || (link->failover.away && !link->failover.proven);
-    if (job->status == CW_NO_NODE && (sent || (timed_out && !stranger)))
-        job->status = CW_TIMEOUT;
-    /* A node that has the request, and still answers pings, is only slow. */
-    if (sent && timed_out && !silence_holds (client, link)) {
-        job->late |= job->reason == REASON_ASK_ANOTHER;
-        job->slow_refusals += job->gathers && job->link < job->links;
-    }
-    return s_after_failure (job, client, sent && job->write, timed_out,
-                            sent || timed_out ? "no answer" : "no connection", now_ms);
-}
-
 /* ---- the end ---- */
-
-uint32_t dispatch_rest_ms (const dispatch_t *job, const cw_client_t *client, uint64_t now_ms)
-{
-    if (!job->blocks || now_ms >= MIN (client->crowded_ms, job->deadline_ms))
-        return 0;
-    uint32_t mean_ms = (uint32_t) MIN (job->timeout_ms / 4, REST_MS);
-    uint64_t rest_ms = mean_ms / 2 + client->id % (mean_ms + 1); /* Clients differ in their ids. */
-    return (uint32_t) MIN (rest_ms, job->deadline_ms - now_ms);
-}
 
 /*  Returns the link that says most about a job without a reply. One node's refusal is more telling
  *  than another one's absence. */
 static const link_t *s_link_to_report (const dispatch_t *job, const cw_client_t *client)
 {
-    const link_t *last = &client->links[job->link];
+    const link_t *last = &client->links[job->link < job->links || job->sent ? job->link : 0];
     const link_t *furthest = link_furthest (client->links, client->given, last);
     return job->status == CW_NO_NODE && link_stage (furthest) == ZMTP_ADMITTED ? last : furthest;
 }
@@ -729,8 +510,10 @@ cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client,
     if (job->gathers && job->status == CW_CHANGED)
         owners_note_rival (client, routing_table_digest (job->key), job->began_ms);
     /* No code runs between two blocking calls, so a due `status` or `ring` is sent now. */
-    if (job->blocks && served && !job->pinned)
-        failover_tend (client, link, true, job->began_ms);
+    if (job->blocks && served && !job->unchecked) {
+        cluster_check_greet (client, link);
+        failover_learn (client, link, job->began_ms);
+    }
     if (job->blocks && client->direct) {
         if (served)
             direct_routing_served (client, job->link, job->write, link->answered_us - job->sent_us);

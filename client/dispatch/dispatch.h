@@ -1,17 +1,17 @@
-/*  dispatch.h - a job of the dispatcher, and the rules for its tries: where each goes, how long it
- *  may take, and when the job gives up.
+/*  dispatch.h - a job of the dispatcher, and the rules for its tries: where each goes, and how long
+ *  it may take. retry.h says what follows a failed one.
  *
  *  Once a try of a write has an unknown outcome, a later "nothing was stored" applies only to the
  *  later try. The job as a whole then ends as `unknown`. Only `ok` and `changed` settle the earlier
  *  tries of a conditional write.
  *
- *  A try has the job's whole deadline. It is given up earlier if its node is silent (silence.h) or
- *  cut off (try_queue.h). A late read is *hedged*: a second node gets it too, and both are awaited.
- *  A write never has two such tries, because the loser could undo the caller's next write. For the
- *  same reason, a plain write has an early `until`, and is not given up before that. If a small
- *  one seems lost, it is sent again shortly before the deadline. A large one also gets the time of
- *  its upload. If that is long, its node must first answer a greeting, so that a frozen node is
- *  left as soon as with a small write.
+ *  A try has the job's whole deadline. It is given up earlier if its node is unresponsive
+ *  (health_check.h) or cut off (try_queue.h), and another node can take it. A late read is
+ *  *hedged*: a second node gets it too, and both are awaited. A write never has two such tries,
+ *  because the loser could undo the caller's next write. For the same reason, a plain write has an
+ *  early `until`, and is not given up before that. If a small one seems lost, it is sent again
+ *  shortly before the deadline. A large one also gets the time of its upload. If that is long, its
+ *  node must first answer a greeting, so that a frozen node is left as soon as with a small write.
  */
 #ifndef CARTWHEEL_CLIENT_DISPATCH_H
 #define CARTWHEEL_CLIENT_DISPATCH_H
@@ -19,7 +19,8 @@
 #include <sys/queue.h>
 
 #include "client/counter.h"
-#include "client/routing/patience.h"
+#include "client/routing/node_order.h"
+#include "client/routing/try_limits.h"
 #include "replace.h"
 #include "resend.h"
 
@@ -39,6 +40,14 @@ typedef struct {
     uint32_t link;
     bool at_owner;
 } dispatch_hedged_t;
+
+/*  The tries at learned members, after the given nodes have refused a job. */
+typedef struct {
+    bool is_allowed;   /* by the last refusal */
+    bool goes_on;      /* The next try is one of them. */
+    uint32_t count;    /* that were sent */
+    uint64_t until_ms; /* the end of the wait for a connection; 0: none has begun */
+} dispatch_spill_t;
 
 /*  A request from dispatcher_start until dispatcher_next returns it. Embed it in your struct. */
 typedef struct dispatch {
@@ -62,12 +71,13 @@ typedef struct dispatch {
     dispatch_hedged_t hedged;
     uint64_t deadline_ms;
     uint32_t links, nodes; /* how many the job may use; link i leads to node i % nodes */
+    uint32_t members_end;  /* as in node_choice_t; 0: no learned member may serve the job */
     uint32_t span_ms;      /* the most for one try: the time-out, or in a bulk job the client's */
     try_kind_t kind;
-    patience_t patience;
+    try_limits_t limits;
     unsigned class;      /* for outlier.h */
     uint32_t quorum;     /* the request's own r or w; else 0 */
-    uint32_t given_link; /* the given link that this try takes, unless it goes to an owner */
+    uint32_t given_link; /* chosen by node_order.h; the try may go to an owner instead */
     uint32_t tries;      /* Only dispatch_route counts them, so only in a blocking call. */
     uint64_t sent_us;
     uint64_t id;       /* of the current try */
@@ -75,17 +85,20 @@ typedef struct dispatch {
     uint64_t until_ms; /* when the try times out, or the job's pause ends */
     uint64_t binds_ms; /* The try is not given up before this time. */
     uint64_t asked;    /* a bit for each node that has failed in this round */
-    char *message;     /* of the last refusal; owned */
-    reason_t reason;   /* likewise */
+    uint64_t left;     /* a bit for each node at which a try has timed out */
+    uint64_t left_ms;  /* when the first one did */
+    dispatch_spill_t spill;
+    char *message;   /* of the last refusal; owned */
+    reason_t reason; /* likewise */
     counter_t counter;
     resend_t resend;
     uint32_t bytes;         /* of the request, its expected reply, and the write after it */
-    uint64_t queued_bytes;  /* of a large try, as in patience.h */
+    uint32_t written_bytes; /* of the request's value, or its changes */
+    uint64_t queued_bytes;  /* of a large try, as in try_limits.h */
     uint32_t refusals;      /* that came at once */
     uint32_t slow_refusals; /* that took most of a try */
     cw_status_t status;     /* of the last reply; CW_NO_NODE: no node was reached */
     bool persists;          /* as in dispatcher_options_t */
-    bool pinned;            /* Only a given node can answer, so the job does not fail over. */
     bool unchecked;         /* It is about that node, whichever cluster the node is in. */
     bool chose_current;     /* `given_link` was the client's current link when the try began. */
     bool rerouted;          /* A try has failed, so later tries go to the given nodes. */
@@ -95,17 +108,18 @@ typedef struct dispatch {
     /* The job has failed for lack of time, and not of a majority. Either the last refusal has said
      * so, or none has come although most nodes answer pings. `overloaded` changes nothing here. */
     bool late;
-    bool may_leave; /* The job has another node to go to, if this try's node falls silent. */
-    bool may_hedge; /* The try is a read, and a node is left to ask. */
-    bool is_probed; /* It is any other try with a key, and a node is left to ask. */
-    bool at_owner;  /* owners.h has chosen the try's link. */
-    bool blocks;    /* It is the job of a blocking call, and dispatch_route has seen it. */
-    bool strict;    /* Only owners count for the request. */
-    bool write;     /* The present request is a write. */
-    bool plain;     /* It is a write of any size that has no tag and no ticket. */
-    bool sent;      /* A try of the present request has left this process. */
-    bool doubtful;  /* a try of this write has an unknown outcome */
-    bool repeats;   /* this try goes to the node of the last one, which knows the put_id */
+    bool has_others; /* The job has other nodes than this try's. */
+    bool is_patient; /* The job has left this node once, but a late answer has come. */
+    bool may_hedge;  /* The try is a read, and a node is left to ask. */
+    bool is_probed;  /* It is any other try with a key, and a node is left to ask. */
+    bool at_owner;   /* owners.h has chosen the try's link. */
+    bool blocks;     /* It is the job of a blocking call, and dispatch_route has seen it. */
+    bool strict;     /* Only owners count for the request. */
+    bool write;      /* The present request is a write. */
+    bool plain;      /* It is a write of any size that has no tag and no ticket. */
+    bool sent;       /* A try of the present request has left this process. */
+    bool doubtful;   /* a try of this write has an unknown outcome */
+    bool repeats;    /* this try goes to the node of the last one, which knows the put_id */
 } dispatch_t;
 
 /*  Begins the job's first request, or the next one of a replace. `nodes` is the number of distinct
@@ -130,17 +144,22 @@ bool dispatch_take_reply (dispatch_t *job, cw_client_t *client, cw_status_t stat
 /*  Sends further jobs to the next given node that seems well. It does so once a second at most. */
 void dispatch_move (cw_client_t *client);
 
-/*  Returns true if the current try's node is silent, and the job has another one to go to. */
-bool dispatch_leaves (const dispatch_t *job, const cw_client_t *client);
+/*  Returns the job's candidates for node_order.h, which begins at the link `first`. */
+node_choice_t dispatch_choice (const dispatch_t *job, size_t first);
+/*  Returns true if the job gives its try up for another node, because this one does not respond.
+ *  `waits` says that the try's connection cannot carry it yet. */
+bool dispatch_leaves (const dispatch_t *job, const cw_client_t *client, bool waits,
+                      uint64_t now_ms);
 /*  Puts the current try aside in `hedged`, so that the job can begin another one. */
 void dispatch_hedge (dispatch_t *job, const cw_client_t *client);
 /*  Makes `hedged` the current try again. */
 void dispatch_unhedge (dispatch_t *job, const cw_client_t *client, uint64_t now_ms);
 
 /*  Sets the link of the next try. With `spread`, a job begins at the link that its caller chose.
- *  The try may go to an owner among the first `watched` links instead. */
+ *  It may take any of the first `watched` links, and goes to an owner among the first
+ *  `owners_end`. */
 void dispatch_choose (dispatch_t *job, cw_client_t *client, const request_t *request, bool spread,
-                      size_t watched, uint64_t now_ms);
+                      size_t watched, size_t owners_end, uint64_t now_ms);
 /*  Sets the link of a blocking call's next try, which may go to a home of its key. */
 void dispatch_route (dispatch_t *job, cw_client_t *client, const call_t *call, uint64_t now_ms);
 
@@ -151,18 +170,6 @@ bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request,
                       uint64_t ahead_bytes, uint64_t now_ms, uint64_t deadline_ms,
                       buffer_t *buffer);
 
-typedef enum { DISPATCH_RETRY, DISPATCH_PAUSE, DISPATCH_END } dispatch_step_t;
-
-/*  These return the job's next step after a try was refused, or got no reply. `sent` says that the
- *  request has left this process, and `timed_out` that the try was given up while its connection
- *  was still up. */
-dispatch_step_t dispatch_after_refusal (dispatch_t *job, cw_client_t *client, uint64_t now_ms);
-dispatch_step_t dispatch_after_loss (dispatch_t *job, cw_client_t *client, bool sent,
-                                     bool timed_out, uint64_t now_ms);
-
-/*  Returns how long a blocking call waits before it repeats a round, or reports `overloaded`. Many
- *  threads that call again at once would leave the nodes no time for anything but refusals. */
-uint32_t dispatch_rest_ms (const dispatch_t *job, const cw_client_t *client, uint64_t now_ms);
 /*  Returns the status of a job that has ended, writes the message of a failure, and frees what the
  *  job owns. */
 cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client,

@@ -26,9 +26,10 @@
 #include "messages/memory.h"
 #include "client/routing/owners.h"
 #include "client/process.h"
-#include "client/routing/silence.h"
+#include "client/routing/health_check.h"
 #include "client/ticket_cache.h"
 #include "client/routing/usual_node.h"
+#include "retry.h"
 #include "value_limit.h"
 
 #define BATCH_COUNT 256u        /* places (window.h) for the jobs of a batch */
@@ -36,9 +37,11 @@
 #define ANSWER_BYTES (1u << 20) /* assumed size of a read's reply, at first */
 #define PAUSE_MS 20u            /* after all nodes have failed; doubles until a job succeeds */
 #define PAUSE_MS_MOST 320u
-#define CONNECT_LOOK_MS 10u /* no event tells when a link may connect again */
-#define LEFT_MS 100u        /* a retry with less time would only turn a refusal into `unknown` */
-#define READ_COUNT 64u      /* messages that a pass reads beyond a link's tries, despite a flood */
+#define CONNECT_LOOK_MS 10u  /* no event tells when a link may connect again */
+#define LEFT_MS 100u         /* a retry with less time would only turn a refusal into `unknown` */
+#define FEW_MEMBERS_COUNT 3u /* links to learned members, if descriptors are too few for owners */
+#define SLOW_BYTES_A_MS 50u  /* No new connection cuts off an upload that is this quick. */
+#define READ_COUNT 64u       /* messages that a pass reads beyond a link's tries, despite a flood */
 
 struct dispatcher {
     cw_client_t *client;
@@ -47,8 +50,9 @@ struct dispatcher {
     link_t *links;           /* the watched links; for a blocking call, only that of its try */
     try_queue_t *try_queues; /* one for each watched link */
     size_t count, max_count;
+    size_t owners_end; /* Bulk requests go to owners only below this link. */
     bool blocks;
-    bool pinned, unchecked; /* as in the job of a blocking call */
+    bool unchecked; /* as in the job of a blocking call */
     struct pollfd *items;
     queue_t ready, paused, ended, hedges;
     size_t pending;
@@ -77,16 +81,16 @@ static bool s_is_given (const dispatcher_t *self, const link_t *link)
     return link < self->client->links + self->client->given;
 }
 
-static bool s_may_carry (dispatcher_t *self, link_t *link, bool busy, uint64_t now_ms)
+static bool s_may_carry (dispatcher_t *self, link_t *link, uint64_t now_ms)
 {
     cw_client_t *client = self->client;
-    if (self->unchecked)
+    if (link_number (link) == 0 || self->unchecked)
         return link_number (link) != 0;
-    cluster_check_tend (client, link, now_ms);
-    if (!s_is_given (self, link))
-        return direct_routing_admits (client, link);
-    bool up = self->pinned ? link_number (link) != 0 : failover_tend (client, link, busy, now_ms);
-    return up && cluster_check_admits (client, link);
+    if (s_is_given (self, link))
+        cluster_check_greet (client, link);
+    failover_learn (client, link, now_ms);
+    return cluster_check_admits (client, link) ||
+           (!s_is_given (self, link) && client->homes && direct_routing_admits (client, link));
 }
 
 /*  Returns true if the tries that wait for this link end at once. */
@@ -112,8 +116,9 @@ static uint64_t s_expiry (const dispatcher_t *self, const dispatch_t *job, bool 
 {
     if (self->stopped)
         return flying && job->write ? job->until_ms : 0;
-    return MIN (try_queue_expiry_ms (s_try_queue (self, job), job, self->client, flying),
-                s_deadline (self, job));
+    return MIN (
+        try_queue_expiry_ms (s_try_queue (self, job), job, self->client, flying, self->pass_ms),
+        s_deadline (self, job));
 }
 
 static void s_note_progress (dispatcher_t *self, uint64_t now_ms)
@@ -127,17 +132,19 @@ static void s_end_try (dispatcher_t *self, queue_t *from, queue_t *to, dispatch_
 {
     try_queue_t *tries = s_try_queue (self, job);
     tries->flying_count -= from == &tries->flying;
+    if (tries->flying_count == 0)
+        self->client->links[job->link].watch.binds_ms = 0;
     self->admission_queue.tries--;
     self->admission_queue.bytes -= job->bytes;
     s_move (from, to, job);
 }
 
 /*  Returns the queue in which the job waits for `step`, and schedules the end of a pause. */
-static queue_t *s_queue (dispatcher_t *self, dispatch_t *job, dispatch_step_t step, uint64_t now_ms)
+static queue_t *s_queue (dispatcher_t *self, dispatch_t *job, retry_step_t step, uint64_t now_ms)
 {
-    if (step != DISPATCH_PAUSE)
-        return step == DISPATCH_END ? &self->ended : &self->ready;
-    uint64_t pause_ms = MAX (self->pause_ms, dispatch_rest_ms (job, self->client, now_ms));
+    if (step != RETRY_AFTER_PAUSE)
+        return step == RETRY_NEVER ? &self->ended : &self->ready;
+    uint64_t pause_ms = MAX (self->pause_ms, retry_rest_ms (job, self->client, now_ms));
     self->resume_ms = MIN (self->resume_ms, MIN (now_ms + pause_ms, s_deadline (self, job)));
     job->until_ms = 0; /* The job resumes as soon as any paused job does. */
     return &self->paused;
@@ -192,7 +199,7 @@ static dispatch_t *s_take_hedged (dispatcher_t *self, const link_t *link, const 
 }
 
 /*  Ends a failed try. The job takes `step`, unless it has an earlier try to wait for. */
-static void s_fail_try (dispatcher_t *self, queue_t *from, dispatch_t *job, dispatch_step_t step,
+static void s_fail_try (dispatcher_t *self, queue_t *from, dispatch_t *job, retry_step_t step,
                         uint64_t now_ms)
 {
     if (job->hedged.id != 0 && job->absence.level == ABSENCE_UNSAID &&
@@ -224,7 +231,8 @@ static bool s_send (dispatcher_t *self, dispatch_t *job, request_t *request, uin
     link_t *link = &self->client->links[job->link];
     try_queue_t *tries = s_try_queue (self, job);
     if (tries->number == 0 || tries->number != link_number (link) ||
-        (link_pollfd (link).events & POLLOUT) || !s_may_carry (self, link, true, now_ms))
+        (link_pollfd (link).events & POLLOUT) || health_check_is_replacing (link) ||
+        !s_may_carry (self, link, now_ms))
         return false;
     if (!dispatch_encode (job, self->client, request, try_queue_bytes_ahead (tries, job), now_ms,
                           s_deadline (self, job), &self->buffer))
@@ -235,8 +243,9 @@ static bool s_send (dispatcher_t *self, dispatch_t *job, request_t *request, uin
     }
     if (link_submit (link, buffer_view (&self->buffer)))
         return false;
-    if (link->watch.number != tries->number) /* The handshake was the node's last word. */
-        silence_take_message (self->client, link, now_ms);
+    health_check_take_handshake (self->client, link, now_ms);
+    uint64_t uploaded_ms = now_ms + job->queued_bytes / SLOW_BYTES_A_MS;
+    link->watch.binds_ms = MAX (link->watch.binds_ms, MAX (job->binds_ms, uploaded_ms));
     self->client->traffic.resends += job->sent;
     job->sent = true;
     job->sent_us = now_us;
@@ -249,6 +258,18 @@ static bool s_send (dispatcher_t *self, dispatch_t *job, request_t *request, uin
     return true;
 }
 
+/*  Does the client's background work for a blocking call, whose tries are on these links. Returns
+ *  true while that work goes on. */
+static bool s_tend_beside (dispatcher_t *self, size_t link, uint64_t now_ms)
+{
+    const dispatch_t *hedged = TAILQ_FIRST (&self->hedges);
+    size_t index = (size_t) (self->links - self->client->links);
+    failover_read (self->client, link, hedged ? hedged->hedged.link : SIZE_MAX, now_ms);
+    bool goes_on = failover_tend (self->client, SIZE_MAX, now_ms);
+    self->links = &self->client->links[index];
+    return goes_on;
+}
+
 /*  Begins a try of each ready job that the window has room for. */
 static void s_dispatch (dispatcher_t *self)
 {
@@ -257,7 +278,7 @@ static void s_dispatch (dispatcher_t *self)
         uint64_t now_us = clock_now_us (), now_ms = now_us / 1000;
         bool failed = self->blocks ? job->message != NULL : job->status != CW_NO_NODE;
         uint64_t left_ms =
-            failed && job->hedged.id == 0 ? MIN (LEFT_MS, job->patience.silent_ms / 2) : 0;
+            failed && job->hedged.id == 0 ? MIN (LEFT_MS, job->limits.silent_ms / 2) : 0;
         if (dispatch_withdraws (job) || now_ms + left_ms >= s_deadline (self, job)) {
             s_move (&self->ready, &self->ended, job);
             continue;
@@ -266,14 +287,15 @@ static void s_dispatch (dispatcher_t *self)
             return;
         request_t *request = s_prepare (self, job);
         if (self->blocks) {
+            if (s_tend_beside (self, SIZE_MAX, now_ms))
+                self->look_ms = MIN (self->look_ms, now_ms + CONNECT_LOOK_MS);
             dispatch_route (job, self->client, &self->prepared->call, now_ms);
             self->links = &self->client->links[job->link];
-            self->pinned = job->pinned;
             self->unchecked = job->unchecked;
             try_queue_open (self->try_queues, self->links, now_us);
         } else
             dispatch_choose (job, self->client, request, self->options.connections > 0, self->count,
-                             now_ms);
+                             MIN (self->count, self->owners_end), now_ms);
         job->bytes =
             (uint32_t) (value_limit_bytes (request) + request->context.size + job->coming_bytes +
                         (job->write || job->counter.needed ? 0 : self->answer_bytes));
@@ -324,10 +346,9 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
     link->answered_us = clock_now_us ();
     uint64_t now_ms = link->answered_us / 1000;
     try_queue_take_reply (tries, link, job, head->status, now_ms);
-    link->silent = 0;
-    silence_take_reply (self->client, link, now_ms);
+    node_health_observe (&link->health, SEEN_LIFE, now_ms);
     if (head->clock > 0)
-        link_set_clock (link, head->clock, job->began_ms);
+        link_set_clock (link, head->clock, job->began_ms, now_ms);
     if (!self->blocks) /* In a blocking call, `prepared` still holds the request. */
         s_prepare (self, job);
     cw_status_t status = call_read (&self->prepared->call, head, reply, self->message);
@@ -351,7 +372,7 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
         s_note_progress (self, now_ms);
         s_end_try (self, &tries->flying, &self->ended, job);
     } else
-        s_fail_try (self, &tries->flying, job, dispatch_after_refusal (job, self->client, now_ms),
+        s_fail_try (self, &tries->flying, job, retry_after_refusal (job, self->client, now_ms),
                     now_ms);
     return job->place == &self->ended;
 }
@@ -365,7 +386,7 @@ static void s_receive (dispatcher_t *self, size_t index, dispatch_outcome_t *out
     write_reply_t head; /* has all fields that replies share */
     int got = link_receive (link, &reply);
     if (got == 0)
-        silence_take_bytes (link, self->pass_ms);
+        health_check_take_bytes (link, self->pass_ms);
     if (got == 0 && hedged) {
         link = &self->client->links[hedged->hedged.link];
         got = link_receive (link, &reply);
@@ -375,7 +396,7 @@ static void s_receive (dispatcher_t *self, size_t index, dispatch_outcome_t *out
         self->client->traffic.refused += got != 0;
         return;
     }
-    silence_take_message (self->client, link, self->pass_ms);
+    health_check_take_message (self->client, link, self->pass_ms);
     uint64_t id = try_queue_number (head.id);
     dispatch_t *job = try_queue_find (&self->try_queues[index], id);
     if (!job || job->id != id)
@@ -405,7 +426,8 @@ static void s_expire (dispatcher_t *self, try_queue_t *tries, queue_t *queue, bo
         }
         bool silent = tries->number != 0 && !lost;
         /* As many tries could break a batch's next connection too. */
-        if (flying && (lost ? self->options.batch : !dispatch_leaves (job, self->client)))
+        if (flying && (lost ? self->options.batch
+                            : !dispatch_leaves (job, self->client, false, self->pass_ms)))
             admission_queue_take (&self->admission_queue, job, lost ? CW_NO_NODE : CW_TIMEOUT,
                                   self->pass_ms);
         if (expiry_ms > self->pass_ms) {
@@ -414,14 +436,14 @@ static void s_expire (dispatcher_t *self, try_queue_t *tries, queue_t *queue, bo
             s_end_try (self, queue, &self->ready, job);
             continue;
         }
-        dispatch_step_t step =
-            dispatch_after_loss (job, self->client, flying, silent, self->pass_ms);
+        retry_step_t step = retry_after_loss (job, self->client, flying, silent, self->pass_ms);
         s_fail_try (self, queue, job, step, self->pass_ms);
     }
 }
 
-/*  Advances a link's connection, and sends the tries that it holds. */
-static void s_tend (dispatcher_t *self, try_queue_t *tries, link_t *link)
+/*  Advances a link's connection, and sends the tries that it holds. While the client `searches`, it
+ *  closes no link to a member. */
+static void s_tend (dispatcher_t *self, try_queue_t *tries, link_t *link, bool searches)
 {
     if (tries->number != link_number (link)) {
         ticket_cache_drop (self->client, link);
@@ -430,13 +452,15 @@ static void s_tend (dispatcher_t *self, try_queue_t *tries, link_t *link)
             return; /* The call is back at its earlier try. */
     }
     bool given = s_is_given (self, link);
-    if (!given && !self->blocks && TAILQ_EMPTY (&tries->held) && tries->flying_count == 0)
+    if (!given && !self->blocks && !searches && TAILQ_EMPTY (&tries->held) &&
+        tries->flying_count == 0)
         owners_tend (self->client, link, self->pass_ms);
     bool wanted = self->blocks || (given && self->options.connections) ||
                   !TAILQ_EMPTY (&tries->held) || link_pollfd (link).fd >= 0 ||
-                  (given && self->client->gateway && self->client->learn_ms == 0);
+                  (given && self->client->gateway && self->client->members.learn_ms == 0);
     tries->number = wanted && link_connected (link) ? link_number (link) : 0;
-    bool waits = wanted && !s_may_carry (self, link, tries->flying_count > 0, self->pass_ms);
+    health_check_take_handshake (self->client, link, self->pass_ms);
+    bool waits = wanted && !s_may_carry (self, link, self->pass_ms);
     tries->unproven = waits && (!given || cluster_check_rejects (self->client, link));
     if (waits && self->pending > 0)
         self->look_ms = MIN (self->look_ms, self->pass_ms + CONNECT_LOOK_MS);
@@ -463,8 +487,14 @@ static void s_follow_ring (dispatcher_t *self)
 
 static void s_end_pass (dispatcher_t *self)
 {
+    cw_client_t *client = self->client;
+    bool busy = self->blocks
+                    ? s_tend_beside (self, (size_t) (self->links - client->links), self->pass_ms)
+                    : failover_tend (client, self->max_count, self->pass_ms);
     bool due = self->pass_ms >= self->expiry_ms;
-    self->look_ms = UINT64_MAX;
+    bool searches = client->members.needed || client->check.began_ms > 0 ||
+                    self->pass_ms <= client->members.search_until_ms;
+    self->look_ms = busy && self->pending > 0 ? self->pass_ms + CONNECT_LOOK_MS : UINT64_MAX;
     self->visited = SIZE_MAX;
     if (!self->blocks)
         s_follow_ring (self);
@@ -474,9 +504,10 @@ static void s_end_pass (dispatcher_t *self)
                      &self->expiry_ms);
     for (size_t i = 0; i < self->count; i++) {
         try_queue_t *tries = &self->try_queues[i];
-        s_tend (self, tries, &self->links[i]);
+        s_tend (self, tries, &self->links[i], searches);
         s_expire (self, tries, &tries->held, s_is_barred (self, &self->links[i]));
-        if (due)
+        /* Another node may have become better than an unresponsive one. */
+        if (due || node_health_is_unresponsive (&self->links[i].health))
             s_expire (self, tries, &tries->flying, false);
     }
     if (self->pass_ms >= self->resume_ms || self->stopped) {
@@ -548,6 +579,11 @@ dispatch_t *dispatcher_next (dispatcher_t *self, dispatch_outcome_t *outcome)
     return job;
 }
 
+size_t dispatcher_max_items (const dispatcher_t *self)
+{
+    return self->max_count;
+}
+
 size_t dispatcher_poll (const dispatcher_t *self, struct pollfd *items)
 {
     for (size_t i = 0; i < self->count; i++)
@@ -615,13 +651,11 @@ void dispatcher_stop (dispatcher_t *self)
 static void s_resume_client (cw_client_t *client)
 {
     pid_t process = process_id ();
-    if (process == client->process) {
-        failover_catch_up (client);
+    if (process == client->process)
         return;
-    }
     client->process = process;
     ticket_cache_free (client);
-    directory_end_roll_call (client->directory);
+    client->check.began_ms = 0;
     for (size_t i = 0; i < client->count; i++)
         if (client->links[i].zmtp) {
             link_close (&client->links[i]);
@@ -654,7 +688,15 @@ dispatcher_t *dispatcher_new (cw_client_t *client, const dispatcher_options_t *o
     s_init (self, client, options);
     call_add_links (client, options->connections);
     client->checks = options->bulk;
-    self->max_count = client->given + MIN (options->owners, process_max_descriptors () / 4);
+    if (client->checks && client->health_table)
+        atomic_store (&client->health_table->is_checked, true);
+    size_t most = process_max_descriptors () / 4;
+    size_t members =
+        options->bulk && !options->owners ? FEW_MEMBERS_COUNT : DIRECTORY_ENTRIES_COUNT;
+    self->owners_end = client->given + MIN (options->owners, most);
+    self->max_count = MAX (self->owners_end, client->given + MIN (members, most));
+    failover_read (client, SIZE_MAX, SIZE_MAX, clock_now_ms ());
+    failover_tend (client, self->max_count, clock_now_ms ());
     self->prepared = memory_new (1, sizeof *self->prepared);
     self->message = memory_new (CALL_MESSAGE_CHARS, 1);
     self->items = memory_new (self->max_count, sizeof *self->items);
@@ -683,6 +725,8 @@ void dispatcher_destroy (dispatcher_t **self_p)
 /*  A blocking call mostly watches one link. It then waits in recv, which saves a system call. */
 static void s_await (const dispatcher_t *self, const dispatch_t *job, uint64_t wait_ms)
 {
+    if (!self->links->zmtp) /* The link has passed to another member. */
+        link_open (self->links);
     if (job->hedged.id == 0) {
         zmtp_await (self->links->zmtp, wait_ms);
         return;
@@ -717,7 +761,7 @@ cw_status_t dispatcher_call (cw_client_t *client, call_t *call)
         dispatcher_wake (&self, self.items);
     }
     if (outcome.status == CW_OVERLOADED)
-        poll (NULL, 0, (int) dispatch_rest_ms (&job, client, clock_now_ms ()));
+        poll (NULL, 0, (int) retry_rest_ms (&job, client, clock_now_ms ()));
     buffer_clear (&self.buffer);
     call->frame = outcome.decoded ? outcome.decoded->call.frame : (bytes_t){0};
     client->reason = outcome.reason;

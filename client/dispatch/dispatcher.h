@@ -74,6 +74,8 @@ size_t dispatcher_pending (const dispatcher_t *self);
 /*  Sends nothing more. Only writes in flight are still awaited, since a node may carry them out. */
 void dispatcher_stop (dispatcher_t *self);
 
+/*  Returns the largest number that dispatcher_poll may return. */
+size_t dispatcher_max_items (const dispatcher_t *self);
 /*  Writes a poll item for each link, the given ones first, and returns their number. */
 size_t dispatcher_poll (const dispatcher_t *self, struct pollfd *items);
 /*  When to call dispatcher_wake even without an event; UINT64_MAX: never. */

@@ -6,10 +6,10 @@
 
 #include "client/routing/direct_routing.h"
 #include "client/routing/discovery.h"
-#include "client/routing/silence.h"
+#include "client/routing/health_check.h"
 
-#define CONNECT_MS 100u       /* a try's max wait for a connection, if other links remain */
-#define CONNECT_AGAIN_MS 250u /* the same for a write that this node may have received */
+#define CONNECT_MS 100u       /* a try's max wait for a connection, if other given links remain */
+#define CONNECT_AGAIN_MS 250u /* otherwise, or for a write that this node may have received */
 
 void try_queue_open (try_queue_t *self, link_t *link, uint64_t now_us)
 {
@@ -39,20 +39,20 @@ uint64_t try_queue_bytes_ahead (const try_queue_t *self, const dispatch_t *job)
     uint64_t bytes = 0;
     const dispatch_t *earlier = job->kind == TRY_LARGE ? TAILQ_FIRST (&self->flying) : NULL;
     for (; earlier; earlier = TAILQ_NEXT (earlier, queue))
-        bytes += earlier->write ? earlier->bytes : 0;
+        bytes += earlier->written_bytes;
     return bytes;
 }
 
-/*  A library pings only for a try that could go elsewhere. */
-static silence_wait_t s_wait (const dispatch_t *job, const cw_client_t *client, bool flying)
+/*  A library pings only for a try that could go elsewhere, if only to a new connection. */
+static health_wait_t s_wait (const dispatch_t *job, const cw_client_t *client, bool flying)
 {
-    if (!job || (!client->silence && !job->may_leave))
-        return (silence_wait_t){.began_ms = UINT64_MAX};
-    return (silence_wait_t){job->began_ms + (flying ? job->patience.upload_ms : 0),
-                            job->patience.silent_ms};
+    if (!job || (!client->health_table && (job->stays || !(job->has_others || job->key.size > 0))))
+        return (health_wait_t){.began_ms = UINT64_MAX};
+    return (health_wait_t){job->began_ms + (flying ? job->limits.upload_ms : 0),
+                           job->limits.silent_ms};
 }
 
-static silence_wait_t s_oldest_wait (const try_queue_t *self, const cw_client_t *client)
+static health_wait_t s_oldest_wait (const try_queue_t *self, const cw_client_t *client)
 {
     bool flying = !TAILQ_EMPTY (&self->flying);
     return s_wait (TAILQ_FIRST (flying ? &self->flying : &self->held), client, flying);
@@ -91,6 +91,14 @@ static uint64_t s_doubted_ms (const dispatch_t *job, const link_t *link)
     return MAX (job->began_ms, MAX (link->watch.worked_ms, link->watch.proven_ms));
 }
 
+/*  A probe tells nothing about a node that does not even answer its ping. */
+static bool s_may_be_frozen (const dispatch_t *job, const link_t *link)
+{
+    return node_health_is_unresponsive (&link->health) ||
+           link->watch.unanswered_ms > job->began_ms ||
+           (link->watch.heard_ms <= job->began_ms && link->watch.verdict_ms > 0);
+}
+
 /*  Returns true if the node has said that it cannot finish the probed try. */
 static bool s_take_probe (try_queue_t *self, link_t *link, uint64_t now_ms)
 {
@@ -106,7 +114,7 @@ static bool s_take_probe (try_queue_t *self, link_t *link, uint64_t now_ms)
     }
     bytes_clear (&link->probe.answer);
     if (refused)
-        self->doomed_id = self->probed_id;
+        self->refused_id = self->probed_id;
     return refused;
 }
 
@@ -138,17 +146,15 @@ static uint64_t s_probe (try_queue_t *self, link_t *link, cw_client_t *client, u
         return 0;
     const dispatch_t *job = TAILQ_FIRST (&self->flying);
     for (; job && !job->is_probed; job = TAILQ_NEXT (job, queue))
-        if (now_ms < job->began_ms + job->patience.silent_ms / 2)
-            return job->began_ms + job->patience.silent_ms / 2; /* The others are younger. */
+        if (now_ms < job->began_ms + job->limits.silent_ms / 2)
+            return job->began_ms + job->limits.silent_ms / 2; /* The others are younger. */
     if (!job || (link->probe.pending && self->probed_ms > s_doubted_ms (job, link)))
         return UINT64_MAX;
     uint64_t due_ms =
-        MAX (s_doubted_ms (job, link), self->probed_ms) + 1 + job->patience.silent_ms / 2;
+        MAX (s_doubted_ms (job, link), self->probed_ms) + 1 + job->limits.silent_ms / 2;
     if (now_ms < due_ms)
         return due_ms;
-    /* The node may be frozen. The answer to its ping, or the verdict, leads here again. */
-    if (silence_holds (client, link) || link->watch.silent_ms > job->began_ms ||
-        (link->watch.heard_ms <= job->began_ms && link->watch.verdict_ms > 0))
+    if (s_may_be_frozen (job, link)) /* The answer to its ping leads here again. */
         return UINT64_MAX;
     self->probed_ms = now_ms;
     self->probed_id = job->id;
@@ -160,13 +166,15 @@ void try_queue_watch (try_queue_t *queues, link_t *links, size_t count, cw_clien
                       uint64_t now_ms, uint64_t *due_ms)
 {
     /* A blocking call watches a single link, which may be any of the client's. */
-    size_t watched = links == client->links && client->silence ? count : 0;
+    size_t watched = links == client->links && client->health_table ? count : 0;
     for (size_t i = 0; i < count; i++)
-        if (silence_watch (client, &links[i], s_oldest_wait (&queues[i], client), watched, now_ms))
+        if (health_check_watch (client, &links[i], s_oldest_wait (&queues[i], client), watched,
+                                now_ms))
             *due_ms = 0;
     for (size_t i = 0; i < count; i++) {
         uint64_t probe_ms = s_probe (&queues[i], &links[i], client, now_ms);
-        uint64_t ping_ms = silence_due_ms (client, &links[i], s_oldest_wait (&queues[i], client));
+        uint64_t ping_ms =
+            health_check_due_ms (client, &links[i], s_oldest_wait (&queues[i], client));
         *due_ms = MIN (*due_ms, MIN (probe_ms, ping_ms));
     }
 }
@@ -176,8 +184,8 @@ void try_queue_watch (try_queue_t *queues, link_t *links, size_t count, cw_clien
 uint64_t try_queue_look_ms (const dispatch_t *job, const cw_client_t *client)
 {
     uint64_t ping_ms =
-        silence_due_ms (client, &client->links[job->link], s_wait (job, client, true));
-    return MIN (ping_ms, job->began_ms + job->patience.silent_ms / 2);
+        health_check_due_ms (client, &client->links[job->link], s_wait (job, client, true));
+    return MIN (ping_ms, job->began_ms + job->limits.silent_ms / 2);
 }
 
 uint64_t try_queue_hedge_ms (const dispatch_t *job, const cw_client_t *client)
@@ -185,26 +193,31 @@ uint64_t try_queue_hedge_ms (const dispatch_t *job, const cw_client_t *client)
     const link_watch_t *watch = &client->links[job->link].watch;
     if (!job->may_hedge)
         return UINT64_MAX;
-    uint64_t hedge_ms = MAX (job->began_ms, watch->worked_ms) + job->patience.hedge_ms;
+    uint64_t hedge_ms = MAX (job->began_ms, watch->worked_ms) + job->limits.hedge_ms;
     /* A quiet owner gets less time, because it only saves a hop. */
-    uint64_t quiet_ms = MAX (job->began_ms, watch->heard_ms) + job->patience.silent_ms / 2;
+    uint64_t quiet_ms = MAX (job->began_ms, watch->heard_ms) + job->limits.silent_ms / 2;
     return job->at_owner ? MIN (hedge_ms, quiet_ms) : hedge_ms;
 }
 
 uint64_t try_queue_expiry_ms (const try_queue_t *self, const dispatch_t *job,
-                              const cw_client_t *client, bool flying)
+                              const cw_client_t *client, bool flying, uint64_t now_ms)
 {
     const link_t *link = &client->links[job->link];
     uint64_t waits_ms = MAX (job->began_ms, link->watch.worked_ms);
-    if (dispatch_leaves (job, client) || (flying && job->id == self->doomed_id))
+    bool waits = !flying && (self->number == 0 || self->unproven);
+    if (dispatch_leaves (job, client, waits, now_ms) || (flying && job->id == self->refused_id))
         return flying ? job->binds_ms : 0;
-    if (!flying && (self->number == 0 || self->unproven) && (job->links > 1 || job->at_owner))
-        return job->began_ms +
-               MIN (job->repeats ? CONNECT_AGAIN_MS : CONNECT_MS, job->patience.silent_ms);
+    if (waits && job->spill.goes_on)
+        return job->spill.until_ms;
+    bool has_given = job->link < job->links ? job->links > 1 : job->at_owner;
+    if (waits && (has_given || self->number == 0))
+        return job->began_ms + MIN (has_given && !job->repeats ? CONNECT_MS : CONNECT_AGAIN_MS,
+                                    job->limits.silent_ms);
     if (!flying) /* Behind flying tries, it shares their fate. */
-        return self->flying_count > 0 ? waits_ms + job->span_ms : waits_ms + job->patience.stuck_ms;
+        return waits_ms +
+               (self->flying_count > 0 || job->is_patient ? job->span_ms : job->limits.stuck_ms);
     uint64_t expiry_ms = waits_ms + job->until_ms - job->began_ms;
-    if (job->is_probed)
-        expiry_ms = MIN (expiry_ms, s_doubted_ms (job, link) + job->patience.stuck_ms);
+    if (job->is_probed && !s_may_be_frozen (job, link))
+        expiry_ms = MIN (expiry_ms, s_doubted_ms (job, link) + job->limits.stuck_ms);
     return MAX (expiry_ms, job->binds_ms);
 }

@@ -17,13 +17,13 @@ typedef struct {
     queue_t held;   /* tries that wait for the connection, its greeting, or room in its socket */
     queue_t flying; /* tries that were sent, in the order of their ids */
     size_t flying_count;
-    uint64_t number;    /* of their connection; 0: none */
-    uint64_t probed_ms; /* when the last probe was sent */
-    uint64_t probed_id; /* the try for which it was sent */
-    uint64_t doomed_id; /* the last try whose probe was refused */
-    size_t reads;       /* messages that this pass may still read */
+    uint64_t number;     /* of their connection; 0: none */
+    uint64_t probed_ms;  /* when the last probe was sent */
+    uint64_t probed_id;  /* the try for which it was sent */
+    uint64_t refused_id; /* the last try whose probe was refused */
+    size_t reads;        /* messages that this pass may still read */
     bool readable;
-    bool unproven; /* The link's node was not given, and has yet to name the cluster's id. */
+    bool unproven; /* The link's node is a stranger, or a member that has yet to show that. */
 } try_queue_t;
 
 /*  Initializes an empty queue, and checks whether the idle link has lost its connection. */
@@ -43,7 +43,7 @@ void try_queue_take_stray (const try_queue_t *self, link_t *link, const write_re
                            uint64_t now_ms);
 /*  Returns when a try that was just sent needs its first look. */
 uint64_t try_queue_look_ms (const dispatch_t *job, const cw_client_t *client);
-/*  Watches `count` links for silence (silence.h), each with its queue, and sends their probes.
+/*  Watches `count` links for silence (health_check.h), each with its queue, and sends their probes.
  *  Lowers `due_ms` to when that is due again, or to 0 if tries may have expired by it. */
 void try_queue_watch (try_queue_t *queues, link_t *links, size_t count, cw_client_t *client,
                       uint64_t now_ms, uint64_t *due_ms);
@@ -52,6 +52,6 @@ uint64_t try_queue_hedge_ms (const dispatch_t *job, const cw_client_t *client);
 /*  Returns when a held or flying try is given up, ignoring its job's deadline. Each reply to the
  *  oldest try postpones both times, since the node is then working through its requests. */
 uint64_t try_queue_expiry_ms (const try_queue_t *self, const dispatch_t *job,
-                              const cw_client_t *client, bool flying);
+                              const cw_client_t *client, bool flying, uint64_t now_ms);
 
 #endif

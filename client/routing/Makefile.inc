@@ -3,15 +3,15 @@
 libclient_a_SOURCES += \
 	%D%/affinity.c %D%/affinity.h \
 	%D%/cluster_check.c %D%/cluster_check.h \
+	%D%/cluster_warning.c %D%/cluster_warning.h \
 	%D%/direct_routing.c %D%/direct_routing.h \
 	%D%/directory.c %D%/directory.h \
 	%D%/discovery.c %D%/discovery.h \
 	%D%/failover.c %D%/failover.h \
 	%D%/greeting.c %D%/greeting.h \
+	%D%/health_check.c %D%/health_check.h \
 	%D%/node_order.c %D%/node_order.h \
 	%D%/owners.c %D%/owners.h \
-	%D%/patience.c %D%/patience.h \
-	%D%/roll_call.c %D%/roll_call.h \
 	%D%/routing_table.c %D%/routing_table.h \
-	%D%/silence.c %D%/silence.h \
+	%D%/try_limits.c %D%/try_limits.h \
 	%D%/usual_node.c %D%/usual_node.h

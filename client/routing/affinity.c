@@ -42,33 +42,33 @@ static affinity_verdict_t s_move (affinity_t *self, const affinity_cluster_t *cl
 }
 
 /*  A refusal makes no cluster avoided: a restored one refuses tokens until it has its users. */
-static affinity_verdict_t s_stay (affinity_t *self, affinity_roll_t roll)
+static affinity_verdict_t s_stay (affinity_t *self, affinity_answers_t heard)
 {
-    for (size_t i = 0; roll.member_answers && i < roll.count; i++)
-        affinity_avoid (self, roll.given[i].id);
+    for (size_t i = 0; heard.member_answers && i < heard.count; i++)
+        affinity_avoid (self, heard.given[i].id);
     self->starting = false;
     return AFFINITY_STAYS;
 }
 
-affinity_verdict_t affinity_decide (affinity_t *self, affinity_roll_t roll, uint64_t now_ms)
+affinity_verdict_t affinity_decide (affinity_t *self, affinity_answers_t heard, uint64_t now_ms)
 {
     uint64_t follow_ms = self->follow_ms ? self->follow_ms : now_ms + AFFINITY_WAIT_MS;
     self->follow_ms = 0;
     const affinity_cluster_t *other = NULL;
     size_t answers = 0;
     bool split = false;
-    for (size_t i = 0; i < roll.count; i++)
-        if (*self->own.id && strcmp (roll.given[i].id, self->own.id) == 0)
-            roll.member_answers = true;
-        else if (*roll.given[i].id) {
-            split |= other && strcmp (other->id, roll.given[i].id) != 0;
-            other = &roll.given[i];
+    for (size_t i = 0; i < heard.count; i++)
+        if (*self->own.id && strcmp (heard.given[i].id, self->own.id) == 0)
+            heard.member_answers = true;
+        else if (*heard.given[i].id) {
+            split |= other && strcmp (other->id, heard.given[i].id) != 0;
+            other = &heard.given[i];
             answers++;
         }
-    bool unanimous = other && !split && answers == roll.count;
-    if (roll.member_answers || roll.refused)
+    bool unanimous = other && !split && answers == heard.count;
+    if (heard.member_answers || heard.refused)
         return self->starting && unanimous ? s_move (self, other, AFFINITY_ADOPTS)
-                                           : s_stay (self, roll);
+                                           : s_stay (self, heard);
     if (!other)
         return AFFINITY_SILENT;
     if (!*self->own.id) {

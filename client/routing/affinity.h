@@ -1,9 +1,9 @@
 /*  affinity.h - the rule that says which cluster a client or service belongs to.
  *
  *  Addresses get reused, and a restored copy has the same secret. So only the cluster's id counts.
- *  The rule is a pure function of a *roll call*: what the given addresses and the learned members
- *  answer at one time. docs/reference/failover.md has it in words. The clients for Python and
- *  Node.js have the same module, and all three follow one table in tests/client/cases.json.
+ *  The rule is a pure function of a *cluster check*: what the given addresses and the learned
+ *  members answer at one time. docs/reference/failover.md has it in words. The clients for Python
+ *  and Node.js have the same module, and all three follow one table in tests/client/cases.json.
  */
 #ifndef CARTWHEEL_CLIENT_AFFINITY_H
 #define CARTWHEEL_CLIENT_AFFINITY_H
@@ -30,7 +30,7 @@ typedef struct {
      * of such a cluster must not take the client during an outage. The oldest comes first. */
     char avoided[AFFINITY_AVOIDED_COUNT][LIMIT_NAME_BYTES + 1];
     size_t avoided_count;
-    bool starting;      /* No roll call has found its cluster yet. */
+    bool starting;      /* No check has found its cluster yet. */
     size_t split_count; /* So many addresses have answered for several clusters at the start. */
     uint64_t follow_ms; /* The wait ends then; 0: there is none. Any answer of `own` may zero it. */
 } affinity_t;
@@ -40,7 +40,7 @@ typedef struct {
     size_t count;
     bool member_answers; /* A learned member has answered for the own cluster. */
     bool refused;        /* A node is overloaded or refuses the token, and may well be a member. */
-} affinity_roll_t;
+} affinity_answers_t;
 
 typedef enum {
     AFFINITY_STAYS,   /* The own cluster answers. */
@@ -54,7 +54,7 @@ typedef enum {
     AFFINITY_SPLIT,   /* The given addresses lead to several other clusters. */
 } affinity_verdict_t;
 
-affinity_verdict_t affinity_decide (affinity_t *self, affinity_roll_t roll, uint64_t now_ms);
+affinity_verdict_t affinity_decide (affinity_t *self, affinity_answers_t heard, uint64_t now_ms);
 
 /*  Makes this id the newest of `avoided`. An empty one, and that of `own`, are ignored. */
 void affinity_avoid (affinity_t *self, const char *id);

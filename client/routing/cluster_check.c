@@ -2,15 +2,28 @@
 #include "cluster_check.h"
 
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
 
 #include "directory.h"
+#include "discovery.h"
 #include "greeting.h"
+#include "messages/memory.h"
 #include "routing_table.h"
 
-/*  Returns the digest of the client's cluster, or 0 if it has none yet. */
-static uint64_t s_own (const cw_client_t *client)
+/*  The waits for further answers begin with the first one, so they suit slow links too. */
+#define SILENT_MS 2000u /* if the client may have to leave its cluster */
+#define BRIEF_MS 400u   /* otherwise */
+#define EMPTY_MS 10000u /* the wait for the first answer */
+#define STEP_MS 100u    /* A longer pause between two steps counts as this time. */
+#define AGAIN_MS 100u   /* before a node that has refused `status` is asked again */
+
+/*  Returns the digest of the cluster that the link must name, or 0 if there is none yet. */
+static uint64_t s_own (const cw_client_t *client, const link_t *link)
 {
-    return client->expected ? client->expected : directory_digest (client->directory);
+    uint64_t own = client->expected ? client->expected : directory_digest (client->directory);
+    return own ? own : link->name_cluster;
 }
 
 static link_belonging_t s_belonging (const link_t *link)
@@ -48,15 +61,23 @@ bool cluster_check_met_stranger (const cw_client_t *client)
 
 bool cluster_check_rejects (const cw_client_t *client, const link_t *link)
 {
-    uint64_t own = s_own (client);
+    uint64_t own = s_own (client, link);
     link_belonging_t belonging = s_belonging (link);
     return own != 0 && (belonging == LINK_IN_NO_CLUSTER ||
                         (belonging == LINK_IN_CLUSTER && link->named.digest != own));
 }
 
+bool cluster_check_is_ours (const cw_client_t *client, const link_t *link)
+{
+    return s_belonging (link) == LINK_IN_CLUSTER && link->named.digest == s_own (client, link);
+}
+
 bool cluster_check_admits (const cw_client_t *client, const link_t *link)
 {
-    uint64_t own = s_own (client);
+    uint64_t own = s_own (client, link);
+    /* A remembered member serves only after the given addresses have had their say. */
+    if (link >= client->links + client->given)
+        return cluster_check_is_ours (client, link) && !directory_is_starting (client->directory);
     if (own == 0 && directory_trusts_first (client))
         return true;
     switch (s_belonging (link)) {
@@ -66,29 +87,22 @@ bool cluster_check_admits (const cw_client_t *client, const link_t *link)
         return own == 0 && !directory_is_split (client->directory);
     case LINK_IN_CLUSTER: break;
     }
-    /* A remembered member serves only after the given addresses have had their say. */
-    return link->named.digest == own &&
-           !(link->failover.away && directory_is_starting (client->directory));
+    return link->named.digest == own;
 }
 
-void cluster_check_tend (cw_client_t *client, link_t *link, uint64_t now_ms)
+void cluster_check_greet (const cw_client_t *client, link_t *link)
 {
-    uint64_t own = s_own (client);
-    if (own == 0 && directory_trusts_first (client))
+    if (link_number (link) == 0 || cluster_check_is_ours (client, link))
         return;
-    bool given = link < client->links + client->given && !link->failover.away;
-    bool named = s_belonging (link) == LINK_IN_CLUSTER;
-    bool ours = named && link->named.digest == own;
-    if (given && !ours && link_number (link) != 0)
+    bool has_cluster = client->expected || directory_digest (client->directory) != 0 ||
+                       !directory_trusts_first (client);
+    bool by_name =
+        !has_cluster && !client->discovers && !client->direct && zmtp_has_name (link->zmtp);
+    if (by_name && s_belonging (link) != LINK_UNASKED &&
+        (link->name_cluster == 0 || zmtp_is_confirmed (link->zmtp)))
+        link->name_cluster = link->named.digest;
+    if (link_number (link) != 0 && (has_cluster || (by_name && s_belonging (link) == LINK_UNASKED)))
         greeting_send (link);
-    if (client->expected)
-        return;
-    directory_tend (
-        client, named && ((given && !ours) || directory_is_starting (client->directory)), now_ms);
-    own = s_own (client);
-    if (client->cluster != 0 && client->cluster != own)
-        client->learn_ms = 0; /* The members of the new cluster are not known yet. */
-    client->cluster = own;
 }
 
 void cluster_check_refuse (const cw_client_t *client, link_t *link,
@@ -106,4 +120,148 @@ void cluster_check_refuse (const cw_client_t *client, link_t *link,
     link->named.refused = link_number (link);
     if (client->expected)
         link->named.number = link->greeted = 0;
+}
+
+/* ---- a check ---- */
+
+static bool s_has_left (const status_reply_t *status)
+{
+    bool left = false;
+    for (size_t i = 0; i < status->members.count; i++) {
+        const member_status_t *row = &status->members.items[i];
+        if (!bytes_equal (row->name, status->node))
+            continue;
+        left = bytes_equal (row->state, bytes_text ("left")) ||
+               bytes_equal (row->state, bytes_text ("removed"));
+        if (!left)
+            break;
+    }
+    return left;
+}
+
+void cluster_check_take_status (const cw_client_t *client, link_t *link,
+                                const status_reply_t *status)
+{
+    if (link->status.number != link_number (link))
+        return;
+    greeting_note_cluster (link, status->cluster_id);
+    link_report_t *report = &link->report;
+    *report = (link_report_t){.number = link->status.number,
+                              .asked_ms = link->status.sent_ms,
+                              .refused = !bytes_equal (status->status, bytes_text ("ok"))};
+    /* A node that has left the own cluster is no sign that this cluster still runs. */
+    if (!cluster_check_is_ours (client, link) || !s_has_left (status))
+        call_copy_text (report->id, sizeof report->id, status->cluster_id);
+    call_copy_text (report->name, sizeof report->name, status->cluster);
+}
+
+/*  Asks a node, and copies its answer. Returns true if there is nothing to wait for. An answer ends
+ *  with its connection. */
+static bool s_ask (cw_client_t *client, link_t *link, affinity_cluster_t *answer, uint64_t now_ms)
+{
+    link_report_t *report = &link->report;
+    if (!link->zmtp && link_open (link))
+        return true;
+    bool connected = link_connected (link);
+    if (link_is_denied (link))
+        *report = (link_report_t){.asked_ms = now_ms, .refused = true};
+    if (!connected)
+        return zmtp_is_refused (link->zmtp) ||
+               (link_stage (link) == ZMTP_REFUSED && link_pollfd (link).fd < 0);
+    uint64_t number = link_number (link), began_ms = client->check.began_ms;
+    if (report->number == number && report->asked_ms >= began_ms && !report->refused) {
+        if (cluster_check_rejects (client, link) && !zmtp_is_confirmed (link->zmtp))
+            return false;
+        memcpy (answer->id, report->id, sizeof answer->id);
+        memcpy (answer->name, report->name, sizeof answer->name);
+        return true;
+    }
+    if (link->status.number != number || link->status.sent_ms < began_ms ||
+        (!link->status.pending && now_ms >= link->status.sent_ms + AGAIN_MS))
+        discovery_send (client, link, &link->status, "status");
+    return false;
+}
+
+/*  A client that routes by the ring may know the members only from there. */
+static bool s_is_member (const cw_client_t *client, size_t index)
+{
+    return client->links[index].member.listed ||
+           (client->homes && (client->seeks_owners || client->direct) &&
+            index < client->given + DIRECTORY_ENTRIES_COUNT);
+}
+
+/*  Takes one step of a check, and has the directory judge it when it is over. `answers` has room
+ *  for each link. The members are asked only if the given nodes do not soon answer for them. */
+static void s_step (cw_client_t *client, size_t count, affinity_cluster_t *answers, uint64_t now_ms)
+{
+    const affinity_cluster_t own = directory_cluster (client->directory);
+    affinity_answers_t all = {.given = answers,
+                              .count = client->spares ? client->spares : client->given};
+    bool given_done = true, members_done = true;
+    for (size_t i = 0; i < count; i++) {
+        link_t *link = &client->links[i];
+        bool given = i < client->given, early = !given_done && client->check.waited_ms < STEP_MS;
+        if (!given && (all.member_answers || !s_is_member (client, i) || (early && !link->zmtp)))
+            continue;
+        *(given ? &given_done : &members_done) &= s_ask (client, link, &answers[i], now_ms);
+        all.refused |=
+            *own.id && link->report.refused && link->report.asked_ms >= client->check.began_ms;
+        all.member_answers |= *own.id && strcmp (answers[i].id, own.id) == 0;
+        if (*answers[i].id && !client->check.heard) {
+            client->check.heard = true;
+            client->check.waited_ms = 0;
+        }
+    }
+    bool stays = all.member_answers || all.refused || !*own.id;
+    uint64_t wait_ms = !client->check.heard ? EMPTY_MS : stays ? BRIEF_MS : SILENT_MS;
+    bool done = given_done && (members_done || all.member_answers);
+    if (!done && client->check.waited_ms < wait_ms)
+        return;
+    for (size_t i = 0; i < client->spares; i++) /* A token is good at only one of a node's ports. */
+        if (!*answers[i].id)
+            answers[i] = answers[all.count + i];
+    directory_judge (client, all, client->check.began_ms, now_ms);
+    client->check.began_ms = 0;
+}
+
+/*  Returns true if one of the links gives a reason for a check. */
+static bool s_finds_doubt (const cw_client_t *client, size_t count)
+{
+    uint64_t own = directory_digest (client->directory);
+    bool starting = directory_is_starting (client->directory);
+    if (client->expected || (own == 0 && directory_trusts_first (client)))
+        return false;
+    for (size_t i = 0; i < (starting ? count : client->given); i++)
+        if (s_belonging (&client->links[i]) == LINK_IN_CLUSTER &&
+            (starting || client->links[i].named.digest != own))
+            return true;
+    return false;
+}
+
+bool cluster_check_tend (cw_client_t *client, size_t count, uint64_t now_ms)
+{
+    if (client->check.began_ms == 0 && (client->check.doubts || s_finds_doubt (client, count)) &&
+        directory_check_is_due (client->directory, now_ms))
+        client->check = (cluster_check_t){.began_ms = now_ms};
+    if (client->check.began_ms > 0) {
+        affinity_cluster_t *answers = memory_new (count, sizeof *answers);
+        uint64_t last_ms = MAX (client->check.stepped_ms, client->check.began_ms);
+        client->check.stepped_ms = MAX (now_ms, last_ms);
+        client->check.waited_ms += MIN (client->check.stepped_ms - last_ms, STEP_MS);
+        s_step (client, count, answers, now_ms);
+        free (answers);
+    }
+    uint64_t own = directory_digest (client->directory);
+    if (client->cluster != own && (client->cluster != 0 || !directory_trusts_first (client)))
+        client->members.learn_ms = 0; /* The members of the new cluster are not known yet. */
+    client->cluster = own;
+    for (link_t *link = client->links; link < client->links + count; link++) {
+        bool foreign = cluster_check_rejects (client, link);
+        node_health_observe (&link->health, foreign ? SEEN_STRANGER : SEEN_MEMBER, now_ms);
+        link->member.ready = link->member.listed && cluster_check_admits (client, link);
+        if (foreign && !link->member.listed)
+            cluster_check_greet (client,
+                                 link); /* It may join our cluster, and keep the connection. */
+    }
+    return client->check.began_ms > 0;
 }

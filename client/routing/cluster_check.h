@@ -3,8 +3,14 @@
  *  The dispatcher asks here before each try. A greeting or a reply to `status` names the cluster,
  *  for one connection. A *stranger* is a node that names another cluster, or belongs to none.
  *
- *  A client's cluster is that of its directory, where a stranger at a given address causes a roll
- *  call (affinity.h). A client for a learned member *expects* a fixed cluster instead.
+ *  A client's cluster is that of its directory. A stranger at a given address begins a *check*: the
+ *  client asks its whole list of nodes for `status`, and affinity.h judges the answers. The time
+ *  between two blocking calls does not count as a node's silence. A client for a learned member
+ *  *expects* a fixed cluster instead.
+ *
+ *  An address that a host name had earlier may belong to anyone now. So a stranger counts only if a
+ *  fresh lookup confirms its address. For that, a client without discovery remembers the cluster
+ *  behind each name.
  */
 #ifndef CARTWHEEL_CLIENT_CLUSTER_CHECK_H
 #define CARTWHEEL_CLIENT_CLUSTER_CHECK_H
@@ -23,8 +29,16 @@ cw_status_t cluster_check_take (cw_client_t *client, size_t link, bytes_t id);
  *  member that starts. */
 bool cluster_check_met_stranger (const cw_client_t *client);
 
-/*  Greets a given node if that is due, and advances the roll call. */
-void cluster_check_tend (cw_client_t *client, struct link *link, uint64_t now_ms);
+/*  Greets a given node if its connection has yet to name our cluster. */
+void cluster_check_greet (const cw_client_t *client, struct link *link);
+/*  Records the reply to the link's own `status`. */
+void cluster_check_take_status (const cw_client_t *client, struct link *link,
+                                const status_reply_t *status);
+/*  Tells the health of the first `count` links who is a stranger, and begins or advances a check
+ *  among them. Returns true while one goes on. */
+bool cluster_check_tend (cw_client_t *client, size_t count, uint64_t now_ms);
+/*  Returns true if the link's connection has named our cluster. */
+bool cluster_check_is_ours (const cw_client_t *client, const struct link *link);
 /*  Returns true if the link's connection may carry a request. */
 bool cluster_check_admits (const cw_client_t *client, const struct link *link);
 /*  Returns true if it leads to a stranger. While an answer is awaited, neither holds. */

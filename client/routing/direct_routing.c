@@ -52,21 +52,21 @@ void direct_routing_destroy (direct_routing_t **self_p)
 
 /* ---- connections ---- */
 
-/*  Closes the least recently used connection, if it has been idle long enough. */
-static void s_make_room (cw_client_t *client, uint64_t now_ms)
+/*  Returns true if one more link may be opened. At the limit, it closes the least recently used
+ *  one, if that has been idle long enough. */
+static bool s_make_room (cw_client_t *client, uint64_t now_ms)
 {
-    direct_routing_t *self = client->homes;
-    size_t oldest = HOMES_CLOSED;
-    for (size_t i = client->given; i < client->count; i++)
-        if (client->links[i].zmtp && (oldest == HOMES_CLOSED ||
-                                      client->links[i].wanted_ms < client->links[oldest].wanted_ms))
-            oldest = i;
-    if (oldest == HOMES_CLOSED || now_ms < client->links[oldest].wanted_ms + HOMES_IDLE_MS)
-        return;
-    if (self->asked && self->asked_link == oldest)
-        self->asked = false;
-    link_close (&client->links[oldest]);
-    self->opened--;
+    size_t opened = 0;
+    link_t *oldest = NULL;
+    for (link_t *link = client->links + client->given; link < client->links + client->count; link++)
+        if (link->zmtp && (opened++ == 0 || link->wanted_ms < oldest->wanted_ms))
+            oldest = link;
+    if (opened < HOMES_CONNECTIONS_COUNT)
+        return true;
+    if (now_ms < oldest->wanted_ms + HOMES_IDLE_MS)
+        return false;
+    link_close (oldest);
+    return true;
 }
 
 int direct_routing_open (cw_client_t *client, size_t node, uint64_t now_ms)
@@ -75,14 +75,8 @@ int direct_routing_open (cw_client_t *client, size_t node, uint64_t now_ms)
     link->wanted_ms = now_ms;
     if (link->zmtp)
         return 0;
-    direct_routing_t *self = client->homes;
-    if (self->opened >= HOMES_CONNECTIONS_COUNT)
-        s_make_room (client, now_ms);
-    if (self->opened >= HOMES_CONNECTIONS_COUNT || link_open (link))
-        return -1;
     link->opened_ms = now_ms;
-    self->opened++;
-    return 0;
+    return s_make_room (client, now_ms) ? link_open (link) : -1;
 }
 
 bool direct_routing_admits (const cw_client_t *client, link_t *link)
@@ -181,6 +175,8 @@ static void s_prune (cw_client_t *client, const routing_table_t *route, size_t f
 static void s_relink (cw_client_t *client, const routing_table_t *route, size_t fixed)
 {
     bool *needed = s_needed (client, route), *kept = memory_new (client->count, sizeof *kept);
+    for (size_t i = 0; i < client->count; i++)
+        kept[i] = client->links[i].member.listed;
     s_match (client, route, needed, kept);
     s_prune (client, route, fixed, kept);
     client->links =
@@ -195,7 +191,8 @@ static void s_relink (cw_client_t *client, const routing_table_t *route, size_t 
         if (vacant < fixed)
             link_clear (&client->links[vacant]);
         size_t link = client->homes->links[i] = vacant < fixed ? vacant++ : client->count++;
-        link_init (&client->links[link], route->endpoints[i], client->own, route->keys[i]);
+        link_init (&client->links[link], route->endpoints[i], client->own, route->keys[i],
+                   client->health_table);
     }
     free (needed);
     free (kept);
@@ -207,9 +204,6 @@ static void s_adopt (cw_client_t *client, routing_table_t *route, size_t fixed)
     free (self->links);
     self->links = memory_new (route->nodes_count, sizeof *self->links);
     s_relink (client, route, fixed);
-    self->opened = 0;
-    for (size_t i = client->given; i < client->count; i++)
-        self->opened += client->links[i].zmtp != NULL;
     routing_table_clear (&self->route);
     self->route = *route;
     *route = (routing_table_t){0};
@@ -247,7 +241,7 @@ static void s_learn_cluster (cw_client_t *client, bytes_t frame)
         return;
     directory_adopt (client, ring.cluster_id, ring.cluster);
     link_t *link = &client->links[client->homes->asked_link];
-    if (link_number (link) == client->homes->asked_number)
+    if (link_number (link) == link->ring.number)
         greeting_note_cluster (link, ring.cluster_id);
     codec_clear (&ring_reply_schema, &ring);
 }
@@ -297,7 +291,6 @@ void direct_routing_ask (cw_client_t *client, size_t node, uint64_t now_ms)
         return;
     self->asked = true;
     self->asked_link = node;
-    self->asked_number = link_number (link);
     self->asked_ms = now_ms;
     self->due_ms = now_ms + HOMES_AGE_MS;
     self->early_due_ms = now_ms + self->pause_ms;
@@ -337,22 +330,6 @@ static bool s_slower (const link_t *first, const link_t *second, bool write, uin
     return quick_us && s_slowness_us (first, write, now_ms) > 2 * quick_us + HOMES_SLOWER_US;
 }
 
-/*  Reconnects to a home that did not reply. If its machine has vanished, the old connection looks
- *  alive for seconds, and requests would wait on it. A new connection succeeds only to a live node,
- *  and no request waits for it. */
-static void s_reconnect_if_silent (cw_client_t *client, size_t node, uint64_t now_ms)
-{
-    direct_routing_t *self = client->homes;
-    link_t *link = &client->links[node];
-    if (link->silent == 0 || link->silent != link_number (link))
-        return;
-    if (self->asked && self->asked_link == node)
-        self->asked = false;
-    link_close (link);
-    link_open (link); /* cannot fail: the endpoint was accepted earlier */
-    link->opened_ms = now_ms;
-}
-
 /*  Advances a home's connection between two calls. Returns whether it may carry a request. */
 static bool s_is_ready (cw_client_t *client, size_t node)
 {
@@ -380,11 +357,8 @@ size_t direct_routing_first (cw_client_t *client, bytes_t key, bool write, size_
         size_t node = self->links[nodes[i]];
         link_t *link = &client->links[node];
         link->home = client->traffic.requests;
-        if (direct_routing_open (client, node, now_ms) ||
-            node_order_is_avoided (client, node, now_ms) ||
-            outlier_is_shunned (&link->outlier, now_ms))
+        if (direct_routing_open (client, node, now_ms) || link_state (link, now_ms) != NODE_UP)
             continue;
-        s_reconnect_if_silent (client, node, now_ms);
         if (!s_is_ready (client, node)) {
             /* The connection is pending, or the node has left or moved. */
             self->doubted |= now_ms >= link->opened_ms + HOMES_EARLY_REFRESH_MS;

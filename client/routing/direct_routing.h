@@ -20,10 +20,8 @@
 typedef struct homes {
     routing_table_t route;
     size_t *links;         /* of each node of the route, an index into the client's links */
-    size_t opened;         /* connections to nodes that only the ring names */
     bool asked;            /* a ring request is pending */
     size_t asked_link;     /* the link that it was sent on */
-    uint64_t asked_number; /* of that link's connection */
     uint64_t asked_ms;     /* time of the last ring request */
     uint64_t due_ms;       /* time of the next one */
     bool doubted;          /* a node has failed since the last one */

@@ -7,16 +7,14 @@
 #include <string.h>
 
 #include "client/client.h"
-#include "greeting.h"
+#include "cluster_warning.h"
 #include "messages/certificate.h"
 #include "messages/endpoint.h"
 #include "messages/memory.h"
-#include "roll_call.h"
 #include "routing_table.h"
-#include "silence.h"
 
 #define RANKS_COUNT 4u
-/*  The pauses between two roll calls: */
+/*  The pauses between two cluster checks: */
 #define WATCH_MS 5000u /* while the own cluster serves */
 #define DOUBT_MS 1000u /* while only strangers answer */
 #define FIRST_MS 100u  /* before a stranger is known */
@@ -27,18 +25,16 @@ struct directory {
     directory_members_t members;
     bool heard; /* A node has answered, so the members are not merely recalled. */
     bool adrift;
-    uint64_t asked_ms; /* when the members were asked for */
-    size_t start;      /* random, so that clients spread over the members */
-    silence_t silence; /* It needs no lock. */
-    roll_call_t *roll_call;
-    bool suspects; /* A service has a given address of no member, so a roll call is due. */
-    uint64_t called_ms, pause_ms; /* the end of the last one, and the pause after it */
+    uint64_t asked_ms;             /* when the members were asked for */
+    size_t start;                  /* random, so that clients spread over the members */
+    health_table_t health_table;   /* It needs no lock. */
+    uint64_t checked_ms, pause_ms; /* the end of the last cluster check, and the pause after it */
     affinity_verdict_t verdict;
     char sentence[LIMIT_SENTENCE_BYTES]; /* about that verdict */
     cw_log_t *log;
     /* Each request reads these, so they need no lock. */
-    _Atomic uint64_t digest;
-    atomic_bool starting, calling;
+    _Atomic uint64_t digest, version;
+    atomic_bool starting, has_odd_address;
 };
 
 directory_t *directory_new (void)
@@ -67,7 +63,6 @@ void directory_destroy (directory_t **self_p)
 {
     if (!*self_p)
         return;
-    roll_call_destroy (&(*self_p)->roll_call);
     pthread_mutex_destroy (&(*self_p)->lock);
     free (*self_p);
     *self_p = NULL;
@@ -77,7 +72,9 @@ void directory_lend (directory_t *self, cw_client_t *client)
 {
     client->greets = true;
     client->gathers = self != NULL;
-    client->silence = self ? &self->silence : NULL;
+    client->health_table = self ? &self->health_table : NULL;
+    for (link_t *link = client->links; link < client->links + client->count; link++)
+        node_health_share (&link->health, client->health_table, link->digest);
     client->gateway = client->discovers = client->discovers && self;
     client->service = self != NULL;
     if (client->service) {
@@ -86,13 +83,13 @@ void directory_lend (directory_t *self, cw_client_t *client)
     }
 }
 
-/*  Call this after each change of the affinity or the roll call. */
+/*  Call this after each change of the affinity or the entries. */
 static void s_publish (directory_t *self)
 {
     const affinity_t *affinity = &self->members.affinity;
     self->digest = routing_table_digest (bytes_text (affinity->own.id));
     self->starting = affinity->starting;
-    self->calling = self->roll_call || self->suspects;
+    self->version++;
 }
 
 /*  Returns true if the member gets an entry. */
@@ -111,6 +108,7 @@ static bool s_add (directory_members_t *self, const cw_client_t *client,
         (client->own && certificate_decode (member->key, entry->key) != 0))
         return false;
     call_copy_text (entry->endpoint, sizeof entry->endpoint, member->client);
+    entry->remote = !bytes_equal (member->region, bytes_text (self->region));
     self->count++;
     return true;
 }
@@ -161,7 +159,7 @@ static void s_fill (directory_t *self, const cw_client_t *client, const status_r
     bool left = !own || bytes_equal (own->state, bytes_text ("left")) ||
                 bytes_equal (own->state, bytes_text ("removed"));
     self->adrift = !given || left;
-    if (!left && self->asked_ms > self->called_ms) {
+    if (!left && self->asked_ms > self->checked_ms) {
         affinity->follow_ms = 0;
         self->verdict = AFFINITY_STAYS;
     }
@@ -180,31 +178,31 @@ static void s_fill (directory_t *self, const cw_client_t *client, const status_r
         }
 }
 
-size_t directory_take (directory_t *self, const cw_client_t *client, link_t *link)
+size_t directory_take (directory_t *self, const cw_client_t *client, const status_reply_t *status,
+                       bool given, uint64_t asked_ms)
 {
-    status_reply_t status;
-    if (codec_decode (&status_reply_schema, link->status.answer, &status, NULL) != 0)
-        return 0;
-    bool given = !link->failover.away;
-    uint64_t asked_ms = link->failover.asked_ms;
-    if (link->failover.asked == link_number (link))
-        greeting_note_cluster (link, status.cluster_id);
     if (given)
-        directory_adopt (client, status.cluster_id, status.cluster);
+        directory_adopt (client, status->cluster_id, status->cluster);
     self = s_lock (self);
-    bool ours = self->digest != 0 && routing_table_digest (status.cluster_id) == self->digest;
+    bool ours = self->digest != 0 && routing_table_digest (status->cluster_id) == self->digest;
     if (ours && asked_ms >= self->asked_ms) {
         self->asked_ms = asked_ms;
-        s_fill (self, client, &status, given);
-        /* No request goes to such an address, so another cluster there would not be avoided. */
-        self->suspects = client->service && asked_ms >= self->called_ms + WATCH_MS &&
-                         s_has_odd_address (client, &status.members);
+        s_fill (self, client, status, given);
+        self->has_odd_address = s_has_odd_address (client, &status->members);
         s_publish (self);
     }
     pthread_mutex_unlock (&self->lock);
-    size_t members = ours ? status.members.count : 0;
-    codec_clear (&status_reply_schema, &status);
-    return members;
+    return ours ? status->members.count : 0;
+}
+
+uint64_t directory_version (const directory_t *self)
+{
+    return self->shared->version;
+}
+
+bool directory_has_odd_address (const directory_t *self)
+{
+    return self->shared->has_odd_address;
 }
 
 bool directory_is_awaited (const cw_client_t *client)
@@ -235,7 +233,6 @@ void directory_copy (directory_t *self, directory_members_t *members)
 void directory_recall (directory_t *self, const directory_members_t *members)
 {
     self = s_lock (self);
-    roll_call_destroy (&self->roll_call);
     self->members = *members;
     self->members.affinity.starting = true;
     self->heard = false;
@@ -259,6 +256,12 @@ size_t directory_find (directory_t *self, size_t turn, directory_entry_t *entry)
 void directory_set_log (directory_t *self, cw_log_t *log)
 {
     self->shared->log = log;
+}
+
+cw_log_t *directory_log (const cw_client_t *client)
+{
+    cw_log_t *log = client->directory->shared->log;
+    return log ? log : client->log;
 }
 
 uint64_t directory_digest (const directory_t *self)
@@ -304,66 +307,44 @@ void directory_adopt (const cw_client_t *client, bytes_t id, bytes_t name)
     pthread_mutex_unlock (&self->lock);
 }
 
-/*  A client that routes by the ring may know the members only from there. */
-static void s_begin_roll_call (directory_t *self, const cw_client_t *client)
+bool directory_check_is_due (directory_t *self, uint64_t now_ms)
 {
-    self->roll_call = roll_call_new (client);
-    if (!(client->gateway || client->seeks_owners || client->direct))
-        return;
-    const directory_members_t *known = &self->members;
-    for (size_t i = 0; i < known->count; i++)
-        roll_call_add (self->roll_call, known->entries[i].endpoint, known->entries[i].key);
-    size_t end = client->given + DIRECTORY_ENTRIES_COUNT - known->count;
-    for (size_t i = client->given; i < client->count && i < end; i++)
-        roll_call_add (self->roll_call, client->links[i].endpoint, client->links[i].key);
+    self = s_lock (self);
+    bool due = now_ms >= self->checked_ms + self->pause_ms;
+    pthread_mutex_unlock (&self->lock);
+    return due;
 }
 
-static void s_conclude_roll_call (directory_t *self, const cw_client_t *client,
-                                  affinity_roll_t roll, uint64_t now_ms)
+static void s_judge (directory_t *self, const cw_client_t *client, affinity_answers_t answers,
+                     uint64_t now_ms)
 {
     affinity_t *affinity = &self->members.affinity;
     const affinity_cluster_t before = affinity->own;
-    self->verdict = affinity_decide (affinity, roll, now_ms);
+    self->verdict = affinity_decide (affinity, answers, now_ms);
     bool changed = strcmp (before.id, affinity->own.id) != 0;
     if (changed) {
         self->members.count = 0;
         self->heard = self->adrift = false;
     }
     char sentence[LIMIT_SENTENCE_BYTES] = "";
-    roll_call_describe (self->roll_call, self->verdict, &before, &affinity->own, sentence);
-    cw_log_t *log = self->log ? self->log : client->log;
+    cluster_warning_write (client, answers, self->verdict, &before, &affinity->own, sentence);
+    cw_log_t *log = directory_log (client);
     if (log && *sentence && strcmp (sentence, self->sentence) != 0)
         log (client->log_argument, sentence);
     memcpy (self->sentence, sentence, sizeof sentence);
-    self->called_ms = now_ms;
+    self->checked_ms = now_ms;
     self->pause_ms = !*sentence || changed             ? FIRST_MS
                      : self->verdict == AFFINITY_STAYS ? WATCH_MS
                                                        : DOUBT_MS;
-    roll_call_destroy (&self->roll_call);
+    s_publish (self);
 }
 
-void directory_tend (cw_client_t *client, bool doubts, uint64_t now_ms)
+void directory_judge (const cw_client_t *client, affinity_answers_t answers, uint64_t began_ms,
+                      uint64_t now_ms)
 {
-    if (!doubts && !client->directory->shared->calling)
-        return;
     directory_t *self = s_lock (client->directory);
-    if (!self->roll_call && (doubts || self->suspects) &&
-        now_ms >= self->called_ms + self->pause_ms)
-        s_begin_roll_call (self, client);
-    self->suspects = false;
-    affinity_roll_t roll;
-    if (self->roll_call &&
-        roll_call_work (self->roll_call, client, self->members.affinity.own.id, now_ms, &roll))
-        s_conclude_roll_call (self, client, roll, now_ms);
-    s_publish (self);
-    pthread_mutex_unlock (&self->lock);
-}
-
-void directory_end_roll_call (directory_t *self)
-{
-    self = s_lock (self);
-    roll_call_destroy (&self->roll_call);
-    s_publish (self);
+    if (began_ms > self->checked_ms)
+        s_judge (self, client, answers, now_ms);
     pthread_mutex_unlock (&self->lock);
 }
 

@@ -9,12 +9,12 @@
 #include "affinity.h"
 #include "client/call.h"
 
-struct link;
 typedef struct directory directory_t;
 
 typedef struct {
     char endpoint[LIMIT_ENDPOINT_BYTES + 1];
     uint8_t key[CW_KEY_BYTES]; /* with CURVE; all zeros: the key of the given node */
+    bool remote;               /* It is in another region than the first node that has answered. */
 } directory_entry_t;
 
 #define DIRECTORY_ENTRIES_COUNT 16u
@@ -27,8 +27,8 @@ typedef struct {
 } directory_members_t;
 
 directory_t *directory_new (void);
-/*  Returns a directory with its own list of silent nodes. It shares the members with `other`, which
- *  must outlive it. */
+/*  Returns a directory with its own table of unresponsive nodes. It shares the members with
+ *  `other`, which must outlive it. */
 directory_t *directory_new_beside (directory_t *other);
 void directory_destroy (directory_t **self_p);
 
@@ -37,10 +37,15 @@ void directory_destroy (directory_t **self_p);
  *  Other commands pass NULL, and do not fail over. */
 void directory_lend (directory_t *self, cw_client_t *client);
 
-/*  Takes the reply to `status` that has come on this link. Returns the number of members, or
+/*  Takes the reply to `status` of a given node or a learned one. Returns the number of members, or
  *  0 if the reply does not name the client's cluster. A blocking client may read its reply much
  *  later. So one that was asked for before the last taken reply changes nothing. */
-size_t directory_take (directory_t *self, const cw_client_t *client, struct link *link);
+size_t directory_take (directory_t *self, const cw_client_t *client, const status_reply_t *status,
+                       bool given, uint64_t asked_ms);
+/*  Returns a number that changes with the entries; 0 before the first. */
+uint64_t directory_version (const directory_t *self);
+/*  Returns true if the client has several given addresses, and one of them is no member's. */
+bool directory_has_odd_address (const directory_t *self);
 
 /*  Returns true if the client shares a gateway's directory, and no reply has filled that yet. */
 bool directory_is_awaited (const cw_client_t *client);
@@ -60,6 +65,8 @@ size_t directory_find (directory_t *self, size_t turn, directory_entry_t *entry)
 
 /*  Sets the log for strangers and changes of the cluster. Without one, each client uses its own. */
 void directory_set_log (directory_t *self, cw_log_t *log);
+/*  Returns the log that the client uses for such warnings, or NULL. */
+cw_log_t *directory_log (const cw_client_t *client);
 
 /*  Returns the routing_table_digest of the cluster's id, or 0 while there is none. */
 uint64_t directory_digest (const directory_t *self);
@@ -69,16 +76,17 @@ bool directory_is_starting (const directory_t *self);
 /*  Returns true if the given addresses have answered for several clusters at the start. */
 bool directory_is_split (directory_t *self);
 
-/*  Returns false for a service with several given addresses, which begins with a roll call. */
+/*  Returns false for a service with several given addresses, which begins with a cluster check. */
 bool directory_trusts_first (const cw_client_t *client);
 /*  Any other client takes the first cluster that a given node names. */
 void directory_adopt (const cw_client_t *client, bytes_t id, bytes_t name);
 
-/*  Advances the roll call of the client's directory, and applies the rule when it is over. One
- *  begins if the caller `doubts`, or a service has learned that a given address is no member's. */
-void directory_tend (cw_client_t *client, bool doubts, uint64_t now_ms);
-/*  Drops the roll call and its connections, as a forked child must. */
-void directory_end_roll_call (directory_t *self);
+/*  Returns true if the pause after the last cluster check is over. */
+bool directory_check_is_due (directory_t *self, uint64_t now_ms);
+/*  Applies the rule to a check that began at `began_ms`, and logs the outcome. If another client's
+ *  check has ended since then, this one changes nothing. */
+void directory_judge (const cw_client_t *client, affinity_answers_t answers, uint64_t began_ms,
+                      uint64_t now_ms);
 /*  Returns the last verdict. If that keeps the client from nodes that answer, `why` gets the
  *  reason. Otherwise it stays as it is. */
 affinity_verdict_t directory_explain (directory_t *self, char why[LIMIT_SENTENCE_BYTES]);

@@ -21,8 +21,10 @@ int discovery_send_request (cw_client_t *client, link_t *link, link_discovery_t 
     envelope_id (client, request, query->id);
     buffer_init (&buffer, (size_t) 2 * LIMIT_KEY_BYTES);
     bytes_clear (&query->answer);
+    query->sent_ms = clock_now_ms ();
     query->pending = codec_encode (&request_schema, request, &buffer) == 0 &&
                      link_connected (link) && link_send (link, buffer_view (&buffer)) == 0;
+    query->number = link_number (link);
     buffer_clear (&buffer);
     return query->pending ? 0 : -1;
 }
@@ -38,16 +40,17 @@ static bool s_take_answer (link_discovery_t *query, bytes_t id, bytes_t reply)
 
 void discovery_take (cw_client_t *client, link_t *link, bytes_t reply)
 {
-    error_reply_t head;
-    link->silent = 0; /* A late reply also shows that the node is alive. */
-    if (codec_decode (&error_reply_schema, reply, &head, NULL))
+    write_reply_t head;
+    if (codec_decode (&write_reply_schema, reply, &head, NULL))
         client->traffic.refused++;
     else if (!s_take_answer (&link->status, head.id, reply) &&
              !s_take_answer (&link->ring, head.id, reply) &&
              !s_take_answer (&link->probe, head.id, reply) &&
              !s_take_answer (&link->ping, head.id, reply) && !greeting_take (link, reply))
         client->traffic.late++;
-    codec_clear (&error_reply_schema, &head);
+    if (head.context.size > 0)
+        link->watch.late_ms = clock_now_ms ();
+    codec_clear (&write_reply_schema, &head);
 }
 
 bool discovery_read (cw_client_t *client, link_t *link)

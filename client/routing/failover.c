@@ -9,19 +9,15 @@
 #include "cluster_check.h"
 #include "directory.h"
 #include "discovery.h"
-#include "silence.h"
-#include "client/ticket_cache.h"
+#include "greeting.h"
+#include "health_check.h"
+#include "messages/memory.h"
+#include "node_order.h"
+#include "client/process.h"
 
-#define CONNECT_MS 250u /* the initial time limit for connecting to one address */
-#define CONNECT_MAX_MS 2000u
-/*  A link stays with a member for this time, and then tries its given node again. The time doubles
- *  with each further stay. */
-#define STAY_MS 2000u
-#define STAY_DOUBLINGS 3u
-/*  A failed attempt to connect is remembered for this time, and for as long as no node serves. A
- *  blocking call tends only the link of its try, and may never reach all given nodes within it. */
-#define FRESH_MS 3000u
-#define UNTIL_SERVED UINT64_MAX
+#define CONNECTING_COUNT 2u /* members that a search waits for at a time */
+#define FORGET_MS 3000u     /* After this time without a search, a member gets a new chance. */
+#define AGAIN_MS 1000u      /* between two looks at a node that has not named our cluster */
 /*  The directory is refreshed after AGE_MS, or after AGE_MEMBER_MS per member if that is longer. */
 #define AGE_MS 10000u
 #define AGE_MEMBER_MS 1000u
@@ -41,211 +37,265 @@ bool failover_is_for_any_member (const request_t *request)
 
 bool failover_suits (const cw_client_t *client, const request_t *request)
 {
-    return s_is_on (client) && (client->gateway || failover_is_for_any_member (request));
+    return s_is_on (client) && client->members.count > 0 &&
+           (client->gateway || failover_is_for_any_member (request));
 }
 
 /* ---- learning ---- */
 
-static void s_ask (cw_client_t *client, link_t *link, uint64_t now_ms)
-{
-    link->failover.asked = link_number (link);
-    link->failover.asked_ms = now_ms;
-    client->learn_ms = now_ms + AGE_MS;
-    discovery_send (client, link, &link->status, "status");
-}
-
-static void s_end_outage (cw_client_t *client)
-{
-    for (size_t i = 0; i < client->given; i++) {
-        link_failover_t *one = &client->links[i].failover;
-        if (one->down_ms == UNTIL_SERVED)
-            one->down_ms = one->looked_ms + FRESH_MS;
-    }
-}
-
-static void s_begin_stay (cw_client_t *client, link_t *link, uint64_t now_ms)
-{
-    link_failover_t *self = &link->failover;
-    s_end_outage (client);
-    if (self->stays == 0 && client->log) {
-        char sentence[LIMIT_SENTENCE_BYTES];
-        snprintf (sentence, sizeof sentence, "%s: all given nodes fail; another member serves",
-                  link->endpoint);
-        client->log (client->log_argument, sentence);
-    }
-    client->traffic.failovers++;
-    link->silent = 0;
-    self->proven = self->asked;
-    self->connect_ms = MIN (self->connect_ms, 2 * (now_ms - self->since_ms));
-    self->down_ms = now_ms + ((uint64_t) STAY_MS << self->stays);
-    self->stays += self->stays < STAY_DOUBLINGS;
-}
-
-static void s_take_answer (cw_client_t *client, link_t *link, uint64_t now_ms)
-{
-    if (!link->status.answer.data)
-        return;
-    if (!directory_trusts_first (client) && directory_digest (client->directory) == 0)
-        return; /* The first roll call has yet to say whether this answer counts. */
-    size_t members = directory_take (client->directory, client, link);
-    bytes_clear (&link->status.answer);
-    client->learn_ms += MAX (members * AGE_MEMBER_MS, AGE_MS) - AGE_MS;
-    if (client->gateway && members <= 1) {
-        client->lonely_ms = MIN (MAX (2 * client->lonely_ms, LONELY_MS), AGE_MS);
-        client->learn_ms = now_ms + client->lonely_ms;
-    }
-    if (link->failover.away && members > 0)
-        s_begin_stay (client, link, now_ms);
-    else if (link->failover.away)
-        link->failover.since_ms = 0; /* The node did not name our cluster, so the link leaves it. */
-}
-
-void failover_catch_up (cw_client_t *client)
-{
-    for (size_t i = 0; s_is_on (client) && i < client->given; i++) {
-        link_t *link = &client->links[i];
-        if (link->status.pending)
-            discovery_read (client, link);
-        if (link->status.answer.data)
-            s_take_answer (client, link, clock_now_ms ());
-    }
-}
-
-/* ---- where a link leads ---- */
-
-/*  Points the link at the member `entry`, or back at its given node if `entry` is NULL. */
-static void s_lead (cw_client_t *client, link_t *link, const directory_entry_t *entry,
-                    uint64_t now_ms)
-{
-    bool keyed = entry && !sodium_is_zero (entry->key, sizeof entry->key);
-    zmtp_redirect (link->zmtp, entry ? entry->endpoint : link->endpoint,
-                   keyed ? entry->key : link->key);
-    ticket_cache_drop (client, link);
-    link->status.pending = false;
-    bytes_clear (&link->status.answer);
-    link->failover.away = entry != NULL;
-    link->failover.digest = entry ? link_digest (entry->endpoint) : 0;
-    link->failover.proven = 0;
-    link->failover.since_ms = link->failover.looked_ms = now_ms;
-}
-
-/*  Returns true if the connected node is silent or a stranger, has left a try unanswered, or has
- *  replied `ask_another`. */
-static bool s_is_useless (const cw_client_t *client, const link_t *link)
+void failover_learn (cw_client_t *client, link_t *link, uint64_t now_ms)
 {
     uint64_t number = link_number (link);
-    return number != 0 && (link->silent == number || link->failover.refused == number ||
-                           silence_holds (client, link) || cluster_check_rejects (client, link));
+    bool given = link < client->links + client->given;
+    bool lost = client->gateway && link->status.pending && link->status.number != number;
+    if (!s_is_on (client) || number == 0 || (!lost && now_ms < client->members.learn_ms))
+        return;
+    /* Only a gateway asks before a reply about a key has brought the node's clock. */
+    if ((given || client->members.needed) && link_state (link, now_ms) < NODE_EJECTED &&
+        (client->gateway || link->timed == number)) {
+        client->members.learn_ms = now_ms + AGE_MS;
+        discovery_send (client, link, &link->status, "status");
+    }
 }
 
-static bool s_has_time (const link_failover_t *self, uint64_t now_ms)
+static void s_take_members (cw_client_t *client, const link_t *link, const status_reply_t *status,
+                            uint64_t now_ms)
 {
-    return now_ms < self->since_ms + MAX (self->connect_ms, CONNECT_MS);
+    bool given = link < client->links + client->given;
+    if (!s_is_on (client) || !(given || client->members.needed))
+        return;
+    size_t count = directory_take (client->directory, client, status, given, link->status.sent_ms);
+    if (count > 1)
+        client->members.learn_ms = link->status.sent_ms + MAX (count * AGE_MEMBER_MS, AGE_MS);
+    else if (client->gateway && given && !cluster_check_rejects (client, link)) {
+        client->members.lonely_ms = MIN (MAX (2 * client->members.lonely_ms, LONELY_MS), AGE_MS);
+        client->members.learn_ms = now_ms + client->members.lonely_ms;
+    }
 }
 
-static void s_allow_more_time (link_failover_t *self)
+static void s_take_status (cw_client_t *client, link_t *link, uint64_t now_ms)
 {
-    self->connect_ms = MIN (2 * MAX (self->connect_ms, CONNECT_MS), CONNECT_MAX_MS);
+    status_reply_t status;
+    if (!link->status.answer.data)
+        return;
+    if (codec_decode (&status_reply_schema, link->status.answer, &status, NULL) == 0) {
+        cluster_check_take_status (client, link, &status);
+        s_take_members (client, link, &status, now_ms);
+        codec_clear (&status_reply_schema, &status);
+    }
+    bytes_clear (&link->status.answer);
 }
 
-static bool s_do_all_fail (const cw_client_t *client, uint64_t now_ms)
+/* ---- the list ---- */
+
+/*  Returns the index for a new member's link, or `limit` if there is no room. An unused link is
+ *  taken over, unless the ring may name it and a new one fits. */
+static size_t s_make_room (cw_client_t *client, size_t limit)
 {
-    for (size_t i = 0; i < client->given; i++)
-        if (now_ms >= client->links[i].failover.down_ms &&
-            !s_is_useless (client, &client->links[i]))
-            return false;
+    bool reuses = !client->homes || client->count >= limit;
+    for (size_t i = client->given; reuses && i < MIN (client->count, limit); i++)
+        if (!client->links[i].member.listed && link_number (&client->links[i]) == 0) {
+            link_clear (&client->links[i]);
+            return i;
+        }
+    if (client->count >= limit)
+        return limit;
+    client->links = memory_resize (client->links, client->count + 1, sizeof *client->links);
+    return client->count++;
+}
+
+/*  Marks the member's link as listed. Returns false if it has none. */
+static bool s_mark (cw_client_t *client, const directory_entry_t *entry, const uint8_t *key,
+                    size_t limit)
+{
+    for (size_t i = client->given; i < MIN (client->count, limit); i++) {
+        link_t *link = &client->links[i];
+        if (strcmp (link->endpoint, entry->endpoint) != 0 ||
+            (client->own && memcmp (link->key, key, sizeof link->key) != 0))
+            continue;
+        link->member.listed = true;
+        link->member.remote = entry->remote;
+        return true;
+    }
+    return false;
+}
+
+/*  Gives each member a link. The first pass only finds those that have one, so that the second
+ *  takes none of them over. */
+static void s_list_members (cw_client_t *client, size_t limit)
+{
+    directory_members_t known;
+    client->members.version = directory_version (client->directory);
+    client->members.count = 0;
+    directory_copy (client->directory, &known);
+    for (size_t i = client->given; i < client->count; i++)
+        client->links[i].member.listed = false;
+    for (size_t i = 0; i < 2 * known.count; i++) {
+        directory_entry_t *entry = &known.entries[i % known.count];
+        if (sodium_is_zero (entry->key, sizeof entry->key))
+            memcpy (entry->key, client->links[0].key, sizeof entry->key);
+        if (s_mark (client, entry, entry->key, limit) || i < known.count)
+            continue;
+        size_t index = s_make_room (client, limit);
+        if (index == limit)
+            break;
+        link_init (&client->links[index], entry->endpoint, client->own, entry->key,
+                   client->health_table);
+        s_mark (client, entry, entry->key, limit);
+    }
+    client->members.count = known.count;
+}
+
+/* ---- the search ---- */
+
+typedef enum { MEMBER_SERVES, MEMBER_CONNECTS, MEMBER_FAILS } member_progress_t;
+
+/*  No health check watches a member between two searches, so its silence may be long over. */
+static void s_forget_silence (link_t *link, uint64_t now_ms)
+{
+    if (link->member.listed && now_ms > link->member.sought_ms + FORGET_MS &&
+        link_number (link) == 0)
+        node_health_observe (&link->health, SEEN_LIFE, now_ms);
+}
+
+void failover_search (cw_client_t *client, uint64_t now_ms)
+{
+    client->members.search_until_ms = now_ms + FAILOVER_CONNECT_MS;
+    for (size_t i = client->given; i < client->count; i++)
+        s_forget_silence (&client->links[i], now_ms);
+}
+
+/*  Connects to a member, and asks it for its cluster. That goes on after its time is over, so a
+ *  distant member still arrives. */
+static member_progress_t s_reach (cw_client_t *client, link_t *link, uint64_t now_ms)
+{
+    if (!link->zmtp && link_open (link))
+        return MEMBER_FAILS;
+    bool named = cluster_check_is_ours (client, link);
+    s_forget_silence (link, now_ms);
+    if (now_ms > link->member.sought_ms + FORGET_MS || named)
+        link->member.since_ms = now_ms;
+    link->member.sought_ms = now_ms;
+    bool connected = link_connected (link);
+    health_check_take_handshake (client, link, now_ms);
+    if (connected &&
+        (link->status.number != link_number (link) ||
+         (!named && now_ms >= link->status.sent_ms + AGAIN_MS && !link->status.pending)))
+        discovery_send (client, link, &link->status, "status");
+    if (named)
+        return link_state (link, now_ms) <= NODE_SLOW ? MEMBER_SERVES : MEMBER_FAILS;
+    if (link_state (link, now_ms) >= NODE_UNRESPONSIVE)
+        return MEMBER_FAILS;
+    uint64_t since_ms = MAX (link->member.since_ms, connected ? link->status.sent_ms : 0);
+    bool refused =
+        connected ? !link->status.pending : zmtp_is_refused (link->zmtp) || link_is_denied (link);
+    if (!refused && now_ms < since_ms + FAILOVER_CONNECT_MS)
+        return MEMBER_CONNECTS;
+    health_check_take_silence (client, link, now_ms);
+    return MEMBER_FAILS;
+}
+
+/*  Returns true if a member of this side serves, or may soon do so. */
+static bool s_search (cw_client_t *client, size_t count, bool remote, uint64_t now_ms)
+{
+    size_t connecting = 0;
+    for (size_t i = client->given; i < count && connecting < CONNECTING_COUNT; i++) {
+        link_t *link = &client->links[i];
+        if (!link->member.listed || link->member.remote != remote)
+            continue;
+        member_progress_t progress = s_reach (client, link, now_ms);
+        if (progress == MEMBER_SERVES)
+            return true;
+        connecting += progress == MEMBER_CONNECTS;
+    }
+    return connecting > 0;
+}
+
+/*  Notes whether all given nodes fail. The next node that serves says who the members are. */
+static void s_note_need (cw_client_t *client, uint64_t now_ms)
+{
+    bool needed =
+        s_is_on (client) && client->members.count > 0 && node_order_needs_members (client, now_ms);
+    if (needed == client->members.needed)
+        return;
+    client->members.needed = needed;
+    client->members.learn_ms = 0;
+    if (needed && client->log)
+        client->log (client->log_argument, "all given nodes fail, so other members are asked");
+}
+
+/* ---- the background ---- */
+
+static void s_warn_of_names (cw_client_t *client)
+{
+    char host[LIMIT_ENDPOINT_BYTES + 1], sentence[LIMIT_SENTENCE_BYTES];
+    cw_log_t *log = directory_log (client);
+    if (!log || !process_take_failed_name (host, sizeof host))
+        return;
+    snprintf (sentence, sizeof sentence,
+              "%s cannot be resolved, so its last known addresses are used; check the name server",
+              host);
+    log (client->log_argument, sentence);
+}
+
+/*  No request may ever go to a given address that is no member's. So the client asks it for its
+ *  cluster, or another cluster there would not be avoided. */
+static bool s_is_suspect (const cw_client_t *client, size_t index)
+{
+    return index < client->given && directory_has_odd_address (client->directory) &&
+           !node_order_is_unused_spare (client, index);
+}
+
+bool failover_tend (cw_client_t *client, size_t limit, uint64_t now_ms)
+{
+    bool busy = false;
+    for (size_t i = 0; i < MIN (client->count, limit); i++)
+        s_take_status (client, &client->links[i], now_ms);
+    if ((client->gateway || client->seeks_owners) &&
+        client->members.version != directory_version (client->directory))
+        s_list_members (client, limit);
+    size_t count = MIN (client->count, limit);
+    for (size_t i = 0; i < count; i++) {
+        link_t *link = &client->links[i];
+        if (link->zmtp)
+            busy |= health_check_tend (client, link, now_ms);
+        if (s_is_suspect (client, i) && health_check_connect (link, now_ms))
+            cluster_check_greet (client, link);
+    }
+    busy |= cluster_check_tend (client, count, now_ms);
+    s_note_need (client, now_ms);
+    s_warn_of_names (client);
+    if (!client->members.needed && now_ms > client->members.search_until_ms)
+        return busy;
+    if (!s_search (client, count, false, now_ms) && client->members.needed)
+        s_search (client, count, true, now_ms);
+    for (size_t i = 0; client->members.needed && !client->health_table && i < client->given; i++)
+        link_connected (&client->links[i]); /* A call may be waiting for any of them. */
     return true;
 }
 
-static bool s_tend_given (cw_client_t *client, link_t *link, bool busy, uint64_t now_ms)
+void failover_read (cw_client_t *client, size_t busy, size_t hedged, uint64_t now_ms)
 {
-    link_failover_t *self = &link->failover;
-    uint64_t number = link_number (link);
-    if (number != 0 && !s_is_useless (client, link)) {
-        self->looked_ms = self->down_ms = 0;
-        s_end_outage (client);
-        /* Only a gateway asks before a reply about a key has brought the node's clock. */
-        bool lost = client->gateway && link->status.pending && self->asked != number;
-        if ((lost || now_ms >= client->learn_ms) && (client->gateway || link->timed == number))
-            s_ask (client, link, now_ms);
-        return true;
+    bool looks = now_ms >= client->members.looked_ms + AGAIN_MS;
+    if (looks)
+        client->members.looked_ms = now_ms;
+    for (size_t i = 0; i < client->count; i++) {
+        link_t *link = &client->links[i];
+        if (i == busy || i == hedged || link_number (link) == 0)
+            continue;
+        bool awaits = (link->status.pending && link->status.number == link_number (link)) ||
+                      greeting_is_pending (link) || link->replacement ||
+                      link_state (link, now_ms) >= NODE_EJECTED;
+        if ((awaits || client->check.began_ms > 0 || (looks && s_is_suspect (client, i))) &&
+            discovery_read (client, link))
+            health_check_take_message (client, link, now_ms);
     }
-    if (number == 0) {
-        /* After a pause, the node gets the initial time: a short call must outlast the attempt. */
-        if (now_ms > self->looked_ms + FRESH_MS)
-            self->since_ms = now_ms + CONNECT_MS - MAX (self->connect_ms, CONNECT_MS);
-        self->looked_ms = now_ms;
-        /* A link that has just returned from a working member leaves a closed port at once. */
-        bool closed = self->stays > 0 && self->turn == 0 && zmtp_is_refused (link->zmtp);
-        bool silent = self->turn == 0 && silence_is_checked (client, link);
-        if (s_has_time (self, now_ms) && !closed && !silent)
-            return false;
-    }
-    self->down_ms = UNTIL_SERVED;
-    directory_entry_t entry;
-    size_t count = directory_find (client->directory, self->turn, &entry);
-    if (count == 0 || !s_do_all_fail (client, now_ms))
-        return number != 0;
-    /* A stranger answers at once, so a search without a pause would flood it with connections. */
-    bool rests =
-        self->turn > count && cluster_check_rejects (client, link) && s_has_time (self, now_ms);
-    if (busy || rests)
-        return false;
-    if (self->turn > 0 && self->turn % count == 0)
-        s_allow_more_time (self);
-    self->turn++;
-    s_lead (client, link, &entry, now_ms);
-    return false;
 }
 
-static bool s_tend_away (cw_client_t *client, link_t *link, bool busy, uint64_t now_ms)
+void failover_tend_idle (cw_client_t *client, bool doubts)
 {
-    link_failover_t *self = &link->failover;
-    uint64_t number = link_number (link);
-    if (self->proven == 0 && s_has_time (self, now_ms) && !zmtp_is_refused (link->zmtp)) {
-        if (number != 0 && number != self->asked)
-            s_ask (client, link, now_ms);
-        return false;
-    }
-    bool serves = number != 0 && number == self->proven && !s_is_useless (client, link);
-    if (serves && now_ms < self->down_ms)
-        return true;
-    if (serves)
-        self->turn = 0;
-    if (busy)
-        return false;
-    /* The member accepted the connection, but did not answer in time. The round trip may simply be
-     * long, so the next attempt gets more time. */
-    const struct pollfd item = link_pollfd (link);
-    if (self->proven == 0 && self->since_ms != 0 && item.fd >= 0 && !(item.events & POLLOUT))
-        s_allow_more_time (self);
-    s_lead (client, link, NULL, now_ms);
-    return false;
-}
-
-bool failover_tend (cw_client_t *client, link_t *link, bool busy, uint64_t now_ms)
-{
-    if (!s_is_on (client))
-        return link_number (link) != 0;
-    s_take_answer (client, link, now_ms);
-    return (link->failover.away ? s_tend_away : s_tend_given) (client, link, busy, now_ms);
-}
-
-void failover_end (cw_client_t *client, link_t *link, uint64_t now_ms)
-{
-    if (link->failover.away)
-        s_lead (client, link, NULL, now_ms);
-}
-
-bool failover_knows_members (const cw_client_t *client)
-{
-    return s_is_on (client) && directory_find (client->directory, 0, NULL) > 0;
-}
-
-bool failover_excuses (cw_client_t *client, link_t *link, reason_t reason)
-{
-    if (!s_is_on (client) || reason != REASON_ASK_ANOTHER)
-        return false;
-    link->failover.refused = link_number (link);
-    return link->failover.turn < directory_find (client->directory, 0, NULL);
+    uint64_t now_ms = clock_now_ms ();
+    client->check.doubts = doubts;
+    failover_read (client, SIZE_MAX, SIZE_MAX, now_ms);
+    failover_tend (client, SIZE_MAX, now_ms);
 }

@@ -1,37 +1,37 @@
-/*  failover.h - while all given nodes fail, their links lead to members from the directory.
+/*  failover.h - keeps a client's one list of nodes: the given ones, then the learned members.
  *
- *  To the dispatcher, such a link has merely connected anew. So the tries and time limits are those
- *  of the given nodes, also where a firewall hides the others. See docs/reference/failover.md.
- *
- *  A link alternates between its given node and the next member. A member that answers `status`
- *  with our cluster's id serves for some seconds.
- *
- *  A member must answer again on each new connection. No function blocks.
+ *  Each member of the directory has a link, which stays closed until node_order.h may need it. The
+ *  client then *searches*: it connects to two members at a time, until one has answered `status`
+ *  with our cluster's id. So no try waits for a member that is out of reach while a given node
+ *  could serve it. docs/reference/failover.md has the rules. No function blocks.
  */
 #ifndef CARTWHEEL_CLIENT_FAILOVER_H
 #define CARTWHEEL_CLIENT_FAILOVER_H
 
-#include "client/client.h"
+#include "client/call.h"
+
+struct link;
+
+#define FAILOVER_CONNECT_MS 250u /* Then the search goes on to further members. */
 
 /*  Returns false if the request is about the node that gets it. */
 bool failover_is_for_any_member (const request_t *request);
-/*  Returns true if discovery is on, and a learned member may get this request. */
+/*  Returns true if the client knows members, and one of them may get this request. */
 bool failover_suits (const cw_client_t *client, const request_t *request);
 
-/*  Refreshes the directory when that is due, and points the link at another node if its node fails.
- *  A link that is `busy` with tries stays where it is. Returns true if the link may carry a request
- *  now. The caller connects the link, and reads its messages. */
-bool failover_tend (cw_client_t *client, link_t *link, bool busy, uint64_t now_ms);
-/*  Reads the replies to `status` that have come between two calls. */
-void failover_catch_up (cw_client_t *client);
-/*  Leads the link back to its given node, for a request that no other member can answer. */
-void failover_end (cw_client_t *client, link_t *link, uint64_t now_ms);
-
-/*  Returns true if a link has a member to turn to. */
-bool failover_knows_members (const cw_client_t *client);
-
-/*  Records a node's refusal. Returns true if its reason is `ask_another` and a learned member is
- *  yet to be tried. The refusal then does not count toward the job's limit. */
-bool failover_excuses (cw_client_t *client, link_t *link, reason_t reason);
+/*  Asks the link's node for the members, if that is due. */
+void failover_learn (cw_client_t *client, struct link *link, uint64_t now_ms);
+/*  Lets the search run for FAILOVER_CONNECT_MS, although a given node responds. */
+void failover_search (cw_client_t *client, uint64_t now_ms);
+/*  Does the work that no try waits for: the list, health checks, the search and the cluster check.
+ *  It uses the first `limit` links. It may add links and move them all, but each keeps its index.
+ *  The caller reads the links. Returns true if it wants another call within some ms. */
+bool failover_tend (cw_client_t *client, size_t limit, uint64_t now_ms);
+/*  Reads the links on which that work awaits an answer, for a client without an event loop. The
+ *  links `busy` and `hedged` have tries, and are left out. SIZE_MAX is no link. */
+void failover_read (cw_client_t *client, size_t busy, size_t hedged, uint64_t now_ms);
+/*  Does both for a client that makes no calls. With `doubts`, a cluster check begins when it is
+ *  due: the caller has met a stranger on a connection of its own. */
+void failover_tend_idle (cw_client_t *client, bool doubts);
 
 #endif

@@ -19,6 +19,12 @@ bool greeting_is_answered (const link_t *link)
     return link->measured != 0 && link->measured == link_number (link);
 }
 
+bool greeting_is_pending (const link_t *link)
+{
+    return link->greeted == link_number (link) &&
+           (!greeting_is_answered (link) || link->measured_ms < link->greeted_ms);
+}
+
 bool greeting_is_due (const link_t *link)
 {
     return link_clock (link, clock_now_ms ()) == 0 && !greeting_is_answered (link);
@@ -98,7 +104,7 @@ bool greeting_take (link_t *link, bytes_t frame)
                         bytes_read_number (pong.id.data + sizeof s_prefix, TIME_BYTES));
         link->measured_ms = link->greeted_ms - earlier_ms;
         if (pong.clock > 0)
-            link_set_clock (link, pong.clock, link->measured_ms);
+            link_set_clock (link, pong.clock, link->measured_ms, clock_now_ms ());
     }
     codec_clear (&ping_reply_schema, &pong);
     return answers;

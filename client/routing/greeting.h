@@ -12,6 +12,8 @@
 
 /*  Whether the node has answered a greeting on the current connection. */
 bool greeting_is_answered (const link_t *link);
+/*  Whether the last greeting on the current connection still lacks its answer. */
+bool greeting_is_pending (const link_t *link);
 /*  Whether a write would go without `until`, and a greeting may change that. */
 bool greeting_is_due (const link_t *link);
 

@@ -5,23 +5,40 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "silence.h"
+#include "client/client.h"
 
-#define NODE_ORDER_AVOID_MS 500u
-#define NODE_ORDER_DOUBLINGS 5u /* 16 s */
 #define COMPARED_COUNT 16u
 
-bool node_order_is_avoided (const cw_client_t *client, size_t node, uint64_t now_ms)
-{
-    return now_ms < client->links[node].avoided_until_ms;
-}
+typedef enum {
+    TIER_GIVEN,
+    TIER_LEARNED,
+    TIER_EJECTED,
+    TIER_CONNECTING, /* a learned member that is not ready yet */
+    TIER_UNRESPONSIVE,
+    TIER_FOREIGN,
+} tier_t;
+
+/*  Ranks are compared member by member, and the smallest wins. */
+typedef struct {
+    uint8_t asked;
+    uint8_t tier;
+    uint8_t failing;
+    uint8_t remote;
+    uint8_t slow;
+    uint8_t failed; /* in place of a slow node: it has not served since its last failure */
+    uint8_t no_home;
+    uint8_t not_given;
+    uint8_t unconnected;
+} rank_t;
 
 static bool s_is_remote (const cw_client_t *client, size_t node)
 {
-    const char *region = client->links[node].region;
-    for (size_t i = 0; region[0] && i < client->given; i++)
+    const link_t *link = &client->links[node];
+    if (link->member.listed)
+        return link->member.remote;
+    for (size_t i = 0; link->region[0] && i < client->given; i++)
         if (client->links[i].region[0])
-            return strcmp (client->links[i].region, region) != 0;
+            return strcmp (client->links[i].region, link->region) != 0;
     return false;
 }
 
@@ -30,49 +47,95 @@ bool node_order_is_local (const cw_client_t *client, size_t node)
     return strcmp (client->links[0].region, client->links[node].region) == 0;
 }
 
-uint64_t node_order_bit (size_t node)
-{
-    return UINT64_C (1) << (node % 64);
-}
-
-/*  A token's spare port is closed, except during a change of the secret. */
-static bool s_is_unused_spare (const cw_client_t *client, size_t node)
+bool node_order_is_unused_spare (const cw_client_t *client, size_t node)
 {
     return node >= client->spares && node < 2 * client->spares &&
            link_number (&client->links[node]) == 0;
 }
 
+uint64_t node_order_bit (node_choice_t choice, size_t link)
+{
+    size_t node = link < choice.links ? link % choice.nodes : choice.nodes + link - choice.links;
+    return UINT64_C (1) << (node % 64);
+}
+
+bool node_order_needs_members (const cw_client_t *client, uint64_t now_ms)
+{
+    for (size_t i = 0; i < client->given; i++)
+        if (link_state (&client->links[i], now_ms) < NODE_EJECTED)
+            return false;
+    return true;
+}
+
+static bool s_is_candidate (const cw_client_t *client, node_choice_t choice, size_t index,
+                            uint64_t now_ms)
+{
+    const link_t *link = &client->links[index];
+    if (index < choice.links)
+        return true;
+    if (!link->member.listed || link_state (link, now_ms) >= NODE_UNRESPONSIVE)
+        return false;
+    return (choice.spills && !link->member.remote) || node_order_needs_members (client, now_ms);
+}
+
+static tier_t s_tier (const link_t *link, bool learned, uint64_t now_ms)
+{
+    node_state_t state = link_state (link, now_ms);
+    if (state >= NODE_UNRESPONSIVE)
+        return state == NODE_FOREIGN ? TIER_FOREIGN : TIER_UNRESPONSIVE;
+    if (learned && !link->member.ready)
+        return TIER_CONNECTING;
+    if (state == NODE_EJECTED)
+        return TIER_EJECTED;
+    return learned ? TIER_LEARNED : TIER_GIVEN;
+}
+
+static rank_t s_rank (const cw_client_t *client, node_choice_t choice, size_t index,
+                      uint64_t now_ms)
+{
+    const link_t *link = &client->links[index], *first = &client->links[choice.first];
+    bool leaves_slow = outlier_is_slow (&first->health.outlier, now_ms);
+    return (rank_t){.asked = (choice.asked & node_order_bit (choice, index)) != 0,
+                    .tier = (uint8_t) s_tier (link, index >= choice.links, now_ms),
+                    .failing = node_health_is_backing_off (&link->health, now_ms),
+                    .remote = s_is_remote (client, index),
+                    .slow = outlier_is_slow (&link->health.outlier, now_ms) ||
+                            (leaves_slow && node_order_is_unused_spare (client, index)),
+                    .failed = leaves_slow && node_health_has_failed (&link->health),
+                    .no_home = client->direct && link->home != client->traffic.requests,
+                    .not_given = index >= client->given,
+                    .unconnected = !choice.connects && link_number (link) == 0};
+}
+
 size_t node_order_choose (const cw_client_t *client, node_choice_t choice, uint64_t now_ms)
 {
-    size_t chosen = choice.first % choice.links;
-    bool leaves_slow = outlier_is_shunned (&client->links[chosen].outlier, now_ms);
-    unsigned best = 0;
-    for (size_t i = 0; i < choice.links && best < 511; i++) {
-        size_t index = (choice.first + i) % choice.links;
-        const link_t *link = &client->links[index];
-        bool slow = outlier_is_shunned (&link->outlier, now_ms) ||
-                    (leaves_slow && s_is_unused_spare (client, index));
-        unsigned merit = 256u * !silence_holds (client, link) +
-                         128u * !(choice.asked & node_order_bit (index % choice.nodes)) +
-                         64u * !node_order_is_avoided (client, index, now_ms) +
-                         32u * !s_is_remote (client, index) + 16u * !slow +
-                         8u * !(leaves_slow && link->failures > 0) +
-                         4u * (!client->direct || link->home == client->traffic.requests) +
-                         2u * (index < client->given) +
-                         (choice.connects || link_number (link) != 0);
-        if (merit > best) {
-            best = merit;
+    static const rank_t perfect;
+    size_t chosen = choice.first %= choice.links;
+    rank_t best = s_rank (client, choice, chosen, now_ms);
+    for (size_t i = 1; i < MAX (choice.links, choice.members_end); i++) {
+        size_t index = i < choice.links ? (choice.first + i) % choice.links : i;
+        if (memcmp (&best, &perfect, sizeof best) == 0)
+            break;
+        if (!s_is_candidate (client, choice, index, now_ms))
+            continue;
+        const rank_t rank = s_rank (client, choice, index, now_ms);
+        if (memcmp (&rank, &best, sizeof best) < 0) {
+            best = rank;
             chosen = index;
         }
     }
     return chosen;
 }
 
-void node_order_avoid (link_t *link, uint64_t now_ms)
+bool node_order_has_other (const cw_client_t *client, node_choice_t choice, size_t link,
+                           uint64_t now_ms)
 {
-    link->avoided_until_ms = now_ms + ((uint64_t) NODE_ORDER_AVOID_MS << link->failures);
-    if (link->failures < NODE_ORDER_DOUBLINGS)
-        link->failures++;
+    uint64_t passed = choice.asked | node_order_bit (choice, link);
+    for (size_t i = 0; i < MAX (choice.links, choice.members_end); i++)
+        if (!(passed & node_order_bit (choice, i)) && s_is_candidate (client, choice, i, now_ms) &&
+            s_tier (&client->links[i], i >= choice.links, now_ms) <= TIER_EJECTED)
+            return true;
+    return false;
 }
 
 static void s_report (cw_client_t *client, const link_t *link, const char *reason)
@@ -86,14 +149,10 @@ static void s_report (cw_client_t *client, const link_t *link, const char *reaso
     client->log (client->log_argument, sentence);
 }
 
-void node_order_failed (cw_client_t *client, size_t node, const char *reason, uint64_t now_ms)
+void node_order_failed (cw_client_t *client, size_t node, const char *reason)
 {
     link_t *link = &client->links[node];
-    node_order_avoid (link, now_ms);
-    /* Otherwise a dead node would count as the quickest one for ever. */
-    const outlier_t *current = &client->links[client->current].outlier;
-    for (size_t i = 0; i < OUTLIER_CLASSES; i++)
-        link->outlier.mean_ms[i] = MAX (link->outlier.mean_ms[i], current->mean_ms[i]);
+    outlier_match (&link->health.outlier, &client->links[client->current].health.outlier);
     s_report (client, link, reason);
 }
 
@@ -105,32 +164,26 @@ void node_order_timed (cw_client_t *client, size_t node, unsigned class, uint32_
     size_t count = 0;
     for (size_t i = 0; i < client->given && count < COMPARED_COUNT; i++) {
         link_t *other = &client->links[i];
-        if (other->digest != link->digest && !node_order_is_avoided (client, i, now_ms) &&
-            !silence_holds (client, other) && !s_is_unused_spare (client, i) &&
+        if (other->digest != link->digest && link_state (other, now_ms) <= NODE_SLOW &&
+            !node_order_is_unused_spare (client, i) &&
             (!other->region[0] || strcmp (other->region, link->region) == 0))
-            others[count++] = &other->outlier;
+            others[count++] = &other->health.outlier;
     }
-    uint64_t until_ms = link->outlier.shunned_until_ms;
-    outlier_take (&link->outlier, others, count, class, took_ms, now_ms);
-    if (link->outlier.shunned_until_ms != until_ms)
+    if (outlier_take (&link->health.outlier, others, count, class, took_ms, now_ms))
         s_report (client, link, "slow answers");
 }
 
 void node_order_served (cw_client_t *client, size_t node, bytes_t region)
 {
     link_t *link = &client->links[node];
-    link->avoided_until_ms = 0;
-    link->failures = 0;
-    if (!link->failover.away) /* The reply to `status` may come later than this one. */
-        link->failover =
-            (link_failover_t){.asked = link->failover.asked, .asked_ms = link->failover.asked_ms};
-    if (!link->failover.away && region.size > 0 && region.size < sizeof link->region) {
+    uint64_t now_ms = link->answered_us / 1000;
+    node_health_observe (&link->health, SEEN_SUCCESS, now_ms);
+    if (region.size > 0 && region.size < sizeof link->region) {
         memcpy (link->region, region.data, region.size);
         link->region[region.size] = 0;
     }
-    const link_t *current = &client->links[client->current];
-    bool returns =
-        current->failures == 0 && outlier_was_shunned (&current->outlier, link->answered_us / 1000);
-    if (node < client->given && !returns)
+    const node_health_t *current = &client->links[client->current].health;
+    bool was_slow = outlier_was_slow (&current->outlier, now_ms);
+    if (node < client->given && (!was_slow || node_health_has_failed (current)))
         client->current = node_order_is_local (client, node) ? node : 0;
 }

@@ -1,44 +1,48 @@
-/*  node_order.h - chooses the node that a call tries first, and the node that it tries next.
+/*  node_order.h - chooses the node for a try, among the given nodes and the learned members.
  *
- *  Nodes that the call has not tried come first, and among them nodes without a recent failure.
- *  Ties go to the client's region, then nodes that are not shunned as slow (outlier.h), then the
- *  key's homes (direct_routing.h), then the nodes of cw_new. Silent nodes (silence.h) come after
- *  all others. The client's region is that of the first node of cw_new that has named one.
+ *  `rank_t` in node_order.c is the order, and tests/client/cases.json has examples. A learned
+ *  member is a candidate only while all given nodes are ejected or worse (node_health.h), or after
+ *  they have refused the call as `unavailable`. If no better node is left, a failed one is still
+ *  tried.
  *
- *  A failed node is avoided for half a second, doubling with each failure up to 16 s. A reply ends
- *  the backoff. If no other node is left, an avoided node is still tried. In place of a slow node,
- *  one that has not failed since its last reply is preferred.
+ *  The client's region is that of the first given node that has named one.
  */
 #ifndef CARTWHEEL_NODE_ORDER_H
 #define CARTWHEEL_NODE_ORDER_H
 
-#include "client/client.h"
+#include "client/call.h"
 
 typedef struct {
-    size_t links, nodes; /* link i leads to node i % nodes */
-    size_t first;        /* among equal links, the next one from here is chosen */
+    size_t links, nodes; /* Link i of the first `links` leads to node i % nodes. */
+    size_t members_end;  /* The learned members below this link may serve the request. */
+    size_t first;        /* Among equal links, the next one from here is chosen. */
     uint64_t asked;      /* has the bit of each node that the call has tried */
-    bool connects;       /* a link without a connection is as good as one with it */
+    bool connects;       /* A link without a connection is as good as one with it. */
+    bool spills;         /* The given nodes have refused the call. */
 } node_choice_t;
 
-/*  Returns the node's bit in `asked`. Beyond 64 nodes, those that share a bit count as one. */
-uint64_t node_order_bit (size_t node);
+/*  Returns the bit in `asked` of the link's node. Beyond 64 nodes, those with one bit count as
+ *  one. */
+uint64_t node_order_bit (node_choice_t choice, size_t link);
 /*  Returns the link for a try. */
 size_t node_order_choose (const cw_client_t *client, node_choice_t choice, uint64_t now_ms);
-
-/*  Whether the node has failed recently. */
-bool node_order_is_avoided (const cw_client_t *client, size_t node, uint64_t now_ms);
+/*  Returns true if a try need not wait at `link`: another candidate is not in `asked`, responds,
+ *  and is given or ready. */
+bool node_order_has_other (const cw_client_t *client, node_choice_t choice, size_t link,
+                           uint64_t now_ms);
+/*  Returns true if all given nodes are ejected or worse. */
+bool node_order_needs_members (const cw_client_t *client, uint64_t now_ms);
 
 /*  Whether the client may stay with the node: it has named the same region as the first node of
  *  cw_new, or neither has named one. */
 bool node_order_is_local (const cw_client_t *client, size_t node);
+/*  Whether the link leads to a token's spare port, which is closed while the secret stays. */
+bool node_order_is_unused_spare (const cw_client_t *client, size_t node);
 
-/*  Makes the client avoid the node for a while, without logging or counting a failover. */
-void node_order_avoid (link_t *link, uint64_t now_ms);
-/*  Records and logs a failure: no connection, no reply, or one that sends the client elsewhere. */
-void node_order_failed (cw_client_t *client, size_t node, const char *reason, uint64_t now_ms);
-/*  Records a reply, with the region that it names, if any. The node becomes the current one,
- *  unless that is merely shunned. So the client returns there by itself. */
+/*  Counts and logs that calls leave a node that has failed. */
+void node_order_failed (cw_client_t *client, size_t node, const char *reason);
+/*  Records a success, with the region that it names, if any. A given node becomes the current one,
+ *  unless that is merely slow. So the client returns there by itself. */
 void node_order_served (cw_client_t *client, size_t node, bytes_t region);
 /*  Records the time of a small reply, and compares it with the given nodes of that region. */
 void node_order_timed (cw_client_t *client, size_t node, unsigned class, uint32_t took_ms,

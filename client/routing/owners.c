@@ -3,9 +3,7 @@
 
 #include "greeting.h"
 #include "direct_routing.h"
-#include "node_order.h"
 #include "client/process.h"
-#include "silence.h"
 
 /*  The client greets a node and asks for the ring only after this many replies. For a smaller
  *  batch, those requests would cost more than they save. */
@@ -27,7 +25,7 @@ void owners_learn (cw_client_t *client, size_t link, uint64_t now_ms)
     used->bundling = used->measured;
     if (!greeting_is_answered (used) || used->provisional)
         greeting_send (used);
-    else if (used->cluster != 0 && !used->failover.away && s_needs_ring (client)) {
+    else if (used->cluster != 0 && s_needs_ring (client)) {
         if (!client->homes)
             client->homes = direct_routing_new ();
         direct_routing_ask (client, link, now_ms);
@@ -37,16 +35,16 @@ void owners_learn (cw_client_t *client, size_t link, uint64_t now_ms)
 static void s_give_up (cw_client_t *client, link_t *link, uint64_t now_ms)
 {
     link_close (link);
-    client->homes->opened--;
-    node_order_avoid (link, now_ms);
+    /* No health check reaches a closed link, so a backoff takes the place of a silence. */
+    node_health_observe (&link->health, SEEN_LIFE, now_ms);
+    node_health_observe (&link->health, SEEN_FAILURE, now_ms);
     direct_routing_doubt (client);
 }
 
 bool owners_is_ready (cw_client_t *client, size_t index, uint64_t now_ms)
 {
     link_t *link = &client->links[index];
-    if (node_order_is_avoided (client, index, now_ms) ||
-        outlier_is_shunned (&link->outlier, now_ms) || direct_routing_open (client, index, now_ms))
+    if (link_state (link, now_ms) != NODE_UP || direct_routing_open (client, index, now_ms))
         return false;
     if (link_pollfd (link).fd < 0) {
         link_connected (link);
@@ -56,8 +54,7 @@ bool owners_is_ready (cw_client_t *client, size_t index, uint64_t now_ms)
             (size_t) descriptor > process_max_descriptors () / 2)
             s_give_up (client, link, now_ms);
     }
-    return direct_routing_admits (client, link) && link->failover.refused != link_number (link) &&
-           !silence_holds (client, link);
+    return direct_routing_admits (client, link);
 }
 
 /*  Returns the position of the first owner in the zone of the named node, or 0. */
@@ -106,7 +103,7 @@ size_t owners_choose (cw_client_t *client, const request_t *request, size_t give
     if (!homes || !HAS (request, request, key))
         return given;
     /* While a gateway's given node fails, no request waits for the checks of its failover. */
-    bool fails = client->silence && (usual->failover.away || silence_holds (client, usual));
+    bool fails = client->health_table && link_state (usual, now_ms) >= NODE_EJECTED;
     if (!fails && (!greeting_is_answered (usual) || usual->cluster == 0 ||
                    usual->cluster != homes->route.cluster_id))
         return given;
@@ -128,8 +125,7 @@ size_t owners_choose (cw_client_t *client, const request_t *request, size_t give
         size_t node = nodes[(first + i) % count], link = homes->links[node];
         if (homes->route.names[node] == name)
             return given;
-        if (link < watched && !client->links[link].failover.away &&
-            owners_is_ready (client, link, now_ms)) {
+        if (link < watched && owners_is_ready (client, link, now_ms)) {
             client->links[link].opened_ms = now_ms;
             client->traffic.direct++;
             return link;
@@ -140,7 +136,7 @@ size_t owners_choose (cw_client_t *client, const request_t *request, size_t give
 
 void owners_tend (cw_client_t *client, link_t *link, uint64_t now_ms)
 {
-    if (!link->zmtp)
+    if (!link->zmtp || !client->homes)
         return;
     bool foreign = greeting_is_answered (link) && link->cluster != client->homes->route.cluster_id;
     bool failed = link_pollfd (link).fd < 0 &&

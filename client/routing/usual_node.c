@@ -8,7 +8,6 @@
 #include "direct_routing.h"
 #include "node_order.h"
 #include "owners.h"
-#include "silence.h"
 
 /*  A node is left out if it is not ready after this time and so many calls. Each call can take its
  *  link only one step further, and a quiet gateway makes few calls. */
@@ -43,17 +42,12 @@ static bool s_is_home (const routing_table_t *route, uint64_t name)
     return false;
 }
 
-static bool s_is_ready (cw_client_t *client, size_t node, uint64_t now_ms)
-{
-    return !client->links[node].failover.away && owners_is_ready (client, node, now_ms);
-}
-
 /*  Returns true once there is nothing more to wait for. */
 static bool s_greet_all (cw_client_t *client, uint64_t now_ms)
 {
     bool all = true;
     for (size_t i = 0; i < client->given; i++)
-        all = s_is_ready (client, i, now_ms) && all;
+        all = owners_is_ready (client, i, now_ms) && all;
     if (client->usual.calls++ == 0)
         client->usual.since_ms = now_ms;
     return all || (client->usual.calls > WAIT_COUNT && now_ms > client->usual.since_ms + WAIT_MS);
@@ -66,11 +60,11 @@ static void s_choose (cw_client_t *client, uint64_t now_ms)
     uint64_t best = 0;
     for (size_t i = 0; i < client->given; i++) {
         const link_t *link = &client->links[i];
-        if (!s_is_ready (client, i, now_ms) || !s_is_home (&homes->route, link->name))
+        if (!owners_is_ready (client, i, now_ms) || !s_is_home (&homes->route, link->name))
             continue;
-        uint64_t merit = (uint64_t) s_is_on_this_machine (link) << 32 | randombytes_random ();
-        if (merit >= best) {
-            best = merit;
+        uint64_t score = (uint64_t) s_is_on_this_machine (link) << 32 | randombytes_random ();
+        if (score >= best) {
+            best = score;
             client->current = i;
         }
     }
@@ -83,11 +77,10 @@ static void s_return (cw_client_t *client, uint64_t now_ms)
     if (client->usual.away_ms == 0)
         client->usual.away_ms = now_ms;
     /* A node that was left, but has kept its connection, may still be slow or cut off. */
-    if (now_ms >= client->usual.away_ms + OUTLIER_SHUN_MS)
-        link->failover.refused = 0;
-    else if (link_number (link) != 0 && link_number (link) == client->usual.number)
+    if (now_ms < client->usual.away_ms + OUTLIER_SLOW_MS && link_number (link) != 0 &&
+        link_number (link) == client->usual.number)
         return;
-    if (s_is_ready (client, client->usual.node, now_ms))
+    if (owners_is_ready (client, client->usual.node, now_ms))
         client->current = client->usual.node;
 }
 
@@ -100,7 +93,7 @@ void usual_node_choose (cw_client_t *client, uint64_t now_ms)
         if (!s_greet_all (client, now_ms))
             return;
         s_choose (client, now_ms);
-    } else if (client->current != client->usual.node && (client->gateway || client->silence))
+    } else if (client->current != client->usual.node && (client->gateway || client->health_table))
         s_return (client, now_ms);
     if (client->current == client->usual.node) {
         client->usual.number = link_number (&client->links[client->current]);
@@ -116,12 +109,12 @@ void usual_node_leave (cw_client_t *client, uint64_t now_ms)
         size_t node = (client->current + i) % client->given;
         const link_t *link = &client->links[node];
         if (link_number (link) != 0 && node_order_is_local (client, node) &&
-            !node_order_is_avoided (client, node, now_ms) && !silence_holds (client, link)) {
+            link_state (link, now_ms) <= NODE_SLOW) {
             client->current = node;
             client->usual.left_ms = now_ms;
             /* A backlog makes one node after the other look slow, until the last has all load. */
             for (size_t k = 0; k < client->count; k++)
-                outlier_forgive (&client->links[k].outlier);
+                outlier_forgive (&client->links[k].health.outlier);
             return;
         }
     }

@@ -1,7 +1,6 @@
 /*  channel.c - see channel.h. */
 #include "channel.h"
 
-#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <netdb.h>
@@ -15,6 +14,7 @@
 #include <unistd.h>
 
 #include "client/clock.h"
+#include "client/process.h"
 #include "messages/endpoint.h"
 #include "messages/memory.h"
 #include "messages/resolver.h"
@@ -45,10 +45,10 @@ static const char s_no_thread[] = "its name cannot be looked up; raise the limit
 struct channel {
     char *host;
     char port[8];
-    resolver_t *resolver; /* NULL: the host is numeric, or no lookup has started */
-    pid_t process;        /* owner of the resolver */
-    size_t addresses;     /* number of the host's known addresses */
-    int fd;               /* -1: none */
+    bool named;                           /* The host is a name, and its first lookup has begun. */
+    char address[RESOLVER_ADDRESS_BYTES]; /* of such a host, in the last attempt to connect */
+    size_t addresses;                     /* number of the host's known addresses */
+    int fd;                               /* -1: none */
     bool connecting;
     bool refused; /* The host has one address, and it refused the last attempt to connect. */
     bool blocks;  /* recv can wait, for RECEIVE_MS */
@@ -84,16 +84,38 @@ static int s_read_address (const char *host, const char *port, struct sockaddr_s
 /*  Gets the address to try. Returns -1 if none is known yet. */
 static int s_find_address (channel_t *self, struct sockaddr_storage *address)
 {
-    char text[RESOLVER_ADDRESS_BYTES];
     self->addresses = 1;
-    if (!self->resolver && s_read_address (self->host, self->port, address) == 0)
+    if (!self->named && s_read_address (self->host, self->port, address) == 0)
         return 0;
-    if (!self->resolver) {
-        self->resolver = resolver_new ();
-        self->process = getpid ();
-    }
-    self->addresses = resolver_find (self->resolver, self->host, self->next, text);
-    return self->addresses > 0 ? s_read_address (text, self->port, address) : -1;
+    if (!self->named)
+        resolver_renew (process_resolver (), self->host);
+    self->named = true;
+    if (self->number == 0 && resolver_is_renewing (process_resolver (), self->host))
+        return -1;
+    self->addresses = resolver_find (process_resolver (), self->host, self->next, self->address);
+    return self->addresses > 0 ? s_read_address (self->address, self->port, address) : -1;
+}
+
+void channel_begin_at (channel_t *self, size_t address)
+{
+    self->next = address;
+}
+
+bool channel_has_name (const channel_t *self)
+{
+    return self->named;
+}
+
+bool channel_is_confirmed (channel_t *self)
+{
+    if (!self->named)
+        return true;
+    resolver_t *resolver = process_resolver ();
+    resolver_doubt (resolver, self->host);
+    if (resolver_knows (resolver, self->host, self->address))
+        return resolver_is_fresh (resolver, self->host);
+    channel_close (self, "its name has other addresses now");
+    return false;
 }
 
 /* ---- creation and destruction ---- */
@@ -125,8 +147,6 @@ void channel_destroy (channel_t **self_p)
         return;
     if (self->fd >= 0)
         close (self->fd);
-    if (self->process == getpid ()) /* in a forked child, the lock may stay held for ever */
-        resolver_destroy (&self->resolver);
     buffer_clear (&self->out);
     free (self->host);
     free (self->in);
@@ -147,15 +167,6 @@ void channel_close (channel_t *self, const char *why)
     self->again_ms = clock_now_ms () + self->pause_ms;
     if (self->pause_ms < PAUSE_MS_MOST)
         self->pause_ms *= 2;
-}
-
-void channel_redirect (channel_t **self_p, const char *endpoint)
-{
-    uint64_t number = (*self_p)->number;
-    channel_destroy (self_p);
-    *self_p = channel_new (endpoint);
-    assert (*self_p);
-    (*self_p)->number = number;
 }
 
 bool channel_is_refused (const channel_t *self)
@@ -212,8 +223,8 @@ static void s_next_address (channel_t *self, int error)
         self->again_ms = 0;
         return;
     }
-    if (self->resolver)
-        resolver_doubt (self->resolver, self->host);
+    if (self->named)
+        resolver_doubt (process_resolver (), self->host);
     if (self->try_ms < TRY_MS_MOST)
         self->try_ms *= 2;
 }
@@ -239,7 +250,7 @@ static void s_connect (channel_t *self, uint64_t now_ms)
     self->again_ms = now_ms + self->pause_ms;
     if (s_find_address (self, &address) != 0) {
         self->failure =
-            resolver_lacks_thread (self->resolver, self->host) ? s_no_thread : s_unresolved;
+            resolver_lacks_thread (process_resolver (), self->host) ? s_no_thread : s_unresolved;
         return;
     }
     if (self->failure == s_unresolved || self->failure == s_no_thread)
@@ -259,7 +270,7 @@ static void s_connect (channel_t *self, uint64_t now_ms)
     s_set (fd, IPPROTO_TCP, TCP_KEEPINTVL, PROBE_S);
     s_set (fd, IPPROTO_TCP, TCP_KEEPCNT, PROBES);
     self->fd = fd;
-    self->number++;
+    self->number = process_next_number ();
     self->refused = false;
     self->until_ms = now_ms + self->try_ms;
     self->connecting = connect (fd, (const struct sockaddr *) &address, sizeof address) != 0;

@@ -3,6 +3,9 @@
  *  A channel runs in the caller's thread. Only channel_wait and channel_await block; the other
  *  calls advance connecting, writing and reading. Bytes that the kernel does not accept are queued
  *  for later calls.
+ *
+ *  All channels of a process share one resolver, so a host name keeps its last good addresses. A
+ *  new channel waits briefly for a fresh lookup.
  */
 #ifndef CARTWHEEL_CHANNEL_H
 #define CARTWHEEL_CHANNEL_H
@@ -16,14 +19,19 @@ typedef struct channel channel_t;
 /*  Returns NULL with EINVAL unless the endpoint is tcp://HOST:PORT. Connects on first use. */
 channel_t *channel_new (const char *endpoint);
 void channel_destroy (channel_t **self_p);
-/*  Replaces the channel by one to a valid endpoint. No connection number is used again. */
-void channel_redirect (channel_t **self_p, const char *endpoint);
+/*  Makes a new channel try this address of its host first, modulo their number. */
+void channel_begin_at (channel_t *self, size_t address);
+/*  Returns true if the host is a name. That is known once the channel has begun to connect. */
+bool channel_has_name (const channel_t *self);
+/*  Returns true if the connection's address is numeric, or a fresh lookup has it. Otherwise a
+ *  lookup begins. If the name has other addresses now, the connection is closed. */
+bool channel_is_confirmed (channel_t *self);
 /*  Returns true if the last attempt to connect found that nothing listens at the endpoint. */
 bool channel_is_refused (const channel_t *self);
 
 /*  Advances connecting. Returns whether the channel is connected. */
 bool channel_open (channel_t *self);
-/*  A number that differs for each connection; 0 before the first. */
+/*  A number that differs for each connection of the process; 0 while there is none. */
 uint64_t channel_number (const channel_t *self);
 /*  Closes the connection. `why` must outlive the channel; channel_failure returns it. The pause
  *  before reconnecting grows until channel_reset_backoff reports a working connection. */

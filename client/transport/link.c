@@ -19,30 +19,33 @@ uint64_t link_digest (const char *endpoint)
     return XXH3_64bits (endpoint, strlen (endpoint)) | UINT64_C (1) << 63;
 }
 
-void link_init (link_t *self, const char *endpoint, const cw_certificate_t *own, const uint8_t *key)
+void link_init (link_t *self, const char *endpoint, const cw_certificate_t *own, const uint8_t *key,
+                health_table_t *table)
 {
     *self = (link_t){
         .endpoint = memory_string (endpoint), .digest = link_digest (endpoint), .own = own};
+    node_health_share (&self->health, table, self->digest);
     if (own)
         memcpy (self->key, key, sizeof self->key);
 }
 
-void link_close (link_t *self)
+static void s_disconnect (link_t *self)
 {
     zmtp_destroy (&self->zmtp);
-    self->silent = self->greeted = self->measured = self->timed = 0; /* connections count anew */
-    self->keyed = 0;
-    self->failover = (link_failover_t){0};
-    self->named = (link_named_t){0};
     self->watch = (link_watch_t){0};
     self->status.pending = self->ring.pending = self->ping.pending = self->probe.pending = false;
     bytes_clear (&self->probe.answer);
     bytes_clear (&self->status.answer);
     bytes_clear (&self->ring.answer);
     bytes_clear (&self->ping.answer);
-    self->bundling = 0;
     bundle_clear (&self->requests);
     bytes_clear (&self->replies);
+}
+
+void link_close (link_t *self)
+{
+    link_drop_replacement (self);
+    s_disconnect (self);
 }
 
 void link_clear (link_t *self)
@@ -58,14 +61,46 @@ int link_open (link_t *self)
     return self->zmtp ? 0 : -1;
 }
 
+node_state_t link_state (const link_t *self, uint64_t now_ms)
+{
+    return node_health_state (&self->health, now_ms);
+}
+
+void link_open_replacement (link_t *self, size_t address)
+{
+    link_drop_replacement (self);
+    self->replacement = memory_new (1, sizeof *self);
+    link_init (self->replacement, self->endpoint, self->own, self->key, NULL);
+    link_open (self->replacement); /* cannot fail: the endpoint was accepted earlier */
+    zmtp_begin_at (self->replacement->zmtp, address);
+}
+
+void link_drop_replacement (link_t *self)
+{
+    if (!self->replacement)
+        return;
+    s_disconnect (self->replacement);
+    free (self->replacement->endpoint);
+    free (self->replacement);
+    self->replacement = NULL;
+}
+
+void link_replace (link_t *self)
+{
+    zmtp_t *silent = self->zmtp;
+    self->zmtp = self->replacement->zmtp;
+    self->replacement->zmtp = silent;
+    link_drop_replacement (self);
+}
+
 const char *link_failure (const link_t *self)
 {
-    return self->zmtp && !self->failover.away ? zmtp_failure (self->zmtp) : "";
+    return self->zmtp ? zmtp_failure (self->zmtp) : "";
 }
 
 zmtp_stage_t link_stage (const link_t *self)
 {
-    return self->zmtp && !self->failover.away ? zmtp_stage (self->zmtp) : ZMTP_UNCONNECTED;
+    return self->zmtp ? zmtp_stage (self->zmtp) : ZMTP_UNCONNECTED;
 }
 
 const link_t *link_furthest (const link_t *links, size_t count, const link_t *first)
@@ -78,7 +113,7 @@ const link_t *link_furthest (const link_t *links, size_t count, const link_t *fi
 
 bool link_meets_other_key (const link_t *self)
 {
-    return self->zmtp && !self->failover.away && zmtp_meets_other_key (self->zmtp);
+    return self->zmtp && zmtp_meets_other_key (self->zmtp);
 }
 
 bool link_is_denied (const link_t *self)
@@ -161,11 +196,11 @@ int link_receive (link_t *self, bytes_t *reply)
 /*  The node read its clock after the request was sent. The offset is therefore never too small, and
  *  too large by the request's time at most. After a slow request, `until` would then outlast its
  *  try. So an earlier, smaller offset stays, as far as this reply allows it. */
-void link_set_clock (link_t *self, uint64_t clock_ms, uint64_t sent_ms)
+void link_set_clock (link_t *self, uint64_t clock_ms, uint64_t sent_ms, uint64_t now_ms)
 {
     uint64_t ahead_ms = clock_ms - sent_ms; /* modulo 2^64 if our clock is ahead */
     if (self->timed == link_number (self) && (int64_t) (ahead_ms - self->ahead_ms) > 0)
-        ahead_ms -= MIN (ahead_ms - self->ahead_ms, clock_now_ms () - sent_ms);
+        ahead_ms -= MIN (ahead_ms - self->ahead_ms, now_ms - sent_ms);
     self->timed = link_number (self);
     self->ahead_ms = ahead_ms;
 }

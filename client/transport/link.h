@@ -8,7 +8,7 @@
 
 #include "client/cartwheel.h"
 #include "client/clock.h"
-#include "outlier.h"
+#include "node_health.h"
 #include "messages/bundle.h"
 #include "messages/codec.h"
 #include "zmtp.h"
@@ -20,41 +20,35 @@
 typedef struct {
     bool pending;
     uint8_t id[LINK_ID_BYTES];
-    bytes_t answer; /* its reply, until that is taken; owned */
+    bytes_t answer;  /* its reply, until that is taken; owned */
+    uint64_t number; /* of the connection that has carried it */
+    uint64_t sent_ms;
 } link_discovery_t;
 
-/*  A link's state in failover.c. */
+/*  A learned member's state in failover.c. */
 typedef struct {
-    bool away;           /* The link leads to a learned member, not to its given node. */
-    uint64_t asked;      /* number of the connection that carried the last `status` */
-    uint64_t asked_ms;   /* when that was sent */
-    uint64_t proven;     /* the same, once a member has named our cluster on it; else 0 */
-    uint64_t refused;    /* number of the connection that brought `ask_another`; else 0 */
-    uint64_t since_ms;   /* when the link began to connect to this address */
-    uint64_t looked_ms;  /* when the link last tried to connect */
-    uint64_t connect_ms; /* the time limit for connecting, if it is over CONNECT_MS */
-    uint64_t down_ms;    /* until then, the given node counts as failed */
-    uint64_t digest;     /* of the member's endpoint */
-    size_t turn;         /* the directory's index of the next member to try */
-    unsigned stays;      /* failovers to a member since the given node last served */
-} link_failover_t;
+    bool listed;                  /* The directory has it. */
+    bool remote;                  /* It is in another region. */
+    bool ready;                   /* Its connection may carry requests. */
+    uint64_t since_ms, sought_ms; /* when the search began to wait for it, and last looked at it */
+} link_member_t;
 
-/*  The longest of recent times. It halves with its age. */
+/*  A link's state in health_check.c and try_queue.c. */
 typedef struct {
-    uint64_t ms, at_ms;
-} link_peak_t;
-
-/*  A link's state in silence.c and try_queue.c. */
-typedef struct {
-    uint64_t number;     /* of the connection on which the node was last heard */
-    uint64_t heard_ms;   /* when that was */
-    uint64_t pinged_ms;  /* when the last ping was sent */
-    uint64_t verdict_ms; /* The node is silent unless it is heard by then; 0: no ping is awaited. */
-    uint64_t silent_ms;  /* when it was found silent; 0: it was heard since */
-    uint64_t worked_ms;  /* when it last finished its oldest try, or a large message moved on */
-    uint64_t proven_ms;  /* when it last finished a probe */
-    size_t unsent, unread; /* bytes: before the last ping, and of an incomplete reply */
-    link_peak_t ping_peak;
+    uint64_t number;        /* of the connection on which the node was last heard */
+    uint64_t heard_ms;      /* when that was */
+    uint64_t pinged_ms;     /* when the last ping was sent */
+    uint64_t verdict_ms;    /* The node must be heard by then; 0: no ping is awaited. */
+    uint64_t unanswered_ms; /* when that time last passed; 0: the node was heard since */
+    uint64_t late_ms;   /* when it was last heard after that, or served a try that was given up */
+    uint64_t worked_ms; /* when it last finished its oldest try, or a large message moved on */
+    uint64_t proven_ms; /* when it last finished a probe */
+    size_t unsent, unread;        /* bytes: before the last ping, and of an incomplete reply */
+    uint64_t peak_ms, peak_at_ms; /* the longest of recent pings, which halves with its age */
+    uint64_t dialed_ms;           /* when a health check last began to connect */
+    uint64_t binds_ms;            /* Until then, a write in flight may still arrive and begin. */
+    uint64_t renew_ms;            /* when the next replacement may be opened */
+    unsigned renewals;            /* replacements since the node was last heard */
 } link_watch_t;
 
 typedef enum {
@@ -73,16 +67,24 @@ typedef struct {
     uint64_t refused;                   /* the connection on which a try was refused since */
 } link_named_t;
 
+/*  A node's last reply to `status`, for cluster_check.c. */
+typedef struct {
+    uint64_t number, asked_ms; /* of that request */
+    bool refused;              /* The node is overloaded, or does not know the token. */
+    char id[LIMIT_NAME_BYTES + 1], name[LIMIT_NAME_BYTES + 1]; /* of its cluster */
+} link_report_t;
+
 typedef struct link {
     char *endpoint;
     uint64_t digest;             /* its link_digest */
     const cw_certificate_t *own; /* with CURVE, the client's; else NULL */
     uint8_t key[CW_KEY_BYTES];   /* with CURVE, the node's public key */
     zmtp_t *zmtp;                /* NULL: it is closed */
-    uint64_t silent;      /* number of the connection if its last request timed out; else 0 */
+    struct link *replacement;    /* for a silent connection (health_check.h); else NULL */
+    node_health_t health;
     uint64_t keyed;       /* number of the connection that last answered a request about a key */
     uint64_t answered_us; /* when the last expected reply arrived */
-    link_discovery_t status, ring, ping; /* of failover.c, direct_routing.c and silence.c */
+    link_discovery_t status, ring, ping; /* of failover.c, direct_routing.c, health_check.c */
     link_discovery_t probe;              /* of try_queue.c */
     /* Bundles. Each `_number` names the connection that its bundle belongs to. */
     bool corked;
@@ -93,13 +95,9 @@ typedef struct link {
     size_t replies_offset;
     uint64_t replies_number;
     /* The node's clock, from the replies on one connection: */
-    uint64_t timed;    /* number of that connection; 0: no reply had a clock */
-    uint64_t ahead_ms; /* its lead over this machine's clock */
-    /* For node_order.c: */
-    uint64_t avoided_until_ms;         /* after a failure, the node is tried last until then */
-    unsigned failures;                 /* consecutive failures, capped at the longest backoff */
+    uint64_t timed;                    /* number of that connection; 0: no reply had a clock */
+    uint64_t ahead_ms;                 /* its lead over this machine's clock */
     char region[LIMIT_NAME_BYTES + 1]; /* from its replies; empty: none, or not known */
-    outlier_t outlier;
     /* For greeting.c: */
     uint64_t greeted;       /* number of the connection that carried the last greeting */
     uint64_t greeted_ms;    /* when it was sent */
@@ -111,13 +109,15 @@ typedef struct link {
     bool provisional;       /* The node was starting or overloaded, so its answer lacks facts. */
     uint64_t name, cluster; /* routing_table_digest of its name, and of its cluster's id */
     /* For direct_routing.c: */
-    uint64_t home;       /* number of the last call whose key has this node as a home */
-    uint64_t wanted_ms;  /* time of that call */
-    uint64_t opened_ms;  /* when the link was opened, or last chosen for a bulk request */
-    uint64_t took_us[2]; /* moving mean of read and write latency; 0: unknown */
-    uint64_t took_ms[2]; /* when each was updated */
-    link_failover_t failover;
+    uint64_t home;         /* number of the last call whose key has this node as a home */
+    uint64_t wanted_ms;    /* time of that call */
+    uint64_t opened_ms;    /* when the link was opened, or last chosen for a bulk request */
+    uint64_t took_us[2];   /* moving mean of read and write latency; 0: unknown */
+    uint64_t took_ms[2];   /* when each was updated */
+    uint64_t name_cluster; /* without discovery, that of the cluster behind its host name; or 0 */
+    link_member_t member;
     link_named_t named;
+    link_report_t report;
     link_watch_t watch;
 } link_t;
 
@@ -125,9 +125,10 @@ typedef struct link {
 uint64_t link_digest (const char *endpoint);
 
 /*  Copies the endpoint; does not connect. With CURVE, `own` is the client's certificate, which must
- *  outlive the link, and `key` is the node's public key. Otherwise both are NULL. */
-void link_init (link_t *self, const char *endpoint, const cw_certificate_t *own,
-                const uint8_t *key);
+ *  outlive the link, and `key` is the node's public key. Otherwise both are NULL. `table` is that
+ *  of node_health_share. */
+void link_init (link_t *self, const char *endpoint, const cw_certificate_t *own, const uint8_t *key,
+                health_table_t *table);
 /*  Opens the link, which connects on first use. Returns -1 with EINVAL unless the endpoint is
  *  tcp://HOST:PORT. */
 int link_open (link_t *self);
@@ -143,6 +144,14 @@ bool link_is_denied (const link_t *self);
 /*  Ends the connection; link_open may follow. */
 void link_close (link_t *self);
 void link_clear (link_t *self);
+/*  Returns node_health_state of its node. */
+node_state_t link_state (const link_t *self, uint64_t now_ms);
+
+/*  Opens `replacement` anew. It begins at this address of the host, modulo their number. */
+void link_open_replacement (link_t *self, size_t address);
+void link_drop_replacement (link_t *self);
+/*  Ends the link's connection, and takes that of the replacement. */
+void link_replace (link_t *self);
 
 /*  The descriptor and events for the caller's own poll. Call link_connected after the poll. */
 struct pollfd link_pollfd (const link_t *self);
@@ -164,7 +173,7 @@ void link_cork (link_t *self, bool corked);
 int link_receive (link_t *self, bytes_t *reply);
 
 /*  Records the node's clock from the reply to a request that was sent at `sent_ms`. */
-void link_set_clock (link_t *self, uint64_t clock_ms, uint64_t sent_ms);
+void link_set_clock (link_t *self, uint64_t clock_ms, uint64_t sent_ms, uint64_t now_ms);
 /*  Converts local time to the node's clock, possibly a little late. Returns 0 if it is unknown. */
 uint64_t link_clock (const link_t *self, uint64_t time_ms);
 

@@ -8,28 +8,34 @@
 #define STRIKES_COUNT 4u
 #define FORGIVE_MS 5000u /* So long a time without a late reply clears the strikes. */
 
-bool outlier_is_shunned (const outlier_t *self, uint64_t now_ms)
+bool outlier_is_slow (const outlier_t *self, uint64_t now_ms)
 {
-    return now_ms < self->shunned_until_ms;
+    return now_ms < self->slow_until_ms;
 }
 
-bool outlier_was_shunned (const outlier_t *self, uint64_t now_ms)
+bool outlier_was_slow (const outlier_t *self, uint64_t now_ms)
 {
-    return self->shunned_until_ms > 0 && now_ms < self->shunned_until_ms + FORGIVE_MS;
+    return self->slow_until_ms > 0 && now_ms < self->slow_until_ms + FORGIVE_MS;
 }
 
-void outlier_shun (outlier_t *self, uint64_t now_ms)
+void outlier_mark_slow (outlier_t *self, uint64_t now_ms)
 {
-    self->shunned_until_ms = self->struck_ms = now_ms + OUTLIER_SHUN_MS;
+    self->slow_until_ms = self->struck_ms = now_ms + OUTLIER_SLOW_MS;
     self->strikes = STRIKES_COUNT - 1;
 }
 
 void outlier_forgive (outlier_t *self)
 {
-    self->shunned_until_ms = self->struck_ms = self->strikes = 0;
+    self->slow_until_ms = self->struck_ms = self->strikes = 0;
 }
 
-void outlier_take (outlier_t *self, outlier_t *const *others, size_t count, unsigned class,
+void outlier_match (outlier_t *self, const outlier_t *other)
+{
+    for (size_t i = 0; i < OUTLIER_CLASSES; i++)
+        self->mean_ms[i] = MAX (self->mean_ms[i], other->mean_ms[i]);
+}
+
+bool outlier_take (outlier_t *self, outlier_t *const *others, size_t count, unsigned class,
                    uint32_t took_ms, uint64_t now_ms)
 {
     uint32_t *mean_ms = &self->mean_ms[class];
@@ -38,7 +44,7 @@ void outlier_take (outlier_t *self, outlier_t *const *others, size_t count, unsi
     outlier_t *best = NULL;
     for (size_t i = 0; i < count; i++) {
         outlier_t *other = others[i];
-        if (!outlier_is_shunned (other, now_ms)) /* Its mean may be from a slow time long ago. */
+        if (!outlier_is_slow (other, now_ms)) /* Its mean may be from a slow time long ago. */
             other->mean_ms[class] = MIN (other->mean_ms[class], FACTOR * *mean_ms);
         if (!best || other->mean_ms[class] < best->mean_ms[class])
             best = other;
@@ -46,12 +52,13 @@ void outlier_take (outlier_t *self, outlier_t *const *others, size_t count, unsi
     /* Requests that have waited together count once, because one pause may explain them all. */
     uint64_t sent_ms = now_ms - took_ms;
     if (!best || took_ms <= MARGIN_MS + FACTOR * best->mean_ms[class] || sent_ms < self->struck_ms)
-        return;
+        return false;
     self->strikes = sent_ms <= self->struck_ms + FORGIVE_MS ? self->strikes + 1 : 1;
     self->struck_ms = now_ms;
     if (self->strikes < STRIKES_COUNT)
-        return;
-    outlier_shun (self, now_ms);
-    if (outlier_is_shunned (best, now_ms))
+        return false;
+    outlier_mark_slow (self, now_ms);
+    if (outlier_is_slow (best, now_ms))
         outlier_forgive (best);
+    return true;
 }

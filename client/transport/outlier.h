@@ -3,7 +3,7 @@
  *
  *  A reply is *late* if it takes far longer than the quickest other node needs for its class. A
  *  node that was never asked counts as quick, so equally slow nodes are compared once. After a few
- *  late replies the client *shuns* the node for a while. When it returns, one more is enough.
+ *  late replies the node counts as *slow* for a while. After that, one more is enough.
  */
 #ifndef CARTWHEEL_CLIENT_OUTLIER_H
 #define CARTWHEEL_CLIENT_OUTLIER_H
@@ -12,7 +12,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define OUTLIER_SHUN_MS 20000u
+#define OUTLIER_SLOW_MS 20000u
 
 /*  A request's class is a set of these. OUTLIER_WIDE: it is decided, or waits for each region. */
 enum { OUTLIER_WRITE = 1, OUTLIER_WIDE = 2, OUTLIER_CLASSES = 4 };
@@ -22,17 +22,21 @@ typedef struct {
     uint32_t mean_ms[OUTLIER_CLASSES]; /* 0: unknown */
     unsigned strikes;                  /* late replies that came soon after each other */
     uint64_t struck_ms;                /* when the last one came */
-    uint64_t shunned_until_ms;
+    uint64_t slow_until_ms;
 } outlier_t;
 
-bool outlier_is_shunned (const outlier_t *self, uint64_t now_ms);
-/*  Whether the node is shunned, or was so lately that calls of that time may still be in flight. */
-bool outlier_was_shunned (const outlier_t *self, uint64_t now_ms);
-void outlier_shun (outlier_t *self, uint64_t now_ms);
-/*  Ends the shunning, and clears the strikes. */
+bool outlier_is_slow (const outlier_t *self, uint64_t now_ms);
+/*  Whether the node is slow, or was so lately that calls of that time may still be in flight. */
+bool outlier_was_slow (const outlier_t *self, uint64_t now_ms);
+void outlier_mark_slow (outlier_t *self, uint64_t now_ms);
+/*  Ends the time as a slow node, and clears the strikes. */
 void outlier_forgive (outlier_t *self);
-/*  Takes the time of a small reply. `others` are the nodes that the client could use instead. */
-void outlier_take (outlier_t *self, outlier_t *const *others, size_t count, unsigned class,
+/*  Raises the means of a failed node to those of another, or it would stay the quickest for
+ *  ever. */
+void outlier_match (outlier_t *self, const outlier_t *other);
+/*  Takes the time of a small reply. `others` are the nodes that the client could use instead.
+ *  Returns true if the node has just been marked as slow. */
+bool outlier_take (outlier_t *self, outlier_t *const *others, size_t count, unsigned class,
                    uint32_t took_ms, uint64_t now_ms);
 
 #endif

@@ -101,13 +101,19 @@ void zmtp_destroy (zmtp_t **self_p)
     *self_p = NULL;
 }
 
-void zmtp_redirect (zmtp_t *self, const char *endpoint, const uint8_t *node)
+void zmtp_begin_at (zmtp_t *self, size_t address)
 {
-    channel_redirect (&self->channel, endpoint);
-    memcpy (self->node, node, CW_KEY_BYTES);
-    self->failure[0] = '\0';
-    self->denied = self->cautious = false;
-    self->began_ms = 0;
+    channel_begin_at (self->channel, address);
+}
+
+bool zmtp_has_name (const zmtp_t *self)
+{
+    return channel_has_name (self->channel);
+}
+
+bool zmtp_is_confirmed (zmtp_t *self)
+{
+    return channel_is_confirmed (self->channel);
 }
 
 bool zmtp_is_refused (const zmtp_t *self)

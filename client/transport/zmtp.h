@@ -38,8 +38,10 @@ zmtp_t *zmtp_new (const char *endpoint, const cw_certificate_t *own, const uint8
 /*  The same as a SUB. Frames are twice LIMIT_EVENT_BYTES at most. */
 zmtp_t *zmtp_new_sub (const char *endpoint, const cw_certificate_t *own, const uint8_t *node);
 void zmtp_destroy (zmtp_t **self_p);
-/*  These wrap channel_redirect and channel_is_refused. `node` is the new node's public key. */
-void zmtp_redirect (zmtp_t *self, const char *endpoint, const uint8_t *node);
+/*  These wrap the functions of channel.h with the same names. */
+void zmtp_begin_at (zmtp_t *self, size_t address);
+bool zmtp_has_name (const zmtp_t *self);
+bool zmtp_is_confirmed (zmtp_t *self);
 bool zmtp_is_refused (const zmtp_t *self);
 /*  Returns true if the node has just refused the token, and no new attempt has begun. */
 bool zmtp_is_denied (const zmtp_t *self);

@@ -10,18 +10,21 @@ unit_tests += %D%/unit
 	%D%/test_direct_routing.c \
 	%D%/test_directory.c \
 	%D%/test_failover.c \
+	%D%/test_health_check.c \
+	%D%/test_link.c \
 	%D%/test_many.c \
+	%D%/test_node_health.c \
 	%D%/test_node_list.c \
 	%D%/test_node_order.c \
 	%D%/test_number.c \
 	%D%/test_outlier.c \
-	%D%/test_patience.c \
 	%D%/test_prior_read.c \
 	%D%/test_process.c \
 	%D%/test_refusal_reason.c \
+	%D%/test_retry.c \
 	%D%/test_routing_table.c \
 	%D%/test_short.c \
-	%D%/test_silence.c \
+	%D%/test_try_limits.c \
 	%D%/test_update.c \
 	%D%/test_usual_node.c \
 	%D%/test_window.c \

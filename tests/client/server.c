@@ -243,8 +243,9 @@ static void s_take (server_t *self)
     cr_assert_lt (self->count, SERVER_REQUESTS);
     request_t *request = &self->requests[self->count];
     cr_assert_eq (codec_decode (&request_schema, body, request, NULL), 0);
-    bool frozen = self->count > 0 && self->count <= self->steps_count &&
-                  self->steps[self->count - 1] == STEP_SILENT;
+    bool frozen =
+        self->count > 0 && self->count <= self->steps_count &&
+        (self->steps[self->count - 1] == STEP_SILENT || self->steps[self->count - 1] == STEP_LATE);
     if (s_tell_ring (self, client, request) || s_tell_limit (self, client, request) ||
         (frozen && bytes_equal (request->op, bytes_text ("ping")))) {
         codec_clear (&request_schema, request);

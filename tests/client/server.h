@@ -21,7 +21,7 @@ typedef enum {
     STEP_SIBLINGS,   /* a get with three values, one of them empty */
     STEP_NOT_FOUND,  /* a get of a key without a value */
     STEP_SILENT,     /* nothing, nor to the pings that follow; they take no step */
-    STEP_LATE,       /* nothing now; the answer comes right before that of the next request */
+    STEP_LATE,       /* likewise, but the answer comes right before that of the next request */
     STEP_CLOSE,      /* no reply; closes the connection, and binds the same endpoint again */
     STEP_GARBAGE,    /* five frames that are no replies, then a proper one */
     STEP_FLOOD,      /* replies with other ids, until the server is stopped */

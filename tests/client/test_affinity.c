@@ -37,9 +37,10 @@ static void s_play (json_t *row)
         cr_assert_eq (json_unpack (json_array_get (calls, i), "[isoss]", &second, &words, &member,
                                    &expected, &own),
                       0);
-        affinity_roll_t roll = {given, s_parse (words, given), json_is_true (member),
-                                json_is_null (member)};
-        const char *verdict = verdicts[affinity_decide (&affinity, roll, 1000 * (uint64_t) second)];
+        affinity_answers_t heard = {given, s_parse (words, given), json_is_true (member),
+                                    json_is_null (member)};
+        const char *verdict =
+            verdicts[affinity_decide (&affinity, heard, 1000 * (uint64_t) second)];
         cr_expect (strcmp (verdict, expected) == 0 && strcmp (affinity.own.id, own) == 0,
                    "%s, at %d s: %s %s", json_string_value (json_object_get (row, "name")), second,
                    verdict, affinity.own.id);

@@ -297,7 +297,7 @@ Test (client, a_new_connection_knows_no_clock_of_the_one_before)
 {
     server_t *server = server_new (STEPS (STEP_OK));
     link_t link;
-    link_init (&link, server->endpoint, NULL, NULL);
+    link_init (&link, server->endpoint, NULL, NULL, NULL);
     for (int i = 0; i < 2; i++) {
         cr_assert_eq (link_open (&link), 0);
         for (uint64_t until_ms = clock_now_ms () + PATIENCE_MS; !link_connected (&link);) {
@@ -305,7 +305,7 @@ Test (client, a_new_connection_knows_no_clock_of_the_one_before)
             zmtp_wait (link.zmtp, 100);
         }
         cr_expect_eq (link_clock (&link, 1000), 0);
-        link_set_clock (&link, 5000, 900);
+        link_set_clock (&link, 5000, 900, clock_now_ms ());
         cr_expect_eq (link_clock (&link, 1000), 5100);
         link_close (&link);
     }

@@ -27,15 +27,10 @@ static size_t s_take (directory_t *directory, const char *machines, uint64_t ask
     GIVE (status_reply, &status, node, bytes_text (endpoints[0]));
     GIVE (status_reply, &status, cluster_id, bytes_text ("0123456789abcdef"));
     GIVE (status_reply, &status, members, ((member_status_list_t){members, count}));
-    buffer_t reply;
-    buffer_init (&reply, SIZE_MAX);
-    cr_assert_eq (codec_encode (&status_reply_schema, &status, &reply), 0);
     static cw_client_t client;
     client.id = client_id;
     client.directory = directory;
-    link_t link = {.status.answer = buffer_view (&reply), .failover.asked_ms = asked_ms};
-    cr_assert_eq (directory_take (directory, &client, &link), count);
-    buffer_clear (&reply);
+    cr_assert_eq (directory_take (directory, &client, &status, true, asked_ms), count);
     return directory_find (directory, 0, NULL);
 }
 

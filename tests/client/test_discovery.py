@@ -47,6 +47,8 @@ class Member(threading.Thread):
             wait_for(lambda: self.mode != "paused", "the end of the pause", SECONDS)
             request = harness.unpack(body)
             reply = {**proper(request), "clock": 1, "values": [self.name.encode()]}
+            if request["op"] == "ping" and "cluster" in self.status:
+                reply.update(cluster_id=self.status["cluster_id"])
             if request["op"] == "status":
                 reply.update(self.status, node=self.name)
             elif self.mode == "stops":
@@ -163,13 +165,30 @@ class Faked(Case):
             return (failed, self.each()) == ({"timeout"}, {"given"})
         wait_for(stays, "a call to stay with its node", SECONDS)
 
-    def test_slow_members_get_more_time_before_all_were_tried(self) -> None:
+    def test_a_slow_member_keeps_its_connection_while_others_are_tried(self) -> None:
+        mute = [self.enterContext(socket.create_server(("127.0.0.1", 0))) for _ in range(6)]
+        self.endpoints = {"given": self.endpoints["given"], "near": self.endpoints["near"],
+                          **{str(one.fileno()): "tcp://%s:%d" % one.getsockname() for one in mute}}
         self.callers = {"C": self.callers["C"]}
-        mute = [self.enterContext(socket.create_server(("127.0.0.1", 0))) for _ in range(12)]
-        self.endpoints = {"given": self.endpoints["given"], **{str(one.fileno()): "tcp://%s:%d" % one.getsockname() for one in mute}}
-        self.learn(4000).close()
-        self.assertLessEqual(self.each(), {"no_node", "timeout"})
-        self.assertIn(len(select.select(mute, [], [], 0)[0]), (1, 2, 3))
+        near = self.start("near")
+        near.mode = "paused"
+        self.learn(LONG_MS).close()
+        self.callers["C"].send("get", key=b"key-0")
+        wait_for(lambda: len(select.select(mute, [], [], 0)[0]) == len(mute), "a connection to each member", SECONDS)
+        near.mode = "serves"
+        self.assertEqual(self.callers["C"].receive().get("values"), [b"near"])
+
+    def test_a_cluster_is_avoided_although_no_call_has_gone_there(self) -> None:
+        self.callers = {"C": self.callers["C"]}
+        old = Member("old", harness.free_endpoints(1)[0], {"cluster_id": "theirs", "cluster": "shop", "members": []}, None)
+        self.addCleanup(old.close)
+        given = self.start("given")
+        given.status["cluster"] = "shop"
+        self.callers["C"].connect([given.endpoint, old.endpoint], timeout=LONG_MS)
+        wait_for(lambda: self.expect("given") or old.ops.count("status") > 1, "a second check of the other address", SECONDS, pause=0.1)
+        given.close()
+        wait_for(lambda: self.each(timeout=SHORT_MS) and "left or skipped" in str(self.answers), "the client's reason", SECONDS)
+        self.assertLessEqual(set(old.ops), {"ping", "status"})
 
     def test_another_cluster_takes_the_address(self) -> None:
         self.learn(SHORT_MS).close()

@@ -102,7 +102,8 @@ class Nodes(Situation):
         self.found()
         self.begin(Plan("three", "put"), Plan("three", "create"), Plan("one", "put", without=COMMAND))
         self.network.split(self.hosts[:1], self.hosts[1:])
-        self.expect_service(meanwhile=lambda: [self.cluster.wait_down(peer, [self.victim], SECONDS) for peer in self.cluster.nodes[1:]])
+        self.expect_service(meanwhile=lambda: [self.cluster.wait_down(peer, [self.victim], SECONDS) for peer in self.cluster.nodes[1:]],
+                            ready=False)  # /ready speaks only for the given nodes.
         self.network.heal()
         self.expect_recovery()
 

@@ -25,7 +25,7 @@ static void s_play (json_t *row)
         outlier_take (&nodes[node], others, (size_t) count - 1, (unsigned) class,
                       (uint32_t) took_ms, (uint64_t) now_ms);
         for (int k = 0; k < count; k++)
-            cr_expect_eq (outlier_is_shunned (&nodes[k], (uint64_t) now_ms),
+            cr_expect_eq (outlier_is_slow (&nodes[k], (uint64_t) now_ms),
                           strchr (shunned, '0' + k) != NULL, "%s: node %d at %d ms", name, k,
                           now_ms);
     }

@@ -91,12 +91,6 @@ void zmtp_destroy (zmtp_t **self_p)
     *self_p = NULL;
 }
 
-void zmtp_redirect (zmtp_t *self, const char *endpoint, const uint8_t *node)
-{
-    (void) node;
-    gateway_link_redirect (s_link (self), endpoint);
-}
-
 bool zmtp_is_refused (const zmtp_t *self)
 {
     return gateway_link_is_refused (s_view (self));
@@ -139,7 +133,7 @@ int zmtp_receive (zmtp_t *self, bytes_t *body)
     return gateway_link_receive (s_link (self), body);
 }
 
-/* ---- a link has no buffer, no token and no keys ---- */
+/* ---- a link has no buffer, no name, no token and no keys ---- */
 
 void zmtp_process (zmtp_t *self)
 {
@@ -165,6 +159,22 @@ size_t zmtp_unread (const zmtp_t *self)
 void zmtp_cork (zmtp_t *self, bool corked)
 {
     (void) self, (void) corked;
+}
+
+void zmtp_begin_at (zmtp_t *self, size_t address)
+{
+    (void) self, (void) address;
+}
+
+bool zmtp_has_name (const zmtp_t *self)
+{
+    (void) self;
+    return false;
+}
+
+bool zmtp_is_confirmed (zmtp_t *self)
+{
+    return !zmtp_has_name (self);
 }
 
 bool zmtp_is_denied (const zmtp_t *self)

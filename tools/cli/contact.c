@@ -11,7 +11,7 @@ static bool s_attach (contact_t *self, cw_client_t *client)
     if (!client)
         return false;
     self->dispatcher = dispatcher_new (client, &(dispatcher_options_t){.argument = &self->call});
-    self->items = memory_new (call_count_links (client), sizeof *self->items);
+    self->items = memory_new (dispatcher_max_items (self->dispatcher), sizeof *self->items);
     return true;
 }
 

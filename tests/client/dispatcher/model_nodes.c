@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "client/process.h"
 #include "messages/memory.h"
 
 typedef struct packet {
@@ -16,7 +17,7 @@ typedef struct packet {
 
 struct zmtp {
     node_t *node;
-    uint64_t number, connections, again_ms, hang_up_ms;
+    uint64_t number, again_ms, hang_up_ms;
     packet_t *replies; /* by time */
     bytes_t lent;
 };
@@ -66,6 +67,8 @@ static void s_close (zmtp_t *self)
 
 void zmtp_destroy (zmtp_t **self_p)
 {
+    if (!*self_p)
+        return;
     s_close (*self_p);
     bytes_clear (&(*self_p)->lent);
     free (*self_p);
@@ -75,7 +78,7 @@ void zmtp_destroy (zmtp_t **self_p)
 bool zmtp_ready (zmtp_t *self)
 {
     if (self->number == 0 && !self->node->dead && model.now_ms >= self->again_ms)
-        self->number = ++self->connections;
+        self->number = process_next_number ();
     return self->number != 0;
 }
 
@@ -121,6 +124,7 @@ static void s_reply (zmtp_t *self, const request_t *request, const char *status,
 {
     if (self->node->frozen)
         return;
+    at_ms += self->node->lag_ms;
     write_reply_t reply = {0};
     GIVE (write_reply, &reply, status, bytes_text (status));
     GIVE (write_reply, &reply, id, request->id);
@@ -203,6 +207,8 @@ static void s_serve_probe (zmtp_t *self, const request_t *request)
 int zmtp_send (zmtp_t *self, bytes_t body)
 {
     request_t request;
+    if (self->number != 0 && self->number <= model.last_forgotten)
+        return 0;
     if (self->number == 0 || codec_decode (&request_schema, body, &request, NULL))
         cr_assert_fail ("seed %" PRIu64 ": a request is malformed, or has no connection",
                         model.seed);
@@ -258,10 +264,19 @@ void zmtp_cork (zmtp_t *self, bool corked)
     (void) corked;
 }
 
-void zmtp_redirect (zmtp_t *self, const char *endpoint, const uint8_t *node)
+void zmtp_begin_at (zmtp_t *self, size_t address)
 {
-    (void) self, (void) endpoint, (void) node;
-    abort (); /* these nodes name no members */
+    (void) self, (void) address;
+}
+
+bool zmtp_has_name (const zmtp_t *self)
+{
+    return zmtp_is_refused (self);
+}
+
+bool zmtp_is_confirmed (zmtp_t *self)
+{
+    return !zmtp_has_name (self);
 }
 
 bool zmtp_is_denied (const zmtp_t *self)

@@ -25,6 +25,7 @@ typedef struct {
     bool dead;
     bool frozen;      /* It keeps its connections, and answers nothing. */
     uint64_t work_ms; /* for each request but pings and probes */
+    uint64_t lag_ms;  /* of each reply on its way, also of a pong */
     act_t acts[2];    /* for the first requests, and after `change_ms` */
     unsigned percent; /* of the requests get a random act instead */
     uint64_t gap_ms;  /* between two replies, on a slow line */
@@ -45,6 +46,7 @@ typedef struct {
 typedef struct {
     uint64_t seed, now_ms, last_id;
     uint64_t last_ticket, last_void; /* tickets are numbered from 1 */
+    uint64_t last_forgotten;         /* The connections up to this number lose all requests. */
     rng_t rng;
     node_t nodes[NODES];
     const node_t *last;   /* that was asked */

@@ -281,6 +281,34 @@ Test (dispatcher, a_write_leaves_a_frozen_or_cut_off_node_once_it_has_expired_th
     }
 }
 
+Test (dispatcher, if_all_nodes_seem_frozen_a_late_answer_counts)
+{
+    static const cw_op_t ops[] = {CW_GET, CW_PUT, CW_ADD};
+    for (size_t i = 0; i < 9; i++) {
+        s_begin (0, s_endpoints[i / 3], s_users[0]);
+        s_time (CW_ADD);
+        for (size_t k = 0; k < NODES; k++)
+            model.nodes[k].lag_ms = TIMEOUT_MS / 5;
+        for (size_t k = 0; k < 6; k++) /* Later jobs meet the pongs of earlier ones. */
+            s_time (ops[i % 3] == CW_ADD && i >= 3 ? CW_PUT : ops[i % 3]);
+        s_end ();
+    }
+}
+
+Test (dispatcher, a_forgotten_connection_gives_way_to_a_new_one)
+{
+    static const cw_op_t ops[] = {CW_GET, CW_PUT, CW_ADD};
+    for (size_t i = 0; i < 3; i++) {
+        s_begin (0, "a", s_users[0]);
+        s_time (CW_ADD);
+        model.last_forgotten = link_number (model.client->links);
+        uint64_t took_ms = s_time (ops[i]);
+        /* The node may begin the first try of a put for as long as its `until` says. */
+        cr_expect_eq (took_ms < 600, ops[i] != CW_PUT, "%" PRIu64 " ms", took_ms);
+        s_end ();
+    }
+}
+
 Test (dispatcher, the_first_try_of_a_hedged_read_still_counts)
 {
     const node_t seconds[] = {

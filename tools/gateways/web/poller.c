@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "client/routing/directory.h"
+#include "client/routing/failover.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
 #include "tools/cli/command.h"
@@ -609,7 +610,7 @@ static void s_follow_directory (poller_t *self)
         self->page = page;
         memcpy (self->cluster_id, own.id, sizeof own.id);
     }
-    directory_tend (self->client, self->doubts, clock_now_ms ());
+    failover_tend_idle (self->client, self->doubts);
     self->doubts = false;
 }
 

@@ -51,7 +51,7 @@ typedef struct {
 
 typedef struct {
     const options_t *options;
-    cw_client_t *client; /* lends its addresses and credentials to the directory's roll calls */
+    cw_client_t *client;                   /* makes no calls, but checks which cluster is meant */
     char cluster_id[LIMIT_NAME_BYTES + 1]; /* of all that is shown; empty: not known yet */
     bool doubts; /* A given node has named a cluster that is not this one. */
     target_t **targets;

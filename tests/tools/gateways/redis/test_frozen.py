@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""test_frozen.py - a frozen node costs `cartwheel redis` one try, and a slow one costs none (client/routing/silence.h).
+"""test_frozen.py - a frozen node costs `cartwheel redis` one try, and a slow one costs none (client/routing/health_check.h).
 
 Each node advertises a tap, which records what clients send to it. So the tests count tries, and time nothing.
 """

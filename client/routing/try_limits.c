@@ -1,26 +1,26 @@
-/*  patience.c - see patience.h. */
-#include "patience.h"
+/*  try_limits.c - see try_limits.h. */
+#include "try_limits.h"
 
 #include <sys/param.h>
 
-#define PATIENCE_MAX_MS 1000u
+#define SILENT_MAX_MS 1000u
 #define UPLOAD_BYTES_A_MS 1000u
 #define COPIES_COUNT 4u   /* of a large value, behind which a probe may wait on the node's link */
 #define FIRST_PACE 10000u /* 0.8 Mbit/s */
 #define PACE_BYTES 1000000u
 #define PACE_FACTOR 3u /* An upload may take so many times as long as the last one. */
 
-uint32_t patience_silent_ms (uint32_t timeout_ms)
+uint32_t try_limits_silent_ms (uint32_t timeout_ms)
 {
-    uint32_t share_ms = MIN (timeout_ms / 6, PATIENCE_MAX_MS);
-    return MIN (timeout_ms / 3, MAX (share_ms, PATIENCE_MIN_MS));
+    uint32_t share_ms = MIN (timeout_ms / 6, SILENT_MAX_MS);
+    return MIN (timeout_ms / 3, MAX (share_ms, TRY_SILENT_MS));
 }
 
-patience_t patience_of (uint32_t timeout_ms, try_kind_t kind, uint32_t bytes, uint32_t mean_ms)
+try_limits_t try_limits_of (uint32_t timeout_ms, try_kind_t kind, uint32_t bytes, uint32_t mean_ms)
 {
-    patience_t self = {.silent_ms = MAX (patience_silent_ms (timeout_ms), 1),
-                       .upload_ms = bytes / UPLOAD_BYTES_A_MS};
-    self.stuck_ms = MIN (3 * self.silent_ms / 2, PATIENCE_MAX_MS);
+    try_limits_t self = {.silent_ms = MAX (try_limits_silent_ms (timeout_ms), 1),
+                         .upload_ms = bytes / UPLOAD_BYTES_A_MS};
+    self.stuck_ms = MIN (3 * self.silent_ms / 2, SILENT_MAX_MS);
     if (kind == TRY_LARGE)
         self.stuck_ms = MAX (self.stuck_ms + COPIES_COUNT * self.upload_ms, timeout_ms / 2);
     else if (kind != TRY_ONCE)
@@ -28,12 +28,12 @@ patience_t patience_of (uint32_t timeout_ms, try_kind_t kind, uint32_t bytes, ui
     return self;
 }
 
-uint64_t patience_upload_ms (const patience_t *self, uint64_t pace, uint64_t queued_bytes)
+uint64_t try_limits_upload_ms (const try_limits_t *self, uint64_t pace, uint64_t queued_bytes)
 {
     return MAX (self->upload_ms, (pace ? pace : FIRST_PACE) * queued_bytes / PACE_BYTES);
 }
 
-uint64_t patience_next_pace (uint64_t pace, uint64_t queued_bytes, uint64_t took_ms)
+uint64_t try_limits_next_pace (uint64_t pace, uint64_t queued_bytes, uint64_t took_ms)
 {
     pace = pace ? pace : FIRST_PACE;
     return MAX (pace - pace / 4, PACE_FACTOR * took_ms * PACE_BYTES / queued_bytes);

@@ -1,9 +1,9 @@
-/*  test_patience.c - the times of a try follow the table in cases.json. */
+/*  test_try_limits.c - the times of a try follow the table in cases.json. */
 #include <criterion/criterion.h>
 #include <string.h>
 
 #include "cases.h"
-#include "client/routing/patience.h"
+#include "client/routing/try_limits.h"
 
 static uint32_t s_number (const json_t *row, const char *name)
 {
@@ -17,8 +17,8 @@ static void s_play (json_t *row)
     while (kind < TRY_LARGE &&
            strcmp (kinds[kind], json_string_value (json_object_get (row, "kind"))) != 0)
         kind++;
-    patience_t got = patience_of (s_number (row, "timeout"), (try_kind_t) kind,
-                                  s_number (row, "bytes"), s_number (row, "mean"));
+    try_limits_t got = try_limits_of (s_number (row, "timeout"), (try_kind_t) kind,
+                                      s_number (row, "bytes"), s_number (row, "mean"));
     cr_expect (got.silent_ms == s_number (row, "patience") &&
                    got.hedge_ms == s_number (row, "hedge") &&
                    got.stuck_ms == s_number (row, "stuck"),
@@ -26,21 +26,21 @@ static void s_play (json_t *row)
                got.hedge_ms, got.stuck_ms);
 }
 
-Test (patience, follows_the_table)
+Test (try_limits, follows_the_table)
 {
     cases_play ("patience", s_play);
 }
 
 static void s_play_upload (json_t *row)
 {
-    patience_t patience = patience_of (2000, TRY_LARGE, s_number (row, "bytes"), 0);
+    try_limits_t limits = try_limits_of (2000, TRY_LARGE, s_number (row, "bytes"), 0);
     uint32_t pace = s_number (row, "pace"), queued = s_number (row, "queued");
-    cr_expect_eq (patience_upload_ms (&patience, pace, queued), s_number (row, "upload"));
-    cr_expect_eq (patience_next_pace (pace, queued, s_number (row, "took")),
+    cr_expect_eq (try_limits_upload_ms (&limits, pace, queued), s_number (row, "upload"));
+    cr_expect_eq (try_limits_next_pace (pace, queued, s_number (row, "took")),
                   s_number (row, "next"));
 }
 
-Test (patience, uploads_follow_the_table)
+Test (try_limits, uploads_follow_the_table)
 {
     cases_play ("uploads", s_play_upload);
 }

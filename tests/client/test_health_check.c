@@ -1,10 +1,10 @@
-/*  test_silence.c - when most of a gateway's nodes are silent. */
+/*  test_health_check.c - when most of a gateway's nodes are silent. */
 #include <criterion/criterion.h>
 #include <ctype.h>
 #include <string.h>
 
 #include "client/routing/direct_routing.h"
-#include "client/routing/silence.h"
+#include "client/routing/health_check.h"
 
 #define LINKS_COUNT 8u
 
@@ -14,22 +14,21 @@ static bool s_holds_most (const char *letters, size_t spares)
     size_t count = strlen (letters), indexes[LINKS_COUNT];
     uint64_t names[LINKS_COUNT], wholes[LINKS_COUNT];
     link_t links[LINKS_COUNT] = {0};
-    silence_t silence = {0};
     direct_routing_t homes = {
         .links = indexes,
         .route = {.names = names, .wholes = wholes, .nodes_count = count - spares}};
-    cw_client_t client = {.links = links, .spares = spares, .silence = &silence, .homes = &homes};
+    cw_client_t client = {.links = links, .spares = spares, .homes = &homes};
     for (size_t i = 0; i < count; i++) {
         indexes[i] = i;
         names[i] = links[i].digest = i + 1;
         wholes[i] = (uint64_t) tolower (letters[i]);
         if (isupper (letters[i]))
-            silence_note (&client, &links[i]);
+            health_check_take_silence (&client, &links[i], 1);
     }
-    return silence_holds_most (&client, count);
+    return health_check_lacks_majority (&client, count);
 }
 
-Test (silence, the_shards_and_ports_of_a_node_count_once)
+Test (health_check, the_shards_and_ports_of_a_node_count_once)
 {
     cr_expect (s_holds_most ("aBC", 0));
     cr_expect_not (s_holds_most ("aB", 0));

@@ -1,0 +1,323 @@
+/*  retry.c - see retry.h. */
+#include "retry.h"
+
+#include <assert.h>
+#include <sys/param.h>
+
+#include "client/routing/cluster_check.h"
+#include "client/routing/direct_routing.h"
+#include "client/routing/failover.h"
+#include "client/routing/health_check.h"
+#include "client/ticket_cache.h"
+#include "messages/credentials.h"
+
+/*  A call tries at most this many nodes beyond those of cw_new. Without the limit, one refusal in a
+ *  large overloaded cluster could cause a thousand more requests. */
+#define EXTRA_NODES_COUNT 8u
+#define SPILLS_COUNT 2u /* learned members that get a call which the given nodes have refused */
+#define HURRIED_MS 25u  /* the wait for one of them, if the caller can do without it */
+/*  A round of `overloaded` reduces the retry budget for REDUCED_MS. A second round in that time
+ *  spends it, until no such refusal has come for SPENT_MS. */
+#define REDUCED_MS 4000u
+#define SPENT_MS 2000u
+#define REST_MS 500u /* the mean of retry_rest_ms at most */
+
+/* clang-format off */
+const retry_rule_t retry_rules[TRY_OUTCOMES_COUNT] = {
+    /*                   health        stored refusal next */
+    [TRY_NOT_SENT]    = {SEEN_FAILURE, false, false,  NEXT_OTHER},
+    [TRY_BROKEN]      = {SEEN_FAILURE, true,  false,  NEXT_SAME_ONCE},
+    [TRY_TIMED_OUT]   = {SEEN_STALL,   true,  false,  NEXT_OTHER},
+    [TRY_DROPPED]     = {SEEN_FAILURE, true,  false,  NEXT_OTHER},
+    [TRY_UNKNOWN]     = {SEEN_FAILURE, true,  false,  NEXT_SAME_ONCE},
+    [TRY_ASK_ANOTHER] = {SEEN_STALL,   false, true,   NEXT_LEARNED},
+    [TRY_UNAVAILABLE] = {SEEN_FAILURE, false, true,   NEXT_LEARNED},
+    [TRY_OVERLOADED]  = {SEEN_FAILURE, false, true,   NEXT_BACKOFF},
+    [TRY_REFUSED]     = {SEEN_FAILURE, false, true,   NEXT_OTHER},
+};
+/* clang-format on */
+
+/* ---- the round ---- */
+
+static uint64_t s_bit (const dispatch_t *job, size_t link)
+{
+    return node_order_bit (dispatch_choice (job, 0), link);
+}
+
+/*  A gateway counts the unresponsive nodes as asked, unless all are: its health checks never rest.
+ *  Returns the number of the other nodes. */
+static uint32_t s_skip_unresponsive (dispatch_t *job, const cw_client_t *client)
+{
+    uint64_t skipped = 0;
+    uint32_t others = 0;
+    for (size_t i = 0; client->health_table && i < job->nodes; i++)
+        if (node_health_is_unresponsive (&client->links[i].health))
+            skipped |= s_bit (job, i);
+        else
+            others++;
+    job->asked |= others > 0 ? skipped : 0;
+    return others > 0 ? others : job->nodes;
+}
+
+static bool s_has_asked_all (const dispatch_t *job)
+{
+    uint64_t all = job->nodes < 64 ? (UINT64_C (1) << job->nodes) - 1 : UINT64_MAX;
+    return (job->asked & all) == all;
+}
+
+/*  Lets the job go on to a learned member, if one is left. Returns true if it does. With `hurries`, it
+ *  waits only for a connection that comes at once. */
+static bool s_spill (dispatch_t *job, cw_client_t *client, bool hurries, uint64_t now_ms)
+{
+    if (!job->spill.is_allowed || job->members_end == 0)
+        return false;
+    /* Nodes that stop or start say nothing about the cluster, so any member may stand in. */
+    bool stands_in = job->reason == REASON_ASK_ANOTHER && node_order_needs_members (client, now_ms);
+    if (job->spill.until_ms == 0 || stands_in)
+        job->spill.until_ms = now_ms + (hurries && !stands_in ? HURRIED_MS : FAILOVER_CONNECT_MS);
+    failover_search (client, now_ms);
+    node_choice_t choice = dispatch_choice (job, 0);
+    choice.spills = true;
+    size_t next = node_order_choose (client, choice, now_ms);
+    bool is_left = next >= job->links && !(job->asked & s_bit (job, next));
+    bool in_time = client->links[next].member.ready || now_ms < job->spill.until_ms;
+    job->spill.goes_on = is_left && in_time && (stands_in || job->spill.count < SPILLS_COUNT);
+    return job->spill.goes_on;
+}
+
+/*  Returns the next step in the job's round. */
+static retry_step_t s_advance_round (dispatch_t *job, cw_client_t *client, uint64_t now_ms)
+{
+    uint32_t awake = s_skip_unresponsive (job, client);
+    if (job->repeats)
+        return RETRY_NOW;
+    /* Without a refusal that says otherwise, mostly silent nodes mean a lost majority. A request
+     * that needs one is then not worth a second round. */
+    bool minority = awake < job->nodes && health_check_lacks_majority (client, job->nodes);
+    bool hopeless = minority && job->strict && !job->doubtful;
+    job->late &= job->message || !minority;
+    size_t max_tries = client->given + EXTRA_NODES_COUNT;
+    bool refused = job->refusals + (hopeless ? job->slow_refusals : 0) >= MIN (awake, max_tries);
+    if (!refused && !s_has_asked_all (job) && job->tries <= max_tries)
+        return RETRY_NOW;
+    /* A gateway merges a decided request that is refused, and must not do that later. */
+    if (s_spill (job, client, job->gathers && job->status == CW_UNAVAILABLE, now_ms))
+        return RETRY_NOW;
+    if (refused)
+        return RETRY_NEVER;
+    if (s_has_asked_all (job))
+        job->asked = 0;
+    job->spill = (dispatch_spill_t){0};
+    return job->persists ? RETRY_AFTER_PAUSE : RETRY_NOW;
+}
+
+/*  A node has told the key's absence, but another one may be on the large side of a network
+ *  partition. Each is asked once at most, and the write keeps most of the time. */
+static retry_step_t s_ask_another_about_absence (dispatch_t *job, cw_client_t *client,
+                                                 uint64_t now_ms)
+{
+    job->rerouted = job->spill.is_allowed = true;
+    node_choice_t choice = dispatch_choice (job, job->link + 1);
+    choice.connects = true;
+    choice.spills = false;
+    size_t next = node_order_choose (client, choice, now_ms);
+    bool hopeful = next < job->links && !(job->asked & s_bit (job, next)) &&
+                   link_state (&client->links[next], now_ms) <= NODE_SLOW;
+    bool early = job->timeout_ms == 0 || now_ms + job->timeout_ms / 3 * 2 < job->deadline_ms;
+    if (!early || job->tries > client->given + EXTRA_NODES_COUNT)
+        return RETRY_NEVER;
+    return hopeful || s_spill (job, client, true, now_ms) ? RETRY_NOW : RETRY_NEVER;
+}
+
+static retry_step_t s_spend_budget (const dispatch_t *job, cw_client_t *client, retry_step_t step,
+                                    uint64_t now_ms)
+{
+    if (now_ms >= client->retry_budget.spent_ms && step == RETRY_NOW)
+        return step;
+    if (now_ms < client->retry_budget.reduced_ms)
+        client->retry_budget.spent_ms = now_ms + SPENT_MS;
+    client->retry_budget.reduced_ms = now_ms + REDUCED_MS;
+    if (job->doubtful)
+        return step;
+    return job->persists && job->pace != PACE_SHEDS ? RETRY_AFTER_PAUSE : RETRY_NEVER;
+}
+
+uint32_t retry_rest_ms (const dispatch_t *job, const cw_client_t *client, uint64_t now_ms)
+{
+    if (!job->blocks || now_ms >= MIN (client->retry_budget.spent_ms, job->deadline_ms))
+        return 0;
+    uint32_t mean_ms = (uint32_t) MIN (job->timeout_ms / 4, REST_MS);
+    uint64_t rest_ms = mean_ms / 2 + client->id % (mean_ms + 1); /* Clients differ in their ids. */
+    return (uint32_t) MIN (rest_ms, job->deadline_ms - now_ms);
+}
+
+/* ---- the table ---- */
+
+typedef struct {
+    try_outcome_t outcome;
+    const char *why; /* for the log */
+    bool sent;
+    bool late; /* The refusal took most of the try, so the node is slow or starting. */
+} failed_try_t;
+
+/*  Tells the node's health. Many tries that fail together are reported once. */
+static void s_blame_node (const dispatch_t *job, cw_client_t *client, failed_try_t failed,
+                          uint64_t now_ms)
+{
+    node_health_t *health = &client->links[job->link].health;
+    bool is_news = job->blocks ? !job->repeats : !node_health_is_backing_off (health, now_ms);
+    node_health_observe (health, retry_rules[failed.outcome].health, now_ms);
+    if (is_news && job->has_others) {
+        node_order_failed (client, job->link, failed.why);
+        direct_routing_doubt (client);
+    }
+}
+
+static void s_count_refusal (dispatch_t *job, failed_try_t failed)
+{
+    /* A job that persists ends early only for a damaged key (`internal`), or a refused token. */
+    bool is_lasting = job->status == CW_INTERNAL || job->status == CW_FORBIDDEN;
+    if (job->persists && !is_lasting)
+        job->refusals = 0;
+    else if (!failed.late)
+        job->refusals++;
+    job->spill.is_allowed = retry_rules[failed.outcome].next == NEXT_LEARNED;
+}
+
+static retry_step_t s_apply_rule (dispatch_t *job, cw_client_t *client, failed_try_t failed,
+                                  uint64_t now_ms)
+{
+    const retry_rule_t *rule = &retry_rules[failed.outcome];
+    bool in_doubt = rule->stored && failed.sent && job->write;
+    bool responds = !node_health_is_unresponsive (&client->links[job->link].health);
+    bool at_member = job->link >= job->links && !job->at_owner;
+    job->doubtful |= in_doubt;
+    job->repeats = in_doubt && rule->next == NEXT_SAME_ONCE && !job->repeats && responds;
+    job->rerouted |= responds; /* After a silent owner, the next owner is as good as any node. */
+    job->spill.count += at_member && failed.sent && !job->repeats;
+    if (rule->refusal)
+        s_count_refusal (job, failed);
+    /* A failure at an owner uses up no try at a given node. */
+    bool is_free = job->at_owner && (job->link >= job->links || !job->gathers);
+    if (failed.sent || !at_member) { /* The search judges a member that is not ready. */
+        s_blame_node (job, client, failed, now_ms);
+        job->asked |= is_free ? 0 : s_bit (job, job->link);
+    }
+    /* A member that has yet to connect is better than a second try at a node that is stuck. */
+    if (failed.outcome == TRY_TIMED_OUT && responds)
+        job->spill.is_allowed |= node_order_needs_members (client, now_ms);
+    retry_step_t step = RETRY_NOW;
+    if (job->absence.level != ABSENCE_UNSAID)
+        step = s_ask_another_about_absence (job, client, now_ms);
+    else if (is_free)
+        job->refusals = 0;
+    else
+        step = s_advance_round (job, client, now_ms);
+    return rule->next == NEXT_BACKOFF ? s_spend_budget (job, client, step, now_ms) : step;
+}
+
+/* ---- a refusal ---- */
+
+static try_outcome_t s_classify_refusal (const dispatch_t *job)
+{
+    if (job->status == CW_UNKNOWN && job->write && !job->repeats)
+        return TRY_UNKNOWN;
+    if (job->status == CW_UNAVAILABLE)
+        return job->reason == REASON_ASK_ANOTHER ? TRY_ASK_ANOTHER : TRY_UNAVAILABLE;
+    return job->status == CW_OVERLOADED ? TRY_OVERLOADED : TRY_REFUSED;
+}
+
+retry_step_t retry_after_refusal (dispatch_t *job, cw_client_t *client, uint64_t now_ms)
+{
+    assert (job->message);
+    if (job->got_absence) {
+        job->asked |= s_bit (job, job->link);
+        job->spill.count += job->link >= job->links && !job->at_owner;
+        return s_ask_another_about_absence (job, client, now_ms);
+    }
+    failed_try_t failed = {s_classify_refusal (job), job->message, .sent = true};
+    /* The node could not begin a plain write before its `until`. The next small writes get a later
+     * one. After a large write, the pace sees to that. */
+    bool expired = (job->status == CW_OVERLOADED || job->status == CW_UNAVAILABLE) &&
+                   job->binds_ms > 0 && now_ms >= job->binds_ms;
+    if (expired && failed.outcome == TRY_OVERLOADED && job->kind == TRY_PLAIN)
+        client->links[job->link].health.outlier.mean_ms[job->class] =
+            (uint32_t) (now_ms - job->began_ms);
+    failed.late = expired || 2 * now_ms > job->began_ms + job->until_ms;
+    job->slow_refusals += failed.late && job->link < job->links;
+    return s_apply_rule (job, client, failed, now_ms);
+}
+
+/* ---- no reply ---- */
+
+/*  Ends a try that was not sent, because its link leads to a stranger. */
+static retry_step_t s_after_stranger (dispatch_t *job, cw_client_t *client, uint64_t now_ms)
+{
+    char message[CALL_MESSAGE_CHARS];
+    link_t *link = &client->links[job->link];
+    cluster_check_refuse (client, link, message);
+    if (job->status == CW_NO_NODE && !client->expected && link->named.digest == 0)
+        dispatch_refuse (job, CW_UNAVAILABLE, REASON_ASK_ANOTHER, message); /* as that node would */
+    else if (job->status == CW_NO_NODE)
+        dispatch_refuse (job, CW_NO_NODE, REASON_NONE, message);
+    job->refusals += client->expected != 0;
+    const failed_try_t failed = {TRY_NOT_SENT, .why = "not in this client's cluster"};
+    return s_apply_rule (job, client, failed, now_ms);
+}
+
+static try_outcome_t s_classify_loss (const dispatch_t *job, const cw_client_t *client, bool sent,
+                                      bool timed_out, uint64_t now_ms)
+{
+    const link_t *link = &client->links[job->link];
+    if (!timed_out)
+        return sent ? TRY_BROKEN : TRY_NOT_SENT;
+    /* A node that has answered is not to blame while the first cluster check goes on. */
+    if (!sent && !job->unchecked && link->named.number == link_number (link) &&
+        !cluster_check_admits (client, link))
+        return TRY_NOT_SENT;
+    bool works = link->watch.proven_ms > job->began_ms &&
+                 now_ms < link->watch.proven_ms + job->limits.silent_ms;
+    return works ? TRY_DROPPED : TRY_TIMED_OUT;
+}
+
+/*  Records what a try that has timed out says about its node. */
+static void s_note_timeout (dispatch_t *job, const cw_client_t *client, bool sent, uint64_t now_ms)
+{
+    bool responds = !node_health_is_unresponsive (&client->links[job->link].health);
+    job->left_ms = job->left == 0 ? now_ms : job->left_ms;
+    job->left |= s_bit (job, job->link);
+    /* A node that has the request, and still answers pings, is only slow. */
+    if (sent && responds) {
+        job->late |= job->reason == REASON_ASK_ANOTHER;
+        job->slow_refusals += job->gathers && job->link < job->links;
+    }
+}
+
+retry_step_t retry_after_loss (dispatch_t *job, cw_client_t *client, bool sent, bool timed_out,
+                               uint64_t now_ms)
+{
+    link_t *link = &client->links[job->link];
+    bool given = job->link < client->given;
+    ticket_cache_drop (client, link);
+    if (!sent && !job->doubtful)
+        bytes_clear (&job->counter.ticket);
+    /* A new token may not have reached this node yet, so the other nodes are tried too. */
+    if (!sent && link_is_denied (link) && !job->spill.goes_on) {
+        dispatch_refuse (job, CW_FORBIDDEN, REASON_UNKNOWN_TOKEN, CREDENTIALS_UNKNOWN);
+        return retry_after_refusal (job, client, now_ms);
+    }
+    if (!sent && given && !job->unchecked && cluster_check_rejects (client, link))
+        return s_after_stranger (job, client, now_ms);
+    if (!sent && link_number (link) == 0 && (job->link < job->links || job->at_owner))
+        health_check_take_silence (client, link, now_ms);
+    try_outcome_t outcome = s_classify_loss (job, client, sent, timed_out, now_ms);
+    if (outcome == TRY_TIMED_OUT && job->at_owner)
+        link->measured = link->greeted = 0; /* The owner must answer a new greeting. */
+    /* A mere connection to a node that the caller has not named does not count as reaching it. */
+    if (job->status == CW_NO_NODE && (sent || (given && outcome != TRY_NOT_SENT)))
+        job->status = CW_TIMEOUT;
+    if (outcome == TRY_TIMED_OUT || outcome == TRY_DROPPED)
+        s_note_timeout (job, client, sent, now_ms);
+    const char *why = outcome == TRY_NOT_SENT ? "no connection" : "no answer";
+    return s_apply_rule (job, client, (failed_try_t){outcome, why, .sent = sent}, now_ms);
+}

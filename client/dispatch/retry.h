@@ -1,0 +1,58 @@
+/*  retry.h - what follows a failed try.
+ *
+ *  The try is classified once, and one table says the rest. docs/reference/failover.md shows that
+ *  table, and all clients follow its copy in tests/client/cases.json.
+ *
+ *  A *round* asks each given node once. A job ends when as many nodes have refused it at once. If
+ *  they were `unavailable`, it first *spills* to learned members, which may have a majority. The
+ *  *retry budget* keeps resends after `overloaded` from multiplying the load.
+ */
+#ifndef CARTWHEEL_CLIENT_RETRY_H
+#define CARTWHEEL_CLIENT_RETRY_H
+
+#include "client/transport/node_health.h"
+#include "dispatch.h"
+
+typedef enum {
+    TRY_NOT_SENT,  /* No connection came in time, or it leads to a stranger. */
+    TRY_BROKEN,    /* The connection has ended before the reply. */
+    TRY_TIMED_OUT, /* The node is silent or cut off, or the try's time is over. */
+    TRY_DROPPED,   /* Likewise, but the node finishes probes, so it has lost only this request. */
+    TRY_UNKNOWN,   /* A write has got `unknown`, and this try was no repeat. */
+    TRY_ASK_ANOTHER,
+    TRY_UNAVAILABLE,
+    TRY_OVERLOADED,
+    TRY_REFUSED, /* with any other status that is not final */
+    TRY_OUTCOMES_COUNT
+} try_outcome_t;
+
+typedef enum {
+    NEXT_OTHER,     /* the next node of the round */
+    NEXT_SAME_ONCE, /* A write first goes to this node once more, which knows its put_id. */
+    NEXT_LEARNED,   /* the next node, and after the given ones a learned member */
+    NEXT_BACKOFF,   /* the next node, within the retry budget */
+} retry_next_t;
+
+typedef struct {
+    observation_t health;
+    bool stored;  /* A write that was sent may have been stored. */
+    bool refusal; /* It counts toward the end of the job, unless it took most of the try. */
+    retry_next_t next;
+} retry_rule_t;
+
+extern const retry_rule_t retry_rules[TRY_OUTCOMES_COUNT];
+
+typedef enum { RETRY_NOW, RETRY_AFTER_PAUSE, RETRY_NEVER } retry_step_t;
+
+/*  These return the job's next step after a try was refused, or got no reply. `sent` says that the
+ *  request has left this process, and `timed_out` that the try was given up while its connection
+ *  was still up. */
+retry_step_t retry_after_refusal (dispatch_t *job, cw_client_t *client, uint64_t now_ms);
+retry_step_t retry_after_loss (dispatch_t *job, cw_client_t *client, bool sent, bool timed_out,
+                               uint64_t now_ms);
+
+/*  Returns how long a blocking call waits before it repeats a round, or reports `overloaded`. Many
+ *  threads that call again at once would leave the nodes no time for anything but refusals. */
+uint32_t retry_rest_ms (const dispatch_t *job, const cw_client_t *client, uint64_t now_ms);
+
+#endif

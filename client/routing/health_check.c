@@ -1,0 +1,277 @@
+/*  health_check.c - see health_check.h. */
+#include "health_check.h"
+
+#include <stdlib.h>
+#include <sys/param.h>
+
+#include "direct_routing.h"
+#include "discovery.h"
+#include "greeting.h"
+#include "messages/memory.h"
+#include "node_order.h"
+#include "try_limits.h"
+#include "client/ticket_cache.h"
+
+#define PING_SHARE 4u     /* A quiet node is pinged after this share of its limit. */
+#define AGAIN_MS 1000u    /* between two pings or connections that no try needs */
+#define REFUSED_MS 5000u  /* the same after a node has turned the client away, which it logs */
+#define PING_FACTOR 2u    /* The limit is at least so many times a recent ping's round trip. */
+#define PING_MAX_MS 1000u /* A ping that takes longer shows a pause, and not the distance. */
+#define HALF_LIFE_MS 4000u
+#define MOVED_BYTES 4096u /* If so many bytes before a ping have left, the link is only slow. */
+#define HANDSHAKE_MS 100u
+#define RENEW_MS 500u /* Then a silent replacement gives way to another one. It doubles. */
+#define RENEW_DOUBLINGS 5u
+
+/* ---- the limit ---- */
+
+static uint64_t s_peak_ms (const link_watch_t *self, uint64_t now_ms)
+{
+    uint64_t halvings = now_ms > self->peak_at_ms ? (now_ms - self->peak_at_ms) / HALF_LIFE_MS : 0;
+    return halvings < 64 ? self->peak_ms >> halvings : 0;
+}
+
+static uint64_t s_limit_ms (const cw_client_t *client, const link_t *link, health_wait_t wait,
+                            uint64_t now_ms)
+{
+    if (client->health_table)
+        wait.silent_ms = MAX (try_limits_silent_ms ((uint32_t) client->timeout_ms), TRY_SILENT_MS);
+    return MAX (wait.silent_ms, PING_FACTOR * s_peak_ms (&link->watch, now_ms));
+}
+
+/* ---- the majority ---- */
+
+/*  Returns a number that the links to one node share. */
+static uint64_t s_node (const cw_client_t *client, size_t index)
+{
+    if (index >= client->spares && index < 2 * client->spares)
+        index -= client->spares;
+    const link_t *link = &client->links[index];
+    const direct_routing_t *homes = client->homes;
+    for (size_t i = 0; homes && i < homes->route.nodes_count; i++)
+        if (homes->links[i] == index || homes->route.names[i] == link->name)
+            return homes->route.wholes[i];
+    return link->digest;
+}
+
+bool health_check_lacks_majority (const cw_client_t *client, size_t count)
+{
+    uint64_t *nodes = memory_new (count, sizeof *nodes);
+    size_t found = 0, awake = 0;
+    for (int silent = 0; silent < 2; silent++) {
+        awake = found;
+        for (size_t i = 0; i < count; i++) {
+            if (node_health_is_unresponsive (&client->links[i].health) != silent)
+                continue;
+            size_t first = 0;
+            nodes[found] = s_node (client, i);
+            while (nodes[first] != nodes[found])
+                first++;
+            found += first == found;
+        }
+    }
+    free (nodes);
+    return 2 * awake < found;
+}
+
+/* ---- signs of life ---- */
+
+/*  Returns true if another client of the gateway notices the node's return. */
+static bool s_is_checked (const cw_client_t *client, const link_t *link)
+{
+    return client->health_table && !client->checks && link < client->links + client->given &&
+           atomic_load (&client->health_table->is_checked);
+}
+
+void health_check_take_silence (cw_client_t *client, link_t *link, uint64_t now_ms)
+{
+    node_health_observe (&link->health, SEEN_SILENCE, now_ms);
+    link->watch.verdict_ms = 0;
+    ticket_cache_drop (client, link);
+}
+
+static void s_hear (link_t *link, uint64_t now_ms)
+{
+    if (link->watch.unanswered_ms > 0) /* After a pause, the node gets new time for its tries. */
+        link->watch.worked_ms = link->watch.late_ms = now_ms;
+    link->watch.heard_ms = now_ms;
+    link->watch.verdict_ms = link->watch.unanswered_ms = 0;
+}
+
+void health_check_take_bytes (link_t *link, uint64_t now_ms)
+{
+    size_t unread = link_number (link) != 0 ? zmtp_unread (link->zmtp) : 0;
+    if (unread > 0 && unread != link->watch.unread) {
+        s_hear (link, link->watch.worked_ms = now_ms);
+        node_health_observe (&link->health, SEEN_LIFE, now_ms);
+    }
+    link->watch.unread = unread;
+}
+
+void health_check_take_message (cw_client_t *client, link_t *link, uint64_t now_ms)
+{
+    link->watch.number = link_number (link);
+    link->watch.renew_ms = link->watch.renewals = 0;
+    s_hear (link, now_ms);
+    if (!s_is_checked (client, link))
+        node_health_observe (&link->health, SEEN_LIFE, now_ms);
+}
+
+void health_check_take_handshake (cw_client_t *client, link_t *link, uint64_t now_ms)
+{
+    uint64_t number = link_number (link);
+    if (number != 0 && number != link->watch.number)
+        health_check_take_message (client, link, now_ms);
+}
+
+/* ---- pings for a try that waits ---- */
+
+static void s_take_pong (link_t *link)
+{
+    link_watch_t *self = &link->watch;
+    if (!link->ping.answer.data)
+        return;
+    bytes_clear (&link->ping.answer);
+    self->verdict_ms = 0;
+    uint64_t took_ms = self->heard_ms - self->pinged_ms;
+    if (took_ms < PING_MAX_MS && took_ms >= s_peak_ms (self, self->heard_ms)) {
+        self->peak_ms = took_ms;
+        self->peak_at_ms = self->heard_ms;
+    }
+}
+
+/*  Pings a node that has been quiet since `quiet.began_ms`. The ping gets half of the limit at
+ *  least, because this process may be late itself. */
+static void s_ping (cw_client_t *client, link_t *link, health_wait_t quiet)
+{
+    link_watch_t *self = &link->watch;
+    uint64_t now_ms = clock_now_ms (), limit_ms = s_limit_ms (client, link, quiet, now_ms);
+    self->pinged_ms = now_ms;
+    self->unsent = zmtp_unsent (link->zmtp);
+    self->verdict_ms = MAX (quiet.began_ms + limit_ms, now_ms + limit_ms / 2);
+    discovery_send (client, link, &link->ping, "ping");
+    link->ping.pending &= self->unanswered_ms == 0; /* The end of a pause is not timed. */
+}
+
+static void s_ping_others (cw_client_t *client, size_t watched, health_wait_t quiet,
+                           uint64_t now_ms)
+{
+    for (link_t *link = client->links; link < client->links + watched; link++)
+        if (link_number (link) != 0 && link->watch.verdict_ms == 0 &&
+            link->watch.heard_ms <= quiet.began_ms && now_ms >= link->watch.pinged_ms + AGAIN_MS)
+            s_ping (client, link, quiet);
+}
+
+static uint64_t s_quiet_ms (const link_t *link, health_wait_t wait)
+{
+    return MAX (wait.began_ms, MAX (link->watch.heard_ms, link->watch.unanswered_ms));
+}
+
+uint64_t health_check_due_ms (const cw_client_t *client, const link_t *link, health_wait_t wait)
+{
+    if (link_number (link) == 0)
+        return UINT64_MAX;
+    if (link->watch.verdict_ms > 0)
+        return link->watch.verdict_ms;
+    if (wait.began_ms == UINT64_MAX)
+        return UINT64_MAX;
+    uint64_t quiet_ms = s_quiet_ms (link, wait);
+    return quiet_ms + MAX (s_limit_ms (client, link, wait, quiet_ms) / PING_SHARE, 1);
+}
+
+bool health_check_watch (cw_client_t *client, link_t *link, health_wait_t wait, size_t watched,
+                         uint64_t now_ms)
+{
+    link_watch_t *self = &link->watch;
+    s_take_pong (link);
+    if (now_ms < health_check_due_ms (client, link, wait))
+        return false;
+    if (self->verdict_ms == 0) {
+        wait.began_ms = s_quiet_ms (link, wait);
+        s_ping (client, link, wait);
+        s_ping_others (client, watched, wait, now_ms);
+        return false;
+    }
+    if (zmtp_unsent (link->zmtp) + MOVED_BYTES <= self->unsent) {
+        s_hear (link, self->worked_ms = now_ms);
+        node_health_observe (&link->health, SEEN_LIFE, now_ms);
+        return false;
+    }
+    self->unanswered_ms = now_ms;
+    health_check_take_silence (client, link, now_ms);
+    return true;
+}
+
+/* ---- an unresponsive node ---- */
+
+bool health_check_connect (link_t *link, uint64_t now_ms)
+{
+    if (link_pollfd (link).fd < 0) {
+        uint64_t pause_ms = link_stage (link) == ZMTP_REFUSED ? REFUSED_MS : AGAIN_MS;
+        if (now_ms < link->watch.dialed_ms + pause_ms)
+            return false;
+        link->watch.dialed_ms = now_ms;
+    }
+    return link_connected (link);
+}
+
+bool health_check_is_replacing (const link_t *link)
+{
+    return link->replacement && greeting_is_answered (link->replacement);
+}
+
+/*  Returns true if the node's machine has accepted the connection, and nothing comes on it. A
+ *  handshake counts only while no given node serves: most are those of nodes that return. */
+static bool s_is_stalled (const cw_client_t *client, const link_t *link, bool unresponsive,
+                          uint64_t now_ms)
+{
+    if (link_number (link) != 0)
+        return unresponsive || link->watch.unanswered_ms > 0;
+    zmtp_stage_t stage = link_stage (link);
+    bool shakes = link_pollfd (link).fd >= 0 && (stage == ZMTP_CONNECTED || stage == ZMTP_GREETED);
+    return unresponsive && shakes && link < client->links + client->given &&
+           node_order_needs_members (client, now_ms);
+}
+
+static void s_tend_replacement (cw_client_t *client, link_t *link, uint64_t now_ms)
+{
+    link_watch_t *self = &link->watch;
+    if (link->replacement && link_connected (link->replacement)) {
+        greeting_send (link->replacement);
+        discovery_read (client, link->replacement);
+    }
+    if (health_check_is_replacing (link)) {
+        if (now_ms >= self->binds_ms)
+            link_replace (link);
+    } else if (now_ms >= self->renew_ms) {
+        self->renew_ms = now_ms + ((uint64_t) RENEW_MS << MIN (self->renewals, RENEW_DOUBLINGS));
+        link_open_replacement (link, ++self->renewals);
+    }
+}
+
+bool health_check_tend (cw_client_t *client, link_t *link, uint64_t now_ms)
+{
+    link_watch_t *self = &link->watch;
+    if (node_health_is_unresponsive (&link->health)) {
+        ticket_cache_drop (client, link); /* Another client may have found that. */
+        if (!s_is_checked (client, link) && (client->homes || link < client->links + client->given))
+            health_check_connect (link, now_ms);
+    }
+    health_check_take_handshake (client, link, now_ms);
+    bool unresponsive = node_health_is_unresponsive (&link->health) && !s_is_checked (client, link);
+    if (!s_is_stalled (client, link, unresponsive, now_ms)) {
+        link_drop_replacement (link);
+        if (link_number (link) == 0) /* The next handshake gets some time. */
+            self->renew_ms = MAX (self->renew_ms, now_ms + HANDSHAKE_MS);
+        return unresponsive && link_pollfd (link).fd >= 0;
+    }
+    bool may_send = link_number (link) != 0 && !(link_pollfd (link).events & POLLOUT);
+    if (may_send && self->verdict_ms == 0 && now_ms >= self->pinged_ms + AGAIN_MS) {
+        self->pinged_ms = now_ms;
+        discovery_send (client, link, &link->ping, "ping");
+        link->ping.pending = false;
+    }
+    s_tend_replacement (client, link, now_ms);
+    health_check_take_handshake (client, link, now_ms);
+    return true;
+}
