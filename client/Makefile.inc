@@ -79,25 +79,27 @@ EXTRA_DIST += \
 	%D%/python/cartwheel/certificate.py \
 	%D%/python/cartwheel/client.py \
 	%D%/python/cartwheel/cluster.py \
+	%D%/python/cartwheel/cluster_check.py \
 	%D%/python/cartwheel/diagnosis.py \
 	%D%/python/cartwheel/discovery.py \
 	%D%/python/cartwheel/engine.py \
 	%D%/python/cartwheel/fields.py \
+	%D%/python/cartwheel/health.py \
 	%D%/python/cartwheel/link.py \
 	%D%/python/cartwheel/lock.py \
 	%D%/python/cartwheel/many.py \
 	%D%/python/cartwheel/names.py \
 	%D%/python/cartwheel/nodes.py \
 	%D%/python/cartwheel/outlier.py \
-	%D%/python/cartwheel/patience.py \
-	%D%/python/cartwheel/py.typed \
 	%D%/python/cartwheel/prior.py \
+	%D%/python/cartwheel/py.typed \
 	%D%/python/cartwheel/reasons.py \
 	%D%/python/cartwheel/resolve.py \
+	%D%/python/cartwheel/retry.py \
 	%D%/python/cartwheel/ring.py \
-	%D%/python/cartwheel/roll_call.py \
 	%D%/python/cartwheel/short.py \
 	%D%/python/cartwheel/sums.py \
+	%D%/python/cartwheel/timeouts.py \
 	%D%/python/cartwheel/tokens.py \
 	%D%/python/cartwheel/turns.py \
 	%D%/python/cartwheel/watch.py \

@@ -15,6 +15,7 @@ from .atomic import create
 from .base import TIMEOUT, Base, finish, request_of
 from .calls import CartwheelError, Merge, Reply, Steps, T, about_key, add, write
 from .cluster import Endpoints
+from .engine import Flight
 from .fields import FieldMapping, mapping_of, members_of, names_of, read_all, read_set, write_mapping, write_set
 from .link import Map
 from .lock import AsyncLock
@@ -42,7 +43,6 @@ class AsyncClient(Base):
         super().__init__(endpoints, timeout, direct, discovery, certificate, server_keys, context, token, resolve,
                          lambda fd: self._own_loop().add_reader(fd, self._step),
                          lambda fd: self._own_loop().remove_reader(fd))
-        self._nodes.insist = True
         if queue_timeout is not None:
             self._engine.queue_timeout = seconds(queue_timeout, "queue_timeout")
 
@@ -239,7 +239,8 @@ class AsyncClient(Base):
                 future.set_exception(error)
             else:
                 future.set_result(result)
-        flight = self._engine.begin(steps, done, to_bytes(key, "key"), writes, len(coming) if isinstance(coming, Sized) else 0)
+        flight = Flight(steps, done, True, len(coming) if isinstance(coming, Sized) else 0)
+        self._engine.begin(flight, to_bytes(key, "key"), writes)
         try:
             self._step()
             return await future

@@ -21,22 +21,25 @@ import msgpack  # type: ignore[import]
 
 from .arguments import Bytes, given, to_bytes
 from .diagnosis import NO_NODE
-from .link import RETRY, WRITES, Answer, Link, Map, Try, lacks_descriptors, suits
+from .discovery import CONNECT as CONNECT_LONG
+from .health import BACKING_OFF
+from .link import LOOK, RETRY, WRITES, Answer, Link, Map, Try, lacks_descriptors, suits
 from .nodes import Nodes
-from .patience import LARGE_BYTES, limits_of, next_pace, upload_of
 from .reasons import reason_of
+from .retry import RULES, Rule, classify
+from .timeouts import LARGE_BYTES, limits_of, next_pace, upload_of
 from .tokens import UNKNOWN
 from .watch import Terms
 
 KEY_BYTES = 1024
 CONNECT = 0.1        # seconds of the wait for a connection; connecting continues afterwards
-CONNECT_AGAIN = 0.25 # the same to resend a write: ZeroMQ reconnects after 0.1 to 0.2 s
+SPILLS = 2           # standbys that get a call which the given nodes refuse
 LARGE = 900 * 1024   # bytes: for such a value the client first asks for the node's limit
 ENVELOPE = 256       # bytes: at most what a try and the transport add to a request
 SHED = 0.02          # seconds before retrying nodes that shed load; doubles with each round
 SHED_MOST = 0.5      # the longest such pause
-WARY = 4.0           # A round of `overloaded` is remembered so long.
-CROWDED = 2.0        # After a second round, one such refusal speaks for all nodes so long.
+SHED_MEMORY = 4.0    # A round of `overloaded` is remembered so long.
+BUDGET_PAUSE = 2.0   # After a second round, one such refusal speaks for all nodes so long.
 
 SETTLED = frozenset(("bad_request", "bad_context", "too_large", "too_many_siblings", "forbidden",
                      "changed"))
@@ -217,8 +220,10 @@ class Call:
     void = False       # An add's ticket is void: no node will count it.
     unsettled = False  # The call has ended for lack of time or of nodes.
     received = 0       # bytes of the values in the reply to a get
-    unanswered = silences = 0  # tries in doubt at this node, and tries at silent nodes
-    inconclusive = shed = 0    # replies in this round that were not final, and those that were `overloaded`
+    repeats = False    # The try goes to the same node as the one before, which is in doubt.
+    refusals = shed = 0  # in this round, and those among them that were `overloaded`
+    refused: Optional[Rule] = None  # the rule of the last refusal
+    spills, spill_wait = 0, CONNECT_LONG  # standbys that were asked after those, and the seconds left to wait for one
     absence, siblings = UNSAID, False  # A get `before_write` keeps the strongest `absence` of its refusals.
 
     def __init__(self, nodes: Nodes, request: Map, timeout: float, began: float = math.inf,
@@ -230,9 +235,9 @@ class Call:
         self.conditional = "if_unchanged" in request
         self.decided = self.conditional or bool(request.get("decided"))
         self.small_kind = "once" if self.decided or "ticket" in request else "plain" if self.write else "read"
-        self.kind = "large" if self.size >= LARGE_BYTES else self.small_kind  # as in patience.py
+        self.kind = "large" if self.size >= LARGE_BYTES else self.small_kind  # as in timeouts.py
         self.group = self.write + 2 * (self.decided or request.get("quorum") == "each")  # as in outlier.py
-        self.homes = nodes.homes(request.get("key"))
+        self.homes, self.roams = nodes.homes(request.get("key")), suits(request)
         self.doubtful = self.conditional and ("again" in request or request.get("put_id") in nodes.doubts)
         nodes.traffic.requests += 1
 
@@ -240,8 +245,8 @@ class Call:
         """A batch gives the deadline. The call then makes one round, and is run again if it has ended `unsettled`."""
         # Time spent waiting for other threads counts against the time-out. For concurrent calls,
         # time in the queue counts only since the last reply of any node.
-        came = max(self.began, self.nodes.heard) if self.nodes.insist else self.began
-        self.batched, self.unsettled, self.inconclusive, self.shed = deadline is not None, False, 0, 0
+        came = max(self.began, self.nodes.heard) if self.nodes.running.concurrent else self.began
+        self.batched, self.unsettled, self.refusals, self.shed, self.spills = deadline is not None, False, 0, 0, 0
         try:
             return (yield from self.tries(deadline or min(time.monotonic(), came) + self.timeout))
         finally:
@@ -250,81 +255,98 @@ class Call:
                 self.overdue = None
 
     def tries(self, deadline: float) -> Steps[Map]:
-        now, reach, waited = time.monotonic(), self.nodes.reach(), self.nodes.waited
-        link, pause = self.nodes.first(self.homes, now), SHED
+        nodes, running = self.nodes, self.nodes.running
+        now, reach, waited = time.monotonic(), nodes.reach(self.roams), running.waited
+        link, pause = nodes.first(self.homes, self.roams, now), SHED
         asked: Set[Link] = set()
         reached: Set[Link] = set()
         patience = limits_of(int(1000 * self.timeout), self.kind, 0, 0).patience / 1000
         margin = min(RETRY, patience / 2)
         while not self.winner and now + (0 if self.status == "no_node" or self.overdue else margin) < deadline:
-            if self.nodes.closed:
+            if nodes.closed:
                 raise CartwheelError("unknown" if self.doubtful else "no_node", "the client was closed")
-            terms = self.terms(link, len(reached) + (link not in reached) < reach, now, deadline)
+            terms = self.terms(link, reach, len(reached) + (link not in reached) < reach, now, deadline)
             if self.overdue and (link in reached or self.shed):
                 until = deadline if self.shed or len(reached) >= reach else min(deadline, now + patience)
                 yield Try(link, {}, until, until, terms=terms)
                 now = time.monotonic()
-                link = self.nodes.next(link, asked, self.homes, now)
+                link = nodes.next(link, asked, self.homes, self.roams, now)
                 continue
             asked.add(link)
-            self.nodes.traffic.resends += self.sent
-            fits = not self.pings_first(link, terms) or (yield from self.fits(link, terms, deadline))
-            answer = (yield from self.send(link, self.next_request(), terms, deadline)) if fits else Answer(sent=False)
+            nodes.traffic.resends += self.sent
+            answer = (yield from self.ping(link, terms, deadline)) if self.kind == "large" and self.pings_first(link, terms) else None
+            answer = answer or (yield from self.send(link, self.next_request(), terms, deadline))
             if terms.queued and answer.attempt:
-                self.nodes.pace = next_pace(self.nodes.pace, terms.queued, answer.attempt.took_ms)
-            if not self.batched:  # Only a settled call prolongs a batch.
-                deadline, waited = deadline + self.nodes.waited - waited, self.nodes.waited
+                nodes.pace = next_pace(nodes.pace, terms.queued, answer.attempt.took_ms)
             if self.is_success(answer.reply):
                 return self.succeed(answer, link)
             if self.winner:
                 break
+            if not self.batched:  # Only a settled call prolongs a batch.
+                deadline, waited = deadline + running.waited - waited, running.waited
             began, now = now, time.monotonic()
             if answer.sent:
                 reached.add(link)
-            expired = 0 < terms.arrival < 1000 * (now - began)
-            self.take(answer, link, expired or now - began > (deadline - began) / 2)
-            if expired and answer.reply and self.status == "overloaded" and self.kind == "plain":
-                link.speed.means[self.group] = int(1000 * (now - began))  # The next writes get a later `until`.
-            if self.again(answer):
+            if self.take(answer, link, terms, asked, began, deadline):
                 continue
-            self.unanswered = 0
-            told = self.take_absence(answer.reply or {}, link)
-            if reach > 1:
-                if not told and answer.verdict != "late":
-                    self.nodes.failed(link, now, self.describe(answer))
-                link = self.nodes.next(link, asked, self.homes, now)
+            before, link = link, nodes.next(link, asked, self.homes, self.roams, now)
+            nodes.traffic.failovers += link is not before and not link.standby and answer.verdict != "late"
             # Another node may be on the large side of a network partition, but the write needs time too.
-            if self.absence and (self.absence == LIKELY or link in asked or now < link.avoided_until or
-                                 deadline - now < self.timeout * 2 / 3):
+            if self.absence and (self.absence == LIKELY or deadline - now < self.timeout * 2 / 3):
                 break
-            spares = now < self.nodes.crowded and self.shed and not self.doubtful
-            if not self.overdue and (spares or self.inconclusive >= reach + self.doubtful):
-                if 2 * self.shed < self.inconclusive or not (yield from self.slow_down(link, pause, deadline - margin)):
-                    break
-                now, pause = time.monotonic(), min(2 * pause, SHED_MOST)
-                self.inconclusive = self.shed = 0
+            spent = now < nodes.spent_until and self.shed and not self.doubtful
+            told = self.absence and (link in asked or link.health.state(now) >= BACKING_OFF)
+            if told or not self.overdue and (spent or self.refusals >= reach):
+                standby = yield from self.spill(asked, deadline - margin)
+                if standby is None:
+                    if told or 2 * self.shed < self.refusals or not (yield from self.slow_down(link, pause, deadline - margin)):
+                        break
+                    pause, self.refusals, self.shed = min(2 * pause, SHED_MOST), 0, 0
+                link, now = standby or link, time.monotonic()
         if self.winner and self.slow:
             return self.succeed(self.winner, self.slow)
         self.unsettled = True
-        raise self.error(link)
+        raise self.error(link if self.sent or not link.standby else nodes.current)
 
-    def terms(self, link: Link, others_remain: bool, now: float, deadline: float) -> Terms:
-        reach, mean = self.nodes.reach(), link.speed.means[self.group]
-        limits = limits_of(int(1000 * self.timeout), self.kind, self.size, mean)
-        if self.silences >= reach:  # All nodes may be far away.
-            limits = limits._replace(patience=limits.patience << self.silences // reach)
-        terms = Terms(limits, pings=reach > 1 or (self.nodes.discovery.has_members() and suits(self.request)),
-                      hedges=self.kind == "read" and others_remain and not self.overdue and now >= self.nodes.wary,
-                      probe=self.probe if others_remain and isinstance(self.request.get("key"), (bytes, str)) else None,
-                      batched=self.batched)
+    def spill(self, asked: Set[Link], deadline: float) -> Steps[Optional[Link]]:
+        """Returns a standby for a call that the given nodes have refused, if its last refusal allows one."""
+        nodes = self.nodes
+        while nodes.discovers and self.refused and self.refused.next == "learned" and self.spills < SPILLS:
+            now = time.monotonic()
+            nodes.discovery.search(now, not nodes.all_fail(now), asked if self.roams else nodes.links())
+            links = [one for one in nodes.candidates(self.roams, now, spills=True) if one.standby and one not in asked]
+            link = nodes.best(links, 0, (), [], now) if links else None
+            if link and link.is_ready():
+                self.spills += 1
+                return link
+            if link is None or self.spill_wait <= 0 or now >= deadline:
+                break
+            yield Try(link, {}, now, now + LOOK / 5)
+            self.spill_wait -= time.monotonic() - now
+        return None
+
+    def terms(self, link: Link, reach: int, others_remain: bool, now: float, deadline: float) -> Terms:
+        """At a node that the call has left for its silence, and that has answered since, the try is patient."""
+        nodes, mean = self.nodes, link.health.speed.means[self.group]
+        limits, running = limits_of(int(1000 * self.timeout), self.kind, self.size, mean), nodes.running
+
+        def leaves() -> bool:
+            """A node that was late before gets the call back only if there is time for its answer."""
+            now = time.monotonic()
+            return nodes.has_better(link, self.roams, now, running.silent if deadline - now < self.timeout / 3 else ())
+        patient = link in running.silent and not link.health.unresponsive
+        terms = Terms(limits, None if patient else leaves, batched=self.batched)
+        if others_remain and not patient:
+            terms.hedges = self.kind == "read" and not self.overdue and now >= nodes.shed_until
+            terms.probe = self.probe if isinstance(self.request.get("key"), (bytes, str)) else None
         if self.kind == "plain":
             span = int(1000 * (deadline - now)) - limits.patience
             if mean <= limits.patience < span:
                 terms.lost, terms.arrival = 1000 * now + span, span
         elif self.kind == "large":
-            terms.pace = self.nodes.pace
+            terms.pace = nodes.pace
             terms.limits = limits._replace(hedge=limits_of(int(1000 * self.timeout), self.small_kind, 0, mean).hedge)
-        if terms.pings and self.small_kind == "plain":
+        if self.small_kind == "plain" and (reach > 1 or nodes.learned):
             terms.arrival = terms.limits.hedge
         return terms
 
@@ -332,20 +354,34 @@ class Call:
         """Whether a large write needs the node's limit on values, its clock, or a sign of life.
 
         Without that sign, a frozen node would hold the write for all the time that its upload may take."""
-        return self.kind == "large" and (self.size >= LARGE or link.ahead_ms is None or (
-            terms.arrival > 0 and upload_of(terms.limits, terms.pace, link.queued(self.size)) > terms.limits.patience))
+        return self.size >= LARGE or link.ahead_ms is None or link.health.unresponsive or (
+            terms.arrival > 0 and upload_of(terms.limits, terms.pace, link.queued(self.size)) > terms.limits.patience)
 
     def probe(self) -> Map:
         """A read that needs as many replicas as the request. Of another key, it waits for no large value."""
         key = self.request["key"]
         if self.kind != "large" and (self.decided or self.request.get("strict")):
-            return {"op": "ttl", "key": key, "strict": True, "r": self.nodes.roll_call.majority}
+            return {"op": "ttl", "key": key, "strict": True, "r": self.nodes.check.majority}
         return given({"op": "ttl", "key": to_bytes(key)[:KEY_BYTES - 1] + b"\0", "r": self.request.get("w") or self.request.get("r")})
 
     def send(self, link: Link, request: Map, terms: Terms, deadline: float) -> Steps[Answer]:
-        wait = (CONNECT_AGAIN if self.unanswered else CONNECT) if self.nodes.reach() > 1 else min(self.timeout / 2, link.patience())
-        limit = min(deadline, time.monotonic() + wait)
-        return self.nodes.discovery.exchange(link, request, limit, deadline, suits(self.request), self.weight, terms)
+        """Makes a try, if the node is ready in time. It waits in short steps, so that a new address or a better node is used soon."""
+        nodes, now = self.nodes, time.monotonic()
+        silent_at = now + (CONNECT_LONG if self.repeats or link.standby else CONNECT)  # ZeroMQ reconnects after 0.1 to 0.2 s.
+        limit = min(deadline, silent_at)
+        if nodes.reach(self.roams) == 1:
+            silent_at, limit = now + CONNECT_LONG, min(deadline, now + min(self.timeout / 2, link.patience()))
+        while True:
+            answer = yield Try(link, dict(request), min(limit, now + LOOK), deadline, self.weight, terms)
+            now = time.monotonic()
+            if answer.sent:
+                if now >= nodes.discovery.learn_at and nodes.discovers and self.roams and "clock" in (answer.reply or ()):
+                    nodes.discovery.learn(link, now)  # Replies about a key have a clock.
+                return answer
+            if now >= min(silent_at, limit) and not link.is_ready():
+                link.health.observe("silence")
+            if now >= limit or nodes.closed or link.retired or nodes.has_better(link, self.roams, now):
+                return answer
 
     def is_success(self, reply: Optional[Map]) -> bool:
         return reply is not None and (reply.get("status") == "ok" or reply.get("status") == "not_found" and not self.conditional) and \
@@ -355,7 +391,7 @@ class Call:
         assert answer.reply is not None
         now = self.nodes.heard = time.monotonic()
         if self.overdue and self.slow:
-            self.nodes.shun(self.slow, now)
+            self.nodes.slow(self.slow, now)
         self.server = link
         self.nodes.served(link, answer.reply.get("region"))
         if self.request["op"] == "get":
@@ -388,12 +424,12 @@ class Call:
         the nodes no time for anything but refusals.
         """
         now = time.monotonic()
-        if now < self.nodes.wary:
-            self.nodes.crowded = now + CROWDED
-        self.nodes.wary = now + WARY
+        if now < self.nodes.shed_until:
+            self.nodes.spent_until = now + BUDGET_PAUSE
+        self.nodes.shed_until = now + SHED_MEMORY
         until = now + pause * random.uniform(0.5, 1)  # jitter spreads the retries
-        goes_on = self.nodes.insist and not self.batched and until < deadline
-        rests = not self.nodes.insist and now < self.nodes.crowded
+        goes_on = self.nodes.running.concurrent and not self.batched and until < deadline
+        rests = not self.nodes.running.concurrent and now < self.nodes.spent_until
         if rests:
             until = min(now + min(self.timeout / 4, SHED_MOST) * random.uniform(0.5, 1.5), deadline)
         if goes_on or rests:
@@ -403,7 +439,7 @@ class Call:
     def deny(self) -> None:
         """Records that a node has refused the token. Another node may know a new one already."""
         self.status, self.reason, self.message = "forbidden", "unknown_token", UNKNOWN
-        self.inconclusive += 1
+        self.refusals += 1
 
     def next_request(self) -> Map:
         """Returns the next try's request, with `again` if an earlier try may have been stored."""
@@ -411,18 +447,17 @@ class Call:
             return {**self.request, "again": True}
         return self.request
 
-    def fits(self, link: Link, terms: Terms, deadline: float) -> Steps[bool]:
-        """Returns whether the node is there to accept the value. Raises if it is too large."""
-        answer = yield from self.send(link, {"op": "ping"}, Terms(terms.limits._replace(upload=0), terms.pings, batched=self.batched), deadline)
+    def ping(self, link: Link, terms: Terms, deadline: float) -> Steps[Optional[Answer]]:
+        """Returns None if the node is there to accept the value, or else the end of the try. Raises if the value is too large."""
+        answer = yield from self.send(link, {"op": "ping"}, Terms(terms.limits._replace(upload=0), terms.leaves, batched=self.batched), deadline)
         self.sent |= answer.sent
-        self.silences += answer.sent and answer.verdict == "silent"
         most = (answer.reply or {}).get("value_limit")
         if isinstance(most, int):
             if self.request["op"] == "write":
                 most += max(most, 1 << 20)  # docs/reference/protocol.md, Transport
             if self.size > most:
                 raise self.too_large(most)
-        return answer.reply is not None
+        return None if answer.reply is not None else Answer(None, False, answer.verdict)
 
     def too_large(self, most: int) -> CartwheelError:
         if self.request["op"] == "write":
@@ -431,19 +466,32 @@ class Call:
         return CartwheelError("too_large", "the value has %d bytes, but the setting limits/value allows only %d"
                               % (self.size, most))
 
-    def take(self, answer: Answer, link: Link, slow: bool) -> None:
-        """Records a try without success. Raises if its reply is a final error."""
-        self.sent |= answer.sent
+    def take(self, answer: Answer, link: Link, terms: Terms, asked: Set[Link], began: float, deadline: float) -> bool:
+        """Applies the rule for a try without success. Returns whether the same node is next. Raises if the reply is final."""
+        nodes, now, may_repeat = self.nodes, time.monotonic(), self.write and not self.repeats
+        outcome = classify(answer, may_repeat)
+        rule, self.sent, self.repeats = RULES[outcome], self.sent or answer.sent, False
+        if answer.verdict == "late" and answer.attempt:  # The try has not failed, and is awaited beside the next one.
+            self.overdue, self.slow, answer.attempt.overdue = answer.attempt, link, self.take_overdue
+            return False
+        if answer.verdict in ("silent", "replaced"):
+            nodes.running.silent += (link,)
+        self.doubtful |= self.write and rule.stored and answer.sent
         if answer.reply is not None:
             self.take_refusal(answer.reply, link)
-            self.inconclusive += not slow  # A node that starts holds a request, and is asked again.
-        elif answer.attempt:
-            self.overdue, self.slow, answer.attempt.overdue = answer.attempt, link, self.take_overdue
-        elif answer.sent:
-            self.doubtful |= self.write
-            self.silences += answer.verdict == "silent"
-        elif link.is_denied():
+        elif not answer.sent and link.is_denied():
             self.deny()
+        expired = 0 < terms.arrival < 1000 * (now - began)
+        if expired and outcome == "overloaded" and self.kind == "plain":
+            link.health.speed.means[self.group] = int(1000 * (now - began))  # The next writes get a later `until`.
+        if not self.take_absence(answer.reply or {}, link):
+            nodes.failed(link, rule.health, now, self.describe(answer) if nodes.reach(self.roams) > 1 else "")
+        if rule.refusal:
+            slow = expired or now - began > (deadline - began) / 2  # A node that starts holds a request, and is asked again.
+            stands_by = outcome == "ask_another" and any(one.standby and one not in asked for one in nodes.candidates(self.roams, now))
+            self.refusals, self.refused = self.refusals + (not slow and not stands_by), rule
+        self.repeats = rule.next == "same_once" and may_repeat and answer.sent and not link.health.unresponsive
+        return self.repeats
 
     def take_refusal(self, reply: Map, link: Link) -> None:
         self.nodes.heard = time.monotonic()
@@ -460,12 +508,6 @@ class Call:
         if status in SETTLED or self.void or (self.write and status == "internal"):
             raise self.error(link)
         self.shed += status == "overloaded"
-
-    def again(self, answer: Answer) -> bool:
-        """Whether to retry at the same node, which knows the put_id of a write in doubt."""
-        in_doubt = answer.sent and not answer.verdict if answer.reply is None else self.status == "unknown"
-        self.unanswered += in_doubt
-        return self.write and in_doubt and self.unanswered == 1
 
     def describe(self, answer: Answer) -> str:
         """Describes the node's failure for the log."""
@@ -500,13 +542,13 @@ class Call:
 
     def unreached(self, link: Link) -> CartwheelError:
         """The error of a call that sent nothing."""
-        if self.nodes.roll_call.trouble:
-            return CartwheelError("no_node", self.nodes.roll_call.trouble)
+        if self.nodes.check.trouble:
+            return CartwheelError("no_node", self.nodes.check.trouble)
         for one in self.nodes.given:
-            if one.is_stranger() and one.named:
+            if one.health.foreign and one.named:
                 return CartwheelError("no_node", "%s leads to another cluster; check where that address leads from "
                                       "this machine" % one.endpoint)
-            if one.is_stranger():
+            if one.health.foreign:
                 return CartwheelError("unavailable", "%s leads to a node that is starting, or in no cluster; "
                                       "see that node's log" % one.endpoint, "ask_another")
         if lacks_descriptors():  # libzmq's thread does not report this for its TCP sockets
@@ -519,7 +561,7 @@ class Call:
         if link.error in (errno.EINVAL, errno.EPROTONOSUPPORT):
             return CartwheelError("no_node", "%s is not of the form tcp://HOST:PORT" % link.endpoint)
         return CartwheelError("no_node", "no node could be reached at %s%s within %g s: %s" % (
-            link.endpoint, " or the other endpoints" if self.nodes.reach() > 1 else "", self.timeout,
+            link.endpoint, " or the other endpoints" if self.nodes.reach(self.roams) > 1 else "", self.timeout,
             link.progress().cause or "check that the node is running, that this is its listen/client endpoint, and "
             "whether it wants a token or a certificate"))
 
@@ -596,7 +638,7 @@ def unknown_add() -> CartwheelError:
 
 def rest(nodes: Nodes, until: float) -> Try:
     """A pause."""
-    return Try(nodes.first([], until), {}, until, until)
+    return Try(nodes.current, {}, until, until)
 
 
 def _counted(nodes: Nodes, request: Map, timeout: float, began: float = math.inf) -> Steps[Map]:
@@ -604,16 +646,16 @@ def _counted(nodes: Nodes, request: Map, timeout: float, began: float = math.inf
 
     If the ticket is void or its node is unreachable, gets a new one, unless a try is in doubt."""
     key, now = request["key"], time.monotonic()
-    deadline = (now if nodes.insist else began) + timeout
-    ticket, doubtful, pause = nodes.first(nodes.homes(key), now).take_ticket(key), False, SHED
-    queued = began if nodes.insist else math.inf  # without a node, all queued adds end together
+    deadline = (now if nodes.running.concurrent else began) + timeout
+    ticket, doubtful, pause = nodes.first(nodes.homes(key), True, now).take_ticket(key), False, SHED
+    queued = began if nodes.running.concurrent else math.inf  # without a node, all queued adds end together
     while True:
         void = False
         try:
             if ticket is None:
-                left = max(deadline + nodes.waited - time.monotonic(), 0.001)
+                left = max(deadline + nodes.running.waited - time.monotonic(), 0.001)
                 ticket = (yield from ask(nodes, ticket_request(request), left, queued))["ticket"]
-            left = max(deadline + nodes.waited - time.monotonic(), 0.001)
+            left = max(deadline + nodes.running.waited - time.monotonic(), 0.001)
             call = Call(nodes, {**request, "ticket": ticket}, left)
             try:
                 found = yield from call.steps()
@@ -622,7 +664,7 @@ def _counted(nodes: Nodes, request: Map, timeout: float, began: float = math.inf
         except CartwheelError as error:
             doubtful |= error.status == "unknown" and ticket is not None
             until = time.monotonic() + pause
-            if error.status not in OPEN or (doubtful and void) or until + pause >= deadline + nodes.waited:
+            if error.status not in OPEN or (doubtful and void) or until + pause >= deadline + nodes.running.waited:
                 if doubtful:
                     raise unknown_add() from None
                 raise

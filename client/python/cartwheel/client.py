@@ -20,6 +20,7 @@ from .atomic import create
 from .base import TIMEOUT, Base, finish, request_of
 from .calls import CartwheelError, Merge, Reply, Steps, T, add, complete, write
 from .cluster import Endpoints
+from .engine import Flight
 from .fields import FieldMapping, mapping_of, members_of, names_of, read_all, read_set, write_mapping, write_set
 from .link import Map
 from .lock import Lock
@@ -63,8 +64,8 @@ class Client(Base):
       client fetches the ring periodically, and connects to the endpoints that the nodes
       announce. Leave it off behind a load balancer or a firewall. It has no effect without the
       package `xxhash`.
-    - `discovery`: learns the other members, and uses them for keys while all `endpoints` fail.
-      It is on, unless $CARTWHEEL_DISCOVERY is `off`.
+    - `discovery`: learns the other members, and uses them for keys that the `endpoints` cannot
+      serve. It is on, unless $CARTWHEEL_DISCOVERY is `off`.
     - `token`: from `cartwheel user add`; it also names nodes. The default is $CARTWHEEL_TOKEN, else
       the token in the cluster file.
     - `certificate`: for nodes with `security/curve`, the client's certificate file, with its
@@ -379,7 +380,7 @@ class Client(Base):
         ends: List[Any] = []
         with self._turn(timeout):
             self._engine.step()  # reads pending messages, such as a ring
-            self._engine.begin(steps, lambda result, error: ends.append((result, error)))
+            self._engine.begin(Flight(steps, lambda result, error: ends.append((result, error))))
             self._drive(lambda: bool(ends))
         [(result, error)] = ends
         if error is not None:

@@ -17,14 +17,16 @@ from typing import Any, Callable, Deque, Dict, List, Optional, Set, Tuple
 import zmq
 
 from .calls import CartwheelError, Steps
-from .diagnosis import DELAY
-from .link import ANSWER, LOOK, POLLIN, POLLOUT, PING, PROBE, WRITES, Answer, Link, Own, Try, lacks_descriptors
-from .nodes import Nodes
-from .patience import LARGE_BYTES
+from .discovery import Transport
+from .link import ANSWER, LOOK, POLLIN, POLLOUT, PING, PROBE, WRITES, Answer, Errand, Link, Own, Try, lacks_descriptors
+from .nodes import Nodes, Running
+from .timeouts import LARGE_BYTES
 from .turns import BUSY, Turns, Waiter, places
 from .watch import Terms
 
 PASSES = 64  # limit of passes in one step, so that a flood cannot delay time-outs
+REPLACE, REPLACE_MOST = 0.5, 4.0  # seconds that a replacement gets to answer; they double
+HOLD = 0.1  # between two of its pings while the old connection is held
 
 Done = Callable[[Any, Optional[BaseException]], None]
 
@@ -37,15 +39,14 @@ def _raise(result: Any, error: Optional[BaseException]) -> None:
         raise error
 
 
-class Flight:
-    """A started call. `done` is called once, with its result or its error."""
+class Flight(Running):
+    """A call. `done` is called once, with its result or its error. Only `concurrent` calls use the window."""
 
-    def __init__(self, steps: Steps[Any], done: Done, coming: int = 0) -> None:
-        self.steps, self.done = steps, done
+    def __init__(self, steps: Steps[Any], done: Done, concurrent: bool = False, coming: int = 0) -> None:
+        self.steps, self.done, self.concurrent = steps, done, concurrent
         self.coming = coming  # bytes of the write that follows the call's read
         self.attempt: Optional[Try] = None
         self.weight = self.ahead = 0  # its bytes in flight, and the places of other calls when its try began
-        self.waited = 0.0  # as in Nodes
         self.pinged = math.inf  # when the ping before its large write was sent
         self.ended = False
 
@@ -54,7 +55,7 @@ class Engine:
     def __init__(self, given: List[Link], own: Optional[Own], direct: bool, discovery: bool,
                  context: Optional["zmq.Context[Any]"], watch: Callable[[int], object],
                  unwatch: Callable[[int], object]) -> None:
-        self.nodes = Nodes(given, direct, discovery, self._open, self._close, self._launch)
+        self.nodes = Nodes(given, direct, discovery, Transport(self._connect, self._close, self._launch))
         self._own = own
         self._context = context
         self.renewals = 0
@@ -63,24 +64,25 @@ class Engine:
         self.queue_timeout = math.inf  # seconds that a call may wait for its turn
         self._turns: Turns[Flight] = Turns()
         self._resends: Deque[Tuple[Flight, Answer, float]] = deque()  # with the start of the failed try
-        self._flying: Set[Flight] = set()
+        self._flights: Set[Flight] = set()  # all that have not ended
+        self._flying: Set[Flight] = set()  # those in the window
         self._bytes = 0  # bytes of the calls in _flying
         self._uploads: Dict[Flight, int] = {}  # the same for each large write, if the window follows its end
         self._times: List[Tuple[float, int, Try, bytes]] = []
         self._order = itertools.count()
         self._watch_at = math.inf
 
-    def begin(self, steps: Steps[Any], done: Done, key: bytes = b"", writes: bool = False,
-              coming: int = 0) -> Flight:
+    def begin(self, flight: Flight, key: bytes = b"", writes: bool = False) -> None:
         """Starts a call, or lets it wait. `key` and `writes` say which calls it must not pass."""
-        flight = Flight(steps, done, coming)
-        if self.has_room() and not self._turns and not self._resends:
+        self._flights.add(flight)
+        if not flight.concurrent:
+            self._resume(flight, None)
+        elif self.has_room() and not self._turns and not self._resends:
             self._flying.add(flight)
             self._resume(flight, None)
         else:
             self._turns.add(flight, Waiter(time.monotonic(), key, writes))
             self._take_off()
-        return flight
 
     def has_room(self) -> bool:
         """Whether a new call would be sent at once."""
@@ -110,15 +112,17 @@ class Engine:
 
     def close(self) -> None:
         """Closes all connections permanently, and ends all calls."""
-        self.nodes.closed = self.nodes.discovery.closed = True
-        links, self.nodes.roll_call.links = self.nodes.links(), []
-        for link in links:
-            for attempt in [*link.waiting, *link.sent.values()]:
+        self.nodes.closed = True
+        for flight in list(self._flights):
+            if flight.done is _raise:
+                self.cancel(flight)
+        for link in list(self._links):
+            for attempt in list(link.sent.values()):
                 self._answer(attempt, Answer(sent=self._forget(attempt)))
             self._close(link)
-        for flight in list(self._flying):
-            if flight.attempt is not None:  # a pause
-                self._answer(flight.attempt, Answer(sent=False))
+        for flight in list(self._flights):
+            if flight.attempt is not None:  # It waits for a connection, or pauses.
+                self._answer(flight.attempt, Answer(sent=self._forget(flight.attempt)))
         while self._take_off():
             pass
 
@@ -127,15 +131,16 @@ class Engine:
 
         Unsent requests are never sent. The next call reconnects."""
         self.renewals += 1
-        for link in self.nodes.links():
+        for link in {*self.nodes.links(), *self._links}:
             if forked:
-                _inherited.append((link.socket, link.watch, self._context))
+                _inherited.append((link.socket, link.monitor, self._context))
             else:
                 link.close()
             link.abandon()
+            link.waiting, link.sent, link.diagnosis, link.replacement, link.draining = [], {}, None, None, False
         if forked:
             self._context = None
-        self._links, self._times = {}, []
+        self._links, self._times, self._flights = {}, [], set()
         self._turns, self._flying, self._bytes, self._uploads = Turns(), set(), 0, {}
         self._resends = deque()
         self.nodes.renew()
@@ -176,7 +181,7 @@ class Engine:
 
     def _resume(self, flight: Flight, answer: Optional[Answer]) -> None:
         link = flight.attempt.link if flight.attempt is not None else None
-        flight.attempt, self.nodes.waited = None, flight.waited
+        flight.attempt, self.nodes.running = None, flight
         try:
             attempt = flight.steps.send(answer)  # type: ignore[arg-type]
         except StopIteration as end:
@@ -189,19 +194,18 @@ class Engine:
                 weight = max(attempt.weight, flight.coming)
                 self._bytes += weight - flight.weight
                 flight.weight, flight.ahead = weight, self._places() - places(1, weight)
-                if self.nodes.insist and (flight.coming if attempt.request.get("op") == "get" else weight) >= LARGE_BYTES:
+                if (flight.coming if attempt.request.get("op") == "get" else weight) >= LARGE_BYTES:
                     self._uploads[flight] = weight
             self._begin(attempt)
             return
-        # A request in the background may have closed its link for good.
         if self.nodes.direct and link is not None and flight.done is not _raise and self.nodes.wants_ring(link, time.monotonic()):
             self._launch(self._ask_ring(link))
 
-    def _launch(self, steps: Steps[None]) -> None:
-        """Starts a request that no call waits for."""
-        waited = self.nodes.waited  # A call's own steps may be running.
-        self._resume(Flight(steps, _raise), None)
-        self.nodes.waited = waited
+    def _launch(self, steps: Errand) -> None:
+        running = self.nodes.running  # A call's own steps may be running.
+        if not self.nodes.closed:
+            self.begin(Flight(steps, _raise))
+        self.nodes.running = running
 
     def _release(self, flight: Flight) -> None:
         self._flying.remove(flight)
@@ -210,13 +214,14 @@ class Engine:
 
     def _end(self, flight: Flight, result: Any, error: Optional[BaseException]) -> None:
         flight.ended = True
+        self._flights.discard(flight)
         if flight in self._flying:
             self._release(flight)
         else:
             self._turns.remove(flight)
         flight.done(result, error)
 
-    def _ask_ring(self, link: Link) -> Steps[None]:
+    def _ask_ring(self, link: Link) -> Errand:
         until = time.monotonic() + ANSWER
         answer = yield Try(link, {"op": "ring"}, until, until)
         self.nodes.take_ring(answer.reply, time.monotonic())
@@ -225,17 +230,16 @@ class Engine:
 
     def _begin(self, attempt: Try) -> None:
         link = attempt.link
+        if attempt.terms and self._watch_at == math.inf:
+            self._watch_at = time.monotonic() + min(LOOK, attempt.terms.limits.patience / 4000)
         if not attempt.request:
             self._remind(attempt, attempt.until)
             return
-        if link.socket is not None and link.stranded():
-            self._close(link)
-        if link.socket is None:
-            self._open(link)
+        self._connect(link)
         link.waiting.append(attempt)
         self._send(link)
-        if not attempt.id:  # After DELAY, the link is examined.
-            self._remind(attempt, min(attempt.connect_until, time.monotonic() + DELAY))
+        if not attempt.id:
+            self._remind(attempt, attempt.connect_until)
 
     def _remind(self, attempt: Try, when: float) -> None:
         heapq.heappush(self._times, (when, next(self._order), attempt, attempt.id))
@@ -244,6 +248,8 @@ class Engine:
         now = time.monotonic()
         while link.waiting and link.has_room():
             attempt = link.waiting[0]
+            if not link.greet_at:
+                link.greet()
             try:
                 if not link.send(attempt, now):
                     return
@@ -254,8 +260,6 @@ class Engine:
                 self._end(attempt.flight, None, error)
                 continue
             link.waiting.pop(0)
-            if self._watch_at == math.inf:
-                self._watch_at = now + LOOK
             self._remind(attempt, attempt.until)
 
     def _forget(self, attempt: Try) -> bool:
@@ -280,7 +284,7 @@ class Engine:
         If a try has failed because too many were in flight, its call waits for room again. While
         other calls are served, neither the try nor that wait counts against its time-out."""
         flight, began, now = attempt.flight, attempt.sent_ms / 1000, time.monotonic()
-        if self.nodes.insist and answer.sent and flight in self._flying and flight.attempt is attempt:
+        if answer.sent and flight in self._flying and flight.attempt is attempt:
             status = None if answer.reply is None else answer.reply.get("status", "")
             pinged, flight.pinged = flight.pinged, began if status == "ok" and attempt.request["op"] == "ping" else math.inf
             # A read that succeeds says nothing of the room for the large write after it.
@@ -299,20 +303,15 @@ class Engine:
     def _look(self, link: Link) -> bool:
         """Receives replies and sends waiting tries. Returns whether anything happened."""
         events = link.events()
+        if events & POLLOUT and not link.connected:
+            link.health.observe("life")
         link.connected = bool(events & POLLOUT)
         link.reached |= link.connected
-        if link.connected and link.is_trusted():
-            link.missed = math.inf
-        elif not link.connected:
-            link.ahead_ms = None  # the next connection may reach another node
-            link.tickets.clear()
         if events & POLLIN:
             found = link.receive()
             self._turns.heard = time.monotonic()  # A late reply shows a slow node too.
             if found is not None:
-                link.heard = self._turns.heard
-                link.window += 1
-                link.silent, link.diagnosis = False, None
+                link.window, link.answered, link.diagnosis = link.window + 1, True, None
                 self._conclude(found[0], Answer(found[1], True, "", found[0]))
             return True
         if link.waiting and link.has_room():
@@ -321,11 +320,13 @@ class Engine:
         if not link.connected and link.sent:  # a broken connection delivers no replies
             lost, link.sent = list(link.sent.values()), {}
             link.window = (len(lost) + 1) // 2
-            if not link.heard:
+            if not link.answered:
                 link.examine(time.monotonic())
             for attempt in lost:
                 self._answer(attempt, Answer())
             return True
+        if link.retired and not link.sent:
+            self._close(link)
         return link.greet()
 
     def _expire(self) -> bool:
@@ -341,62 +342,120 @@ class Engine:
                 continue
             until = attempt.until + (attempt.terms.extension() / 1000 if attempt.terms else 0)
             if not identity and attempt.request:
-                attempt.link.examine(now)
+                if attempt.terms:
+                    attempt.link.examine(now)
                 until = attempt.connect_until
             if until <= now:
-                self._give_up(attempt)
+                self._give_up(attempt, "lost")
                 return True
             self._remind(attempt, until)
         return False
 
-    def _give_up(self, attempt: Try) -> None:
+    def _give_up(self, attempt: Try, verdict: str) -> None:
         sent = self._forget(attempt)
-        attempt.link.silent |= sent
-        self._conclude(attempt, Answer(None, sent, "silent"))
+        if verdict == "lost" and attempt.link.pulse.worked > attempt.sent_ms:
+            verdict = "dropped"
+        self._conclude(attempt, Answer(None, sent, verdict if sent else ""))
 
     def _watch_tries(self) -> bool:
-        """Does what watch.py finds due. Returns whether there was anything."""
-        now, acted = time.monotonic(), False
+        """While calls are in flight, does the health checks and what watch.py finds due. Returns whether it has looked."""
+        now = time.monotonic()
         if now < self._watch_at:
             return False
         self._watch_at = math.inf
         for link in list(self._links):
             tries = {identity: one.terms for identity, one in link.sent.items() if one.terms}
-            if not tries:
-                continue
-            self._watch_at = now + LOOK
-            for due, identity in list(link.pulse.look(tries, 1000 * now)):
+            for due, identity in list(link.pulse.look(tries, 1000 * now)) if tries else ():
                 if identity in link.sent:
-                    self._act(due, link.sent[identity], tries[identity])
-                    acted = True
-        return acted
+                    self._act(due, link.sent[identity], tries[identity], now)
+        for flight in self._flights:
+            if flight.attempt and flight.attempt.terms:
+                self._watch_at = now + min(LOOK, flight.attempt.terms.limits.patience / 4000)
+                break
+        if not self.nodes.closed:
+            self.nodes.tend(now)
+            for link in self.nodes.given:  # A token is good at only one of a node's ports.
+                if link.health.unresponsive and (not link.spare_port or link.answered or self.nodes.all_fail(now)):
+                    self._launch(self._replace(link))
+        return True
 
-    def _act(self, due: str, attempt: Try, terms: Terms) -> None:
+    def _act(self, due: str, attempt: Try, terms: Terms, now: float) -> None:
+        link = attempt.link
         if due == "ping":
-            attempt.link.post({"op": "ping", "id": PING})
-        elif due == "second ping":
-            self._launch(self._ping_beside(attempt.link, time.monotonic() + terms.limits.patience / 1000))
+            link.post({"op": "ping", "id": PING})
+            if now < link.held_until(uploads_only=True):
+                self._launch(self._replace(link))
         elif due == "probe" and terms.probe:
-            attempt.link.post({**terms.probe(), "id": PROBE + attempt.id, "timeout": attempt.request["timeout"]})
+            link.post({**terms.probe(), "id": PROBE + attempt.id, "timeout": attempt.request["timeout"]})
         elif due == "silent":
-            self._give_up(attempt)
+            self._take_silence(attempt, terms, now)
+        elif due == "lost":
+            self._give_up(attempt, due)
         elif due == "stuck":
             self._answer(attempt, Answer(None, self._forget(attempt), due))
         else:
             terms.hedges, terms.probe = False, None
             self._answer(attempt, Answer(None, True, due, attempt))
 
-    def _ping_beside(self, link: Link, until: float) -> Steps[None]:
-        if link not in self.nodes.twins:
-            twin = self.nodes.twins[link] = Link(link.address, link.key)
-            if (yield Try(twin, {"op": "ping"}, until, until)).reply is not None:
-                link.pulse.heard = 1000 * time.monotonic()
-            self._close(self.nodes.twins.pop(link))
+    def _take_silence(self, attempt: Try, terms: Terms, now: float) -> None:
+        """Without a better node, the try stays, and takes a late answer."""
+        link = attempt.link
+        if not link.health.unresponsive and link.is_receiving(terms.limits.patience // 2):
+            link.hear()
+        if 1000 * now <= link.pulse.heard:
+            return
+        link.health.observe("silence")
+        self._launch(self._replace(link))
+        if 1000 * now >= terms.sent + terms.arrival and terms.leaves and terms.leaves():
+            self._give_up(attempt, "silent")
+
+    def _replace(self, link: Link) -> Errand:
+        """The health check: pings on a new connection, which a balancer or a name may lead elsewhere.
+
+        If that answers first, it replaces the silent one. Its pong speaks for the old connection only
+        while a large write may delay the ping there."""
+        if link.replacement or link.retired:
+            return
+        wait = min(REPLACE * 2 ** min(link.replacements, 8), REPLACE_MOST)
+        link.replacements += link.health.unresponsive
+        new = link.replacement = Link(link.endpoint, link.key, link.learned, link.standby, address=link.address, reached=True,
+                                      replacements=link.replacements)
+        if link.connected and link.replacements > 1:
+            link.post({"op": "ping", "id": PING})
+        until = time.monotonic() + wait
+        while (yield Try(new, {"op": "ping"}, until, until)).reply is not None and not link.retired:
+            now = time.monotonic()
+            if now < link.held_until(uploads_only=True):
+                link.hear()
+            elif not link.health.unresponsive:
+                break
+            elif now >= link.held_until():
+                self._take_over(link, new)
+                break
+            link.draining = link.health.unresponsive
+            yield Try(new, {}, now, min(now + HOLD, link.held_until()))
+            until = time.monotonic() + wait
+        self._close(new)
+        if link.health.unresponsive:  # A connection that breaks at once is not renewed at once.
+            yield Try(new, {}, until, until)
+        link.replacement, link.draining = None, False
+
+    def _take_over(self, link: Link, new: Link) -> None:
+        lost, link.sent = list(link.sent.values()), {}
+        self._close(link)
+        link.adopt(new)
+        self._links[link] = self._links.pop(new)
+        for attempt in lost:
+            self._answer(attempt, Answer(verdict="replaced"))
 
     # ---- sockets ----
 
-    def _open(self, link: Link) -> None:
+    def _connect(self, link: Link) -> None:
         """Without a socket, the link's tries wait as for an absent node."""
+        if link.socket is not None and not link.stranded() or link.retired or self.nodes.closed:
+            return
+        self._close(link)
+        link.opened = link.opened or time.monotonic()
         try:
             if lacks_descriptors():
                 raise zmq.ZMQError(errno.EMFILE)
@@ -405,7 +464,6 @@ class Engine:
             link.error = error.errno or 0
             return
         link.error = 0
-        link.opened = time.monotonic()
         self._links[link] = None
         self._watch(link.descriptor)
 

@@ -12,19 +12,21 @@ import itertools
 import math
 import os
 import re
+import socket as sockets
+import struct
 import sys
 import time
 from dataclasses import dataclass, field
-from typing import Any, Callable, Dict, List, NamedTuple, Optional, Tuple
+from typing import Any, Callable, Dict, Generator, List, NamedTuple, Optional, Tuple
 
 import msgpack  # type: ignore[import]
 import zmq
 import zmq.asyncio
 
 from .diagnosis import ADMITTED, DELAY, NO_NODE, UNRESOLVED, Diagnosis, Progress
-from .names import name_of
-from .outlier import Speed
-from .patience import upload_of
+from .health import Health
+from .names import FRESH, QUICK, name_of
+from .timeouts import upload_of
 from .watch import Terms, Watch, shows_work
 
 FRAME_BYTES = 1 << 30  # a larger reply closes the connection
@@ -33,20 +35,19 @@ TIMEOUT_MS = 20000     # the longest time-out that a node accepts
 RETRY = 0.1            # seconds: a retry with less time would only turn a refusal into `unknown`
 ANSWER = 2.0           # time-out of a request in the background
 LOOK = 0.025           # between two looks at a try that waits for a connection or a reply
-PATIENCE = 5.0         # seconds after which a socket that does not connect is replaced
-NAME_PATIENCE = 1.0    # the same if its host name has another address, or it connects only once
-GREET = 1.0            # between two pings that ask for a node's cluster
+GREET = 1.0            # between two requests that ask for a node's cluster
 GREET_SOON = 0.1       # the same after an answer without one
 RECONNECT = 0.1        # ZeroMQ's pause before it replaces a broken connection
-GREETING = b"greeting"  # the id of such a ping
+GREETING = b"greeting"  # the id of such a request
 PING = b"ping"  # the id of a ping that watches a try
 PROBE = b"probe"        # The id of a probe is this and the id of its try.
-DENIED = 0.5           # the age at which a socket with a failed handshake is replaced
+DENIED = 0.5           # the age at which a socket that was refused is replaced
 CONNECT_MS = 2000      # the kernel would keep trying a vanished machine for two minutes
 # Detection of a vanished machine, as in client/transport/channel.c: DEAD_MS with unacknowledged data, TCP
 # keepalive without.
 DEAD_MS = 5000
 IDLE_S, PROBE_S, PROBES = 10, 2, 3
+LAST_DATA = struct.Struct("52xI")  # tcpi_last_data_recv, in Linux's TCP_INFO
 DESCRIPTORS = 8  # that the first socket of a context needs; libzmq aborts if some are missing
 TICKETS = 64     # kept for one connection
 WRITES = ("put", "delete", "write", "expire", "persist")  # the ops that have a put_id
@@ -109,8 +110,11 @@ class Answer(NamedTuple):
     """The outcome of a try: its reply, or else whether the request was sent."""
     reply: Optional[Map] = None
     sent: bool = True
-    verdict: str = ""  # of watch.py; a time-out is `silent` too
+    verdict: str = ""  # why the try was given up: as in watch.py, `dropped` or `replaced`
     attempt: Optional[Try] = None  # with a reply; or if `late`, and then it is still in flight
+
+
+Errand = Generator[Try, Answer, None]  # requests that no call waits for
 
 
 @dataclass(frozen=True)
@@ -125,50 +129,53 @@ class Own:
 class Link:
     endpoint: str
     key: Optional[bytes] = None  # with CURVE, the node's public key
-    once: bool = False  # The link never reconnects, because it might reach another cluster
-    # The cluster id that the node must name before it gets a request, if any. Each connection then
-    # has a socket of its own, because ZeroMQ reconnects unnoticed.
-    cluster: object = None
-    wanted: str = ""  # The same for a given node, and only for requests that any member can answer.
-    named: object = None  # the id that the node has named on this connection; empty: it is in no cluster
-    untold: bool = False  # It is too old to name one, or refuses all requests.
-    looked: float = 0.0   # when the socket's events were last read
-    greet_at: float = 0.0
-    greeted_ms: int = 0
+    # The client has learned of the node. ZeroMQ reconnects unnoticed, so each connection has a socket of its own.
+    learned: bool = False
+    standby: bool = False  # It is learned, and serves only if the given nodes fail.
     spare_port: bool = False  # of a token; these follow the other given nodes, in the same order
-    socket: Optional["zmq.Socket[bytes]"] = None
-    descriptor: int = -1
-    watch: Optional["zmq.Socket[bytes]"] = None  # with a token: gets the event of a failed handshake
-    ended: int = 0  # that event, once it is read
-    connected: bool = False
-    opened: float = 0.0
-    heard: float = 0.0
-    silent: bool = False   # the last request timed out
-    aligned: bool = True   # Each receive has brought two frames, as `_align` requires.
-    reached: bool = False  # this socket has connected at least once
-    ahead_ms: Optional[int] = None  # the node's clock minus ours; None: unknown
-    overrules: bool = False  # The node's last ping has offered this field of a get.
-    address: str = ""      # the endpoint that the socket connects to
-    missed: float = math.inf  # since when calls have found the link without a connection
-    refuses_until: float = 0.0  # After `ask_another`, the node counts as failed until then.
-    error: int = 0         # the errno of the last attempt to make a socket
-    failures: int = 0  # consecutive
     region: str = ""  # from its replies; empty: none, or not known
-    avoided_until: float = 0.0
+    remote: bool = False  # `status` has put this standby in another region.
+    retired: bool = False  # The list of nodes has dropped it, and it gets no further socket.
+    health: Health = field(default_factory=Health)
+    pulse: Watch = field(default_factory=Watch)
+    wanted: str = ""  # the cluster id that the node must name before it gets a request that any member can answer
+    last_named: str = ""  # on any connection
     waiting: List[Try] = field(default_factory=list)  # for the connection
     sent: Dict[bytes, Try] = field(default_factory=dict)
     # Limit of tries in flight. A broken connection sets it to half of the tries lost, and each
     # reply adds one.
     window: float = math.inf
+    replacement: Optional[Link] = None  # a second connection, while this one is silent
+    replacements: int = 0  # since the node was last heard
+    draining: bool = False  # The replacement has answered, so nothing more is sent here.
+    error: int = 0  # the errno of the last attempt to make a socket
+    diagnosis: Optional[Diagnosis] = None  # since the last reply
+    credentials: str = ""  # as in Diagnosis.refresh; empty: the link has a proxy, so it is not examined
+    answered: bool = False  # Some try has had a reply.
+
+    # Of the socket and its connection:
+    address: str = ""  # the endpoint that the socket connects to
+    socket: Optional["zmq.Socket[bytes]"] = None
+    descriptor: int = -1
+    monitor: Optional["zmq.Socket[bytes]"] = None  # with a token, or for a standby: gets the event of a refusal
+    ended: int = 0  # that event, once it is read
+    opened: float = 0.0
+    looked: float = 0.0  # when the socket's events were last read
+    connected: bool = False
+    reached: bool = False  # This socket has connected at least once.
+    aligned: bool = True  # Each receive has brought two frames, as `_align` requires.
+    tcp: int = -1  # the descriptor of the TCP connection, once a message has come
+    named: object = None  # the id that the node has named on this connection; empty: it is in no cluster
+    untold: bool = False  # It is too old to name one, or refuses all requests.
+    greet_at: float = 0.0
+    greeted_ms: int = 0
+    ahead_ms: Optional[int] = None  # the node's clock minus ours; None: unknown
+    overrules: bool = False  # The node's last ping has offered this field of a get.
     # For the next add, by key. They end with the connection, because its node may have ended.
     tickets: Dict[bytes, bytes] = field(default_factory=dict)
 
-    diagnosis: Optional[Diagnosis] = None  # since the last reply
-    credentials: str = ""  # as in Diagnosis.refresh; empty: the link has a proxy, so it is not examined
-
     def __post_init__(self) -> None:
         self.name = name_of(self.endpoint)
-        self.speed, self.pulse = Speed(), Watch()
 
     def open(self, context: "zmq.Context[Any]", own: Optional[Own]) -> None:
         """Starts connecting. Raises zmq.ZMQError for a bad endpoint, or if sockets run out."""
@@ -177,17 +184,17 @@ class Link:
         else:
             self.credentials = "none" if own is None else "token" if own.token else "certificate"
         if self.name:
-            self.name.refresh(True)
+            self.name.refresh(True, 0 if self.address else QUICK)
         known = self.name.endpoints if self.name else [self.endpoint]
-        if not known:
+        if not known or (self.name and not self.address and self.name.is_awaited(FRESH)):
             raise zmq.ZMQError(errno.EHOSTUNREACH)
-        turn = known.index(self.address) + (not self.reached) if self.address in known else 0
+        turn = known.index(self.address) + (self.replacements or not self.reached) if self.address in known else 0
         self.address, self.reached = known[turn % len(known)], False
         socket = _dealer(context)
         try:
             _align(socket)
             socket.ipv6 = "[" in self.address
-            socket.reconnect_ivl = -1 if self.once or self.cluster else int(1000 * RECONNECT)
+            socket.reconnect_ivl = -1 if self.learned else int(1000 * RECONNECT)
             socket.connect_timeout = CONNECT_MS
             socket.tcp_maxrt = DEAD_MS
             socket.tcp_keepalive, socket.tcp_keepalive_idle = 1, IDLE_S
@@ -200,34 +207,41 @@ class Link:
                 socket.curve_serverkey, socket.curve_publickey, socket.curve_secretkey = self.key, own.public, own.secret
                 # A client that guesses another one's id gets its replies.
                 socket.routing_id = b"p" + os.urandom(16)
-            self.watch, self.ended = _watch(context, socket) if own and own.token else None, 0
+            self.monitor, self.ended = _monitor(context, socket, self.standby) if self.standby or own and own.token else None, 0
             socket.connect(self.address)
         except zmq.ZMQError:
             self.socket = socket
             self.close()
             raise
-        self.socket, self.descriptor, self.silent = socket, int(socket.get(zmq.FD)), False
-        self.aligned = True
-        self._forget_cluster()
+        self.socket, self.descriptor, self.aligned, self.opened = socket, int(socket.get(zmq.FD)), True, time.monotonic()
 
     def close(self) -> None:
-        if self.socket is not None and self.watch is not None:
+        if self.socket is not None and self.monitor is not None:
             with contextlib.suppress(zmq.ZMQError):  # the context has ended
                 self.socket.monitor(None, 0)
-            self.watch.close(0)
+            self.monitor.close(0)
         if self.socket is not None:
             self.socket.close()
-        self.watch = None
-        self.socket, self.connected, self.ahead_ms = None, False, None
-        self.tickets.clear()
+        self.abandon()
 
     def abandon(self) -> None:
-        """Drops the socket, without closing it, and all tries."""
-        self.socket, self.watch, self.connected = None, None, False
-        self.waiting, self.sent, self.diagnosis = [], {}, None
+        """Drops the socket without closing it."""
+        self.socket, self.monitor, self.connected = None, None, False
+        self._forget_connection()
+
+    def adopt(self, other: Link) -> None:
+        """Takes over the connection of a replacement. This link must be closed."""
+        for name in "address socket descriptor monitor ended opened looked connected reached aligned tcp untold greet_at ahead_ms".split():
+            setattr(self, name, getattr(other, name))
+        self._name(other.named)
+        self.hear()
+        other.abandon()
+
+    def _forget_connection(self) -> None:
+        """The next one may reach another node."""
+        self.untold, self.greet_at, self.ahead_ms, self.tcp = False, 0.0, None, -1
         self.tickets.clear()  # after a fork, two adds with the same ticket would count as one
-        if self.name:
-            self.name.forget_lookup()
+        self._name(None)
 
     def keep_ticket(self, key: bytes, ticket: bytes) -> None:
         if len(self.tickets) >= TICKETS:
@@ -238,36 +252,58 @@ class Link:
         ticket = self.tickets.pop(key, None)
         return ticket if ticket and self.events() & POLLOUT else None
 
-    def is_trusted(self) -> bool:
-        if self.wanted:
-            return self.named == self.wanted or (self.untold and self.named is None)
-        return not self.cluster or self.named == self.cluster
+    def is_ready(self) -> bool:
+        """Whether the connection has named the client's cluster, if it must."""
+        return self.connected and (not self.wanted or self.named == self.wanted or (self.untold and self.named is None and not self.learned))
 
-    def is_stranger(self) -> bool:
-        """Whether this given node has said that it is not in the client's cluster."""
-        return bool(self.wanted) and self.named not in (None, self.wanted)
+    def is_confirmed(self) -> bool:
+        return not self.name or self.name.confirms(self.address)
 
-    def _forget_cluster(self) -> None:
-        self.named, self.untold, self.greet_at = None, False, 0.0
+    def require(self, cluster: str) -> None:
+        self.wanted = cluster
+        self._name(self.named)
+
+    def _name(self, cluster: object) -> None:
+        self.named = cluster
+        self.health.observe("stranger" if self.wanted and cluster not in (None, self.wanted) else "member")
+        if cluster and isinstance(cluster, str):
+            self.last_named = cluster
 
     def _note_cluster(self, reply: Map) -> None:
         if reply.get("cluster_id"):
-            self.named = reply["cluster_id"]
+            self._name(reply["cluster_id"])
         elif reply.get("id") == GREETING:
             self.untold = "bundles" not in reply and reply.get("status") != "overloaded"
             if "bundles" in reply:
-                self.named = ""
+                self._name("")
             if not self.untold:
                 self.greet_at = time.monotonic() + GREET_SOON
 
     def greet(self) -> bool:
-        """Asks the node for its cluster's id, if that is due. Returns whether it did."""
-        required = self.wanted or self.cluster
-        if not required or self.named == required or self.socket is None or not self.connected or time.monotonic() < self.greet_at:
+        """Asks a new connection for its cluster's id, and again while that is not the wanted one. Returns whether it did."""
+        if not self.connected or (self.greet_at and (self.wanted in ("", self.named) or time.monotonic() < self.greet_at)):
             return False
         self.greet_at, self.greeted_ms = time.monotonic() + GREET, int(1000 * time.monotonic())
-        self.post({"op": "ping", "id": GREETING})
+        self.post({"op": "status" if self.standby else "ping", "id": GREETING})
         return True
+
+    def hear(self) -> None:
+        self.pulse.heard, self.replacements, self.draining = 1000 * time.monotonic(), 0, False
+        self.health.observe("life")
+
+    def is_receiving(self, within_ms: int) -> bool:
+        """Whether bytes have come lately. ZeroMQ shows nothing of a large reply before its end."""
+        if self.tcp < 0 or not sys.platform.startswith("linux"):
+            return False
+        try:
+            with sockets.fromfd(self.tcp, sockets.AF_INET, sockets.SOCK_STREAM) as connection:
+                return bool(LAST_DATA.unpack(connection.getsockopt(sockets.IPPROTO_TCP, sockets.TCP_INFO, LAST_DATA.size))[0] < within_ms)
+        except (OSError, struct.error):
+            return False
+
+    def held_until(self, uploads_only: bool = False) -> float:
+        """Until when the tries in flight, or the large writes among them, keep the connection from being replaced."""
+        return max((one.terms.hold for one in self.sent.values() if one.terms and (one.terms.pace or not uploads_only)), default=0) / 1000
 
     def post(self, request: Map) -> bool:
         """Sends a message. Returns False if the connection is gone."""
@@ -284,12 +320,9 @@ class Link:
         """Whether the first waiting try may be sent."""
         if self.wanted and time.monotonic() > self.looked + RECONNECT / 2:
             self.events()
-        return self.connected and len(self.sent) < self.window and (
-            self.is_trusted() or (bool(self.wanted) and not suits(self.waiting[0].request)))
-
-    def patience(self) -> float:
-        """The seconds that a socket gets to connect."""
-        return NAME_PATIENCE if self.cluster or (self.name and len(self.name.endpoints) > 1) else PATIENCE
+        request = self.waiting[0].request
+        return self.connected and not self.draining and len(self.sent) < self.window and (
+            self.is_ready() or (request["op"] == "status" if self.learned else not suits(request)))
 
     def events(self) -> int:
         """The socket's current events. Reading them also makes it process connection changes.
@@ -299,21 +332,21 @@ class Link:
         if self.socket is None:
             return 0
         looked, self.looked = self.looked, time.monotonic()
-        stirred = self.wanted and self.looked > looked + RECONNECT / 2 and _is_readable(self.descriptor)
+        stirred = self.wanted and not self.learned and self.looked > looked + RECONNECT / 2 and _is_readable(self.descriptor)
         events = int(self.socket.get(zmq.EVENTS))
         if not events & POLLOUT or (stirred and not events & POLLIN):
-            self._forget_cluster()
+            self._forget_connection()
         return events
 
-    def handshake_failure(self) -> int:
+    def refusal(self) -> int:
         """Returns the event after which ZeroMQ has given this socket up, or 0."""
-        if self.watch is not None and not self.connected and int(self.watch.get(zmq.EVENTS)) & POLLIN:
-            self.ended = int.from_bytes(self.watch.recv_multipart()[0][:2], sys.byteorder)
+        if self.monitor is not None and not self.connected and not self.ended and int(self.monitor.get(zmq.EVENTS)) & POLLIN:
+            self.ended = int.from_bytes(self.monitor.recv_multipart()[0][:2], sys.byteorder)
         return self.ended
 
     def is_denied(self) -> bool:
         """Returns True if the node has refused the token."""
-        return self.handshake_failure() == zmq.EVENT_HANDSHAKE_FAILED_AUTH
+        return self.refusal() == zmq.EVENT_HANDSHAKE_FAILED_AUTH
 
     def examine(self, now: float) -> None:
         """Looks for the cause in the background, if the socket has had time to connect."""
@@ -331,15 +364,17 @@ class Link:
         """Whether to replace the socket. After a protocol violation, ZeroMQ never reconnects."""
         if self.name:
             self.name.refresh(not self.connected)
-        if self.sent or (self.once and self.reached):
+        if self.sent:
             return False
-        if not self.aligned or (self.cluster and self.reached and not self.connected):
-            return True
-        if self.handshake_failure() and time.monotonic() > self.opened + DENIED:
+        if not self.aligned or (self.learned and self.reached and not self.connected):
             return True
         if self.name and self.address not in self.name.endpoints:
             return True
-        return not (self.connected or self.events()) and time.monotonic() > self.opened + self.patience()
+        return not self.connected and time.monotonic() > self.opened + (DENIED if self.refusal() else self.patience()) and not self.events()
+
+    def patience(self) -> float:
+        """The seconds that a socket gets to connect. That of a ring's node cannot tell a refusal."""
+        return 3.0 if self.standby else 1.0 if self.learned else 5.0
 
     def queued(self, size: int) -> int:
         """The bytes of a write that is sent now, and of the unanswered ones before it."""
@@ -358,6 +393,8 @@ class Link:
                 if terms.arrival:
                     terms.arrival = terms.limits.hedge + upload_of(terms.limits, terms.pace, terms.queued)
             terms.sent, timeout = 1000 * now, min(timeout, terms.arrival or timeout)
+            plain = one.request["op"] in WRITES and "if_unchanged" not in one.request and "ticket" not in one.request
+            terms.hold = terms.sent + (max(timeout * plain, terms.pace and terms.limits.stuck) if terms.leaves else time_ms)
         if self.ahead_ms is not None and one.request["op"] in WRITES:
             # The node does not execute a write that arrives later.
             one.request["until"] = one.sent_ms + self.ahead_ms + timeout
@@ -380,7 +417,7 @@ class Link:
         probes, one = identity.startswith(PROBE), self.sent.get(identity.removeprefix(PROBE))
         if shows_work(reply):
             status = reply.get("status")
-            given_up = one is None and identity != PING and ("context" in reply or status == "overloaded")  # Its queue moves.
+            given_up = one is None and identity not in (PING, GREETING) and ("context" in reply or status == "overloaded")  # Its queue moves.
             if probes or given_up or identity == next(iter(self.sent), None):
                 self.pulse.worked = self.pulse.heard
             if one and one.terms and not probes and one.request["op"] != "ping":
@@ -401,7 +438,7 @@ class Link:
         """Receives one message. Returns its try and reply, or None if it ends no try."""
         assert self.socket is not None
         try:
-            frames = [zmq.Socket.recv(self.socket, DONTWAIT)]
+            frames = [zmq.Socket.recv(self.socket, DONTWAIT) if self.tcp >= 0 else self._receive_first(self.socket)]
             while self.socket.get(zmq.RCVMORE):
                 frames.append(zmq.Socket.recv(self.socket, DONTWAIT))
         except zmq.Again:  # the connection has just broken
@@ -410,7 +447,7 @@ class Link:
         reply = read(frames[1]) if len(frames) == 2 and not frames[0] else None
         if reply is None or not isinstance(identity := reply.get("id"), bytes):
             return None
-        self.pulse.heard = 1000 * time.monotonic()
+        self.hear()
         self._note_cluster(reply)
         self._note_work(reply, identity)
         one = self.sent.pop(identity, None)
@@ -425,6 +462,12 @@ class Link:
             self._transmit(one, "telling" if self.overrules else "")
             return None
         return one, reply
+
+    def _receive_first(self, socket: "zmq.Socket[bytes]") -> bytes:
+        frame = zmq.Socket.recv(socket, DONTWAIT, copy=False)
+        with contextlib.suppress(zmq.ZMQError):  # The transport has no descriptor.
+            self.tcp = int(frame.get(zmq.SRCFD))
+        return frame.bytes
 
 
 def _is_readable(descriptor: int) -> bool:
@@ -450,13 +493,13 @@ def _align(socket: "zmq.Socket[bytes]") -> None:
     socket.disconnect(address)
 
 
-def _watch(context: "zmq.Context[Any]", socket: "zmq.Socket[bytes]") -> "zmq.Socket[bytes]":
-    watch: "zmq.Socket[bytes]" = zmq.Socket(context, zmq.PAIR)
+def _monitor(context: "zmq.Context[Any]", socket: "zmq.Socket[bytes]", connects_once: bool) -> "zmq.Socket[bytes]":
+    monitor: "zmq.Socket[bytes]" = zmq.Socket(context, zmq.PAIR)
     address = "inproc://cartwheel-%d" % next(_numbers)
-    socket.monitor(address, zmq.EVENT_HANDSHAKE_FAILED_AUTH | zmq.EVENT_HANDSHAKE_FAILED_PROTOCOL)
-    watch.rcvhwm = 0  # ZeroMQ's thread would wait for room
-    watch.connect(address)
-    return watch
+    socket.monitor(address, zmq.EVENT_HANDSHAKE_FAILED_AUTH | zmq.EVENT_HANDSHAKE_FAILED_PROTOCOL | connects_once * zmq.EVENT_CLOSED)
+    monitor.rcvhwm = 0  # ZeroMQ's thread would wait for room
+    monitor.connect(address)
+    return monitor
 
 
 def _dealer(context: "zmq.Context[Any]") -> "zmq.Socket[bytes]":

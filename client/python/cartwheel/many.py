@@ -12,7 +12,7 @@ from functools import partial
 from typing import Callable, Deque, List, Optional, Union
 
 from .calls import SHED, SHED_MOST, Call, CartwheelError, Reply, Steps, ticket_request, to_reply, unknown_add
-from .engine import Engine
+from .engine import Engine, Flight
 from .link import RETRY, Map
 
 REPLY_BYTES = 1 << 20  # assumed size of a get's reply, at first
@@ -36,21 +36,17 @@ class Many:
         self.until, self.margin = time.monotonic() + timeout, min(RETRY, timeout / 4)
 
     def run(self) -> List[Union[Reply, CartwheelError]]:
-        insisted, self.nodes.insist = self.nodes.insist, True
-        try:
-            while self.waiting and self.engine.has_room() and self.ends[self.waiting[0]] is None:
-                self.until = time.monotonic() + self.timeout  # No node could answer yet.
-                self._begin()
-            while self.flying or self._goes_on():
-                self._round()
-        finally:
-            self.nodes.insist = insisted
+        while self.waiting and self.engine.has_room() and self.ends[self.waiting[0]] is None:
+            self.until = time.monotonic() + self.timeout  # No node could answer yet.
+            self._begin()
+        while self.flying or self._goes_on():
+            self._round()
         return [end or self._unsent(call) for call, end in zip(self.calls, self.ends)]
 
     def _begin(self) -> None:
         index = self.waiting.popleft()
         self.flying += 1
-        self.engine.begin(self._steps(index), partial(self._take, index))
+        self.engine.begin(Flight(self._steps(index), partial(self._take, index), concurrent=True))
 
     def _goes_on(self) -> bool:
         has_time = time.monotonic() + self.margin < self.until

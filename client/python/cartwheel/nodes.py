@@ -1,27 +1,25 @@
-"""nodes.py - chooses the nodes that a call tries: failover, backoff and direct routing.
+"""nodes.py - the one list of nodes, given and then learned, and the choice of a node for each try.
 
-Any node serves any key, so a client stays with the node that replied last. A failed node is
-tried last, for half a second at first and 16 s at most. A slow one is tried last in its region
-(outlier.py). With direct routing, a call starts at a connected and healthy home of its key. No call
-waits for the ring, or for a new connection to a home.
+Any node serves any key, so a client stays with the given node that replied last. Each choice asks
+the nodes' circuit breakers (health.py). With direct routing, a call starts at a connected and
+healthy home of its key. No call waits for the ring, or for a new connection to a home.
 """
 from __future__ import annotations
 
 import logging
 import time
 from dataclasses import dataclass
-from typing import Callable, Collection, Dict, List, Optional
+from typing import Collection, Dict, List, Optional, Tuple
 
-from .discovery import Discovery
+from .cluster_check import ClusterCheck
+from .discovery import MEMBERS, Discovery, Transport
+from .health import BACKING_OFF, EJECTED, FOREIGN, UNRESPONSIVE, UP, Observation
 from .link import Link, Map
-from .outlier import SHUN_MS
-from .patience import FIRST_PACE
+from .outlier import SLOW_MS
 from .ring import Ring
-from .roll_call import Errand, RollCall
+from .timeouts import FIRST_PACE
 
-AVOID = 0.5         # seconds, doubled by each further failure ...
-DOUBLINGS = 5       # ... up to 16
-STRANGERS = 8       # a call tries at most this many nodes beyond the given ones
+RING_TRIES = 8      # a call tries at most this many nodes of the ring beyond the given ones
 CONNECTIONS = 128   # limit of connections to such nodes
 RING_AGE = 10.0     # Dynamo's clients ask a random node every 10 s
 RING_HURRY = 1.0    # first refresh after a failure; the delay grows while nothing changes
@@ -42,49 +40,64 @@ class Traffic:
     failovers: int = 0  # switches to another node
 
 
-def _is_shunned(link: Link, now: float) -> bool:
-    return 1000 * now < link.speed.shunned_until
+class Running:
+    """What the requests of one call share."""
+    concurrent = False  # The call is one of many, so it is retried if all nodes shed it.
+    waited = 0.0  # seconds that do not count against its time-out
+    silent: Tuple[Link, ...] = ()  # the nodes that it has left for their silence
+    standby: Optional[Link] = None  # that has served it, and gets its next request too
+
+
+SERVES = 2  # the worst tier that takes a request at once
+
+
+def _tier(link: Link, now: float) -> int:
+    """From best to worst: given, a ready standby, ejected, a standby that is not ready, unresponsive, foreign."""
+    state = link.health.state(now)
+    if state >= UNRESPONSIVE:
+        return 5 if state == FOREIGN else 4
+    if link.standby and not link.is_ready():
+        return 3
+    return 2 if state == EJECTED else int(link.standby)
 
 
 class Nodes:
-    def __init__(self, given: List[Link], direct: bool, discovery: bool, open_link: Callable[[Link], None],
-                 close_link: Callable[[Link], None], launch: Callable[[Errand], None]) -> None:
-        self.given = given
-        self.others: Dict[str, Link] = {}  # the other nodes of the ring, by endpoint
-        self.roll_call = RollCall(given, launch, close_link, self._moved)
-        self.discovery = Discovery(given, discovery and not direct, launch, close_link, self._switched,
-                                   self.roll_call, self.others)
-        self.direct = direct
+    def __init__(self, given: List[Link], direct: bool, discovers: bool, transport: Transport) -> None:
+        self.given, self.direct, self.discovers, self._transport = given, direct, discovers and not direct, transport
+        self.learned: Dict[str, Link] = {}  # by endpoint: the standbys, or the other nodes of the ring
+        self.check = ClusterCheck(given, self.learned, transport.launch, self._moved)
+        self.discovery = Discovery(given, self.learned, self.check, transport)
+        self.current = given[0]  # always a given node
+        self.running = Running()  # the call whose steps run now; the engine sets it
+        self.backlog = False  # Calls have long waited for their turn; the engine sets it.
         self.closed = False
         self.traffic = Traffic()
-        self.pace = FIRST_PACE  # as in patience.py
+        self.pace = FIRST_PACE  # as in timeouts.py
         self.doubts: Dict[bytes, None] = {}  # the put_ids of the last calls that ended in doubt
         self.heard = 0.0  # when any node last replied to a call
-        self.crowded = 0.0  # Until then, all nodes count as overloaded.
-        self.wary = 0.0  # Until then, a round of `overloaded` is remembered.
-        self.twins: Dict[Link, Link] = {}  # second connections, each for one ping
-        self.waited = 0.0  # of the call that runs now: seconds that do not count against its time-out
-        self.insist = False  # calls are concurrent, so a call that all nodes shed is retried
-        self._open, self._close = open_link, close_link
-        self._current = self.given[0]
-        self.backlog = False  # Calls have long waited for their turn; the engine sets it.
+        # The retry budget. Until these times, a round of `overloaded` is remembered, and one such refusal speaks for all nodes.
+        self.shed_until = self.spent_until = 0.0
         self._ring: Optional[Ring] = None
         self._asking = self._doubted = False
         self._due = self._hurry = self._confirmed = 0.0
         self._pause = RING_HURRY
 
     def links(self) -> List[Link]:
-        spare = self.discovery.spare
-        return [*self.given, *self.others.values(), *([spare] if spare else []), *self.roll_call.links, *self.twins.values()]
+        return [*self.given, *self.learned.values()]
 
-    def _moved(self, cluster: str) -> None:
-        self.discovery.forget_members()
-        self._ring, self._due = None, 0.0
-        for link in self.others.values():
-            link.cluster = cluster
+    def tend(self, now: float) -> None:
+        """The work in the background, while calls are in flight."""
+        all_fail = self.all_fail(now)
+        self.discovery.refresh_names()
+        self.check.tend(all_fail, MEMBERS, now)
+        if self.discovers and all_fail:
+            self.discovery.search(now)
+        elif self.discovers:
+            self.discovery.rest(now)
 
-    def _switched(self) -> None:
-        self.traffic.failovers += 1
+    def _moved(self) -> None:
+        self.discovery.relist({}, "", False)
+        self._ring, self._due, self.discovery.learn_at = None, 0.0, min(self.discovery.learn_at, 1.0)
 
     def doubt_write(self, put_id: bytes) -> None:
         """Remembers a write that the caller may send again."""
@@ -93,10 +106,8 @@ class Nodes:
             self.doubts = dict.fromkeys(list(self.doubts)[DOUBTS // 2:])
 
     def renew(self) -> None:
-        """Forgets a pending ring request after all connections were dropped."""
-        self.discovery.forget_spare()
-        self.roll_call.links, self.twins = [], {}
-        self._asking = False
+        """Forgets the requests in the background, after all connections were dropped."""
+        self.check.pending, self._asking = 0, False
 
     # ---- choosing a node ----
 
@@ -104,102 +115,112 @@ class Nodes:
         """The links to a key's homes; empty without direct routing."""
         if self._ring is None or key is None:
             return []
-        known = {**self.others, **{link.endpoint: link for link in self.given}}
+        known = {**self.learned, **{link.endpoint: link for link in self.given}}
         return [known[endpoint] for endpoint in self._ring.homes(key) if endpoint in known]
 
-    def first(self, homes: List[Link], now: float) -> Link:
+    def all_fail(self, now: float) -> bool:
+        return all(link.health.state(now) >= EJECTED for link in self.given)
+
+    def reach(self, roams: bool) -> int:
+        """The number of nodes that a call asks, without the standbys. It `roams` if any member can answer it."""
+        return len(self.given) + (min(len(self.learned), RING_TRIES) if self.direct and roams else 0)
+
+    def candidates(self, roams: bool, now: float, spills: bool = False) -> List[Link]:
+        """A call `spills` if its given nodes have refused it as `unavailable`."""
+        if not roams or self.direct:
+            return self.links() if roams else self.given
+        all_fail = self.all_fail(now)
+        return self.given + [link for link in self.learned.values()
+                             if (all_fail or spills and not link.remote) and link.health.state(now) < UNRESPONSIVE]
+
+    def best(self, links: List[Link], first: int, asked: Collection[Link], homes: List[Link], now: float) -> Link:
+        """Among equals, the search begins at the index `first`."""
+        leaves_slow = links[first % len(links)].health.is_slow(now)
+        return min(links[first:] + links[:first], key=lambda link: (
+            link in asked, _tier(link, now), link.health.state(now) >= BACKING_OFF, self._is_remote(link),
+            link.health.is_slow(now), leaves_slow and link.health.failures > 0, link not in homes, link.learned))
+
+    def first(self, homes: List[Link], roams: bool, now: float) -> Link:
         for link in homes:
-            if link.socket is None and sum(one.socket is not None for one in self.others.values()) < CONNECTIONS:
-                self._open(link)
+            if link.socket is not None or sum(one.socket is not None for one in self.learned.values()) < CONNECTIONS:
+                self._transport.connect(link)
         for link in homes:
-            if now >= link.avoided_until and not _is_shunned(link, now) and self._proven(link):
+            if link.is_ready() and link.health.state(now) == UP:
                 return link
-            self.discovery.check(link, now)
             self._doubted |= not link.connected and now > link.opened + RING_HURRY
-        if now >= self._current.avoided_until and not _is_shunned(self._current, now) and not self._is_far(self._current):
-            return self._current
-        start = self.given.index(self._current)
-        turns = self.given[start:] + self.given[:start]
-        usable = [link for link in turns if now >= link.avoided_until] or [self._current]
-        if usable[0] is self._current and _is_shunned(self._current, now):  # A slow node is better than a dead one.
-            usable = [link for link in usable if link is self._current or not link.failures or self._proven(link)]
-        return min(usable, key=lambda link: (self._is_far(link), _is_shunned(link, now)))
+        standby = self.running.standby
+        if standby and roams and standby.is_ready() and standby.health.state(now) == UP:
+            return standby
+        if self.current.health.state(now) == UP and not self._is_remote(self.current):
+            return self.current
+        return self.best(self.candidates(roams and not self.direct, now), self.given.index(self.current), (), [], now)
 
-    def _is_far(self, link: Link) -> bool:
+    def next(self, link: Link, asked: Collection[Link], homes: List[Link], roams: bool, now: float) -> Link:
+        """The node to try after `link`."""
+        links = self.candidates(roams, now)
+        return self.best(links, links.index(link) + 1 if link in links else 0, asked, homes, now)
+
+    def has_better(self, link: Link, roams: bool, now: float, skipped: Collection[Link] = ()) -> bool:
+        """Whether `link` cannot serve now, and another node may."""
+        return _tier(link, now) > SERVES and any(_tier(one, now) <= SERVES and one not in skipped for one in self.candidates(roams, now))
+
+    def _is_remote(self, link: Link) -> bool:
         """The client's region is that of the first given node that has named one."""
-        return bool(link.region) and link.region != next((one.region for one in self.given if one.region), "")
+        if link.standby or not link.region:
+            return link.remote
+        return link.region != next((one.region for one in self.given if one.region), "")
 
-    def _proven(self, link: Link) -> bool:
-        """Whether a node is connected and healthy.
+    # ---- observations ----
 
-        Reconnects after a time-out, without waiting. The old connection to a vanished machine
-        looks alive for seconds, but a new one succeeds only to a live node."""
-        if not link.waiting and not link.sent and (link.silent or (link.name or link.cluster) and link.socket and link.stranded()):
-            self._close(link)
-            self._open(link)
-        return link.connected and not link.silent and link.is_trusted()
-
-    def next(self, link: Link, asked: Collection[Link], homes: List[Link], now: float) -> Link:
-        """The node to try after `link`. Prefers untried nodes, then nodes that have not failed."""
-        everyone = [*self.given, *self.others.values()] if self.direct else self.given
-        start = everyone.index(link) + 1 if link in everyone else 0
-        turns = [one for one in everyone[start:] + everyone[:start] if one is not link]
-        return max(turns, default=link, key=lambda one: (
-            one not in asked, now >= one.avoided_until, not self._is_far(one), not _is_shunned(one, now),
-            one in homes, one in self.given))
-
-    def reach(self) -> int:
-        """The number of nodes that a call may try."""
-        return len(self.given) + (min(len(self.others), STRANGERS) if self.direct else 0)
-
-    def failed(self, link: Link, now: float, reason: str) -> None:
-        """Records a node's failure and the call's failover."""
-        self._doubted = True
-        self.traffic.failovers += 1
-        link.speed.means = [max(two) for two in zip(link.speed.means, self._current.speed.means)]  # A dead node is not the quickest.
-        if now >= link.avoided_until:  # concurrent failures count as one
-            pause = AVOID * 2 ** link.failures
-            log.warning("%s: %s; for %g s it is asked after the other nodes", link.endpoint, reason, pause)
-            link.avoided_until = now + pause
-            link.failures = min(link.failures + 1, DOUBLINGS)
+    def failed(self, link: Link, seen: Observation, now: float, reason: str) -> None:
+        """Records a node's failure. With a `reason`, the call has other nodes, and the log says so."""
+        health, before, self._doubted = link.health, link.health.backoff_until, True
+        health.speed.means = [max(two) for two in zip(health.speed.means, self.current.health.speed.means)]  # A dead node is not the quickest.
+        health.observe(seen, now)
+        if reason and health.backoff_until != before:
+            log.warning("%s: %s; for %.3g s it is asked after the other nodes", link.endpoint, reason, health.backoff_until - now)
 
     def served(self, link: Link, region: object = None) -> None:
-        link.avoided_until, link.failures = 0.0, 0
+        link.health.observe("success")
         if isinstance(region, str):
             link.region = region
-        if link is self._current and link.region == self.given[0].region:
-            return
-        now = time.monotonic()
-        returns = self._current.speed.was_shunned(1000 * now) and now >= self._current.avoided_until
-        if link in self.given and not returns:
-            self._current = link if link.region == self.given[0].region else self.given[0]
+        if link.standby:
+            if link is not self.discovery.serving:
+                self.traffic.failovers += 1
+                log.warning("all given nodes fail; %s serves", link.endpoint)
+            self.running.standby = self.discovery.serving = link
+        elif not link.learned and not (link is self.current and link.region == self.given[0].region):
+            now, health = time.monotonic(), self.current.health
+            if not health.speed.was_slow(1000 * now) or health.state(now) >= BACKING_OFF:  # Otherwise the client returns there.
+                self.current = link if link.region == self.given[0].region else self.given[0]
 
     def move_on(self, link: Link, now: float) -> None:
         """Leaves the current node `link` for the next healthy one, so that a backlog of large writes uses all.
 
         With a single coordinator, its disk and those of its peers would wait for each other."""
-        other = self.next(link, [], [], now)
-        if link is self._current and other in self.given and not (other.failures or self._is_far(other) or _is_shunned(other, now)):
-            self._current = other
+        other = self.next(link, [link], [], False, now)
+        if link is self.current and other.health.state(now) == UP and not other.health.failures and not self._is_remote(other):
+            self.current = other
 
     def timed(self, link: Link, group: int, took_ms: int, now: float) -> None:
         """Records the time of a small request, as in outlier.py."""
-        known = self.given + [one for one in self.others.values() if one.connected] if self.others else self.given
-        others = [one.speed for one in known if one is not link and one.region in ("", link.region) and now >= one.avoided_until]
-        if link.speed.take(others, group, took_ms, int(1000 * now)):
-            self.shun(link, now)
+        known = self.given + [one for one in self.learned.values() if one.connected] if self.direct else self.given
+        others = [] if link.standby else [one.health.speed for one in known if one is not link and one.region in ("", link.region) and
+                                          one.health.state(now) < BACKING_OFF]
+        if link.health.speed.take(others, group, took_ms, int(1000 * now)):
+            self.slow(link, now)
 
-    def shun(self, link: Link, now: float) -> None:
-        if not _is_shunned(link, now):
+    def slow(self, link: Link, now: float) -> None:
+        if not link.health.is_slow(now):
             self.traffic.failovers += 1
-            log.warning("%s: slow replies; for %g s it is asked after the other nodes", link.endpoint, SHUN_MS / 1000)
-            link.speed.shun(int(1000 * now))
+            log.warning("%s: slow replies; for %g s it is asked after the other nodes", link.endpoint, SLOW_MS / 1000)
+            link.health.observe("outlier", now)
 
     # ---- the ring ----
 
     def wants_ring(self, link: Link, now: float) -> bool:
         """Whether a refresh of the ring is due. Pass the reply to `take_ring`."""
-        if link.region != self.given[0].region:
+        if link.region != self.given[0].region or link.retired:
             return False  # a ring has the homes of one region
         if not self.direct or self.closed or self._asking or (
                 now < self._due and not (self._doubted and now >= self._hurry)):
@@ -216,7 +237,7 @@ class Nodes:
         except ValueError:
             self._doubted = True
             return
-        if not self.roll_call.is_ours(reply or {}):
+        if not self.check.is_ours(reply or {}):
             return
         ours = self._ring
         if ours is not None:
@@ -227,13 +248,5 @@ class Nodes:
             if now < self._confirmed + RING_TRUST and not (same and ring.version > ours.version):
                 return  # from a node that lags or is in another cluster
         self._ring, self._confirmed, self._pause = ring, now, RING_HURRY
-        given = {link.endpoint for link in self.given}
-        secure = self.given[0].key is not None
-        wanted = {endpoint: key for endpoint, key in ring.endpoints.items() if endpoint not in given and (key or not secure)}
-        for link in list(self.others.values()):
-            gone = link.endpoint not in wanted or wanted[link.endpoint] != link.key or link.cluster != ring.cluster_id
-            link.cluster = ring.cluster_id
-            if gone and not link.waiting and not link.sent:
-                self._close(self.others.pop(link.endpoint))
-        for endpoint in wanted.keys() - self.others.keys():
-            self.others[endpoint] = Link(endpoint, wanted[endpoint], cluster=ring.cluster_id)
+        self.discovery.relist({endpoint: key for endpoint, key in ring.endpoints.items() if self.discovery.is_usable(endpoint, key)},
+                              str(ring.cluster_id), False)

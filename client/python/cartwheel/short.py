@@ -27,10 +27,10 @@ ROUNDS = 4     # maximum puts of one update; the next update merges remaining si
 
 def countdown(nodes: Nodes, timeout: float, began: float) -> Callable[[], float]:
     """Returns a function that gives the seconds left for the call's next request."""
-    deadline = (time.monotonic() if nodes.insist else began) + timeout
+    deadline = (time.monotonic() if nodes.running.concurrent else began) + timeout
 
     def left() -> float:
-        seconds = deadline + nodes.waited - time.monotonic()
+        seconds = deadline + nodes.running.waited - time.monotonic()
         if seconds <= 0:
             raise CartwheelError("timeout", "the time limit passed before the write was sent; nothing was changed")
         return seconds

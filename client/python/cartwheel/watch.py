@@ -1,8 +1,8 @@
 """watch.py - tells a slow node from one that is frozen or cut off, while tries wait. Times are in ms.
 
-A node answers a ping without its disk or its peers, so one that does not is frozen. A ping may wait
-behind a large value, so another one follows on a second connection. A *probe* is a small read that
-needs the node's peers. A node that finishes neither probes nor its oldest try is cut off.
+A node answers a ping without its disk or its peers, so one that does not is frozen, or its
+connection is dead. A *probe* is a small read that needs the node's peers. A node that finishes
+neither probes nor its oldest try is cut off.
 """
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import math
 from dataclasses import dataclass
 from typing import Any, Callable, Dict, Iterator, Optional, Tuple
 
-from .patience import Limits
+from .timeouts import Limits
 
 
 def shows_work(reply: Dict[str, Any]) -> bool:
@@ -21,15 +21,16 @@ def shows_work(reply: Dict[str, Any]) -> bool:
 class Terms:
     """How one try is watched."""
     limits: Limits
-    pings: bool            # The call has another node to go to.
+    leaves: Optional[Callable[[], bool]]  # whether it leaves a silent node now; None: the try is patient
     hedges: bool = False   # Lateness adds a try.
     probe: Optional[Callable[[], Dict[str, Any]]] = None  # makes a probe, if the try may leave a cut-off node
     arrival: int = 0       # If set, the node must begin the write in this time, and is not left before.
     lost: float = math.inf  # when a plain write is given up, in time for a resend
     batched: bool = False  # As in many.py, the time restarts with each earlier try that is settled.
     pace: int = 0          # If set, the write is large, and its `arrival` grows by its upload when it is sent.
-    queued: int = 0        # as in patience.py, once such a write is sent
+    queued: int = 0        # as in timeouts.py, once such a write is sent
     sent: float = 0.0
+    hold: float = 0.0      # Until then, its connection is not replaced.
     moved: float = 0.0     # when the node last answered an earlier try
     settled: float = 0.0   # the same without refusals
     probed: float = 0.0
@@ -45,11 +46,11 @@ class Watch:
         self.heard = self.worked = 0.0  # the last message, and the last sign of work
         self.earliest = math.inf        # the first sending among the tries answered since the last look
         self.earliest_settled = math.inf  # the same without refusals
-        self._pinged = self._doubled = self._probed = 0.0
+        self._pinged = self._probed = 0.0
 
     def look(self, tries: Dict[bytes, Terms], now: float) -> Iterator[Tuple[str, bytes]]:
         """Takes the tries in flight by id, the oldest first. Yields what is due, and for which try:
-        `ping`, `second ping`, `probe`, or one of the verdicts `silent`, `late` and `stuck`."""
+        `ping`, `probe`, or one of the verdicts `silent`, `lost`, `late` and `stuck`."""
         oldest = next(iter(tries.values()))
         earliest, self.earliest = self.earliest, math.inf
         settled, self.earliest_settled = self.earliest_settled, math.inf
@@ -59,14 +60,14 @@ class Watch:
                 one.moved = now
             if one.sent >= settled:
                 one.settled = now
-            due = self._pulse(quiet, one.limits.patience + min(upload, one.limits.patience), now) if one.pings else ""
+            due = self._pulse(quiet, one.limits.patience + min(upload, one.limits.patience), now)
             if now >= one.lost + one.extension():
-                due = "silent"
+                due = "lost"
             elif not due and one.hedges and now >= max(one.sent, one.moved) + one.limits.hedge:
                 due = "late"
             elif not due and not one.hedges and one.probe:
                 due = self._work(one, max(one.sent, self.worked, oldest.sent + oldest.limits.upload * (one is not oldest)), now)
-            if due and (due not in ("silent", "stuck") or now >= one.sent + one.arrival):
+            if due and (due not in ("lost", "stuck") or now >= one.sent + one.arrival):
                 yield due, identity
 
     def _pulse(self, quiet: float, patience: int, now: float) -> str:
@@ -75,11 +76,7 @@ class Watch:
             if now >= quiet + patience / 4:
                 self._pinged = now
                 return "ping"
-        elif self._doubled < self._pinged:
-            if now >= self._pinged + patience / 4:
-                self._doubled = now
-                return "second ping"
-        elif now >= max(quiet + patience, self._doubled + patience / 4):
+        elif now >= max(quiet + patience, self._pinged + patience / 2):
             return "silent"
         return ""
 

@@ -4,6 +4,7 @@ import time
 from pathlib import Path
 
 from cartwheel.calls import CartwheelError
+from cartwheel.discovery import Transport
 from cartwheel.link import Answer, Link
 from cartwheel.nodes import Nodes
 
@@ -26,9 +27,15 @@ def refusal(status, **more):
     return {"status": status, "message": "told to say so", **more}
 
 
-def new_nodes(count=1, direct=False):
+def new_nodes(count=1, direct=False, discovers=False):
     links = [Link("tcp://10.0.0.%d:7101" % number) for number in range(count)]
-    return Nodes(links, direct, False, lambda link: None, lambda link: None, lambda errand: None)
+    return Nodes(links, direct, discovers, Transport(*3 * [lambda one: None]))
+
+
+def add_standby(nodes, ready=True, remote=False):
+    endpoint = "tcp://10.0.1.%d:7101" % len(nodes.learned)
+    nodes.learned[endpoint] = Link(endpoint, None, True, True, remote=remote, connected=ready, opened=time.monotonic())
+    return nodes.learned[endpoint]
 
 
 class Run:
@@ -45,7 +52,7 @@ class Run:
                 self.ends.append(one.until)
                 if one.request:  # A try without a request is a pause, which takes no time here.
                     self.requests.append(one.request)
-                    self.asked.append(nodes.given.index(one.link))
+                    self.asked.append(nodes.links().index(one.link))
                     assert left, "one request too many: %r" % one.request
                     answer = left.pop(0)
                     answer = answer if isinstance(answer, Answer) else Answer(dict(answer))

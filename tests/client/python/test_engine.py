@@ -9,7 +9,7 @@ from unittest import mock
 import harness
 from cartwheel import CartwheelError, Client, Get, Put
 from cartwheel.link import Link
-from fakes import FakeNode
+from fakes import FakeNode, pack, proper
 
 
 class Queueing(FakeNode):
@@ -18,6 +18,20 @@ class Queueing(FakeNode):
     def serve(self):
         if super().serve() and len(self.delayed) > 1:
             self.delayed[-1] = (self.delayed[-2][0] + 0.1, self.delayed[-1][1])
+
+
+class Forgetting(FakeNode):
+    """Ignores the connection of its first request from the second one on, as behind a NAT that has forgotten it."""
+    first = None
+
+    def serve(self):
+        client, _, body = self.socket.recv_multipart()
+        request = harness.unpack(body)
+        if client != self.first:
+            self.socket.send_multipart((client, b"", pack(proper(request))))
+            if "key" in request:
+                self.first = self.first or client
+                self.requests.append(request)
 
 
 class Engine(unittest.TestCase):
@@ -39,6 +53,12 @@ class Engine(unittest.TestCase):
         ends = self.play([node], lambda client: client.many(batch), timeout=1.5)
         self.assertEqual(([end for end in ends if isinstance(end, CartwheelError)], len(node.requests)), ([], len(batch)))
 
+    def test_a_silent_connection_gives_way_to_a_new_one(self):
+        for call, again in (lambda client: client.get("k"), None), (lambda client: client.put("k", "v", if_unchanged=bytes(16)), True):
+            node = Forgetting(["ok"])
+            self.play([node], lambda client: (client.get("k", timeout=60), call(client)), timeout=20)
+            self.assertEqual([one.get("again") for one in node.requests], [None, again])
+
     def test_a_refusal_postpones_a_hedge_but_only_a_settled_try_prolongs_a_batch(self):
         for status, earliest in ("ok", 5), ("read_only", math.inf), ("overloaded", math.inf):
             link = Link("tcp://127.0.0.1:1", None)
@@ -48,16 +68,15 @@ class Engine(unittest.TestCase):
 
     def test_a_late_read_asks_each_other_node_once_even_if_its_own_is_ranked_last(self):
         def get(client):
-            slow = client._nodes.given[0]
-            slow.speed.shun(int(1000 * time.monotonic()))
+            client._nodes.given[0].health.observe("outlier", time.monotonic())
             for link in client._nodes.given:
-                link.avoided_until = time.monotonic() + 60
+                link.health.observe("failure", time.monotonic() + 60)
             return client.get("k")
         nodes = [FakeNode([step]) for step in ("slow", "unavailable", "unavailable")]
         self.assertEqual(self.play(nodes, get, timeout=3).values, [b"k"])
         self.assertLessEqual(sum(len(node.requests) for node in nodes), 3)
 
-    def test_the_connection_of_a_second_ping_is_not_reopened_for_the_ring(self):
+    def test_a_replacement_is_not_reopened_for_the_ring(self):
         with mock.patch.object(Link, "open", autospec=True, side_effect=Link.open) as opening:
             self.play([FakeNode(["silent"]), FakeNode(["slow"], {})], lambda client: client.put("k", "v"), timeout=6, direct=True)
         self.assertEqual([call.args[0].endpoint for call in opening.call_args_list if call.args[0].socket], [])

@@ -59,6 +59,15 @@ class Window(unittest.TestCase):
                 sizes.append(turns.window)
             self.assertEqual(sizes, windows)
 
+    def test_each_backlog(self):
+        for case in scripted.table("backlogs"):
+            turns = Turns()
+            for status, took, uploads in case["ends"]:
+                turns.take(status, 0, 2, took / 1000, uploads * case["bytes"] // 16384, case["bytes"], uploads * [case["bytes"]])
+            turns.add("call", Waiter(10, b"", True))
+            room = next(count for count in range(1000) if not turns.has_room(0, count * [case["bytes"]]))
+            self.assertEqual((room, turns.spreads(10 + case["waited"] / 1000)), (case["room"], case["spreads"]), case["name"])
+
     def test_a_queue_leaves_a_large_write_half_of_its_time(self):
         for quickest, window in (0.6, 64), (1.1, 256):
             turns = Turns()
@@ -96,4 +105,4 @@ class Window(unittest.TestCase):
             steps = about_key(nodes, {"op": "get", "key": b"k"}, scripted.TIMEOUT)
             run = scripted.Run(nodes, steps, [scripted.refusal("overloaded")] * tries)
             self.assertEqual((run.status, len(run.ends)), ("overloaded", tries + rests))
-            nodes.crowded, nodes.wary = nodes.crowded and math.inf, math.inf  # The test may be held up.
+            nodes.spent_until, nodes.shed_until = nodes.spent_until and math.inf, math.inf  # The test may be held up.

@@ -1,25 +1,20 @@
-"""roll_call.py - asks the given addresses and the learned members for their cluster, for affinity.py.
+"""cluster_check.py - asks all nodes of the list for their cluster, for affinity.py.
 
-A roll call begins when a given address leads to another cluster. It has connections of its own,
-and no call waits for it.
+A check begins when a given address leads to another cluster. Calls go on meanwhile.
 """
 from __future__ import annotations
 
 import logging
 import time
 from itertools import zip_longest
-from typing import Callable, Dict, Generator, List, Optional, Sequence, Tuple
+from typing import Callable, Dict, List, Optional
 
 from .affinity import MEANINGS, Affinity, Identity
-from .link import ANSWER, Answer, Link, Map, Try
+from .link import ANSWER, LOOK, Answer, Errand, Link, Map, Try
 
-# A blocking client runs only during its calls. So the wait for a connection counts steps, not time.
-STEP, STEPS = 0.1, 20
-WATCH = 5.0   # seconds between two roll calls while the own cluster serves
+STEPS = 80    # of LOOK, for a connection. A blocking client runs only during its calls, so the wait counts no time.
+WATCH = 5.0   # seconds between two checks while the own cluster serves
 DOUBT = 1.0   # otherwise
-
-Errand = Generator[Try, Answer, None]
-Address = Tuple[str, Optional[bytes]]  # endpoint and key
 
 
 def _identity_of(reply: Map) -> Optional[Identity]:
@@ -38,15 +33,14 @@ def _shown(cluster: Identity) -> str:
     return "".join(one if one.isprintable() else " " for one in "%.64s (%.16s)" % (cluster.name, cluster.id))
 
 
-class RollCall:
-    def __init__(self, given: List[Link], launch: Callable[[Errand], None], close_link: Callable[[Link], None],
-                 changed: Callable[[str], None]) -> None:
-        self._given, self._launch, self._close, self._changed = given, launch, close_link, changed
+class ClusterCheck:
+    def __init__(self, given: List[Link], learned: Dict[str, Link], launch: Callable[[Errand], None], moved: Callable[[], None]) -> None:
+        self._given, self._learned, self._launch, self._moved = given, learned, launch, moved
         self._affinity: Optional[Affinity] = None
-        self.links: List[Link] = []  # of the roll call that goes on, the given addresses first
-        self.trouble = ""  # why no node may serve; empty: no roll call has said so
+        self.trouble = ""  # why no node may serve; empty: no check has said so
+        self.pending = 0  # answers that the present check lacks
         self._answers: Dict[Link, Optional[Identity]] = {}
-        self._lives = False  # The own cluster has answered in this roll call.
+        self._lives = False  # The own cluster has answered in this check.
         self._refused = False  # A node has refused it.
         self._doubt_at = 0.0
         self._told = ""
@@ -68,43 +62,52 @@ class RollCall:
 
     def _require(self, cluster: str) -> None:
         for link in self._given:
-            link.wanted = cluster
+            link.require(cluster)
 
-    def tend(self, link: Link, members: Callable[[], Sequence[Address]], now: float) -> None:
-        """Begins a roll call if one is due. Call it before each try at `link`."""
-        affinity = self._affinity
-        if affinity is None or self.links or not (link.is_stranger() and link.named) or now < self._doubt_at:
-            return
-        self._answers, self._lives, self._refused = {}, False, False
-        self.links = [Link(one.endpoint, one.key) for one in self._given]
-        self.links += [Link(*member) for member in members()]
-        for one in self.links:
-            self._launch(self._ask(one, affinity))
+    def tend(self, all_fail: bool, most_learned: int, now: float) -> None:
+        """Begins a check if one is due."""
+        affinity, strangers = self._affinity, [link for link in self._given if link.health.foreign and link.named]
+        if affinity is None:
+            self._pin(strangers)
+        elif not self.pending and now >= self._doubt_at and any(all_fail or link.named not in affinity.avoided for link in strangers):
+            links = [*self._given, *list(self._learned.values())[:most_learned]]
+            self.pending, self._answers, self._lives, self._refused = len(links), {}, False, False
+            for link in links:
+                self._launch(self._ask(link, affinity))
+
+    def _pin(self, strangers: List[Link]) -> None:
+        """Without discovery, a name leads to another cluster only if a recent lookup confirms its address."""
+        for link in self._given:
+            if link in strangers and link.is_confirmed():
+                link.require(link.last_named)
+            elif link.name and not link.wanted:
+                link.require(next((one.last_named for one in (link, *self._given) if one.last_named), ""))
 
     def _ask(self, link: Link, affinity: Affinity) -> Errand:
+        """A given address that refuses the connection is silent, so only a learned member's refusal ends the wait."""
         answer = Answer(sent=False)
         for _ in range(STEPS):
-            if link in self.links and not answer.sent and not link.is_denied():
-                now = time.monotonic()
-                answer = yield Try(link, {"op": "status"}, now + STEP, now + STEP + ANSWER)
+            now = time.monotonic()
+            answer = yield Try(link, {"op": "status"}, now + LOOK, now + LOOK + ANSWER)
+            if answer.sent or link.is_denied() or link.retired or (link.learned and link.refusal()):
+                break
         status = answer.reply or {"status": "ok"}
-        busy = status.get("status") != "ok" or link.is_denied()
-        self._close(link)
-        if link not in self.links:
-            return
         named = _identity_of(status)
         ours = named is not None and named.id == affinity.own.id
-        self._answers[link] = None if ours and _has_left(status) else named
+        while named and not ours and not link.is_confirmed() and link.name and link.name.is_awaited(ANSWER):
+            yield Try(link, {}, 0.0, time.monotonic() + LOOK)
+        self._answers[link] = named if (not _has_left(status) if ours else link.is_confirmed()) else None
         self._lives |= ours and not _has_left(status)
-        self._refused |= busy
-        if len(self._answers) == len(self.links):
+        self._refused |= status.get("status") != "ok" or link.is_denied()
+        self.pending -= 1
+        if not self.pending:
             self._conclude(affinity, time.monotonic())
 
     def _conclude(self, affinity: Affinity, now: float) -> None:
-        before, given = affinity.own, [self._answers[link] for link in self.links[:len(self._given)]]
+        before, given = affinity.own, [self._answers[link] for link in self._given]
         count = sum(not link.spare_port for link in self._given)  # A token is good at only one of a node's ports.
         given = [one or spare for one, spare in zip_longest(given[:count], given[count:])]
-        verdict, self.links = affinity.decide(given, self._lives, now, self._refused), []
+        verdict = affinity.decide(given, self._lives, now, self._refused)
         strangers = ", ".join("%s leads to cluster %s" % (link.endpoint, _shown(one))
                               for link, one in zip(self._given, given) if one and one.id != before.id)
         sentence = strangers and "%s, but this client %s to %s; %s" % (
@@ -118,4 +121,4 @@ class RollCall:
         self._doubt_at = now + (WATCH if sentence and verdict == "stays" else DOUBT)
         if affinity.own != before:
             self._require(affinity.own.id)
-            self._changed(affinity.own.id)
+            self._moved()

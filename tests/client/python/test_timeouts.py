@@ -1,7 +1,7 @@
-"""test_patience.py - the times of a try follow the table in cases.json."""
+"""test_timeouts.py - the times of a try follow the table in cases.json."""
 import unittest
 
-from cartwheel.patience import FIRST_PACE, limits_of, next_pace, upload_of
+from cartwheel.timeouts import FIRST_PACE, limits_of, next_pace, upload_of
 from scripted import table
 
 

@@ -1,4 +1,4 @@
-"""patience.py - how long a try waits before its call turns to another node. Times are in ms.
+"""timeouts.py - how long a try waits before its call turns to another node. Times are in ms.
 
 A try has the call's whole deadline (Dean and Barroso, The Tail at Scale). watch.py applies these
 limits meanwhile. They are those of libcartwheel, and tests/client/cases.json has examples.

@@ -1,0 +1,20 @@
+"""test_names.py - a failed lookup changes nothing that worked."""
+import socket
+import unittest
+from unittest import mock
+
+from cartwheel import names
+
+
+class Names(unittest.TestCase):
+    def test_the_last_good_addresses_stay_unconfirmed_with_one_warning(self):
+        name, address = names.name_of("tcp://node.invalid:1"), "tcp://10.0.0.1:1"
+        with mock.patch("socket.getaddrinfo", return_value=[(0, 0, 0, "", ("10.0.0.1", 0))]) as look_up:
+            name.refresh(True, 60)
+            with mock.patch.object(names, "CONFIRMED", 600), mock.patch.object(names, "DOUBT", 600):
+                self.assertEqual([name.confirms(one) for one in (address, "tcp://10.0.0.2:1")], [True, False])
+            look_up.side_effect = socket.gaierror
+            with self.assertLogs("cartwheel") as log, mock.patch.object(names, "DOUBT", 0):
+                for _ in range(3):
+                    name.refresh(True, 60)
+        self.assertEqual((names.name_of("tcp://node.invalid:1").endpoints, len(log.output)), ([address], 1))
