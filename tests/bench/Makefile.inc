@@ -88,7 +88,8 @@ EXTRA_DIST += \
 	%D%/shards.py \
 	%D%/shop.py \
 	%D%/sizes.py \
-	%D%/slow.c
+	%D%/slow.c \
+	%D%/threads.py
 CLEANFILES += bench.json bench.svg bench-peers.json bench-peers.svg %D%/copies.so %D%/slow.so \
 	%D%/gossip$(EXEEXT) %D%/pump$(EXEEXT)
 
@@ -220,6 +221,10 @@ CLEANFILES += %D%/slow_flush.so
 EXTRA_DIST += %D%/slow_flush.c
 bench.flash_sale = $(bench_python) $(srcdir)/%D%/owners.py flash-sale
 bench.flash_sale.needs = all %D%/slow_flush.so
+
+# Threads that share one Python client, beside threads with a client each.
+bench.threads = $(bench_python) $(srcdir)/%D%/threads.py
+bench.threads.needs = all %D%/slow_flush.so
 
 # The Redis gateway's commands as ratios to BENCH_BEFORE, another cartwheeld with its cartwheel
 # beside it. Takes about three minutes.

@@ -129,12 +129,17 @@ class Base:
                 timeout: Optional[Seconds]) -> Steps[Reply]:
         if not callable(merge):
             raise TypeError("merge: a function of the siblings is wanted, not %s" % type(merge).__name__)
+        merge = self._outside(merge)
         if flag(atomic, "atomic"):
             if put.put_id is not None:
                 raise ValueError("put_id: an atomic update cannot be repeated")
             return change(self._nodes, *_requests(get, put), lambda seen: merge(list(seen.values)),
                           self._seconds(timeout), time.monotonic())
         return short.update(self._nodes, *_requests(get, put), merge, self._seconds(timeout), time.monotonic())
+
+    def _outside(self, merge: Merge) -> Merge:
+        """Returns the function that an update calls in place of the application's."""
+        return merge
 
     def _set(self, get: Get, put: Put, timeout: Optional[Seconds]) -> Steps[Reply]:
         return short.replace(self._nodes, *_requests(get, put), self._seconds(timeout), time.monotonic())

@@ -332,8 +332,10 @@ class Call:
 
         def leaves() -> bool:
             """A node that was late before gets the call back only if there is time for its answer."""
-            now = time.monotonic()
-            return nodes.has_better(link, self.roams, now, running.silent if deadline - now < self.timeout / 3 else ())
+            if link in running.silent and link.pulse.heard > 1000 * now:
+                return False
+            later = time.monotonic()
+            return nodes.has_better(link, self.roams, later, running.silent if deadline - later < self.timeout / 3 else ())
         patient = link in running.silent and not link.health.unresponsive
         terms = Terms(limits, None if patient else leaves, batched=self.batched)
         if others_remain and not patient:

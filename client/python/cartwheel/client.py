@@ -1,14 +1,11 @@
 """client.py - Client, whose calls block."""
 from __future__ import annotations
 
-import contextlib
 import math
 import os
-import select
 import threading
-import time
 import weakref
-from typing import Any, Callable, Dict, Iterable, Iterator, List, Optional, Sequence, Set, Tuple, Union
+from typing import Any, Callable, Dict, Iterable, Iterator, List, Optional, Sequence, Set, Tuple, Union, cast
 
 import zmq
 
@@ -26,22 +23,9 @@ from .link import Map
 from .lock import Lock
 from .many import Many
 from .resolve import resolved
+from .threads import Caller, Keys, Threads
 
 __all__ = ["AsyncClient", "Client", "Delete", "Get", "Put"]
-
-
-def _wait(descriptors: Iterable[int], seconds: Optional[float]) -> None:
-    """Waits until a descriptor is readable.
-
-    gevent and eventlet may patch `select` at any time, so nothing of it is kept. eventlet removes
-    `poll`. The plain `select` takes no descriptor above 1023, but eventlet's does."""
-    if not hasattr(select, "poll"):
-        select.select(list(descriptors), [], [], seconds)
-        return
-    poll = select.poll()
-    for descriptor in descriptors:
-        poll.register(descriptor, select.POLLIN)
-    poll.poll(None if seconds is None else math.ceil(1000 * seconds))
 
 
 class Client(Base):
@@ -72,8 +56,8 @@ class Client(Base):
       secret key beside it. A node does not reply to an unknown client.
     - `server_keys`: the nodes' public certificate files, one for each endpoint.
 
-    Threads that share a client wait for each other, so give each thread its own. After a `fork`,
-    both processes may use it. Keys and values are bytes; a str is sent as UTF-8. A duration is
+    Threads may share a client. Their calls on one key take turns, if one of them writes. After a
+    `fork`, both processes may use it. Keys and values are bytes; a str is sent as UTF-8. A duration is
     seconds or a timedelta; a `ttl` is rounded up to whole seconds. A failed call raises
     CartwheelError. An invalid argument raises a TypeError or a ValueError that names it."""
 
@@ -83,7 +67,7 @@ class Client(Base):
                  token: Optional[str] = None, resolve: Resolve = None) -> None:
         self._watched: Set[int] = set()
         self._pid = os.getpid()
-        self._locks: Dict[Tuple[int, object], threading.RLock] = {}
+        self._threads: Dict[Tuple[int, object], Threads] = {}
         super().__init__(endpoints, timeout, direct, discovery, certificate, server_keys, context, token, resolve,
                          self._watched.add, self._watched.discard)
         _remember(self)
@@ -101,7 +85,7 @@ class Client(Base):
         put = Put(key, value, None, None, w, strict, ttl=ttl, field=field, keep_ttl=keep_ttl,
                   quorum=quorum)
         get = Get(key, None, r, strict, field=field, quorum=quorum)
-        return self._run(self._set(get, put, timeout), timeout)
+        return self._run(self._set(get, put, timeout), timeout, key, writes=True)
 
     def remove(self, key: Bytes, *, r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
                timeout: Optional[Seconds] = None, field: Optional[Bytes] = None,
@@ -112,7 +96,7 @@ class Client(Base):
         of its name."""
         get = Get(key, None, r, strict, field=field, quorum=quorum)
         delete = Delete(key, b"", w, strict, field=field, quorum=quorum)
-        return self._run(self._remove(get, delete, timeout), timeout)
+        return self._run(self._remove(get, delete, timeout), timeout, key, writes=True)
 
     def exists(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False, timeout: Optional[Seconds] = None,
                field: Optional[Bytes] = None, quorum: Quorum = "local") -> bool:
@@ -120,7 +104,7 @@ class Client(Base):
 
         It costs a `get` of the same data. A member of a Redis set counts as in `remove`."""
         get = Get(key, None, r, strict, field=field, quorum=quorum)
-        return self._run(self._exists(get, timeout), timeout)
+        return self._run(self._exists(get, timeout), timeout, key)
 
     def get_fields(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False,
                    timeout: Optional[Seconds] = None, newest: bool = False,
@@ -131,7 +115,7 @@ class Client(Base):
         resolver or `newest` is set. Raises `unavailable` if no owner answers. Use `get` with `fields`
         to read siblings and counts. `sum` and `resolve` are as in `get`."""
         get = self._resolving(Get(key, None, r, strict, newest=newest, quorum=quorum, sum=sum, resolve=resolve))
-        return mapping_of(get, self._run(read_all(self._nodes, get, self._seconds(timeout)), timeout))
+        return mapping_of(get, self._run(read_all(self._nodes, get, self._seconds(timeout)), timeout, key))
 
     def set_fields(self, key: Bytes, fields: FieldMapping, *, ttl: Optional[Ttl] = None,
                    r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
@@ -144,7 +128,7 @@ class Client(Base):
         get = Get(key, None, r, strict, quorum=quorum)
         put = Put(key, b"", w=w, strict=strict, ttl=ttl, quorum=quorum)
         steps = write_mapping(self._nodes, get, put, fields, self._seconds(timeout))
-        self._run(steps, timeout)
+        self._run(steps, timeout, key, writes=True)
 
     def members(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False,
                 timeout: Optional[Seconds] = None, quorum: Quorum = "local") -> Set[bytes]:
@@ -153,7 +137,7 @@ class Client(Base):
         Raises `unavailable` if no owner answers."""
         get = Get(key, None, r, strict, quorum=quorum)
         steps = read_set(self._nodes, get, self._seconds(timeout))
-        return self._run(steps, timeout)
+        return self._run(steps, timeout, key)
 
     def add_members(self, key: Bytes, members: Iterable[Bytes], *, ttl: Optional[Ttl] = None,
                     w: Optional[int] = None, strict: bool = False,
@@ -163,7 +147,7 @@ class Client(Base):
         They are one write, as in `set_fields`. `remove` and `exists` take a member as `field`."""
         put = Put(key, b"", w=w, strict=strict, ttl=ttl, quorum=quorum)
         steps = write_set(self._nodes, put, members, self._seconds(timeout))
-        self._run(steps, timeout)
+        self._run(steps, timeout, key, writes=True)
 
     def remove_fields(self, key: Bytes, fields: Iterable[Bytes], *, r: Optional[int] = None,
                       w: Optional[int] = None, strict: bool = False,
@@ -171,14 +155,14 @@ class Client(Base):
         """Like `remove` for each name, and one write as in `set_fields`. Returns how many of the
         fields were there."""
         steps = self._remove_names(key, names_of(fields, "fields"), r, w, strict, quorum, timeout)
-        return self._run(steps, timeout)
+        return self._run(steps, timeout, key, writes=True)
 
     def remove_members(self, key: Bytes, members: Iterable[Bytes], *, r: Optional[int] = None,
                        w: Optional[int] = None, strict: bool = False,
                        timeout: Optional[Seconds] = None, quorum: Quorum = "local") -> int:
         """`remove_fields` for a set."""
         steps = self._remove_names(key, members_of(members), r, w, strict, quorum, timeout)
-        return self._run(steps, timeout)
+        return self._run(steps, timeout, key, writes=True)
 
     def expire(self, key: Bytes, seconds: Ttl, *, w: Optional[int] = None, strict: bool = False,
                timeout: Optional[Seconds] = None, quorum: Quorum = "local") -> bool:
@@ -187,13 +171,13 @@ class Client(Base):
         It writes no value, so it never undoes a `remove`. It replaces the `ttl` of the key's own
         value; fields keep theirs. After `unknown`, call again."""
         request = expire_request(key, seconds, w, strict, quorum)
-        return self._run(self._begin(short.set_end, request, timeout), timeout)
+        return self._run(self._begin(short.set_end, request, timeout), timeout, key, writes=True)
 
     def persist(self, key: Bytes, *, w: Optional[int] = None, strict: bool = False,
                 timeout: Optional[Seconds] = None, quorum: Quorum = "local") -> bool:
         """Like `expire`, but the key never ends."""
         request = persist_request(key, w, strict, quorum)
-        return self._run(self._begin(short.set_end, request, timeout), timeout)
+        return self._run(self._begin(short.set_end, request, timeout), timeout, key, writes=True)
 
     def ttl(self, key: Bytes, *, field: Optional[Bytes] = None, r: Optional[int] = None,
             strict: bool = False, timeout: Optional[Seconds] = None,
@@ -202,7 +186,7 @@ class Client(Base):
 
         Returns `math.inf` if it never expires, and None if it is not there."""
         request = Get(key, None, r, strict, field=field, quorum=quorum).request()
-        return self._run(self._begin(short.time_left, request, timeout), timeout)
+        return self._run(self._begin(short.time_left, request, timeout), timeout, key)
 
     def keys(self, prefix: Bytes = b"", *, timeout: Optional[Seconds] = None) -> Iterator[bytes]:
         """Yields the keys that begin with `prefix`, in no particular order.
@@ -237,7 +221,7 @@ class Client(Base):
         - `decided`: a linearizable read. The reply has `tag` and `revision`, also for a missing
           key (docs/develop/conditional-writes.md)."""
         get = self._resolving(Get(key, floor, r, strict, explain, field, fields, times, newest, quorum, decided, sum, resolve))
-        return resolved(get, self._run(self._one(get, timeout), timeout))
+        return resolved(get, self._run(self._one(get, timeout), timeout, key))
 
     def put(self, key: Bytes, value: Bytes, context: Optional[bytes] = None, *,
             put_id: Optional[bytes] = None, w: Optional[int] = None, strict: bool = False,
@@ -261,7 +245,7 @@ class Client(Base):
         - `again`: this repeats a conditional write that ended as `unknown` in another client."""
         put = Put(key, value, context, put_id, w, strict, explain, ttl, field, keep_ttl, quorum,
                   if_unchanged, again)
-        return self._run(self._one(put, timeout), timeout)
+        return self._run(self._one(put, timeout), timeout, key, writes=True)
 
     def delete(self, key: Bytes, context: Optional[bytes] = None, *,
                w: Optional[int] = None, strict: bool = False, explain: bool = False,
@@ -274,7 +258,7 @@ class Client(Base):
         `if_unchanged` and `again` are as in `put`."""
         delete = Delete(key, context, w, strict, explain, put_id, field, quorum,
                         if_unchanged, again)
-        return self._run(self._one(delete, timeout), timeout)
+        return self._run(self._one(delete, timeout), timeout, key, writes=True)
 
     def add(self, key: Bytes, amount: int = 1, *, field: Optional[Bytes] = None,
             w: Optional[int] = None, strict: bool = False, timeout: Optional[Seconds] = None,
@@ -285,7 +269,7 @@ class Client(Base):
         the amount was counted once or not at all: do not add it again. `ttl` sets the end of the whole
         key in the same write, as `expire` does."""
         request = Add(key, amount, field, w, strict, ttl, quorum=quorum).request()
-        return self._run(self._begin(add, request, timeout), timeout)
+        return self._run(self._begin(add, request, timeout), timeout, key, writes=True)
 
     def write(self, key: Bytes, changes: Iterable[Change], context: Optional[bytes] = None, *,
               ttl: Optional[Ttl] = None, persist: bool = False, keep_ttl: bool = False,
@@ -303,7 +287,7 @@ class Client(Base):
         such a write takes no `put_id`: do not repeat it after `unknown`."""
         request = write_request(key, changes, context, ttl, persist, keep_ttl, put_id, w, strict,
                                 quorum, if_unchanged, again)
-        return self._run(self._begin(write, request, timeout), timeout)
+        return self._run(self._begin(write, request, timeout), timeout, key, writes=True)
 
     def create(self, key: Bytes, value: Bytes, *, ttl: Optional[Ttl] = None,
                field: Optional[Bytes] = None,
@@ -313,7 +297,7 @@ class Client(Base):
         Of concurrent calls one succeeds. The reply has `tag` and `revision`. After `unknown`, call
         again; if that returns None, a decided get shows whose value is there."""
         request = Put(key, value, ttl=ttl, field=field).request()
-        return self._run(self._begin(create, request, timeout), timeout)
+        return self._run(self._begin(create, request, timeout), timeout, key, writes=True)
 
     def update(self, key: Bytes, merge: Merge, *, floor: Optional[bytes] = None,
                put_id: Optional[bytes] = None, r: Optional[int] = None, w: Optional[int] = None,
@@ -333,7 +317,7 @@ class Client(Base):
         get = Get(key, floor, r, strict, field=field, quorum=quorum, resolve=self._resolve)
         put = Put(key, b"", None, put_id, w, strict, ttl=ttl, field=field, keep_ttl=keep_ttl,
                   quorum=quorum)
-        return resolved(get, self._run(self._update(get, put, merge, atomic, timeout), timeout))
+        return resolved(get, self._run(self._update(get, put, merge, atomic, timeout), timeout, key, writes=True))
 
     def lock(self, name: Bytes, *, ttl: Ttl = 30, wait: Seconds = 5, timeout: Optional[Seconds] = None) -> Lock:
         """For `with client.lock(name) as lock`. The lock is the key `name`, and ends after `ttl`.
@@ -345,8 +329,8 @@ class Client(Base):
         The end of the body releases the lock. If the lock has ended before, that raises `lock_lost`,
         unless the body has raised. A release that no node takes is only logged. `timeout` is for
         each request."""
-        return Lock(lambda step: self._run(self._one(step, timeout), timeout), name, ttl, wait,
-                    self._seconds(timeout), self._is_closed)
+        return Lock(lambda step: self._run(self._one(step, timeout), timeout, name, not isinstance(step, Get)),
+                    name, ttl, wait, self._seconds(timeout), self._is_closed)
 
     def many(self, requests: Iterable[Request], *, timeout: Optional[Seconds] = None) -> List[Union[Reply, CartwheelError]]:
         """Runs a batch of gets, puts, deletes and adds, pipelined and in no particular order.
@@ -356,9 +340,9 @@ class Client(Base):
         soon if no node is reachable."""
         batch = self._batch(requests)
         wanted = [complete(request_of(one)) for one in batch]
-        with self._turn(timeout):
-            self._engine.step()  # reads pending messages, such as a ring
-            ends = Many(self._engine, wanted, self._seconds(timeout), self._drive).run()
+        keys = {one["key"]: False for one in wanted}
+        keys.update({one["key"]: True for one in wanted if one["op"] != "get"})
+        ends = self._turn(keys, lambda caller: Many(self._engine, wanted, self._seconds(timeout), caller).run(), timeout)
         return list(map(finish, batch, ends))
 
     def ask(self, op: str, *, timeout: Optional[Seconds] = None, **fields: Any) -> Map:
@@ -366,9 +350,12 @@ class Client(Base):
         return self._run(self._any(op, fields, timeout), timeout)
 
     def close(self) -> None:
-        with self._lock():
+        """Waits for the calls of other threads, and closes the connections."""
+        def work(caller: Caller) -> None:
             self._notice_fork()
             self._engine.close()
+            caller.threads.close()
+        self._own_threads().run(None, work, math.inf)
 
     def __enter__(self) -> "Client":
         return self
@@ -376,57 +363,42 @@ class Client(Base):
     def __exit__(self, *why: object) -> None:
         self.close()
 
-    def _run(self, steps: Steps[T], timeout: Optional[Seconds]) -> T:
+    def _run(self, steps: Steps[T], timeout: Optional[Seconds], key: Optional[Bytes] = None, writes: bool = False) -> T:
+        def work(caller: Caller) -> None:
+            self._engine.begin(Flight(steps, lambda result, error: ends.append((result, error)), owner=caller))
+            caller.threads.drive(caller, lambda: bool(ends))
         ends: List[Any] = []
-        with self._turn(timeout):
-            self._engine.step()  # reads pending messages, such as a ring
-            self._engine.begin(Flight(steps, lambda result, error: ends.append((result, error))))
-            self._drive(lambda: bool(ends))
+        self._turn({} if key is None else {to_bytes(key, "key"): writes}, work, timeout)
         [(result, error)] = ends
         if error is not None:
             raise error
         return result  # type: ignore[no-any-return]
 
-    @contextlib.contextmanager
-    def _turn(self, timeout: Optional[Seconds]) -> Iterator[None]:
-        """Admits one thread at a time. Cleans up after an exception such as KeyboardInterrupt."""
-        waits = self._seconds(timeout)
-        lock, deadline, discovery = self._lock(), time.monotonic() + waits, self._nodes.discovery
-        if not lock.acquire(timeout=waits):
-            raise CartwheelError("timeout", "another thread has been using this client for %g s, and nothing was sent; give each "
-                                 "thread a client of its own" % waits)
-        try:
+    def _turn(self, keys: Keys, work: Callable[[Caller], T], timeout: Optional[Seconds]) -> T:
+        def prepared(caller: Caller) -> T:
+            deadline = caller.since + waits
             self._notice_fork()
-            yield
+            self._engine.step()  # reads pending messages, such as a ring
+            result = work(caller)
             if discovery.awaited_until:
-                self._drive(lambda: not discovery.awaited_until, min(deadline, discovery.awaited_until))
-        except BaseException:
-            self._watched.clear()
-            self._engine.renew()
-            raise
-        finally:
-            lock.release()
+                caller.threads.drive(caller, lambda: not discovery.awaited_until, min(deadline, discovery.awaited_until))
+            return result
+        waits, discovery = self._seconds(timeout), self._nodes.discovery
+        return self._own_threads().run(keys, prepared, waits)
 
-    def _drive(self, over: Callable[[], bool], until: float = math.inf) -> None:
-        """Runs the engine until `over` returns true or `until` passes."""
-        renewals = self._engine.renewals
-        due = self._engine.step()
-        while not over() and time.monotonic() < until:
-            when = until if due is None else min(due, until)
-            _wait(self._watched, None if when == math.inf else max(0, when - time.monotonic()))
-            # A fork or an interrupted call, inside a merge or a signal handler, resets the engine.
-            if self._engine.renewals != renewals:
-                raise CartwheelError("unknown", "the client lost its connections in the middle of this call; read the key, or send "
-                                     "it again with the same put_id")
-            due = self._engine.step()
+    def _outside(self, merge: Merge) -> Merge:
+        def unlocked(values: List[bytes]) -> Optional[Bytes]:
+            caller = cast(Caller, cast(Flight, self._nodes.running).owner)
+            return caller.threads.outside(caller, merge, values)
+        return unlocked
 
-    def _lock(self) -> threading.RLock:
-        """The lock for this process and its kind of threads.
+    def _own_threads(self) -> Threads:
+        """Those of this process and its kind of threads.
 
-        A parent's lock may be held for ever. A lock from before the patches of gevent or eventlet,
+        A parent's mutex may be held for ever. One from before the patches of gevent or eventlet,
         which replace `get_ident`, would admit all greenlets at once."""
         key = os.getpid(), threading.get_ident
-        return self._locks.get(key) or self._locks.setdefault(key, threading.RLock())
+        return self._threads.get(key) or self._threads.setdefault(key, Threads(self._engine, self._watched))
 
     def _notice_fork(self) -> None:
         """uWSGI forks without running the hooks of `os.register_at_fork`."""
@@ -436,6 +408,10 @@ class Client(Base):
     def _forked(self) -> None:
         """Resets a forked child: ZeroMQ's sockets and its threads are the parent's."""
         self._pid = os.getpid()
+        for key in [key for key in list(self._threads) if key[0] != self._pid]:
+            threads = self._threads.pop(key)
+            threads.inherited = True
+            threads.close()
         self._watched.clear()
         self._engine.renew(forked=True)
 
@@ -456,7 +432,6 @@ def _forked() -> None:
     for one in list(_clients):
         client = one()
         if client is not None:
-            client._locks.clear()
             client._forked()
 
 

@@ -1,6 +1,6 @@
 """engine.py - runs many calls at once, over one connection to each node. It never blocks.
 
-client.py calls `step` after each `begin`, when a watched descriptor is readable, and at the time
+Its user calls `step` after each `begin`, when a watched descriptor is readable, and at the time
 that the last step returned. ZeroMQ's descriptors are edge-triggered, so a step repeats until
 nothing changes.
 """
@@ -39,16 +39,29 @@ def _raise(result: Any, error: Optional[BaseException]) -> None:
         raise error
 
 
+class Owner:
+    """A thread that runs the steps of its flights itself, by `Engine.advance`."""
+    ready: List[Flight]  # for their next step
+    alarm: Optional[Callable[[], object]] = None  # set while the thread waits
+
+    def wake(self) -> None:
+        if self.alarm:
+            self.alarm()
+            self.alarm = None
+
+
 class Flight(Running):
     """A call. `done` is called once, with its result or its error. Only `concurrent` calls use the window."""
 
-    def __init__(self, steps: Steps[Any], done: Done, concurrent: bool = False, coming: int = 0) -> None:
-        self.steps, self.done, self.concurrent = steps, done, concurrent
+    def __init__(self, steps: Steps[Any], done: Done, concurrent: bool = False, coming: int = 0, owner: Optional[Owner] = None) -> None:
+        self.steps, self.done, self.concurrent, self.owner = steps, done, concurrent, owner
+        self.answer: Optional[Answer] = None  # for its next step
+        self.link: Optional[Link] = None  # of its last try
         self.coming = coming  # bytes of the write that follows the call's read
         self.attempt: Optional[Try] = None
         self.weight = self.ahead = 0  # its bytes in flight, and the places of other calls when its try began
         self.pinged = math.inf  # when the ping before its large write was sent
-        self.ended = False
+        self.ended = self.stepping = False
 
 
 class Engine:
@@ -58,12 +71,12 @@ class Engine:
         self.nodes = Nodes(given, direct, discovery, Transport(self._connect, self._close, self._launch))
         self._own = own
         self._context = context
-        self.renewals = 0
+        self.changes = 0  # of the watched descriptors
         self._watch, self._unwatch = watch, unwatch
         self._links: Dict[Link, None] = {}  # those with a socket
         self.queue_timeout = math.inf  # seconds that a call may wait for its turn
         self._turns: Turns[Flight] = Turns()
-        self._resends: Deque[Tuple[Flight, Answer, float]] = deque()  # with the start of the failed try
+        self._resends: Deque[Tuple[Flight, float]] = deque()  # with the start of the failed try
         self._flights: Set[Flight] = set()  # all that have not ended
         self._flying: Set[Flight] = set()  # those in the window
         self._bytes = 0  # bytes of the calls in _flying
@@ -76,10 +89,10 @@ class Engine:
         """Starts a call, or lets it wait. `key` and `writes` say which calls it must not pass."""
         self._flights.add(flight)
         if not flight.concurrent:
-            self._resume(flight, None)
+            self.advance(flight)
         elif self.has_room() and not self._turns and not self._resends:
             self._flying.add(flight)
-            self._resume(flight, None)
+            self.advance(flight)
         else:
             self._turns.add(flight, Waiter(time.monotonic(), key, writes))
             self._take_off()
@@ -95,6 +108,10 @@ class Engine:
             if flight.attempt is not None:
                 self._forget(flight.attempt)
             self._end(flight, None, None)
+
+    def cancel_all(self, owner: Owner) -> None:
+        for flight in [one for one in self._flights if one.owner is owner]:
+            self.cancel(flight)
 
     def step(self) -> Optional[float]:
         """Does all pending work. Returns the time of the next step, if no descriptor fires."""
@@ -126,11 +143,13 @@ class Engine:
         while self._take_off():
             pass
 
-    def renew(self, forked: bool = False) -> None:
-        """Drops all calls and connections, in any state that an exception or a `fork` left.
+    def renew(self, failed: Optional[Owner] = None, forked: bool = False) -> None:
+        """Drops all connections, in any state that an exception or a `fork` left.
 
-        Unsent requests are never sent. The next call reconnects."""
-        self.renewals += 1
+        Unsent requests are never sent. The flights of other owners go on, as after a broken connection."""
+        kept = {one for one in self._flights if one.owner not in (None, failed) and not forked}
+        lost = [one for link in self._links for one in link.sent.values() if one.flight in kept]
+        self.changes += 1
         for link in {*self.nodes.links(), *self._links}:
             if forked:
                 _inherited.append((link.socket, link.monitor, self._context))
@@ -140,10 +159,16 @@ class Engine:
             link.waiting, link.sent, link.diagnosis, link.replacement, link.draining = [], {}, None, None, False
         if forked:
             self._context = None
-        self._links, self._times, self._flights = {}, [], set()
-        self._turns, self._flying, self._bytes, self._uploads = Turns(), set(), 0, {}
+        self._links, self._times, self._flights = {}, [], kept
+        self._turns, self._flying, self._bytes, self._uploads = Turns(), {one for one in kept if one.concurrent}, 0, {}
         self._resends = deque()
         self.nodes.renew()
+        for attempt in lost:
+            self._answer(attempt, Answer())
+        for flight in kept:
+            flight.weight = 0
+            if not flight.stepping:
+                self._resume(flight, Answer(sent="id" in flight.attempt.request) if flight.attempt else flight.answer)
 
     # ---- calls ----
 
@@ -158,12 +183,12 @@ class Engine:
         """Starts queued calls while there is room. Returns whether it started any."""
         began = False
         while self._resends and self.has_room():
-            flight, answer, since = self._resends.popleft()
+            flight, since = self._resends.popleft()
             if not flight.ended:
                 if self._turns.progress > since:
                     flight.waited += time.monotonic() - since
                 self._flying.add(flight)
-                self._resume(flight, answer)
+                self._resume(flight, flight.answer)
                 began = True
         while self._turns and self.has_room():
             flight = self._turns.pop(time.monotonic())
@@ -180,8 +205,18 @@ class Engine:
         return began
 
     def _resume(self, flight: Flight, answer: Optional[Answer]) -> None:
-        link = flight.attempt.link if flight.attempt is not None else None
-        flight.attempt, self.nodes.running = None, flight
+        flight.answer, flight.attempt = answer, None
+        if flight.owner is None:
+            self.advance(flight)
+        else:
+            flight.owner.ready.append(flight)
+            flight.owner.wake()
+
+    def advance(self, flight: Flight) -> None:
+        """Runs the next step of a call, unless that was done."""
+        if flight.ended or flight.attempt is not None:
+            return
+        link, answer, flight.answer, flight.stepping, self.nodes.running = flight.link, flight.answer, None, True, flight
         try:
             attempt = flight.steps.send(answer)  # type: ignore[arg-type]
         except StopIteration as end:
@@ -189,7 +224,7 @@ class Engine:
         except Exception as error:  # including errors of the application's merge
             self._end(flight, None, error)
         else:
-            flight.attempt, attempt.flight = attempt, flight
+            flight.attempt, flight.link, flight.stepping, attempt.flight = attempt, attempt.link, False, flight
             if flight in self._flying:
                 weight = max(attempt.weight, flight.coming)
                 self._bytes += weight - flight.weight
@@ -277,6 +312,8 @@ class Engine:
             if present and (completes or (present.terms and not present.request)):
                 self._forget(present)
                 self._resume(attempt.flight, Answer())
+        elif attempt.flight.answer and attempt.flight.answer.attempt is attempt:  # Its owner has not yet seen that it is late.
+            attempt.flight.answer = answer
 
     def _conclude(self, attempt: Try, answer: Answer) -> None:
         """Works like `_answer`, and lets the window follow.
@@ -295,8 +332,8 @@ class Engine:
             frozen = 2 * self._turns.heard < began + now  # Then the call must go on to another node.
             if status in BUSY and not frozen and (self._resends or self._is_beyond(flight)):
                 self._release(flight)
-                flight.attempt, flight.weight = None, 0
-                self._resends.append((flight, answer, began))
+                flight.answer, flight.attempt, flight.weight = answer, None, 0
+                self._resends.append((flight, began))
                 return
         self._answer(attempt, answer)
 
@@ -466,10 +503,12 @@ class Engine:
         link.error = 0
         self._links[link] = None
         self._watch(link.descriptor)
+        self.changes += 1
 
     def _close(self, link: Link) -> None:
         if link.socket is None:
             return
         self._unwatch(link.descriptor)
+        self.changes += 1
         del self._links[link]
         link.close()

@@ -9,21 +9,20 @@ from __future__ import annotations
 import time
 from collections import deque
 from functools import partial
-from typing import Callable, Deque, List, Optional, Union
+from typing import Deque, List, Optional, Union
 
 from .calls import SHED, SHED_MOST, Call, CartwheelError, Reply, Steps, ticket_request, to_reply, unknown_add
 from .engine import Engine, Flight
 from .link import RETRY, Map
+from .threads import Caller
 
 REPLY_BYTES = 1 << 20  # assumed size of a get's reply, at first
 
-# Runs the engine until the function returns true or the time passes.
-Drive = Callable[[Callable[[], bool], float], None]
-
 
 class Many:
-    def __init__(self, engine: Engine, requests: List[Map], timeout: float, drive: Drive) -> None:
-        self.engine, self.nodes, self.timeout, self.drive = engine, engine.nodes, timeout, drive
+    def __init__(self, engine: Engine, requests: List[Map], timeout: float, caller: Caller) -> None:
+        self.engine, self.nodes, self.timeout, self.caller = engine, engine.nodes, timeout, caller
+        self.drive = partial(caller.threads.drive, caller)
         self.requests = requests
         self.calls = [Call(self.nodes, ticket_request(one) if one["op"] == "add" else one, timeout)
                       for one in requests]
@@ -46,7 +45,7 @@ class Many:
     def _begin(self) -> None:
         index = self.waiting.popleft()
         self.flying += 1
-        self.engine.begin(Flight(self._steps(index), partial(self._take, index), concurrent=True))
+        self.engine.begin(Flight(self._steps(index), partial(self._take, index), concurrent=True, owner=self.caller))
 
     def _goes_on(self) -> bool:
         has_time = time.monotonic() + self.margin < self.until

@@ -254,7 +254,7 @@ class Python(harness.Case):
             self.assertEqual(caught.exception.status, "bad_request")
             self.assertEqual(clients[-1].get("fork").values, [b"milk"])
 
-    def test_threads_take_turns(self):
+    def test_threads_share_a_client(self):
         client, found = self.connect(), []
 
         def work(name):
@@ -269,14 +269,14 @@ class Python(harness.Case):
         self.assertEqual(found, [True] * 50 * THREADS)
 
     def test_who_waits_for_another_thread_has_no_more_time(self):
-        """One call has its answer late, and the next one, which waited meanwhile, none."""
+        """One write has its answer late, and the next one of its key, which waited meanwhile, none."""
         node, timeout = FakeNode(["ok", "silent"]), 2
         self.addCleanup(node.close)
         with Client(node.endpoint, timeout=timeout) as client, concurrent.futures.ThreadPoolExecutor(2) as pool:
             def call():
                 began = time.monotonic()
                 try:
-                    client.get("key")
+                    client.put("key", "milk")
                 except CartwheelError as error:
                     return error.status, time.monotonic() - began
                 return "ok", time.monotonic() - began
@@ -286,7 +286,7 @@ class Python(harness.Case):
                 if time.monotonic() > answer and node.socket.poll(50):
                     node.serve()
             (first, _), (second, took) = sorted(one.result() for one in calls)
-        self.assertEqual((first, second), ("ok", "timeout"))
+        self.assertEqual((first, second), ("ok", "unknown"))
         self.assertLess(took, 1.3 * timeout)
 
     def test_nothing_runs_when_a_client_is_freed(self):

@@ -1,0 +1,215 @@
+"""threads.py - lets threads and greenlets share one engine, by the Leader/Followers pattern.
+
+A mutex guards the engine, and is free while a thread waits or merges. One waiting thread, the
+leader, polls the sockets for all. Only a call's own thread runs its steps, so an exception there
+harms no other call. Calls on one key take turns in their order, if one of them writes.
+"""
+from __future__ import annotations
+
+import io
+import math
+import os
+import select
+import threading
+import time
+from typing import Any, Callable, Dict, Iterable, List, Optional, Set, Tuple
+
+from .calls import CartwheelError, T
+from .engine import Engine, Owner
+from .link import LOOK, lacks_descriptors
+
+NAP = 0.25      # seconds that a follower sleeps at most, in case the leader is held up
+GLANCE = 0.005  # the same for a condition that another call may fulfil
+SHARE = 0.02    # A batch that never has to wait frees the mutex so often.
+
+Keys = Optional[Dict[bytes, bool]]  # whether a call writes each of its keys; None: it excludes all other calls
+
+
+def _poll(descriptors: Iterable[int], seconds: float) -> None:
+    """Waits until a descriptor is readable.
+
+    gevent and eventlet may patch `select` at any time, so nothing of it is kept. eventlet removes
+    `poll`. The plain `select` takes no descriptor above 1023, but eventlet's does."""
+    if not hasattr(select, "poll"):
+        select.select(list(descriptors), [], [], seconds)
+        return
+    poll = select.poll()
+    for descriptor in descriptors:
+        poll.register(descriptor, select.POLLIN)
+    poll.poll(math.ceil(1000 * seconds))
+
+
+def _conflict(one: Keys, other: Keys) -> bool:
+    if one is None or other is None:
+        return True
+    few, more = (one, other) if len(one) < len(other) else (other, one)
+    return any(key in more and (writes or more[key]) for key, writes in few.items())
+
+
+class Caller(Owner):
+    """A thread in one call. A merge function or a signal handler may make a nested one."""
+
+    def __init__(self, threads: Threads, keys: Keys) -> None:
+        self.threads, self.keys, self.thread = threads, keys, threading.get_ident()
+        self.ready, self.since = [], time.monotonic()  # `since`: when it last took the mutex
+        self.waiters: List[Caller] = []  # for its turn to end
+        self.has_turn = self.unlocked = False
+
+
+class Threads:
+    def __init__(self, engine: Engine, watched: Set[int]) -> None:
+        self._engine, self._watched = engine, watched
+        self._mutex = threading.RLock()
+        self._callers: List[Caller] = []  # in the order of their coming
+        self._blockers: Dict[int, Caller] = {}  # for which each thread waits
+        self._followers: Dict[Caller, None] = {}
+        self._leader: Optional[Caller] = None
+        self._polled = 0.0, 0  # until when the leader waits, and the engine's `changes` that it knows
+        self._pipe: Optional[Tuple[io.FileIO, io.FileIO]] = None  # wakes the leader; a single thread needs none
+        self._rung = False  # The pipe is not empty.
+        self.inherited = False  # from a parent process, whose threads may hold the mutex for ever
+
+    def run(self, keys: Keys, work: Callable[[Caller], T], timeout: float) -> T:
+        """Calls `work` with the mutex, once it is the turn of these keys. Cleans up after an exception such as KeyboardInterrupt."""
+        caller = Caller(self, keys)
+        try:
+            self._mutex.acquire()
+            self._callers.append(caller)
+            if len(self._callers) > 1:
+                self._await_turn(caller, timeout)
+            caller.has_turn = True
+            result, caller.has_turn = work(caller), False
+            return result
+        finally:
+            if not self.inherited:
+                with self._mutex:  # An exception may have come while the mutex was free.
+                    self._leave(caller)
+            try:
+                self._mutex.release()
+            except RuntimeError:
+                pass
+
+    def drive(self, caller: Caller, over: Callable[[], bool], until: float = math.inf) -> None:
+        """Runs the engine, and the caller's flights, until `over` returns true or `until` passes."""
+        while True:
+            if time.monotonic() > caller.since + SHARE:
+                self.outside(caller, time.sleep, 0.0001)
+            due = self._engine.step()
+            due = math.inf if due is None else due
+            if self._leader and (due < self._polled[0] or self._engine.changes != self._polled[1]):
+                self._leader.wake()
+            if caller.ready:
+                ready, caller.ready = caller.ready, []
+                for flight in ready:
+                    self._engine.advance(flight)
+                caller.unlocked = False
+                if len(self._callers) > 1 or not over():  # A send may have taken the signal that the leader waits for.
+                    continue
+            now = time.monotonic()
+            if over() or now >= until:
+                return
+            self._wait(caller, due, min(until, now + GLANCE) if until < math.inf and len(self._callers) > 1 else until, now)
+
+    def outside(self, caller: Caller, action: Callable[..., T], *arguments: Any) -> T:
+        """Calls the action without the mutex."""
+        running = self._engine.nodes.running
+        self._hand_over()
+        caller.unlocked = True
+        self._mutex.release()
+        try:
+            result = action(*arguments)
+        finally:
+            if not self.inherited:
+                self._mutex.acquire()
+        if self.inherited:
+            raise CartwheelError("unknown", "the client lost its connections in the middle of this call; read the key, or send "
+                                 "it again with the same put_id")
+        self._engine.nodes.running, caller.unlocked, caller.since = running, False, time.monotonic()
+        return result
+
+    def close(self) -> None:
+        pipe, self._pipe = self._pipe, None
+        for end in pipe or ():
+            end.close()
+
+    def _leave(self, caller: Caller) -> None:
+        if caller.has_turn and caller.unlocked and len(self._callers) > 1:  # The engine is in order, and others use its connections.
+            self._engine.cancel_all(caller)
+        elif caller.has_turn:
+            self._watched.clear()
+            self._engine.renew(caller)
+        if caller in self._callers:
+            self._callers.remove(caller)
+        self._followers.pop(caller, None)
+        if self._leader is caller:
+            self._leader = None
+        for waiter in caller.waiters:
+            waiter.wake()
+        self._hand_over()
+
+    # ---- turns ----
+
+    def _await_turn(self, caller: Caller, timeout: float) -> None:
+        if self._pipe is None and not self._engine.nodes.closed and not lacks_descriptors():
+            reader, writer = os.pipe()
+            os.set_blocking(reader, False)
+            os.set_blocking(writer, False)
+            self._pipe = io.FileIO(reader), io.FileIO(writer, "w")
+        deadline = caller.since + timeout
+        while blocker := self._blocker(caller):
+            if time.monotonic() >= deadline:
+                raise CartwheelError("timeout", "other threads have been using this key for %g s, and nothing was sent" % timeout)
+            blocker.waiters.append(caller)
+            self._blockers[caller.thread] = blocker
+            try:
+                self._sleep(caller, min(deadline - time.monotonic(), 3600))
+            finally:
+                self._blockers.pop(caller.thread, None)
+
+    def _blocker(self, caller: Caller) -> Optional[Caller]:
+        """The last call that comes first. A nested call holds a turn already, so it passes those that would wait for it."""
+        place = self._callers.index(caller)
+        nested = any(one.thread == caller.thread for one in self._callers[:place])
+        for index, one in reversed(list(enumerate(self._callers))):
+            if (one.has_turn or (index < place and not nested)) and _conflict(one.keys, caller.keys) and not self._waits_for(one, caller.thread):
+                return one
+        return None
+
+    def _waits_for(self, one: Optional[Caller], thread: int) -> bool:
+        for _ in range(len(self._blockers) + 1):
+            if one is None or one.thread == thread:
+                return one is not None
+            one = self._blockers.get(one.thread)
+        return False
+
+    # ---- waiting ----
+
+    def _wait(self, caller: Caller, due: float, until: float, now: float) -> None:
+        if self._leader and self._leader.thread != caller.thread:
+            self._followers[caller] = None
+            self._sleep(caller, min(until - now, NAP))
+            del self._followers[caller]
+            return
+        pipe, when = self._pipe, min(due, until, now + (NAP if self._pipe else LOOK))
+        self._leader, self._polled, caller.alarm = caller, (when, self._engine.changes), self._ring
+        self.outside(caller, _poll, [*self._watched, pipe[0].fileno()] if pipe else list(self._watched), max(when - now, 0))
+        if self._pipe and self._rung:
+            self._pipe[0].read(512)
+            self._rung = False
+        self._leader, caller.alarm = None if self._leader is caller else self._leader, None
+
+    def _ring(self) -> None:
+        if self._pipe:
+            self._pipe[1].write(b".")
+            self._rung = True
+
+    def _sleep(self, caller: Caller, seconds: float) -> None:
+        bell = threading.Lock()
+        bell.acquire()
+        caller.alarm = bell.release
+        self.outside(caller, bell.acquire, True, max(seconds, 0))
+        caller.alarm = None
+
+    def _hand_over(self) -> None:
+        if self._leader is None and self._followers:
+            next(iter(self._followers)).wake()

@@ -1,0 +1,136 @@
+#!/usr/bin/python3
+"""test_threads.py - threads that share a Client wait only for their own keys, and an exception ends only its own call."""
+import os
+import queue
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from unittest import mock
+
+import harness
+from cartwheel import CartwheelError, Client, Get, Put
+from cartwheel.engine import Engine
+from fakes import FakeNode, pack, proper
+
+SECONDS = 60
+
+
+class Holding(FakeNode):
+    """Holds the first request about the key `held` until `goes_on` is set."""
+
+    def __init__(self):
+        super().__init__(["ok"])
+        self.held, self.goes_on, self.ends = queue.Queue(), threading.Event(), False
+        self.thread = threading.Thread(target=self.run)
+        self.thread.start()
+
+    def run(self):
+        late = None
+        while not self.ends:
+            if late and self.goes_on.is_set():
+                self.socket.send_multipart(late)
+                late = ()
+            if self.socket.poll(5):
+                client, _, body = self.socket.recv_multipart()
+                request = harness.unpack(body)
+                reply = client, b"", pack(proper(request))
+                self.requests += [request] * ("key" in request)
+                if request.get("key") == b"held" and late is None:
+                    late = reply
+                    self.held.put(request)
+                else:
+                    self.socket.send_multipart(reply)
+
+    def close(self):
+        self.ends = True
+        self.thread.join()
+        super().close()
+
+
+class Threads(harness.Case):
+    def setUp(self):
+        super().setUp()
+        self.pool = self.enterContext(ThreadPoolExecutor(8))
+
+    def connect(self, node=None):
+        return self.enterContext(Client(node.endpoint if node else self.node.client_endpoint, timeout=SECONDS))
+
+    def hold(self, call):
+        """Returns a client, its node, and a call that waits for its reply."""
+        node = Holding()
+        self.addCleanup(node.close)
+        client = self.connect(node)
+        self.addCleanup(node.goes_on.set)
+        held = self.pool.submit(call, client)
+        node.held.get(timeout=SECONDS)
+        return client, node, held
+
+    def test_a_slow_write_delays_only_its_own_key(self):
+        client, node, held = self.hold(lambda client: client.put("held", "milk"))
+        self.assertEqual([client.set("other", "eggs").acks, client.many([Get("other")])[0].value], [1, b"other"])
+        for call in lambda: client.get("held", timeout=0.05), lambda: client.many([Get("other"), Get("held")], timeout=0.05):
+            self.assertRaisesRegex(CartwheelError, "^timeout: other threads", call)
+        after = self.pool.submit(client.get, "held")
+        node.goes_on.set()
+        self.assertEqual((held.result().acks, after.result().value), (1, b"held"))
+
+    def test_reads_of_one_key_pass_each_other(self):
+        client, _, held = self.hold(lambda client: client.get("held"))
+        self.assertEqual((client.get("held").value, held.done()), (b"held", False))
+        self.assertRaisesRegex(CartwheelError, "^timeout: other threads", client.many, [Put("held", "milk")], timeout=0.05)
+
+    def test_sets_of_one_key_leave_no_siblings(self):
+        client = self.connect()
+        counts = self.pool.map(lambda number: client.set("hot", str(number)) and len(client.get("hot").values), range(80))
+        self.assertEqual(set(counts), {1})
+
+    def test_an_exception_in_a_merge_ends_only_its_call(self):
+        def merge(values):
+            self.assertEqual((threading.current_thread(), self.pool.submit(client.get, "third").result().value), (threading.main_thread(), b"third"))
+            raise KeyboardInterrupt
+        client, node, held = self.hold(lambda client: client.put("held", "milk"))
+        self.assertRaises(KeyboardInterrupt, client.update, "other", merge)
+        node.goes_on.set()
+        self.assertEqual((held.result().acks, client.traffic.resends, client.get("other").value), (1, 0, b"other"))
+
+    def test_an_exception_inside_the_engine_makes_other_calls_resend(self):
+        def interrupt(engine):
+            if threading.current_thread() is threading.main_thread():
+                raise KeyboardInterrupt
+            return step(engine)
+        step = Engine.step
+        client, node, held = self.hold(lambda client: client.put("held", "milk"))
+        with mock.patch.object(Engine, "step", interrupt):
+            self.assertRaises(KeyboardInterrupt, client.get, "other")
+        self.assertEqual(held.result().acks, 1)
+        self.assertEqual([(one["put_id"], one.get("again")) for one in node.requests], [(node.requests[0]["put_id"], again) for again in (None, True)])
+
+    def test_merges_that_read_each_others_keys_do_not_deadlock(self):
+        def update(own, other):
+            def merge(values):
+                both.wait()
+                return None if client.get(own).found or client.get(other) is None else "done"
+            return client.update(own, merge).value
+        client, both = self.connect(), threading.Barrier(2, timeout=SECONDS)
+        self.assertEqual(list(self.pool.map(update, "ab", "ba")), 2 * [b"done"])
+
+    def test_a_wait_for_a_lock_holds_no_turn(self):
+        def count(_):
+            with client.lock("turnstile", wait=SECONDS):
+                client.set("passed", str(int(client.get("passed").value or 0) + 1))
+        client = self.connect()
+        list(self.pool.map(count, range(8)))
+        self.assertEqual(client.get("passed").json(), 8)
+
+    def test_a_child_has_no_turn_of_its_parents_threads(self):
+        client, _, _ = self.hold(lambda client: client.put("held", "milk"))
+        child = os.fork()
+        if child == 0:
+            try:
+                os._exit(client.get("held").value != b"held")
+            finally:
+                os._exit(1)
+        self.assertEqual(os.waitpid(child, 0)[1], 0)
+
+
+if __name__ == "__main__":
+    harness.main()
