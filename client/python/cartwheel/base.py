@@ -30,7 +30,7 @@ def request_of(request: Request) -> Map:
 
 def finish(request: Request, end: Union[Reply, CartwheelError]) -> Union[Reply, CartwheelError]:
     """Applies `sum` and `resolve` to the outcome of a request in a batch."""
-    if not isinstance(request, Get) or not isinstance(end, Reply):
+    if not (isinstance(request, Get) and (request.sum or request.resolve) and isinstance(end, Reply)):
         return end
     return resolved(request, sums.summed(end) if flag(request.sum, "sum") else end)
 

@@ -22,7 +22,7 @@ import msgpack  # type: ignore[import]
 from .arguments import Bytes, given, to_bytes
 from .diagnosis import NO_NODE
 from .discovery import CONNECT as CONNECT_LONG
-from .health import BACKING_OFF
+from .health import BACKING_OFF, EJECTED
 from .link import LOOK, RETRY, WRITES, Answer, Link, Map, Try, lacks_descriptors, suits
 from .nodes import Nodes
 from .reasons import reason_of
@@ -216,6 +216,8 @@ class Call:
     overdue: Optional[Try] = None    # the try of a read that is awaited beside later ones
     slow: Optional[Link] = None      # its given node
     winner: Optional[Answer] = None  # its answer, if that is a success
+    asked: Set[Link]                 # in this run
+    reach: int                       # as in nodes.py
     sent = False
     void = False       # An add's ticket is void: no node will count it.
     unsettled = False  # The call has ended for lack of time or of nodes.
@@ -237,7 +239,7 @@ class Call:
         self.small_kind = "once" if self.decided or "ticket" in request else "plain" if self.write else "read"
         self.kind = "large" if self.size >= LARGE_BYTES else self.small_kind  # as in timeouts.py
         self.group = self.write + 2 * (self.decided or request.get("quorum") == "each")  # as in outlier.py
-        self.homes, self.roams = nodes.homes(request.get("key")), suits(request)
+        self.homes, self.roams = nodes.homes(request.get("key")) if nodes.direct else [], suits(request)
         self.doubtful = self.conditional and ("again" in request or request.get("put_id") in nodes.doubts)
         nodes.traffic.requests += 1
 
@@ -256,16 +258,17 @@ class Call:
 
     def tries(self, deadline: float) -> Steps[Map]:
         nodes, running = self.nodes, self.nodes.running
-        now, reach, waited = time.monotonic(), nodes.reach(self.roams), running.waited
+        now, waited = time.monotonic(), running.waited
+        reach = self.reach = nodes.reach(self.roams)
         link, pause = nodes.first(self.homes, self.roams, now), SHED
-        asked: Set[Link] = set()
+        asked = self.asked = set()
         reached: Set[Link] = set()
         patience = limits_of(int(1000 * self.timeout), self.kind, 0, 0).patience / 1000
         margin = min(RETRY, patience / 2)
         while not self.winner and now + (0 if self.status == "no_node" or self.overdue else margin) < deadline:
             if nodes.closed:
                 raise CartwheelError("unknown" if self.doubtful else "no_node", "the client was closed")
-            terms = self.terms(link, reach, len(reached) + (link not in reached) < reach, now, deadline)
+            terms = self.terms(link, len(reached) + (link not in reached) < reach, now, deadline)
             if self.overdue and (link in reached or self.shed):
                 until = deadline if self.shed or len(reached) >= reach else min(deadline, now + patience)
                 yield Try(link, {}, until, until, terms=terms)
@@ -287,7 +290,7 @@ class Call:
             began, now = now, time.monotonic()
             if answer.sent:
                 reached.add(link)
-            if self.take(answer, link, terms, asked, began, deadline):
+            if self.take(answer, link, terms, began, deadline):
                 continue
             before, link = link, nodes.next(link, asked, self.homes, self.roams, now)
             nodes.traffic.failovers += link is not before and not link.standby and answer.verdict != "late"
@@ -297,7 +300,7 @@ class Call:
             spent = now < nodes.spent_until and self.shed and not self.doubtful
             told = self.absence and (link in asked or link.health.state(now) >= BACKING_OFF)
             if told or not self.overdue and (spent or self.refusals >= reach):
-                standby = yield from self.spill(asked, deadline - margin)
+                standby = yield from self.spill(reached, deadline - margin)
                 if standby is None:
                     if told or 2 * self.shed < self.refusals or not (yield from self.slow_down(link, pause, deadline - margin)):
                         break
@@ -308,36 +311,29 @@ class Call:
         self.unsettled = True
         raise self.error(link if self.sent or not link.standby else nodes.current)
 
-    def spill(self, asked: Set[Link], deadline: float) -> Steps[Optional[Link]]:
+    def spill(self, reached: Set[Link], deadline: float) -> Steps[Optional[Link]]:
         """Returns a standby for a call that the given nodes have refused, if its last refusal allows one."""
         nodes = self.nodes
-        while nodes.discovers and self.refused and self.refused.next == "learned" and self.spills < SPILLS:
+        while nodes.discovers and self.roams and self.refused and self.refused.next == "learned" and self.spills < SPILLS:
             now = time.monotonic()
-            nodes.discovery.search(now, not nodes.all_fail(now), asked if self.roams else nodes.links())
-            links = [one for one in nodes.candidates(self.roams, now, spills=True) if one.standby and one not in asked]
+            nodes.discovery.search(now, not nodes.all_fail(now), reached)
+            links = [one for one in nodes.candidates(self.roams, now, spills=True) if one.standby and one not in reached]
             link = nodes.best(links, 0, (), [], now) if links else None
             if link and link.is_ready():
                 self.spills += 1
                 return link
-            if link is None or self.spill_wait <= 0 or now >= deadline:
+            if link is None or self.spill_wait <= 0 or now >= deadline or nodes.closed:
                 break
             yield Try(link, {}, now, now + LOOK / 5)
             self.spill_wait -= time.monotonic() - now
         return None
 
-    def terms(self, link: Link, reach: int, others_remain: bool, now: float, deadline: float) -> Terms:
+    def terms(self, link: Link, others_remain: bool, now: float, deadline: float) -> Terms:
         """At a node that the call has left for its silence, and that has answered since, the try is patient."""
         nodes, mean = self.nodes, link.health.speed.means[self.group]
-        limits, running = limits_of(int(1000 * self.timeout), self.kind, self.size, mean), nodes.running
-
-        def leaves() -> bool:
-            """A node that was late before gets the call back only if there is time for its answer."""
-            if link in running.silent and link.pulse.heard > 1000 * now:
-                return False
-            later = time.monotonic()
-            return nodes.has_better(link, self.roams, later, running.silent if deadline - later < self.timeout / 3 else ())
-        patient = link in running.silent and not link.health.unresponsive
-        terms = Terms(limits, None if patient else leaves, batched=self.batched)
+        limits = limits_of(int(1000 * self.timeout), self.kind, self.size, mean)
+        patient = link in nodes.running.silent and not link.health.unresponsive
+        terms = Terms(limits, self.roams, patient, batched=self.batched)
         if others_remain and not patient:
             terms.hedges = self.kind == "read" and not self.overdue and now >= nodes.shed_until
             terms.probe = self.probe if isinstance(self.request.get("key"), (bytes, str)) else None
@@ -348,7 +344,7 @@ class Call:
         elif self.kind == "large":
             terms.pace = nodes.pace
             terms.limits = limits._replace(hedge=limits_of(int(1000 * self.timeout), self.small_kind, 0, mean).hedge)
-        if self.small_kind == "plain" and (reach > 1 or nodes.learned):
+        if self.small_kind == "plain" and (self.reach > 1 or nodes.learned):
             terms.arrival = terms.limits.hedge
         return terms
 
@@ -371,7 +367,7 @@ class Call:
         nodes, now = self.nodes, time.monotonic()
         silent_at = now + (CONNECT_LONG if self.repeats or link.standby else CONNECT)  # ZeroMQ reconnects after 0.1 to 0.2 s.
         limit = min(deadline, silent_at)
-        if nodes.reach(self.roams) == 1:
+        if self.reach == 1:
             silent_at, limit = now + CONNECT_LONG, min(deadline, now + min(self.timeout / 2, link.patience()))
         while True:
             answer = yield Try(link, dict(request), min(limit, now + LOOK), deadline, self.weight, terms)
@@ -382,7 +378,8 @@ class Call:
                 return answer
             if now >= min(silent_at, limit) and not link.is_ready():
                 link.health.observe("silence")
-            if now >= limit or nodes.closed or link.retired or nodes.has_better(link, self.roams, now):
+            ejected = [one for one in self.asked if one.health.state(now) == EJECTED]  # They have just failed this call.
+            if now >= limit or nodes.closed or link.retired or nodes.has_better(link, self.roams, now, ejected):
                 return answer
 
     def is_success(self, reply: Optional[Map]) -> bool:
@@ -397,7 +394,8 @@ class Call:
         self.server = link
         self.nodes.served(link, answer.reply.get("region"))
         if self.request["op"] == "get":
-            for one in (answer.reply, *answer.reply.get("fields", ())):
+            self.received += sum(map(len, answer.reply["values"]))
+            for one in answer.reply.get("fields", ()):
                 self.received += sum(map(len, one["values"]))
         if answer.attempt and "key" in self.request and self.size + self.received < LARGE_BYTES:
             self.nodes.timed(link, self.group, answer.attempt.took_ms, now)
@@ -451,7 +449,7 @@ class Call:
 
     def ping(self, link: Link, terms: Terms, deadline: float) -> Steps[Optional[Answer]]:
         """Returns None if the node is there to accept the value, or else the end of the try. Raises if the value is too large."""
-        answer = yield from self.send(link, {"op": "ping"}, Terms(terms.limits._replace(upload=0), terms.leaves, batched=self.batched), deadline)
+        answer = yield from self.send(link, {"op": "ping"}, Terms(terms.limits._replace(upload=0), self.roams, terms.patient, batched=self.batched), deadline)
         self.sent |= answer.sent
         most = (answer.reply or {}).get("value_limit")
         if isinstance(most, int):
@@ -468,7 +466,7 @@ class Call:
         return CartwheelError("too_large", "the value has %d bytes, but the setting limits/value allows only %d"
                               % (self.size, most))
 
-    def take(self, answer: Answer, link: Link, terms: Terms, asked: Set[Link], began: float, deadline: float) -> bool:
+    def take(self, answer: Answer, link: Link, terms: Terms, began: float, deadline: float) -> bool:
         """Applies the rule for a try without success. Returns whether the same node is next. Raises if the reply is final."""
         nodes, now, may_repeat = self.nodes, time.monotonic(), self.write and not self.repeats
         outcome = classify(answer, may_repeat)
@@ -481,16 +479,16 @@ class Call:
         self.doubtful |= self.write and rule.stored and answer.sent
         if answer.reply is not None:
             self.take_refusal(answer.reply, link)
-        elif not answer.sent and link.is_denied():
+        elif not answer.sent and not link.standby and link.is_denied():
             self.deny()
         expired = 0 < terms.arrival < 1000 * (now - began)
         if expired and outcome == "overloaded" and self.kind == "plain":
             link.health.speed.means[self.group] = int(1000 * (now - began))  # The next writes get a later `until`.
         if not self.take_absence(answer.reply or {}, link):
-            nodes.failed(link, rule.health, now, self.describe(answer) if nodes.reach(self.roams) > 1 else "")
+            nodes.failed(link, rule.health, now, self.describe(answer) if self.reach > 1 else "")
         if rule.refusal:
             slow = expired or now - began > (deadline - began) / 2  # A node that starts holds a request, and is asked again.
-            stands_by = outcome == "ask_another" and any(one.standby and one not in asked for one in nodes.candidates(self.roams, now))
+            stands_by = outcome == "ask_another" and any(one.standby and one not in self.asked for one in nodes.candidates(self.roams, now))
             self.refusals, self.refused = self.refusals + (not slow and not stands_by), rule
         self.repeats = rule.next == "same_once" and may_repeat and answer.sent and not link.health.unresponsive
         return self.repeats
@@ -577,8 +575,6 @@ def complete(request: Map) -> Map:
 
 
 def _times(found: Map) -> Sequence[Times]:
-    if "times" not in found:
-        return ()
     return [Times(one["written"], one.get("ends")) for one in found["times"]]
 
 
@@ -592,7 +588,7 @@ def _field(found: Map) -> Field:
 def to_reply(found: Map) -> Reply:
     reply, get = object.__new__(Reply), found.get  # The constructor of a frozen dataclass is several times slower.
     vars(reply).update(values=get("values", []), context=get("context", b""), acks=get("acks", 0), stale=get("stale") is True,
-                       explain=get("explain"), count=get("count"), fields={}, counts={}, times=_times(found), ends=get("ends"),
+                       explain=get("explain"), count=get("count"), fields={}, counts={}, times=_times(found) if "times" in found else (), ends=get("ends"),
                        has_fields=get("has_fields") is True, no_owner=get("no_owner") is True, tag=get("tag", b""), revision=get("revision", 0))
     for one in get("fields", ()):
         reply.fields[one["name"]] = _field(one)

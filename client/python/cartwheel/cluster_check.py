@@ -85,7 +85,7 @@ class ClusterCheck:
 
     def _ask(self, link: Link, affinity: Affinity) -> Errand:
         """A given address that refuses the connection is silent, so only a learned member's refusal ends the wait."""
-        answer = Answer(sent=False)
+        answer, link.checked = Answer(sent=False), link.learned
         for _ in range(STEPS):
             now = time.monotonic()
             answer = yield Try(link, {"op": "status"}, now + LOOK, now + LOOK + ANSWER)

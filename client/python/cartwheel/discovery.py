@@ -4,7 +4,9 @@ They follow the given nodes in the client's one list, as *standbys*. failover.md
 """
 from __future__ import annotations
 
+import itertools
 import random
+import time
 from collections import Counter
 from typing import Any, Callable, Collection, Dict, List, NamedTuple, Optional, Tuple
 
@@ -37,10 +39,6 @@ def preferred(members: List[Map], region: object) -> List[Map]:
         counts[machine] += 1
         return not one.get("reachable"), one.get("region") != region, counts[machine]
     return sorted(random.SystemRandom().sample(members, len(members)), key=rank)
-
-
-def _ping(link: Link, until: float) -> Errand:
-    yield Try(link, {"op": "ping"}, until, until)
 
 
 class Discovery:
@@ -96,12 +94,19 @@ class Discovery:
         self.refresh_names()
         announced = [endpoint_of(one) for one in members]
         for one in self._given:  # So the client finds an old cluster while its own still answers.
-            if one.endpoint not in announced and not one.spare_port and one.socket is None:
-                self._transport.launch(_ping(one, now + ANSWER))
+            if one.endpoint not in announced and one.last_named != cluster and not one.spare_port and one.socket is None:
+                self._transport.launch(self._visit(one))
+
+    def _visit(self, link: Link) -> Errand:
+        """Each open socket costs time in each call, so only that of a stranger stays."""
+        now = time.monotonic()
+        yield Try(link, {"op": "ping"}, now + CONNECT, now + ANSWER)
+        if not (link.health.foreign or link.sent or link.waiting or any(link.health.speed.means)) and (link.named or not link.connected):
+            self._transport.close(link)
 
     def refresh_names(self) -> None:
         """A node's name must be known before the name server fails."""
-        for link in (*self._given, *list(self._learned.values())[:MEMBERS]):
+        for link in (*self._given, *itertools.islice(self._learned.values(), MEMBERS)):
             if link.name:
                 link.name.refresh(False)
 

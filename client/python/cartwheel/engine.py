@@ -18,7 +18,7 @@ import zmq
 
 from .calls import CartwheelError, Steps
 from .discovery import Transport
-from .link import ANSWER, LOOK, POLLIN, POLLOUT, PING, PROBE, WRITES, Answer, Errand, Link, Own, Try, lacks_descriptors
+from .link import ANSWER, LOOK, POLLIN, POLLOUT, PROBE, WRITES, Answer, Errand, Link, Own, Try, lacks_descriptors
 from .nodes import Nodes, Running
 from .timeouts import LARGE_BYTES
 from .turns import BUSY, Turns, Waiter, places
@@ -77,6 +77,7 @@ class Engine:
         self.queue_timeout = math.inf  # seconds that a call may wait for its turn
         self._turns: Turns[Flight] = Turns()
         self._resends: Deque[Tuple[Flight, float]] = deque()  # with the start of the failed try
+        self._queued = False  # One of these two may have a call.
         self._flights: Set[Flight] = set()  # all that have not ended
         self._flying: Set[Flight] = set()  # those in the window
         self._bytes = 0  # bytes of the calls in _flying
@@ -90,16 +91,17 @@ class Engine:
         self._flights.add(flight)
         if not flight.concurrent:
             self.advance(flight)
-        elif self.has_room() and not self._turns and not self._resends:
+        elif not self._queued and self.has_room():
             self._flying.add(flight)
             self.advance(flight)
         else:
             self._turns.add(flight, Waiter(time.monotonic(), key, writes))
+            self._queued = True
             self._take_off()
 
     def has_room(self) -> bool:
         """Whether a new call would be sent at once."""
-        return self._turns.has_room(self._places(), self._uploads.values())
+        return self._turns.has_room(places(len(self._flying), self._bytes), self._uploads.values())
 
     def cancel(self, flight: Flight) -> None:
         """Abandons a call. A node may still execute a request that was sent."""
@@ -122,9 +124,13 @@ class Engine:
             if not busy:
                 break
         busy |= self._expire()  # after reading, so that a received reply never times out
-        busy |= self._watch_tries()
-        busy |= self._take_off()
-        due = min(self._times[0][0] if self._times else math.inf, self._turns.since() + self.queue_timeout, self._watch_at)
+        if time.monotonic() >= self._watch_at:
+            self._watch_tries()
+            busy = True
+        due = min(self._times[0][0], self._watch_at) if self._times else self._watch_at
+        if self._queued:
+            busy |= self._take_off()
+            due = min(due, self._turns.since() + self.queue_timeout)
         return 0.0 if busy else due if due < math.inf else None
 
     def close(self) -> None:
@@ -137,9 +143,9 @@ class Engine:
             for attempt in list(link.sent.values()):
                 self._answer(attempt, Answer(sent=self._forget(attempt)))
             self._close(link)
-        for flight in list(self._flights):
-            if flight.attempt is not None:  # It waits for a connection, or pauses.
-                self._answer(flight.attempt, Answer(sent=self._forget(flight.attempt)))
+        while waiting := [flight.attempt for flight in self._flights if flight.attempt]:  # for a connection, or in a pause
+            for attempt in waiting:
+                self._answer(attempt, Answer(sent=self._forget(attempt)))
         while self._take_off():
             pass
 
@@ -172,9 +178,6 @@ class Engine:
 
     # ---- calls ----
 
-    def _places(self) -> int:
-        return places(len(self._flying), self._bytes)
-
     def _is_beyond(self, flight: Flight) -> bool:
         """Whether the other calls fill the window: those in flight now, or at the start of the call's try."""
         return max(flight.ahead, places(len(self._flying) - 1, self._bytes - flight.weight)) + 1 > self._turns.window
@@ -201,6 +204,7 @@ class Engine:
             self._end(late, None, CartwheelError(
                 "overloaded", "the call waited %g s for its turn; nothing was sent" % self.queue_timeout))
             late = self._turns.oldest()
+        self._queued = late is not None or bool(self._resends)
         self.nodes.backlog = late is not None and self._turns.spreads(time.monotonic())
         return began
 
@@ -228,8 +232,8 @@ class Engine:
             if flight in self._flying:
                 weight = max(attempt.weight, flight.coming)
                 self._bytes += weight - flight.weight
-                flight.weight, flight.ahead = weight, self._places() - places(1, weight)
-                if (flight.coming if attempt.request.get("op") == "get" else weight) >= LARGE_BYTES:
+                flight.weight, flight.ahead = weight, places(len(self._flying), self._bytes) - places(1, weight)
+                if weight >= LARGE_BYTES and (flight.coming >= LARGE_BYTES or attempt.request.get("op") != "get"):
                     self._uploads[flight] = weight
             self._begin(attempt)
             return
@@ -252,9 +256,11 @@ class Engine:
         self._flights.discard(flight)
         if flight in self._flying:
             self._release(flight)
-        else:
+        elif flight.concurrent:
             self._turns.remove(flight)
         flight.done(result, error)
+        if flight.owner and flight.owner.alarm:
+            flight.owner.wake()
 
     def _ask_ring(self, link: Link) -> Errand:
         until = time.monotonic() + ANSWER
@@ -270,7 +276,8 @@ class Engine:
         if not attempt.request:
             self._remind(attempt, attempt.until)
             return
-        self._connect(link)
+        if not link.sent:
+            self._connect(link)
         link.waiting.append(attempt)
         self._send(link)
         if not attempt.id:
@@ -289,6 +296,8 @@ class Engine:
                 if not link.send(attempt, now):
                     return
             except Exception as error:  # the caller changed an argument after validation
+                if attempt.flight.owner and not isinstance(error, (TypeError, ValueError, OverflowError)):
+                    raise  # A signal handler's exception must not end another thread's call.
                 self._forget(attempt)
                 attempt.flight.attempt = None
                 attempt.flight.steps.close()
@@ -328,12 +337,13 @@ class Engine:
             if status in BUSY or attempt.request["op"] in WRITES or flight.coming < LARGE_BYTES and attempt.request["op"] != "ping":
                 small = attempt.terms if attempt.weight < LARGE_BYTES else None
                 until = began + small.limits.patience / 1000 if small else attempt.until
-                self._turns.take(status, min(began, pinged), until, now, self._places(), attempt.weight, self._uploads.values())
-            frozen = 2 * self._turns.heard < began + now  # Then the call must go on to another node.
-            if status in BUSY and not frozen and (self._resends or self._is_beyond(flight)):
+                self._turns.take(status, min(began, pinged), until, now, places(len(self._flying), self._bytes), attempt.weight, self._uploads.values())
+            # If nothing was heard for half of the try, the node is frozen, and the call must go on to another one.
+            if status in BUSY and 2 * self._turns.heard >= began + now and (self._resends or self._is_beyond(flight)):
                 self._release(flight)
                 flight.answer, flight.attempt, flight.weight = answer, None, 0
                 self._resends.append((flight, began))
+                self._queued = True
                 return
         self._answer(attempt, answer)
 
@@ -364,7 +374,7 @@ class Engine:
             return True
         if link.retired and not link.sent:
             self._close(link)
-        return link.greet()
+        return not (link.greet_at and link.named == link.wanted) and link.greet()
 
     def _expire(self) -> bool:
         """Ends one try that has timed out."""
@@ -394,15 +404,15 @@ class Engine:
             verdict = "dropped"
         self._conclude(attempt, Answer(None, sent, verdict if sent else ""))
 
-    def _watch_tries(self) -> bool:
-        """While calls are in flight, does the health checks and what watch.py finds due. Returns whether it has looked."""
-        now = time.monotonic()
-        if now < self._watch_at:
-            return False
-        self._watch_at = math.inf
+    def _watch_tries(self) -> None:
+        """While calls are in flight, does the health checks and what watch.py finds due."""
+        now, self._watch_at = time.monotonic(), math.inf
         for link in list(self._links):
             tries = {identity: one.terms for identity, one in link.sent.items() if one.terms}
-            for due, identity in list(link.pulse.look(tries, 1000 * now)) if tries else ():
+            oldest = next(iter(tries.values()), None)
+            if oldest and link.pulse.doubts(oldest.limits.patience, 1000 * now):
+                self.nodes.finds_other(link, oldest.roams, max(oldest.sent, link.pulse.heard), now)
+            for due, identity in list(link.pulse.look(tries, 1000 * now)) if oldest else ():
                 if identity in link.sent:
                     self._act(due, link.sent[identity], tries[identity], now)
         for flight in self._flights:
@@ -411,15 +421,16 @@ class Engine:
                 break
         if not self.nodes.closed:
             self.nodes.tend(now)
-            for link in self.nodes.given:  # A token is good at only one of a node's ports.
-                if link.health.unresponsive and (not link.spare_port or link.answered or self.nodes.all_fail(now)):
+            for link in self.nodes.given:
+                if link.health.unresponsive and (link.connected or self.nodes.all_fail(now)):
                     self._launch(self._replace(link))
-        return True
+                elif link.health.unresponsive and (link.answered or not link.spare_port):  # A token is good at only one port.
+                    self._connect(link)
 
     def _act(self, due: str, attempt: Try, terms: Terms, now: float) -> None:
         link = attempt.link
         if due == "ping":
-            link.post({"op": "ping", "id": PING})
+            link.ping()
             if now < link.held_until(uploads_only=True):
                 self._launch(self._replace(link))
         elif due == "probe" and terms.probe:
@@ -435,7 +446,7 @@ class Engine:
             self._answer(attempt, Answer(None, True, due, attempt))
 
     def _take_silence(self, attempt: Try, terms: Terms, now: float) -> None:
-        """Without a better node, the try stays, and takes a late answer."""
+        """Unless another node answers, the try stays, and takes a late answer."""
         link = attempt.link
         if not link.health.unresponsive and link.is_receiving(terms.limits.patience // 2):
             link.hear()
@@ -443,7 +454,7 @@ class Engine:
             return
         link.health.observe("silence")
         self._launch(self._replace(link))
-        if 1000 * now >= terms.sent + terms.arrival and terms.leaves and terms.leaves():
+        if 1000 * now >= terms.sent + terms.arrival and not terms.patient and self.nodes.finds_other(link, terms.roams, max(terms.sent, link.pulse.heard), now):
             self._give_up(attempt, "silent")
 
     def _replace(self, link: Link) -> Errand:
@@ -457,8 +468,8 @@ class Engine:
         link.replacements += link.health.unresponsive
         new = link.replacement = Link(link.endpoint, link.key, link.learned, link.standby, address=link.address, reached=True,
                                       replacements=link.replacements)
-        if link.connected and link.replacements > 1:
-            link.post({"op": "ping", "id": PING})
+        if link.replacements > 1:
+            link.ping()
         until = time.monotonic() + wait
         while (yield Try(new, {"op": "ping"}, until, until)).reply is not None and not link.retired:
             now = time.monotonic()
@@ -473,9 +484,10 @@ class Engine:
             yield Try(new, {}, now, min(now + HOLD, link.held_until()))
             until = time.monotonic() + wait
         self._close(new)
+        link.draining = False
         if link.health.unresponsive:  # A connection that breaks at once is not renewed at once.
             yield Try(new, {}, until, until)
-        link.replacement, link.draining = None, False
+        link.replacement = None
 
     def _take_over(self, link: Link, new: Link) -> None:
         lost, link.sent = list(link.sent.values()), {}

@@ -49,4 +49,4 @@ class Health:
             return FOREIGN if self.foreign else UNRESPONSIVE
         if now < self.backoff_until:
             return EJECTED if self.ejected else BACKING_OFF
-        return SLOW if self.is_slow(now) else UP
+        return SLOW if self.speed.slow_until and self.is_slow(now) else UP

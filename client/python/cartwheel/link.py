@@ -39,7 +39,7 @@ GREET = 1.0            # between two requests that ask for a node's cluster
 GREET_SOON = 0.1       # the same after an answer without one
 RECONNECT = 0.1        # ZeroMQ's pause before it replaces a broken connection
 GREETING = b"greeting"  # the id of such a request
-PING = b"ping"  # the id of a ping that watches a try
+PING = b"ping"          # The id of a health check is this and its time in ms.
 PROBE = b"probe"        # The id of a probe is this and the id of its try.
 DENIED = 0.5           # the age at which a socket that was refused is replaced
 CONNECT_MS = 2000      # the kernel would keep trying a vanished machine for two minutes
@@ -135,6 +135,7 @@ class Link:
     spare_port: bool = False  # of a token; these follow the other given nodes, in the same order
     region: str = ""  # from its replies; empty: none, or not known
     remote: bool = False  # `status` has put this standby in another region.
+    checked: bool = False  # It is learned, and a cluster check has asked it. So a refusal must be noticed.
     retired: bool = False  # The list of nodes has dropped it, and it gets no further socket.
     health: Health = field(default_factory=Health)
     pulse: Watch = field(default_factory=Watch)
@@ -157,7 +158,7 @@ class Link:
     address: str = ""  # the endpoint that the socket connects to
     socket: Optional["zmq.Socket[bytes]"] = None
     descriptor: int = -1
-    monitor: Optional["zmq.Socket[bytes]"] = None  # with a token, or for a standby: gets the event of a refusal
+    monitor: Optional["zmq.Socket[bytes]"] = None  # gets the event of a refusal, where that matters
     ended: int = 0  # that event, once it is read
     opened: float = 0.0
     looked: float = 0.0  # when the socket's events were last read
@@ -169,6 +170,8 @@ class Link:
     untold: bool = False  # It is too old to name one, or refuses all requests.
     greet_at: float = 0.0
     greeted_ms: int = 0
+    pinged_ms: int = 0
+    proven_ms: int = 0  # when the last request was sent that the node has answered
     ahead_ms: Optional[int] = None  # the node's clock minus ours; None: unknown
     overrules: bool = False  # The node's last ping has offered this field of a get.
     # For the next add, by key. They end with the connection, because its node may have ended.
@@ -207,7 +210,7 @@ class Link:
                 socket.curve_serverkey, socket.curve_publickey, socket.curve_secretkey = self.key, own.public, own.secret
                 # A client that guesses another one's id gets its replies.
                 socket.routing_id = b"p" + os.urandom(16)
-            self.monitor, self.ended = _monitor(context, socket, self.standby) if self.standby or own and own.token else None, 0
+            self.monitor, self.ended = _monitor(context, socket, self.learned) if self.standby or self.checked or own and own.token else None, 0
             socket.connect(self.address)
         except zmq.ZMQError:
             self.socket = socket
@@ -288,8 +291,17 @@ class Link:
         return True
 
     def hear(self) -> None:
-        self.pulse.heard, self.replacements, self.draining = 1000 * time.monotonic(), 0, False
-        self.health.observe("life")
+        self.pulse.heard = 1000 * time.monotonic()
+        if self.health.unresponsive or self.replacements:
+            self.pulse.round_trip = self.pulse.heard - self.pinged_ms if self.sent else 0
+            self.replacements, self.draining = 0, False
+            self.health.observe("life")
+
+    def ping(self, since_ms: float = math.inf) -> None:
+        """Pings, unless the node was pinged since then."""
+        if self.connected and self.pinged_ms < since_ms:
+            self.pinged_ms = int(1000 * time.monotonic())
+            self.post({"op": "ping", "id": b"%s%d" % (PING, self.pinged_ms)})
 
     def is_receiving(self, within_ms: int) -> bool:
         """Whether bytes have come lately. ZeroMQ shows nothing of a large reply before its end."""
@@ -303,7 +315,7 @@ class Link:
 
     def held_until(self, uploads_only: bool = False) -> float:
         """Until when the tries in flight, or the large writes among them, keep the connection from being replaced."""
-        return max((one.terms.hold for one in self.sent.values() if one.terms and (one.terms.pace or not uploads_only)), default=0) / 1000
+        return max((_hold(one, one.terms) for one in self.sent.values() if one.terms and (one.terms.pace or not uploads_only)), default=0)
 
     def post(self, request: Map) -> bool:
         """Sends a message. Returns False if the connection is gone."""
@@ -334,7 +346,7 @@ class Link:
         looked, self.looked = self.looked, time.monotonic()
         stirred = self.wanted and not self.learned and self.looked > looked + RECONNECT / 2 and _is_readable(self.descriptor)
         events = int(self.socket.get(zmq.EVENTS))
-        if not events & POLLOUT or (stirred and not events & POLLIN):
+        if (stirred and not events & POLLIN) if events & POLLOUT else (self.connected or self.tcp >= 0 or self.tickets):
             self._forget_connection()
         return events
 
@@ -366,7 +378,7 @@ class Link:
             self.name.refresh(not self.connected)
         if self.sent:
             return False
-        if not self.aligned or (self.learned and self.reached and not self.connected):
+        if not self.aligned or (self.learned and not self.connected and (self.reached or self.checked and not self.monitor)):
             return True
         if self.name and self.address not in self.name.endpoints:
             return True
@@ -393,8 +405,6 @@ class Link:
                 if terms.arrival:
                     terms.arrival = terms.limits.hedge + upload_of(terms.limits, terms.pace, terms.queued)
             terms.sent, timeout = 1000 * now, min(timeout, terms.arrival or timeout)
-            plain = one.request["op"] in WRITES and "if_unchanged" not in one.request and "ticket" not in one.request
-            terms.hold = terms.sent + (max(timeout * plain, terms.pace and terms.limits.stuck) if terms.leaves else time_ms)
         if self.ahead_ms is not None and one.request["op"] in WRITES:
             # The node does not execute a write that arrives later.
             one.request["until"] = one.sent_ms + self.ahead_ms + timeout
@@ -417,7 +427,7 @@ class Link:
         probes, one = identity.startswith(PROBE), self.sent.get(identity.removeprefix(PROBE))
         if shows_work(reply):
             status = reply.get("status")
-            given_up = one is None and identity not in (PING, GREETING) and ("context" in reply or status == "overloaded")  # Its queue moves.
+            given_up = one is None and not identity.startswith((PING, GREETING)) and ("context" in reply or status == "overloaded")  # Its queue moves.
             if probes or given_up or identity == next(iter(self.sent), None):
                 self.pulse.worked = self.pulse.heard
             if one and one.terms and not probes and one.request["op"] != "ping":
@@ -426,6 +436,12 @@ class Link:
                     self.pulse.earliest_settled = min(self.pulse.earliest_settled, one.terms.sent)
         elif one and one.terms and probes:
             one.terms.refused |= reply.get("status") == "unavailable"
+
+    def _note_pong(self, identity: bytes) -> None:
+        digits = identity[len(PING):][:18]
+        if identity == GREETING or (identity.startswith(PING) and digits.isdigit()):
+            sent_ms = self.greeted_ms if identity == GREETING else int(digits)
+            self.proven_ms, self.pulse.round_trip = max(self.proven_ms, sent_ms), self.pulse.heard - sent_ms
 
     def _note_clock(self, clock: object, sent_ms: int) -> None:
         """The node read its clock between the sending and now. After a slow request, an offset from the sending
@@ -448,13 +464,16 @@ class Link:
         if reply is None or not isinstance(identity := reply.get("id"), bytes):
             return None
         self.hear()
-        self._note_cluster(reply)
+        if "cluster_id" in reply or identity == GREETING:
+            self._note_cluster(reply)
         self._note_work(reply, identity)
         one = self.sent.pop(identity, None)
         if one or identity == GREETING:
             self._note_clock(reply.get("clock"), one.sent_ms if one else self.greeted_ms)
         if one is None:
+            self._note_pong(identity)
             return None
+        self.proven_ms = max(self.proven_ms, one.sent_ms)
         one.took_ms = int(self.pulse.heard) - one.sent_ms
         if one.stage and reply.get("status") == ("ok" if one.stage == "asking" else "bad_request"):
             self.overrules = reply.get("overrules") is True
@@ -468,6 +487,14 @@ class Link:
         with contextlib.suppress(zmq.ZMQError):  # The transport has no descriptor.
             self.tcp = int(frame.get(zmq.SRCFD))
         return frame.bytes
+
+
+def _hold(one: Try, terms: Terms) -> float:
+    """A patient try keeps its connection to the end, and a plain write while its node may begin it."""
+    plain = one.request["op"] in WRITES and "if_unchanged" not in one.request and "ticket" not in one.request
+    if terms.patient or (plain and not terms.arrival):
+        return one.until
+    return (terms.sent + max(terms.arrival, terms.pace and terms.limits.stuck)) / 1000
 
 
 def _is_readable(descriptor: int) -> bool:

@@ -12,10 +12,10 @@ from dataclasses import dataclass
 from typing import Collection, Dict, List, Optional, Tuple
 
 from .cluster_check import ClusterCheck
-from .discovery import MEMBERS, Discovery, Transport
+from .discovery import AT_ONCE, MEMBERS, Discovery, Transport
 from .health import BACKING_OFF, EJECTED, FOREIGN, UNRESPONSIVE, UP, Observation
 from .link import Link, Map
-from .outlier import SLOW_MS
+from .outlier import SLACK_MS, SLOW_MS
 from .ring import Ring
 from .timeouts import FIRST_PACE
 
@@ -23,6 +23,7 @@ RING_TRIES = 8      # a call tries at most this many nodes of the ring beyond th
 CONNECTIONS = 128   # limit of connections to such nodes
 RING_AGE = 10.0     # Dynamo's clients ask a random node every 10 s
 RING_HURRY = 1.0    # first refresh after a failure; the delay grows while nothing changes
+SAMPLE = 0.005      # seconds between two quick replies that are timed
 DOUBTS = 16384  # put_ids that are remembered
 # After this time without confirmation, any ring replaces ours: a new cluster starts at a low
 # version.
@@ -79,7 +80,7 @@ class Nodes:
         self.shed_until = self.spent_until = 0.0
         self._ring: Optional[Ring] = None
         self._asking = self._doubted = False
-        self._due = self._hurry = self._confirmed = 0.0
+        self._due = self._hurry = self._confirmed = self._sample_at = 0.0
         self._pause = RING_HURRY
 
     def links(self) -> List[Link]:
@@ -151,7 +152,7 @@ class Nodes:
         standby = self.running.standby
         if standby and roams and standby.is_ready() and standby.health.state(now) == UP:
             return standby
-        if self.current.health.state(now) == UP and not self._is_remote(self.current):
+        if self.current.health.state(now) == UP and not (self.current.region and self._is_remote(self.current)):
             return self.current
         return self.best(self.candidates(roams and not self.direct, now), self.given.index(self.current), (), [], now)
 
@@ -163,6 +164,19 @@ class Nodes:
     def has_better(self, link: Link, roams: bool, now: float, skipped: Collection[Link] = ()) -> bool:
         """Whether `link` cannot serve now, and another node may."""
         return _tier(link, now) > SERVES and any(_tier(one, now) <= SERVES and one not in skipped for one in self.candidates(roams, now))
+
+    def finds_other(self, link: Link, roams: bool, since_ms: float, now: float) -> bool:
+        """Pings the nodes that could take a try from the silent `link`. Returns whether one has answered a later request.
+
+        If all nodes are late, none has, and the try takes the first late answer."""
+        others = [one for one in self.candidates(roams, now) if one is not link and _tier(one, now) <= SERVES and (one.connected or not one.learned)]
+        if any(one.proven_ms > since_ms for one in others):
+            return True
+        start = self.given.index(self.current)
+        for one in others if link.health.unresponsive else (others[start:] + others[:start])[:AT_ONCE]:
+            self._transport.connect(one)
+            one.ping(since_ms)
+        return False
 
     def _is_remote(self, link: Link) -> bool:
         """The client's region is that of the first given node that has named one."""
@@ -181,7 +195,8 @@ class Nodes:
             log.warning("%s: %s; for %.3g s it is asked after the other nodes", link.endpoint, reason, health.backoff_until - now)
 
     def served(self, link: Link, region: object = None) -> None:
-        link.health.observe("success")
+        if link.health.failures:
+            link.health.observe("success")
         if isinstance(region, str):
             link.region = region
         if link.standby:
@@ -203,7 +218,10 @@ class Nodes:
             self.current = other
 
     def timed(self, link: Link, group: int, took_ms: int, now: float) -> None:
-        """Records the time of a small request, as in outlier.py."""
+        """Records the time of a small request, as in outlier.py. Of quick replies, a sample is enough."""
+        if took_ms <= SLACK_MS and now < self._sample_at and link.health.speed.means[group]:
+            return
+        self._sample_at = now + SAMPLE
         known = self.given + [one for one in self.learned.values() if one.connected] if self.direct else self.given
         others = [] if link.standby else [one.health.speed for one in known if one is not link and one.region in ("", link.region) and
                                           one.health.state(now) < BACKING_OFF]

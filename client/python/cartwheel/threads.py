@@ -113,7 +113,8 @@ class Threads:
     def outside(self, caller: Caller, action: Callable[..., T], *arguments: Any) -> T:
         """Calls the action without the mutex."""
         running = self._engine.nodes.running
-        self._hand_over()
+        if self._followers:
+            self._hand_over()
         caller.unlocked = True
         self._mutex.release()
         try:
@@ -140,12 +141,13 @@ class Threads:
             self._engine.renew(caller)
         if caller in self._callers:
             self._callers.remove(caller)
-        self._followers.pop(caller, None)
         if self._leader is caller:
             self._leader = None
         for waiter in caller.waiters:
             waiter.wake()
-        self._hand_over()
+        if self._followers:
+            self._followers.pop(caller, None)
+            self._hand_over()
 
     # ---- turns ----
 

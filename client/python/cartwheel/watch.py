@@ -21,7 +21,8 @@ def shows_work(reply: Dict[str, Any]) -> bool:
 class Terms:
     """How one try is watched."""
     limits: Limits
-    leaves: Optional[Callable[[], bool]]  # whether it leaves a silent node now; None: the try is patient
+    roams: bool            # Any member can serve the call.
+    patient: bool = False  # The try stays with a silent node, and keeps its connection.
     hedges: bool = False   # Lateness adds a try.
     probe: Optional[Callable[[], Dict[str, Any]]] = None  # makes a probe, if the try may leave a cut-off node
     arrival: int = 0       # If set, the node must begin the write in this time, and is not left before.
@@ -30,7 +31,6 @@ class Terms:
     pace: int = 0          # If set, the write is large, and its `arrival` grows by its upload when it is sent.
     queued: int = 0        # as in timeouts.py, once such a write is sent
     sent: float = 0.0
-    hold: float = 0.0      # Until then, its connection is not replaced.
     moved: float = 0.0     # when the node last answered an earlier try
     settled: float = 0.0   # the same without refusals
     probed: float = 0.0
@@ -46,6 +46,7 @@ class Watch:
         self.heard = self.worked = 0.0  # the last message, and the last sign of work
         self.earliest = math.inf        # the first sending among the tries answered since the last look
         self.earliest_settled = math.inf  # the same without refusals
+        self.round_trip = 0.0           # of the last ping; a probe gets so much more time
         self._pinged = self._probed = 0.0
 
     def look(self, tries: Dict[bytes, Terms], now: float) -> Iterator[Tuple[str, bytes]]:
@@ -70,6 +71,10 @@ class Watch:
             if due and (due not in ("lost", "stuck") or now >= one.sent + one.arrival):
                 yield due, identity
 
+    def doubts(self, patience: int, now: float) -> bool:
+        """Whether a ping has used up half of its time. Then the other nodes are pinged too."""
+        return self.heard < self._pinged <= now - patience / 4
+
     def _pulse(self, quiet: float, patience: int, now: float) -> str:
         """Each ping gets its time, even if this process was late."""
         if self._pinged <= quiet:
@@ -82,7 +87,7 @@ class Watch:
 
     def _work(self, one: Terms, since: float, now: float) -> str:
         pause = one.limits.patience / 2
-        if one.refused or (one.probed > since and now >= max(since + one.limits.stuck, one.probed + pause)):
+        if one.refused or (one.probed > since and now >= max(since + one.limits.stuck, one.probed + pause) + self.round_trip):
             return "stuck"
         if self._probed <= since and now >= since + pause:
             one.probed = self._probed = now

@@ -34,6 +34,16 @@ class Forgetting(FakeNode):
                 self.requests.append(request)
 
 
+class Late(FakeNode):
+    """Answers all after 1.3 s, pings too."""
+
+    def serve(self):
+        client, _, body = self.socket.recv_multipart()
+        request = harness.unpack(body)
+        self.requests += [request] * ("put_id" in request)
+        self.delayed.append((time.monotonic() + 1.3, (client, b"", pack(proper(request)))))
+
+
 class Engine(unittest.TestCase):
     def play(self, nodes, call, **options):
         for node in nodes:
@@ -58,6 +68,11 @@ class Engine(unittest.TestCase):
             node = Forgetting(["ok"])
             self.play([node], lambda client: (client.get("k", timeout=60), call(client)), timeout=20)
             self.assertEqual([one.get("again") for one in node.requests], [None, again])
+
+    def test_a_write_stays_if_all_nodes_seem_frozen(self):
+        nodes = [Late(["ok"]) for _ in range(3)]
+        self.assertEqual(self.play(nodes, lambda client: [client.put("k", "v").acks for _ in range(2)], timeout=30), [1, 1])
+        self.assertEqual(sum(len(node.requests) for node in nodes), 2)
 
     def test_a_refusal_postpones_a_hedge_but_only_a_settled_try_prolongs_a_batch(self):
         for status, earliest in ("ok", 5), ("read_only", math.inf), ("overloaded", math.inf):

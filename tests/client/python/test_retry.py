@@ -43,4 +43,4 @@ class Retries(unittest.TestCase):
         nodes = new_nodes(2)
         steps = calls.about_key(nodes, PUT, TIMEOUT)
         tries = [next(steps), *(steps.send(Answer(verdict="silent")) for _ in range(2))]
-        self.assertEqual([(nodes.given.index(one.link), one.terms.leaves is None) for one in tries], [(0, False), (1, False), (0, True)])
+        self.assertEqual([(nodes.given.index(one.link), one.terms.patient) for one in tries], [(0, False), (1, False), (0, True)])

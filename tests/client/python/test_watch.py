@@ -10,7 +10,7 @@ class Table(unittest.TestCase):
     def test_each_case(self):
         for case in table("watches"):
             limits, watch = limits_of(2000, case["kind"], case.get("bytes", 0), 0), Watch()
-            terms = Terms(limits, bool, case["kind"] == "read", dict, case.get("arrival", 0))
+            terms = Terms(limits, True, False, case["kind"] == "read", dict, case.get("arrival", 0))
             for now, news, due in case["looks"]:
                 vars(watch).update({name: 0 if name == "earliest" else now for name in news.split()})
                 self.assertEqual("".join(one for one, _ in watch.look({b"": terms}, now)), due.replace("second ping", ""), (case["name"], now))
