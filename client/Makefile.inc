@@ -35,6 +35,7 @@ EXTRA_DIST += \
 	%D%/node/atomic.js \
 	%D%/node/certificate.js \
 	%D%/node/cluster.js \
+	%D%/node/cluster_check.js \
 	%D%/node/curve.js \
 	%D%/node/discovery.js \
 	%D%/node/error.js \
@@ -46,6 +47,7 @@ EXTRA_DIST += \
 	%D%/node/examples/stock.js \
 	%D%/node/examples/user_name.js \
 	%D%/node/fields.js \
+	%D%/node/health.js \
 	%D%/node/index.d.ts \
 	%D%/node/index.js \
 	%D%/node/link.js \
@@ -54,14 +56,14 @@ EXTRA_DIST += \
 	%D%/node/outlier.js \
 	%D%/node/package-lock.json \
 	%D%/node/package.json \
-	%D%/node/patience.js \
 	%D%/node/prepare.js \
 	%D%/node/prior.js \
 	%D%/node/reasons.js \
 	%D%/node/reply.js \
 	%D%/node/resolve.js \
-	%D%/node/roll_call.js \
+	%D%/node/retry.js \
 	%D%/node/sums.js \
+	%D%/node/timeouts.js \
 	%D%/node/token.js \
 	%D%/node/turns.js \
 	%D%/node/watch.js \

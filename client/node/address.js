@@ -1,14 +1,20 @@
 /*  address.js - resolves an endpoint, in ZeroMQ's syntax, to options of `net.connect`.
  *
  *  A node listens only on TCP. A tunnel or a proxy in front of it may listen on a Unix socket.
+ *  The process keeps each endpoint's last good addresses, so a failed lookup changes nothing that worked.
  */
 // @ts-check
 import { lookup } from "node:dns/promises";
+import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
+import { setTimeout as sleep } from "node:timers/promises";
 
 /** @typedef {import("node:net").NetConnectOpts} Address */
 
 const TCP = /^tcp:\/\/(?:\[?([^;]+?)\]?:(\d+|\*);)?\[?([^;]+?)\]?:(\d+)$/;
+const LOOKUP_MS = 250; // A longer lookup goes on in the background, if there are addresses.
+const FRESH_MS = 2000; // So long after a lookup, its addresses may lead to any cluster.
+const NAMES = 4096; // in the table; a full one begins again
 
 /** The local address for a source: an address, the name of an interface, or `*`.
  *  @type {(source: string | undefined, family: number) => string | undefined} */
@@ -20,7 +26,7 @@ function localOf (source, family) {
 
 /** All addresses of tcp://HOST:PORT, tcp://SOURCE:PORT;HOST:PORT or ipc://PATH, with IPv4 first.
  *  @type {(endpoint: string) => Promise<Address[]>} */
-export async function addressesOf (endpoint) {
+async function addressesOf (endpoint) {
   const path = /^ipc:\/\/(.+)$/.exec(endpoint)?.[1];
   if (path) return [{ path: path.replace(/^@/, "\0") }];
   const [, source, sourcePort, host, port] = TCP.exec(endpoint) ?? [];
@@ -32,4 +38,51 @@ export async function addressesOf (endpoint) {
     localAddress: localOf(source, family),
     localPort: Number(sourcePort) || undefined,
   }));
+}
+
+/** @type {Map<string, Name>} */
+const names = new Map();
+
+export class Name {
+  cluster = ""; // that the addresses have last led to. Without one, no old address is used.
+  #endpoint;
+  /** @type {Address[]} */
+  #found = [];
+  #foundAt = 0;
+  /** @type {unknown} of the last lookup */
+  #error = null;
+  /** @type {{ ended: Promise<unknown>, brief: Promise<unknown> } | null} */
+  #lookup = null;
+
+  /** @param {string} endpoint */
+  static of (endpoint) {
+    if (names.size >= NAMES) names.clear();
+    return names.get(endpoint) ?? names.set(endpoint, new Name(endpoint)).get(endpoint);
+  }
+
+  /** @param {string} endpoint */
+  constructor (endpoint) {
+    this.#endpoint = endpoint;
+    this.isLiteral = isIP(TCP.exec(endpoint)?.[3] ?? "::") !== 0;
+  }
+
+  /** Resolves to the addresses, and whether no recent lookup confirms them. @param {(sentence: string) => void} warn */
+  async resolve (warn) {
+    const { ended, brief } = this.#lookup ??= this.#lookUp(warn);
+    if (!this.cluster || !this.#error) await (this.cluster ? brief : ended);
+    if (!this.cluster && this.#error) throw this.#error;
+    return { found: this.#found, stale: Boolean(this.#error) || performance.now() > this.#foundAt + FRESH_MS };
+  }
+
+  /** @param {(sentence: string) => void} warn */
+  #lookUp (warn) {
+    const ended = addressesOf(this.#endpoint).then((found) => {
+      [this.#found, this.#foundAt, this.#error, this.#lookup] = [found, performance.now(), null, null];
+    }, (error) => {
+      const isNews = this.cluster && !this.#error;
+      [this.#error, this.#lookup] = [error, null];
+      if (isNews) warn(`${error.hostname} cannot be resolved, so its last known addresses are used; check the name server`);
+    });
+    return { ended, brief: Promise.race([ended, sleep(LOOKUP_MS, null, { ref: false })]) };
+  }
 }

@@ -1,6 +1,6 @@
 /*  affinity.js - the rule that says which cluster a client belongs to.
  *
- *  It is a pure function of a *roll call*: what the given addresses and the learned members answer
+ *  It is a pure function of a *cluster check*: what the given addresses and the learned members answer
  *  at one time. client/routing/affinity.h is the same in C, where it also covers a service's start.
  */
 

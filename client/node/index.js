@@ -14,23 +14,25 @@ import { change } from "./atomic.js";
 import { nodesOf } from "./cluster.js";
 import { CartwheelError } from "./error.js";
 import { bothSpellings, countPresent, deletesOf, drain, idsOf, mapOf, putsOfMap, putsOfSet, setOf } from "./fields.js";
-import { now, pause, RETRY_MS, suits, WRITES } from "./link.js";
+import { BACKING_OFF } from "./health.js";
+import { CONNECT_MS, now, pause, RETRY_MS, suits, WRITES } from "./link.js";
 import { withLock } from "./lock.js";
 import { Nodes } from "./nodes.js";
-import { LARGE_BYTES, limitsOf, nextPace } from "./patience.js";
 import { ABSENCE, readBefore } from "./prior.js";
 import { reasonOf } from "./reasons.js";
 import { answerOf, replyOf, requireOwner, toBuffer } from "./reply.js";
 import { isResolver, resolved, resolverOf, RESOLVERS } from "./resolve.js";
+import { outcomeOf, RETRIES } from "./retry.js";
 import { summed } from "./sums.js";
+import { LARGE_BYTES, limitsOf, nextPace } from "./timeouts.js";
 import { Turns } from "./turns.js";
 
 export { CartwheelError };
 export const { version } = createRequire(import.meta.url)("./package.json");
 
 const TIMEOUT_MS = 2000;
-const CONNECT_MS = 100; // limit of the wait for a connection; connecting continues afterwards
-const CONNECT_AGAIN_MS = 250; // the same to resend a write
+const CONNECT_BRIEF_MS = 100; // the wait for a connection to one of several given nodes; connecting continues afterwards
+const SPILLS = 2; // learned members that a call tries after its given nodes have refused it
 const SHED_MS = 20; // pause before retrying nodes that shed load; it doubles
 const SHED_MS_MOST = 500;
 const HOPELESS = 2; // time-outs that a queued call waits while no node replies at all
@@ -86,6 +88,8 @@ class TimeLeft {
   valueOf () { return this.ms; }
 }
 
+const choiceOf = (nodes, request) => ({ suits: suits(request), homes: nodes.homes(request.key), asked: new Set(), reached: new Set(), spills: false });
+
 /*  One call with its retries and failovers. */
 class Call {
   #nodes;
@@ -93,21 +97,22 @@ class Call {
   #request;
   #timeout;
   #write;
-  #homes;
+  #choice; // as in nodes.js
   #status = "no_node";
   #reason;
   #message = "";
   #sent = false;
   #doubtful = false;
-  #unanswered = 0; // consecutive tries at this node
-  #inconclusive = 0; // replies in this round of the nodes that were not final
+  #repeats = false; // The try follows one in doubt at the same node.
+  #refusals = 0; // in this round of the nodes
+  #refusal = ""; // the outcome of the last one
+  #spillUntil = Infinity; // the end of the wait for learned members
   #shed = 0; // how many of them were `overloaded`
   #shedMs = SHED_MS;
   #bytes;
-  #kind; // as in patience.js
+  #kind; // as in timeouts.js
   #smallKind; // the same, whatever the request's size
   #group; // as in outlier.js
-  #silences = 0;
   #watched = []; // the terms of each try
   #overdue = null; // { link, ended } of a read's try that is awaited beside later ones
   #winner = null; // its answer and link, if that is a success
@@ -123,75 +128,85 @@ class Call {
     this.#smallKind = decided || request.ticket ? "once" : this.#write ? "plain" : "read";
     this.#kind = this.#bytes >= LARGE_BYTES ? "large" : this.#smallKind;
     this.#group = this.#write + 2 * (decided || request.quorum === "each");
-    this.#homes = nodes.homes(request.key);
+    this.#choice = choiceOf(nodes, request);
     if (request.if_unchanged && request.put_id) this.#doubtful = request.again || nodes.isInDoubt(request.put_id);
   }
 
+  get #reach () { return this.#choice.suits ? this.#nodes.reach : this.#nodes.given.length; }
+
   async run (turn) {
     let deadline = now() + this.#timeout;
-    const reach = this.#nodes.reach;
     const { patience } = limitsOf(this.#timeout, this.#kind, 0, 0);
     const margin = Math.min(RETRY_MS, patience / 2);
-    const [asked, reached] = [new Set(), new Set()];
-    let link = this.#nodes.first(this.#homes);
+    const { asked, reached } = this.#choice;
+    let link = turn.member?.check() ? turn.member : this.#nodes.first(this.#choice); // An add follows its ticket, and a put its read.
     this.#nodes.traffic.requests++;
     for (let time = now(); !this.#winner && time + (this.#status === "no_node" || this.#overdue ? 0 : margin) < deadline; time = now()) {
       if (this.#nodes.closed) throw new CartwheelError(this.#doubtful ? "unknown" : "no_node", "the client was closed");
       if (this.#overdue && (reached.has(link) || this.#shed > 0)) {
-        await Promise.race([this.#overdue.ended, ...this.#shed > 0 || reached.size >= reach ? [] : [pause(patience)]]);
-        link = this.#nodes.next(link, asked, this.#homes);
+        await Promise.race([this.#overdue.ended, ...this.#shed > 0 || reached.size >= this.#reach ? [] : [pause(patience)]]);
+        link = this.#nodes.next(link, this.#choice);
         continue;
       }
       asked.add(link);
-      const terms = this.#terms(link, reached.size + !reached.has(link) < reach, deadline);
+      const terms = this.#terms(link, deadline);
       const answer = await this.#send(link, terms, deadline);
       if (this.#winner) break;
-      const { reply, sent, silent, verdict, heldUp, took } = answer;
+      const { reply, sent, verdict, heldUp, took } = answer;
+      if (sent) this.#nodes.traffic.resends += reached.size > 0;
+      if (reply && this.#choice.suits) this.#nodes.refresh(link, reply);
       if (terms.queued && reply && sent) this.#nodes.pace = nextPace(this.#nodes.pace, terms.queued, took);
       if (this.#isSuccess(reply)) return this.#succeed(answer, link, turn, patience);
       if (sent) reached.add(link);
       const expired = now() - time > (terms.arrival || Infinity);
-      this.#take(answer, link, time, expired || now() - time > (deadline - time) / 2);
+      const rule = this.#take(answer, link, time, expired || now() - time > (deadline - time) / 2);
       // The next writes get a later `until`.
-      if (expired && reply?.status === "overloaded" && this.#kind === "plain") link.speed.means[this.#group] = Math.floor(now() - time);
+      if (expired && reply?.status === "overloaded" && this.#kind === "plain") link.health.latency.means[this.#group] = Math.floor(now() - time);
       deadline += heldUp;
-      const late = reply ? LATE.has(this.#status) : sent && verdict === "silent";
+      const late = reply ? LATE.has(this.#status) : sent && (verdict === "silent" || verdict === "lost");
       if (late) this.#turns.timedOut(time, this.#bytes);
       if (!this.#overdue && (late || reply?.status === "overloaded")) deadline += await this.#turns.waitToResend(turn, time);
-      if (this.#again(reply, sent) && !verdict) continue;
-      this.#unanswered = 0;
-      const absence = this.#request[ABSENCE];
-      const told = absence?.take(reply, link, this.#nodes);
-      if (reach > 1) {
-        if (!told && verdict !== "late") this.#nodes.failed(link, reply ? `${this.#status}: ${this.#message}` : sent || silent ? "no answer" : "no connection");
-        link = this.#nodes.next(link, asked, this.#homes);
-      }
-      if (absence?.ends(!asked.has(link) && now() >= link.avoidedUntil && deadline - now() > this.#timeout * 2 / 3)) break;
-      const spares = this.#shed > 0 && !this.#doubtful && this.#turns.isCrowded;
-      if (!this.#overdue && (spares || this.#inconclusive >= reach + this.#doubtful) && !await this.#slowDown(deadline - margin)) break;
+      // A write in doubt goes to its node once more, because that node knows its put_id.
+      this.#repeats = rule?.next === "same_once" && this.#write && !this.#repeats && !link.health.unresponsive;
+      if (this.#repeats) continue;
+      link = this.#next(link);
+      const isHopeful = !asked.has(link) && link.state < BACKING_OFF && deadline - now() > this.#timeout * 2 / 3;
+      if (this.#request[ABSENCE]?.ends(isHopeful)) break;
+      const isRoundOver = this.#refusals >= this.#reach || (this.#shed > 0 && !this.#doubtful && this.#turns.isBudgetSpent);
+      if (isRoundOver && !this.#overdue && !this.#choice.spills && !await this.#backOff(deadline - margin)) break;
     }
     if (this.#winner) return this.#succeed(this.#winner, this.#winner.link, turn, patience);
     throw this.#error(link);
   }
 
-  #terms (link, othersRemain, deadline) {
-    const [{ reach, discovery }, mean] = [this.#nodes, link.speed.means[this.#group]];
+  /*  The node of the next try. After a round of refusals the call may *spill* to learned members. */
+  #next (link) {
+    const choice = this.#choice;
+    choice.spills = this.#refusals >= this.#reach && RETRIES[this.#refusal].next === "learned" && !this.#nodes.direct;
+    const next = this.#nodes.next(link, choice);
+    if (!choice.spills) return next;
+    const isFree = this.#refusal === "ask_another" && this.#nodes.givenFail();
+    this.#spillUntil = isFree ? Infinity : Math.min(this.#spillUntil, now() + CONNECT_MS);
+    const spilled = [...choice.reached].filter((one) => one.role === "learned").length;
+    choice.spills = !choice.asked.has(next) && (isFree || (spilled < SPILLS && (next.isReady || now() < this.#spillUntil)));
+    return choice.spills ? next : this.#nodes.next(link, choice);
+  }
+
+  #terms (link, deadline) {
+    const [nodes, choice, mean] = [this.#nodes, this.#choice, link.health.latency.means[this.#group]];
     const limits = limitsOf(this.#timeout, this.#kind, this.#bytes, mean);
-    limits.patience *= 2 ** Math.floor(this.#silences / reach); // All nodes may be far away.
+    const reached = choice.reached.size + !choice.reached.has(link);
     const terms = {
       limits,
-      pings: reach > 1 || (discovery.hasMembers && suits(this.#request)),
-      hedges: this.#kind === "read" && othersRemain && !this.#overdue && !this.#turns.isWary,
-      probe: othersRemain && this.#request.key ? () => this.#probe() : null,
+      size: this.#bytes - (this.#kind === "large" ? 0 : sizeOf(this.#request.context)),
+      leaves: (since) => nodes.hasQuicker(link, choice, since),
+      yields: () => nodes.yields(link, choice),
+      hedges: this.#kind === "read" && reached < this.#reach && !this.#overdue && !this.#turns.isBudgetLow,
+      probe: reached < nodes.given.length + nodes.members.size && this.#request.key ? () => this.#probe() : null,
     };
-    if (this.#kind === "plain") {
-      const span = Math.floor(deadline - now()) - limits.patience;
-      if (mean <= limits.patience && limits.patience < span) Object.assign(terms, { lost: now() + span, arrival: span });
-    } else if (this.#kind === "large") {
-      terms.large = { pace: this.#nodes.pace, bytes: this.#bytes };
-      limits.hedge = limitsOf(this.#timeout, this.#smallKind, 0, mean).hedge;
-    }
-    if (terms.pings && this.#smallKind === "plain") terms.arrival = limits.hedge;
+    if (this.#kind === "plain" && mean <= limits.patience && deadline - now() > 2 * limits.patience) terms.lost = deadline - limits.patience;
+    if (this.#kind === "large") [terms.pace, limits.hedge] = [nodes.pace, limitsOf(this.#timeout, this.#smallKind, 0, mean).hedge];
+    if (this.#smallKind === "plain") terms.arrival = limits.hedge;
     this.#watched.push(terms);
     return terms;
   }
@@ -199,15 +214,14 @@ class Call {
   /*  A read that needs as many replicas as the request. Of another key, it waits for no large value. */
   #probe () {
     const { key, strict, decided, if_unchanged: tag, w, r } = this.#request;
-    if (this.#kind !== "large" && (strict || decided || tag)) return { op: "ttl", key, strict: true, r: this.#nodes.rollCall.majority };
+    if (this.#kind !== "large" && (strict || decided || tag)) return { op: "ttl", key, strict: true, r: this.#nodes.clusterCheck.majority };
     return { op: "ttl", key: Buffer.concat([Buffer.from(key).subarray(0, KEY_BYTES - 1), Buffer.alloc(1)]), ...(w || r) && { r: w || r } };
   }
 
   /*  Makes a try. Returns early if the overdue one succeeds. */
   #send (link, terms, deadline) {
-    const ms = this.#nodes.reach < 2 ? this.#timeout : this.#unanswered > 0 ? CONNECT_AGAIN_MS : CONNECT_MS;
-    this.#nodes.traffic.resends += this.#sent;
-    const answer = this.#nodes.discovery.exchange(link, this.#nextRequest(), Math.min(deadline, now() + ms), deadline, terms);
+    const ms = this.#reach < 2 || this.#repeats || link.role === "learned" ? CONNECT_MS : CONNECT_BRIEF_MS;
+    const answer = link.exchange(this.#nextRequest(), Math.min(deadline, now() + ms, this.#choice.spills ? this.#spillUntil : Infinity), deadline, terms);
     return this.#overdue ? Promise.race([answer, this.#overdue.ended.then(() => this.#winner ?? answer)]) : answer;
   }
 
@@ -215,15 +229,15 @@ class Call {
     return (reply?.status === "ok" || (reply?.status === "not_found" && !this.#request.if_unchanged)) && isWhole(this.#request, reply);
   }
 
-  #succeed ({ reply, took = 0, pinged = 0 }, link, turn, patience) {
+  #succeed ({ reply, took = 0, latency = took, pinged = 0 }, link, turn, patience) {
     const [received, began] = [weightOf(reply), now() - took - pinged];
     for (const terms of this.#watched) terms.needless = true;
     if (typeof reply.region === "string") link.region = reply.region;
     if (this.#request[KEEP]) link.keepTicket(this.#request.key, reply.ticket);
-    if (this.#overdue) this.#nodes.shun(this.#overdue.link);
+    if (this.#overdue) this.#nodes.markSlow(this.#overdue.link);
     this.#nodes.served(link);
-    this.#nodes.askRing(link);
-    if (this.#request.key && Math.max(this.#bytes, received) < LARGE_BYTES) this.#nodes.timed(link, this.#group, took);
+    turn.member = link.role === "learned" ? link : null;
+    if (this.#request.key && Math.max(this.#bytes, received) < LARGE_BYTES) this.#nodes.timed(link, this.#group, latency);
     else if (this.#kind === "large" && this.#turns.spreads) this.#nodes.moveOn(link);
     this.#turns.heard();
     this.#turns.served({ sent: this.#bytes, sends: turn.sends, received, began, until: began + (this.#kind === "large" ? this.#timeout : patience) });
@@ -238,37 +252,44 @@ class Call {
   }
 
   /*  After a round in which most nodes shed load, pauses before the next round. */
-  async #slowDown (deadline) {
+  async #backOff (deadline) {
     const ms = this.#shedMs * (1 + Math.random()) / 2; // jitter spreads the retries
-    if (2 * this.#shed < this.#inconclusive || now() + ms >= deadline) return false;
-    this.#turns.crowd();
+    if (2 * this.#shed < this.#refusals || now() + ms >= deadline) return false;
+    this.#turns.spendBudget();
     await pause(ms);
     this.#shedMs = Math.min(2 * this.#shedMs, SHED_MS_MOST);
-    this.#inconclusive = this.#shed = 0;
+    this.#refusals = this.#shed = 0;
     return true;
   }
 
-  /*  Records a try without success. Throws if its reply is a final error. */
-  #take ({ reply, sent, silent, denied, verdict, overdue }, link, began, slow) {
+  /*  Records a try without success, and returns its row of the retry table. A hedged read has none
+   *  yet. Throws if the reply is a final error. */
+  #take (answer, link, began, slow) {
+    const { reply, sent, silent, denied, overdue } = answer;
     this.#sent ||= sent || silent === true;
-    this.#silences += verdict === "silent";
-    if (reply) {
-      this.#takeRefusal(reply, link, began);
-      this.#inconclusive += !slow; // A node that starts holds a request, and is asked again.
-    } else if (overdue) {
-      const ended = overdue.then((answer) => {
+    if (overdue) {
+      const ended = overdue.then((later) => {
         this.#overdue = null;
-        if (this.#isSuccess(answer.reply)) this.#winner = { ...answer, link };
+        if (this.#isSuccess(later.reply)) this.#winner = { ...later, link };
       });
       this.#overdue = { link, ended };
-    } else if (denied) { // A new token may not have reached this node yet, so the others are tried.
-      [this.#status, this.#reason, this.#message] = ["forbidden", "unknown_token", denied];
-      this.#inconclusive++;
+      return null;
     }
+    // A new token may not have reached this node yet, so the others are tried.
+    if (denied) [this.#status, this.#reason, this.#message] = ["forbidden", "unknown_token", denied];
+    if (reply) this.#takeRefusal(reply, link, began);
+    const outcome = outcomeOf(answer, this.#write && !this.#repeats);
+    const rule = RETRIES[outcome];
+    this.#doubtful ||= this.#write && rule.stored;
+    if (rule.refusal) this.#refusal = outcome;
+    this.#refusals += rule.refusal && !slow; // A node that starts holds a request, and is asked again.
+    const reason = reply ? `${this.#status}: ${this.#message}` : sent || silent ? "no answer" : "no connection";
+    const failsOver = rule.next !== "same_once" && this.#nodes.given.length + this.#nodes.members.size > 1;
+    if (!this.#request[ABSENCE]?.take(reply, link, this.#nodes)) this.#nodes.failed(link, rule.health, failsOver ? reason : "");
+    return rule;
   }
 
   #takeRefusal (reply, link, began) {
-    this.#nodes.askRing(link);
     this.#turns.heard();
     this.#status = reply.status;
     this.#reason = reasonOf(reply);
@@ -292,17 +313,6 @@ class Call {
     }
   }
 
-  /*  Whether to retry at the same node. A write in doubt goes there once more, because that node
-   *  knows its put_id. */
-  #again (reply, sent) {
-    const inDoubt = this.#write && (reply ? this.#status === "unknown" : sent);
-    if (inDoubt) {
-      this.#doubtful = true;
-      this.#unanswered++;
-    }
-    return inDoubt && this.#unanswered === 1;
-  }
-
   #error (link) {
     for (const terms of this.#watched) terms.needless = true;
     if (this.#doubtful && this.#request.put_id) this.#nodes.doubtWrite(this.#request.put_id);
@@ -319,7 +329,7 @@ class Call {
         `${this.#message || silence}; read the key, or send it again with the same putId`);
     }
     if (this.#status !== "no_node") return new CartwheelError(this.#status, this.#message || this.#status, this.#reason);
-    return this.#silence(link);
+    return this.#silence(link.role === "learned" ? this.#nodes.given[0] : link);
   }
 
   /*  The error of a call without a reply. It names the node that has come furthest. */
@@ -330,7 +340,7 @@ class Call {
       return new CartwheelError("timeout", `${link.endpoint} ${link.connected ? "has admitted this client, but " : ""}` +
         `did not answer within ${this.#timeout} ms; try again, or with a longer timeout`);
     }
-    if (this.#nodes.rollCall.trouble) return new CartwheelError("no_node", this.#nodes.rollCall.trouble);
+    if (this.#nodes.clusterCheck.trouble) return new CartwheelError("no_node", this.#nodes.clusterCheck.trouble);
     const stranger = this.#nodes.given.find((one) => one.isStranger);
     if (stranger?.named) {
       return new CartwheelError("no_node", `${stranger.endpoint} leads to another cluster; check where that address leads from this machine`);
@@ -366,7 +376,7 @@ export class Client {
     const { given, own, keys } = nodesOf(endpoints, options);
     this.#timeout = timeoutOf(timeout);
     this.#turns = new Turns((options.queueTimeout ?? null) === null ? Infinity : timeoutOf(options.queueTimeout));
-    this.#nodes = new Nodes(given, own, keys, switchOf("direct", direct), discovery, logger || null);
+    this.#nodes = new Nodes(given, own, keys, switchOf("direct", direct), discovery, (sentence) => logger && logger.warn(`cartwheel: ${sentence}`));
   }
 
   get traffic () {
@@ -581,7 +591,7 @@ export class Client {
   /*  Gets a ticket, then sends an add or a `write` with it until the outcome is known. If the
    *  ticket is void or its node is unreachable, gets a new one, unless a try is in doubt. */
   async #withTicket (request, timeout, turn) {
-    let ticket = await this.#nodes.first(this.#nodes.homes(request.key)).takeTicket(request.key);
+    let ticket = await this.#nodes.first(choiceOf(this.#nodes, request)).takeTicket(request.key);
     const deadline = now() + timeout;
     const left = () => Math.max(deadline + turn.waited - now(), 1);
     for (let doubtful = false, ms = SHED_MS; ; ms *= 2) {

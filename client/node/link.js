@@ -3,35 +3,38 @@
  *  Nothing is queued without a connection, so the client knows whether a request was sent. Only a
  *  call starts to connect, and only a call's timers keep the process alive.
  *
- *  A machine that loses its power closes no connection, and TCP retries ever more rarely. Node.js
- *  has no TCP_USER_TIMEOUT, so the link itself drops a connection that stays quiet after a request.
+ *  A machine that loses its power closes no connection, nor does a NAT that forgets one. So while the
+ *  node is unresponsive, a *replacement* connects beside the connection. The one that is heard first stays.
  */
 import { setImmediate as turnOfTheLoop } from "node:timers/promises";
 import { decode, encode } from "@msgpack/msgpack";
-import { addressesOf } from "./address.js";
+import { Name } from "./address.js";
 import { hasCiphers, loadCiphers } from "./curve.js";
-import { Speed } from "./outlier.js";
-import { uploadOf } from "./patience.js";
+import { Health } from "./health.js";
+import { uploadOf } from "./timeouts.js";
 import { showsWork, Watch } from "./watch.js";
 import { ADMITTED, CONNECTED, Connection, DENIED, UNCONNECTED } from "./zmtp.js";
 
 const MARGIN_MS = 10; // the node's time-out is this much shorter, so that its "timeout" arrives
 const TIMEOUT_MS = 20000; // the longest time-out that a node accepts
-const REDIAL_MS = 50; // pause after all addresses of a host have failed
+const REDIAL_MS = 50; // pause after all addresses of a given host have failed
+export const CONNECT_MS = 250; // until a connection gets a replacement; it doubles after each pass over the addresses ...
+const DOUBLINGS = 4; // ... up to 4 s
 const CONNECTING_MS = 5; // polling interval while a request waits for a connection
-export const LOOK_MS = 25; // between two looks at a try that waits for a connection or a reply
+const LOOK_MS = 25; // at most between two looks at the tries that wait for a reply
 export const RETRY_MS = 100; // a retry with less time would only turn a refusal into `unknown`
 export const ANSWER_MS = 2000; // time-out of a request in the background
 const HELD_UP_MS = 50; // a timer that is this late means that the event loop was blocked
 const CATCH_UP_TURNS = 8; // turns of the event loop; each reads a few hundred replies
-const PING_MS = 1000; // a connection that is quiet for this long after a request gets a ping
-const GREET_SOON_MS = 100; // between two pings while a node is in no cluster, or overloaded
-const PONG_MS = 4000; // time for the answer; the sum is DEAD_MS of client/transport/channel.c
-const SLOW_BYTES_PER_MS = 50; // a ping waits behind the requests, on a line that may be this slow
+export const CHECK_MS = 1000; // between two health checks
+const CHECK_SOON_MS = 100; // the same after a prompt answer, unless that rules the node out
+const PONG_MS = 5000; // time for the answer to one
+const SLOW_BYTES_PER_MS = 50; // a ping waits behind a large write, on a line that may be this slow
 const LARGE_BYTES = 900 * 1024; // every node replies to a value below this size
 const ENVELOPE_BYTES = 256; // at most what a try and the transport add to a request
 const TICKETS = 64; // kept for one connection
 const STALLED_MS = 1000; // A handshake of this age says more than an earlier failure.
+const MOVED = "its name cannot be resolved, and its last known address leads to another cluster; check the name server";
 const UNRESOLVED = "its name cannot be resolved; check the spelling and the name server";
 const NO_ROUTE = "there is no route to that address";
 const CAUSES = {
@@ -93,147 +96,214 @@ function read (frame) {
   }
 }
 
+/** The node's clock minus ours. The node has read its `clock` between `sent` and `received`. After a slow request, an offset
+ *  from the sending would let `until` outlast its try. So an earlier, smaller offset stays, as far as this reply allows it.
+ *  @type {(old: number | null, sent: number, received: number, clock: number) => number} */
+export const offsetOf = (old, sent, received, clock) => Math.min(clock - sent, Math.max(clock - received, old ?? Infinity));
+
 export class Link {
-  #connection = null;
+  health = new Health();
+  region = ""; // empty: none, or not known
+  failure = null; // the error that ended the last connection or attempt
+  openedAt = 0; // of the first attempt to connect
+  refusedAt = -Infinity; // when the host last refused a connection
+  awaitedAt = Infinity; // since when a health check waits for a connection or an answer
+  closed = false;
+  #name;
+  #warn;
+  #connection = null; // with its `turn` among the addresses, `stale` as in address.js, and `dialedAt`
+  #replacement = null; // the same, and the `answer` to its ping
   #resolving = false;
-  #failedDials = 0; // consecutive; it selects the host's address
+  #dials = 0; // since the last reply; it selects the host's address
   #dialAt = 0; // earliest time of the next attempt to connect
-  #dialedAt = 0; // time of the last one
   #cautious = false; // as in zmtp.js
-  #quiet = null; // { arrivals, since, pingedAt } of the first request after the last arrival
-  #sent = new Map(); // by id: { sentAt, until, bytes, terms, resolve }
+  #sent = new Map(); // by id: { sentAt, until, terms, resolve }
   #pulse = new Watch();
   #arrivals = 0; // of the connection, at the last look
-  #twin = null; // a second connection, for one ping
-  speed = new Speed();
+  #lookedAt = 0; // All replies that had come by then were read.
+  #lookMs = LOOK_MS;
   #watching = null;
-  #closed = false;
-  #heard = false;
+  #cluster = ""; // the id that the node must name before it gets a request, if any
   #named = null; // the cluster's id, as the node has named it on this connection; empty: none
   #untold = false; // It is too old to name one, or refuses all requests.
-  #greetAt = 0; // earliest time to ask for it
+  #checkAt = 0; // earliest time of the next health check
+  #answered = -Infinity; // the last sending of a request that was answered
   // Limit of requests in flight. A broken connection sets it to half of the requests lost, and each
   // reply adds one.
   #window = Infinity;
-  #aheadMs = null; // the node's clock minus ours; null: unknown
+  #aheadMs = null; // as from `offsetOf`; null: unknown
   #pong = null; // promise of the answer to a ping, for this connection
   // For the next add, by key. They end with the connection, because its node may have ended.
   #tickets = new Map();
 
-  /*  With CURVE, `own` has the client's keys, and `key` is the node's public key. With `once`,
-   *  the first connection that brings a reply is the last: the next might reach another cluster. */
-  constructor (endpoint, own = null, key = null, once = false) {
-    this.once = once;
-    this.cluster = null; // the cluster id that the node must name before it gets a request, if any
-    this.wanted = ""; // The same for a given node, and only for requests that any member can answer.
-    this.missedAt = Infinity; // since when calls have found the link without a connection
-    this.refusesUntil = 0; // After `ask_another`, the node counts as failed until then.
+  /*  `role` is "given", "learned", or "ring" for a node of direct routing. With CURVE, `own` has the
+   *  client's keys, and `key` is the node's public key. */
+  constructor (endpoint, role, own, key, warn) {
     this.endpoint = endpoint;
+    this.role = role;
     this.own = own;
     this.key = key;
-    this.openedAt = 0; // of the first attempt to connect
-    this.failure = null; // the error that ended the last connection or attempt
-    this.silent = false; // the last request timed out
-    this.failures = 0; // consecutive
-    this.region = ""; // from its replies; empty: none, or not known
-    this.avoidedUntil = 0;
+    this.#warn = warn;
+    this.#name = Name.of(endpoint);
   }
 
-  get isOpen () { return this.openedAt > 0; }
+  get state () { return this.health.state(now()); }
   get connected () { return this.#connection?.isReady ?? false; }
   get named () { return this.#named; }
-  /*  Whether this given node has said that it is not in the client's cluster. */
-  get isStranger () { return this.wanted !== "" && this.#named !== null && this.#named !== this.wanted; }
+  get isStranger () { return this.#cluster !== "" && this.#named !== null && this.#named !== this.#cluster; }
   get busy () { return this.#sent.size > 0; }
-  get #sentBytes () { return [...this.#sent.values()].reduce((sum, request) => sum + request.bytes, 0); }
+  /*  An address that no lookup confirms must lead where it did before. */
+  get #expected () { return this.#cluster || (this.#connection?.stale ? this.#name.cluster : ""); }
+  get #queuedBytes () { return [...this.#sent.values()].reduce((sum, { terms }) => sum + (terms?.size ?? 0), 0); }
+  get #greeting () { return { op: this.role === "learned" ? "status" : "ping" }; }
+
+  /*  Whether the connection may carry any request. */
+  get isReady () {
+    const isExcused = this.role === "given" && this.#untold && this.#named === null && !this.#connection.stale;
+    return this.connected && (this.#expected === "" || this.#named === this.#expected || isExcused);
+  }
 
   /*  Returns how far the attempts to connect have come, and why no further. */
   get progress () {
     if (this.connected) return { stage: ADMITTED, cause: "" };
     const stall = this.#connection?.stall;
-    const isNews = stall && (!this.failure || now() >= this.#dialedAt + STALLED_MS ||
+    const isNews = stall && (!this.failure || now() >= this.#connection.dialedAt + STALLED_MS ||
       (stall.stage > UNCONNECTED && !this.failure.stage));
     const error = isNews ? stall : this.failure;
     if (error ? error.syscall === "getaddrinfo" : this.#resolving) return { stage: UNCONNECTED, cause: UNRESOLVED };
     return { stage: error?.stage ?? UNCONNECTED, cause: CAUSES[error?.code] ?? error?.message ?? "" };
   }
 
-  /*  Starts connecting, unless that is needless or too early. An invalid endpoint behaves like an
-   *  absent node. */
-  async open () {
-    if (this.#connection !== null || this.#resolving || this.#closed || now() < this.#dialAt) return;
-    if (this.once && this.#heard) return;
+  /*  Sets the client's cluster. */
+  expect (cluster) {
+    this.#cluster = cluster;
+    this.health.observe(this.isStranger ? "stranger" : "member", now());
+  }
+
+  /*  The health check. Returns whether the link is ready, and its node has answered a request that
+   *  was sent `since` then. Otherwise it connects and pings in the background. A node that refuses the
+   *  connection, or lets the check wait, is unresponsive. */
+  check (since = -Infinity) {
+    const isSound = this.isReady && !this.health.unresponsive && this.#answered >= Math.floor(since);
+    if (isSound && (this.#cluster === "" || this.#named !== null)) return true;
+    if (!this.isReady && !this.isStranger) this.awaitedAt = Math.min(this.awaitedAt, now());
+    if (now() > this.awaitedAt + CONNECT_MS || this.refusedAt >= this.awaitedAt) this.health.observe("silence", now());
+    this.#connect();
+    if (this.connected && now() >= this.#checkAt) this.#greet();
+    return isSound;
+  }
+
+  /*  Pings, and so learns the node's cluster. */
+  async #greet () {
+    const connection = this.#connection;
+    [this.awaitedAt, this.#checkAt] = [Math.min(this.awaitedAt, now()), now() + CHECK_MS];
+    const { reply } = await this.#send(this.#greeting, now() + PONG_MS);
+    if (!reply || connection !== this.#connection) return;
+    this.#untold = !reply.cluster_id && reply.bundles === undefined && reply.status !== "overloaded";
+    if (!reply.cluster_id && reply.bundles !== undefined) this.#identify("");
+    if (this.#cluster === "" || !(this.#untold || (this.isStranger && this.#named))) this.#checkAt = now() + CHECK_SOON_MS;
+  }
+
+  /*  Records the cluster that the connection leads to. */
+  #identify (named) {
+    if (named && this.#connection.stale && named !== this.#expected) {
+      this.drop();
+      [this.failure, this.#dialAt] = [new Error(MOVED), now() + CONNECT_MS];
+      return;
+    }
+    this.#named = named;
+    this.#name.cluster = named || this.#name.cluster;
+    this.expect(this.#cluster);
+  }
+
+  /*  Starts connecting, or replaces a connection in doubt, unless that is needless or too early. An
+   *  invalid endpoint behaves like an absent node. */
+  async #connect (inDoubt = this.health.unresponsive) {
+    if (this.#replacement?.answer) return this.#settle();
+    if ((this.#connection && !inDoubt) || this.#resolving || this.closed || now() < this.#dialAt) return;
     this.openedAt ||= now();
     this.#resolving = true;
     try {
       if (this.own && !hasCiphers()) await loadCiphers();
-      const found = await addressesOf(this.endpoint);
-      const turn = this.#failedDials++ % found.length;
-      if (!this.#closed) this.#dial(found[turn], turn === 0, turn === found.length - 1);
+      const { found, stale } = await this.#name.resolve(this.#warn);
+      if (!this.closed) this.#dial(found, stale);
     } catch (error) {
-      this.failure = error;
-      this.#dialAt = now() + REDIAL_MS;
+      [this.failure, this.#dialAt] = [error, now() + REDIAL_MS];
     }
     this.#resolving = false;
   }
 
-  #dial (address, isFirst, isLast) {
-    this.#dialedAt = now();
-    this.#connection = new Connection(address, this.own ? { own: this.own, key: this.key } : null, {
-      reply: (body) => this.#receive(body),
-      end: (error) => {
-        // A node may listen on only one address of its host, so a stage outweighs the others' errors.
-        const saysLess = !isFirst && this.failure && !error.stage && (this.failure.stage || UNUSABLE.has(error.code));
-        if (!saysLess) this.failure = error;
-        this.#cautious ||= error.stage === CONNECTED;
-        if (isLast && this.#failedDials > 0) this.#dialAt = now() + REDIAL_MS;
-        this.#drop();
+  #dial (found, stale) {
+    if (this.#connection) this.#dials ||= this.#connection.turn + 1;
+    this.#dialAt = now() + CONNECT_MS * 2 ** Math.min(Math.floor(this.#dials / found.length), DOUBLINGS);
+    const turn = this.#dials++ % found.length;
+    const connection = Object.assign(new Connection(found[turn], this.own ? { own: this.own, key: this.key } : null, {
+      open: () => {
+        if (connection !== this.#connection) return connection.send(encode({ ...this.#greeting, id: 0 }));
+        this.#hear();
+        if (this.#cluster || !this.#name.isLiteral) this.#greet();
       },
-    }, this.#cautious);
+      reply: (body) => {
+        if (connection === this.#connection) return this.#receive(body);
+        setTimeout(() => { // After a node's pause, the first connection may be only a moment behind.
+          connection.answer = body;
+          if (connection === this.#replacement) this.#settle();
+        }, LOOK_MS).unref();
+      },
+      end: (error) => {
+        const isLast = turn === found.length - 1 && this.#dials > 0;
+        if (connection === this.#connection) this.#lose(error, turn === 0, isLast);
+        else this.#replacement = null;
+        this.#dialAt = isLast ? now() + (this.role === "learned" ? CONNECT_MS : REDIAL_MS) : 0;
+      },
+    }, this.#cautious), { turn, stale, dialedAt: now() });
+    this.#replacement?.close();
+    [this.#connection, this.#replacement] = this.#connection ? [this.#connection, connection] : [connection, null];
   }
 
-  /*  Ends the connection, and the requests that wait for its replies. */
-  #drop () {
+  #lose (error, isFirst, isLast) {
+    // A node may listen on only one address of its host, so a stage outweighs the others' errors.
+    const saysLess = !isFirst && this.failure && !error.stage && (this.failure.stage || UNUSABLE.has(error.code));
+    if (!saysLess) this.failure = error;
+    this.#cautious ||= error.stage === CONNECTED;
+    if (isLast && this.failure.code === "ECONNREFUSED") this.refusedAt = now();
+    this.drop();
+  }
+
+  /*  The replacement has answered first. During an upload, that shows only that the node lives.
+   *  Otherwise it takes over, once the old node can begin no plain write any more. */
+  #settle () {
+    const { answer } = this.#replacement;
+    if (this.#uploads || !this.health.unresponsive) return this.#hear();
+    if ([...this.#sent.values()].some(({ terms }) => terms && now() < terms.sent + (terms.arrival ?? 0))) return;
+    this.drop();
+    this.#receive(answer);
+  }
+
+  /*  Whether a large write may still be on its way. */
+  get #uploads () {
+    return [...this.#sent.values()].some(({ terms }) => terms?.queued && now() < terms.sent + terms.limits.patience + terms.queued / SLOW_BYTES_PER_MS);
+  }
+
+  /*  Records a sign of life. */
+  #hear () {
+    this.health.observe("life", this.#pulse.heard = now());
+    this.#replacement?.close();
+    [this.#replacement, this.awaitedAt, this.#dialAt] = [null, Infinity, 0];
+  }
+
+  /*  Ends the connection, and the requests that wait for its replies. A replacement takes its place. */
+  drop () {
     this.#connection?.close();
+    [this.#connection, this.#replacement] = [this.#replacement, null];
     // The next connection may reach a node with another limit or clock.
-    this.#connection = this.#quiet = this.#pong = this.#aheadMs = this.#named = null;
-    this.#greetAt = 0;
+    this.#pong = this.#aheadMs = null;
+    this.#checkAt = this.#arrivals = 0;
     this.#untold = false;
+    this.#identify(null);
     this.#tickets.clear();
-    this.silent = false;
     if (this.busy) this.#window = Math.ceil(this.#sent.size / 2);
     this.#end(() => true);
-  }
-
-  /*  Whether nothing has arrived since a request was sent. */
-  get #isQuiet () { return this.#quiet !== null && this.#quiet.arrivals === this.#connection.arrivals; }
-
-  /*  Whether the link is connected and healthy. Reconnects after a time-out: the old connection to
-   *  a vanished machine looks alive for seconds, but a new one succeeds only to a live node. */
-  prove () {
-    if (this.silent && !this.busy) this.#drop();
-    if (this.isOpen) this.open();
-    return this.connected && !this.silent && this.#isTrusted();
-  }
-
-  /*  Returns true if the node has named the expected cluster. Otherwise a ping asks for the id. */
-  #isTrusted () {
-    const required = this.wanted || this.cluster;
-    if (!required || this.#named === required) return true;
-    if (now() >= this.#greetAt) {
-      this.#greetAt = now() + PING_MS;
-      this.#greet();
-    }
-    return this.wanted !== "" && this.#untold && this.#named === null;
-  }
-
-  async #greet () {
-    const connection = this.#connection;
-    const { reply } = await this.#send({ op: "ping" }, this.#greetAt) ?? {};
-    if (!reply || reply.cluster_id || connection !== this.#connection) return;
-    this.#untold = reply.bundles === undefined && reply.status !== "overloaded";
-    if (reply.bundles !== undefined) this.#named = "";
-    if (!this.#untold) this.#greetAt = now() + GREET_SOON_MS;
   }
 
   keepTicket (key, ticket) {
@@ -252,9 +322,9 @@ export class Link {
 
   /*  Closes the link permanently. */
   close () {
-    this.#closed = true;
-    this.#twin?.close();
-    this.#drop();
+    this.closed = true;
+    this.#replacement?.close();
+    this.drop();
   }
 
   /*  Sends a request if a connection is up by `connectUntil`, and waits for its reply until
@@ -263,7 +333,8 @@ export class Link {
    *  - `silent`: the node did not even report its limit on values.
    *  - `verdict`: that of watch.js, by the `terms`; a time-out is `silent` too. After `late`,
    *    `overdue` is a promise of the try's answer.
-   *  - `took`: the time of the reply. `pinged`: that of the ping before a large write.
+   *  - `took`: the time of the reply. `latency`: the same, without a blocked event loop.
+   *    `pinged`: that of the ping before a large write.
    *  - `denied`: a message, if the node has refused the token.
    *  - `heldUp`: the time for which the event loop was blocked. Both deadlines are extended by
    *    it. */
@@ -274,18 +345,18 @@ export class Link {
       await loadCiphers().catch(() => {}); // `open` records the error
       if (hasCiphers()) heldUp = now() - began;
     }
-    if (!this.busy && this.#isQuiet && now() > this.#quiet.since + PING_MS + PONG_MS) this.#drop();
     const before = this.failure;
     for (;;) {
       if (terms?.needless) return { sent: true, heldUp };
       if (this.failure !== before && this.failure?.message === DENIED) return { sent: false, denied: DENIED, heldUp };
-      if (!this.connected) this.open();
-      const admits = this.connected && ((this.wanted !== "" && !suits(request)) || this.#isTrusted());
+      this.check();
+      const admits = (this.isReady || (this.connected && !this.#connection.stale && !suits(request))) && !this.#replacement?.answer;
       const answer = admits && this.#sent.size < this.#window ? await this.#try(request, until + heldUp, terms) : null;
       if (answer !== null) return Object.assign({ heldUp }, answer);
       const time = now();
       const left = connectUntil + heldUp - time;
-      if (left <= 0 || this.#closed) return { sent: false, heldUp };
+      if (left <= 0 && terms && !admits && !this.isStranger) this.health.observe("silence", time);
+      if (left <= 0 || this.closed || terms?.yields?.()) return { sent: false, heldUp };
       const ms = Math.min(CONNECTING_MS, left);
       await pause(ms);
       const late = now() - time - ms;
@@ -304,10 +375,10 @@ export class Link {
     const size = request.op === "write"
       ? encode(request).length + ENVELOPE_BYTES : request.value?.length ?? 0;
     const ambiguous = request.newest && request.fields && request.times;
-    const checks = terms?.large && (this.#aheadMs === null ||
-      (terms.arrival && uploadOf(terms.limits, terms.large.pace, terms.large.bytes + this.#sentBytes) > terms.limits.patience));
+    const checks = terms?.pace && (this.#aheadMs === null ||
+      (terms.arrival && uploadOf(terms.limits, terms.pace, terms.size + this.#queuedBytes) > terms.limits.patience));
     if (size < LARGE_BYTES && !ambiguous && !checks) return this.#send(request, until, terms);
-    const ping = () => this.#send({ op: "ping" }, until, terms && { limits: { ...terms.limits, upload: 0 }, pings: terms.pings });
+    const ping = () => this.#send({ op: "ping" }, until, terms && { limits: { ...terms.limits, upload: 0 }, leaves: terms.leaves });
     const asked = checks ? ping() : this.#pong ??= ping();
     const answer = await asked;
     if (answer?.reply?.status !== "ok" && this.#pong === asked) this.#pong = null;
@@ -331,42 +402,36 @@ export class Link {
     const time = Math.floor(until) - sentAt;
     const timeout = Math.max(1, Math.min(Math.max(time - MARGIN_MS, time >> 1), TIMEOUT_MS));
     const message = Object.assign({}, request, { id, timeout }); // In V8, a spread with further fields is far slower.
-    if (terms?.large) {
-      terms.queued = terms.large.bytes + this.#sentBytes;
-      terms.arrival &&= terms.limits.hedge + uploadOf(terms.limits, terms.large.pace, terms.queued);
+    if (terms?.pace) {
+      terms.queued = terms.size + this.#queuedBytes;
+      terms.arrival &&= terms.limits.hedge + uploadOf(terms.limits, terms.pace, terms.queued);
     }
     if (this.#aheadMs !== null && WRITES.has(request.op)) {
       // The node does not execute a write that arrives later.
       message.until = sentAt + this.#aheadMs + Math.min(timeout, terms?.arrival || timeout);
     }
-    const body = encode(message);
-    if (!this.#isQuiet) this.#quiet = { arrivals: this.#connection.arrivals, since: sentAt, pingedAt: null };
-    this.#connection.send(body);
-    if (terms) terms.sent = now();
-    if (this.#watching === null) this.#watching = setTimeout(() => this.#watch(), LOOK_MS);
-    return new Promise((resolve) => this.#sent.set(id, { sentAt, until, bytes: body.length, terms, resolve }));
+    this.#connection.send(encode(message));
+    if (terms) [terms.sent, this.#lookMs] = [now(), Math.min(LOOK_MS, terms.limits.patience / 4)];
+    this.#watching ??= setTimeout(() => this.#watch(), this.#lookMs).unref();
+    if (terms) this.#watching.ref();
+    return new Promise((resolve) => this.#sent.set(id, { sentAt, until, terms, resolve }));
   }
 
   #receive (body) {
     const reply = read(body);
-    const request = this.#sent.get(reply?.id);
-    this.#named = reply?.cluster_id || this.#named; // A late answer counts too.
-    if (reply) this.#noteWork(reply, request?.terms);
+    if (!reply) return;
+    this.#hear();
+    if (reply.cluster_id && typeof reply.cluster_id === "string") this.#identify(reply.cluster_id); // A late answer counts too.
+    const request = this.#sent.get(reply.id);
+    this.#noteWork(reply, request?.terms);
     if (!request) return;
     this.#sent.delete(reply.id);
-    // The node read its clock between the sending and now. After a slow request, an offset from the sending
-    // would let `until` outlast its try. So an earlier, smaller offset stays, as far as this reply allows it.
-    if (Number.isInteger(reply.clock)) {
-      this.#aheadMs = Math.min(reply.clock - request.sentAt, Math.max(reply.clock - Math.floor(now()), this.#aheadMs ?? Infinity));
-    }
-    this.silent = false;
-    this.failure = null;
-    this.missedAt = Infinity;
-    this.#heard = true;
-    this.#failedDials = 0;
-    this.#cautious = false;
+    const [{ sentAt }, time] = [request, now()];
+    if (Number.isInteger(reply.clock)) this.#aheadMs = offsetOf(this.#aheadMs, sentAt, Math.floor(time), reply.clock);
+    [this.failure, this.#dials, this.#cautious, this.#answered] = [null, 0, false, Math.max(this.#answered, sentAt)];
     this.#window++;
-    request.resolve({ reply, sent: true, took: now() - request.sentAt });
+    const latency = Math.min(time, Math.max(this.#lookedAt, sentAt) + LOOK_MS) - sentAt;
+    request.resolve({ reply, sent: true, took: time - sentAt, latency });
   }
 
   /*  The id of a probe is that of its try, as text. */
@@ -393,53 +458,43 @@ export class Link {
   async #watch () {
     const time = now();
     await this.#catchUp();
-    if (this.#arrivals !== this.#connection?.arrivals) this.#pulse.heard = time;
+    this.#lookedAt = time;
+    if (this.connected && this.#arrivals !== this.#connection.arrivals) this.#hear();
     this.#arrivals = this.#connection?.arrivals;
     this.#end((request) => request.terms?.needless);
     const watched = [...this.#sent].filter(([, request]) => request.terms);
+    const [oldest] = watched.map(([, request]) => request.terms);
+    const isQuiet = oldest && time > Math.max(oldest.sent, this.#pulse.heard) + oldest.limits.patience / 2;
+    if (isQuiet) oldest.leaves?.(oldest.sent); // The other nodes are checked in time for a verdict.
     this.#pulse.look(watched.map(([, request]) => request.terms), time).forEach((due, index) => due && this.#act(due, ...watched[index]));
-    for (const [id, request] of this.#sent) if (time >= request.until) this.#act("silent", id, request);
-    if (this.silent && !this.busy && this.#connection?.isBackedUp) this.#drop();
-    await this.#checkPulse();
-    this.#watching = this.#sent.size > 0 ? setTimeout(() => this.#watch(), LOOK_MS) : null;
+    for (const [id, request] of this.#sent) if (time >= request.until) this.#giveUp("silent", id, request);
+    if (isQuiet) this.#connect(this.health.unresponsive || this.#uploads);
+    const isAwaited = [...this.#sent.values()].some(({ terms }) => terms);
+    if (!isAwaited && this.health.unresponsive && this.#connection?.isBackedUp) this.drop();
+    this.#watching = this.busy ? setTimeout(() => this.#watch(), this.#lookMs) : null;
+    if (!isAwaited) this.#watching?.unref();
   }
 
+  /*  A try leaves its node only for one that has proved quicker. Otherwise it takes a late answer. */
   #act (due, id, request) {
     const { terms, resolve } = request;
+    if (!this.#sent.has(id)) return; // A cluster check has ended the connection meanwhile.
+    if (due === "silent") this.health.observe("silence", now());
     if (due === "ping") this.#connection.send(encode({ op: "ping", id: 0 }));
-    else if (due === "second ping") this.#pingBeside(now() + terms.limits.patience);
     else if (due === "probe") {
       const timeout = Math.max(1, Math.min(Math.floor(request.until - now()), TIMEOUT_MS));
       this.#connection.send(encode({ ...terms.probe(), id: `${id}`, timeout }));
-    } else if (due === "late") {
+    } else if (due === "lost" || (due !== "late" && now() >= terms.sent + (terms.arrival ?? 0) && terms.leaves?.(terms.sent))) {
+      this.#giveUp(due, id, request);
+    } else if (terms.hedges) {
       Object.assign(terms, { hedges: false, probe: null });
-      resolve({ sent: true, verdict: due, overdue: new Promise((later) => { request.resolve = later; }) });
-    } else {
-      this.silent ||= due === "silent";
-      this.#sent.delete(id);
-      resolve({ sent: true, verdict: due });
+      resolve({ sent: true, verdict: "late", overdue: new Promise((later) => { request.resolve = later; }) });
     }
   }
 
-  async #pingBeside (until) {
-    if (this.#twin) return;
-    this.#twin = new Link(this.endpoint, this.own, this.key);
-    if ((await this.#twin.exchange({ op: "ping" }, until, until)).reply) this.#pulse.heard = now();
-    this.#twin.close();
-    this.#twin = null;
-  }
-
-  /*  Pings a quiet connection, and drops it if that gets no answer either. */
-  async #checkPulse () {
-    const quiet = this.#quiet;
-    if (!this.#isQuiet || now() < quiet.since + PING_MS) return;
-    if (quiet.pingedAt === null) {
-      quiet.pingedAt = now();
-      this.#connection.ping();
-    }
-    if (now() < quiet.pingedAt + PONG_MS + this.#sentBytes / SLOW_BYTES_PER_MS) return;
-    await this.#catchUp();
-    if (quiet === this.#quiet && this.#isQuiet) this.#drop();
+  #giveUp (verdict, id, request) {
+    this.#sent.delete(id);
+    request.resolve({ sent: true, verdict });
   }
 
   #end (over) {

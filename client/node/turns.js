@@ -11,7 +11,7 @@
  */
 import { CartwheelError } from "./error.js";
 import { now } from "./link.js";
-import { LARGE_BYTES } from "./patience.js";
+import { LARGE_BYTES } from "./timeouts.js";
 
 const IN_FLIGHT = 256; // places; one call may exceed them
 const PLACE_BYTES = 16384; // A call takes a place for so many bytes, and one at least.
@@ -26,8 +26,8 @@ const STANDING_MS = 250; // A backlog stands if its oldest call has waited so lo
 const OLDEST_SHARE = 8; // It still gets one of so many turns.
 const QUIET_MS = 1000; // After so long without a reply, no call passes: the old ones are to fail.
 const DOWN_MS = 5000; // After so long without a reply, a time-out is no sign of load.
-const WARY_MS = 4000; // A round of `overloaded` is remembered so long.
-const CROWDED_MS = 2000; // After a second round, one such refusal speaks for all nodes so long.
+const BUDGET_LOW_MS = 4000; // After a round of `overloaded`, the retry budget is low so long: no read is hedged.
+const BUDGET_SPENT_MS = 2000; // A second round spends it for so long: one such refusal speaks for all nodes.
 
 const placesOf = (count, bytes) => Math.max(count, Math.floor(bytes / PLACE_BYTES));
 
@@ -62,8 +62,8 @@ export class Turns {
   #uploadWindow = UPLOADS_FIRST;
   #quickest = Infinity; // the time of a large write without a queue
   #shrunkAt = -Infinity;
-  #crowdedUntil = 0;
-  #waryUntil = 0; // Until then, a round of `overloaded` is the second one.
+  #budgetLowUntil = 0;
+  #budgetSpentUntil = 0;
   #usual = 0; // mean bytes of a call
   #heardAt = -Infinity; // when any node last replied
   #waiting = new Queue();
@@ -246,11 +246,11 @@ export class Turns {
   }
 
   /*  Records that most nodes have shed a call. */
-  crowd () {
-    if (now() < this.#waryUntil) this.#crowdedUntil = now() + CROWDED_MS;
-    this.#waryUntil = now() + WARY_MS;
+  spendBudget () {
+    if (this.isBudgetLow) this.#budgetSpentUntil = now() + BUDGET_SPENT_MS;
+    this.#budgetLowUntil = now() + BUDGET_LOW_MS;
   }
 
-  get isWary () { return now() < this.#waryUntil; }
-  get isCrowded () { return now() < this.#crowdedUntil; }
+  get isBudgetLow () { return now() < this.#budgetLowUntil; }
+  get isBudgetSpent () { return now() < this.#budgetSpentUntil; }
 }

@@ -1,20 +1,22 @@
 /*  watch.js - tells a slow node from one that is frozen or cut off, while tries wait. Times are in ms.
  *
- *  A node answers a ping without its disk or its peers, so one that does not is frozen. A ping may wait
- *  behind a large value, so another one follows on a second connection. A *probe* is a small read that
- *  needs the node's peers. A node that finishes neither probes nor its oldest try is cut off.
+ *  A node answers a ping without its disk or its peers, so one that does not is frozen, or its
+ *  connection is dead. A *probe* is a small read that needs the node's peers. A node that finishes
+ *  neither probes nor its oldest try is cut off.
  */
 // @ts-check
 
 /** @typedef {object} Terms How one try is watched.
- *  @property {import("./patience.js").Limits} limits
- *  @property {boolean} pings The call has another node to go to.
+ *  @property {import("./timeouts.js").Limits} limits
+ *  @property {(since: number) => boolean} [leaves] whether another node has answered a request sent since then
+ *  @property {() => boolean} [yields] whether the wait for a connection should end early
  *  @property {boolean} [hedges] Lateness adds a try.
  *  @property {(() => object) | null} [probe] makes a probe, if the try may leave a cut-off node
  *  @property {number} [arrival] If set, the node must begin the write in this time, and is not left before.
  *  @property {number} [lost] when a plain write is given up, in time for a resend
- *  @property {{ pace: number, bytes: number }} [large] of a large write, whose `arrival` grows by its upload when it is sent
- *  @property {number} [queued] as in patience.js, once such a write is sent
+ *  @property {number} [size] of a write's values
+ *  @property {number} [pace] of a large write, whose `arrival` grows by its upload when it is sent
+ *  @property {number} [queued] as in timeouts.js, once such a write is sent
  *  @property {number} sent
  *  @property {number} [moved] when the node last answered an earlier try
  *  @property {number} [probed]
@@ -30,11 +32,10 @@ export class Watch {
   worked = 0; // the last sign of work
   earliest = Infinity; // the first sending among the tries answered since the last look
   #pinged = 0;
-  #doubled = 0;
   #probed = 0;
 
   /** Takes the tries in flight, the oldest first. Returns what is due for each: nothing, `ping`,
-   *  `second ping`, `probe`, or one of the verdicts `silent`, `late` and `stuck`.
+   *  `probe`, or one of the verdicts `silent`, `lost`, `late` and `stuck`.
    *  @type {(tries: Terms[], time: number) => string[]} */
   look (tries, time) {
     const [[oldest], earliest] = [tries, this.earliest];
@@ -43,26 +44,21 @@ export class Watch {
     return tries.map((one) => {
       const { patience, hedge } = one.limits;
       if (one.sent >= earliest) one.moved = time;
-      let due = one.pings ? this.#pulse(Math.max(oldest.sent, this.heard), patience + Math.min(upload, patience), time) : "";
-      if (time >= (one.lost ?? Infinity)) due = "silent";
+      let due = this.#pulse(Math.max(oldest.sent, this.heard), patience + Math.min(upload, patience), time);
+      if (time >= (one.lost ?? Infinity)) due ||= "lost";
       else if (one.hedges) due ||= time >= (one.moved ?? one.sent) + hedge ? "late" : "";
       else if (one.probe) due ||= this.#work(one, Math.max(one.sent, this.worked, one === oldest ? 0 : oldest.sent + oldest.limits.upload), time);
-      return (due === "silent" || due === "stuck") && time < one.sent + (one.arrival ?? 0) ? "" : due;
+      return (due === "lost" || due === "stuck") && time < one.sent + (one.arrival ?? 0) ? "" : due;
     });
   }
 
   /** Each ping gets its time, even if this process was late.
    *  @type {(quiet: number, patience: number, time: number) => string} */
   #pulse (quiet, patience, time) {
-    if (this.#pinged <= quiet) {
-      if (time < quiet + patience / 4) return "";
-      this.#pinged = time;
-      return "ping";
-    }
-    if (this.#doubled >= this.#pinged) return time >= Math.max(quiet + patience, this.#doubled + patience / 4) ? "silent" : "";
-    if (time < this.#pinged + patience / 4) return "";
-    this.#doubled = time;
-    return "second ping";
+    if (this.#pinged > quiet) return time >= Math.max(quiet + patience, this.#pinged + patience / 2) ? "silent" : "";
+    if (time < quiet + patience / 4) return "";
+    this.#pinged = time;
+    return "ping";
   }
 
   /** @type {(one: Terms, since: number, time: number) => string} */

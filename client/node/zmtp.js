@@ -38,6 +38,7 @@ export const [UNCONNECTED, CONNECTED, GREETED, REFUSED, ADMITTED] = [0, 1, 2, 3,
 const failure = (stage, message) => Object.assign(new Error(message), { stage });
 
 /** @typedef {object} Listener
+ *  @property {() => void} open - is called when the handshake is complete
  *  @property {(body: Buffer) => void} reply - gets each message that has the shape of a reply
  *  @property {(error: NodeJS.ErrnoException) => void} end - is called once, unless after `close` */
 
@@ -109,11 +110,6 @@ export class Connection {
   /** Sends a request after an empty delimiter. @param {Uint8Array} body */
   send (body) {
     this.#socket.write(Buffer.concat([...this.#frame(MORE, NOTHING), ...this.#frame(0, body)]));
-  }
-
-  /** Asks for a sign of life. ZeroMQ's own thread answers, however busy the node is. */
-  ping () {
-    this.#command(Buffer.from("\x04PING\0\0"));
   }
 
   close () {
@@ -255,6 +251,7 @@ export class Connection {
     this.#curve?.confirm(rest);
     clearTimeout(this.#timer);
     this.#phase = "open";
+    this.#listener.open();
   }
 
   /** @param {number} flags @param {Buffer} frame */

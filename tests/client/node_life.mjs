@@ -6,6 +6,7 @@ import { once } from "node:events";
 import { mkdtempSync, openSync, rmSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
+import { setTimeout as sleep } from "node:timers/promises";
 import { isMainThread, parentPort, Worker, workerData } from "node:worker_threads";
 import { Client } from "../../client/node/index.js";
 
@@ -68,6 +69,48 @@ const parts = {
     await client.set("silence", "milk");
     for (const near of nears) near.unpipe();
     assert.equal(`${(await client.get("silence")).value}`, "milk");
+  },
+
+  /*  A ping waits behind the value for longer than the patience, and a new connection answers at once. */
+  async upload () {
+    let passed = 0;
+    const client = new Client(await proxy(async (near, far) => {
+      far.pipe(near);
+      for await (const chunk of near) {
+        await sleep(chunk.length / 100);
+        passed += chunk.length;
+        far.write(chunk);
+      }
+    }), options);
+    await client.create("upload", Buffer.alloc(300000));
+    assert.ok(passed < 400000, `${passed} bytes`);
+  },
+
+  /*  All nodes seem frozen, so a write stays with its own. */
+  async lateness () {
+    let ms = 0;
+    const late = () => proxy((near, far) => near.pipe(far).on("data", (chunk) => setTimeout(() => near.write(chunk), ms)));
+    const client = new Client([await late(), await late()], { ...options, discovery: false });
+    await client.get("lateness");
+    const before = client.traffic.resends;
+    ms = 1500;
+    await client.put("lateness", "milk");
+    assert.equal(client.traffic.resends, before);
+  },
+
+  /*  The event loop blocks during each call. A round counts if the node itself is quick in it. */
+  async blocked () {
+    for (let round = 0, isSlow = true; isSlow; round++) {
+      assert.ok(round < 20, "the node was called slow in each round");
+      isSlow = false;
+      const client = new Client([endpoint, endpoint], { ...options, logger: { warn: (sentence) => { isSlow ||= /slow/.test(sentence); } } });
+      for (let call = 0; call < 6; call++) {
+        const read = client.get("blocked");
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 150);
+        await read;
+      }
+      client.close();
+    }
   },
 
   /*  The node's bytes come one by one. */

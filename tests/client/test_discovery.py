@@ -138,6 +138,17 @@ class Faked(Case):
         given.mode = "serves"
         self.until("given")
 
+    def test_a_call_leaves_a_silent_node_beside_a_closed_port(self) -> None:
+        """No call has tried that port yet."""
+        given = self.start("given")
+        self.start("near")
+        for caller in self.callers.values():
+            caller.connect([given.endpoint, *harness.free_endpoints(1)], timeout=LONG_MS)
+        self.until("given")
+        self.until("given")
+        given.mode = "silent"
+        self.assertLessEqual(self.each("put", value=b"milk"), {"ok", "near"}, self.answers)
+
     def test_rare_calls_find_a_member_after_an_outage(self) -> None:
         """The outage has raised the time for connecting, so that no call outlasts it at all given nodes."""
         given, dead = self.start("given"), harness.free_endpoints(2)

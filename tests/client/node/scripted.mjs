@@ -10,6 +10,7 @@ export const SILENT = null;
 export const STORED = { status: "ok", context: bytes("stored"), acks: 2 };
 export const found = (values = [], more = {}) =>
   ({ status: values.length > 0 || more.fields ? "ok" : "not_found", values: values.map(bytes), context: bytes("read"), ...more });
+export const choice = (more = {}) => ({ suits: true, homes: [], asked: new Set(), reached: new Set(), ...more });
 export const refusal = (status, more = {}) => ({ status, message: "told to say so", ...more });
 
 /*  Resolves to the call's result or error as `end`, the index of each try's node as `asked`, and

@@ -49,13 +49,37 @@ test("a late read asks each other node once, even if its own is ranked last", as
   t.mock.method(Link.prototype, "exchange", async function () {
     assert.ok(++tries <= 3, "a node was asked twice");
     if (tries > 1) return { reply: UNAVAILABLE, sent: true, heldUp: 0 };
-    this.avoidedUntil = Infinity;
-    this.speed.shun(now());
+    this.health.observe("silence", now());
     const overdue = new Promise((resolve) => setImmediate(resolve, { reply: found(["v"]) }));
     return { sent: true, verdict: "late", overdue, heldUp: 0 };
   });
   const client = new Client([1, 2, 3].map((port) => `127.0.0.1:${port}`), { timeout: 60000, discovery: false });
   assert.deepEqual([(await get(client)).values, tries], [[bytes("v")], 3]);
+});
+
+test("a refused call spills to two learned members of its region, and an overloaded one to none", async (t) => {
+  const members = ["given", "a", "b", "c", "far"].map((name) =>
+    ({ name, client: `tcp://${name}:1`, state: "up", reachable: true, region: name === "far" ? "east" : "west" }));
+  t.mock.method(Link.prototype, "check", () => true);
+  t.mock.getter(Link.prototype, "isReady", () => true);
+  let [reply, asked] = [];
+  t.mock.method(Link.prototype, "exchange", async function ({ op }) {
+    if (op === "status") return { reply: { status: "ok", cluster_id: "1d", node: "given", members } };
+    asked.push(this.role === "given" ? "given" : this.region);
+    return { reply: { ...reply, clock: 1 }, sent: true, heldUp: 0 };
+  });
+  for (const [call, refused, wanted] of [
+    [put, UNAVAILABLE, "given west west"], [put, refusal("read_only"), "given"], [(client) => client.ask("stats"), UNAVAILABLE, "given"],
+    [put, refusal("unavailable", { reason: "ask_another" }), "given west west west east"],
+    [(client) => client.put("k", "v", { timeout: 300 }), refusal("overloaded"), "given"],
+  ]) {
+    const client = new Client("tcp://given:1", { timeout: 60000, discovery: true });
+    [reply, asked] = [STORED, []];
+    await put(client);
+    [reply, asked] = [refused, []];
+    await assert.rejects(call(client), { status: refused.status });
+    assert.equal(refused.status === "overloaded" ? [...new Set(asked)].join() : asked.join(" "), wanted);
+  }
 });
 
 test("a resend has the same put_id, and says again", async () => {

@@ -1,7 +1,12 @@
-/*  test_link.mjs - the requests that are too large to be sent. */
+/*  test_link.mjs - the requests that are too large to be sent, and the node's clock. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { excessOf } from "../../../client/node/link.js";
+import { excessOf, offsetOf } from "../../../client/node/link.js";
+import { table } from "./scripted.mjs";
+
+test("each clock", () => {
+  for (const { old, sent, received, clock, offset } of table("clocks")) assert.equal(offsetOf(old, sent, received, clock), offset);
+});
 
 test("a value may fill the limit, and a write the whole message", () => {
   const MIB = 2 ** 20;

@@ -49,6 +49,15 @@ class OneNode(ClusterCase):
     def test_a_silent_connection_is_replaced(self):
         self.carry_out("silence", LIFE)
 
+    def test_a_slow_upload_keeps_its_connection(self):
+        self.carry_out("upload", LIFE)
+
+    def test_a_late_answer_is_taken_if_all_nodes_are_late(self):
+        self.carry_out("lateness", LIFE)
+
+    def test_a_blocked_event_loop_makes_no_node_slow(self):
+        self.carry_out("blocked", LIFE)
+
     def test_frames_in_pieces(self):
         self.carry_out("trickle", LIFE)
 

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Turns } from "../../../client/node/turns.js";
+import { table } from "./scripted.mjs";
 
 /*  Begins calls until one has to wait, and returns their number. */
 function fill (turns, turn = { sends: 0 }) {
@@ -28,6 +29,27 @@ test("large writes begin with few places, and gain those that they use", () => {
     for (let reply = 0; reply < 4; reply++) turns.served({ sent: sends });
     flying.forEach((turn) => turns.end(turn));
     assert.equal(fill(turns, { sends }), count);
+  }
+});
+
+test("each backlog", (t) => {
+  let time;
+  t.mock.method(performance, "now", () => time);
+  for (const { name, bytes: sends, ends, waited, room, spreads } of table("backlogs")) {
+    const turns = new Turns();
+    time = 0;
+    for (const [status, took, count] of ends) {
+      const flying = Array.from({ length: count }, () => ({ sends }));
+      assert.ok(flying.every((turn) => !turns.take(turn)), name);
+      const began = time;
+      time += took;
+      if (status === "ok") turns.served({ sent: sends, began, until: began + 2000 });
+      else turns.shed(began);
+      flying.forEach((turn) => turns.end(turn));
+    }
+    const count = fill(turns, { sends });
+    time += waited;
+    assert.deepEqual([count, turns.spreads], [Math.min(room, 2 ** 22 / sends), spreads], name); // All calls share 4 MiB.
   }
 });
 

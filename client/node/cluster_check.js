@@ -1,18 +1,20 @@
-/*  roll_call.js - asks the given addresses and the learned members for their cluster, for affinity.js.
+/*  cluster_check.js - asks the given addresses and the learned members for their cluster, for affinity.js.
  *
- *  A roll call begins when a given address leads to another cluster. It has connections of its
- *  own, and no call waits for it.
+ *  A check begins when a given address leads to another cluster. It uses the client's own links.
  */
+// @ts-check
 import { Affinity, MEANINGS } from "./affinity.js";
-import { ANSWER_MS, Link, now } from "./link.js";
+import { ANSWER_MS, CONNECT_MS, now } from "./link.js";
+import { limitsOf } from "./timeouts.js";
 
 /** @typedef {Record<string, any>} Fields */
 /** @typedef {import("./affinity.js").Identity} Identity */
+/** @typedef {import("./link.js").Link} Link */
 /** @typedef {{ named: Identity | null, refused: boolean }} Answer */
-/** @typedef {{ endpoint: string, key: any }} Address */
 
-const WATCH_MS = 5000; // between two roll calls while the own cluster serves
+const WATCH_MS = 5000; // between two checks while the own cluster serves
 const DOUBT_MS = 1000; // otherwise
+const BRIEF_MS = 400; // the wait for further answers after that of a member
 
 /** @type {(reply: Fields) => Identity | null} */
 const identityOf = ({ cluster_id: id, cluster: name }) =>
@@ -27,30 +29,24 @@ function hasLeft ({ members, node }) {
 /** @type {(cluster: Identity) => string} */
 const shown = ({ id, name }) => `${name.slice(0, 64)} (${id.slice(0, 16)})`.replace(/\p{C}/gu, " ");
 
-export class RollCall {
+export class ClusterCheck {
   #given;
   #warn;
   #changed;
   /** @type {Affinity | null} */
   #affinity = null;
-  /** @type {Link[]} of the roll call that goes on, the given addresses first */
-  #links = [];
-  #closed = false;
-  #doubtAt = 0;
+  #dueAt = 0;
   #told = "";
   majority = 2; // of a key's owners
-  trouble = ""; // why no node may serve; empty: no roll call has said so
+  trouble = ""; // why no node may serve; empty: no check has said so
 
   /** @param {Link[]} given @param {(sentence: string) => void} warn @param {() => void} changed */
   constructor (given, warn, changed) {
     this.#given = given;
     this.#warn = warn;
     this.#changed = changed;
-  }
-
-  close () {
-    this.#closed = true;
-    for (const link of this.#links) link.close();
+    // A token is good at only one of a node's ports. The spare ones come last, in the same order.
+    this.addresses = given.slice(0, given.length - (given[0].own?.sparePorts ?? 0));
   }
 
   /** Takes a reply to `status` or `ring`. The first one, of a given node, says which cluster is meant.
@@ -60,34 +56,37 @@ export class RollCall {
     if (!named) return false;
     this.#affinity ??= new Affinity(named);
     if (named.id !== this.#affinity.own.id) return false;
-    for (const link of this.#given) link.wanted = named.id;
+    for (const link of this.#given) link.expect(named.id);
     if (Number.isInteger(reply.n)) this.majority = (reply.n >> 1) + 1;
     if (!hasLeft(reply)) [this.#affinity.followAt, this.trouble] = [0, ""];
     return true;
   }
 
-  /** Begins a roll call if one is due. Call it before each try at `link`.
-   *  @type {(link: Link, members: () => Address[]) => void} */
-  tend (link, members) {
+  /** Begins a check if one is due. @param {() => Link[]} members */
+  async tend (members) {
     const affinity = this.#affinity;
-    if (!affinity || this.#links.length > 0 || this.#closed) return;
-    if (!link.isStranger || link.named === "" || now() < this.#doubtAt) return;
-    this.#links = [...this.#given, ...members()].map((one) => new Link(one.endpoint, link.own, one.key));
-    Promise.all(this.#links.map((one) => this.#ask(one, affinity.own.id))).then((answers) => {
-      // A token is good at only one of a node's ports. The spare ones come last, in the same order.
-      const count = this.#given.length - (link.own?.sparePorts ?? 0);
-      const spares = answers.slice(count, this.#given.length);
-      const given = answers.slice(0, count).map((one, index) => one.named ?? spares[index]?.named ?? null);
-      if (!this.#closed) this.#conclude(affinity, given, answers);
-    });
+    if (!affinity || now() < this.#dueAt || !this.#given.some((link) => link.isStranger && link.named)) return;
+    this.#dueAt = Infinity;
+    const wait = { began: now(), ends: now() + 2 * ANSWER_MS };
+    const answers = await Promise.all([...this.#given, ...members()].map((link) => this.#ask(link, affinity.own.id, wait)));
+    const spares = answers.slice(this.addresses.length, this.#given.length);
+    const given = this.addresses.map((_, index) => answers[index].named ?? spares[index]?.named ?? null);
+    if (!this.#given[0].closed) this.#conclude(affinity, given, answers);
   }
 
-  /** @type {(link: Link, own: string) => Promise<Answer>} */
-  async #ask (link, own) {
-    const { reply, denied } = await link.exchange({ op: "status" }, now() + ANSWER_MS, now() + 2 * ANSWER_MS);
-    link.close();
-    if (reply?.status !== "ok") return { named: null, refused: Boolean(reply || denied) };
-    return { named: reply.cluster_id === own && hasLeft(reply) ? null : identityOf(reply), refused: false };
+  /** A link whose connection is refused is not waited for.
+   *  @type {(link: Link, own: string, wait: { began: number, ends: number }) => Promise<Answer>} */
+  async #ask (link, own, wait) {
+    if (link.isStranger) link.drop(); // A name or a balancer may lead elsewhere by now.
+    const terms = { limits: limitsOf(ANSWER_MS, "once", 0, 0), yields: () => link.refusedAt >= wait.began, get needless () { return now() >= wait.ends; } };
+    while (!terms.needless && !terms.yields() && !link.closed) {
+      const { reply, denied } = await link.exchange({ op: "status" }, now() + CONNECT_MS, wait.ends, terms);
+      if (!reply && !denied) continue;
+      const named = reply?.status !== "ok" || (reply.cluster_id === own && hasLeft(reply)) ? null : identityOf(reply);
+      wait.ends = Math.min(wait.ends, now() + (named?.id === own ? BRIEF_MS : ANSWER_MS));
+      return { named, refused: reply?.status !== "ok" };
+    }
+    return { named: null, refused: false };
   }
 
   /** @type {(affinity: Affinity, given: (Identity | null)[], answers: Answer[]) => void} */
@@ -103,10 +102,9 @@ export class RollCall {
       const silent = given.flatMap((one, index) => (one ? [] : [this.#given[index].endpoint]));
       sentence += `; to use that cluster instead, drop the silent addresses: ${silent.join(", ")}`;
     }
-    this.#links = [];
     this.trouble = ["waits", "refuses", "avoids", "split"].includes(verdict) ? sentence : "";
-    this.#doubtAt = now() + (sentence && verdict === "stays" ? WATCH_MS : DOUBT_MS);
-    for (const link of this.#given) link.wanted = affinity.own.id;
+    this.#dueAt = now() + (sentence && verdict === "stays" ? WATCH_MS : DOUBT_MS);
+    for (const link of this.#given) link.expect(affinity.own.id);
     if (affinity.own !== before) this.#changed();
     if (sentence && sentence !== this.#told) this.#warn(sentence);
     this.#told = sentence;

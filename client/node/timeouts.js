@@ -1,4 +1,4 @@
-/*  patience.js - how long a try waits before its call turns to another node. Times are in ms.
+/*  timeouts.js - how long a try waits before its call turns to another node. Times are in ms.
  *
  *  A try has the call's whole deadline (Dean and Barroso, The Tail at Scale). watch.js applies these
  *  limits meanwhile. They are those of libcartwheel, and tests/client/cases.json has examples.

@@ -1,7 +1,7 @@
-/*  test_patience.mjs - the times of a try follow the table in cases.json. */
+/*  test_timeouts.mjs - the times of a try follow the table in cases.json. */
 import assert from "node:assert/strict";
 import test from "node:test";
-import { FIRST_PACE, limitsOf, nextPace, uploadOf } from "../../../client/node/patience.js";
+import { FIRST_PACE, limitsOf, nextPace, uploadOf } from "../../../client/node/timeouts.js";
 import { table } from "./scripted.mjs";
 
 test("each row", () => {
