@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <netdb.h>
 #include <netinet/in.h>
+#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -90,6 +91,15 @@ int host_address_try (const endpoint_t *address, unsigned port)
     int error = bind (probe, &place.any, sizeof place) == 0 ? 0 : errno;
     close (probe);
     return error;
+}
+
+const char *host_address_expand (const char *text, char expanded[ENDPOINT_TEXT_BYTES])
+{
+    if (text[0] != '*' || (text[1] && text[1] != ':'))
+        return text;
+    bool has_ipv6 = host_address_try (&(endpoint_t){.kind = HOST_IPV6}, 0) == 0;
+    snprintf (expanded, ENDPOINT_TEXT_BYTES, "%s%s", has_ipv6 ? "[::]" : "0.0.0.0", text + 1);
+    return expanded;
 }
 
 bool host_address_is_loopback (const endpoint_t *address)

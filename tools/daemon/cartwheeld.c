@@ -55,8 +55,9 @@ typedef struct {
     bool check;
     bool salvage;
     bool lose_data;
-    const char *verify; /* a folder; NULL: none */
-    const char *save;   /* a file for what the node's folder holds; NULL: none */
+    const char *verify;                 /* a folder; NULL: none */
+    const char *save;                   /* a file for what the node's folder holds; NULL: none */
+    char wildcard[ENDPOINT_TEXT_BYTES]; /* `listen`, if it was given as `*` */
 } arguments_t;
 
 static void s_help (void)
@@ -121,8 +122,8 @@ static bool s_take_listen (arguments_t *arguments)
         fputs ("cartwheeld: --listen is given twice; keep one\n", stderr);
         return false;
     }
-    arguments->listen = optarg;
-    return s_is_host ("--listen", optarg);
+    arguments->listen = host_address_expand (optarg, arguments->wildcard);
+    return s_is_host ("--listen", arguments->listen);
 }
 
 static bool s_take_join (join_hosts_t *hosts)

@@ -32,14 +32,17 @@ void health_checks_ping (exchange_t *self)
     multiplexer_start (gateway->multiplexer, &self->order);
 }
 
-static void s_answer (exchange_t *exchange, const readiness_t *readiness)
+/*  The clients of the password need the gateway's own credentials, whatever a user's token gets. */
+static void s_answer (exchange_t *exchange, const cluster_facts_t *facts)
 {
-    if (readiness->state == READINESS_BLIND)
+    bool refused = exchange->gateway->token && facts->refusal[0];
+    if (!refused && facts->readiness.state == READINESS_BLIND)
         health_checks_ping (exchange);
-    else if (readiness->state == READINESS_READY)
+    else if (!refused && facts->readiness.state == READINESS_READY)
         exchange_answer_json (exchange, MHD_HTTP_OK, json_pack ("{s:s}", "status", "ok"));
     else {
-        exchange_refuse (exchange, MHD_HTTP_SERVICE_UNAVAILABLE, "unavailable", readiness->why);
+        exchange_refuse (exchange, MHD_HTTP_SERVICE_UNAVAILABLE, "unavailable",
+                         refused ? facts->refusal : facts->readiness.why);
         exchange_add_header (exchange, MHD_HTTP_HEADER_RETRY_AFTER, "1");
     }
 }
@@ -67,7 +70,7 @@ void health_checks_work (gateway_t *gateway)
     while (self->waiting.count > 0 && gateway->cluster.readiness.state != READINESS_UNKNOWN) {
         exchange_t *exchange = TAILQ_FIRST (&self->waiting.all)->connection;
         queue_entry_move (&exchange->queue_entry, NULL);
-        s_answer (exchange, &gateway->cluster.readiness);
+        s_answer (exchange, &gateway->cluster);
     }
 }
 

@@ -341,7 +341,8 @@ static command_exit_t s_open_port (redis_server_t *self, size_t port, listener_t
 {
     struct evconnlistener **acceptors = self->acceptors + port * LISTENER_SOCKETS_COUNT;
     int sockets[LISTENER_SOCKETS_COUNT];
-    command_exit_t result = listener_open (listener, true, sockets);
+    listener->dual_stack = true;
+    command_exit_t result = listener_open (listener, sockets);
     for (size_t i = 0; i < LISTENER_SOCKETS_COUNT && sockets[i] >= 0; i++) {
         acceptors[i] =
             evconnlistener_new (self->connections.base, s_on_accept, self,

@@ -349,7 +349,7 @@ static bool s_watch_ipv6 (http_server_t *self, int socket)
 command_exit_t http_server_begin (http_server_t *self, const http_server_options_t *options)
 {
     int sockets[LISTENER_SOCKETS_COUNT];
-    command_exit_t result = listener_open (&self->listener, false, sockets);
+    command_exit_t result = listener_open (&self->listener, sockets);
     if (result != COMMAND_DONE)
         return result;
     self->options = *options;

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "client/clock.h"
+#include "tools/common/host_address.h"
 #include "tools/common/print.h"
 
 #define INHERITED_SOCKET 3
@@ -40,8 +41,11 @@ command_exit_t listener_resolve (listener_t *self, const char *option, const cha
                                  const char *example)
 {
     *self = (listener_t){.option = option};
-    snprintf (self->text, sizeof self->text, "%s", listen);
-    char *text = print_format ("tcp://%s", listen);
+    char wildcard[ENDPOINT_TEXT_BYTES];
+    const char *address = host_address_expand (listen, wildcard);
+    self->dual_stack = address == wildcard;
+    snprintf (self->text, sizeof self->text, "%s", address);
+    char *text = print_format ("tcp://%s", address);
     const char *wrong = endpoint_parse (text, &self->endpoint);
     free (text);
     if (wrong) {
@@ -144,8 +148,8 @@ static int s_listen (const struct sockaddr *address, socklen_t size, bool dual_s
     if (made < 0)
         return -1;
     s_set (made, SOL_SOCKET, SO_REUSEADDR, 1);
-    if (address->sa_family == AF_INET6 && !dual_stack)
-        s_set (made, IPPROTO_IPV6, IPV6_V6ONLY, 1);
+    if (address->sa_family == AF_INET6)
+        s_set (made, IPPROTO_IPV6, IPV6_V6ONLY, !dual_stack);
     if (bind (made, address, size) == 0 && listen (made, BACKLOG_COUNT) == 0)
         return made;
     int error = errno;
@@ -154,13 +158,12 @@ static int s_listen (const struct sockaddr *address, socklen_t size, bool dual_s
     return -1;
 }
 
-command_exit_t listener_open (listener_t *self, bool dual_stack,
-                              int sockets[LISTENER_SOCKETS_COUNT])
+command_exit_t listener_open (listener_t *self, int sockets[LISTENER_SOCKETS_COUNT])
 {
     sockets[LISTENER_IPV6_LOOPBACK] = -1;
     sockets[LISTENER_MAIN] = self->inherited ? INHERITED_SOCKET
                                              : s_listen ((const struct sockaddr *) &self->address,
-                                                         sizeof self->address, dual_stack);
+                                                         sizeof self->address, self->dual_stack);
     if (sockets[LISTENER_MAIN] < 0) {
         command_say ("cannot listen on %s: %s; choose another with %s ADDRESS:PORT", self->text,
                      strerror (errno), self->option);

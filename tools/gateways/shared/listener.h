@@ -26,6 +26,7 @@ typedef struct listener {
     endpoint_t endpoint;
     struct sockaddr_storage address;
     bool local;          /* only this machine can reach it */
+    bool dual_stack;     /* [::] takes IPv4 too. The address `*` sets this. */
     bool both_loopbacks; /* It also serves ::1. */
     int ipv6_error;      /* why ::1 cannot be bound, until that is logged */
     uint64_t full_ms;    /* The next line about the limit comes no earlier. */
@@ -44,10 +45,8 @@ command_exit_t listener_resolve (listener_t *self, const char *option, const cha
 /*  The same for --listen. If the process has inherited a socket, its address counts instead. */
 command_exit_t listener_resolve_main (listener_t *self, const char *listen, const char *example,
                                       const options_t *options);
-/*  Gives the caller the listening sockets, which do not block; one that is absent is -1. With
- *  `dual_stack`, [::] may take IPv4 too. */
-command_exit_t listener_open (listener_t *self, bool dual_stack,
-                              int sockets[LISTENER_SOCKETS_COUNT]);
+/*  Gives the caller the listening sockets, which do not block; one that is absent is -1. */
+command_exit_t listener_open (listener_t *self, int sockets[LISTENER_SOCKETS_COUNT]);
 /*  Logs what listener_open has left out, and tends the pair for TLS. Call it after the service's
  *  first line, once a second or more often. */
 void listener_tend (listener_t *self);

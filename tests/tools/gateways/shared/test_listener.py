@@ -59,6 +59,15 @@ class Listener(harness.Case):
                     with self.connect(host, port) as connection:
                         service.check(connection)
 
+    def test_a_star_stands_for_all_addresses_of_both_kinds(self):
+        self.needs_ipv6()
+        for kind in DEFAULTS:
+            port = free_port()
+            service = Service(self, kind, "--listen", "*:%d" % port, *(["--users"] if kind != "web" else []))
+            for host in LOOPBACKS:
+                self.connect(host, port).close()
+            service.stop()
+
     def test_the_further_ports_of_redis_do_so_too(self):
         self.needs_ipv6()
         data, sentinel, metrics = (free_port() for _ in range(3))

@@ -1,8 +1,10 @@
 #!/usr/bin/python3
 """test_tokens.py - what a gateway with --users does with a token for its own sake (docs/operate/security.md)."""
+import contextlib
 import json
 import statistics
 import time
+from http.client import HTTPConnection
 
 import harness
 from commands import environment
@@ -12,6 +14,14 @@ from redis_gateway import RedisGateway
 from secure import SECONDS, Secure, new_secret
 
 UNUSED_S = 21  # A gateway asks for the members each 10 s, and a node notes a use at most as often.
+
+
+def readiness(address, token=""):
+    """Returns the code of /ready, and whether it names the nodes' refusal."""
+    with contextlib.closing(HTTPConnection(address, timeout=SECONDS)) as line:
+        line.request("GET", "/ready", headers={"Authorization": "Bearer " + token})
+        answer = line.getresponse()
+        return answer.status, b"the nodes refuse this gateway" in answer.read()
 
 
 class Tokens(harness.Case):
@@ -45,7 +55,8 @@ class Tokens(harness.Case):
     def test_a_user_is_served_while_the_gateways_own_credentials_are_refused(self):
         cluster = self.secure()
         token = cluster.must("user", "add", "shop")
-        gateway = RedisGateway(self, cluster.nodes, "--users", "--timeout", "3000",
+        metrics = "%s:%d" % harness.host_port(harness.free_endpoints(1)[0])
+        gateway = RedisGateway(self, cluster.nodes, "--users", "--timeout", "3000", "--metrics", metrics,
                                env=environment(CARTWHEEL_SECRET="open", CARTWHEEL_REDIS_PASSWORD="the password of before"))
         self.assertIn(b"the nodes refuse this gateway", gateway.process.stderr.readline())
         user, former = gateway.connect(), gateway.connect()
@@ -53,6 +64,21 @@ class Tokens(harness.Case):
         self.assertRegex(former.pipeline([["PING"]])[0][1], b"^TRYAGAIN the nodes refuse this gateway")
         for command, reply in (["AUTH", token], b"OK"), (["SET", "cart", "tea"], b"OK"), (["PING"], b"PONG"), (["DBSIZE"], 1):
             wait_for(lambda: user.pipeline([command])[0][1] == reply, command[0], SECONDS, pause=0.2)
+        self.assertEqual(readiness(metrics), (503, True))
+
+    def test_a_refused_gateway_is_ready_only_without_a_password(self):
+        cluster = self.secure()
+        token, password = cluster.must("user", "add", "shop"), "0123456789abcdef"
+        for secret, variables, wanted in ((new_secret(), {}, (200, False)),
+                                          (new_secret(), {"CARTWHEEL_REDIS_PASSWORD": password, "CARTWHEEL_HTTP_TOKEN": password}, (503, True))):
+            variables["CARTWHEEL_SECRET"] = secret
+            metrics = "%s:%d" % harness.host_port(harness.free_endpoints(1)[0])
+            redis = RedisGateway(self, cluster.nodes, "--users", "--timeout", "3000", "--metrics", metrics, env=environment(**variables))
+            http = self.enterContext(Gateway(cluster[0].client_endpoint, arguments=("--users",), env=variables))
+            if wanted[1]:
+                self.assertIn(b"the nodes refuse this gateway", redis.process.stderr.readline())
+            for address in metrics, http.url.removeprefix("http://"):
+                wait_for(lambda: readiness(address, token) == wanted, "/ready with %d" % wanted[0], SECONDS, pause=0.2)
 
     def test_a_user_with_many_tokens_and_requests_gets_half_of_the_threads(self):
         cluster = self.secure()

@@ -48,6 +48,8 @@ bool service_has_node (const service_t *self, bool for_user)
 
 readiness_state_t service_readiness (const service_t *self)
 {
+    if (self->password && self->cluster.refusal[0])
+        return READINESS_UNREADY;
     if (self->cluster.readiness.state != READINESS_BLIND)
         return self->cluster.readiness.state;
     return service_has_node (self, true) ? READINESS_READY : READINESS_UNREADY;

@@ -209,7 +209,8 @@ void job_finish (job_t *self);
 /*  Returns true if a node answers. It may refuse the gateway's own credentials, if the question is
  *  `for_user` who has a token. */
 bool service_has_node (const service_t *self, bool for_user);
-/*  Returns whether the gateway serves. A blind one goes by service_has_node. */
+/*  Returns whether the gateway serves. The clients of its password need its own credentials, so no
+ *  user's token makes up for those. A blind gateway goes by service_has_node. */
 readiness_state_t service_readiness (const service_t *self);
 /*  Returns why it does not. */
 const char *service_explain (const service_t *self);
