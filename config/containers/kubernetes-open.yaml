@@ -6,6 +6,10 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: cartwheel
+  labels:
+    app.kubernetes.io/component: node
+    app.kubernetes.io/instance: cartwheel
+    app.kubernetes.io/name: cartwheel
 spec:
   podSelector:
     matchLabels: {app: cartwheel}
@@ -24,6 +28,10 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: cartwheel
+  labels:
+    app.kubernetes.io/component: node
+    app.kubernetes.io/instance: cartwheel
+    app.kubernetes.io/name: cartwheel
 spec:
   maxUnavailable: 1
   selector:
@@ -33,17 +41,29 @@ apiVersion: v1
 kind: Service
 metadata:
   name: cartwheel
+  labels:
+    app.kubernetes.io/component: node
+    app.kubernetes.io/instance: cartwheel
+    app.kubernetes.io/name: cartwheel
 spec:
   clusterIP: None
   publishNotReadyAddresses: true # nodes must find each other before they are ready
   selector: {app: cartwheel}
-  ports:
-    - {name: client, port: 7101}
+  ports: # A mesh passes only those that are listed.
+    - {name: client, port: 7101, appProtocol: tcp}
+    - {name: gossip, port: 7103, appProtocol: tcp}
+    - {name: monitor, port: 7104, appProtocol: tcp}
+    - {name: peer, port: 7102, appProtocol: tcp}
+    - {name: spare, port: 7151, appProtocol: tcp}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: cartwheel
+  labels:
+    app.kubernetes.io/component: node
+    app.kubernetes.io/instance: cartwheel
+    app.kubernetes.io/name: cartwheel
 spec:
   serviceName: cartwheel
   replicas: 3
@@ -53,16 +73,21 @@ spec:
     matchLabels: {app: cartwheel}
   template:
     metadata:
-      labels: {app: cartwheel}
+      labels:
+        app: cartwheel
+        app.kubernetes.io/component: node
+        app.kubernetes.io/instance: cartwheel
+        app.kubernetes.io/name: cartwheel
     spec:
       terminationGracePeriodSeconds: 300
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:
-        runAsNonRoot: true
         fsGroup: 7101
         fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+        runAsNonRoot: true
+        seccompProfile:
+          type: RuntimeDefault
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -71,11 +96,18 @@ spec:
             matchLabels: {app: cartwheel}
       containers:
         - name: node
-          image: "cartwheel:local"
-          command: [cartwheeld, --listen, 0.0.0.0]
+          command: [cartwheeld, --listen, "*"]
           envFrom: # CARTWHEEL_SECRET
             - secretRef: {name: cartwheel, optional: true}
+          image: "cartwheel:local"
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
           env:
+            - {name: TMPDIR, value: /tmp}
             - name: POD_NAMESPACE
               valueFrom:
                 fieldRef: {fieldPath: "metadata.namespace"}
@@ -111,11 +143,11 @@ spec:
             requests:
               cpu: 300m
               memory: 896Mi
-          securityContext:
-            allowPrivilegeEscalation: false
-            capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /var/lib/cartwheel}
+            - {name: tmp, mountPath: /tmp}
+      volumes:
+        - {name: tmp, emptyDir: {}}
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -123,4 +155,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 10Gi}
-# checksum: 4c0122d43300a91c
+# checksum: b16584b503e82e99

@@ -6,6 +6,10 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: cartwheel-redis
+  labels:
+    app.kubernetes.io/component: redis
+    app.kubernetes.io/instance: cartwheel
+    app.kubernetes.io/name: cartwheel
 spec:
   podSelector:
     matchLabels: {app: cartwheel-redis}
@@ -17,6 +21,10 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: cartwheel
+  labels:
+    app.kubernetes.io/component: node
+    app.kubernetes.io/instance: cartwheel
+    app.kubernetes.io/name: cartwheel
 spec:
   podSelector:
     matchLabels: {app: cartwheel}
@@ -35,6 +43,10 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: cartwheel-redis
+  labels:
+    app.kubernetes.io/component: redis
+    app.kubernetes.io/instance: cartwheel
+    app.kubernetes.io/name: cartwheel
 spec:
   maxUnavailable: 1
   selector:
@@ -44,6 +56,10 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: cartwheel
+  labels:
+    app.kubernetes.io/component: node
+    app.kubernetes.io/instance: cartwheel
+    app.kubernetes.io/name: cartwheel
 spec:
   maxUnavailable: 1
   selector:
@@ -53,7 +69,12 @@ apiVersion: v1
 kind: Service
 metadata:
   name: cartwheel-redis
+  labels:
+    app.kubernetes.io/component: redis
+    app.kubernetes.io/instance: cartwheel
+    app.kubernetes.io/name: cartwheel
 spec:
+  type: "ClusterIP"
   selector: {app: cartwheel-redis}
   ports:
     - {name: redis, port: 6379}
@@ -62,32 +83,49 @@ apiVersion: v1
 kind: Service
 metadata:
   name: cartwheel
+  labels:
+    app.kubernetes.io/component: node
+    app.kubernetes.io/instance: cartwheel
+    app.kubernetes.io/name: cartwheel
 spec:
   clusterIP: None
   publishNotReadyAddresses: true # nodes must find each other before they are ready
   selector: {app: cartwheel}
-  ports:
-    - {name: client, port: 7101}
+  ports: # A mesh passes only those that are listed.
+    - {name: client, port: 7101, appProtocol: tcp}
+    - {name: gossip, port: 7103, appProtocol: tcp}
+    - {name: monitor, port: 7104, appProtocol: tcp}
+    - {name: peer, port: 7102, appProtocol: tcp}
+    - {name: spare, port: 7151, appProtocol: tcp}
 ---
 apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: cartwheel-redis
+  labels:
+    app.kubernetes.io/component: redis
+    app.kubernetes.io/instance: cartwheel
+    app.kubernetes.io/name: cartwheel
 spec:
   replicas: 2
   selector:
     matchLabels: {app: cartwheel-redis}
   template:
     metadata:
-      labels: {app: cartwheel-redis}
+      labels:
+        app: cartwheel-redis
+        app.kubernetes.io/component: redis
+        app.kubernetes.io/instance: cartwheel
+        app.kubernetes.io/name: cartwheel
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:
-        runAsNonRoot: true
         fsGroup: 7101
         fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+        runAsNonRoot: true
+        seccompProfile:
+          type: RuntimeDefault
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -96,13 +134,16 @@ spec:
             matchLabels: {app: cartwheel-redis}
       containers:
         - name: gateway
-          command: [cartwheel, redis, --users, --listen, "0.0.0.0:6379", --metrics, "0.0.0.0:7191"]
+          command: [cartwheel, redis, --users, --listen, "*:6379", --metrics, "*:7191"]
           image: "cartwheel:local"
           securityContext:
             allowPrivilegeEscalation: false
-            capabilities: {drop: [ALL]}
+            capabilities:
+              drop:
+              - ALL
             readOnlyRootFilesystem: true
           env:
+            - {name: TMPDIR, value: /tmp}
             - name: POD_NAMESPACE
               valueFrom:
                 fieldRef: {fieldPath: "metadata.namespace"}
@@ -133,11 +174,19 @@ spec:
             requests:
               cpu: 100m
               memory: 64Mi
+          volumeMounts:
+            - {name: tmp, mountPath: /tmp}
+      volumes:
+        - {name: tmp, emptyDir: {medium: Memory}}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: cartwheel
+  labels:
+    app.kubernetes.io/component: node
+    app.kubernetes.io/instance: cartwheel
+    app.kubernetes.io/name: cartwheel
 spec:
   serviceName: cartwheel
   replicas: 3
@@ -147,16 +196,21 @@ spec:
     matchLabels: {app: cartwheel}
   template:
     metadata:
-      labels: {app: cartwheel}
+      labels:
+        app: cartwheel
+        app.kubernetes.io/component: node
+        app.kubernetes.io/instance: cartwheel
+        app.kubernetes.io/name: cartwheel
     spec:
       terminationGracePeriodSeconds: 300
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:
-        runAsNonRoot: true
         fsGroup: 7101
         fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+        runAsNonRoot: true
+        seccompProfile:
+          type: RuntimeDefault
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -165,11 +219,18 @@ spec:
             matchLabels: {app: cartwheel}
       containers:
         - name: node
-          image: "cartwheel:local"
-          command: [cartwheeld, --listen, 0.0.0.0]
+          command: [cartwheeld, --listen, "*"]
           envFrom: # CARTWHEEL_SECRET
             - secretRef: {name: cartwheel}
+          image: "cartwheel:local"
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
           env:
+            - {name: TMPDIR, value: /tmp}
             - name: POD_NAMESPACE
               valueFrom:
                 fieldRef: {fieldPath: "metadata.namespace"}
@@ -204,11 +265,11 @@ spec:
             requests:
               cpu: 300m
               memory: 896Mi
-          securityContext:
-            allowPrivilegeEscalation: false
-            capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /var/lib/cartwheel}
+            - {name: tmp, mountPath: /tmp}
+      volumes:
+        - {name: tmp, emptyDir: {}}
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -216,4 +277,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 10Gi}
-# checksum: a71081780ceba07b
+# checksum: 5c58217526c98cf3

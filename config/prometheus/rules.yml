@@ -7,11 +7,12 @@ groups:
         expr: count by (job, instance) (cartwheel_node_uptime_seconds < 300) > 1
 
       - alert: CartwheelUnwatched
-        expr: up{job="cartwheel"} == 0
+        # Under service discovery, a target that is gone has no series.
+        expr: up{job="cartwheel"} == 0 or absent(up{job="cartwheel"})
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "`cartwheel web` at {{ $labels.instance }} does not answer, so nobody watches the cluster"
+          summary: "`cartwheel web` {{ with $labels.instance }}at {{ . }} does not answer{{ else }}is no target of Prometheus{{ end }}, so nobody watches the cluster"
 
       - alert: CartwheelRefused
         expr: count by (job, instance) (cartwheel_node_refuses == 1) > 0

@@ -227,14 +227,15 @@ class Containers(homes.Machines):
     def guards(self, one, last):
         """The chart's hook, while the last of three nodes runs and while it is down."""
         def verdict(nodes, while_down):
-            done = one.run("bash", FOLDER / "chart/files/guard.sh", "cartwheel", str(nodes), while_down)
+            done = one.run("bash", FOLDER / "chart/files/guard.sh", "cartwheel", str(nodes), while_down, "shop", "cartwheel", "7")
             return done.returncode, re.findall(r"refused: ([^,.]*)", done.stdout)
 
-        self.assertEqual(verdict(3, "false"), (0, []))
+        self.assertEqual([verdict(3, "false"), verdict(3, "rollback")], [(0, [])] * 2)
+        self.assertEqual(verdict(2, "rollback"), (1, ["cartwheel-2 has not left the cluster"]))
         last.stop()
         wait_for(lambda: "not cartwheel-2" in one.command("status"), "the stop", homes.SECONDS, pause=0.2)
         self.assertEqual(verdict(3, "false"), (1, ["cartwheel-2 is down"]))
-        self.assertEqual(verdict(3, "true"), (0, []))
+        self.assertEqual([verdict(3, "true"), verdict(3, "rollback")], [(0, [])] * 2)
         self.assertEqual(verdict(2, "true"), (1, ["cartwheel-2 has not left the cluster"]))
 
     def test_kubernetes(self):
@@ -255,6 +256,8 @@ class Containers(homes.Machines):
         self.live(containers, node["readinessProbe"]["exec"]["command"])
         for probe in "startupProbe", "livenessProbe":
             socket.create_connection((machine.address, node[probe]["tcpSocket"]["port"]), homes.SECONDS).close()
+        if os.path.exists("/proc/net/if_inet6"):
+            containers[0].command("--node", "[::1]", "status", "--ready")
         self.guards(containers[0], containers[2])
 
 

@@ -20,6 +20,12 @@ def pod_of(workload):
     return workload["spec"]["template"]["spec"]
 
 
+def pods_of(objects):
+    """Returns the metadata and the spec of each pod, also of hooks."""
+    return {name: one if one["kind"] == "Pod" else one["spec"]["template"] for name, one in objects.items()
+            if one["kind"] in ("Pod", "Deployment", "StatefulSet")}
+
+
 def variables_of(workload):
     return {one["name"]: one.get("value") or one["valueFrom"] for one in pod_of(workload)["containers"][0]["env"]}
 
@@ -28,9 +34,9 @@ class Chart(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="cartwheel-")))
-        shutil.copytree(pathlib.Path(SOURCE, "config/containers"), cls.folder, dirs_exist_ok=True)
+        shutil.copytree(pathlib.Path(SOURCE, "config/containers"), cls.folder, symlinks=True, dirs_exist_ok=True)
         cls.chart = cls.folder / "chart.tgz"
-        subprocess.run(["bash", pathlib.Path(SOURCE, "config/containers/render"), "--pack", cls.chart], check=True)
+        subprocess.run(["bash", cls.folder / "render", "--pack", cls.chart], check=True)
 
     def helm(self, values, *words):
         return subprocess.run(["helm", *words, self.chart, "--namespace", "db", "--values", "-"], input=json.dumps({"image": "image:1"} | values),
@@ -113,6 +119,57 @@ class Chart(unittest.TestCase):
             rule["expr"] = re.sub(r'\{cartwheel="db/cartwheel"\}|cartwheel="db/cartwheel",', "", rule["expr"])
         self.assertEqual(rules, yaml.safe_load(pathlib.Path(SOURCE, "config/prometheus/rules.yml").read_text()))
 
+    def test_the_platforms_values_reach_each_pod_and_no_selector(self):
+        apart = {"topologyKey": "rack", "labelSelector": {"matchLabels": {"team": "search"}}}
+        affinity = {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [apart]}}
+        plain, objects = (self.render(ALL | values, "--is-upgrade") for values in ({}, {
+            "commonLabels": {"team": "shop"}, "commonAnnotations": {"owner": "anna"}, "podLabels": {"mesh": "on"}, "affinity": affinity,
+            "podSecurityContext": {"fsGroup": None}, "serviceAccount": {"create": True}, "imagePullPolicy": "Always",
+            "redis": {"service": {"type": "LoadBalancer", "annotations": {"internal": "true"}}}}))
+        for name, one in objects.items():
+            labels = one["metadata"]["labels"]
+            self.assertEqual((labels["team"], labels["app.kubernetes.io/instance"], one["metadata"]["annotations"]["owner"]), ("shop", "cartwheel", "anna"), name)
+            for field in "selector", "podSelector", "volumeClaimTemplates":
+                self.assertEqual(one.get("spec", {}).get(field), plain.get(name, {}).get("spec", {}).get(field), name)
+        self.assertEqual(len(pods_of(objects)), 9)
+        for name, pod in pods_of(objects).items():
+            spec, [container] = pod["spec"], pod["spec"]["containers"]
+            self.assertEqual((pod["metadata"]["labels"]["mesh"], spec["serviceAccountName"], container["imagePullPolicy"]), ("on", "cartwheel", "Always"), name)
+            self.assertCountEqual(spec["securityContext"], ["runAsNonRoot", "fsGroupChangePolicy", "seccompProfile"], name)
+            terms = spec["affinity"]["podAntiAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"]
+            self.assertEqual((terms[-1], len(terms)), (apart, 1 + name.startswith("StatefulSet")), name)
+            self.assertTrue(container["securityContext"]["readOnlyRootFilesystem"], name)
+            self.assertIn({"name": "TMPDIR", "value": container["volumeMounts"][name.startswith("StatefulSet")]["mountPath"]}, container["env"], name)
+        service = objects["Service/cartwheel-redis"]
+        self.assertEqual((service["spec"]["type"], service["metadata"]["annotations"]["internal"]), ("LoadBalancer", "true"))
+
+    def test_names(self):
+        for values, name in ({"nameOverride": "carts"}, "shop-carts"), ({"fullnameOverride": "db"}, "db"):
+            self.assertEqual([one for one in self.render(ALL | values, release="shop") if not one.split("/")[1].startswith(name)], [])
+
+    def test_the_headless_service_lists_each_port(self):
+        self.assertCountEqual([one["port"] for one in self.render({"shards": 2})["Service/cartwheel"]["spec"]["ports"]],
+                              [*range(7101, 7109), 7151, 7155])
+
+    def test_a_new_secret_restarts_its_readers_but_no_node(self):
+        one, other = (pods_of(self.render(ALL, "--no-hooks")) for _ in range(2))
+        self.assertEqual([name for name in one if one[name] == other[name]], ["StatefulSet/cartwheel"])
+
+    def test_tls(self):
+        objects = self.render(ALL | {"tls": {"enabled": True, "existingSecret": "mine"}})
+        urls = [base64.b64decode(objects["Secret/cartwheel-client"]["data"][key]).split(b":")[0] for key in ("REDIS_URL", "CARTWHEEL_HTTP_URL")]
+        self.assertEqual(urls, [b"rediss", b"https"])
+        for part in "redis", "http", "web":
+            pod = pod_of(objects["Deployment/cartwheel-" + part])
+            self.assertIn("/tls/tls.key", pod["containers"][0]["command"])
+            self.assertIn({"name": "tls", "secret": {"secretName": "mine"}}, pod["volumes"])
+        self.assertEqual([objects["PodMonitor/cartwheel-" + part]["spec"]["podMetricsEndpoints"][0].get("scheme") for part in ("web", "redis")], ["https", None])
+
+    def test_the_backups_pod_takes_containers_and_volumes(self):
+        container, volume = {"name": "ship", "image": "rclone"}, {"name": "keys", "secret": {"secretName": "vault"}}
+        pod = pod_of(self.render({"backup": {"enabled": True, "extraContainers": [container], "extraVolumes": [volume]}})["Deployment/cartwheel-backup"])
+        self.assertEqual((pod["containers"][1:], pod["volumes"][1:]), ([container], [volume]))
+
     def test_wrong_values_are_refused_by_name(self):
         for values, word in (({"image": ""}, "--set image="), ({"node": 5}, "node"), ({"nodes": 2}, "nodes"), ({"shareHosts": "no"}, "shareHosts"),
                              ({"backup": {"enable": True}}, "enable"), ({"storage": {"size": "10GB"}}, "size"),
@@ -120,7 +177,8 @@ class Chart(unittest.TestCase):
                              ({"networkPolicy": {"clients": [{"namespaceSelector": {"team": "shop"}}]}}, "team"),
                              ({"settings": {"node/shards": 2}}, "node/shards"), ({"allowOpen": True}, "existingSecret"),
                              ({"redis": {"sessions": ["flask"]}}, "sessions"), ({"http": {"sessions": ["php"]}}, "sessions"),
-                             ({"zones": True, "nodes": 4}, "1.35")):
+                             ({"tls": {"enabled": True}}, "tls.existingSecret"), ({"podLabels": {"app": "shop"}}, "podLabels"),
+                             ({"affinity": {"nodeAfinity": {}}}, "nodeAfinity"), ({"zones": True, "nodes": 4}, "1.35")):
             done = self.helm(values, "template", "--kube-version", "1.34.0", "cartwheel")
             self.assertEqual((done.returncode, word in done.stderr), (1, True), (values, done.stderr))
 

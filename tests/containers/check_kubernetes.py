@@ -20,14 +20,12 @@ import urllib.parse
 
 import redis
 
-from sources import SOURCE
+from guide import LAST_RELEASE, UPGRADE, section
 
 SECONDS = 420
 SKIPPED = 77
 LAB, BUILD = pathlib.Path(os.environ["LAB"]), pathlib.Path(os.environ["CARTWHEEL_BUILD"])
-PAGE = pathlib.Path(SOURCE, "docs/operate/kubernetes.md").read_text(encoding="utf-8")
 LOG = (BUILD / "lab/log/commands.log").open("a", buffering=1)
-UPGRADE = 'helm upgrade cartwheel "$chart" -f values.yaml '
 RESTORABLE = "kubectl exec deploy/cartwheel-backup -- cartwheel import /backup/keys --output - --json-lines --at "
 NODES = "cartwheel-0", "cartwheel-1", "cartwheel-2"
 
@@ -53,12 +51,8 @@ def run(script, /, **variables):
 def refused(script, words):
     """Helm may leave the reason in the log of the hook."""
     done = attempt(script)
-    said = done.stdout + done.stderr + (run("kubectl logs cartwheel-guard") if "pre-upgrade" in done.stderr else "")
+    said = done.stdout + done.stderr + attempt("for hook in check guard rollback; do kubectl logs cartwheel-$hook || true; done").stdout
     assert done.returncode != 0 and re.search(words, said), "%s\n%s" % (script, said)
-
-
-def section(heading):
-    return re.search(r"^#+ %s\n.*?^```sh\n(.*?)^```" % heading, PAGE, re.M | re.S)[1]
 
 
 def eventually(action, error, pause):
@@ -104,8 +98,32 @@ def healthy(nodes=3, name="cartwheel"):
           % (name, nodes - 1, name, nodes, nodes))
 
 
-def gateway(password):
-    return redis.Redis(address("cartwheel-redis"), password=password, socket_timeout=5, decode_responses=True)
+def gateway(password, **options):
+    return redis.Redis(address("cartwheel-redis"), password=password, socket_timeout=5, decode_responses=True, **options)
+
+
+def revision():
+    return str(json.loads(run("helm history cartwheel -o json"))[-1]["revision"])
+
+
+def pods(app):
+    return field("pods -l app=" + app, ".items[*].metadata.uid").split()
+
+
+def make_image(name, programs, hosts):
+    """Gives those hosts the image localhost/NAME:1, which is the build's with further programs."""
+    run('''podman create --replace --name "$name" "$image"
+           for program in %s; do podman cp "$program" "$name:/usr/bin/"; done
+           podman commit --quiet "$name" "localhost/$name:1"
+           rm -f "$name.tar"
+           podman save --quiet --output "$name.tar" "localhost/$name:1"
+           for host in %s; do nsenter --target "$(cat $host/pid)" --mount --pid ctr --namespace k8s.io images import "$LAB/$name.tar"; done'''
+        % (programs, hosts), name=name)
+    return "localhost/%s:1" % name
+
+
+def last_image():
+    return make_image("last", '"$CARTWHEEL_BUILD"/last-release/cartwheel{,d}', "h5")
 
 
 @contextlib.contextmanager
@@ -134,17 +152,17 @@ def keep_logs():
 
 
 class Load:
-    """Writes up to five new keys a second, with the password of the first install."""
+    """Writes up to five new keys a second, with the password of the first install, until a step changes it."""
 
     def __init__(self):
         self.acknowledged, self.failures, self.password, self.client = [], 0, None, None
         self.pause, self.progress = threading.Lock(), threading.Condition()
 
-    def connect(self):
+    def connect(self, **options):
         """A new install gives the Service another address."""
-        first = not self.password
+        first = not self.client
         self.password = self.password or urllib.parse.urlparse(secret("cartwheel-client")["REDIS_URL"]).password
-        self.client = gateway(self.password)
+        self.client = gateway(self.password, **options)
         if first:
             threading.Thread(target=self.write, daemon=True).start()
 
@@ -243,7 +261,7 @@ def drain():
 
 def dead_host():
     until(section("Other rollouts"))
-    host, revision = field("pod/cartwheel-1", ".spec.nodeName"), json.loads(run("helm history cartwheel -o json"))[-1]["revision"]
+    host, before = field("pod/cartwheel-1", ".spec.nodeName"), revision()
     others = field("pod cartwheel-0 cartwheel-2", "..metadata.uid")
     run("kubectl cordon " + host)  # A hook that is placed there would only time out.
     lab("cut " + host[1:])
@@ -254,7 +272,8 @@ def dead_host():
         run("kubectl wait pod/cartwheel-1 --for=condition=Ready=false --timeout=5m")
         refused(UPGRADE + "--set settings.log/level=info", "Not ready: cartwheel-1")
         run(UPGRADE + "--set upgradeWhileDown=true")
-        run("helm rollback cartwheel %d" % revision)
+        refused("helm rollback cartwheel " + before, "cartwheel-1 is down")
+        run("helm rollback cartwheel --no-hooks " + before)
         load.check()
         assert field("pod cartwheel-0 cartwheel-2", "..metadata.uid") == others
         run(section("A dead host"), host=host)
@@ -263,6 +282,137 @@ def dead_host():
         lab("boot " + host[1:])
         run("kubectl uncordon " + host)
     run("kubectl taint node %s node.kubernetes.io/out-of-service-" % host)
+
+
+def stuck_rollout():
+    """The new template fits only the host of the last pod, so the rollout stops at the second."""
+    before, first, host = revision(), field("pod/cartwheel-0", ".metadata.uid"), field("pod/cartwheel-2", ".spec.nodeName")
+    refused(UPGRADE + "--set settings.repair/rat=1MB", "did you mean `rate`")
+    run("kubectl label node %s size=large" % host)
+    run(UPGRADE + "--set nodeSelector.size=large")
+    run("kubectl wait pod/cartwheel-1 --for=condition=Ready=false --timeout=7m")
+    until("kubectl wait pod/cartwheel-1 --for=condition=PodScheduled=false")
+    stuck = pods("cartwheel")
+    refused("helm rollback cartwheel " + before, "cartwheel-1 is down")
+    assert pods("cartwheel") == stuck
+    run(section("A stuck rollout"), pod="cartwheel-1", revision=before)
+    assert field("pod/cartwheel-0", ".metadata.uid") == first
+    assert "large" not in field("pods -l app=cartwheel", ".items[*].spec")
+
+
+def atomic():
+    """Of two new pods, only one finds a host."""
+    run("echo 'nodes: 3' >>values.yaml")
+    before = field("pod " + " ".join(NODES), "..metadata.uid")
+    refused(UPGRADE + "--set nodes=5 --rollback-on-failure --timeout 2m", "cartwheel-[34] has not left")
+    members = 5 if field("pod/cartwheel-4", ".spec.nodeName") else 4
+    if members == 5:  # The last pod has taken the host, so the one before it needs another.
+        run("kubectl uncordon h5; kubectl wait pod/cartwheel-3 --for=condition=Ready --timeout=7m")
+    run(section("Only some new nodes have joined"), members=str(members))
+    healthy(members)
+    assert field("pod " + " ".join(NODES), "..metadata.uid") == before
+    for number in reversed(range(3, members)):
+        run("kubectl exec $pod -- cartwheel leave; kubectl wait pod/$pod --for=condition=Ready=false --timeout=5m", pod="cartwheel-%d" % number)
+    run("sed -i '/^nodes: /d' values.yaml;" + UPGRADE + "--wait --timeout 10m; kubectl delete pvc data-cartwheel-{3,4}; kubectl cordon h5")
+
+
+def password():
+    old, nodes = load.password, pods("cartwheel")
+    with load.pause:
+        run(section("Change a password"))
+        load.password = None
+        load.connect()
+        until("[ $(kubectl get pods -l app=cartwheel-redis -o name | wc -l) = 2 ]")
+    assert all(gateway(load.password).ping() for _ in range(20))
+    assert load.password != old and pods("cartwheel") == nodes
+    with contextlib.suppress(redis.AuthenticationError, redis.ResponseError):
+        assert not gateway(old).ping(), "the old password still works"
+
+
+def cluster_secret():
+    old, before = secret("cartwheel")["CARTWHEEL_SECRET"], revision()
+    run(section("Change the cluster's secret", 2))
+    assert secret("cartwheel")["CARTWHEEL_SECRET"] != old
+    refused("helm rollback cartwheel " + before, "another secret")
+    run("kubectl delete secret --selector owner=helm,name=cartwheel,status=pending-rollback")
+
+
+def tls():
+    def issue(name):
+        run("""openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 -subj "/CN=$name" -CA issuer.crt -CAkey issuer.key \\
+                   -addext "subjectAltName=DNS:cartwheel-redis.default.svc,IP:$http,IP:$web" -keyout tls.key -out tls.crt
+               kubectl create secret generic cartwheel-tls --from-file tls.crt --from-file tls.key --from-file ca.crt=issuer.crt --dry-run=client -o yaml |
+                   kubectl apply -f -""", name=name, http=address("cartwheel-http"), web=address("cartwheel-web"))
+
+    run("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 -subj /CN=issuer -keyout issuer.key -out issuer.crt")
+    issue("first")
+    with load.pause:
+        run(section("TLS"))
+        load.connect(ssl=True, ssl_ca_certs=str(LAB / "ca.crt"))
+    assert secret("cartwheel-client")["REDIS_URL"].startswith("rediss://") and "bread" in run("kubectl logs cartwheel-test")
+    until("curl -fsS --cacert ca.crt https://%s:7180/metrics | grep cartwheel_node_up" % address("cartwheel-web"))
+    until("[ $(kubectl get pods -l 'app in (cartwheel-redis, cartwheel-http)' -o name | wc -l) = 4 ]")
+    before = field("pods -l app", ".items[*].status.containerStatuses[*].containerID")
+    issue("second")
+    for service, port in ("redis", 6379), ("http", 7190), ("web", 7180):
+        until("{ openssl s_client -connect %s:%d -CAfile ca.crt || true; } | grep 'subject=.*second'" % (address("cartwheel-" + service), port))
+    assert field("pods -l app", ".items[*].status.containerStatuses[*].containerID") == before
+    load.check()
+    with load.pause:
+        run("sed -i '/^tls: /d' values.yaml;" + UPGRADE + "--wait --timeout 10m")
+        load.connect()
+
+
+def grow():
+    before = pods("cartwheel")
+    run(section("Grow the volumes"))
+    assert pods("cartwheel") == before
+    run(section("A lost volume"), pod="cartwheel-1")
+    healthy()
+    assert field("pvc -l app=cartwheel", ".items[*].spec.resources.requests.storage").split() == ["100Gi"] * 3
+
+
+def shipped_backup():
+    """All volumes are lost, also that of the backup."""
+    vault = LAB / "vault/backups/cartwheel"
+    vault.mkdir(parents=True)
+    with subprocess.Popen(["rclone", "serve", "s3", LAB / "vault", "--addr", "10.77.0.1:9000", "--auth-key", "shop,secret"], stderr=LOG) as store:
+        try:
+            run(section("Ship the backup"), endpoint="http://10.77.0.1:9000", key_id="shop", key="secret",
+                rclone=make_image("rclone", '"$(command -v rclone)"', "h{1..5}"))
+            with load.pause:
+                moment = backed_up()
+                restorable = '"$CARTWHEEL_BUILD/cartwheel" import %s --output - --json-lines --at %s | grep -c order:' % (vault, moment)
+                until(restorable)
+                run("helm uninstall cartwheel --cascade foreground --wait; kubectl delete pvc --selector app=cartwheel; kubectl delete pvc cartwheel-backup")
+                shipped = set(vault.iterdir())
+                run('helm install cartwheel "$chart" -f values.yaml --wait --timeout 10m')
+                until("[ $(ls %s | wc -l) -gt %d ]" % (vault, len(shipped)))
+                assert shipped < set(vault.iterdir())
+                run(section("Restore from the copy"), moment=moment)
+                load.connect()
+            run(section("Thin the copy"))
+            run(restorable)
+        finally:
+            store.terminate()
+
+
+def last_chart():
+    """The last release runs from its own chart, takes this one, and goes back."""
+    def kept():
+        return secret("cartwheel"), secret("cartwheel-client"), field("pvc", "..volumeName"), run("kubectl exec cartwheel-0 -- cartwheel get cart")
+
+    image = last_image()
+    run('mkdir last; git -C "$CARTWHEEL_SOURCE" archive %s config/containers config/prometheus | tar -xC last' % LAST_RELEASE)
+    with spare_host(), namespace("chart"):
+        run('''helm install cartwheel last/config/containers/chart --wait --timeout 10m --set "image=$last,shareHosts=true,settings.cluster/partitions=32" \\
+                   --set resources.requests.cpu=100m
+               kubectl exec cartwheel-0 -- cartwheel --timeout 60000 put cart milk''', last=image)
+        before = kept()
+        for command in 'helm upgrade cartwheel "$chart" --reuse-values --set "image=$image"', "helm rollback cartwheel 1":
+            run(command + " --wait --timeout 13m")
+            healthy()
+            assert kept() == before
 
 
 def all_pods():
@@ -347,19 +497,14 @@ def second_release():
 
 
 def manifest():
-    """The last release runs from its own file, is scaled, and takes the new one. Its four pods fill a host of two cores."""
-    commit = re.findall(r"\b[0-9a-f]{8,}\b", pathlib.Path(SOURCE, "tests/releases/commits").read_text())[-1]
-    run(r'''podman create --name last "$image"
-            for program in cartwheel cartwheeld; do podman cp "$CARTWHEEL_BUILD/last-release/$program" last:/usr/bin/; done
-            podman commit --quiet last localhost/cartwheel:last
-            podman save --quiet --output last.tar localhost/cartwheel:last
-            nsenter --target "$(cat h5/pid)" --mount --pid ctr --namespace k8s.io images import "$LAB/last.tar"''')
+    """The last release runs from its own file, is scaled, takes the new one, and goes back. Its four pods fill a host of two cores."""
+    last_image()
     with spare_host(), namespace("last"):
         # The Secret has no Redis password. Few partitions save CPU time.
         run(re.sub("CARTWHEEL_REDIS_PASSWORD.*", "CARTWHEELD_CLUSTER_PARTITIONS=32", section("A Secret of your own")))
         run('''git -C "$CARTWHEEL_SOURCE" show %s:config/containers/kubernetes.yaml |
-               sed 's|cartwheel:local|localhost/cartwheel:last|' | kubectl apply -f -
-               kubectl scale statefulset/cartwheel --replicas 4''' % commit)
+               sed 's|cartwheel:local|localhost/last:1|' | kubectl apply -f -
+               kubectl scale statefulset/cartwheel --replicas 4''' % LAST_RELEASE)
         healthy(4)
         keys = ["cart:%d" % number for number in range(20)]
         run("kubectl exec cartwheel-0 -- sh -ec 'for key in %s; do cartwheel --timeout 60000 put $key $key; done'" % " ".join(keys))
@@ -369,6 +514,10 @@ def manifest():
         assert run("kubectl exec cartwheel-3 -- printenv CARTWHEELD_NODE_MACHINE") == "h5"
         healthy(4)
         run("kubectl rollout status deployment/cartwheel-redis")
+        assert missing(gateway(token), keys) == []
+        run("git -C \"$CARTWHEEL_SOURCE\" show %s:config/containers/kubernetes.yaml |" % LAST_RELEASE +
+            "sed 's|cartwheel:local|localhost/last:1|; s|replicas: 3|replicas: 4|' | kubectl apply -f -; kubectl rollout status statefulset/cartwheel")
+        healthy(4)
         assert missing(gateway(token), keys) == []
 
 
@@ -382,8 +531,8 @@ def open_manifest():
 
 
 # After restore_everything the backup has two histories, so the other steps that read it come first.
-STEPS = (other_namespace, drain, dead_host, scale, all_pods, two_volumes, restore_keys, reinstall, restore_everything, upgrade, second_release,
-         manifest, open_manifest)
+STEPS = (other_namespace, drain, dead_host, stuck_rollout, atomic, scale, all_pods, two_volumes, grow, password, tls, restore_keys, reinstall,
+         shipped_backup, restore_everything, upgrade, cluster_secret, second_release, last_chart, manifest, open_manifest)
 
 
 def main(names):

@@ -1,7 +1,12 @@
 # The values of the chart. docs/operate/kubernetes.md has the steps. NAME is the release's name, with
 # "-cartwheel" behind it unless it contains that word.
 
+# Set these before the first install: an upgrade that would change NAME is refused.
+nameOverride: "" # in place of the word "cartwheel"; each alias in a parent chart needs its own
+fullnameOverride: "" # in place of NAME
+
 image: "" # required: your build of the Containerfile, of this chart's version
+imagePullPolicy: "" # empty: as Kubernetes chooses by the tag
 imagePullSecrets: [] # such as [{name: registry}]
 
 nodes: 3 # Each needs a host of its own. Before you lower this, the last nodes must leave.
@@ -11,7 +16,7 @@ options: [] # further arguments of cartwheeld
 resources:
   requests: {cpu: 500m, memory: 1Gi}
   limits: {memory: 1Gi} # The cache takes a quarter.
-storage: # of each node; Kubernetes allows no later change here
+storage: # of each node; kubernetes.md has the steps for a later change of the size
   size: 10Gi
   className: "" # empty: the default class
 
@@ -22,11 +27,31 @@ shareHosts: false
 # Kubernetes 1.35 for that.
 zones: false
 
-# For all pods.
+# For all objects, except the nodes' claims. Pods get these labels too. The label `app` is the chart's own.
+commonLabels: {}
+commonAnnotations: {}
+
+# For all pods, also those of hooks.
 nodeSelector: {}
 tolerations: []
+affinity: {} # It adds to the nodes' anti-affinity, which only shareHosts removes.
+podLabels: {}
 podAnnotations: {}
 priorityClassName: ""
+podSecurityContext: # The image's user is 7101. Choose another one before the first install.
+  runAsNonRoot: true
+  fsGroup: 7101 # null: the platform chooses, as OpenShift does; the volumes need some group
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+securityContext: # of the chart's own containers; each has a writeable TMPDIR
+  allowPrivilegeEscalation: false
+  capabilities: {drop: [ALL]}
+  readOnlyRootFilesystem: true
+serviceAccount: # No pod needs rights in Kubernetes.
+  create: false
+  name: "" # empty: NAME with `create`, and otherwise the namespace's default
+  annotations: {}
+  automount: false
 
 # A Secret of yours, in place of the one that the chart makes. GIVE ONE IF YOU USE `helm template`, as
 # Argo CD does: each rendering would make a new secret. Its keys are:
@@ -38,6 +63,12 @@ existingSecret: ""
 # Lets the nodes start without that Secret. Each pod that reaches them may then read and write all keys.
 allowOpen: false
 
+tls: # for the gateways and the page; turning it on or off cuts off running applications
+  enabled: false
+  # A Secret with tls.crt and tls.key, such as cert-manager's. The certificate needs the name
+  # NAME-redis.NAMESPACE.svc, and those of the other Services that you use.
+  existingSecret: ""
+
 # Allows `helm upgrade` while a node is down. If the rollout stops a second one, commands fail.
 upgradeWhileDown: false
 
@@ -46,6 +77,9 @@ redis: # gateways at NAME-redis:6379
   replicas: 2
   sessions: [] # for --sessions: express, django, rails, php, opencart, or a pattern such as "session:*"
   options: [] # of `cartwheel redis`, such as [--relaxed, "cache:*"]
+  # A Service also takes annotations, ipFamilyPolicy, externalTrafficPolicy, loadBalancerClass and
+  # loadBalancerSourceRanges. Admit clients from outside under networkPolicy.clients too.
+  service: {type: ClusterIP}
   resources:
     requests: {cpu: 150m, memory: 128Mi} # Without a request, a gateway starves on a busy host.
     limits: {memory: 1Gi}
@@ -54,6 +88,7 @@ http: # gateways at NAME-http:7190
   enabled: false
   replicas: 2
   options: [] # of `cartwheel http`
+  service: {type: ClusterIP}
   resources:
     requests: {cpu: 150m, memory: 128Mi}
     limits: {memory: 1Gi}
@@ -61,6 +96,7 @@ http: # gateways at NAME-http:7190
 web: # the page at NAME-web:7180
   enabled: false
   options: [] # of `cartwheel web`, such as [--operate]
+  service: {type: ClusterIP}
   resources:
     requests: {cpu: 50m, memory: 64Mi}
     limits: {memory: 512Mi}
@@ -74,6 +110,10 @@ backup: # the continuous backup, in /backup/keys on the claim NAME-backup
   storage:
     size: 30Gi
     className: ""
+  # Further containers, such as one that ships the backup. The claim is the volume `backup`.
+  extraContainers: []
+  extraVolumes: []
+  extraVolumeMounts: [] # of the follower's container
 
 prometheus: # These need the Prometheus Operator.
   monitors: false # The page has the nodes' metrics, so it then runs; it shows keys only with web.enabled.

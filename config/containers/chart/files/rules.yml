@@ -1,1 +1,271 @@
-../../../prometheus/rules.yml
+# Alerts for a cluster with n = 3 and r = w = 2. metrics.md says what to do about each.
+groups:
+  - name: cartwheel
+    rules:
+      # One node after another is restarted. Some node is then down at nearly each scrape.
+      - record: cartwheel:rolling_restart
+        expr: count by (job, instance) (cartwheel_node_uptime_seconds < 300) > 1
+
+      - alert: CartwheelUnwatched
+        # Under service discovery, a target that is gone has no series.
+        expr: up{job="cartwheel"} == 0 or absent(up{job="cartwheel"})
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "`cartwheel web` {{ with $labels.instance }}at {{ . }} does not answer{{ else }}is no target of Prometheus{{ end }}, so nobody watches the cluster"
+
+      - alert: CartwheelRefused
+        expr: count by (job, instance) (cartwheel_node_refuses == 1) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} nodes run, but refuse the credentials of `cartwheel web` at {{ $labels.instance }}: give it a new token"
+
+      - alert: CartwheelNodeDown
+        expr: cartwheel_node_up == 0 unless on (job, instance, node) cartwheel_node_refuses == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }}{{ if $labels.machine }} on {{ $labels.machine }}{{ end }} does not answer; others serve its keys and keep hints for it"
+
+      - alert: CartwheelUnavailable
+        expr: cartwheel_partitions_unreadable > 0 or cartwheel_partitions_unwritable > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "Through {{ $labels.node }} the keys of {{ $value }} partitions cannot be read, or not be written"
+
+      - alert: CartwheelSecondCluster
+        expr: count by (job, instance) (cartwheel_second_cluster == 1) > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "Two clusters of one name claim the same address, so clients may write to either. `cartwheel status` names the nodes. Before you change anything, find your case in members.md#two-clusters-of-one-name"
+
+      - alert: CartwheelLocksUnavailable
+        expr: cartwheel_partitions_undecidable > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "Through {{ $labels.node }} conditional writes (locks) fail in {{ $value }} partitions: `cartwheel status` says what they need"
+
+      - alert: CartwheelNoneToSpare
+        expr: |
+          ((cartwheel_reads_spare_nodes == 0 and max_over_time(cartwheel_reads_spare_nodes[1d]) > 0)
+            or (cartwheel_votes_spare_nodes == 0 and max_over_time(cartwheel_votes_spare_nodes[1d]) > 0)
+            or (cartwheel_writes_spare_nodes == 0 and max_over_time(cartwheel_writes_spare_nodes[1d]) > 0))
+            unless on (job, instance) cartwheel:rolling_restart
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} says that one more failure ends reads or writes: a node is down, being rebuilt, or its disk is full"
+
+      - alert: CartwheelHintsFull
+        expr: cartwheel_hints_full == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} keeps no more writes for nodes that are away: limits/hints is reached"
+
+      - alert: CartwheelPaused
+        expr: cartwheel_background_paused > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "Background work at {{ $labels.node }} has been paused for an hour: was it forgotten?"
+
+      - alert: CartwheelQuorumAtRisk
+        # The nodes of a machine count once, if they have that label.
+        expr: |
+          count by (job, instance, region) (
+            count by (job, instance, region, machine) (cartwheel_node_up{machine!=""} == 0 unless on (job, instance, node) cartwheel_node_refuses == 1)
+            or (cartwheel_node_up{machine=""} == 0 unless on (job, instance, node) cartwheel_node_refuses == 1)) > 1
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} nodes do not answer: keys that they share may have no quorum of owners"
+
+      - alert: CartwheelLinkDown
+        expr: cartwheel_peers_down > 0 unless on (job, instance) cartwheel_node_up == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} does not reach {{ $value }} nodes that do answer: look at the network between them"
+
+      - alert: CartwheelRegionLags
+        expr: cartwheel_region_lag_seconds > 60
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Region {{ $labels.region }} is {{ $value | humanizeDuration }} behind: the loss of another region can lose the writes of that time"
+
+      - alert: CartwheelRegionNeeded
+        expr: |
+          cartwheel_region_can_lose == 0 and on (job, instance) count by (job, instance) (cartwheel_region_replicas > 0) > 1
+            unless on (job, instance) cartwheel:rolling_restart
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The cluster cannot lose region {{ $labels.region }}: no other region has all its replicas ready"
+
+      - alert: CartwheelNotReady
+        expr: cartwheel_node_ready == 0 unless changes(cartwheel_ring_version[15m]) > 0 # each finished slot changes the ring
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} is not ready, and no slot has been moved or rebuilt for half an hour"
+
+      - alert: CartwheelRingsDiffer
+        expr: |
+          max by (job, instance) (cartwheel_ring_version) - min by (job, instance) (cartwheel_ring_version) > 0
+            unless on (job, instance) cartwheel_transfers > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Nodes have known different rings for ten minutes: gossip does not get through"
+
+      - alert: CartwheelOldHints
+        expr: cartwheel_hint_oldest_seconds > 3600
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} has kept hints for over an hour: start the node that they are for; remove it only if it will never return"
+
+      - alert: CartwheelClockOff
+        expr: abs(cartwheel_clock_offset_seconds) >= 2
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.node }} is {{ $value | humanizeDuration }} off, so ttl, locks and last-write-wins are at risk: set it (NTP)"
+
+      - alert: CartwheelExpiryBlocked
+        expr: cartwheel_expiry_blocked == 1 unless on (job, instance) cartwheel:rolling_restart
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Expired values stay on the disk of {{ $labels.node }} because a member is down: start it; remove it only if it will never return"
+
+      - alert: CartwheelPurgeLags
+        expr: cartwheel_purge_overdue_seconds > 1800
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Expired and deleted keys have waited {{ $value | humanizeDuration }} for their purge on {{ $labels.node }}; `cartwheel status` there says why"
+
+      - alert: CartwheelDiskFull
+        # An import or a join fills a disk quickly, and then ends. So the trend counts only for the last fifth, and while it lasts.
+        expr: |
+          cartwheel_disk_full == 1 or cartwheel_disk_free_bytes < 1e9
+            or (cartwheel_disk_free_bytes < 0.2 * max_over_time((cartwheel_disk_free_bytes + cartwheel_disk_used_bytes)[1d:5m])
+              and predict_linear(cartwheel_disk_free_bytes[6h], 86400) < 64 * 1024 * 1024
+              and predict_linear(cartwheel_disk_free_bytes[1h], 86400) < 64 * 1024 * 1024)
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node }} is about to be read-only: it takes no writes with less than 64 MB free, or less than its next checkpoint needs"
+
+      - alert: CartwheelBackupStopped
+        # The nodes forget a silent follower after a day, or when they restart. So Prometheus remembers it.
+        expr: |
+          cartwheel_backup_lag_seconds > 300
+            or (last_over_time(cartwheel_backup_lag_seconds[14d]) unless cartwheel_backup_lag_seconds
+              and on (job, instance) cartwheel_node_up == 1)
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The continuous backup {{ $labels.backup }} ({{ $labels.folder }}) has stopped, or is over five minutes behind"
+
+      - alert: CartwheelBackupLags
+        expr: abs(time() - cartwheel_backup_complete_seconds) > 300 # a clock that is ahead would hide a lag
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The continuous backup at {{ $labels.instance }} is over five minutes behind, or its clock is wrong"
+
+      - alert: CartwheelBackupDamaged
+        expr: |
+          time() - cartwheel_backup_damage_seconds < 86400
+            or (time() - cartwheel_backup_reported_damage_seconds < 86400 unless on (backup) cartwheel_backup_complete_seconds)
+        labels: {severity: warning}
+        annotations:
+          summary: "The continuous backup at {{ or $labels.machine $labels.instance }} had a damaged or missing file within the last day"
+
+      - alert: CartwheelRedisMerges
+        # Here and below, the page has the counts of each gateway. If a gateway is scraped too, only its own count.
+        expr: |
+          increase(cartwheel_redis_merged_commands_total[10m]) > 0
+            or (increase(cartwheel_gateway_merged_commands_total[10m]) > 0 unless on (gateway, machine) last_over_time(cartwheel_redis_info[10m]))
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The Redis gateway at {{ or $labels.machine $labels.instance }} has merged commands, so replies may differ from those of one Redis; its log says why"
+
+      - alert: CartwheelRedisOverloaded
+        expr: |
+          increase(cartwheel_redis_overloaded_total[10m]) > 0
+            or (increase(cartwheel_gateway_overloaded_total[10m]) > 0 unless on (gateway, machine) last_over_time(cartwheel_redis_info[10m]))
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The Redis gateway at {{ or $labels.machine $labels.instance }} has refused commands, because the cluster is overloaded"
+
+      - alert: CartwheelRedisRefuses
+        expr: |
+          increase(cartwheel_redis_refused_total[1h]) > 0
+            or (increase(cartwheel_gateway_refused_total[1h]) > 0 unless on (gateway, machine) last_over_time(cartwheel_redis_info[1h]))
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The Redis gateway at {{ or $labels.machine $labels.instance }} has refused a command, and a library may hide that; its log says which and why"
+
+      - alert: CartwheelGatewayFull
+        expr: |
+          increase(cartwheel_redis_connections_rejected_total[10m]) > 0
+            or (increase(cartwheel_gateway_connections_rejected_total[10m]) > 0 unless on (gateway, machine) last_over_time(cartwheel_redis_info[10m]))
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The gateway at {{ or $labels.machine $labels.instance }} has reached its limit of connections, and has refused or closed some"
+
+      - alert: CartwheelCertificateExpires
+        expr: |
+          (cartwheel_redis_certificate_expiry_timestamp_seconds
+            or (cartwheel_gateway_certificate_expiry_timestamp_seconds unless on (gateway, machine) last_over_time(cartwheel_redis_info[10m])))
+            - time() < 14 * 86400
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The TLS certificate of the service at {{ or $labels.machine $labels.instance }} has expired, or expires within 14 days"
+
+      - alert: CartwheelKeyNearLimit
+        expr: increase(cartwheel_near_limit_writes_total[1h]) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A key is near a limit, at which writes fail; the log of {{ $labels.node }} names it"
+
+      - alert: CartwheelErrors
+        # Here and below, the range is shorter than `for`, so that one burst cannot fire the alert.
+        expr: |
+          sum by (job, instance, node) (rate(cartwheel_errors_total{status=~"unavailable|timeout|unknown|overloaded|read_only|internal"}[2m]))
+            > 0.01 * sum by (job, instance, node) (rate(cartwheel_gets_total[2m]) + rate(cartwheel_puts_total[2m]) + rate(cartwheel_deletes_total[2m])
+              + (rate(cartwheel_adds_total[2m]) or 0 * rate(cartwheel_puts_total[2m]))) # nodes of 0.3.0 have no adds
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "More than one request in a hundred fails at {{ $labels.node }}"
+
+      - alert: CartwheelOverloaded
+        expr: avg_over_time(cartwheel_node_overloaded[2m]) > 0.5
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node }} is overloaded and refuses requests; it is short of {{ $labels.resource }}"
+
+      - alert: CartwheelSlow
+        expr: |
+          histogram_quantile(0.99, sum by (job, instance, node, op, le) (rate(cartwheel_request_duration_seconds_bucket{op=~"get|put"}[5m]))) > 0.1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "One {{ $labels.op }} in a hundred at {{ $labels.node }} takes over 100 ms"

@@ -1,36 +1,36 @@
 {{- /* The continuous backup. Restores run in its pod too. */}}
 {{- if .Values.backup.enabled }}
-{{- $app := printf "%s-backup" (include "cartwheel.name" .) -}}
+{{- $part := dict "root" . "part" "backup" "reads" (list "CARTWHEEL_SECRET") }}
+{{- $app := include "cartwheel.app" $part -}}
 apiVersion: v1
 kind: PersistentVolumeClaim
-metadata:
-  name: {{ $app }}
-  annotations: {helm.sh/resource-policy: keep}
+metadata: {{- include "cartwheel.metadata" (dict "root" . "part" "backup" "annotations" (dict "helm.sh/resource-policy" "keep")) | nindent 2 }}
 spec: {{- include "cartwheel.claim" .Values.backup.storage | nindent 2 }}
 ---
 apiVersion: apps/v1
 kind: Deployment
-metadata:
-  name: {{ $app }}
+metadata: {{- include "cartwheel.metadata" $part | nindent 2 }}
 spec:
   replicas: 1
   strategy: {type: Recreate} # A folder has one follower.
   selector:
     matchLabels: {app: {{ $app }}}
   template:
-    metadata: {{- include "cartwheel.podMetadata" (list . $app) | nindent 6 }}
+    metadata: {{- include "cartwheel.podMetadata" $part | nindent 6 }}
     spec:
       hostname: {{ $app }} # The follower's name. Under a new one, the former would count as stopped.
-      {{- include "cartwheel.pod" . | nindent 6 }}
+      {{- include "cartwheel.pod" $part | nindent 6 }}
       containers:
         - name: backup
           command: [cartwheel, export, --follow, /backup/keys{{ include "cartwheel.options" .Values.backup.options }}]
-          {{- include "cartwheel.client" (list .) | nindent 10 }}
-            - {name: TMPDIR, value: /backup}
+          {{- include "cartwheel.client" (dict "root" . "tmp" "/backup") | nindent 10 }}
           resources: {{- toYaml .Values.backup.resources | nindent 12 }}
           volumeMounts:
             - {name: backup, mountPath: /backup}
+            {{- with .Values.backup.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
+        {{- with .Values.backup.extraContainers }}{{ toYaml . | nindent 8 }}{{ end }}
       volumes:
         - name: backup
           persistentVolumeClaim: {claimName: {{ $app }}}
+        {{- with .Values.backup.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
 {{- end }}

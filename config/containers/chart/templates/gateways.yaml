@@ -1,23 +1,23 @@
 {{- /* The gateways for Redis and HTTP. With --users, the first also starts if the Secret lacks its password. */}}
-{{- $redis := dict "name" "redis" "port" 6379 "metrics" 7191 "password" "CARTWHEEL_REDIS_PASSWORD" }}
-{{- $http := dict "name" "http" "port" 7190 "password" "CARTWHEEL_HTTP_TOKEN" }}
+{{- $redis := dict "part" "redis" "protocol" "redis" "port" 6379 "metrics" 7191 "password" "CARTWHEEL_REDIS_PASSWORD" }}
+{{- $http := dict "part" "http" "protocol" "http" "port" 7190 "password" "CARTWHEEL_HTTP_TOKEN" }}
 {{- range list $redis $http }}
-{{- $values := index $.Values .name }}
-{{- $app := printf "%s-%s" (include "cartwheel.name" $) .name }}
+{{- $values := index $.Values .part }}
+{{- $part := set (set . "root" $) "reads" (list "CARTWHEEL_SECRET" .password) }}
+{{- $app := include "cartwheel.app" $part }}
 {{- if $values.enabled }}
 ---
 apiVersion: apps/v1
 kind: Deployment
-metadata:
-  name: {{ $app }}
+metadata: {{- include "cartwheel.metadata" $part | nindent 2 }}
 spec:
   replicas: {{ $values.replicas }}
   selector:
     matchLabels: {app: {{ $app }}}
   template:
-    metadata: {{- include "cartwheel.podMetadata" (list $ $app) | nindent 6 }}
+    metadata: {{- include "cartwheel.podMetadata" $part | nindent 6 }}
     spec:
-      {{- include "cartwheel.pod" $ | nindent 6 }}
+      {{- include "cartwheel.pod" $part | nindent 6 }}
       topologySpreadConstraints:
         {{- include "cartwheel.spread" (list $app "kubernetes.io/hostname") | nindent 8 }}
         {{- if $.Values.zones }}
@@ -25,12 +25,12 @@ spec:
         {{- end }}
       containers:
         - name: gateway
-          command: [cartwheel, {{ .name }}, --users, --listen, "0.0.0.0:{{ .port }}"
-            {{- with .metrics }}, --metrics, "0.0.0.0:{{ . }}"{{ end }}
+          command: [cartwheel, {{ .part }}, --users, --listen, "*:{{ .port }}"
+            {{- with .metrics }}, --metrics, "*:{{ . }}"{{ end }}{{ include "cartwheel.tlsOptions" $ }}
             {{- range $values.sessions }}, --sessions, {{ quote . }}{{ end }}{{ include "cartwheel.options" $values.options }}]
-          {{- include "cartwheel.client" (list $ .password) | nindent 10 }}
+          {{- include "cartwheel.client" (dict "root" $ "passwords" (list .password)) | nindent 10 }}
           ports:
-            - {name: {{ .name }}, containerPort: {{ .port }}}
+            - {name: {{ .part }}, containerPort: {{ .port }}}
             {{- with .metrics }}
             - {name: metrics, containerPort: {{ . }}}
             {{- end }}
@@ -43,9 +43,14 @@ spec:
                 - bash
                 - -ec
                 - |
+                  ask () { printf 'GET /ready HTTP/1.0\r\nAuthorization: Bearer %s\r\n\r\n' ${{ .password }}; }
+                  {{- if include "cartwheel.tls" $ }}
+                  ask | openssl s_client -quiet -connect 127.0.0.1:{{ .port }} 2>/dev/null | grep '^HTTP/1.. 200'
+                  {{- else }}
                   exec 3<>/dev/tcp/127.0.0.1/{{ .port }}
-                  printf 'GET /ready HTTP/1.0\r\nAuthorization: Bearer %s\r\n\r\n' ${{ .password }} >&3
+                  ask >&3
                   grep '^HTTP/1.. 200' <&3
+                  {{- end }}
             {{- end }}
             periodSeconds: 5
             timeoutSeconds: 3
@@ -53,9 +58,11 @@ spec:
             preStop: # The Service sends new connections for a moment longer.
               exec: {command: [sleep, "5"]}
           resources: {{- toYaml $values.resources | nindent 12 }}
+          volumeMounts: {{- include "cartwheel.serverMounts" $ | nindent 12 }}
+      volumes: {{- include "cartwheel.serverVolumes" $ | nindent 8 }}
 ---
-{{ include "cartwheel.budget" $app }}
+{{ include "cartwheel.budget" $part }}
 ---
-{{ include "cartwheel.service" (merge (dict "root" $ "app" $app "forClients" true) .) }}
+{{ include "cartwheel.service" (set $part "forClients" true) }}
 {{- end }}
 {{- end }}

@@ -1,6 +1,7 @@
 {{- /*
-Refuses an upgrade that would stop a second node, or drop a member. What the pods' states show is refused
-here, before Helm records a revision. A hook then asks the cluster. A rollback runs neither.
+Refuses an upgrade or a rollback that would stop a second node, or drop a member. What the pods' states show
+is refused here, before Helm records a revision. Hooks then check the settings, and ask the cluster.
+A rollback renders nothing: it runs the hook that was rendered with the revision to which it returns.
 */}}
 {{- $name := include "cartwheel.name" . }}
 {{- $namespace := .Release.Namespace }}
@@ -35,9 +36,36 @@ here, before Helm records a revision. A hook then asks the cluster. A rollback r
 {{- fail (printf "Nodes must leave the cluster before their pods go. Run:\n%s\nThen repeat this upgrade. Only when it has succeeded, run:\n  kubectl -n %s delete pvc %s" (join "\n" $steps) $namespace (join " " $claims)) }}
 {{- end }}
 {{- if and $down (not .Values.upgradeWhileDown) }}
-{{- fail (printf "Not ready: %s. A rollout would stop a second node, and commands would fail. Wait until all pods are ready, or run `helm rollback`, or add --set upgradeWhileDown=true." (join ", " $down)) }}
+{{- $cure := "If a rollout is stuck, follow \"A stuck rollout\" in the guide kubernetes.md." }}
+{{- if eq (first $down) (printf "%s-%d" $name (sub $present 1)) }}
+{{- $cure = printf "If an upgrade has broken this last pod, run `helm -n %s rollback %s REVISION`, with the last revision that worked." $namespace .Release.Name }}
+{{- end }}
+{{- fail (printf "Not ready: %s. A rollout would stop a second node, and commands would fail. Wait until all pods are ready. %s To accept that failure, add --set upgradeWhileDown=true." (join ", " $down) $cure) }}
+{{- end }}
+
+{{- if .Release.IsUpgrade }}
+{{- /* The check has no secret, so it takes the loopback address. Nor has it the files that some settings name. */}}
+{{- $check := list "env" "CARTWHEELD_NODE_DATA=/tmp/cartwheel-check" (printf "CARTWHEELD_CLUSTER_SEEDS=tcp://%s-0.%[1]s.%s.svc:7103" $name $namespace) }}
+{{- range $variable, $word := include "cartwheel.settings" . | fromJson }}
+{{- if not (regexMatch "^CARTWHEELD_SECURITY_(SECRET|CURVE)$" $variable) }}
+{{- $check = append $check (print $variable "=" (fromYaml (print "text: " $word)).text | replace "$(POD_NAMESPACE)" $namespace) }}
+{{- end }}
+{{- end }}
+{{- $check = concat $check (list "cartwheeld" "--check" "--listen" "127.0.0.1") (without (.Values.options | default list) "--secure") }}
+---
+{{ include "cartwheel.hook" (dict "root" . "part" "check" "hook" "pre-upgrade" "command" $check) }}
 {{- end }}
 
 {{- if and .Release.IsUpgrade (or $claims (not .Values.upgradeWhileDown)) }}
-{{ include "cartwheel.hook" (dict "root" . "hook" "pre-upgrade" "script" "guard" "arguments" (list $name $nodes (toString .Values.upgradeWhileDown)) "passwords" list) }}
+---
+{{ include "cartwheel.hook" (dict "root" . "hook" "pre-upgrade" "script" "guard" "arguments" (list $name $nodes (toString .Values.upgradeWhileDown))) }}
 {{- end }}
+
+{{- /* A rollback also brings back the chart's own Secret. */}}
+{{- $env := list }}
+{{- if not .Values.existingSecret }}
+{{- $env = list (dict "name" "SECRET_SHA256" "value" ((include "cartwheel.secretData" . | fromJson).CARTWHEEL_SECRET | b64dec | sha256sum)) }}
+{{- end }}
+---
+{{ include "cartwheel.hook" (dict "root" . "part" "rollback" "hook" "pre-rollback" "script" "guard" "env" $env
+    "arguments" (list $name $nodes "rollback" $namespace .Release.Name .Release.Revision)) }}

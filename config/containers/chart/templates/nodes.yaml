@@ -1,24 +1,25 @@
 {{- /* The nodes. The selector, serviceName and the claim are those of 0.9.0: Kubernetes allows no change. */}}
 {{- $name := include "cartwheel.name" . }}
-{{- $settings := dict "cluster/name" $name "cluster/n" 3 "cluster/bootstrap" "all-seeds" }}
-{{- if gt (int .Values.shards) 1 }}{{ $_ := set $settings "node/shards" .Values.shards }}{{ end }}
-{{- if .Values.allowOpen }}{{ $_ := set $settings "security/trusted" "yes" }}{{ end }}
-{{- range $setting, $value := .Values.settings }}{{ $_ := set $settings $setting $value }}{{ end -}}
+{{- $part := dict "root" . "part" "node" "apart" (ternary $name "" (not .Values.shareHosts)) }}
+{{- $settings := include "cartwheel.settings" . | fromJson }}
+{{- $spare := index .Values.settings "security/spare" | default 50 -}}
 apiVersion: v1
 kind: Service
-metadata:
-  name: {{ $name }}
+metadata: {{- include "cartwheel.metadata" $part | nindent 2 }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true # nodes must find each other before they are ready
   selector: {app: {{ $name }}}
-  ports:
-    - {name: client, port: 7101}
+  ports: # A mesh passes only those that are listed.
+    {{- range $shard, $port := include "cartwheel.clientPorts" . | splitList " " }}
+    {{- range $socket, $offset := dict "client" 0 "peer" 1 "gossip" 2 "monitor" 3 "spare" $spare }}
+    - {name: {{ $socket }}{{ if $shard }}-{{ add1 $shard }}{{ end }}, port: {{ add $port $offset }}, appProtocol: tcp}
+    {{- end }}
+    {{- end }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-metadata:
-  name: {{ $name }}
+metadata: {{- include "cartwheel.metadata" $part | nindent 2 }}
 spec:
   serviceName: {{ $name }}
   replicas: {{ .Values.nodes }}
@@ -27,18 +28,10 @@ spec:
   selector:
     matchLabels: {app: {{ $name }}}
   template:
-    metadata: {{- include "cartwheel.podMetadata" (list . $name) | nindent 6 }}
+    metadata: {{- include "cartwheel.podMetadata" $part | nindent 6 }}
     spec:
       terminationGracePeriodSeconds: 300
-      {{- include "cartwheel.pod" . | nindent 6 }}
-      {{- if not .Values.shareHosts }}
-      affinity:
-        podAntiAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
-              labelSelector:
-                matchLabels: {app: {{ $name }}}
-      {{- end }}
+      {{- include "cartwheel.pod" $part | nindent 6 }}
       {{- if or .Values.shareHosts .Values.zones }}
       topologySpreadConstraints:
         {{- if .Values.shareHosts }}
@@ -55,12 +48,10 @@ spec:
       {{- end }}
       containers:
         - name: node
-          image: {{ include "cartwheel.image" . }}
-          command: [cartwheeld, --listen, 0.0.0.0{{ include "cartwheel.options" .Values.options }}]
+          command: [cartwheeld, --listen, "*"{{ include "cartwheel.options" .Values.options }}]
           envFrom: # CARTWHEEL_SECRET
             - secretRef: {name: {{ include "cartwheel.secret" . }}{{ if .Values.allowOpen }}, optional: true{{ end }}}
-          env:
-            {{- include "cartwheel.field" (list "POD_NAMESPACE" "metadata.namespace") | nindent 12 }}
+          {{- include "cartwheel.container" $part | nindent 10 }}
             {{- include "cartwheel.field" (list "CARTWHEELD_NODE_NAME" "metadata.name") | nindent 12 }}
             {{- /* A pod that is alone on its host counts as a machine, so a drain moves no data. */}}
             {{- if .Values.shareHosts }}
@@ -72,13 +63,13 @@ spec:
             {{- range $offset, $socket := list "CLIENT" "PEER" "GOSSIP" }}
             - {name: CARTWHEELD_ADVERTISE_{{ $socket }}, value: "tcp://$(CARTWHEELD_NODE_NAME).{{ include "cartwheel.domain" $ }}:{{ add 7101 $offset }}"}
             {{- end }}
-            {{- if not (hasKey $settings "cluster/seeds") }}
+            {{- if not $settings.CARTWHEELD_CLUSTER_SEEDS }}
             - name: CARTWHEELD_CLUSTER_SEEDS
               valueFrom:
                 configMapKeyRef: {name: {{ $name }}-seeds, key: seeds}
             {{- end }}
-            {{- range $setting, $value := $settings }}
-            - {name: CARTWHEELD_{{ $setting | replace "/" "_" | upper }}, value: {{ include "cartwheel.word" $value }}}
+            {{- range $variable, $word := $settings }}
+            - {name: {{ $variable }}, value: {{ $word }}}
             {{- end }}
           ports:
             - {name: client, containerPort: 7101}
@@ -100,25 +91,24 @@ spec:
               {{- end }}
             timeoutSeconds: 10
           resources: {{- toYaml .Values.resources | nindent 12 }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /var/lib/cartwheel}
+            - {name: tmp, mountPath: /tmp}
+      volumes:
+        - {name: tmp, emptyDir: {}}
   volumeClaimTemplates:
     - metadata:
         name: data
       spec: {{- include "cartwheel.claim" .Values.storage | nindent 8 }}
 ---
-{{ include "cartwheel.budget" $name }}
-{{- if not (hasKey $settings "cluster/seeds") }}
+{{ include "cartwheel.budget" $part }}
+{{- if not $settings.CARTWHEELD_CLUSTER_SEEDS }}
 ---
 # Each pod is a seed, up to the limit of 64, so that empty pods wait for those with data.
 # The list is outside the pods' template, so that scaling restarts none.
 apiVersion: v1
 kind: ConfigMap
-metadata:
-  name: {{ $name }}-seeds
+metadata: {{- include "cartwheel.metadata" (dict "root" . "part" "node" "name" (print $name "-seeds")) | nindent 2 }}
 data:
   seeds: >-
     {{- range until (min .Values.nodes 64 | int) }}
@@ -129,8 +119,7 @@ data:
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
-metadata:
-  name: {{ $name }}
+metadata: {{- include "cartwheel.metadata" $part | nindent 2 }}
 spec:
   podSelector:
     matchLabels: {app: {{ $name }}}
@@ -145,7 +134,7 @@ spec:
         {{- range include "cartwheel.clientPorts" . | splitList " " }}
         - port: {{ . }}
         - port: {{ add . 3 }}
-        - port: {{ add . (index $settings "security/spare" | default 50) }}
+        - port: {{ add . $spare }}
         {{- end }}
 {{- end }}
 

@@ -6,15 +6,18 @@
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
-metadata:
-  name: {{ $name }}-{{ $part }}
-  labels: {{ toJson $.Values.prometheus.labels }}
+metadata: {{- include "cartwheel.metadata" (dict "root" $ "part" $part "labels" $.Values.prometheus.labels) | nindent 2 }}
 spec:
   selector:
     matchLabels: {app: {{ $name }}-{{ $part }}}
   podMetricsEndpoints:
     - port: metrics
       interval: 15s
+      {{- if and (eq $part "web") (include "cartwheel.tls" $) }}
+      # No certificate has a pod's address, and the metrics must also arrive after it has expired.
+      scheme: https
+      tlsConfig: {insecureSkipVerify: true}
+      {{- end }}
       relabelings:
         - {action: replace, targetLabel: job, replacement: {{ $job }}}
         - {action: replace, targetLabel: cartwheel, replacement: {{ $release }}}
@@ -40,8 +43,6 @@ spec:
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
-metadata:
-  name: {{ $name }}
-  labels: {{ toJson .Values.prometheus.labels }}
+metadata: {{- include "cartwheel.metadata" (dict "root" . "part" "alerts" "name" $name "labels" .Values.prometheus.labels) | nindent 2 }}
 spec: {{- toYaml $rules | nindent 2 }}
 {{- end }}

@@ -5,6 +5,28 @@ rule_files:
 evaluation_interval: 1m
 
 tests:
+  # The page stops answering, and later its pod is gone.
+  - interval: 1m
+    input_series:
+      - series: 'up{job="cartwheel", instance="web"}'
+        values: 1x9 0x9 stale
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: CartwheelUnwatched
+        exp_alerts: []
+      - eval_time: 15m
+        alertname: CartwheelUnwatched
+        exp_alerts:
+          - exp_labels: {severity: warning, job: cartwheel, instance: web}
+            exp_annotations:
+              summary: "`cartwheel web` at web does not answer, so nobody watches the cluster"
+      - eval_time: 25m
+        alertname: CartwheelUnwatched
+        exp_alerts:
+          - exp_labels: {severity: warning, job: cartwheel}
+            exp_annotations:
+              summary: "`cartwheel web` is no target of Prometheus, so nobody watches the cluster"
+
   # A request a minute that takes between 200 and 500 ms: few, and each of them slow.
   - interval: 1m
     input_series:

@@ -119,7 +119,7 @@ class OrdinaryDays(harness.Case):
     def check(self, day, minutes):
         values, now = collections.defaultdict(list), {}
         for step in range(minutes * MINUTE // STEP + 1):
-            before, now = now, {}
+            before, now = now, {'up{job="cartwheel",instance="web"}': 1}
             for subject, figures in day(step * STEP).items():
                 now.update(self.scrape(subject, figures, before))
             for series in {*now, *before}:
