@@ -31,13 +31,10 @@ EXTRA_PROGRAMS += %D%/idle
 %C%_idle_LDADD = libsimulator.a $(node_libraries)
 CLEANFILES += %D%/idle$(EXEEXT)
 %C%_pump_LDADD = $(node_libraries)
-EXTRA_PROGRAMS += %D%/client_load
-%C%_client_load_LDADD = $(client_libraries)
-CLEANFILES += %D%/client_load$(EXEEXT) %D%/client_before$(EXEEXT)
 EXTRA_PROGRAMS += %D%/churn_load
 %C%_churn_load_SOURCES = %D%/churn_load.c %D%/stream.c %D%/stream.h
 %C%_churn_load_LDADD = libmessages.a
-CLEANFILES += %D%/churn_load$(EXEEXT) bench-churn.json bench-churn-before.json bench-churn.svg
+CLEANFILES += %D%/churn_load$(EXEEXT)
 EXTRA_PROGRAMS += %D%/stalls
 CLEANFILES += %D%/stalls$(EXEEXT)
 EXTRA_PROGRAMS += %D%/space
@@ -47,12 +44,7 @@ test_programs += %D%/slow_disk
 CLEANFILES += %D%/clock_shift.so
 EXTRA_DIST += \
 	%D%/README.md \
-	%D%/antientropy.py \
-	%D%/churn.py \
-	%D%/churn_cost.py \
-	%D%/churn_plot.py \
 	%D%/churn_rig.py \
-	%D%/client.py \
 	%D%/clock_shift.c \
 	%D%/ranking.py \
 	%D%/redis_cost.py \
@@ -64,16 +56,13 @@ EXTRA_DIST += \
 	%D%/disturbance.py \
 	%D%/extents.py \
 	%D%/failover.py \
-	%D%/fields.py \
 	%D%/follow.py \
 	%D%/instructions.py \
 	%D%/journaled.py \
 	%D%/large.py \
 	%D%/large_rig.py \
 	%D%/large_table.py \
-	%D%/link.py \
 	%D%/moves.py \
-	%D%/overload.py \
 	%D%/owners.py \
 	%D%/peak.py \
 	%D%/peak_load.py \
@@ -89,6 +78,7 @@ EXTRA_DIST += \
 	%D%/shop.py \
 	%D%/sizes.py \
 	%D%/slow.c \
+	%D%/svg.py \
 	%D%/threads.py
 CLEANFILES += bench.json bench.svg bench-peers.json bench-peers.svg %D%/copies.so %D%/slow.so \
 	%D%/gossip$(EXEEXT) %D%/pump$(EXEEXT)
@@ -204,13 +194,6 @@ BENCH_VALUES = 100 500 560 700 900 1000 1200 1500 1600 1800
 bench.space = %D%/space$(EXEEXT) $(BENCH_SPACE_KEYS) $(BENCH_CACHE) $(BENCH_LOG) $(BENCH_PAGE) $(BENCH_KEY_BYTES) $(BENCH_VALUES)
 bench.space.needs = %D%/space$(EXEEXT)
 
-# CPU time of the C client for a get. BENCH_LIBRARY=FILE compares it with another libcartwheel.a.
-BENCH_LIBRARY =
-bench.client = $(if $(BENCH_LIBRARY),$(CC) $(CFLAGS) -o %D%/client_before$(EXEEXT) \
-	    %D%/client_load.$(OBJEXT) '$(BENCH_LIBRARY)' $(client_libraries:%.a=) &&) \
-	$(bench_python) $(srcdir)/%D%/client.py %D%/client_load$(EXEEXT) $(if $(BENCH_LIBRARY),%D%/client_before$(EXEEXT))
-bench.client.needs = all %D%/client_load$(EXEEXT)
-
 # Redis gateways: on three nodes and on twelve, nine with one list of nodes, and four on one hot key.
 bench.owners = $(bench_python) $(srcdir)/%D%/owners.py owners
 bench.spread = $(bench_python) $(srcdir)/%D%/owners.py spread
@@ -236,14 +219,9 @@ bench.ranking = $(bench_python) $(srcdir)/%D%/ranking.py . $$(test -z '$(BENCH_B
 # A live move of KEYS keys from Redis and back. A million take some minutes.
 bench.redis_move = $(bench_python) $(srcdir)/%D%/redis_move.py $${KEYS:-100000}
 
-# The cost of finding a few differences, and the effect of background work and overload on reads.
-bench_pump = all %D%/pump$(EXEEXT) %D%/slow.so %D%/stalls$(EXEEXT)
-bench.antientropy = $(bench_python) $(srcdir)/%D%/antientropy.py
-bench.antientropy.needs = $(bench_pump)
+# The effect of background work on reads.
 bench.disturbance = $(bench_python) $(srcdir)/%D%/disturbance.py
-bench.disturbance.needs = $(bench_pump)
-bench.overload = $(bench_python) $(srcdir)/%D%/overload.py
-bench.overload.needs = $(bench_pump)
+bench.disturbance.needs = all %D%/pump$(EXEEXT) %D%/stalls$(EXEEXT)
 
 # A node with far more data than memory, beside fio and RocksDB (`tools/install large`). Needs root.
 bench.large = $(bench_python) $(srcdir)/%D%/large.py
@@ -262,17 +240,11 @@ bench.region_locks = $(bench_python) $(srcdir)/%D%/region_locks.py
 # The buyers of one key in two regions, by the number of gateways.
 bench.region_sale = $(bench_python) $(srcdir)/%D%/region_sale.py
 
-bench.churn = $(bench_python) $(srcdir)/%D%/churn.py
-bench.churn.needs = all %D%/churn_load$(EXEEXT) %D%/clock_shift.so
-bench.churn_cost = $(bench_python) $(srcdir)/%D%/churn_cost.py
-bench.churn_cost.needs = $(bench.churn.needs)
 bench.extents = $(bench_python) $(srcdir)/%D%/extents.py
 bench.failover = $(bench_python) $(srcdir)/%D%/failover.py
 bench.failover.needs = all test-programs
-bench.fields = $(bench_python) $(srcdir)/%D%/fields.py
 bench.follow = $(bench_python) $(srcdir)/%D%/follow.py $(PARTS)
 bench.instructions = $(bench_python) $(srcdir)/%D%/instructions.py
-bench.link = $(bench_python) $(srcdir)/%D%/link.py
 bench.moves = $(bench_python) $(srcdir)/%D%/moves.py
 bench.scale = $(bench_python) $(srcdir)/%D%/scale.py
 bench.sizes = $(bench_python) $(srcdir)/%D%/sizes.py

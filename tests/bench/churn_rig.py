@@ -3,14 +3,12 @@ import contextlib
 import itertools
 import json
 import os
-import struct
 import subprocess
 import tempfile
 from pathlib import Path
 
 import harness
 from cluster import Cluster, ask
-from fields import cpu_us
 
 BUILD = Path(os.environ.get("CARTWHEEL_BUILD", "."))
 DEFAULTS = {"cluster/partitions": None, "store/durability": None, "request/timeout": None}
@@ -30,39 +28,26 @@ def version(program):
 
 
 class Rig(contextlib.ExitStack):
-    """Each region has `size` nodes, and the gateway uses the first region. With `shifts`, `skip` moves all their clocks."""
+    """A cluster of `size` nodes, and its gateway."""
 
-    def __init__(self, program, size=3, regions=1, settings=None, shifts=False):
+    def __init__(self, program, size=3, settings=None):
         super().__init__()
         self.prefixes = ("key%02d" % number for number in itertools.count())
-        self.environment = {}
-        if shifts:
-            self.clock, self.ahead = self.enter_context(tempfile.NamedTemporaryFile()), 0
-            self.skip(0)
-            self.environment.update(LD_PRELOAD=str(BUILD.resolve() / "tests/bench/clock_shift.so"), CLOCK_SHIFT=self.clock.name)
         quorum = size // 2 + 1
-        self.cluster = self.enter_context(Cluster(0, start=False, n=size, r=quorum, w=quorum, environment=self.environment,
-                                                  settings={**DEFAULTS, **(settings or {})}))
-        for index in range(size * regions):
-            node = self.cluster.add(settings={"node/region": "region%d" % (index // size + 1)} if regions > 1 else {})
-            node.program = str(program)
+        self.cluster = self.enter_context(Cluster(0, start=False, n=size, r=quorum, w=quorum, settings={**DEFAULTS, **(settings or {})}))
+        for _ in range(size):
+            self.cluster.add().program = str(program)
         self.cluster.set_seeds()
         self.cluster.start()
         self.nodes = self.cluster.nodes
-        tool = [program.with_name("cartwheel"), *(word for node in self.nodes[:size] for word in ("--node", node.client_endpoint))]
-        if regions > 1:
-            subprocess.run([*tool, "replicas", *("region%d=%d" % (index + 1, size) for index in range(regions))], check=True)
+        tool = [program.with_name("cartwheel"), *(word for node in self.nodes for word in ("--node", node.client_endpoint))]
         [self.endpoint] = harness.free_endpoints(1)
         log = self.enter_context(tempfile.NamedTemporaryFile())
         gateway = self.enter_context(subprocess.Popen(
             [*tool, "redis", "--listen", "%s:%d" % harness.host_port(self.endpoint)], stderr=log,
-            preexec_fn=harness._follow_parent, env={**os.environ, **self.environment}))
+            preexec_fn=harness._follow_parent))
         self.callback(gateway.kill)
         harness.wait_for(lambda: b" serves" in Path(log.name).read_bytes(), "the gateway to serve")
-
-    def skip(self, seconds):
-        self.ahead += seconds
-        os.pwrite(self.clock.fileno(), struct.pack("=q", self.ahead), 0)
 
     def lines(self, load, rate=0, seconds=0, keys=0, lifetime=0, size=100, interval=0):
         """Runs a load on new keys of 16 bytes, and yields its lines. churn_load.c explains the arguments."""
@@ -76,9 +61,6 @@ class Rig(contextlib.ExitStack):
         """Runs a load to its end, and returns its one line."""
         [line] = self.lines(load, **options)
         return line
-
-    def cpu_us(self):
-        return cpu_us([node.process.pid for node in self.nodes])
 
     def rows(self):
         """Returns the most rows that a node has."""

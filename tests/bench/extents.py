@@ -14,7 +14,7 @@ from typing import Callable, Dict, Tuple
 import releases
 from cartwheel import Client
 from cluster import Cluster
-from fields import cpu_us
+from pump import cpu_us
 
 ROUNDS = int(os.environ.get("ROUNDS", 31))
 REQUESTS = int(os.environ.get("REQUESTS", 20))

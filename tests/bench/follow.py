@@ -24,7 +24,7 @@ import time
 import harness
 from cluster import Cluster, ask
 from commands import PROGRAM
-from fields import cpu_us
+from pump import cpu_us
 from following import Follower
 from real_redis import encode, listens
 

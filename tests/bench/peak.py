@@ -28,7 +28,7 @@ from unittest import mock
 import network  # type: ignore[import]
 import node_packages  # type: ignore[import]
 import scale
-from churn_plot import COLOURS, GAP_X, GAP_Y, GRID, HEIGHT, LEFT, SHADE, TOP, WIDTH, marks, text
+from svg import COLOURS, GAP_X, GAP_Y, GRID, HEIGHT, LEFT, SHADE, TOP, WIDTH, marks, text
 from peak_load import Clients, Native, Result, Shop
 from peak_pages import HttpPages, NodePages, PythonPages, RedisPages
 from pump import percentile

@@ -8,7 +8,7 @@ import math
 import sys
 from pathlib import Path
 
-from churn_plot import GRID, marks, read, text
+from svg import GRID, marks, read, text
 
 NAMES, BARS, GAP, DOTS, MARGIN = 230, 390, 70, 220, 30  # widths, from the left
 HEAD, GROUP, LINE = 46, 34, 20  # heights

@@ -1,8 +1,7 @@
-"""pump.py - helpers of the Python benchmarks: running `pump`, its samples, a host's counters, and
-CPU time.
-"""
+"""pump.py - helpers of the Python benchmarks: running `pump`, its samples, and CPU time."""
 import array
 import contextlib
+import glob
 import os
 import subprocess
 import sys
@@ -80,21 +79,15 @@ def percentile(ordered: Sequence[float], share: float) -> float:
     return ordered[min(len(ordered) - 1, int(share * len(ordered)))] if ordered else float("nan")
 
 
-def cpu_seconds(node: Any) -> float:
-    """CPU time of all threads of a node so far."""
+def cpu_us(pids: Sequence[int]) -> float:
+    """CPU time of all threads of these processes so far."""
     total = 0
-    tasks = "/proc/%d/task" % node.process.pid
-    for task in os.listdir(tasks):
-        with contextlib.suppress(OSError), open("%s/%s/schedstat" % (tasks, task)) as file:
-            total += int(file.read().split()[0])
-    return total / 1e9
+    for pid in pids:
+        for path in glob.glob("/proc/%d/task/*/schedstat" % pid):
+            with contextlib.suppress(OSError), open(path, encoding="ascii") as file:
+                total += int(file.read().split()[0])
+    return total / 1000
 
 
-def bytes_sent(node: Any) -> int:
-    """Bytes that a node's host has sent. The node has a host of its own."""
-    with open("/proc/%d/net/dev" % node.process.pid) as file:
-        for line in file:
-            name, _, rest = line.partition(":")
-            if name.strip() == "eth0":
-                return int(rest.split()[8])
-    raise AssertionError("%s has no eth0: it is on no host of its own" % node.name)
+def cpu_seconds(node: Any) -> float:
+    return cpu_us([node.process.pid]) / 1e6

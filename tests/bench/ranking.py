@@ -17,7 +17,7 @@ import sys
 import time
 import types
 
-from fields import cpu_us
+from pump import cpu_us
 from real_redis import REDIS, RealRedis, Wire
 from redis_cost import ITEMS, ROUNDS, Side, for_a_while, press, row
 

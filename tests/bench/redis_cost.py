@@ -27,7 +27,7 @@ import harness
 from cartwheel import Client
 from cluster import Cluster
 from extents import written
-from fields import cpu_us
+from pump import cpu_us
 from real_redis import encode
 
 ROUNDS = int(os.environ.get("ROUNDS", 7))

@@ -28,7 +28,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 import harness
-from churn_plot import COLOURS, GAP_X, GAP_Y, HEIGHT, LEFT, TOP, WIDTH, text
+from svg import COLOURS, GAP_X, GAP_Y, HEIGHT, LEFT, TOP, WIDTH, text
 from peak import draw_panel
 from peak_load import TIMEOUT_SECONDS, Clients, Native, Shop
 from real_redis import listens

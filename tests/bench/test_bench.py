@@ -29,12 +29,10 @@ SMALL = {"BENCH_ROUNDS": "1", "BENCH_SECONDS": "0.05", "BENCH_REQUESTS": "1000",
          "CLUSTERS": "12", "RING": "64", "BENCH_SPACE_KEYS": "500", "NODES": "1", "REQUESTS": "20",
          "SETTLE_SECONDS": "0.2", "BENCH_IDLE": "12 5", "RINGS": "64", "LOADS": "64", "RUN_SECONDS": "1",
          "PHASES": "hints moves"}  # a checkpoint comes after minutes of writes
-OWN = {"link": {"LOADS": "10", "SIZE": "10000"},  # Its LOADS are per cent of a link.
-       "region-locks": {"CUTS": "1"},
+OWN = {"region-locks": {"CUTS": "1"},
        "region-sale": {"GATEWAY_COUNTS": "2", "RATE": "50"},
        "follow": {"PARTS": "size restore", "SESSIONS": "100", "LIVE_KEYS": "1000"},
        "failover": {"SITUATIONS": "killed", "ADDRESSES": "three"},
-       "churn": {"MINUTES": "0.1"},
        "peak": {"BENCH_BEFORE": ""},
        "flash-sale": {"GATEWAYS": "2", "FLUSHES": "3", "RATE": "50", "BENCH_BEFORE": ""},
        "shards": {"SHARDS": "1 2", "LOADS": "mix puts gets", "FACTOR": "2", "BENCH_BEFORE": ""},
