@@ -3,8 +3,10 @@
 
 #include "core/key/backdating.h"
 #include "disk_faults.h"
+#include "names.h"
 #include "scene.h"
 #include "sim_node.h"
+#include "simulator/checkers/inventory.h"
 #include "simulator/checkers/membership.h"
 
 #define DOWN_S 10u      /* Gossip has found a node down, or up again, after this time. */
@@ -133,6 +135,21 @@ bool ballot_scenes_digest (scenario_t *plan)
 
 /* ---- proposals ---- */
 
+/*  Owners that catch up would otherwise read the commit from the coordinator's hints. */
+static bool s_shows_commit (const message_t *message)
+{
+    return scene_is_commit (message) || message->type == MESSAGE_read_reply;
+}
+
+static bool s_has_proposal (sim_t *sim, const node_t *node)
+{
+    object_t object;
+    inventory_load (sim, node->store, bytes_text (NAMES_SCENE), INVENTORY_OWN, &object);
+    bool has = object.proposal.size > 0;
+    object_clear (&object);
+    return has;
+}
+
 static void s_play_patch (sim_t *sim)
 {
     node_t *node = scene_fallback (sim, 0), *ahead = scene_owner (sim, 0);
@@ -151,7 +168,7 @@ static void s_play_patch (sim_t *sim)
     GIVE (request, &write, if_unchanged, bytes_lend (seen->tag));
     GIVE (request, &write, context, bytes_lend (seen->context));
     GIVE (request, &write, merge, true);
-    node->holds = scene_is_commit;
+    node->holds = s_shows_commit;
     const scene_call_t *first = scene_send (sim, node, OP_WRITE, write);
     scene_pass (sim, 3);
     scene_reach (sim, sim->held.count > held && first->status == STATUS_NO_NODE,
@@ -159,6 +176,7 @@ static void s_play_patch (sim_t *sim)
     away->port_closed = false;
     scene_cut (sim, ahead, true);
     scene_pass (sim, DOWN_S);
+    bool accepted = s_has_proposal (sim, behind);
     const get_reply_t *later = scene_decide (sim, behind);
     request_t put = scene_value_if ("second", later);
     GIVE (request, &put, field, bytes_text ("second"));
@@ -167,6 +185,8 @@ static void s_play_patch (sim_t *sim)
     node->holds = ahead->holds = NULL;
     if (later->revision == seen->revision)
         scene_check_one (sim, first, second);
+    else
+        scene_reach (sim, accepted, "a get finds the write only as a proposal");
     scene_wait (sim, first);
     scene_all_work (sim, "all", true);
 }
@@ -435,8 +455,9 @@ static void s_play_unread (sim_t *sim)
     GIVE (request, &write, if_unchanged, bytes_lend (seen->tag));
     GIVE (request, &write, context, bytes_lend (seen->context));
     GIVE (request, &write, merge, true);
-    if (scene_wait (sim, scene_send (sim, other, OP_WRITE, write))->status == STATUS_OK &&
-        !scene_shows (scene_decide (sim, other), "100"))
+    status_t status = scene_wait (sim, scene_send (sim, other, OP_WRITE, write))->status;
+    scene_reach (sim, status == STATUS_OK || status == STATUS_CHANGED, "the owners judge a write");
+    if (status == STATUS_OK && !scene_shows (scene_decide (sim, other), "100"))
         sim_fail (sim, "decided-value", "a decided get shows an increment without its value");
     scene_cut (sim, node, false);
     scene_all_work (sim, "all", true);

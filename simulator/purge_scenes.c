@@ -407,7 +407,9 @@ static void s_play_reused_id (sim_t *sim)
     const node_t *node = scene_owner (sim, 0);
     s_delete (sim, scene_ask (sim, node, OP_PUT, scene_named (scene_value ("old"))));
     const scene_call_t *put = scene_send (sim, node, OP_PUT, scene_named (scene_value ("new")));
-    if (scene_wait (sim, put)->status == STATUS_OK && !scene_shows (scene_get (sim, node), "new"))
+    status_t status = scene_wait (sim, put)->status;
+    scene_reach (sim, status == STATUS_OK || status == STATUS_BAD_REQUEST, "a home judges the id");
+    if (status == STATUS_OK && !scene_shows (scene_get (sim, node), "new"))
         sim_fail (sim, "lost-write", "a put was acknowledged, and is not stored");
 }
 

@@ -239,8 +239,11 @@ const get_reply_t *scene_decide (sim_t *sim, const node_t *node)
 
 void scene_check_one (sim_t *sim, const scene_call_t *one, const scene_call_t *other)
 {
-    if (scene_wait (sim, one)->status == STATUS_OK && scene_wait (sim, other)->status == STATUS_OK)
+    bool first = scene_wait (sim, one)->status == STATUS_OK;
+    bool second = scene_wait (sim, other)->status == STATUS_OK;
+    if (first && second)
         sim_fail (sim, "linearizable", "two writes take effect on the same revision");
+    scene_reach (sim, first || second, "one of two writes on a revision takes effect");
 }
 
 bool scene_shows (const get_reply_t *reply, const char *value)

@@ -5,7 +5,8 @@
  *
  *  Checker `reached`: a scene gets into the situation that it is about. Otherwise, a change
  *  of the product could leave a scene that passes and shows nothing. TigerBeetle's coverage marks
- *  have the same purpose. What a scene finds there, it reports under the name of the promise.
+ *  have the same purpose. What a scene finds there, it reports under the name of the promise. No
+ *  branch may pass a check by: if the check needs a condition, scene_reach demands that.
  */
 #ifndef CARTWHEEL_SIM_SCENE_H
 #define CARTWHEEL_SIM_SCENE_H
@@ -77,7 +78,7 @@ request_t scene_patient (request_t request);
 const get_reply_t *scene_get (sim_t *sim, const node_t *node);
 const get_reply_t *scene_decide (sim_t *sim, const node_t *node);
 bool scene_shows (const get_reply_t *reply, const char *value);
-/*  Waits for two writes on one tag, and fails `linearizable` if both succeed. */
+/*  Waits for two writes on one tag, and fails `linearizable` if both succeed. One must. */
 void scene_check_one (sim_t *sim, const scene_call_t *one, const scene_call_t *other);
 /*  Returns true if a get of all owners shows the field of scene_field. */
 bool scene_has_field (sim_t *sim, const node_t *node, const char *name);

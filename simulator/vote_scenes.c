@@ -34,9 +34,7 @@ static void s_play_put (sim_t *sim)
                  "two proposals are under way during a plain put");
     nodes[0]->holds = nodes[1]->holds = NULL;
     network_release (sim);
-    if (scene_wait (sim, calls[0])->status == STATUS_OK &&
-        scene_wait (sim, calls[1])->status == STATUS_OK)
-        sim_fail (sim, "linearizable", "two writes take effect on the same tag");
+    scene_check_one (sim, calls[0], calls[1]);
 }
 
 bool vote_scenes_put (scenario_t *plan)
@@ -287,8 +285,9 @@ static bool s_passes_over (const sim_t *sim, const node_t *node)
     return 2 * serving <= sim->plan.first_n;
 }
 
-/*  Decides a write at `writer`, and reads it at `reader`, in that region. */
-static void s_decide_and_read (sim_t *sim, const node_t *writer, const node_t *reader,
+/*  Decides a write at `writer`, and reads it at `reader`, in that region. Returns false if a
+ *  request has failed, so that nothing was checked. */
+static bool s_decide_and_read (sim_t *sim, const node_t *writer, const node_t *reader,
                                const char *value)
 {
     request_t decided = {0}, strict = {0};
@@ -296,7 +295,7 @@ static void s_decide_and_read (sim_t *sim, const node_t *writer, const node_t *r
     GIVE (request, &strict, strict, true);
     const scene_call_t *get = scene_wait (sim, scene_send (sim, writer, OP_GET, decided));
     if (get->reply.tag.size == 0)
-        return;
+        return false;
     const scene_call_t *put = scene_send (sim, writer, OP_PUT, scene_value_if (value, &get->reply));
     bool passed_over = s_passes_over (sim, writer);
     for (uint64_t until_us = sim->now_us + DOWN_S * UINT64_C (1000000);
@@ -305,17 +304,19 @@ static void s_decide_and_read (sim_t *sim, const node_t *writer, const node_t *r
         passed_over |= s_passes_over (sim, writer);
     }
     if (put->status != STATUS_OK)
-        return;
+        return false;
     get = scene_wait (sim, scene_send (sim, reader, OP_GET, strict));
-    if ((get->status != STATUS_OK && get->status != STATUS_NOT_FOUND) ||
-        scene_shows (&get->reply, value))
-        return;
+    if (get->status != STATUS_OK && get->status != STATUS_NOT_FOUND)
+        return false;
+    if (scene_shows (&get->reply, value))
+        return true;
     trace_say (&sim->trace, sim->now_us, "scene: node%zu has passed a region over",
                writer->index + 1);
     if (!passed_over)
         sim_fail (sim, "all-regions",
                   "node%zu misses a write that node%zu has decided with it in reach",
                   reader->index + 1, writer->index + 1);
+    return true;
 }
 
 static void s_play_bystander (sim_t *sim)
@@ -326,6 +327,7 @@ static void s_play_bystander (sim_t *sim)
     scene_await_voters (sim);
     const node_t *cut = sim->nodes;
     uint64_t mended_us = 0;
+    unsigned checked = 0;
     for (unsigned i = 0; i < WRITES_COUNT && !sim->failed; i++) {
         if (sim->now_us > mended_us + 3000000) {
             cut = &sim->nodes[rng_below (&rng, BYSTANDER)];
@@ -339,10 +341,12 @@ static void s_play_bystander (sim_t *sim)
         char value[16];
         snprintf (value, sizeof value, "%u", i);
         const node_t *writer = &sim->nodes[rng_below (&rng, sim->plan.nodes_count)];
-        s_decide_and_read (sim, rng_below (&rng, 2) == 0 ? cut : writer,
-                           &sim->nodes[BYSTANDER + 3 * rng_below (&rng, sim->plan.first_n)], value);
+        checked += s_decide_and_read (
+            sim, rng_below (&rng, 2) == 0 ? cut : writer,
+            &sim->nodes[BYSTANDER + 3 * rng_below (&rng, sim->plan.first_n)], value);
         sim_pass (sim, sim->now_us + rng_below (&rng, 300000), false);
     }
+    scene_reach (sim, checked > 0, "a write is decided, and read in the third region");
 }
 
 bool vote_scenes_bystander (scenario_t *plan)
