@@ -7,6 +7,7 @@ Environment: CUTS (100); FAULTS (30); SEED.
 """
 import contextlib
 import ctypes
+import errno
 import glob
 import itertools
 import mmap
@@ -15,6 +16,7 @@ import random
 import re
 import shutil
 import sys
+import tempfile
 import time
 import unittest
 
@@ -176,7 +178,10 @@ def data_file(node):
 
 @unittest.skipIf(LACKING, "this needs " + LACKING)
 class FailedWriteBacks(ClusterCase):
-    """All nodes share one disk. It spares the journal, whose failure would force a new mount, and so empty the cache."""
+    """All nodes share one disk. It spares the journal, whose failure would force a new mount, and so empty the cache.
+
+    ext4 still aborts its journal if it cannot write a block of a folder or of extents, which lie among the data.
+    """
 
     def begin(self, number):
         stack = self.enterContext(contextlib.ExitStack())
@@ -188,7 +193,7 @@ class FailedWriteBacks(ClusterCase):
         self.data_offset = int(free[1]) * large_rig.PAGE_BYTES
         for node in self.nodes.nodes:
             node.settings["node/data"] = str(self.disk.disk / node.name)
-        self.acknowledged, self.serial = {}, itertools.count()
+        self.acknowledged, self.serial, self.remounts = {}, itertools.count(), 0
         self.nodes.start()
 
     def read(self, keys):
@@ -258,9 +263,30 @@ class FailedWriteBacks(ClusterCase):
         self.put_on_each()
         self.expect_ends()
 
+    def has_aborted(self):
+        """Whether ext4 has aborted its journal. It then refuses all changes until its next mount."""
+        try:
+            with tempfile.NamedTemporaryFile(dir=self.disk.disk) as file:
+                os.fsync(file.fileno())
+        except OSError as error:
+            if error.errno not in (errno.EROFS, errno.EIO):
+                raise
+            return True
+        return False
+
+    def remount(self):
+        """Like a power cut, this loses the puts that `periodic` has acknowledged during the fault."""
+        self.nodes.kill()
+        self.disk.reboot()
+        self.remounts += 1
+        if self.nodes[0].settings.get("store/durability") != "batch":
+            self.acknowledged = {key: value for key, value in self.acknowledged.items() if not key.startswith(b"late ")}
+
     def revive(self):
         """A start may still get the old error, and a service then starts the node again."""
         for _ in range(3):
+            if len(self.nodes.live()) < len(self.nodes.nodes) and self.has_aborted():
+                self.remount()
             for node in self.nodes.nodes:
                 if not node.alive():
                     node.launch()
@@ -293,7 +319,20 @@ class FailedWriteBacks(ClusterCase):
                 self.reboot_and_check(("periodic", "batch")[turn % 2])
             except AssertionError as error:
                 raise AssertionError("%s in round %d, SEED=%d: %s" % (fault.__name__, turn, seed, error)) from error
-        print("%d faults, %d keys" % (FAULTS, len(self.acknowledged)), flush=True)
+        print("%d faults, %d aborted journals, %d keys" % (FAULTS, self.remounts, len(self.acknowledged)), flush=True)
+        self.assertLessEqual(self.remounts, FAULTS // 2, "too few starts have met the kernel's cache")
+
+    def test_an_aborted_journal_loses_nothing(self):
+        self.begin(1)
+        self.write(range(50))
+        self.reboot_and_check()
+        self.write(range(50))
+        large_rig.run("mount", "-o", "remount,abort", self.disk.disk)
+        self.put_on_each()
+        self.nodes.kill()
+        self.revive()
+        self.assertEqual(self.remounts, 1)
+        self.reboot_and_check()
 
     def test_one_node_loses_nothing(self):
         self.expect_no_loss(1)
