@@ -227,7 +227,8 @@ static void s_check_status (sim_t *sim)
                   named, right, name);
 }
 
-static void s_play_burst (sim_t *sim, uint32_t capacity)
+/*  Returns the writes a second that were served in its second half. */
+static uint32_t s_play_burst (sim_t *sim, uint32_t capacity)
 {
     scarcity_t *self = sim->scarcity;
     self->workers = self->pool ? TIMES * capacity : 0;
@@ -242,6 +243,7 @@ static void s_play_burst (sim_t *sim, uint32_t capacity)
     if (percent < GOODPUT_PERCENT)
         sim_fail (sim, "goodput", "under %u times its capacity, the cluster completes %u %% of it",
                   TIMES, (unsigned) percent);
+    return (uint32_t) (SECOND_US * self->served / HALF_US);
 }
 
 static void s_play_recovery (sim_t *sim, uint64_t light, uint64_t ended_us)
@@ -283,7 +285,11 @@ void scarcity_play (sim_t *sim)
     if (capacity * LIGHT_PERCENT < 100)
         sim_fail (sim, "goodput", "the cluster serves only %u patient writes a second", capacity);
     else {
-        s_play_burst (sim, capacity);
+        uint32_t served = s_play_burst (sim, capacity);
+        if (served > TIMES * capacity) { /* The measure was too low, so that was no overload. */
+            capacity = served;
+            s_play_burst (sim, capacity);
+        }
         uint64_t ended_us = sim->now_us;
         s_check_status (sim);
         s_play_recovery (sim, capacity * LIGHT_PERCENT / 100, ended_us);

@@ -3,7 +3,8 @@
  *  A seed draws the size of the values, from 100 bytes to 1 MB. It draws what is short: the CPU,
  *  the disks, the links between the nodes, or those from the gateways. It draws the way: native,
  *  by HTTP or by Redis. The burst is an open loop, or a pool of workers that wait for their
- *  replies. A few patient workers measure the capacity first. Checkers:
+ *  replies. A few patient workers measure the capacity first. If the burst is served far faster
+ *  than that, it is repeated with that rate as the capacity. Checkers:
  *
  *  - `goodput`: under three times its capacity, the cluster completes 70 % of it in time.
  *  - `names-shortage`: of the nodes that name a resource in `status`, most name the short one. If

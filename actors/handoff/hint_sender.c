@@ -7,19 +7,21 @@
 #include "messages/memory.h"
 #include "core/in_flight.h"
 
-#define OUTSTANDING_COUNT 64u  /* states in flight to this region; see also rate_limit.h */
-#define PAGE_US 10000000u      /* An older page is fetched again, with newer stamps. */
-#define PAGE_HINTS 128u        /* in a page, so that it delays no read for long */
-#define WALK_US 5000000u       /* between walks, because new hints arrive at any time */
-#define WALK_MOST_US 60000000u /* the longest pause between walks */
-#define SEARCH_PAUSE_US 1000u  /* added to the pause for each search of the last walk */
-#define SOON_US 1000000u       /* the pause after a walk that delivered only some hints */
-#define WINDOW_MIN_BYTES 32768u
+#define OUTSTANDING_COUNT 64u   /* states in flight to this region; see also rate_limit.h */
+#define PAGE_US 10000000u       /* An older page is fetched again, with newer stamps. */
+#define PAGE_HINTS 128u         /* in a page, so that it delays no read for long */
+#define WALK_US 5000000u        /* between walks, because new hints arrive at any time */
+#define WALK_MOST_US 60000000u  /* the longest pause between walks */
+#define SEARCH_PAUSE_US 1000u   /* added to the pause for each search of the last walk */
+#define SOON_US 1000000u        /* the pause after a walk that delivered only some hints */
+#define WINDOW_MIN_BYTES 32768u /* at the start of a walk, and always for a distant node */
 #define QUEUED_US 300000u       /* The window grows while states queue for less than this. */
+#define NEAR_QUEUED_US 100000u  /* Likewise for a near node, beyond twice its quickest answer. */
 #define DISTANCE_MAX_US 500000u /* Any round-trip time beyond this counts as queueing. */
 #define LOST_US 5000000u        /* A state for a distant node is lost after this time, ... */
 #define LOST_KIB_US 16000u      /* ... plus this time for each KiB in flight, ... */
 #define LOST_MAX_US 20000000u   /* ... up to this limit, within which its stamp is valid. */
+#define RETRY_KIB_US 64000u     /* for each KiB, if a near node has failed in the last walk */
 #define BACKLOG_US 500000u      /* A walk that takes longer has a backlog. */
 
 /*  The hint that an entry of `in_flight` carries. */
@@ -27,8 +29,10 @@ typedef struct {
     hint_route_t route; /* Without stops, this entry is free. */
     unsigned awaited;   /* a bit for each stop that has not answered */
     unsigned stored;    /* a bit for each stop that has stored the state */
-    uint64_t prompt_us; /* a later answer shrinks the window; 0: the receiver is near */
-    hint_id_t id;       /* owns its key */
+    bool distant;       /* the first stop */
+    bool alone;         /* No other state was in flight when it was sent. */
+    uint64_t sent_us;
+    hint_id_t id; /* owns its key */
 } sent_hint_t;
 
 typedef enum {
@@ -257,6 +261,18 @@ static void s_spread (const hint_sender_t *self, message_t *message)
     }
 }
 
+/*  Returns the shortest wait for an answer, with `bytes` in flight. After a failure the wait
+ *  is longer, or a narrow link would fill with copies of a state that is still on its way. */
+static uint64_t s_patience_us (hint_sender_t *self, const sent_hint_t *sent, size_t bytes)
+{
+    uint64_t lost_us = 0;
+    if (sent->distant)
+        lost_us = LOST_US + bytes / 1024 * LOST_KIB_US;
+    else if (routes_receiver (&self->receivers, sent->route.stops[0].node)->failed)
+        lost_us = bytes / 1024 * RETRY_KIB_US;
+    return lost_us < LOST_MAX_US ? lost_us : LOST_MAX_US;
+}
+
 static void s_send (hint_sender_t *self, hint_t *hint, uint64_t now_us, effects_t *effects)
 {
     rate_limit_t *limit = &self->in_flight.rate_limit;
@@ -273,17 +289,15 @@ static void s_send (hint_sender_t *self, hint_t *hint, uint64_t now_us, effects_
                                .state = bytes_take (&hint->state)};
     bytes_clear (&self->after);
     self->after = bytes_copy (state.key.data, state.key.size);
-    *sent = (sent_hint_t){
-        .route = self->route, .awaited = (1u << self->route.count) - 1, .id = hint->id};
+    *sent = (sent_hint_t){.route = self->route,
+                          .awaited = (1u << self->route.count) - 1,
+                          .distant = ring_is_distant (self->ring, first->node),
+                          .alone = limit->states == 0,
+                          .sent_us = now_us,
+                          .id = hint->id};
     sent->id.key = bytes_take (&hint->id.key);
     hint->id.key = hint->state = bytes_view (NULL, 0);
-    if (ring_is_distant (self->ring, first->node)) {
-        uint64_t distance_us = ring_distance_us (self->ring, first->node);
-        uint64_t lost_us = LOST_US + (limit->bytes + state.state.size) / 1024 * LOST_KIB_US;
-        state.patience_us = lost_us < LOST_MAX_US ? lost_us : LOST_MAX_US;
-        sent->prompt_us =
-            now_us + QUEUED_US + (distance_us < DISTANCE_MAX_US ? distance_us : DISTANCE_MAX_US);
-    }
+    state.patience_us = s_patience_us (self, sent, limit->bytes + state.state.size);
     /* The hint is deleted afterwards, which logs its bytes again. */
     rate_limit_spend (limit, state.state.size + RATE_LIMIT_DELETE_BYTES, now_us);
     message_t *message =
@@ -292,12 +306,17 @@ static void s_send (hint_sender_t *self, hint_t *hint, uint64_t now_us, effects_
     effects_send (effects, s_replica (self, first->node), &message);
 }
 
-static bool s_has_room (const hint_sender_t *self, size_t bytes, uint64_t now_us)
+/*  The bytes of the window that are in use. */
+static size_t s_window_used (const hint_sender_t *self)
 {
     const rate_limit_t *limit = &self->in_flight.rate_limit;
-    return rate_limit_has_room (limit, bytes, now_us) &&
-           (limit->bytes < self->window ||
-            !ring_is_distant (self->ring, self->route.stops[0].node));
+    return limit->bytes + limit->states * RATE_LIMIT_STATE_BYTES;
+}
+
+static bool s_has_room (const hint_sender_t *self, size_t bytes, uint64_t now_us)
+{
+    return rate_limit_has_room (&self->in_flight.rate_limit, bytes, now_us) &&
+           s_window_used (self) < self->window;
 }
 
 /*  Sends as much of the page as there is room for. At its end, fetches the next page. */
@@ -335,21 +354,47 @@ void hint_sender_flush (hint_sender_t *self, effects_t *effects)
         effects_send_here (effects, ROLE_REPLICA, &self->drops);
 }
 
-/*  In one round trip, the window grows or shrinks by up to a half. */
-static void s_adapt (hint_sender_t *self, size_t bytes, bool prompt)
+/*  Returns the longest round trip of this hint that shows no queue. A state may wait for two
+ *  flushes of a near node, so a slow disk does not count as a narrow link. */
+static uint64_t s_prompt_us (hint_sender_t *self, const sent_hint_t *sent)
 {
-    size_t step = bytes / 2;
-    if (!prompt)
-        self->window =
-            self->window > WINDOW_MIN_BYTES + step ? self->window - step : WINDOW_MIN_BYTES;
-    else if (2 * (self->in_flight.rate_limit.bytes + bytes) >= self->window)
+    uint64_t node = sent->route.stops[0].node;
+    if (!sent->distant)
+        return NEAR_QUEUED_US + 2 * routes_receiver (&self->receivers, node)->quickest_us;
+    uint64_t distance_us = ring_distance_us (self->ring, node);
+    return QUEUED_US + (distance_us < DISTANCE_MAX_US ? distance_us : DISTANCE_MAX_US);
+}
+
+/*  In one round trip, the window grows or shrinks by up to a half. */
+static void s_adapt (hint_sender_t *self, const sent_hint_t *sent, size_t bytes, uint64_t took_us)
+{
+    receiver_t *receiver = routes_receiver (&self->receivers, sent->route.stops[0].node);
+    /* A lone state has queued behind no other, so it also shows if the node has become slower. */
+    bool measures = sent->alone || receiver->quickest_us == 0 || took_us < receiver->quickest_us;
+    if (sent->awaited == 0 && measures)
+        receiver->quickest_us = took_us + 1;
+    size_t step = bytes / 2, min = sent->distant ? WINDOW_MIN_BYTES : 1;
+    if (took_us > s_prompt_us (self, sent))
+        self->window = self->window > min + step ? self->window - step : min;
+    else if (2 * (s_window_used (self) + bytes) >= self->window)
         self->window += step;
+}
+
+/*  Returns the failures that a hint counts for. Few states fit in a small window, so their
+ *  time-outs count for more. Otherwise a silent node would hold up the walk for minutes. */
+static unsigned s_count_failures (const hint_sender_t *self, const sent_hint_t *sent, size_t bytes)
+{
+    size_t fit = self->window / bytes;
+    if (sent->distant || sent->awaited == 0 || fit >= OUTSTANDING_COUNT)
+        return 1;
+    return OUTSTANDING_COUNT / (unsigned) (fit > 2 ? fit : 2);
 }
 
 /*  Records the outcome of a sent hint, once all stops have answered or its time-out has passed. */
 static void s_settle (hint_sender_t *self, const in_flight_entry_t *ended, uint64_t now_us)
 {
     sent_hint_t *sent = &self->sent[ended->owner];
+    size_t bytes = ended->bytes + RATE_LIMIT_STATE_BYTES;
     bool delivered = sent->stored == (1u << sent->route.count) - 1;
     /* If the relay has not answered, the stops behind it are not blamed. */
     size_t judged = sent->awaited & 1 ? 1 : sent->route.count;
@@ -361,13 +406,12 @@ static void s_settle (hint_sender_t *self, const in_flight_entry_t *ended, uint6
             receiver->failures -= receiver->failures > 0;
         } else if (!(sent->stored >> i & 1)) {
             receiver->left++;
-            receiver->failures++;
+            receiver->failures += s_count_failures (self, sent, bytes);
             receiver->missed |= !relay_hint;
         }
     }
-    if (sent->prompt_us > 0)
-        s_adapt (self, ended->bytes, now_us <= sent->prompt_us);
-    if (delivered && (sent->prompt_us > 0 || ring_has_regions (self->ring)))
+    s_adapt (self, sent, bytes, now_us - sent->sent_us);
+    if (delivered && (sent->distant || ring_has_regions (self->ring)))
         self->moved_us = now_us;
     if (delivered)
         s_drop (self, sent);

@@ -7,8 +7,9 @@
  *  hint have the sent hash. A walk sends no hint twice, and the next begins after its last answer.
  *  That one starts behind the partition of the first failure, so refused hints hold no others back.
  *
- *  A window limits the unacknowledged bytes for distant nodes. It shrinks when answers take longer
- *  than the distance explains. So the link's queue stays short, and new writes pass.
+ *  A window limits the unacknowledged bytes. It begins small, and grows while answers are prompt.
+ *  It shrinks when they take longer than a node's distance explains, or than the quickest answer of
+ *  a near node, as in LEDBAT (RFC 6817). So the link's queue stays short, and new writes pass.
  */
 #ifndef CARTWHEEL_HINT_SENDER_H
 #define CARTWHEEL_HINT_SENDER_H

@@ -32,8 +32,9 @@ typedef struct {
     uint64_t node;
     uint64_t delivered;
     uint64_t left;
-    unsigned failures; /* each success subtracts one */
-    bool missed;       /* A write failed, other than a hint that it was to keep as a relay. */
+    uint64_t quickest_us; /* its shortest round trip since a lone state; 0: not known */
+    unsigned failures;    /* each success subtracts one */
+    bool missed;          /* A write failed, other than a hint that it was to keep as a relay. */
     /*  The previous walk ended with failures, and with `missed`. Otherwise two owners without room
      *  for hints would be asked for ever to keep one for each other. */
     bool failed;

@@ -74,8 +74,8 @@ Test (handoff, large_states_wait_for_each_other)
     rig_keep (&rig, 0, 1, 20, RATE_LIMIT_BYTES / 4);
     rig_keep (&rig, 0, 2, 3, RATE_LIMIT_BYTES * 2);
     rig_start (&rig);
-    cr_assert_eq (rig.sent_count, 4);
-    rig_answer_all (&rig);
+    cr_assert_eq (rig.sent_count, 1, "the link's width is not known yet");
+    cr_assert_eq (rig_answer_all (&rig), 4);
     cr_assert_eq (rig_held (&rig), 0, "also those that are larger than the room");
     rig_close (&rig);
 }
@@ -325,6 +325,78 @@ Test (handoff, an_owner_that_answers_few_in_time_does_not_hold_up_the_others)
         rig_tick (&rig, 1000 * MS);
     }
     cr_assert_leq (seconds, 6, "%zu", seconds);
+    rig_close (&rig);
+}
+
+/*  The receiver answers all states at once: after `flush_ms`, and `state_ms` for each of them.
+ *  Returns the most states in flight, and their round trips in `rounds`. */
+static size_t s_deliver (size_t bytes, uint64_t flush_ms, uint64_t state_ms, size_t *rounds)
+{
+    rig_t rig;
+    size_t most = 0;
+    rig_open (&rig);
+    rig_keep (&rig, 0, 1, 640, bytes);
+    rig_start (&rig);
+    for (*rounds = 0; rig.sent_count > 0; ++*rounds) {
+        size_t count = rig.sent_count;
+        most = *rounds > 5 && count > most ? count : most;
+        rig_tick (&rig, flush_ms * MS);
+        for (size_t i = 0; i < count; i++) {
+            rig_tick (&rig, state_ms * MS);
+            rig_answer (&rig, true, 0);
+        }
+    }
+    rig_drained (&rig);
+    cr_assert_eq (rig_held (&rig), 0);
+    rig_close (&rig);
+    return most;
+}
+
+Test (handoff, a_narrow_link_gets_a_short_queue)
+{
+    size_t rounds;
+    cr_assert_leq (s_deliver (100000, 0, 150, &rounds), 4);
+    cr_assert_leq (s_deliver (200, 0, 10, &rounds), 24);
+}
+
+Test (handoff, a_wide_link_is_filled_whatever_a_flush_takes)
+{
+    size_t rounds;
+    for (uint64_t flush_ms = 1; flush_ms <= 1000; flush_ms *= 10) {
+        cr_assert_eq (s_deliver (200, flush_ms, 0, &rounds), OUTSTANDING);
+        cr_assert_eq (rounds, 640 / OUTSTANDING);
+        cr_assert_eq (s_deliver (10000, flush_ms, 0, &rounds), OUTSTANDING);
+        cr_assert_leq (rounds, 640 / OUTSTANDING + 6);
+    }
+}
+
+Test (handoff, a_silent_owner_of_large_states_does_not_hold_up_the_others)
+{
+    rig_t rig;
+    rig_open (&rig);
+    rig_keep (&rig, 0, 1, 100, 50000);
+    rig_keep (&rig, 0, 2, 5, 10);
+    rig_start (&rig);
+    size_t seconds = 0;
+    for (; rig.sent_count == 0 || rig.to[rig.sent_count - 1] == 2; seconds++) {
+        rig_lose (&rig, rig.sent_count);
+        rig_tick (&rig, 1000 * MS);
+    }
+    cr_assert_leq (seconds, 8, "%zu", seconds);
+    rig_close (&rig);
+}
+
+Test (handoff, a_second_try_has_time_for_a_narrow_link)
+{
+    rig_t rig;
+    rig_open (&rig);
+    rig_keep (&rig, 0, 1, 1, 200000);
+    rig_start (&rig);
+    for (unsigned second = 0; second < 14; second++)
+        rig_tick (&rig, 1000 * MS);
+    cr_assert_eq (rig.sent_count, 2);
+    rig_answer_all (&rig);
+    cr_assert_eq (rig_held (&rig), 0);
     rig_close (&rig);
 }
 
