@@ -8,7 +8,7 @@
  *
  *  A node without CAPABILITIES_REQUIRED is refused (actors/gossip/join/old_release.h), so no code
  *  asks whether a member has one of those. They are still reported and recorded as used: nodes of
- *  0.8.0 read them, and they keep older programs away from a folder that those would misread.
+ *  0.9.0 read them, and they keep older programs away from a folder that those would misread.
  */
 #ifndef CARTWHEEL_CAPABILITIES_H
 #define CARTWHEEL_CAPABILITIES_H
@@ -49,20 +49,17 @@
 /*  The claim and the quorums of writes know machines and shards (machines.h). */
 #define CAPABILITY_MACHINES 1024u
 
-/*  The capabilities of 0.8.0, the oldest release with which this program forms a cluster. */
+/*  Each member has these since 0.9.0, the oldest release that forms a cluster with this one. */
 #define CAPABILITIES_REQUIRED                                                                    \
     (CAPABILITY_TYPES | CAPABILITY_BUNDLES | CAPABILITY_HEARTBEATS | CAPABILITY_CHANGES |        \
      CAPABILITY_REPLICAS | CAPABILITY_REGIONS | CAPABILITY_LIFETIMES | CAPABILITY_OUTBOX |       \
      CAPABILITY_PAXOS | CAPABILITY_USERS | CAPABILITY_DELTAS | CAPABILITY_LARGE_KEYS |           \
      CAPABILITY_REFUSES_0_5 | CAPABILITY_DECIDED_ADDS | CAPABILITY_BYPASSES | CAPABILITY_BRIEF | \
      CAPABILITY_VOTERS | CAPABILITY_LAST_USE | CAPABILITY_PACKED | CAPABILITY_SPARES |           \
-     CAPABILITY_TURNS | CAPABILITY_SCRIPTS | CAPABILITY_SHORT_PATH)
-
-/*  While this one is in use, members of 0.8.0 refuse the releases before it too. */
-#define CAPABILITY_EXCLUDES_OLD CAPABILITY_PACKED
+     CAPABILITY_TURNS | CAPABILITY_SCRIPTS | CAPABILITY_SHORT_PATH | CAPABILITY_MACHINES)
 
 /*  The capabilities of this program. */
-#define CAPABILITIES_KNOWN (CAPABILITIES_REQUIRED | CAPABILITY_REFUSES_OLD | CAPABILITY_MACHINES)
+#define CAPABILITIES_KNOWN (CAPABILITIES_REQUIRED | CAPABILITY_REFUSES_OLD)
 
 #define CAPABILITIES_SAY(known, used) ((uint64_t) (used) << 32 | (known))
 #define CAPABILITIES_USED(said) ((uint32_t) ((said) >> 32))

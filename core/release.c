@@ -54,7 +54,8 @@ uint32_t release_of_old (uint64_t capabilities)
 {
     if (CAPABILITIES_LACKING (capabilities, CAPABILITIES_REQUIRED) == 0)
         return 0;
-    return release_parse (capabilities & CAPABILITY_BRIEF     ? "0.7.0"
+    return release_parse (capabilities & CAPABILITY_PACKED    ? "0.8.0"
+                          : capabilities & CAPABILITY_BRIEF   ? "0.7.0"
                           : capabilities & CAPABILITY_PAXOS   ? "0.6.0"
                           : capabilities & CAPABILITY_CHANGES ? "0.5.0"
                           : capabilities & CAPABILITY_TYPES   ? "0.4.0"
@@ -63,13 +64,12 @@ uint32_t release_of_old (uint64_t capabilities)
 
 void release_explain (bytes_t node, bytes_t version, char *why)
 {
-    bool twice = release_of_version (version) < release_parse ("0.6.0");
-    const char *next = twice ? "0.6.0" : "0.8.0";
     snprintf (why, LIMIT_SENTENCE_BYTES,
-              "%.*s runs %.*s, which forms no cluster with releases after %s: upgrade it to "
-              "%s first%s, or stop all nodes and start them with the new version",
+              "%.*s runs %.*s, and releases before 0.9.0 form no cluster with this one: stop all "
+              "nodes and start them with the new version, or upgrade in the steps of "
+              "upgrade.md#skipping-a-release (from 0.8.0, to 0.10.0 first)",
               (int) node.size, (const char *) node.data, (int) version.size,
-              (const char *) version.data, next, next, twice ? " and then to 0.8.0" : "");
+              (const char *) version.data);
 }
 
 bool release_find_old (const status_reply_t *status, char *why)

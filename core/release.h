@@ -5,7 +5,7 @@
 #include "messages/codec.h"
 
 /*  The oldest release with which this program forms a cluster. */
-#define RELEASE_OLDEST 8000u
+#define RELEASE_OLDEST 9000u
 
 /*  Reads MAJOR.MINOR.PATCH, each below 1000, and ignores a suffix. 0 for NULL or another text. */
 uint32_t release_parse (const char *version);

@@ -214,7 +214,7 @@ static bool s_member_wins (const member_t *row, const member_t *over)
         return row->joined > over->joined;
     if (row->boots != over->boots)
         return row->boots > over->boots;
-    /* A node of 0.8.0 passes a row on without its machine. */
+    /* A node of 0.8.0 has stored the rows of others without their machines. */
     return row->nonce != over->nonce ? row->nonce > over->nonce
                                      : row->machine.size > over->machine.size;
 }

@@ -400,7 +400,6 @@ static void s_beat (gossip_t *self, effects_t *effects)
     latency_sampler_beat (&self->sampler, self->now_us);
     announce_peers (self, effects);
     backpressure_beat (&self->backpressure);
-    old_release_beat (self);
     second_cluster_beat (self, effects);
     secret_notice_beat (self, effects);
     last_use_beat (self, user_admin_lists (self), effects);

@@ -14,7 +14,6 @@
 #include "actors/gossip/join/join.h"
 #include "actors/gossip/join/join_merge.h"
 #include "actors/gossip/users/last_use.h"
-#include "actors/gossip/join/old_wait.h"
 #include "actors/gossip/join/second_cluster.h"
 #include "actors/gossip/moves/placement_apply.h"
 #include "removal_drain.h"
@@ -99,7 +98,6 @@ struct gossip {
     incarnation_t incarnation;
     join_t join;
     join_merge_t merge;
-    old_wait_t old;
     second_cluster_t second;
     pending_admin_t admin;
     removal_vote_t vote;

@@ -7,7 +7,7 @@ import unittest
 import harness
 import releases
 from cluster import ClusterCase, ask
-from commands import DONE, REFUSED, Ran
+from commands import DONE, Ran
 from harness import wait_for
 from http_gateway import Gateway
 from secure import Secure, fields_of, new_secret
@@ -80,7 +80,7 @@ class Machines(ClusterCase):
         for _ in range(2):
             self.assertIn(b"spread over 4 machines", run(cluster[1], "spread").out)
         self.assertEqual(crowded(cluster[0]), 0)
-        self.assertIn(b"no node can go back to 0.8.0", run(cluster[0], "status").out)
+        self.assertIn(b"replicas are spread over them", run(cluster[0], "status").out)
 
         self.assertIn(b"No data is at risk", run(cluster[1], "plan", "lose", "a").out)
         cluster.kill([cluster[0]])
@@ -138,7 +138,7 @@ class Machines(ClusterCase):
             self.assertCountEqual(named, [cluster[index].client_endpoint for index in (0, 3, 4)])
 
     @unittest.skipUnless(releases.OLDEST, releases.NO_OLDEST)
-    def test_a_member_of_080_holds_the_spreading_back(self):
+    def test_a_member_of_090_spreads_with_the_others(self):
         cluster = self.new_cluster(0, n=3, r=2, w=2)
         old = cluster.add()
         old.program = releases.OLDEST
@@ -146,20 +146,9 @@ class Machines(ClusterCase):
         cluster.start()
         self.assertEqual(ask(old, op="put", key=b"k", value=b"v", w=1)["status"], "ok")
         self.grow(cluster, "aab")
-        for node in old, cluster[1]:
-            refused = run(node, "spread")
-            self.assertEqual(refused.status, REFUSED, refused)
-            self.assertIn("upgrade all members first", refused.err)
-        old.program = None
-        old.restart()
-        cluster.wait_ready()
-        self.assertIn(b"spread over 3 machines", run(old, "spread").out)
+        self.assertIn(b"spread over 3 machines", run(cluster[1], "spread").out)
         self.assertEqual([crowded(node) for node in cluster.nodes], [0] * 4)
-        old.stop()
-        old.program = releases.OLDEST
-        old.launch()
-        self.assertNotEqual(old.wait_end(), 0)
-        self.assertIn("newer release", old.story())
+        self.assertEqual(len({str(ask(node, op="ring")["owners"]) for node in cluster.nodes}), 1)
 
 
 if __name__ == "__main__":

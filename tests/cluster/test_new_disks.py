@@ -60,7 +60,7 @@ class NewDisks(ClusterCase):
         self.return_under_a_stale_name(None, "the member at %s has not admitted this node yet")
 
     @unittest.skipUnless(releases.OLDEST, releases.NO_OLDEST)
-    def test_a_stale_name_at_a_seed_of_080(self):
+    def test_a_stale_name_at_a_seed_of_090(self):
         self.return_under_a_stale_name(releases.OLDEST, "these seeds may have the cluster's data: %s. They run")
 
     def test_empty_seeds_wait_for_the_one_with_the_data(self):

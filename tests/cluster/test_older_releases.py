@@ -2,11 +2,12 @@
 """test_older_releases.py - real builds of releases before the last one: their commands, gateways and stopped clusters
 work with this version, and their running nodes are refused.
 
-`make release-0.4.0` builds one, and so on up to 0.7.0. test_formats.py opens their folders.
+`make release-0.4.0` builds one, and so on up to 0.8.0. test_formats.py opens their folders.
 """
 import os
 import re
 import subprocess
+import unittest
 
 import harness
 import releases
@@ -18,7 +19,8 @@ from http_gateway import Gateway
 from redis_gateway import RedisGateway
 
 SECONDS = 60
-VERSIONS = ("0.4.0", "0.5.0", "0.6.0", "0.7.0")
+VERSIONS = ("0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0")
+REFUSAL = r"%s runs %s, and releases before 0.9.0 form no cluster with this one: stop all nodes .* to 0.10.0 first"
 
 
 class OlderReleases(ClusterCase):
@@ -104,26 +106,40 @@ class OlderReleases(ClusterCase):
             self.assertNotIn("aside", " ".join(os.listdir(node.data)))
 
     def expect_named(self, node, version, by):
-        """The log and the status of `by` name the old node, and the way."""
-        step = "0.8.0" if version in VERSIONS[2:] else "0.6.0"
-        said = "%s runs %s, which forms no cluster with releases after %s: upgrade it to %s first" % (node, version, step, step)
+        """The log and the status of `by` name the old node, and the ways."""
+        said = REFUSAL % (node, version)
         wait_for(lambda: re.search(said, by.errors()), "the refusal in the log", SECONDS)
         wait_for(lambda: re.search(said, self.command(harness.program(), by, "status")), "the refusal in the status", SECONDS)
 
-    def test_a_node_that_is_upgraded_too_early_waits_and_can_go_back(self):
-        old = self.program("0.5.0")
-        cluster = self.begin(old, old, old)
-        self.write(cluster[0], b"before", ttl=3600)
-        self.launch(cluster[2], None)
-        self.expect_named("node[12]", "0.5.0", by=cluster[2])
-        self.assertEqual(ask(cluster[2], op="put", key=b"never", value=b"v", ttl=3600)["status"], "unavailable")
-        self.write(cluster[0], b"meanwhile")
-        wait_for(lambda: "refused by node3" in cluster[0].errors(), "the refusal in the old node's log", SECONDS)
-        self.assertIn("node1 runs 0.5.0", self.command(harness.program(), cluster[0], "status"))
-        export = os.path.join(cluster[0].folder, "export")
-        self.assertIn("runs 0.5.0", self.command(harness.program(), cluster[0], "export", export, status=REFUSED))
-        self.launch(cluster[2], old)
-        self.expect_everywhere(cluster, b"before", b"meanwhile")
+    def test_a_node_that_is_upgraded_too_early_exits_and_can_go_back(self):
+        for version in "0.5.0", "0.8.0":
+            with self.subTest(version=version):
+                old = self.program(version)
+                cluster = self.begin(old, old, old)
+                self.write(cluster[0], b"before", ttl=3600)
+                self.launch(cluster[2], None)
+                self.assertEqual(cluster[2].wait_end(SECONDS), 1)
+                self.assertRegex(cluster[2].errors(), REFUSAL % ("node[12]", version))
+                self.write(cluster[0], b"meanwhile")
+                self.assertIn("node1 runs " + version, self.command(harness.program(), cluster[0], "status"))
+                export = os.path.join(cluster[0].folder, "export")
+                self.assertIn("runs " + version, self.command(harness.program(), cluster[0], "export", export, status=REFUSED))
+                self.launch(cluster[2], old)
+                self.expect_everywhere(cluster, b"before", b"meanwhile")
+                cluster.stop()
+
+    @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
+    def test_a_cluster_of_080_is_upgraded_in_two_steps(self):
+        cluster = self.begin(*[self.program("0.8.0")] * 3)
+        keys, owners = [], ask(cluster[0], op="ring")["owners"]
+        for program in releases.LAST, None:
+            for node in cluster.nodes:
+                self.launch(node, program)
+                cluster.wait_ready()
+                keys.append(b"step%d" % len(keys))
+                self.write(node, keys[-1], w=3)
+        self.expect_everywhere(cluster, *keys)
+        self.assertEqual(ask(cluster[0], op="ring")["owners"], owners)
 
     def test_a_stopped_cluster_starts_with_this_version(self):
         """node3 is down throughout, and then comes back with the old program."""
@@ -155,16 +171,14 @@ class OlderReleases(ClusterCase):
                 self.expect_everywhere(cluster, b"expires", b"meanwhile", *keys)
 
     def test_neither_joins_the_cluster_of_the_other(self):
-        old = self.program("0.5.0")
+        old = self.program("0.8.0")
         for first, second in (old, None), (None, old):
             cluster = self.begin(first)
             joiner = cluster.add()
             cluster.set_seeds()
             self.launch(joiner, second)
-            if first:
-                self.expect_named("node1", "0.5.0", by=joiner)
-            else:
-                wait_for(lambda: "node2 runs 0.5.0" in joiner.errors(), "the refusal", SECONDS)
+            said = REFUSAL % ("node1" if first else "node2", "0.8.0")
+            wait_for(lambda: re.search(said, joiner.errors()), "the refusal", SECONDS)
             self.assertEqual(list(cluster.reach(cluster[0])), ["node1"])
 
 

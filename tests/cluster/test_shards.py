@@ -1,4 +1,4 @@
-"""test_shards.py - node/shards in a cluster: raised and lowered under load, lost folders, copies, `leave`, closed ports, 0.8.0."""
+"""test_shards.py - node/shards in a cluster: raised and lowered under load, lost folders, copies, `leave`, closed ports, 0.9.0."""
 import glob
 import os
 import shutil
@@ -225,22 +225,15 @@ class Shards(harness.Case):
         self.assertEqual((cluster.settle().slots(), cluster.lost()), ({"node1": 16, "node2": 8, "node2#2": 8}, []))
         cluster.stop()
 
-    def test_shards_wait_for_a_member_of_080(self):
+    def test_shards_join_beside_a_member_of_090(self):
         if not releases.OLDEST:
             self.skipTest(releases.NO_OLDEST)
         cluster = self.make(1, 1)
         old, node = cluster.nodes
         old.program = releases.OLDEST
-        del old.settings["node/shards"], old.settings["node/machine"]
         cluster.settle().fill()
-        cluster.reshard(node, 3)
-        wait_for(lambda: node.errors().count("upgrade node1") >= 2, "the refusal of both shards", SECONDS)
         cluster.reshard(node, 2)
-        wait_for(lambda: "shard 3 never joined" in node.errors(), "the end of a shard", SECONDS)
-        self.assertEqual((cluster.slots(), cluster.lost()), ({"node1": 16, "node2": 16}, []))
-        old.program = None
-        old.restart()
-        self.assertEqual(cluster.settle().slots(), {"node1": 16, "node2": 8, "node2#2": 8})
+        self.assertEqual((cluster.settle().slots(), cluster.lost()), ({"node1": 16, "node2": 8, "node2#2": 8}, []))
         cluster.stop()
 
 

@@ -158,15 +158,15 @@ class OneVersion(Race):
     def test_a_set_of_the_last_release_replaces_it(self):
         self.expect_sets_to_win(releases.LAST)
 
-    @unittest.skipUnless(releases.OLDEST, releases.NO_OLDEST)
+    @unittest.skipUnless(releases.REFUSED, releases.NO_REFUSED)
     def test_a_set_of_080_replaces_it(self):
-        self.expect_sets_to_win(releases.OLDEST)
+        self.expect_sets_to_win(releases.REFUSED)
 
 
 @unittest.skipUnless(releases.LAST, NO_LAST)
 class TwoVersions(Race):
     @unittest.skipUnless(releases.OLDEST, releases.NO_OLDEST)
-    def test_a_set_replaces_it_if_080_has_served_its_read(self):
+    def test_a_set_replaces_it_if_090_has_served_its_read(self):
         cluster = self.new_cluster(3, engine="memory", partitions=4)
         cluster[0].program = releases.OLDEST
         self.begin(cluster.start(), cluster[1])
@@ -176,7 +176,7 @@ class TwoVersions(Race):
             ask(self.relay, op="write", key=key, context=read["context"], changes=[{"op": "delete"}, {"op": "put", "value": b"100"}])
         self.assertEqual(self.race(set_key), b"100")
 
-    @unittest.skipUnless(releases.OLDEST, releases.NO_OLDEST)
+    @unittest.skipUnless(releases.REFUSED, releases.NO_REFUSED)
     def test_clients_follow_their_node_from_release_to_release(self):
         cluster = self.new_cluster(1, partitions=4).start()
         node = cluster[0]
@@ -185,7 +185,7 @@ class TwoVersions(Race):
             found = {name: stack.enter_context(contextlib.closing(callers.Caller(command))) for name, command in callers.commands().items()}
             for caller in found.values():
                 caller.connect([node.client_endpoint])
-            for program, wanted in (harness.program(), b"107"), (releases.OLDEST, b"100"), (harness.program(), b"107"):
+            for program, wanted in (harness.program(), b"107"), (releases.REFUSED, b"100"), (harness.program(), b"107"):
                 node.stop()
                 node.program = program
                 cluster.start()

@@ -12,7 +12,6 @@
 #include "client/routing/directory.h"
 #include "command.h"
 #include "core/hash.h"
-#include "core/release.h"
 #include "messages/memory.h"
 #include "node_probe.h"
 #include "region_report.h"
@@ -95,7 +94,6 @@ static cw_status_t s_ping (cluster_monitor_t *self, cw_client_t *client, bool re
         const ping_reply_t *pong = &answer.ping;
         self->reports = pong->gateways > 0 ? REPORTS_TAKEN : REPORTS_REFUSED;
         self->facts.value_bytes = pong->value_limit ? pong->value_limit : LIMIT_VALUE_BYTES;
-        self->facts.old = release_is_old_version (pong->version);
         /* A token's rights never change, so the first answer stays. */
         if (client == self->own && pong->prefixes.count > 0 && self->facts.pong.prefixes.count == 0)
             codec_copy (&ping_reply_schema, pong, &self->facts.pong);

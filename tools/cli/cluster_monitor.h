@@ -44,7 +44,6 @@ typedef struct {
     uint32_t partitions, n, r, w; /* 0 until then, and without `surveys` */
     bool regions;                 /* More than one region has replicas. */
     reach_t reach;                /* by the last ping */
-    bool old;                     /* That node runs a release before 0.8.0. */
     ping_reply_t pong; /* with the `prefixes` of the own token, if any; the monitor owns them */
     char refusal[CALL_MESSAGE_CHARS]; /* why the nodes refuse the own credentials; else empty */
     uint64_t refused;                 /* the last `lent` whose token they have refused */

@@ -170,23 +170,17 @@ cw_status_t command_poll (answer_t *answer, cw_client_t *client, const char *op,
     return status;
 }
 
-command_exit_t command_refuse_old (const status_reply_t *status)
-{
-    char why[LIMIT_SENTENCE_BYTES];
-    if (!release_find_old (status, why))
-        return COMMAND_DONE;
-    char *text = print_text (bytes_text (why), false);
-    command_say ("%s. Until then, use the `cartwheel` of that release for this command", text);
-    free (text);
-    return COMMAND_REFUSED;
-}
-
 command_exit_t command_check_release (cw_client_t *client)
 {
     answer_t answer;
     command_exit_t result = command_ask (&answer, client, "status", NULL);
-    if (result == COMMAND_DONE)
-        result = command_refuse_old (&answer.status);
+    char why[LIMIT_SENTENCE_BYTES];
+    if (result == COMMAND_DONE && release_find_old (&answer.status, why)) {
+        char *text = print_text (bytes_text (why), false);
+        command_say ("%s. Until then, use the `cartwheel` of that release for this command", text);
+        free (text);
+        result = COMMAND_REFUSED;
+    }
     answer_clear (&answer);
     return result;
 }

@@ -19,7 +19,7 @@ void vote_report_need (FILE *out, const label_list_t *voters, unsigned need)
 
 bool vote_report_changes (const status_reply_t *status)
 {
-    return status->unsettled > 0 && status->voters_wait.size == 0;
+    return status->unsettled > 0;
 }
 
 /*  Returns the regions that vote, or with `needed` the ones that are needed now. The caller frees
@@ -47,11 +47,7 @@ void vote_report_note (FILE *out, const status_reply_t *status)
         fputs ("a region that has no members", out);
     else
         vote_report_need (out, &voters, status->votes_needed);
-    if (status->voters_wait.size > 0 && voters.count > 1) {
-        fputs (" until ", out);
-        print_escaped (out, status->voters_wait, false);
-        fputs (" is upgraded", out);
-    } else if (vote_report_changes (status))
+    if (vote_report_changes (status))
         fputs (" until the voters have changed", out);
     else if (status->undecidable == 0 && status->votes_needed < voters.count && needed.count > 0) {
         fputs (", and at present stop without ", out);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "actors/gossip/upgrade.h"
+#include "core/release.h"
 #include "hint_news.h"
 #include "messages/memory.h"
 #include "neighbours.h"
@@ -160,6 +161,8 @@ static void s_note_relayed (gossip_t *self, const heartbeat_list_t *list)
     failure_detector_t *detector = &self->detector;
     for (size_t i = 0; i < list->count; i++) {
         const heartbeat_t *beat = &list->items[i];
+        if (beat->capabilities != 0 && release_of_old (beat->capabilities) != 0)
+            continue; /* An older member may still accept a release that this one refuses. */
         stamp_t said = {.nonce = beat->nonce, .clock_ms = beat->clock_ms};
         bool stale = failure_detector_stale (detector, beat->node, self->now_us);
         if (failure_detector_relayed (detector, beat->node, said, self->now_us))

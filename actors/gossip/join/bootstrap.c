@@ -185,12 +185,9 @@ static bool s_awaits_seeds (const gossip_t *self, char *why)
 void bootstrap_announce (const gossip_t *self, effects_t *effects)
 {
     bool seeks = bootstrap_seeks (self);
-    const char *obstacle = old_wait_obstacle (self);
     char why[LIMIT_SENTENCE_BYTES];
-    if (obstacle[0] == '\0' && s_awaits_seeds (self, why))
-        obstacle = why;
-    bool waited = self->phase == GOSSIP_LOOKING && self->old.why[0] != '\0';
-    if (!seeks && self->phase != GOSSIP_IDLE && !waited)
+    const char *obstacle = s_awaits_seeds (self, why) ? why : "";
+    if (!seeks && self->phase != GOSSIP_IDLE)
         return;
     message_t *message = message_new (MESSAGE_no_cluster);
     message->no_cluster.enters =
@@ -252,7 +249,6 @@ static void s_resume (gossip_t *self, const load_rows_reply_t *loaded, effects_t
             cluster_state_load_slot (&self->table, &loaded->slots.items[i]);
     if (removal_ends (self, effects))
         return;
-    old_wait_resume (self);
     incarnation_renew (self);
     if (self->doubt.unclean)
         slot_phase_turn (self, SLOT_DOUBT);
@@ -364,7 +360,6 @@ void bootstrap_ask (gossip_t *self, bytes_t endpoint, effects_t *effects)
 {
     message_t *message = message_new (MESSAGE_ask_join);
     hello_fill (self, &message->ask_join.hello);
-    old_wait_demand (&message->ask_join.hello);
     s_introduce (self, &message->ask_join.member);
     salvaged_flag (self, &message->ask_join);
     effects_send_endpoint (effects, endpoint, &message);

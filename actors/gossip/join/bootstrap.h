@@ -40,6 +40,7 @@ typedef struct {
     uint64_t former_node; /* that folder's member; 0: unknown */
     bool salvaged;        /* it has records of that folder, and no cluster yet (salvaged.h) */
     bool outdated;        /* those records are only the recent versions of an older copy */
+    bool from_old;        /* a refused release has served last on its folder (old_release.h) */
     uint64_t inquired;    /* the cluster that got the last inquiry (strangers.h) */
     uint64_t inquire_us;  /* the earliest time for the next inquiry */
     uint64_t explain_us;  /* likewise for the next line about why it waits */

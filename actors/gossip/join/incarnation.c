@@ -7,6 +7,7 @@
 #include "actors/gossip/gossip_state.h"
 #include "messages/memory.h"
 #include "core/capabilities.h"
+#include "core/release.h"
 #include "core/hash.h"
 #include "actors/gossip/hello.h"
 #include "actors/gossip/horizon.h"
@@ -64,6 +65,7 @@ void incarnation_renew (gossip_t *self)
     own.weight = self->settings.weight;
     own.boots = self->boots;
     own.nonce = self->nonce;
+    self->bootstrap.from_old = release_of_old (own.capabilities) != 0;
     own.capabilities = CAPABILITIES_KNOWN;
     own.forgets = own.forgets > HORIZON_NONE ? own.forgets : HORIZON_NONE;
     own.version += changed;
@@ -295,7 +297,7 @@ void incarnation_look (gossip_t *self, uint64_t found, effects_t *effects)
 static void s_look (gossip_t *self, effects_t *effects)
 {
     incarnation_t *incarnation = &self->incarnation;
-    bool asked = self->now_us >= incarnation->until_us && !old_wait_lasts (self);
+    bool asked = self->now_us >= incarnation->until_us;
     if (asked && (incarnation->rival.size == 0 || self->now_us >= incarnation->rival_us)) {
         s_conclude (self, effects);
         return;
@@ -487,8 +489,7 @@ void incarnation_shown (gossip_t *self, const message_t *greeting, effects_t *ef
     }
     self->incarnation.answered = true;
     self->incarnation.until_us = self->now_us;
-    if (!old_wait_lasts (self)) /* or each answer would cause the next greeting at once */
-        self->incarnation.next_us = self->now_us;
+    self->incarnation.next_us = self->now_us;
     incarnation_tick (self, effects);
 }
 

@@ -378,7 +378,7 @@ static void s_decide (gossip_t *self, const message_t *message, effects_t *effec
         s_answer_inquiry (self, &ask->hello, effects);
         return;
     }
-    if (upgrade_refuse (self, &ask->hello, effects) || spread_refuses (self, ask, effects))
+    if (upgrade_refuse (self, &ask->hello, effects))
         return;
     const member_t *row = cluster_state_member (&self->table, ask->hello.node);
     if (row == NULL && cluster_state_find (&self->table, ask->hello.node) != NULL)

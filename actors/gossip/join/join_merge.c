@@ -83,7 +83,6 @@ static void s_ask (const gossip_t *self, effects_t *effects)
     member_t own = bootstrap_row (self, MEMBER_JOINING);
     own.node = self->merge.node;
     s_hello (self, &message->ask_join.hello);
-    old_wait_demand (&message->ask_join.hello);
     codec_copy (&member_schema, &own, &message->ask_join.member);
     effects_send_endpoint (effects, self->bootstrap.target, &message);
 }

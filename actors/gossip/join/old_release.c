@@ -2,14 +2,10 @@
 #include "old_release.h"
 
 #include "actors/gossip/admin_reply.h"
-#include "core/capabilities.h"
 #include "core/release.h"
 #include "actors/gossip/gossip_state.h"
 #include "actors/gossip/hello.h"
 #include "strangers.h"
-#include "actors/gossip/upgrade.h"
-
-/* ---- messages ---- */
 
 /*  Records the sender's release for `status`, and tells both logs. `why` gets the sentence. */
 static void s_refuse (gossip_t *self, const message_t *message, const hello_t *sender, char *why,
@@ -28,14 +24,6 @@ static void s_refuse (gossip_t *self, const message_t *message, const hello_t *s
         hello_refuse (self, sender, true, why, effects);
 }
 
-static void s_wait (gossip_t *self, const char *why, effects_t *effects)
-{
-    if (!old_wait_renew (self, why))
-        return;
-    effects_log (effects, LEVEL_ERROR, "this node waits, and serves no requests: %s", why);
-    bootstrap_announce (self, effects);
-}
-
 static void s_meet (gossip_t *self, const message_t *message, const hello_t *hello,
                     effects_t *effects)
 {
@@ -49,11 +37,10 @@ static void s_meet (gossip_t *self, const message_t *message, const hello_t *hel
     if (bootstrap_seeks (self) && told) {
         self->bootstrap.refused = self->phase == GOSSIP_JOINING;
         admin_reply_join (self, STATUS_UNAVAILABLE, why, effects);
-        s_wait (self, why, effects);
-    } else if (self->phase == GOSSIP_LOOKING) {
+    } else if (self->phase == GOSSIP_LOOKING && self->bootstrap.from_old) {
         const entry_t *entry = cluster_state_find (&self->table, hello->node);
         if (entry != NULL && entry->newest.state <= MEMBER_LEAVING)
-            s_wait (self, why, effects);
+            gossip_halt (self, effects, why);
     }
 }
 
@@ -90,31 +77,9 @@ bool old_release_refuses (gossip_t *self, const message_t *message, effects_t *e
         return peer != NULL && release_is_old (peer->release);
     }
     /* Of two processes of one node, the younger one ends, whatever their releases are. */
-    if (hello->node == self->node)
+    if (hello->node == self->node || release_of_old (hello->capabilities) == 0)
         return false;
-    if (release_of_old (hello->capabilities) == 0) {
-        old_wait_hear (self, hello);
-        return false;
-    }
     if (self->node != 0 && hello_valid (hello))
         s_meet (self, message, hello, effects);
     return true;
-}
-
-/* ---- members of 0.8.0 ---- */
-
-void old_release_beat (gossip_t *self)
-{
-    bool old = false, passes = false;
-    for (size_t i = 0; i < self->detector.count && !(self->used & CAPABILITY_EXCLUDES_OLD); i++) {
-        const watched_peer_t *peer = &self->detector.items[i];
-        const member_t *row = cluster_state_member (&self->table, peer->node);
-        if (peer->reachable)
-            passes |= !(peer->capabilities & CAPABILITY_REFUSES_OLD);
-        else
-            old |= release_is_old (peer->release) ||
-                   (row != NULL && release_of_old (row->capabilities) != 0);
-    }
-    if (old && passes)
-        upgrade_use (self, CAPABILITY_EXCLUDES_OLD);
 }

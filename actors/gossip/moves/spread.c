@@ -80,18 +80,12 @@ static void s_reply_if_repeated (gossip_t *self, effects_t *effects)
 static status_t s_judge (const gossip_t *self, char why[LIMIT_SENTENCE_BYTES])
 {
     const member_t *absent = s_find_absent (self);
-    const member_t *older = upgrade_lacking (self, CAPABILITY_MACHINES);
     if (absent != NULL)
         snprintf (why, LIMIT_SENTENCE_BYTES,
                   "%.*s is down: start it, or remove it if it will never return; nothing was "
                   "changed",
                   HELLO_TEXT (absent->name));
-    else if (older != NULL)
-        snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "%.*s runs a release before 0.9.0: upgrade all members first; nothing was "
-                  "changed",
-                  HELLO_TEXT (older->name));
-    return absent != NULL ? STATUS_UNAVAILABLE : older != NULL ? STATUS_BAD_REQUEST : STATUS_OK;
+    return absent != NULL ? STATUS_UNAVAILABLE : STATUS_OK;
 }
 
 void spread_ask (gossip_t *self, const admin_t *admin, effects_t *effects)
@@ -113,21 +107,6 @@ void spread_ask (gossip_t *self, const admin_t *admin, effects_t *effects)
 }
 
 /* ---- with a shard ---- */
-
-bool spread_refuses (gossip_t *self, const ask_join_t *ask, effects_t *effects)
-{
-    char why[LIMIT_SENTENCE_BYTES];
-    bool begins = ask->member.shard > 0 && !(self->used & CAPABILITY_MACHINES);
-    const member_t *older = begins ? upgrade_lacking (self, CAPABILITY_MACHINES) : NULL;
-    if (older == NULL)
-        return false;
-    const watched_peer_t *peer = failure_detector_find (&self->detector, older->node);
-    snprintf (why, sizeof why, "shards need all members on 0.9.0 or later: %s %.*s",
-              peer != NULL && peer->wall_us == 0 ? "waiting for an answer of" : "upgrade",
-              HELLO_TEXT (older->name));
-    hello_refuse (self, &ask->hello, false, why, effects);
-    return true;
-}
 
 void spread_admit (gossip_t *self, member_t *row)
 {
@@ -157,8 +136,7 @@ static bool s_is_wanted (const gossip_t *self)
 static bool s_seems_due (const gossip_t *self)
 {
     return self->spread.wanted && !gossip_own_data (self) &&
-           failure_detector_empty (&self->detector) && s_is_member (self) &&
-           upgrade_lacking (self, CAPABILITY_MACHINES) == NULL;
+           failure_detector_empty (&self->detector) && s_is_member (self);
 }
 
 /*  Probes all members when that is due. Returns true if all have answered since. */

@@ -2,11 +2,11 @@
  *
  *  The beginning is an entry of the membership log: a Lamport time in a member's row. Each member
  *  copies the earliest into its own row, and so also repeats its machine, which a node of 0.8.0 may
- *  have dropped. From then on CAPABILITY_MACHINES is in use, and 0.8.0 cannot take part.
+ *  have dropped. From then on CAPABILITY_MACHINES is in use.
  *
- *  So it begins only when all members have that capability, and for one of three causes: an
- *  operator's `spread`, the join of a further shard, or an empty cluster in which a region has
- *  enough machines for its replicas, one of them with several members.
+ *  It begins for one of three causes: an operator's `spread`, the join of a further shard, or an
+ *  empty cluster in which a region has enough machines for its replicas, one of them with several
+ *  members.
  */
 #ifndef CARTWHEEL_GOSSIP_SPREAD_H
 #define CARTWHEEL_GOSSIP_SPREAD_H
@@ -30,8 +30,6 @@ typedef struct {
  *  members have copied it. */
 void spread_ask (gossip_t *self, const admin_t *admin, effects_t *effects);
 
-/*  Returns true if the sender is a further shard that may not join yet. It is told why. */
-bool spread_refuses (gossip_t *self, const ask_join_t *ask, effects_t *effects);
 /*  Sets the time in the row of a member that this node admits. */
 void spread_admit (gossip_t *self, member_t *row);
 

@@ -58,11 +58,10 @@ class RedisGateway:
 
 class TappedGateway:
     """A gateway whose requests to one node pass through the test. A call runs one command, and keeps its `requests`
-    about keys and the bytes of their `replies`. The node seems not to know the fields in `unknown`."""
+    about keys and the bytes of their `replies`."""
 
     def __init__(self, case, node, *options, merges=False):
-        [endpoint], self.node, self.unknown = harness.free_endpoints(1), case.client_of(node), ()
-        self.version = None  # that the node seems to run
+        [endpoint], self.node = harness.free_endpoints(1), case.client_of(node)
         self.added = {}  # by op: further fields for the node
         self.answers = lambda request: None  # a status with which the test refuses the request
         self.refusal = {}  # further fields of that reply
@@ -86,15 +85,13 @@ class TappedGateway:
         request = harness.unpack(body)
         if request["op"] in self.added:
             body = harness.pack({**request, **self.added[request["op"]]})
-        for field in request.keys() & self.unknown:
-            body = body.replace(field.encode(), field.upper().encode())
         if status := self.answers(request):
             reply = harness.pack({"id": request["id"], "status": status, "message": "the test refuses it", **self.refusal})
         else:
             self.node.send_frames(b"", body)
             reply = self.node.receive_body(SECONDS)
         if request["op"] == "ping":
-            reply = harness.pack({**harness.unpack(reply), "bundles": 0, **({"version": self.version} if self.version else {})})
+            reply = harness.pack({**harness.unpack(reply), "bundles": 0})
         if "key" in request:
             self.requests.append(request)
             self.replies += reply

@@ -27,7 +27,4 @@ Test (vote_report, it_names_the_regions_that_are_needed)
     s_expect ((status_reply_t){.votes_needed = 2}, 7, 6, "... at present stop without eu or us");
     s_expect ((status_reply_t){.votes_needed = 2, .unsettled = 1}, 6, 6,
               "... need each region until the voters have changed");
-    s_expect (
-        (status_reply_t){.votes_needed = 2, .unsettled = 1, .voters_wait = bytes_text ("us1")}, 6,
-        6, "... need each region until us1 is upgraded");
 }

@@ -211,7 +211,7 @@ class Join(Machines):
                 status["members"][0]["version"] = version
             one.kill()
             one.launch(harness.program(), "--join", "10.77.0.254:7201")
-            words = "old runs %s, which forms no cluster with releases after 0.6.0: upgrade it to 0.6.0 first" % version
+            words = "old runs %s, and releases before 0.9.0 form no cluster with this one: stop all nodes" % version
             wait_for(lambda: answered(status, words), words, SECONDS)
 
     def test_refusals(self):

@@ -378,8 +378,7 @@ cw_status_t member_poll_open (member_poll_t *self, const options_t *options)
         return s_fail_as (self, status, self->client);
     const status_reply_t *view = &answer.status;
     if (!s_own_row (view) || view->cluster_id.size == 0 || view->partitions == 0)
-        status = s_fail (self, CW_UNAVAILABLE,
-                         "this node is in no cluster, or its release is older than 0.6.0");
+        status = s_fail (self, CW_UNAVAILABLE, "this node is in no cluster");
     else {
         memcpy (self->cluster_id, view->cluster_id.data, view->cluster_id.size);
         self->w = view->w;

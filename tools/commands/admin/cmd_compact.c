@@ -13,17 +13,6 @@
 #define PAUSE_MS 100
 #define ALL_PERCENT 100u
 
-/*  Starts the op. `release` is the first one that has the op, for the error message. */
-static command_exit_t s_begin (answer_t *answer, cw_client_t *client, const char *op,
-                               const char *release)
-{
-    cw_status_t status = answer_ask (answer, client, op, NULL);
-    command_exit_t result = status == CW_OK ? COMMAND_DONE : command_fail (client, status);
-    if (status == CW_BAD_REQUEST)
-        command_say ("%s requires a node of release %s or later; upgrade the node", op, release);
-    return result;
-}
-
 /*  Polls the node until it is done. `percent` points into `answer`, which each poll replaces. */
 static cw_status_t s_watch (answer_t *answer, cw_client_t *client, const char *op,
                             const uint8_t *percent, const char *unit, size_t total)
@@ -48,7 +37,7 @@ static cw_status_t s_watch (answer_t *answer, cw_client_t *client, const char *o
 static command_exit_t s_compact_one (const options_t *options, cw_client_t *client)
 {
     answer_t answer;
-    command_exit_t result = s_begin (&answer, client, "compact", "0.5.0");
+    command_exit_t result = command_ask (&answer, client, "compact", NULL);
     if (result != COMMAND_DONE)
         return result;
     command_say ("waiting for the node to finish the compaction");
@@ -73,7 +62,7 @@ static command_exit_t s_scrub_one (const options_t *options, cw_client_t *client
 {
     answer_t answer;
     const scrub_reply_t *scrub = &answer.scrub;
-    command_exit_t result = s_begin (&answer, client, "scrub", "0.6.0");
+    command_exit_t result = command_ask (&answer, client, "scrub", NULL);
     if (result != COMMAND_DONE)
         return result;
     command_say ("waiting for the node to finish the scrub");

@@ -57,8 +57,6 @@ static command_exit_t s_show (const options_t *options, cw_client_t *client)
     answer_t answer;
     command_exit_t result = command_ask (&answer, client, "status", NULL);
     if (result == COMMAND_DONE)
-        result = command_refuse_old (&answer.status);
-    if (result == COMMAND_DONE)
         s_print (options, &answer.status);
     answer_clear (&answer);
     return result;
@@ -116,7 +114,7 @@ const command_t command_replicas = {
         "Conditional writes (locks) go on in any two of three regions. Of two regions they need "
         "the deciding one, which is that with more copies unless --deciding names it.\n\n"
         "The exit status is 3 if there are fewer than N members, a disk is too small, a region is "
-        "cut off, a member runs a release before 0.8.0, or another operator's number has won.",
+        "cut off, or another operator's number has won.",
     .example = "  cartwheel replicas 3\n",
     .options = s_options,
     .most = LIMIT_REGIONS,

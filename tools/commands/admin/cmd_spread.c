@@ -10,19 +10,9 @@
 
 static command_exit_t s_begin (const options_t *options, cw_client_t *client)
 {
-    answer_t answer;
-    command_exit_t result = command_ask (&answer, client, "status", NULL);
-    bool old = result == COMMAND_DONE && answer.status.members.count > 0 &&
-               !HAS (status_reply, &answer.status, machines);
-    answer_clear (&answer);
-    if (old)
-        command_say ("this node runs a release before 0.9.0: upgrade all members first; nothing "
-                     "was changed");
-    if (result != COMMAND_DONE)
-        return result;
     request_t change = {0};
     GIVE_ADMIN (&change, spread, true);
-    if (old || !room_check_passes (options, client, &change))
+    if (!room_check_passes (options, client, &change))
         return COMMAND_REFUSED;
     return command_ask (NULL, client, "spread", NULL);
 }
@@ -40,8 +30,7 @@ static command_exit_t s_show (const options_t *options, cw_client_t *client)
                                     (json_int_t) answer.status.machines.crowded),
                          stdout, 2);
     else
-        printf ("replicas are spread over %zu machine%s; no node can go back to 0.8.0\n", machines,
-                machines == 1 ? "" : "s");
+        printf ("replicas are spread over %zu machine%s\n", machines, machines == 1 ? "" : "s");
     if (answer.status.machines.crowded > 0)
         command_say ("warning: %" PRIu64
                      " partitions keep several replicas on one machine, because "
@@ -75,9 +64,8 @@ const command_t command_spread = {
             "advertise/peer, unless node/machine names it. Only slots that share a machine move, "
             "while clients go on; `cartwheel plan spread` shows how many. From then on, the nodes "
             "of a machine count once for w.\n\n"
-            "The command is safe to interrupt and to repeat, but cannot be undone: no node can go "
-            "back to 0.8.0. The exit status is 3 if a member is down or runs a release before "
-            "0.9.0, or if a disk is too small.",
+            "The command is safe to interrupt and to repeat, but cannot be undone. The exit status "
+            "is 3 if a member is down, or if a disk is too small.",
     .example = "  cartwheel spread\n",
     .options = s_options,
     .json = true,

@@ -6,7 +6,6 @@
 
 #include "client/answer.h"
 #include "client/call.h"
-#include "core/release.h"
 #include "core/region.h"
 #include "messages/memory.h"
 #include "tools/cli/region_report.h"
@@ -93,10 +92,7 @@ static cw_status_t s_admit (cw_client_t *client, const request_t *self, bool act
     if (status == CW_OK) {
         const region_status_t *away = acts ? s_away (self, &answer.status) : NULL;
         *cut = away != NULL;
-        char why[LIMIT_SENTENCE_BYTES];
-        if (release_find_old (&answer.status, why))
-            status = call_fail (client, CW_BAD_REQUEST, "%s; nothing was changed", why);
-        else if (away != NULL)
+        if (away != NULL)
             status =
                 call_fail (client, CW_BAD_REQUEST,
                            "region %.*s is down or cut off, and an order given there could undo "

@@ -29,7 +29,7 @@ static double s_file_bytes (const json_t *status)
     return s_number (status, "bytes") * PAGES_FACTOR + s_number (status, "keys") * KEY_BYTES;
 }
 
-/*  Returns a member's own status, or NULL if that lacks `room`, as it does before 0.6.0. */
+/*  Returns a member's own status, or NULL if that lacks `room`. */
 static const json_t *s_report (const json_t *replies, const member_status_t *member)
 {
     const json_t *status = s_of (replies, member->name);
@@ -135,7 +135,7 @@ bool room_check_passes (const options_t *options, cw_client_t *client, const req
     char *shortage = room_check_assess (options, client, change, &unknown);
     if (unknown > 0)
         command_say ("the disk space of some members (%zu) is not checked: they do not answer this "
-                     "command, or run a release before 0.6.0",
+                     "command",
                      unknown);
     if (shortage == NULL)
         return true;

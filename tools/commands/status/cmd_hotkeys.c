@@ -15,8 +15,7 @@ static void s_show (const options_t *options, const status_reply_t *view)
         count += json_object_get (reply, "top_keys") != NULL;
     }
     if (count < view->members.count)
-        command_say (
-            "some members do not answer, or are older than 0.6.0; their requests are missing");
+        command_say ("some members do not answer; their requests are missing");
     if (options->json)
         print_json_line (json_incref (ranking), stdout, 2);
     else {

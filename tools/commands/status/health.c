@@ -383,7 +383,7 @@ static void s_note_slow (FILE *out, const view_t *view)
                out);
 }
 
-/*  Names the first member that runs a release before 0.8.0, with the way to upgrade. */
+/*  Names the first member that runs a release before 0.9.0, with the ways to upgrade. */
 static void s_note_releases (FILE *out, const view_t *view)
 {
     char why[LIMIT_SENTENCE_BYTES] = "";
@@ -396,7 +396,7 @@ static void s_note_releases (FILE *out, const view_t *view)
         print_escaped (out, bytes_text (why), false);
     }
     if (count > 1)
-        s_name (out, view, "; releases before 0.8.0 run on ", s_is_old);
+        s_name (out, view, "; releases before 0.9.0 run on ", s_is_old);
 }
 
 /*  Writes the problems other than unreachable members, each after "; ". */

@@ -36,7 +36,7 @@ void machine_note_write (FILE *out, const status_reply_t *status)
              machines->crowded, status->partitions);
     print_escaped (out, machines->most_crowded, false);
     if (!machines->spread)
-        fputs (": when all members run 0.9.0, run `cartwheel spread`", out);
+        fputs (": run `cartwheel spread`", out);
     else if (node_view_count_nodes (status) < status->n)
         fputs (", and those count as one copy", out);
     else
@@ -46,8 +46,7 @@ void machine_note_write (FILE *out, const status_reply_t *status)
 void machine_note_print (FILE *out, const status_reply_t *status)
 {
     if (status->machines.spread)
-        fprintf (out,
-                 "machines: %zu; replicas are spread over them, so no node can go back to 0.8.0\n",
+        fprintf (out, "machines: %zu; replicas are spread over them\n",
                  node_view_count_machines (status));
 }
 

@@ -233,13 +233,12 @@ Test (health, the_advice_of_0_10_to_merge_is_not_passed_on)
 Test (health, an_old_release_is_named_with_the_way_to_upgrade)
 {
     static const health_case_t cases[] = {
-        {HEALTH_DEGRADED,
-         "degraded: ...not node2; node2 runs 0.5.0, ...upgrade it to 0.6.0 first...",
-         "node2 is down. ...", .members[1] = {.state = TEXT ("up"), .version = TEXT ("0.5.0")}},
+        {HEALTH_DEGRADED, "degraded: ...not node2; node2 runs 0.8.0, ...to 0.10.0 first...",
+         "node2 is down. ...", .members[1] = {.state = TEXT ("up"), .version = TEXT ("0.8.0")}},
         {HEALTH_FINE, "healthy: cluster three, 3 of 3 nodes reachable", CALM,
-         .members[1] = UP (.version = TEXT ("0.8.0"))},
-        {HEALTH_NOT_READY, "not ready: node1 waits, because node2 runs 0.5.0", "...",
-         .status.obstacle = TEXT ("node2 runs 0.5.0"), .unready = true},
+         .members[1] = UP (.version = TEXT ("0.9.0"))},
+        {HEALTH_NOT_READY, "not ready: node1 waits, because a seed is silent", "...",
+         .status.obstacle = TEXT ("a seed is silent"), .unready = true},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++)
         s_check (&cases[i]);

@@ -50,14 +50,14 @@ class LateGuesses(Case):
 
 
 class Release080(ClusterCase):
-    @unittest.skipUnless(releases.OLDEST, releases.NO_OLDEST)
+    @unittest.skipUnless(releases.REFUSED, releases.NO_REFUSED)
     def test_its_gateway_goes_on_through_an_upgrade(self):
         cluster = self.new_cluster(3, partitions=4)
         program = cluster[0].program
         for node in cluster.nodes:
-            node.program = releases.OLDEST
+            node.program = releases.REFUSED
         cluster.start()
-        gateway = RedisGateway(self, cluster.nodes[:1], executable=releases.command_of(releases.OLDEST))
+        gateway = RedisGateway(self, cluster.nodes[:1], executable=releases.command_of(releases.REFUSED))
         wire, client = gateway.connect(), self.client_of(cluster[0])
 
         def count_guesses():
@@ -72,13 +72,14 @@ class Release080(ClusterCase):
         self.assertEqual(client.op("delete", key=key, if_unchanged=read(client, key)["tag"], timeout=10000)["status"], "ok")
         bound = read(client, key)["guess_time"]
         taken = guess(client, key, absent["tag"], bound, put_id=put_id)
-        cluster[2].stop()
-        cluster[2].program = program
-        cluster[2].start()
-        cluster.wait_ready()
+        cluster.stop()
+        for node in cluster.nodes:
+            node.program = program
+        cluster.start()
         resent = guess(self.client_of(cluster[2]), key, absent["tag"], bound, put_id=put_id, again=True)
         self.assertEqual((resent["status"], resent["revision"]), ("ok", taken["revision"]))
-        wait_for(lambda: "guess_time" not in read(client, key), "the end of the offer")
+        self.assertNotIn("guess_time", read(self.client_of(cluster[0]), key))
+        wait_for(lambda: wire.pipeline([["SET", os.urandom(8), "me", "NX"]])[0][0] != "-", "the gateway's node", 60)
         self.assertEqual(count_guesses(), 0)
 
 

@@ -154,19 +154,6 @@ class Shortcuts(Case):
         self.assertEqual(ask("SET floor text"), b"OK")
         self.assertIn(b"f199", ask.requests[-1]["context"])
 
-    def test_a_node_before_0_8_0_is_named_as_the_cause_of_its_refusal(self):
-        ask = TappedGateway(self, self.cluster[0])
-        ask.unknown, ask.version = ("replace", "only"), "0.5.0"
-
-        def is_named(command):
-            """The gateway learns the version by its next ping."""
-            with self.assertRaises(AssertionError) as refusal:
-                ask(command)
-            return "a release before 0.8.0" in str(refusal.exception)
-
-        for command in "SET old 1", "EXISTS old":
-            wait_for(lambda: is_named(command), "the refusal of " + command, 30)
-
 
 if __name__ == "__main__":
     harness.main()

@@ -31,8 +31,6 @@
 #include "fast_path.h"
 
 #define REPEATS_COUNT 8u /* after REFUSAL_OVERTAKEN; only the time-out limits defeats */
-#define OLD_NODE \
-    "a node runs a release before 0.8.0; upgrade it, or run the gateway of that release"
 
 /* ---- requests ---- */
 
@@ -576,8 +574,6 @@ static void s_on_read_reply (order_t *order)
         s_read (self);
     else if (order->call.status == CW_OVERLOADED)
         s_on_overload (self);
-    else if (order->call.status == CW_BAD_REQUEST && self->round->rounds->service->cluster.old)
-        flight_fail (self, OUTCOME_REFUSED, OLD_NODE);
     else if (s_second_try_may_help (self))
         s_fail_first_try (self);
     else

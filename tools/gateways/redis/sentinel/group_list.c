@@ -33,8 +33,7 @@ static void s_take (group_list_t *self, const gateway_status_list_t *rows)
 void group_list_read (group_list_t *self, const monitor_search_t *search)
 {
     const status_reply_t *view = &search->answers[0].status;
-    self->old = search->count > 0 && !HAS (status_reply, view, user);
-    size_t members = self->old ? 0 : view->members.count;
+    size_t members = search->count > 0 && HAS (status_reply, view, user) ? view->members.count : 0;
     self->result = (group_result_t){.own = members > 0 && !search->borrowed,
                                     .turns = (members + CLUSTER_MONITOR_SEARCH_COUNT - 1) /
                                              CLUSTER_MONITOR_SEARCH_COUNT};

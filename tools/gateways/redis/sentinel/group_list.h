@@ -22,7 +22,6 @@ typedef struct {
     bool has_user; /* A node has told `user`. */
     uint64_t user; /* of the gateway's own credentials */
     /* The results: */
-    bool old;                                   /* The node that was asked first keeps no groups. */
     group_member_t found[LIMIT_GATEWAYS_COUNT]; /* by the last search, perhaps with the own one */
     group_result_t result;                      /* Its `found` is their number. */
 } group_list_t;

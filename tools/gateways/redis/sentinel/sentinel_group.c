@@ -24,7 +24,7 @@ struct sentinel_group {
     group_peer_t *peers[PEERS_COUNT];
     size_t count;
     uint64_t awake_ms; /* the last sign that this process runs */
-    bool searched, warned;
+    bool searched;
 };
 
 /* ---- events ---- */
@@ -202,10 +202,6 @@ void sentinel_group_take (sentinel_group_t *self, const monitor_search_t *search
     s_forget_unlisted (self);
     for (size_t i = 0; i < self->list.result.found; i++)
         s_note (self, &self->list.found[i], now_ms);
-    if (self->list.old && !self->warned)
-        command_say ("--sentinel-group needs nodes of 0.9.0; until they are upgraded, this gateway "
-                     "may name only itself");
-    self->warned |= self->list.old;
     self->searched = true;
     s_review (self);
 }
