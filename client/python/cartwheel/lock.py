@@ -1,8 +1,8 @@
 """lock.py - a lock that expires, made of decided gets and conditional writes.
 
-Each put stores the holder's random name, and the time at which that put's lock ends on the holder's
-clock. So a decided get settles an `unknown`: it shows whose the lock is, and for how long. A put in
-doubt cannot follow a later write, because both have the same condition.
+The lock is its key, with a random token as the value. So a decided get settles an `unknown`. A put in
+doubt cannot follow a later write, because both have the same condition. The lock's time counts from
+before its put was sent, so it ends here no later than at the nodes. Node.js has the same steps.
 
 The rules are generators that yield requests, and pauses in seconds. Each request is a call of its
 own, so a wait holds no turn. Lock and AsyncLock differ only in how they run those steps.
@@ -13,13 +13,12 @@ import asyncio
 import logging
 import os
 import random
-import re
 import time
-from typing import Awaitable, Callable, Generator, Optional, Set, Union
+from typing import Awaitable, Callable, Generator, Generic, Optional, Set, Union
 
 from .arguments import Bytes, Delete, Get, Put, Seconds, Ttl, lock_ttl, lock_wait, to_bytes
 from .atomic import PAUSE, PAUSE_MAX
-from .calls import CartwheelError, Reply
+from .calls import CartwheelError, Reply, T
 
 UNSETTLED = ("changed", "unknown")  # A decided get says what has become of the lock.
 TRANSIENT = ("unavailable", "timeout", "overloaded", "read_only", "no_node")
@@ -46,38 +45,42 @@ class _Retries:
         return min(bound * random.random(), left)
 
 
-class _Lease:
+class _Lease(Generic[T]):
     """The state and the rules of a lock."""
 
-    def __init__(self, name: Bytes, ttl: Ttl, wait: Seconds, timeout: float, is_closed: Callable[[], bool]) -> None:
+    def __init__(self, call: Callable[[Step], T], name: Bytes, ttl: Ttl, wait: Seconds, timeout: float,
+                 is_closed: Callable[[], bool]) -> None:
         self.name = to_bytes(name, "name")
         self.revision = 0  # the fencing token
-        self._ttl, self._wait, self._timeout, self._is_closed = lock_ttl(ttl), lock_wait(wait), timeout, is_closed
-        self._holder = b""  # random; empty outside the `with`
-        self._tag = b""     # the key's last known one
-        self._end = 0.0     # by time.monotonic
-        self._stored = self._lost = False  # The key may have a value of this holder; another write has ended the lock.
+        self._call, self._timeout, self._is_closed = call, timeout, is_closed
+        self._ttl, self._wait = lock_ttl(ttl), lock_wait(wait)
+        self._token = b""  # empty outside the `with`
+        self._tag = b""    # the key's last known one
+        self._end = 0.0    # by time.monotonic. Until then, a key that has the token keeps it.
+        self._stored = self._lost = False  # The key may have the token; another write has ended the lock.
 
     def _enter(self) -> None:
-        if self._holder:
+        if self._token:
             raise RuntimeError("this lock is in use; call `client.lock` for each `with`")
-        self._holder, self._stored, self._lost = os.urandom(16).hex().encode(), False, False
+        self._token, self._stored, self._lost = os.urandom(16).hex().encode(), False, False
 
-    def _take(self, reply: Reply) -> bool:
-        """Notes the state of the key. Returns whether this holder has it."""
-        own = len(reply.values) == 1 and re.fullmatch(self._holder + rb"-([0-9]{1,18})", reply.values[0])
-        if own:
-            self._tag, self.revision, self._end = reply.tag, reply.revision, int(own[1]) / 1000
-        return bool(own)
+    def _take(self, seen: Reply) -> bool:
+        """Returns whether a decided get has the token, and then notes its tag."""
+        if self._token in seen.values:
+            self._tag, self.revision = seen.tag, seen.revision
+        return self._token in seen.values
 
     def _put(self, tag: bytes, ttl: int) -> Generator[Step, Outcome, Optional[CartwheelError]]:
-        value, stored = b"%s-%d" % (self._holder, 1000 * (time.monotonic() + ttl)), self._stored
-        self._tag, self._stored = tag, True
-        done = yield Put(self.name, value, ttl=ttl, if_unchanged=tag)
+        """Returns None if the lock now holds. While a put is in doubt, the earlier end counts."""
+        end, stored = time.monotonic() + ttl, self._stored
+        self._tag, self._stored, self._end = tag, True, min(self._end, end) if stored else end
+        done = yield Put(self.name, self._token, ttl=ttl, if_unchanged=tag)
         if isinstance(done, CartwheelError):
             self._stored = stored or done.status == "unknown"
             return done
-        self._take(Reply([value], tag=done.tag, revision=done.revision))
+        self._tag, self.revision, self._end = done.tag, done.revision, end
+        if time.monotonic() >= end:
+            return self._error("timeout", "was granted only after its ttl of %d s; give it a longer one" % ttl)
         return None
 
     def _error(self, status: str, words: str) -> CartwheelError:
@@ -88,40 +91,36 @@ class _Lease:
                                         "or call `extend` in time")
 
     def _acquire(self) -> Rule:
-        retries, self._end = _Retries(self._wait, self._timeout, self._is_closed), 0.0
+        retries = _Retries(self._wait, self._timeout, self._is_closed)
         while True:
             seen = yield Get(self.name, decided=True)
             if isinstance(seen, CartwheelError):
-                error = seen
+                yield retries.pause(seen, self._stored)
             elif not self._take(seen) and (seen.found or seen.has_fields):
-                self._stored, error = False, self._error("locked", "is still taken after %g s; try again later" % self._wait)
+                self._stored = False
+                yield retries.pause(self._error("locked", "is still taken after %g s; try again later" % self._wait))
             elif seen.found and time.monotonic() < self._end:
                 return
+            elif (error := (yield from self._put(seen.tag, self._ttl))) is None:
+                return
+            elif error.status == "changed":
+                yield retries.pause(self._error("locked", "went to others for %g s; try again later" % self._wait), unsettled=True)
             else:
-                failure = yield from self._put(seen.tag, self._ttl)
-                if failure is None and time.monotonic() < self._end:
-                    return
-                error = failure or self._error("timeout", "was granted only after its ttl of %d s; give it a longer one" % self._ttl)
-                if error.status == "changed":
-                    error = self._error("locked", "went to others for %g s; try again later" % self._wait)
-                    yield retries.pause(error, unsettled=True)
-                    continue
-            yield retries.pause(error, self._stored)
+                yield retries.pause(error, self._stored)
 
     def _extend(self, ttl: Optional[Ttl]) -> Rule:
+        """After `unknown` it puts again, because a get does not show which put has stored the token."""
         seconds = self._ttl if ttl is None else lock_ttl(ttl)
-        retries, before = _Retries(self._timeout, self._timeout, self._is_closed), self.revision
-        wanted = int(1000 * (time.monotonic() + seconds)) / 1000
-        while self._holder and not self._lost:
-            self._end = min(self._end, time.monotonic() + seconds)  # A put in doubt may shorten the lock.
+        retries = _Retries(self._timeout, self._timeout, self._is_closed)
+        while self._token and not self._lost:
             error = yield from self._put(self._tag, seconds)
-            if error is not None and error.status in UNSETTLED:
+            if error is None:
+                return
+            if error.status in UNSETTLED:
                 seen = yield Get(self.name, decided=True)
                 self._lost = isinstance(seen, Reply) and not self._take(seen)
-            if self.revision > before and self._end >= max(wanted, time.monotonic()):
-                return
             if not self._lost:
-                yield retries.pause(error or self._error("timeout", "was extended only after its ttl of %d s" % seconds))
+                yield retries.pause(error)
         raise self._loss()
 
     def _release(self) -> Rule:
@@ -145,16 +144,11 @@ class _Lease:
             logging.getLogger("cartwheel").warning("the lock %r was not released, and ends with its ttl: %s",
                                                    self.name.decode(errors="replace"), failure)
         finally:
-            self._holder = b""
+            self._token = b""
 
 
-class Lock(_Lease):
+class Lock(_Lease[Reply]):
     """What `Client.lock` returns. `revision` is the fencing token, and rises with each `extend`."""
-
-    def __init__(self, call: Callable[[Step], Reply], name: Bytes, ttl: Ttl, wait: Seconds, timeout: float,
-                 is_closed: Callable[[], bool]) -> None:
-        super().__init__(name, ttl, wait, timeout, is_closed)
-        self._call = call
 
     def extend(self, ttl: Optional[Ttl] = None) -> None:
         """Makes the lock end `ttl` from now; the default is its first `ttl`. Raises `lock_lost` if it has ended."""
@@ -175,26 +169,19 @@ class Lock(_Lease):
             raise self._loss()
 
     def _run(self, rule: Rule) -> None:
-        step = next(rule, None)
-        while step is not None:
+        outcome: Optional[Outcome] = None
+        while (step := _send(rule, outcome)) is not None:
             if isinstance(step, float):
                 time.sleep(step)
-                step = next(rule, None)
                 continue
             try:
-                outcome: Outcome = self._call(step)
+                outcome = self._call(step)
             except CartwheelError as error:
                 outcome = error
-            step = _send(rule, outcome)
 
 
-class AsyncLock(_Lease):
+class AsyncLock(_Lease[Awaitable[Reply]]):
     """What `AsyncClient.lock` returns: a Lock for `async with`."""
-
-    def __init__(self, call: Callable[[Step], Awaitable[Reply]], name: Bytes, ttl: Ttl, wait: Seconds, timeout: float,
-                 is_closed: Callable[[], bool]) -> None:
-        super().__init__(name, ttl, wait, timeout, is_closed)
-        self._call = call
 
     async def extend(self, ttl: Optional[Ttl] = None) -> None:
         await self._run(self._extend(ttl))
@@ -220,22 +207,20 @@ class AsyncLock(_Lease):
         await asyncio.shield(task)
 
     async def _run(self, rule: Rule) -> None:
-        step = next(rule, None)
-        while step is not None:
+        outcome: Optional[Outcome] = None
+        while (step := _send(rule, outcome)) is not None:
             if isinstance(step, float):
                 await asyncio.sleep(step)
-                step = next(rule, None)
                 continue
             try:
-                outcome: Outcome = await self._call(step)
+                outcome = await self._call(step)
             except CartwheelError as error:
                 outcome = error
-            step = _send(rule, outcome)
 
 
-def _send(rule: Rule, outcome: Outcome) -> Union[Step, float, None]:
-    """Returns the next step, or None at the rule's end."""
+def _send(rule: Rule, outcome: Optional[Outcome]) -> Union[Step, float, None]:
+    """Gives the rule the outcome of its last request. Returns the next step, or None at the rule's end."""
     try:
-        return rule.send(outcome)
+        return next(rule) if outcome is None else rule.send(outcome)
     except StopIteration:
         return None

@@ -61,6 +61,27 @@ class Locks(harness.Case):
                     self.assertEqual(self.client.get(self.name, decided=True).revision, lock.revision)
                 self.assertFalse(self.client.exists(self.name))
 
+    def test_an_extension_in_doubt_is_settled_and_keeps_the_token(self):
+        for stored in True, False:
+            def doubt(send):
+                if not tokens:
+                    return send()
+                if stored:
+                    send()
+                raise CartwheelError("unknown", "no answer came in time")
+            tokens = []
+            with self.disturbed(Put, doubt, 2) as lock:
+                tokens = self.client.get(self.name).values
+                lock.extend(3000)
+                seen = self.client.get(self.name, decided=True)
+                self.assertEqual((seen.values, seen.revision), (tokens, lock.revision))
+                self.assertGreater(self.client.ttl(self.name), 2000)
+
+    def test_an_expired_lock_is_lost_even_if_nobody_has_taken_it(self):
+        with self.fails("lock_lost"), self.client.lock(self.name) as lock:
+            lock.extend(2)
+            harness.wait_for(lambda: not self.client.exists(self.name), "its end", 60)
+
     def test_a_put_that_is_given_up_is_never_stored(self):
         def interrupt(send):
             held.append(send)
