@@ -45,9 +45,9 @@ class Owner:
     alarm: Optional[Callable[[], object]] = None  # set while the thread waits
 
     def wake(self) -> None:
-        if self.alarm:
-            self.alarm()
-            self.alarm = None
+        alarm, self.alarm = self.alarm, None
+        if alarm:
+            alarm()
 
 
 class Flight(Running):

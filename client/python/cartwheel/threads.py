@@ -6,6 +6,7 @@ harms no other call. Calls on one key take turns in their order, if one of them 
 """
 from __future__ import annotations
 
+import contextlib
 import io
 import math
 import os
@@ -42,8 +43,7 @@ def _poll(descriptors: Iterable[int], seconds: float) -> None:
 def _conflict(one: Keys, other: Keys) -> bool:
     if one is None or other is None:
         return True
-    few, more = (one, other) if len(one) < len(other) else (other, one)
-    return any(key in more and (writes or more[key]) for key, writes in few.items())
+    return any(one[key] or other[key] for key in one.keys() & other.keys())
 
 
 class Caller(Owner):
@@ -79,11 +79,14 @@ class Threads:
                 self._await_turn(caller, timeout)
             caller.has_turn = True
             result, caller.has_turn = work(caller), False
+            self._leave(caller)
             return result
-        finally:
+        except BaseException:
             if not self.inherited:
-                with self._mutex:  # An exception may have come while the mutex was free.
+                with self._mutex:  # The exception may have come before the mutex was taken.
                     self._leave(caller)
+            raise
+        finally:
             try:
                 self._mutex.release()
             except RuntimeError:
@@ -111,17 +114,23 @@ class Threads:
             self._wait(caller, due, min(until, now + GLANCE) if until < math.inf and len(self._callers) > 1 else until, now)
 
     def outside(self, caller: Caller, action: Callable[..., T], *arguments: Any) -> T:
-        """Calls the action without the mutex."""
+        """Calls the action without the mutex. It takes the mutex again also after an exception, since the engine may go on."""
         running = self._engine.nodes.running
         if self._followers:
             self._hand_over()
         caller.unlocked = True
-        self._mutex.release()
         try:
+            self._mutex.release()
             result = action(*arguments)
         finally:
-            if not self.inherited:
+            try:
+                if not self.inherited:
+                    self._mutex.acquire()
+            except BaseException:  # of a signal handler, in the wait or after it
+                with contextlib.suppress(RuntimeError):
+                    self._mutex.release()
                 self._mutex.acquire()
+                raise
         if self.inherited:
             raise CartwheelError("unknown", "the client lost its connections in the middle of this call; read the key, or send "
                                  "it again with the same put_id")

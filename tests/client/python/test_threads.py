@@ -1,13 +1,15 @@
 #!/usr/bin/python3
 """test_threads.py - threads that share a Client wait only for their own keys, and an exception ends only its own call."""
+import itertools
 import os
 import queue
+import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
 import harness
-from cartwheel import CartwheelError, Client, Get, Put
+from cartwheel import CartwheelError, Client, Get, Put, threads
 from cartwheel.engine import Engine
 from fakes import FakeNode, pack, proper
 
@@ -103,6 +105,27 @@ class Threads(harness.Case):
             self.assertRaises(KeyboardInterrupt, client.get, "other")
         self.assertEqual(held.result().acks, 1)
         self.assertEqual([(one["put_id"], one.get("again")) for one in node.requests], [(node.requests[0]["put_id"], again) for again in (None, True)])
+
+    def test_a_signal_at_any_point_leaves_neither_the_mutex_nor_a_turn_taken(self):
+        """Python runs a signal's handler at the start of a function, and after a call into C."""
+        def interrupt(frame, event, _):
+            if event in ("call", "c_return") and frame.f_code.co_filename == threads.__file__ and next(points) == chosen:
+                raise KeyboardInterrupt
+        client = Client(self.node.client_endpoint, timeout=SECONDS)
+        for chosen in itertools.count():
+            points, stored = itertools.count(), queue.Queue()
+            threading.Thread(target=lambda: stored.put(client.set("signalled", "milk").acks), daemon=True).start()
+            self.assertEqual(stored.get(timeout=SECONDS), 1)
+            try:
+                sys.setprofile(interrupt)
+                client.update("signalled", lambda values: None)
+                break
+            except KeyboardInterrupt:
+                pass
+            finally:
+                sys.setprofile(None)
+        self.assertGreater(chosen, 20)
+        client.close()
 
     def test_merges_that_read_each_others_keys_do_not_deadlock(self):
         def update(own, other):
