@@ -33,6 +33,7 @@ from .watch import Terms
 
 KEY_BYTES = 1024
 CONNECT = 0.1        # seconds of the wait for a connection; connecting continues afterwards
+HURRIED = 0.025      # the same for a standby, if the call is a read that its write can do without
 SPILLS = 2           # standbys that get a call which the given nodes refuse
 LARGE = 900 * 1024   # bytes: for such a value the client first asks for the node's limit
 ENVELOPE = 256       # bytes: at most what a try and the transport add to a request
@@ -411,7 +412,7 @@ class Call:
         """Returns whether the reply has one. The client stays with the node that knows most."""
         if not self.before_write or self.status != "unavailable" or reply.get("absence") not in ABSENCES:
             return False
-        level = ABSENCES.index(reply["absence"]) + 1
+        level, self.spill_wait = ABSENCES.index(reply["absence"]) + 1, min(self.spill_wait, HURRIED)
         if level >= self.absence:
             self.absence, self.siblings = level, reply.get("siblings") is True
             self.nodes.served(link)

@@ -1,6 +1,8 @@
 """test_retry.py - what follows a failed try: the table in cases.json, and the calls that reach learned members."""
+import itertools
 import time
 import unittest
+from unittest import mock
 
 from cartwheel import calls, short
 from cartwheel.arguments import Get, Put
@@ -38,6 +40,12 @@ class Retries(unittest.TestCase):
     def test_a_set_reads_and_writes_at_the_member_that_serves(self):
         done = with_standbys([{}], [refusal("unavailable", absence="doubtful"), found(b"old"), STORED], short.replace, (GET, PUT))
         self.assertEqual((done.asked, done.sent("context")[2]), ([0, 1, 1], b"read"))
+
+    def test_a_set_hardly_waits_for_a_member_that_is_out_of_reach(self):
+        with mock.patch("time.monotonic", itertools.count(time.monotonic(), 0.001).__next__):
+            done = with_standbys([{"ready": False}], [refusal("unavailable", absence="doubtful"), STORED], short.replace, (GET, PUT))
+        self.assertEqual((done.asked, done.status), ([0, 0], "ok"))
+        self.assertLess(done.ends[-2] - done.ends[1], 0.1)
 
     def test_a_call_leaves_a_node_for_its_silence_only_once(self):
         nodes = new_nodes(2)
