@@ -105,7 +105,9 @@ class Discovery:
             self._transport.close(link)
 
     def refresh_names(self) -> None:
-        """A node's name must be known before the name server fails."""
+        """A node's name must be known before the name server fails. With a proxy, only that resolves names."""
+        if not any(link.credentials for link in self._given):
+            return
         for link in (*self._given, *itertools.islice(self._learned.values(), MEMBERS)):
             if link.name:
                 link.name.refresh(False)

@@ -3,7 +3,9 @@ import socket
 import unittest
 from unittest import mock
 
-from cartwheel import names
+import zmq
+
+from cartwheel import CartwheelError, Client, names
 
 
 class Names(unittest.TestCase):
@@ -18,3 +20,10 @@ class Names(unittest.TestCase):
                 for _ in range(3):
                     name.refresh(True, 60)
         self.assertEqual((names.name_of("tcp://node.invalid:1").endpoints, len(log.output)), ([address], 1))
+
+    def test_with_a_proxy_no_name_is_looked_up(self):
+        with zmq.Context() as context, socket.create_server(("127.0.0.1", 0)) as proxy, mock.patch.object(names.Name, "refresh") as refresh:
+            context.setsockopt(zmq.SOCKS_PROXY, b"127.0.0.1:%d" % proxy.getsockname()[1])
+            with Client("first.invalid", "second.invalid", context=context, timeout=0.3) as client:
+                self.assertRaises(CartwheelError, client.get, "k")
+        refresh.assert_not_called()
