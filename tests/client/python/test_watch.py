@@ -13,4 +13,4 @@ class Table(unittest.TestCase):
             terms = Terms(limits, True, False, case["kind"] == "read", dict, case.get("arrival", 0))
             for now, news, due in case["looks"]:
                 vars(watch).update({name: 0 if name == "earliest" else now for name in news.split()})
-                self.assertEqual("".join(one for one, _ in watch.look({b"": terms}, now)), due.replace("second ping", ""), (case["name"], now))
+                self.assertEqual("".join(one for one, _ in watch.look({b"": terms}, now)), due, (case["name"], now))
