@@ -176,12 +176,19 @@ static bool s_leaps (const node_t *writer, const slot_t *before, const slot_t *r
            (row->phase == SLOT_REBUILD || row->copied);
 }
 
-/*  Whether a removed node has forced `before`, and the writer forces `row` without knowing it. */
-static bool s_is_rival (sim_t *sim, const slot_t *known, const slot_t *before, const slot_t *row)
+/*  Whether `row` opens a slot again that a removed node has opened with `before`. That is allowed
+ *  only if no remaining member has `before`, so that nobody can tell the writer of it. */
+static bool s_is_rival (sim_t *sim, const slot_t *before, const slot_t *row)
 {
     const row_version_t *entry = s_find (sim, sim->observed.cluster, before);
-    return known->force < before->force && before->force == row->force && entry != NULL &&
-           entry->writer < SIM_NODES && sim->nodes[entry->writer].standing == STANDING_REMOVED;
+    if (row_stage (before) != STAGE_OPENING || before->stage != row->stage ||
+        before->force != row->force || entry == NULL || entry->writer >= SIM_NODES)
+        return false;
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        if (sim->nodes[i].standing < STANDING_LEFT &&
+            sim->nodes[i].view.slots[slot_table_place (sim, row)].force >= before->force)
+            return false;
+    return sim->nodes[entry->writer].standing == STANDING_REMOVED;
 }
 
 /*  Checks the writer of a new row. */
@@ -191,7 +198,7 @@ static void s_check_writer (sim_t *sim, const node_t *writer, uint64_t cluster,
     if (!sim->observed.founded || cluster != sim->observed.cluster || !before)
         return;
     const slot_t *known = &writer->view.slots[slot_table_place (sim, row)];
-    before = s_is_rival (sim, known, before, row) ? known : before;
+    before = s_is_rival (sim, before, row) ? known : before;
     const char *why = s_leaps (writer, before, row) ? NULL : s_objection (sim, writer, before, row);
     if (why)
         sim_fail (sim, "row-writer",
