@@ -14,6 +14,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 const TCP = /^tcp:\/\/(?:\[?([^;]+?)\]?:(\d+|\*);)?\[?([^;]+?)\]?:(\d+)$/;
 const LOOKUP_MS = 250; // A longer lookup goes on in the background, if there are addresses.
 const FRESH_MS = 2000; // So long after a lookup, its addresses may lead to any cluster.
+const AGE_MS = 30000; // between two lookups that no connection needs
 const NAMES = 4096; // in the table; a full one begins again
 
 /** The local address for a source: an address, the name of an interface, or `*`.
@@ -49,6 +50,7 @@ export class Name {
   /** @type {Address[]} */
   #found = [];
   #foundAt = 0;
+  #askedAt = -Infinity;
   /** @type {unknown} of the last lookup */
   #error = null;
   /** @type {{ ended: Promise<unknown>, brief: Promise<unknown> } | null} */
@@ -66,20 +68,32 @@ export class Name {
     this.isLiteral = isIP(TCP.exec(endpoint)?.[3] ?? "::") !== 0;
   }
 
+  get #hasOld () { return this.cluster !== "" && this.#found.length > 0; }
+
+  /** Looks the name up before a connection needs it. No lookup begins in a process that has nothing else to do.
+   *  @type {(cluster: string, warn: (sentence: string) => void) => Promise<void>} */
+  async prefetch (cluster, warn) {
+    this.cluster ||= cluster;
+    if (this.isLiteral || performance.now() < this.#askedAt + AGE_MS) return;
+    await sleep(0, null, { ref: false });
+    await (this.#lookup ??= this.#lookUp(warn)).ended;
+  }
+
   /** Resolves to the addresses, and whether no recent lookup confirms them. @param {(sentence: string) => void} warn */
   async resolve (warn) {
     const { ended, brief } = this.#lookup ??= this.#lookUp(warn);
-    if (!this.cluster || !this.#error) await (this.cluster ? brief : ended);
-    if (!this.cluster && this.#error) throw this.#error;
+    if (!this.#hasOld || !this.#error) await (this.#hasOld ? brief : ended);
+    if (!this.#hasOld && this.#error) throw this.#error;
     return { found: this.#found, stale: Boolean(this.#error) || performance.now() > this.#foundAt + FRESH_MS };
   }
 
   /** @param {(sentence: string) => void} warn */
   #lookUp (warn) {
+    this.#askedAt = performance.now();
     const ended = addressesOf(this.#endpoint).then((found) => {
       [this.#found, this.#foundAt, this.#error, this.#lookup] = [found, performance.now(), null, null];
     }, (error) => {
-      const isNews = this.cluster && !this.#error;
+      const isNews = this.#hasOld && !this.#error;
       [this.#error, this.#lookup] = [error, null];
       if (isNews) warn(`${error.hostname} cannot be resolved, so its last known addresses are used; check the name server`);
     });

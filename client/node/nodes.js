@@ -5,6 +5,7 @@
  *  6.4), a call starts at a connected and healthy home of its key. No call waits for the ring or the members.
  */
 import { createXXHash3 } from "hash-wasm";
+import { Name } from "./address.js";
 import { ClusterCheck } from "./cluster_check.js";
 import { preferred } from "./discovery.js";
 import { BACKING_OFF, EJECTED, SLOW, UNRESPONSIVE, UP } from "./health.js";
@@ -102,7 +103,7 @@ export class Nodes {
     this.clusterCheck = new ClusterCheck(this.given, warn, () => this.#moved());
     this.own = own;
     this.direct = direct;
-    this.#discovery = discovery && !direct;
+    this.#discovery = discovery;
     this.#current = this.given[0];
     // Until the hasher is ready, or without WebAssembly, requests go to any node.
     if (direct) createXXHash3().then((hasher) => { this.#hasher = hasher; }, () => {});
@@ -284,11 +285,13 @@ export class Nodes {
   /*  Takes the reply to a try that any member can answer. Asks for the members or the ring in the background, if that is due. */
   refresh (link, reply) {
     if (this.direct) this.#askRing(link);
-    else if (this.#discovery && reply.clock !== undefined && now() >= this.#learnAt) this.#learn(link); // Replies about a key have a clock.
+    else if (reply.clock !== undefined && now() >= this.#learnAt) this.#learn(link); // Replies about a key have a clock.
   }
 
   async #learn (link) {
     this.#learnAt = now() + MEMBERS_AGE_MS;
+    this.#prefetchNames(link.named ?? "");
+    if (!this.#discovery) return;
     const { reply: status } = await link.exchange({ op: "status" }, 0, this.#learnAt);
     if (!Array.isArray(status?.members) || !this.clusterCheck.isOurs(status)) return;
     const { members, node } = status;
@@ -301,6 +304,11 @@ export class Nodes {
     const rows = preferred(members, this.#region).filter((one) => one !== itself).sort((a, b) => isIdle(a) - isIdle(b))
       .map((one) => ({ endpoint: one.client, key: keyOf(one), region: one.region ?? "" }));
     this.#setMembers(this.#usable(rows).slice(0, MEMBERS).sort((a, b) => this.#isRemote(a) - this.#isRemote(b)), "learned", status.cluster_id);
+  }
+
+  /*  The name server may fail together with the node in use. One lookup runs at a time, so the program's own need not wait. */
+  async #prefetchNames (cluster) {
+    for (const { endpoint } of this.#all.slice(0, this.given.length + MEMBERS)) if (!this.closed) await Name.of(endpoint).prefetch(cluster, this.#warn);
   }
 
   #usable (rows) { return rows.filter(({ endpoint, key }) => (key || !this.own) && this.given.every((link) => link.endpoint !== endpoint)); }
@@ -318,6 +326,7 @@ export class Nodes {
       if (link.busy && !this.members.has(endpoint)) this.members.set(endpoint, link);
       else if (this.members.get(endpoint) !== link) link.close();
     }
+    this.#prefetchNames(cluster);
   }
 
   async #askRing (link) {
