@@ -49,7 +49,7 @@ test("each backlog", (t) => {
     }
     const count = fill(turns, { sends });
     time += waited;
-    assert.deepEqual([count, turns.spreads], [Math.min(room, 2 ** 22 / sends), spreads], name); // All calls share 4 MiB.
+    assert.deepEqual([count, turns.spreads], [room, spreads], name);
   }
 });
 

@@ -65,7 +65,7 @@ class Window(unittest.TestCase):
             for status, took, uploads in case["ends"]:
                 turns.take(status, 0, 2, took / 1000, uploads * case["bytes"] // 16384, case["bytes"], uploads * [case["bytes"]])
             turns.add("call", Waiter(10, b"", True))
-            room = next(count for count in range(1000) if not turns.has_room(0, count * [case["bytes"]]))
+            room = next(count for count in range(1000) if not turns.has_room(count * case["bytes"] // 16384, count * [case["bytes"]]))
             self.assertEqual((room, turns.spreads(10 + case["waited"] / 1000)), (case["room"], case["spreads"]), case["name"])
 
     def test_a_queue_leaves_a_large_write_half_of_its_time(self):
