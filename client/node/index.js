@@ -33,6 +33,7 @@ export const { version } = createRequire(import.meta.url)("./package.json");
 const TIMEOUT_MS = 2000;
 const CONNECT_BRIEF_MS = 100; // the wait for a connection to one of several given nodes; connecting continues afterwards
 const SPILLS = 2; // learned members that a call tries after its given nodes have refused it
+const SPILL_BRIEF_MS = 25; // the wait for their connections, if the call is a read that its write can do without
 const SHED_MS = 20; // pause before retrying nodes that shed load; it doubles
 const SHED_MS_MOST = 500;
 const HOPELESS = 2; // time-outs that a queued call waits while no node replies at all
@@ -186,7 +187,7 @@ class Call {
     const next = this.#nodes.next(link, choice);
     if (!choice.spills) return next;
     const isFree = this.#refusal === "ask_another" && this.#nodes.givenFail();
-    this.#spillUntil = isFree ? Infinity : Math.min(this.#spillUntil, now() + CONNECT_MS);
+    this.#spillUntil = isFree ? Infinity : Math.min(this.#spillUntil, now() + (this.#request[ABSENCE]?.level ? SPILL_BRIEF_MS : CONNECT_MS));
     const spilled = [...choice.reached].filter((one) => one.role === "learned").length;
     choice.spills = !choice.asked.has(next) && (isFree || (spilled < SPILLS && (next.isReady || now() < this.#spillUntil)));
     return choice.spills ? next : this.#nodes.next(link, choice);
@@ -267,6 +268,7 @@ class Call {
   #take (answer, link, began, slow) {
     const { reply, sent, silent, denied, overdue } = answer;
     this.#sent ||= sent || silent === true;
+    link.forgetTickets();
     if (overdue) {
       const ended = overdue.then((later) => {
         this.#overdue = null;

@@ -133,7 +133,7 @@ export class Link {
   #window = Infinity;
   #aheadMs = null; // as from `offsetOf`; null: unknown
   #pong = null; // promise of the answer to a ping, for this connection
-  // For the next add, by key. They end with the connection, because its node may have ended.
+  // For the next add, by key. They end with the connection or a failed try: only this node can settle an add that has one.
   #tickets = new Map();
 
   /*  `role` is "given", "learned", or "ring" for a node of direct routing. With CURVE, `own` has the
@@ -301,10 +301,12 @@ export class Link {
     this.#checkAt = this.#arrivals = 0;
     this.#untold = false;
     this.#identify(null);
-    this.#tickets.clear();
+    this.forgetTickets();
     if (this.busy) this.#window = Math.ceil(this.#sent.size / 2);
     this.#end(() => true);
   }
+
+  forgetTickets () { this.#tickets.clear(); }
 
   keepTicket (key, ticket) {
     if (this.#tickets.size >= TICKETS) this.#tickets.clear();

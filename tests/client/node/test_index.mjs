@@ -57,14 +57,16 @@ test("a late read asks each other node once, even if its own is ranked last", as
   assert.deepEqual([(await get(client)).values, tries], [[bytes("v")], 3]);
 });
 
+const members = ["given", "a", "b", "c", "far"].map((name, index) =>
+  ({ name, client: `tcp://127.0.0.1:${index + 1}`, state: "up", reachable: true, region: name === "far" ? "east" : "west" }));
+const STATUS = { status: "ok", cluster_id: "1d", node: "given", members };
+
 test("a refused call spills to two learned members of its region, and an overloaded one to none", async (t) => {
-  const members = ["given", "a", "b", "c", "far"].map((name) =>
-    ({ name, client: `tcp://${name}:1`, state: "up", reachable: true, region: name === "far" ? "east" : "west" }));
   t.mock.method(Link.prototype, "check", () => true);
   t.mock.getter(Link.prototype, "isReady", () => true);
   let [reply, asked] = [];
   t.mock.method(Link.prototype, "exchange", async function ({ op }) {
-    if (op === "status") return { reply: { status: "ok", cluster_id: "1d", node: "given", members } };
+    if (op === "status") return { reply: STATUS };
     asked.push(this.role === "given" ? "given" : this.region);
     return { reply: { ...reply, clock: 1 }, sent: true, heldUp: 0 };
   });
@@ -73,12 +75,37 @@ test("a refused call spills to two learned members of its region, and an overloa
     [put, refusal("unavailable", { reason: "ask_another" }), "given west west west east"],
     [(client) => client.put("k", "v", { timeout: 300 }), refusal("overloaded"), "given"],
   ]) {
-    const client = new Client("tcp://given:1", { timeout: 60000, discovery: true });
+    const client = new Client(members[0].client, { timeout: 60000, discovery: true });
     [reply, asked] = [STORED, []];
     await put(client);
     [reply, asked] = [refused, []];
     await assert.rejects(call(client), { status: refused.status });
     assert.equal(refused.status === "overloaded" ? [...new Set(asked)].join() : asked.join(" "), wanted);
+  }
+});
+
+test("after a told absence, the read before a write waits only briefly for a member", async (t) => {
+  t.mock.method(performance, "now", () => 0);
+  t.mock.method(Link.prototype, "check", () => false);
+  const waits = [];
+  t.mock.method(Link.prototype, "exchange", async function ({ op }, connectUntil) {
+    if (op === "status") return { reply: STATUS };
+    if (this.role === "learned") waits.push(connectUntil);
+    const reply = op === "put" ? { ...STORED, clock: 1 } : refusal("unavailable", { absence: "doubtful" });
+    return this.role === "given" ? { reply, sent: true, heldUp: 0 } : { sent: false, heldUp: 0 };
+  });
+  const client = new Client(members[0].client, { timeout: 60000, discovery: true });
+  await put(client);
+  await client.set("k", "v");
+  assert.deepEqual(new Set(waits), new Set([25]));
+});
+
+test("a node's kept ticket ends with a failed try there", async (t) => {
+  t.mock.getter(Link.prototype, "connected", () => true);
+  for (const [between, ticket] of [[[found()], ["u"]], [[UNAVAILABLE], [null, "v"]]]) {
+    const calls = (client) => client.add("k").then(() => get(client)).catch(Object).then(() => client.add("k"));
+    const { sent } = await run(calls, [counted(0, "t"), counted(1, "u"), ...between, ...ticket.map(() => counted(2, "v"))]);
+    assert.deepEqual(sent("ticket").slice(3), ticket);
   }
 });
 
