@@ -26,7 +26,7 @@ from failover_ways import SECONDS
 LAST_WRITE_WINS = {"conflict/policy": "last-write-wins"}
 # The command learns no members, and remembers no cluster and no address of a name.
 COMMAND = ("command",)
-# These applications of that release run too, and must fail. This version's faults are in tests/known-failures.
+# These applications of that release run too, and one of them must fail.
 FAULTS_OF_0_10 = {  # situation: addresses, first call, ways in
     "blackholed": ("hidden", "get", "python"),
     "cut_off": ("one", "put", "python", "node"),

@@ -14,7 +14,6 @@ import time
 import harness
 import name_server
 import network
-import outcomes
 from cluster import ClusterCase, ask
 from failover_ways import SECONDS, WAYS, Options
 from processors import Processors
@@ -330,15 +329,11 @@ class Situation(ClusterCase):
         self.expect_stored()
 
     def judge(self):
-        """Whether a known failure shows depends on timing, so it may pass."""
-        known, findings = outcomes.known_failures("failover"), []
+        findings = []
         print()
         for one in self.applications:
-            name = "%s/%s" % (self.name, one.way)
             print("%s: %s: %s" % (self.name, one, summary(one.measured)), *one.findings(), sep="\n    ")
-            if one.findings() and one.version == "this" and name in known:
-                print("KNOWN: " + name)
-            elif one.findings() and one.version == "this":
+            if one.findings() and one.version == "this":
                 findings += ["%s: %s" % (one, text) for text in one.findings()] + one.client.log().splitlines()[1:]
         released = [one for one in self.applications if one.version != "this"]
         if released and not any(one.outages for one in released) and "WAYS" not in os.environ:
