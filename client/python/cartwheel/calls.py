@@ -482,6 +482,7 @@ class Call:
             self.take_refusal(answer.reply, link)
         elif not answer.sent and not link.standby and link.is_denied():
             self.deny()
+        link.tickets.clear()
         expired = 0 < terms.arrival < 1000 * (now - began)
         if expired and outcome == "overloaded" and self.kind == "plain":
             link.health.speed.means[self.group] = int(1000 * (now - began))  # The next writes get a later `until`.

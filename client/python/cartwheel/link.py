@@ -174,7 +174,7 @@ class Link:
     proven_ms: int = 0  # when the last request was sent that the node has answered
     ahead_ms: Optional[int] = None  # the node's clock minus ours; None: unknown
     overrules: bool = False  # The node's last ping has offered this field of a get.
-    # For the next add, by key. They end with the connection, because its node may have ended.
+    # For the next add, by key. Only their node can settle such an add, so they end with the connection, and when a try fails.
     tickets: Dict[bytes, bytes] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
@@ -253,7 +253,7 @@ class Link:
 
     def take_ticket(self, key: bytes) -> Optional[bytes]:
         ticket = self.tickets.pop(key, None)
-        return ticket if ticket and self.events() & POLLOUT else None
+        return ticket if ticket and not self.health.unresponsive and self.events() & POLLOUT else None
 
     def is_ready(self) -> bool:
         """Whether the connection has named the client's cluster, if it must."""

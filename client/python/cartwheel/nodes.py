@@ -229,6 +229,7 @@ class Nodes:
             self.slow(link, now)
 
     def slow(self, link: Link, now: float) -> None:
+        link.tickets.clear()
         if not link.health.is_slow(now):
             self.traffic.failovers += 1
             log.warning("%s: slow replies; for %g s it is asked after the other nodes", link.endpoint, SLOW_MS / 1000)

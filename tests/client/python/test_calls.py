@@ -64,6 +64,15 @@ class Calls(unittest.TestCase):
         done = run(calls.add, Add("k", -3).request(), replies=[counted(10, b"t"), SILENT, counted(7, b"u")])
         self.assertEqual((done.end, done.sent("amount"), done.sent("ticket")), (7, [0, -3, -3], [None, b"t", b"t"]))
 
+    def test_a_node_that_has_failed_a_try_or_is_slow_loses_its_tickets(self):
+        for replies, slow, kept in ([STORED], False, True), ([refusal("changed")], False, True), ([UNAVAILABLE], False, False), ([STORED], True, False):
+            nodes = new_nodes()
+            nodes.current.keep_ticket(b"k", b"t")
+            Run(nodes, calls.about_key(nodes, PUT, TIMEOUT), replies)
+            if slow:
+                nodes.slow(nodes.current, 0)
+            self.assertEqual(bool(nodes.current.tickets), kept, replies)
+
     def test_an_add_replaces_a_void_ticket_unless_it_is_in_doubt(self):
         void = refusal("unavailable", ticket=b"")
         done = run(calls.add, Add("k").request(), replies=[counted(0, b"t"), void, counted(0, b"u"), counted(1, b"v")])
