@@ -87,10 +87,7 @@ class Base:
             discovery = os.environ.get("CARTWHEEL_DISCOVERY") != "off"
         self._engine = Engine(given, own, bool(flag(direct, "direct")), bool(flag(discovery, "discovery")),
                               context, watch, unwatch)
-
-    @property
-    def _nodes(self) -> Nodes:
-        return self._engine.nodes
+        self._nodes = self._engine.nodes
 
     @property
     def traffic(self) -> Traffic:

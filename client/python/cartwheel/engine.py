@@ -140,10 +140,8 @@ class Engine:
             if flight.done is _raise:
                 self.cancel(flight)
         for link in list(self._links):
-            for attempt in list(link.sent.values()):
-                self._answer(attempt, Answer(sent=self._forget(attempt)))
             self._close(link)
-        while waiting := [flight.attempt for flight in self._flights if flight.attempt]:  # for a connection, or in a pause
+        while waiting := [flight.attempt for flight in self._flights if flight.attempt]:
             for attempt in waiting:
                 self._answer(attempt, Answer(sent=self._forget(attempt)))
         while self._take_off():

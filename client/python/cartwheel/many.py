@@ -54,9 +54,9 @@ class Many:
     def _round(self) -> None:
         """Begins each waiting call once. Returns when the next round is due, or the batch is over."""
         for _ in range(len(self.waiting)):
-            while not self.engine.has_room() and self._goes_on():
+            while (goes_on := self._goes_on()) and not self.engine.has_room():
                 self.drive(self.engine.has_room, self.until)
-            if not self._goes_on():
+            if not goes_on:
                 break
             self._begin()
         self.drive(lambda: not self.flying or self._goes_on(), float("inf"))

@@ -241,8 +241,7 @@ class Nodes:
         """Whether a refresh of the ring is due. Pass the reply to `take_ring`."""
         if link.region != self.given[0].region or link.retired:
             return False  # a ring has the homes of one region
-        if not self.direct or self.closed or self._asking or (
-                now < self._due and not (self._doubted and now >= self._hurry)):
+        if self._asking or (now < self._due and not (self._doubted and now >= self._hurry)):
             return False
         self._due, self._hurry = now + RING_AGE, now + self._pause
         self._pause = min(2 * self._pause, RING_AGE) if self._doubted else RING_HURRY
