@@ -1,5 +1,6 @@
 #!/usr/bin/python3
 """test_engine.py - tries that wait, at nodes that answer as they are told."""
+import asyncio
 import concurrent.futures
 import math
 import time
@@ -7,8 +8,9 @@ import unittest
 from unittest import mock
 
 import harness
-from cartwheel import CartwheelError, Client, Get, Put
+from cartwheel import AsyncClient, CartwheelError, Client, Get, Put
 from cartwheel.link import Link
+from cartwheel.turns import IN_FLIGHT
 from fakes import FakeNode, pack, proper
 
 
@@ -90,6 +92,17 @@ class Engine(unittest.TestCase):
         nodes = [FakeNode([step]) for step in ("slow", "unavailable", "unavailable")]
         self.assertEqual(self.play(nodes, get, timeout=3).values, [b"k"])
         self.assertLessEqual(sum(len(node.requests) for node in nodes), 3)
+
+    def test_close_ends_the_calls_that_are_sent_and_those_that_wait(self):
+        async def run(node):
+            async with AsyncClient(node.endpoint, timeout=600) as client:
+                puts = [asyncio.ensure_future(client.put(str(number), "v")) for number in range(IN_FLIGHT + 1)]
+                while not node.requests:
+                    await asyncio.sleep(0.01)
+            return await asyncio.gather(*puts, return_exceptions=True)
+        node = FakeNode(["silent"])
+        ends = self.play([node], lambda _: asyncio.run(asyncio.wait_for(run(node), 60)))
+        self.assertEqual((ends[0].status, ends[-1].status), ("unknown", "no_node"))
 
     def test_a_replacement_is_not_reopened_for_the_ring(self):
         with mock.patch.object(Link, "open", autospec=True, side_effect=Link.open) as opening:
