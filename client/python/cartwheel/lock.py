@@ -184,6 +184,7 @@ class AsyncLock(_Lease[Awaitable[Reply]]):
     """What `AsyncClient.lock` returns: a Lock for `async with`."""
 
     async def extend(self, ttl: Optional[Ttl] = None) -> None:
+        """As `Lock.extend`."""
         await self._run(self._extend(ttl))
 
     async def __aenter__(self) -> AsyncLock:
