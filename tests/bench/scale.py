@@ -5,9 +5,10 @@ All nodes start at once, with default settings. They get their keys, and rest. T
 is killed under a load of puts. In the end, each put of that load that was acknowledged is read.
 
 Environment: CARTWHEEL is the node's program. CLUSTERS lists the sizes. RING is the number of
-partitions, and KEYS that of keys. SIZE is the bytes of a value. SECONDS is the length of the rest,
-and of the last load. Twice that time passes before the rest is measured. With the default, the
-nodes have finished their comparisons by then, closed idle connections, and returned free memory.
+partitions, and KEYS that of keys; with 0 keys, only the start is measured. SIZE is the bytes of a
+value. SECONDS is the length of the rest, and of the last load. Twice that time passes before the
+rest is measured. With the default, the nodes have finished their comparisons by then, closed idle
+connections, and returned free memory.
 """
 import contextlib
 import os
@@ -34,8 +35,10 @@ PATIENCE_SECONDS = 300
 REQUEST_SECONDS = 10
 BATCH = 64
 VALUE = bytes(int(os.environ.get("SIZE", "100")))
-COLUMNS = ("nodes", "ready, s", "idle, % of a core", "put, µs of all nodes", "PSS, MB", "RSS, MB",
-           "PSS under load: at its end, most", "killed", "known by all, s", "puts meanwhile", "failed", "lost")
+COLUMNS = ["nodes", "ready, s", "CPU time of all until then, s"]
+if KEYS > 0:
+    COLUMNS += ["idle, % of a core", "put, µs of all nodes", "PSS, MB", "RSS, MB", "PSS under load: at its end, most",
+                "killed", "known by all, s", "puts meanwhile", "failed", "lost"]
 
 
 class Node:
@@ -159,6 +162,9 @@ def measure(size: int) -> Iterator[object]:
         nodes = [start() for _ in range(size)]
         await_agreement(nodes, lambda: time.sleep(0.5))
         yield f"{time.monotonic() - began:.0f}"
+        yield f"{cpu_seconds(nodes):.1f}"
+        if KEYS == 0:
+            return
 
         fill, before = Load(nodes, b"fill"), cpu_seconds(nodes)
         loaded = []
