@@ -15,9 +15,9 @@ from .arguments import Add, Change, Delete, Get, Put
 from .async_client import AsyncClient
 from .calls import CartwheelError, Field, Reply, Times
 from .client import Client
-from .lock import AsyncLock, Lock
+from .lock import AsyncKeyLock, KeyLock
 from .nodes import Traffic
 
 __version__ = "0.11.0"
-__all__ = ["Add", "AsyncClient", "AsyncLock", "CartwheelError", "Change", "Client", "Delete", "Field",
-           "Get", "Lock", "Put", "Reply", "Times", "Traffic"]
+__all__ = ["Add", "AsyncClient", "AsyncKeyLock", "CartwheelError", "Change", "Client", "Delete", "Field",
+           "Get", "KeyLock", "Put", "Reply", "Times", "Traffic"]

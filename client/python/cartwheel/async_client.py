@@ -18,7 +18,7 @@ from .cluster import Endpoints
 from .engine import Flight
 from .fields import FieldMapping, mapping_of, members_of, names_of, read_all, read_set, write_mapping, write_set
 from .link import Map
-from .lock import AsyncLock
+from .lock import AsyncKeyLock
 from .resolve import resolved
 
 
@@ -190,10 +190,10 @@ class AsyncClient(Base):
                   quorum=quorum)
         return resolved(get, await self._run(self._update(get, put, merge, atomic, timeout), key, writes=True))
 
-    def lock(self, name: Bytes, *, ttl: Ttl = 30, wait: Seconds = 5, timeout: Optional[Seconds] = None) -> AsyncLock:
+    def lock(self, name: Bytes, *, ttl: Ttl = 30, wait: Seconds = 5, timeout: Optional[Seconds] = None) -> AsyncKeyLock:
         """For `async with`. A cancelled task still releases its lock."""
-        return AsyncLock(lambda step: self._run(self._one(step, timeout), name, not isinstance(step, Get)), name, ttl, wait,
-                         self._seconds(timeout), self._is_closed)
+        return AsyncKeyLock(lambda step: self._run(self._one(step, timeout), name, not isinstance(step, Get)), name, ttl, wait,
+                            self._seconds(timeout), self._is_closed)
 
     async def many(self, requests: Iterable[Request], *, timeout: Optional[Seconds] = None) -> List[Union[Reply, CartwheelError]]:
         """Like Client.many, but `timeout` applies to each call, from when it leaves the queue."""

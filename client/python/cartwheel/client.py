@@ -20,7 +20,7 @@ from .cluster import Endpoints
 from .engine import Flight
 from .fields import FieldMapping, mapping_of, members_of, names_of, read_all, read_set, write_mapping, write_set
 from .link import Map
-from .lock import Lock
+from .lock import KeyLock
 from .many import Many
 from .resolve import resolved
 from .threads import Caller, Keys, Threads
@@ -319,7 +319,7 @@ class Client(Base):
                   quorum=quorum)
         return resolved(get, self._run(self._update(get, put, merge, atomic, timeout), timeout, key, writes=True))
 
-    def lock(self, name: Bytes, *, ttl: Ttl = 30, wait: Seconds = 5, timeout: Optional[Seconds] = None) -> Lock:
+    def lock(self, name: Bytes, *, ttl: Ttl = 30, wait: Seconds = 5, timeout: Optional[Seconds] = None) -> KeyLock:
         """For `with client.lock(name) as lock`. The lock is the key `name`, and ends after `ttl`.
 
         The `with` raises `locked` if others hold the lock for all of `wait`. The body begins only
@@ -329,8 +329,8 @@ class Client(Base):
         The end of the body releases the lock. If the lock has ended before, that raises `lock_lost`,
         unless the body has raised. A release that no node takes is only logged. `timeout` is for
         each request."""
-        return Lock(lambda step: self._run(self._one(step, timeout), timeout, name, not isinstance(step, Get)),
-                    name, ttl, wait, self._seconds(timeout), self._is_closed)
+        return KeyLock(lambda step: self._run(self._one(step, timeout), timeout, name, not isinstance(step, Get)),
+                       name, ttl, wait, self._seconds(timeout), self._is_closed)
 
     def many(self, requests: Iterable[Request], *, timeout: Optional[Seconds] = None) -> List[Union[Reply, CartwheelError]]:
         """Runs a batch of gets, puts, deletes and adds, pipelined and in no particular order.

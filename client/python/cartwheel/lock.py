@@ -5,7 +5,7 @@ doubt cannot follow a later write, because both have the same condition. The loc
 before its put was sent, so it ends here no later than at the nodes. Node.js has the same steps.
 
 The rules are generators that yield requests, and pauses in seconds. Each request is a call of its
-own, so a wait holds no turn. Lock and AsyncLock differ only in how they run those steps.
+own, so a wait holds no turn. KeyLock and AsyncKeyLock differ only in how they run those steps.
 """
 from __future__ import annotations
 
@@ -147,14 +147,14 @@ class _Lease(Generic[T]):
             self._token = b""
 
 
-class Lock(_Lease[Reply]):
+class KeyLock(_Lease[Reply]):
     """What `Client.lock` returns. `revision` is the fencing token, and rises with each `extend`."""
 
     def extend(self, ttl: Optional[Ttl] = None) -> None:
         """Makes the lock end `ttl` from now; the default is its first `ttl`. Raises `lock_lost` if it has ended."""
         self._run(self._extend(ttl))
 
-    def __enter__(self) -> Lock:
+    def __enter__(self) -> KeyLock:
         self._enter()
         try:
             self._run(self._acquire())
@@ -180,14 +180,14 @@ class Lock(_Lease[Reply]):
                 outcome = error
 
 
-class AsyncLock(_Lease[Awaitable[Reply]]):
-    """What `AsyncClient.lock` returns: a Lock for `async with`."""
+class AsyncKeyLock(_Lease[Awaitable[Reply]]):
+    """What `AsyncClient.lock` returns: a KeyLock for `async with`."""
 
     async def extend(self, ttl: Optional[Ttl] = None) -> None:
-        """As `Lock.extend`."""
+        """As `KeyLock.extend`."""
         await self._run(self._extend(ttl))
 
-    async def __aenter__(self) -> AsyncLock:
+    async def __aenter__(self) -> AsyncKeyLock:
         self._enter()
         try:
             await self._run(self._acquire())
