@@ -102,8 +102,7 @@ class Nodes(Situation):
         self.found()
         self.begin(Plan("three", "put"), Plan("three", "create"), Plan("one", "put", without=COMMAND))
         self.network.split(self.hosts[:1], self.hosts[1:])
-        self.expect_service(meanwhile=lambda: [self.cluster.wait_down(peer, [self.victim], SECONDS) for peer in self.cluster.nodes[1:]],
-                            ready=False)  # /ready speaks only for the given nodes.
+        self.expect_service(meanwhile=lambda: [self.cluster.wait_down(peer, [self.victim], SECONDS) for peer in self.cluster.nodes[1:]])
         self.network.heal()
         self.expect_recovery()
 
@@ -177,6 +176,10 @@ class Names(Situation):
         self.names.names = {}
         self.victim.kill()
         self.expect_service(seconds=10)
+        warning = self.name_of(self.hosts[0]) + " cannot be resolved, so its last known addresses are used"
+        for one in self.applications:
+            if (one.version, one.plan.addresses) == ("this", "names") and one.way in ("http", "redis"):
+                self.assertEqual(one.client.log().count(warning), 1, one.client.log())
         self.expect_stored()
 
     def test_names_are_silent(self):

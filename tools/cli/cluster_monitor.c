@@ -3,6 +3,7 @@
 
 #include <pthread.h>
 #include <signal.h>
+#include <sodium.h>
 #include <stdlib.h>
 #include <sys/eventfd.h>
 #include <sys/param.h>
@@ -177,8 +178,8 @@ static void s_survey (cluster_monitor_t *self, cw_client_t *client)
 
 /* ---- readiness ---- */
 
-/*  A refused request would try the other given nodes too. */
-static bool s_any_given_serves (const cluster_monitor_t *self, const cw_client_t *client)
+/*  A refused request would try the other given nodes too, and then the region's learned members. */
+static bool s_any_node_serves (const cluster_monitor_t *self, const cw_client_t *client)
 {
     options_t options = self->options;
     cw_certificate_t own, server = {0};
@@ -192,7 +193,8 @@ static bool s_any_given_serves (const cluster_monitor_t *self, const cw_client_t
         options.server_keys_count = 1;
         options.spare = token->spare;
     }
-    affinity_cluster_t cluster = directory_cluster (options.directory);
+    directory_members_t known;
+    directory_copy (options.directory, &known);
     options.directory = NULL;
     broadcast_t call = {.options = &options};
     char *list = memory_string (options.endpoints), *state = NULL;
@@ -200,9 +202,16 @@ static bool s_any_given_serves (const cluster_monitor_t *self, const cw_client_t
         const uint8_t *key = connect_server_key (&options, call.count);
         broadcast_add (&call, bytes_text (word), word,
                        key ? key : connect_server_key (&options, 0));
-        contact_expect (&call.members[call.count - 1]->contact, bytes_text (cluster.id));
     }
     free (list);
+    for (const directory_entry_t *one = known.entries; one < known.entries + known.count; one++) {
+        bool has_key = options.certificate && !sodium_is_zero (one->key, sizeof one->key);
+        if (!one->remote && options_discovers (&options))
+            broadcast_add (&call, bytes_text (one->endpoint), one->endpoint,
+                           has_key ? one->key : connect_server_key (&options, 0));
+    }
+    for (size_t i = 0; i < call.count; i++)
+        contact_expect (&call.members[i]->contact, bytes_text (known.affinity.own.id));
     broadcast_run (&call, "status", BROADCAST_BRIEF_MS);
     bool serves = false;
     for (size_t i = 0; i < call.count; i++) {
@@ -236,7 +245,7 @@ static readiness_state_t s_judge (cluster_monitor_t *self, cw_client_t *client, 
     /* Requests for keys leave a node that is no member, and so does one for the ring. */
     bool serves = readiness_is_member (view) ? readiness_serves (readiness, view)
                                              : answer_ask (NULL, client, "ring", NULL) == CW_OK;
-    return serves || s_any_given_serves (self, client) ? READINESS_READY : READINESS_UNREADY;
+    return serves || s_any_node_serves (self, client) ? READINESS_READY : READINESS_UNREADY;
 }
 
 /* ---- the search ---- */

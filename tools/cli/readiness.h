@@ -2,7 +2,8 @@
  *
  *  A node that is cut off from the others answers pings, and refuses each key. So a *look*
  *  compares the members that the node reaches, by its `status`, with the gateway's quorums. Where
- *  each replica has a machine of its own, the members of one machine count once.
+ *  each replica has a machine of its own, the members of one machine count once. If that node
+ *  cannot serve, the look goes on to each node to which a refused request would go.
  *
  *  One key that can be read or written is enough. A node that refuses the question as overloaded
  *  counts as serving, and so does a member that only lacks CPU time: other gateways would fare no

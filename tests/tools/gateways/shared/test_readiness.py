@@ -43,9 +43,10 @@ class Readiness(ClusterCase):
         cluster = self.new_cluster(3, network=net, partitions=4, engine="memory")
         cluster.start()
         side = cluster.nodes[:1]
-        lost = self.redis(side), self.http(side), self.redis(side, "--r", "1", "--w", "1", "--no-merge")
-        serving = (self.redis(side, "--r", "1", "--w", "1"), self.http(side, "--r", "1", "--w", "1"),
-                   self.redis(cluster.nodes, "--no-discovery"), self.http(cluster.nodes))
+        alone, low = ("--no-discovery",), ("--no-discovery", "--r", "1", "--w", "1")
+        lost = self.redis(side, *alone), self.http(side, *alone), self.redis(side, *low, "--no-merge")
+        learned = self.redis(side, "--no-merge"), self.http(side)
+        serving = (self.redis(side, *low), self.http(side, *low), self.redis(cluster.nodes, *alone), self.http(cluster.nodes), *learned)
         self.await_code(200, *lost, *serving)
         data, events, kept = lost[0].connect(), Wire(self, lost[0].sentinel), serving[0].connect()
         events("PSUBSCRIBE", "*")
@@ -57,7 +58,8 @@ class Readiness(ClusterCase):
             self.assertEqual(line.recv(1), b"")
         self.assertEqual(lost[0].connect().file.read(), b"")
         self.assertEqual([code(one.probed, "/ping") for one in lost], [200] * 3)
-        self.assertEqual([code(one.probed, "/ready") for one in serving], [200] * 4)
+        self.assertEqual([code(one.probed, "/ready") for one in serving], [200] * len(serving))
+        self.assertEqual(learned[0].connect()("SET", "bag", "tea"), b"OK")
         self.assertEqual(kept("SET", "cart", "tea"), b"OK")
 
         net.heal()
