@@ -138,6 +138,7 @@ void dispatch_begin (dispatch_t *job, cw_client_t *client, size_t nodes, bool pe
                         .replace = job->replace,
                         .pace = job->pace,
                         .before_write = job->before_write,
+                        .may_merge = job->may_merge,
                         .coming_bytes = job->coming_bytes,
                         .is_withdrawn = job->is_withdrawn,
                         .deadline_ms = now_ms + job->timeout_ms - job->waited_ms,
@@ -364,8 +365,11 @@ static bool s_greet (const dispatch_t *job, cw_client_t *client, link_t *link, r
     bool large_first = job->kind == TRY_LARGE && link->keyed != link_number (link);
     bool needs_clock = job->write && (client->greets || large_first || dispatch_restores (request));
     bool binds_long = s_expires_early (job) && s_upload_ms (job, client) > job->limits.silent_ms;
-    if (binds_long || value_limit_bytes (request) >= VALUE_LIMIT_LEAST_BYTES)
-        return greeting_await (link, binds_long ? job->began_ms : 0);
+    bool is_quiet = link->watch.heard_ms + DISPATCH_HURRIED_MS < job->began_ms;
+    if (binds_long || (job->spill.goes_on && job->spill.is_hurried && is_quiet))
+        return greeting_await (link, job->began_ms);
+    if (value_limit_bytes (request) >= VALUE_LIMIT_LEAST_BYTES)
+        return greeting_await (link, 0);
     bool waits = (needs_clock && greeting_is_due (link)) || greeting_precedes_get (link, request);
     if (waits)
         greeting_send (link);

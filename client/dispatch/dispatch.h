@@ -41,10 +41,13 @@ typedef struct {
     bool at_owner;
 } dispatch_hedged_t;
 
+#define DISPATCH_HURRIED_MS 25u /* the wait for a member, if the caller can do without it */
+
 /*  The tries at learned members, after the given nodes have refused a job. */
 typedef struct {
     bool is_allowed;   /* by the last refusal */
     bool goes_on;      /* The next try is one of them. */
+    bool is_hurried;   /* The member must have been heard just now, or answer at once. */
     uint32_t count;    /* that were sent */
     uint64_t until_ms; /* the end of the wait for a connection; 0: none has begun */
 } dispatch_spill_t;
@@ -62,6 +65,7 @@ typedef struct dispatch {
     /* This get only prepares a write, so it need not succeed. Once a refusal has told its
      * `absence`, it asks no node that has failed lately. A `replace` sets this by itself. */
     bool before_write;
+    bool may_merge; /* After `unavailable`, a gateway has a merging try, which nothing may delay. */
     uint32_t coming_bytes; /* of the write after this get; set by a `replace` */
     absence_t absence;     /* the strongest that a refusal has told */
     /* Internal: */

@@ -15,7 +15,6 @@
  *  large overloaded cluster could cause a thousand more requests. */
 #define EXTRA_NODES_COUNT 8u
 #define SPILLS_COUNT 2u /* learned members that get a call which the given nodes have refused */
-#define HURRIED_MS 25u  /* the wait for one of them, if the caller can do without it */
 /*  A round of `overloaded` reduces the retry budget for REDUCED_MS. A second round in that time
  *  spends it, until no such refusal has come for SPENT_MS. */
 #define REDUCED_MS 4000u
@@ -65,22 +64,23 @@ static bool s_has_asked_all (const dispatch_t *job)
     return (job->asked & all) == all;
 }
 
-/*  Lets the job go on to a learned member, if one is left. Returns true if it does. With `hurries`, it
- *  waits only for a connection that comes at once. */
+/*  Lets the job go on to a learned member, if one is left. Returns true if it does. With `hurries`,
+ *  only a member that answers at once gets the try, so a frozen one delays nothing. */
 static bool s_spill (dispatch_t *job, cw_client_t *client, bool hurries, uint64_t now_ms)
 {
     if (!job->spill.is_allowed || job->members_end == 0)
         return false;
     /* Nodes that stop or start say nothing about the cluster, so any member may stand in. */
     bool stands_in = job->reason == REASON_ASK_ANOTHER && node_order_needs_members (client, now_ms);
+    hurries = job->spill.is_hurried = hurries && !stands_in;
     if (job->spill.until_ms == 0 || stands_in)
-        job->spill.until_ms = now_ms + (hurries && !stands_in ? HURRIED_MS : FAILOVER_CONNECT_MS);
+        job->spill.until_ms = now_ms + (hurries ? DISPATCH_HURRIED_MS : FAILOVER_CONNECT_MS);
     failover_search (client, now_ms);
     node_choice_t choice = dispatch_choice (job, 0);
     choice.spills = true;
     size_t next = node_order_choose (client, choice, now_ms);
     bool is_left = next >= job->links && !(job->asked & s_bit (job, next));
-    bool in_time = client->links[next].member.ready || now_ms < job->spill.until_ms;
+    bool in_time = now_ms < job->spill.until_ms || (client->links[next].member.ready && !hurries);
     job->spill.goes_on = is_left && in_time && (stands_in || job->spill.count < SPILLS_COUNT);
     return job->spill.goes_on;
 }
@@ -100,8 +100,8 @@ static retry_step_t s_advance_round (dispatch_t *job, cw_client_t *client, uint6
     bool refused = job->refusals + (hopeless ? job->slow_refusals : 0) >= MIN (awake, max_tries);
     if (!refused && !s_has_asked_all (job) && job->tries <= max_tries)
         return RETRY_NOW;
-    /* A gateway merges a decided request that is refused, and must not do that later. */
-    if (s_spill (job, client, job->gathers && job->status == CW_UNAVAILABLE, now_ms))
+    bool hurries = (job->may_merge || job->is_turn_step) && job->status == CW_UNAVAILABLE;
+    if (s_spill (job, client, hurries, now_ms))
         return RETRY_NOW;
     if (refused)
         return RETRY_NEVER;
@@ -199,7 +199,8 @@ static retry_step_t s_apply_rule (dispatch_t *job, cw_client_t *client, failed_t
         s_count_refusal (job, failed);
     /* A failure at an owner uses up no try at a given node. */
     bool is_free = job->at_owner && (job->link >= job->links || !job->gathers);
-    if (failed.sent || !at_member) { /* The search judges a member that is not ready. */
+    /* The search judges a member that is not ready. */
+    if (failed.sent || !at_member || client->links[job->link].member.ready) {
         s_blame_node (job, client, failed, now_ms);
         job->asked |= is_free ? 0 : s_bit (job, job->link);
     }

@@ -84,6 +84,8 @@ bool zmtp_ready (zmtp_t *self)
 
 uint64_t model_event_ms (const zmtp_t *self)
 {
+    if (!self)
+        return UINT64_MAX;
     if (self->number != 0 && self->node->dead)
         return 0;
     return MIN (self->replies ? self->replies->at_ms : UINT64_MAX,
@@ -119,6 +121,38 @@ static bool s_is_void (const request_t *request)
     return s_ticket (request) > 0 && s_ticket (request) <= model.last_void;
 }
 
+static void s_post (zmtp_t *self, buffer_t *buffer, uint64_t at_ms)
+{
+    packet_t **place = &self->replies, *packet = memory_new (1, sizeof *packet);
+    while (*place && (*place)->at_ms <= at_ms)
+        place = &(*place)->next;
+    *packet = (packet_t){*place, at_ms, buffer_take (buffer)};
+    *place = packet;
+}
+
+/*  Answers `ping` or `status` as a member of a cluster of all nodes. */
+static void s_reply_as_member (zmtp_t *self, const request_t *request)
+{
+    static const char *const endpoints[NODES] = {"tcp://a:7101", "tcp://b:7101", "tcp://c:7101"};
+    member_status_t members[NODES] = {0};
+    for (size_t i = 0; i < NODES; i++) {
+        GIVE (member_status, &members[i], name, bytes_text (endpoints[i]));
+        GIVE (member_status, &members[i], client, bytes_text (endpoints[i]));
+        GIVE (member_status, &members[i], state, bytes_text ("up"));
+    }
+    status_reply_t reply = {0};
+    GIVE (status_reply, &reply, status, bytes_text ("ok"));
+    GIVE (status_reply, &reply, id, request->id);
+    GIVE (status_reply, &reply, node, members[self->node - model.nodes].name);
+    GIVE (status_reply, &reply, cluster_id, bytes_text ("1d"));
+    if (bytes_equal (request->op, bytes_text ("status")))
+        GIVE (status_reply, &reply, members, ((member_status_list_t){members, NODES}));
+    buffer_t buffer;
+    buffer_init (&buffer, 1024);
+    cr_assert_eq (codec_encode (&status_reply_schema, &reply, &buffer), 0);
+    s_post (self, &buffer, model.now_ms + 2);
+}
+
 static void s_reply (zmtp_t *self, const request_t *request, const char *status, uint64_t read_ms,
                      uint64_t at_ms)
 {
@@ -144,11 +178,7 @@ static void s_reply (zmtp_t *self, const request_t *request, const char *status,
         cr_assert_eq (codec_encode (&add_reply_schema, &added, &buffer), 0);
     else
         cr_assert_eq (codec_encode (&write_reply_schema, &reply, &buffer), 0);
-    packet_t **place = &self->replies, *packet = memory_new (1, sizeof *packet);
-    while (*place && (*place)->at_ms <= at_ms)
-        place = &(*place)->next;
-    *packet = (packet_t){*place, at_ms, buffer_take (&buffer)};
-    *place = packet;
+    s_post (self, &buffer, at_ms);
 }
 
 static void s_serve (zmtp_t *self, const request_t *request)
@@ -212,7 +242,9 @@ int zmtp_send (zmtp_t *self, bytes_t body)
     if (self->number == 0 || codec_decode (&request_schema, body, &request, NULL))
         cr_assert_fail ("seed %" PRIu64 ": a request is malformed, or has no connection",
                         model.seed);
-    if (!self->node->dead && bytes_equal (request.op, bytes_text ("ping")))
+    if (model.discovers && request.key.size == 0 && !self->node->frozen)
+        s_reply_as_member (self, &request);
+    else if (!self->node->dead && bytes_equal (request.op, bytes_text ("ping")))
         s_reply (self, &request, "ok", model.now_ms + 1, model.now_ms + 2);
     else if (!self->node->dead && bytes_equal (request.op, bytes_text ("ttl")))
         s_serve_probe (self, &request);

@@ -47,6 +47,8 @@ typedef struct {
     uint64_t seed, now_ms, last_id;
     uint64_t last_ticket, last_void; /* tickets are numbered from 1 */
     uint64_t last_forgotten;         /* The connections up to this number lose all requests. */
+    bool discovers;                  /* The nodes name their cluster and its members. */
+    bool may_merge;                  /* of new jobs */
     rng_t rng;
     node_t nodes[NODES];
     const node_t *last;   /* that was asked */

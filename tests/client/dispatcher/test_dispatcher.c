@@ -47,6 +47,7 @@ static task_t *s_start (size_t number, cw_op_t op)
     task->call = (cw_call_t){.op = op, .key = {task->put_id, 2}, .options.put_id = task->put_id};
     task->job =
         (dispatch_t){.timeout_ms = TIMEOUT_MS, .link = (uint32_t) number, .pace = model.pace};
+    task->job.may_merge = model.may_merge;
     dispatcher_start (model.dispatcher, &task->job);
     return task;
 }
@@ -421,5 +422,32 @@ Test (dispatcher, after_a_stop_only_writes_in_flight_are_awaited)
     cr_expect (get->ends == 1 && put->ends == 0);
     s_run (UINT64_MAX);
     cr_expect (put->call.status == CW_UNKNOWN && model.nodes[0].asked == 2);
+    s_end ();
+}
+
+/*  Runs a get after a pause, and returns the time that it takes to end with this status. */
+static uint64_t s_time_get (size_t number, cw_status_t status)
+{
+    s_run (model.now_ms + 100);
+    uint64_t began_ms = model.now_ms;
+    const task_t *task = s_start (number, CW_GET);
+    s_run (UINT64_MAX);
+    cr_assert_eq (task->call.status, status, "get %zu", number);
+    return model.now_ms - began_ms;
+}
+
+Test (dispatcher, a_frozen_member_delays_no_merging_try)
+{
+    s_begin (1, "a", s_users[0]);
+    model.discovers = model.may_merge = true;
+    for (size_t i = 0; i < 3; i++)
+        s_time_get (i, CW_OK);
+    model.nodes[0].acts[1] = REFUSES;
+    s_time_get (3, CW_OK);
+    s_time_get (4, CW_OK);
+    cr_assert_eq (model.nodes[1].asked + model.nodes[2].asked, 2);
+    model.nodes[1].frozen = model.nodes[2].frozen = true;
+    cr_assert_lt (s_time_get (5, CW_UNAVAILABLE), 2 * DISPATCH_HURRIED_MS);
+    cr_assert_eq (model.nodes[1].asked + model.nodes[2].asked, 2);
     s_end ();
 }

@@ -161,7 +161,8 @@ static void s_send (multiplexer_t *self, order_t *order)
     order->job = (dispatch_t){.timeout_ms = (uint32_t) order->call.options.timeout_ms,
                               .replace = order->call.op == CW_GET ? NULL : order->replace,
                               .is_withdrawn = order->is_withdrawn ? s_is_withdrawn : NULL,
-                              .before_write = order->before_write};
+                              .before_write = order->before_write,
+                              .may_merge = order->may_merge};
     if (order->pace != PACE_NONE) {
         fair_queue_open (&self->queue, &order->entry);
         order->pace = PACE_BEGUN;

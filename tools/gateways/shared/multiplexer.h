@@ -31,6 +31,7 @@ typedef struct order {
     dispatch_pace_t pace; /* see above */
     uint64_t read_bytes;  /* the expected size of a get's reply; an order with a pace needs none */
     bool before_write;    /* as in dispatch_t */
+    bool may_merge;       /* likewise */
     bool raw;             /* `request` has any op, and its reply is not decoded. */
     void (*done) (struct order *self);
     bool (*is_withdrawn) (const struct order *self); /* as in dispatch_t */

@@ -89,6 +89,7 @@ static void s_send (flight_t *self, cw_op_t op, int timeout_ms, void (*done) (or
         (cw_call_t){.op = op, .options = {.timeout_ms = timeout_ms, .put_id = self->put_id}};
     self->order.request = &self->request;
     self->order.before_write = op == CW_GET && doubtful_read_is_allowed (self);
+    self->order.may_merge = ordering_may_merge (self);
     if (!self->done) { /* Only a flight's first request counts for the limit. */
         self->first.lane = lanes_lane (self->round);
         self->first.kind = op != CW_GET            ? CONCURRENCY_LIMIT_WRITE
