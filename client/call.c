@@ -72,25 +72,26 @@ uint64_t call_connection (const cw_client_t *client, size_t link)
 
 const char *call_connection_failure (const cw_client_t *client)
 {
-    return link_failure (link_furthest (client->links, client->given, client->links));
+    return link_status (link_furthest (client->links, client->given, client->links)).failure;
 }
 
 bool call_was_turned_away (const cw_client_t *client, cw_status_t status)
 {
     if (status != CW_NO_NODE)
         return status == CW_FORBIDDEN && call_reason (client) == REASON_UNKNOWN_TOKEN;
-    return link_stage (link_furthest (client->links, client->given, client->links)) == ZMTP_REFUSED;
+    return link_status (link_furthest (client->links, client->given, client->links)).stage ==
+           ZMTP_REFUSED;
 }
 
 bool call_meets_other_key (const cw_client_t *client, size_t link)
 {
-    return link_meets_other_key (&client->links[link]);
+    return link_status (&client->links[link]).meets_other_key;
 }
 
 bool call_is_refused (const cw_client_t *client)
 {
     for (size_t i = 0; i < client->given; i++)
-        if (client->links[i].zmtp && !zmtp_is_refused (client->links[i].zmtp))
+        if (client->links[i].zmtp && !zmtp_status (client->links[i].zmtp).is_refused)
             return false;
     return true;
 }
@@ -98,7 +99,7 @@ bool call_is_refused (const cw_client_t *client)
 bool call_finds_nothing_at (const cw_client_t *client, const char *endpoint)
 {
     return client->given == 1 && strcmp (client->links[0].endpoint, endpoint) == 0 &&
-           link_stage (client->links) == ZMTP_UNCONNECTED;
+           link_status (client->links).stage == ZMTP_UNCONNECTED;
 }
 
 static cw_status_t s_read_refusal (call_t *call, const write_reply_t *head,

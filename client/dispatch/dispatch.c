@@ -433,7 +433,8 @@ static const link_t *s_link_to_report (const dispatch_t *job, const cw_client_t 
 {
     const link_t *last = &client->links[job->link < job->links || job->sent ? job->link : 0];
     const link_t *furthest = link_furthest (client->links, client->given, last);
-    return job->status == CW_NO_NODE && link_stage (furthest) == ZMTP_ADMITTED ? last : furthest;
+    return job->status == CW_NO_NODE && link_status (furthest).stage == ZMTP_ADMITTED ? last
+                                                                                      : furthest;
 }
 
 /*  What the message of a failed job has to tell. */
@@ -462,7 +463,7 @@ static void s_explain (const dispatch_t *job, const link_t *link, bool doubt,
                        char message[CALL_MESSAGE_CHARS])
 {
     bool advises = job->blocks;
-    const char *failure = link_failure (link);
+    const char *failure = link_status (link).failure;
     const char *why = job->message ? job->message : "no answer came in time";
     char within[32] = "";
     if (advises)
@@ -483,7 +484,7 @@ static void s_explain (const dispatch_t *job, const link_t *link, bool doubt,
     case FAILURE_REFUSED: snprintf (message, CALL_MESSAGE_CHARS, "%s", why); break;
     case FAILURE_NO_ANSWER:
         snprintf (message, CALL_MESSAGE_CHARS, "%s %sdid not answer%s%s", link->endpoint,
-                  link_stage (link) == ZMTP_ADMITTED ? "has admitted this client, but " : "",
+                  link_status (link).stage == ZMTP_ADMITTED ? "has admitted this client, but " : "",
                   within, advises ? "; try again, or with a longer time-out" : " in time");
         break;
     case FAILURE_NO_NODE:

@@ -96,7 +96,7 @@ static bool s_may_carry (dispatcher_t *self, link_t *link, uint64_t now_ms)
 /*  Returns true if the tries that wait for this link end at once. */
 static bool s_is_barred (const dispatcher_t *self, const link_t *link)
 {
-    return link_is_denied (link) ||
+    return link_status (link).is_denied ||
            (self->client->expected && cluster_check_rejects (self->client, link));
 }
 

@@ -303,7 +303,7 @@ retry_step_t retry_after_loss (dispatch_t *job, cw_client_t *client, bool sent, 
     if (!sent && !job->doubtful)
         bytes_clear (&job->counter.ticket);
     /* A new token may not have reached this node yet, so the other nodes are tried too. */
-    if (!sent && link_is_denied (link) && !job->spill.goes_on) {
+    if (!sent && link_status (link).is_denied && !job->spill.goes_on) {
         dispatch_refuse (job, CW_FORBIDDEN, REASON_UNKNOWN_TOKEN, CREDENTIALS_UNKNOWN);
         return retry_after_refusal (job, client, now_ms);
     }

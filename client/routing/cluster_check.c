@@ -97,7 +97,7 @@ void cluster_check_greet (const cw_client_t *client, link_t *link)
     bool has_cluster = client->expected || directory_digest (client->directory) != 0 ||
                        !directory_trusts_first (client);
     bool by_name =
-        !has_cluster && !client->discovers && !client->direct && zmtp_has_name (link->zmtp);
+        !has_cluster && !client->discovers && !client->direct && link_status (link).has_name;
     if (by_name && s_belonging (link) != LINK_UNASKED &&
         (link->name_cluster == 0 || zmtp_is_confirmed (link->zmtp)))
         link->name_cluster = link->named.digest;
@@ -163,11 +163,11 @@ static bool s_ask (cw_client_t *client, link_t *link, affinity_cluster_t *answer
     if (!link->zmtp && link_open (link))
         return true;
     bool connected = link_connected (link);
-    if (link_is_denied (link))
+    if (link_status (link).is_denied)
         *report = (link_report_t){.asked_ms = now_ms, .refused = true};
     if (!connected)
-        return zmtp_is_refused (link->zmtp) ||
-               (link_stage (link) == ZMTP_REFUSED && link_pollfd (link).fd < 0);
+        return link_status (link).is_refused ||
+               (link_status (link).stage == ZMTP_REFUSED && link_pollfd (link).fd < 0);
     uint64_t number = link_number (link), began_ms = client->check.began_ms;
     if (report->number == number && report->asked_ms >= began_ms && !report->refused) {
         if (cluster_check_rejects (client, link) && !zmtp_is_confirmed (link->zmtp))

@@ -187,8 +187,8 @@ static member_progress_t s_reach (cw_client_t *client, link_t *link, uint64_t no
     if (link_state (link, now_ms) >= NODE_UNRESPONSIVE)
         return MEMBER_FAILS;
     uint64_t since_ms = MAX (link->member.since_ms, connected ? link->status.sent_ms : 0);
-    bool refused =
-        connected ? !link->status.pending : zmtp_is_refused (link->zmtp) || link_is_denied (link);
+    bool refused = connected ? !link->status.pending
+                             : link_status (link).is_refused || link_status (link).is_denied;
     if (!refused && now_ms < since_ms + FAILOVER_CONNECT_MS)
         return MEMBER_CONNECTS;
     health_check_take_silence (client, link, now_ms);

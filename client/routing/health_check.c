@@ -207,7 +207,7 @@ bool health_check_watch (cw_client_t *client, link_t *link, health_wait_t wait, 
 bool health_check_connect (link_t *link, uint64_t now_ms)
 {
     if (link_pollfd (link).fd < 0) {
-        uint64_t pause_ms = link_stage (link) == ZMTP_REFUSED ? REFUSED_MS : AGAIN_MS;
+        uint64_t pause_ms = link_status (link).stage == ZMTP_REFUSED ? REFUSED_MS : AGAIN_MS;
         if (now_ms < link->watch.dialed_ms + pause_ms)
             return false;
         link->watch.dialed_ms = now_ms;
@@ -227,7 +227,7 @@ static bool s_is_stalled (const cw_client_t *client, const link_t *link, bool un
 {
     if (link_number (link) != 0)
         return unresponsive || link->watch.unanswered_ms > 0;
-    zmtp_stage_t stage = link_stage (link);
+    zmtp_stage_t stage = link_status (link).stage;
     bool shakes = link_pollfd (link).fd >= 0 && (stage == ZMTP_CONNECTED || stage == ZMTP_GREETED);
     return unresponsive && shakes && link < client->links + client->given &&
            node_order_needs_members (client, now_ms);

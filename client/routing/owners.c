@@ -140,7 +140,7 @@ void owners_tend (cw_client_t *client, link_t *link, uint64_t now_ms)
         return;
     bool foreign = greeting_is_answered (link) && link->cluster != client->homes->route.cluster_id;
     bool failed = link_pollfd (link).fd < 0 &&
-                  (now_ms > link->opened_ms + CONNECT_MS || zmtp_is_refused (link->zmtp));
+                  (now_ms > link->opened_ms + CONNECT_MS || link_status (link).is_refused);
     if (foreign || failed)
         s_give_up (client, link, now_ms);
 }

@@ -45,20 +45,18 @@ static const char s_no_thread[] = "its name cannot be looked up; raise the limit
 struct channel {
     char *host;
     char port[8];
-    bool named;                           /* The host is a name, and its first lookup has begun. */
-    char address[RESOLVER_ADDRESS_BYTES]; /* of such a host, in the last attempt to connect */
+    char address[RESOLVER_ADDRESS_BYTES]; /* of a host name, in the last attempt to connect */
     size_t addresses;                     /* number of the host's known addresses */
     int fd;                               /* -1: none */
     bool connecting;
-    bool refused; /* The host has one address, and it refused the last attempt to connect. */
-    bool blocks;  /* recv can wait, for RECEIVE_MS */
+    bool blocks; /* recv can wait, for RECEIVE_MS */
     uint64_t number;
     uint64_t again_ms; /* earliest time of the next attempt */
     uint64_t until_ms; /* deadline of the current attempt */
     uint64_t pause_ms;
     uint64_t try_ms;
     size_t next; /* the address to try, modulo `addresses` */
-    const char *failure;
+    channel_status_t status;
     uint8_t *in; /* received bytes: in[begin .. end) */
     size_t room, begin, end;
     buffer_t out; /* unsent bytes, from `gone` on */
@@ -85,11 +83,11 @@ static int s_read_address (const char *host, const char *port, struct sockaddr_s
 static int s_find_address (channel_t *self, struct sockaddr_storage *address)
 {
     self->addresses = 1;
-    if (!self->named && s_read_address (self->host, self->port, address) == 0)
+    if (!self->status.has_name && s_read_address (self->host, self->port, address) == 0)
         return 0;
-    if (!self->named)
+    if (!self->status.has_name)
         resolver_renew (process_resolver (), self->host);
-    self->named = true;
+    self->status.has_name = true;
     if (self->number == 0 && resolver_is_renewing (process_resolver (), self->host))
         return -1;
     self->addresses = resolver_find (process_resolver (), self->host, self->next, self->address);
@@ -101,14 +99,9 @@ void channel_begin_at (channel_t *self, size_t address)
     self->next = address;
 }
 
-bool channel_has_name (const channel_t *self)
-{
-    return self->named;
-}
-
 bool channel_is_confirmed (channel_t *self)
 {
-    if (!self->named)
+    if (!self->status.has_name)
         return true;
     resolver_t *resolver = process_resolver ();
     resolver_doubt (resolver, self->host);
@@ -122,19 +115,15 @@ bool channel_is_confirmed (channel_t *self)
 
 channel_t *channel_new (const char *endpoint)
 {
-    channel_t *self = memory_new (1, sizeof *self);
-    self->fd = -1;
-    self->pause_ms = PAUSE_MS;
-    self->try_ms = TRY_MS;
-    self->failure = "";
-    buffer_init (&self->out, LIMIT_PEER_FRAME_BYTES);
     bytes_t host;
     uint16_t port;
     if (endpoint_split (bytes_text (endpoint), &host, &port) != NULL) {
-        channel_destroy (&self);
         errno = EINVAL;
         return NULL;
     }
+    channel_t *self = memory_new (1, sizeof *self);
+    *self = (channel_t){.fd = -1, .pause_ms = PAUSE_MS, .try_ms = TRY_MS, .status.failure = ""};
+    buffer_init (&self->out, LIMIT_PEER_FRAME_BYTES);
     self->host = memory_text (host.data, host.size);
     snprintf (self->port, sizeof self->port, "%u", port);
     return self;
@@ -156,7 +145,7 @@ void channel_destroy (channel_t **self_p)
 
 void channel_close (channel_t *self, const char *why)
 {
-    self->failure = why;
+    self->status.failure = why;
     if (self->fd < 0)
         return;
     close (self->fd);
@@ -169,16 +158,11 @@ void channel_close (channel_t *self, const char *why)
         self->pause_ms *= 2;
 }
 
-bool channel_is_refused (const channel_t *self)
-{
-    return self->refused;
-}
-
 void channel_reset_backoff (channel_t *self)
 {
     self->pause_ms = PAUSE_MS;
     self->try_ms = TRY_MS;
-    self->failure = "";
+    self->status.failure = "";
 }
 
 uint64_t channel_number (const channel_t *self)
@@ -186,9 +170,9 @@ uint64_t channel_number (const channel_t *self)
     return self->fd >= 0 && !self->connecting ? self->number : 0;
 }
 
-const char *channel_failure (const channel_t *self)
+channel_status_t channel_status (const channel_t *self)
 {
-    return self->failure;
+    return self->status;
 }
 
 /* ---- connecting ---- */
@@ -216,14 +200,14 @@ static void s_next_address (channel_t *self, int error)
 {
     /* An address of a family that this machine lacks says less than the address before it. */
     bool unusable = error == EAFNOSUPPORT || error == EADDRNOTAVAIL || error == ENETUNREACH;
-    channel_close (self, unusable && self->next % self->addresses != 0 ? self->failure
+    channel_close (self, unusable && self->next % self->addresses != 0 ? self->status.failure
                                                                        : s_explain (error));
-    self->refused = error == ECONNREFUSED && self->addresses == 1;
+    self->status.is_refused = error == ECONNREFUSED && self->addresses == 1;
     if (++self->next % self->addresses != 0) {
         self->again_ms = 0;
         return;
     }
-    if (self->named)
+    if (self->status.has_name)
         resolver_doubt (process_resolver (), self->host);
     if (self->try_ms < TRY_MS_MOST)
         self->try_ms *= 2;
@@ -239,7 +223,7 @@ static void s_established (channel_t *self)
 {
     const struct timeval timeout = {.tv_usec = RECEIVE_MS * 1000L};
     self->connecting = false;
-    self->failure = "";
+    self->status.failure = "";
     self->blocks = setsockopt (self->fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout) == 0 &&
                    fcntl (self->fd, F_SETFL, 0) == 0;
 }
@@ -249,18 +233,18 @@ static void s_connect (channel_t *self, uint64_t now_ms)
     struct sockaddr_storage address;
     self->again_ms = now_ms + self->pause_ms;
     if (s_find_address (self, &address) != 0) {
-        self->failure =
+        self->status.failure =
             resolver_lacks_thread (process_resolver (), self->host) ? s_no_thread : s_unresolved;
         return;
     }
-    if (self->failure == s_unresolved || self->failure == s_no_thread)
-        self->failure = "";
+    if (self->status.failure == s_unresolved || self->status.failure == s_no_thread)
+        self->status.failure = "";
     int fd = socket (address.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (fd < 0) {
         if (errno == EAFNOSUPPORT)
             s_next_address (self, errno);
         else
-            self->failure = s_explain (errno);
+            self->status.failure = s_explain (errno);
         return;
     }
     s_set (fd, IPPROTO_TCP, TCP_NODELAY, 1);
@@ -271,7 +255,7 @@ static void s_connect (channel_t *self, uint64_t now_ms)
     s_set (fd, IPPROTO_TCP, TCP_KEEPCNT, PROBES);
     self->fd = fd;
     self->number = process_next_number ();
-    self->refused = false;
+    self->status.is_refused = false;
     self->until_ms = now_ms + self->try_ms;
     self->connecting = connect (fd, (const struct sockaddr *) &address, sizeof address) != 0;
     if (!self->connecting)

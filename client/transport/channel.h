@@ -16,29 +16,30 @@
 
 typedef struct channel channel_t;
 
+typedef struct {
+    const char *failure; /* of the last connection; empty while the channel is connected */
+    bool is_refused; /* The host has one address, and nothing has listened at the last attempt. */
+    bool has_name;   /* The host is a name. That is known once its first lookup has begun. */
+} channel_status_t;
+
 /*  Returns NULL with EINVAL unless the endpoint is tcp://HOST:PORT. Connects on first use. */
 channel_t *channel_new (const char *endpoint);
 void channel_destroy (channel_t **self_p);
 /*  Makes a new channel try this address of its host first, modulo their number. */
 void channel_begin_at (channel_t *self, size_t address);
-/*  Returns true if the host is a name. That is known once the channel has begun to connect. */
-bool channel_has_name (const channel_t *self);
 /*  Returns true if the connection's address is numeric, or a fresh lookup has it. Otherwise a
  *  lookup begins. If the name has other addresses now, the connection is closed. */
 bool channel_is_confirmed (channel_t *self);
-/*  Returns true if the last attempt to connect found that nothing listens at the endpoint. */
-bool channel_is_refused (const channel_t *self);
 
 /*  Advances connecting. Returns whether the channel is connected. */
 bool channel_open (channel_t *self);
 /*  A number that differs for each connection of the process; 0 while there is none. */
 uint64_t channel_number (const channel_t *self);
-/*  Closes the connection. `why` must outlive the channel; channel_failure returns it. The pause
+/*  Closes the connection. `why` must outlive the channel; channel_status returns it. The pause
  *  before reconnecting grows until channel_reset_backoff reports a working connection. */
 void channel_close (channel_t *self, const char *why);
 void channel_reset_backoff (channel_t *self);
-/*  The cause of the last connection failure. It is empty while the channel is connected. */
-const char *channel_failure (const channel_t *self);
+channel_status_t channel_status (const channel_t *self);
 
 /*  The descriptor and events for the caller's own poll. Call channel_flush after the poll. */
 struct pollfd channel_pollfd (const channel_t *self);

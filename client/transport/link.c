@@ -93,32 +93,17 @@ void link_replace (link_t *self)
     link_drop_replacement (self);
 }
 
-const char *link_failure (const link_t *self)
+zmtp_status_t link_status (const link_t *self)
 {
-    return self->zmtp ? zmtp_failure (self->zmtp) : "";
-}
-
-zmtp_stage_t link_stage (const link_t *self)
-{
-    return self->zmtp ? zmtp_stage (self->zmtp) : ZMTP_UNCONNECTED;
+    return self->zmtp ? zmtp_status (self->zmtp) : (zmtp_status_t){.failure = ""};
 }
 
 const link_t *link_furthest (const link_t *links, size_t count, const link_t *first)
 {
     for (const link_t *link = links; link < links + count; link++)
-        if (link_stage (link) > link_stage (first))
+        if (link_status (link).stage > link_status (first).stage)
             first = link;
     return first;
-}
-
-bool link_meets_other_key (const link_t *self)
-{
-    return self->zmtp && zmtp_meets_other_key (self->zmtp);
-}
-
-bool link_is_denied (const link_t *self)
-{
-    return self->zmtp && zmtp_is_denied (self->zmtp);
 }
 
 struct pollfd link_pollfd (const link_t *self)

@@ -132,15 +132,10 @@ void link_init (link_t *self, const char *endpoint, const cw_certificate_t *own,
 /*  Opens the link, which connects on first use. Returns -1 with EINVAL unless the endpoint is
  *  tcp://HOST:PORT. */
 int link_open (link_t *self);
-/*  The cause of the last connection failure, as the end of a sentence; may be empty. */
-const char *link_failure (const link_t *self);
-zmtp_stage_t link_stage (const link_t *self);
+/*  Returns zmtp_status. A closed link is unconnected, without a failure. */
+zmtp_status_t link_status (const link_t *self);
 /*  Returns the one of `count` links that has come furthest. If none beats `first`, that is it. */
 const link_t *link_furthest (const link_t *links, size_t count, const link_t *first);
-/*  As zmtp_meets_other_key. */
-bool link_meets_other_key (const link_t *self);
-/*  Returns true if the node has just refused the token. */
-bool link_is_denied (const link_t *self);
 /*  Ends the connection; link_open may follow. */
 void link_close (link_t *self);
 void link_clear (link_t *self);

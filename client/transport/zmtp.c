@@ -106,25 +106,9 @@ void zmtp_begin_at (zmtp_t *self, size_t address)
     channel_begin_at (self->channel, address);
 }
 
-bool zmtp_has_name (const zmtp_t *self)
-{
-    return channel_has_name (self->channel);
-}
-
 bool zmtp_is_confirmed (zmtp_t *self)
 {
     return channel_is_confirmed (self->channel);
-}
-
-bool zmtp_is_refused (const zmtp_t *self)
-{
-    return channel_is_refused (self->channel);
-}
-
-bool zmtp_is_denied (const zmtp_t *self)
-{
-    return self->denied && channel_pollfd (self->channel).fd < 0 &&
-           !channel_failure (self->channel)[0];
 }
 
 /*  Returns true if the handshake under way is the best account of the connection. */
@@ -134,30 +118,27 @@ static bool s_is_waiting (const zmtp_t *self)
            (!self->failure[0] || self->looked_ms >= self->began_ms + STALLED_MS);
 }
 
-zmtp_stage_t zmtp_stage (const zmtp_t *self)
+zmtp_status_t zmtp_status (const zmtp_t *self)
 {
+    const channel_status_t channel = channel_status (self->channel);
+    zmtp_status_t status = {
+        .failure = channel.failure, .is_refused = channel.is_refused, .has_name = channel.has_name};
+    if (channel.failure[0]) /* It is newer than that of any handshake. */
+        return status;
+    status.is_denied = self->denied && channel_pollfd (self->channel).fd < 0;
+    status.meets_other_key = self->other_key && self->failure[0];
+    status.failure = self->failure;
     if (zmtp_number (self) != 0)
-        return ZMTP_ADMITTED;
-    if (channel_failure (self->channel)[0])
-        return ZMTP_UNCONNECTED;
-    if (s_is_waiting (self))
-        return self->phase == GREETING ? ZMTP_CONNECTED : ZMTP_GREETED;
-    return self->failure[0] ? self->reached : ZMTP_UNCONNECTED;
-}
-
-const char *zmtp_failure (const zmtp_t *self)
-{
-    const char *failure = channel_failure (self->channel); /* it is newer */
-    if (failure[0] || !s_is_waiting (self))
-        return failure[0] ? failure : self->failure;
-    return self->phase == GREETING ? "it accepts the connection, but does not greet; the node "
-                                     "hangs, or this is the port of another program"
-                                   : "it greets, but does not finish the handshake; the node hangs";
-}
-
-bool zmtp_meets_other_key (const zmtp_t *self)
-{
-    return self->other_key && self->failure[0] && !channel_failure (self->channel)[0];
+        status.stage = ZMTP_ADMITTED;
+    else if (s_is_waiting (self)) {
+        status.stage = self->phase == GREETING ? ZMTP_CONNECTED : ZMTP_GREETED;
+        status.failure = self->phase == GREETING
+                             ? "it accepts the connection, but does not greet; the node hangs, or "
+                               "this is the port of another program"
+                             : "it greets, but does not finish the handshake; the node hangs";
+    } else if (self->failure[0])
+        status.stage = self->reached;
+    return status;
 }
 
 static void s_note_failure (zmtp_t *self, zmtp_stage_t reached, const char *why)
@@ -215,11 +196,31 @@ static bool s_next_frame (zmtp_t *self, uint8_t *flags, bytes_t *frame)
     }
 }
 
-static int s_send_command (zmtp_t *self, bytes_t command)
+/*  Writes an encrypted frame to `at`, and returns its size. */
+static size_t s_seal (zmtp_t *self, uint8_t flags, bytes_t frame, uint8_t *at)
 {
-    uint8_t head[HEAD_BYTES_MOST];
-    size_t size = s_write_head (head, COMMAND, command.size);
-    return channel_write (self->channel, bytes_view (head, size), command);
+    size_t size = frame.size + CURVE_BOX_BYTES;
+    size_t head = s_write_head (at, 0, size);
+    curve_seal (&self->curve, flags, frame, at + head);
+    return head + size;
+}
+
+/*  Sends a frame, which is encrypted after a handshake with CURVE. An empty one precedes it if it
+ *  is `delimited`. */
+static int s_send (zmtp_t *self, uint8_t flags, bool delimited, bytes_t body)
+{
+    if (!self->own || self->phase != OPEN) {
+        uint8_t head[2 + HEAD_BYTES_MOST] = {MORE, 0}; /* the delimiter */
+        size_t size = delimited ? 2 : 0;
+        size += s_write_head (head + size, flags, body.size);
+        return channel_write (self->channel, bytes_view (head, size), body);
+    }
+    uint8_t *boxes = memory_resize (NULL, 2 * (HEAD_BYTES_MOST + CURVE_BOX_BYTES) + body.size, 1);
+    size_t size = delimited ? s_seal (self, MORE, (bytes_t){0}, boxes) : 0;
+    size += s_seal (self, flags, body, boxes + size);
+    int rc = channel_write (self->channel, bytes_view (boxes, size), (bytes_t){0});
+    free (boxes);
+    return rc;
 }
 
 /* ---- handshake ---- */
@@ -335,7 +336,7 @@ static void s_handshake_command (zmtp_t *self, bytes_t command)
             s_hang_up (self, ZMTP_GREETED,
                        "its certificate differs from the one that this client was given");
         else
-            s_send_command (self, bytes_view (initiate, size));
+            s_send (self, COMMAND, false, bytes_view (initiate, size));
     } else if (self->phase == READY && s_is (command, "READY") &&
                (!self->own || curve_confirm (&self->curve, command))) {
         self->phase = OPEN;
@@ -458,33 +459,9 @@ struct pollfd zmtp_pollfd (const zmtp_t *self)
 
 /* ---- messages ---- */
 
-/*  Writes an encrypted frame to `at`, and returns its size. */
-static size_t s_seal (zmtp_t *self, uint8_t flags, bytes_t frame, uint8_t *at)
-{
-    size_t size = frame.size + CURVE_BOX_BYTES;
-    size_t head = s_write_head (at, 0, size);
-    curve_seal (&self->curve, flags, frame, at + head);
-    return head + size;
-}
-
 int zmtp_send (zmtp_t *self, bytes_t body)
 {
-    if (zmtp_number (self) == 0)
-        return -1;
-    size_t size = 0;
-    if (!self->own) {
-        uint8_t head[2 + HEAD_BYTES_MOST] = {MORE, 0}; /* the delimiter */
-        size = self->subscribes ? 0 : 2;
-        size += s_write_head (head + size, 0, body.size);
-        return channel_write (self->channel, bytes_view (head, size), body);
-    }
-    uint8_t *boxes = memory_resize (NULL, 2 * (HEAD_BYTES_MOST + CURVE_BOX_BYTES) + body.size, 1);
-    if (!self->subscribes)
-        size = s_seal (self, MORE, (bytes_t){0}, boxes);
-    size += s_seal (self, 0, body, boxes + size);
-    int rc = channel_write (self->channel, bytes_view (boxes, size), (bytes_t){0});
-    free (boxes);
-    return rc;
+    return zmtp_number (self) != 0 ? s_send (self, 0, !self->subscribes, body) : -1;
 }
 
 size_t zmtp_unsent (const zmtp_t *self)
@@ -522,14 +499,7 @@ static void s_command (zmtp_t *self, bytes_t command)
         return;
     size_t size = command.size > head ? command.size - head : 0;
     memcpy (pong + 5, command.data + head, size);
-    const bytes_t answer = bytes_view (pong, 5 + size);
-    if (!self->own) {
-        s_send_command (self, answer);
-        return;
-    }
-    uint8_t box[HEAD_BYTES_MOST + CURVE_BOX_BYTES + sizeof pong];
-    size = s_seal (self, COMMAND, answer, box);
-    channel_write (self->channel, bytes_view (box, size), (bytes_t){0});
+    s_send (self, COMMAND, false, bytes_view (pong, 5 + size));
 }
 
 /*  Handles the first of a message's two frames. Returns whether it is valid. */

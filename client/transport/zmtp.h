@@ -31,6 +31,14 @@ typedef enum {
     ZMTP_ADMITTED
 } zmtp_stage_t;
 
+typedef struct {
+    zmtp_stage_t stage;
+    const char *failure;  /* why they have come no further, as the end of a sentence; or empty */
+    bool is_denied;       /* The node has just refused the token, and no attempt has followed. */
+    bool meets_other_key; /* The node hung up as it does if the client expects another key. */
+    bool is_refused, has_name; /* as in channel_status_t */
+} zmtp_status_t;
+
 /*  With CURVE, `own` is the client's certificate, which must outlive the result, and `node` is the
  *  node's public key. Otherwise both are NULL. Returns NULL with EINVAL unless the endpoint is
  *  tcp://HOST:PORT. */
@@ -40,11 +48,7 @@ zmtp_t *zmtp_new_sub (const char *endpoint, const cw_certificate_t *own, const u
 void zmtp_destroy (zmtp_t **self_p);
 /*  These wrap the functions of channel.h with the same names. */
 void zmtp_begin_at (zmtp_t *self, size_t address);
-bool zmtp_has_name (const zmtp_t *self);
 bool zmtp_is_confirmed (zmtp_t *self);
-bool zmtp_is_refused (const zmtp_t *self);
-/*  Returns true if the node has just refused the token, and no new attempt has begun. */
-bool zmtp_is_denied (const zmtp_t *self);
 
 /*  Advances connecting. Returns whether messages can be sent. */
 bool zmtp_ready (zmtp_t *self);
@@ -54,11 +58,7 @@ void zmtp_process (zmtp_t *self);
 void zmtp_resume (zmtp_t *self);
 /*  The current connection's number; 0 while there is none. */
 uint64_t zmtp_number (const zmtp_t *self);
-zmtp_stage_t zmtp_stage (const zmtp_t *self);
-/*  Why they have come no further, as the end of a sentence; may be empty. */
-const char *zmtp_failure (const zmtp_t *self);
-/*  Whether in that failure the node hung up as it does if the client expects another key. */
-bool zmtp_meets_other_key (const zmtp_t *self);
+zmtp_status_t zmtp_status (const zmtp_t *self);
 /*  Waits at most `most_ms` for activity on the connection. */
 void zmtp_wait (zmtp_t *self, uint64_t most_ms);
 /*  The same, if a message is expected. Call zmtp_receive next: a poll would not see it. */

@@ -64,7 +64,7 @@ static bool s_until_ready (rig_t *self)
     for (uint64_t until_ms = clock_now_ms () + PATIENCE_MS; clock_now_ms () < until_ms;) {
         if (zmtp_ready (self->zmtp))
             return true;
-        if (zmtp_pollfd (self->zmtp).fd < 0 || zmtp_stage (self->zmtp) == ZMTP_REFUSED)
+        if (zmtp_pollfd (self->zmtp).fd < 0 || zmtp_status (self->zmtp).stage == ZMTP_REFUSED)
             return false;
         zmtp_wait (self->zmtp, 100);
     }
@@ -193,7 +193,7 @@ Test (zmtp, a_frame_beyond_all_limits_ends_the_connection_and_takes_no_memory)
     s_say (&self, frame, sizeof frame - 1);
     cr_expect_eq (s_next (&self, &body), 0);
     cr_expect_eq (zmtp_number (self.zmtp), 0);
-    cr_expect_not_null (strstr (zmtp_failure (self.zmtp), "too large"));
+    cr_expect_not_null (strstr (zmtp_status (self.zmtp).failure, "too large"));
     s_close (&self);
 }
 
@@ -205,7 +205,7 @@ Test (zmtp, who_speaks_something_else_is_named)
         "HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
     s_say (&self, http, sizeof http - 1);
     cr_expect_not (s_until_ready (&self));
-    cr_expect_not_null (strstr (zmtp_failure (self.zmtp), "not a Cartwheel node"));
+    cr_expect_not_null (strstr (zmtp_status (self.zmtp).failure, "not a Cartwheel node"));
     s_close (&self);
 
     s_open (&self);
@@ -215,7 +215,7 @@ Test (zmtp, who_speaks_something_else_is_named)
     memcpy (greeting + 12, curve, sizeof curve);
     s_say (&self, greeting, sizeof greeting);
     cr_expect_not (s_until_ready (&self));
-    cr_expect_not_null (strstr (zmtp_failure (self.zmtp), "security/curve = yes"));
+    cr_expect_not_null (strstr (zmtp_status (self.zmtp).failure, "security/curve = yes"));
     s_close (&self);
 }
 

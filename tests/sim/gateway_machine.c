@@ -91,11 +91,6 @@ void zmtp_destroy (zmtp_t **self_p)
     *self_p = NULL;
 }
 
-bool zmtp_is_refused (const zmtp_t *self)
-{
-    return gateway_link_is_refused (s_view (self));
-}
-
 bool zmtp_ready (zmtp_t *self)
 {
     return gateway_link_open (s_link (self));
@@ -106,9 +101,11 @@ uint64_t zmtp_number (const zmtp_t *self)
     return gateway_link_number (s_view (self));
 }
 
-zmtp_stage_t zmtp_stage (const zmtp_t *self)
+zmtp_status_t zmtp_status (const zmtp_t *self)
 {
-    return zmtp_number (self) != 0 ? ZMTP_ADMITTED : ZMTP_UNCONNECTED;
+    return (zmtp_status_t){.stage = zmtp_number (self) != 0 ? ZMTP_ADMITTED : ZMTP_UNCONNECTED,
+                           .failure = "",
+                           .is_refused = gateway_link_is_refused (s_view (self))};
 }
 
 /*  No poll follows, so the item has its `revents` already. */
@@ -166,33 +163,10 @@ void zmtp_begin_at (zmtp_t *self, size_t address)
     (void) self, (void) address;
 }
 
-bool zmtp_has_name (const zmtp_t *self)
-{
-    (void) self;
-    return false;
-}
-
 bool zmtp_is_confirmed (zmtp_t *self)
 {
-    return !zmtp_has_name (self);
-}
-
-bool zmtp_is_denied (const zmtp_t *self)
-{
     (void) self;
-    return false;
-}
-
-bool zmtp_meets_other_key (const zmtp_t *self)
-{
-    (void) self;
-    return false;
-}
-
-const char *zmtp_failure (const zmtp_t *self)
-{
-    (void) self;
-    return "";
+    return true;
 }
 
 /* ---- the other commands of `cartwheel` are linked too, but never run ---- */

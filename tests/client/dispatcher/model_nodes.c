@@ -264,14 +264,10 @@ struct pollfd zmtp_pollfd (const zmtp_t *self)
     return (struct pollfd){.fd = self->number ? 3 : -1, .events = POLLIN};
 }
 
-zmtp_stage_t zmtp_stage (const zmtp_t *self)
+zmtp_status_t zmtp_status (const zmtp_t *self)
 {
-    return self->number ? ZMTP_ADMITTED : ZMTP_UNCONNECTED;
-}
-
-const char *zmtp_failure (const zmtp_t *self)
-{
-    return self->node->dead ? "it is dead" : "";
+    return (zmtp_status_t){.stage = self->number ? ZMTP_ADMITTED : ZMTP_UNCONNECTED,
+                           .failure = self->node->dead ? "it is dead" : ""};
 }
 
 void zmtp_process (zmtp_t *self)
@@ -301,30 +297,10 @@ void zmtp_begin_at (zmtp_t *self, size_t address)
     (void) self, (void) address;
 }
 
-bool zmtp_has_name (const zmtp_t *self)
-{
-    return zmtp_is_refused (self);
-}
-
 bool zmtp_is_confirmed (zmtp_t *self)
 {
-    return !zmtp_has_name (self);
-}
-
-bool zmtp_is_denied (const zmtp_t *self)
-{
-    return zmtp_is_refused (self);
-}
-
-bool zmtp_meets_other_key (const zmtp_t *self)
-{
-    return zmtp_is_refused (self);
-}
-
-bool zmtp_is_refused (const zmtp_t *self)
-{
     (void) self;
-    return false;
+    return true;
 }
 
 void zmtp_resume (zmtp_t *self)

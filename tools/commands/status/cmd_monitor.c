@@ -164,11 +164,12 @@ static void s_look (source_t *source)
 {
     bool up = stream_open (&source->stream);
     const zmtp_t *zmtp = source->stream.zmtp;
-    bool refused = zmtp_stage (zmtp) == ZMTP_REFUSED;
+    bool refused = zmtp_status (zmtp).stage == ZMTP_REFUSED;
     if (refused && !source->refused)
-        command_say ("no events come from %s: %s", source->stream.endpoint, zmtp_failure (zmtp));
+        command_say ("no events come from %s: %s", source->stream.endpoint,
+                     zmtp_status (zmtp).failure);
     source->refused = !up && (refused || source->refused);
-    source->denied = zmtp_is_denied (zmtp) || (refused && source->denied);
+    source->denied = zmtp_status (zmtp).is_denied || (refused && source->denied);
     if (up == source->up)
         return;
     source->up = up;
@@ -211,16 +212,16 @@ static command_exit_t s_wait_connected (listener_t *self, struct pollfd *items)
             source_t *source = &self->sources[i];
             if (stream_open (&source->stream))
                 return COMMAND_DONE;
-            source->denied |= zmtp_is_denied (source->stream.zmtp);
+            source->denied |= zmtp_status (source->stream.zmtp).is_denied;
         }
         if (s_is_denied (self))
             return COMMAND_REFUSED;
         s_wait (self, items, 0, STREAM_TICK_MS);
     }
     const stream_t *first = &self->sources[0].stream;
-    if (zmtp_stage (first->zmtp) > ZMTP_UNCONNECTED)
+    if (zmtp_status (first->zmtp).stage > ZMTP_UNCONNECTED)
         command_say ("no_node: cannot receive events from %s within %d ms: %s", first->endpoint,
-                     self->options->timeout_ms, zmtp_failure (first->zmtp));
+                     self->options->timeout_ms, zmtp_status (first->zmtp).failure);
     else if (self->why)
         command_say ("no_node: cannot receive events from any node within %d ms: %s",
                      self->options->timeout_ms, self->why);
