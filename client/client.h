@@ -35,7 +35,6 @@ struct cw_client {
     struct homes *homes;     /* the ring, for direct routing and owners.h; may be NULL */
     bool direct;             /* Blocking calls are routed by the ring too. */
     bool seeks_owners;       /* bulk requests may go to nodes that were not given */
-    bool gathers;            /* Decided requests may go to their key's first owner (owners.h). */
     contested_t contested[CONTESTED_COUNT]; /* by the low bits of the keys' hashes */
     uint64_t bulk_served;                   /* the number of bulk requests that have succeeded */
     struct {
@@ -53,7 +52,7 @@ struct cw_client {
     /* A gateway's client asks for the members before its first request, and may
      * send every op to a learned member. */
     bool gateway;
-    bool service; /* It borrows `directory`, even without discovery. */
+    bool service; /* It borrows `directory`, even without discovery, and gathers (owners.h). */
     struct directory *directory;
     /* Digests of clusters' ids, for cluster_check.c; 0: none. */
     uint64_t expected, cluster;

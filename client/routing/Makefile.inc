@@ -3,7 +3,6 @@
 libclient_a_SOURCES += \
 	%D%/affinity.c %D%/affinity.h \
 	%D%/cluster_check.c %D%/cluster_check.h \
-	%D%/cluster_warning.c %D%/cluster_warning.h \
 	%D%/direct_routing.c %D%/direct_routing.h \
 	%D%/directory.c %D%/directory.h \
 	%D%/discovery.c %D%/discovery.h \

@@ -22,7 +22,8 @@
 /*  Returns the digest of the cluster that the link must name, or 0 if there is none yet. */
 static uint64_t s_own (const cw_client_t *client, const link_t *link)
 {
-    uint64_t own = client->expected ? client->expected : directory_digest (client->directory);
+    uint64_t own =
+        client->expected ? client->expected : directory_facts (client->directory)->digest;
     return own ? own : link->name_cluster;
 }
 
@@ -77,14 +78,15 @@ bool cluster_check_admits (const cw_client_t *client, const link_t *link)
     uint64_t own = s_own (client, link);
     /* A remembered member serves only after the given addresses have had their say. */
     if (link >= client->links + client->given)
-        return cluster_check_is_ours (client, link) && !directory_is_starting (client->directory);
+        return cluster_check_is_ours (client, link) &&
+               !directory_facts (client->directory)->is_starting;
     if (own == 0 && directory_trusts_first (client))
         return true;
     switch (s_belonging (link)) {
     case LINK_UNASKED: return false;
     case LINK_UNTOLD: return true;
     case LINK_IN_NO_CLUSTER: /* A starting node holds a request back, and may then serve it. */
-        return own == 0 && !directory_is_split (client->directory);
+        return own == 0 && !directory_facts (client->directory)->is_split;
     case LINK_IN_CLUSTER: break;
     }
     return link->named.digest == own;
@@ -94,7 +96,7 @@ void cluster_check_greet (const cw_client_t *client, link_t *link)
 {
     if (link_number (link) == 0 || cluster_check_is_ours (client, link))
         return;
-    bool has_cluster = client->expected || directory_digest (client->directory) != 0 ||
+    bool has_cluster = client->expected || directory_facts (client->directory)->digest != 0 ||
                        !directory_trusts_first (client);
     bool by_name =
         !has_cluster && !client->discovers && !client->direct && link_status (link).has_name;
@@ -194,7 +196,7 @@ static bool s_is_member (const cw_client_t *client, size_t index)
  *  for each link. The members are asked only if the given nodes do not soon answer for them. */
 static void s_step (cw_client_t *client, size_t count, affinity_cluster_t *answers, uint64_t now_ms)
 {
-    const affinity_cluster_t own = directory_cluster (client->directory);
+    const affinity_cluster_t own = directory_members (client->directory).affinity.own;
     affinity_answers_t all = {.given = answers,
                               .count = client->spares ? client->spares : client->given};
     bool given_done = true, members_done = true;
@@ -227,8 +229,8 @@ static void s_step (cw_client_t *client, size_t count, affinity_cluster_t *answe
 /*  Returns true if one of the links gives a reason for a check. */
 static bool s_finds_doubt (const cw_client_t *client, size_t count)
 {
-    uint64_t own = directory_digest (client->directory);
-    bool starting = directory_is_starting (client->directory);
+    uint64_t own = directory_facts (client->directory)->digest;
+    bool starting = directory_facts (client->directory)->is_starting;
     if (client->expected || (own == 0 && directory_trusts_first (client)))
         return false;
     for (size_t i = 0; i < (starting ? count : client->given); i++)
@@ -241,7 +243,7 @@ static bool s_finds_doubt (const cw_client_t *client, size_t count)
 bool cluster_check_tend (cw_client_t *client, size_t count, uint64_t now_ms)
 {
     if (client->check.began_ms == 0 && (client->check.doubts || s_finds_doubt (client, count)) &&
-        directory_check_is_due (client->directory, now_ms))
+        now_ms >= directory_facts (client->directory)->check_ms)
         client->check = (cluster_check_t){.began_ms = now_ms};
     if (client->check.began_ms > 0) {
         affinity_cluster_t *answers = memory_new (count, sizeof *answers);
@@ -251,7 +253,7 @@ bool cluster_check_tend (cw_client_t *client, size_t count, uint64_t now_ms)
         s_step (client, count, answers, now_ms);
         free (answers);
     }
-    uint64_t own = directory_digest (client->directory);
+    uint64_t own = directory_facts (client->directory)->digest;
     if (client->cluster != own && (client->cluster != 0 || !directory_trusts_first (client)))
         client->members.learn_ms = 0; /* The members of the new cluster are not known yet. */
     client->cluster = own;

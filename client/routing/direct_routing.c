@@ -215,7 +215,7 @@ static void s_consider (cw_client_t *client, routing_table_t *route, size_t fixe
 {
     direct_routing_t *self = client->homes;
     const routing_table_t *ours = &self->route;
-    if (route->cluster_id != directory_digest (client->directory))
+    if (route->cluster_id != directory_facts (client->directory)->digest)
         return;
     bool ring = ours->partitions > 0 && route->cluster_id == ours->cluster_id;
     bool same = ring && !strcmp (route->cluster, ours->cluster);
@@ -236,7 +236,7 @@ static void s_consider (cw_client_t *client, routing_table_t *route, size_t fixe
 static void s_learn_cluster (cw_client_t *client, bytes_t frame)
 {
     ring_reply_t ring;
-    if (directory_digest (client->directory) != 0 ||
+    if (directory_facts (client->directory)->digest != 0 ||
         codec_decode (&ring_reply_schema, frame, &ring, NULL) != 0)
         return;
     directory_adopt (client, ring.cluster_id, ring.cluster);

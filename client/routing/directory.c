@@ -2,18 +2,18 @@
 #include "directory.h"
 
 #include <pthread.h>
-#include <stdatomic.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "client/client.h"
-#include "cluster_warning.h"
 #include "messages/certificate.h"
 #include "messages/endpoint.h"
 #include "messages/memory.h"
 #include "routing_table.h"
 
 #define RANKS_COUNT 4u
+#define LIST_CHARS 500u /* of the addresses in a warning */
 /*  The pauses between two cluster checks: */
 #define WATCH_MS 5000u /* while the own cluster serves */
 #define DOUBT_MS 1000u /* while only strangers answer */
@@ -23,18 +23,14 @@ struct directory {
     directory_t *shared; /* itself, or the one that has the members and their lock */
     pthread_mutex_t lock;
     directory_members_t members;
-    bool heard; /* A node has answered, so the members are not merely recalled. */
-    bool adrift;
-    uint64_t asked_ms;             /* when the members were asked for */
-    size_t start;                  /* random, so that clients spread over the members */
-    health_table_t health_table;   /* It needs no lock. */
-    uint64_t checked_ms, pause_ms; /* the end of the last cluster check, and the pause after it */
+    directory_facts_t facts;
+    uint64_t asked_ms;           /* when the members were asked for */
+    size_t start;                /* random, so that clients spread over the members */
+    health_table_t health_table; /* It needs no lock. */
+    uint64_t checked_ms;         /* the end of the last cluster check */
     affinity_verdict_t verdict;
     char sentence[LIMIT_SENTENCE_BYTES]; /* about that verdict */
     cw_log_t *log;
-    /* Each request reads these, so they need no lock. */
-    _Atomic uint64_t digest, version;
-    atomic_bool starting, has_odd_address;
 };
 
 directory_t *directory_new (void)
@@ -71,7 +67,6 @@ void directory_destroy (directory_t **self_p)
 void directory_lend (directory_t *self, cw_client_t *client)
 {
     client->greets = true;
-    client->gathers = self != NULL;
     client->health_table = self ? &self->health_table : NULL;
     for (link_t *link = client->links; link < client->links + client->count; link++)
         node_health_share (&link->health, client->health_table, link->digest);
@@ -87,9 +82,10 @@ void directory_lend (directory_t *self, cw_client_t *client)
 static void s_publish (directory_t *self)
 {
     const affinity_t *affinity = &self->members.affinity;
-    self->digest = routing_table_digest (bytes_text (affinity->own.id));
-    self->starting = affinity->starting;
-    self->version++;
+    self->facts.digest = routing_table_digest (bytes_text (affinity->own.id));
+    self->facts.is_starting = affinity->starting;
+    self->facts.is_split = affinity->split_count > 0;
+    self->facts.version++;
 }
 
 /*  Returns true if the member gets an entry. */
@@ -150,15 +146,15 @@ static void s_fill (directory_t *self, const cw_client_t *client, const status_r
     const member_status_t *own = s_own_row (status);
     directory_members_t *known = &self->members;
     affinity_t *affinity = &known->affinity;
-    if (!self->heard)
+    if (!self->facts.is_heard)
         self->start = (size_t) (client->id % UINT16_MAX);
-    if (own && given && !self->heard)
+    if (own && given && !self->facts.is_heard)
         call_copy_text (known->region, sizeof known->region, own->region);
     call_copy_text (affinity->own.name, sizeof affinity->own.name, status->cluster);
-    self->heard = true;
+    self->facts.is_heard = true;
     bool left = !own || bytes_equal (own->state, bytes_text ("left")) ||
                 bytes_equal (own->state, bytes_text ("removed"));
-    self->adrift = !given || left;
+    self->facts.is_adrift = !given || left;
     if (!left && self->asked_ms > self->checked_ms) {
         affinity->follow_ms = 0;
         self->verdict = AFFINITY_STAYS;
@@ -184,50 +180,34 @@ size_t directory_take (directory_t *self, const cw_client_t *client, const statu
     if (given)
         directory_adopt (client, status->cluster_id, status->cluster);
     self = s_lock (self);
-    bool ours = self->digest != 0 && routing_table_digest (status->cluster_id) == self->digest;
+    bool ours =
+        self->facts.digest != 0 && routing_table_digest (status->cluster_id) == self->facts.digest;
     if (ours && asked_ms >= self->asked_ms) {
         self->asked_ms = asked_ms;
         s_fill (self, client, status, given);
-        self->has_odd_address = s_has_odd_address (client, &status->members);
+        self->facts.has_odd_address = s_has_odd_address (client, &status->members);
         s_publish (self);
     }
     pthread_mutex_unlock (&self->lock);
     return ours ? status->members.count : 0;
 }
 
-uint64_t directory_version (const directory_t *self)
+const directory_facts_t *directory_facts (const directory_t *self)
 {
-    return self->shared->version;
-}
-
-bool directory_has_odd_address (const directory_t *self)
-{
-    return self->shared->has_odd_address;
+    return &self->shared->facts;
 }
 
 bool directory_is_awaited (const cw_client_t *client)
 {
-    if (!client->gateway)
-        return false;
-    directory_t *self = s_lock (client->directory);
-    bool heard = self->heard;
-    pthread_mutex_unlock (&self->lock);
-    return !heard;
+    return client->gateway && !directory_facts (client->directory)->is_heard;
 }
 
-bool directory_is_adrift (directory_t *self)
+directory_members_t directory_members (directory_t *self)
 {
     self = s_lock (self);
-    bool adrift = self->adrift;
+    directory_members_t members = self->members;
     pthread_mutex_unlock (&self->lock);
-    return adrift;
-}
-
-void directory_copy (directory_t *self, directory_members_t *members)
-{
-    self = s_lock (self);
-    *members = self->members;
-    pthread_mutex_unlock (&self->lock);
+    return members;
 }
 
 void directory_recall (directory_t *self, const directory_members_t *members)
@@ -235,20 +215,10 @@ void directory_recall (directory_t *self, const directory_members_t *members)
     self = s_lock (self);
     self->members = *members;
     self->members.affinity.starting = true;
-    self->heard = false;
-    self->pause_ms = 0;
+    self->facts.is_heard = false;
+    self->facts.check_ms = 0;
     s_publish (self);
     pthread_mutex_unlock (&self->lock);
-}
-
-size_t directory_find (directory_t *self, size_t turn, directory_entry_t *entry)
-{
-    self = s_lock (self);
-    size_t count = self->members.count;
-    if (entry && count > 0)
-        *entry = self->members.entries[turn % count];
-    pthread_mutex_unlock (&self->lock);
-    return count;
 }
 
 /* ---- which cluster ---- */
@@ -262,32 +232,6 @@ cw_log_t *directory_log (const cw_client_t *client)
 {
     cw_log_t *log = client->directory->shared->log;
     return log ? log : client->log;
-}
-
-uint64_t directory_digest (const directory_t *self)
-{
-    return self->shared->digest;
-}
-
-affinity_cluster_t directory_cluster (directory_t *self)
-{
-    self = s_lock (self);
-    affinity_cluster_t own = self->members.affinity.own;
-    pthread_mutex_unlock (&self->lock);
-    return own;
-}
-
-bool directory_is_starting (const directory_t *self)
-{
-    return self->shared->starting;
-}
-
-bool directory_is_split (directory_t *self)
-{
-    self = s_lock (self);
-    bool split = self->members.affinity.split_count > 0;
-    pthread_mutex_unlock (&self->lock);
-    return split;
 }
 
 bool directory_trusts_first (const cw_client_t *client)
@@ -307,12 +251,66 @@ void directory_adopt (const cw_client_t *client, bytes_t id, bytes_t name)
     pthread_mutex_unlock (&self->lock);
 }
 
-bool directory_check_is_due (directory_t *self, uint64_t now_ms)
+/*  Lists the given addresses that lead to another cluster than `own`. */
+static void s_list_strangers (const cw_client_t *client, affinity_answers_t answers,
+                              const char *own, char list[LIST_CHARS])
 {
-    self = s_lock (self);
-    bool due = now_ms >= self->checked_ms + self->pause_ms;
-    pthread_mutex_unlock (&self->lock);
-    return due;
+    size_t size = 0;
+    *list = '\0';
+    for (size_t i = 0; i < answers.count && size < LIST_CHARS; i++) {
+        const affinity_cluster_t *its = &answers.given[i];
+        bool is_new = *its->id && strcmp (its->id, own) != 0;
+        /* A long list keeps its second half for clusters that it has not named. */
+        if (is_new && (size < LIST_CHARS / 2 || !strstr (list, its->id)))
+            size += (size_t) snprintf (list + size, LIST_CHARS - size,
+                                       "%s%.100s leads to cluster %.64s (%.16s)", size ? ", " : "",
+                                       client->links[i].endpoint, its->name, its->id);
+    }
+}
+
+static void s_append_silent (const cw_client_t *client, affinity_answers_t answers,
+                             char sentence[LIMIT_SENTENCE_BYTES])
+{
+    const char *before = "; to use that cluster instead, drop the silent addresses: ";
+    for (size_t i = 0; i < answers.count; i++)
+        if (!*answers.given[i].id) {
+            size_t size = strlen (sentence);
+            snprintf (sentence + size, LIMIT_SENTENCE_BYTES - size, "%s%s", before,
+                      client->links[i].endpoint);
+            before = ", ";
+        }
+}
+
+/*  Says what the verdict on `answers` means for a client that belonged to `before`, and now has
+ *  `after`. The sentence is empty if there is nothing to tell. */
+static void s_write_warning (const cw_client_t *client, affinity_answers_t answers,
+                             affinity_verdict_t verdict, const affinity_cluster_t *before,
+                             const affinity_cluster_t *after, char sentence[LIMIT_SENTENCE_BYTES])
+{
+    static const char *const meanings[] = {
+        [AFFINITY_STAYS] = "such an address is skipped; correct the given addresses",
+        [AFFINITY_ADOPTS] = "all given addresses agree, so the remembered members are ignored",
+        [AFFINITY_FOLLOWS] = "no member answers, so it follows its given addresses",
+        [AFFINITY_WAITS] = ("no member answers, and it waits 30 s for its silent addresses before "
+                            "it follows the others"),
+        [AFFINITY_REFUSES] = "no member answers; start one, or correct the given addresses",
+        [AFFINITY_AVOIDS] = ("no member answers, and that cluster was left or skipped before; "
+                             "start a member, or replace the addresses that lead there"),
+        [AFFINITY_SPLIT] = "no member answers; start one, or give addresses of one cluster only"};
+    char list[LIST_CHARS];
+    s_list_strangers (client, answers, before->id, list);
+    *sentence = '\0';
+    if (*before->id && *list)
+        snprintf (sentence, LIMIT_SENTENCE_BYTES, "%s, but this client %s to %.64s (%.16s); %s",
+                  list, strcmp (before->id, after->id) == 0 ? "belongs" : "belonged",
+                  *before->name ? before->name : "another", before->id, meanings[verdict]);
+    else if (verdict == AFFINITY_SPLIT)
+        snprintf (sentence, LIMIT_SENTENCE_BYTES,
+                  "the given addresses have answered for several clusters, so none is served: %s; "
+                  "start again with addresses of one cluster only",
+                  list);
+    if (verdict == AFFINITY_REFUSES || verdict == AFFINITY_AVOIDS)
+        s_append_silent (client, answers, sentence);
 }
 
 static void s_judge (directory_t *self, const cw_client_t *client, affinity_answers_t answers,
@@ -324,18 +322,19 @@ static void s_judge (directory_t *self, const cw_client_t *client, affinity_answ
     bool changed = strcmp (before.id, affinity->own.id) != 0;
     if (changed) {
         self->members.count = 0;
-        self->heard = self->adrift = false;
+        self->facts.is_heard = self->facts.is_adrift = false;
     }
     char sentence[LIMIT_SENTENCE_BYTES] = "";
-    cluster_warning_write (client, answers, self->verdict, &before, &affinity->own, sentence);
+    s_write_warning (client, answers, self->verdict, &before, &affinity->own, sentence);
     cw_log_t *log = directory_log (client);
     if (log && *sentence && strcmp (sentence, self->sentence) != 0)
         log (client->log_argument, sentence);
     memcpy (self->sentence, sentence, sizeof sentence);
     self->checked_ms = now_ms;
-    self->pause_ms = !*sentence || changed             ? FIRST_MS
-                     : self->verdict == AFFINITY_STAYS ? WATCH_MS
-                                                       : DOUBT_MS;
+    uint64_t pause_ms = !*sentence || changed             ? FIRST_MS
+                        : self->verdict == AFFINITY_STAYS ? WATCH_MS
+                                                          : DOUBT_MS;
+    self->facts.check_ms = now_ms + pause_ms;
     s_publish (self);
 }
 

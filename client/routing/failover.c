@@ -124,10 +124,9 @@ static bool s_mark (cw_client_t *client, const directory_entry_t *entry, const u
  *  takes none of them over. */
 static void s_list_members (cw_client_t *client, size_t limit)
 {
-    directory_members_t known;
-    client->members.version = directory_version (client->directory);
+    client->members.version = directory_facts (client->directory)->version;
     client->members.count = 0;
-    directory_copy (client->directory, &known);
+    directory_members_t known = directory_members (client->directory);
     for (size_t i = client->given; i < client->count; i++)
         client->links[i].member.listed = false;
     for (size_t i = 0; i < 2 * known.count; i++) {
@@ -242,7 +241,7 @@ static void s_warn_of_names (cw_client_t *client)
  *  cluster, or another cluster there would not be avoided. */
 static bool s_is_suspect (const cw_client_t *client, size_t index)
 {
-    return index < client->given && directory_has_odd_address (client->directory) &&
+    return index < client->given && directory_facts (client->directory)->has_odd_address &&
            !node_order_is_unused_spare (client, index);
 }
 
@@ -252,7 +251,7 @@ bool failover_tend (cw_client_t *client, size_t limit, uint64_t now_ms)
     for (size_t i = 0; i < MIN (client->count, limit); i++)
         s_take_status (client, &client->links[i], now_ms);
     if ((client->gateway || client->seeks_owners) &&
-        client->members.version != directory_version (client->directory))
+        client->members.version != directory_facts (client->directory)->version)
         s_list_members (client, limit);
     size_t count = MIN (client->count, limit);
     for (size_t i = 0; i < count; i++) {

@@ -14,7 +14,7 @@
 /*  Without discovery, a gateway needs the ring only to choose among its given nodes. */
 static bool s_needs_ring (const cw_client_t *client)
 {
-    return client->seeks_owners || client->direct || (client->gathers && client->given > 1);
+    return client->seeks_owners || client->direct || (client->service && client->given > 1);
 }
 
 void owners_learn (cw_client_t *client, size_t link, uint64_t now_ms)
@@ -72,7 +72,7 @@ static size_t s_nearest (const routing_table_t *route, const uint16_t *owners, s
 
 bool owners_gathers (const cw_client_t *client, const request_t *request)
 {
-    return client->gathers && (request->decided || HAS (request, request, if_unchanged) ||
+    return client->service && (request->decided || HAS (request, request, if_unchanged) ||
                                HAS (request, request, holder));
 }
 

@@ -31,7 +31,7 @@ static size_t s_take (directory_t *directory, const char *machines, uint64_t ask
     client.id = client_id;
     client.directory = directory;
     cr_assert_eq (directory_take (directory, &client, &status, true, asked_ms), count);
-    return directory_find (directory, 0, NULL);
+    return directory_members (directory).count;
 }
 
 Test (directory, a_reply_that_is_read_late_takes_no_member_away)
@@ -50,8 +50,7 @@ Test (directory, the_shards_of_one_machine_displace_no_other_machine)
         directory_t *directory = directory_new ();
         cr_assert_eq (s_take (directory, "abcabaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa", 1000, id),
                       DIRECTORY_ENTRIES_COUNT);
-        directory_members_t known;
-        directory_copy (directory, &known);
+        directory_members_t known = directory_members (directory);
         unsigned machines = 0;
         for (size_t i = 0; i < known.count; i++) {
             machines |= 1u << (known.entries[i].endpoint[strlen ("tcp://")] - 'a');

@@ -193,8 +193,7 @@ static bool s_any_node_serves (const cluster_monitor_t *self, const cw_client_t 
         options.server_keys_count = 1;
         options.spare = token->spare;
     }
-    directory_members_t known;
-    directory_copy (options.directory, &known);
+    directory_members_t known = directory_members (options.directory);
     options.directory = NULL;
     broadcast_t call = {.options = &options};
     char *list = memory_string (options.endpoints), *state = NULL;
@@ -317,7 +316,7 @@ static uint64_t s_round (cluster_monitor_t *self)
     bool fails = status == CW_OK ? facts->partitions == 0 : facts->reach == REACH_NONE;
 
     answer_t answer = {0};
-    bool adrift = self->unlisted && directory_is_adrift (self->directory);
+    bool adrift = self->unlisted && directory_facts (self->directory)->is_adrift;
     if (status == CW_OK && (plan->judges || adrift))
         status = s_ask (&answer, client, "status", NULL, adrift ? BRIEF_MS : 0);
     readiness_state_t look =

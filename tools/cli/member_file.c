@@ -292,10 +292,9 @@ static bool s_write (const member_file_t *self, const char *text, char *why)
 
 void member_file_save (member_file_t *self)
 {
-    directory_members_t members;
     if (!self->path)
         return;
-    directory_copy (self->options->directory, &members);
+    directory_members_t members = directory_members (self->options->directory);
     if (!*members.affinity.own.id)
         return;
     char why[LIMIT_SENTENCE_BYTES], *text = s_format (self, &members);
@@ -338,6 +337,6 @@ void member_file_introduce (const options_t *options, const char *address, gatew
 void member_file_report (const member_file_t *self, gateway_status_t *report)
 {
     directory_t *directory = self->options->directory;
-    GIVE (gateway_status, report, adrift, directory && directory_is_adrift (directory));
+    GIVE (gateway_status, report, adrift, directory && directory_facts (directory)->is_adrift);
     GIVE (gateway_status, report, remembers, self->saved != NULL);
 }

@@ -50,11 +50,11 @@ static size_t s_new_channels (const options_t *options, uint16_t spare, channel_
     *given = count;
     for (size_t i = 0; spare > 0 && i < *given; i++)
         count += (channels[count] = channel_new (spares[i])) != NULL;
-    directory_entry_t member;
-    for (size_t i = 0; options->directory && count < PROBES_COUNT &&
-                       i < directory_find (options->directory, i, &member);
-         i++)
-        count += (channels[count] = channel_new (member.endpoint)) != NULL;
+    if (!options->directory)
+        return count;
+    const directory_members_t known = directory_members (options->directory);
+    for (size_t i = 0; i < known.count && count < PROBES_COUNT; i++)
+        count += (channels[count] = channel_new (known.entries[i].endpoint)) != NULL;
     return count;
 }
 

@@ -321,7 +321,7 @@ cw_status_t member_poll_run (member_poll_t *self, tracker_t *tracker, bytes_t pr
     if (status == CW_OK && s_misses_quorum (self, tracker))
         status = s_try (self, tracker, prefix, WAIT_MS);
     if (self->options->directory) {
-        affinity_cluster_t own = directory_cluster (self->options->directory);
+        affinity_cluster_t own = directory_members (self->options->directory).affinity.own;
         self->moved = *own.id && strcmp (own.id, self->cluster_id) != 0;
     }
     if (self->moved)
@@ -347,8 +347,8 @@ cw_client_t *member_poll_client (member_poll_t *self)
 static bool s_needs_failover (const member_poll_t *self)
 {
     directory_t *directory = self->options->directory;
-    return directory && directory_find (directory, 0, NULL) > 0 &&
-           (directory_is_awaited (self->client) || directory_is_adrift (directory));
+    return directory && directory_members (directory).count > 0 &&
+           (directory_is_awaited (self->client) || directory_facts (directory)->is_adrift);
 }
 
 cw_status_t member_poll_open (member_poll_t *self, const options_t *options)

@@ -602,7 +602,7 @@ static void s_forget (poller_t *self)
 static void s_follow_directory (poller_t *self)
 {
     const options_t *options = self->options;
-    affinity_cluster_t own = directory_cluster (options->directory);
+    affinity_cluster_t own = directory_members (options->directory).affinity.own;
     if (strcmp (own.id, self->cluster_id) != 0) {
         const struct listener *page = self->page;
         poller_end (self);
