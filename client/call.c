@@ -51,12 +51,8 @@ void call_add_links (cw_client_t *client, size_t count)
 {
     for (size_t i = 0; client->given < count; i++) {
         assert (client->count == client->given);
-        client->links = memory_resize (client->links, client->given + 1, sizeof *client->links);
-        link_t *link = &client->links[client->given];
-        link_init (link, client->links[i].endpoint, client->own, client->links[i].key,
-                   client->health_table);
-        link_open (link);
-        client->count = ++client->given;
+        client_add_link (client, client->links[i].endpoint, client->links[i].key);
+        link_open (&client->links[client->given++]);
     }
 }
 

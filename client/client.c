@@ -1,4 +1,4 @@
-/*  client.c - creates and destroys a client; its error, counters and log. */
+/*  client.c - creates and destroys a client; its links, error, counters and log. */
 #include "client.h"
 
 #include <assert.h>
@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sodium.h>
+#include <sys/param.h>
 #include <sys/random.h>
 
 #include "client/routing/directory.h"
@@ -43,41 +44,55 @@ void cw_put_id (uint8_t put_id[CW_PUT_ID_BYTES])
     s_random (put_id, CW_PUT_ID_BYTES);
 }
 
-/*  With CURVE: the certificates of the nodes, in the order of the endpoints. */
-typedef struct {
-    const cw_certificate_t *items;
-    size_t count;
-} nodes_t;
-
-/*  Adds a link for each endpoint. Returns -1 if there are none or too many, or if one lacks a
- *  certificate or is no node. */
-static int s_link_all (cw_client_t *self, const char *endpoints, nodes_t nodes)
+size_t client_find_link (const cw_client_t *self, size_t first, const char *endpoint,
+                         const uint8_t *key)
 {
-    char *copy = node_list_complete (endpoints);
-    char *state = NULL;
-    int rc = 0;
-    for (char *endpoint = strtok_r (copy, " ", &state); endpoint && !rc;
-         endpoint = strtok_r (NULL, " ", &state)) {
-        bool known = !self->own || self->count < nodes.count;
-        if (self->count == CLIENT_ENDPOINTS_COUNT || strlen (endpoint) > LIMIT_ENDPOINT_BYTES ||
-            !known) {
-            rc = -1;
-            break;
-        }
-        self->links = memory_resize (self->links, self->count + 1, sizeof *self->links);
-        link_t *link = &self->links[self->count];
-        link_init (link, endpoint, self->own,
-                   self->own ? nodes.items[self->count].public_key : NULL, NULL);
-        self->count++;
-        rc = link_open (link);
+    uint64_t digest = link_digest (endpoint);
+    for (size_t i = first; i < self->count; i++)
+        if (self->links[i].digest == digest &&
+            (i < self->given || !self->own || memcmp (self->links[i].key, key, CW_KEY_BYTES) == 0))
+            return i;
+    return SIZE_MAX;
+}
+
+size_t client_add_link (cw_client_t *self, const char *endpoint, const uint8_t *key)
+{
+    link_t link;
+    link_init (&link, endpoint, self->own, key, self->health_table);
+    for (size_t i = self->given; i < self->count; i++) {
+        link_t *place = &self->links[i];
+        if (place->member.listed || place->in_ring || link_number (place) != 0)
+            continue;
+        link_clear (place);
+        *place = link;
+        return i;
     }
+    self->links = memory_resize (self->links, self->count + 1, sizeof link);
+    self->links[self->count] = link;
+    return self->count++;
+}
+
+/*  Adds a link for each endpoint. With CURVE, `nodes` are their certificates. Returns -1 if there are
+ *  none or too many, or if one lacks a certificate or is no node. */
+static int s_link_all (cw_client_t *self, const char *endpoints, const cw_certificate_t *nodes,
+                       size_t nodes_count)
+{
+    char *copy = node_list_complete (endpoints), *state = NULL;
+    char *word = strtok_r (copy, " ", &state);
+    size_t max = self->own ? MIN (nodes_count, CLIENT_ENDPOINTS_COUNT) : CLIENT_ENDPOINTS_COUNT;
+    for (; word && self->given < max && strlen (word) <= LIMIT_ENDPOINT_BYTES;
+         word = strtok_r (NULL, " ", &state)) {
+        client_add_link (self, word, self->own ? nodes[self->given].public_key : NULL);
+        if (link_open (&self->links[self->given++]))
+            break;
+    }
+    bool is_whole = !word && self->given > 0 && (!self->own || self->given == nodes_count);
     free (copy);
-    self->given = self->count;
-    return self->count && (!self->own || self->count == nodes.count) ? rc : -1;
+    return is_whole ? 0 : -1;
 }
 
 static cw_client_t *s_new (const char *endpoints, int timeout_ms, const cw_certificate_t *own,
-                           nodes_t nodes)
+                           const cw_certificate_t *nodes, size_t nodes_count)
 {
     cw_client_t *self = memory_new (1, sizeof *self);
     self->process = process_id ();
@@ -92,7 +107,7 @@ static cw_client_t *s_new (const char *endpoints, int timeout_ms, const cw_certi
         *self->own = *own;
     }
     if (!endpoints || timeout_ms < 1 || timeout_ms > CLIENT_TIMEOUT_MS ||
-        s_link_all (self, endpoints, nodes)) {
+        s_link_all (self, endpoints, nodes, nodes_count)) {
         cw_destroy (&self);
         errno = EINVAL;
     }
@@ -102,7 +117,7 @@ static cw_client_t *s_new (const char *endpoints, int timeout_ms, const cw_certi
 cw_client_t *cw_new_in (void *zmq_context, const char *endpoints, int timeout_ms)
 {
     (void) zmq_context;
-    return s_new (endpoints, timeout_ms, NULL, (nodes_t){0});
+    return s_new (endpoints, timeout_ms, NULL, NULL, 0);
 }
 
 cw_client_t *cw_new_curve (void *zmq_context, const char *endpoints, int timeout_ms,
@@ -115,12 +130,12 @@ cw_client_t *cw_new_curve (void *zmq_context, const char *endpoints, int timeout
         errno = ENOTSUP;
         return NULL;
     }
-    return s_new (endpoints, timeout_ms, own, (nodes_t){.items = nodes, .count = nodes_count});
+    return s_new (endpoints, timeout_ms, own, nodes, nodes_count);
 }
 
 cw_client_t *cw_new (const char *endpoints, int timeout_ms)
 {
-    return s_new (endpoints, timeout_ms, NULL, (nodes_t){0});
+    return s_new (endpoints, timeout_ms, NULL, NULL, 0);
 }
 
 void cw_destroy (cw_client_t **self_p)
@@ -167,7 +182,7 @@ void cw_set_direct (cw_client_t *self, bool direct)
         return;
     s_forget_ring (self);
     self->direct = direct;
-    self->homes = direct ? direct_routing_new () : NULL;
+    self->homes = direct ? memory_new (1, sizeof *self->homes) : NULL;
 }
 
 void cw_set_quorum (cw_client_t *self, cw_quorum_t quorum)

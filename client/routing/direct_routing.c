@@ -8,7 +8,6 @@
 #include "directory.h"
 #include "greeting.h"
 #include "discovery.h"
-#include "messages/memory.h"
 #include "node_order.h"
 
 /*  Dynamo's clients ask a random node every 10 s. */
@@ -30,14 +29,6 @@
 #define HOMES_HALF_LIFE_MS 1000u
 /*  Time in which a live node accepts a connection. */
 #define HOMES_CONNECT_MS 100u
-#define HOMES_CLOSED SIZE_MAX
-
-direct_routing_t *direct_routing_new (void)
-{
-    direct_routing_t *self = memory_new (1, sizeof *self);
-    self->pause_ms = HOMES_EARLY_REFRESH_MS;
-    return self;
-}
 
 void direct_routing_destroy (direct_routing_t **self_p)
 {
@@ -45,7 +36,6 @@ void direct_routing_destroy (direct_routing_t **self_p)
     if (!self)
         return;
     routing_table_clear (&self->route);
-    free (self->links);
     free (self);
     *self_p = NULL;
 }
@@ -93,120 +83,48 @@ bool direct_routing_admits (const cw_client_t *client, link_t *link)
 
 /* ---- adopting a ring ---- */
 
-typedef struct {
-    const char *endpoint;
-    size_t link;
-} place_t;
-
-static int s_by_endpoint (const void *left, const void *right)
+/*  All nodes need a link with direct routing, and otherwise only the homes. */
+static bool s_needs_link (const cw_client_t *client, const routing_node_t *node)
 {
-    return strcmp (((const place_t *) left)->endpoint, ((const place_t *) right)->endpoint);
+    return node->is_home || (client->direct && node->endpoint);
 }
 
-/*  Sorts the client's links by endpoint. The caller frees the list, which points into the links. */
-static place_t *s_places (const cw_client_t *client)
+/*  Marks the links that the ring needs, and removes the others from `fixed` on. Members stay. */
+static void s_prune (cw_client_t *client, const routing_table_t *route, size_t fixed)
 {
-    place_t *places = memory_new (client->count, sizeof *places);
     for (size_t i = 0; i < client->count; i++)
-        places[i] = (place_t){.endpoint = client->links[i].endpoint, .link = i};
-    qsort (places, client->count, sizeof *places, s_by_endpoint);
-    return places;
-}
-
-/*  Returns for each node whether it needs a link: all do with direct routing, and otherwise only
- *  the homes. The caller frees the array. */
-static bool *s_needed (const cw_client_t *client, const routing_table_t *route)
-{
-    bool *needed = memory_new (route->nodes_count, sizeof *needed);
-    for (size_t i = 0; i < route->nodes_count; i++)
-        needed[i] = client->direct && route->endpoints[i];
-    for (size_t i = 0; i < (size_t) route->partitions * route->n; i++)
-        if (route->homes[i] != ROUTING_TABLE_NOBODY)
-            needed[route->homes[i]] = true;
-    return needed;
-}
-
-/*  Maps the needed nodes to the links that they have already, or to HOMES_CLOSED. Sets `kept` for
- *  those links. */
-static void s_match (cw_client_t *client, const routing_table_t *route, const bool *needed,
-                     bool *kept)
-{
-    place_t *places = s_places (client);
-    for (size_t i = 0; i < route->nodes_count; i++) {
-        place_t wanted = {.endpoint = route->endpoints[i]};
-        const place_t *place =
-            needed[i] ? bsearch (&wanted, places, client->count, sizeof *places, s_by_endpoint)
-                      : NULL;
-        client->homes->links[i] = place ? place->link : HOMES_CLOSED;
-        if (!place)
-            continue;
-        link_t *link = &client->links[place->link];
-        kept[place->link] = true;
-        if (place->link >= client->given && client->own &&
-            memcmp (link->key, route->keys[i], CW_KEY_BYTES) != 0) {
-            link_close (link); /* the endpoint belongs to another node */
-            memcpy (link->key, route->keys[i], CW_KEY_BYTES);
-        }
+        client->links[i].in_ring = false;
+    for (routing_node_t *node = route->nodes; node < route->nodes + route->nodes_count; node++) {
+        size_t link = s_needs_link (client, node)
+                          ? client_find_link (client, 0, node->endpoint, node->key)
+                          : SIZE_MAX;
+        if (link != SIZE_MAX)
+            client->links[link].in_ring = true;
     }
-    free (places);
-}
-
-/*  Removes the links from `fixed` on that are not kept. */
-static void s_prune (cw_client_t *client, const routing_table_t *route, size_t fixed,
-                     const bool *kept)
-{
-    size_t *moved = memory_new (client->count, sizeof *moved); /* the new index of each link */
     size_t count = 0;
     for (size_t i = 0; i < client->count; i++)
-        if (i < fixed || kept[i]) {
-            moved[i] = count;
+        if (i < fixed || client->links[i].in_ring || client->links[i].member.listed)
             client->links[count++] = client->links[i];
-        } else
+        else
             link_clear (&client->links[i]);
     client->count = count;
-    for (size_t i = 0; i < route->nodes_count; i++)
-        if (client->homes->links[i] != HOMES_CLOSED)
-            client->homes->links[i] = moved[client->homes->links[i]];
-    free (moved);
 }
 
 /*  Gives each needed node a link. Remaining nodes keep their connections. A dispatcher uses a
  *  limited number of links, so new links begin at a random node, which spreads the clients. */
-static void s_relink (cw_client_t *client, const routing_table_t *route, size_t fixed)
+static void s_relink (cw_client_t *client, routing_table_t *route)
 {
-    bool *needed = s_needed (client, route), *kept = memory_new (client->count, sizeof *kept);
-    for (size_t i = 0; i < client->count; i++)
-        kept[i] = client->links[i].member.listed;
-    s_match (client, route, needed, kept);
-    s_prune (client, route, fixed, kept);
-    client->links =
-        memory_resize (client->links, client->count + route->nodes_count, sizeof *client->links);
-    size_t vacant = client->given, first = client->direct ? 0 : (uint16_t) client->id;
+    size_t first = client->direct ? 0 : (uint16_t) client->id;
     for (size_t turn = 0; turn < route->nodes_count; turn++) {
-        size_t i = (first + turn) % route->nodes_count;
-        if (!needed[i] || client->homes->links[i] != HOMES_CLOSED)
+        routing_node_t *node = &route->nodes[(first + turn) % route->nodes_count];
+        node->link = SIZE_MAX;
+        if (!s_needs_link (client, node))
             continue;
-        while (vacant < fixed && (kept[vacant] || client->links[vacant].zmtp))
-            vacant++;
-        if (vacant < fixed)
-            link_clear (&client->links[vacant]);
-        size_t link = client->homes->links[i] = vacant < fixed ? vacant++ : client->count++;
-        link_init (&client->links[link], route->endpoints[i], client->own, route->keys[i],
-                   client->health_table);
+        node->link = client_find_link (client, 0, node->endpoint, node->key);
+        if (node->link == SIZE_MAX)
+            node->link = client_add_link (client, node->endpoint, node->key);
+        client->links[node->link].in_ring = true;
     }
-    free (needed);
-    free (kept);
-}
-
-static void s_adopt (cw_client_t *client, routing_table_t *route, size_t fixed)
-{
-    direct_routing_t *self = client->homes;
-    free (self->links);
-    self->links = memory_new (route->nodes_count, sizeof *self->links);
-    s_relink (client, route, fixed);
-    routing_table_clear (&self->route);
-    self->route = *route;
-    *route = (routing_table_t){0};
 }
 
 /*  Adopts the ring if it is newer than ours. A ring with another cluster id is adopted if
@@ -226,24 +144,14 @@ static void s_consider (cw_client_t *client, routing_table_t *route, size_t fixe
     bool older = ring && (!same || route->version < ours->version);
     if (older && self->asked_ms < self->confirmed_ms + HOMES_TRUST_MS)
         return;
-    s_adopt (client, route, fixed);
+    s_prune (client, route, fixed);
+    s_relink (client, route);
+    routing_table_clear (&self->route);
+    self->route = *route;
+    *route = (routing_table_t){0};
     self->confirmed_ms = self->asked_ms;
-    self->pause_ms = HOMES_EARLY_REFRESH_MS;
+    self->doublings = 0;
     client->traffic.rings++;
-}
-
-/*  A client without discovery learns its cluster from its first ring. */
-static void s_learn_cluster (cw_client_t *client, bytes_t frame)
-{
-    ring_reply_t ring;
-    if (directory_facts (client->directory)->digest != 0 ||
-        codec_decode (&ring_reply_schema, frame, &ring, NULL) != 0)
-        return;
-    directory_adopt (client, ring.cluster_id, ring.cluster);
-    link_t *link = &client->links[client->homes->asked_link];
-    if (link_number (link) == link->ring.number)
-        greeting_note_cluster (link, ring.cluster_id);
-    codec_clear (&ring_reply_schema, &ring);
 }
 
 void direct_routing_take (cw_client_t *client, size_t fixed)
@@ -251,17 +159,21 @@ void direct_routing_take (cw_client_t *client, size_t fixed)
     direct_routing_t *self = client->homes;
     if (!self || !self->asked || !client->links[self->asked_link].ring.answer.data)
         return;
-    bytes_t frame = client->links[self->asked_link].ring.answer;
-    client->links[self->asked_link].ring.answer = (bytes_t){0};
+    link_t *link = &client->links[self->asked_link];
+    bytes_t frame = bytes_take (&link->ring.answer);
     self->asked = false;
     routing_table_t route;
     const char *why;
     if (routing_table_read (&route, frame, &why))
         client->traffic.refused++;
-    else {
-        s_learn_cluster (client, frame);
-        s_consider (client, &route, fixed);
+    else if (directory_facts (client->directory)->digest == 0) {
+        /* A client without discovery learns its cluster from its first ring. */
+        directory_adopt (client, bytes_text (route.id), bytes_text (route.cluster));
+        if (link_number (link) == link->ring.number)
+            greeting_note_cluster (link, bytes_text (route.id));
     }
+    if (route.partitions > 0)
+        s_consider (client, &route, fixed);
     routing_table_clear (&route);
     bytes_clear (&frame);
 }
@@ -293,11 +205,9 @@ void direct_routing_ask (cw_client_t *client, size_t node, uint64_t now_ms)
     self->asked_link = node;
     self->asked_ms = now_ms;
     self->due_ms = now_ms + HOMES_AGE_MS;
-    self->early_due_ms = now_ms + self->pause_ms;
-    if (!self->doubted)
-        self->pause_ms = HOMES_EARLY_REFRESH_MS;
-    else if (self->pause_ms < HOMES_AGE_MS)
-        self->pause_ms *= 2;
+    uint64_t pause_ms = (uint64_t) HOMES_EARLY_REFRESH_MS << self->doublings;
+    self->early_due_ms = now_ms + pause_ms;
+    self->doublings = self->doubted ? self->doublings + (pause_ms < HOMES_AGE_MS) : 0;
     self->doubted = false;
 }
 
@@ -352,9 +262,9 @@ size_t direct_routing_first (cw_client_t *client, bytes_t key, bool write, size_
     direct_routing_take (client, client->given);
     uint16_t nodes[LIMIT_N];
     size_t count = routing_table_homes (&self->route, key, nodes);
-    size_t best = HOMES_CLOSED;
+    size_t best = SIZE_MAX;
     for (size_t i = 0; i < count; i++) {
-        size_t node = self->links[nodes[i]];
+        size_t node = self->route.nodes[nodes[i]].link;
         link_t *link = &client->links[node];
         link->home = client->traffic.requests;
         if (direct_routing_open (client, node, now_ms) || link_state (link, now_ms) != NODE_UP)
@@ -362,13 +272,13 @@ size_t direct_routing_first (cw_client_t *client, bytes_t key, bool write, size_
         if (!s_is_ready (client, node)) {
             /* The connection is pending, or the node has left or moved. */
             self->doubted |= now_ms >= link->opened_ms + HOMES_EARLY_REFRESH_MS;
-            if (best == HOMES_CLOSED && now_ms < link->opened_ms + HOMES_CONNECT_MS)
+            if (best == SIZE_MAX && now_ms < link->opened_ms + HOMES_CONNECT_MS)
                 /* Otherwise the key would start at one home and then move to another. */
                 return otherwise;
-        } else if (best == HOMES_CLOSED || s_slower (&client->links[best], link, write, now_ms))
+        } else if (best == SIZE_MAX || s_slower (&client->links[best], link, write, now_ms))
             best = node;
     }
-    if (best == HOMES_CLOSED)
+    if (best == SIZE_MAX)
         return otherwise;
     client->traffic.direct++;
     return best;

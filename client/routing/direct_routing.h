@@ -19,18 +19,16 @@
 
 typedef struct homes {
     routing_table_t route;
-    size_t *links;         /* of each node of the route, an index into the client's links */
     bool asked;            /* a ring request is pending */
     size_t asked_link;     /* the link that it was sent on */
     uint64_t asked_ms;     /* time of the last ring request */
     uint64_t due_ms;       /* time of the next one */
     bool doubted;          /* a node has failed since the last one */
     uint64_t early_due_ms; /* if so, the earlier time of the next one */
-    uint64_t pause_ms;     /* delay of a refresh after a failure */
+    unsigned doublings;    /* of the delay of a refresh after a failure */
     uint64_t confirmed_ms; /* when a node last confirmed this ring */
 } direct_routing_t;
 
-direct_routing_t *direct_routing_new (void);
 /*  The client keeps the links that were added. */
 void direct_routing_destroy (direct_routing_t **self_p);
 

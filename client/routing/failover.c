@@ -11,7 +11,6 @@
 #include "discovery.h"
 #include "greeting.h"
 #include "health_check.h"
-#include "messages/memory.h"
 #include "node_order.h"
 #include "client/process.h"
 
@@ -88,36 +87,16 @@ static void s_take_status (cw_client_t *client, link_t *link, uint64_t now_ms)
 
 /* ---- the list ---- */
 
-/*  Returns the index for a new member's link, or `limit` if there is no room. An unused link is
- *  taken over, unless the ring may name it and a new one fits. */
-static size_t s_make_room (cw_client_t *client, size_t limit)
+/*  Returns true if a new link gets an index below `limit`. For that, an unused one may have to leave
+ *  the ring. */
+static bool s_make_room (cw_client_t *client, size_t limit)
 {
-    bool reuses = !client->homes || client->count >= limit;
-    for (size_t i = client->given; reuses && i < MIN (client->count, limit); i++)
+    for (size_t i = client->given; client->count >= limit && i < limit; i++)
         if (!client->links[i].member.listed && link_number (&client->links[i]) == 0) {
-            link_clear (&client->links[i]);
-            return i;
+            client->links[i].in_ring = false;
+            return true;
         }
-    if (client->count >= limit)
-        return limit;
-    client->links = memory_resize (client->links, client->count + 1, sizeof *client->links);
-    return client->count++;
-}
-
-/*  Marks the member's link as listed. Returns false if it has none. */
-static bool s_mark (cw_client_t *client, const directory_entry_t *entry, const uint8_t *key,
-                    size_t limit)
-{
-    for (size_t i = client->given; i < MIN (client->count, limit); i++) {
-        link_t *link = &client->links[i];
-        if (strcmp (link->endpoint, entry->endpoint) != 0 ||
-            (client->own && memcmp (link->key, key, sizeof link->key) != 0))
-            continue;
-        link->member.listed = true;
-        link->member.remote = entry->remote;
-        return true;
-    }
-    return false;
+    return client->count < limit;
 }
 
 /*  Gives each member a link. The first pass only finds those that have one, so that the second
@@ -125,7 +104,6 @@ static bool s_mark (cw_client_t *client, const directory_entry_t *entry, const u
 static void s_list_members (cw_client_t *client, size_t limit)
 {
     client->members.version = directory_facts (client->directory)->version;
-    client->members.count = 0;
     directory_members_t known = directory_members (client->directory);
     for (size_t i = client->given; i < client->count; i++)
         client->links[i].member.listed = false;
@@ -133,14 +111,13 @@ static void s_list_members (cw_client_t *client, size_t limit)
         directory_entry_t *entry = &known.entries[i % known.count];
         if (sodium_is_zero (entry->key, sizeof entry->key))
             memcpy (entry->key, client->links[0].key, sizeof entry->key);
-        if (s_mark (client, entry, entry->key, limit) || i < known.count)
+        size_t index = client_find_link (client, client->given, entry->endpoint, entry->key);
+        if (index >= limit && (i < known.count || !s_make_room (client, limit)))
             continue;
-        size_t index = s_make_room (client, limit);
-        if (index == limit)
-            break;
-        link_init (&client->links[index], entry->endpoint, client->own, entry->key,
-                   client->health_table);
-        s_mark (client, entry, entry->key, limit);
+        if (index >= limit)
+            index = client_add_link (client, entry->endpoint, entry->key);
+        client->links[index].member.listed = true;
+        client->links[index].member.remote = entry->remote;
     }
     client->members.count = known.count;
 }

@@ -49,8 +49,8 @@ static uint64_t s_node (const cw_client_t *client, size_t index)
     const link_t *link = &client->links[index];
     const direct_routing_t *homes = client->homes;
     for (size_t i = 0; homes && i < homes->route.nodes_count; i++)
-        if (homes->links[i] == index || homes->route.names[i] == link->name)
-            return homes->route.wholes[i];
+        if (homes->route.nodes[i].link == index || homes->route.nodes[i].name == link->name)
+            return homes->route.nodes[i].whole;
     return link->digest;
 }
 

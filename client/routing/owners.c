@@ -4,6 +4,7 @@
 #include "greeting.h"
 #include "direct_routing.h"
 #include "client/process.h"
+#include "messages/memory.h"
 
 /*  The client greets a node and asks for the ring only after this many replies. For a smaller
  *  batch, those requests would cost more than they save. */
@@ -27,7 +28,7 @@ void owners_learn (cw_client_t *client, size_t link, uint64_t now_ms)
         greeting_send (used);
     else if (used->cluster != 0 && s_needs_ring (client)) {
         if (!client->homes)
-            client->homes = direct_routing_new ();
+            client->homes = memory_new (1, sizeof *client->homes);
         direct_routing_ask (client, link, now_ms);
     }
 }
@@ -62,10 +63,10 @@ static size_t s_nearest (const routing_table_t *route, const uint16_t *owners, s
                          uint64_t name)
 {
     size_t node = 0;
-    while (node < route->nodes_count && route->names[node] != name)
+    while (node < route->nodes_count && route->nodes[node].name != name)
         node++;
     for (size_t i = 0; i < count && node < route->nodes_count; i++)
-        if (route->zones[owners[i]] == route->zones[node])
+        if (route->nodes[owners[i]].zone == route->nodes[node].zone)
             return i;
     return 0;
 }
@@ -118,12 +119,12 @@ size_t owners_choose (cw_client_t *client, const request_t *request, size_t give
     uint16_t nodes[LIMIT_N];
     size_t count = routing_table_homes (&homes->route, request->key, nodes);
     for (size_t i = 0; i < count && !gathers; i++)
-        if (homes->route.names[nodes[i]] == name)
+        if (homes->route.nodes[nodes[i]].name == name)
             return given;
     size_t first = gathers ? 0 : s_nearest (&homes->route, nodes, count, usual->name);
     for (size_t i = 0; i < count; i++) {
-        size_t node = nodes[(first + i) % count], link = homes->links[node];
-        if (homes->route.names[node] == name)
+        size_t node = nodes[(first + i) % count], link = homes->route.nodes[node].link;
+        if (homes->route.nodes[node].name == name)
             return given;
         if (link < watched && owners_is_ready (client, link, now_ms)) {
             client->links[link].opened_ms = now_ms;

@@ -2,9 +2,9 @@
 #include "routing_table.h"
 
 #include <stdlib.h>
-#include <string.h>
 #include <xxhash.h>
 
+#include "client/call.h"
 #include "messages/certificate.h"
 #include "messages/endpoint.h"
 #include "messages/memory.h"
@@ -15,50 +15,23 @@ _Static_assert(LIMIT_MEMBERS_COUNT < ROUTING_TABLE_NOBODY, "a node's index has 1
 
 /* ---- owners: an array with an array for each partition, of indexes into the nodes ---- */
 
-/*  Reads a number of `width` bytes after the type byte. Returns -1 if the input is too short. */
-static int s_number (bytes_t *cursor, size_t width, uint64_t *number)
-{
-    if (cursor->size < 1 + width)
-        return -1;
-    *number = bytes_read_number (cursor->data + 1, width);
-    cursor->data += 1 + width;
-    cursor->size -= 1 + width;
-    return 0;
-}
-
-/*  Reads an array's header into `count`. */
-static int s_array (bytes_t *cursor, uint64_t *count)
-{
-    uint8_t head = cursor->size ? cursor->data[0] : 0;
-    if (head == 0xdc || head == 0xdd)
-        return s_number (cursor, head == 0xdc ? 2 : 4, count);
-    if (head < 0x90 || head > 0x9f)
-        return -1;
-    *count = head & 0x0f;
-    cursor->data++;
-    cursor->size--;
-    return 0;
-}
-
-static int s_index (bytes_t *cursor, uint64_t *index)
+/*  Reads an array's header, or else an unsigned number, of MessagePack. Returns -1 if the input has
+ *  something else, or is too short. */
+static int s_read (bytes_t *cursor, bool is_array, uint64_t *number)
 {
     uint8_t head = cursor->size ? cursor->data[0] : 0xc0;
-    if (head >= 0xcc && head <= 0xcf)
-        return s_number (cursor, (size_t) 1 << (head - 0xcc), index);
-    if (head > 0x7f)
+    size_t width = 0; /* of the number after the head; 0: it is in the head's low bits */
+    if (is_array && (head == 0xdc || head == 0xdd))
+        width = head == 0xdc ? 2 : 4;
+    else if (!is_array && head >= 0xcc && head <= 0xcf)
+        width = (size_t) 1 << (head - 0xcc);
+    else if (is_array ? (head & 0xf0) != 0x90 : head > 0x7f)
         return -1;
-    *index = head;
-    cursor->data++;
-    cursor->size--;
+    if (cursor->size < 1 + width)
+        return -1;
+    *number = width ? bytes_read_number (cursor->data + 1, width) : head & (is_array ? 0x0f : 0x7f);
+    *cursor = bytes_view (cursor->data + 1 + width, cursor->size - 1 - width);
     return 0;
-}
-
-static bool s_among (const uint16_t *homes, size_t count, uint16_t node)
-{
-    for (size_t i = 0; i < count; i++)
-        if (homes[i] == node)
-            return true;
-    return false;
 }
 
 int routing_table_each_partition (const ring_reply_t *ring, routing_table_visit_fn *visit,
@@ -66,13 +39,13 @@ int routing_table_each_partition (const ring_reply_t *ring, routing_table_visit_
 {
     bytes_t cursor = bytes_lend (ring->owners);
     uint64_t partitions, count, owners[LIMIT_N];
-    if (s_array (&cursor, &partitions) || partitions != ring->partitions)
+    if (s_read (&cursor, true, &partitions) || partitions != ring->partitions)
         return -1;
     for (size_t partition = 0; partition < partitions; partition++) {
-        if (s_array (&cursor, &count) || count > LIMIT_N)
+        if (s_read (&cursor, true, &count) || count > LIMIT_N)
             return -1;
         for (size_t i = 0; i < count; i++)
-            if (s_index (&cursor, &owners[i]) || owners[i] >= ring->nodes.count)
+            if (s_read (&cursor, false, &owners[i]) || owners[i] >= ring->nodes.count)
                 return -1;
         if (!visit (argument, partition, owners, (size_t) count))
             return -1;
@@ -86,9 +59,14 @@ static bool s_keep_homes (void *argument, size_t partition, const uint64_t *owne
     const routing_table_t *self = argument;
     uint16_t *homes = self->homes + partition * self->n;
     size_t filled = 0;
-    for (size_t i = 0; i < count && i < self->n; i++)
-        if (self->endpoints[owners[i]] && !s_among (homes, filled, (uint16_t) owners[i]))
+    for (size_t i = 0; i < count && i < self->n; i++) {
+        bool is_new = self->nodes[owners[i]].endpoint != NULL;
+        for (size_t k = 0; k < filled; k++)
+            is_new &= homes[k] != owners[i];
+        self->nodes[owners[i]].is_home |= is_new;
+        if (is_new)
             homes[filled++] = (uint16_t) owners[i];
+    }
     while (filled < self->n)
         homes[filled++] = ROUTING_TABLE_NOBODY;
     return count <= self->n;
@@ -101,12 +79,15 @@ uint64_t routing_table_digest (bytes_t text)
     return text.size > 0 ? XXH3_64bits (text.data, text.size) : 0;
 }
 
-/*  Copies a node's endpoint, or returns NULL if it is invalid. */
-static char *s_endpoint (bytes_t text)
+static routing_node_t s_node (const ring_node_t *node)
 {
-    bytes_t host;
-    uint16_t port;
-    return endpoint_split (text, &host, &port) ? NULL : memory_text (text.data, text.size);
+    routing_node_t self = {.name = routing_table_digest (node->name),
+                           .zone = routing_table_digest (node->zone)};
+    self.whole = node->shard_of.size > 0 ? routing_table_digest (node->shard_of) : self.name;
+    bool has_bad_key = HAS (ring_node, node, key) && certificate_decode (node->key, self.key);
+    if (!has_bad_key && !endpoint_split (node->client, &(bytes_t){0}, &(uint16_t){0}))
+        self.endpoint = memory_text (node->client.data, node->client.size);
+    return self;
 }
 
 /*  Validates the reply's fields. Returns the fault, or NULL. */
@@ -134,27 +115,15 @@ int routing_table_read (routing_table_t *self, bytes_t reply, const char **why)
         return -1;
     *why = s_validate (&ring);
     if (!*why) {
-        self->cluster = memory_text (ring.cluster.data, ring.cluster.size);
+        call_copy_text (self->cluster, sizeof self->cluster, ring.cluster);
+        call_copy_text (self->id, sizeof self->id, ring.cluster_id);
         self->cluster_id = routing_table_digest (ring.cluster_id);
         self->version = ring.version;
         self->partitions = ring.partitions;
         self->n = ring.n;
-        self->endpoints = memory_new (ring.nodes.count, sizeof *self->endpoints);
-        self->keys = memory_new (ring.nodes.count, sizeof *self->keys);
-        self->names = memory_new (ring.nodes.count, sizeof *self->names);
-        self->wholes = memory_new (ring.nodes.count, sizeof *self->wholes);
-        self->zones = memory_new (ring.nodes.count, sizeof *self->zones);
-        self->nodes_count = ring.nodes.count;
-        for (size_t i = 0; i < ring.nodes.count; i++) {
-            const ring_node_t *node = &ring.nodes.items[i];
-            bool sound =
-                !HAS (ring_node, node, key) || !certificate_decode (node->key, self->keys[i]);
-            self->names[i] = routing_table_digest (node->name);
-            self->wholes[i] =
-                routing_table_digest (node->shard_of.size > 0 ? node->shard_of : node->name);
-            self->zones[i] = routing_table_digest (node->zone);
-            self->endpoints[i] = sound ? s_endpoint (node->client) : NULL;
-        }
+        self->nodes = memory_new (ring.nodes.count, sizeof *self->nodes);
+        for (; self->nodes_count < ring.nodes.count; self->nodes_count++)
+            self->nodes[self->nodes_count] = s_node (&ring.nodes.items[self->nodes_count]);
         self->homes = memory_new ((size_t) self->partitions * self->n, sizeof *self->homes);
         if (routing_table_each_partition (&ring, s_keep_homes, self))
             *why = "`owners` is not a list of node indexes for each partition";
@@ -168,36 +137,22 @@ int routing_table_read (routing_table_t *self, bytes_t reply, const char **why)
 void routing_table_clear (routing_table_t *self)
 {
     for (size_t i = 0; i < self->nodes_count; i++)
-        free (self->endpoints[i]);
-    free (self->endpoints);
-    free (self->keys);
-    free (self->names);
-    free (self->zones);
-    free (self->wholes);
+        free (self->nodes[i].endpoint);
+    free (self->nodes);
     free (self->homes);
-    free (self->cluster);
     *self = (routing_table_t){0};
 }
 
 /* ---- a key ---- */
-
-/*  The partition is the top bits of the hash (protocol.md, Listings and the ring). */
-static uint32_t s_partition (const routing_table_t *self, uint64_t hash)
-{
-    uint32_t partition = 0;
-    for (uint32_t left = self->partitions; left > 1; left >>= 1) {
-        partition = partition << 1 | (uint32_t) (hash >> 63);
-        hash <<= 1;
-    }
-    return partition;
-}
 
 size_t routing_table_homes (const routing_table_t *self, bytes_t key, uint16_t homes[LIMIT_N])
 {
     if (self->partitions == 0)
         return 0;
     uint64_t hash = XXH3_64bits (key.data, key.size);
-    const uint16_t *all = self->homes + (size_t) s_partition (self, hash) * self->n;
+    /* The partition is the top bits of the hash (protocol.md, Listings and the ring). */
+    size_t partition = (size_t) ((hash >> 32) * self->partitions >> 32);
+    const uint16_t *all = self->homes + partition * self->n;
     size_t count = 0;
     while (count < self->n && all[count] != ROUTING_TABLE_NOBODY)
         count++;

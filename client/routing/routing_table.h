@@ -10,19 +10,23 @@
 #include "messages/codec.h"
 
 typedef struct {
-    char *cluster;
+    char *endpoint;                      /* NULL: it announced no usable one */
+    uint8_t key[LIMIT_PUBLIC_KEY_BYTES]; /* with CURVE; else zeros */
+    uint64_t name, zone;                 /* their routing_table_digest */
+    uint64_t whole; /* likewise, of the node that it is a shard of, or else its own */
+    bool is_home;   /* of any partition */
+    size_t link;    /* for direct_routing.c: an index into the client's links; SIZE_MAX: none */
+} routing_node_t;
+
+typedef struct {
+    char cluster[LIMIT_NAME_BYTES + 1], id[LIMIT_NAME_BYTES + 1];
     uint64_t cluster_id; /* the routing_table_digest of the id */
     uint64_t version;
     uint32_t partitions; /* a power of two; 0: there is no table */
     uint32_t n;
-    uint8_t (*keys)[LIMIT_PUBLIC_KEY_BYTES]; /* of each node, with CURVE; else zeros */
-    char **endpoints; /* of each node; NULL: it announced no usable endpoint */
-    uint64_t *names;  /* the routing_table_digest of each node's name */
-    uint64_t *zones;  /* likewise, of its zone */
-    uint64_t *wholes; /* likewise, of the node that it is a shard of, or else its own */
+    routing_node_t *nodes;
     size_t nodes_count;
-    uint16_t
-        *homes; /* n for each partition, nodes in preference order, then ROUTING_TABLE_NOBODY */
+    uint16_t *homes; /* n for each partition: nodes by preference, then ROUTING_TABLE_NOBODY */
 } routing_table_t;
 
 #define ROUTING_TABLE_NOBODY UINT16_MAX

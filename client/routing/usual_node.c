@@ -36,8 +36,8 @@ static bool s_is_on_this_machine (const link_t *link)
 /*  It goes by the node's name, since a given endpoint may differ from the one in the ring. */
 static bool s_is_home (const routing_table_t *route, uint64_t name)
 {
-    for (size_t i = 0; i < (size_t) route->partitions * route->n; i++)
-        if (route->homes[i] != ROUTING_TABLE_NOBODY && route->names[route->homes[i]] == name)
+    for (size_t i = 0; i < route->nodes_count; i++)
+        if (route->nodes[i].is_home && route->nodes[i].name == name)
             return true;
     return false;
 }

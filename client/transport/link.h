@@ -109,6 +109,7 @@ typedef struct link {
     bool provisional;       /* The node was starting or overloaded, so its answer lacks facts. */
     uint64_t name, cluster; /* routing_table_digest of its name, and of its cluster's id */
     /* For direct_routing.c: */
+    bool in_ring;          /* The routing table names this link. */
     uint64_t home;         /* number of the last call whose key has this node as a home */
     uint64_t wanted_ms;    /* time of that call */
     uint64_t opened_ms;    /* when the link was opened, or last chosen for a bulk request */

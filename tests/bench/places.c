@@ -140,7 +140,7 @@ static void s_find_homes (const servers_t *servers, stock_t *stock)
         stock_key (stock, i, key);
         routing_table_homes (&route, bytes_text (key), homes);
         while (server + 1u < servers->reached &&
-               strcmp (servers->endpoints[server], route.endpoints[homes[0]]) != 0)
+               strcmp (servers->endpoints[server], route.nodes[homes[0]].endpoint) != 0)
             server++;
         stock->homes[i] = server;
     }

@@ -11,17 +11,15 @@
 /*  Each letter is a link to a shard of the node of that name. A capital one is silent. */
 static bool s_holds_most (const char *letters, size_t spares)
 {
-    size_t count = strlen (letters), indexes[LINKS_COUNT];
-    uint64_t names[LINKS_COUNT], wholes[LINKS_COUNT];
+    size_t count = strlen (letters);
+    routing_node_t nodes[LINKS_COUNT];
     link_t links[LINKS_COUNT] = {0};
-    direct_routing_t homes = {
-        .links = indexes,
-        .route = {.names = names, .wholes = wholes, .nodes_count = count - spares}};
+    direct_routing_t homes = {.route = {.nodes = nodes, .nodes_count = count - spares}};
     cw_client_t client = {.links = links, .spares = spares, .homes = &homes};
     for (size_t i = 0; i < count; i++) {
-        indexes[i] = i;
-        names[i] = links[i].digest = i + 1;
-        wholes[i] = (uint64_t) tolower (letters[i]);
+        links[i].digest = i + 1;
+        nodes[i] =
+            (routing_node_t){.name = i + 1, .whole = (uint64_t) tolower (letters[i]), .link = i};
         if (isupper (letters[i]))
             health_check_take_silence (&client, &links[i], 1);
     }

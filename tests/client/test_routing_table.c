@@ -93,7 +93,7 @@ Test (routing_table, knows_the_homes_of_a_key)
     cr_assert_eq (routing_table_read (&route, s_reply (&self), &why), 0, "%s", why);
     cr_expect_str_eq (route.cluster, "test");
     cr_expect_eq (route.version, 7);
-    cr_expect_str_eq (route.endpoints[1], "tcp://[::1]:65535");
+    cr_expect_str_eq (route.nodes[1].endpoint, "tcp://[::1]:65535");
     /* XXH3-64 of "a" is e6c632b61e964e1f, of "abc" 78af5f94892f3950: partitions 14 and 7 of 16. */
     uint16_t homes[LIMIT_N];
     cr_expect_eq (routing_table_homes (&route, bytes_text ("a"), homes), 3);
@@ -168,8 +168,8 @@ Test (routing_table, connects_to_nothing_but_tcp)
         routing_table_t route;
         const char *why;
         cr_assert_eq (routing_table_read (&route, s_reply (&self), &why), 0, "%s", why);
-        cr_expect_null (route.endpoints[0], "%s", odd[i]);
-        cr_expect_not_null (route.endpoints[1]);
+        cr_expect_null (route.nodes[0].endpoint, "%s", odd[i]);
+        cr_expect_not_null (route.nodes[1].endpoint);
         routing_table_clear (&route);
         s_end (&self);
     }

@@ -13,6 +13,7 @@
 #include "client/routing/discovery.h"
 #include "client/routing/node_order.h"
 #include "client/routing/usual_node.h"
+#include "messages/memory.h"
 #include "messages/pack.h"
 #include "server.h"
 
@@ -89,7 +90,7 @@ static void s_begin (layout_t layout)
     s_region_init (&s_regions[1], layout.remote);
     s_client = cw_new (list, PATIENCE_MS);
     s_client->gateway = true;
-    s_client->homes = direct_routing_new ();
+    s_client->homes = memory_new (1, sizeof *s_client->homes);
     for (size_t i = 0; i < NODES; i++) {
         unsigned remote = layout.remote >> i & 1;
         atomic_store (&s_servers[i]->ring, &s_regions[remote].reply);
