@@ -12,7 +12,6 @@ libclient_a_SOURCES = \
 	%D%/cluster.c %D%/cluster.h \
 	%D%/counter.c %D%/counter.h \
 	%D%/data.c %D%/data.h \
-	%D%/envelope.c %D%/envelope.h \
 	%D%/key_pager.c %D%/key_pager.h \
 	%D%/many.c %D%/many.h \
 	%D%/node_list.c %D%/node_list.h \

@@ -1,7 +1,6 @@
 ##  Makefile.inc - jobs, their tries, and how many are in flight
 
 libclient_a_SOURCES += \
-	%D%/admission_queue.c %D%/admission_queue.h \
 	%D%/dispatch.c %D%/dispatch.h \
 	%D%/dispatcher.c %D%/dispatcher.h \
 	%D%/hot_key.c %D%/hot_key.h \

@@ -24,14 +24,14 @@
 #include "client/routing/cluster_check.h"
 #include "client/routing/directory.h"
 #include "client/routing/failover.h"
-#include "client/envelope.h"
 #include "client/routing/greeting.h"
 #include "client/routing/direct_routing.h"
 #include "messages/memory.h"
 #include "client/routing/owners.h"
 #include "refusal_reason.h"
-#include "client/routing/usual_node.h"
 #include "value_limit.h"
+
+#define MARGIN_MS 10u /* The node should reply this long before the client's deadline. */
 
 static bool s_is_success (cw_status_t status)
 {
@@ -117,11 +117,6 @@ bool dispatch_take_reply (dispatch_t *job, cw_client_t *client, cw_status_t stat
 
 /* ---- the next try ---- */
 
-void dispatch_move (cw_client_t *client)
-{
-    usual_node_leave (client, clock_now_ms ());
-}
-
 void dispatch_begin (dispatch_t *job, cw_client_t *client, size_t nodes, bool persists,
                      uint64_t now_ms)
 {
@@ -129,24 +124,16 @@ void dispatch_begin (dispatch_t *job, cw_client_t *client, size_t nodes, bool pe
     if (job->replace && job->replace->shares_time)
         job->timeout_ms = (uint32_t) (MAX (job->replace->hot.deadline_ms, now_ms + 1) - now_ms);
     uint32_t timeout_ms = job->timeout_ms ? job->timeout_ms : (uint32_t) client->timeout_ms;
-    uint32_t span_ms = persists ? MIN (timeout_ms, (uint32_t) client->timeout_ms) : timeout_ms;
-    *job = (dispatch_t){.timeout_ms = job->timeout_ms,
-                        .span_ms = span_ms,
-                        .stays = job->stays,
-                        .link = (uint32_t) (job->link % client->given),
-                        .given_link = (uint32_t) (job->link % client->given),
-                        .replace = job->replace,
-                        .pace = job->pace,
-                        .before_write = job->before_write,
-                        .may_merge = job->may_merge,
-                        .coming_bytes = job->coming_bytes,
-                        .is_withdrawn = job->is_withdrawn,
-                        .deadline_ms = now_ms + job->timeout_ms - job->waited_ms,
-                        .links = (uint32_t) client->given,
-                        .nodes = (uint32_t) nodes,
-                        .persists = persists,
-                        .late = true,
-                        .status = CW_NO_NODE};
+    memset (&job->absence, 0, sizeof *job - offsetof (dispatch_t, absence));
+    job->span_ms = persists ? MIN (timeout_ms, (uint32_t) client->timeout_ms) : timeout_ms;
+    job->link = job->given_link = (uint32_t) (job->link % client->given);
+    job->deadline_ms = now_ms + job->timeout_ms - job->waited_ms;
+    job->waited_ms = 0;
+    job->links = (uint32_t) client->given;
+    job->nodes = (uint32_t) nodes;
+    job->persists = persists;
+    job->late = true;
+    job->status = CW_NO_NODE;
     client->traffic.requests++;
 }
 
@@ -376,6 +363,30 @@ static bool s_greet (const dispatch_t *job, cw_client_t *client, link_t *link, r
     return waits;
 }
 
+/*  Gives a read, write or listing the client's quorum, unless it has its own. */
+static void s_give_quorum (const cw_client_t *client, request_t *request)
+{
+    if (client->quorum == CW_QUORUM_EACH && !HAS (request, request, quorum) &&
+        (HAS (request, request, key) || HAS (request, request, partition)) &&
+        !bytes_equal (request->op, bytes_text ("inspect")))
+        GIVE (request, request, quorum, bytes_text ("each"));
+}
+
+/*  Sets the limits so that the node replies shortly before `until_ms`, and executes no write after
+ *  it. */
+static void s_give_limits (request_t *request, bool write, const link_t *link, uint64_t now_ms,
+                           uint64_t until_ms)
+{
+    uint64_t time_ms = until_ms > now_ms ? until_ms - now_ms : 0;
+    uint64_t least_ms = time_ms > 2 * MARGIN_MS ? time_ms - MARGIN_MS : 1 + time_ms / 2;
+    uint32_t limit_ms = least_ms < LIMIT_TIMEOUT_MS ? (uint32_t) least_ms : LIMIT_TIMEOUT_MS;
+    GIVE (request, request, timeout, limit_ms);
+    request->has &= ~CODEC_BIT (request, until); /* it was computed for another node's clock */
+    uint64_t until = write ? link_clock (link, now_ms + limit_ms) : 0;
+    if (until > 0)
+        GIVE (request, request, until, until);
+}
+
 /*  Sets the times of a try that is sent now, in the job and in its request. */
 static void s_limit_try (dispatch_t *job, const cw_client_t *client, request_t *request,
                          uint64_t now_ms, uint64_t deadline_ms)
@@ -384,7 +395,7 @@ static void s_limit_try (dispatch_t *job, const cw_client_t *client, request_t *
     uint64_t resend_ms = job->limits.silent_ms;
     job->until_ms = MIN (now_ms + job->span_ms, deadline_ms);
     job->binds_ms = 0;
-    envelope_limit (request, job->write, link, now_ms, job->until_ms);
+    s_give_limits (request, job->write, link, now_ms, job->until_ms);
     if (!job->plain || job->stays)
         return;
     uint32_t mean_ms = s_mean_ms (job, client);
@@ -408,8 +419,8 @@ bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request,
     if (s_greet (job, client, link, request))
         return false;
     uint8_t id[LINK_ID_BYTES];
-    envelope_id (client, request, id);
-    envelope_quorum (client, request);
+    link_give_id (request, ++client->id, id);
+    s_give_quorum (client, request);
     greeting_state_intent (link, request);
     resend_set_again (&job->resend, client, request, job->doubtful);
     s_limit_try (job, client, request, now_ms, deadline_ms);
@@ -437,27 +448,6 @@ static const link_t *s_link_to_report (const dispatch_t *job, const cw_client_t 
                                                                                       : furthest;
 }
 
-/*  What the message of a failed job has to tell. */
-typedef enum {
-    FAILURE_INCREMENT_IN_DOUBT,
-    FAILURE_CONDITIONAL_IN_DOUBT,
-    FAILURE_WRITE_IN_DOUBT,
-    FAILURE_REFUSED,
-    FAILURE_NO_ANSWER,
-    FAILURE_NO_NODE,
-} failure_t;
-
-static failure_t s_classify_failure (const dispatch_t *job, bool doubt)
-{
-    if (doubt && job->counter.needed)
-        return FAILURE_INCREMENT_IN_DOUBT;
-    if (doubt)
-        return job->resend.conditional ? FAILURE_CONDITIONAL_IN_DOUBT : FAILURE_WRITE_IN_DOUBT;
-    if (job->message)
-        return FAILURE_REFUSED;
-    return job->status == CW_TIMEOUT ? FAILURE_NO_ANSWER : FAILURE_NO_NODE;
-}
-
 /*  Only a blocking call gets advice. The gateways and the bulk commands add their own. */
 static void s_explain (const dispatch_t *job, const link_t *link, bool doubt,
                        char message[CALL_MESSAGE_CHARS])
@@ -468,34 +458,30 @@ static void s_explain (const dispatch_t *job, const link_t *link, bool doubt,
     char within[32] = "";
     if (advises)
         snprintf (within, sizeof within, " within %u ms", job->timeout_ms);
-    switch (s_classify_failure (job, doubt)) {
-    case FAILURE_INCREMENT_IN_DOUBT: snprintf (message, CALL_MESSAGE_CHARS, COUNTER_DOUBT); break;
-    case FAILURE_CONDITIONAL_IN_DOUBT:
+    if (doubt && job->counter.needed)
+        snprintf (message, CALL_MESSAGE_CHARS, COUNTER_DOUBT);
+    else if (doubt && job->resend.conditional)
         /* The node's advice, after the semicolon, is dropped: it ignores earlier tries. */
         snprintf (message, CALL_MESSAGE_CHARS,
                   "the write takes effect once or never, perhaps later: %.*s%s",
                   (int) strcspn (why, ";"), why, advises ? "; see the key by a decided get" : "");
-        break;
-    case FAILURE_WRITE_IN_DOUBT:
+    else if (doubt)
         snprintf (message, CALL_MESSAGE_CHARS, "the write may or may not have been stored: %s%s%s",
                   advises && job->message ? "the last answer was: " : "", why,
                   advises ? "; read the key, or send it again with the same put_id" : "");
-        break;
-    case FAILURE_REFUSED: snprintf (message, CALL_MESSAGE_CHARS, "%s", why); break;
-    case FAILURE_NO_ANSWER:
+    else if (job->message)
+        snprintf (message, CALL_MESSAGE_CHARS, "%s", why);
+    else if (job->status == CW_TIMEOUT)
         snprintf (message, CALL_MESSAGE_CHARS, "%s %sdid not answer%s%s", link->endpoint,
                   link_status (link).stage == ZMTP_ADMITTED ? "has admitted this client, but " : "",
                   within, advises ? "; try again, or with a longer time-out" : " in time");
-        break;
-    case FAILURE_NO_NODE:
+    else
         snprintf (
             message, CALL_MESSAGE_CHARS, "no node could be reached at %s%s%s%s%s", link->endpoint,
             job->nodes > 1 ? " or the other endpoints" : "", within, failure[0] ? ": " : "",
             failure[0] || !advises
                 ? failure
                 : "; check that the node is running, and that this is its listen/client endpoint");
-        break;
-    }
 }
 
 cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client,

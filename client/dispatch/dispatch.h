@@ -24,7 +24,7 @@
 #include "replace.h"
 #include "resend.h"
 
-/*  What a job does if the dispatcher's window (admission_queue.h) is full. */
+/*  What a job does if the dispatcher's window (window.h) is full. */
 typedef enum {
     PACE_NONE,   /* It is sent all the same. */
     PACE_SHEDS,  /* Likewise, as its caller has a window. It does not persist after `overloaded`. */
@@ -67,9 +67,9 @@ typedef struct dispatch {
     bool before_write;
     bool may_merge; /* After `unavailable`, a gateway has a merging try, which nothing may delay. */
     uint32_t coming_bytes; /* of the write after this get; set by a `replace` */
-    absence_t absence;     /* the strongest that a refusal has told */
-    /* Internal: */
-    bool got_absence; /* The last reply has an absence, so its node has not failed. */
+    /* dispatch_begin zeroes the rest: */
+    absence_t absence; /* the strongest that a refusal has told */
+    bool got_absence;  /* The last reply has an absence, so its node has not failed. */
     TAILQ_ENTRY (dispatch) queue, hedges;
     struct queue *place; /* the queue that it is in, while it is hedged */
     dispatch_hedged_t hedged;
@@ -144,9 +144,6 @@ void dispatch_refuse (dispatch_t *job, cw_status_t status, reason_t reason, cons
  *  true if the reply ends the job. */
 bool dispatch_take_reply (dispatch_t *job, cw_client_t *client, cw_status_t status,
                           const write_reply_t *head, bytes_t reply, const char *message);
-
-/*  Sends further jobs to the next given node that seems well. It does so once a second at most. */
-void dispatch_move (cw_client_t *client);
 
 /*  Returns the job's candidates for node_order.h, which begins at the link `first`. */
 node_choice_t dispatch_choice (const dispatch_t *job, size_t first);

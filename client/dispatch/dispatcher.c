@@ -1,10 +1,11 @@
 /*  dispatcher.c - see dispatcher.h. A pending job is in exactly one queue:
  *
- *      admission queue ──▶ ready ──▶ held ──▶ flying ──▶ ended
+ *              waiting ──▶ ready ──▶ held ──▶ flying ──▶ ended
  *                ▲   ▲       │        │
  *                │   └───────┴────────┤ a try has failed
  *                └───── paused ◀──────┘ and so has each node
  *
+ *  New jobs may wait for room in the window (dispatch_pace_t), and resends need room too.
  *  A hedged read becomes ready again, and is also listed in `hedges`. Its earlier try returns to
  *  `flying` if that is answered first, or if the later one fails.
  *
@@ -22,7 +23,6 @@
 #include "client/routing/direct_routing.h"
 #include "client/routing/directory.h"
 #include "client/routing/discovery.h"
-#include "admission_queue.h"
 #include "messages/memory.h"
 #include "client/routing/owners.h"
 #include "client/process.h"
@@ -30,6 +30,8 @@
 #include "client/ticket_cache.h"
 #include "client/routing/usual_node.h"
 #include "retry.h"
+#include "try_queue.h"
+#include "window.h"
 #include "value_limit.h"
 
 #define BATCH_COUNT 256u        /* places (window.h) for the jobs of a batch */
@@ -54,9 +56,11 @@ struct dispatcher {
     bool blocks;
     bool unchecked; /* as in the job of a blocking call */
     struct pollfd *items;
-    queue_t ready, paused, ended, hedges;
+    queue_t waiting, ready, paused, ended, hedges;
     size_t pending;
-    admission_queue_t admission_queue;
+    window_t window;
+    size_t tries;          /* jobs that are held or flying, ... */
+    uint64_t bytes;        /* ... and their bytes */
     uint64_t answer_bytes; /* expected size of a read's reply, from recent ones */
     uint64_t batch_ms;     /* the deadline of a batch */
     uint64_t expiry_ms;    /* no try times out earlier */
@@ -134,8 +138,8 @@ static void s_end_try (dispatcher_t *self, queue_t *from, queue_t *to, dispatch_
     tries->flying_count -= from == &tries->flying;
     if (tries->flying_count == 0)
         self->client->links[job->link].watch.binds_ms = 0;
-    self->admission_queue.tries--;
-    self->admission_queue.bytes -= job->bytes;
+    self->tries--;
+    self->bytes -= job->bytes;
     s_move (from, to, job);
 }
 
@@ -148,6 +152,53 @@ static queue_t *s_queue (dispatcher_t *self, dispatch_t *job, retry_step_t step,
     self->resume_ms = MIN (self->resume_ms, MIN (now_ms + pause_ms, s_deadline (self, job)));
     job->until_ms = 0; /* The job resumes as soon as any paused job does. */
     return &self->paused;
+}
+
+/* ---- the window ---- */
+
+static bool s_has_room (const dispatcher_t *self, const dispatch_t *job)
+{
+    return job->pace < PACE_BEGUN ||
+           window_has_room (&self->window, window_places (self->tries, self->bytes));
+}
+
+/*  Returns the first ready job, or NULL. Jobs that have begun come before those that wait, so the
+ *  cluster finishes what it has worked for. */
+static dispatch_t *s_first_ready (dispatcher_t *self)
+{
+    dispatch_t *job = TAILQ_FIRST (&self->waiting);
+    if (job && TAILQ_EMPTY (&self->ready) && (self->stopped || s_has_room (self, job))) {
+        job->deadline_ms = clock_now_ms () + job->timeout_ms;
+        s_move (&self->waiting, &self->ready, job);
+    }
+    return TAILQ_FIRST (&self->ready);
+}
+
+/*  Tells the window how a try has ended. CW_NO_NODE stands for a broken connection. */
+static void s_adapt_window (dispatcher_t *self, const dispatch_t *job, cw_status_t status,
+                            uint64_t now_ms)
+{
+    if (job->pace < PACE_BEGUN)
+        return;
+    uint32_t usual_ms = job->limits.silent_ms + job->limits.upload_ms;
+    const window_sample_t sample = {.began_ms = job->began_ms,
+                                    .ended_ms = MAX (now_ms, job->began_ms),
+                                    .limit_ms = job->gathers ? job->span_ms
+                                                             : MIN (usual_ms, job->span_ms / 2),
+                                    .flying = window_places (self->tries, self->bytes),
+                                    .bytes = job->bytes,
+                                    .write = job->write};
+    if (status == CW_OVERLOADED || status == CW_NO_NODE)
+        window_take_refusal (&self->window, &sample);
+    else if (status == CW_TIMEOUT || status == CW_UNKNOWN)
+        window_take_timeout (&self->window, &sample);
+    else if ((status != CW_OK && status != CW_NOT_FOUND) ||
+             window_places (1, job->coming_bytes) > 1)
+        return; /* A read says nothing of the room for the large write after it. */
+    else if (job->pace == PACE_YIELDS && job->key.size > 0) /* A listing is slow by itself. */
+        window_take_delay (&self->window, &sample);
+    else
+        window_take_success (&self->window, &sample);
 }
 
 /* ---- hedges ---- */
@@ -179,8 +230,8 @@ static void s_unhedge (dispatcher_t *self, dispatch_t *job)
     else
         TAILQ_INSERT_TAIL (&tries->flying, job, queue);
     tries->flying_count++;
-    self->admission_queue.tries++;
-    self->admission_queue.bytes += job->bytes;
+    self->tries++;
+    self->bytes += job->bytes;
     self->expiry_ms = 0;
 }
 
@@ -188,7 +239,7 @@ static void s_unhedge (dispatcher_t *self, dispatch_t *job)
 static dispatch_t *s_take_hedged (dispatcher_t *self, const link_t *link, const write_reply_t *head)
 {
     dispatch_t *job = TAILQ_FIRST (&self->hedges);
-    for (uint64_t id = try_queue_number (head->id); job && job->hedged.id != id;)
+    for (uint64_t id = link_read_id (head->id); job && job->hedged.id != id;)
         job = TAILQ_NEXT (job, hedges);
     if (!job || link != &self->client->links[job->hedged.link])
         return NULL;
@@ -274,7 +325,7 @@ static bool s_tend_beside (dispatcher_t *self, size_t link, uint64_t now_ms)
 static void s_dispatch (dispatcher_t *self)
 {
     dispatch_t *job;
-    while ((job = admission_queue_next (&self->admission_queue, &self->ready, self->stopped))) {
+    while ((job = s_first_ready (self))) {
         uint64_t now_us = clock_now_us (), now_ms = now_us / 1000;
         bool failed = self->blocks ? job->message != NULL : job->status != CW_NO_NODE;
         uint64_t left_ms =
@@ -283,7 +334,7 @@ static void s_dispatch (dispatcher_t *self)
             s_move (&self->ready, &self->ended, job);
             continue;
         }
-        if (!admission_queue_has_room (&self->admission_queue, job))
+        if (!s_has_room (self, job))
             return;
         request_t *request = s_prepare (self, job);
         if (self->blocks) {
@@ -301,8 +352,8 @@ static void s_dispatch (dispatcher_t *self)
                         (job->write || job->counter.needed ? 0 : self->answer_bytes));
         job->began_ms = now_ms;
         job->until_ms = now_ms + job->span_ms;
-        self->admission_queue.tries++;
-        self->admission_queue.bytes += job->bytes;
+        self->tries++;
+        self->bytes += job->bytes;
         queue_t *held = &s_try_queue (self, job)->held;
         s_move (&self->ready, held, job);
         if (job != TAILQ_FIRST (held) || !s_send (self, job, request, now_us))
@@ -317,7 +368,7 @@ void dispatcher_start (dispatcher_t *self, dispatch_t *job)
     s_note_progress (self, now_ms);
     self->pending++;
     job->pace = self->options.batch ? PACE_BEGUN : job->pace;
-    admission_queue_add (&self->admission_queue, job, &self->ready);
+    TAILQ_INSERT_TAIL (job->pace == PACE_YIELDS ? &self->waiting : &self->ready, job, queue);
     s_dispatch (self);
 }
 
@@ -352,7 +403,7 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
     if (!self->blocks) /* In a blocking call, `prepared` still holds the request. */
         s_prepare (self, job);
     cw_status_t status = call_read (&self->prepared->call, head, reply, self->message);
-    admission_queue_take (&self->admission_queue, job, status, now_ms);
+    s_adapt_window (self, job, status, now_ms);
     if (counter_take (&job->counter, self->client, job->link, self->prepared, status, head->ticket,
                       job->doubtful)) {
         s_go_on (self, job);
@@ -397,7 +448,7 @@ static void s_receive (dispatcher_t *self, size_t index, dispatch_outcome_t *out
         return;
     }
     health_check_take_message (self->client, link, self->pass_ms);
-    uint64_t id = try_queue_number (head.id);
+    uint64_t id = link_read_id (head.id);
     dispatch_t *job = try_queue_find (&self->try_queues[index], id);
     if (!job || job->id != id)
         job = s_take_hedged (self, link, &head);
@@ -428,8 +479,7 @@ static void s_expire (dispatcher_t *self, try_queue_t *tries, queue_t *queue, bo
         /* As many tries could break a batch's next connection too. */
         if (flying && (lost ? self->options.batch
                             : !dispatch_leaves (job, self->client, false, self->pass_ms)))
-            admission_queue_take (&self->admission_queue, job, lost ? CW_NO_NODE : CW_TIMEOUT,
-                                  self->pass_ms);
+            s_adapt_window (self, job, lost ? CW_NO_NODE : CW_TIMEOUT, self->pass_ms);
         if (expiry_ms > self->pass_ms) {
             dispatch_hedge (job, self->client);
             TAILQ_INSERT_TAIL (&self->hedges, job, hedges);
@@ -669,12 +719,13 @@ static void s_init (dispatcher_t *self, cw_client_t *client, const dispatcher_op
     self->client = client;
     self->options = *options;
     self->nodes = client->given;
-    admission_queue_init (&self->admission_queue, options->batch ? BATCH_COUNT : WINDOW_COUNT);
+    window_init (&self->window, options->batch ? BATCH_COUNT : WINDOW_COUNT);
     self->answer_bytes = ANSWER_BYTES;
     self->pause_ms = PAUSE_MS;
     self->expiry_ms = self->resume_ms = UINT64_MAX;
     self->look_ms = options->connections || (client->gateway && !self->blocks) ? 0 : UINT64_MAX;
     buffer_init (&self->buffer, LIMIT_PEER_FRAME_BYTES);
+    TAILQ_INIT (&self->waiting);
     TAILQ_INIT (&self->ready);
     TAILQ_INIT (&self->paused);
     TAILQ_INIT (&self->ended);

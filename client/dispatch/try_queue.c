@@ -20,12 +20,6 @@ void try_queue_open (try_queue_t *self, link_t *link, uint64_t now_us)
     TAILQ_INIT (&self->flying);
 }
 
-uint64_t try_queue_number (bytes_t id)
-{
-    bool is_ours = id.size == LINK_ID_BYTES && id.data[0] == 0xc4; /* MessagePack: bin */
-    return is_ours ? bytes_read_number (id.data + 2, 8) : 0;
-}
-
 dispatch_t *try_queue_find (const try_queue_t *self, uint64_t number)
 {
     dispatch_t *job = TAILQ_FIRST (&self->flying);
@@ -79,7 +73,7 @@ void try_queue_take_stray (const try_queue_t *self, link_t *link, const write_re
     const dispatch_t *oldest = TAILQ_FIRST (&self->flying);
     bool is_about_key =
         head->context.size > 0 || bytes_equal (head->status, bytes_text ("overloaded"));
-    if (oldest && is_about_key && (int64_t) (try_queue_number (head->id) - oldest->id) < 0)
+    if (oldest && is_about_key && (int64_t) (link_read_id (head->id) - oldest->id) < 0)
         link->watch.worked_ms = now_ms;
 }
 

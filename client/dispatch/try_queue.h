@@ -28,8 +28,6 @@ typedef struct {
 
 /*  Initializes an empty queue, and checks whether the idle link has lost its connection. */
 void try_queue_open (try_queue_t *self, link_t *link, uint64_t now_us);
-/*  Returns the number in a reply's id, or 0 if that is no id of a try. */
-uint64_t try_queue_number (bytes_t id);
 /*  Returns the first job whose flying try has this number or a later one, or NULL. */
 dispatch_t *try_queue_find (const try_queue_t *self, uint64_t number);
 /*  Returns the bytes of the flying writes, behind which a large try would wait; else 0. */

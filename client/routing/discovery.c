@@ -1,7 +1,6 @@
 /*  discovery.c - see discovery.h. */
 #include "discovery.h"
 
-#include "client/envelope.h"
 #include "greeting.h"
 
 /*  discovery_read takes at most this many messages, so that a flood cannot delay the caller. */
@@ -17,21 +16,18 @@ int discovery_send (cw_client_t *client, link_t *link, link_discovery_t *query, 
 int discovery_send_request (cw_client_t *client, link_t *link, link_discovery_t *query,
                             request_t *request)
 {
-    buffer_t buffer;
-    envelope_id (client, request, query->id);
-    buffer_init (&buffer, (size_t) 2 * LIMIT_KEY_BYTES);
+    uint8_t id[LINK_ID_BYTES];
+    link_give_id (request, query->id = ++client->id, id);
     bytes_clear (&query->answer);
     query->sent_ms = clock_now_ms ();
-    query->pending = codec_encode (&request_schema, request, &buffer) == 0 &&
-                     link_connected (link) && link_send (link, buffer_view (&buffer)) == 0;
+    query->pending = link_connected (link) && link_ask (link, request) == 0;
     query->number = link_number (link);
-    buffer_clear (&buffer);
     return query->pending ? 0 : -1;
 }
 
 static bool s_take_answer (link_discovery_t *query, bytes_t id, bytes_t reply)
 {
-    if (!query->pending || !bytes_equal (id, bytes_view (query->id, LINK_ID_BYTES)))
+    if (!query->pending || link_read_id (id) != query->id)
         return false;
     query->pending = false;
     query->answer = bytes_copy (reply.data, reply.size);

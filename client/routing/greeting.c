@@ -1,8 +1,6 @@
 /*  greeting.c - see greeting.h. */
 #include "greeting.h"
 
-#include <string.h>
-
 #include "messages/request.h"
 #include "routing_table.h"
 
@@ -11,8 +9,7 @@
 
 /*  A greeting's id is this prefix and the low 32 bits of its time of sending. So even a late answer
  *  to an earlier greeting sets the clock correctly. A client's other ids begin at random. */
-static const uint8_t s_prefix[] = {0xc4, 8, 0xff, 0xff, 0xff, 0xff};
-#define TIME_BYTES (LINK_ID_BYTES - sizeof s_prefix)
+#define ID_PREFIX UINT64_C (0xffffffff00000000)
 
 bool greeting_is_answered (const link_t *link)
 {
@@ -84,8 +81,8 @@ bool greeting_take (link_t *link, bytes_t frame)
     ping_reply_t pong;
     if (codec_decode (&ping_reply_schema, frame, &pong, NULL) != 0)
         return false;
-    bool answers =
-        pong.id.size == LINK_ID_BYTES && memcmp (pong.id.data, s_prefix, sizeof s_prefix) == 0;
+    uint64_t id = link_read_id (pong.id);
+    bool answers = id >= ID_PREFIX;
     bool refused = bytes_equal (pong.status, bytes_text ("overloaded"));
     if (answers && !(refused && greeting_is_answered (link))) {
         link->measured = link_number (link);
@@ -99,10 +96,7 @@ bool greeting_take (link_t *link, bytes_t frame)
         s_note_belonging (link, &pong);
     }
     if (answers) {
-        uint32_t earlier_ms =
-            (uint32_t) (link->greeted_ms -
-                        bytes_read_number (pong.id.data + sizeof s_prefix, TIME_BYTES));
-        link->measured_ms = link->greeted_ms - earlier_ms;
+        link->measured_ms = link->greeted_ms - (uint32_t) (link->greeted_ms - id);
         if (pong.clock > 0)
             link_set_clock (link, pong.clock, link->measured_ms, clock_now_ms ());
     }
@@ -120,16 +114,10 @@ void greeting_send (link_t *link)
     link->greeted = link_number (link);
     link->greeted_ms = clock_now_ms ();
     uint8_t id[LINK_ID_BYTES];
-    memcpy (id, s_prefix, sizeof s_prefix);
-    bytes_write_number (id + sizeof s_prefix, (uint32_t) link->greeted_ms, TIME_BYTES);
     request_t request = {0};
-    GIVE (request, &request, id, bytes_view (id, sizeof id));
+    link_give_id (&request, ID_PREFIX | (uint32_t) link->greeted_ms, id);
     GIVE (request, &request, op, bytes_text ("ping"));
-    buffer_t buffer;
-    buffer_init (&buffer, LIMIT_KEY_BYTES);
-    if (codec_encode (&request_schema, &request, &buffer) == 0)
-        link_send (link, buffer_view (&buffer));
-    buffer_clear (&buffer);
+    link_ask (link, &request);
 }
 
 bool greeting_await (link_t *link, uint64_t since_ms)

@@ -11,7 +11,7 @@
 #ifndef CARTWHEEL_CLIENT_USUAL_NODE_H
 #define CARTWHEEL_CLIENT_USUAL_NODE_H
 
-#include "client/client.h"
+#include "client/call.h"
 
 /*  Call it after each reply to a bulk request. It greets the given nodes, and changes
  *  `client->current` when they have answered, or have had their time, and to return. */

@@ -127,9 +127,28 @@ void link_resume (link_t *self, uint64_t now_us)
         zmtp_resume (self->zmtp);
 }
 
-int link_send (link_t *self, bytes_t request)
+void link_give_id (request_t *request, uint64_t number, uint8_t wire[LINK_ID_BYTES])
 {
-    return zmtp_send (self->zmtp, request);
+    wire[0] = 0xc4; /* MessagePack: bin of up to 255 bytes, here 8 */
+    wire[1] = 8;
+    bytes_write_number (wire + 2, number, 8);
+    GIVE (request, request, id, bytes_view (wire, LINK_ID_BYTES));
+}
+
+uint64_t link_read_id (bytes_t id)
+{
+    return id.size == LINK_ID_BYTES && id.data[0] == 0xc4 ? bytes_read_number (id.data + 2, 8) : 0;
+}
+
+int link_ask (link_t *self, const request_t *request)
+{
+    buffer_t buffer;
+    buffer_init (&buffer, (size_t) 2 * LIMIT_KEY_BYTES);
+    int rc = codec_encode (&request_schema, request, &buffer)
+                 ? -1
+                 : zmtp_send (self->zmtp, buffer_view (&buffer));
+    buffer_clear (&buffer);
+    return rc;
 }
 
 /*  Sends the collected requests. If their connection has ended, they are dropped, because the
@@ -139,7 +158,7 @@ static void s_send_bundle (link_t *self)
     if (self->requests.count == 0)
         return;
     if (self->requests_number == link_number (self))
-        link_send (self, bundle_message (&self->requests));
+        zmtp_send (self->zmtp, bundle_message (&self->requests));
     bundle_reset (&self->requests);
 }
 
@@ -152,7 +171,7 @@ int link_submit (link_t *self, bytes_t request)
         self->requests.buffer.size + request.size > BUNDLE_BYTES)
         s_send_bundle (self);
     self->requests_number = number;
-    return joins && bundle_add (&self->requests, request) ? 0 : link_send (self, request);
+    return joins && bundle_add (&self->requests, request) ? 0 : zmtp_send (self->zmtp, request);
 }
 
 void link_cork (link_t *self, bool corked)

@@ -19,7 +19,7 @@
 /*  A request of discovery.h, whose reply may arrive at any time. */
 typedef struct {
     bool pending;
-    uint8_t id[LINK_ID_BYTES];
+    uint64_t id;
     bytes_t answer;  /* its reply, until that is taken; owned */
     uint64_t number; /* of the connection that has carried it */
     uint64_t sent_ms;
@@ -158,9 +158,13 @@ bool link_connected (link_t *self);
 /*  Finds out whether the node has closed the connection while the link was idle. */
 void link_resume (link_t *self, uint64_t now_us);
 
-/*  Sends a request without waiting. Returns -1 if there is no connection. */
-int link_send (link_t *self, bytes_t request);
-/*  Works like link_send, but a corked link bundles small requests if the node accepts bundles. */
+/*  Gives a request the id with this number. The request borrows `wire`. */
+void link_give_id (request_t *request, uint64_t number, uint8_t wire[LINK_ID_BYTES]);
+/*  Returns the number in a reply's id, or 0 if that is no such id. */
+uint64_t link_read_id (bytes_t id);
+/*  Encodes a small request, and sends it without waiting. Returns -1 if there is no connection. */
+int link_ask (link_t *self, const request_t *request);
+/*  The same for an encoded one. A corked link bundles small ones, if the node accepts bundles. */
 int link_submit (link_t *self, bytes_t request);
 /*  Sends the collected bundle, and then corks or uncorks the connection (channel_cork). */
 void link_cork (link_t *self, bool corked);

@@ -7,6 +7,7 @@
 #include <sys/param.h>
 
 #include "client/routing/directory.h"
+#include "client/routing/usual_node.h"
 #include "client/process.h"
 #include "client/dispatch/value_limit.h"
 #include "core/hash.h"
@@ -205,7 +206,7 @@ void multiplexer_move (multiplexer_t *self, const login_t *login)
     const path_t *paths = &self->paths[login ? SIZES * (1 + login->slot) : 0];
     for (size_t size = 0; size < SIZES; size++)
         if (paths[size].client)
-            dispatch_move (paths[size].client);
+            usual_node_leave (paths[size].client, clock_now_ms ());
 }
 
 /*  A dispatcher keeps asking for the members, and the nodes would count that as a token's use. */
