@@ -21,9 +21,7 @@ libclient_a_SOURCES = \
 	%D%/sets.c \
 	%D%/short.c \
 	%D%/single.c %D%/single.h \
-	%D%/ticket_cache.c %D%/ticket_cache.h \
-	%D%/update.c \
-	%D%/write.c %D%/write.h
+	%D%/update.c
 EXTRA_DIST += \
 	%D%/README.md \
 	%D%/examples/example.h \

@@ -98,8 +98,8 @@ bool call_finds_nothing_at (const cw_client_t *client, const char *endpoint)
            link_status (client->links).stage == ZMTP_UNCONNECTED;
 }
 
-static cw_status_t s_read_refusal (call_t *call, const write_reply_t *head,
-                                   char message[CALL_MESSAGE_CHARS])
+static cw_status_t s_read_status (call_t *call, const write_reply_t *head,
+                                  char message[CALL_MESSAGE_CHARS])
 {
     char *name = memory_text (head->status.data, head->status.size);
     status_t found = strlen (name) == head->status.size ? status_find (name) : STATUS_COUNT;
@@ -117,7 +117,7 @@ cw_status_t call_read (call_t *call, const write_reply_t *head, bytes_t reply,
 {
     cw_status_t status = bytes_equal (head->status, bytes_text ("ok")) ? CW_OK : CW_NOT_FOUND;
     if (status != CW_OK && !bytes_equal (head->status, bytes_text ("not_found")))
-        return s_read_refusal (call, head, message);
+        return s_read_status (call, head, message);
     if ((call->request.decided || (call->request.if_unchanged.size > 0 && status == CW_OK)) &&
         head->tag.size == 0) {
         snprintf (message, CALL_MESSAGE_CHARS, "the reply is malformed: it has no tag");
@@ -140,46 +140,34 @@ cw_status_t call_read (call_t *call, const write_reply_t *head, bytes_t reply,
     return CW_INTERNAL;
 }
 
+/*  Returns true if each try of the request would get this status, and so has any earlier one. */
+static bool s_holds_for_all_tries (cw_status_t status)
+{
+    return status == CW_OK || status == CW_NOT_FOUND || status == CW_BAD_REQUEST ||
+           status == CW_BAD_CONTEXT || status == CW_TOO_LARGE || status == CW_CHANGED;
+}
+
 bool call_settles (cw_status_t status, bool write)
 {
-    switch (status) {
-    case CW_OK:
-    case CW_NOT_FOUND:
-    case CW_BAD_REQUEST:
-    case CW_BAD_CONTEXT:
-    case CW_TOO_LARGE:
-    case CW_TOO_MANY_SIBLINGS:
-    case CW_CHANGED:
-    case CW_FORBIDDEN: return true;
-    case CW_INTERNAL: return write;
-    case CW_UNAVAILABLE:
-    case CW_TIMEOUT:
-    case CW_UNKNOWN:
-    case CW_OVERLOADED:
-    case CW_READ_ONLY:
-    case CW_NO_NODE: return false;
-    }
-    return false;
+    return s_holds_for_all_tries (status) || status == CW_TOO_MANY_SIBLINGS ||
+           status == CW_FORBIDDEN || (status == CW_INTERNAL && write);
 }
 
 bool call_leaves_doubt (cw_status_t status)
 {
-    switch (status) {
-    case CW_OK:
-    case CW_NOT_FOUND:
-    case CW_BAD_REQUEST: /* an earlier try was refused for the same reason */
-    case CW_BAD_CONTEXT:
-    case CW_TOO_LARGE:
-    case CW_CHANGED:
-    case CW_INTERNAL: return false;
-    case CW_TOO_MANY_SIBLINGS:
-    case CW_UNAVAILABLE:
-    case CW_TIMEOUT:
-    case CW_UNKNOWN:
-    case CW_OVERLOADED:
-    case CW_READ_ONLY:
-    case CW_FORBIDDEN:
-    case CW_NO_NODE: return true;
-    }
-    return true;
+    return !s_holds_for_all_tries (status) && status != CW_INTERNAL;
+}
+
+call_refusal_t call_read_refusal (bytes_t reply)
+{
+    error_reply_t refusal;
+    if (reply.size == 0 || codec_decode (&error_reply_schema, reply, &refusal, NULL) != 0)
+        return (call_refusal_t){REASON_NONE, 0, false};
+    call_refusal_t self = {reason_find (refusal.reason), .late = refusal.late};
+    if (self.reason != REASON_NONE &&
+        !bytes_equal (refusal.status, bytes_text (status_name (reason_status (self.reason)))))
+        self.reason = REASON_NONE;
+    self.limit = self.reason == REASON_SIBLINGS_LIMIT ? refusal.limit : 0;
+    codec_clear (&error_reply_schema, &refusal);
+    return self;
 }

@@ -30,6 +30,14 @@ void call_copy_text (char *text, size_t max_bytes, bytes_t message);
  *  decoded, if the call has a schema. Otherwise `message` says why. */
 cw_status_t call_read (call_t *call, const write_reply_t *head, bytes_t reply,
                        char message[CALL_MESSAGE_CHARS]);
+
+typedef struct {
+    reason_t reason; /* REASON_NONE also if it is unknown, or belongs to another status */
+    uint64_t limit;  /* of REASON_SIBLINGS_LIMIT; else 0 */
+    bool late;
+} call_refusal_t;
+
+call_refusal_t call_read_refusal (bytes_t reply);
 /*  Whether this status applies only to its own try, so that an earlier try stays in doubt. */
 bool call_leaves_doubt (cw_status_t status);
 /*  Whether this status is final, so that no other node is tried. */

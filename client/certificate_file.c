@@ -1,35 +1,23 @@
 /*  certificate_file.c - reads a certificate file; see cartwheel.h. */
 #include <errno.h>
+#include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "cartwheel.h"
 #include "messages/certificate.h"
-#include "messages/memory.h"
 #include "messages/secret_text.h"
 
 _Static_assert(CW_KEY_BYTES == LIMIT_PUBLIC_KEY_BYTES, "the public name of one number");
-
-/*  Like certificate_load, for FILE_secret. */
-static int s_read_secret (const char *file, certificate_t *certificate, bool *shared)
-{
-    size_t size = strlen (file) + sizeof "_secret";
-    char *path = memory_new (size, 1);
-    snprintf (path, size, "%s_secret", file);
-    int rc = certificate_load (path, certificate, shared);
-    int error = errno;
-    free (path);
-    errno = error;
-    return rc;
-}
 
 int cw_read_certificate (cw_certificate_t *certificate, const char *file, bool own, char *why,
                          size_t size)
 {
     certificate_t found;
     bool shared = false;
-    int rc = own ? s_read_secret (file, &found, &shared) : -1;
+    char secret[PATH_MAX + sizeof "_secret"]; /* A path that is cut off is still too long. */
+    snprintf (secret, sizeof secret, "%s_secret", file);
+    int rc = own ? certificate_load (secret, &found, &shared) : -1;
     if (!own || (rc != 0 && errno == ENOENT))
         rc = certificate_load (file, &found, &shared);
     shared = shared && own;

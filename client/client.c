@@ -11,7 +11,7 @@
 
 #include "client/routing/directory.h"
 #include "client/routing/direct_routing.h"
-#include "ticket_cache.h"
+#include "counter.h"
 #include "messages/memory.h"
 #include "node_list.h"
 #include "process.h"
@@ -147,7 +147,8 @@ void cw_destroy (cw_client_t **self_p)
     direct_routing_destroy (&self->homes);
     if (!self->service)
         directory_destroy (&self->directory);
-    ticket_cache_free (self);
+    counter_drop_tickets (self, NULL);
+    free (self->tickets);
     free (self->doubts);
     for (size_t i = 0; i < self->count; i++)
         link_clear (&self->links[i]);

@@ -29,7 +29,7 @@ struct cw_client {
     size_t count;            /* of all links */
     size_t given;            /* the first links, those of cw_new */
     size_t spares;           /* The last of these lead to the spare ports of a token. */
-    struct tickets *tickets; /* for increments (ticket_cache.h); NULL: none */
+    struct tickets *tickets; /* for increments (counter.h); NULL: none */
     uint64_t *doubts;        /* put_ids with an unknown outcome (resend.h); NULL: none */
     size_t current;          /* the node of cw_new that replied last */
     struct homes *homes;     /* the ring, for direct routing and owners.h; may be NULL */

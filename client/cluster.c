@@ -44,16 +44,11 @@ void cw_cluster_clear (cw_cluster_t *cluster)
 
 /* ---- finding the file ---- */
 
-static bool s_exists (const char *path)
-{
-    struct stat status;
-    return stat (path, &status) == 0;
-}
-
 /*  Writes the cluster file's path to `path`; returns false if there is no file. A path from
  *  $CARTWHEEL_CLUSTER is not checked here: opening it reports the error. */
 static bool s_find (char path[PATH_BYTES])
 {
+    struct stat status;
     const char *named = getenv ("CARTWHEEL_CLUSTER");
     const char *home = getenv ("HOME"), *settings = getenv ("XDG_CONFIG_HOME");
     if (named && *named) {
@@ -64,10 +59,10 @@ static bool s_find (char path[PATH_BYTES])
         snprintf (path, PATH_BYTES, "%s/cartwheel/cluster", settings);
     else
         snprintf (path, PATH_BYTES, "%s/.config/cartwheel/cluster", home ? home : "");
-    if (s_exists (path))
+    if (stat (path, &status) == 0)
         return true;
     snprintf (path, PATH_BYTES, "/etc/cartwheel/cluster");
-    return s_exists (path);
+    return stat (path, &status) == 0;
 }
 
 /* ---- parsing the file ---- */

@@ -1,9 +1,65 @@
 /*  counter.c - see counter.h. */
 #include "counter.h"
 
-#include "ticket_cache.h"
+#include "client.h"
+#include "messages/memory.h"
 
-bool counter_needs_ticket (const request_t *request)
+#define KEPT_COUNT 64u
+
+typedef struct {
+    bytes_t key;     /* owned; empty: a free place */
+    bytes_t ticket;  /* owned */
+    uint64_t source; /* a hash of the endpoint that it came from */
+} kept_t;
+
+struct tickets {
+    kept_t items[KEPT_COUNT];
+    size_t next; /* the place for the next ticket */
+};
+
+static void s_clear (kept_t *kept)
+{
+    bytes_clear (&kept->key);
+    bytes_clear (&kept->ticket);
+}
+
+void counter_drop_tickets (cw_client_t *client, const link_t *link)
+{
+    for (size_t i = 0; client->tickets && i < KEPT_COUNT; i++)
+        if (!link || client->tickets->items[i].source == link->digest)
+            s_clear (&client->tickets->items[i]);
+}
+
+/*  Removes and returns a key's ticket, which the caller owns; empty if there is none. */
+static bytes_t s_take (cw_client_t *client, bytes_t key)
+{
+    bytes_t ticket = {0};
+    for (size_t i = 0; client->tickets && i < KEPT_COUNT; i++) {
+        kept_t *kept = &client->tickets->items[i];
+        if (kept->key.size == 0 || !bytes_equal (kept->key, key))
+            continue;
+        ticket = bytes_take (&kept->ticket);
+        s_clear (kept);
+        break;
+    }
+    return ticket;
+}
+
+/*  Takes ownership of the ticket. */
+static void s_keep (cw_client_t *client, const link_t *link, bytes_t key, bytes_t *ticket)
+{
+    if (!client->tickets)
+        client->tickets = memory_new (1, sizeof *client->tickets);
+    kept_t *kept = &client->tickets->items[client->tickets->next++ % KEPT_COUNT];
+    s_clear (kept);
+    *kept = (kept_t){.key = bytes_copy (key.data, key.size),
+                     .ticket = bytes_take (ticket),
+                     .source = link->digest};
+}
+
+/*  Whether the request has no ticket, and must not be sent twice without one. A conditional
+ *  write needs none. */
+static bool s_needs_ticket (const request_t *request)
 {
     if (HAS (request, request, ticket) || HAS (request, request, if_unchanged))
         return false;
@@ -32,10 +88,10 @@ static void s_ask_ticket (data_request_t *prepared)
 void counter_prepare (counter_t *self, cw_client_t *client, data_request_t *prepared)
 {
     request_t *request = &prepared->call.request;
-    if (!prepared->call.increments && !counter_needs_ticket (request))
+    if (!prepared->call.increments && !s_needs_ticket (request))
         return;
     if (!self->needed)
-        self->ticket = ticket_cache_take (client, request->key);
+        self->ticket = s_take (client, request->key);
     self->needed = true;
     if (self->ticket.size > 0)
         GIVE (request, request, ticket, bytes_lend (self->ticket));
@@ -53,10 +109,9 @@ bool counter_take (counter_t *self, cw_client_t *client, size_t link, data_reque
         bytes_clear (&self->ticket);
         self->ticket = bytes_copy (ticket.data, ticket.size);
         if (fetched)
-            data_deliver (prepared, NULL);
+            data_conclude (prepared, NULL, NULL);
         else
-            ticket_cache_keep (client, &client->links[link], prepared->call.request.key,
-                               &self->ticket);
+            s_keep (client, &client->links[link], prepared->call.request.key, &self->ticket);
         return fetched;
     }
     if (fetched || doubtful || status == CW_UNKNOWN)

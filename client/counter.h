@@ -2,6 +2,7 @@
  *
  *  The client gets a ticket, then sends the request with it until the outcome is known. If the
  *  ticket is void or its node is unreachable, the client gets a new one, unless a try is in doubt.
+ *  It caches the next ticket of its last 64 keys, which saves a round trip.
  */
 #ifndef CARTWHEEL_CLIENT_COUNTER_H
 #define CARTWHEEL_CLIENT_COUNTER_H
@@ -13,9 +14,11 @@
 /*  If the fetch of a ticket ends as `unknown`, the caller gets CW_UNAVAILABLE with this message. */
 #define COUNTER_NO_TICKET "no owner of this key answered in time; nothing was counted; try again"
 
-/*  Whether the request has no ticket, and must not be sent twice without one. A conditional
- *  write needs none. */
-bool counter_needs_ticket (const request_t *request);
+struct link;
+
+/*  Drops the cached tickets from a node that has failed, or with NULL all. An increment with one
+ *  would end as `unknown`. */
+void counter_drop_tickets (cw_client_t *client, const struct link *link);
 
 /*  The ticket of a dispatcher's job. While a needed ticket is missing, each try is a fetch. */
 typedef struct {

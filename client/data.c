@@ -1,10 +1,18 @@
 /*  data.c - see data.h. */
 #include "data.h"
 
+#include <assert.h>
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "messages/memory.h"
 #include "number.h"
+
+/*  The most that names, numbers and MessagePack add to a request, and to each of its changes. */
+#define REQUEST_BYTES 512u
+#define CHANGE_BYTES 40u
 
 static cw_bytes_t s_bytes (bytes_t run)
 {
@@ -17,28 +25,6 @@ static bytes_t s_view (cw_bytes_t run)
 }
 
 /* ---- the request ---- */
-
-cw_status_t data_check (cw_client_t *client, const cw_call_t *what)
-{
-    size_t contexts = what->options.context.size + what->options.floor.size;
-    if ((unsigned) what->op > CW_TTL)
-        return call_fail (client, CW_BAD_REQUEST, "there is no op %u", (unsigned) what->op);
-    if (what->key.size == 0)
-        return call_fail (client, CW_BAD_REQUEST, "a key has 1 to %u bytes; this one is empty",
-                          LIMIT_KEY_BYTES);
-    if (what->key.size > LIMIT_KEY_BYTES)
-        return call_fail (client, CW_TOO_LARGE, "a key has 1 to %u bytes; this one has %zu",
-                          LIMIT_KEY_BYTES, what->key.size);
-    if (what->op == CW_PUT && what->value.size > LIMIT_VALUE_BYTES)
-        return call_fail (client, CW_TOO_LARGE, "a value has at most %u bytes; this one has %zu",
-                          LIMIT_VALUE_BYTES, what->value.size);
-    if (what->options.context.size > LIMIT_CONTEXT_BYTES ||
-        what->options.floor.size > LIMIT_CONTEXT_BYTES)
-        return call_fail (client, CW_BAD_CONTEXT,
-                          "invalid context of %zu bytes; send the context of a reply unchanged",
-                          contexts);
-    return CW_OK;
-}
 
 static bool s_got_whole (const void *reply)
 {
@@ -128,6 +114,37 @@ void data_request_init (data_request_t *self, const cw_call_t *what)
         GIVE (request, request, explain, true);
 }
 
+void data_request_add_options (data_request_t *self, const cw_call_options_t *more)
+{
+    request_t *request = &self->call.request;
+    self->sums = more->sum;
+    if (more->ttl > 0)
+        GIVE (request, request, ttl, more->ttl);
+    if (more->field.size > 0)
+        GIVE (request, request, field, s_view (more->field));
+    if (more->fields)
+        GIVE (request, request, fields, true);
+    if (more->times)
+        GIVE (request, request, times, true);
+    if (more->newest)
+        GIVE (request, request, newest, true);
+    if (more->keep_ttl)
+        GIVE (request, request, keep_ttl, true);
+    if (more->persist)
+        GIVE (request, request, persist, true);
+    if (more->amount != 0)
+        GIVE (request, request, amount, more->amount);
+    if (more->decided)
+        GIVE (request, request, decided, true);
+    if (!more->if_unchanged.data)
+        return;
+    GIVE (request, request, if_unchanged, s_view (more->if_unchanged));
+    if (more->again)
+        GIVE (request, request, again, true);
+    if (request->context.size == 0)
+        request->has &= ~CODEC_BIT (request, context);
+}
+
 /* ---- the reply ---- */
 
 static cw_bytes_t *s_values (const value_list_t *list)
@@ -152,29 +169,22 @@ static void s_deliver_fields (const data_request_t *self, cw_fields_t *fields)
     }
 }
 
-static void s_deliver_got (data_request_t *self, cw_result_t *result)
+/*  Moves the reply into `result`. */
+static void s_deliver (data_request_t *self, cw_result_t *result)
 {
-    const get_reply_t *got = &self->reply.got;
-    result->values = s_values (&got->values);
-    result->count = got->values.count;
-    result->context = s_bytes (got->context);
-    result->stale = got->stale;
-}
-
-void data_deliver (data_request_t *self, cw_result_t *result)
-{
-    if (result && self->call.schema == &add_reply_schema)
+    cw_result_clear (result);
+    result->reply = s_bytes (bytes_take (&self->call.frame));
+    if (self->call.schema == &add_reply_schema)
         result->acks = self->reply.added.acks;
-    else if (result && self->call.write) {
+    else if (self->call.write) {
         result->context = s_bytes (self->reply.written.context);
         result->acks = self->reply.written.acks;
-    } else if (result)
-        s_deliver_got (self, result);
-    codec_clear (self->call.schema, &self->reply);
-    if (result)
-        result->reply = s_bytes (self->call.frame);
-    else
-        bytes_clear (&self->call.frame);
+    } else {
+        result->values = s_values (&self->reply.got.values);
+        result->count = self->reply.got.values.count;
+        result->context = s_bytes (self->reply.got.context);
+        result->stale = self->reply.got.stale;
+    }
 }
 
 void data_say_missing (cw_client_t *client, bool has_fields)
@@ -239,14 +249,39 @@ void data_conclude (data_request_t *self, cw_result_t *result, cw_fields_t *fiel
     if (fields && self)
         s_deliver_fields (self, fields);
     if (result && self)
-        cw_result_clear (result);
+        s_deliver (self, result);
     else if (result)
         s_fail (result);
-    if (self)
-        data_deliver (self, result);
+    if (!self)
+        return;
+    codec_clear (self->call.schema, &self->reply);
+    bytes_clear (&self->call.frame);
 }
 
-/* ---- further options ---- */
+/* ---- the checks ---- */
+
+/*  Rejects sizes that no node accepts. A node's transport would drop them without a reply. */
+static cw_status_t s_check_sizes (cw_client_t *client, const cw_call_t *what)
+{
+    size_t contexts = what->options.context.size + what->options.floor.size;
+    if ((unsigned) what->op > CW_TTL)
+        return call_fail (client, CW_BAD_REQUEST, "there is no op %u", (unsigned) what->op);
+    if (what->key.size == 0)
+        return call_fail (client, CW_BAD_REQUEST, "a key has 1 to %u bytes; this one is empty",
+                          LIMIT_KEY_BYTES);
+    if (what->key.size > LIMIT_KEY_BYTES)
+        return call_fail (client, CW_TOO_LARGE, "a key has 1 to %u bytes; this one has %zu",
+                          LIMIT_KEY_BYTES, what->key.size);
+    if (what->op == CW_PUT && what->value.size > LIMIT_VALUE_BYTES)
+        return call_fail (client, CW_TOO_LARGE, "a value has at most %u bytes; this one has %zu",
+                          LIMIT_VALUE_BYTES, what->value.size);
+    if (what->options.context.size > LIMIT_CONTEXT_BYTES ||
+        what->options.floor.size > LIMIT_CONTEXT_BYTES)
+        return call_fail (client, CW_BAD_CONTEXT,
+                          "invalid context of %zu bytes; send the context of a reply unchanged",
+                          contexts);
+    return CW_OK;
+}
 
 /*  The name of a member that is set, and is not for this op; else NULL. */
 static const char *s_misplaced (cw_op_t op, const cw_call_options_t *more)
@@ -270,7 +305,7 @@ static const char *s_misplaced (cw_op_t op, const cw_call_options_t *more)
     return more->ttl > 0 && op != CW_ADD && op != CW_EXPIRE ? "ttl" : NULL;
 }
 
-cw_status_t data_check_options (cw_client_t *self, cw_op_t op, const cw_call_options_t *more)
+static cw_status_t s_check_options (cw_client_t *self, cw_op_t op, const cw_call_options_t *more)
 {
     const char *misplaced = s_misplaced (op, more);
     if (misplaced)
@@ -292,33 +327,86 @@ cw_status_t data_check_options (cw_client_t *self, cw_op_t op, const cw_call_opt
     return CW_OK;
 }
 
-void data_request_add_options (data_request_t *self, const cw_call_options_t *more)
+static cw_status_t s_check_change (cw_client_t *client, const cw_change_t *change)
 {
-    request_t *request = &self->call.request;
-    self->sums = more->sum;
-    if (more->ttl > 0)
-        GIVE (request, request, ttl, more->ttl);
-    if (more->field.size > 0)
-        GIVE (request, request, field, s_view (more->field));
-    if (more->fields)
-        GIVE (request, request, fields, true);
-    if (more->times)
-        GIVE (request, request, times, true);
-    if (more->newest)
-        GIVE (request, request, newest, true);
-    if (more->keep_ttl)
-        GIVE (request, request, keep_ttl, true);
-    if (more->persist)
-        GIVE (request, request, persist, true);
-    if (more->amount != 0)
-        GIVE (request, request, amount, more->amount);
-    if (more->decided)
-        GIVE (request, request, decided, true);
-    if (!more->if_unchanged.data)
-        return;
-    GIVE (request, request, if_unchanged, s_view (more->if_unchanged));
-    if (more->again)
-        GIVE (request, request, again, true);
-    if (request->context.size == 0)
-        request->has &= ~CODEC_BIT (request, context);
+    if (change->op != CW_PUT && change->op != CW_DELETE && change->op != CW_ADD)
+        return call_fail (client, CW_BAD_REQUEST,
+                          "the op of a change is CW_PUT, CW_DELETE or CW_ADD");
+    if (change->op != CW_PUT && (change->ttl > 0 || change->value.size > 0))
+        return call_fail (client, CW_BAD_REQUEST,
+                          "only a change with CW_PUT has a `value` or a `ttl`");
+    const cw_call_options_t more = {
+        .ttl = change->ttl, .field = change->field, .amount = change->amount};
+    return s_check_options (client, change->op, &more);
+}
+
+static void s_convert (const cw_change_t *from, change_t *to)
+{
+    GIVE (change, to, op,
+          bytes_text (from->op == CW_PUT   ? "put"
+                      : from->op == CW_ADD ? "add"
+                                           : "delete"));
+    if (from->field.size > 0)
+        GIVE (change, to, field, bytes_view (from->field.data, from->field.size));
+    if (from->op == CW_PUT)
+        GIVE (change, to, value, bytes_view (from->value.data, from->value.size));
+    if (from->op == CW_ADD)
+        GIVE (change, to, amount, from->amount);
+    if (from->ttl > 0)
+        GIVE (change, to, ttl, from->ttl);
+}
+
+static cw_status_t s_convert_changes (cw_client_t *client, const cw_call_options_t *more,
+                                      change_list_t *list)
+{
+    size_t count = more->changes_count;
+    if ((count == 0 && !more->if_unchanged.data) || count > LIMIT_CHANGES_COUNT)
+        return call_fail (client, CW_BAD_REQUEST, "a write has 1 to %u changes; this one has %zu",
+                          LIMIT_CHANGES_COUNT, count);
+    assert (more->changes || count == 0);
+    for (size_t i = 0; i < count; i++) {
+        cw_status_t status = s_check_change (client, &more->changes[i]);
+        if (status != CW_OK)
+            return status;
+    }
+    *list = (change_list_t){.items = memory_new (count, sizeof (change_t)), .count = count};
+    for (size_t i = 0; i < count; i++)
+        s_convert (&more->changes[i], &list->items[i]);
+    return CW_OK;
+}
+
+cw_status_t data_check (cw_client_t *client, const cw_call_t *what, const cw_call_options_t *more,
+                        change_list_t *changes)
+{
+    cw_status_t status = s_check_sizes (client, what);
+    if (status == CW_OK)
+        status = s_check_options (client, what->op, more);
+    return status == CW_OK && what->op == CW_WRITE ? s_convert_changes (client, more, changes)
+                                                   : status;
+}
+
+uint64_t data_value_bytes (const request_t *request)
+{
+    const change_list_t *changes = &request->changes;
+    if (changes->count == 0)
+        return request->value.size;
+    uint64_t size = REQUEST_BYTES + request->key.size + request->context.size;
+    for (size_t i = 0; i < changes->count; i++)
+        size += CHANGE_BYTES + changes->items[i].field.size + changes->items[i].value.size;
+    return size;
+}
+
+bool data_exceeds (const request_t *request, uint64_t most, char message[CALL_MESSAGE_CHARS])
+{
+    bool several = request->changes.count > 0;
+    uint64_t size = data_value_bytes (request);
+    if (several) { /* the limit of a message: docs/reference/protocol.md, Transport */
+        most = MIN (most, LIMIT_VALUE_BYTES);
+        most += MAX (most, 1u << 20);
+    }
+    if (size > most)
+        snprintf (message, CALL_MESSAGE_CHARS,
+                  "the %s has %" PRIu64 " bytes, but the setting limits/value allows only %" PRIu64,
+                  several ? "write" : "value", size, most);
+    return size > most;
 }

@@ -15,29 +15,36 @@ typedef struct {
     bool sums; /* data_conclude adds the counts of a get to its values. */
 } data_request_t;
 
-/*  Rejects sizes that no node accepts. A node's transport would drop them without a reply. */
-cw_status_t data_check (cw_client_t *client, const cw_call_t *what);
-/*  Builds the request, which borrows all bytes from `what`. */
+/*  Rejects a call that no node accepts. `more->size` is not used. A write gets the `changes` of its
+ *  request, which borrow their bytes; after CW_OK the caller frees `changes->items`. */
+cw_status_t data_check (cw_client_t *client, const cw_call_t *what, const cw_call_options_t *more,
+                        change_list_t *changes);
+/*  These build the request, but for its changes. It borrows all bytes from `what` and `more`. */
 void data_request_init (data_request_t *self, const cw_call_t *what);
-/*  The same two steps for further options, but see write.h. `more->size` is not used. */
-cw_status_t data_check_options (cw_client_t *self, cw_op_t op, const cw_call_options_t *more);
 void data_request_add_options (data_request_t *self, const cw_call_options_t *more);
 /*  Whether a call of this op needs a put_id. */
 bool data_has_put_id (cw_op_t op);
 
+/*  Every node replies to a value below this size. If a frame exceeds limits/value by more than a
+ *  MiB, the node disconnects instead, and all requests in flight are lost. So before a larger
+ *  value, the client asks for that limit. */
+#define DATA_SAFE_BYTES (900u * 1024)
+/*  The size of a request's value. With several changes, an upper bound of the whole message. */
+uint64_t data_value_bytes (const request_t *request);
+/*  Whether the request is too large for a node with this limit. If so, `message` says why. */
+bool data_exceeds (const request_t *request, uint64_t most, char message[CALL_MESSAGE_CHARS]);
+
 /*  Whether the caller's struct has a member. The program may be older than this library. */
 #define DATA_HAS_MEMBER(with, member) \
     ((with) && (with)->size >= offsetof (__typeof__ (*(with)), member) + sizeof (with)->member)
+/*  That member, or else zero. */
+#define DATA_MEMBER(with, member) \
+    (DATA_HAS_MEMBER (with, member) ? (with)->member : (__typeof__ ((with)->member)){0})
 
-/*  Initializes `if_unchanged` and `again` from the options of a put, delete or write. */
-#define DATA_CONDITION(with)                                                                \
-    .if_unchanged = DATA_HAS_MEMBER (with, again) ? (with)->if_unchanged : (cw_bytes_t){0}, \
-    .again = DATA_HAS_MEMBER (with, again) && (with)->again
-
+/*  Returns a result's reply as that of a get, or zero. The items of its lists are freed. */
+get_reply_t data_read_got (const cw_result_t *result);
 /*  Sets the client's error for a get that has found no value. */
 void data_say_missing (cw_client_t *client, bool has_fields);
-/*  After CW_OK or CW_NOT_FOUND: moves the reply into `result`, which is empty or NULL. */
-void data_deliver (data_request_t *self, cw_result_t *result);
 /*  Replaces `result` and `fields`, which may be NULL, at the end of a call. `self` has the reply
  *  after CW_OK and CW_NOT_FOUND. Otherwise it is NULL, and the result keeps only its context, so
  *  that the call can be repeated. */

@@ -9,7 +9,6 @@
 #include "client.h"
 #include "client/dispatch/dispatcher.h"
 #include "messages/memory.h"
-#include "write.h"
 
 typedef struct {
     dispatch_t job; /* must be the first member */
@@ -81,11 +80,7 @@ static void s_check (many_t *self, size_t index)
     call->status =
         self->with && self->with->size < MANY_OPTIONS_BYTES
             ? call_fail (client, CW_BAD_REQUEST, "set with[0].size to sizeof (cw_call_options_t)")
-            : data_check (client, call);
-    if (call->status == CW_OK)
-        call->status = data_check_options (client, call->op, &more);
-    if (call->status == CW_OK && call->op == CW_WRITE)
-        call->status = write_convert (client, &more, &self->states[index].changes);
+            : data_check (client, call, &more, &self->states[index].changes);
     if (call->op == CW_ADD && !DATA_HAS_MEMBER (self->with, amount))
         call->status =
             call_fail (client, CW_BAD_REQUEST, "CW_ADD needs an `amount`; use cw_many_with");

@@ -2,8 +2,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "cartwheel.h"
-#include "messages/codec.h"
+#include "data.h"
 #include "messages/memory.h"
 
 void cw_result_clear (cw_result_t *result)
@@ -41,17 +40,21 @@ static bool s_decode (const cw_result_t *result, const schema_t *schema, void *r
     return frame.size > 0 && codec_decode (schema, frame, reply, NULL) == 0;
 }
 
+get_reply_t data_read_got (const cw_result_t *result)
+{
+    get_reply_t got = {0};
+    s_decode (result, &get_reply_schema, &got);
+    get_reply_t head = got;
+    codec_clear (&get_reply_schema, &got);
+    return head;
+}
+
 bool cw_count (const cw_result_t *result, int64_t *count)
 {
-    get_reply_t got;
     assert (count);
-    *count = 0;
-    if (!s_decode (result, &get_reply_schema, &got))
-        return false;
-    bool counted = HAS (get_reply, &got, count);
+    const get_reply_t got = data_read_got (result);
     *count = got.count;
-    codec_clear (&get_reply_schema, &got);
-    return counted;
+    return HAS (get_reply, &got, count);
 }
 
 size_t cw_counts (const cw_result_t *result, int64_t *counts, size_t room)
@@ -96,22 +99,12 @@ uint64_t cw_revision (const cw_result_t *result)
 
 bool cw_has_revision (const cw_result_t *result)
 {
-    get_reply_t got;
-    if (!s_decode (result, &get_reply_schema, &got))
-        return false;
-    bool has = got.has_revision;
-    codec_clear (&get_reply_schema, &got);
-    return has;
+    return data_read_got (result).has_revision;
 }
 
 bool cw_has_fields (const cw_result_t *result)
 {
-    get_reply_t got;
-    if (!s_decode (result, &get_reply_schema, &got))
-        return false;
-    bool has = got.has_fields;
-    codec_clear (&get_reply_schema, &got);
-    return has;
+    return data_read_got (result).has_fields;
 }
 
 /*  One for each of `count` values, however many the node has sent. */

@@ -8,7 +8,6 @@
 
 #include "client.h"
 #include "single.h"
-#include "write.h"
 
 cw_status_t cw_set (cw_client_t *self, const void *key, size_t key_size, const void *value,
                     size_t value_size)
@@ -45,7 +44,7 @@ cw_status_t cw_set_fields (cw_client_t *self, const void *key, size_t key_size,
 {
     assert (self && key);
     return s_replace (self, single_call (CW_WRITE, key, key_size, options),
-                      write_options (changes, count, with), result);
+                      single_write_options (changes, count, with), result);
 }
 
 /*  Without a field, removes the whole key. */

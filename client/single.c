@@ -5,7 +5,11 @@
 #include <stdlib.h>
 
 #include "client/dispatch/dispatcher.h"
-#include "write.h"
+
+/*  Initializes `if_unchanged` and `again` from the options of a put, delete or write. */
+#define CONDITION(with)                                                                     \
+    .if_unchanged = DATA_HAS_MEMBER (with, again) ? (with)->if_unchanged : (cw_bytes_t){0}, \
+    .again = DATA_MEMBER (with, again)
 
 static cw_status_t s_run (cw_client_t *self, cw_call_t what, cw_call_options_t more,
                           replace_t *replace, absence_t *absence, cw_result_t *result)
@@ -16,11 +20,7 @@ static cw_status_t s_run (cw_client_t *self, cw_call_t what, cw_call_options_t m
     change_list_t changes = {0};
     if (more.if_unchanged.data) /* the caller has read the key */
         replace = NULL;
-    cw_status_t status = data_check (self, &what);
-    if (status == CW_OK)
-        status = data_check_options (self, what.op, &more);
-    if (status == CW_OK && what.op == CW_WRITE)
-        status = write_convert (self, &more, &changes);
+    cw_status_t status = data_check (self, &what, &more, &changes);
     if (status == CW_OK) {
         if (data_has_put_id (what.op) && !what.options.put_id) {
             cw_put_id (drawn);
@@ -90,13 +90,12 @@ _Static_assert(offsetof (cw_get_options_t, sum) % sizeof (size_t) == 0 &&
 
 static cw_call_options_t s_get_options (const cw_get_options_t *with)
 {
-    return (cw_call_options_t){.field =
-                                   DATA_HAS_MEMBER (with, field) ? with->field : (cw_bytes_t){0},
-                               .fields = DATA_HAS_MEMBER (with, fields) ? with->fields : NULL,
-                               .times = DATA_HAS_MEMBER (with, times) && with->times,
-                               .newest = DATA_HAS_MEMBER (with, newest) && with->newest,
-                               .decided = DATA_HAS_MEMBER (with, decided) && with->decided,
-                               .sum = DATA_HAS_MEMBER (with, sum) && with->sum};
+    return (cw_call_options_t){.field = DATA_MEMBER (with, field),
+                               .fields = DATA_MEMBER (with, fields),
+                               .times = DATA_MEMBER (with, times),
+                               .newest = DATA_MEMBER (with, newest),
+                               .decided = DATA_MEMBER (with, decided),
+                               .sum = DATA_MEMBER (with, sum)};
 }
 
 cw_status_t cw_get_with (cw_client_t *self, const void *key, size_t key_size,
@@ -116,11 +115,10 @@ cw_status_t cw_put (cw_client_t *self, const void *key, size_t key_size, const v
 
 cw_call_options_t single_put_options (const cw_put_options_t *with)
 {
-    return (cw_call_options_t){.ttl = DATA_HAS_MEMBER (with, ttl) ? with->ttl : 0,
-                               .field =
-                                   DATA_HAS_MEMBER (with, field) ? with->field : (cw_bytes_t){0},
-                               .keep_ttl = DATA_HAS_MEMBER (with, keep_ttl) && with->keep_ttl,
-                               DATA_CONDITION (with)};
+    return (cw_call_options_t){.ttl = DATA_MEMBER (with, ttl),
+                               .field = DATA_MEMBER (with, field),
+                               .keep_ttl = DATA_MEMBER (with, keep_ttl),
+                               CONDITION (with)};
 }
 
 cw_status_t cw_put_with (cw_client_t *self, const void *key, size_t key_size, const void *value,
@@ -144,9 +142,7 @@ cw_status_t cw_delete_with (cw_client_t *self, const void *key, size_t key_size,
                             cw_result_t *result)
 {
     assert (self && key);
-    cw_call_options_t more = {DATA_CONDITION (with)};
-    if (DATA_HAS_MEMBER (with, field))
-        more.field = with->field;
+    cw_call_options_t more = {CONDITION (with), .field = DATA_MEMBER (with, field)};
     return single_run (self, single_call (CW_DELETE, key, key_size, options), more, result);
 }
 
@@ -191,9 +187,8 @@ cw_status_t cw_add_with (cw_client_t *self, const void *key, size_t key_size, in
                          const cw_options_t *options, const cw_add_options_t *with, int64_t *count)
 {
     assert (self && key);
-    cw_call_options_t more = {.amount = amount, .ttl = DATA_HAS_MEMBER (with, ttl) ? with->ttl : 0};
-    if (DATA_HAS_MEMBER (with, field))
-        more.field = with->field;
+    cw_call_options_t more = {
+        .amount = amount, .ttl = DATA_MEMBER (with, ttl), .field = DATA_MEMBER (with, field)};
     cw_result_t result = {0};
     cw_status_t status =
         single_run (self, single_call (CW_ADD, key, key_size, options), more, &result);
@@ -203,11 +198,22 @@ cw_status_t cw_add_with (cw_client_t *self, const void *key, size_t key_size, in
     return status;
 }
 
+cw_call_options_t single_write_options (const cw_change_t *changes, size_t count,
+                                        const cw_write_options_t *with)
+{
+    return (cw_call_options_t){.changes = changes,
+                               .changes_count = count,
+                               .ttl = DATA_MEMBER (with, ttl),
+                               .persist = DATA_MEMBER (with, persist),
+                               .keep_ttl = DATA_MEMBER (with, keep_ttl),
+                               CONDITION (with)};
+}
+
 cw_status_t cw_write (cw_client_t *self, const void *key, size_t key_size,
                       const cw_change_t *changes, size_t count, const cw_options_t *options,
                       const cw_write_options_t *with, cw_result_t *result)
 {
     assert (self && key);
     return single_run (self, single_call (CW_WRITE, key, key_size, options),
-                       write_options (changes, count, with), result);
+                       single_write_options (changes, count, with), result);
 }

@@ -17,7 +17,9 @@ cw_status_t single_replace (cw_client_t *self, cw_call_t what, cw_call_options_t
 cw_status_t single_read_before (cw_client_t *self, cw_call_t get, cw_call_options_t more,
                                 prior_read_t *read, cw_result_t *result);
 
-/*  The options of a put, which may be NULL, as those of a call. */
+/*  The options of a put or a write, which may be NULL, as those of a call. */
 cw_call_options_t single_put_options (const cw_put_options_t *with);
+cw_call_options_t single_write_options (const cw_change_t *changes, size_t count,
+                                        const cw_write_options_t *with);
 
 #endif

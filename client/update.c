@@ -12,8 +12,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "client/dispatch/hot_key.h"
-
 /*  Maximum puts of one update. Siblings may remain afterwards; the next update merges them. */
 #define UPDATE_ROUNDS 4u
 
@@ -44,17 +42,6 @@ static cw_status_t s_set_remaining_time (update_t *self)
     return CW_OK;
 }
 
-static bool s_lacks_owner (const cw_result_t *seen)
-{
-    get_reply_t got;
-    if (codec_decode (&get_reply_schema, bytes_view (seen->reply.data, seen->reply.size), &got,
-                      NULL) != 0)
-        return false;
-    bool lacks = got.no_owner;
-    codec_clear (&get_reply_schema, &got);
-    return lacks;
-}
-
 static prior_verdict_t s_ask (update_t *self, prior_read_t *read, cw_status_t *status)
 {
     cw_call_t call = single_call (CW_GET, self->key, self->key_size, &self->options);
@@ -64,7 +51,7 @@ static prior_verdict_t s_ask (update_t *self, prior_read_t *read, cw_status_t *s
     const cw_call_options_t get = {.field = more.field, .times = more.keep_ttl};
     read->best_effort = prior_read_is_best_effort (read->purpose, &call.options, more.keep_ttl);
     *status = single_read_before (self->client, call, get, read, &self->seen);
-    return prior_read_judge (*read, *status, read->lowered && s_lacks_owner (&self->seen));
+    return prior_read_judge (*read, *status, read->lowered && data_read_got (&self->seen).no_owner);
 }
 
 /*  Returns whether a write may follow. */

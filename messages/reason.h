@@ -4,7 +4,7 @@
  *  for a program that has to tell two refusals of one status apart. Most refusals have none.
  *
  *  Released clients up to 0.6.0 search the messages that have a reason now. So those keep the words
- *  in client/dispatch/refusal_reason.c.
+ *  in client/call.c.
  */
 /* clang-format off */
 #ifndef CARTWHEEL_REASON_H

@@ -5,10 +5,8 @@ libclient_a_SOURCES += \
 	%D%/dispatcher.c %D%/dispatcher.h \
 	%D%/hot_key.c %D%/hot_key.h \
 	%D%/prior_read.c %D%/prior_read.h \
-	%D%/refusal_reason.c %D%/refusal_reason.h \
 	%D%/replace.c %D%/replace.h \
 	%D%/resend.c %D%/resend.h \
 	%D%/retry.c %D%/retry.h \
 	%D%/try_queue.c %D%/try_queue.h \
-	%D%/value_limit.c %D%/value_limit.h \
 	%D%/window.c %D%/window.h

@@ -28,8 +28,6 @@
 #include "client/routing/direct_routing.h"
 #include "messages/memory.h"
 #include "client/routing/owners.h"
-#include "refusal_reason.h"
-#include "value_limit.h"
 
 #define MARGIN_MS 10u /* The node should reply this long before the client's deadline. */
 
@@ -101,14 +99,16 @@ bool dispatch_take_reply (dispatch_t *job, cw_client_t *client, cw_status_t stat
         client->upload_pace = try_limits_next_pace (client->upload_pace, job->queued_bytes,
                                                     link->answered_us / 1000 - job->began_ms);
     job->status = status;
+    call_refusal_t refusal =
+        s_is_success (status) ? (call_refusal_t){0} : call_read_refusal (reply);
     if (status != CW_OVERLOADED) /* That refusal says nothing about a majority. */
-        job->late = !s_is_success (status) && refusal_reason_is_late (reply);
+        job->late = refusal.late;
     if (s_is_success (status))
         s_note_served (job, client, head->region, reply.size);
     else if (status == CW_UNKNOWN && job->counter.needed && !job->write)
         dispatch_refuse (job, CW_UNAVAILABLE, REASON_NONE, COUNTER_NO_TICKET);
     else
-        dispatch_refuse (job, status, refusal_reason (reply, NULL), message);
+        dispatch_refuse (job, status, refusal.reason, message);
     job->got_absence = false;
     if (job->before_write && status == CW_UNAVAILABLE)
         s_take_absence (job, client, reply);
@@ -161,7 +161,7 @@ static void s_classify_request (dispatch_t *job, const cw_client_t *client,
     job->class = (job->write ? OUTLIER_WRITE : 0u) | (decided || each ? OUTLIER_WIDE : 0u);
     bool once = decided || job->is_turn_step || HAS (request, request, ticket);
     job->plain = job->write && !once;
-    job->written_bytes = (uint32_t) (value_limit_bytes (request) + request->object.size);
+    job->written_bytes = (uint32_t) (data_value_bytes (request) + request->object.size);
     if (job->written_bytes >= TRY_LARGE_BYTES)
         job->kind = TRY_LARGE;
     else if (once)
@@ -175,7 +175,7 @@ request_t *dispatch_prepare (dispatch_t *job, cw_client_t *client, data_request_
     request_t *request = &prepared->call.request;
     if (job->replace) {
         bool reads = job->replace->phase == REPLACE_READING;
-        job->coming_bytes = reads ? (uint32_t) value_limit_bytes (request) : 0;
+        job->coming_bytes = reads ? (uint32_t) data_value_bytes (request) : 0;
         job->before_write = job->replace->read.best_effort && reads;
         replace_prepare (job->replace, prepared);
     }
@@ -355,7 +355,7 @@ static bool s_greet (const dispatch_t *job, cw_client_t *client, link_t *link, r
     bool is_quiet = link->watch.heard_ms + DISPATCH_HURRIED_MS < job->began_ms;
     if (binds_long || (job->spill.goes_on && job->spill.is_hurried && is_quiet))
         return greeting_await (link, job->began_ms);
-    if (value_limit_bytes (request) >= VALUE_LIMIT_LEAST_BYTES)
+    if (data_value_bytes (request) >= DATA_SAFE_BYTES)
         return greeting_await (link, 0);
     bool waits = (needs_clock && greeting_is_due (link)) || greeting_precedes_get (link, request);
     if (waits)
@@ -414,7 +414,7 @@ bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request,
                       uint64_t ahead_bytes, uint64_t now_ms, uint64_t deadline_ms, buffer_t *buffer)
 {
     link_t *link = &client->links[job->link];
-    bool large = value_limit_bytes (request) >= VALUE_LIMIT_LEAST_BYTES;
+    bool large = data_value_bytes (request) >= DATA_SAFE_BYTES;
     job->queued_bytes = ahead_bytes + job->written_bytes;
     if (s_greet (job, client, link, request))
         return false;
@@ -426,7 +426,7 @@ bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request,
     s_limit_try (job, client, request, now_ms, deadline_ms);
     buffer_trim (buffer);
     char message[CALL_MESSAGE_CHARS];
-    if (large && value_limit_refuses (request, link->value_bytes, message))
+    if (large && data_exceeds (request, link->value_bytes, message))
         dispatch_refuse (job, CW_TOO_LARGE,
                          request->changes.count > 0 ? REASON_OVERSIZED_WRITE : REASON_NONE,
                          message);

@@ -27,12 +27,10 @@
 #include "client/routing/owners.h"
 #include "client/process.h"
 #include "client/routing/health_check.h"
-#include "client/ticket_cache.h"
 #include "client/routing/usual_node.h"
 #include "retry.h"
 #include "try_queue.h"
 #include "window.h"
-#include "value_limit.h"
 
 #define BATCH_COUNT 256u        /* places (window.h) for the jobs of a batch */
 #define WINDOW_COUNT 4096u      /* the same for other jobs with a pace */
@@ -348,7 +346,7 @@ static void s_dispatch (dispatcher_t *self)
             dispatch_choose (job, self->client, request, self->options.connections > 0, self->count,
                              MIN (self->count, self->owners_end), now_ms);
         job->bytes =
-            (uint32_t) (value_limit_bytes (request) + request->context.size + job->coming_bytes +
+            (uint32_t) (data_value_bytes (request) + request->context.size + job->coming_bytes +
                         (job->write || job->counter.needed ? 0 : self->answer_bytes));
         job->began_ms = now_ms;
         job->until_ms = now_ms + job->span_ms;
@@ -496,7 +494,7 @@ static void s_expire (dispatcher_t *self, try_queue_t *tries, queue_t *queue, bo
 static void s_tend (dispatcher_t *self, try_queue_t *tries, link_t *link, bool searches)
 {
     if (tries->number != link_number (link)) {
-        ticket_cache_drop (self->client, link);
+        counter_drop_tickets (self->client, link);
         s_expire (self, tries, &tries->flying, true);
         if (self->blocks && link != self->links)
             return; /* The call is back at its earlier try. */
@@ -704,7 +702,7 @@ static void s_resume_client (cw_client_t *client)
     if (process == client->process)
         return;
     client->process = process;
-    ticket_cache_free (client);
+    counter_drop_tickets (client, NULL); /* Two adds with one ticket would count as one. */
     client->check.began_ms = 0;
     for (size_t i = 0; i < client->count; i++)
         if (client->links[i].zmtp) {

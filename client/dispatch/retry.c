@@ -8,7 +8,6 @@
 #include "client/routing/direct_routing.h"
 #include "client/routing/failover.h"
 #include "client/routing/health_check.h"
-#include "client/ticket_cache.h"
 #include "messages/credentials.h"
 
 /*  A call tries at most this many nodes beyond those of cw_new. Without the limit, one refusal in a
@@ -299,7 +298,7 @@ retry_step_t retry_after_loss (dispatch_t *job, cw_client_t *client, bool sent, 
 {
     link_t *link = &client->links[job->link];
     bool given = job->link < client->given;
-    ticket_cache_drop (client, link);
+    counter_drop_tickets (client, link);
     if (!sent && !job->doubtful)
         bytes_clear (&job->counter.ticket);
     /* A new token may not have reached this node yet, so the other nodes are tried too. */

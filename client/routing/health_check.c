@@ -10,7 +10,7 @@
 #include "messages/memory.h"
 #include "node_order.h"
 #include "try_limits.h"
-#include "client/ticket_cache.h"
+#include "client/counter.h"
 
 #define PING_SHARE 4u     /* A quiet node is pinged after this share of its limit. */
 #define AGAIN_MS 1000u    /* between two pings or connections that no try needs */
@@ -87,7 +87,7 @@ void health_check_take_silence (cw_client_t *client, link_t *link, uint64_t now_
 {
     node_health_observe (&link->health, SEEN_SILENCE, now_ms);
     link->watch.verdict_ms = 0;
-    ticket_cache_drop (client, link);
+    counter_drop_tickets (client, link);
 }
 
 static void s_hear (link_t *link, uint64_t now_ms)
@@ -253,7 +253,7 @@ bool health_check_tend (cw_client_t *client, link_t *link, uint64_t now_ms)
 {
     link_watch_t *self = &link->watch;
     if (node_health_is_unresponsive (&link->health)) {
-        ticket_cache_drop (client, link); /* Another client may have found that. */
+        counter_drop_tickets (client, link); /* Another client may have found that. */
         if (!s_is_checked (client, link) && (client->homes || link < client->links + client->given))
             health_check_connect (link, now_ms);
     }

@@ -1,5 +1,5 @@
 /*  test_refusal_reason.c - the tables of refusals in cases.json, which all three clients follow. */
-#include "client/dispatch/refusal_reason.h"
+#include "client/call.h"
 
 #include <criterion/criterion.h>
 #include <jansson.h>
@@ -38,12 +38,11 @@ static void s_check (const char *table)
         const json_t *row = json_array_get (rows, i);
         const char *wanted = json_string_value (json_object_get (row, "reason"));
         buffer_t reply;
-        uint64_t limit = 99;
         buffer_init (&reply, 4096);
         s_pack (&reply, json_object_get (row, "reply"));
-        reason_t reason = refusal_reason (buffer_view (&reply), &limit);
-        cr_expect_str_eq (reason_name (reason), wanted ? wanted : "", "row %zu", i);
-        cr_expect_eq (limit, (uint64_t) json_integer_value (json_object_get (row, "limit")),
+        call_refusal_t refusal = call_read_refusal (buffer_view (&reply));
+        cr_expect_str_eq (reason_name (refusal.reason), wanted ? wanted : "", "row %zu", i);
+        cr_expect_eq (refusal.limit, (uint64_t) json_integer_value (json_object_get (row, "limit")),
                       "row %zu", i);
         buffer_clear (&reply);
     }

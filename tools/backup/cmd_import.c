@@ -11,7 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "client/dispatch/refusal_reason.h"
+#include "client/call.h"
 #include "tools/common/archive.h"
 #include "tools/cli/command.h"
 #include "tools/cli/pipeline.h"
@@ -202,7 +202,7 @@ static command_exit_t s_take (import_t *self, const completion_t *completion)
     status_t status = completion->status;
     uint64_t limit = 0;
     if (completion->reason == REASON_SIBLINGS_LIMIT)
-        refusal_reason (completion->reply, &limit);
+        limit = call_read_refusal (completion->reply).limit;
     state_draft_limits_learn (&self->rules.limits, limit);
     if (status == STATUS_TOO_MANY_SIBLINGS &&
         self->rules.limits.siblings_count < job->siblings_limit) {

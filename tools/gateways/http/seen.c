@@ -59,7 +59,7 @@ static int s_read_state (seen_t *self, cw_client_t *client, const cw_call_t *wri
     prepared.call.check = NULL; /* the reply has no values */
     get->status = dispatcher_call (client, &prepared.call);
     if (get->status == CW_OK || get->status == CW_NOT_FOUND)
-        data_deliver (&prepared, &get->result);
+        data_conclude (&prepared, &get->result, NULL);
     return s_take_state (self, get);
 }
 
@@ -159,7 +159,7 @@ bytes_t seen_shorten (cw_client_t *client, const cw_call_t *write, cw_bytes_t fi
     cw_status_t status = dispatcher_call (client, &get.call);
     if (status == CW_OK || status == CW_NOT_FOUND) {
         sealed = bytes_copy (get.reply.got.context.data, get.reply.got.context.size);
-        data_deliver (&get, NULL);
+        data_conclude (&get, NULL, NULL);
     } else
         sealed = short_context_make (&self.given, NULL, self.got.context, s_view (field));
     s_clear (&self);

@@ -9,7 +9,6 @@
 #include "client/routing/directory.h"
 #include "client/routing/usual_node.h"
 #include "client/process.h"
-#include "client/dispatch/value_limit.h"
 #include "core/hash.h"
 #include "messages/memory.h"
 #include "tools/cli/connect.h"
@@ -154,7 +153,7 @@ void multiplexer_destroy (multiplexer_t **self_p)
 
 static uint64_t s_sent_bytes (const order_t *order)
 {
-    return order->request ? value_limit_bytes (order->request) : order->call.value.size;
+    return order->request ? data_value_bytes (order->request) : order->call.value.size;
 }
 
 static void s_send (multiplexer_t *self, order_t *order)
@@ -171,8 +170,7 @@ static void s_send (multiplexer_t *self, order_t *order)
         order->job.pace = PACE_SHEDS;
         order->job.waited_ms = (uint32_t) (order->sent_ms - order->entry.came_ms);
     }
-    bool large =
-        s_sent_bytes (order) >= VALUE_LIMIT_LEAST_BYTES || order->read_bytes >= WINDOW_PLACE_BYTES;
+    bool large = s_sent_bytes (order) >= DATA_SAFE_BYTES || order->read_bytes >= WINDOW_PLACE_BYTES;
     dispatcher_start (s_open (self, order->login, large ? LARGE : SMALL), &order->job);
 }
 

@@ -48,7 +48,7 @@ static void s_run (task_t *task, cw_client_t *client)
             exchange_write_json (exchange, s_list (&object, prepared.reply.got.now));
             object_clear (&object);
         }
-        data_deliver (&prepared, NULL);
+        data_conclude (&prepared, NULL, NULL);
     }
     multiplexer_keep_error (&exchange->order, client);
 }
