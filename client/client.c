@@ -147,8 +147,7 @@ void cw_destroy (cw_client_t **self_p)
     direct_routing_destroy (&self->homes);
     if (!self->service)
         directory_destroy (&self->directory);
-    counter_drop_tickets (self, NULL);
-    free (self->tickets);
+    counter_free_tickets (self);
     free (self->doubts);
     for (size_t i = 0; i < self->count; i++)
         link_clear (&self->links[i]);

@@ -1,6 +1,8 @@
 /*  counter.c - see counter.h. */
 #include "counter.h"
 
+#include <stdlib.h>
+
 #include "client.h"
 #include "messages/memory.h"
 
@@ -9,7 +11,7 @@
 typedef struct {
     bytes_t key;     /* owned; empty: a free place */
     bytes_t ticket;  /* owned */
-    uint64_t source; /* a hash of the endpoint that it came from */
+    uint64_t source; /* the number of the connection that it came on */
 } kept_t;
 
 struct tickets {
@@ -23,26 +25,23 @@ static void s_clear (kept_t *kept)
     bytes_clear (&kept->ticket);
 }
 
-void counter_drop_tickets (cw_client_t *client, const link_t *link)
+void counter_free_tickets (cw_client_t *client)
 {
     for (size_t i = 0; client->tickets && i < KEPT_COUNT; i++)
-        if (!link || client->tickets->items[i].source == link->digest)
-            s_clear (&client->tickets->items[i]);
+        s_clear (&client->tickets->items[i]);
+    free (client->tickets);
 }
 
-/*  Removes and returns a key's ticket, which the caller owns; empty if there is none. */
-static bytes_t s_take (cw_client_t *client, bytes_t key)
+/*  Moves a ticket of this key from the cache to the job, if there is one. */
+static void s_take (counter_t *self, cw_client_t *client, bytes_t key)
 {
-    bytes_t ticket = {0};
-    for (size_t i = 0; client->tickets && i < KEPT_COUNT; i++) {
+    for (size_t i = 0; client->tickets && i < KEPT_COUNT && !self->is_cached; i++) {
         kept_t *kept = &client->tickets->items[i];
         if (kept->key.size == 0 || !bytes_equal (kept->key, key))
             continue;
-        ticket = bytes_take (&kept->ticket);
+        *self = (counter_t){bytes_take (&kept->ticket), .is_cached = true, .source = kept->source};
         s_clear (kept);
-        break;
     }
-    return ticket;
 }
 
 /*  Takes ownership of the ticket. */
@@ -54,7 +53,7 @@ static void s_keep (cw_client_t *client, const link_t *link, bytes_t key, bytes_
     s_clear (kept);
     *kept = (kept_t){.key = bytes_copy (key.data, key.size),
                      .ticket = bytes_take (ticket),
-                     .source = link->digest};
+                     .source = link_number (link)};
 }
 
 /*  Whether the request has no ticket, and must not be sent twice without one. A conditional
@@ -91,12 +90,24 @@ void counter_prepare (counter_t *self, cw_client_t *client, data_request_t *prep
     if (!prepared->call.increments && !s_needs_ticket (request))
         return;
     if (!self->needed)
-        self->ticket = s_take (client, request->key);
+        s_take (self, client, request->key);
     self->needed = true;
     if (self->ticket.size > 0)
         GIVE (request, request, ticket, bytes_lend (self->ticket));
     else
         s_ask_ticket (prepared);
+}
+
+bool counter_drops_ticket (counter_t *self, const link_t *link)
+{
+    if (!self->is_cached)
+        return false;
+    self->is_cached = false;
+    if (self->source != 0 && self->source == link_number (link) &&
+        !node_health_has_failed (&link->health) && !node_health_is_unresponsive (&link->health))
+        return false;
+    bytes_clear (&self->ticket);
+    return true;
 }
 
 bool counter_take (counter_t *self, cw_client_t *client, size_t link, data_request_t *prepared,

@@ -16,20 +16,24 @@
 
 struct link;
 
-/*  Drops the cached tickets from a node that has failed, or with NULL all. An increment with one
- *  would end as `unknown`. */
-void counter_drop_tickets (cw_client_t *client, const struct link *link);
+void counter_free_tickets (cw_client_t *client);
 
 /*  The ticket of a dispatcher's job. While a needed ticket is missing, each try is a fetch. */
 typedef struct {
     bytes_t ticket; /* owned; empty: none */
     bool needed;
-    bool refused; /* a ticket of this job was refused */
+    bool is_cached;  /* It is from the cache, and counter_drops_ticket has yet to see it. */
+    uint64_t source; /* the connection that such a ticket came on */
+    bool refused;    /* a ticket of this job was refused */
 } counter_t;
 
 /*  Gives the request its ticket, or turns it into a fetch. The first ticket may be a cached one. */
 void counter_prepare (counter_t *self, cw_client_t *client, data_request_t *prepared);
 
+/*  Takes the link of a try. A cached ticket holds only on its own connection, while that node has
+ *  not failed: the increment would end as `unknown`, or after a fork count once for two. Returns
+ *  true if the ticket is dropped, and the request must be prepared again. */
+bool counter_drops_ticket (counter_t *self, const struct link *link);
 /*  Handles the reply to a request of counter_prepare. `doubtful` says that an earlier try may have
  *  been counted. Returns true if the job sends its next request at once, without blaming the node:
  *  after a ticket was fetched, or after the first `unavailable` for a ticket. */

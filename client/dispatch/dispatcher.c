@@ -345,6 +345,10 @@ static void s_dispatch (dispatcher_t *self)
         } else
             dispatch_choose (job, self->client, request, self->options.connections > 0, self->count,
                              MIN (self->count, self->owners_end), now_ms);
+        if (counter_drops_ticket (&job->counter, &self->client->links[job->link])) {
+            job->tries = 0;
+            continue;
+        }
         job->bytes =
             (uint32_t) (data_value_bytes (request) + request->context.size + job->coming_bytes +
                         (job->write || job->counter.needed ? 0 : self->answer_bytes));
@@ -494,7 +498,6 @@ static void s_expire (dispatcher_t *self, try_queue_t *tries, queue_t *queue, bo
 static void s_tend (dispatcher_t *self, try_queue_t *tries, link_t *link, bool searches)
 {
     if (tries->number != link_number (link)) {
-        counter_drop_tickets (self->client, link);
         s_expire (self, tries, &tries->flying, true);
         if (self->blocks && link != self->links)
             return; /* The call is back at its earlier try. */
@@ -695,14 +698,13 @@ void dispatcher_stop (dispatcher_t *self)
 
 /* ---- creation and destruction ---- */
 
-/*  After a fork, this gives the child its own connections and tickets. */
+/*  After a fork, this gives the child its own connections. */
 static void s_resume_client (cw_client_t *client)
 {
     pid_t process = process_id ();
     if (process == client->process)
         return;
     client->process = process;
-    counter_drop_tickets (client, NULL); /* Two adds with one ticket would count as one. */
     client->check.began_ms = 0;
     for (size_t i = 0; i < client->count; i++)
         if (client->links[i].zmtp) {

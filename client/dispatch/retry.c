@@ -298,7 +298,6 @@ retry_step_t retry_after_loss (dispatch_t *job, cw_client_t *client, bool sent, 
 {
     link_t *link = &client->links[job->link];
     bool given = job->link < client->given;
-    counter_drop_tickets (client, link);
     if (!sent && !job->doubtful)
         bytes_clear (&job->counter.ticket);
     /* A new token may not have reached this node yet, so the other nodes are tried too. */
@@ -309,7 +308,7 @@ retry_step_t retry_after_loss (dispatch_t *job, cw_client_t *client, bool sent, 
     if (!sent && given && !job->unchecked && cluster_check_rejects (client, link))
         return s_after_stranger (job, client, now_ms);
     if (!sent && link_number (link) == 0 && (job->link < job->links || job->at_owner))
-        health_check_take_silence (client, link, now_ms);
+        health_check_take_silence (link, now_ms);
     try_outcome_t outcome = s_classify_loss (job, client, sent, timed_out, now_ms);
     if (outcome == TRY_TIMED_OUT && job->at_owner)
         link->measured = link->greeted = 0; /* The owner must answer a new greeting. */

@@ -167,7 +167,7 @@ static member_progress_t s_reach (cw_client_t *client, link_t *link, uint64_t no
                              : link_status (link).is_refused || link_status (link).is_denied;
     if (!refused && now_ms < since_ms + FAILOVER_CONNECT_MS)
         return MEMBER_CONNECTS;
-    health_check_take_silence (client, link, now_ms);
+    health_check_take_silence (link, now_ms);
     return MEMBER_FAILS;
 }
 

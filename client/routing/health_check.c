@@ -10,7 +10,6 @@
 #include "messages/memory.h"
 #include "node_order.h"
 #include "try_limits.h"
-#include "client/counter.h"
 
 #define PING_SHARE 4u     /* A quiet node is pinged after this share of its limit. */
 #define AGAIN_MS 1000u    /* between two pings or connections that no try needs */
@@ -83,11 +82,10 @@ static bool s_is_checked (const cw_client_t *client, const link_t *link)
            atomic_load (&client->health_table->is_checked);
 }
 
-void health_check_take_silence (cw_client_t *client, link_t *link, uint64_t now_ms)
+void health_check_take_silence (link_t *link, uint64_t now_ms)
 {
     node_health_observe (&link->health, SEEN_SILENCE, now_ms);
     link->watch.verdict_ms = 0;
-    counter_drop_tickets (client, link);
 }
 
 static void s_hear (link_t *link, uint64_t now_ms)
@@ -198,7 +196,7 @@ bool health_check_watch (cw_client_t *client, link_t *link, health_wait_t wait, 
         return false;
     }
     self->unanswered_ms = now_ms;
-    health_check_take_silence (client, link, now_ms);
+    health_check_take_silence (link, now_ms);
     return true;
 }
 
@@ -253,7 +251,6 @@ bool health_check_tend (cw_client_t *client, link_t *link, uint64_t now_ms)
 {
     link_watch_t *self = &link->watch;
     if (node_health_is_unresponsive (&link->health)) {
-        counter_drop_tickets (client, link); /* Another client may have found that. */
         if (!s_is_checked (client, link) && (client->homes || link < client->links + client->given))
             health_check_connect (link, now_ms);
     }

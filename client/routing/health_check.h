@@ -19,7 +19,7 @@
  *  names. */
 bool health_check_lacks_majority (const cw_client_t *client, size_t count);
 /*  Records that the link's node is unresponsive. */
-void health_check_take_silence (cw_client_t *client, link_t *link, uint64_t now_ms);
+void health_check_take_silence (link_t *link, uint64_t now_ms);
 /*  Records any message. It may have arrived long ago, between two blocking calls. So it ends a
  *  silence only if no other client checks the node. */
 void health_check_take_message (cw_client_t *client, link_t *link, uint64_t now_ms);

@@ -21,7 +21,7 @@ static bool s_holds_most (const char *letters, size_t spares)
         nodes[i] =
             (routing_node_t){.name = i + 1, .whole = (uint64_t) tolower (letters[i]), .link = i};
         if (isupper (letters[i]))
-            health_check_take_silence (&client, &links[i], 1);
+            health_check_take_silence (&links[i], 1);
     }
     return health_check_lacks_majority (&client, count);
 }

@@ -168,6 +168,22 @@ Test (dispatcher, a_failed_node_takes_only_its_own_tickets_along)
     s_end ();
 }
 
+Test (dispatcher, a_cached_ticket_goes_to_no_other_node)
+{
+    s_begin (0, "a b", s_users[0]);
+    s_start (0, CW_ADD);
+    s_run (UINT64_MAX);
+    model.nodes[0].acts[1] = REFUSES;
+    s_start (1, CW_GET);
+    s_run (UINT64_MAX);
+    model.tasks[0] = (task_t){0};
+    model.nodes[1].asked = 0;
+    s_start (0, CW_ADD);
+    s_run (UINT64_MAX);
+    cr_expect_eq (model.nodes[1].asked, 2, "it has fetched a new one");
+    s_end ();
+}
+
 Test (dispatcher, no_job_fails_while_only_one_node_does)
 {
     for (uint64_t seed = 0; seed < 6 * ACTS; seed++) {
