@@ -66,6 +66,7 @@ struct cw_client {
         uint64_t search_until_ms; /* A call that the given nodes have refused needs them too. */
         uint64_t learn_ms;        /* when to ask for the members again */
         uint64_t lonely_ms;       /* the last wait for that, while the node knew no other member */
+        uint64_t names_ms;        /* when to look up their names again */
         uint64_t looked_ms;       /* when the idle given links were last read */
     } members;                    /* for failover.c */
     struct {

@@ -120,6 +120,7 @@ static void s_list_members (cw_client_t *client, size_t limit)
         client->links[index].member.remote = entry->remote;
     }
     client->members.count = known.count;
+    client->members.names_ms = 0;
 }
 
 /* ---- the search ---- */
@@ -202,8 +203,14 @@ static void s_note_need (cw_client_t *client, uint64_t now_ms)
 
 /* ---- the background ---- */
 
-static void s_warn_of_names (cw_client_t *client)
+/*  Looks names up before a failover needs them, because the name server may fail with the node. */
+static void s_tend_names (cw_client_t *client, uint64_t now_ms)
 {
+    for (size_t i = 0; now_ms >= client->members.names_ms && i < client->count; i++)
+        if (i < client->given || client->links[i].member.listed)
+            zmtp_look_up (client->links[i].endpoint);
+    if (now_ms >= client->members.names_ms)
+        client->members.names_ms = now_ms + AGE_MS;
     char host[LIMIT_ENDPOINT_BYTES + 1], sentence[LIMIT_SENTENCE_BYTES];
     cw_log_t *log = directory_log (client);
     if (!log || !process_take_failed_name (host, sizeof host))
@@ -240,7 +247,7 @@ bool failover_tend (cw_client_t *client, size_t limit, uint64_t now_ms)
     }
     busy |= cluster_check_tend (client, count, now_ms);
     s_note_need (client, now_ms);
-    s_warn_of_names (client);
+    s_tend_names (client, now_ms);
     if (!client->members.needed && now_ms > client->members.search_until_ms)
         return busy;
     if (!s_search (client, count, false, now_ms) && client->members.needed)

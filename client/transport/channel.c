@@ -94,6 +94,15 @@ static int s_find_address (channel_t *self, struct sockaddr_storage *address)
     return self->addresses > 0 ? s_read_address (self->address, self->port, address) : -1;
 }
 
+void channel_look_up (const char *endpoint)
+{
+    struct sockaddr_storage address;
+    channel_t *self = channel_new (endpoint);
+    if (self && s_read_address (self->host, self->port, &address) != 0)
+        resolver_find (process_resolver (), self->host, 0, self->address);
+    channel_destroy (&self);
+}
+
 void channel_begin_at (channel_t *self, size_t address)
 {
     self->next = address;

@@ -25,6 +25,8 @@ typedef struct {
 /*  Returns NULL with EINVAL unless the endpoint is tcp://HOST:PORT. Connects on first use. */
 channel_t *channel_new (const char *endpoint);
 void channel_destroy (channel_t **self_p);
+/*  Begins a lookup of the endpoint's host name, if its addresses are unknown or old. */
+void channel_look_up (const char *endpoint);
 /*  Makes a new channel try this address of its host first, modulo their number. */
 void channel_begin_at (channel_t *self, size_t address);
 /*  Returns true if the connection's address is numeric, or a fresh lookup has it. Otherwise a

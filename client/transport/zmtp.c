@@ -101,6 +101,11 @@ void zmtp_destroy (zmtp_t **self_p)
     *self_p = NULL;
 }
 
+void zmtp_look_up (const char *endpoint)
+{
+    channel_look_up (endpoint);
+}
+
 void zmtp_begin_at (zmtp_t *self, size_t address)
 {
     channel_begin_at (self->channel, address);

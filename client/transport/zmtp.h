@@ -47,6 +47,7 @@ zmtp_t *zmtp_new (const char *endpoint, const cw_certificate_t *own, const uint8
 zmtp_t *zmtp_new_sub (const char *endpoint, const cw_certificate_t *own, const uint8_t *node);
 void zmtp_destroy (zmtp_t **self_p);
 /*  These wrap the functions of channel.h with the same names. */
+void zmtp_look_up (const char *endpoint);
 void zmtp_begin_at (zmtp_t *self, size_t address);
 bool zmtp_is_confirmed (zmtp_t *self);
 

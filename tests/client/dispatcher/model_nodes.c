@@ -292,6 +292,11 @@ void zmtp_cork (zmtp_t *self, bool corked)
     (void) corked;
 }
 
+void zmtp_look_up (const char *endpoint)
+{
+    (void) endpoint;
+}
+
 void zmtp_begin_at (zmtp_t *self, size_t address)
 {
     (void) self, (void) address;
