@@ -217,29 +217,18 @@ static uint32_t s_mean_ms (const dispatch_t *job, const cw_client_t *client)
     return client->links[job->link].health.outlier.mean_ms[job->class];
 }
 
-/*  Returns true if the job has left this node, and what it waited for has come since. The node then
- *  seems frozen or stuck only because all its replies are late. */
-static bool s_is_only_far (const dispatch_t *job, const link_t *link, uint64_t bit)
-{
-    return (job->left & bit) && link->watch.late_ms >= job->left_ms &&
-           !node_health_is_unresponsive (&link->health);
-}
-
 /*  Decides how the try at the chosen link is watched. */
 static void s_plan_try (dispatch_t *job, const cw_client_t *client, uint64_t now_ms)
 {
-    const link_t *link = &client->links[job->link];
     const node_choice_t choice = dispatch_choice (job, 0);
     bool unasked = !job->stays && node_order_has_other (client, choice, job->link, now_ms);
     bool learned = !job->stays && job->members_end > 0;
     job->limits =
         try_limits_of (job->span_ms, job->kind, job->written_bytes, s_mean_ms (job, client));
     job->has_others = job->links > 1 || job->at_owner || learned;
-    job->is_patient = s_is_only_far (job, link, node_order_bit (choice, job->link));
     job->may_hedge = job->kind == TRY_READ && unasked && job->hedged.id == 0 &&
                      job->status != CW_OVERLOADED && now_ms >= client->retry_budget.reduced_ms;
-    job->is_probed =
-        !job->may_hedge && !job->is_patient && job->key.size > 0 && (unasked || learned);
+    job->is_probed = !job->may_hedge && job->key.size > 0 && (unasked || learned);
 }
 
 bool dispatch_leaves (const dispatch_t *job, const cw_client_t *client, bool waits, uint64_t now_ms)
@@ -249,12 +238,13 @@ bool dispatch_leaves (const dispatch_t *job, const cw_client_t *client, bool wai
     bool fails = link_state (link, now_ms) >= NODE_UNRESPONSIVE;
     if (waits && job->link >= job->links && !job->at_owner) /* a member that is not ready */
         return fails || node_order_has_other (client, choice, job->link, now_ms);
-    if (!fails || job->is_patient || (job->stays && !client->health_table))
+    if (!fails || (job->stays && !client->health_table))
         return false;
     /* A library's health checks rest between its calls. So before it returns to a node that has
      * failed in this round, this node gets a chance of its own. */
     if (client->health_table || link->watch.unanswered_ms > job->began_ms)
         choice.asked = 0;
+    choice.after_id = waits ? 0 : job->id;
     return node_order_has_other (client, choice, job->link, now_ms);
 }
 

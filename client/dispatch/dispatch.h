@@ -84,13 +84,11 @@ typedef struct dispatch {
     uint32_t given_link; /* chosen by node_order.h; the try may go to an owner instead */
     uint32_t tries;      /* Only dispatch_route counts them, so only in a blocking call. */
     uint64_t sent_us;
-    uint64_t id;       /* of the current try */
+    uint64_t id;       /* of the current try; until that is sent, the client's latest */
     uint64_t began_ms; /* when it was sent, or began to wait for its connection */
     uint64_t until_ms; /* when the try times out, or the job's pause ends */
     uint64_t binds_ms; /* The try is not given up before this time. */
     uint64_t asked;    /* a bit for each node that has failed in this round */
-    uint64_t left;     /* a bit for each node at which a try has timed out */
-    uint64_t left_ms;  /* when the first one did */
     dispatch_spill_t spill;
     char *message;   /* of the last refusal; owned */
     reason_t reason; /* likewise */
@@ -113,7 +111,6 @@ typedef struct dispatch {
      * so, or none has come although most nodes answer pings. `overloaded` changes nothing here. */
     bool late;
     bool has_others; /* The job has other nodes than this try's. */
-    bool is_patient; /* The job has left this node once, but a late answer has come. */
     bool may_hedge;  /* The try is a read, and a node is left to ask. */
     bool is_probed;  /* It is any other try with a key, and a node is left to ask. */
     bool at_owner;   /* owners.h has chosen the try's link. */
@@ -148,7 +145,8 @@ bool dispatch_take_reply (dispatch_t *job, cw_client_t *client, cw_status_t stat
 /*  Returns the job's candidates for node_order.h, which begins at the link `first`. */
 node_choice_t dispatch_choice (const dispatch_t *job, size_t first);
 /*  Returns true if the job gives its try up for another node, because this one does not respond.
- *  `waits` says that the try's connection cannot carry it yet. */
+ *  `waits` says that the try's connection cannot carry it yet. Otherwise the other node must have
+ *  answered a later request. So if all replies are late, the try takes its own. */
 bool dispatch_leaves (const dispatch_t *job, const cw_client_t *client, bool waits,
                       uint64_t now_ms);
 /*  Puts the current try aside in `hedged`, so that the job can begin another one. */

@@ -352,6 +352,7 @@ static void s_dispatch (dispatcher_t *self)
         job->bytes =
             (uint32_t) (data_value_bytes (request) + request->context.size + job->coming_bytes +
                         (job->write || job->counter.needed ? 0 : self->answer_bytes));
+        job->id = self->client->id;
         job->began_ms = now_ms;
         job->until_ms = now_ms + job->span_ms;
         self->tries++;
@@ -398,7 +399,7 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
     link_t *link = &self->client->links[job->link];
     link->answered_us = clock_now_us ();
     uint64_t now_ms = link->answered_us / 1000;
-    try_queue_take_reply (tries, link, job, head->status, now_ms);
+    try_queue_take_reply (tries, link, job, head, now_ms);
     node_health_observe (&link->health, SEEN_LIFE, now_ms);
     if (head->clock > 0)
         link_set_clock (link, head->clock, job->began_ms, now_ms);
@@ -457,7 +458,7 @@ static void s_receive (dispatcher_t *self, size_t index, dispatch_outcome_t *out
     if (job && s_answered (self, job, &head, reply))
         *outcome = (dispatch_outcome_t){.reply = reply, .context = head.context};
     else if (!job) {
-        try_queue_take_stray (&self->try_queues[index], link, &head, self->pass_ms);
+        try_queue_take_reply (&self->try_queues[index], link, NULL, &head, self->pass_ms);
         discovery_take (self->client, link, reply);
     }
     codec_clear (&write_reply_schema, &head);

@@ -280,19 +280,6 @@ static try_outcome_t s_classify_loss (const dispatch_t *job, const cw_client_t *
     return works ? TRY_DROPPED : TRY_TIMED_OUT;
 }
 
-/*  Records what a try that has timed out says about its node. */
-static void s_note_timeout (dispatch_t *job, const cw_client_t *client, bool sent, uint64_t now_ms)
-{
-    bool responds = !node_health_is_unresponsive (&client->links[job->link].health);
-    job->left_ms = job->left == 0 ? now_ms : job->left_ms;
-    job->left |= s_bit (job, job->link);
-    /* A node that has the request, and still answers pings, is only slow. */
-    if (sent && responds) {
-        job->late |= job->reason == REASON_ASK_ANOTHER;
-        job->slow_refusals += job->gathers && job->link < job->links;
-    }
-}
-
 retry_step_t retry_after_loss (dispatch_t *job, cw_client_t *client, bool sent, bool timed_out,
                                uint64_t now_ms)
 {
@@ -315,8 +302,11 @@ retry_step_t retry_after_loss (dispatch_t *job, cw_client_t *client, bool sent, 
     /* A mere connection to a node that the caller has not named does not count as reaching it. */
     if (job->status == CW_NO_NODE && (sent || (given && outcome != TRY_NOT_SENT)))
         job->status = CW_TIMEOUT;
-    if (outcome == TRY_TIMED_OUT || outcome == TRY_DROPPED)
-        s_note_timeout (job, client, sent, now_ms);
+    /* A node that has the request, and still answers pings, is only slow. */
+    if (sent && timed_out && !node_health_is_unresponsive (&link->health)) {
+        job->late |= job->reason == REASON_ASK_ANOTHER;
+        job->slow_refusals += job->gathers && job->link < job->links;
+    }
     const char *why = outcome == TRY_NOT_SENT ? "no connection" : "no answer";
     return s_apply_rule (job, client, (failed_try_t){outcome, why, .sent = sent}, now_ms);
 }

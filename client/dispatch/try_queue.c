@@ -61,19 +61,15 @@ static bool s_shows_work (bytes_t status)
 }
 
 void try_queue_take_reply (const try_queue_t *self, link_t *link, const dispatch_t *job,
-                           bytes_t status, uint64_t now_ms)
-{
-    if (job == TAILQ_FIRST (&self->flying) && s_shows_work (status))
-        link->watch.worked_ms = now_ms;
-}
-
-void try_queue_take_stray (const try_queue_t *self, link_t *link, const write_reply_t *head,
-                           uint64_t now_ms)
+                           const write_reply_t *head, uint64_t now_ms)
 {
     const dispatch_t *oldest = TAILQ_FIRST (&self->flying);
     bool is_about_key =
         head->context.size > 0 || bytes_equal (head->status, bytes_text ("overloaded"));
-    if (oldest && is_about_key && (int64_t) (link_read_id (head->id) - oldest->id) < 0)
+    if (job)
+        link->watch.answered_id = MAX (link->watch.answered_id, job->id);
+    if (job ? job == oldest && s_shows_work (head->status)
+            : oldest && is_about_key && (int64_t) (link_read_id (head->id) - oldest->id) < 0)
         link->watch.worked_ms = now_ms;
 }
 
@@ -156,20 +152,39 @@ static uint64_t s_probe (try_queue_t *self, link_t *link, cw_client_t *client, u
     return UINT64_MAX;
 }
 
+/*  If a third of the limit is over without a pong, looks for a node that can take the link's tries
+ *  (dispatch_leaves). Returns when to call this again. */
+static uint64_t s_compare (const try_queue_t *self, const link_t *link, size_t count,
+                           cw_client_t *client, uint64_t now_ms)
+{
+    const dispatch_t *job = TAILQ_EMPTY (&self->held) ? TAILQ_LAST (&self->flying, queue)
+                                                      : TAILQ_LAST (&self->held, queue);
+    health_wait_t wait = s_oldest_wait (self, client);
+    bool fails = node_health_is_unresponsive (&link->health);
+    if (wait.began_ms == UINT64_MAX || link_number (link) == 0 ||
+        (!fails && link->watch.verdict_ms == 0))
+        return UINT64_MAX;
+    wait.began_ms = MAX (wait.began_ms, link->watch.heard_ms);
+    uint64_t due_ms = wait.began_ms + wait.silent_ms / 3;
+    if (!fails && now_ms < due_ms)
+        return due_ms;
+    return health_check_compare (client, link, count, job->id, wait, now_ms);
+}
+
 void try_queue_watch (try_queue_t *queues, link_t *links, size_t count, cw_client_t *client,
                       uint64_t now_ms, uint64_t *due_ms)
 {
     /* A blocking call watches a single link, which may be any of the client's. */
-    size_t watched = links == client->links && client->health_table ? count : 0;
+    size_t others = links == client->links && count > 1 ? count : client->count;
     for (size_t i = 0; i < count; i++)
-        if (health_check_watch (client, &links[i], s_oldest_wait (&queues[i], client), watched,
-                                now_ms))
+        if (health_check_watch (client, &links[i], s_oldest_wait (&queues[i], client), now_ms))
             *due_ms = 0;
     for (size_t i = 0; i < count; i++) {
         uint64_t probe_ms = s_probe (&queues[i], &links[i], client, now_ms);
         uint64_t ping_ms =
             health_check_due_ms (client, &links[i], s_oldest_wait (&queues[i], client));
-        *due_ms = MIN (*due_ms, MIN (probe_ms, ping_ms));
+        uint64_t others_ms = s_compare (&queues[i], &links[i], others, client, now_ms);
+        *due_ms = MIN (MIN (*due_ms, others_ms), MIN (probe_ms, ping_ms));
     }
 }
 
@@ -207,11 +222,13 @@ uint64_t try_queue_expiry_ms (const try_queue_t *self, const dispatch_t *job,
     if (waits && (has_given || self->number == 0))
         return job->began_ms + MIN (has_given && !job->repeats ? CONNECT_MS : CONNECT_AGAIN_MS,
                                     job->limits.silent_ms);
+    /* A node is stuck, and not merely far away, only if it has answered a later request. */
+    bool is_near = link->watch.answered_id > job->id || link->measured_ms >= job->began_ms;
     if (!flying) /* Behind flying tries, it shares their fate. */
-        return waits_ms +
-               (self->flying_count > 0 || job->is_patient ? job->span_ms : job->limits.stuck_ms);
+        return waits_ms + (self->flying_count == 0 && (is_near || waits) ? job->limits.stuck_ms
+                                                                         : job->span_ms);
     uint64_t expiry_ms = waits_ms + job->until_ms - job->began_ms;
-    if (job->is_probed && !s_may_be_frozen (job, link))
+    if (job->is_probed && is_near && !s_may_be_frozen (job, link))
         expiry_ms = MIN (expiry_ms, s_doubted_ms (job, link) + job->limits.stuck_ms);
     return MAX (expiry_ms, job->binds_ms);
 }

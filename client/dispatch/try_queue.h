@@ -32,13 +32,11 @@ void try_queue_open (try_queue_t *self, link_t *link, uint64_t now_us);
 dispatch_t *try_queue_find (const try_queue_t *self, uint64_t number);
 /*  Returns the bytes of the flying writes, behind which a large try would wait; else 0. */
 uint64_t try_queue_bytes_ahead (const try_queue_t *self, const dispatch_t *job);
-/*  Records the reply to a flying try. */
+/*  Records the reply to a flying try, or with NULL any other. One to a try that was given up shows
+ *  that the node's queue moves. Otherwise each later try would seem stuck too, and its resend would
+ *  lengthen that queue. */
 void try_queue_take_reply (const try_queue_t *self, link_t *link, const dispatch_t *job,
-                           bytes_t status, uint64_t now_ms);
-/*  Records any other reply. One to a try that was given up shows that the node's queue moves.
- *  Otherwise each later try would seem stuck too, and its resend would lengthen that queue. */
-void try_queue_take_stray (const try_queue_t *self, link_t *link, const write_reply_t *head,
-                           uint64_t now_ms);
+                           const write_reply_t *head, uint64_t now_ms);
 /*  Returns when a try that was just sent needs its first look. */
 uint64_t try_queue_look_ms (const dispatch_t *job, const cw_client_t *client);
 /*  Watches `count` links for silence (health_check.h), each with its queue, and sends their probes.

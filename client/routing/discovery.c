@@ -44,8 +44,9 @@ void discovery_take (cw_client_t *client, link_t *link, bytes_t reply)
              !s_take_answer (&link->probe, head.id, reply) &&
              !s_take_answer (&link->ping, head.id, reply) && !greeting_take (link, reply))
         client->traffic.late++;
-    if (head.context.size > 0)
-        link->watch.late_ms = clock_now_ms ();
+    uint64_t id = link_read_id (head.id);
+    if (id > link->watch.answered_id && id <= client->id)
+        link->watch.answered_id = id;
     codec_clear (&write_reply_schema, &head);
 }
 

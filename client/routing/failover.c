@@ -267,6 +267,7 @@ void failover_read (cw_client_t *client, size_t busy, size_t hedged, uint64_t no
         if (i == busy || i == hedged || link_number (link) == 0)
             continue;
         bool awaits = (link->status.pending && link->status.number == link_number (link)) ||
+                      (link->ping.pending && link->ping.number == link_number (link)) ||
                       greeting_is_pending (link) || link->replacement ||
                       link_state (link, now_ms) >= NODE_EJECTED;
         if ((awaits || client->check.began_ms > 0 || (looks && s_is_suspect (client, i))) &&

@@ -18,6 +18,8 @@
 #define PING_MAX_MS 1000u /* A ping that takes longer shows a pause, and not the distance. */
 #define HALF_LIFE_MS 4000u
 #define MOVED_BYTES 4096u /* If so many bytes before a ping have left, the link is only slow. */
+#define LOOKS_COUNT 16u   /* at other nodes, within a try's limit, ... */
+#define LOOK_MS 10u       /* ... and one in this time at least */
 #define HANDSHAKE_MS 100u
 #define RENEW_MS 500u /* Then a silent replacement gives way to another one. It doubles. */
 #define RENEW_DOUBLINGS 5u
@@ -91,7 +93,7 @@ void health_check_take_silence (link_t *link, uint64_t now_ms)
 static void s_hear (link_t *link, uint64_t now_ms)
 {
     if (link->watch.unanswered_ms > 0) /* After a pause, the node gets new time for its tries. */
-        link->watch.worked_ms = link->watch.late_ms = now_ms;
+        link->watch.worked_ms = now_ms;
     link->watch.heard_ms = now_ms;
     link->watch.verdict_ms = link->watch.unanswered_ms = 0;
 }
@@ -151,15 +153,6 @@ static void s_ping (cw_client_t *client, link_t *link, health_wait_t quiet)
     link->ping.pending &= self->unanswered_ms == 0; /* The end of a pause is not timed. */
 }
 
-static void s_ping_others (cw_client_t *client, size_t watched, health_wait_t quiet,
-                           uint64_t now_ms)
-{
-    for (link_t *link = client->links; link < client->links + watched; link++)
-        if (link_number (link) != 0 && link->watch.verdict_ms == 0 &&
-            link->watch.heard_ms <= quiet.began_ms && now_ms >= link->watch.pinged_ms + AGAIN_MS)
-            s_ping (client, link, quiet);
-}
-
 static uint64_t s_quiet_ms (const link_t *link, health_wait_t wait)
 {
     return MAX (wait.began_ms, MAX (link->watch.heard_ms, link->watch.unanswered_ms));
@@ -177,8 +170,7 @@ uint64_t health_check_due_ms (const cw_client_t *client, const link_t *link, hea
     return quiet_ms + MAX (s_limit_ms (client, link, wait, quiet_ms) / PING_SHARE, 1);
 }
 
-bool health_check_watch (cw_client_t *client, link_t *link, health_wait_t wait, size_t watched,
-                         uint64_t now_ms)
+bool health_check_watch (cw_client_t *client, link_t *link, health_wait_t wait, uint64_t now_ms)
 {
     link_watch_t *self = &link->watch;
     s_take_pong (link);
@@ -187,7 +179,6 @@ bool health_check_watch (cw_client_t *client, link_t *link, health_wait_t wait, 
     if (self->verdict_ms == 0) {
         wait.began_ms = s_quiet_ms (link, wait);
         s_ping (client, link, wait);
-        s_ping_others (client, watched, wait, now_ms);
         return false;
     }
     if (zmtp_unsent (link->zmtp) + MOVED_BYTES <= self->unsent) {
@@ -198,6 +189,26 @@ bool health_check_watch (cw_client_t *client, link_t *link, health_wait_t wait, 
     self->unanswered_ms = now_ms;
     health_check_take_silence (link, now_ms);
     return true;
+}
+
+uint64_t health_check_compare (cw_client_t *client, const link_t *quiet, size_t count, uint64_t id,
+                               health_wait_t wait, uint64_t now_ms)
+{
+    uint64_t due_ms = UINT64_MAX;
+    for (link_t *link = client->links; link < client->links + count; link++) {
+        s_take_pong (link);
+        if (link == quiet || link->watch.answered_id > id ||
+            link_state (link, now_ms) >= NODE_UNRESPONSIVE ||
+            (link >= client->links + client->given && link_number (link) == 0))
+            continue;
+        if (link_connected (link))
+            health_check_watch (client, link, wait, now_ms);
+        else if (link_status (link).is_refused ||
+                 now_ms >= wait.began_ms + s_limit_ms (client, link, wait, now_ms))
+            health_check_take_silence (link, now_ms);
+        due_ms = now_ms + 1 + MIN (wait.silent_ms / LOOKS_COUNT, LOOK_MS);
+    }
+    return due_ms;
 }
 
 /* ---- an unresponsive node ---- */

@@ -2,8 +2,8 @@
  *
  *  A node answers a `ping` without its disk or its peers. So if a try waits and its connection is
  *  quiet, the client pings the node. A node that sends nothing for `silent_ms` (try_limits.h) is
- *  unresponsive (node_health.h). A gateway pings its other nodes at the same time, so that several
- *  frozen nodes cost one wait. An unresponsive node is pinged or connected once a second.
+ *  unresponsive (node_health.h). The other nodes are pinged meanwhile, so that several frozen nodes
+ *  cost one wait. An unresponsive node is pinged or connected once a second.
  *
  *  The fault may lie with the connection alone, behind a balancer or a NAT. So the client opens a
  *  *replacement*, and keeps the connection on which the node answers first. A slow link thus keeps
@@ -37,10 +37,12 @@ typedef struct {
 /*  Returns when the link is due for health_check_watch. */
 uint64_t health_check_due_ms (const cw_client_t *client, const link_t *link, health_wait_t wait);
 /*  Pings the link's node, or finds it unresponsive, if that is due. The link must have been read
- *  since `now_ms`. The first `watched` links of the client are pinged with it. Returns true if a
- *  ping has just stayed without an answer. */
-bool health_check_watch (cw_client_t *client, link_t *link, health_wait_t wait, size_t watched,
-                         uint64_t now_ms);
+ *  since `now_ms`. Returns true if a ping has just stayed without an answer. */
+bool health_check_watch (cw_client_t *client, link_t *link, health_wait_t wait, uint64_t now_ms);
+/*  Pings the other nodes among the first `count` links, until each has answered a request after `id`
+ *  or is unresponsive too. The caller reads the links. Returns when to call this again. */
+uint64_t health_check_compare (cw_client_t *client, const link_t *quiet, size_t count, uint64_t id,
+                               health_wait_t wait, uint64_t now_ms);
 
 /*  Advances the link's connection, but begins to connect once a second at most. Returns true if it
  *  is connected. */

@@ -133,7 +133,8 @@ bool node_order_has_other (const cw_client_t *client, node_choice_t choice, size
     uint64_t passed = choice.asked | node_order_bit (choice, link);
     for (size_t i = 0; i < MAX (choice.links, choice.members_end); i++)
         if (!(passed & node_order_bit (choice, i)) && s_is_candidate (client, choice, i, now_ms) &&
-            s_tier (&client->links[i], i >= choice.links, now_ms) <= TIER_EJECTED)
+            s_tier (&client->links[i], i >= choice.links, now_ms) <= TIER_EJECTED &&
+            (choice.after_id == 0 || client->links[i].watch.answered_id > choice.after_id))
             return true;
     return false;
 }

@@ -17,6 +17,7 @@ typedef struct {
     size_t members_end;  /* The learned members below this link may serve the request. */
     size_t first;        /* Among equal links, the next one from here is chosen. */
     uint64_t asked;      /* has the bit of each node that the call has tried */
+    uint64_t after_id;   /* Unless it is 0, another node must have answered a later request. */
     bool connects;       /* A link without a connection is as good as one with it. */
     bool spills;         /* The given nodes have refused the call. */
 } node_choice_t;

@@ -40,10 +40,10 @@ typedef struct {
     uint64_t pinged_ms;     /* when the last ping was sent */
     uint64_t verdict_ms;    /* The node must be heard by then; 0: no ping is awaited. */
     uint64_t unanswered_ms; /* when that time last passed; 0: the node was heard since */
-    uint64_t late_ms;   /* when it was last heard after that, or served a try that was given up */
-    uint64_t worked_ms; /* when it last finished its oldest try, or a large message moved on */
-    uint64_t proven_ms; /* when it last finished a probe */
-    size_t unsent, unread;        /* bytes: before the last ping, and of an incomplete reply */
+    uint64_t answered_id;   /* the latest of this client's requests that it has answered */
+    uint64_t worked_ms;     /* when it last finished its oldest try, or a large message moved on */
+    uint64_t proven_ms;     /* when it last finished a probe */
+    size_t unsent, unread;  /* bytes: before the last ping, and of an incomplete reply */
     uint64_t peak_ms, peak_at_ms; /* the longest of recent pings, which halves with its age */
     uint64_t dialed_ms;           /* when a health check last began to connect */
     uint64_t binds_ms;            /* Until then, a write in flight may still arrive and begin. */

@@ -519,7 +519,7 @@ Test (client, goes_on_to_the_next_node_and_stays_there)
     cw_traffic (client, &stayed);
     cr_expect_eq (stayed.failovers, went.failovers);
     server_stop (second);
-    cr_expect_eq (second->count, 2);
+    cr_expect_eq (second->count, 3, "a ping, and both gets");
     cw_result_clear (&result);
     cw_destroy (&client);
     server_destroy (&first);
@@ -535,8 +535,8 @@ Test (client, a_put_leaves_a_frozen_node)
     server_stop (first);
     server_stop (second);
     cr_assert_eq (first->count, 1);
-    cr_assert_eq (second->count, 1);
-    cr_expect (bytes_equal (first->requests[0].put_id, second->requests[0].put_id));
+    cr_assert_eq (second->count, 2, "a ping, and the put");
+    cr_expect (bytes_equal (first->requests[0].put_id, second->requests[1].put_id));
     cw_destroy (&client);
     server_destroy (&first);
     server_destroy (&second);

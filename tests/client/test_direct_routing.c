@@ -273,8 +273,8 @@ Test (direct_routing, a_write_leaves_a_frozen_home_for_another)
     server_t *silent = self.homes[first];
     server_t *other = self.homes[1 - first];
     cr_assert_eq (silent->count, 2);
-    cr_assert_eq (other->count, 1);
-    cr_expect (bytes_equal (silent->requests[1].put_id, other->requests[0].put_id));
+    cr_assert_eq (other->count, 2, "a ping, and the put");
+    cr_expect (bytes_equal (silent->requests[1].put_id, other->requests[1].put_id));
     s_end (&self);
     buffer_clear (&shown.owners);
 }

@@ -83,7 +83,7 @@ Test (failover, one_dead_and_one_slow_node_cost_one_call)
     server_stop (slow);
     server_stop (good);
     cr_expect_eq (slow->count, 1);
-    cr_expect_eq (good->count, 11);
+    cr_expect_eq (good->count, 12, "a ping, and each call");
     cw_traffic_t traffic;
     cw_traffic (client, &traffic);
     cr_expect_eq (traffic.failovers, 2);

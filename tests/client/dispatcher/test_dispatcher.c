@@ -306,8 +306,10 @@ Test (dispatcher, if_all_nodes_seem_frozen_a_late_answer_counts)
         s_time (CW_ADD);
         for (size_t k = 0; k < NODES; k++)
             model.nodes[k].lag_ms = TIMEOUT_MS / 5;
-        for (size_t k = 0; k < 6; k++) /* Later jobs meet the pongs of earlier ones. */
-            s_time (ops[i % 3] == CW_ADD && i >= 3 ? CW_PUT : ops[i % 3]);
+        /* Later jobs meet the pongs of earlier ones. The fifth greets another node, as this is slow. */
+        for (size_t k = 0; k < 6; k++)
+            cr_expect_lt (s_time (ops[i % 3]), (k == 4 ? 2 : 1) * (TIMEOUT_MS / 5 + 20),
+                          "case %zu, job %zu", i, k);
         s_end ();
     }
 }
