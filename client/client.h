@@ -30,7 +30,7 @@ struct cw_client {
     size_t given;            /* the first links, those of cw_new */
     size_t spares;           /* The last of these lead to the spare ports of a token. */
     struct tickets *tickets; /* for increments (counter.h); NULL: none */
-    uint64_t *doubts;        /* put_ids with an unknown outcome (resend.h); NULL: none */
+    uint64_t *doubts;        /* put_ids with an unknown outcome (dispatch.c); NULL: none */
     size_t current;          /* the node of cw_new that replied last */
     struct homes *homes;     /* the ring, for direct routing and owners.h; may be NULL */
     bool direct;             /* Blocking calls are routed by the ring too. */
@@ -44,8 +44,8 @@ struct cw_client {
         size_t node;       /* its link */
         uint64_t number;   /* of that link's connection, when it last was the current node */
         uint64_t away_ms;  /* since when another node is current; 0: none is */
-        uint64_t left_ms;  /* when usual_node_leave last took effect */
-    } usual;               /* for usual_node.c */
+        uint64_t left_ms;  /* when owners_leave_usual last took effect */
+    } usual;               /* for owners.c */
     bool greets;           /* A greeting precedes the first write, to give it `until`. */
     cw_quorum_t quorum;
     bool discovers; /* see failover.h */

@@ -190,30 +190,26 @@ static int s_read (cw_cluster_t *cluster, const char *path, credentials_t *token
 {
     reading_t reading = {
         .token = token, .path = path, .cluster = cluster, .why = why, .size = size};
-    FILE *file = fopen (path, "re");
-    uint8_t *data = memory_new (FILE_BYTES + 1, 1);
-    size_t count = file ? fread (data, 1, FILE_BYTES + 1, file) : 0;
-    bytes_t saved = text_file_normalize (bytes_view (data, count));
+    bytes_t file = {0};
+    int error = text_file_read (path, FILE_BYTES, &file);
+    bytes_t saved = text_file_normalize (file);
     char *text = memory_text (saved.data, saved.size);
     int rc = -1;
-    if (!file && secret_text_is_in (bytes_text (path)))
+    if (error && secret_text_is_in (bytes_text (path)))
         snprintf (why, size, "CARTWHEEL_CLUSTER: a file's name is needed; " SECRET_TEXT_ADVICE);
-    else if (!file || ferror (file))
+    else if (error && error != EFBIG)
         snprintf (why, size, "%s: %s; this file should list the cluster's nodes", path,
-                  strerror (errno));
-    else if (count > FILE_BYTES || strlen (text) < saved.size)
+                  strerror (error));
+    else if (error || strlen (text) < saved.size)
         snprintf (why, size, "%s: not a valid cluster file", path);
     else
         rc = s_take_all (&reading, text);
     struct stat status;
-    if (rc == 0 && token->own.secret && fstat (fileno (file), &status) == 0 &&
-        (status.st_mode & S_IROTH))
+    if (rc == 0 && token->own.secret && stat (path, &status) == 0 && (status.st_mode & S_IROTH))
         snprintf (why, size, "%s: all users may read the token in this file; run chmod o-r on it",
                   path);
-    if (file)
-        fclose (file);
     bytes_clear (&saved);
-    free (data);
+    bytes_clear (&file);
     free (text);
     return rc;
 }

@@ -41,7 +41,7 @@ bool data_exceeds (const request_t *request, uint64_t most, char message[CALL_ME
 #define DATA_MEMBER(with, member) \
     (DATA_HAS_MEMBER (with, member) ? (with)->member : (__typeof__ ((with)->member)){0})
 
-/*  Returns a result's reply as that of a get, or zero. The items of its lists are freed. */
+/*  Returns a result's reply with the fields of a get, or zero. The items of its lists are freed. */
 get_reply_t data_read_got (const cw_result_t *result);
 /*  Sets the client's error for a get that has found no value. */
 void data_say_missing (cw_client_t *client, bool has_fields);

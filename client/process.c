@@ -46,11 +46,6 @@ resolver_t *process_resolver (void)
     return s_resolver;
 }
 
-bool process_take_failed_name (char *host, size_t size)
-{
-    return s_resolver && resolver_take_failure (s_resolver, host, size);
-}
-
 size_t process_max_descriptors (void)
 {
     return (size_t) sysconf (_SC_OPEN_MAX);

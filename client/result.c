@@ -70,31 +70,16 @@ size_t cw_counts (const cw_result_t *result, int64_t *counts, size_t room)
     return copied;
 }
 
-/*  Returns the revision and sets `tag`, for a get or a write. An empty tag is not NULL, so that a
- *  write refuses it instead of becoming unconditional. */
-static uint64_t s_decided (const cw_result_t *result, cw_bytes_t *tag)
-{
-    write_reply_t head;
-    *tag = (cw_bytes_t){"", 0};
-    if (!s_decode (result, &write_reply_schema, &head))
-        return 0;
-    uint64_t revision = head.revision;
-    if (head.tag.size > 0)
-        *tag = (cw_bytes_t){head.tag.data, head.tag.size};
-    codec_clear (&write_reply_schema, &head);
-    return revision;
-}
-
+/*  An empty tag is not NULL, so that a write refuses it instead of becoming unconditional. */
 cw_bytes_t cw_tag (const cw_result_t *result)
 {
-    cw_bytes_t tag;
-    s_decided (result, &tag);
-    return tag;
+    bytes_t tag = data_read_got (result).tag;
+    return tag.size > 0 ? (cw_bytes_t){tag.data, tag.size} : (cw_bytes_t){"", 0};
 }
 
 uint64_t cw_revision (const cw_result_t *result)
 {
-    return s_decided (result, &(cw_bytes_t){0});
+    return data_read_got (result).revision;
 }
 
 bool cw_has_revision (const cw_result_t *result)

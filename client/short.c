@@ -47,13 +47,6 @@ cw_status_t cw_set_fields (cw_client_t *self, const void *key, size_t key_size,
                       single_write_options (changes, count, with), result);
 }
 
-/*  Without a field, removes the whole key. */
-static cw_status_t s_remove (cw_client_t *self, const void *key, size_t key_size, cw_bytes_t field)
-{
-    return s_replace (self, single_call (CW_DELETE, key, key_size, NULL),
-                      (cw_call_options_t){.field = field}, NULL);
-}
-
 static cw_status_t s_exists (cw_client_t *self, const void *key, size_t key_size, cw_bytes_t field)
 {
     const cw_call_t call = single_call (CW_GET, key, key_size, NULL);
@@ -67,7 +60,8 @@ static cw_status_t s_exists (cw_client_t *self, const void *key, size_t key_size
 cw_status_t cw_remove_key (cw_client_t *self, const void *key, size_t key_size)
 {
     assert (self && key);
-    return s_remove (self, key, key_size, (cw_bytes_t){0});
+    return s_replace (self, single_call (CW_DELETE, key, key_size, NULL), (cw_call_options_t){0},
+                      NULL);
 }
 
 cw_status_t cw_exists (cw_client_t *self, const void *key, size_t key_size)
@@ -88,7 +82,8 @@ cw_status_t cw_remove_field (cw_client_t *self, const void *key, size_t key_size
     assert (self && key && (field || field_size == 0));
     if (field_size == 0)
         return s_refuse_empty_field (self);
-    return s_remove (self, key, key_size, (cw_bytes_t){field, field_size});
+    return s_replace (self, single_call (CW_DELETE, key, key_size, NULL),
+                      (cw_call_options_t){.field = {field, field_size}}, NULL);
 }
 
 cw_status_t cw_field_exists (cw_client_t *self, const void *key, size_t key_size, const void *field,

@@ -6,7 +6,6 @@ libclient_a_SOURCES += \
 	%D%/hot_key.c %D%/hot_key.h \
 	%D%/prior_read.c %D%/prior_read.h \
 	%D%/replace.c %D%/replace.h \
-	%D%/resend.c %D%/resend.h \
 	%D%/retry.c %D%/retry.h \
 	%D%/try_queue.c %D%/try_queue.h \
 	%D%/window.c %D%/window.h

@@ -30,6 +30,9 @@
 #include "client/routing/owners.h"
 
 #define MARGIN_MS 10u /* The node should reply this long before the client's deadline. */
+#define BUCKETS_BITS 10u
+#define WAYS_COUNT 16u             /* put_ids in a bucket, the newest first */
+#define SPREAD 0x9e3779b97f4a7c15u /* spreads sequential put_ids over the buckets */
 
 static bool s_is_success (cw_status_t status)
 {
@@ -39,6 +42,57 @@ static bool s_is_success (cw_status_t status)
 bool dispatch_restores (const request_t *request)
 {
     return bytes_equal (request->op, bytes_text ("restore"));
+}
+
+/* ---- writes in doubt ---- */
+
+/*  A client remembers the put_ids of its last calls with an unknown outcome, so that a resend by
+ *  its caller gets the field `again` too (docs/develop/consistency.md, Retries). Only with that
+ *  field does `changed` prove that no earlier try of a conditional write took effect. */
+static uint64_t *s_bucket (const dispatch_t *job, const cw_client_t *client)
+{
+    return client->doubts + (job->put_digest >> (64 - BUCKETS_BITS)) * WAYS_COUNT;
+}
+
+static bool s_was_in_doubt (const dispatch_t *job, const cw_client_t *client)
+{
+    for (size_t i = 0; client->doubts && i < WAYS_COUNT; i++)
+        if (s_bucket (job, client)[i] == job->put_digest)
+            return true;
+    return false;
+}
+
+static void s_remember_doubt (const dispatch_t *job, cw_client_t *client)
+{
+    if (job->put_digest == 0 || s_was_in_doubt (job, client))
+        return;
+    if (!client->doubts)
+        client->doubts = memory_new (WAYS_COUNT << BUCKETS_BITS, sizeof *client->doubts);
+    uint64_t *bucket = s_bucket (job, client);
+    memmove (bucket + 1, bucket, (WAYS_COUNT - 1) * sizeof *bucket);
+    bucket[0] = job->put_digest;
+}
+
+/*  A write begins in doubt if the caller says so, or an earlier call has left its condition open. */
+static void s_take_put_id (dispatch_t *job, const cw_client_t *client, const request_t *request)
+{
+    if (!HAS (request, request, put_id) || request->put_id.size != CW_PUT_ID_BYTES)
+        return;
+    const uint8_t *id = request->put_id.data;
+    job->put_digest =
+        (bytes_read_number (id, 8) * SPREAD + bytes_read_number (id + 8, 8)) * SPREAD | 1;
+    job->conditional = HAS (request, request, if_unchanged);
+    job->doubtful |= request->again || (job->conditional && s_was_in_doubt (job, client));
+}
+
+/*  Returns true if an earlier try stays in doubt after the last one. It does after `bad_request`,
+ *  because the node may have refused only `again`. */
+static bool s_stays_in_doubt (const dispatch_t *job)
+{
+    if (job->conditional)
+        return !s_is_success (job->status) && job->status != CW_CHANGED;
+    return call_leaves_doubt (job->status) ||
+           (job->status == CW_BAD_REQUEST && job->put_digest != 0);
 }
 
 /* ---- a reply ---- */
@@ -149,7 +203,7 @@ bool dispatch_withdraws (dispatch_t *job)
 static void s_classify_request (dispatch_t *job, const cw_client_t *client,
                                 const request_t *request)
 {
-    bool decided = request->decided || job->resend.conditional;
+    bool decided = request->decided || job->conditional;
     bool each =
         bytes_equal (request->quorum, bytes_text ("each")) || client->quorum == CW_QUORUM_EACH;
     job->write = HAS (request, request, put_id) || HAS (request, request, ticket) ||
@@ -180,7 +234,7 @@ request_t *dispatch_prepare (dispatch_t *job, cw_client_t *client, data_request_
         replace_prepare (job->replace, prepared);
     }
     counter_prepare (&job->counter, client, prepared);
-    job->doubtful |= resend_prepare (&job->resend, client, request);
+    s_take_put_id (job, client, request);
     s_classify_request (job, client, request);
     job->persists |= job->counter.needed && job->pace == PACE_SHEDS; /* as in a blocking call */
     job->key = bytes_lend (request->key);
@@ -412,7 +466,10 @@ bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request,
     link_give_id (request, ++client->id, id);
     s_give_quorum (client, request);
     greeting_state_intent (link, request);
-    resend_set_again (&job->resend, client, request, job->doubtful);
+    if (HAS (request, request, put_id) && (job->doubtful || s_was_in_doubt (job, client)))
+        GIVE (request, request, again, true);
+    else if (HAS (request, request, put_id))
+        OMIT (request, request, again);
     s_limit_try (job, client, request, now_ms, deadline_ms);
     buffer_trim (buffer);
     char message[CALL_MESSAGE_CHARS];
@@ -450,7 +507,7 @@ static void s_explain (const dispatch_t *job, const link_t *link, bool doubt,
         snprintf (within, sizeof within, " within %u ms", job->timeout_ms);
     if (doubt && job->counter.needed)
         snprintf (message, CALL_MESSAGE_CHARS, COUNTER_DOUBT);
-    else if (doubt && job->resend.conditional)
+    else if (doubt && job->conditional)
         /* The node's advice, after the semicolon, is dropped: it ignores earlier tries. */
         snprintf (message, CALL_MESSAGE_CHARS,
                   "the write takes effect once or never, perhaps later: %.*s%s",
@@ -479,7 +536,7 @@ cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client,
 {
     link_t *link = &client->links[job->link];
     bool served = s_is_success (job->status);
-    bool doubt = job->doubtful && resend_leaves_doubt (&job->resend, job->status);
+    bool doubt = job->doubtful && s_stays_in_doubt (job);
     message[0] = 0;
     if (served)
         job->reason = REASON_NONE;
@@ -502,5 +559,7 @@ cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client,
     }
     bytes_clear (&job->counter.ticket);
     free (job->message);
-    return resend_conclude (&job->resend, client, doubt ? CW_UNKNOWN : job->status);
+    if (doubt || job->status == CW_UNKNOWN || job->status == CW_INTERNAL)
+        s_remember_doubt (job, client);
+    return doubt ? CW_UNKNOWN : job->status;
 }

@@ -22,7 +22,6 @@
 #include "client/routing/node_order.h"
 #include "client/routing/try_limits.h"
 #include "replace.h"
-#include "resend.h"
 
 /*  What a job does if the dispatcher's window (window.h) is full. */
 typedef enum {
@@ -93,7 +92,7 @@ typedef struct dispatch {
     char *message;   /* of the last refusal; owned */
     reason_t reason; /* likewise */
     counter_t counter;
-    resend_t resend;
+    uint64_t put_digest;    /* of the request's put_id; 0: it has none */
     uint32_t bytes;         /* of the request, its expected reply, and the write after it */
     uint32_t written_bytes; /* of the request's value, or its changes */
     uint64_t queued_bytes;  /* of a large try, as in try_limits.h */
@@ -110,17 +109,18 @@ typedef struct dispatch {
     /* The job has failed for lack of time, and not of a majority. Either the last refusal has said
      * so, or none has come although most nodes answer pings. `overloaded` changes nothing here. */
     bool late;
-    bool has_others; /* The job has other nodes than this try's. */
-    bool may_hedge;  /* The try is a read, and a node is left to ask. */
-    bool is_probed;  /* It is any other try with a key, and a node is left to ask. */
-    bool at_owner;   /* owners.h has chosen the try's link. */
-    bool blocks;     /* It is the job of a blocking call, and dispatch_route has seen it. */
-    bool strict;     /* Only owners count for the request. */
-    bool write;      /* The present request is a write. */
-    bool plain;      /* It is a write of any size that has no tag and no ticket. */
-    bool sent;       /* A try of the present request has left this process. */
-    bool doubtful;   /* a try of this write has an unknown outcome */
-    bool repeats;    /* this try goes to the node of the last one, which knows the put_id */
+    bool has_others;  /* The job has other nodes than this try's. */
+    bool may_hedge;   /* The try is a read, and a node is left to ask. */
+    bool is_probed;   /* It is any other try with a key, and a node is left to ask. */
+    bool at_owner;    /* owners.h has chosen the try's link. */
+    bool blocks;      /* It is the job of a blocking call, and dispatch_route has seen it. */
+    bool strict;      /* Only owners count for the request. */
+    bool write;       /* The present request is a write. */
+    bool plain;       /* It is a write of any size that has no tag and no ticket. */
+    bool conditional; /* It has a put_id and a tag. */
+    bool sent;        /* A try of the present request has left this process. */
+    bool doubtful;    /* a try of this write has an unknown outcome */
+    bool repeats;     /* this try goes to the node of the last one, which knows the put_id */
 } dispatch_t;
 
 /*  Begins the job's first request, or the next one of a replace. `nodes` is the number of distinct

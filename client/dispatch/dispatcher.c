@@ -27,7 +27,6 @@
 #include "client/routing/owners.h"
 #include "client/process.h"
 #include "client/routing/health_check.h"
-#include "client/routing/usual_node.h"
 #include "retry.h"
 #include "try_queue.h"
 #include "window.h"
@@ -187,16 +186,16 @@ static void s_adapt_window (dispatcher_t *self, const dispatch_t *job, cw_status
                                     .bytes = job->bytes,
                                     .write = job->write};
     if (status == CW_OVERLOADED || status == CW_NO_NODE)
-        window_take_refusal (&self->window, &sample);
+        window_take (&self->window, WINDOW_REFUSAL, &sample);
     else if (status == CW_TIMEOUT || status == CW_UNKNOWN)
-        window_take_timeout (&self->window, &sample);
+        window_take (&self->window, WINDOW_TIMEOUT, &sample);
     else if ((status != CW_OK && status != CW_NOT_FOUND) ||
              window_places (1, job->coming_bytes) > 1)
         return; /* A read says nothing of the room for the large write after it. */
     else if (job->pace == PACE_YIELDS && job->key.size > 0) /* A listing is slow by itself. */
-        window_take_delay (&self->window, &sample);
+        window_take (&self->window, WINDOW_DELAY, &sample);
     else
-        window_take_success (&self->window, &sample);
+        window_take (&self->window, WINDOW_SUCCESS, &sample);
 }
 
 /* ---- hedges ---- */
@@ -416,7 +415,7 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
     if (status == CW_OK || status == CW_NOT_FOUND) {
         if (self->options.bulk && head->clock > 0) {
             owners_learn (self->client, job->link, now_ms);
-            usual_node_choose (self->client, now_ms);
+            owners_choose_usual (self->client, now_ms);
         }
         if (!job->write)
             self->answer_bytes = (3 * self->answer_bytes + reply.size) / 4;

@@ -54,25 +54,14 @@ static void s_take_wait (window_t *self, const window_sample_t *sample, uint64_t
         *quick_ms += (took_ms - *quick_ms) / 4;
 }
 
-void window_take_success (window_t *self, const window_sample_t *sample)
+void window_take (window_t *self, window_outcome_t outcome, const window_sample_t *sample)
 {
-    if (sample->write && window_places (1, sample->bytes) > 1)
+    if (outcome == WINDOW_REFUSAL || outcome == WINDOW_TIMEOUT)
+        s_shrink (self, sample, outcome == WINDOW_REFUSAL ? MIN_COUNT : SLOW_COUNT);
+    else if (outcome == WINDOW_DELAY)
+        s_take_wait (self, sample, QUEUE_MS);
+    else if (sample->write && window_places (1, sample->bytes) > 1)
         s_take_wait (self, sample, sample->limit_ms / LARGE_SHARE);
     else
         s_grow (self, sample->bytes, sample->ended_ms - sample->began_ms, sample->limit_ms);
-}
-
-void window_take_delay (window_t *self, const window_sample_t *sample)
-{
-    s_take_wait (self, sample, QUEUE_MS);
-}
-
-void window_take_refusal (window_t *self, const window_sample_t *sample)
-{
-    s_shrink (self, sample, MIN_COUNT);
-}
-
-void window_take_timeout (window_t *self, const window_sample_t *sample)
-{
-    s_shrink (self, sample, SLOW_COUNT);
 }

@@ -39,15 +39,14 @@ size_t window_places (size_t count, uint64_t bytes);
 /*  The last request that begins may exceed the window. */
 bool window_has_room (const window_t *self, size_t flying);
 
-/*  A large write that has waited long counts as a failure. Otherwise the next ones would use up the
- *  link or the disk, only to be too late. */
-void window_take_success (window_t *self, const window_sample_t *sample);
-/*  The same for work that yields to others: a reply that has waited in a queue counts as a
- *  failure. */
-void window_take_delay (window_t *self, const window_sample_t *sample);
-/*  Takes `overloaded`, or a broken connection. */
-void window_take_refusal (window_t *self, const window_sample_t *sample);
-/*  A slow disk causes time-outs at any size, so they leave more of the window than refusals do. */
-void window_take_timeout (window_t *self, const window_sample_t *sample);
+typedef enum {
+    /* A large write that has waited long counts as a failure. Otherwise the next ones would use up
+     * the link or the disk, only to be too late. */
+    WINDOW_SUCCESS,
+    WINDOW_DELAY, /* of work that yields: a reply that has waited in a queue counts as a failure */
+    WINDOW_REFUSAL, /* `overloaded`, or a broken connection */
+    WINDOW_TIMEOUT, /* A slow disk causes them at any size, so they leave more than refusals do. */
+} window_outcome_t;
+void window_take (window_t *self, window_outcome_t outcome, const window_sample_t *sample);
 
 #endif

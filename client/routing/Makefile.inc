@@ -12,5 +12,4 @@ libclient_a_SOURCES += \
 	%D%/node_order.c %D%/node_order.h \
 	%D%/owners.c %D%/owners.h \
 	%D%/routing_table.c %D%/routing_table.h \
-	%D%/try_limits.c %D%/try_limits.h \
-	%D%/usual_node.c %D%/usual_node.h
+	%D%/try_limits.c %D%/try_limits.h

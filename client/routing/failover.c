@@ -213,7 +213,7 @@ static void s_tend_names (cw_client_t *client, uint64_t now_ms)
         client->members.names_ms = now_ms + AGE_MS;
     char host[LIMIT_ENDPOINT_BYTES + 1], sentence[LIMIT_SENTENCE_BYTES];
     cw_log_t *log = directory_log (client);
-    if (!log || !process_take_failed_name (host, sizeof host))
+    if (!log || !resolver_take_failure (process_resolver (), host, sizeof host))
         return;
     snprintf (sentence, sizeof sentence,
               "%s cannot be resolved, so its last known addresses are used; check the name server",

@@ -1,7 +1,12 @@
 /*  owners.c - see owners.h. */
 #include "owners.h"
 
+#include <netinet/in.h>
+#include <sodium.h>
+#include <sys/socket.h>
+
 #include "greeting.h"
+#include "node_order.h"
 #include "direct_routing.h"
 #include "client/process.h"
 #include "messages/memory.h"
@@ -11,6 +16,11 @@
 #define LEARN_AFTER_COUNT 16u
 #define RIVAL_MS 60000u  /* A key counts as contested for this time after a `changed`. */
 #define CONNECT_MS 1000u /* An owner is given up if connecting fails for this time. */
+/*  A node is left out if it is not ready after this time and so many calls. Each call can take its
+ *  link only one step further, and a quiet gateway makes few calls. */
+#define WAIT_MS 1000u
+#define WAIT_COUNT 8u
+#define STAY_MS 1000u /* between two moves from a slow node */
 
 /*  Without discovery, a gateway needs the ring only to choose among its given nodes. */
 static bool s_needs_ring (const cw_client_t *client)
@@ -42,7 +52,9 @@ static void s_give_up (cw_client_t *client, link_t *link, uint64_t now_ms)
     direct_routing_doubt (client);
 }
 
-bool owners_is_ready (cw_client_t *client, size_t index, uint64_t now_ms)
+/*  Returns true if the link can carry a request now. Otherwise it may start to connect or greet.
+ *  The client has a ring. */
+static bool s_is_ready (cw_client_t *client, size_t index, uint64_t now_ms)
 {
     link_t *link = &client->links[index];
     if (link_state (link, now_ms) != NODE_UP || direct_routing_open (client, index, now_ms))
@@ -126,7 +138,7 @@ size_t owners_choose (cw_client_t *client, const request_t *request, size_t give
         size_t node = nodes[(first + i) % count], link = homes->route.nodes[node].link;
         if (homes->route.nodes[node].name == name)
             return given;
-        if (link < watched && owners_is_ready (client, link, now_ms)) {
+        if (link < watched && s_is_ready (client, link, now_ms)) {
             client->links[link].opened_ms = now_ms;
             client->traffic.direct++;
             return link;
@@ -144,4 +156,111 @@ void owners_tend (cw_client_t *client, link_t *link, uint64_t now_ms)
                   (now_ms > link->opened_ms + CONNECT_MS || link_status (link).is_refused);
     if (foreign || failed)
         s_give_up (client, link, now_ms);
+}
+
+/* ---- the usual node ---- */
+
+/*  A connection within a machine leads to a loopback address, or has one address at both ends. */
+static bool s_is_on_this_machine (const link_t *link)
+{
+    union {
+        struct sockaddr any;
+        struct sockaddr_in v4;
+        struct sockaddr_in6 v6;
+    } own = {.v6 = {0}}, peer = {.v6 = {0}};
+    int descriptor = link_pollfd (link).fd;
+    if (getsockname (descriptor, &own.any, &(socklen_t){sizeof own}) ||
+        getpeername (descriptor, &peer.any, &(socklen_t){sizeof peer}))
+        return false;
+    if (peer.any.sa_family == AF_INET6)
+        return IN6_ARE_ADDR_EQUAL (&own.v6.sin6_addr, &peer.v6.sin6_addr);
+    return own.v4.sin_addr.s_addr == peer.v4.sin_addr.s_addr ||
+           ntohl (peer.v4.sin_addr.s_addr) >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET;
+}
+
+/*  It goes by the node's name, since a given endpoint may differ from the one in the ring. */
+static bool s_is_home (const routing_table_t *route, uint64_t name)
+{
+    for (size_t i = 0; i < route->nodes_count; i++)
+        if (route->nodes[i].is_home && route->nodes[i].name == name)
+            return true;
+    return false;
+}
+
+/*  Returns true once there is nothing more to wait for. */
+static bool s_greet_all (cw_client_t *client, uint64_t now_ms)
+{
+    bool all = true;
+    for (size_t i = 0; i < client->given; i++)
+        all = s_is_ready (client, i, now_ms) && all;
+    if (client->usual.calls++ == 0)
+        client->usual.since_ms = now_ms;
+    return all || (client->usual.calls > WAIT_COUNT && now_ms > client->usual.since_ms + WAIT_MS);
+}
+
+static void s_pick (cw_client_t *client, uint64_t now_ms)
+{
+    const direct_routing_t *homes = client->homes;
+    client->usual.chosen = true;
+    uint64_t best = 0;
+    for (size_t i = 0; i < client->given; i++) {
+        const link_t *link = &client->links[i];
+        if (!s_is_ready (client, i, now_ms) || !s_is_home (&homes->route, link->name))
+            continue;
+        uint64_t score = (uint64_t) s_is_on_this_machine (link) << 32 | randombytes_random ();
+        if (score >= best) {
+            best = score;
+            client->current = i;
+        }
+    }
+    client->usual.node = client->current;
+}
+
+static void s_return (cw_client_t *client, uint64_t now_ms)
+{
+    link_t *link = &client->links[client->usual.node];
+    if (client->usual.away_ms == 0)
+        client->usual.away_ms = now_ms;
+    /* A node that was left, but has kept its connection, may still be slow or cut off. */
+    if (now_ms < client->usual.away_ms + OUTLIER_SLOW_MS && link_number (link) != 0 &&
+        link_number (link) == client->usual.number)
+        return;
+    if (s_is_ready (client, client->usual.node, now_ms))
+        client->current = client->usual.node;
+}
+
+void owners_choose_usual (cw_client_t *client, uint64_t now_ms)
+{
+    const direct_routing_t *homes = client->homes;
+    if (client->given < 2 || !homes || homes->route.partitions == 0)
+        return;
+    if (client->gateway && !client->usual.chosen) {
+        if (!s_greet_all (client, now_ms))
+            return;
+        s_pick (client, now_ms);
+    } else if (client->current != client->usual.node && (client->gateway || client->health_table))
+        s_return (client, now_ms);
+    if (client->current == client->usual.node) {
+        client->usual.number = link_number (&client->links[client->current]);
+        client->usual.away_ms = 0;
+    }
+}
+
+void owners_leave_usual (cw_client_t *client, uint64_t now_ms)
+{
+    if (client->usual.left_ms > 0 && now_ms < client->usual.left_ms + STAY_MS)
+        return;
+    for (size_t i = 1; i < client->given; i++) {
+        size_t node = (client->current + i) % client->given;
+        const link_t *link = &client->links[node];
+        if (link_number (link) != 0 && node_order_is_local (client, node) &&
+            link_state (link, now_ms) <= NODE_SLOW) {
+            client->current = node;
+            client->usual.left_ms = now_ms;
+            /* A backlog makes one node after the other look slow, until the last has all load. */
+            for (size_t k = 0; k < client->count; k++)
+                outlier_forgive (&client->links[k].health.outlier);
+            return;
+        }
+    }
 }

@@ -12,19 +12,22 @@
  *
  *  No request waits for the ring or for a connection. An owner gets requests only after it has
  *  answered a greeting, and after a time-out it must answer another one.
+ *
+ *  A gateway also chooses its *usual* given node, so that gateways with one list spread over it. It
+ *  takes a home of its own machine, or else any, at random. It chooses once, because requests that
+ *  stay together fill their bundles. After a failure it returns once that node is ready, or a
+ *  rolling restart would leave all gateways on one node. Without discovery, it takes the first.
  */
 #ifndef CARTWHEEL_CLIENT_OWNERS_H
 #define CARTWHEEL_CLIENT_OWNERS_H
 
-#include "client/client.h"
+#include "client/call.h"
+
+struct link;
 
 /*  Records that a link has served a request. After the first few, the client greets the node, which
  *  also starts bundles, and keeps its ring fresh. */
 void owners_learn (cw_client_t *client, size_t link, uint64_t now_ms);
-
-/*  Returns true if the link can carry a request now. Otherwise it may start to connect or greet.
- *  The client has a ring. */
-bool owners_is_ready (cw_client_t *client, size_t index, uint64_t now_ms);
 
 /*  Returns true if the request goes to its key's first owner, once that key has a rival. */
 bool owners_gathers (const cw_client_t *client, const request_t *request);
@@ -45,6 +48,13 @@ size_t owners_choose (cw_client_t *client, const request_t *request, size_t give
 
 /*  Closes a link that was not given and has no tries, if it leads nowhere or to another cluster.
  *  The node is then avoided for a while. */
-void owners_tend (cw_client_t *client, link_t *link, uint64_t now_ms);
+void owners_tend (cw_client_t *client, struct link *link, uint64_t now_ms);
+
+/*  Call it after each reply to a bulk request. It greets the given nodes, and changes
+ *  `client->current` when they have answered, or have had their time, and to return. */
+void owners_choose_usual (cw_client_t *client, uint64_t now_ms);
+/*  Moves a gateway from its current node, which is slow, to the next one of its region that has not
+ *  failed. It moves once a second at most. */
+void owners_leave_usual (cw_client_t *client, uint64_t now_ms);
 
 #endif

@@ -12,7 +12,7 @@
 #include "client/routing/direct_routing.h"
 #include "client/routing/discovery.h"
 #include "client/routing/node_order.h"
-#include "client/routing/usual_node.h"
+#include "client/routing/owners.h"
 #include "messages/memory.h"
 #include "messages/pack.h"
 #include "server.h"
@@ -111,7 +111,7 @@ static void s_serve_until_chosen (void)
         for (size_t i = NODES; connected && i-- > 0;)
             direct_routing_ask (s_client, i, NOW_MS);
         direct_routing_take (s_client, NODES);
-        usual_node_choose (s_client, NOW_MS);
+        owners_choose_usual (s_client, NOW_MS);
         poll (NULL, 0, 1);
     }
 }
@@ -125,7 +125,7 @@ static unsigned s_chosen (layout_t layout)
     for (unsigned i = 0; i < CHOICES_COUNT; i++) {
         s_client->usual.chosen = false;
         s_client->current = 0;
-        usual_node_choose (s_client, NOW_MS);
+        owners_choose_usual (s_client, NOW_MS);
         cr_assert (s_client->usual.chosen);
         chosen |= 1u << s_client->current;
     }
@@ -178,7 +178,7 @@ Test (usual_node, a_gateway_returns_to_a_node_that_has_restarted)
         cr_assert_lt (clock_now_ms (), end_ms);
         link_connected (&s_client->links[1]);
         discovery_read (s_client, &s_client->links[1]);
-        usual_node_choose (s_client, NOW_MS);
+        owners_choose_usual (s_client, NOW_MS);
         poll (NULL, 0, 1);
     }
     s_end ();
@@ -189,11 +189,11 @@ Test (usual_node, a_gateway_leaves_a_slow_node_for_a_while_and_stays_in_its_regi
     s_begin ((layout_t){.distant = 0xd, .remote = 0x4});
     s_serve_until_chosen ();
     for (unsigned i = 0; i < 2; i++) {
-        usual_node_leave (s_client, NOW_MS);
-        usual_node_choose (s_client, NOW_MS + i * 19000);
+        owners_leave_usual (s_client, NOW_MS);
+        owners_choose_usual (s_client, NOW_MS + i * 19000);
         cr_expect_eq (s_client->current, 3);
     }
-    usual_node_choose (s_client, NOW_MS + 20000);
+    owners_choose_usual (s_client, NOW_MS + 20000);
     cr_expect_eq (s_client->current, 1);
     s_end ();
 }
@@ -203,7 +203,7 @@ Test (usual_node, a_gateway_chooses_once)
     s_begin ((layout_t){.distant = 0x1});
     s_serve_until_chosen ();
     s_client->current = 0; /* as after a failure of the chosen node */
-    usual_node_choose (s_client, NOW_MS);
+    owners_choose_usual (s_client, NOW_MS);
     cr_expect_eq (s_client->current, 0);
     s_end ();
 }

@@ -22,12 +22,12 @@ Test (window, failures_of_one_round_trip_halve_what_was_in_flight_once)
     window_init (&window, 256);
     for (size_t i = 0; i < 100; i++) {
         window_sample_t sample = s_sample (1000, 10 + i, 100 - i);
-        window_take_refusal (&window, &sample);
+        window_take (&window, WINDOW_REFUSAL, &sample);
     }
     cr_expect_eq (s_room (&window), 50);
     for (uint64_t i = 2; i < 20; i++) {
         window_sample_t sample = s_sample (1000 * i, 800, 50);
-        (i < 10 ? window_take_timeout : window_take_refusal) (&window, &sample);
+        window_take (&window, i < 10 ? WINDOW_TIMEOUT : WINDOW_REFUSAL, &sample);
         cr_expect (i != 9 || s_room (&window) == 16);
     }
     cr_expect_eq (s_room (&window), 2);
@@ -40,9 +40,9 @@ Test (window, quick_replies_open_it_fast_and_slow_ones_slowly)
         window_t window;
         window_init (&window, 100);
         window_sample_t sample = s_sample (1000, cases[i][0], 100);
-        window_take_refusal (&window, &sample);
+        window_take (&window, WINDOW_REFUSAL, &sample);
         for (size_t j = 0; j < 100; j++)
-            window_take_success (&window, &sample);
+            window_take (&window, WINDOW_SUCCESS, &sample);
         cr_expect_eq (s_room (&window), cases[i][1]);
     }
 }
@@ -55,9 +55,9 @@ Test (window, large_requests_take_and_gain_places_by_their_bytes)
     window_init (&window, 4096);
     window_sample_t sample = s_sample (1000, 100, window_places (4, 4 << 20));
     sample.bytes = 1 << 20;
-    window_take_refusal (&window, &sample);
+    window_take (&window, WINDOW_REFUSAL, &sample);
     cr_expect_eq (s_room (&window), window_places (2, 2 << 20));
-    window_take_success (&window, &sample);
+    window_take (&window, WINDOW_SUCCESS, &sample);
     cr_expect_eq (s_room (&window), window_places (3, 3 << 20));
 }
 
@@ -70,9 +70,9 @@ Test (window, large_writes_shrink_it_for_a_queue_but_not_for_a_slow_disk)
         window_sample_t sample = s_sample (1000, cases[i][0], window_places (8, 8 << 20));
         sample.bytes = 1 << 20;
         sample.write = true;
-        window_take_success (&window, &sample);
+        window_take (&window, WINDOW_SUCCESS, &sample);
         sample.ended_ms = sample.began_ms + 600;
-        window_take_success (&window, &sample);
+        window_take (&window, WINDOW_SUCCESS, &sample);
         cr_expect_eq (s_room (&window), window_places (1, cases[i][1] << 20));
     }
 }
@@ -84,13 +84,13 @@ Test (window, work_that_yields_shrinks_for_a_queue_but_not_for_a_slow_disk)
     for (uint64_t i = 0; i < 100; i++) {
         window_sample_t sample = s_sample (1000 * i, i % 2 ? 200 + i : 1, 64);
         sample.write = i % 2;
-        window_take_delay (&window, &sample);
+        window_take (&window, WINDOW_DELAY, &sample);
     }
     cr_expect_eq (s_room (&window), 64);
     size_t least = 64;
     for (uint64_t i = 100; i < 400; i++) { /* From now on, even a lone read is slow. */
         window_sample_t sample = s_sample (1000 * i, 300, s_room (&window));
-        window_take_delay (&window, &sample);
+        window_take (&window, WINDOW_DELAY, &sample);
         least = s_room (&window) < least ? s_room (&window) : least;
     }
     cr_expect (least == 2 && s_room (&window) > 16);

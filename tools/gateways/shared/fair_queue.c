@@ -178,14 +178,14 @@ void fair_queue_take (fair_queue_t *self, const fair_entry_t *entry, const dispa
     bool needs_time = job->gathers || window_places (1, entry->bytes) > 1;
     double size = window->size;
     if (job->status == CW_OVERLOADED)
-        window_take_refusal (window, &sample);
+        window_take (window, WINDOW_REFUSAL, &sample);
     else if (served && kind == FLOW_LARGE_READS)
-        window_take_delay (window, &sample);
+        window_take (window, WINDOW_DELAY, &sample);
     else if (now_ms > began_ms + sample.limit_ms &&
              (job->status == CW_TIMEOUT || job->doubtful || (served && !needs_time)))
-        window_take_timeout (window, &sample);
+        window_take (window, WINDOW_TIMEOUT, &sample);
     else if (served && (job->write || kind == FLOW_SMALL)) /* A read proves no room for a write. */
-        window_take_success (window, &sample);
+        window_take (window, WINDOW_SUCCESS, &sample);
     if (kind != FLOW_SMALL && 2 * (double) sample.flying < size)
         window->size = MIN (window->size, MAX (size, s_first_places[kind]));
 }

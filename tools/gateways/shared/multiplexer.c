@@ -7,7 +7,7 @@
 #include <sys/param.h>
 
 #include "client/routing/directory.h"
-#include "client/routing/usual_node.h"
+#include "client/routing/owners.h"
 #include "client/process.h"
 #include "core/hash.h"
 #include "messages/memory.h"
@@ -204,7 +204,7 @@ void multiplexer_move (multiplexer_t *self, const login_t *login)
     const path_t *paths = &self->paths[login ? SIZES * (1 + login->slot) : 0];
     for (size_t size = 0; size < SIZES; size++)
         if (paths[size].client)
-            usual_node_leave (paths[size].client, clock_now_ms ());
+            owners_leave_usual (paths[size].client, clock_now_ms ());
 }
 
 /*  A dispatcher keeps asking for the members, and the nodes would count that as a token's use. */

@@ -62,7 +62,7 @@ void multiplexer_destroy (multiplexer_t **self_p);
 
 /*  Starts a call. Its bytes must stay valid until `done`, which is never called from here. */
 void multiplexer_start (multiplexer_t *self, order_t *order);
-/*  Sends the further calls of a login to another node, as usual_node_leave does. */
+/*  Sends the further calls of a login to another node, as owners_leave_usual does. */
 void multiplexer_move (multiplexer_t *self, const login_t *login);
 
 #define MULTIPLEXER_LOGIN_OWNERS_COUNT 16u /* max owners for a login, beside the given nodes */
