@@ -779,14 +779,14 @@ static void s_await (const dispatcher_t *self, const dispatch_t *job, uint64_t w
     if (!self->links->zmtp) /* The link has passed to another member. */
         link_open (self->links);
     if (job->hedged.id == 0) {
-        zmtp_await (self->links->zmtp, wait_ms);
+        channel_wait (zmtp_channel (self->links->zmtp), wait_ms);
         return;
     }
     struct pollfd items[] = {link_pollfd (self->links),
                              link_pollfd (&self->client->links[job->hedged.link])};
     items[1].events = POLLIN;
     poll (items, 2, (int) wait_ms);
-    zmtp_wait (self->links->zmtp, 0);
+    channel_wait (zmtp_channel (self->links->zmtp), 0);
 }
 
 cw_status_t dispatcher_call (cw_client_t *client, call_t *call)

@@ -101,7 +101,7 @@ void cluster_check_greet (const cw_client_t *client, link_t *link)
     bool by_name =
         !has_cluster && !client->discovers && !client->direct && link_status (link).has_name;
     if (by_name && s_belonging (link) != LINK_UNASKED &&
-        (link->name_cluster == 0 || zmtp_is_confirmed (link->zmtp)))
+        (link->name_cluster == 0 || channel_is_confirmed (zmtp_channel (link->zmtp))))
         link->name_cluster = link->named.digest;
     if (link_number (link) != 0 && (has_cluster || (by_name && s_belonging (link) == LINK_UNASKED)))
         greeting_send (link);
@@ -172,7 +172,8 @@ static bool s_ask (cw_client_t *client, link_t *link, affinity_cluster_t *answer
                (link_status (link).stage == ZMTP_REFUSED && link_pollfd (link).fd < 0);
     uint64_t number = link_number (link), began_ms = client->check.began_ms;
     if (report->number == number && report->asked_ms >= began_ms && !report->refused) {
-        if (cluster_check_rejects (client, link) && !zmtp_is_confirmed (link->zmtp))
+        if (cluster_check_rejects (client, link) &&
+            !channel_is_confirmed (zmtp_channel (link->zmtp)))
             return false;
         memcpy (answer->id, report->id, sizeof answer->id);
         memcpy (answer->name, report->name, sizeof answer->name);

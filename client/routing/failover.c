@@ -206,9 +206,13 @@ static void s_note_need (cw_client_t *client, uint64_t now_ms)
 /*  Looks names up before a failover needs them, because the name server may fail with the node. */
 static void s_tend_names (cw_client_t *client, uint64_t now_ms)
 {
-    for (size_t i = 0; now_ms >= client->members.names_ms && i < client->count; i++)
-        if (i < client->given || client->links[i].member.listed)
-            zmtp_look_up (client->links[i].endpoint);
+    for (size_t i = 0; now_ms >= client->members.names_ms && i < client->count; i++) {
+        const link_t *link = &client->links[i];
+        zmtp_t *zmtp = zmtp_new (link->endpoint, NULL, NULL); /* A member's link may be closed. */
+        if (zmtp && (i < client->given || link->member.listed))
+            channel_look_up (zmtp_channel (zmtp));
+        zmtp_destroy (&zmtp);
+    }
     if (now_ms >= client->members.names_ms)
         client->members.names_ms = now_ms + AGE_MS;
     char host[LIMIT_ENDPOINT_BYTES + 1], sentence[LIMIT_SENTENCE_BYTES];

@@ -100,7 +100,7 @@ static void s_hear (link_t *link, uint64_t now_ms)
 
 void health_check_take_bytes (link_t *link, uint64_t now_ms)
 {
-    size_t unread = link_number (link) != 0 ? zmtp_unread (link->zmtp) : 0;
+    size_t unread = link_number (link) != 0 ? channel_unread (zmtp_channel (link->zmtp)) : 0;
     if (unread > 0 && unread != link->watch.unread) {
         s_hear (link, link->watch.worked_ms = now_ms);
         node_health_observe (&link->health, SEEN_LIFE, now_ms);
@@ -147,7 +147,7 @@ static void s_ping (cw_client_t *client, link_t *link, health_wait_t quiet)
     link_watch_t *self = &link->watch;
     uint64_t now_ms = clock_now_ms (), limit_ms = s_limit_ms (client, link, quiet, now_ms);
     self->pinged_ms = now_ms;
-    self->unsent = zmtp_unsent (link->zmtp);
+    self->unsent = channel_unsent (zmtp_channel (link->zmtp));
     self->verdict_ms = MAX (quiet.began_ms + limit_ms, now_ms + limit_ms / 2);
     discovery_send (client, link, &link->ping, "ping");
     link->ping.pending &= self->unanswered_ms == 0; /* The end of a pause is not timed. */
@@ -181,7 +181,7 @@ bool health_check_watch (cw_client_t *client, link_t *link, health_wait_t wait, 
         s_ping (client, link, wait);
         return false;
     }
-    if (zmtp_unsent (link->zmtp) + MOVED_BYTES <= self->unsent) {
+    if (channel_unsent (zmtp_channel (link->zmtp)) + MOVED_BYTES <= self->unsent) {
         s_hear (link, self->worked_ms = now_ms);
         node_health_observe (&link->health, SEEN_LIFE, now_ms);
         return false;

@@ -94,13 +94,10 @@ static int s_find_address (channel_t *self, struct sockaddr_storage *address)
     return self->addresses > 0 ? s_read_address (self->address, self->port, address) : -1;
 }
 
-void channel_look_up (const char *endpoint)
+void channel_look_up (channel_t *self)
 {
-    struct sockaddr_storage address;
-    channel_t *self = channel_new (endpoint);
-    if (self && s_read_address (self->host, self->port, &address) != 0)
-        resolver_find (process_resolver (), self->host, 0, self->address);
-    channel_destroy (&self);
+    if (s_read_address (self->host, self->port, &(struct sockaddr_storage){0}) != 0)
+        resolver_find (process_resolver (), self->host, 0, (char[RESOLVER_ADDRESS_BYTES]){0});
 }
 
 void channel_begin_at (channel_t *self, size_t address)
@@ -324,18 +321,6 @@ struct pollfd channel_pollfd (const channel_t *self)
     return (struct pollfd){.fd = self->fd, .events = (short) (POLLIN | (writes ? POLLOUT : 0))};
 }
 
-void channel_wait (channel_t *self, uint64_t most_ms)
-{
-    uint64_t now_ms = clock_now_ms ();
-    uint64_t until_ms = self->fd < 0       ? self->again_ms
-                        : self->connecting ? self->until_ms
-                                           : now_ms + most_ms;
-    uint64_t wait_ms = until_ms > now_ms ? until_ms - now_ms : 0;
-    struct pollfd item = channel_pollfd (self);
-    poll (&item, 1, (int) (wait_ms < most_ms ? wait_ms : most_ms));
-    channel_flush (self);
-}
-
 /* ---- bytes ---- */
 
 void channel_cork (channel_t *self, bool corked)
@@ -424,13 +409,21 @@ bytes_t channel_peek (channel_t *self, size_t wanted)
     return s_rest (bytes_view (self->in, self->end), self->begin);
 }
 
-void channel_await (channel_t *self, uint64_t most_ms)
+void channel_wait (channel_t *self, uint64_t most_ms)
 {
     bool idle = channel_number (self) != 0 && self->out.size == 0 && self->begin == self->end;
-    if (idle && self->blocks && most_ms >= 2 * (uint64_t) RECEIVE_MS)
+    if (idle && self->blocks && most_ms >= 2 * (uint64_t) RECEIVE_MS) {
         s_receive (self, 1, 0);
-    else
-        channel_wait (self, most_ms);
+        return;
+    }
+    uint64_t now_ms = clock_now_ms ();
+    uint64_t until_ms = self->fd < 0       ? self->again_ms
+                        : self->connecting ? self->until_ms
+                                           : now_ms + most_ms;
+    uint64_t wait_ms = until_ms > now_ms ? until_ms - now_ms : 0;
+    struct pollfd item = channel_pollfd (self);
+    poll (&item, 1, (int) (wait_ms < most_ms ? wait_ms : most_ms));
+    channel_flush (self);
 }
 
 void channel_take (channel_t *self, size_t size)

@@ -1,6 +1,6 @@
 /*  channel.h - a TCP connection to one endpoint, which reconnects when it breaks.
  *
- *  A channel runs in the caller's thread. Only channel_wait and channel_await block; the other
+ *  A channel runs in the caller's thread. Only channel_wait blocks; the other
  *  calls advance connecting, writing and reading. Bytes that the kernel does not accept are queued
  *  for later calls.
  *
@@ -25,8 +25,8 @@ typedef struct {
 /*  Returns NULL with EINVAL unless the endpoint is tcp://HOST:PORT. Connects on first use. */
 channel_t *channel_new (const char *endpoint);
 void channel_destroy (channel_t **self_p);
-/*  Begins a lookup of the endpoint's host name, if its addresses are unknown or old. */
-void channel_look_up (const char *endpoint);
+/*  Begins a lookup of the host's name, if its addresses are unknown or old. */
+void channel_look_up (channel_t *self);
 /*  Makes a new channel try this address of its host first, modulo their number. */
 void channel_begin_at (channel_t *self, size_t address);
 /*  Returns true if the connection's address is numeric, or a fresh lookup has it. Otherwise a
@@ -47,10 +47,9 @@ channel_status_t channel_status (const channel_t *self);
 struct pollfd channel_pollfd (const channel_t *self);
 /*  Sends as many queued bytes as the kernel accepts. */
 void channel_flush (channel_t *self);
-/*  Waits at most `most_ms` for bytes, a connection, or the next attempt to connect. */
+/*  Waits at most `most_ms` for bytes, a connection, or the next attempt to connect. It may read
+ *  the bytes too, which saves a system call. */
 void channel_wait (channel_t *self, uint64_t most_ms);
-/*  The same, if bytes are expected. It may read them too, which saves a system call. */
-void channel_await (channel_t *self, uint64_t most_ms);
 
 /*  Sends `head`, then `body`. Returns -1 if the connection is absent or breaks. */
 int channel_write (channel_t *self, bytes_t head, bytes_t body);

@@ -72,7 +72,7 @@ void link_open_replacement (link_t *self, size_t address)
     self->replacement = memory_new (1, sizeof *self);
     link_init (self->replacement, self->endpoint, self->own, self->key, NULL);
     link_open (self->replacement); /* cannot fail: the endpoint was accepted earlier */
-    zmtp_begin_at (self->replacement->zmtp, address);
+    channel_begin_at (zmtp_channel (self->replacement->zmtp), address);
 }
 
 void link_drop_replacement (link_t *self)
@@ -179,7 +179,7 @@ void link_cork (link_t *self, bool corked)
     s_send_bundle (self);
     self->corked = corked;
     if (self->zmtp)
-        zmtp_cork (self->zmtp, corked);
+        channel_cork (zmtp_channel (self->zmtp), corked);
 }
 
 int link_receive (link_t *self, bytes_t *reply)

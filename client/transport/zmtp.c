@@ -11,7 +11,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "channel.h"
 #include "client/clock.h"
 #include "curve.h"
 #include "messages/limits.h"
@@ -101,19 +100,9 @@ void zmtp_destroy (zmtp_t **self_p)
     *self_p = NULL;
 }
 
-void zmtp_look_up (const char *endpoint)
+channel_t *zmtp_channel (const zmtp_t *self)
 {
-    channel_look_up (endpoint);
-}
-
-void zmtp_begin_at (zmtp_t *self, size_t address)
-{
-    channel_begin_at (self->channel, address);
-}
-
-bool zmtp_is_confirmed (zmtp_t *self)
-{
-    return channel_is_confirmed (self->channel);
+    return self->channel;
 }
 
 /*  Returns true if the handshake under way is the best account of the connection. */
@@ -447,16 +436,6 @@ uint64_t zmtp_number (const zmtp_t *self)
     return self->phase == OPEN && number == self->number ? number : 0;
 }
 
-void zmtp_wait (zmtp_t *self, uint64_t most_ms)
-{
-    channel_wait (self->channel, most_ms);
-}
-
-void zmtp_await (zmtp_t *self, uint64_t most_ms)
-{
-    channel_await (self->channel, most_ms);
-}
-
 struct pollfd zmtp_pollfd (const zmtp_t *self)
 {
     return channel_pollfd (self->channel);
@@ -467,21 +446,6 @@ struct pollfd zmtp_pollfd (const zmtp_t *self)
 int zmtp_send (zmtp_t *self, bytes_t body)
 {
     return zmtp_number (self) != 0 ? s_send (self, 0, !self->subscribes, body) : -1;
-}
-
-size_t zmtp_unsent (const zmtp_t *self)
-{
-    return channel_unsent (self->channel);
-}
-
-size_t zmtp_unread (const zmtp_t *self)
-{
-    return channel_unread (self->channel);
-}
-
-void zmtp_cork (zmtp_t *self, bool corked)
-{
-    channel_cork (self->channel, corked);
 }
 
 /*  In ZMTP 3.0, a subscription is a message that begins with the byte 1. */

@@ -11,10 +11,8 @@
 #ifndef CARTWHEEL_ZMTP_H
 #define CARTWHEEL_ZMTP_H
 
+#include "channel.h"
 #include "client/cartwheel.h"
-#include "messages/bytes.h"
-
-#include <poll.h>
 
 /*  The longest topic of a message that a SUB takes. */
 #define ZMTP_TOPIC_BYTES 32u
@@ -46,10 +44,8 @@ zmtp_t *zmtp_new (const char *endpoint, const cw_certificate_t *own, const uint8
 /*  The same as a SUB. Frames are twice LIMIT_EVENT_BYTES at most. */
 zmtp_t *zmtp_new_sub (const char *endpoint, const cw_certificate_t *own, const uint8_t *node);
 void zmtp_destroy (zmtp_t **self_p);
-/*  These wrap the functions of channel.h with the same names. */
-void zmtp_look_up (const char *endpoint);
-void zmtp_begin_at (zmtp_t *self, size_t address);
-bool zmtp_is_confirmed (zmtp_t *self);
+/*  Borrows the connection, to wait, cork or ask. After channel_wait, call zmtp_receive next. */
+channel_t *zmtp_channel (const zmtp_t *self);
 
 /*  Advances connecting. Returns whether messages can be sent. */
 bool zmtp_ready (zmtp_t *self);
@@ -60,20 +56,11 @@ void zmtp_resume (zmtp_t *self);
 /*  The current connection's number; 0 while there is none. */
 uint64_t zmtp_number (const zmtp_t *self);
 zmtp_status_t zmtp_status (const zmtp_t *self);
-/*  Waits at most `most_ms` for activity on the connection. */
-void zmtp_wait (zmtp_t *self, uint64_t most_ms);
-/*  The same, if a message is expected. Call zmtp_receive next: a poll would not see it. */
-void zmtp_await (zmtp_t *self, uint64_t most_ms);
 /*  The descriptor and events for the caller's own poll. Call zmtp_process after the poll. */
 struct pollfd zmtp_pollfd (const zmtp_t *self);
 
 /*  -1: there is no connection. */
 int zmtp_send (zmtp_t *self, bytes_t body);
-/*  See channel_cork. */
-void zmtp_cork (zmtp_t *self, bool corked);
-/*  As channel_unsent and channel_unread. */
-size_t zmtp_unsent (const zmtp_t *self);
-size_t zmtp_unread (const zmtp_t *self);
 /*  As a SUB: subscribes to topics with this prefix, for the current connection only. */
 int zmtp_subscribe (zmtp_t *self, bytes_t topic);
 /*  Returns 1 with the next message's frame, which is valid until the next call. Returns 0 if there

@@ -66,7 +66,7 @@ static bool s_until_ready (rig_t *self)
             return true;
         if (zmtp_pollfd (self->zmtp).fd < 0 || zmtp_status (self->zmtp).stage == ZMTP_REFUSED)
             return false;
-        zmtp_wait (self->zmtp, 100);
+        channel_wait (zmtp_channel (self->zmtp), 100);
     }
     return false;
 }
@@ -88,7 +88,7 @@ static int s_next (rig_t *self, bytes_t *body)
         if (got == 0 && zmtp_number (self->zmtp) == 0)
             return 0;
         if (got == 0)
-            zmtp_wait (self->zmtp, 100);
+            channel_wait (zmtp_channel (self->zmtp), 100);
     }
     return got;
 }
@@ -154,7 +154,7 @@ Test (zmtp, a_large_message_goes_both_ways)
         if (some > 0)
             read += (size_t) some;
         else
-            zmtp_wait (self.zmtp, 10);
+            channel_wait (zmtp_channel (self.zmtp), 10);
     }
     cr_expect_eq (memcmp (got + wanted - sizeof value, value, sizeof value), 0);
     s_close (&self);
@@ -228,12 +228,12 @@ Test (zmtp, a_connection_that_broke_is_made_anew_and_has_another_number)
     cr_expect_neq (first, 0);
     shutdown (self.peer, SHUT_RDWR);
     while (zmtp_number (self.zmtp) != 0) {
-        zmtp_wait (self.zmtp, 100);
+        channel_wait (zmtp_channel (self.zmtp), 100);
         zmtp_process (self.zmtp);
     }
     cr_expect_eq (zmtp_send (self.zmtp, bytes_text ("x")), -1);
     do
-        zmtp_wait (self.zmtp, 10);
+        channel_wait (zmtp_channel (self.zmtp), 10);
     while (!zmtp_ready (self.zmtp) && zmtp_pollfd (self.zmtp).fd < 0);
     close (self.peer);
     self.peer = accept (self.listener, NULL, NULL);

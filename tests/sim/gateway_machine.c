@@ -142,36 +142,12 @@ void zmtp_resume (zmtp_t *self)
     (void) self;
 }
 
-size_t zmtp_unsent (const zmtp_t *self)
+/*  It never connects, so it has no name and no queued bytes. */
+channel_t *zmtp_channel (const zmtp_t *self)
 {
+    static channel_t *idle;
     (void) self;
-    return 0;
-}
-
-size_t zmtp_unread (const zmtp_t *self)
-{
-    return zmtp_unsent (self);
-}
-
-void zmtp_cork (zmtp_t *self, bool corked)
-{
-    (void) self, (void) corked;
-}
-
-void zmtp_look_up (const char *endpoint)
-{
-    (void) endpoint;
-}
-
-void zmtp_begin_at (zmtp_t *self, size_t address)
-{
-    (void) self, (void) address;
-}
-
-bool zmtp_is_confirmed (zmtp_t *self)
-{
-    (void) self;
-    return true;
+    return idle ? idle : (idle = channel_new ("tcp://127.0.0.1:1"));
 }
 
 /* ---- the other commands of `cartwheel` are linked too, but never run ---- */
@@ -191,17 +167,5 @@ int zmtp_subscribe (zmtp_t *self, bytes_t topic)
 bytes_t zmtp_topic (const zmtp_t *self)
 {
     (void) self;
-    abort ();
-}
-
-void zmtp_wait (zmtp_t *self, uint64_t most_ms)
-{
-    (void) self, (void) most_ms;
-    abort ();
-}
-
-void zmtp_await (zmtp_t *self, uint64_t most_ms)
-{
-    (void) self, (void) most_ms;
     abort ();
 }

@@ -275,50 +275,15 @@ void zmtp_process (zmtp_t *self)
     (void) self;
 }
 
-size_t zmtp_unsent (const zmtp_t *self)
+/*  It never connects, so it has no name and no queued bytes. */
+channel_t *zmtp_channel (const zmtp_t *self)
 {
+    static channel_t *idle;
     (void) self;
-    return 0;
-}
-
-size_t zmtp_unread (const zmtp_t *self)
-{
-    return zmtp_unsent (self);
-}
-
-void zmtp_cork (zmtp_t *self, bool corked)
-{
-    (void) self;
-    (void) corked;
-}
-
-void zmtp_look_up (const char *endpoint)
-{
-    (void) endpoint;
-}
-
-void zmtp_begin_at (zmtp_t *self, size_t address)
-{
-    (void) self, (void) address;
-}
-
-bool zmtp_is_confirmed (zmtp_t *self)
-{
-    (void) self;
-    return true;
+    return idle ? idle : (idle = channel_new ("tcp://127.0.0.1:1"));
 }
 
 void zmtp_resume (zmtp_t *self)
 {
     (void) self;
-}
-
-void zmtp_wait (zmtp_t *self, uint64_t most_ms)
-{
-    cr_assert_fail ("%p blocks for %" PRIu64 " ms", (void *) self, most_ms);
-}
-
-void zmtp_await (zmtp_t *self, uint64_t most_ms)
-{
-    zmtp_wait (self, most_ms);
 }
