@@ -69,14 +69,6 @@ bool data_has_put_id (cw_op_t op)
     return s_ops[op].schema == &write_reply_schema;
 }
 
-static void s_init_read (request_t *request, const cw_options_t *options)
-{
-    if (options->floor.size)
-        GIVE (request, request, floor, s_view (options->floor));
-    if (options->r)
-        GIVE (request, request, r, options->r);
-}
-
 static void s_init_write (request_t *request, const cw_call_t *what)
 {
     if (what->op == CW_PUT)
@@ -104,8 +96,10 @@ void data_request_init (data_request_t *self, const cw_call_t *what)
     self->call.timeout_ms = what->options.timeout_ms;
     if (self->call.write)
         s_init_write (request, what);
-    else
-        s_init_read (request, &what->options);
+    if (!self->call.write && what->options.floor.size)
+        GIVE (request, request, floor, s_view (what->options.floor));
+    if (!self->call.write && what->options.r)
+        GIVE (request, request, r, what->options.r);
     GIVE (request, request, op, bytes_text (s_ops[what->op].name));
     GIVE (request, request, key, s_view (what->key));
     if (what->options.strict)

@@ -45,8 +45,3 @@ resolver_t *process_resolver (void)
     }
     return s_resolver;
 }
-
-size_t process_max_descriptors (void)
-{
-    return (size_t) sysconf (_SC_OPEN_MAX);
-}

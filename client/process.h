@@ -12,7 +12,5 @@ pid_t process_id (void);
 uint64_t process_next_number (void);
 /*  Returns the resolver that keeps the addresses of all host names. It is never destroyed. */
 resolver_t *process_resolver (void);
-/*  Returns the number of file descriptors that the process may open. */
-size_t process_max_descriptors (void);
 
 #endif

@@ -401,7 +401,7 @@ static bool s_greet (const dispatch_t *job, cw_client_t *client, link_t *link, r
         return greeting_await (link, job->began_ms);
     if (data_value_bytes (request) >= DATA_SAFE_BYTES)
         return greeting_await (link, 0);
-    bool waits = (needs_clock && greeting_is_due (link)) || greeting_precedes_get (link, request);
+    bool waits = greeting_precedes (link, request, needs_clock);
     if (waits)
         greeting_send (link);
     return waits;
@@ -465,7 +465,6 @@ bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request,
     uint8_t id[LINK_ID_BYTES];
     link_give_id (request, ++client->id, id);
     s_give_quorum (client, request);
-    greeting_state_intent (link, request);
     if (HAS (request, request, put_id) && (job->doubtful || s_was_in_doubt (job, client)))
         GIVE (request, request, again, true);
     else if (HAS (request, request, put_id))

@@ -17,6 +17,7 @@
 #include <assert.h>
 #include <stdlib.h>
 #include <sys/param.h>
+#include <unistd.h>
 
 #include "client/routing/cluster_check.h"
 #include "client/routing/failover.h"
@@ -300,7 +301,9 @@ static bool s_send (dispatcher_t *self, dispatch_t *job, request_t *request, uin
     job->id = self->client->id;
     job->began_ms = now_ms;
     self->expiry_ms = MIN (self->expiry_ms, s_expiry (self, job, true));
-    self->expiry_ms = MIN (self->expiry_ms, try_queue_look_ms (job, self->client));
+    uint64_t ping_ms =
+        now_ms + MIN (job->limits.silent_ms, TRY_SILENT_MS) / HEALTH_CHECK_PING_SHARE;
+    self->expiry_ms = MIN (self->expiry_ms, ping_ms); /* No ping or probe is due earlier. */
     tries->flying_count++;
     s_move (&tries->held, &tries->flying, job);
     return true;
@@ -741,7 +744,7 @@ dispatcher_t *dispatcher_new (cw_client_t *client, const dispatcher_options_t *o
     client->checks = options->bulk;
     if (client->checks && client->health_table)
         atomic_store (&client->health_table->is_checked, true);
-    size_t most = process_max_descriptors () / 4;
+    size_t most = (size_t) sysconf (_SC_OPEN_MAX) / 4;
     size_t members =
         options->bulk && !options->owners ? FEW_MEMBERS_COUNT : DIRECTORY_ENTRIES_COUNT;
     self->owners_end = client->given + MIN (options->owners, most);

@@ -167,7 +167,8 @@ static void s_blame_node (const dispatch_t *job, cw_client_t *client, failed_try
     bool is_news = job->blocks ? !job->repeats : !node_health_is_backing_off (health, now_ms);
     node_health_observe (health, retry_rules[failed.outcome].health, now_ms);
     if (is_news && job->has_others) {
-        node_order_failed (client, job->link, failed.why);
+        outlier_match (&health->outlier, &client->links[client->current].health.outlier);
+        node_order_report (client, &client->links[job->link], failed.why);
         direct_routing_doubt (client);
     }
 }

@@ -38,18 +38,14 @@ uint64_t try_queue_bytes_ahead (const try_queue_t *self, const dispatch_t *job)
 }
 
 /*  A library pings only for a try that could go elsewhere, if only to a new connection. */
-static health_wait_t s_wait (const dispatch_t *job, const cw_client_t *client, bool flying)
+static health_wait_t s_oldest_wait (const try_queue_t *self, const cw_client_t *client)
 {
+    bool flying = !TAILQ_EMPTY (&self->flying);
+    const dispatch_t *job = TAILQ_FIRST (flying ? &self->flying : &self->held);
     if (!job || (!client->health_table && (job->stays || !(job->has_others || job->key.size > 0))))
         return (health_wait_t){.began_ms = UINT64_MAX};
     return (health_wait_t){job->began_ms + (flying ? job->limits.upload_ms : 0),
                            job->limits.silent_ms};
-}
-
-static health_wait_t s_oldest_wait (const try_queue_t *self, const cw_client_t *client)
-{
-    bool flying = !TAILQ_EMPTY (&self->flying);
-    return s_wait (TAILQ_FIRST (flying ? &self->flying : &self->held), client, flying);
 }
 
 /*  Any other refusal comes from a node that works. */
@@ -113,7 +109,6 @@ static void s_send_probe (const dispatch_t *job, link_t *link, cw_client_t *clie
 {
     uint8_t absent[LIMIT_KEY_BYTES] = {0};
     request_t request = {0};
-    GIVE (request, &request, op, bytes_text ("ttl"));
     if (job->strict && job->kind != TRY_LARGE) {
         uint32_t n = client->homes ? client->homes->route.n : 0;
         GIVE (request, &request, key, bytes_lend (job->key));
@@ -126,7 +121,7 @@ static void s_send_probe (const dispatch_t *job, link_t *link, cw_client_t *clie
         if (job->quorum > 0)
             GIVE (request, &request, r, job->quorum);
     }
-    discovery_send_request (client, link, &link->probe, &request);
+    discovery_send (client, link, &link->probe, "ttl", &request);
 }
 
 /*  Probes for the oldest try that needs it, if that is due. Returns when to call this again. */
@@ -189,13 +184,6 @@ void try_queue_watch (try_queue_t *queues, link_t *links, size_t count, cw_clien
 }
 
 /* ---- the times of a try ---- */
-
-uint64_t try_queue_look_ms (const dispatch_t *job, const cw_client_t *client)
-{
-    uint64_t ping_ms =
-        health_check_due_ms (client, &client->links[job->link], s_wait (job, client, true));
-    return MIN (ping_ms, job->began_ms + job->limits.silent_ms / 2);
-}
 
 uint64_t try_queue_hedge_ms (const dispatch_t *job, const cw_client_t *client)
 {

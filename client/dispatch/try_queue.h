@@ -37,8 +37,6 @@ uint64_t try_queue_bytes_ahead (const try_queue_t *self, const dispatch_t *job);
  *  lengthen that queue. */
 void try_queue_take_reply (const try_queue_t *self, link_t *link, const dispatch_t *job,
                            const write_reply_t *head, uint64_t now_ms);
-/*  Returns when a try that was just sent needs its first look. */
-uint64_t try_queue_look_ms (const dispatch_t *job, const cw_client_t *client);
 /*  Watches `count` links for silence (health_check.h), each with its queue, and sends their probes.
  *  Lowers `due_ms` to when that is due again, or to 0 if tries may have expired by it. */
 void try_queue_watch (try_queue_t *queues, link_t *links, size_t count, cw_client_t *client,

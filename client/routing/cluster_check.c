@@ -126,21 +126,6 @@ void cluster_check_refuse (const cw_client_t *client, link_t *link,
 
 /* ---- a check ---- */
 
-static bool s_has_left (const status_reply_t *status)
-{
-    bool left = false;
-    for (size_t i = 0; i < status->members.count; i++) {
-        const member_status_t *row = &status->members.items[i];
-        if (!bytes_equal (row->name, status->node))
-            continue;
-        left = bytes_equal (row->state, bytes_text ("left")) ||
-               bytes_equal (row->state, bytes_text ("removed"));
-        if (!left)
-            break;
-    }
-    return left;
-}
-
 void cluster_check_take_status (const cw_client_t *client, link_t *link,
                                 const status_reply_t *status)
 {
@@ -151,8 +136,10 @@ void cluster_check_take_status (const cw_client_t *client, link_t *link,
     *report = (link_report_t){.number = link->status.number,
                               .asked_ms = link->status.sent_ms,
                               .refused = !bytes_equal (status->status, bytes_text ("ok"))};
+    bool has_left;
+    directory_own_row (status, &has_left);
     /* A node that has left the own cluster is no sign that this cluster still runs. */
-    if (!cluster_check_is_ours (client, link) || !s_has_left (status))
+    if (!cluster_check_is_ours (client, link) || !has_left)
         call_copy_text (report->id, sizeof report->id, status->cluster_id);
     call_copy_text (report->name, sizeof report->name, status->cluster);
 }
@@ -181,7 +168,7 @@ static bool s_ask (cw_client_t *client, link_t *link, affinity_cluster_t *answer
     }
     if (link->status.number != number || link->status.sent_ms < began_ms ||
         (!link->status.pending && now_ms >= link->status.sent_ms + AGAIN_MS))
-        discovery_send (client, link, &link->status, "status");
+        discovery_send (client, link, &link->status, "status", NULL);
     return false;
 }
 

@@ -199,7 +199,7 @@ void direct_routing_ask (cw_client_t *client, size_t node, uint64_t now_ms)
         return;
     link_t *link = &client->links[node];
     if ((node >= client->given && !direct_routing_admits (client, link)) ||
-        discovery_send (client, link, &link->ring, "ring"))
+        discovery_send (client, link, &link->ring, "ring", NULL))
         return;
     self->asked = true;
     self->asked_link = node;

@@ -120,13 +120,17 @@ static bool s_is_taken (const member_status_t *const *taken, size_t count,
     return false;
 }
 
-/*  Returns the row of the node that has answered, or NULL. */
-static const member_status_t *s_own_row (const status_reply_t *status)
+const member_status_t *directory_own_row (const status_reply_t *status, bool *has_left)
 {
-    for (size_t i = 0; i < status->members.count; i++)
-        if (bytes_equal (status->members.items[i].name, status->node))
-            return &status->members.items[i];
-    return NULL;
+    const member_status_t *own = NULL;
+    *has_left = false;
+    for (size_t i = 0; i < status->members.count && (!own || *has_left); i++)
+        if (bytes_equal (status->members.items[i].name, status->node)) {
+            own = &status->members.items[i];
+            *has_left = bytes_equal (own->state, bytes_text ("left")) ||
+                        bytes_equal (own->state, bytes_text ("removed"));
+        }
+    return own;
 }
 
 /*  Returns true if the client has several addresses, and one of them is not that of a member. */
@@ -143,7 +147,8 @@ static void s_fill (directory_t *self, const cw_client_t *client, const status_r
                     bool given)
 {
     const member_status_list_t *members = &status->members;
-    const member_status_t *own = s_own_row (status);
+    bool left;
+    const member_status_t *own = directory_own_row (status, &left);
     directory_members_t *known = &self->members;
     affinity_t *affinity = &known->affinity;
     if (!self->facts.is_heard)
@@ -152,8 +157,7 @@ static void s_fill (directory_t *self, const cw_client_t *client, const status_r
         call_copy_text (known->region, sizeof known->region, own->region);
     call_copy_text (affinity->own.name, sizeof affinity->own.name, status->cluster);
     self->facts.is_heard = true;
-    bool left = !own || bytes_equal (own->state, bytes_text ("left")) ||
-                bytes_equal (own->state, bytes_text ("removed"));
+    left |= !own;
     self->facts.is_adrift = !given || left;
     if (!left && self->asked_ms > self->checked_ms) {
         affinity->follow_ms = 0;

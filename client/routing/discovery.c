@@ -6,21 +6,16 @@
 /*  discovery_read takes at most this many messages, so that a flood cannot delay the caller. */
 #define READ_COUNT 16
 
-int discovery_send (cw_client_t *client, link_t *link, link_discovery_t *query, const char *op)
+int discovery_send (cw_client_t *client, link_t *link, link_discovery_t *query, const char *op,
+                    const request_t *fields)
 {
-    request_t request = {0};
+    request_t request = fields ? *fields : (request_t){.has = 0};
     GIVE (request, &request, op, bytes_text (op));
-    return discovery_send_request (client, link, query, &request);
-}
-
-int discovery_send_request (cw_client_t *client, link_t *link, link_discovery_t *query,
-                            request_t *request)
-{
     uint8_t id[LINK_ID_BYTES];
-    link_give_id (request, query->id = ++client->id, id);
+    link_give_id (&request, query->id = ++client->id, id);
     bytes_clear (&query->answer);
     query->sent_ms = clock_now_ms ();
-    query->pending = link_connected (link) && link_ask (link, request) == 0;
+    query->pending = link_connected (link) && link_ask (link, &request) == 0;
     query->number = link_number (link);
     return query->pending ? 0 : -1;
 }

@@ -4,12 +4,10 @@
 
 #include "client/client.h"
 
-/*  Sends an op without fields. `query` is a member of the link; its earlier request is given up.
- *  Returns -1 without a connection. */
-int discovery_send (cw_client_t *client, link_t *link, link_discovery_t *query, const char *op);
-/*  The same with a whole request, which gets its id here. */
-int discovery_send_request (cw_client_t *client, link_t *link, link_discovery_t *query,
-                            request_t *request);
+/*  Sends an op with these fields, which may be NULL. `query` is a member of the link; its earlier
+ *  request is given up. Returns -1 without a connection. */
+int discovery_send (cw_client_t *client, link_t *link, link_discovery_t *query, const char *op,
+                    const request_t *fields);
 /*  Handles a reply that matches no try: the answer to a query or greeting, or a late reply. */
 void discovery_take (cw_client_t *client, link_t *link, bytes_t reply);
 /*  Reads the replies that have arrived, without waiting. No try may be in flight on the link.

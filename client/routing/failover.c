@@ -53,7 +53,7 @@ void failover_learn (cw_client_t *client, link_t *link, uint64_t now_ms)
     if ((given || client->members.needed) && link_state (link, now_ms) < NODE_EJECTED &&
         (client->gateway || link->timed == number)) {
         client->members.learn_ms = now_ms + AGE_MS;
-        discovery_send (client, link, &link->status, "status");
+        discovery_send (client, link, &link->status, "status", NULL);
     }
 }
 
@@ -158,7 +158,7 @@ static member_progress_t s_reach (cw_client_t *client, link_t *link, uint64_t no
     if (connected &&
         (link->status.number != link_number (link) ||
          (!named && now_ms >= link->status.sent_ms + AGAIN_MS && !link->status.pending)))
-        discovery_send (client, link, &link->status, "status");
+        discovery_send (client, link, &link->status, "status", NULL);
     if (named)
         return link_state (link, now_ms) <= NODE_SLOW ? MEMBER_SERVES : MEMBER_FAILS;
     if (link_state (link, now_ms) >= NODE_UNRESPONSIVE)

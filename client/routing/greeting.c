@@ -22,29 +22,21 @@ bool greeting_is_pending (const link_t *link)
            (!greeting_is_answered (link) || link->measured_ms < link->greeted_ms);
 }
 
-bool greeting_is_due (const link_t *link)
+bool greeting_precedes (const link_t *link, const request_t *request, bool needs_clock)
 {
-    return link_clock (link, clock_now_ms ()) == 0 && !greeting_is_answered (link);
-}
-
-bool greeting_precedes_get (const link_t *link, const request_t *get)
-{
-    if (HAS (request, get, ranks) && !greeting_is_answered (link))
+    bool lacks_clock = needs_clock && link_clock (link, clock_now_ms ()) == 0;
+    if ((lacks_clock || HAS (request, request, ranks)) && !greeting_is_answered (link))
         return true;
     bool is_known = greeting_is_answered (link) && (link->bundle_count > 0 || !link->provisional);
-    return !is_known && !get->overrules && request_implies_overrules (get);
+    return !is_known && !request->overrules && request_implies_overrules (request);
 }
 
-void greeting_state_intent (const link_t *link, request_t *get)
+int greeting_encode (const link_t *link, request_t *request, buffer_t *buffer)
 {
-    get->has &= ~CODEC_BIT (request, overrules);
-    if ((get->overrules || request_implies_overrules (get)) && greeting_is_answered (link) &&
-        link->overrules)
-        GIVE (request, get, overrules, get->overrules);
-}
-
-int greeting_encode (const link_t *link, const request_t *request, buffer_t *buffer)
-{
+    OMIT (request, request, overrules); /* Its value stays for the next try. */
+    if ((request->overrules || request_implies_overrules (request)) &&
+        greeting_is_answered (link) && link->overrules)
+        GIVE (request, request, overrules, request->overrules);
     if (!HAS (request, request, ranks) || link->ranks)
         return codec_encode (&request_schema, request, buffer);
     request_t whole = *request;

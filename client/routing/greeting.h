@@ -14,17 +14,12 @@
 bool greeting_is_answered (const link_t *link);
 /*  Whether the last greeting on the current connection still lacks its answer. */
 bool greeting_is_pending (const link_t *link);
-/*  Whether a write would go without `until`, and a greeting may change that. */
-bool greeting_is_due (const link_t *link);
-
-/*  Whether the form of this get depends on the node's answer to a greeting, which is missing. */
-bool greeting_precedes_get (const link_t *link, const request_t *get);
-/*  Gives a get `overrules` if that matters and the node knows the field. Otherwise it removes the
- *  field, and leaves its value for the next try. */
-void greeting_state_intent (const link_t *link, request_t *get);
-/*  Encodes a request as codec_encode does. If the node lacks `ranks`, such a get asks it for all
- *  fields instead. */
-int greeting_encode (const link_t *link, const request_t *request, buffer_t *buffer);
+/*  Whether the request must wait for a greeting: it is a write that would go without `until`, or a
+ *  get whose form depends on the answer. */
+bool greeting_precedes (const link_t *link, const request_t *request, bool needs_clock);
+/*  Encodes a request as codec_encode does. A get has `overrules` if that matters and the node knows
+ *  the field. If the node lacks `ranks`, such a get asks it for all fields instead. */
+int greeting_encode (const link_t *link, request_t *request, buffer_t *buffer);
 
 /*  Greets without waiting, unless a greeting is under way. */
 void greeting_send (link_t *link);

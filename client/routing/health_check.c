@@ -11,7 +11,6 @@
 #include "node_order.h"
 #include "try_limits.h"
 
-#define PING_SHARE 4u     /* A quiet node is pinged after this share of its limit. */
 #define AGAIN_MS 1000u    /* between two pings or connections that no try needs */
 #define REFUSED_MS 5000u  /* the same after a node has turned the client away, which it logs */
 #define PING_FACTOR 2u    /* The limit is at least so many times a recent ping's round trip. */
@@ -149,7 +148,7 @@ static void s_ping (cw_client_t *client, link_t *link, health_wait_t quiet)
     self->pinged_ms = now_ms;
     self->unsent = channel_unsent (zmtp_channel (link->zmtp));
     self->verdict_ms = MAX (quiet.began_ms + limit_ms, now_ms + limit_ms / 2);
-    discovery_send (client, link, &link->ping, "ping");
+    discovery_send (client, link, &link->ping, "ping", NULL);
     link->ping.pending &= self->unanswered_ms == 0; /* The end of a pause is not timed. */
 }
 
@@ -167,7 +166,7 @@ uint64_t health_check_due_ms (const cw_client_t *client, const link_t *link, hea
     if (wait.began_ms == UINT64_MAX)
         return UINT64_MAX;
     uint64_t quiet_ms = s_quiet_ms (link, wait);
-    return quiet_ms + MAX (s_limit_ms (client, link, wait, quiet_ms) / PING_SHARE, 1);
+    return quiet_ms + MAX (s_limit_ms (client, link, wait, quiet_ms) / HEALTH_CHECK_PING_SHARE, 1);
 }
 
 bool health_check_watch (cw_client_t *client, link_t *link, health_wait_t wait, uint64_t now_ms)
@@ -276,7 +275,7 @@ bool health_check_tend (cw_client_t *client, link_t *link, uint64_t now_ms)
     bool may_send = link_number (link) != 0 && !(link_pollfd (link).events & POLLOUT);
     if (may_send && self->verdict_ms == 0 && now_ms >= self->pinged_ms + AGAIN_MS) {
         self->pinged_ms = now_ms;
-        discovery_send (client, link, &link->ping, "ping");
+        discovery_send (client, link, &link->ping, "ping", NULL);
         link->ping.pending = false;
     }
     s_tend_replacement (client, link, now_ms);

@@ -34,6 +34,7 @@ typedef struct {
     uint32_t silent_ms; /* of its try_limits.h. A gateway goes by the client's time-out. */
 } health_wait_t;
 
+#define HEALTH_CHECK_PING_SHARE 4u /* A quiet node is pinged after this share of its limit. */
 /*  Returns when the link is due for health_check_watch. */
 uint64_t health_check_due_ms (const cw_client_t *client, const link_t *link, health_wait_t wait);
 /*  Pings the link's node, or finds it unresponsive, if that is due. The link must have been read

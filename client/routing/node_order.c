@@ -139,7 +139,7 @@ bool node_order_has_other (const cw_client_t *client, node_choice_t choice, size
     return false;
 }
 
-static void s_report (cw_client_t *client, const link_t *link, const char *reason)
+void node_order_report (cw_client_t *client, const link_t *link, const char *reason)
 {
     client->traffic.failovers++;
     if (!client->log)
@@ -148,13 +148,6 @@ static void s_report (cw_client_t *client, const link_t *link, const char *reaso
     snprintf (sentence, sizeof sentence, "%s: %s; for a while it is asked after the other nodes",
               link->endpoint, reason);
     client->log (client->log_argument, sentence);
-}
-
-void node_order_failed (cw_client_t *client, size_t node, const char *reason)
-{
-    link_t *link = &client->links[node];
-    outlier_match (&link->health.outlier, &client->links[client->current].health.outlier);
-    s_report (client, link, reason);
 }
 
 void node_order_timed (cw_client_t *client, size_t node, unsigned class, uint32_t took_ms,
@@ -171,7 +164,7 @@ void node_order_timed (cw_client_t *client, size_t node, unsigned class, uint32_
             others[count++] = &other->health.outlier;
     }
     if (outlier_take (&link->health.outlier, others, count, class, took_ms, now_ms))
-        s_report (client, link, "slow answers");
+        node_order_report (client, link, "slow answers");
 }
 
 void node_order_served (cw_client_t *client, size_t node, bytes_t region)

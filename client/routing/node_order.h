@@ -12,6 +12,8 @@
 
 #include "client/call.h"
 
+struct link;
+
 typedef struct {
     size_t links, nodes; /* Link i of the first `links` leads to node i % nodes. */
     size_t members_end;  /* The learned members below this link may serve the request. */
@@ -40,8 +42,8 @@ bool node_order_is_local (const cw_client_t *client, size_t node);
 /*  Whether the link leads to a token's spare port, which is closed while the secret stays. */
 bool node_order_is_unused_spare (const cw_client_t *client, size_t node);
 
-/*  Counts and logs that calls leave a node that has failed. */
-void node_order_failed (cw_client_t *client, size_t node, const char *reason);
+/*  Counts and logs that calls leave a node. */
+void node_order_report (cw_client_t *client, const struct link *link, const char *reason);
 /*  Records a success, with the region that it names, if any. A given node becomes the current one,
  *  unless that is merely slow. So the client returns there by itself. */
 void node_order_served (cw_client_t *client, size_t node, bytes_t region);

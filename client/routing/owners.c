@@ -4,11 +4,11 @@
 #include <netinet/in.h>
 #include <sodium.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include "greeting.h"
 #include "node_order.h"
 #include "direct_routing.h"
-#include "client/process.h"
 #include "messages/memory.h"
 
 /*  The client greets a node and asks for the ring only after this many replies. For a smaller
@@ -64,7 +64,7 @@ static bool s_is_ready (cw_client_t *client, size_t index, uint64_t now_ms)
         /* The upper half of the descriptors is left to the program. */
         int descriptor = link_pollfd (link).fd;
         if (index >= client->given && descriptor >= 0 &&
-            (size_t) descriptor > process_max_descriptors () / 2)
+            (size_t) descriptor > (size_t) sysconf (_SC_OPEN_MAX) / 2)
             s_give_up (client, link, now_ms);
     }
     return direct_routing_admits (client, link);

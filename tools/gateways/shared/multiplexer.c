@@ -5,10 +5,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
+#include <unistd.h>
 
 #include "client/routing/directory.h"
 #include "client/routing/owners.h"
-#include "client/process.h"
 #include "core/hash.h"
 #include "messages/memory.h"
 #include "tools/cli/connect.h"
@@ -111,7 +111,7 @@ static dispatcher_t *s_open (multiplexer_t *self, const login_t *login, size_t s
     /* poll() fails with more items than the descriptor limit. So a login connects directly to
      * owners only while the limit leaves room. */
     size_t owners = login ? MULTIPLEXER_LOGIN_OWNERS_COUNT : DISPATCHER_OWNERS_COUNT;
-    bool fits = !login || index * owners < process_max_descriptors () / 4;
+    bool fits = !login || index * owners < (size_t) sysconf (_SC_OPEN_MAX) / 4;
     const dispatcher_options_t dispatching = {
         .prepare = s_prepare, .bulk = true, .owners = fits ? owners : 0};
     path->dispatcher = dispatcher_new (path->client, &dispatching);
