@@ -47,11 +47,40 @@ uint64_t call_deadline_ms (const cw_client_t *client, int timeout_ms)
     return clock_now_ms () + (uint64_t) (timeout_ms > 0 ? timeout_ms : client->timeout_ms);
 }
 
+size_t call_find_link (const cw_client_t *client, size_t first, const char *endpoint,
+                       const uint8_t *key)
+{
+    uint64_t digest = link_digest (endpoint);
+    for (size_t i = first; i < client->count; i++)
+        if (client->links[i].digest == digest &&
+            (i < client->given || !client->own ||
+             memcmp (client->links[i].key, key, CW_KEY_BYTES) == 0))
+            return i;
+    return SIZE_MAX;
+}
+
+size_t call_add_link (cw_client_t *client, const char *endpoint, const uint8_t *key)
+{
+    link_t link;
+    link_init (&link, endpoint, client->own, key, client->health_table);
+    for (size_t i = client->given; i < client->count; i++) {
+        link_t *place = &client->links[i];
+        if (place->member.listed || place->in_ring || link_number (place) != 0)
+            continue;
+        link_clear (place);
+        *place = link;
+        return i;
+    }
+    client->links = memory_resize (client->links, client->count + 1, sizeof link);
+    client->links[client->count] = link;
+    return client->count++;
+}
+
 void call_add_links (cw_client_t *client, size_t count)
 {
     for (size_t i = 0; client->given < count; i++) {
         assert (client->count == client->given);
-        client_add_link (client, client->links[i].endpoint, client->links[i].key);
+        call_add_link (client, client->links[i].endpoint, client->links[i].key);
         link_open (&client->links[client->given++]);
     }
 }

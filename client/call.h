@@ -46,6 +46,13 @@ bool call_settles (cw_status_t status, bool write);
 /*  The end of a call that begins now. `timeout_ms` 0: the client's. */
 uint64_t call_deadline_ms (const cw_client_t *client, int timeout_ms);
 
+/*  Returns the first link from `first` on that leads to this node, or SIZE_MAX. `key` counts only
+ *  with CURVE, and not for a given link. */
+size_t call_find_link (const cw_client_t *client, size_t first, const char *endpoint,
+                       const uint8_t *key);
+/*  Adds a closed link, and returns its index. It takes the first place that is unconnected, and
+ *  neither given, listed nor in the ring. All links may move, but each keeps its index. */
+size_t call_add_link (cw_client_t *client, const char *endpoint, const uint8_t *key);
 /*  Adds links to the nodes of cw_new, in turn, until there are `count`. Only before the first
  *  call. */
 void call_add_links (cw_client_t *client, size_t count);

@@ -1,4 +1,4 @@
-/*  client.c - creates and destroys a client; its links, error, counters and log. */
+/*  client.c - creates and destroys a client; its error, counters and log. */
 #include "client.h"
 
 #include <assert.h>
@@ -44,34 +44,6 @@ void cw_put_id (uint8_t put_id[CW_PUT_ID_BYTES])
     s_random (put_id, CW_PUT_ID_BYTES);
 }
 
-size_t client_find_link (const cw_client_t *self, size_t first, const char *endpoint,
-                         const uint8_t *key)
-{
-    uint64_t digest = link_digest (endpoint);
-    for (size_t i = first; i < self->count; i++)
-        if (self->links[i].digest == digest &&
-            (i < self->given || !self->own || memcmp (self->links[i].key, key, CW_KEY_BYTES) == 0))
-            return i;
-    return SIZE_MAX;
-}
-
-size_t client_add_link (cw_client_t *self, const char *endpoint, const uint8_t *key)
-{
-    link_t link;
-    link_init (&link, endpoint, self->own, key, self->health_table);
-    for (size_t i = self->given; i < self->count; i++) {
-        link_t *place = &self->links[i];
-        if (place->member.listed || place->in_ring || link_number (place) != 0)
-            continue;
-        link_clear (place);
-        *place = link;
-        return i;
-    }
-    self->links = memory_resize (self->links, self->count + 1, sizeof link);
-    self->links[self->count] = link;
-    return self->count++;
-}
-
 /*  Adds a link for each endpoint. With CURVE, `nodes` are their certificates. Returns -1 if there are
  *  none or too many, or if one lacks a certificate or is no node. */
 static int s_link_all (cw_client_t *self, const char *endpoints, const cw_certificate_t *nodes,
@@ -82,7 +54,7 @@ static int s_link_all (cw_client_t *self, const char *endpoints, const cw_certif
     size_t max = self->own ? MIN (nodes_count, CLIENT_ENDPOINTS_COUNT) : CLIENT_ENDPOINTS_COUNT;
     for (; word && self->given < max && strlen (word) <= LIMIT_ENDPOINT_BYTES;
          word = strtok_r (NULL, " ", &state)) {
-        client_add_link (self, word, self->own ? nodes[self->given].public_key : NULL);
+        call_add_link (self, word, self->own ? nodes[self->given].public_key : NULL);
         if (link_open (&self->links[self->given++]))
             break;
     }

@@ -83,12 +83,4 @@ struct cw_client {
     reason_t reason; /* of that error; void while the error is empty */
 };
 
-/*  Returns the first link from `first` on that leads to this node, or SIZE_MAX. `key` counts only
- *  with CURVE, and not for a given link. */
-size_t client_find_link (const cw_client_t *self, size_t first, const char *endpoint,
-                         const uint8_t *key);
-/*  Adds a closed link, and returns its index. It takes the first place that is unconnected, and
- *  neither given, listed nor in the ring. All links may move, but each keeps its index. */
-size_t client_add_link (cw_client_t *self, const char *endpoint, const uint8_t *key);
-
 #endif

@@ -96,7 +96,7 @@ static void s_prune (cw_client_t *client, const routing_table_t *route, size_t f
         client->links[i].in_ring = false;
     for (routing_node_t *node = route->nodes; node < route->nodes + route->nodes_count; node++) {
         size_t link = s_needs_link (client, node)
-                          ? client_find_link (client, 0, node->endpoint, node->key)
+                          ? call_find_link (client, 0, node->endpoint, node->key)
                           : SIZE_MAX;
         if (link != SIZE_MAX)
             client->links[link].in_ring = true;
@@ -120,9 +120,9 @@ static void s_relink (cw_client_t *client, routing_table_t *route)
         node->link = SIZE_MAX;
         if (!s_needs_link (client, node))
             continue;
-        node->link = client_find_link (client, 0, node->endpoint, node->key);
+        node->link = call_find_link (client, 0, node->endpoint, node->key);
         if (node->link == SIZE_MAX)
-            node->link = client_add_link (client, node->endpoint, node->key);
+            node->link = call_add_link (client, node->endpoint, node->key);
         client->links[node->link].in_ring = true;
     }
 }

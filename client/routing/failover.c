@@ -111,11 +111,11 @@ static void s_list_members (cw_client_t *client, size_t limit)
         directory_entry_t *entry = &known.entries[i % known.count];
         if (sodium_is_zero (entry->key, sizeof entry->key))
             memcpy (entry->key, client->links[0].key, sizeof entry->key);
-        size_t index = client_find_link (client, client->given, entry->endpoint, entry->key);
+        size_t index = call_find_link (client, client->given, entry->endpoint, entry->key);
         if (index >= limit && (i < known.count || !s_make_room (client, limit)))
             continue;
         if (index >= limit)
-            index = client_add_link (client, entry->endpoint, entry->key);
+            index = call_add_link (client, entry->endpoint, entry->key);
         client->links[index].member.listed = true;
         client->links[index].member.remote = entry->remote;
     }
