@@ -44,8 +44,8 @@ void cw_put_id (uint8_t put_id[CW_PUT_ID_BYTES])
     s_random (put_id, CW_PUT_ID_BYTES);
 }
 
-/*  Adds a link for each endpoint. With CURVE, `nodes` are their certificates. Returns -1 if there are
- *  none or too many, or if one lacks a certificate or is no node. */
+/*  Adds a link for each endpoint. With CURVE, `nodes` are their certificates. Returns -1 if there
+ *  are none or too many, or if one lacks a certificate or is no node. */
 static int s_link_all (cw_client_t *self, const char *endpoints, const cw_certificate_t *nodes,
                        size_t nodes_count)
 {

@@ -73,7 +73,7 @@ static void s_remember_doubt (const dispatch_t *job, cw_client_t *client)
     bucket[0] = job->put_digest;
 }
 
-/*  A write begins in doubt if the caller says so, or an earlier call has left its condition open. */
+/*  A write begins in doubt if the caller says so, or an earlier call left its condition open. */
 static void s_take_put_id (dispatch_t *job, const cw_client_t *client, const request_t *request)
 {
     if (!HAS (request, request, put_id) || request->put_id.size != CW_PUT_ID_BYTES)

@@ -51,7 +51,7 @@ void directory_destroy (directory_t **self_p);
  *  Other commands pass NULL, and do not fail over. */
 void directory_lend (directory_t *self, cw_client_t *client);
 
-/*  Returns the row of the node that has answered, or NULL. A former member may have had its name. */
+/*  Returns the row of the node that has answered, or NULL. Former members may share its name. */
 const member_status_t *directory_own_row (const status_reply_t *status, bool *has_left);
 /*  Takes the reply to `status` of a given node or a learned one. Returns the number of members, or
  *  0 if the reply does not name the client's cluster. A blocking client may read its reply much

@@ -87,8 +87,8 @@ static void s_take_status (cw_client_t *client, link_t *link, uint64_t now_ms)
 
 /* ---- the list ---- */
 
-/*  Returns true if a new link gets an index below `limit`. For that, an unused one may have to leave
- *  the ring. */
+/*  Returns true if a new link gets an index below `limit`. For that, an unused one may have to
+ *  leave the ring. */
 static bool s_make_room (cw_client_t *client, size_t limit)
 {
     for (size_t i = client->given; client->count >= limit && i < limit; i++)

@@ -40,8 +40,8 @@ uint64_t health_check_due_ms (const cw_client_t *client, const link_t *link, hea
 /*  Pings the link's node, or finds it unresponsive, if that is due. The link must have been read
  *  since `now_ms`. Returns true if a ping has just stayed without an answer. */
 bool health_check_watch (cw_client_t *client, link_t *link, health_wait_t wait, uint64_t now_ms);
-/*  Pings the other nodes among the first `count` links, until each has answered a request after `id`
- *  or is unresponsive too. The caller reads the links. Returns when to call this again. */
+/*  Pings the other nodes among the first `count` links, until each has answered a request after
+ *  `id`, or is unresponsive too. The caller reads the links. Returns when to call this again. */
 uint64_t health_check_compare (cw_client_t *client, const link_t *quiet, size_t count, uint64_t id,
                                health_wait_t wait, uint64_t now_ms);
 

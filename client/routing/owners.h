@@ -12,11 +12,6 @@
  *
  *  No request waits for the ring or for a connection. An owner gets requests only after it has
  *  answered a greeting, and after a time-out it must answer another one.
- *
- *  A gateway also chooses its *usual* given node, so that gateways with one list spread over it. It
- *  takes a home of its own machine, or else any, at random. It chooses once, because requests that
- *  stay together fill their bundles. After a failure it returns once that node is ready, or a
- *  rolling restart would leave all gateways on one node. Without discovery, it takes the first.
  */
 #ifndef CARTWHEEL_CLIENT_OWNERS_H
 #define CARTWHEEL_CLIENT_OWNERS_H
@@ -50,7 +45,11 @@ size_t owners_choose (cw_client_t *client, const request_t *request, size_t give
  *  The node is then avoided for a while. */
 void owners_tend (cw_client_t *client, struct link *link, uint64_t now_ms);
 
-/*  Call it after each reply to a bulk request. It greets the given nodes, and changes
+/*  A gateway chooses its *usual* given node, so that gateways with one list spread out. It takes
+ *  a home of its own machine, or else any, at random. It chooses once, because requests that stay
+ *  together fill their bundles. After a failure it returns once that node is ready, or a rolling
+ *  restart would leave all gateways on one node. Without discovery, it takes the first.
+ *  Call this after each reply to a bulk request. It greets the given nodes, and changes
  *  `client->current` when they have answered, or have had their time, and to return. */
 void owners_choose_usual (cw_client_t *client, uint64_t now_ms);
 /*  Moves a gateway from its current node, which is slow, to the next one of its region that has not
