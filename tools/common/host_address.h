@@ -16,8 +16,8 @@ size_t host_address_resolve (const endpoint_t *host, endpoint_t addresses[LIMIT_
 bool host_address_route (const endpoint_t *host, endpoint_t *own);
 /*  Returns 0 if the port can be bound on the address, or else the errno. Port 0 means any port. */
 int host_address_try (const endpoint_t *address, unsigned port);
-/*  Returns `text`, unless its host is `*`. Then it returns `expanded`, in which the host is [::], or
- *  0.0.0.0 if the kernel has no IPv6. The caller lets [::] take IPv4 too. */
+/*  Returns `text`, unless its host is `*`. Then it returns `expanded`, in which the host is [::],
+ *  or 0.0.0.0 if the kernel has no IPv6. The caller lets [::] take IPv4 too. */
 const char *host_address_expand (const char *text, char expanded[ENDPOINT_TEXT_BYTES]);
 bool host_address_is_loopback (const endpoint_t *address);
 
