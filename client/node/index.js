@@ -5,6 +5,7 @@
  *  ends as `unknown`. Only `ok` and `changed` settle the earlier tries of a conditional write.
  */
 import { createRequire } from "node:module";
+import { setTimeout as sleep } from "node:timers/promises";
 import {
   addRequest, bytesOf, checkClientOptions, checkOptions, countTypeOf, deleteRequest, expireRequest,
   flagOf, getRequest, otherRequest, persistRequest, putRequest, switchOf, ticketRequest, timeoutOf,
@@ -145,7 +146,7 @@ class Call {
     for (let time = now(); !this.#winner && time + (this.#status === "no_node" || this.#overdue ? 0 : margin) < deadline; time = now()) {
       if (this.#nodes.closed) throw new CartwheelError(this.#doubtful ? "unknown" : "no_node", "the client was closed");
       if (this.#overdue && (reached.has(link) || this.#shed > 0)) {
-        await Promise.race([this.#overdue.ended, ...this.#shed > 0 || reached.size >= this.#reach ? [] : [pause(patience)]]);
+        await Promise.race([this.#overdue.ended, ...this.#shed > 0 || reached.size >= this.#reach ? [] : [sleep(patience, null, { ref: false })]]);
         link = this.#nodes.next(link, this.#choice);
         continue;
       }
@@ -240,7 +241,6 @@ class Call {
     turn.member = link.role === "learned" ? link : null;
     if (this.#request.key && Math.max(this.#bytes, received) < LARGE_BYTES) this.#nodes.timed(link, this.#group, latency);
     else if (this.#kind === "large" && this.#turns.spreads) this.#nodes.moveOn(link);
-    this.#turns.heard();
     this.#turns.served({ sent: this.#bytes, sends: turn.sends, received, began, until: began + (this.#kind === "large" ? this.#timeout : patience) });
     return reply;
   }
@@ -502,19 +502,17 @@ export class Client {
 
   async expire (key, seconds, options = {}, ...surplus) {
     checkOptions("expire", options, surplus);
-    const request = expireRequest(key, seconds, options);
-    return (await this.#send(request, this.#checked(options.timeout))).status === "ok";
+    return (await this.#send(expireRequest(key, seconds, options), options.timeout)).status === "ok";
   }
 
   async persist (key, options = {}, ...surplus) {
     checkOptions("persist", options, surplus);
-    const request = persistRequest(key, options);
-    return (await this.#send(request, this.#checked(options.timeout))).status === "ok";
+    return (await this.#send(persistRequest(key, options), options.timeout)).status === "ok";
   }
 
   async ttl (key, options = {}, ...surplus) {
     checkOptions("ttl", options, surplus);
-    const found = await this.#send(ttlRequest(key, options), this.#checked(options.timeout));
+    const found = await this.#send(ttlRequest(key, options), options.timeout);
     return found.status === "ok" ? Math.ceil((found.ttl_ms ?? Infinity) / 1000) : null;
   }
 
@@ -562,7 +560,7 @@ export class Client {
     if (options[ABSENCE]) request[ABSENCE] = options[ABSENCE];
     const toCount = countTypeOf(options);
     const sums = flagOf("sum", options.sum ?? false);
-    const reply = await this.#send(request, this.#checked(options.timeout));
+    const reply = await this.#send(request, options.timeout);
     return answerOf(request, sums ? summed(reply) : reply, toCount);
   }
 
@@ -572,7 +570,7 @@ export class Client {
   async add (key, amount = 1, options = {}, ...surplus) {
     checkOptions("add", options, surplus);
     const toCount = countTypeOf(options);
-    return toCount((await this.#count(addRequest(key, amount, options), options.timeout)).count);
+    return toCount((await this.#send(addRequest(key, amount, options), options.timeout, true)).count);
   }
 
   async write (key, changes, options = {}, ...surplus) {
@@ -580,14 +578,7 @@ export class Client {
     const request = writeRequest(key, changes, options);
     const toCount = countTypeOf(options);
     const needsTicket = !request.if_unchanged && changes.some(({ op }) => op === "add");
-    if (!needsTicket) return this.#run(request, options.timeout, toCount);
-    return answerOf(request, await this.#count(request, options.timeout), toCount);
-  }
-
-  /*  An add has one turn for all its requests. So any number of adds may begin at once. */
-  #count (request, timeout) {
-    const ms = this.#checked(timeout);
-    return this.#send(request, ms, (turn) => this.#withTicket(request, ms, turn));
+    return answerOf(request, await this.#send(request, options.timeout, needsTicket), toCount);
   }
 
   /*  Gets a ticket, then sends an add or a `write` with it until the outcome is known. If the
@@ -629,12 +620,14 @@ export class Client {
     if (typeof merge !== "function") throw new CartwheelError("bad_request", `merge: a function of the siblings, not ${typeof merge}`);
     const put = putRequest(key, "", { ...options, context: null }); // validates the arguments before the read
     const times = this.#resolve === "newest"; // for the siblings that `merge` leaves
-    return resolved(await (flagOf("atomic", options.atomic ?? false)
-      ? this.#change(key, (seen) => merge([...seen.values]), { ...options, times })
-      : this.#inOneTurn(put, options, (left, lend) => this.#merge(key, (values) => lend(merge(values)), options, left, times))), this.#resolve, put);
+    const choose = (seen) => merge([...seen.values]);
+    const done = flagOf("atomic", options.atomic ?? false)
+      ? await this.#change(key, choose, { ...options, times })
+      : await this.#inOneTurn(put, options, (left, lend) => this.#merge(key, (seen) => lend(choose(seen)), options, left, times));
+    return resolved(done, this.#resolve, put);
   }
 
-  async #merge (key, merge, options, left, times) {
+  async #merge (key, choose, options, left, times) {
     let { floor, putId } = options;
     let wrote = null;
     // A put id belongs to one value, so only the first round uses the caller's.
@@ -643,7 +636,7 @@ export class Client {
         const { seen, failure } = await readBefore((given) => this.#get(key, times ? { ...given, times } : given),
           { ...options, ...seenBy(options), floor }, "update", left);
         if (wrote !== null && seen.values.length <= 1) return seen;
-        const made = await merge([...seen.values]) ?? null;
+        const made = await choose(seen) ?? null;
         const merged = made === null ? null : bytesOf("what merge returns", made);
         const same = seen.values.length === 1 && merged !== null && Buffer.compare(merged, seen.values[0]) === 0;
         // With a ttl, an unchanged value is written too.
@@ -680,7 +673,7 @@ export class Client {
   async ask (op, options = {}, ...surplus) {
     checkOptions("ask", options, surplus);
     const { timeout, ...rest } = options;
-    return this.#send(otherRequest(op, rest), this.#checked(timeout));
+    return this.#send(otherRequest(op, rest), timeout);
   }
 
   close () {
@@ -692,15 +685,18 @@ export class Client {
     return timeout === undefined || timeout === null ? this.#timeout : timeoutOf(timeout);
   }
 
-  async #run (request, timeout, toCount = Number) {
-    return answerOf(request, await this.#send(request, this.#checked(timeout)), toCount);
+  async #run (request, timeout) {
+    return answerOf(request, await this.#send(request, timeout), Number);
   }
 
   /*  Runs one request with all its tries. */
   #call (request, timeout, turn) { return new Call(this.#nodes, this.#turns, request, Number(timeout)).run(turn); }
 
-  /*  Waits for room in the window, then runs the request. */
-  #send (request, timeout, run = (turn) => this.#call(request, timeout, turn)) {
+  /*  Waits for room in the window, then runs the request. An add has one turn for its ticket
+   *  too, so any number of adds may begin at once. */
+  #send (request, given, needsTicket = false) {
+    const timeout = this.#checked(given);
+    const run = (turn) => (needsTicket ? this.#withTicket(request, timeout, turn) : this.#call(request, timeout, turn));
     if (timeout instanceof TimeLeft) return run(timeout.turn);
     const turn = { sends: weightOf(request), reads: request.op === "get", key: request.key, writes: "key" in request && !READS.has(request.op) };
     return this.#turns.hold(turn, HOPELESS * timeout, run);

@@ -12,7 +12,7 @@ import { Name } from "./address.js";
 import { hasCiphers, loadCiphers } from "./curve.js";
 import { Health } from "./health.js";
 import { uploadOf } from "./timeouts.js";
-import { showsWork, Watch } from "./watch.js";
+import { mayBegin, showsWork, Watch } from "./watch.js";
 import { ADMITTED, CONNECTED, Connection, DENIED, UNCONNECTED } from "./zmtp.js";
 
 const MARGIN_MS = 10; // the node's time-out is this much shorter, so that its "timeout" arrives
@@ -119,7 +119,6 @@ export class Link {
   #cautious = false; // as in zmtp.js
   #sent = new Map(); // by id: { sentAt, until, terms, resolve }
   #pulse = new Watch();
-  #arrivals = 0; // of the connection, at the last look
   #lookedAt = 0; // All replies that had come by then were read.
   #lookMs = LOOK_MS;
   #watching = null;
@@ -154,7 +153,9 @@ export class Link {
   get busy () { return this.#sent.size > 0; }
   /*  An address that no lookup confirms must lead where it did before. */
   get #expected () { return this.#cluster || (this.#connection?.stale ? this.#name.cluster : ""); }
-  get #queuedBytes () { return [...this.#sent.values()].reduce((sum, { terms }) => sum + (terms?.size ?? 0), 0); }
+  /*  The terms of the requests that a call waits for, the oldest first. */
+  get #tries () { return [...this.#sent.values()].map(({ terms }) => terms).filter(Boolean); }
+  get #queuedBytes () { return this.#tries.reduce((sum, { size = 0 }) => sum + size, 0); }
   get #greeting () { return { op: this.role === "learned" ? "status" : "ping" }; }
 
   /*  Whether the connection may carry any request. */
@@ -243,6 +244,7 @@ export class Link {
         this.#hear();
         if (this.#cluster || !this.#name.isLiteral) this.#greet();
       },
+      bytes: () => connection === this.#connection && this.#hear(),
       reply: (body) => {
         if (connection === this.#connection) return this.#receive(body);
         setTimeout(() => { // After a node's pause, the first connection may be only a moment behind.
@@ -275,15 +277,14 @@ export class Link {
   #settle () {
     const { answer } = this.#replacement;
     if (this.#uploads || !this.health.unresponsive) return this.#hear();
-    if ([...this.#sent.values()].some(({ terms }) => terms && now() < terms.sent + (terms.arrival ?? 0))) return;
+    if (this.#tries.some((terms) => mayBegin(terms, now()))) return;
     this.drop();
+    this.#hear();
     this.#receive(answer);
   }
 
   /*  Whether a large write may still be on its way. */
-  get #uploads () {
-    return [...this.#sent.values()].some(({ terms }) => terms?.queued && now() < terms.sent + terms.limits.patience + terms.queued / SLOW_BYTES_PER_MS);
-  }
+  get #uploads () { return this.#tries.some(({ queued, sent, limits }) => queued && now() < sent + limits.patience + queued / SLOW_BYTES_PER_MS); }
 
   /*  Records a sign of life. */
   #hear () {
@@ -298,12 +299,12 @@ export class Link {
     [this.#connection, this.#replacement] = [this.#replacement, null];
     // The next connection may reach a node with another limit or clock.
     this.#pong = this.#aheadMs = null;
-    this.#checkAt = this.#arrivals = 0;
+    this.#checkAt = 0;
     this.#untold = false;
     this.#identify(null);
     this.forgetTickets();
     if (this.busy) this.#window = Math.ceil(this.#sent.size / 2);
-    this.#end(() => true);
+    for (const id of this.#sent.keys()) this.#giveUp(id);
   }
 
   forgetTickets () { this.#tickets.clear(); }
@@ -422,7 +423,6 @@ export class Link {
   #receive (body) {
     const reply = read(body);
     if (!reply) return;
-    this.#hear();
     if (reply.cluster_id && typeof reply.cluster_id === "string") this.#identify(reply.cluster_id); // A late answer counts too.
     const request = this.#sent.get(reply.id);
     this.#noteWork(reply, request?.terms);
@@ -450,8 +450,8 @@ export class Link {
   /*  Lets the sockets deliver pending replies. After a blocked event loop, timers would run
    *  first. */
   async #catchUp () {
-    for (let turn = 0, before = -1; turn < 2 || (turn < CATCH_UP_TURNS && before !== this.#connection?.arrivals); turn++) {
-      before = this.#connection?.arrivals;
+    for (let turn = 0, before = -1; turn < 2 || (turn < CATCH_UP_TURNS && before !== this.#pulse.heard); turn++) {
+      before = this.#pulse.heard;
       await turnOfTheLoop();
     }
   }
@@ -461,17 +461,15 @@ export class Link {
     const time = now();
     await this.#catchUp();
     this.#lookedAt = time;
-    if (this.connected && this.#arrivals !== this.#connection.arrivals) this.#hear();
-    this.#arrivals = this.#connection?.arrivals;
-    this.#end((request) => request.terms?.needless);
+    for (const [id, { terms }] of this.#sent) if (terms?.needless) this.#giveUp(id);
     const watched = [...this.#sent].filter(([, request]) => request.terms);
-    const [oldest] = watched.map(([, request]) => request.terms);
+    const [oldest] = this.#tries;
     const isQuiet = oldest && time > Math.max(oldest.sent, this.#pulse.heard) + oldest.limits.patience / 2;
     if (isQuiet) oldest.leaves?.(oldest.sent); // The other nodes are checked in time for a verdict.
-    this.#pulse.look(watched.map(([, request]) => request.terms), time).forEach((due, index) => due && this.#act(due, ...watched[index]));
-    for (const [id, request] of this.#sent) if (time >= request.until) this.#giveUp("silent", id, request);
+    this.#pulse.look(watched.map(([, { terms }]) => terms), time).forEach((due, index) => due && this.#act(due, ...watched[index]));
+    for (const [id, { until }] of this.#sent) if (time >= until) this.#giveUp(id, "silent");
     if (isQuiet) this.#connect(this.health.unresponsive || this.#uploads);
-    const isAwaited = [...this.#sent.values()].some(({ terms }) => terms);
+    const isAwaited = this.#tries.length > 0;
     if (!isAwaited && this.health.unresponsive && this.#connection?.isBackedUp) this.drop();
     this.#watching = this.busy ? setTimeout(() => this.#watch(), this.#lookMs) : null;
     if (!isAwaited) this.#watching?.unref();
@@ -486,25 +484,16 @@ export class Link {
     else if (due === "probe") {
       const timeout = Math.max(1, Math.min(Math.floor(request.until - now()), TIMEOUT_MS));
       this.#connection.send(encode({ ...terms.probe(), id: `${id}`, timeout }));
-    } else if (due === "lost" || (due !== "late" && now() >= terms.sent + (terms.arrival ?? 0) && terms.leaves?.(terms.sent))) {
-      this.#giveUp(due, id, request);
+    } else if (due === "lost" || (due !== "late" && !mayBegin(terms, now()) && terms.leaves?.(terms.sent))) {
+      this.#giveUp(id, due);
     } else if (terms.hedges) {
       Object.assign(terms, { hedges: false, probe: null });
       resolve({ sent: true, verdict: "late", overdue: new Promise((later) => { request.resolve = later; }) });
     }
   }
 
-  #giveUp (verdict, id, request) {
+  #giveUp (id, verdict) {
+    this.#sent.get(id)?.resolve({ sent: true, verdict });
     this.#sent.delete(id);
-    request.resolve({ sent: true, verdict });
-  }
-
-  #end (over) {
-    for (const [id, request] of this.#sent) {
-      if (over(request)) {
-        this.#sent.delete(id);
-        request.resolve({ sent: true });
-      }
-    }
   }
 }

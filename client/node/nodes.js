@@ -22,12 +22,11 @@ import { REFUSED } from "./zmtp.js";
  *  @property {boolean} [spills] Its given nodes are used up, and learned members may serve it. */
 
 const MEMBERS = 16; // that discovery learns
-const MEMBERS_AGE_MS = 10000; // between two `status` requests, or MEMBER_AGE_MS for each member if longer
-const MEMBER_AGE_MS = 1000;
+const LEARN_MS = 10000; // between two requests for the members or the ring, as in Dynamo
+const LEARN_MEMBER_MS = 1000; // For `status`, it is at least so long for each member.
 const SEARCH_AGE_MS = 3000; // After so long without a search, each member gets a new chance.
 const STRANGERS = 8; // with direct routing, a call tries at most this many nodes beyond the given ones
 const CONNECTIONS = 128; // limit of connections to such nodes
-const RING_AGE_MS = 10000; // Dynamo's clients ask a random node every 10 s
 const RING_HURRY_MS = 1000; // first refresh after a failure; the delay grows while nothing changes
 const DOUBTS = 16384; // put_ids that are remembered
 const RING_TRUST_MS = 30000; // After so long without confirmation, even an older ring replaces ours.
@@ -80,7 +79,7 @@ export class Nodes {
   #serving = null; // the learned member that has served last, if no given node has since
   #discovery;
   #region = ""; // by `status`
-  #learnAt = 0;
+  #learnAt = 0; // when the members or the ring are due again
   #searchedAt = 0;
   #checkAt = 0;
   #hasOutsider = false; // One of several given addresses is no member's.
@@ -88,7 +87,6 @@ export class Nodes {
   #hasher = null;
   #asking = false;
   #doubted = false;
-  #due = 0;
   #hurry = 0;
   #pause = RING_HURRY_MS;
   #confirmed = 0;
@@ -126,7 +124,7 @@ export class Nodes {
 
   #moved () {
     this.#ring = null;
-    this.#due = this.#learnAt = 0;
+    this.#learnAt = 0;
     for (const link of this.members.values()) link.close();
     this.members.clear();
   }
@@ -289,7 +287,7 @@ export class Nodes {
   }
 
   async #learn (link) {
-    this.#learnAt = now() + MEMBERS_AGE_MS;
+    this.#learnAt = now() + LEARN_MS;
     this.#prefetchNames(link.named ?? "");
     if (!this.#discovery) return;
     const { reply: status } = await link.exchange({ op: "status" }, 0, this.#learnAt);
@@ -297,7 +295,7 @@ export class Nodes {
     const { members, node } = status;
     const itself = link.role === "given" ? members.find((one) => one?.name === node) : null; // It may have another address.
     if (this.members.size === 0) this.#region = itself?.region ?? "";
-    this.#learnAt += Math.max(members.length * MEMBER_AGE_MS - MEMBERS_AGE_MS, 0);
+    this.#learnAt += Math.max(members.length * LEARN_MEMBER_MS - LEARN_MS, 0);
     this.#hasOutsider = this.clusterCheck.addresses.length > 1 &&
       this.clusterCheck.addresses.some(({ endpoint }) => members.every((one) => one?.client !== endpoint));
     const isIdle = (one) => !this.members.get(one.client)?.connected;
@@ -332,10 +330,10 @@ export class Nodes {
   async #askRing (link) {
     if (link.region !== this.given[0].region) return; // a ring has the homes of one region
     const time = now();
-    if (this.closed || this.#asking || (time < this.#due && !(this.#doubted && time >= this.#hurry))) return;
-    this.#due = time + RING_AGE_MS;
+    if (this.closed || this.#asking || (time < this.#learnAt && !(this.#doubted && time >= this.#hurry))) return;
+    this.#learnAt = time + LEARN_MS;
     this.#hurry = time + this.#pause;
-    this.#pause = this.#doubted ? Math.min(2 * this.#pause, RING_AGE_MS) : RING_HURRY_MS;
+    this.#pause = this.#doubted ? Math.min(2 * this.#pause, LEARN_MS) : RING_HURRY_MS;
     this.#asking = true;
     this.#doubted = false;
     const { reply } = await link.exchange({ op: "ring" }, time + ANSWER_MS, time + ANSWER_MS);

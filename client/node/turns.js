@@ -208,7 +208,7 @@ export class Turns {
   /*  Records a successful try: the bytes of its request and of its reply, its start and deadline,
    *  and the bytes that its call sends in all. */
   served ({ sent = 0, received = 0, began = now(), until = Infinity, sends = sent }) {
-    this.#servedAt = now();
+    this.#servedAt = this.#heardAt = now();
     this.#usual += (sent + received - this.#usual) / LATELY;
     const isLarge = placesOf(1, sent) > 1;
     if (!isLarge && placesOf(1, sends) > 1) return; // A read says nothing of the room for the write after it.

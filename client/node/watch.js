@@ -27,6 +27,10 @@
 export const showsWork = ({ status, absence }) =>
   !["timeout", "unknown", "unavailable"].includes(status) || ["no_owner", "doubtful", "likely"].includes(absence);
 
+/** Whether the node may still begin the write. Until then, the try must stay with it.
+ *  @type {(terms: Terms, time: number) => boolean} */
+export const mayBegin = ({ sent, arrival = 0 }, time) => time < sent + arrival;
+
 export class Watch {
   heard = 0; // the last bytes
   worked = 0; // the last sign of work
@@ -48,7 +52,7 @@ export class Watch {
       if (time >= (one.lost ?? Infinity)) due ||= "lost";
       else if (one.hedges) due ||= time >= (one.moved ?? one.sent) + hedge ? "late" : "";
       else if (one.probe) due ||= this.#work(one, Math.max(one.sent, this.worked, one === oldest ? 0 : oldest.sent + oldest.limits.upload), time);
-      return (due === "lost" || due === "stuck") && time < one.sent + (one.arrival ?? 0) ? "" : due;
+      return (due === "lost" || due === "stuck") && mayBegin(one, time) ? "" : due;
     });
   }
 

@@ -39,6 +39,7 @@ const failure = (stage, message) => Object.assign(new Error(message), { stage })
 
 /** @typedef {object} Listener
  *  @property {() => void} open - is called when the handshake is complete
+ *  @property {() => void} bytes - is called for each later arrival, also of a part of a message
  *  @property {(body: Buffer) => void} reply - gets each message that has the shape of a reply
  *  @property {(error: NodeJS.ErrnoException) => void} end - is called once, unless after `close` */
 
@@ -73,8 +74,6 @@ export class Connection {
   #wanted = 1; // the size at which parsing can go on
   #frames = 0; // of the current message so far
   #delimited = false; // its first frame was empty
-  /** Counts the arrivals of bytes. */
-  arrivals = 0;
 
   /** @param {import("./address.js").Address} address
    *  @param {{ own: import("./curve.js").Own, key: import("./curve.js").Key } | null} keys - for CURVE
@@ -184,7 +183,7 @@ export class Connection {
 
   /** @param {Buffer} chunk */
   #take (chunk) {
-    this.arrivals++;
+    if (this.isReady) this.#listener.bytes();
     this.#chunks.push(chunk);
     this.#size += chunk.length;
     if (this.#size < this.#wanted) return;

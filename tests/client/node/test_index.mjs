@@ -57,6 +57,16 @@ test("a late read asks each other node once, even if its own is ranked last", as
   assert.deepEqual([(await get(client)).values, tries], [[bytes("v")], 3]);
 });
 
+test("a late read leaves no timer that keeps the process alive", async (t) => {
+  const overdue = new Promise((resolve) => setImmediate(resolve, { reply: found(["v"]) }));
+  const answers = [{ sent: true, verdict: "late", overdue, heldUp: 0 }, { sent: false, heldUp: 0 }];
+  t.mock.method(Link.prototype, "exchange", async () => answers.shift());
+  const timers = () => process.getActiveResourcesInfo().filter((kind) => kind === "Timeout").length;
+  const before = timers();
+  await get(new Client("127.0.0.1:1 127.0.0.1:2", { timeout: 60000, discovery: false }));
+  assert.equal(timers(), before);
+});
+
 const members = ["given", "a", "b", "c", "far"].map((name, index) =>
   ({ name, client: `tcp://127.0.0.1:${index + 1}`, state: "up", reachable: true, region: name === "far" ? "east" : "west" }));
 const STATUS = { status: "ok", cluster_id: "1d", node: "given", members };
