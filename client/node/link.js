@@ -62,6 +62,11 @@ export const keyOf = (node) => (typeof node?.key === "string" && /^[!-~]{40}$/.t
 /*  Returns true if any member can answer the request. */
 export const suits = ({ op, key, partition }) => key !== undefined || partition !== undefined || op === "ring";
 
+/** Whether a message must not be resent on a replacement, which may lead to another node. It is about the node
+ *  itself, or is a plain write that the first node may begin at any later time.
+ *  @type {(message: Record<string, any>, terms: import("./watch.js").Terms) => boolean} */
+const binds = (message, { arrival }) => (arrival ? message.until === undefined : !suits(message) && !["ping", "status"].includes(message.op));
+
 const isRounded = (count) => Math.abs(count) > Number.MAX_SAFE_INTEGER;
 
 /*  If a count is too large for a number, reads the reply's counts again, the large ones as BigInt. */
@@ -189,7 +194,8 @@ export class Link {
     if (isSound && (this.#cluster === "" || this.#named !== null)) return true;
     if (!this.isReady && !this.isStranger) this.awaitedAt = Math.min(this.awaitedAt, now());
     if (now() > this.awaitedAt + CONNECT_MS || this.refusedAt >= this.awaitedAt) this.health.observe("silence", now());
-    this.#connect();
+    // A member that only refuses its greeting needs no new connection.
+    this.#connect(this.health.unresponsive && (this.role === "given" || !this.connected || this.busy));
     if (this.connected && now() >= this.#checkAt) this.#greet();
     return isSound;
   }
@@ -273,11 +279,11 @@ export class Link {
   }
 
   /*  The replacement has answered first. During an upload, that shows only that the node lives.
-   *  Otherwise it takes over, once the old node can begin no plain write any more. */
+   *  Otherwise it takes over, once no try is bound, and the old node can begin no plain write any more. */
   #settle () {
     const { answer } = this.#replacement;
     if (this.#uploads || !this.health.unresponsive) return this.#hear();
-    if (this.#tries.some((terms) => mayBegin(terms, now()))) return;
+    if (this.#tries.some((terms) => terms.bound || mayBegin(terms, now()))) return;
     this.drop();
     this.#hear();
     this.#receive(answer);
@@ -414,7 +420,7 @@ export class Link {
       message.until = sentAt + this.#aheadMs + Math.min(timeout, terms?.arrival || timeout);
     }
     this.#connection.send(encode(message));
-    if (terms) [terms.sent, this.#lookMs] = [now(), Math.min(LOOK_MS, terms.limits.patience / 4)];
+    if (terms) [terms.sent, terms.bound, this.#lookMs] = [now(), binds(message, terms), Math.min(LOOK_MS, terms.limits.patience / 4)];
     this.#watching ??= setTimeout(() => this.#watch(), this.#lookMs).unref();
     if (terms) this.#watching.ref();
     return new Promise((resolve) => this.#sent.set(id, { sentAt, until, terms, resolve }));
@@ -479,6 +485,7 @@ export class Link {
   #act (due, id, request) {
     const { terms, resolve } = request;
     if (!this.#sent.has(id)) return; // A cluster check has ended the connection meanwhile.
+    if (due === "lost" && terms.bound && this.#replacement?.answer) return; // Its resend would go to the replacement.
     if (due === "silent") this.health.observe("silence", now());
     if (due === "ping") this.#connection.send(encode({ op: "ping", id: 0 }));
     else if (due === "probe") {

@@ -436,7 +436,8 @@ class Engine:
         elif due == "silent":
             self._take_silence(attempt, terms, now)
         elif due == "lost":
-            self._give_up(attempt, due)
+            if not (attempt.bound and link.draining):  # Its resend would go to the replacement.
+                self._give_up(attempt, due)
         elif due == "stuck":
             self._answer(attempt, Answer(None, self._forget(attempt), due))
         else:

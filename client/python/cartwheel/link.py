@@ -103,6 +103,7 @@ class Try:
     overdue: Optional[Callable[[Answer], bool]] = None
     sent_ms: int = 0
     took_ms: int = 0       # until its reply
+    bound: bool = False    # as in `_binds`, once it is sent
     stage: str = ""        # of a get that needs `overrules`: "asking" by a ping, or "telling"
 
 
@@ -413,6 +414,7 @@ class Link:
         ambiguous = one.request.get("newest") and one.request.get("fields") and one.request.get("times")
         if not (self._transmit(one, "telling" if self.overrules else "asking") if ambiguous else self.post(one.request)):
             return False
+        one.bound = _binds(one.request)
         one.id = identity  # set last: an empty id marks an unsent try
         self.sent[identity] = one
         return True
@@ -489,10 +491,20 @@ class Link:
         return frame.bytes
 
 
+def _is_plain(request: Map) -> bool:
+    return request["op"] in WRITES and "if_unchanged" not in request and "ticket" not in request
+
+
+def _binds(request: Map) -> bool:
+    """Whether a request must not be resent on a replacement, which may lead to another node.
+
+    It is about the node itself, or is a plain write that the first node may begin at any later time."""
+    return "until" not in request if _is_plain(request) else not suits(request) and request["op"] not in ("ping", "status")
+
+
 def _hold(one: Try, terms: Terms) -> float:
-    """A patient try keeps its connection to the end, and a plain write while its node may begin it."""
-    plain = one.request["op"] in WRITES and "if_unchanged" not in one.request and "ticket" not in one.request
-    if terms.patient or (plain and not terms.arrival):
+    """A patient or bound try keeps its connection to the end, and a plain write while its node may begin it."""
+    if terms.patient or one.bound or (_is_plain(one.request) and not terms.arrival):
         return one.until
     return (terms.sent + max(terms.arrival, terms.pace and terms.limits.stuck)) / 1000
 

@@ -1,8 +1,63 @@
-/*  test_link.mjs - the requests that are too large to be sent, and the node's clock. */
+/*  test_link.mjs - the requests that are too large to be sent, the node's clock, and replacements. */
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createRequire } from "node:module";
+import { createServer } from "node:net";
 import { test } from "node:test";
-import { excessOf, offsetOf } from "../../../client/node/link.js";
-import { table } from "./scripted.mjs";
+import { Client } from "../../../client/node/index.js";
+import { excessOf, Link, offsetOf, pause } from "../../../client/node/link.js";
+import { found, refusal, STORED, table } from "./scripted.mjs";
+
+const { decode, encode } = createRequire(new URL("../../../client/node/link.js", import.meta.url))("@msgpack/msgpack");
+const GREETING = Buffer.from(`${"\xff\0\0\0\0\0\0\0\0\x7f\x03\0NULL".padEnd(64, "\0")}\x04\x1c\x05READY\x0bSocket-Type\0\0\0\x06ROUTER`, "latin1");
+
+/*  Resolves to the endpoint of a node for short frames. `answer` takes a request and the number of its connection. */
+async function listen (t, answer) {
+  let connections = 0;
+  const server = createServer((socket) => {
+    const number = connections++;
+    let [bytes, at] = [Buffer.alloc(0), 64];
+    socket.on("error", () => {}).on("data", (more) => {
+      for (bytes = Buffer.concat([bytes, more]); at + 2 + bytes[at + 1] <= bytes.length; at += 2 + bytes[at + 1]) {
+        const request = bytes[at] === 0 && decode(bytes.subarray(at + 2, at + 2 + bytes[at + 1]));
+        const reply = request && answer(request, number);
+        const body = reply && encode({ ...reply, id: request.id });
+        if (body) socket.write(Buffer.from([1, 0, 0, body.length, ...body]));
+      }
+    }).write(GREETING);
+  });
+  t.after(() => server.close());
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  return `tcp://127.0.0.1:${server.address().port}`;
+}
+
+for (const [name, call, status, resent] of [
+  ["no request about the node", (client) => client.ask("leave"), "timeout", []],
+  ["no plain write without until", (client) => client.put("k", "v"), "unknown", []],
+  ["a plain write after its until", (client) => client.ask("ring").then(() => client.put("k", "v", { timeout: 60000 })), "ok", ["put"]],
+]) {
+  test(`a replacement gets ${name}`, async (t) => {
+    const ops = [];
+    const client = new Client(await listen(t, ({ op }, connection) => {
+      if (connection === 0) return op === "ring" ? { status: "ok", partitions: 1, clock: 1000 } : null;
+      if (op !== "ping") ops.push(op);
+      return op === "get" ? found() : STORED;
+    }), { timeout: 2000, discovery: false });
+    t.after(() => client.close());
+    const end = await call(client).then(() => "ok", (error) => error.status);
+    await client.get("k", { timeout: 60000 });
+    assert.deepEqual([end, ops], [status, [...resent, "get"]]);
+  });
+}
+
+test("a member that refuses its greeting keeps its connection, and does not serve", async (t) => {
+  const greeted = [];
+  const link = new Link(await listen(t, (_, connection) => greeted.push(connection) && refusal("unavailable")), "learned");
+  t.after(() => link.close());
+  link.expect("1d");
+  for (; greeted.length < 2; await pause(50)) assert.equal(link.check(), false);
+  assert.deepEqual(greeted.slice(0, 2), [0, 0]);
+});
 
 test("each clock", () => {
   for (const { old, sent, received, clock, offset } of table("clocks")) assert.equal(offsetOf(old, sent, received, clock), offset);

@@ -9,7 +9,7 @@ from unittest import mock
 
 import harness
 from cartwheel import AsyncClient, CartwheelError, Client, Get, Put
-from cartwheel.link import Link
+from cartwheel.link import GREETING, Link
 from cartwheel.turns import IN_FLIGHT
 from fakes import FakeNode, pack, proper
 
@@ -34,6 +34,22 @@ class Forgetting(FakeNode):
             if "key" in request:
                 self.first = self.first or client
                 self.requests.append(request)
+
+
+class Balancing(FakeNode):
+    """Leads its first connection to a frozen node. If `clock` is set, that node has answered a ping with it."""
+    first = clock = None
+
+    def serve(self):
+        client, _, body = self.socket.recv_multipart()
+        request = harness.unpack(body)
+        self.first = self.first or client
+        if client != self.first:
+            self.requests += [request["op"]] * (request["op"] != "ping")
+            self.socket.send_multipart((client, b"", pack(proper(request))))
+        elif self.clock and request["op"] == "ping":
+            self.socket.send_multipart((client, b"", pack({**proper(request), "clock": self.clock})))
+            self.clock = self.clock if request["id"] == GREETING else None
 
 
 class Late(FakeNode):
@@ -70,6 +86,23 @@ class Engine(unittest.TestCase):
             node = Forgetting(["ok"])
             self.play([node], lambda client: (client.get("k", timeout=60), call(client)), timeout=20)
             self.assertEqual([one.get("again") for one in node.requests], [None, again])
+
+    def test_a_replacement_gets_no_request_about_the_node_and_no_plain_write_without_until(self):
+        for call, status in (lambda client: client.ask("leave"), "timeout"), (lambda client: client.put("k", "v"), "unknown"):
+            def calls(client):
+                with self.assertRaises(CartwheelError) as caught:
+                    call(client)
+                client.get("k", timeout=60)
+                return caught.exception.status
+            node = Balancing(["ok"])
+            with self.subTest(status):
+                self.assertEqual((self.play([node], calls, timeout=2), node.requests), (status, ["get"]))
+
+    def test_a_replacement_gets_a_plain_write_after_its_until(self):
+        node = Balancing(["ok"])
+        node.clock = 1000
+        self.play([node], lambda client: (client.ask("ping"), client.put("k", "v")), timeout=4)
+        self.assertEqual(node.requests, ["put"])
 
     def test_a_write_stays_if_all_nodes_seem_frozen(self):
         nodes = [Late(["ok"]) for _ in range(3)]
