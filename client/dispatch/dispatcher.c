@@ -134,8 +134,10 @@ static void s_end_try (dispatcher_t *self, queue_t *from, queue_t *to, dispatch_
 {
     try_queue_t *tries = s_try_queue (self, job);
     tries->flying_count -= from == &tries->flying;
-    if (tries->flying_count == 0)
-        self->client->links[job->link].watch.binds_ms = 0;
+    link_t *link = &self->client->links[job->link];
+    bool may_land = job->plain && job->doubtful && link_clock (link, 1) == 0; /* no `until` */
+    if (tries->flying_count == 0 && !may_land)
+        link->watch.binds_ms = 0;
     self->tries--;
     self->bytes -= job->bytes;
     s_move (from, to, job);
@@ -272,6 +274,19 @@ static request_t *s_prepare (dispatcher_t *self, dispatch_t *job)
     return dispatch_prepare (job, self->client, self->prepared);
 }
 
+/*  Returns until when a try that is sent now keeps its connection from being replaced. A new one
+ *  may lead to another node, which must not get a `leave`, or a write that the first can begin. */
+static uint64_t s_pin_ms (const dispatcher_t *self, const dispatch_t *job, const request_t *request,
+                          uint64_t now_ms)
+{
+    bool only_asks = bytes_equal (request->op, bytes_text ("ping")) ||
+                     bytes_equal (request->op, bytes_text ("status"));
+    bool is_for_node = !self->client->service && !failover_is_for_any_member (request);
+    if ((is_for_node && !only_asks) || (job->plain && !HAS (request, request, until)))
+        return s_deadline (self, job);
+    return MAX (job->binds_ms, now_ms + job->queued_bytes / SLOW_BYTES_A_MS);
+}
+
 /*  Sends the first held try of a link, whose request is given. Returns whether it has left the
  *  queue. */
 static bool s_send (dispatcher_t *self, dispatch_t *job, request_t *request, uint64_t now_us)
@@ -293,8 +308,7 @@ static bool s_send (dispatcher_t *self, dispatch_t *job, request_t *request, uin
     if (link_submit (link, buffer_view (&self->buffer)))
         return false;
     health_check_take_handshake (self->client, link, now_ms);
-    uint64_t uploaded_ms = now_ms + job->queued_bytes / SLOW_BYTES_A_MS;
-    link->watch.binds_ms = MAX (link->watch.binds_ms, MAX (job->binds_ms, uploaded_ms));
+    link->watch.binds_ms = MAX (link->watch.binds_ms, s_pin_ms (self, job, request, now_ms));
     self->client->traffic.resends += job->sent;
     job->sent = true;
     job->sent_us = now_us;

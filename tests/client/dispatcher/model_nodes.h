@@ -49,6 +49,7 @@ typedef struct {
     uint64_t last_forgotten;         /* The connections up to this number lose all requests. */
     bool discovers;                  /* The nodes name their cluster and its members. */
     bool may_merge;                  /* of new jobs */
+    const char *op;                  /* replaces the requests of all jobs, unless it is NULL */
     rng_t rng;
     node_t nodes[NODES];
     const node_t *last;   /* that was asked */

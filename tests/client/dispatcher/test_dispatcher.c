@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "client/routing/health_check.h"
 #include "model_nodes.h"
 
 /* ---- the caller ---- */
@@ -18,6 +19,10 @@ static void s_prepare (void *argument, dispatch_t *job, data_request_t *prepared
     data_request_init (prepared, &((task_t *) job)->call);
     if (((task_t *) job)->call.op == CW_ADD)
         data_request_add_options (prepared, &(cw_call_options_t){.amount = 1});
+    if (model.op) {
+        prepared->call.request = (request_t){.has = 0};
+        GIVE (request, &prepared->call.request, op, bytes_text (model.op));
+    }
     prepared->call.schema = NULL;
 }
 
@@ -324,6 +329,28 @@ Test (dispatcher, a_forgotten_connection_gives_way_to_a_new_one)
         uint64_t took_ms = s_time (ops[i]);
         /* The node may begin the first try of a put for as long as its `until` says. */
         cr_expect_eq (took_ms < 600, ops[i] != CW_PUT, "%" PRIu64 " ms", took_ms);
+        s_end ();
+    }
+}
+
+/*  Behind a balancer, the new connection leads to another node. The first may only be paused. */
+Test (dispatcher, no_new_connection_takes_a_leave_or_a_write_without_a_deadline)
+{
+    for (int leaves = 0; leaves < 2; leaves++) {
+        s_begin (0, "a", s_users[0]);
+        model.client->greets = false;
+        model.op = leaves ? "leave" : NULL;
+        link_t *link = model.client->links;
+        cr_assert (link_connected (link));
+        health_check_take_handshake (model.client, link, model.now_ms);
+        model.last_forgotten = link_number (link);
+        health_check_take_silence (link, model.now_ms);
+        const task_t *task = s_start (0, leaves ? CW_GET : CW_PUT);
+        s_run (UINT64_MAX);
+        cr_expect_eq (task->call.status, leaves ? CW_TIMEOUT : CW_UNKNOWN);
+        cr_expect_eq (model.nodes[0].asked, 0);
+        model.op = NULL;
+        s_time (CW_GET);
         s_end ();
     }
 }
