@@ -261,6 +261,15 @@ void resolver_doubt (resolver_t *self, const char *host)
     s_ask (self, host, DOUBT_MS);
 }
 
+void resolver_prefetch (resolver_t *self, const char *host)
+{
+    pthread_mutex_lock (&self->lock);
+    name_t *name = self->users <= LIMIT_LOOKUPS_COUNT / 2 ? s_want (self, host) : NULL;
+    if (name)
+        s_begin (self, name, name->known.count > 0 ? FRESH_MS : DOUBT_MS);
+    pthread_mutex_unlock (&self->lock);
+}
+
 void resolver_renew (resolver_t *self, const char *host)
 {
     s_ask (self, host, 0);

@@ -36,6 +36,10 @@ size_t resolver_find (resolver_t *self, const char *host, size_t turn,
 /*  The address did not help: looks the name up again, at most once a second. */
 void resolver_doubt (resolver_t *self, const char *host);
 
+/*  Looks up a name that is new or old, before it is needed. It leaves half of the lookups that may
+ *  run at a time to names that are needed now. */
+void resolver_prefetch (resolver_t *self, const char *host);
+
 /*  Looks the name up now, unless a lookup is under way. */
 void resolver_renew (resolver_t *self, const char *host);
 /*  Whether a lookup is worth a wait: it began in the last 250 ms, and the last one did not fail. */

@@ -74,7 +74,7 @@ bool direct_routing_admits (const cw_client_t *client, link_t *link)
     uint64_t cluster = client->homes->route.cluster_id;
     if (link_number (link) == 0)
         return false;
-    if (greeting_is_answered (link) && link->cluster == cluster &&
+    if (greeting_is_answered (link) && cluster != 0 && link->cluster == cluster &&
         !cluster_check_rejects (client, link))
         return true;
     greeting_send (link);

@@ -119,6 +119,9 @@ static void s_list_members (cw_client_t *client, size_t limit)
         client->links[index].member.listed = true;
         client->links[index].member.remote = entry->remote;
     }
+    for (link_t *link = client->links + client->given; link < client->links + client->count; link++)
+        if (!link->member.listed && !link->in_ring && link->watch.binds_ms == 0) /* no try */
+            link_close (link);
     client->members.count = known.count;
     client->members.names_ms = 0;
 }
@@ -161,7 +164,9 @@ static member_progress_t s_reach (cw_client_t *client, link_t *link, uint64_t no
         discovery_send (client, link, &link->status, "status", NULL);
     if (named)
         return link_state (link, now_ms) <= NODE_SLOW ? MEMBER_SERVES : MEMBER_FAILS;
-    if (link_state (link, now_ms) >= NODE_UNRESPONSIVE)
+    /* One user's bad token must not mark the node for all users of a gateway. */
+    if (link_state (link, now_ms) >= NODE_UNRESPONSIVE ||
+        (client->health_table && link_status (link).stage == ZMTP_REFUSED))
         return MEMBER_FAILS;
     uint64_t since_ms = MAX (link->member.since_ms, connected ? link->status.sent_ms : 0);
     bool refused = connected ? !link->status.pending

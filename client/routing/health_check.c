@@ -198,7 +198,8 @@ uint64_t health_check_compare (cw_client_t *client, const link_t *quiet, size_t 
         s_take_pong (link);
         if (link == quiet || link->watch.answered_id > id ||
             link_state (link, now_ms) >= NODE_UNRESPONSIVE ||
-            (link >= client->links + client->given && link_number (link) == 0))
+            (link >= client->links + client->given && link_number (link) == 0) ||
+            link_status (link).stage == ZMTP_REFUSED)
             continue;
         if (link_connected (link))
             health_check_watch (client, link, wait, now_ms);
@@ -278,7 +279,9 @@ bool health_check_tend (cw_client_t *client, link_t *link, uint64_t now_ms)
         discovery_send (client, link, &link->ping, "ping", NULL);
         link->ping.pending = false;
     }
-    s_tend_replacement (client, link, now_ms);
+    /* A member also counts as unresponsive if it refuses `status`. */
+    if (link < client->links + client->given || self->unanswered_ms > 0)
+        s_tend_replacement (client, link, now_ms);
     health_check_take_handshake (client, link, now_ms);
     return true;
 }

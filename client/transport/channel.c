@@ -52,7 +52,7 @@ struct channel {
     bool blocks; /* recv can wait, for RECEIVE_MS */
     uint64_t number;
     uint64_t again_ms; /* earliest time of the next attempt */
-    uint64_t until_ms; /* deadline of the current attempt */
+    uint64_t until_ms; /* deadline of the current attempt, or of the wait for a fresh lookup */
     uint64_t pause_ms;
     uint64_t try_ms;
     size_t next; /* the address to try, modulo `addresses` */
@@ -80,15 +80,18 @@ static int s_read_address (const char *host, const char *port, struct sockaddr_s
 }
 
 /*  Gets the address to try. Returns -1 if none is known yet. */
-static int s_find_address (channel_t *self, struct sockaddr_storage *address)
+static int s_find_address (channel_t *self, struct sockaddr_storage *address, uint64_t now_ms)
 {
     self->addresses = 1;
     if (!self->status.has_name && s_read_address (self->host, self->port, address) == 0)
         return 0;
-    if (!self->status.has_name)
+    if (!self->status.has_name) {
         resolver_renew (process_resolver (), self->host);
+        self->until_ms = now_ms + TRY_MS;
+    }
     self->status.has_name = true;
-    if (self->number == 0 && resolver_is_renewing (process_resolver (), self->host))
+    if (self->number == 0 && now_ms < self->until_ms &&
+        resolver_is_renewing (process_resolver (), self->host))
         return -1;
     self->addresses = resolver_find (process_resolver (), self->host, self->next, self->address);
     return self->addresses > 0 ? s_read_address (self->address, self->port, address) : -1;
@@ -97,7 +100,7 @@ static int s_find_address (channel_t *self, struct sockaddr_storage *address)
 void channel_look_up (channel_t *self)
 {
     if (s_read_address (self->host, self->port, &(struct sockaddr_storage){0}) != 0)
-        resolver_find (process_resolver (), self->host, 0, (char[RESOLVER_ADDRESS_BYTES]){0});
+        resolver_prefetch (process_resolver (), self->host);
 }
 
 void channel_begin_at (channel_t *self, size_t address)
@@ -238,7 +241,7 @@ static void s_connect (channel_t *self, uint64_t now_ms)
 {
     struct sockaddr_storage address;
     self->again_ms = now_ms + self->pause_ms;
-    if (s_find_address (self, &address) != 0) {
+    if (s_find_address (self, &address, now_ms) != 0) {
         self->status.failure =
             resolver_lacks_thread (process_resolver (), self->host) ? s_no_thread : s_unresolved;
         return;
