@@ -153,6 +153,7 @@ cw_status_t admin_plan (cw_client_t *self, const cw_plan_t *plan, const char *re
 
 static cw_status_t s_join (cw_client_t *self, const char *seed, bool merge, cw_reply_t *reply)
 {
+    assert (self && reply);
     request_t request = {0};
     if (seed && strlen (seed) > LIMIT_ENDPOINT_BYTES)
         return REFUSE (self, reply, CW_BAD_REQUEST, "an endpoint has at most %u bytes",
@@ -166,13 +167,11 @@ static cw_status_t s_join (cw_client_t *self, const char *seed, bool merge, cw_r
 
 cw_status_t cw_join (cw_client_t *self, const char *seed, cw_reply_t *reply)
 {
-    assert (self && reply);
     return s_join (self, seed, false, reply);
 }
 
 cw_status_t cw_merge (cw_client_t *self, const char *seed, cw_reply_t *reply)
 {
-    assert (self && reply);
     return s_join (self, seed, true, reply);
 }
 
@@ -206,7 +205,7 @@ cw_status_t cw_remove_replicated (cw_client_t *self, const char *node, cw_reply_
     return s_remove (self, node, true, reply);
 }
 
-/* ---- backup ---- */
+/* ---- backup, disk space and background work ---- */
 
 cw_status_t cw_backup (cw_client_t *self, const char *folder, cw_reply_t *reply)
 {
@@ -219,18 +218,13 @@ cw_status_t cw_backup (cw_client_t *self, const char *folder, cw_reply_t *reply)
     return admin_ask (self, "backup", &request, reply);
 }
 
-/* ---- disk space ---- */
-
 cw_status_t cw_compact (cw_client_t *self, bool watch, cw_reply_t *reply)
 {
-    assert (self && reply);
     request_t request = {0};
     if (watch)
         GIVE_ADMIN (&request, watch, true);
     return admin_ask (self, "compact", &request, reply);
 }
-
-/* ---- background work ---- */
 
 cw_status_t cw_background (cw_client_t *self, const char *work, bool run, cw_reply_t *reply)
 {

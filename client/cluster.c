@@ -88,12 +88,10 @@ static int s_read_certificate (const reading_t *self, cw_certificate_t *certific
 static void s_add_node (cw_cluster_t *cluster, const char *endpoint)
 {
     size_t before = cluster->endpoints ? strlen (cluster->endpoints) + 1 : 0;
-    size_t size = before + strlen (endpoint) + 1;
-    char *endpoints = memory_new (size, 1);
-    snprintf (endpoints, size, "%s%s%s", before ? cluster->endpoints : "", before ? " " : "",
-              endpoint);
-    free (cluster->endpoints);
-    cluster->endpoints = endpoints;
+    cluster->endpoints = memory_resize (cluster->endpoints, before + strlen (endpoint) + 1, 1);
+    if (before > 0)
+        cluster->endpoints[before - 1] = ' ';
+    memcpy (cluster->endpoints + before, endpoint, strlen (endpoint) + 1);
     cluster->nodes =
         memory_resize (cluster->nodes, cluster->nodes_count + 1, sizeof *cluster->nodes);
     cluster->nodes[cluster->nodes_count++] = (cw_certificate_t){{0}, {0}};

@@ -9,6 +9,9 @@
 #include "client.h"
 #include "single.h"
 
+/*  An empty name would mean the key's own value. */
+#define EMPTY_FIELD "a field has 1 to %u bytes; this one is empty"
+
 cw_status_t cw_set (cw_client_t *self, const void *key, size_t key_size, const void *value,
                     size_t value_size)
 {
@@ -69,19 +72,12 @@ cw_status_t cw_exists (cw_client_t *self, const void *key, size_t key_size)
     return s_exists (self, key, key_size, (cw_bytes_t){0});
 }
 
-/*  An empty name would mean the key's own value. */
-static cw_status_t s_refuse_empty_field (cw_client_t *self)
-{
-    return call_fail (self, CW_BAD_REQUEST, "a field has 1 to %u bytes; this one is empty",
-                      LIMIT_FIELD_BYTES);
-}
-
 cw_status_t cw_remove_field (cw_client_t *self, const void *key, size_t key_size, const void *field,
                              size_t field_size)
 {
     assert (self && key && (field || field_size == 0));
     if (field_size == 0)
-        return s_refuse_empty_field (self);
+        return call_fail (self, CW_BAD_REQUEST, EMPTY_FIELD, LIMIT_FIELD_BYTES);
     return s_replace (self, single_call (CW_DELETE, key, key_size, NULL),
                       (cw_call_options_t){.field = {field, field_size}}, NULL);
 }
@@ -91,7 +87,7 @@ cw_status_t cw_field_exists (cw_client_t *self, const void *key, size_t key_size
 {
     assert (self && key && (field || field_size == 0));
     if (field_size == 0)
-        return s_refuse_empty_field (self);
+        return call_fail (self, CW_BAD_REQUEST, EMPTY_FIELD, LIMIT_FIELD_BYTES);
     return s_exists (self, key, key_size, (cw_bytes_t){field, field_size});
 }
 

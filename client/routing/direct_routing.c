@@ -32,11 +32,9 @@
 
 void direct_routing_destroy (direct_routing_t **self_p)
 {
-    direct_routing_t *self = *self_p;
-    if (!self)
-        return;
-    routing_table_clear (&self->route);
-    free (self);
+    if (*self_p)
+        routing_table_clear (&(*self_p)->route);
+    free (*self_p);
     *self_p = NULL;
 }
 

@@ -139,19 +139,6 @@ static void s_take_pong (link_t *link)
     }
 }
 
-/*  Pings a node that has been quiet since `quiet.began_ms`. The ping gets half of the limit at
- *  least, because this process may be late itself. */
-static void s_ping (cw_client_t *client, link_t *link, health_wait_t quiet)
-{
-    link_watch_t *self = &link->watch;
-    uint64_t now_ms = clock_now_ms (), limit_ms = s_limit_ms (client, link, quiet, now_ms);
-    self->pinged_ms = now_ms;
-    self->unsent = channel_unsent (zmtp_channel (link->zmtp));
-    self->verdict_ms = MAX (quiet.began_ms + limit_ms, now_ms + limit_ms / 2);
-    discovery_send (client, link, &link->ping, "ping", NULL);
-    link->ping.pending &= self->unanswered_ms == 0; /* The end of a pause is not timed. */
-}
-
 static uint64_t s_quiet_ms (const link_t *link, health_wait_t wait)
 {
     return MAX (wait.began_ms, MAX (link->watch.heard_ms, link->watch.unanswered_ms));
@@ -176,8 +163,13 @@ bool health_check_watch (cw_client_t *client, link_t *link, health_wait_t wait, 
     if (now_ms < health_check_due_ms (client, link, wait))
         return false;
     if (self->verdict_ms == 0) {
-        wait.began_ms = s_quiet_ms (link, wait);
-        s_ping (client, link, wait);
+        self->pinged_ms = clock_now_ms ();
+        self->unsent = channel_unsent (zmtp_channel (link->zmtp));
+        /* The ping gets half of the limit at least, because this process may be late itself. */
+        uint64_t limit_ms = s_limit_ms (client, link, wait, self->pinged_ms);
+        self->verdict_ms = MAX (s_quiet_ms (link, wait) + limit_ms, self->pinged_ms + limit_ms / 2);
+        discovery_send (client, link, &link->ping, "ping", NULL);
+        link->ping.pending &= self->unanswered_ms == 0; /* The end of a pause is not timed. */
         return false;
     }
     if (channel_unsent (zmtp_channel (link->zmtp)) + MOVED_BYTES <= self->unsent) {

@@ -311,7 +311,7 @@ Test (dispatcher, if_all_nodes_seem_frozen_a_late_answer_counts)
         s_time (CW_ADD);
         for (size_t k = 0; k < NODES; k++)
             model.nodes[k].lag_ms = TIMEOUT_MS / 5;
-        /* Later jobs meet the pongs of earlier ones. The fifth greets another node, as this is slow. */
+        /* Later jobs meet the pongs of earlier ones. The fifth greets another node. */
         for (size_t k = 0; k < 6; k++)
             cr_expect_lt (s_time (ops[i % 3]), (k == 4 ? 2 : 1) * (TIMEOUT_MS / 5 + 20),
                           "case %zu, job %zu", i, k);
