@@ -277,4 +277,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 10Gi}
-# checksum: 5c58217526c98cf3
+# checksum: 6a53494d6c40b7fe

@@ -177,7 +177,9 @@ class Rollouts(unittest.TestCase):
                          ("cartwheel", 7101, True))
         self.assertEqual(kept(), before)
         self.shell("helm rollback cartwheel 1 --wait")
-        self.assertNotIn("app.kubernetes.io/name", self.get("pods/cartwheel-0")["metadata"]["labels"])
+        pod = self.get("pods/cartwheel-0")
+        self.assertNotIn("app.kubernetes.io/name", pod["metadata"]["labels"])
+        self.assertEqual(pod["spec"]["serviceAccountName"], "default")
         self.assertEqual((kept(), self.most_down), (before, 1))
 
     def test_both_manifests_do_so_too(self):

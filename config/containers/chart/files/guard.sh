@@ -22,7 +22,8 @@ while read -r node reachable endpoint; do
     fi
     [ "$number" -le "$last" ] || last=$number
     # Before an upgrade, the chart has seen which pods are ready. A rollback renders no template.
-    if [ "$reachable" != yes ] || { [[ $mode == rollback && $endpoint ]] && ! cartwheel status --ready --node "$endpoint" --timeout 20000 >/dev/null; }; then
+    # For some seconds after another node's stop or start, the members disagree, and none is ready.
+    if [ "$reachable" != yes ] || { [[ $mode == rollback && $endpoint ]] && ! cartwheel status --ready --wait --node "$endpoint" --timeout 20000 >/dev/null; }; then
         down+=("$node")
     fi
 done < <(awk '$1 == "NODE" { in_table = 1; next }

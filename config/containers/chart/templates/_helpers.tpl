@@ -151,7 +151,9 @@ securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, 
 {{- end -}}
 automountServiceAccountToken: {{ ($values.serviceAccount).automount | default false }}
 {{- with and (not .defaultAccount) (include "cartwheel.account" .root) }}
+{{- /* Kubernetes copies each of these fields to the other. If the chart set only one, no rollback could remove it. */}}
 serviceAccountName: {{ quote . }}
+serviceAccount: {{ quote . }}
 {{- end }}
 enableServiceLinks: false
 securityContext: {{- include "cartwheel.context" (list .root "podSecurityContext") | nindent 2 }}
