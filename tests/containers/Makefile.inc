@@ -21,4 +21,4 @@ suite.image = $(if $(ENGINE),,$(in_lab)) $(SHELL_FOR_TESTS) $(abs_srcdir)/%D%/im
 suite.image.needs = $(if $(ENGINE),,cartwheel cartwheeld)
 
 suite.kubernetes = $(lab_programs) kubernetes && $(in_lab) $(PYTHON3) $(abs_srcdir)/%D%/check_kubernetes.py $(STEPS) $(or_skipped)
-suite.kubernetes.needs = cartwheel cartwheeld $(if $(filter manifest last_chart,$(or $(STEPS),manifest)),last-release)
+suite.kubernetes.needs = cartwheel cartwheeld $(if $(filter %manifest last_chart,$(or $(STEPS),manifest)),last-release)

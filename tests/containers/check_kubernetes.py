@@ -3,9 +3,11 @@
 
 A client writes new keys through the Service all the time. After each step the cluster must become healthy, and have each acknowledged
 key. Arguments choose some of the steps; `install` and `production` always run. A failed step does not end the run, if the cluster recovers.
+Steps with a cluster of their own run meanwhile in a second thread, on the host h6.
 """
 import base64
 import contextlib
+import functools
 import itertools
 import json
 import os
@@ -17,6 +19,7 @@ import threading
 import time
 import traceback
 import urllib.parse
+from concurrent.futures import ThreadPoolExecutor
 
 import redis
 
@@ -28,13 +31,15 @@ LAB, BUILD = pathlib.Path(os.environ["LAB"]), pathlib.Path(os.environ["CARTWHEEL
 LOG = (BUILD / "lab/log/commands.log").open("a", buffering=1)
 RESTORABLE = "kubectl exec deploy/cartwheel-backup -- cartwheel import /backup/keys --output - --json-lines --at "
 NODES = "cartwheel-0", "cartwheel-1", "cartwheel-2"
+HOSTS = "scheduler.alpha.kubernetes.io/node-selector"  # of a namespace's pods
+thread = threading.local()  # Its attributes are further variables of that thread's commands.
 
 
 def attempt(script, /, **variables):
     print(time.strftime("%T $"), script, file=LOG)
     done = subprocess.run(["bash", "-euo", "pipefail", "-c", script], cwd=LAB, stdin=subprocess.DEVNULL, capture_output=True, text=True,
                           timeout=2 * SECONDS, check=False,
-                          env=os.environ | {"image": "cartwheel:local", "chart": "./cartwheel"} | variables)
+                          env=os.environ | {"image": "cartwheel:local", "chart": "./cartwheel"} | vars(thread) | variables)
     LOG.write(done.stdout[:8000] + done.stderr)
     if done.returncode == SKIPPED:
         print(done.stderr, end="")
@@ -122,8 +127,21 @@ def make_image(name, programs, hosts):
     return "localhost/%s:1" % name
 
 
+@functools.cache
 def last_image():
-    return make_image("last", '"$CARTWHEEL_BUILD"/last-release/cartwheel{,d}', "h5")
+    return make_image("last", '"$CARTWHEEL_BUILD"/last-release/cartwheel{,d}', "h6")
+
+
+def apply_last(file, nodes):
+    """Applies the last release's manifest, and waits for its pods."""
+    run('''git -C "$CARTWHEEL_SOURCE" show "$file" | sed "s|cartwheel:local|$last|; s|replicas: 3|replicas: $nodes|" | kubectl apply -f -
+           kubectl rollout status statefulset/cartwheel''', file=LAST_RELEASE + ":config/containers/" + file, last=last_image(), nodes=str(nodes))
+    runs(last_image(), nodes)
+
+
+def runs(image, nodes):
+    healthy(nodes)
+    assert field("pods -l app=cartwheel", ".items[*].spec.containers[0].image").split() == [image] * nodes
 
 
 @contextlib.contextmanager
@@ -138,12 +156,16 @@ def spare_host():
 
 @contextlib.contextmanager
 def namespace(name):
-    run("kubectl create namespace $name; kubectl config set-context --current --namespace $name", name=name)
+    """Meanwhile this thread's commands use a new namespace, whose pods go to h6."""
+    thread.KUBECONFIG = str(LAB / ".kube" / name)
+    run('''cp .kube/config "$KUBECONFIG"; kubectl config set-context --current --namespace $name
+           kubectl create namespace $name; kubectl annotate namespace $name $hosts=kubernetes.io/hostname=h6''', name=name, hosts=HOSTS)
     try:
         yield
     finally:
         keep_logs()
-        run("kubectl config set-context --current --namespace default; kubectl delete namespace " + name)
+        del thread.KUBECONFIG
+        run("kubectl delete namespace " + name)
 
 
 def keep_logs():
@@ -152,7 +174,7 @@ def keep_logs():
 
 
 class Load:
-    """Writes up to five new keys a second, with the password of the first install, until a step changes it."""
+    """Writes up to two new keys a second, with the password of the first install, until a step changes it."""
 
     def __init__(self):
         self.acknowledged, self.failures, self.password, self.client = [], 0, None, None
@@ -177,12 +199,12 @@ class Load:
                 except redis.RedisError as error:
                     self.failures += 1
                     print(time.strftime("%T load:"), error, file=LOG)
-            time.sleep(0.2)  # This sets the load's rate.
+            time.sleep(0.5)  # This sets the load's rate.
 
     def check(self):
-        """Waits for ten more writes, and reads all keys."""
+        """Waits for five more writes, and reads all keys."""
         with self.progress:
-            wanted = len(self.acknowledged) + 10
+            wanted = len(self.acknowledged) + 5
             assert self.progress.wait_for(lambda: len(self.acknowledged) >= wanted, SECONDS), "no write passes the Service"
         lost = missing(self.client, self.acknowledged[:])
         assert not lost, "acknowledged writes are lost: %s" % lost
@@ -213,10 +235,10 @@ def install():
            ln -s "$CARTWHEEL_BUILD/lab/image.tar" images/
            podman save --quiet --output images/pause.tar localhost/pause:1''')
     lab("control")
-    for number in range(1, 6):
+    for number in range(1, 7):
         lab("boot %d" % number)
-    until("kubectl wait node/h{1..5} --for=condition=Ready")
-    run("kubectl cordon h5")
+    until("kubectl wait node/h{1..6} --for=condition=Ready")
+    run("kubectl cordon h5; kubectl label node h{1..5} pool=main; kubectl annotate namespace default %s=pool=main" % HOSTS)
     run("kubectl label namespace default pod-security.kubernetes.io/enforce=restricted")
     run(section("Install"))
     assert "bread" in run("kubectl logs cartwheel-test")
@@ -290,7 +312,6 @@ def stuck_rollout():
     refused(UPGRADE + "--set settings.repair/rat=1MB", "did you mean `rate`")
     run("kubectl label node %s size=large" % host)
     run(UPGRADE + "--set nodeSelector.size=large")
-    run("kubectl wait pod/cartwheel-1 --for=condition=Ready=false --timeout=7m")
     until("kubectl wait pod/cartwheel-1 --for=condition=PodScheduled=false")
     stuck = pods("cartwheel")
     refused("helm rollback cartwheel " + before, "cartwheel-1 is down")
@@ -340,9 +361,9 @@ def cluster_secret():
 def tls():
     def issue(name):
         run("""openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 -subj "/CN=$name" -CA issuer.crt -CAkey issuer.key \\
-                   -addext "subjectAltName=DNS:cartwheel-redis.default.svc,IP:$http,IP:$web" -keyout tls.key -out tls.crt
+                   -addext "subjectAltName=DNS:cartwheel-redis.default.svc,IP:$redis,IP:$http,IP:$web" -keyout tls.key -out tls.crt
                kubectl create secret generic cartwheel-tls --from-file tls.crt --from-file tls.key --from-file ca.crt=issuer.crt --dry-run=client -o yaml |
-                   kubectl apply -f -""", name=name, http=address("cartwheel-http"), web=address("cartwheel-web"))
+                   kubectl apply -f -""", name=name, **{part: address("cartwheel-" + part) for part in ("redis", "http", "web")})
 
     run("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 -subj /CN=issuer -keyout issuer.key -out issuer.crt")
     issue("first")
@@ -379,7 +400,7 @@ def shipped_backup():
     with subprocess.Popen(["rclone", "serve", "s3", LAB / "vault", "--addr", "10.77.0.1:9000", "--auth-key", "shop,secret"], stderr=LOG) as store:
         try:
             run(section("Ship the backup"), endpoint="http://10.77.0.1:9000", key_id="shop", key="secret",
-                rclone=make_image("rclone", '"$(command -v rclone)"', "h{1..5}"))
+                rclone=make_image("rclone", '"$(command -v rclone)"', "h{1..4}"))
             with load.pause:
                 moment = backed_up()
                 restorable = '"$CARTWHEEL_BUILD/cartwheel" import %s --output - --json-lines --at %s | grep -c order:' % (vault, moment)
@@ -404,14 +425,14 @@ def last_chart():
 
     image = last_image()
     run('mkdir last; git -C "$CARTWHEEL_SOURCE" archive %s config/containers config/prometheus | tar -xC last' % LAST_RELEASE)
-    with spare_host(), namespace("chart"):
+    with namespace("chart"):
         run('''helm install cartwheel last/config/containers/chart --wait --timeout 10m --set "image=$last,shareHosts=true,settings.cluster/partitions=32" \\
                    --set resources.requests.cpu=100m
                kubectl exec cartwheel-0 -- cartwheel --timeout 60000 put cart milk''', last=image)
         before = kept()
-        for command in 'helm upgrade cartwheel "$chart" --reuse-values --set "image=$image"', "helm rollback cartwheel 1":
+        for command, wanted in ('helm upgrade cartwheel "$chart" --reuse-values --set "image=$image"', "cartwheel:local"), ("helm rollback cartwheel 1", image):
             run(command + " --wait --timeout 13m")
-            healthy()
+            runs(wanted, 3)
             assert kept() == before
 
 
@@ -497,63 +518,71 @@ def second_release():
 
 
 def manifest():
-    """The last release runs from its own file, is scaled, takes the new one, and goes back. Its four pods fill a host of two cores."""
-    last_image()
-    with spare_host(), namespace("last"):
+    """The last release runs from its own file, is scaled, takes the new one, and goes back."""
+    with namespace("last"):
         # The Secret has no Redis password. Few partitions save CPU time.
         run(re.sub("CARTWHEEL_REDIS_PASSWORD.*", "CARTWHEELD_CLUSTER_PARTITIONS=32", section("A Secret of your own")))
-        run('''git -C "$CARTWHEEL_SOURCE" show %s:config/containers/kubernetes.yaml |
-               sed 's|cartwheel:local|localhost/last:1|' | kubectl apply -f -
-               kubectl scale statefulset/cartwheel --replicas 4''' % LAST_RELEASE)
+        apply_last("kubernetes.yaml", 3)
+        run("kubectl scale statefulset/cartwheel --replicas 4")
         healthy(4)
         keys = ["cart:%d" % number for number in range(20)]
         run("kubectl exec cartwheel-0 -- sh -ec 'for key in %s; do cartwheel --timeout 60000 put $key $key; done'" % " ".join(keys))
         token = run("kubectl exec cartwheel-0 -- cartwheel --timeout 60000 user add shop")
         run(section("Without Helm"))
-        assert field("pods -l app=cartwheel", ".items[*].spec.containers[0].image").split() == ["cartwheel:local"] * 4
-        assert run("kubectl exec cartwheel-3 -- printenv CARTWHEELD_NODE_MACHINE") == "h5"
-        healthy(4)
+        runs("cartwheel:local", 4)
+        assert run("kubectl exec cartwheel-3 -- printenv CARTWHEELD_NODE_MACHINE") == "h6"
         run("kubectl rollout status deployment/cartwheel-redis")
         assert missing(gateway(token), keys) == []
-        run("git -C \"$CARTWHEEL_SOURCE\" show %s:config/containers/kubernetes.yaml |" % LAST_RELEASE +
-            "sed 's|cartwheel:local|localhost/last:1|; s|replicas: 3|replicas: 4|' | kubectl apply -f -; kubectl rollout status statefulset/cartwheel")
-        healthy(4)
+        apply_last("kubernetes.yaml", 4)
         assert missing(gateway(token), keys) == []
 
 
 def open_manifest():
-    """The same commands make a new cluster, here without any Secret."""
-    with spare_host(), namespace("open"):
-        run(section("Without Helm").replace("kubernetes.yaml", "kubernetes-open.yaml"))
-        healthy()
+    """The same way there and back, without any Secret."""
+    read = "kubectl exec cartwheel-2 -- cartwheel --timeout 60000 get cart"
+    with namespace("open"):
+        apply_last("kubernetes-open.yaml", 3)
         run("kubectl exec cartwheel-0 -- cartwheel --timeout 60000 put cart milk")
-        assert run("kubectl exec cartwheel-2 -- cartwheel --timeout 60000 get cart") == "milk"
+        run(section("Without Helm").replace("kubernetes.yaml", "kubernetes-open.yaml"))
+        runs("cartwheel:local", 3)
+        assert run(read) == "milk"
+        apply_last("kubernetes-open.yaml", 3)
+        assert run(read) == "milk"
 
 
 # After restore_everything the backup has two histories, so the other steps that read it come first.
-STEPS = (other_namespace, drain, dead_host, stuck_rollout, atomic, scale, all_pods, two_volumes, grow, password, tls, restore_keys, reinstall,
-         shipped_backup, restore_everything, upgrade, cluster_secret, second_release, last_chart, manifest, open_manifest)
+STEPS = (stuck_rollout, tls, atomic, dead_host, grow, drain, other_namespace, scale, all_pods, two_volumes, password, restore_keys, reinstall,
+         shipped_backup, restore_everything, upgrade, cluster_secret, second_release)
+OWN_CLUSTER = manifest, open_manifest, last_chart
+
+
+def passes(step):
+    began, failures, verdict, writes = time.monotonic(), load.failures, "PASS", ""
+    try:
+        step()
+    except Exception:
+        traceback.print_exc()
+        print(keep_logs(), flush=True)
+        verdict = "FAIL"
+    if load.client and step not in OWN_CLUSTER:
+        healthy()
+        load.check()
+        writes = ": %d writes failed; all %d acknowledged so far are there" % (load.failures - failures, len(load.acknowledged))
+    print("%s: %s (%d s)%s" % (verdict, step.__name__, time.monotonic() - began, writes), flush=True)
+    return verdict == "PASS"
 
 
 def main(names):
-    known, status = {step.__name__: step for step in STEPS}, 0
+    known = {step.__name__: step for step in STEPS + OWN_CLUSTER}
     if not known.keys() >= set(names):
         sys.exit("the steps are: " + " ".join(known))
-    for step in install, production, *(known[name] for name in names or known):
-        began, failures, verdict = time.monotonic(), load.failures, "PASS"
-        try:
-            step()
-        except Exception:
-            traceback.print_exc()
-            print(keep_logs(), flush=True)
-            verdict, status = "FAIL", 1
-            if step is install:
-                break
-        healthy()
-        load.check()
-        print("%s: %s (%d s): %d writes failed; all %d acknowledged so far are there"
-              % (verdict, step.__name__, time.monotonic() - began, load.failures - failures, len(load.acknowledged)), flush=True)
-    return status
+    chosen = [known[name] for name in names or known]
+    if not passes(install):
+        return 1
+    with ThreadPoolExecutor(1) as pool:
+        others = pool.map(passes, [step for step in chosen if step in OWN_CLUSTER])
+        results = [passes(step) for step in (production, *chosen) if step not in OWN_CLUSTER]
+        return 0 if all([*results, *others]) else 1
 
 
 if __name__ == "__main__":
