@@ -147,6 +147,8 @@ tests:
   # One clock is a little ahead, and one 2 s behind. Expired values stay at node1.
   - interval: 1m
     input_series:
+      - series: 'up{job="cartwheel", instance="web"}'
+        values: 1x60
       - {series: 'cartwheel_clock_offset_seconds{node="node1"}', values: 1.9x30}
       - {series: 'cartwheel_clock_offset_seconds{node="node2"}', values: -2x30}
       - {series: 'cartwheel_expiry_blocked{node="node1"}', values: 1x30}
@@ -208,6 +210,8 @@ tests:
   # Two nodes refuse the page's token. Neither is down.
   - interval: 1m
     input_series:
+      - series: 'up{job="cartwheel", instance="web"}'
+        values: 1x60
       - series: 'cartwheel_node_up{job="cartwheel", instance="web", node="node1"}'
         values: 0x10
       - series: 'cartwheel_node_refuses{job="cartwheel", instance="web", node="node1"}'
@@ -383,6 +387,8 @@ tests:
   # A join stops after ten minutes. One node that restarts again and again is no rolling restart.
   - interval: 1m
     input_series:
+      - series: 'up{job="cartwheel", instance="web"}'
+        values: 1x60
       - {series: 'cartwheel_node_ready{node="node1"}', values: 0x60}
       - {series: 'cartwheel_ring_version{node="node1"}', values: 0+1x10 10x49}
       - {series: 'cartwheel_reads_spare_nodes{node="node1"}', values: 1 0x59}
