@@ -304,7 +304,8 @@ bool resolver_take_failure (resolver_t *self, char *host, size_t size)
     size_t i = 0;
     while (i < self->count && !self->names[i].untold)
         i++;
-    bool found = self->has_untold = i < self->count;
+    bool found = i < self->count;
+    self->has_untold = found;
     if (found) {
         self->names[i].untold = false;
         snprintf (host, size, "%s", self->names[i].host);

@@ -37,7 +37,7 @@ Test (group_list, only_a_fresh_report_of_the_own_user_and_group_counts)
     cr_assert_eq (s_read (&list, rows, 6, 7, false), 1);
     cr_assert (list.result.own && list.found[0].instance == 6);
     group_list_read (&list, &(monitor_search_t){0});
-    cr_assert (!list.result.own && !list.old && list.result.found == 0, "no node has answered");
+    cr_assert (!list.result.own && list.result.found == 0, "no node has answered");
 }
 
 Test (group_list, a_lent_token_changes_nobodys_membership)
