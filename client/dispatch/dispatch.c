@@ -397,7 +397,7 @@ static bool s_greet (const dispatch_t *job, cw_client_t *client, link_t *link, r
     bool needs_clock = job->write && (client->greets || large_first || dispatch_restores (request));
     bool binds_long = s_expires_early (job) && s_upload_ms (job, client) > job->limits.silent_ms;
     bool is_quiet = link->watch.heard_ms + DISPATCH_HURRIED_MS < job->began_ms;
-    if (binds_long || (job->spill.goes_on && job->spill.is_hurried && is_quiet))
+    if (binds_long || (job->spill.goes_on && job->spill.greets && is_quiet))
         return greeting_await (link, job->began_ms);
     if (data_value_bytes (request) >= DATA_SAFE_BYTES)
         return greeting_await (link, 0);

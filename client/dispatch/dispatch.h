@@ -46,9 +46,9 @@ typedef struct {
 typedef struct {
     bool is_allowed;   /* by the last refusal */
     bool goes_on;      /* The next try is one of them. */
-    bool is_hurried;   /* The member must have been heard just now, or answer at once. */
-    uint32_t count;    /* that were sent */
-    uint64_t until_ms; /* the end of the wait for a connection; 0: none has begun */
+    bool greets;       /* The member must have been heard just now, or answer a greeting. */
+    uint32_t count;    /* that were made */
+    uint64_t until_ms; /* the end of the wait for a member; 0: none has begun */
 } dispatch_spill_t;
 
 /*  A request from dispatcher_start until dispatcher_next returns it. Embed it in your struct. */

@@ -63,15 +63,16 @@ static bool s_has_asked_all (const dispatch_t *job)
     return (job->asked & all) == all;
 }
 
-/*  Lets the job go on to a learned member, if one is left. Returns true if it does. With `hurries`,
- *  only a member that answers at once gets the try, so a frozen one delays nothing. */
+/*  Lets the job go on to a learned member, if one is left. Returns true if it does. Only a member
+ *  that answers gets the try, so a lost one leaves no write in doubt. `hurries` cuts the wait. */
 static bool s_spill (dispatch_t *job, cw_client_t *client, bool hurries, uint64_t now_ms)
 {
     if (!job->spill.is_allowed || job->members_end == 0)
         return false;
     /* Nodes that stop or start say nothing about the cluster, so any member may stand in. */
     bool stands_in = job->reason == REASON_ASK_ANOTHER && node_order_needs_members (client, now_ms);
-    hurries = job->spill.is_hurried = hurries && !stands_in;
+    job->spill.greets = !stands_in;
+    hurries &= !stands_in;
     if (job->spill.until_ms == 0 || stands_in)
         job->spill.until_ms = now_ms + (hurries ? DISPATCH_HURRIED_MS : FAILOVER_CONNECT_MS);
     failover_search (client, now_ms);
@@ -79,9 +80,10 @@ static bool s_spill (dispatch_t *job, cw_client_t *client, bool hurries, uint64_
     choice.spills = true;
     size_t next = node_order_choose (client, choice, now_ms);
     bool is_left = next >= job->links && !(job->asked & s_bit (job, next));
-    bool in_time = now_ms < job->spill.until_ms || (client->links[next].member.ready && !hurries);
-    job->spill.goes_on = is_left && in_time && (stands_in || job->spill.count < SPILLS_COUNT);
-    return job->spill.goes_on;
+    if (client->links[next].member.ready && !hurries)
+        job->spill.until_ms = now_ms + FAILOVER_CONNECT_MS;
+    bool has_tries = stands_in || job->spill.count < SPILLS_COUNT;
+    return job->spill.goes_on = is_left && has_tries && now_ms < job->spill.until_ms;
 }
 
 /*  Returns the next step in the job's round. */
@@ -194,13 +196,14 @@ static retry_step_t s_apply_rule (dispatch_t *job, cw_client_t *client, failed_t
     job->doubtful |= in_doubt;
     job->repeats = in_doubt && rule->next == NEXT_SAME_ONCE && !job->repeats && responds;
     job->rerouted |= responds; /* After a silent owner, the next owner is as good as any node. */
-    job->spill.count += at_member && failed.sent && !job->repeats;
+    /* The search judges a member that is not ready. */
+    bool is_tried = failed.sent || !at_member || client->links[job->link].member.ready;
+    job->spill.count += at_member && is_tried && !job->repeats;
     if (rule->refusal)
         s_count_refusal (job, failed);
     /* A failure at an owner uses up no try at a given node. */
     bool is_free = job->at_owner && (job->link >= job->links || !job->gathers);
-    /* The search judges a member that is not ready. */
-    if (failed.sent || !at_member || client->links[job->link].member.ready) {
+    if (is_tried) {
         s_blame_node (job, client, failed, now_ms);
         job->asked |= is_free ? 0 : s_bit (job, job->link);
     }

@@ -204,7 +204,7 @@ uint64_t try_queue_expiry_ms (const try_queue_t *self, const dispatch_t *job,
     bool waits = !flying && (self->number == 0 || self->unproven);
     if (dispatch_leaves (job, client, waits, now_ms) || (flying && job->id == self->refused_id))
         return flying ? job->binds_ms : 0;
-    if (job->spill.goes_on && (job->spill.is_hurried ? !flying : waits))
+    if (job->spill.goes_on && (job->spill.greets ? !flying : waits))
         return job->spill.until_ms;
     bool has_given = job->link < job->links ? job->links > 1 : job->at_owner;
     if (waits && (has_given || self->number == 0))
