@@ -126,6 +126,17 @@ Test (node_order, leaves_a_slow_node_for_one_that_has_not_failed)
     cr_expect_eq (s_first (&self, NOW_MS + OUTLIER_SLOW_MS), 0);
 }
 
+Test (node_order, returns_to_a_slow_node_despite_a_reply_that_was_under_way)
+{
+    fixture_t self;
+    s_begin (&self);
+    uint64_t back_ms = NOW_MS + OUTLIER_SLOW_MS + 1;
+    outlier_mark_slow (&self.links[0].health.outlier, NOW_MS);
+    self.links[1].answered_us = back_ms * 1000;
+    node_order_served (&self.client, 1, (bytes_t){0});
+    cr_expect_eq (s_first (&self, back_ms), 0);
+}
+
 Test (node_order, leaves_no_slow_node_for_a_spare_port)
 {
     fixture_t self;
