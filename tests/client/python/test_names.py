@@ -22,8 +22,13 @@ class Names(unittest.TestCase):
         self.assertEqual((names.name_of("tcp://node.invalid:1").endpoints, len(log.output)), ([address], 1))
 
     def test_with_a_proxy_no_name_is_looked_up(self):
-        with zmq.Context() as context, socket.create_server(("127.0.0.1", 0)) as proxy, mock.patch.object(names.Name, "refresh") as refresh:
-            context.setsockopt(zmq.SOCKS_PROXY, b"127.0.0.1:%d" % proxy.getsockname()[1])
+        """Nothing connects: libzmq 4.3.4 aborts if a socket is closed while it waits for its proxy."""
+        def connect(one, address, real=zmq.Socket.connect):
+            return asked.append(address) if address.startswith("tcp:") else real(one, address)
+        asked = []
+        with zmq.Context() as context, mock.patch.object(zmq.Socket, "connect", connect), mock.patch.object(names.Name, "refresh") as refresh:
+            context.setsockopt(zmq.SOCKS_PROXY, b"127.0.0.1:1")
             with Client("first.invalid", "second.invalid", context=context, timeout=0.3) as client:
                 self.assertRaises(CartwheelError, client.get, "k")
+        self.assertIn("tcp://first.invalid:7101", asked)
         refresh.assert_not_called()
