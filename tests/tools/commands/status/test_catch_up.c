@@ -9,7 +9,7 @@ static void s_judge (const char *text)
         members[i] = (member_status_t){.name = bytes_view (&"abc"[i], 1),
                                        .state = bytes_text ("up"),
                                        .client = bytes_text ("tcp://host:1"),
-                                       .version = bytes_text ("0.8.0"),
+                                       .version = bytes_text ("0.9.0"),
                                        .reachable = true};
     status_reply_t status = {.node = members[0].name,
                              .cluster = bytes_text ("x"),
