@@ -342,6 +342,7 @@ static const uint8_t *s_cell (btrees_t *self, const btree_t *tree, const stub_t 
 {
     size_t size = slabs_cell_bytes (tree->page_bytes, stub->per_slab);
     size_t from = stub_head_bytes (stub, tree->page_bytes) + index * size;
+    assert (size > 0);
     if (from + size <= value.size)
         return value.data + from;
     uint8_t *data = memset (room_empty (&self->part, size).data, 0, size);
