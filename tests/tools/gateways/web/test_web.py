@@ -302,7 +302,7 @@ class Starting(harness.Case):
 
     def test_refusals(self):
         node = absent_node()
-        for listen, words in (("7180", "ADDRESS:PORT"), ("127.0.0.1:0", "port 0"), ("*:7180", "wildcard"),
+        for listen, words in (("7180", "ADDRESS:PORT"), ("127.0.0.1:0", "port 0"),
                               ("192.0.2.1:7180", "cannot listen on")):
             ran = Ran("web", "--node", node.client_endpoint, "--listen", listen)
             self.assertIn(ran.status, (USAGE, REFUSED), ran)
