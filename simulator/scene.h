@@ -5,7 +5,7 @@
  *
  *  Checker `reached`: a scene gets into the situation that it is about. Otherwise, a change
  *  of the product could leave a scene that passes and shows nothing. TigerBeetle's coverage marks
- *  have the same purpose. What a scene finds there, it reports under the name of the promise. No
+ *  have the same purpose. A scene reports its findings there under the name of the promise. No
  *  branch may pass a check by: if the check needs a condition, scene_reach demands that.
  */
 #ifndef CARTWHEEL_SIM_SCENE_H

@@ -23,7 +23,7 @@
 #include "client/routing/try_limits.h"
 #include "replace.h"
 
-/*  What a job does if the dispatcher's window (window.h) is full. */
+/*  A job's behaviour while the dispatcher's window (window.h) is full. */
 typedef enum {
     PACE_NONE,   /* It is sent all the same. */
     PACE_SHEDS,  /* Likewise, as its caller has a window. It does not persist after `overloaded`. */

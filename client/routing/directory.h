@@ -28,7 +28,7 @@ typedef struct {
     directory_entry_t entries[DIRECTORY_ENTRIES_COUNT]; /* without the given nodes */
 } directory_members_t;
 
-/*  What any thread may read without a lock. */
+/*  Any thread may read these facts without a lock. */
 typedef struct {
     _Atomic uint64_t version;  /* changes with the entries; 0 before the first */
     _Atomic uint64_t digest;   /* the routing_table_digest of the cluster's id; 0: there is none */
