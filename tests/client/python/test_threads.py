@@ -107,8 +107,12 @@ class Threads(harness.Case):
         self.assertEqual([(one["put_id"], one.get("again")) for one in node.requests], [(node.requests[0]["put_id"], again) for again in (None, True)])
 
     def test_a_signal_at_any_point_leaves_neither_the_mutex_nor_a_turn_taken(self):
-        """Python runs a signal's handler at the start of a function, and after a call into C."""
+        """Python runs a signal's handler at the start of a function, and after a call into C.
+
+        The node is paused until the call waits, so that each call passes the points of a wait."""
         def interrupt(frame, event, _):
+            if frame.f_code is threads._poll.__code__:
+                self.node.resume()
             if event in ("call", "c_return") and frame.f_code.co_filename == threads.__file__ and next(points) == chosen:
                 raise KeyboardInterrupt
         client = Client(self.node.client_endpoint, timeout=SECONDS)
@@ -116,6 +120,7 @@ class Threads(harness.Case):
             points, stored = itertools.count(), queue.Queue()
             threading.Thread(target=lambda: stored.put(client.set("signalled", "milk").acks), daemon=True).start()
             self.assertEqual(stored.get(timeout=SECONDS), 1)
+            self.node.pause()
             try:
                 sys.setprofile(interrupt)
                 client.update("signalled", lambda values: None)
@@ -124,6 +129,7 @@ class Threads(harness.Case):
                 pass
             finally:
                 sys.setprofile(None)
+                self.node.resume()
         self.assertGreater(chosen, 20)
         client.close()
 
