@@ -194,6 +194,8 @@ static retry_step_t s_apply_rule (dispatch_t *job, cw_client_t *client, failed_t
     bool responds = !node_health_is_unresponsive (&client->links[job->link].health);
     bool at_member = job->link >= job->links && !job->at_owner;
     job->doubtful |= in_doubt;
+    /* Only the frozen node may know whether it has counted, and it may resume. */
+    job->persists |= in_doubt && job->counter.needed && failed.outcome == TRY_TIMED_OUT;
     job->repeats = in_doubt && rule->next == NEXT_SAME_ONCE && !job->repeats && responds;
     job->rerouted |= responds; /* After a silent owner, the next owner is as good as any node. */
     /* The search judges a member that is not ready. */

@@ -135,11 +135,12 @@ class Three(Tapped):
         self.assertEqual(wire("GET", "count"), b"1")
 
     def test_an_increment_with_a_ticket_outlasts_a_pause(self):
+        """The pause lasts until the other nodes take the frozen one for dead, and both have refused the increment."""
         wire = self.gateway(self.taps)
         with self.freezing(WRITE):
             wire.socket.sendall(encode(("INCR", "loose2")))
-            wait_for(lambda: sum(tap.count(WRITE) for tap in self.taps) > 2 or select.select([wire.socket], [], [], 0)[0],
-                     "a third try, or the reply", SECONDS)
+            wait_for(lambda: sum(tap.count(WRITE) for tap in self.taps) > 8 or select.select([wire.socket], [], [], 0)[0],
+                     "several rounds of tries, or the reply", SECONDS)
         self.assertEqual((wire.receive(), wire("GET", "loose2")), ((":", 1), b"1"))
 
     def test_a_slow_node_keeps_its_try(self):
