@@ -3,6 +3,7 @@
 
 #include <czmq.h>
 #include <netinet/tcp.h>
+#include <sys/param.h>
 
 #include "messages/memory.h"
 #include "store/folder.h"
@@ -11,12 +12,13 @@
 #define TIMEOUTS_COUNT 4
 #define SLOW_US 500000u /* a round trip that shows a queue */
 #define RECENT_MS 3000u
+#define QUIET_US 2500000u /* less than TIMEOUTS_COUNT time-outs take */
 #define TABLE_FIELD "\nFDSize:"
 
 typedef struct {
     int file;
     struct sockaddr_in6 host; /* or an IPv4 address; without a port */
-    bool silent;              /* It has had TIMEOUTS_COUNT time-outs in a row. */
+    uint8_t timeouts;         /* in a row */
     bool slow;                /* Its acknowledgements come, but late. */
 } connection_t;
 
@@ -25,21 +27,21 @@ void cut_connections_mark (void *socket)
     zsock_set_tcp_keepalive_idle (socket, MARK_IDLE_S);
 }
 
-/*  False unless the descriptor is a marked connection that is silent or slow. */
+/*  False unless the descriptor is a marked connection that is slow or has had a time-out. */
 static bool s_read (int file, connection_t *self)
 {
     int idle_s = 0;
     struct tcp_info info;
-    if (getsockopt (file, IPPROTO_TCP, TCP_KEEPIDLE, &idle_s, &(socklen_t){sizeof idle_s}) != 0 ||
-        idle_s != MARK_IDLE_S ||
-        getsockopt (file, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){sizeof info}) != 0)
+    if (getsockopt (file, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){sizeof info}) != 0)
         return false;
-    *self = (connection_t){.file = file};
     /* Without a route, the kernel counts probes in place of retransmissions. */
-    self->silent = info.tcpi_backoff >= TIMEOUTS_COUNT &&
-                   (info.tcpi_retransmits >= TIMEOUTS_COUNT || info.tcpi_probes >= TIMEOUTS_COUNT);
-    self->slow = info.tcpi_rtt >= SLOW_US && info.tcpi_last_ack_recv < RECENT_MS;
-    if (!(self->silent || self->slow) ||
+    *self = (connection_t){
+        .file = file,
+        .timeouts = MIN (info.tcpi_backoff, MAX (info.tcpi_retransmits, info.tcpi_probes)),
+        .slow = info.tcpi_rtt >= SLOW_US && info.tcpi_last_ack_recv < RECENT_MS};
+    if ((self->timeouts == 0 && !self->slow) ||
+        getsockopt (file, IPPROTO_TCP, TCP_KEEPIDLE, &idle_s, &(socklen_t){sizeof idle_s}) != 0 ||
+        idle_s != MARK_IDLE_S ||
         getpeername (file, (void *) &self->host, &(socklen_t){sizeof self->host}) != 0)
         return false;
     self->host.sin6_port = 0; /* An IPv4 address has its port at the same place. */
@@ -48,10 +50,11 @@ static bool s_read (int file, connection_t *self)
 
 static bool s_is_cut (const connection_t *self, const connection_t *all, size_t count)
 {
-    for (size_t i = 0; self->silent && i < count; i++)
+    bool silent = self->timeouts >= TIMEOUTS_COUNT;
+    for (size_t i = 0; silent && i < count; i++)
         if (all[i].slow && memcmp (&all[i].host, &self->host, sizeof self->host) == 0)
             return false;
-    return self->silent;
+    return silent;
 }
 
 /*  libzmq may close the descriptor at any time, and its number may be reused. So this works on a
@@ -62,7 +65,7 @@ static void s_reset (int file)
     if (copy < 0)
         return;
     connection_t now;
-    if (s_read (copy, &now) && now.silent) {
+    if (s_read (copy, &now) && now.timeouts >= TIMEOUTS_COUNT) {
         const struct linger none = {.l_onoff = 1};
         setsockopt (copy, SOL_SOCKET, SO_LINGER, &none, sizeof none);
         shutdown (copy, SHUT_RDWR);
@@ -70,7 +73,7 @@ static void s_reset (int file)
     close (copy);
 }
 
-void cut_connections_reset (void)
+uint64_t cut_connections_reset (void)
 {
     char status[1024];
     folder_load ("/proc/self", "status", status, sizeof status);
@@ -87,4 +90,5 @@ void cut_connections_reset (void)
         if (s_is_cut (&all[i], all, count))
             s_reset (all[i].file);
     free (all);
+    return count > 0 ? 0 : QUIET_US;
 }

@@ -14,10 +14,13 @@
 #ifndef CARTWHEEL_CUT_CONNECTIONS_H
 #define CARTWHEEL_CUT_CONNECTIONS_H
 
+#include <stdint.h>
+
 /*  Marks the connections of a ZeroMQ socket as those between nodes. Call it after socket_limit. */
 void cut_connections_mark (void *socket);
 
-/*  Resets each marked connection that is cut. Any thread may call it, about once a second. */
-void cut_connections_reset (void);
+/*  Resets each marked connection that is cut. Any thread may call it, about once a second.
+ *  Returns for how many microseconds no further call is needed. */
+uint64_t cut_connections_reset (void);
 
 #endif

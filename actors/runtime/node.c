@@ -54,6 +54,7 @@ struct node {
     load_rows_reply_t former; /* the members known to a store that was moved aside */
     bool data_aside;          /* the files of such a store are still in the folder */
     uint64_t recovery_us;
+    uint64_t cuts_us;                 /* when the next search for cut connections is due */
     bool port_used;                   /* by this process, which may not have freed it yet */
     actor_t *actors[ROLE_TABLE_MOST]; /* as roles_rows */
     connection_limits_t limits;       /* of all listening sockets */
@@ -390,7 +391,9 @@ node_state_t node_wait (node_t *self, int fd, int timeout_ms, char *why)
         {.fd = fd, .events = ZMQ_POLLIN},
     };
     zmq_poll (items, 2, timeout_ms);
-    cut_connections_reset ();
+    uint64_t now_us = host_now_us ();
+    if (now_us >= self->cuts_us)
+        self->cuts_us = now_us + cut_connections_reset ();
     if (!s_failure (self, why))
         return NODE_RUNS;
     return self->aside || s_is_damaged (self) ? NODE_ASIDE : self->unfit ? NODE_UNFIT : NODE_FAILED;
