@@ -18,6 +18,7 @@
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "messages/memory.h"
 #include "actors/gossip/detector/hint_news.h"
@@ -44,6 +45,9 @@
 #define CALM_SLOTS 2048u  /* for so many slots, the pause between two flights is 1 ms longer */
 #define CALM_MEMBERS 64u  /* likewise for so many members */
 #define CALM_LARGE 8u     /* its factor in a large cluster, where changes come from many sides */
+#define CHURN_MEMBER_MS \
+    8u                    /* there, the pause after rows of members: so much for each member, ... */
+#define CHURN_MAX_MS 800u /* ... up to this */
 
 /* ---- life ---- */
 
@@ -140,6 +144,22 @@ static void s_take_stats (gossip_t *self, const store_stats_reply_t *reply, effe
 
 /* ---- rows take effect ---- */
 
+/*  After each flight the table is copied for the actors. If it is large, a pause gathers more
+ *  changes for one flight. `churn` says that several members have changed at once, as when a
+ *  cluster starts. Their first answers are then gathered too. */
+static void s_pause_flights (gossip_t *self, bool churn)
+{
+    const cluster_state_t *table = &self->table;
+    bool large = failure_detector_large (&self->detector);
+    uint64_t calm_ms = (uint64_t) table->identity.partitions * table->identity.n / CALM_SLOTS +
+                       table->members_count / CALM_MEMBERS;
+    self->persist.next_us = self->now_us + calm_ms * (large ? CALM_LARGE : 1) * 1000;
+    if (large && churn) {
+        self->persist.next_us += MIN (table->members_count * CHURN_MEMBER_MS, CHURN_MAX_MS) * 1000;
+        self->announce.peers_us = self->persist.next_us;
+    }
+}
+
 /*  The rows of a flight are on disk: they take effect, and other nodes get them. */
 static void s_take_effect (gossip_t *self, const persist_rows_t *persist, const slot_list_t *given,
                            effects_t *effects)
@@ -148,14 +168,7 @@ static void s_take_effect (gossip_t *self, const persist_rows_t *persist, const 
     bool first = !self->persist.in_effect;
     self->persist.in_effect = true;
     incarnation_persisted (self, &persist->identity);
-    /* After each flight the table is copied for the actors. If it is large, a pause gathers more
-     * changes for one flight. */
-    const identity_t *identity = &self->table.identity;
-    uint64_t calm_ms = (uint64_t) identity->partitions * identity->n / CALM_SLOTS +
-                       self->table.members_count / CALM_MEMBERS;
-    if (failure_detector_large (&self->detector))
-        calm_ms *= CALM_LARGE;
-    self->persist.next_us = self->now_us + calm_ms * 1000;
+    s_pause_flights (self, persist->members.count > 1);
     if (!(first && self->persist.resumed))
         announce_members (self, &persist->members, effects);
     slot_t *before = memory_new (persist->slots.count, sizeof *before);
