@@ -90,7 +90,9 @@ struct readers {
     jobs_t narrow;
     jobs_t wide;
     jobs_t done;
-    unsigned busy;      /* threads */
+    bool waking;        /* An idle thread is signalled, and has not run yet. */
+    unsigned idle;      /* threads */
+    unsigned busy;      /* likewise */
     unsigned busy_wide; /* of those, with a wide job */
 };
 
@@ -282,6 +284,18 @@ static void s_report (readers_t *self, job_t *job)
         (void) !write (self->signal, &one, sizeof one);
 }
 
+/*  Releases the lock, and wakes a reader if a job waits for one. Only one wakes at a time, and it
+ *  wakes the next. So a busy replica's thread leaves most of these system calls to the readers. */
+static void s_unlock_and_wake (readers_t *self)
+{
+    bool waits = self->narrow.count > 0 || (self->wide.count > 0 && s_has_room_for_wide (self));
+    bool wakes = waits && self->idle > 0 && !self->waking;
+    self->waking |= wakes;
+    pthread_mutex_unlock (&self->lock);
+    if (wakes)
+        pthread_cond_signal (&self->work);
+}
+
 static void *s_thread (void *argument)
 {
     readers_t *self = argument;
@@ -293,12 +307,15 @@ static void *s_thread (void *argument)
         if (!job && s_has_room_for_wide (self))
             job = s_pop (&self->wide);
         if (!job) {
+            self->idle++;
             pthread_cond_wait (&self->work, &self->lock);
+            self->idle--;
+            self->waking = false;
             continue;
         }
         self->busy++;
         self->busy_wide += s_is_wide (job);
-        pthread_mutex_unlock (&self->lock);
+        s_unlock_and_wake (self);
         s_read_job (self, job);
         pthread_mutex_lock (&self->lock);
         self->busy--;
@@ -460,8 +477,7 @@ void readers_start (readers_t *self, uint64_t ticket)
         s_report (self, job);
     else
         s_push (s_is_wide (job) ? &self->wide : &self->narrow, job);
-    pthread_mutex_unlock (&self->lock);
-    pthread_cond_signal (&self->work);
+    s_unlock_and_wake (self);
 }
 
 bool readers_next (readers_t *self, uint64_t *ticket)
