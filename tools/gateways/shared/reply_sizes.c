@@ -34,8 +34,6 @@ static void s_store (reply_sizes_t *self, uint64_t hash, size_t bytes)
 
 uint32_t reply_sizes_guess (const reply_sizes_t *self, read_id_t id)
 {
-    if (!self->used)
-        return 0;
     const struct reply_size *key = s_find (self, id.key), *family = s_find (self, id.family);
     return key ? key->bytes : family ? family->bytes : 0;
 }
@@ -48,5 +46,4 @@ void reply_sizes_note (reply_sizes_t *self, read_id_t id, size_t bytes)
     if (!s_find (self, id.key))
         s_store (self, id.family, family ? (family->bytes + bytes) / 2 : bytes);
     s_store (self, id.key, bytes);
-    self->used = true;
 }

@@ -18,7 +18,6 @@ typedef struct {
     struct reply_size {
         uint32_t tag, bytes;
     } items[REPLY_SIZES_COUNT];
-    bool used; /* Until a reply is large, no guess needs the table. */
 } reply_sizes_t;
 
 typedef struct {
