@@ -155,4 +155,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 10Gi}
-# checksum: 94646fac8063273f
+# checksum: 232231bb870beb20

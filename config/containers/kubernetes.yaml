@@ -277,4 +277,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 10Gi}
-# checksum: 6a53494d6c40b7fe
+# checksum: b07d3da464181faa

@@ -96,7 +96,7 @@ static void s_describe (protocol_t protocol, const strays_t *strays,
 {
     static const char *const words[PROTOCOLS_COUNT][2] = {
         [REDIS] = {"the Redis protocol", "`cartwheel redis`"},
-        [HTTP] = {"HTTP", "`cartwheel http`, or `cartwheel web` for the page and metrics"},
+        [HTTP] = {"HTTP", "`cartwheel http`, or `cartwheel web` for the dashboard and metrics"},
         [TLS] = {"TLS", "`cartwheel redis` or `cartwheel http`"}};
     char host[NI_MAXHOST] = "an unknown address", port[NI_MAXSERV] = "?";
     getnameinfo ((const struct sockaddr *) &strays->peer, sizeof strays->peer, host, sizeof host,

@@ -63,7 +63,7 @@ existingSecret: ""
 # Lets the nodes start without that Secret. Each pod that reaches them may then read and write all keys.
 allowOpen: false
 
-tls: # for the gateways and the page; turning it on or off cuts off running applications
+tls: # for the gateways and the dashboard; turning it on or off cuts off running applications
   enabled: false
   # A Secret with tls.crt and tls.key, such as cert-manager's. The certificate needs the name
   # NAME-redis.NAMESPACE.svc, and those of the other Services that you use.
@@ -93,7 +93,7 @@ http: # gateways at NAME-http:7190
     requests: {cpu: 150m, memory: 128Mi}
     limits: {memory: 1Gi}
 
-web: # the page at NAME-web:7180
+web: # the dashboard at NAME-web:7180
   enabled: false
   options: [] # of `cartwheel web`, such as [--operate]
   service: {type: ClusterIP}
@@ -116,13 +116,13 @@ backup: # the continuous backup, in /backup/keys on the claim NAME-backup
   extraVolumeMounts: [] # of the follower's container
 
 prometheus: # These need the Prometheus Operator.
-  monitors: false # The page has the nodes' metrics, so it then runs; it shows keys only with web.enabled.
+  monitors: false # The dashboard has the nodes' metrics, so it then runs; it shows keys only with web.enabled.
   rules: false
   labels: {} # by which your Prometheus selects both
 
 networkPolicy: # It admits the pods of this namespace, and these peers of a NetworkPolicy.
   enabled: true
   clients: [] # to the gateways, and to the nodes' ports for clients
-  monitors: # to the page and the metrics, with prometheus.monitors
+  monitors: # to the dashboard and the metrics, with prometheus.monitors
     - namespaceSelector:
         matchLabels: {kubernetes.io/metadata.name: monitoring}

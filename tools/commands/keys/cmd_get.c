@@ -286,7 +286,7 @@ static const option_t s_options[] = {
     {"--decided", .help = "read what a majority of the owners agrees on; print the tag and "
                           "revision on standard error"},
     {"--raw", .help = "print the value without a newline"},
-    {"--ascii", .help = "with --json, escape non-ASCII bytes as \\xNN, as 0.3.0 did"},
+    {"--ascii", .help = "with --json, escape non-ASCII bytes as \\xNN"},
     {KEY_DATABASE_OPTION},
     {0},
 };

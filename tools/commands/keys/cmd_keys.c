@@ -59,7 +59,7 @@ static const char *s_check (const options_t *options)
 
 static const option_t s_options[] = {
     {"--prefix", "PREFIX", .help = "list only keys that begin with PREFIX", .once = true},
-    {"--ascii", .help = "escape all non-ASCII bytes as \\xNN, as 0.3.0 did"},
+    {"--ascii", .help = "escape all non-ASCII bytes as \\xNN"},
     {KEY_DATABASE_OPTION},
     {0},
 };

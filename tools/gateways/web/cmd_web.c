@@ -89,9 +89,10 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 
 static const option_t s_options[] = {
     {"--listen", "ADDRESS:PORT", "address to serve on", .preset = "127.0.0.1:7180"},
-    {"--token", "FILE", .help = "file with the password that the page asks for"},
-    {"--operate", .help = "let the page write keys and change the members; requires --token or "
-                          "$CARTWHEEL_HTTP_TOKEN"},
+    {"--token", "FILE", .help = "file with the password that the dashboard asks for"},
+    {"--operate", .help =
+                      "let the dashboard write keys and change the members; requires --token or "
+                      "$CARTWHEEL_HTTP_TOKEN"},
     TLS_PAIR_OPTIONS ("HTTPS"),
     {"--monitor", "ENDPOINT",
      .help = "take events only from this endpoint, a node's listen/monitor (default: "
@@ -103,10 +104,10 @@ static const option_t s_options[] = {
 const command_t command_web = {
     .name = "web",
     .summary = "Serve a status page and Prometheus metrics",
-    .help = "The page is at /, the metrics are at /metrics, and the status as JSON is at "
+    .help = "The dashboard is at /, the metrics are at /metrics, and the status as JSON is at "
             "/api/status. The other members are found through --node. Press Ctrl-C to stop.\n\n"
             "Showing keys and values requires the password of --token, except on a loopback "
-            "address in an open cluster. The page is read-only without --operate.",
+            "address in an open cluster. The dashboard is read-only without --operate.",
     .example = "  cartwheel web --listen 127.0.0.1:8080 --node tcp://127.0.0.1:7101\n",
     .options = s_options,
     .offline = true,

@@ -182,7 +182,7 @@ static void s_up (FILE *out, const poller_t *poller)
 static void s_refuses (FILE *out, const poller_t *poller)
 {
     s_head (out, "node_refuses", "gauge",
-            "Whether the node runs, but refuses the page's credentials.");
+            "Whether the node runs, but refuses the dashboard's credentials.");
     for (size_t i = 0; i < poller->count; i++)
         if (poller_shows (poller, poller->targets[i])) {
             s_sample (out, "node_refuses", poller->targets[i]);

@@ -191,7 +191,7 @@ groups:
           summary: "The continuous backup at {{ or $labels.machine $labels.instance }} had a damaged or missing file within the last day"
 
       - alert: CartwheelRedisMerges
-        # Here and below, the page has the counts of each gateway. If a gateway is scraped too, only its own count.
+        # Here and below, the dashboard has the counts of each gateway. If a gateway is scraped too, only its own count.
         expr: |
           increase(cartwheel_redis_merged_commands_total[10m]) > 0
             or (increase(cartwheel_gateway_merged_commands_total[10m]) > 0 unless on (gateway, machine) last_over_time(cartwheel_redis_info[10m]))

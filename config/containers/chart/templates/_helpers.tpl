@@ -211,7 +211,7 @@ env:
   {{- end }}
 {{- end }}
 
-{{/* The mounts of a gateway or the page. The kubelet renews the certificate only in a whole folder. */}}
+{{/* The mounts of a gateway or the dashboard. The kubelet renews the certificate only in a whole folder. */}}
 {{- define "cartwheel.serverMounts" -}}
 - {name: tmp, mountPath: /tmp}
 {{- if include "cartwheel.tls" . }}

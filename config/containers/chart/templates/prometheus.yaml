@@ -22,7 +22,7 @@ spec:
         - {action: replace, targetLabel: job, replacement: {{ $job }}}
         - {action: replace, targetLabel: cartwheel, replacement: {{ $release }}}
         {{- if eq $part "web" }}
-        # The page stands for the cluster, so its series must outlive its pod.
+        # The dashboard stands for the cluster, so its series must outlive its pod.
         - {action: replace, targetLabel: instance, replacement: {{ $release }}}
         - {action: labeldrop, regex: pod}
         {{- end }}

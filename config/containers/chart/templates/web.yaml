@@ -1,4 +1,4 @@
-{{- /* The page, which also has the nodes' metrics. Without a password it shows no keys. */}}
+{{- /* The dashboard, which also has the nodes' metrics. Without a password it shows no keys. */}}
 {{- if or .Values.web.enabled .Values.prometheus.monitors }}
 {{- $part := dict "root" . "part" "web" "reads" (list "CARTWHEEL_SECRET" "CARTWHEEL_WEB_PASSWORD") }}
 {{- $app := include "cartwheel.app" $part -}}
@@ -21,7 +21,7 @@ spec:
           {{- include "cartwheel.client" $part | nindent 10 }}
           ports:
             - {name: metrics, containerPort: 7180}
-          readinessProbe: # The page must stay in reach while the nodes are down.
+          readinessProbe: # The dashboard must stay in reach while the nodes are down.
             tcpSocket: {port: 7180}
           resources: {{- toYaml .Values.web.resources | nindent 12 }}
           volumeMounts: {{- include "cartwheel.serverMounts" . | nindent 12 }}
