@@ -186,7 +186,10 @@ static void s_take_effect (gossip_t *self, const persist_rows_t *persist, const 
         self->placement.target = NULL;
         self->placement.quiet_us = self->now_us + QUIET_US;
         transfers_disturb (self);
+        size_t peers = self->detector.count;
         failure_detector_follow (&self->detector, &self->table, self->node, self->now_us);
+        if (self->detector.count > peers)
+            self->placement.arrived_us = self->now_us;
     }
     if (first && self->persist.resumed)
         hint_news_return (self, false);

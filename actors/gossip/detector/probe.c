@@ -148,7 +148,9 @@ static bool s_note (gossip_t *self, const heartbeat_t *beat)
                      !failure_detector_large (&self->detector);
     bool changed = !overtaken && failure_detector_refuse (&self->detector, beat);
     self->announce.peers_late |= changed;
-    self->placement.replan |= (changed || first) && self->placement.withheld;
+    /* A large cluster has too many reports for a plan each. It gets one each second. */
+    self->placement.replan |=
+        (changed || first) && self->placement.withheld && !failure_detector_large (&self->detector);
     failure_detector_raise (&self->detector, beat->node, beat->nonce, beat->mark);
     if (peer != NULL && peer->wall_ms == beat->wall_ms) /* the detector has taken its clock */
         failure_detector_date (&self->detector, beat->node,

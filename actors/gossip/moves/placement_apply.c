@@ -2,6 +2,7 @@
 #include "placement_apply.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "actors/gossip/gossip_state.h"
 #include "messages/memory.h"
@@ -11,6 +12,7 @@
 #include "voter_change.h"
 
 #define MANY_PARTITIONS 1024u   /* a ring with more is meant for a large cluster */
+#define ARRIVAL_US 1500000u     /* for a further member, while a large cluster is founded */
 #define STATS_US 10000000u      /* for new members to report whether they hold a record */
 #define STATS_MANY_US 60000000u /* likewise, with such a ring */
 
@@ -22,16 +24,19 @@ static bool s_founding (const gossip_t *self)
            failure_detector_empty (&self->detector);
 }
 
-/*  When slots may be given. While a large cluster is founded, some member usually has not answered
- *  yet. Waiting for it is cheaper than rebuilding thousands of empty slots. */
+/*  When slots may be given. While a large cluster is founded, some member usually has not come,
+ *  answered or checked its ports yet. Waiting for it is cheaper than giving thousands of empty
+ *  slots away piece by piece, or rebuilding them. */
 static uint64_t s_quiet_us (const gossip_t *self)
 {
+    const placement_apply_t *placement = &self->placement;
     bool many = self->table.identity.partitions > MANY_PARTITIONS;
-    bool large = failure_detector_large (&self->detector) || many;
-    bool waits = large && !self->persist.resumed && !self->table.identity.adopted &&
-                 !gossip_data (self) && !failure_detector_empty (&self->detector);
-    uint64_t stats_asked_us = many ? STATS_MANY_US : STATS_US;
-    return self->placement.quiet_us + (waits ? stats_asked_us : 0);
+    bool large = failure_detector_large (&self->detector) || (many && self->detector.count > 0);
+    if (!large || self->persist.resumed || self->table.identity.adopted || gossip_data (self))
+        return placement->quiet_us;
+    if (!failure_detector_empty (&self->detector) || placement->withheld)
+        return placement->quiet_us + (many ? STATS_MANY_US : STATS_US);
+    return MAX (placement->quiet_us, placement->arrived_us + ARRIVAL_US);
 }
 
 bool placement_apply_leaves (const gossip_t *self)

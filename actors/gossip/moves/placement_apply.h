@@ -14,6 +14,7 @@ typedef struct {
     replication_t claimed; /* their factors */
     uint64_t *target;      /* replication_target; NULL: to be made anew */
     bool replan;           /* slots and target have to be compared again */
+    uint64_t arrived_us;   /* when the last new member became known */
     uint64_t quiet_us;     /* when the membership counts as quiet */
     uint64_t due_us;       /* when moves are to be made; UINT64_MAX: none are due */
     bool lost;             /* some partitions have lost all owners for good */
