@@ -103,7 +103,8 @@ void cluster_check_greet (const cw_client_t *client, link_t *link)
     if (by_name && s_belonging (link) != LINK_UNASKED &&
         (link->name_cluster == 0 || channel_is_confirmed (zmtp_channel (link->zmtp))))
         link->name_cluster = link->named.digest;
-    if (link_number (link) != 0 && (has_cluster || (by_name && s_belonging (link) == LINK_UNASKED)))
+    bool may_name = s_belonging (link) == LINK_UNASKED || s_belonging (link) == LINK_IN_NO_CLUSTER;
+    if (link_number (link) != 0 && (has_cluster || (by_name && may_name)))
         greeting_send (link);
 }
 

@@ -20,6 +20,7 @@ import failover_ways
 import harness
 import network
 import releases
+from data_folders import wipe
 from failover_rig import CALLS, NAME, Plan, Situation
 from failover_ways import SECONDS
 
@@ -188,6 +189,23 @@ class Names(Situation):
         self.names.silent = True
         self.cluster.stop()
         self.cluster.start()
+        self.expect_service()
+        self.expect_stored()
+
+    def test_names_fail_and_a_member_starts(self):
+        """The last good address names no cluster at first, and then the right one on the same connection."""
+        self.names.names[NAME] = self.addresses[2]
+        self.found(durability="batch")
+        self.begin(Plan("fixed", "get", 2, without=COMMAND))
+        self.names.names = {}
+        self.cluster.stop()
+        self.expect_no_service()  # Meanwhile each client notices that the name fails.
+        wipe(self.cluster[2])
+        self.cluster[2].launch()
+        self.expect_no_service()
+        for node in self.cluster.nodes[:2]:
+            node.launch()
+        self.cluster.wait_ready()
         self.expect_service()
         self.expect_stored()
 
