@@ -2,7 +2,6 @@
 #include "announce.h"
 
 #include <string.h>
-#include <sys/param.h>
 
 #include "gossip_state.h"
 #include "messages/memory.h"
@@ -102,8 +101,9 @@ void announce_peers (gossip_t *self, effects_t *effects)
 {
     const failure_detector_t *detector = &self->detector;
     self->announce.peers_late = false;
-    self->announce.peers_us =
-        MAX (self->announce.peers_us, self->now_us + detector->count / MOMENT_PEERS * 1000);
+    uint64_t next_us = self->now_us + detector->count / MOMENT_PEERS * 1000;
+    if (next_us > self->announce.peers_us)
+        self->announce.peers_us = next_us;
     for (size_t i = 0; i < LISTENERS && detector->count > 0; i++) {
         message_t *message = message_new (MESSAGE_peers);
         message->peers = (peers_t){LATENCY_REPORT_OF (&self->sampler.report)};

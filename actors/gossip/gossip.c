@@ -18,7 +18,6 @@
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "messages/memory.h"
 #include "actors/gossip/detector/hint_news.h"
@@ -155,7 +154,8 @@ static void s_pause_flights (gossip_t *self, bool churn)
                        table->members_count / CALM_MEMBERS;
     self->persist.next_us = self->now_us + calm_ms * (large ? CALM_LARGE : 1) * 1000;
     if (large && churn) {
-        self->persist.next_us += MIN (table->members_count * CHURN_MEMBER_MS, CHURN_MAX_MS) * 1000;
+        uint64_t churn_ms = table->members_count * CHURN_MEMBER_MS;
+        self->persist.next_us += (churn_ms < CHURN_MAX_MS ? churn_ms : CHURN_MAX_MS) * 1000;
         self->announce.peers_us = self->persist.next_us;
     }
 }

@@ -2,7 +2,6 @@
 #include "placement_apply.h"
 
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "actors/gossip/gossip_state.h"
 #include "messages/memory.h"
@@ -36,7 +35,8 @@ static uint64_t s_quiet_us (const gossip_t *self)
         return placement->quiet_us;
     if (!failure_detector_empty (&self->detector) || placement->withheld)
         return placement->quiet_us + (many ? STATS_MANY_US : STATS_US);
-    return MAX (placement->quiet_us, placement->arrived_us + ARRIVAL_US);
+    uint64_t complete_us = placement->arrived_us + ARRIVAL_US;
+    return complete_us > placement->quiet_us ? complete_us : placement->quiet_us;
 }
 
 bool placement_apply_leaves (const gossip_t *self)
