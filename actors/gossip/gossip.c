@@ -44,9 +44,9 @@
 #define CALM_SLOTS 2048u  /* for so many slots, the pause between two flights is 1 ms longer */
 #define CALM_MEMBERS 64u  /* likewise for so many members */
 #define CALM_LARGE 8u     /* its factor in a large cluster, where changes come from many sides */
-#define CHURN_MEMBER_MS \
-    8u                    /* there, the pause after rows of members: so much for each member, ... */
-#define CHURN_MAX_MS 800u /* ... up to this */
+/*  After churn in a large cluster, that pause grows by so much for each member, up to a limit. */
+#define CHURN_MEMBER_MS 8u
+#define CHURN_MAX_MS 800u
 
 /* ---- life ---- */
 
