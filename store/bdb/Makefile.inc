@@ -8,6 +8,7 @@ libstore_a_SOURCES += \
 	%D%/btrees.c %D%/btrees.h \
 	%D%/cache.c %D%/cache.h \
 	%D%/cache_meter.c %D%/cache_meter.h \
+	%D%/cachestat.c %D%/cachestat.h \
 	%D%/checkpoint.c %D%/checkpoint.h \
 	%D%/checksum.c %D%/checksum.h \
 	%D%/control_file.c %D%/control_file.h \

@@ -14,6 +14,7 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
+#include "cachestat.h"
 #include "store/steady_clock.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
@@ -27,10 +28,11 @@
 #define WINDOW_US 20000u /* if a window takes longer, the disk has a queue: the next one is half */
 #define MARKS_COUNT 8192u
 #define MARK_US 500000u /* the kernel probably keeps a page for so long */
-/* The share of missing pages is a moving mean over about 16. Above the mark, most pages go to a
- * reader without a question, though some are in memory. The odd period meets leaves and cells
- * alike. */
+/* The share of missing pages is a moving mean over about 16. Above the first mark, a look before
+ * each question costs less than the reads that it spares this thread. Without looks, a page in
+ * memory may go to a reader, so that must be rare. The odd period meets leaves and cells alike. */
 #define MISSES_ALL 1024u
+#define MISSES_TO_LOOK (MISSES_ALL / 8)
 #define MISSES_TO_GUESS (MISSES_ALL * 3 / 4)
 #define ASK_ONE_IN 17u
 
@@ -63,10 +65,12 @@ typedef struct {
 } mark_t;
 
 typedef enum { ASK_KERNEL, ASK_READERS, ASK_NOBODY } asking_t;
+typedef enum { LOOKS_UNTRIED, LOOKS_WORK, LOOKS_FAIL } looks_t; /* by cachestat_has */
 
 struct readers {
     int signal; /* an eventfd; readable while `done` has a job */
     asking_t asking;
+    looks_t looks;
     unsigned misses;  /* of MISSES_ALL pages that probes have wanted lately */
     unsigned guesses; /* that a page is missing */
     sequel_t sequel;  /* of the probe */
@@ -395,15 +399,19 @@ static bool s_ask_kernel (readers_t *self, int file, void *page, size_t size, of
     if (got < 0 && (errno == EOPNOTSUPP || errno == ENOSYS || errno == EINVAL || errno == EPERM))
         self->asking =
             fstatfs (file, &system) == 0 && system.f_type == TMPFS_MAGIC ? ASK_NOBODY : ASK_READERS;
+    if (got == (ssize_t) size && self->looks == LOOKS_UNTRIED)
+        self->looks = cachestat_has (file, offset, size) ? LOOKS_WORK : LOOKS_FAIL;
     return got == (ssize_t) size;
 }
 
-/*  Works as s_ask_kernel, but while most pages are missing, it starts few reads. */
+/*  Works as s_ask_kernel, but while many pages are missing, it starts few reads. */
 static bool s_ask_sparingly (readers_t *self, int file, void *page, size_t size, off_t offset)
 {
-    if (self->misses > MISSES_TO_GUESS && ++self->guesses % ASK_ONE_IN != 0)
+    bool looks = self->looks == LOOKS_WORK;
+    if (!looks && self->misses > MISSES_TO_GUESS && ++self->guesses % ASK_ONE_IN != 0)
         return false;
-    bool found = s_ask_kernel (self, file, page, size, offset);
+    bool missing = looks && self->misses > MISSES_TO_LOOK && !cachestat_has (file, offset, size);
+    bool found = !missing && s_ask_kernel (self, file, page, size, offset);
     self->misses = (15 * self->misses + (found ? 0 : MISSES_ALL)) / 16;
     return found;
 }
@@ -425,6 +433,8 @@ ssize_t readers_pread (int file, void *page, size_t size, off_t offset)
     }
     /* Once a job is needed anyway, its reader starts the other reads. */
     bool asks = marked || (self->noted.count == 0 && self->under_way < THREADS_MOST);
+    if (marked && self->looks == LOOKS_WORK && self->misses > MISSES_TO_GUESS)
+        asks = cachestat_has (file, offset, size); /* The kernel may have dropped the page. */
     if (self->asking == ASK_KERNEL && asks &&
         (marked ? s_ask_kernel : s_ask_sparingly) (self, file, page, size, offset))
         return (ssize_t) size;

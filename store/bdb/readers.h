@@ -5,7 +5,7 @@
  *  ticket. Readers never call Berkeley DB and hand over no bytes, so they need none of its locks,
  *  and what they read may be outdated. A later probe meets any error.
  *
- *  A probe asks the kernel with RWF_NOWAIT, which also starts the read. While most pages are
+ *  A probe asks the kernel with RWF_NOWAIT, which also starts the read. While many pages are
  *  missing, it leaves that to the readers. Without the flag, they get each page beyond store/cache.
  *
  *  The kernel protects pages that were read twice. So a reader reads a request's page, and only

@@ -9,7 +9,16 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
+#include "store/bdb/cachestat.h"
+
 kernel_t kernel;
+
+bool cachestat_has (int file, off_t offset, size_t size)
+{
+    (void) file;
+    (void) size;
+    return kernel.cachestat && kernel.cachestat (offset);
+}
 
 int clock_gettime (clockid_t clock, struct timespec *now)
 {

@@ -2,10 +2,12 @@
 #ifndef CARTWHEEL_TEST_KERNEL_H
 #define CARTWHEEL_TEST_KERNEL_H
 
+#include <stdbool.h>
 #include <sys/types.h>
 #include <time.h>
 
 typedef struct {
+    bool (*cachestat) (off_t offset); /* NULL: the kernel lacks it. */
     int (*clock_gettime) (clockid_t clock, struct timespec *now);
     void (*fadvise) (off_t offset);
     int (*fdatasync) (int file);

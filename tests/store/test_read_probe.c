@@ -37,6 +37,11 @@ static atomic_uint s_unannounced; /* pages whose read began only when a thread w
 
 static unsigned s_starts; /* of reads, by the store's own thread */
 
+static bool s_cachestat (off_t offset)
+{
+    return s_cached[offset / PAGE % PAGES_MOST];
+}
+
 static int s_mincore (unsigned char *present)
 {
     *present = s_arrives;
@@ -127,6 +132,7 @@ static void s_open (int refusal, uint32_t keys, uint32_t size)
     folder_make (s_folder);
     kernel = (kernel_t){.pread = s_pread, .pwrite = s_pwrite, .pread_nowait = s_pread_nowait};
     kernel.mincore = s_mincore;
+    kernel.cachestat = s_cachestat;
     rng_seed (&s_rng, 1);
     s_refusal = refusal;
     s_store = bdb_rig_open (s_folder);
@@ -289,10 +295,36 @@ static unsigned s_get_some_cold (unsigned cold)
     return needless;
 }
 
-Test (read_probe, readers_start_the_reads_while_nearly_all_pages_are_missing)
+Test (read_probe, readers_start_the_reads_and_get_no_page_that_is_in_memory)
 {
     s_open (EAGAIN, KEYS, 1100);
     kernel.clock_gettime = s_clock_gettime;
+    for (unsigned cold = 4; cold >= 2; cold--) {
+        cr_assert_eq (s_get_some_cold (cold), 0);
+        cr_assert_lt (s_starts, 50);
+    }
+    kernel.clock_gettime = NULL;
+}
+
+Test (read_probe, they_do_also_for_pages_that_the_kernel_has_dropped_just_after_their_read)
+{
+    s_open (EAGAIN, KEYS, 1100);
+    kernel.clock_gettime = s_clock_gettime;
+    for (int pass = 0; pass < 2; pass++) {
+        s_evict ();
+        s_starts = 0;
+        for (uint32_t i = 0; i < 1000; i++)
+            s_check (i, 0);
+    }
+    cr_assert_lt (s_starts, 50);
+    kernel.clock_gettime = NULL;
+}
+
+Test (read_probe, without_cachestat_they_do_while_nearly_all_pages_are_missing)
+{
+    s_open (EAGAIN, KEYS, 1100);
+    kernel.clock_gettime = s_clock_gettime;
+    kernel.cachestat = NULL;
     s_get_some_cold (4);
     cr_assert_lt (s_starts, 150);
     cr_assert_lt (s_get_some_cold (0), 100);
