@@ -1,8 +1,9 @@
 /*  cluster_monitor.h - the one thread by which a service watches its nodes, and reports to them.
  *
- *  Both gateways, the page and the continuous backup have one. The service says in a *plan* what it
- *  needs, and takes the results as *facts*. Each round pings a node, asks what else the plan needs,
- *  and saves the members (member_file.h). The ping carries the service's report for `status`.
+ *  Both gateways, the dashboard and the continuous backup have one. The service says in a *plan*
+ *  what it needs, and takes the results as *facts*. Each round pings a node, asks what else the
+ *  plan needs, and saves the members (member_file.h). The ping carries the service's report for
+ *  `status`.
  *
  *  A round uses the service's own credentials. If there are none, or the nodes refuse them, it uses
  *  the token that the plan lends. Without either, it only looks for a node that greets.

@@ -1,4 +1,4 @@
-/*  region_report.h - what the loss of a region would cost, for `status`, `plan` and the page.
+/*  region_report.h - what the loss of a region would cost, for `status`, `plan` and the dashboard.
  *
  *  A node reports only how far the regions are behind itself (coordinator/reports/lag.h). So a
  *  region's lag is the largest that any member reports. While a member of another region is silent,

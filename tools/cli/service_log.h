@@ -1,4 +1,4 @@
-/*  service_log.h - the standard error of a gateway, the page or a continuous backup.
+/*  service_log.h - the standard error of a gateway, the dashboard or a continuous backup.
  *
  *  A log that cannot be written must stop no request. So a thread writes the lines, and they wait
  *  for it in a bounded buffer. Further lines are dropped, and a warning later says how many.

@@ -1,4 +1,4 @@
-/*  user_report.h - a user as JSON, for `cartwheel user list` and the page. */
+/*  user_report.h - a user as JSON, for `cartwheel user list` and the dashboard. */
 #ifndef CARTWHEEL_USER_REPORT_H
 #define CARTWHEEL_USER_REPORT_H
 

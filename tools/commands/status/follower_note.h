@@ -1,4 +1,4 @@
-/*  follower_note.h - what `status` and the page say about the continuous backups.
+/*  follower_note.h - what `status` and the dashboard say about the continuous backups.
  *
  *  A follower reports to the members of one region, and a node forgets it at a restart. So the
  *  reports of all members that have answered are merged. They never change the cluster's health.

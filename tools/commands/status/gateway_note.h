@@ -1,4 +1,4 @@
-/*  gateway_note.h - what `status` and the page say about the gateways.
+/*  gateway_note.h - what `status` and the dashboard say about the gateways.
  *
  *  A gateway reports to one node at a time, so the members' reports are merged like those of
  *  followers. They never change the cluster's health.

@@ -1,4 +1,4 @@
-/*  prefix_sample.h - estimates which prefixes fill the disk, for `cartwheel prefixes` and the page.
+/*  prefix_sample.h - estimates which prefixes fill the disk, for `prefixes` and the dashboard.
  *
  *  Keys are listed in the order of their hashes, so the first partitions are a random sample. The
  *  last listed hash tells the sample's share of all keys. Each key of the sample is read, because

@@ -502,7 +502,7 @@ static void s_note_stranger (poller_t *self, target_t *target)
     target->stream = NULL;
 }
 
-/*  Returns false if the reply names a cluster, but the page has not chosen its own yet. */
+/*  Returns false if the reply names a cluster, but the dashboard has not chosen its own yet. */
 static bool s_may_show (poller_t *self, const target_t *target)
 {
     const status_reply_t *status = &target->contact.answer.status;
@@ -598,7 +598,7 @@ static void s_forget (poller_t *self)
     self->count = kept;
 }
 
-/*  If the page belongs to another cluster now, it forgets all and begins with the given nodes. */
+/*  If the dashboard's cluster has changed, it forgets all and begins with the given nodes. */
 static void s_follow_directory (poller_t *self)
 {
     const options_t *options = self->options;

@@ -33,7 +33,7 @@ typedef struct {
     uint64_t answered_ms; /* 0: never */
     uint64_t heard_ms;    /* time of its last monitor event; 0: never */
     char *refusal;        /* why it has turned the last request away; NULL: it has not */
-    char *stranger;       /* where its address leads, if not to the page's cluster; else NULL */
+    char *stranger;       /* where its address leads, if to another cluster; else NULL */
     health_t health;
     char *sentence; /* of health.h */
     char *summary;
@@ -62,9 +62,9 @@ typedef struct {
     json_int_t planned;   /* the version of the ring of that reply */
     uint64_t plan_due_ms; /* no plan is asked for earlier */
     rebalance_t progress;
-    bool refused;                /* The log has said that a node refuses the page. */
+    bool refused;                /* The log has said that a node refuses the dashboard. */
     uint64_t admitted_ms;        /* the last time that no node refused it */
-    const struct listener *page; /* the page's own, for the metric of its certificate; or NULL */
+    const struct listener *page; /* the dashboard's, for its certificate's metric; or NULL */
 } poller_t;
 
 /*  Starts with the nodes of the command line. Returns -1 with errno if an endpoint is invalid, or
@@ -94,8 +94,8 @@ const target_t *poller_worst (const poller_t *self);
 
 /*  Returns true if `other` responds, and cannot reach the named member. */
 bool poller_misses (const poller_t *self, const target_t *other, const char *name);
-/*  Returns why the node refuses the page's credentials, or NULL. A node that a member misses is
- *  down instead, because its own credentials may be the wrong ones. */
+/*  Returns why the node refuses the dashboard's credentials, or NULL. A node that a member misses
+ *  is down instead, because its own credentials may be the wrong ones. */
 const char *poller_refusal (const poller_t *self, const target_t *target);
 /*  Returns a node that refuses them, or NULL. */
 const target_t *poller_refuser (const poller_t *self);

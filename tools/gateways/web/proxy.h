@@ -1,8 +1,8 @@
 /*  proxy.h - the paths of `cartwheel web` that show keys or change something, and their guards.
  *
  *  The gateway of `cartwheel http` serves them, checks the token, and refuses foreign pages. Its
- *  clients are created at the first request, and follow the responding members. So the page keeps
- *  working if the node of the command line fails or leaves. README.md has the paths.
+ *  clients are created at the first request, and follow the responding members. So the dashboard
+ *  keeps working if the node of the command line fails or leaves. README.md has the paths.
  */
 #ifndef CARTWHEEL_PROXY_H
 #define CARTWHEEL_PROXY_H
@@ -12,7 +12,7 @@
 
 typedef struct {
     const char *token_file; /* or NULL */
-    bool operate;           /* the page may change keys and members */
+    bool operate;           /* the dashboard may change keys and members */
 } proxy_access_t;
 
 typedef struct {

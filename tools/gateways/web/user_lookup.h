@@ -4,7 +4,7 @@
 
 #include "tools/gateways/http/gateway.h"
 
-/*  Asks a node, and responds. The nodes refuse that unless the page has an operator's rights. */
+/*  Asks a node, and responds. The dashboard needs an operator's rights for that. */
 void user_lookup_begin (exchange_t *exchange);
 
 #endif
