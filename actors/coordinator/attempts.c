@@ -393,6 +393,15 @@ static uint64_t s_queued_us (coordinator_t *self, const operation_t *operation,
     return until_us < operation->deadline_us ? until_us : operation->deadline_us;
 }
 
+void attempts_suspect (const coordinator_t *self, uint64_t node, effects_t *effects)
+{
+    if (node == ring_self (self->ring))
+        return;
+    message_t *message = message_new (MESSAGE_suspect);
+    message->suspect.node = node;
+    effects_send_here (effects, ROLE_GOSSIP, &message);
+}
+
 bool attempts_time_out (coordinator_t *self, const operation_t *operation, attempt_state_t *attempt,
                         uint64_t now_us, effects_t *effects)
 {
@@ -428,12 +437,8 @@ bool attempts_time_out (coordinator_t *self, const operation_t *operation, attem
     if (s_is_released (self, operation, attempt)) { /* The ping and the repeat are one try. */
         attempt->withheld = false;
         attempt->tries--;
-    } else if (peer_health_miss (&self->peer_health, attempt->node, attempt->sent_us, now_us) &&
-               attempt->node != ring_self (self->ring)) {
-        message_t *message = message_new (MESSAGE_suspect);
-        message->suspect.node = attempt->node;
-        effects_send_here (effects, ROLE_GOSSIP, &message);
-    }
+    } else if (peer_health_miss (&self->peer_health, attempt->node, attempt->sent_us, now_us))
+        attempts_suspect (self, attempt->node, effects);
     return true;
 }
 

@@ -70,6 +70,9 @@ void attempts_learn (coordinator_t *self, const attempt_state_t *attempt, peer_h
 /*  A node has answered a request, whose operation may be over. */
 void attempts_hear (coordinator_t *self, uint64_t node, uint64_t request);
 
+/*  Lets gossip probe a node that has left a request unanswered, unless it is this node. */
+void attempts_suspect (const coordinator_t *self, uint64_t node, effects_t *effects);
+
 /*  Ends or prolongs the attempt's time-out, if that is due. Returns true if it has ended. The
  *  attempt is then late, and the miss counts against its node (peer_health.h). */
 bool attempts_time_out (coordinator_t *self, const operation_t *operation, attempt_state_t *attempt,

@@ -19,6 +19,7 @@
 #include "excuses.h"
 #include "far_links.h"
 #include "lags.h"
+#include "membership.h"
 #include "one_machine.h"
 #include "open_regions.h"
 #include "repeated_mints.h"
@@ -155,6 +156,9 @@ static void s_judge_available (sim_t *sim, uint32_t index, status_t status)
                   "attempt %u, a %s with w=1, was answered unavailable, and this node could have "
                   "stored it",
                   index + 1, op_name (attempt->op));
+    /* An inspect asks all members. In a large cluster it may be the first to use a dead link. */
+    if (attempt->op == OP_INSPECT && membership_count (sim) > LIMIT_MESH_COUNT)
+        return;
     uint64_t prompt_us =
         PROMPT_US + (sim->plan.cold_share > 0 ? PARKING_TRIES * sim->plan.read_us : 0);
     /* A write of the shop may need a refused mint and a lookup first. */

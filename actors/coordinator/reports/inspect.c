@@ -15,6 +15,7 @@
 #include "core/key/counter_share.h"
 
 #define RAW_BYTES 16u
+#define SILENT_US 250000u /* A shorter wait for a member says nothing about it. */
 
 static bytes_t s_uint (uint64_t value)
 {
@@ -190,6 +191,21 @@ static bool s_complete (const operation_t *operation)
     return quorum_outstanding (&operation->quorum) == 0;
 }
 
+/*  Reports the silent members to gossip. In a large cluster it probes only its neighbours, so it
+ *  may not learn otherwise that the link to a member is dead in one direction. */
+static void s_suspect_holders (const coordinator_t *self, const operation_t *operation,
+                               effects_t *effects)
+{
+    uint64_t last = 0;
+    for (size_t i = 0; i < operation->get.holders_count; i++) {
+        const holder_t *holder = &operation->get.holders[i];
+        if (holder->pending && holder->node != last) {
+            attempts_suspect (self, holder->node, effects);
+            last = holder->node;
+        }
+    }
+}
+
 step_t inspect_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
                       effects_t *effects)
 {
@@ -221,6 +237,9 @@ step_t inspect_tick (coordinator_t *self, operation_t *operation, uint64_t now_u
             ring_reachable (self->ring, operation->get.holders[i].node);
     s_ask_owners (self, operation, now_us, effects);
     operation_wake (operation, s_reply_us (operation));
-    bool over = now_us >= s_reply_us (operation) || s_complete (operation);
-    return over ? s_answer (self, operation, effects) : STEP_CONTINUE;
+    if (now_us < s_reply_us (operation) && !s_complete (operation))
+        return STEP_CONTINUE;
+    if (now_us - operation->began_us >= SILENT_US)
+        s_suspect_holders (self, operation, effects);
+    return s_answer (self, operation, effects);
 }

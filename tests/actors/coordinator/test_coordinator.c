@@ -160,6 +160,32 @@ Test (coordinator, sizes_are_checked_before_contexts_before_quorums)
     rig_close (&rig);
 }
 
+/*  Inspects the key, of which node 5 says nothing. Returns how often gossip is told of it. */
+static size_t s_inspect_beside_silence (uint32_t timeout_ms)
+{
+    rig_t rig;
+    uint64_t fallbacks[2];
+    rig_open_five (&rig, 0, fallbacks);
+    request_t request = rig_about ("inspect");
+    GIVE (request, &request, timeout, timeout_ms);
+    rig_ask (&rig, &request);
+    for (uint64_t node = 1; node <= 4; node++)
+        for (uint8_t slot = 0; slot < 3; slot++)
+            rig_found_hint (&rig, node, slot, bytes_view (NULL, 0));
+    rig_wait (&rig, 0);
+    size_t count = drive_sent_count (&rig.drive, MESSAGE_suspect);
+    for (size_t i = 0; i < count; i++)
+        cr_assert_eq (drive_sent (&rig.drive, MESSAGE_suspect, i)->message->suspect.node, 5);
+    rig_close (&rig);
+    return count;
+}
+
+Test (coordinator, an_inspect_reports_a_silent_member_unless_its_time_out_is_short)
+{
+    cr_assert_eq (s_inspect_beside_silence (1000), 1);
+    cr_assert_eq (s_inspect_beside_silence (30), 0);
+}
+
 Test (coordinator, a_node_without_a_ring_is_unavailable)
 {
     static const char *const ops[] = {"get", "put", "inspect", "keys", "ring"};
