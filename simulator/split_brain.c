@@ -136,6 +136,11 @@ void split_brain_halted (sim_t *sim, node_t *node)
         node->standing = STANDING_REMOVED;
 }
 
+bool split_brain_lasts (const sim_t *sim)
+{
+    return sim->operator.split_brain.side != 0 && !sim->operator.split_brain.over;
+}
+
 bool split_brain_silences (const sim_t *sim, const char *checker)
 {
     /* While there are two sides, the rows and counts that these checkers use are ambiguous. */
@@ -143,9 +148,8 @@ bool split_brain_silences (const sim_t *sim, const char *checker)
         "one-owner",         "row-writer", "left",      "retired",         "fence",
         "unmoved",           "hint-kept",  "identity",  "slot-forgets",    "dual",
         "rebuilt-too-early", "stale-read", "not-found", "no-double-count", "durable"};
-    const split_brain_t *split_brain = &sim->operator.split_brain;
     bool silent = false;
     for (size_t i = 0; i < sizeof contested / sizeof *contested; i++)
         silent = silent || strcmp (checker, contested[i]) == 0;
-    return split_brain->side != 0 && !split_brain->over && silent;
+    return silent && split_brain_lasts (sim);
 }

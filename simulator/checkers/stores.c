@@ -14,6 +14,7 @@
 #include "simulator/names.h"
 #include "inventory.h"
 #include "one_machine.h"
+#include "simulator/split_brain.h"
 #include "slot_table.h"
 #include "ttl.h"
 
@@ -288,7 +289,8 @@ typedef struct {
 
 /*  The slot, as a bit, for which the node holds the partition's data. That is its own slot, or a
  *  vacant one whose data it still has to hand over. A removed node serves its former slot until it
- *  learns of its removal (consistency.md). The table has lost that slot, so any may be it. */
+ *  learns of its removal (consistency.md). The table has lost that slot, so any may be it. So it
+ *  is with each node in a split brain, where the table is that of one side. */
 static unsigned s_stands_for (sim_t *sim, uint32_t partition, const node_t *node)
 {
     unsigned vacant = 0;
@@ -299,7 +301,7 @@ static unsigned s_stands_for (sim_t *sim, uint32_t partition, const node_t *node
         if (!owner)
             vacant = 1u << s;
     }
-    bool unaware = node->standing == STANDING_REMOVED && node->up;
+    bool unaware = (node->standing == STANDING_REMOVED && node->up) || split_brain_lasts (sim);
     return unaware ? (1u << sim->plan.settings.n) - 1 : vacant;
 }
 
