@@ -110,6 +110,7 @@ bool catch_up_take (coordinator_t *self, operation_t *operation, const read_repl
     if (informant->owns) {
         search->current |= (unsigned) (reply->holders.count == 0) << informant->slot;
         search->read |= 1u << informant->slot;
+        catch_up_note (self, operation, informant->slot, &reply->holders);
     }
     return true;
 }
@@ -195,6 +196,12 @@ typedef struct {
     unsigned answered; /* its slots that are in the request's quorum */
 } searched_region_t;
 
+/*  Returns the region's slots whose owners have answered, in the quorum or as informants. */
+static unsigned s_heard (const catch_up_t *search, const searched_region_t *region)
+{
+    return region->answered | (search->read & region->rule.slots);
+}
+
 static uint32_t s_region_of (const coordinator_t *self, uint64_t node)
 {
     const member_t *member = ring_member (self->ring, node);
@@ -242,18 +249,18 @@ static bool s_may_miss (const coordinator_t *self, const operation_t *operation,
                         const searched_region_t *region)
 {
     const catch_up_t *search = operation->catch_up;
-    unsigned unread = region->rule.slots & ~(region->answered | search->read);
+    unsigned heard = s_heard (search, region), unread = region->rule.slots & ~heard;
     int silent = __builtin_popcount (unread);
     for (size_t i = 0; i < search->count; i++) {
         const informant_t *holder = &search->informants[i];
-        if (!(holder->holds & region->answered) || holder->result == RESULT_FOUND)
+        if (!(holder->holds & heard) || holder->result == RESULT_FOUND)
             continue;
         if (s_region_of (self, holder->node) != region->id)
             return true;
         int slot = ring_slot_of (self->ring, operation->partition, holder->node);
         silent += slot < 0 || !(unread >> slot & 1);
     }
-    return silent >= region->rule.w || (search->unlisted & region->answered) != 0;
+    return silent >= region->rule.w || (search->unlisted & heard) != 0;
 }
 
 typedef enum { SEARCH_COMPLETE, SEARCH_AWAITED, SEARCH_INCOMPLETE } search_state_t;
@@ -270,7 +277,7 @@ static search_state_t s_search (coordinator_t *self, operation_t *operation,
     if (state == INFORMANT_AWAITED)
         return SEARCH_AWAITED;
     bool covered = false; /* All holders of one owner have answered. */
-    for (unsigned left = region->answered; left != 0 && !covered; left &= left - 1) {
+    for (unsigned left = s_heard (search, region); left != 0 && !covered; left &= left - 1) {
         informant_state_t holders =
             s_read_holders (self, operation, (unsigned) __builtin_ctz (left), effects);
         covered = holders == INFORMANT_ANSWERED;
@@ -279,7 +286,7 @@ static search_state_t s_search (coordinator_t *self, operation_t *operation,
     bool misses = !covered && s_may_miss (self, operation, region);
     if (!covered && (state == INFORMANT_AWAITED || (state == INFORMANT_LATE && misses)))
         return SEARCH_AWAITED;
-    state = s_read_owners (self, operation, region->answered, true, effects);
+    state = s_read_owners (self, operation, s_heard (search, region), true, effects);
     if (state >= INFORMANT_LATE)
         return SEARCH_AWAITED;
     return misses || state == INFORMANT_FAILED ? SEARCH_INCOMPLETE : SEARCH_COMPLETE;

@@ -6,8 +6,9 @@
  *  has answered without a current owner, the request reads these *informants* in turn:
  *
  *      1. The region's other owners. One that is current ends the search.
- *      2. The holders. For a remote one that is out of reach, a current owner of its region does.
- *      3. The first owners again, because a holder may have delivered its hint meanwhile.
+ *      2. The holders that any of the owners names. For a remote one that is out of reach, a
+ *         current owner of its region does.
+ *      3. These owners again, because a holder may have delivered its hint meanwhile.
  *
  *  Informants count toward no quorum. Their states are merged in, as if repair had brought them to
  *  an owner just before its answer. After a part of its time-out, the request goes on with what it
@@ -18,7 +19,7 @@
 
 #include "coordinator_state.h"
 
-/*  Takes the holders that the owner of `slot` has named in a get, a lookup or a vote. */
+/*  Takes the holders that the owner of `slot` has named in any answer. */
 void catch_up_note (const coordinator_t *self, operation_t *operation, uint8_t slot,
                     const node_id_list_t *holders);
 
