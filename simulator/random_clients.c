@@ -242,7 +242,7 @@ uint32_t random_clients_send (sim_t *sim, const request_spec_t *spec, const node
                  .floor = spec->floor ? set_copy (&sim->history, spec->floor->shown) : NULL,
                  .before = spec->floor ? spec->floor->elapsed : (elapsed_t){0},
                  .sent_us = sim->now_us,
-                 .bad_disk = spec->op == OP_GET && excuses_bad_disk (sim, spec->key, sim->now_us),
+                 .bad_disk = excuses_bad_disk (sim, spec->key, sim->now_us),
                  .until_ms = s_until (sim, spec, node),
                  .due_us = (uint64_t) timeout_ms * 1000 + SIM_SLACK_US,
                  .node = (uint32_t) node->index});

@@ -74,6 +74,13 @@ void deliveries_arrive (sim_t *sim, const message_t *message)
     object_clear (&object);
 }
 
+void deliveries_acknowledged (sim_t *sim, const node_t *coordinator, past_write_t *put)
+{
+    size_t first = (size_t) slot_table_partition (sim, put->key) * sim->plan.settings.n;
+    for (unsigned slot = 0; slot < sim->plan.settings.n; slot++)
+        put->unknown |= (unsigned) (coordinator->view.slots[first + slot].owner == 0) << slot;
+}
+
 void deliveries_stored (sim_t *sim, const node_t *self, const message_t *message)
 {
     if (message->type == MESSAGE_mint &&
@@ -112,7 +119,9 @@ static bool s_is_owed (sim_t *sim, const past_write_t *put, const node_t *node)
         if (put->dropped[slot] > 0 && (own || sim->observed.written_us > put->sent_us))
             return false;
         uint64_t opened_us = sim->observed.slots[partition * sim->plan.settings.n + slot].opened_us;
-        owns |= own && !(put->acked_us < opened_us && opened_us < put->owned_us);
+        bool unknown = put->acked_us < opened_us ||
+                       (put->acked_us < put->owned_us && (put->unknown >> slot & 1));
+        owns |= own && !(unknown && opened_us < put->owned_us);
     }
     return owns;
 }

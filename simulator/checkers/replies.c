@@ -1,6 +1,7 @@
 /*  replies.c - see replies.h. */
 #include "replies.h"
 #include "counts.h"
+#include "deliveries.h"
 #include "read_quorum.h"
 #include "ttl.h"
 #include "session_time.h"
@@ -459,6 +460,7 @@ static void s_judge_write (sim_t *sim, uint32_t index, status_t status, bytes_t 
         change->scope = attempt->scope;
         stages_answered (sim, index, acks);
         read_quorum_acknowledged (sim, &sim->nodes[attempt->node], change);
+        deliveries_acknowledged (sim, &sim->nodes[attempt->node], change);
     }
     if (status == STATUS_OK) {
         open_regions_acknowledged (sim, attempt);
