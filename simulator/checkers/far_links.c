@@ -1,6 +1,7 @@
 /*  far_links.c - see far_links.h. */
 #include "far_links.h"
 
+#include "actors/coordinator/coordinator_state.h"
 #include "backlogs.h"
 #include "membership.h"
 #include "simulator/names.h"
@@ -19,6 +20,16 @@ static void s_check_purge (sim_t *sim, const node_t *self, const node_t *to, con
                       self->index + 1, purge->partition, i + 1);
 }
 
+/*  A coordinator that is no owner tries each owner as the home, until it knows that one's time. */
+static void s_note_mint (sim_t *sim, const node_t *self, const node_t *to, const mint_t *mint)
+{
+    const coordinator_t *coordinator = self->actors[ROLE_COORDINATOR].core;
+    const peer_entry_t *peer = peer_health_find (&coordinator->peer_health, to->view.node);
+    uint32_t put = history_put (&sim->history, mint->value);
+    if (put != NO_CHANGE && (peer == NULL || peer->rtt[PEER_HEALTH_QUICK].mean_us == 0))
+        sim->history.changes[put].measures = true;
+}
+
 void far_links_sent (sim_t *sim, const node_t *self, const node_t *to, const message_t *message)
 {
     if (sim->plan.regions_count > 0 && message->type == MESSAGE_purge)
@@ -26,6 +37,8 @@ void far_links_sent (sim_t *sim, const node_t *self, const node_t *to, const mes
     if (self->site == to->site || sim->regions.begun_us == 0)
         return;
     backlogs_sent (sim, message);
+    if (sim->plan.distant_zone && message->type == MESSAGE_mint)
+        s_note_mint (sim, self, to, &message->mint);
     /* Repairs and hints have no versions. */
     sim->regions.crossings += message->type == MESSAGE_replicate &&
                               message->replicate.versions.count > 0 &&
@@ -53,7 +66,8 @@ void far_links_answered (sim_t *sim, uint32_t index, status_t status)
         return;
     if (sim->plan.distant_zone && !writes) /* The last reads ask all owners, so none is local. */
         return;
-    if (took_us >= 2ull * sim->plan.far_delay_us ||
+    bool measures = attempt->change != NO_CHANGE && sim->history.changes[attempt->change].measures;
+    if ((took_us >= 2ull * sim->plan.far_delay_us && !measures) ||
         (status != STATUS_OK && status != STATUS_NOT_FOUND && status != STATUS_TOO_MANY_SIBLINGS))
         sim_fail (sim, "local", "attempt %u, a local %s, was answered %s after %.3f s", index + 1,
                   op_name (attempt->op), status_name (status), (double) took_us / 1e6);
