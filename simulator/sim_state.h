@@ -315,6 +315,12 @@ typedef struct {
     bool over;           /* and agree */
 } split_brain_t;
 
+/*  Whether the sides have parted, and do not agree yet. */
+static inline bool split_brain_lasts (const split_brain_t *self)
+{
+    return self->side != 0 && !self->over;
+}
+
 /*  The state of duplicate_name.h. */
 typedef struct {
     bool met;          /* both are members, and the sides reach each other again */

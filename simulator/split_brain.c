@@ -136,11 +136,6 @@ void split_brain_halted (sim_t *sim, node_t *node)
         node->standing = STANDING_REMOVED;
 }
 
-bool split_brain_lasts (const sim_t *sim)
-{
-    return sim->operator.split_brain.side != 0 && !sim->operator.split_brain.over;
-}
-
 bool split_brain_silences (const sim_t *sim, const char *checker)
 {
     /* While there are two sides, the rows and counts that these checkers use are ambiguous. */
@@ -151,5 +146,5 @@ bool split_brain_silences (const sim_t *sim, const char *checker)
     bool silent = false;
     for (size_t i = 0; i < sizeof contested / sizeof *contested; i++)
         silent = silent || strcmp (checker, contested[i]) == 0;
-    return silent && split_brain_lasts (sim);
+    return silent && split_brain_lasts (&sim->operator.split_brain);
 }

@@ -20,8 +20,6 @@ bool split_brain_is_over (sim_t *sim);
 
 /*  Call when a node halts. After the sides have met, a halt means that the node was removed. */
 void split_brain_halted (sim_t *sim, node_t *node);
-/*  Whether the sides have parted, and do not agree yet. */
-bool split_brain_lasts (const sim_t *sim);
 /*  Whether a checker is off at this moment. */
 bool split_brain_silences (const sim_t *sim, const char *checker);
 

@@ -4,7 +4,6 @@
  *  owners that have just returned can lack it. Such an owner names the *holders* of its hints in
  *  each answer (gossip/detector/hint_news.h). An owner that names none is *current*. If a region
  *  has answered without a current owner, the request reads these *informants* in turn:
- *
  *      1. The region's other owners. One that is current ends the search.
  *      2. The holders that any of the owners names. For a remote one that is out of reach, a
  *         current owner of its region does.

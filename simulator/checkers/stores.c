@@ -14,7 +14,6 @@
 #include "simulator/names.h"
 #include "inventory.h"
 #include "one_machine.h"
-#include "simulator/split_brain.h"
 #include "slot_table.h"
 #include "ttl.h"
 
@@ -301,7 +300,8 @@ static unsigned s_stands_for (sim_t *sim, uint32_t partition, const node_t *node
         if (!owner)
             vacant = 1u << s;
     }
-    bool unaware = (node->standing == STANDING_REMOVED && node->up) || split_brain_lasts (sim);
+    bool unaware = (node->standing == STANDING_REMOVED && node->up) ||
+                   split_brain_lasts (&sim->operator.split_brain);
     return unaware ? (1u << sim->plan.settings.n) - 1 : vacant;
 }
 
