@@ -34,14 +34,15 @@ static uint8_t s_need (const operation_t *operation, quorum_rule_t rule)
 }
 
 /*  A read that needs a region also needs its last slot while that closes: the other regions may
- *  lack its writes until then. */
+ *  lack its writes until then. Only a sloppy `local` read goes on if that slot is out of reach. */
 static void s_add_closing (const coordinator_t *self, operation_t *operation)
 {
     quorum_t *quorum = &operation->quorum;
     for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++) {
         const slot_t *row = ring_slot (self->ring, operation->partition, slot);
-        bool answers = row->phase == SLOT_READY && ring_reachable (self->ring, row->owner);
-        if (row_stage (row) != STAGE_CLOSING || !(answers || operation->strict) ||
+        bool awaited = row->owner != 0 && row->phase == SLOT_READY &&
+                       (operation->each || ring_reachable (self->ring, row->owner));
+        if (row_stage (row) != STAGE_CLOSING || !(awaited || operation->strict) ||
             (!operation->each && row->region != ring_region (self->ring)) ||
             quorum_rule_in (self->ring, &self->settings, row->partition, row->region).slots != 0 ||
             quorum->parts_count == LIMIT_N)

@@ -133,6 +133,23 @@ Test (regions, a_read_needs_the_last_slot_while_it_closes)
     rig_close (&rig);
 }
 
+/*  The other region may lack the writes of that slot, so `not_found` would be wrong. */
+Test (regions, each_needs_the_last_slot_also_if_it_is_out_of_reach)
+{
+    rig_t rig;
+    s_open (&rig, 0);
+    for (uint8_t slot = 3; slot < 6; slot++) {
+        rig_change (&rig, slot, slot == 3 ? 4 : 0, SLOT_READY);
+        rig.slots[slot].stage = slot == 3 ? STAGE_CLOSING : STAGE_CLOSED;
+    }
+    s_learn (&rig, FAR);
+    request_t request = rig_about ("get");
+    GIVE (request, &request, quorum, bytes_text ("each"));
+    rig_ask (&rig, &request);
+    fence_got (&rig, "unavailable");
+    rig_close (&rig);
+}
+
 /*  The region of slot `first` has only that slot, which opens. */
 static void s_open_region (rig_t *rig, uint8_t first, unsigned unreachable)
 {
