@@ -118,6 +118,7 @@ void announce_peers (gossip_t *self, effects_t *effects)
                                 .reachable = peer->reachable,
                                 .stamp = peer->stamp,
                                 .stamp_us = peer->stamp_us,
+                                .heard_us = peer->heard_us,
                                 .refuses = peer->refuses | stops,
                                 .missed = peer->missed,
                                 .missed_count = peer->missed_count,

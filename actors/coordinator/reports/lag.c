@@ -118,17 +118,22 @@ static void s_measure (const coordinator_t *self, uint32_t region, unsigned bloc
     }
 }
 
-/*  Sets `silent` of an unreachable region to the age of its last message, if there was one. */
+/*  Sets `silent` of an unreachable region to the age of its last message, if there was one. A stamp
+ *  that another member has relayed is no such message: no write has come here with it. */
 static void s_note_silence (const ring_t *ring, uint64_t now_us, region_status_t *status)
 {
     size_t count;
     const member_t *members = ring_members (ring, &count);
     for (size_t i = 0; i < count && status->reachable == 0; i++) {
         uint32_t age_ms;
-        if (region_id (members[i].region) == region_id (status->name) &&
-            ring_stamp (ring, members[i].node, now_us, &age_ms).nonce != 0 &&
-            (!HAS (region_status, status, silent) || age_ms < status->silent))
-            GIVE (region_status, status, silent, age_ms);
+        if (region_id (members[i].region) != region_id (status->name) ||
+            ring_stamp (ring, members[i].node, now_us, &age_ms).nonce == 0)
+            continue;
+        uint64_t heard_us = ring_peer (ring, members[i].node)->heard_us;
+        uint64_t quiet_ms = heard_us > 0 && heard_us < now_us ? (now_us - heard_us) / 1000 : 0;
+        uint64_t silent_ms = quiet_ms > age_ms ? quiet_ms : age_ms;
+        if (!HAS (region_status, status, silent) || silent_ms < status->silent)
+            GIVE (region_status, status, silent, silent_ms);
     }
 }
 

@@ -336,6 +336,7 @@ bool failure_detector_hear (failure_detector_t *self, uint64_t node, const origi
     watched_peer_t *peer = s_find (self, node);
     if (peer == NULL)
         return false;
+    peer->heard_us = now_us;
     if (failure_detector_large (self)) {
         if (origin->nonce != peer->stamp.nonce && origin->nonce != peer->stranger) {
             peer->stranger = origin->nonce;

@@ -39,6 +39,7 @@ typedef struct {
     uint64_t node;
     stamp_t stamp;     /* of its newest process; nonce 0: no answer yet */
     uint64_t stamp_us; /* when the stamp was made, by our clock */
+    uint64_t heard_us; /* when its last frame came; a stamp may be newer, if it was relayed */
     uint64_t first_ms; /* the clock of that process when it first answered this one */
     uint64_t sent_us[FAILURE_DETECTOR_PROBES]; /* when outstanding probes were sent; 0: none */
     uint64_t newest_us;                        /* when the newest answered probe was sent */
