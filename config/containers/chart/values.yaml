@@ -75,7 +75,7 @@ upgradeWhileDown: false
 redis: # gateways at NAME-redis:6379
   enabled: true
   replicas: 2
-  sessions: [] # for --sessions: express, django, rails, php, opencart, or a pattern such as "session:*"
+  sessions: [] # for --sessions: express, django, rails, php, opencart, "express=shop:*", or a pattern
   options: [] # of `cartwheel redis`, such as [--relaxed, "cache:*"]
   # A Service also takes annotations, ipFamilyPolicy, externalTrafficPolicy, loadBalancerClass and
   # loadBalancerSourceRanges. Admit clients from outside under networkPolicy.clients too.

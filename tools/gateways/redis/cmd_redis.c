@@ -22,10 +22,11 @@ static const option_t s_options[] = {
      .help = "accept a password of fewer than 16 characters, which is easier to guess"},
     LOGIN_TABLE_OPTION,
     {"--sessions", "GLOB",
-     "keys that match are sessions: relax them, renew them lazily, and let no connection replace "
-     "one after a failed read; a logout is then not certain while nodes are down, and a lock that "
-     "matches is not safe; express, django, rails, php and opencart stand for their patterns; "
-     "may be repeated",
+     "keys that match are sessions: relax them, and renew them lazily; a logout is then not "
+     "certain while nodes are down, and a lock that matches is not safe; express, django, rails, "
+     "php and opencart stand for their patterns, and NAME=GLOB gives one of them another; with "
+     "opencart or a GLOB alone, no connection replaces a session after a failed read; may be "
+     "repeated",
      .filled = true},
     {"--relaxed", "GLOB",
      "on keys that match, let all writes merge, and allow any MULTI; that is faster and "

@@ -57,10 +57,10 @@ class Refusals(Base):
         self.assertEqual(wire("EXISTS", "a"), 0)
 
     def test_the_names_and_patterns_of_sessions(self):
-        wire = self.serve("--sessions", "express", "--relaxed", "cache:*", "--sessions", "s:?")
+        wire = self.serve("--sessions", "express", "--relaxed", "cache:*", "--sessions", "rails=s:?")
         self.assertEqual(wire("CONFIG", "GET", "relaxed", "exact", "lazy-renewal", "sessions")[1::2],
                          [b"cache:* sess:* s:?", b"", b"sess:* s:?", b"sess:* s:?"])
-        for word in "flask", "sess:", "Express", r"sess\*":
+        for word in "flask", "sess:", "Express", r"sess\*", "express=", "express=shop:":
             ran = Ran("--node", self.node.client_endpoint, "redis", "--listen", "127.0.0.1:%d" % free_port(), "--sessions", word)
             self.assertEqual((ran.status, 'not "%s"' % word in ran.err), (USAGE, True), ran)
 

@@ -50,6 +50,22 @@ Test (session_guard, any_failed_read_guards_its_keys)
     ROUNDS_RIG_RUN (cases);
 }
 
+Test (session_guard, is_only_for_opencart_and_patterns_without_a_name)
+{
+    static const rounds_case_t cases[] = {
+        {"opencart",
+         "--sessions opencart | " FAILS ("GET k.session.1") WRITE ("SET k.session.1 v")},
+        {"with another prefix", "--sessions opencart=k* | " FAILS ("GET k") WRITE ("SET k v")},
+        {"a pattern with =", "--sessions k=* | " FAILS ("GET k=1") WRITE ("SET k=1 v")},
+        {"a pattern beside a name", "--sessions express=k* " GUARDED WRITE ("SET k v")},
+        {"express", "--sessions express=k* | " FAILS ("GET k") STORES ("a")},
+        {"django", "--sessions django=k* | " FAILS ("GET k") STORES ("a")},
+        {"rails", "--sessions rails=k* | " FAILS ("GET k") STORES ("a")},
+        {"php", "--sessions php=k* --sessions j* | " FAILS ("GET k") STORES ("a")},
+    };
+    ROUNDS_RIG_RUN (cases);
+}
+
 Test (session_guard, holds_back_only_what_replaces_the_key)
 {
     static const rounds_case_t cases[] = {

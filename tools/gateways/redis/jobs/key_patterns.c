@@ -8,21 +8,32 @@
 #include "tools/cli/command.h"
 #include "tools/gateways/redis/commands/pattern.h"
 
-static const char *s_expand (const char *value)
+typedef struct {
+    const char *glob;
+    bool guarded;
+} sessions_t;
+
+/*  Parses a value of --sessions: NAME, NAME=GLOB or GLOB. */
+static sessions_t s_parse_sessions (const char *value)
 {
+    /* Only OpenCart stores a session that it has failed to read. With the others, a guard would
+     * only drop the writes of pages whose own read has succeeded. */
     static const struct {
         const char *name, *glob;
+        bool guarded;
     } frameworks[] = {
-        {"express", "sess:*"},
-        {"django", "*:django.contrib.sessions.cache*"},
-        {"rails", "_session_id:*"},
-        {"php", "PHPREDIS_SESSION:*[^K]"}, /* The name of a lock ends in _LOCK. */
-        {"opencart", "*.session.*"},
+        {"express", "sess:*", false},
+        {"django", "*:django.contrib.sessions.cache*", false},
+        {"rails", "_session_id:*", false},
+        {"php", "PHPREDIS_SESSION:*[^_]????", false}, /* A lock ends in _LOCK; no id has a `_`. */
+        {"opencart", "*.session.*", true},
     };
-    for (size_t i = 0; value && i < sizeof frameworks / sizeof *frameworks; i++)
-        if (strcmp (value, frameworks[i].name) == 0)
-            return frameworks[i].glob;
-    return value;
+    size_t size = strcspn (value, "=");
+    for (size_t i = 0; i < sizeof frameworks / sizeof *frameworks; i++)
+        if (strlen (frameworks[i].name) == size && strncmp (value, frameworks[i].name, size) == 0)
+            return (sessions_t){value[size] ? value + size + 1 : frameworks[i].glob,
+                                frameworks[i].guarded};
+    return (sessions_t){value, true};
 }
 
 static bool s_has_wildcard (const char *glob)
@@ -34,15 +45,22 @@ static bool s_has_wildcard (const char *glob)
 
 bool key_patterns_check (const options_t *options)
 {
-    const char *glob;
-    for (size_t i = 0; (glob = s_expand (options_nth (options, "--sessions", i))); i++)
-        if (!s_has_wildcard (glob)) {
+    const char *value;
+    for (size_t i = 0; (value = options_nth (options, "--sessions", i)); i++)
+        if (!s_has_wildcard (s_parse_sessions (value).glob)) {
             command_say ("--sessions must be express, django, rails, php, opencart or a pattern "
-                         "with a wildcard, such as 'session:*', not \"%s\"",
-                         glob);
+                         "with a wildcard, such as 'session:*' or 'express=shop:*', not \"%s\"",
+                         value);
             return false;
         }
     return true;
+}
+
+static void s_add (key_patterns_t *self, patterns_kind_t kind, const char *glob)
+{
+    self->globs[kind] =
+        memory_resize (self->globs[kind], self->counts[kind] + 1, sizeof (const char *));
+    self->globs[kind][self->counts[kind]++] = glob;
 }
 
 void key_patterns_init (key_patterns_t *self, const options_t *options)
@@ -50,15 +68,18 @@ void key_patterns_init (key_patterns_t *self, const options_t *options)
     static const char *const names[] = {[PATTERNS_RELAXED] = "--relaxed",
                                         [PATTERNS_EXACT] = "--exact",
                                         [PATTERNS_LAZY] = "--lazy-renewal"};
-    for (patterns_kind_t kind = 0; kind < PATTERNS_KINDS; kind++) {
-        size_t own = kind == PATTERNS_SESSIONS ? 0 : options_given (options, names[kind]);
-        self->counts[kind] =
-            own + (kind == PATTERNS_EXACT ? 0 : options_given (options, "--sessions"));
-        self->globs[kind] = memory_new (self->counts[kind], sizeof (const char *));
-        for (size_t i = 0; i < self->counts[kind]; i++)
-            self->globs[kind][i] = i < own
-                                       ? options_nth (options, names[kind], i)
-                                       : s_expand (options_nth (options, "--sessions", i - own));
+    *self = (key_patterns_t){0};
+    const char *value;
+    for (patterns_kind_t kind = 0; kind < sizeof names / sizeof *names; kind++)
+        for (size_t i = 0; (value = options_nth (options, names[kind], i)); i++)
+            s_add (self, kind, value);
+    for (size_t i = 0; (value = options_nth (options, "--sessions", i)); i++) {
+        sessions_t sessions = s_parse_sessions (value);
+        s_add (self, PATTERNS_SESSIONS, sessions.glob);
+        s_add (self, PATTERNS_RELAXED, sessions.glob);
+        s_add (self, PATTERNS_LAZY, sessions.glob);
+        if (sessions.guarded)
+            s_add (self, PATTERNS_GUARDED, sessions.glob);
     }
 }
 
@@ -83,6 +104,11 @@ bool key_patterns_relax (const key_patterns_t *self, const bytes_t *key)
     return key_patterns_match (self, PATTERNS_RELAXED, key) &&
            !(key ? key_patterns_match (self, PATTERNS_EXACT, key)
                  : self->counts[PATTERNS_EXACT] > 0);
+}
+
+bool key_patterns_is_session (const key_patterns_t *self, const bytes_t *key)
+{
+    return key_patterns_match (self, PATTERNS_SESSIONS, key);
 }
 
 static uint64_t s_hash (const key_patterns_t *self, patterns_kind_t kind)

@@ -1,7 +1,7 @@
 /*  key_patterns.h - which keys the options --relaxed, --exact, --lazy-renewal and --sessions name.
  *
- *  A value of --sessions is a glob, or the name of a framework that stands for one. It counts as a
- *  pattern of --relaxed and of --lazy-renewal too.
+ *  A value of --sessions is a glob, the name of a framework that stands for one, or NAME=GLOB for a
+ *  framework with another prefix. It counts as a pattern of --relaxed and of --lazy-renewal too.
  */
 #ifndef CARTWHEEL_KEY_PATTERNS_H
 #define CARTWHEEL_KEY_PATTERNS_H
@@ -14,6 +14,7 @@ typedef enum {
     PATTERNS_EXACT,
     PATTERNS_LAZY,
     PATTERNS_SESSIONS,
+    PATTERNS_GUARDED, /* for session_guard.h: those of --sessions without a name, and opencart's */
     PATTERNS_KINDS
 } patterns_kind_t;
 
@@ -23,7 +24,7 @@ typedef struct {
     size_t counts[PATTERNS_KINDS];
 } key_patterns_t;
 
-/*  Returns false after printing an error, if a value of --sessions is neither a glob nor a name. */
+/*  Returns false after printing an error, if a pattern of --sessions has no wildcard. */
 bool key_patterns_check (const options_t *options);
 void key_patterns_init (key_patterns_t *self, const options_t *options);
 void key_patterns_clear (key_patterns_t *self);
@@ -31,6 +32,8 @@ void key_patterns_clear (key_patterns_t *self);
 bool key_patterns_match (const key_patterns_t *self, patterns_kind_t kind, const bytes_t *key);
 /*  Returns true if a relaxed one does, and no exact one; with NULL, if that holds for all keys. */
 bool key_patterns_relax (const key_patterns_t *self, const bytes_t *key);
+/*  Returns true if the key belongs to --sessions, whether it is guarded or not. */
+bool key_patterns_is_session (const key_patterns_t *self, const bytes_t *key);
 /*  Returns a hash of the relaxed and the exact patterns, which `status` compares between gateways.
  *  Their order and their repeats do not change it. */
 uint32_t key_patterns_hash (const key_patterns_t *self);

@@ -104,7 +104,7 @@ static void s_note_read (const job_t *job, unsigned database)
             continue; /* Otherwise a MULTI that reads first would never pass. */
         uint64_t retry = old && s_holds (job, database, *key) ? 0 : s_retry_id (&job->action);
         s_remove (self, s_find (self, s_hash (database, *key)));
-        if (failed && key_patterns_match (&job->caller->service->patterns, PATTERNS_SESSIONS, key))
+        if (failed && key_patterns_match (&job->caller->service->patterns, PATTERNS_GUARDED, key))
             s_add (self, s_hash (database, *key), retry);
     }
 }

@@ -1,8 +1,8 @@
 /*  session_guard.h - keeps a connection from replacing a session that it has failed to read.
  *
  *  Some applications store a session at the end of each page, even if its read has failed. That
- *  write is empty, and would log the visitor out. So a failed read of a key of --sessions *guards*
- *  that key on its connection, until a read succeeds there or a minute has passed.
+ *  write is empty, and would log the visitor out. So a failed read of a key of PATTERNS_GUARDED
+ *  *guards* that key on its connection, until a read succeeds there or a minute has passed.
  *
  *  A read counts by the reply that its client gets. So if a command or an EXEC fails, the reads of
  *  all its keys have failed. A script that fails counts as a read, and one that succeeds if it has
