@@ -5,6 +5,7 @@ libsimulator_a_SOURCES += \
 	%D%/bottleneck.c %D%/bottleneck.h \
 	%D%/burst.c %D%/burst.h \
 	%D%/busy_key.c %D%/busy_key.h \
+	%D%/checker_class.c %D%/checker_class.h \
 	%D%/clocks.c %D%/clocks.h \
 	%D%/cluster_merge.c %D%/cluster_merge.h \
 	%D%/cold_reads.c %D%/cold_reads.h \

@@ -21,6 +21,7 @@
 #define POOL_PERCENT 42u /* of the time-out, that a worker of the pool waits */
 #define SLOWDOWN 30u
 #define SENT_ON_US 800000u
+#define RECOVERY_MAX_S 60u
 
 typedef struct burst {
     rng_t rng;
@@ -153,6 +154,19 @@ static void s_await_replies (sim_t *sim)
 
 /* ---- the acts ---- */
 
+void burst_check_recovery (sim_t *sim, const char *what, burst_load_fn *load, uint32_t size)
+{
+    uint64_t until_us = sim->now_us + RECOVERY_MAX_S * SECOND_US;
+    uint32_t failed = load (sim, size);
+    sim_measure (sim, "recovery-time", failed == 0, "5 s after the burst, %u %s fail", failed,
+                 what);
+    while (failed > 0 && !sim->failed && sim->now_us < until_us)
+        failed = load (sim, size);
+    if (failed > 0)
+        sim_fail (sim, "recovers", "%u s after the burst, %u %s still fail", RECOVERY_MAX_S, failed,
+                  what);
+}
+
 /*  Returns the requests a second. */
 static uint64_t s_measure_capacity (sim_t *sim)
 {
@@ -180,6 +194,15 @@ static bool s_status_names_overload (sim_t *sim)
     return named > 1;
 }
 
+static uint32_t s_load_lightly (sim_t *sim, uint32_t rate)
+{
+    burst_t *self = sim->burst;
+    s_count_from (self, self->sent);
+    s_offer (sim, rate, SECOND_US);
+    s_await_replies (sim);
+    return self->sent - self->first - self->statuses[STATUS_OK];
+}
+
 static void s_play_burst (sim_t *sim, uint64_t capacity)
 {
     burst_t *self = sim->burst;
@@ -190,27 +213,21 @@ static void s_play_burst (sim_t *sim, uint64_t capacity)
     uint64_t percent = 100 * (uint64_t) self->statuses[STATUS_OK] / 4 / capacity;
     trace_say (&sim->trace, sim->now_us, "burst: %u times %u a second; %u %% are completed",
                (unsigned) times, (unsigned) capacity, (unsigned) percent);
-    if (percent < GOODPUT_PERCENT)
-        sim_fail (sim, "goodput", "under %u times its capacity, the cluster completes %u %% of it",
-                  (unsigned) times, (unsigned) percent);
+    sim_measure (sim, "goodput", percent >= GOODPUT_PERCENT,
+                 "under %u times its capacity, the cluster completes %u %% of it", (unsigned) times,
+                 (unsigned) percent);
     uint64_t ended_us = sim->now_us;
     if (!s_status_names_overload (sim))
-        sim_fail (sim, "goodput", "the status of node1 does not name the overload");
+        sim_fail (sim, "names-shortage", "the status of node1 does not name the overload");
     s_offer (sim, light, ended_us + 5 * SECOND_US - sim->now_us);
-    s_count_from (self, self->sent);
-    s_offer (sim, light, SECOND_US);
-    s_await_replies (sim);
-    if (self->statuses[STATUS_OK] < self->sent - self->first)
-        sim_fail (sim, "recovers", "5 s after the burst, %u of %u requests succeed",
-                  self->statuses[STATUS_OK], self->sent - self->first);
+    burst_check_recovery (sim, "requests of a light load", s_load_lightly, (uint32_t) light);
 }
 
 static void s_expect_no_refusal (sim_t *sim, const char *when)
 {
     s_await_replies (sim);
-    if (sim->burst->statuses[STATUS_OVERLOADED] > 0)
-        sim_fail (sim, "no-overload", "%u requests are refused %s",
-                  sim->burst->statuses[STATUS_OVERLOADED], when);
+    uint32_t refused = sim->burst->statuses[STATUS_OVERLOADED];
+    sim_measure (sim, "no-overload", refused == 0, "%u requests are refused %s", refused, when);
 }
 
 /*  A node with fewer shards than the others falls behind in a burst, and then gets their hints. Its
@@ -268,9 +285,9 @@ static void s_play_stall (sim_t *sim)
         sim->nodes[i].deaf_to = node;
     s_send_conditional (sim);
     sim_pass (sim, sim->now_us + SENT_ON_US, false);
-    if (self->statuses[STATUS_UNAVAILABLE] != 1)
-        sim_fail (sim, "sent-on", "node1 keeps a conditional write, although %s",
-                  cut ? "no peer hears it" : "its replica is silent");
+    sim_measure (sim, "sent-on", self->statuses[STATUS_UNAVAILABLE] == 1,
+                 "node1 keeps a conditional write, although %s",
+                 cut ? "no peer hears it" : "its replica is silent");
     for (size_t i = 1; i < sim->plan.nodes_count; i++)
         sim->nodes[i].deaf_to = NULL;
 }
@@ -291,6 +308,11 @@ static uint32_t s_run_pool (sim_t *sim, uint32_t workers, uint64_t length_us)
     return failed;
 }
 
+static uint32_t s_load_by_pool (sim_t *sim, uint32_t workers)
+{
+    return s_run_pool (sim, workers, SECOND_US);
+}
+
 /*  The pool's wait lies between the limits that begin and end an overload. */
 static void s_play_pool (sim_t *sim)
 {
@@ -301,10 +323,7 @@ static void s_play_pool (sim_t *sim)
     if (s_run_pool (sim, size, 2 * SECOND_US) == 0) {
         s_run_pool (sim, 2 * size, SECOND_US);
         s_run_pool (sim, size, 5 * SECOND_US);
-        uint32_t failed = s_run_pool (sim, size, SECOND_US);
-        if (failed > 0)
-            sim_fail (sim, "recovers", "5 s after the burst, %u gets of %u workers fail", failed,
-                      size);
+        burst_check_recovery (sim, "gets of the pool", s_load_by_pool, size);
     }
     self->workers = 0;
     s_await_replies (sim);
@@ -317,7 +336,7 @@ void burst_play (sim_t *sim)
     needless_repeats_begin (sim);
     uint64_t capacity = s_measure_capacity (sim);
     if (capacity * LIGHT_PERCENT < 100)
-        sim_fail (sim, "goodput", "the cluster serves no clients that wait for their replies");
+        sim_fail (sim, "reached", "the cluster serves no clients that wait for their replies");
     else {
         s_play_burst (sim, capacity);
         s_await_backlogs (sim);

@@ -4,9 +4,11 @@
  *  whether or not earlier ones were answered. Checkers:
  *
  *  - `goodput`: under three to five times its capacity, the cluster completes 70 % of that capacity
- *    in time, and `status` names the overload.
- *  - `recovers`: 5 s after the burst, a light load is served without a failure. So is a pool of
- *    workers that was before, although it keeps the nodes busy.
+ *    in time.
+ *  - `names-shortage`: `status` names the overload.
+ *  - `recovers`: after the burst, a light load is served without a failure. So is a pool of workers
+ *    that was before, although it keeps the nodes busy.
+ *  - `recovery-time`: that takes at most 5 s.
  *  - `no-overload`: nothing is refused beside one slow node, or while all flushes pause.
  *  - `sent-on`: a node with a silent replica, or without its peers, ends a conditional write
  *    within 0.8 s.
@@ -21,6 +23,12 @@ bool burst_direct (scenario_t *plan);
 
 /*  Call at rest. */
 void burst_play (sim_t *sim);
+
+/*  Runs a load of this size for a moment, and returns how many of its requests have failed. */
+typedef uint32_t burst_load_fn (sim_t *sim, uint32_t size);
+/*  Call 5 s after a burst. If the load fails, `recovery-time` is missed. If it goes on failing for
+ *  a minute, `recovers` fails. `what` names its requests. */
+void burst_check_recovery (sim_t *sim, const char *what, burst_load_fn *load, uint32_t size);
 
 /*  Sends a node a request, on the connection with this number. */
 void burst_send (sim_t *sim, const request_t *request, uint32_t number, size_t node);

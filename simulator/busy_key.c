@@ -39,8 +39,8 @@ typedef struct {
 
 typedef struct busy_key {
     rng_t rng;
-    const char *checker;
-    bool rises; /* The key's number never falls. */
+    const char *checker; /* It fails if a request is refused. */
+    bool rises;          /* The key's number never falls. */
     visitor_t clients[CLIENTS_COUNT];
     unsigned open[PURPOSES_COUNT];
     replies_t replies[PURPOSES_COUNT];
@@ -71,6 +71,15 @@ static void s_send (sim_t *sim, purpose_t purpose, uint64_t gateway, const char 
     gateways_send (sim, (uint32_t) gateway, number, "%s", command);
 }
 
+static void s_release (sim_t *sim, visitor_t *client)
+{
+    busy_key_t *self = sim->busy_key;
+    self->open[client->purpose]--;
+    self->replies[client->purpose].count++;
+    self->replies[client->purpose].waited_us += sim->now_us - client->began_us;
+    *client = (visitor_t){0};
+}
+
 static void s_close (sim_t *sim, visitor_t *client, int64_t number)
 {
     busy_key_t *self = sim->busy_key;
@@ -80,10 +89,7 @@ static void s_close (sim_t *sim, visitor_t *client, int64_t number)
     self->highest = MAX (self->highest, number);
     if (client->purpose == JOB)
         self->last = number;
-    self->open[client->purpose]--;
-    self->replies[client->purpose].count++;
-    self->replies[client->purpose].waited_us += sim->now_us - client->began_us;
-    *client = (visitor_t){0};
+    s_release (sim, client);
 }
 
 static void s_listen (sim_t *sim, const gateway_news_t *news)
@@ -112,6 +118,25 @@ static const node_t *s_draw_node (sim_t *sim)
     return &sim->nodes[rng_below (&sim->busy_key->rng, sim->plan.nodes_count)];
 }
 
+/*  A decided get waits for the writers before it. On slow disks, that can outlast its time-out. */
+static void s_take_get (sim_t *sim, visitor_t *client)
+{
+    const scene_call_t *call = client->call;
+    const value_list_t *values = &call->reply.values;
+    if (call->status == STATUS_OK) {
+        s_close (sim, client,
+                 call->reply.count +
+                     (values->count > 0 ? one_redis_number (values->items[0].bytes) : 0));
+        return;
+    }
+    uint64_t waited_ms = (sim->now_us - client->began_us) / MS_US;
+    if (waited_ms < sim->plan.settings.timeout_ms)
+        sim_fail (sim, sim->busy_key->checker, "a decided get is %s after %" PRIu64 " ms",
+                  status_name (call->status), waited_ms);
+    sim_measure (sim, "shares-the-key", false, "a decided get misses its time-out");
+    s_release (sim, client);
+}
+
 /*  Lets a millisecond pass, in which a writer may come. */
 static void s_tick (sim_t *sim)
 {
@@ -121,14 +146,8 @@ static void s_tick (sim_t *sim)
     sim_pass (sim, sim->now_us + MS_US, false);
     for (size_t i = 0; self->open[READER] > 0 && i < CLIENTS_COUNT; i++) {
         const scene_call_t *call = self->clients[i].call;
-        if (call == NULL || call->status == STATUS_NO_NODE)
-            continue;
-        if (call->status != STATUS_OK)
-            sim_fail (sim, self->checker, "a decided get is %s", status_name (call->status));
-        const value_list_t *values = &call->reply.values;
-        s_close (sim, &self->clients[i],
-                 call->reply.count +
-                     (values->count > 0 ? one_redis_number (values->items[0].bytes) : 0));
+        if (call != NULL && call->status != STATUS_NO_NODE)
+            s_take_get (sim, &self->clients[i]);
     }
 }
 
@@ -201,7 +220,7 @@ static uint64_t s_sell (sim_t *sim, uint64_t redis_us, uint64_t native_us)
 static void s_play_readers (sim_t *sim)
 {
     static const uint32_t flushes_us[] = {160000, 100000, 40000};
-    s_begin (sim, "shares-the-key", GATEWAYS_MAX_COUNT,
+    s_begin (sim, "available", GATEWAYS_MAX_COUNT,
              sim->plan.seed % 2 == 0 ? "--exact * --no-discovery" : "--exact *");
     busy_key_t *self = sim->busy_key;
     self->rises = true;
@@ -214,8 +233,8 @@ static void s_play_readers (sim_t *sim)
         uint64_t beside_ms =
             native ? s_sell (sim, 0, SALE_S * SECOND_US / NATIVE_COUNT) : s_sell (sim, 12500, 0);
         uint64_t readers_ms = s_mean_ms (&self->replies[READER]);
-        if (MAX (beside_ms, readers_ms) > 2 * alone_ms)
-            sim_fail (sim, self->checker, WAITS, alone_ms, beside_ms, readers_ms);
+        sim_measure (sim, "shares-the-key", MAX (beside_ms, readers_ms) <= 2 * alone_ms, WAITS,
+                     alone_ms, beside_ms, readers_ms);
     }
     s_end (sim);
 }
@@ -266,15 +285,15 @@ static uint64_t s_rank (sim_t *sim, unsigned readers)
 
 static void s_play_ranking (sim_t *sim)
 {
-    s_begin (sim, "shares-the-key", sim->plan.seed % 2 == 0 ? 3 : 1, "");
+    s_begin (sim, "available", sim->plan.seed % 2 == 0 ? 3 : 1, "");
     busy_key_t *self = sim->busy_key;
     s_fill (sim);
     self->rises = true;
     sim->plan.flush_us = 20000;
     uint64_t alone_ms = s_rank (sim, 0), beside_ms = s_rank (sim, 4);
     uint64_t readers_ms = s_mean_ms (&self->replies[READER]);
-    if (beside_ms > 3 * alone_ms || 2 * readers_ms > beside_ms)
-        sim_fail (sim, self->checker, WAITS, alone_ms, beside_ms, readers_ms);
+    sim_measure (sim, "shares-the-key", beside_ms <= 3 * alone_ms && 2 * readers_ms <= beside_ms,
+                 WAITS, alone_ms, beside_ms, readers_ms);
     s_end (sim);
 }
 

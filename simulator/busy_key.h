@@ -3,8 +3,9 @@
  *  A seed draws the time of a flush, the number of nodes, and whether the gateways discover them.
  *  All nodes are up. Checkers:
  *
- *  - `shares-the-key`: beside readers, no command fails, and buyers wait at most twice as long as
- *    before. Readers wait no longer than that.
+ *  - `available`: beside readers, no command fails, and no get before its time-out.
+ *  - `shares-the-key`: beside readers, buyers wait at most twice as long as before. Readers wait no
+ *    longer than that, and miss no time-out.
  *  - `one-redis`: no reply shows an older number than one that was answered before its request.
  *  - `renames`: each RENAME succeeds, and each increment counts once, under one of the names.
  */

@@ -52,11 +52,16 @@ static uint64_t s_call (sim_t *sim, size_t kind, uint64_t flush_us, uint64_t lim
     uint64_t took_us = sim->now_us - began_us;
     trace_say (&sim->trace, sim->now_us, "scene: %s takes %u ms", s_calls[kind].verb,
                (unsigned) (took_us / 1000));
-    if (reply->size == 0 || reply->data[0] == '-' || took_us > limit_us)
-        sim_fail (
-            sim, "in-time", "%s of %zu bytes needs %u ms at most, but after %u ms it has: %.*s",
-            s_calls[kind].verb, bytes, (unsigned) (limit_us / 1000), (unsigned) (took_us / 1000),
-            (int) reply->size, reply->size > 0 ? (const char *) reply->data : "");
+    if (reply->size == 0)
+        sim_fail (sim, "answered", "%s of %zu bytes gets no reply", s_calls[kind].verb, bytes);
+    else if (reply->data[0] == '-' && took_us <= limit_us)
+        sim_fail (sim, "available", "%s of %zu bytes gets %.*s", s_calls[kind].verb, bytes,
+                  (int) reply->size, (const char *) reply->data);
+    sim_measure (sim, "in-time", took_us <= limit_us,
+                 "%s of %zu bytes needs %u ms at most, but after %u ms it has: %.*s",
+                 s_calls[kind].verb, bytes, (unsigned) (limit_us / 1000),
+                 (unsigned) (took_us / 1000), (int) reply->size,
+                 reply->size > 0 ? (const char *) reply->data : "");
     return took_us;
 }
 
@@ -140,13 +145,12 @@ static void s_play_sick (sim_t *sim)
     sick_node_set (sim, &sim->nodes[sick], sick_node_draw (&sim->rng_faults));
     s_load (sim, 10, TIMEOUT_US);
     load_t load = s_load (sim, 45, TIMEOUT_US);
-    if (100 * load.late > LATE_PERCENT * load.calls)
-        sim_fail (sim, "leaves-slow", "node%zu is sick, and %u of %u calls are late", sick + 1,
-                  load.late, load.calls);
+    sim_measure (sim, "leaves-slow", 100 * load.late <= LATE_PERCENT * load.calls,
+                 "node%zu is sick, and %u of %u calls are late", sick + 1, load.late, load.calls);
     sick_node_set (sim, &sim->nodes[sick], (sickness_t){0});
     s_load (sim, 30, TIMEOUT_US);
     if (s_load (sim, 5, SLACK_US).busiest != sick)
-        sim_fail (sim, "leaves-slow", "the gateway does not return to node%zu", sick + 1);
+        sim_fail (sim, "recovers", "the gateway does not return to node%zu", sick + 1);
     gateways_stop (sim);
 }
 
@@ -170,7 +174,7 @@ static void s_play_until (sim_t *sim)
     scene_wait (sim, call);
     scene_pass (sim, 1);
     if (!scene_owners_have (sim, SCENE_NOTHING))
-        sim_fail (sim, "in-time", "a write is stored 1.5 s after its `until`");
+        sim_fail (sim, "past-until", "a write is stored 1.5 s after its `until`");
 }
 
 bool deadline_scenes_until (scenario_t *plan)
@@ -211,7 +215,7 @@ static void s_play_abandoned (sim_t *sim)
     scene_reach (sim, sim->now_us < node->paused_until_us, "both puts end during the pause");
     scene_pass (sim, 4);
     if (!bytes_equal (gateways_ask (sim, 0, "GET burst-page"), bytes_text ("$1\r\nn\r\n")))
-        sim_fail (sim, "in-time", "a large put that was given up replaces a later one");
+        sim_fail (sim, "past-until", "a large put that was given up replaces a later one");
     gateways_stop (sim);
 }
 

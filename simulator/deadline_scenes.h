@@ -1,10 +1,12 @@
 /*  deadline_scenes.h - scenes (scene.h) in which a gateway's calls meet slow or failing nodes.
+ *  Checkers:
  *
- *  Checker `in-time`: a call succeeds if it has time enough, and a healthy majority is in reach. It
- *  takes no longer than its work, and the time to leave one failing node.
- *
- *  Checker `leaves-slow`: from 10 s after a gateway's node has become sick, at most 2 % of the
- *  calls are late. Half a minute after the recovery, that node has most requests again.
+ *  - `available`: a call is not refused if it has time enough, and a healthy majority is in reach.
+ *  - `in-time`: it takes no longer than its work, and the time to leave one failing node.
+ *  - `past-until`: no write begins long after its `until`.
+ *  - `leaves-slow`: from 10 s after a gateway's node has become sick, at most 2 % of the calls are
+ *    late.
+ *  - `recovers`: half a minute after the recovery, that node has most requests again.
  */
 #ifndef CARTWHEEL_SIM_DEADLINE_SCENES_H
 #define CARTWHEEL_SIM_DEADLINE_SCENES_H

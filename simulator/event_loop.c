@@ -6,10 +6,15 @@
 
 #include "sim_state.h"
 
+static bool s_is_heard (const sim_t *self, const char *checker)
+{
+    return !self->failed && (!self->only || strcmp (self->only, checker) == 0) &&
+           !self->observers->silences (self, checker);
+}
+
 void sim_fail (sim_t *self, const char *checker, const char *format, ...)
 {
-    if (self->failed || (self->only && strcmp (self->only, checker) != 0) ||
-        self->observers->silences (self, checker))
+    if (!s_is_heard (self, checker))
         return;
     va_list arguments;
     va_start (arguments, format);
@@ -18,6 +23,28 @@ void sim_fail (sim_t *self, const char *checker, const char *format, ...)
     snprintf (self->checker, sizeof self->checker, "%s", checker);
     self->failed = true;
     trace_say (&self->trace, self->now_us, "CHECKER %s: %s", self->checker, self->what);
+}
+
+void sim_measure (sim_t *self, const char *checker, bool met, const char *format, ...)
+{
+    int index = checker_class_measure_index (checker);
+    assert (index >= 0);
+    measured_t *measured = &self->measures[index];
+    if (measured->missed || !s_is_heard (self, checker))
+        return;
+    measured->taken = true;
+    if (met)
+        return;
+    va_list arguments;
+    va_start (arguments, format);
+    vsnprintf (measured->what, sizeof measured->what, format, arguments);
+    va_end (arguments);
+    if (self->only) {
+        sim_fail (self, checker, "%s", measured->what);
+        return;
+    }
+    measured->missed = true;
+    trace_say (&self->trace, self->now_us, "MEASURE %s: %s", checker, measured->what);
 }
 
 void sim_after (sim_t *self, uint64_t delay_us, action_t action)

@@ -193,10 +193,9 @@ static void s_play_burst (sim_t *sim, uint32_t capacity)
               self->greed->name, self->http ? "HTTP" : "Redis", self->shop_served, self->shop_ended,
               percent, capacity);
     trace_say (&sim->trace, sim->now_us, "burst: %s", text);
-    if (100 * self->shop_served < SERVED_PERCENT * self->shop_ended)
-        sim_fail (sim, s_reads_pages (self) ? "small-pass" : "fair-share", "%s", text);
-    if (percent < GOODPUT_PERCENT)
-        sim_fail (sim, "goodput", "%s", text);
+    sim_measure (sim, s_reads_pages (self) ? "small-pass" : "fair-share",
+                 100 * self->shop_served >= SERVED_PERCENT * self->shop_ended, "%s", text);
+    sim_measure (sim, "goodput", percent >= GOODPUT_PERCENT, "%s", text);
 }
 
 void neighbours_play (sim_t *sim)
@@ -211,7 +210,7 @@ void neighbours_play (sim_t *sim)
     s_prepare (sim);
     uint32_t capacity = s_measure_capacity (sim);
     if (capacity < SHOP_SHARE)
-        sim_fail (sim, "goodput", "a few workers get only %u replies a second", capacity);
+        sim_fail (sim, "reached", "a few workers get only %u replies a second", capacity);
     else
         s_play_burst (sim, capacity);
     gateways_stop (sim);

@@ -114,6 +114,13 @@ static void s_await_replies (sim_t *sim)
 
 /* ---- the acts ---- */
 
+static uint32_t s_load_by_pool (sim_t *sim, uint32_t workers)
+{
+    sim->redis_burst->workers = workers;
+    s_watch (sim, 2 * SECOND_US);
+    return sim->redis_burst->failed;
+}
+
 /*  Returns the reads that the cluster serves in a second. */
 static uint32_t s_play_pool (sim_t *sim)
 {
@@ -125,18 +132,15 @@ static uint32_t s_play_pool (sim_t *sim)
     s_grow (sim, size, SECOND_US / 200);
     size = self->workers;
     s_watch (sim, 2 * SECOND_US);
-    if (self->failed > 0)
-        sim_fail (sim, "no-overload", "%u commands of %u workers fail", self->failed, size);
+    sim_measure (sim, "no-overload", self->failed == 0, "%u commands of %u workers fail",
+                 self->failed, size);
     s_grow (sim, 5 * size, 10);
     s_watch (sim, 2 * SECOND_US);
     if (self->failed == 0)
         sim_fail (sim, "reached", "%u workers are no overload", self->workers);
     self->workers = size;
     s_watch (sim, 5 * SECOND_US);
-    s_watch (sim, 2 * SECOND_US);
-    if (self->failed > 0)
-        sim_fail (sim, "recovers", "5 s after the burst, %u of %u commands of the pool fail",
-                  self->failed, self->failed + self->served);
+    burst_check_recovery (sim, "commands of the pool", s_load_by_pool, size);
     s_await_replies (sim);
     return capacity;
 }

@@ -5,7 +5,7 @@
  *  the capacity, beside a sale through three gateways. Checkers:
  *
  *  - `no-overload`: before the burst, no command of the pool fails.
- *  - `recovers`: from 5 s after the burst, none fails.
+ *  - `recovers`, `recovery-time`: after the burst, none fails any more (burst.h).
  *  - `needless-merge`: no command merges, because all nodes are up.
  *  - `one-redis`: no two buyers get the same number.
  */

@@ -282,6 +282,19 @@ void sim_conclude (sim_t *self)
     s_stop (self);
 }
 
+/*  The bound shortens only the load, and all checks follow. checkers/backlogs.h needs the whole. */
+static void s_await_clients (sim_t *self)
+{
+    uint64_t before = self->score.actions;
+    bool bounded = self->max_load > 0 && self->plan.plot != PLOT_BACKLOG;
+    while (self->clients_left > 0 && !self->failed) {
+        sim_pass (self, self->now_us + 100000, false);
+        lost_disks_settle (self);
+        if (bounded && self->score.actions - before > self->max_load)
+            self->ops_left = 0;
+    }
+}
+
 void sim_run (sim_t *self)
 {
     sim_bring_up (self);
@@ -308,10 +321,7 @@ void sim_run (sim_t *self)
         user_operator_play (self, TOKENS_CHANGES_COUNT);
     if (self->plan.distant_zone)
         region_operator_cut_zone (self);
-    while (self->clients_left > 0 && !self->failed) {
-        sim_pass (self, self->now_us + 100000, false);
-        lost_disks_settle (self);
-    }
+    s_await_clients (self);
     if (self->plan.plot == PLOT_BACKLOG && !self->failed)
         backlogs_check (self);
     if (self->plan.wrong_folders)

@@ -240,23 +240,26 @@ static uint32_t s_play_burst (sim_t *sim, uint32_t capacity)
     trace_say (&sim->trace, sim->now_us, "burst: %u %% of %u a second are completed, in %u ms each",
                (unsigned) percent, capacity,
                (unsigned) (self->waited_us / 1000 / (self->served + 1)));
-    if (percent < GOODPUT_PERCENT)
-        sim_fail (sim, "goodput", "under %u times its capacity, the cluster completes %u %% of it",
-                  TIMES, (unsigned) percent);
+    sim_measure (sim, "goodput", percent >= GOODPUT_PERCENT,
+                 "under %u times its capacity, the cluster completes %u %% of it", TIMES,
+                 (unsigned) percent);
     return (uint32_t) (SECOND_US * self->served / HALF_US);
 }
 
-static void s_play_recovery (sim_t *sim, uint64_t light, uint64_t ended_us)
+static uint32_t s_load_lightly (sim_t *sim, uint32_t rate)
 {
     scarcity_t *self = sim->scarcity;
+    s_count_from (self, self->sent);
+    s_offer (sim, rate, 2 * SECOND_US);
+    s_await_replies (sim);
+    return self->failed;
+}
+
+static void s_play_recovery (sim_t *sim, uint32_t light, uint64_t ended_us)
+{
     if (sim->now_us < ended_us + 5 * SECOND_US)
         s_offer (sim, light, ended_us + 5 * SECOND_US - sim->now_us);
-    s_count_from (self, self->sent);
-    s_offer (sim, light, 2 * SECOND_US);
-    s_await_replies (sim);
-    if (self->failed > 0)
-        sim_fail (sim, "recovers", "5 s after the burst, %u of %u writes fail", self->failed,
-                  self->failed + self->served);
+    burst_check_recovery (sim, "writes of a light load", s_load_lightly, light);
 }
 
 static void s_draw (sim_t *sim, scarcity_t *self)
@@ -283,7 +286,7 @@ void scarcity_play (sim_t *sim)
     s_limit (sim);
     uint32_t capacity = s_measure_capacity (sim);
     if (capacity * LIGHT_PERCENT < 100)
-        sim_fail (sim, "goodput", "the cluster serves only %u patient writes a second", capacity);
+        sim_fail (sim, "reached", "the cluster serves only %u patient writes a second", capacity);
     else {
         uint32_t served = s_play_burst (sim, capacity);
         if (served > TIMES * capacity) { /* The measure was too low, so that was no overload. */

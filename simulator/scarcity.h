@@ -9,7 +9,7 @@
  *  - `goodput`: under three times its capacity, the cluster completes 70 % of it in time.
  *  - `names-shortage`: of the nodes that name a resource in `status`, most name the short one. If
  *    native requests are refused, some node does.
- *  - `recovers`: 5 s after the burst, a light load is served without a failure.
+ *  - `recovers`, `recovery-time`: after the burst, a light load is served again (burst.h).
  *  - `needless-merge`: no command merges, because all nodes are up.
  */
 #ifndef CARTWHEEL_SIM_SCARCITY_H

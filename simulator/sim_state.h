@@ -8,6 +8,7 @@
 #define CARTWHEEL_SIM_STATE_H
 
 #include "bottleneck.h"
+#include "checker_class.h"
 #include "core/replication.h"
 #include "core/role.h"
 #include "history.h"
@@ -370,7 +371,7 @@ typedef struct {
     uint64_t doubt; /* the slot's version when the replica found the damage; 0: not yet */
 } damaged_record_t;
 
-/*  The counters of a run. tests/sim/main.c sums them over all runs. */
+/*  The counters of a run. tests/sim/runner.c sums them over all runs. */
 typedef struct {
     uint64_t operations; /* of clients */
     uint64_t attempts;   /* frames of clients */
@@ -407,6 +408,13 @@ typedef struct {
 } score_t;
 
 #define CHECKER_BYTES 48u
+
+/*  What a run has shown of a measure. */
+typedef struct {
+    bool taken;
+    bool missed;
+    char what[256]; /* of the first miss */
+} measured_t;
 
 /*  Callbacks of the event loop, the nodes and the clients. The files that handle them call these
  *  three in turn, so direct calls would form a circle. */
@@ -468,6 +476,7 @@ struct sim {
     struct burst *burst;                           /* while burst.h plays; else NULL */
     struct sent_set *sent;                         /* likewise (checkers/needless_repeats.h) */
     struct turn_clients *turn_clients;             /* while turn_clients.h plays; else NULL */
+    uint64_t max_load; /* After so many actions the clients begin no operation; 0: no bound. */
     uint32_t ops_left;
     uint32_t clients_left;
     bool healed;             /* faults are over */
@@ -497,11 +506,18 @@ struct sim {
     bool failed;
     char checker[CHECKER_BYTES];
     char what[1024];
+    measured_t measures[MEASURES_MAX_COUNT]; /* by checker_class_measure_index */
 };
 
-/*  Reports a failure with the checker's name and a sentence. The first failure ends the run. */
+/*  Reports a failure of safety or liveness, with the checker's name and a sentence. The first
+ *  failure ends the run. */
 void sim_fail (sim_t *self, const char *checker, const char *format, ...)
     __attribute__ ((format (printf, 3, 4)));
+
+/*  Takes a measure (checker_class.h). The sentence describes a miss. The run goes on, unless `only`
+ *  names this measure, so that no other checker is left. */
+void sim_measure (sim_t *self, const char *checker, bool met, const char *format, ...)
+    __attribute__ ((format (printf, 4, 5)));
 
 /*  Lets virtual time pass up to `until_us`. With `answer` it stops at the reply to settle.h. */
 void sim_pass (sim_t *self, uint64_t until_us, bool answer);

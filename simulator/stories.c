@@ -576,6 +576,13 @@ const story_t *stories_find (const char *name)
     return NULL;
 }
 
+const story_t *stories_of_overload (size_t index)
+{
+    static const char *const names[] = {"burst", "redis-burst", "scarcity", "neighbours",
+                                        "busy-readers"};
+    return index < sizeof names / sizeof *names ? stories_find (names[index]) : NULL;
+}
+
 static unsigned s_turns (size_t index, bool hosts)
 {
     unsigned weight = s_stories[index].weight;

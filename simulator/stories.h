@@ -21,6 +21,9 @@ const story_t *stories_at (size_t index);
 /*  Returns the story with that name, or NULL. */
 const story_t *stories_find (const char *name);
 
+/*  Returns the story of overload with that index, or NULL after the last one. */
+const story_t *stories_of_overload (size_t index);
+
 /*  Returns the story that a seed runs if none is named. */
 const story_t *stories_of_seed (uint64_t seed);
 

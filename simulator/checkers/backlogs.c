@@ -21,10 +21,9 @@ void backlogs_check (sim_t *sim)
         hints += replica != NULL ? replica->hints.count : 0;
     }
     uint64_t missed = needed * BACKLOGS_AWAY_US / BACKLOGS_LOAD_US;
-    if (hints > needed * RECENT_US / BACKLOGS_LOAD_US)
-        sim_fail (sim, "catches-up", "%u hints are left of %u writes", (unsigned) hints,
-                  sim->regions.writes);
-    else if (sim->regions.states > needed + missed / 2)
-        sim_fail (sim, "crosses-once", "%u states crossed the links; %u were needed, and %u missed",
-                  sim->regions.states, (unsigned) needed, (unsigned) missed);
+    sim_measure (sim, "catches-up", hints <= needed * RECENT_US / BACKLOGS_LOAD_US,
+                 "%u hints are left of %u writes", (unsigned) hints, sim->regions.writes);
+    sim_measure (sim, "crosses-once", sim->regions.states <= needed + missed / 2,
+                 "%u states crossed the links; %u were needed, and %u missed", sim->regions.states,
+                 (unsigned) needed, (unsigned) missed);
 }

@@ -67,17 +67,20 @@ void far_links_answered (sim_t *sim, uint32_t index, status_t status)
     if (sim->plan.distant_zone && !writes) /* The last reads ask all owners, so none is local. */
         return;
     bool measures = attempt->change != NO_CHANGE && sim->history.changes[attempt->change].measures;
-    if ((took_us >= 2ull * sim->plan.far_delay_us && !measures) ||
-        (status != STATUS_OK && status != STATUS_NOT_FOUND && status != STATUS_TOO_MANY_SIBLINGS))
-        sim_fail (sim, "local", "attempt %u, a local %s, was answered %s after %.3f s", index + 1,
-                  op_name (attempt->op), status_name (status), (double) took_us / 1e6);
+    if (status != STATUS_OK && status != STATUS_NOT_FOUND && status != STATUS_TOO_MANY_SIBLINGS)
+        sim_fail (sim, "available", "attempt %u, a local %s, was answered %s", index + 1,
+                  op_name (attempt->op), status_name (status));
+    sim_measure (sim, "local", took_us < 2ull * sim->plan.far_delay_us || measures,
+                 "attempt %u, a local %s, took %.3f s", index + 1, op_name (attempt->op),
+                 (double) took_us / 1e6);
 }
 
 void far_links_check (sim_t *sim)
 {
     uint32_t least = sim->regions.writes * (sim->plan.regions_count - 1u);
-    if (sim->plan.plot == PLOT_CUTS && scenario_calm (&sim->plan) &&
-        10 * sim->regions.crossings > 13 * least + 10 * sim->regions.unfit)
-        sim_fail (sim, "crosses-once", "%u states crossed the links, and %u were needed",
-                  sim->regions.crossings, least);
+    if (sim->plan.plot == PLOT_CUTS && scenario_calm (&sim->plan))
+        sim_measure (sim, "crosses-once",
+                     10 * sim->regions.crossings <= 13 * least + 10 * sim->regions.unfit,
+                     "%u states crossed the links, and %u were needed", sim->regions.crossings,
+                     least);
 }

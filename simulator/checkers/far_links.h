@@ -1,7 +1,8 @@
 /*  far_links.h - what waits for the links between regions, and what crosses them. Checkers:
  *
- *  - `local`: if only those links fail, a local request succeeds, and sooner than a frame could
- *    come back. A floor or a ticket may need another region. Without regions, a put may be the
+ *  - `available`: if only those links fail, a local request succeeds. A floor or a ticket may need
+ *    another region.
+ *  - `local`: it does so sooner than a frame could come back. Without regions, a put may be the
  *    first to show its coordinator that an owner is distant.
  *  - `crosses-once`: without faults, a write is sent to each far region at most 1.3 times.
  *  - `near-rebuild`: a replaced disk is rebuilt without the far owners.

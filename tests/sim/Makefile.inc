@@ -4,15 +4,16 @@ test_programs += %D%/sim
 %C%_sim_SOURCES = \
 	%D%/gateway_machine.c %D%/gateway_machine.h \
 	%D%/gateway_process.c %D%/gateway_process.h \
-	%D%/main.c
+	%D%/main.c \
+	%D%/runner.c %D%/runner.h \
+	%D%/search.c %D%/search.h
 %C%_sim_CPPFLAGS = $(AM_CPPFLAGS) -DKNOWN_FAILURES='"$(abs_srcdir)/tests/known-failures"'
 %C%_sim_LDADD = $(tools_libraries) $(node_libraries)
 EXTRA_DIST += %D%/broken \
 	%D%/README.md \
 	%D%/broken.sh \
 	%D%/exemptions.sh \
-	%D%/seeds.txt \
-	%D%/soak.sh
+	%D%/seeds.txt
 
 SEEDS = 50
 TWICE = 1
@@ -22,8 +23,16 @@ KEPT = $(srcdir)/%D%/seeds.txt
 sim: %D%/sim$(EXEEXT)
 	$(watch) %D%/sim$(EXEEXT) --seeds $(SEEDS) --kept $(KEPT) --twice $(TWICE)
 
-# Random seeds on all cores.
-soak.sim = $(environment) SOAK_SECONDS='$(SOAK_SECONDS)' $(SHELL_FOR_TESTS) $(srcdir)/%D%/soak.sh %D%/sim$(EXEEXT)
+# New seeds on all cores, from SOAK_FIRST on. By default that is random.
+search_command = $(watch) %D%/sim$(EXEEXT) --search --keep-going \
+	--first "$${SOAK_FIRST:-$$(od -An -N4 -tu4 /dev/urandom | tr -d ' ')000}"
+SEARCH_SEEDS = 10000
+SEARCH_LOAD = 200000
+search: %D%/sim$(EXEEXT)
+	@$(search_command) --seeds $(SEARCH_SEEDS) --max-load $(SEARCH_LOAD) --twice 30
+
+# The same for SOAK_SECONDS, with the whole load of each seed.
+soak.sim = $(search_command) --for $(SOAK_SECONDS) --twice 10 $${SOAK_OPS:+--ops "$$SOAK_OPS"}
 soak.sim.needs = %D%/sim$(EXEEXT)
 
 # The same, and then long runs of real processes.
@@ -44,4 +53,4 @@ broken.sim = CC='$(CC) $(INSTRUMENT)' WHOLE='$(%C%_sim_OBJECTS) $(filter %.a,$(%
 	INCLUDES='$(filter-out -I$(top_srcdir),$(AM_CPPFLAGS))' \
 	LIBS='$(filter-out %.a,$(%C%_sim_LDADD)) -lm -lpthread' $(SHELL_FOR_TESTS) $(srcdir)/%D%/broken.sh $(BROKEN)
 broken.sim.needs = %D%/sim$(EXEEXT)
-.PHONY: sim
+.PHONY: search sim

@@ -3,5 +3,6 @@
 unit_tests += %D%/unit
 %C%_unit_SOURCES = \
 	%D%/test_bottleneck.c \
+	%D%/test_checker_class.c \
 	%D%/test_stories.c
 %C%_unit_LDADD = libsimulator.a $(LDADD)

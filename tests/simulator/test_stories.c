@@ -47,6 +47,19 @@ Test (stories, a_story_is_found_by_its_name)
     cr_assert (stories_find ("region") == NULL);
 }
 
+Test (stories, each_story_of_overload_gets_more_seeds)
+{
+    for (size_t i = 0; stories_at (i); i++) {
+        scenario_t plan;
+        stories_draw (stories_at (i), 1, 0, &plan);
+        size_t k = 0;
+        while (stories_of_overload (k) && stories_of_overload (k) != stories_at (i))
+            k++;
+        cr_assert (stories_of_overload (k) || !(plan.burst || plan.redis_burst || plan.scarcity),
+                   "%s", stories_at (i)->name);
+    }
+}
+
 Test (stories, no_story_changes_a_given_number_of_operations)
 {
     scenario_t plan;

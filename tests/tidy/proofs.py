@@ -3,11 +3,13 @@
 
 Each checker of the code is in the table of docs/internals/simulation.md. Each one of that table is in the code, and has
 a broken build in tests/sim/broken/. Each story is in the other table there, and a broken build names only those.
+The page has the measures of simulator/checker_class.c, and none of them ends a run.
 """
 import re
 from pathlib import Path
 
 PAGE = Path("docs/internals/simulation.md")
+CLASSES = "simulator/checker_class.c"
 
 
 def table(head: str) -> set[str]:
@@ -26,10 +28,14 @@ def main() -> None:
     checkers, stories = table("| checker | what must hold |"), table("| story | what happens |")
     proven = found(r"(?m)^checker: (\S+)", patches)
     drawn = found(r'\{"([a-z-]+)", \d+, ', "simulator/stories.c")
+    failing = found(r'_fail \(\s*\w+,\s*"([a-z-]+)",', *code)
+    measures = found(r'\{"([a-z-]+)", \d+\}', CLASSES)
     for names, fault in (
             (checkers - proven, "the checker {} has no broken build"),
             (checkers - found(r'"([a-z-]+)"', *code), "the checker {} is not in the code"),
-            ((proven | found(r'_fail \(\s*\w+,\s*"([a-z-]+)",', *code)) - checkers, f"{PAGE} lacks the checker {{}}"),
+            ((proven | failing | found(r'"([a-z-]+)",', CLASSES)) - checkers, f"{PAGE} lacks the checker {{}}"),
+            (measures ^ table("| measure |"), f"{PAGE} and {CLASSES} differ in the measure {{}}"),
+            (measures & failing, "{} is a measure, so it needs sim_measure in place of sim_fail"),
             (drawn - stories, f"{PAGE} lacks the story {{}}"),
             ((stories | found(r"(?m)^story: (\S+)", patches)) - drawn, "there is no story {}")):
         for name in sorted(names):

@@ -1,0 +1,61 @@
+/*  test_checker_class.c - a missed measure ends no run, and a bound on the load cuts no check. */
+#include <criterion/criterion.h>
+
+#include "simulator/run.h"
+#include "simulator/stories.h"
+
+#define OPS_COUNT 100u
+
+static sim_t *s_new (void)
+{
+    scenario_t plan;
+    stories_draw (stories_find ("fields"), 1, OPS_COUNT, &plan);
+    sim_t *sim = sim_new_planned (&plan, false);
+    sim->trace.muted = true;
+    return sim;
+}
+
+Test (checker_class, each_checker_has_one)
+{
+    cr_assert_str_eq (checker_class_name ("needless-merge"), "safety");
+    cr_assert_str_eq (checker_class_name ("recovers"), "liveness");
+    for (size_t i = 0; checker_class_measure_at (i); i++)
+        cr_assert_str_eq (checker_class_name (checker_class_measure_at (i)->name), "measure");
+}
+
+Test (checker_class, a_share_is_rounded_up)
+{
+    const measure_t measure = {"goodput", 6};
+    cr_assert_eq (checker_class_max_misses (&measure, 3), 1);
+    cr_assert_eq (checker_class_max_misses (&measure, 200), 12);
+    cr_assert_eq (checker_class_max_misses (&measure, 201), 13);
+}
+
+Test (checker_class, the_other_checkers_judge_a_run_that_has_missed_a_measure)
+{
+    sim_t *sim = s_new ();
+    const measured_t *goodput = &sim->measures[checker_class_measure_index ("goodput")];
+    sim_measure (sim, "goodput", true, "met");
+    cr_assert (goodput->taken && !goodput->missed);
+    sim_measure (sim, "goodput", false, "first");
+    sim_measure (sim, "goodput", false, "second");
+    sim_run (sim);
+    cr_assert (!sim->failed && sim->score.checked > 0);
+    sim_fail (sim, "lost-write", "gone");
+    cr_assert (sim->failed && goodput->missed);
+    cr_assert_str_eq (goodput->what, "first");
+    sim_destroy (&sim);
+}
+
+Test (checker_class, a_bound_on_the_load_leaves_the_final_checks)
+{
+    sim_t *whole = s_new (), *bounded = s_new ();
+    bounded->max_load = 1;
+    sim_run (whole);
+    sim_run (bounded);
+    cr_assert (!whole->failed && !bounded->failed);
+    cr_assert (bounded->score.operations < whole->score.operations);
+    cr_assert (bounded->score.checked > 0, "keys are compared at rest");
+    sim_destroy (&whole);
+    sim_destroy (&bounded);
+}
