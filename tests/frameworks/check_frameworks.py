@@ -1,8 +1,9 @@
 #!/usr/bin/python3
 """check_frameworks.py - runs the recipes of docs/redis/redis-libraries.md as the page has them, with only another address.
 
-Each NAME.in is a web application, in which the recipe replaces the line RECIPE. A request adds 1 to the session's visits and
-prints them; /look only prints, /login changes the session's id if the framework can, and /logout ends the session.
+Each NAME.in is a web application, in which the recipe's last block replaces the line RECIPE; its first is the file `recipe`. A
+request adds 1 to the session's visits and prints them; /look only prints, /login changes the session's id if the framework can, and
+/logout ends the session. /hold reads the named pipe $GATE between the session's read and its write.
 
 The applications named `limits` have no recipe. A path below /limit/ lets 5 requests pass, and one below /lock/ prints the
 next number of a counter that needs mutual exclusion. One below /refused/ shows what a library does after a refusal.
@@ -13,10 +14,13 @@ import json
 import os
 import re
 import shlex
+import signal
+import socket
 import subprocess
 import sys
 import tempfile
 import threading
+import time
 import urllib.error
 import urllib.parse
 import urllib.request
@@ -24,10 +28,12 @@ import urllib.request
 import harness
 from cluster import ClusterCase, ask
 from commands import DONE, REFUSED, Ran, start
-from real_redis import SECONDS, RealRedis, Wire, listens
+from real_redis import SECONDS, RealRedis, Wire, encode, listens
 from redis_gateway import LOOSE, RedisGateway, TappedGateway
 
 HERE = os.path.dirname(os.path.abspath(__file__))
+PAUSE_SECONDS, BURST_SECONDS, BURST_CLIENTS, BURST_PIPELINE = 8, 8, 400, 10
+PHP = 'php -q -d display_errors=0 %s -S "$HOST:$PORT"'
 MOVING_WINDOW = """import limits, sys
 storage = limits.storage.storage_from_string(sys.argv[1])
 limits.strategies.MovingWindowRateLimiter(storage).hit(limits.parse("5/hour"))"""
@@ -55,22 +61,60 @@ def fetch(url, browser=None):
         return reply.read()
 
 
+class Visitor:
+    """Counts the items that pages with status 200 have added."""
+
+    def __init__(self, address):
+        self.address, self.browser, self.confirmed = address, new_browser(), 0
+
+    def visit(self, path):
+        """Returns the number of items, or None for an error page."""
+        with contextlib.suppress(urllib.error.HTTPError):
+            items = int(fetch("http://%s:%d%s" % (*self.address, path), self.browser))
+            self.confirmed += path != "/look"
+            return items
+
+    def count_lost(self):
+        """A logout loses all items. A page that has failed may have stored its own."""
+        return max(0, self.confirmed - harness.wait_for(lambda: (items := self.visit("/look")) is not None and [items], "a page", SECONDS)[0])
+
+
+@contextlib.contextmanager
+def stopped(processes):
+    for process in processes:
+        process.send_signal(signal.SIGSTOP)
+    try:
+        for process in processes:
+            os.waitid(os.P_PID, process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
+        yield
+    finally:
+        for process in processes:
+            process.send_signal(signal.SIGCONT)
+
+
+def open_gate(path):
+    """Returns None until a page reads the pipe. That page goes on when the file is closed."""
+    with contextlib.suppress(OSError):
+        return open(os.open(path, os.O_WRONLY | os.O_NONBLOCK), "wb")
+
+
 class Frameworks(ClusterCase):
     shape = None
 
     def start(self, title, nodes, name, command, new_gateway=None):
         """Returns the gateway, and the address of the application."""
         section = re.search(r"### %s\n(.*?)(?=\n##|\Z)" % title, read("../../docs/redis/redis-libraries.md"), re.S)[1]
-        options, recipe = re.search(r"```sh\ncartwheel redis(.*?)```\n```\w+\n(.*?)```", section, re.S).groups()
-        gateway = new_gateway(*shlex.split(options)) if new_gateway else RedisGateway(self, nodes, *shlex.split(options))
-        self.assertIn("127.0.0.1:6379", recipe)
-        recipe = recipe.replace("127.0.0.1:6379", "%s:%d" % gateway.address)
-        return gateway, self.launch(gateway, nodes, name, command, recipe)
+        options, *blocks = re.findall(r"```\w+\n(.*?)```", section, re.S)
+        options = shlex.split(options.removeprefix("cartwheel redis"))
+        gateway = new_gateway(*options) if new_gateway else RedisGateway(self, nodes, *options)
+        self.assertIn("127.0.0.1:6379", blocks[0])
+        blocks = [block.replace("127.0.0.1:6379", "%s:%d" % gateway.address) for block in blocks]
+        return gateway, self.launch(gateway, nodes, name, command, blocks)
 
-    def launch(self, gateway, nodes, name, command, recipe=""):
+    def launch(self, gateway, nodes, name, command, blocks=("",)):
         folder = tempfile.mkdtemp(dir=nodes[0].folder)
         os.symlink(os.environ["NODE_PATH"], os.path.join(folder, "node_modules"))
-        for path, text in (name, read(name + ".in").replace("RECIPE\n", recipe)), ("recipe", recipe):
+        for path, text in (name, read(name + ".in").replace("RECIPE\n", blocks[-1])), ("recipe", blocks[0]):
             with open(os.path.join(folder, path), "w") as file:
                 file.write(text)
         return self.serve(gateway, folder, "%s %s" % (command, name))
@@ -78,16 +122,21 @@ class Frameworks(ClusterCase):
     def serve(self, gateway, folder, command):
         address = host, port = harness.host_port(harness.free_endpoints(1)[0])
         server = subprocess.Popen("exec " + command, shell=True, cwd=folder, preexec_fn=harness._follow_parent,
-                                  env={**os.environ, "HOST": host, "PORT": str(port), "SECRET": "s" * 64,
+                                  env={**os.environ, "HOST": host, "PORT": str(port), "SECRET": "s" * 64, "GATE": os.path.join(folder, "../gate"),
                                        "REDIS_URL": "redis://%s:%d" % gateway.address})
         self.addCleanup(server.wait)
         self.addCleanup(server.kill)
         harness.wait_for(lambda: server.poll() is not None or listens(address), "the application", seconds=SECONDS)
         return address
 
+    def asynchronous_django(self):
+        python = os.path.join(os.environ["NODE_PATH"], "../django/bin/python")
+        if not os.path.exists(python):
+            self.skipTest("needs micromamba, which installs Django 5.1 or later")
+        return "env ASYNC=1 " + shlex.quote(python)
+
     def follow(self, title, name, command):
-        self.burst(title, name, command)
-        self.pause(title, name, command)
+        self.refusals(title, name, command)
         cluster = self.new_cluster(3, partitions=4)
         cluster.start()
         gateway, address = self.start(title, cluster.nodes, name, command)
@@ -101,7 +150,8 @@ class Frameworks(ClusterCase):
         visit("/login", 2)
         cluster[0].kill()
         visit("/look", 2)
-        self.assertEqual(gateway.figure("spared_renewals") > 0, title in ("Express", "PHP"))
+        if title != "Symfony":  # It renews only within the second of its last write, and otherwise writes.
+            self.assertEqual(gateway.figure("spared_renewals") > 0, title in ("Express", "PHP"))
         visit("/", 3)
         visit("/logout", 0)
         cluster[0].start()
@@ -154,8 +204,9 @@ class Frameworks(ClusterCase):
         for browser in carts:
             visit(browser, "/look")
 
-    def burst(self, title, name, command):
-        """The node refuses keys as in a burst: during a whole page, or only until the page's first command has failed. Then the gateway is away."""
+    def refusals(self, title, name, command):
+        """The node refuses keys, as if their owners were dead: during a whole page, or only until the page's first command has failed. Then
+        the gateway is away."""
         cluster = self.new_cluster(1, partitions=4)
         cluster.start()
         taps, refusing, ends = [], threading.Event(), threading.Event()
@@ -165,7 +216,7 @@ class Frameworks(ClusterCase):
             return taps[0].gateway
         gateway, address = self.start(title, cluster.nodes, name, command, new_gateway)
         [tap], browser = taps, new_browser()
-        tap.answers = lambda request: refusing.is_set() and "key" in request and "overloaded"
+        tap.answers = lambda request: refusing.is_set() and "key" in request and "unavailable"
 
         def relay():
             while not ends.is_set():
@@ -180,10 +231,10 @@ class Frameworks(ClusterCase):
                 return reply.read()
         self.assertEqual([visit("/") for _ in range(3)], [b"1", b"2", b"3"])
         for path, whole in ("/look", True), ("/", True), ("/look", False), ("/", False):
-            before = gateway.figure("overloaded_commands")
+            before = gateway.figure("unavailable_commands")
             refusing.set()
             page = pool.submit(visit, path)
-            harness.wait_for(lambda: gateway.figure("overloaded_commands") > before, "a refused command", SECONDS)
+            harness.wait_for(lambda: gateway.figure("unavailable_commands") > before, "a refused command", SECONDS)
             if whole:
                 page.result()
             refusing.clear()
@@ -196,30 +247,70 @@ class Frameworks(ClusterCase):
         gateway.restart()
         harness.wait_for(lambda: visit("/look") == visits, "the session after an outage", SECONDS)
 
-    def pause(self, title, name, command):
-        """The node stands still until the gateway has failed the page's first command."""
-        cluster = self.new_cluster(1, partitions=4)
+    def stall(self, title, name, command):
+        """Two copies of the application go through a pause and a burst: on Redis, and on a gateway with the default time-out."""
+        cluster = self.new_cluster(3, partitions=4)
         cluster.start()
-        gateway, address = self.start(title, cluster.nodes, name, command,
-                                      lambda *options: RedisGateway(self, cluster.nodes, "--timeout", "3000", *options, merges=True))
-        browser, url = new_browser(), "http://%s:%d/" % address
-        self.assertEqual([fetch(url, browser) for _ in range(3)], [b"1", b"2", b"3"])
-        with concurrent.futures.ThreadPoolExecutor() as pool:
-            cluster[0].pause()
-            try:
-                page = pool.submit(fetch, url, browser)
-                harness.wait_for(lambda: gateway.figure("unavailable_commands") > 0, "a failed command", SECONDS)
-            finally:
-                cluster[0].resume()
-            self.assertIsInstance(page.exception(), (urllib.error.HTTPError, type(None)))
-        self.assertIn(fetch(url + "look", browser), (b"3", b"4"))
+        gate, redis = os.path.join(cluster[0].folder, "gate"), RealRedis(self)
+        os.mkfifo(gate)
 
-    def contend(self, name, command, *paths):
+        def new_gateway(*options):
+            return RedisGateway(self, cluster.nodes, "--timeout", "3000", *options, merges=True)
+        for new_store, processes in (lambda *_: redis, [redis.process]), (new_gateway, [node.process for node in cluster.nodes]):
+            store, first = self.start(title, cluster.nodes, name, command, new_store)
+            _, second = self.start(title, cluster.nodes, name, command, lambda *_: store)
+            visitors = [Visitor(address) for address in (first, second, second)]
+            for visitor in visitors:
+                self.assertEqual([visitor.visit(path) for path in ("/login", "/", "/")], [1, 2, 3])
+            with concurrent.futures.ThreadPoolExecutor(8) as pool:
+                self.pause(pool, processes, visitors, gate, polls=title == "Express")
+                self.assertEqual([one.count_lost() for one in visitors], [0] * 3, "in a pause of a " + type(store).__name__)
+                self.burst(pool, processes, visitors, store)
+                self.assertEqual([one.count_lost() for one in visitors], [0] * 3, "in a burst at a " + type(store).__name__)
+
+    def pause(self, pool, processes, visitors, gate, polls):
+        """The store stops between the read and the write of the first visitor's page, and before the reads of the others. With `polls`,
+        the first has a second page too, which shares the connection."""
+        writer, *readers = visitors
+        write = pool.submit(writer.visit, "/hold")
+        with harness.wait_for(lambda: open_gate(gate), "a page that has read", SECONDS) as held, stopped(processes):
+            pages = [pool.submit(one.visit, "/") for one in readers] + [pool.submit(writer.visit, "/look") for _ in range(polls)]
+            time.sleep(PAUSE_SECONDS / 4)
+            held.close()
+            time.sleep(PAUSE_SECONDS * 3 / 4)
+        for page in write, *pages:
+            page.result()
+
+    def burst(self, pool, processes, visitors, store):
+        """Many clients store sessions and other keys at once, while the store runs only a tenth of the time."""
+        wire, ended = Wire(self, store.address), threading.Event()
+        database, session = next(iter(wire.dump()))
+
+        def shop(visitor):
+            while not ended.wait(0.1):
+                visitor.visit("/")
+        with contextlib.ExitStack() as stack:
+            stack.callback(ended.set)
+            clients = [stack.enter_context(socket.create_connection(store.address)) for _ in range(BURST_CLIENTS)]
+            with stopped(processes):
+                for number, client in enumerate(clients):
+                    keys = [b"%s-%d-%d" % (session if number % 2 else b"other", number, index) for index in range(BURST_PIPELINE)]
+                    client.sendall(b"".join(map(encode, [("SELECT", database), *(("SET", key, "x" * 1000) for key in keys)])))
+                pages = [pool.submit(shop, one) for one in visitors]
+            for _ in range(2 * BURST_SECONDS):
+                time.sleep(0.05)
+                with stopped(processes):
+                    time.sleep(0.45)
+        for page in pages:
+            page.result()
+
+    def contend(self, name, command, *paths, title=None):
         """Two copies of the application have a gateway each."""
         cluster = self.new_cluster(3, partitions=4)
         cluster.start()
         gateways = [RedisGateway(self, nodes) for nodes in (cluster.nodes, cluster.nodes[::-1])]
-        addresses = [self.launch(gateway, cluster.nodes, name, command) for gateway in gateways]
+        addresses = [self.start(title, cluster.nodes, name, command, lambda: gateway)[1] if title else
+                     self.launch(gateway, cluster.nodes, name, command) for gateway in gateways]
 
         def visit(url):
             try:
@@ -241,6 +332,9 @@ class Frameworks(ClusterCase):
     def test_limits_in_node(self):
         self.contend("limits.mjs", "node", "/limit/express", "/limit/flexible", "/limit/window", "/limit/semaphore",
                      "/lock/semaphore", "/lock/mutex", "/lock/redlock")
+
+    def test_limits_in_nest(self):
+        self.contend("nest.mjs", "node", "/limit/nest", title="NestJS")
 
     def test_limits_in_python(self):
         self.contend("flask_limits.py", sys.executable, "/limit/flask", "/lock/redis-py", "/lock/watch", "/lock/django")
@@ -325,6 +419,9 @@ class Frameworks(ClusterCase):
     def test_django(self):
         self.follow("Django", "django_shop.py", sys.executable)
 
+    def test_asynchronous_django(self):
+        self.follow("Django", "django_shop.py", self.asynchronous_django())
+
     def test_rails(self):
         self.follow("Rails", "rails_shop.rb", "ruby")
 
@@ -333,7 +430,10 @@ class Frameworks(ClusterCase):
 
     def test_php(self):
         for locks in 0, 1:
-            self.follow("PHP", "shop.php", 'php -q -c recipe -d redis.session.locking_enabled=%d -S "$HOST:$PORT"' % locks)
+            self.follow("PHP", "shop.php", PHP % ("-c recipe -d redis.session.locking_enabled=%d" % locks))
+
+    def test_symfony(self):
+        self.follow("Symfony", "symfony.php", PHP % "")
 
     def test_mediawiki(self):
         """A whole application. Its visitors log in before and while two of five nodes are dead, and log out after their return."""
@@ -385,7 +485,31 @@ class Frameworks(ClusterCase):
         self.outage("Flask", "flask_shop.py", sys.executable)
 
     def test_php_in_an_outage(self):
-        self.outage("PHP", "shop.php", 'php -q -c recipe -S "$HOST:$PORT"', "PHPREDIS_SESSION:%d_LOCK")
+        self.outage("PHP", "shop.php", PHP % "-c recipe", "PHPREDIS_SESSION:%d_LOCK")
+
+    def test_symfony_in_an_outage(self):
+        self.outage("Symfony", "symfony.php", PHP % "")
+
+    def test_express_in_a_stall(self):
+        self.stall("Express", "express.mjs", "node")
+
+    def test_django_in_a_stall(self):
+        self.stall("Django", "django_shop.py", sys.executable)
+
+    def test_asynchronous_django_in_a_stall(self):
+        self.stall("Django", "django_shop.py", self.asynchronous_django())
+
+    def test_rails_in_a_stall(self):
+        self.stall("Rails", "rails_shop.rb", "ruby")
+
+    def test_flask_in_a_stall(self):
+        self.stall("Flask", "flask_shop.py", sys.executable)
+
+    def test_php_in_a_stall(self):
+        self.stall("PHP", "shop.php", PHP % "-c recipe")
+
+    def test_symfony_in_a_stall(self):
+        self.stall("Symfony", "symfony.php", PHP % "")
 
 
 if __name__ == "__main__":
