@@ -1,14 +1,14 @@
 #!/usr/bin/python3
-"""peak.py - what three nodes complete beyond their capacity, and their rate while one is killed (docs/benchmarks.md).
+"""peak.py - what three nodes complete beyond their capacity (docs/benchmarks.md).
 
 It prints a table, and draws bench-peak.svg. With WRITE=1 it also replaces both in docs/.
 
 Environment: CARTWHEEL is the node's program, and BENCH_BEFORE another one; each has its `cartwheel` beside it. SECONDS (3)
-is the length of a step, and all other lengths follow it. ROUNDS (4) is the number of trials with a killed node. SLOW (400)
-is the microseconds that slow.c adds to each read of the store, so that the clients can offer five times the capacity.
-Raise it if they are reported to be late. LOG_RATE (20) is the number of large values that each node's log takes in a
-second. LINK_MBIT (50) is the speed of each node's link in the rows for a short link, which need a network namespace. With
-BURSTS=only it prints nothing but the second table, and writes no file. Any other BURSTS is a pattern for that table's rows.
+is the length of a step, and all other lengths follow it. SLOW (400) is the microseconds that slow.c adds to each read of the
+store, so that the clients can offer five times the capacity. Raise it if they are reported to be late. LOG_RATE (20) is the
+number of large values that each node's log takes in a second. LINK_MBIT (50) is the speed of each node's link in the rows
+for a short link, which need a network namespace. With BURSTS=only it prints nothing but the second table, and writes no
+file. Any other BURSTS is a pattern for that table's rows.
 """
 import contextlib
 import gc
@@ -34,7 +34,6 @@ from peak_pages import HttpPages, NodePages, PythonPages, RedisPages
 from pump import percentile
 
 SECONDS = float(os.environ.get("SECONDS", "3"))
-ROUNDS = int(os.environ.get("ROUNDS", "4"))
 SLOW = int(os.environ.get("SLOW", "400"))
 LOG_RATE = int(os.environ.get("LOG_RATE", "20"))
 LINK_MBIT = int(os.environ.get("LINK_MBIT", "50"))
@@ -49,7 +48,7 @@ BURST = ((0.5, SECONDS / 3), (3, SECONDS * 4 / 3), (0.5, SECONDS * 2))  # times 
 LONG_SECONDS, REST_SECONDS = 4 * SECONDS, SECONDS * 5 / 3  # of the bursts of LARGE and POOL, and after them
 POOL_WAIT_SECONDS, LARGE_CLIENTS = 0.4, 4
 BURST_POINTS = 22
-PROMISE_SECONDS, PROMISE_SHARE = 0.3, 0.999
+TAIL_SHARE = 0.999
 
 Line = list[tuple[float, float]]
 
@@ -65,7 +64,6 @@ class Figures(NamedTuple):
     steps: dict[float, Window]  # by the factor
     burst: dict[float, Window]  # by the time
     healthy: float  # the capacity at full speed
-    killed: float
 
 
 class Recovery(NamedTuple):
@@ -76,7 +74,7 @@ class Recovery(NamedTuple):
 
 def window(results: Sequence[Result], start: float, end: float) -> Window:
     times = sorted(1000 * one.took for one in results if one.completed and start <= one.due + one.took < end)
-    return Window(len(times) / (end - start), percentile(times, PROMISE_SHARE))
+    return Window(len(times) / (end - start), percentile(times, TAIL_SHARE))
 
 
 def start_gateways(stack: contextlib.ExitStack, program: Path, nodes: Sequence[scale.Node],
@@ -139,30 +137,6 @@ def capacity(clients: Clients, seconds: float) -> float:
     return max(1, *(window(clients.closed_loop(count, seconds), seconds / 4, seconds).rate for count in (CLIENTS, 4 * CLIENTS)))
 
 
-def keeps_promise(nodes: Sequence[scale.Node], clients: Clients, rate: float) -> bool:
-    """Kills the busiest node under that load."""
-    def kill() -> None:
-        max(nodes, key=scale.Node.cpu_seconds).process.kill()
-
-    results = clients.open_loop([(rate, SECONDS / 6), (rate, SECONDS / 2)], PROMISE_SECONDS, kill)
-    share = sum(one.completed and one.took < PROMISE_SECONDS for one in results) / len(results)
-    errors = sum(not one.completed and one.took < PROMISE_SECONDS for one in results)
-    print(f"  a node is killed at {rate:,.0f} a second: {100 * share:.2f} % in time, {errors} early errors", flush=True)
-    return share >= PROMISE_SHARE
-
-
-def rates_at_full_speed(program: Path, load: str) -> tuple[float, float]:
-    """Returns the capacity, and the rate below it that keeps the promise; that is 0 if no trial did."""
-    with rig(program, load, 0) as (_, clients):
-        healthy = capacity(clients, SECONDS / 3)
-    kept, broken = 0.0, healthy
-    for _trial in range(ROUNDS):
-        with rig(program, load, 0) as (nodes, clients):
-            rate = (kept + broken) / 2
-            kept, broken = (rate, broken) if keeps_promise(nodes, clients, rate) else (kept, rate)
-    return healthy, kept
-
-
 def measure(program: Path, load: str) -> Figures:
     with rig(program, load, SLOW) as (_, clients):
         most = capacity(clients, SECONDS * 2 / 3)
@@ -174,7 +148,8 @@ def measure(program: Path, load: str) -> Figures:
         results = clients.open_loop([(factor * most, seconds) for factor, seconds in BURST], 0)
     width = sum(seconds for _, seconds in BURST) / BURST_POINTS
     burst = {(index + 0.5) * width: window(results, index * width, (index + 1) * width) for index in range(BURST_POINTS)}
-    return Figures(most, steps, burst, *rates_at_full_speed(program, load))
+    with rig(program, load, 0) as (_, clients):
+        return Figures(most, steps, burst, capacity(clients, SECONDS / 3))
 
 
 def measure_recovery(program: Path, load: str) -> Recovery:
@@ -242,14 +217,12 @@ def draw(found: dict[str, dict[str, Figures]]) -> str:
 
 def table(found: dict[str, dict[str, Figures]], recoveries: dict[tuple[str, str], Recovery]) -> str:
     heads = ["capacity, a second", *(f"completed at {factor:g} ×" for factor in FACTORS), "p99.9 at 3 ×, ms",
-             "full speed: a second", "full speed, a node killed: a second"]
+             "full speed: a second"]
     lines = ["| offered load | version | " + " | ".join(heads) + " |", "| --- | --- |" + " ---: |" * len(heads)]
     for load, builds in found.items():
         for name, one in builds.items():
-            is_top = one.killed > one.healthy * (1 - 1.5 / 2 ** ROUNDS)  # Each trial has kept the promise.
             cells = [f"{one.capacity:,.0f}", *(f"{100 * step.rate / one.capacity:.0f} %" for step in one.steps.values()),
-                     f"{one.steps[3].tail_ms:,.0f}" if one.steps[3].rate else "", f"{one.healthy:,.0f}",
-                     "at least " * is_top + f"{one.killed:,.0f}" if one.killed else "none found"]
+                     f"{one.steps[3].tail_ms:,.0f}" if one.steps[3].rate else "", f"{one.healthy:,.0f}"]
             lines.append("| " + " | ".join([load, name, *cells]) + " |")
     lines = [*lines, ""] if found else []
     lines += [f"| burst | version | capacity, a second | completed in it | served {REST_SECONDS:.2g} s after it |",

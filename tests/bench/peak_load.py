@@ -112,13 +112,10 @@ class Clients(abc.ABC):
                 self.collect()
         return self.finish(self.timeout_seconds)
 
-    def open_loop(self, phases: Sequence[tuple[float, float]], patience: float,
-                  between: Callable[[], None] = lambda: None) -> list[Result]:
-        """A phase is a rate and its seconds. `between` is called when one phase follows another."""
+    def open_loop(self, phases: Sequence[tuple[float, float]], patience: float) -> list[Result]:
+        """A phase is a rate and its seconds."""
         self.began, start = time.monotonic(), 0.0
         for rate, seconds in phases:
-            if start:
-                between()
             due, start = start, start + seconds
             while due < start:
                 present = self.now()
