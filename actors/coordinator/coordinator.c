@@ -463,6 +463,7 @@ static void s_on_reply (coordinator_t *self, uint64_t id, const event_t *event, 
         attempts_hear (self, message->from.node, id);
     if (operation == NULL)
         return; /* late, or from before a restart */
+    operation->late = stalls_is_only_late (self, operation);
     s_after_step (self, operation, s_pass_reply (self, operation, message, event->now_us, effects));
 }
 
@@ -614,7 +615,7 @@ static step_t s_tick_operation (coordinator_t *self, operation_t *operation, uin
     operation->due_us = now_us < operation->deadline_us ? operation->deadline_us : UINT64_MAX;
     if (operation->phase == PHASE_WAITING)
         return waiting_begin (self, operation, now_us, effects);
-    operation->late = !operation->answered && stalls_is_only_late (self, operation);
+    operation->late = stalls_is_only_late (self, operation);
     if (s_pass_tick (self, operation, now_us, effects).done)
         return STEP_DONE;
     for (size_t i = 0; i < operation->quorum.count; i++) {

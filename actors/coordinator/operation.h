@@ -331,6 +331,11 @@ bool operation_reads (const operation_t *self);
 bool operation_writes (const operation_t *self);
 /*  Returns true if it is a write whose new version is known to exist. */
 bool operation_is_minted (const operation_t *self);
+/*  Returns true if the request has an `until` that lies before this time. */
+static inline bool operation_is_expired (const operation_t *self, uint64_t now_us)
+{
+    return self->until_ms != 0 && now_us / 1000 > self->until_ms;
+}
 
 /*  Returns true if proposer.h handles its events. */
 static inline bool operation_proposes (const operation_t *self)

@@ -115,7 +115,9 @@ static step_t s_refuse (coordinator_t *self, bytes_t client, bytes_t id, effects
     if (operation != NULL && operation->op == OP_ADD && operation->add.is_void &&
         operation->add.next_ticket.size > 0)
         GIVE (error_reply, &failure, ticket, bytes_lend (operation->add.next_ticket));
-    if (operation != NULL && operation->late)
+    bool may_be_late =
+        status == STATUS_UNAVAILABLE || status == STATUS_TIMEOUT || status == STATUS_UNKNOWN;
+    if (operation != NULL && operation->late && may_be_late)
         GIVE (error_reply, &failure, late, true);
     if (operation != NULL && status == STATUS_UNAVAILABLE && reason == REASON_NONE)
         unconfirmed_describe (self, operation, &failure);

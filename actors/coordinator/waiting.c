@@ -16,6 +16,7 @@
 #include "actors/coordinator/reports/report.h"
 #include "script_op.h"
 #include "actors/coordinator/paxos/leases.h"
+#include "actors/coordinator/paxos/stalls.h"
 #include "warmup.h"
 
 #define STATUS_US 250000u /* `status` has to answer also while the start hangs */
@@ -102,10 +103,17 @@ static step_t s_check_node (coordinator_t *self, operation_t *operation, uint64_
     if (operation->op == OP_STATUS)
         return STEP_CONTINUE;
     const char *obstacle = s_obstacle (self, operation);
-    bool late = operation->until_ms != 0 && now_us / 1000 > operation->until_ms;
     if (obstacle != NULL)
         return reply_failure_for (self, operation, effects, REASON_ASK_ANOTHER, "%s", obstacle);
-    if (operation->phase == PHASE_WAITING && (late || now_us >= operation->deadline_us))
+    if (operation->phase != PHASE_WAITING)
+        return STEP_CONTINUE;
+    if (operation_writes (operation) && operation_is_expired (operation, operation->began_us)) {
+        operation->late = stalls_has_majority (self, operation);
+        return reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
+                              "this node has got the write after its `until`; nothing was done; "
+                              "try again");
+    }
+    if (operation_is_expired (operation, now_us) || now_us >= operation->deadline_us)
         return reply_failure (
             self, operation, effects, STATUS_UNAVAILABLE,
             "this node has just started, and has not reached the key's owners yet; "

@@ -116,7 +116,10 @@ bool stalls_has_majority (const coordinator_t *self, const operation_t *operatio
 
 bool stalls_is_only_late (const coordinator_t *self, const operation_t *operation)
 {
-    if (self->ring == NULL || operation->key.size == 0 || self->stepped_us < operation->deadline_us)
+    bool expired =
+        operation_is_expired (operation, self->stepped_us) && !operation_is_minted (operation);
+    if (self->ring == NULL || operation->key.size == 0 || operation->answered ||
+        (self->stepped_us < operation->deadline_us && !expired))
         return false;
     bool queued = overload_lasts (&self->overload, self->stepped_us) ||
                   (operation_writes (operation) && operation->work_bytes >= OVERLOAD_LARGE_BYTES);

@@ -21,7 +21,8 @@ void stalls_check (coordinator_t *self, operation_t *operation, effects_t *effec
 
 /*  Returns true unless too many owners of the operation's key are down or stalled. */
 bool stalls_has_majority (const coordinator_t *self, const operation_t *operation);
-/*  Returns true if the operation's time is up, although enough owners are alive to serve it. */
+/*  Returns true if the operation's time is up, although enough owners are alive to serve it. For a
+ *  write that no home has minted, the time is up at its `until`. */
 bool stalls_is_only_late (const coordinator_t *self, const operation_t *operation);
 
 #endif
