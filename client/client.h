@@ -44,7 +44,8 @@ struct cw_client {
         size_t node;       /* its link */
         uint64_t number;   /* of that link's connection, when it last was the current node */
         uint64_t away_ms;  /* since when another node is current; 0: none is */
-        uint64_t left_ms;  /* when owners_leave_usual last took effect */
+        uint64_t left_ms;  /* when owners_leave_usual last chose a node */
+        uint64_t replies;  /* to bulk requests, since then */
     } usual;               /* for owners.c */
     bool greets;           /* A greeting precedes the first write, to give it `until`. */
     cw_quorum_t quorum;

@@ -20,7 +20,9 @@
  *  link only one step further, and a quiet gateway makes few calls. */
 #define WAIT_MS 1000u
 #define WAIT_COUNT 8u
-#define STAY_MS 1000u /* between two moves from a slow node */
+#define STAY_MS 1000u    /* between two moves from a slow node */
+#define BACKLOG_MS 5000u /* A backlog has ended if no move was asked for in this time. */
+#define GAIN_SHARE 8u    /* A move back must promise this share more replies. */
 
 /*  Without discovery, a gateway needs the ring only to choose among its given nodes. */
 static bool s_needs_ring (const cw_client_t *client)
@@ -232,6 +234,7 @@ static void s_return (cw_client_t *client, uint64_t now_ms)
 void owners_choose_usual (cw_client_t *client, uint64_t now_ms)
 {
     const direct_routing_t *homes = client->homes;
+    client->usual.replies++;
     if (client->given < 2 || !homes || homes->route.partitions == 0)
         return;
     if (client->gateway && !client->usual.chosen) {
@@ -246,21 +249,40 @@ void owners_choose_usual (cw_client_t *client, uint64_t now_ms)
     }
 }
 
+/*  Records how fast the current node has served the backlog. In a new backlog no rate is known, so
+ *  each node may be the best. Returns the rate that another node must exceed. */
+static uint64_t s_rate_current (cw_client_t *client, uint64_t now_ms)
+{
+    uint64_t stayed_ms = now_ms - client->usual.left_ms;
+    if (client->usual.left_ms == 0 || stayed_ms > BACKLOG_MS) {
+        for (size_t i = 0; i < client->given; i++)
+            client->links[i].backlog_rate = UINT64_MAX;
+        return 0;
+    }
+    uint64_t rate = client->usual.replies * 1000 / stayed_ms;
+    client->links[client->current].backlog_rate = rate;
+    return rate + rate / GAIN_SHARE;
+}
+
 void owners_leave_usual (cw_client_t *client, uint64_t now_ms)
 {
     if (client->usual.left_ms > 0 && now_ms < client->usual.left_ms + STAY_MS)
         return;
+    uint64_t best_rate = s_rate_current (client, now_ms);
+    size_t best = client->current;
     for (size_t i = 1; i < client->given; i++) {
         size_t node = (client->current + i) % client->given;
         const link_t *link = &client->links[node];
-        if (link_number (link) != 0 && node_order_is_local (client, node) &&
-            link_state (link, now_ms) <= NODE_SLOW) {
-            client->current = node;
-            client->usual.left_ms = now_ms;
-            /* A backlog makes one node after the other look slow, until the last has all load. */
-            for (size_t k = 0; k < client->count; k++)
-                outlier_forgive (&client->links[k].health.outlier);
-            return;
+        if (link->backlog_rate > best_rate && link_number (link) != 0 &&
+            node_order_is_local (client, node) && link_state (link, now_ms) <= NODE_SLOW) {
+            best = node;
+            best_rate = link->backlog_rate;
         }
     }
+    client->usual.left_ms = now_ms;
+    client->usual.replies = 0;
+    client->current = best;
+    /* A backlog makes one node after the other look slow, until the last has all load. */
+    for (size_t i = 0; i < client->count; i++)
+        outlier_forgive (&client->links[i].health.outlier);
 }

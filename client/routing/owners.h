@@ -53,7 +53,8 @@ void owners_tend (cw_client_t *client, struct link *link, uint64_t now_ms);
  *  `client->current` when they have answered, or have had their time, and to return. */
 void owners_choose_usual (cw_client_t *client, uint64_t now_ms);
 /*  Moves a gateway from its current node, which is slow, to the next one of its region that has not
- *  failed. It moves once a second at most. */
+ *  failed. It moves once a second at most. Each move costs throughput, so when a backlog has met
+ *  all nodes, the gateway stays with the one that has served it fastest. */
 void owners_leave_usual (cw_client_t *client, uint64_t now_ms);
 
 #endif

@@ -115,6 +115,7 @@ typedef struct link {
     uint64_t opened_ms;    /* when the link was opened, or last chosen for a bulk request */
     uint64_t took_us[2];   /* moving mean of read and write latency; 0: unknown */
     uint64_t took_ms[2];   /* when each was updated */
+    uint64_t backlog_rate; /* replies a second, while owners_leave_usual had chosen this link */
     uint64_t name_cluster; /* without discovery, that of the cluster behind its host name; or 0 */
     link_member_t member;
     link_named_t named;

@@ -198,6 +198,25 @@ Test (usual_node, a_gateway_leaves_a_slow_node_for_a_while_and_stays_in_its_regi
     s_end ();
 }
 
+Test (usual_node, in_a_lasting_backlog_a_gateway_stays_with_the_fastest_node)
+{
+    static const unsigned rates[NODES] = {40, 20, 80, 75};
+    s_begin ((layout_t){.distant = 0xd});
+    s_serve_until_chosen ();
+    uint64_t now_ms = NOW_MS;
+    char visited[16] = "";
+    for (size_t second = 0; second < 8; second++, now_ms += 1000) {
+        owners_leave_usual (s_client, now_ms);
+        visited[second] = (char) ('0' + s_client->current);
+        for (unsigned i = 0; i < rates[s_client->current]; i++)
+            owners_choose_usual (s_client, NOW_MS);
+    }
+    cr_expect_str_eq (visited, "23012222");
+    owners_leave_usual (s_client, now_ms + 9000);
+    cr_expect_eq (s_client->current, 3, "in a new backlog, the node may have become slow");
+    s_end ();
+}
+
 Test (usual_node, a_gateway_chooses_once)
 {
     s_begin ((layout_t){.distant = 0x1});
