@@ -72,6 +72,7 @@ libsimulator_a_SOURCES += \
 	%D%/two_clusters.c %D%/two_clusters.h \
 	%D%/user_operator.c %D%/user_operator.h \
 	%D%/vote_scenes.c %D%/vote_scenes.h \
+	%D%/waiting_sessions.c %D%/waiting_sessions.h \
 	%D%/wrong_folders.c %D%/wrong_folders.h
 EXTRA_DIST += \
 	%D%/README.md

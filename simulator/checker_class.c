@@ -8,7 +8,7 @@ static const char *const s_liveness[] = {
     "answered",       "available",     "converge",       "data-path",  "decides",      "delivered",
     "folded",         "hints-drained", "names-shortage", "names-slow", "near-rebuild", "outlives",
     "purged",         "reached",       "ready",          "recovers",   "removed",      "rest",
-    "second-cluster", "space",         "stuck",          "turn-comes", "voters",
+    "second-cluster", "session-waits", "space",          "stuck",      "turn-comes",   "voters",
 };
 
 /*  docs/internals/simulation.md derives the shares. */

@@ -70,7 +70,7 @@ typedef struct gateway_program {
     void (*start) (sim_gateway_t *gateway, const char *endpoints);
     /*  Frees the process, which has `ends`. It may advance `ahead_us` until its requests fail. */
     void (*stop) (sim_gateway_t *gateway);
-    /*  Takes a whole command of a client that has no other one open. */
+    /*  Takes a whole command of a client that has no other one open. No bytes: it has hung up. */
     void (*receive) (sim_gateway_t *gateway, uint32_t client, bytes_t command);
     /*  Runs one pass of the event loop. Returns the ms until the next one is due. */
     long (*pass) (sim_gateway_t *gateway);

@@ -12,7 +12,7 @@
 #include "simulator/checkers/right_cluster.h"
 
 #define GIVEN_MAX_COUNT 3u
-#define REPLY_US 30000000u
+#define REPLY_US 40000000u /* A session may wait for 30 s. */
 #define COMMAND_BYTES 128u
 #define PASS_US 50u                          /* the least time between two passes of a loop */
 #define UPTIME_MAX_US UINT64_C (86400000000) /* of a gateway's machine */
@@ -153,6 +153,12 @@ void gateways_send (sim_t *sim, uint32_t gateway, uint32_t client, const char *f
     trace_say (&sim->trace, sim->now_us, "client %u of gateway%u: %s", client, gateway + 1, text);
     text[size] = '\n';
     s_post (sim, gateway, client, bytes_copy (text, size + 1));
+}
+
+void gateways_hang_up (sim_t *sim, uint32_t gateway, uint32_t client)
+{
+    trace_say (&sim->trace, sim->now_us, "client %u of gateway%u hangs up", client, gateway + 1);
+    s_post (sim, gateway, client, (bytes_t){0});
 }
 
 bytes_t gateways_ask (sim_t *sim, uint32_t gateway, const char *command)

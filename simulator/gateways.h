@@ -21,6 +21,8 @@ void gateways_stop (sim_t *sim);
 /*  Sends an inline command. */
 void gateways_send (sim_t *sim, uint32_t gateway, uint32_t client, const char *format, ...)
     __attribute__ ((format (printf, 4, 5)));
+/*  Closes a client's connection for good. The listener still gets the reply to its open command. */
+void gateways_hang_up (sim_t *sim, uint32_t gateway, uint32_t client);
 /*  Sends one as client 0, and waits. Returns the reply, which is valid until the next call. If none
  *  comes, it fails `answered`, and returns no bytes. */
 bytes_t gateways_ask (sim_t *sim, uint32_t gateway, const char *command);

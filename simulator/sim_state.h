@@ -466,6 +466,7 @@ struct sim {
     struct redis_burst *redis_burst;               /* while redis_burst.h plays; else NULL */
     struct last_owner *last_owner;                 /* while that scene plays */
     struct busy_key *busy_key;                     /* likewise */
+    struct waiting_sessions *waiting_sessions;     /* likewise */
     struct gateways *gateways;                     /* while one of those has any; else NULL */
     const struct gateway_program *gateway_program; /* The caller sets it for such plans. */
     uint64_t gateway_serial;                       /* numbers their processes and connections */

@@ -34,6 +34,7 @@
 #include "two_clusters.h"
 #include "user_operator.h"
 #include "vote_scenes.h"
+#include "waiting_sessions.h"
 
 #define STRIDE 23u /* Consecutive seeds are this many turns apart in the table. */
 
@@ -557,6 +558,7 @@ static const story_t s_stories[] = {
     {"deadline-uploads", 0, deadline_scenes_uploads},
     {"lazy-sessions", 0, lazy_sessions_direct},
     {"careless-pages", 0, lazy_sessions_direct_pages},
+    {"waiting-sessions", 0, waiting_sessions_direct},
     {"machines", 0, machine_story_direct},
     {"shards", 0, machine_story_direct_shards},
     {"slow-node", 0, slow_scene_direct},

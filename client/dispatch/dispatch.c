@@ -8,10 +8,10 @@
  *      paused  RETRY_AFTER_PAUSE          A round has failed, and the job persists.
  *      ended   _take_reply, RETRY_NEVER   _conclude gives the status, and frees `message`.
  *
- *  A job also ends at its deadline. The *given* links are the caller's endpoints, and further links
- *  lead to learned members and to owners of keys. Only a write becomes `doubtful` by a try, and it
- *  stays so. A blocking call gets its link from _route, any other job from _choose. After a failed
- *  try, retry.h gives the step.
+ *  A job also ends at its deadline, unless _extends pauses it. The *given* links are the caller's
+ *  endpoints, and further links lead to learned members and to owners of keys. Only a write becomes
+ *  `doubtful` by a try, and it stays so. A blocking call gets its link from _route, any other job
+ *  from _choose. After a failed try, retry.h gives the step.
  */
 #include "dispatch.h"
 
@@ -153,6 +153,7 @@ bool dispatch_take_reply (dispatch_t *job, cw_client_t *client, cw_status_t stat
         client->upload_pace = try_limits_next_pace (client->upload_pace, job->queued_bytes,
                                                     link->answered_us / 1000 - job->began_ms);
     job->status = status;
+    job->answered = true;
     call_refusal_t refusal =
         s_is_success (status) ? (call_refusal_t){0} : call_read_refusal (reply);
     if (status != CW_OVERLOADED) /* That refusal says nothing about a majority. */
@@ -196,6 +197,32 @@ bool dispatch_withdraws (dispatch_t *job)
     if (!job->is_withdrawn || !job->is_withdrawn (job))
         return false;
     job->deadline_ms = 0;
+    return true;
+}
+
+/*  Returns true if no process listens at any given address. */
+static bool s_are_all_down (const cw_client_t *client)
+{
+    for (size_t i = 0; i < client->given; i++)
+        if (!link_status (&client->links[i]).is_refused)
+            return false;
+    return true;
+}
+
+bool dispatch_extends (dispatch_t *job, const cw_client_t *client, uint64_t now_ms)
+{
+    if (call_settles (job->status, job->write))
+        return false;
+    job->stalled = now_ms + DISPATCH_LEFT_MS >= job->deadline_ms &&
+                   (job->answered || !s_are_all_down (client));
+    uint32_t extension_ms = job->doubtful && job->extension_ms ? job->extension_ms (job) : 0;
+    if (extension_ms == 0)
+        return false;
+    job->deadline_ms = now_ms + extension_ms;
+    job->answered = false;
+    job->asked = 0;
+    job->refusals = job->slow_refusals = 0;
+    job->spill = (dispatch_spill_t){0};
     return true;
 }
 

@@ -40,6 +40,7 @@ typedef struct {
     bool at_owner;
 } dispatch_hedged_t;
 
+#define DISPATCH_LEFT_MS 100u /* A retry with less time would only turn a refusal into `unknown`. */
 #define DISPATCH_HURRIED_MS 25u /* the wait for a member, if the caller can do without it */
 
 /*  The tries at learned members, after the given nodes have refused a job. */
@@ -61,6 +62,9 @@ typedef struct dispatch {
     dispatch_pace_t pace; /* A batch needs none. */
     uint32_t waited_ms;   /* the part of `timeout_ms` that has passed before the start */
     bool (*is_withdrawn) (struct dispatch *job); /* asked before each try; may be NULL */
+    /* Asked when a write is about to end in doubt. Returns for how many further ms it is resent,
+     * or 0. It may be NULL. */
+    uint32_t (*extension_ms) (struct dispatch *job);
     /* This get only prepares a write, so it need not succeed. Once a refusal has told its
      * `absence`, it asks no node that has failed lately. A `replace` sets this by itself. */
     bool before_write;
@@ -109,6 +113,8 @@ typedef struct dispatch {
     /* The job has failed for lack of time, and not of a majority. Either the last refusal has said
      * so, or none has come although most nodes answer pings. `overloaded` changes nothing here. */
     bool late;
+    bool stalled;     /* The job has failed at its deadline, and its nodes may be alive. */
+    bool answered;    /* A node has answered a try since the job's time began, or was extended. */
     bool has_others;  /* The job has other nodes than this try's. */
     bool may_hedge;   /* The try is a read, and a node is left to ask. */
     bool is_probed;   /* It is any other try with a key, and a node is left to ask. */
@@ -129,6 +135,9 @@ void dispatch_begin (dispatch_t *job, cw_client_t *client, size_t nodes, bool pe
                      uint64_t now_ms);
 /*  If the caller has withdrawn the job, ends its time and returns true. */
 bool dispatch_withdraws (dispatch_t *job);
+/*  Takes a job whose tries have ended, and sets `stalled`. Returns true if the caller extends its
+ *  time. It then asks all nodes anew. */
+bool dispatch_extends (dispatch_t *job, const cw_client_t *client, uint64_t now_ms);
 /*  Turns the caller's request into the one that the job has to send now. */
 request_t *dispatch_prepare (dispatch_t *job, cw_client_t *client, data_request_t *prepared);
 

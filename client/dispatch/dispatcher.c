@@ -38,7 +38,6 @@
 #define PAUSE_MS 20u            /* after all nodes have failed; doubles until a job succeeds */
 #define PAUSE_MS_MOST 320u
 #define CONNECT_LOOK_MS 10u  /* no event tells when a link may connect again */
-#define LEFT_MS 100u         /* a retry with less time would only turn a refusal into `unknown` */
 #define FEW_MEMBERS_COUNT 3u /* links to learned members, if descriptors are too few for owners */
 #define SLOW_BYTES_A_MS 50u  /* No new connection cuts off an upload that is this quick. */
 #define READ_COUNT 64u       /* messages that a pass reads beyond a link's tries, despite a flood */
@@ -343,7 +342,7 @@ static void s_dispatch (dispatcher_t *self)
         uint64_t now_us = clock_now_us (), now_ms = now_us / 1000;
         bool failed = self->blocks ? job->message != NULL : job->status != CW_NO_NODE;
         uint64_t left_ms =
-            failed && job->hedged.id == 0 ? MIN (LEFT_MS, job->limits.silent_ms / 2) : 0;
+            failed && job->hedged.id == 0 ? MIN (DISPATCH_LEFT_MS, job->limits.silent_ms / 2) : 0;
         if (dispatch_withdraws (job) || now_ms + left_ms >= s_deadline (self, job)) {
             s_move (&self->ready, &self->ended, job);
             continue;
@@ -593,11 +592,15 @@ static void s_end_pass (dispatcher_t *self)
 
 /* ---- the loop ---- */
 
-/*  Ends a request. Returns false if its job goes on with another one. */
+/*  Ends a request. Returns false if its job goes on, with more time or another request. */
 static bool s_conclude (dispatcher_t *self, dispatch_t *job, dispatch_outcome_t *outcome)
 {
     bool good = job->status == CW_OK || job->status == CW_NOT_FOUND;
     s_drop_hedged (self, job);
+    if (!good && dispatch_extends (job, self->client, clock_now_ms ())) {
+        s_move (&self->ended, s_queue (self, job, RETRY_AFTER_PAUSE, clock_now_ms ()), job);
+        return false;
+    }
     outcome->status = dispatch_conclude (job, self->client, self->message);
     outcome->message = self->message;
     outcome->decoded = good && self->prepared->call.schema ? self->prepared : NULL;

@@ -163,6 +163,11 @@ static void s_receive (sim_gateway_t *gateway, uint32_t client, bytes_t command)
 {
     gateway_machine_enter (gateway);
     redis_connection_t *connection = s_connect (gateway->process, client);
+    if (command.size == 0) {
+        connection->caller.socket = -1;
+        gateway_machine_enter (NULL);
+        return;
+    }
     assert (connection->words.count == 0 && TAILQ_EMPTY (&connection->caller.jobs));
     resp_parser_t parser;
     resp_parser_init (&parser);

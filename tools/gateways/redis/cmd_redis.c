@@ -22,11 +22,11 @@ static const option_t s_options[] = {
      .help = "accept a password of fewer than 16 characters, which is easier to guess"},
     LOGIN_TABLE_OPTION,
     {"--sessions", "GLOB",
-     "keys that match are sessions: relax them, and renew them lazily; a logout is then not "
-     "certain while nodes are down, and a lock that matches is not safe; express, django, rails, "
-     "php and opencart stand for their patterns, and NAME=GLOB gives one of them another; with "
-     "opencart or a GLOB alone, no connection replaces a session after a failed read; may be "
-     "repeated",
+     "keys that match are sessions: wait up to 30 s for slow nodes, relax them, and renew them "
+     "lazily; a logout is then not certain while nodes are down, and a lock that matches is not "
+     "safe; express, django, rails, php and opencart stand for their patterns, and NAME=GLOB "
+     "gives one of them another; with opencart or a GLOB alone, no connection replaces a session "
+     "after a failed read; may be repeated",
      .filled = true},
     {"--relaxed", "GLOB",
      "on keys that match, let all writes merge, and allow any MULTI; that is faster and "
@@ -43,8 +43,8 @@ static const option_t s_options[] = {
     {"--no-merge",
      .help = "answer TRYAGAIN if a command cannot be decided by a majority, in place of merging"},
     {"--max-wait", "MS",
-     "answer TRYAGAIN if a command cannot begin within this time, also in a pipeline; for servers "
-     "that put all visitors on one connection",
+     "answer TRYAGAIN if a command cannot begin within this time, also in a pipeline, unless it "
+     "writes a session; for servers that put all visitors on one connection",
      .least = 1, .most = 3600000},
     {"--slowlog", "MS", "keep commands that take this long for SLOWLOG", .least = 1,
      .most = 3600000, .preset = "100"},

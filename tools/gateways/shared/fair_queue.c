@@ -9,9 +9,12 @@
 #define CLASS_FACTOR 4u /* between the sizes of two classes */
 #define LATE_SHARE 4u   /* A plain request is late after this share of its time-out. */
 #define LOOK_MS 10
-/*  The patience is short for so long. If its own refusals prolonged that time, a pool of workers
+#define READS_SHARE 16u /* of the places of waiting patient writes, which their reads keep */
+/*  A flow is overloaded for so long. If its own refusals prolonged that time, a pool of workers
  *  that needs more patience would be refused for ever. */
-#define REFUSING_MS 1000u
+#define OVERLOADED_MS 1000u
+#define GROWTH_SHARE 8u /* A backlog grows if it gains more than this share. */
+#define REFUSED_MS 100u /* A request follows a refusal if it comes within this time. */
 
 /*  The windows for large values begin at so many places, and grow beyond them only while they are
  *  used. Otherwise a burst would fill the links before its first reply has told of the delay. */
@@ -46,13 +49,16 @@ static flow_t *s_classify (fair_queue_t *self, fair_entry_t *entry)
     uint64_t read_bytes = reply_sizes_guess (&self->sizes, entry->read);
     entry->bytes = MAX (entry->sent_bytes, read_bytes);
     flow_t wanted = {.user = entry->user, .bulk = entry->bulk}, *flow;
+    wanted.patient = entry->patient;
+    wanted.patient_writes = entry->patient && entry->writes;
     for (uint64_t bytes = entry->bytes; bytes >= REPLY_SIZES_LARGE_BYTES; bytes /= CLASS_FACTOR)
         wanted.size_class++;
     if (wanted.size_class > 0)
         wanted.kind = entry->writes ? FLOW_LARGE_WRITES : FLOW_LARGE_READS;
     for (flow = TAILQ_FIRST (&self->flows); flow; flow = TAILQ_NEXT (flow, link))
         if (flow->user == wanted.user && flow->kind == wanted.kind &&
-            flow->size_class == wanted.size_class && flow->bulk == wanted.bulk)
+            flow->size_class == wanted.size_class && flow->bulk == wanted.bulk &&
+            flow->patient == wanted.patient && flow->patient_writes == wanted.patient_writes)
             return flow;
     flow = memory_resize (NULL, 1, sizeof *flow);
     *flow = wanted;
@@ -63,16 +69,41 @@ static flow_t *s_classify (fair_queue_t *self, fair_entry_t *entry)
 
 void fair_queue_add (fair_queue_t *self, fair_entry_t *entry)
 {
-    entry->flow = s_classify (self, entry);
+    flow_t *flow = entry->flow = s_classify (self, entry);
+    entry->backlog = ++flow->backlog;
+    entry->follows_refusal = flow->refused_ms > 0 && entry->came_ms < flow->refused_ms + REFUSED_MS;
     if (entry->urgent)
-        TAILQ_INSERT_HEAD (&entry->flow->waiting, entry, link);
+        TAILQ_INSERT_HEAD (&flow->waiting, entry, link);
     else
-        TAILQ_INSERT_TAIL (&entry->flow->waiting, entry, link);
+        TAILQ_INSERT_TAIL (&flow->waiting, entry, link);
 }
 
 void fair_queue_remove (fair_entry_t *entry)
 {
     TAILQ_REMOVE (&entry->flow->waiting, entry, link);
+    entry->flow->backlog--;
+}
+
+/*  Returns true if a flow of patient reads has to let its user's writes catch up. Each read begins
+ *  a page whose write takes much longer, so with equal shares those writes would pile up. */
+static bool s_yields (const fair_queue_t *self, const flow_t *own)
+{
+    for (flow_t *flow = TAILQ_FIRST (&self->flows); flow; flow = TAILQ_NEXT (flow, link))
+        if (flow->patient_writes && flow->user == own->user && !flow->bulk &&
+            !TAILQ_EMPTY (&flow->waiting) && own->places * READS_SHARE > flow->places)
+            return !own->patient_writes;
+    return false;
+}
+
+/*  Returns the entry that the flow serves next, or NULL. */
+static fair_entry_t *s_first (const fair_queue_t *self, const flow_t *flow, uint64_t now_ms)
+{
+    fair_entry_t *oldest = TAILQ_FIRST (&flow->waiting);
+    if (!oldest || oldest->urgent || !flow->patient)
+        return oldest;
+    if (s_yields (self, flow))
+        return NULL;
+    return now_ms < flow->overloaded_ms ? TAILQ_LAST (&flow->waiting, fair_entries) : oldest;
 }
 
 static bool s_is_idle (const flow_t *flow)
@@ -110,14 +141,14 @@ fair_entry_t *fair_queue_next (fair_queue_t *self, bool (*admits) (fair_entry_t 
     for (;;) {
         fair_entry_t *best = NULL, *least = NULL;
         for (flow_t *flow = TAILQ_FIRST (&self->flows), *next; flow; flow = next) {
-            fair_entry_t *first = TAILQ_FIRST (&flow->waiting);
+            fair_entry_t *first = s_first (self, flow, now_ms);
             next = TAILQ_NEXT (flow, link);
             if (first && (!least || s_claim (first) < s_claim (least)))
                 least = first;
             if (first && (!best || flow->places < best->flow->places) &&
                 fair_queue_has_room (self, flow->kind) && (!admits || admits (first, now_ms)))
                 best = first;
-            if (s_is_idle (flow) && now_ms >= flow->refusing_ms) {
+            if (s_is_idle (flow) && now_ms >= flow->overloaded_ms) {
                 TAILQ_REMOVE (&self->flows, flow, link);
                 free (flow);
             }
@@ -139,10 +170,18 @@ long fair_queue_wait_ms (const fair_queue_t *self, long max_ms)
     return max_ms;
 }
 
-void fair_queue_note_refusal (flow_t *flow, uint64_t now_ms)
+void fair_queue_note_overload (flow_t *flow, uint64_t now_ms)
 {
-    if (now_ms >= flow->refusing_ms)
-        flow->refusing_ms = now_ms + REFUSING_MS;
+    if (now_ms >= flow->overloaded_ms)
+        flow->overloaded_ms = now_ms + OVERLOADED_MS;
+}
+
+void fair_queue_note_refusal (const fair_entry_t *entry, uint64_t now_ms)
+{
+    flow_t *flow = entry->flow;
+    if (entry->follows_refusal || flow->backlog > entry->backlog + entry->backlog / GROWTH_SHARE)
+        fair_queue_note_overload (flow, now_ms);
+    flow->refused_ms = now_ms;
 }
 
 /* ---- in flight ---- */
@@ -150,6 +189,7 @@ void fair_queue_note_refusal (flow_t *flow, uint64_t now_ms)
 void fair_queue_open (fair_queue_t *self, fair_entry_t *entry)
 {
     flow_t *flow = entry->flow = s_classify (self, entry);
+    flow->backlog++;
     flow->places += window_places (1, entry->bytes);
     self->places[flow->kind] += window_places (1, entry->bytes);
     TAILQ_REMOVE (&self->flows, flow, link);
@@ -158,6 +198,7 @@ void fair_queue_open (fair_queue_t *self, fair_entry_t *entry)
 
 void fair_queue_close (fair_queue_t *self, const fair_entry_t *entry)
 {
+    entry->flow->backlog--;
     entry->flow->places -= window_places (1, entry->bytes);
     self->places[entry->flow->kind] -= window_places (1, entry->bytes);
 }

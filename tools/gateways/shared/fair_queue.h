@@ -6,6 +6,11 @@
  *  Small requests, large reads and large writes each have a window (client/dispatch/window.h),
  *  which all users share. Room in it goes to the flow with the fewest places in flight. A flow with
  *  less than an equal share does not even wait for room, as the others' requests may take long.
+ *
+ *  A flow is *overloaded* for a second after a sign that its backlog will not end by itself. Its
+ *  requests then wait only briefly. *Patient* requests have flows of their own, and wait on. In an
+ *  overload the oldest of them are about to lose their clients, so the newest come first (adaptive
+ *  LIFO: Maurer, "Fail at Scale", 2015).
  */
 #ifndef CARTWHEEL_FAIR_QUEUE_H
 #define CARTWHEEL_FAIR_QUEUE_H
@@ -27,11 +32,14 @@ typedef struct fair_entry {
     uint64_t sent_bytes;
     uint64_t came_ms;
     bool writes;
-    bool bulk;   /* Pipelines have flows of their own. */
+    bool bulk; /* Pipelines have flows of their own. */
+    bool patient;
     bool urgent; /* It goes to the head of its flow. */
     /* Set by the queue: */
-    uint64_t bytes;    /* that it is expected to send or to read, whichever is more */
-    struct flow *flow; /* valid while it waits or is in flight, and until fair_queue_next */
+    uint64_t bytes;       /* that it is expected to send or to read, whichever is more */
+    struct flow *flow;    /* valid while it waits or is in flight, and until fair_queue_next */
+    size_t backlog;       /* of that flow, when it was added */
+    bool follows_refusal; /* That flow had just refused a request. */
     TAILQ_ENTRY (fair_entry) link;
 } fair_entry_t;
 
@@ -40,9 +48,13 @@ typedef struct flow {
     flow_kind_t kind;
     unsigned size_class;
     bool bulk;
-    TAILQ_HEAD (, fair_entry) waiting;
-    size_t places;        /* in flight */
-    uint64_t refusing_ms; /* Until then, its requests should wait only briefly. */
+    bool patient;
+    bool patient_writes; /* They finish pages that have begun, so they wait behind no reads. */
+    TAILQ_HEAD (fair_entries, fair_entry) waiting;
+    size_t backlog;         /* its entries that wait or are in flight */
+    size_t places;          /* in flight */
+    uint64_t refused_ms;    /* when it last refused a request; 0: never */
+    uint64_t overloaded_ms; /* Until then it is overloaded, and refusals should come soon. */
     TAILQ_ENTRY (flow) link;
 } flow_t;
 
@@ -67,8 +79,12 @@ fair_entry_t *fair_queue_next (fair_queue_t *self, bool (*admits) (fair_entry_t 
 bool fair_queue_has_room (const fair_queue_t *self, flow_kind_t kind);
 /*  Returns the time until the caller should look at the waiting entries, and `max_ms` at most. */
 long fair_queue_wait_ms (const fair_queue_t *self, long max_ms);
-/*  Records that a request of this flow has waited too long. */
-void fair_queue_note_refusal (flow_t *flow, uint64_t now_ms);
+/*  Records that a request of this waiting entry has waited too long. That is a sign of overload
+ *  if the backlog has grown meanwhile, or had already caused a refusal. One late request is none,
+ *  because a fixed pool of workers has a long backlog that never grows. */
+void fair_queue_note_refusal (const fair_entry_t *entry, uint64_t now_ms);
+/*  Records another sign that the flow is overloaded. */
+void fair_queue_note_overload (flow_t *flow, uint64_t now_ms);
 
 /*  An entry that does not wait is in flight between these two calls. */
 void fair_queue_open (fair_queue_t *self, fair_entry_t *entry);

@@ -21,7 +21,7 @@ enum { SMALL, LARGE, SIZES };
 #define WINDOW_COUNT 4096u /* places */
 #define MOVE_SHARE \
     8u /* of its time-out; if an order waits longer, the cause may be one slow node */
-#define BRIEF_SHARE 16u /* of its time-out, which an order waits after a refusal in its flow */
+#define BRIEF_SHARE 16u /* of its time-out, which an order waits in an overloaded flow */
 #define PATHS_COUNT ((size_t) SIZES * (1 + LOGINS_COUNT))
 
 /*  A path has the connections for either the small or the large requests of one login. */
@@ -86,6 +86,12 @@ static bool s_is_withdrawn (dispatch_t *job)
 {
     const order_t *order = s_order (job);
     return order->is_withdrawn (order);
+}
+
+static uint32_t s_extension_ms (dispatch_t *job)
+{
+    order_t *order = s_order (job);
+    return order->extension_ms (order);
 }
 
 static void s_close (path_t *path)
@@ -161,6 +167,7 @@ static void s_send (multiplexer_t *self, order_t *order)
     order->job = (dispatch_t){.timeout_ms = (uint32_t) order->call.options.timeout_ms,
                               .replace = order->call.op == CW_GET ? NULL : order->replace,
                               .is_withdrawn = order->is_withdrawn ? s_is_withdrawn : NULL,
+                              .extension_ms = order->extension_ms ? s_extension_ms : NULL,
                               .before_write = order->before_write,
                               .may_merge = order->may_merge};
     if (order->pace != PACE_NONE) {
@@ -298,12 +305,12 @@ static bool s_refuses (multiplexer_t *self, fair_entry_t *entry, uint64_t now_ms
     order_t *order = entry->owner;
     uint64_t timeout_ms = (uint64_t) order->call.options.timeout_ms;
     uint64_t patience_ms =
-        now_ms < entry->flow->refusing_ms ? timeout_ms / BRIEF_SHARE : 2 * timeout_ms / 3;
+        now_ms < entry->flow->overloaded_ms ? timeout_ms / BRIEF_SHARE : 2 * timeout_ms / 3;
     if (now_ms > entry->came_ms + MIN (patience_ms, timeout_ms / MOVE_SHARE))
         multiplexer_move (self, order->login);
     if (now_ms <= entry->came_ms + patience_ms)
         return false;
-    fair_queue_note_refusal (entry->flow, now_ms);
+    fair_queue_note_refusal (entry, now_ms);
     fair_queue_remove (entry);
     order->pace = PACE_BEGUN;
     s_end (self, order, &refusal);

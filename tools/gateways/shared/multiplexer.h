@@ -35,6 +35,7 @@ typedef struct order {
     bool raw;             /* `request` has any op, and its reply is not decoded. */
     void (*done) (struct order *self);
     bool (*is_withdrawn) (const struct order *self); /* as in dispatch_t */
+    uint32_t (*extension_ms) (struct order *self);   /* likewise */
     /* Set before `done` is called: */
     char why[512]; /* the error message; empty after CW_OK */
     reason_t reason;

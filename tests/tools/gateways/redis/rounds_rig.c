@@ -176,6 +176,9 @@ static void s_answer (order_t *order, const char *text)
     decoded.call.request = *order->request;
     order->job.late = !strncmp (text, "late ", 5);
     text += order->job.late ? 5 : 0;
+    order->job.answered = strncmp (text, "silent ", 7) != 0;
+    order->job.stalled = !order->job.answered || !strncmp (text, "slow ", 5);
+    text = order->job.stalled ? strchr (text, ' ') + 1 : text;
     bytes_t word = bytes_view (text, strcspn (text, " "));
     order->call.status = CW_OK;
     for (cw_status_t status = CW_BAD_REQUEST; status <= CW_CHANGED; status++)
@@ -185,6 +188,13 @@ static void s_answer (order_t *order, const char *text)
     snprintf (order->why, sizeof order->why, "(%.200s)", text);
     if (order->raw) {
         s_give_turn (order, text);
+        return;
+    }
+    order->job.status = order->call.status;
+    uint32_t extension_ms = order->call.status == CW_UNKNOWN ? order->extension_ms (order) : 0;
+    if (extension_ms > 0) {
+        cases_note ("-> resend %u\n", extension_ms);
+        s_rig.open[s_rig.open_count++] = order;
         return;
     }
     if (order->call.status == CW_OK && order->call.op == CW_GET)

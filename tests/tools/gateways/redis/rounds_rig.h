@@ -17,6 +17,7 @@
  *      <- changed        It ends with this status, and perhaps a reason. `ok` is for a write,
  *                        which gives the key the tag 99.
  *      <- late timeout   It fails although the key has a majority.
+ *      <- slow timeout   It fails at its deadline; `silent`: and no node has answered.
  *      <- likely         A get is `unavailable` with this absence; also `doubtful` and `no_owner`.
  *      <- hinted =5      Only fallbacks have answered it.
  *      <- behind =5      Its owners are catching up.
@@ -34,6 +35,7 @@
  *
  *      -> get k decided  The gateway sends a request. `sloppy` means that it lacks `strict`.
  *      -> turn k ask     It sends a step of a turn. `ask again` has the name of the last ask.
+ *      -> resend 3000    It gives a write that is `unknown` so many further ms.
  *      a< :6             A client gets replies, with a blank for each CRLF.
  *      moved 1           The gateway has tried to move to another node; 0: it has not.
  *      merged 1          This many commands were counted as merged; `spared 1` likewise.

@@ -141,3 +141,84 @@ Test (lanes, with_a_sentinel_a_short_wait_abandons_a_write)
     };
     ROUNDS_RIG_RUN (cases);
 }
+
+#define SESSIONS "--sessions php=[jko]* | "
+#define SILENT_3_S "+3000 | <- silent timeout | +100 | "
+#define SILENT_READ SILENT_3_S "-> get k sloppy | "
+#define THRICE(steps) steps steps steps
+#define SETS_AGAIN "-> get k sloppy | <- none | -> write k ... | <- ok | a< +OK"
+#define SETS "a> SET k 1 | -> write k ... | "
+
+Test (lanes, a_session_waits_for_slow_or_silent_nodes)
+{
+    static const rounds_case_t cases[] = {
+        {"a read", SESSIONS "a> GET k | -> get k sloppy | " THRICE (SILENT_READ) "<- =v | a< $1 v"},
+        {"for 30 s", SESSIONS "a> GET k | -> get k sloppy | " THRICE (
+                         THRICE (SILENT_READ)) "+2100 | "
+                                               "<- silent timeout | a< -TRYAGAIN the nodes have "
+                                               "not answered in time..."},
+        {"each client for its own 30 s",
+         SESSIONS "a> GET k | -> get k sloppy | +29000 | b> GET k | +1000 | <- slow timeout | "
+                  "a< -TRYAGAIN ... | +100 | -> get k sloppy | <- =v | b< $1 v"},
+        {"a write that has stored nothing runs again",
+         SESSIONS SETS "+3000 | <- slow unavailable | +100 | " SETS_AGAIN},
+        {"a write in doubt is resent",
+         SESSIONS SETS "+3000 | <- slow unknown | -> resend 3000 | +26000 | <- slow unknown | "
+                       "-> resend 1000 | <- ok | a< +OK"},
+        {"until its time is over",
+         SESSIONS SETS "+30000 | <- slow unknown | a< -ERR the outcome is unknown..."},
+        {"a logout waits behind it",
+         SESSIONS SETS "b> DEL k | "
+                       "+3000 | <- slow unknown | -> resend 3000 | <- ok | "
+                       "-> get k sloppy | a< +OK | <- =1 | -> write k delete... | <- ok | b< :1"},
+        {"a lazy renewal has its second try at once",
+         SESSIONS "a> EXPIRE k 900 | -> get k | +3000 | <- slow timeout | -> expire k ... | "
+                  "<- ok | a< :1"},
+        {"dead owners end the wait at once",
+         SESSIONS "a> GET k | -> get k sloppy | +3000 | <- slow timeout | +100 | "
+                  "-> get k sloppy | <- unavailable | a< -TRYAGAIN ..."},
+        {"but not while the nodes wake from a silence",
+         SESSIONS "a> GET k | -> get k sloppy | " SILENT_READ "<- unavailable | +100 | "
+                  "-> get k sloppy | +6000 | <- unavailable | a< -TRYAGAIN ..."},
+        {"other keys keep their time-out",
+         SESSIONS "a> GET x | -> get x | +3000 | <- late silent timeout | a< -TRYAGAIN ..."},
+    };
+    ROUNDS_RIG_RUN (cases);
+}
+
+Test (lanes, a_session_waits_in_an_overload)
+{
+    static const rounds_case_t cases[] = {
+        {"in the queue",
+         SESSIONS "busy | a> GET k | +5000 | +1100 | -> get k sloppy | <- none | a< $-1"},
+        {"after refusals of the nodes",
+         SESSIONS "a> GET k | -> get k sloppy | <- overloaded | +9000 | -> get k sloppy | "
+                  "<- overloaded | +500 | -> get k sloppy | <- none | a< $-1"},
+        {"--max-wait refuses its reads",
+         "--max-wait 200 " SESSIONS "busy | a> GET k | +190 | +30 | a" OVERLOADED},
+        {"and not its writes",
+         "--max-wait 200 " SESSIONS SETS "+300 | <- overloaded | +20 | " SETS_AGAIN},
+        {"other keys do not wait behind it",
+         SESSIONS "busy | a> GET x | -> get x | <- none | a< $-1"},
+    };
+    ROUNDS_RIG_RUN (cases);
+}
+
+Test (lanes, a_session_does_not_wait_without_its_client)
+{
+    static const rounds_case_t cases[] = {
+        {"a stalled read", SESSIONS "a> GET k | -> get k sloppy | a leaves | " SILENT_3_S "+9000"},
+        {"a queued read", SESSIONS "busy | a> GET k | a leaves | +9000"},
+        {"a write that has stored nothing",
+         SESSIONS SETS "a leaves | +2950 | <- slow unavailable | +9000"},
+        {"a write in doubt", SESSIONS SETS "a leaves | +2950 | <- slow unknown | +9000"},
+        {"also of a pipeline",
+         SESSIONS PIPELINE (
+             "SET k v") "-> write k ... | a leaves | +3000 | <- slow unknown | +9000"},
+        {"a SET that shares its write runs again", SESSIONS
+         "c> GET k | -> get k sloppy | a> SET k 1 | b> SET k 2 | <- none | -> write k ... | "
+         "c< $-1 | a leaves | +3000 | <- slow unknown | -> get k sloppy | <- none | "
+         "-> write k ... | <- ok | b< +OK"},
+    };
+    ROUNDS_RIG_RUN (cases);
+}

@@ -26,7 +26,9 @@ Test (session_guard, any_failed_read_guards_its_keys)
          SESSIONS FAILS (READER) "a> " WRITER " | -> get k... | <- =v | a< " HELD},
         {"but not WATCH", SESSIONS FAILS ("WATCH k") STORES ("a")},
         {"an overload",
-         SESSIONS "busy | a> GET k | +1020 | a< -TRYAGAIN the cluster... | " WRITE ("SET k v")},
+         "--max-wait 900 " SESSIONS
+         "a> GET k | -> get k... | +901 | <- overloaded | a< -TRYAGAIN the cluster... | " WRITE (
+             "SET k v")},
         {"another key of its MGET", SESSIONS
          "a> MGET k j | -> get k... | -> get j | <- =v | <- no_node | a< -TRYAGAIN ... | " WRITE (
              "SET k v")},

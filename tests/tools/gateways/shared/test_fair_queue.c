@@ -68,17 +68,71 @@ Test (fair_queue, smaller_requests_pass_large_reads_and_writes)
     cr_expect_eq (s_admit (), 30);
 }
 
-Test (fair_queue, a_refusal_concerns_only_its_flow_and_prolongs_nothing)
+Test (fair_queue, an_overload_concerns_only_its_flow_and_prolongs_nothing)
 {
     s_begin ();
     fair_entry_t *job = s_add (1, 1, "k", 0);
-    fair_queue_note_refusal (job->flow, 5000);
-    fair_queue_note_refusal (job->flow, 5999);
+    fair_queue_note_overload (job->flow, 5000);
+    fair_queue_note_overload (job->flow, 5999);
     fair_queue_remove (job);
     cr_expect_eq (s_admit (), 0);
-    cr_expect_eq (s_add (1, 1, "k", 0)->flow->refusing_ms, 6000);
-    cr_expect_eq (s_add (1, 2, "k", 0)->flow->refusing_ms, 0);
-    cr_expect_eq (s_add (1, 1, "k", MB)->flow->refusing_ms, 0);
+    cr_expect_eq (s_add (1, 1, "k", 0)->flow->overloaded_ms, 6000);
+    cr_expect_eq (s_add (1, 2, "k", 0)->flow->overloaded_ms, 0);
+    cr_expect_eq (s_add (1, 1, "k", MB)->flow->overloaded_ms, 0);
+}
+
+Test (fair_queue, a_late_request_shows_overload_only_if_the_backlog_grows_or_lasts)
+{
+    s_begin ();
+    fair_entry_t *pool = s_add (80, 1, "k", 0);
+    s_add (10, 1, "k", 0);
+    fair_queue_note_refusal (&pool[79], 5000);
+    cr_expect_eq (pool->flow->overloaded_ms, 0, "the backlog has hardly grown");
+    s_add (1, 1, "k", 0);
+    fair_queue_note_refusal (&pool[79], 5000);
+    cr_expect_eq (pool->flow->overloaded_ms, 6000);
+
+    fair_queue_note_refusal (s_add (1, 2, "k", 0), 5000);
+    fair_entry_t *after = &s_entries[s_count++], *later = &s_entries[s_count++];
+    *after = (fair_entry_t){.user = 2, .came_ms = 5050};
+    *later = (fair_entry_t){.user = 2, .came_ms = 5500};
+    fair_queue_add (&s_queue, after);
+    fair_queue_add (&s_queue, later);
+    fair_queue_note_refusal (later, 6500);
+    fair_queue_remove (later);
+    cr_expect_eq (after->flow->overloaded_ms, 0, "the first refusal was over when it came");
+    fair_queue_note_refusal (after, 6500);
+    cr_expect_eq (after->flow->overloaded_ms, 7500);
+}
+
+Test (fair_queue, patient_requests_have_their_own_flows_and_the_newest_pass_in_an_overload)
+{
+    s_begin ();
+    const fair_entry_t *other = s_add (1, 1, "k", 0);
+    fair_entry_t *reads = &s_entries[s_count], *write = &reads[3];
+    for (size_t i = 0; i < 4; i++) {
+        reads[i] = (fair_entry_t){.user = 1, .patient = true, .writes = &reads[i] == write};
+        fair_queue_add (&s_queue, &reads[i]);
+    }
+    cr_expect (other->flow != reads->flow && write->flow != reads->flow);
+    fair_queue_remove (&s_entries[0]);
+    fair_queue_remove (write);
+    cr_expect_eq (fair_queue_next (&s_queue, NULL, 5000), &reads[0]);
+    fair_queue_note_overload (reads->flow, 5000);
+    cr_expect_eq (fair_queue_next (&s_queue, NULL, 5999), &reads[2]);
+    cr_expect_eq (fair_queue_next (&s_queue, NULL, 6000), &reads[0]);
+}
+
+Test (fair_queue, patient_reads_yield_to_the_writes_of_their_user)
+{
+    s_begin ();
+    for (; s_count < 200; s_count++) {
+        s_entries[s_count] = (fair_entry_t){.user = 1, .patient = true, .writes = s_count % 2};
+        fair_queue_add (&s_queue, &s_entries[s_count]);
+    }
+    s_admit ();
+    cr_expect_eq (s_entries[0].flow->places, 4, "they keep a sixteenth");
+    cr_expect_eq (s_entries[1].flow->places, PLACES_COUNT - 4);
 }
 
 Test (fair_queue, a_short_time_out_of_one_user_does_not_shrink_the_window)

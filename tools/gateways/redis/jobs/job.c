@@ -268,7 +268,8 @@ static void s_explain (job_t *self)
         resp_error (reply, "%s%s", self->outcome == OUTCOME_AGAIN ? "TRYAGAIN " : RESP_REFUSED,
                     self->why);
     figures->unknown += self->outcome == OUTCOME_UNKNOWN;
-    figures->unavailable += self->outcome == OUTCOME_AGAIN && self->dropped == DROPPED_NOT;
+    figures->unavailable += self->outcome == OUTCOME_AGAIN &&
+                            (self->dropped == DROPPED_NOT || self->dropped == DROPPED_STALLED);
     figures->overloaded += self->dropped == DROPPED_EXCESS;
     figures->abandoned += self->dropped == DROPPED_ABANDONED;
 }

@@ -116,7 +116,7 @@ typedef struct caller {
 typedef enum { OUTCOME_GOOD, OUTCOME_AGAIN, OUTCOME_REFUSED, OUTCOME_UNKNOWN } outcome_t;
 
 /*  Why lanes.h has failed a command. */
-typedef enum { DROPPED_NOT, DROPPED_EXCESS, DROPPED_ABANDONED } dropped_t;
+typedef enum { DROPPED_NOT, DROPPED_EXCESS, DROPPED_STALLED, DROPPED_ABANDONED } dropped_t;
 
 struct job {
     action_t action; /* It must be the first member. */
@@ -125,6 +125,8 @@ struct job {
     uint64_t began_us;
     uint64_t arrived_ms;  /* This root job did not reach the machine earlier. */
     uint64_t shed_ms;     /* when the nodes first refused this root job as overloaded, or 0 */
+    uint64_t silence_ms;  /* when its request last ended without any node's answer, or 0 */
+    bool stalled;         /* This root job has outlasted the time-out of a request (lanes.h). */
     waits_t waits;        /* of a root job */
     dropped_t dropped;    /* of a root job */
     bool begun;           /* A round has begun for this root job. */

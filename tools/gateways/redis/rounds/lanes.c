@@ -12,6 +12,11 @@
 #define REST_MIN_MS 20u
 #define REST_MAX_UNITS 5u
 #define SHED_TIMEOUTS 10u /* A pipeline's command fails if the nodes shed it for so long. */
+#define PATIENT_MS 30000u
+#define SWEEP_MS 250u /* between two looks for the clients of all patient commands */
+/*  Nodes that wake one by one take each other for down. So for this many time-outs after a silence
+ *  of all, their refusals count as a stall. */
+#define WAKING_TIMEOUTS 2u
 
 /* ---- the lanes ---- */
 
@@ -45,6 +50,7 @@ void lanes_add (round_t *round)
         .read = reply_sizes_id (user + hash_bytes (bytes_text (verb)), round->key),
         .came_ms = dropped ? job->root->arrived_ms : clock_now_ms (),
         .writes = !action_only_reads (&job->action),
+        .patient = round->patient,
         .bulk = s_is_bulk (job) && s_is_bulk (TAILQ_LAST (&round->waiting, job_list)),
         .urgent = dropped || round->turn.phase > TURN_ASKED}; /* Other gateways wait for a turn. */
     for (size_t i = 0; i < job->action.count; i++)
@@ -103,7 +109,7 @@ static uint64_t s_patience_ms (const rounds_t *rounds, const flow_t *flow, uint6
 {
     uint64_t unit_ms = rounds->concurrency_limit.unit_ms,
              timeout_ms = s_timeout_ms (rounds->service);
-    if (now_ms < flow->refusing_ms)
+    if (now_ms < flow->overloaded_ms && !flow->patient)
         return unit_ms;
     return now_ms < rounds->lenient_ms ? timeout_ms : MIN (PATIENCE_UNITS * unit_ms, timeout_ms);
 }
@@ -114,7 +120,8 @@ static bool s_is_abandoned (const job_t *root, uint64_t now_ms)
     const service_t *service = caller->service;
     uint64_t timeout_ms = s_timeout_ms (service);
     bool slept = root->arrived_ms + timeout_ms < service->woke_ms;
-    bool late = slept || (!caller->pipelines && root->began_us / 1000 + timeout_ms < now_ms);
+    bool late = slept || root->stalled ||
+                (!caller->pipelines && root->began_us / 1000 + timeout_ms < now_ms);
     bool fails_over = service->sentinel != NULL;
     late |= fails_over && (root->arrived_ms + JOB_FAILOVER_MS < now_ms ||
                            root->arrived_ms < service->woke_ms + JOB_FAILOVER_MS);
@@ -128,53 +135,126 @@ bool lanes_is_abandoned (const job_t *job)
     return s_is_abandoned (job->root, clock_now_ms ());
 }
 
-/*  Returns true if a command has waited too long. `stands`: its key has waited that long too.
- *  `flow` is NULL if it waits for no key yet. */
-static bool s_is_excess (const job_t *root, flow_t *flow, bool stands, uint64_t now_ms)
+/*  Returns true if a patient command only reads, and has lost its client. A client may close its
+ *  half of the connection and still read, so the command first gets the time of any other. */
+static bool s_is_unwanted (const job_t *root, const flow_t *flow, uint64_t now_ms)
+{
+    const caller_t *caller = root->caller;
+    if (!action_only_reads (&root->action))
+        return false;
+    bool late =
+        root->stalled ||
+        (!caller->pipelines && !root->batch &&
+         now_ms > root->began_us / 1000 + s_patience_ms (caller->service->rounds, flow, now_ms));
+    return caller->socket < 0 || (late && caller_has_left (caller));
+}
+
+uint64_t lanes_max_wait_ms (const round_t *round)
+{
+    uint64_t timeout_ms = s_timeout_ms (round->rounds->service);
+    return round->patient ? MAX (PATIENT_MS, timeout_ms) : timeout_ms;
+}
+
+/*  Returns how much longer a patient command may wait. A pipeline's wait for its turn has no bound,
+ *  nor has a wait for the client's reads. A gateway that sends its clients away does not keep them
+ *  waiting for its nodes. */
+static uint64_t s_left_ms (const job_t *root, const round_t *round, uint64_t now_ms)
+{
+    const service_t *service = root->caller->service;
+    if (!root->stalled && (root->caller->pipelines || root->batch || root->caller->passed_over))
+        return UINT64_MAX;
+    if (root->stalled && service->sentinel && service_readiness (service) == READINESS_UNREADY)
+        return 0;
+    uint64_t until_ms = root->began_us / 1000 + lanes_max_wait_ms (round);
+    return until_ms > now_ms ? until_ms - now_ms : 0;
+}
+
+uint32_t lanes_timeout_ms (const job_t *job)
+{
+    const round_t *round = job->round;
+    uint64_t left_ms = round->patient ? s_left_ms (job->root, round, clock_now_ms ()) : UINT64_MAX;
+    return (uint32_t) MIN (left_ms, s_timeout_ms (round->rounds->service));
+}
+
+/*  Returns true if --max-wait refuses the command. It refuses no write of a session. */
+static bool s_exceeds_max_wait (const job_t *root, bool patient, uint64_t now_ms)
+{
+    uint64_t max_wait_ms = root->caller->service->max_wait_ms;
+    return max_wait_ms > 0 && (root->shed_ms > 0 || !root->begun) &&
+           now_ms > root->arrived_ms + max_wait_ms &&
+           (!patient || action_only_reads (&root->action));
+}
+
+/*  Returns true if a command has waited too long for its key's turn. `stands`: the key has waited
+ *  that long too. */
+static bool s_is_excess (const job_t *root, const round_t *round, bool stands, uint64_t now_ms)
 {
     const caller_t *caller = root->caller;
     const service_t *service = caller->service;
+    flow_t *flow = round->entry.flow;
     bool shed = root->shed_ms > 0;
-    if (service->max_wait_ms > 0 && (shed || !root->begun) &&
-        now_ms > root->arrived_ms + service->max_wait_ms)
-        return true;
     if (caller->pipelines || root->batch)
-        return shed && now_ms > root->shed_ms + SHED_TIMEOUTS * s_timeout_ms (service);
-    if (!flow || (!shed && (!stands || caller->begun)) ||
+        return shed && now_ms > root->shed_ms + MAX (SHED_TIMEOUTS * s_timeout_ms (service),
+                                                     lanes_max_wait_ms (round));
+    if (round->patient || (!shed && (!stands || caller->begun)) ||
         now_ms <= root->began_us / 1000 + s_patience_ms (service->rounds, flow, now_ms))
         return false;
-    fair_queue_note_refusal (flow, now_ms);
+    if (shed)
+        fair_queue_note_overload (flow, now_ms);
+    fair_queue_note_refusal (&round->entry, now_ms);
     return true;
 }
 
-/*  The verdict stays with the root, so that no other key of its command is begun. */
-static void s_judge (job_t *root, flow_t *flow, bool stands, uint64_t now_ms)
+/*  Returns why a command must not get a round of this key. `round` is NULL if it waits for no key
+ *  yet. */
+static dropped_t s_find_verdict (job_t *root, const round_t *round, bool patient, bool stands,
+                                 uint64_t now_ms)
 {
     /* The look for the client is a system call, so the keys of a root share one in each pass. */
     uint64_t pass = root->caller->service->pass;
-    if (root->dropped == DROPPED_NOT && root->judged_pass != pass && s_is_abandoned (root, now_ms))
-        root->dropped = DROPPED_ABANDONED;
+    bool looks = root->judged_pass != pass;
     root->judged_pass = pass;
-    if (root->dropped == DROPPED_NOT && s_is_excess (root, flow, stands, now_ms))
-        root->dropped = DROPPED_EXCESS;
+    if (looks && (s_is_abandoned (root, now_ms) ||
+                  (round && patient && s_is_unwanted (root, round->entry.flow, now_ms))))
+        return DROPPED_ABANDONED;
+    if (s_exceeds_max_wait (root, patient, now_ms))
+        return DROPPED_EXCESS;
+    if (round && patient && s_left_ms (root, round, now_ms) == 0)
+        return root->stalled ? DROPPED_STALLED : DROPPED_EXCESS;
+    return round && s_is_excess (root, round, stands, now_ms) ? DROPPED_EXCESS : DROPPED_NOT;
+}
+
+/*  The verdict stays with the root, so that no other key of its command is begun. */
+static void s_judge (job_t *root, const round_t *round, bool stands, uint64_t now_ms)
+{
+    if (root->dropped != DROPPED_NOT)
+        return;
+    root->dropped = s_find_verdict (root, round, round->patient, stands, now_ms);
+    if (root->dropped == DROPPED_ABANDONED && round->patient)
+        fair_queue_note_overload (round->entry.flow, now_ms);
 }
 
 static void s_drop (job_t *job)
 {
+    static const char *const reasons[] = {
+        [DROPPED_EXCESS] = "the cluster is overloaded; wait before the next try",
+        [DROPPED_STALLED] = "the nodes have not answered in time; see `cartwheel status`",
+        [DROPPED_ABANDONED] =
+            "the command has waited too long, and its client may have sent it elsewhere"};
     if (job->round)
         lanes_leave (job);
-    job_fail (job, OUTCOME_AGAIN,
-              job->root->dropped == DROPPED_EXCESS
-                  ? "the cluster is overloaded; wait before the next try"
-                  : "the command has waited too long, and its client may have sent it elsewhere");
+    job_fail (job, OUTCOME_AGAIN, reasons[job->root->dropped]);
     job_finish (job);
 }
 
 bool lanes_refuses (job_t *job)
 {
     job_t *root = job->root;
-    if (job->caller->service->max_wait_ms > 0)
-        s_judge (root, NULL, false, clock_now_ms ());
+    const service_t *service = job->caller->service;
+    if (service->max_wait_ms > 0 && root->dropped == DROPPED_NOT) {
+        bool patient = key_patterns_is_session (&service->patterns, action_key (&job->action, 0));
+        root->dropped = s_find_verdict (root, NULL, patient, false, clock_now_ms ());
+    }
     if (root->dropped == DROPPED_NOT)
         return false;
     s_drop (job);
@@ -189,7 +269,7 @@ static void s_sift (round_t *round, bool stands, uint64_t now_ms)
         next = TAILQ_NEXT (job, waiting);
         const job_t *before = TAILQ_PREV (job, job_list, waiting);
         if (!before || before->root != job->root) /* A unit has one verdict. */
-            s_judge (job->root, round->entry.flow, stands, now_ms);
+            s_judge (job->root, round, stands, now_ms);
         if (job->root->dropped != DROPPED_NOT) {
             TAILQ_REMOVE (&round->waiting, job, waiting);
             TAILQ_INSERT_TAIL (&dropped, job, waiting);
@@ -204,6 +284,9 @@ static void s_sift (round_t *round, bool stands, uint64_t now_ms)
 static bool s_admits (fair_entry_t *entry, uint64_t now_ms)
 {
     round_t *round = entry->owner;
+    /* Patient writes may stay in doubt for long, so they leave rounds for all others. */
+    if (entry->flow->patient_writes && round->rounds->flights >= LIMIT_REDIS_ROUNDS_COUNT / 2)
+        return false;
     return concurrency_limit_admits (&round->rounds->concurrency_limit, lanes_lane (round), now_ms);
 }
 
@@ -223,13 +306,15 @@ round_t *lanes_next (rounds_t *rounds)
     return round;
 }
 
-static void s_tend_flow (rounds_t *rounds, const flow_t *flow, uint64_t now_ms)
+/*  Judges the keys that have waited long. Patient ones stay, so only a sweep looks at them all. */
+static void s_tend_flow (rounds_t *rounds, const flow_t *flow, bool sweeps, uint64_t now_ms)
 {
-    uint64_t max_wait_ms = rounds->service->max_wait_ms;
-    uint64_t patience_ms = flow->bulk ? UINT32_MAX : s_patience_ms (rounds, flow, now_ms);
+    uint64_t max_wait_ms = flow->patient_writes ? 0 : rounds->service->max_wait_ms;
+    bool rests = flow->patient ? !sweeps : flow->bulk;
+    uint64_t patience_ms = rests ? UINT32_MAX : s_patience_ms (rounds, flow, now_ms);
     uint64_t wait_ms = max_wait_ms > 0 ? MIN (max_wait_ms, patience_ms) : patience_ms;
     round_t *round = s_round (TAILQ_FIRST (&flow->waiting));
-    if (round && (now_ms < flow->refusing_ms ||
+    if (round && (now_ms < flow->overloaded_ms ||
                   now_ms > round->entry.came_ms + MOVE_UNITS * rounds->concurrency_limit.unit_ms))
         multiplexer_move (rounds->multiplexer, round->login);
     for (round_t *next; round && now_ms > round->entry.came_ms + wait_ms; round = next) {
@@ -249,8 +334,40 @@ void lanes_tend (rounds_t *rounds)
     if (rounds->flights > 0 && now_ms > rounds->heard_ms + PAUSE_UNITS * unit_ms &&
         fair_queue_has_room (&rounds->due, FLOW_LARGE_WRITES))
         rounds->lenient_ms = now_ms + CATCH_UP_UNITS * unit_ms;
+    bool sweeps = now_ms >= rounds->swept_ms + SWEEP_MS;
+    if (sweeps)
+        rounds->swept_ms = now_ms;
     for (flow_t *flow = TAILQ_FIRST (&rounds->due.flows); flow; flow = TAILQ_NEXT (flow, link))
-        s_tend_flow (rounds, flow, now_ms);
+        s_tend_flow (rounds, flow, sweeps, now_ms);
+}
+
+/* ---- requests that fail ---- */
+
+static bool s_has_stalled (const job_t *root, const dispatch_t *request, uint64_t now_ms)
+{
+    if (request->stalled || request->status == CW_OVERLOADED)
+        return true;
+    bool wakes = root->silence_ms > 0 &&
+                 now_ms < root->silence_ms + WAKING_TIMEOUTS * s_timeout_ms (root->caller->service);
+    return wakes && (request->status == CW_UNAVAILABLE || request->status == CW_UNKNOWN);
+}
+
+bool lanes_note_stall (job_t *job, size_t count, const dispatch_t *request)
+{
+    uint64_t now_ms = clock_now_ms ();
+    if (!job->round->patient || !s_has_stalled (job->root, request, now_ms))
+        return false;
+    for (; job && count-- > 0; job = TAILQ_NEXT (job, waiting)) {
+        job->root->stalled = true;
+        if (request->stalled && !request->answered)
+            job->root->silence_ms = now_ms;
+    }
+    return true;
+}
+
+void lanes_rest (round_t *round)
+{
+    round->resume_ms = clock_now_ms () + round->rounds->concurrency_limit.unit_ms;
 }
 
 void lanes_note_shed (round_t *round, size_t count)

@@ -4,12 +4,14 @@
  *  the default time-out:
  *
  *  - After 300 ms the gateway moves to another node, as only its own may be slow.
- *  - After 1 s a command is refused. For exactly one second, its flow then waits only 100 ms.
+ *  - After 1 s a command is refused. While its flow is overloaded, it waits only 100 ms.
  *  - Half a second without any answer is a *pause* of the cluster, and no overload. Commands then
  *    wait for the whole time-out, unless refusals have begun.
  *  - A pipeline is not refused, nor any connection for which a round has begun since it was idle.
  *    Only --max-wait bounds their waits.
  *  - A *batch* is a command or a MULTI with many keys. It shares the lane and rules of pipelines.
+ *  - A command on a key of --sessions is *patient*, since a refusal may log a visitor out. It waits
+ *    while its client does, for 30 s at most.
  */
 #ifndef CARTWHEEL_LANES_H
 #define CARTWHEEL_LANES_H
@@ -45,5 +47,19 @@ bool lanes_refuses (job_t *job);
 bool lanes_is_abandoned (const job_t *job);
 /*  Takes a key whose first `count` jobs the nodes have refused as overloaded. It rests a while. */
 void lanes_note_shed (round_t *round, size_t count);
+
+/*  Returns the longest time that a job of this key may wait for the nodes. */
+uint64_t lanes_max_wait_ms (const round_t *round);
+/*  Returns the time-out for a request whose oldest job is this one; 0: its wait is over. */
+uint32_t lanes_timeout_ms (const job_t *job);
+/*  A request *stalls* if it fails only because the nodes are slow or silent. Patient jobs then
+ *  return to the queue, or their write in doubt is resent. So each request keeps the usual
+ *  time-out, and failover and the nodes' limits work as for any key.
+ *
+ *  Returns true if the request has stalled, and the job is patient. It then notes the stall in the
+ *  first `count` jobs from this one on. */
+bool lanes_note_stall (job_t *job, size_t count, const dispatch_t *request);
+/*  Lets a key rest before it repeats such a request. */
+void lanes_rest (round_t *round);
 
 #endif

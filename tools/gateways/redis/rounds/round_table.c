@@ -40,6 +40,7 @@ static round_t *s_open (const job_t *job, bytes_t name)
                   .units = UNITS_COUNT,
                   .exact = key_patterns_match (&self->service->patterns, PATTERNS_EXACT, &name),
                   .lazy = key_patterns_match (&self->service->patterns, PATTERNS_LAZY, &name),
+                  .patient = key_patterns_is_session (&self->service->patterns, &name),
                   .relaxed = key_patterns_relax (&self->service->patterns, &name)};
     round->key = bytes_view (memcpy (round + 1, key.data, key.size), key.size);
     login_hold (&round->login, job->caller->login);

@@ -57,6 +57,7 @@ typedef struct round {
     bool relaxed;            /* A pattern of --relaxed matches the key. */
     bool exact;              /* One of --exact does. */
     bool lazy;               /* One of --lazy-renewal does. */
+    bool patient;            /* One of --sessions does (lanes.h). */
     bool unreadable;         /* A read was refused, so only a SET without a read can succeed. */
     bool merged;             /* The last write may be missing at a majority. */
     bool narrow;             /* The floor may lack shares (fast_path.h). */
@@ -85,6 +86,7 @@ struct rounds {
     concurrency_limit_t concurrency_limit;
     uint64_t heard_ms;   /* when a request was last served, or none was under way */
     uint64_t lenient_ms; /* Until then, the backlog is that of a pause (lanes.h). */
+    uint64_t swept_ms;   /* when lanes.h last judged all patient commands */
     size_t flights;
     size_t floor_bytes;
     unsigned pause;                  /* So many further rounds of SETs read first. */

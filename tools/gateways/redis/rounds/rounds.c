@@ -31,6 +31,7 @@
 #include "fast_path.h"
 
 #define REPEATS_COUNT 8u /* after REFUSAL_OVERTAKEN; only the time-out limits defeats */
+#define LAST_TRY_MS 500  /* A request gets so much time even if a job's wait is nearly over. */
 
 /* ---- requests ---- */
 
@@ -67,6 +68,26 @@ static bool s_is_withdrawn (const order_t *order)
     return order->call.op != CW_GET && s_is_abandoned ((const flight_t *) order);
 }
 
+/*  Returns the flight's oldest job. */
+static job_t *s_first_job (const flight_t *self)
+{
+    return TAILQ_FIRST (TAILQ_EMPTY (&self->taken) ? &self->round->waiting : &self->taken);
+}
+
+/*  Returns true if the failed request has stalled, and its jobs are patient (lanes.h). */
+static bool s_note_stall (const flight_t *self)
+{
+    return lanes_note_stall (s_first_job (self), self->early, &self->order.job);
+}
+
+/*  A write in doubt cannot run again, so the dispatcher resends it while its clients wait. */
+static uint32_t s_extension_ms (order_t *order)
+{
+    const flight_t *self = (const flight_t *) order;
+    return s_note_stall (self) && !s_is_abandoned (self) ? lanes_timeout_ms (s_first_job (self))
+                                                         : 0;
+}
+
 /*  Returns true if the present request is a decided write, that is, a compare-and-swap. */
 static bool s_is_decided_write (const flight_t *self)
 {
@@ -74,9 +95,11 @@ static bool s_is_decided_write (const flight_t *self)
 }
 
 /*  Sends `request` with the quorum of the flight's method. `done` gets the outcome. */
-static void s_send (flight_t *self, cw_op_t op, int timeout_ms, void (*done) (order_t *))
+static void s_send (flight_t *self, cw_op_t op, void (*done) (order_t *))
 {
     rounds_t *rounds = self->round->rounds;
+    int timeout_ms = MAX ((int) lanes_timeout_ms (s_first_job (self)),
+                          MIN (rounds->service->options->timeout_ms, LAST_TRY_MS));
     GIVE (request, &self->request, key, self->round->key);
     if (op == CW_GET)
         ordering_describe_read (self, &self->request);
@@ -100,6 +123,7 @@ static void s_send (flight_t *self, cw_op_t op, int timeout_ms, void (*done) (or
     self->done = done;
     self->order.done = s_answered;
     self->order.is_withdrawn = s_is_withdrawn;
+    self->order.extension_ms = s_extension_ms;
     self->order.login = self->round->login;
     self->order.read_bytes =
         op == CW_GET && !self->round->entry.writes ? self->round->entry.bytes : 0;
@@ -114,6 +138,14 @@ static void s_on_overload (flight_t *self)
 {
     flight_put_back (self);
     lanes_note_shed (self->round, self->early);
+    flight_land (self);
+}
+
+/*  The request has stalled, and has stored nothing. The jobs wait again. */
+static void s_on_stall (flight_t *self)
+{
+    flight_put_back (self);
+    lanes_rest (self->round);
     flight_land (self);
 }
 
@@ -137,8 +169,8 @@ static void s_on_defeat (flight_t *self)
     flight_land (self);
 }
 
-/*  A write without a read was not enough, so its jobs get an ordinary round. */
-static void s_on_fast_path_miss (flight_t *self, bool stored)
+/*  The write was not enough, or may not have been. Its jobs get a round that reads first. */
+static void s_repeat_with_read (flight_t *self, bool stored)
 {
     for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting)) {
         job->missed = true;
@@ -157,7 +189,7 @@ static void s_on_check_reply (order_t *order)
     if (covered)
         flight_land ((flight_t *) order);
     else
-        s_on_fast_path_miss ((flight_t *) order, true);
+        s_repeat_with_read ((flight_t *) order, true);
 }
 
 static void s_on_write_reply (order_t *order);
@@ -227,7 +259,17 @@ static void s_resend (flight_t *self)
     write->w = 0;
     GIVE (request, write, again, true);
     ordering_merge (self, self->order.why);
-    s_send (self, self->order.call.op, self->order.call.options.timeout_ms, s_on_write_reply);
+    s_send (self, self->order.call.op, s_on_write_reply);
+}
+
+/*  Returns true if a write in doubt has lost one of its clients, and the jobs of the others may run
+ *  again. A plain SET may: it replaces what its earlier try has stored. */
+static bool s_has_survivors (const flight_t *self)
+{
+    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
+        if (job->changed && action_class (&job->action) != ACTION_SET && !lanes_is_abandoned (job))
+            return false;
+    return !s_is_decided_write (self) && s_is_abandoned (self);
 }
 
 /*  Why a write was not stored, or may not have been. */
@@ -238,6 +280,8 @@ typedef enum {
     REFUSAL_COUNTER_LIMIT, /* One node's share of a counter may be at its limit. */
     REFUSAL_KEY_FULL,      /* The key is still full after all repeats. */
     REFUSAL_DISAGREEMENT,  /* The write still misses the key that its read finds. */
+    REFUSAL_STALL,         /* The nodes are slow or silent, and the jobs are patient. */
+    REFUSAL_ABANDONED,     /* The same, but the outcome is unknown, and a client has left. */
     REFUSAL_IN_DOUBT,      /* The outcome is unknown, and a resend does no harm. */
     REFUSAL_OF_FIRST_TRY,  /* ordering.h says which jobs get another try. */
     REFUSAL_FINAL,
@@ -260,6 +304,10 @@ static write_refusal_t s_classify_refusal (const flight_t *self, cw_status_t sta
         return may_repeat ? REFUSAL_OVERTAKEN : REFUSAL_KEY_FULL;
     if (status == CW_TOO_LARGE && !self->round->folds && s_has_increment (self))
         return REFUSAL_COUNTER_LIMIT;
+    if (outcome == OUTCOME_AGAIN && s_note_stall (self))
+        return REFUSAL_STALL;
+    if (outcome == OUTCOME_UNKNOWN && s_note_stall (self) && s_has_survivors (self))
+        return REFUSAL_ABANDONED;
     if (!s_second_try_may_help (self))
         return REFUSAL_FINAL;
     if (outcome == OUTCOME_UNKNOWN && s_may_resend (self))
@@ -307,6 +355,8 @@ static void s_on_refusal (flight_t *self, cw_status_t status)
     case REFUSAL_DISAGREEMENT:
         flight_fail (self, outcome, "the owners of this key do not agree yet");
         break;
+    case REFUSAL_STALL: s_on_stall (self); break;
+    case REFUSAL_ABANDONED: s_repeat_with_read (self, true); break;
     case REFUSAL_IN_DOUBT: s_resend (self); break;
     case REFUSAL_OF_FIRST_TRY: s_fail_first_try (self); break;
     case REFUSAL_FINAL: flight_fail (self, outcome, self->order.why); break;
@@ -334,9 +384,9 @@ static void s_on_write_reply (order_t *order)
     if (missed && status == CW_OK) {
         flight_clear_request (self);
         self->request = fast_path_make_check (round);
-        s_send (self, CW_GET, service->options->timeout_ms, s_on_check_reply);
+        s_send (self, CW_GET, s_on_check_reply);
     } else if (missed)
-        s_on_fast_path_miss (self, order->job.doubtful);
+        s_repeat_with_read (self, order->job.doubtful);
     else if (status == CW_OK)
         flight_land (self);
     else if (status == CW_OVERLOADED && !self->request.again)
@@ -375,7 +425,6 @@ static void s_shrink_frame (flight_t *self)
 static void s_write (flight_t *self)
 {
     rounds_t *rounds = self->round->rounds;
-    const options_t *options = rounds->service->options;
     if (s_is_abandoned (self)) /* The next round drops that job. */
         flight_put_back (self);
     const job_t *writer = TAILQ_FIRST (&self->taken);
@@ -384,7 +433,8 @@ static void s_write (flight_t *self)
     flight_clear_request (self);
     if (writer)
         self->copy.tail = redis_layout_tail (writer->database, *action_key (&writer->action, 0));
-    if (!writer || !key_copy_write (&self->copy, options->timeout_ms, &self->request)) {
+    int max_wait_ms = (int) lanes_max_wait_ms (self->round);
+    if (!writer || !key_copy_write (&self->copy, max_wait_ms, &self->request)) {
         flight_land (self);
         return;
     }
@@ -406,7 +456,7 @@ static void s_write (flight_t *self)
         GIVE (request, &self->request, replace, true);
     rounds->service->figures.writes++;
     s_send (self, self->request.changes.count > 0 || conditional ? CW_WRITE : CW_EXPIRE,
-            options->timeout_ms, s_on_write_reply);
+            s_on_write_reply);
 }
 
 /* ---- running the jobs ---- */
@@ -575,6 +625,8 @@ static void s_on_read_reply (order_t *order)
         s_read (self);
     else if (order->call.status == CW_OVERLOADED)
         s_on_overload (self);
+    else if (s_note_stall (self) && !(self->lazy && s_second_try_may_help (self)))
+        s_on_stall (self);
     else if (s_second_try_may_help (self))
         s_fail_first_try (self);
     else
@@ -585,7 +637,6 @@ static void s_on_read_reply (order_t *order)
 static void s_read (flight_t *self)
 {
     const round_t *round = self->round;
-    const options_t *options = round->rounds->service->options;
     request_t *request = &self->request;
     assert (TAILQ_EMPTY (&self->taken)); /* No job runs before its read. */
     flight_clear_request (self);
@@ -605,7 +656,7 @@ static void s_read (flight_t *self)
         GIVE (request, request, floor, bytes_lend (round->floor));
     if (round->wait_for && !request->decided)
         GIVE (request, request, wait_for, bytes_text (round->wait_for));
-    s_send (self, CW_GET, options->timeout_ms, s_on_read_reply);
+    s_send (self, CW_GET, s_on_read_reply);
 }
 
 /* ---- the start of a round ---- */
