@@ -30,7 +30,7 @@ import node_packages  # type: ignore[import]
 import scale
 from svg import COLOURS, GAP_X, GAP_Y, GRID, HEIGHT, LEFT, SHADE, TOP, WIDTH, marks, text
 from peak_load import Clients, Native, Result, Shop
-from peak_pages import HttpPages, NodePages, PythonPages, RedisPages
+from peak_pages import HttpPages, NodePages, PythonPages, RedisPages, SessionPages
 from pump import percentile
 
 SECONDS = float(os.environ.get("SECONDS", "3"))
@@ -38,14 +38,15 @@ SLOW = int(os.environ.get("SLOW", "400"))
 LOG_RATE = int(os.environ.get("LOG_RATE", "20"))
 LINK_MBIT = int(os.environ.get("LINK_MBIT", "50"))
 BURSTS = os.environ.get("BURSTS", "")
-NATIVE, SHOP, POOL = "gets and puts", "the shop's mix", "a pool of workers"
+NATIVE, SHOP, POOL, SESSIONS = "gets and puts", "the shop's mix", "a pool of workers", "pages with `--sessions`"
 WAYS = ("Redis", "HTTP", "Python", "Node.js")
 SHORT_LINK = {f"1 MB, short link, {way}": (1_000_000, way) for way in WAYS}
 LARGE = {f"{name}, {way}": (size, way) for name, size in (("100 KB", 100_000), ("1 MB", 1_000_000)) for way in WAYS} | SHORT_LINK
 NODES, GATEWAYS, PARTITIONS, CLIENTS = 3, 3, 256, 64
 FACTORS = (0.5, 1, 2, 3, 5)
 BURST = ((0.5, SECONDS / 3), (3, SECONDS * 4 / 3), (0.5, SECONDS * 2))  # times the capacity, and for how long
-LONG_SECONDS, REST_SECONDS = 4 * SECONDS, SECONDS * 5 / 3  # of the bursts of LARGE and POOL, and after them
+LONG_SECONDS, REST_SECONDS = 4 * SECONDS, SECONDS * 5 / 3  # of the further bursts, and after them
+PROMPT_SECONDS = 1.0  # A page that takes longer has met a backlog.
 POOL_WAIT_SECONDS, LARGE_CLIENTS = 0.4, 4
 BURST_POINTS = 22
 TAIL_SHARE = 0.999
@@ -78,13 +79,13 @@ def window(results: Sequence[Result], start: float, end: float) -> Window:
 
 
 def start_gateways(stack: contextlib.ExitStack, program: Path, nodes: Sequence[scale.Node],
-                   kind: str = "redis") -> list[tuple[str, int]]:
+                   kind: str = "redis", options: Sequence[str] = ()) -> list[tuple[str, int]]:
     addresses = []
     for endpoint in scale.free_endpoints(GATEWAYS):
         host, port = endpoint.removeprefix("tcp://").split(":")
         log = nodes[0].log.with_name(f"gateway{port}")
         gateway = stack.enter_context(subprocess.Popen(
-            [str(program.with_name("cartwheel")), kind, "--listen", f"{host}:{port}",
+            [str(program.with_name("cartwheel")), kind, "--listen", f"{host}:{port}", *options,
              *(word for node in nodes for word in ("--node", node.endpoint))], stderr=stack.enter_context(log.open("wb"))))
         stack.callback(gateway.kill)
         limit = time.monotonic() + scale.PATIENCE_SECONDS
@@ -98,6 +99,8 @@ def start_gateways(stack: contextlib.ExitStack, program: Path, nodes: Sequence[s
 
 def start_clients(stack: contextlib.ExitStack, program: Path, nodes: Sequence[scale.Node], load: str) -> Clients:
     endpoints = [node.endpoint for node in nodes]
+    if load == SESSIONS:
+        return SessionPages(start_gateways(stack, program, nodes, options=("--sessions", "session:*")))
     if load not in LARGE:
         return Native(endpoints) if load == NATIVE else Shop(start_gateways(stack, program, nodes))
     size, way = LARGE[load]
@@ -153,10 +156,11 @@ def measure(program: Path, load: str) -> Figures:
 
 
 def measure_recovery(program: Path, load: str) -> Recovery:
-    """Large values come as an open loop. The pool keeps the nodes busy before and after its burst too."""
+    """Large values and sessions come as an open loop. The pool keeps the nodes busy before and after its burst too."""
     with rig(program, load, SLOW) as (_, clients):
-        if load in LARGE:
-            most = max(1, window(clients.closed_loop(LARGE_CLIENTS, 2 * SECONDS), SECONDS / 2, 2 * SECONDS).rate)
+        if load != POOL:
+            results = clients.closed_loop(LARGE_CLIENTS if load in LARGE else CLIENTS, 2 * SECONDS)
+            most = max(1, window(results, SECONDS / 2, 2 * SECONDS).rate)
             results = clients.open_loop([(most / 3, SECONDS), (3 * most, LONG_SECONDS), (most / 3, REST_SECONDS + SECONDS)],
                                         clients.timeout_seconds)
         else:
@@ -164,7 +168,7 @@ def measure_recovery(program: Path, load: str) -> Recovery:
             workers = 1 + int(most * POOL_WAIT_SECONDS)
             results = clients.pool([(workers, SECONDS), (5 * workers, LONG_SECONDS), (workers, REST_SECONDS + SECONDS)])
     end = SECONDS + LONG_SECONDS
-    after = [one.completed for one in results if one.due >= end + REST_SECONDS]
+    after = [one.completed and (load != SESSIONS or one.took < PROMPT_SECONDS) for one in results if one.due >= end + REST_SECONDS]
     return Recovery(most, window(results, end - LONG_SECONDS / 2, end).rate, sum(after) / max(1, len(after)))
 
 
@@ -248,7 +252,7 @@ def write_page(figures: str) -> None:
 
 def chosen_bursts() -> list[str]:
     """Enters a network namespace, if the machine allows it. Says which rows it must leave out."""
-    loads = [load for load in (*LARGE, POOL) if BURSTS == "only" or re.search(BURSTS, load)]
+    loads = [load for load in (*LARGE, POOL, SESSIONS) if BURSTS == "only" or re.search(BURSTS, load)]
     if not loads:
         sys.exit(f"BURSTS: no row matches `{BURSTS}`")
     npm = shutil.which("npm")

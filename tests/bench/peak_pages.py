@@ -1,4 +1,4 @@
-"""peak_pages.py - the clients of peak.py that store large values under new keys: by Redis, by HTTP and natively."""
+"""peak_pages.py - the clients of peak.py that store large values under new keys, by Redis, by HTTP and natively; and sessions."""
 import asyncio
 import random
 import re
@@ -13,6 +13,7 @@ import cartwheel
 from peak_load import NAP_SECONDS, Clients, Shop
 
 TIMEOUT_SECONDS = 4.0  # It exceeds the gateways' own.
+SESSION_SECONDS = 5.0  # for which a visitor waits for a page
 QUEUE_SECONDS = 1.0  # for which a native call waits for its turn
 
 
@@ -21,6 +22,24 @@ class RedisPages(Shop):
         super().__init__(addresses, ["page"])
         self.lives = {"page": [("SET", "K", "." * size, "EX", "600")]}
         self.timeout_seconds = TIMEOUT_SECONDS
+
+
+class SessionPages(Shop):
+    """A request is a page: it reads a new visitor's session, and then stores it on the same connection."""
+
+    def __init__(self, addresses: Sequence[tuple[str, int]]) -> None:
+        super().__init__(addresses, ["session"])
+        self.lives = {"session": [("GET", "K")]}
+        self.timeout_seconds = SESSION_SECONDS
+
+    def take(self, number: int, data: bytes) -> Iterator[tuple[int, bool]]:
+        visit = self.sent[number]
+        if visit.received + data != b"$-1\r\n":
+            yield from super().take(number, data)
+            return
+        visit.received = b""
+        visit.unsent = self.encode(["SET", f"session:{visit.key:010}", "." * 1024, "EX", "86400"]).encode()
+        self.write(visit)
 
 
 class HttpPages(RedisPages):
