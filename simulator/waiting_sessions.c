@@ -244,7 +244,8 @@ static void s_play (sim_t *sim)
     waiting_sessions_t *self = sim->waiting_sessions = memory_new (1, sizeof *self);
     rng_seed (&self->rng, sim->plan.seed ^ 0x77616974);
     self->keys = STALLS_COUNT * VISITORS_COUNT;
-    gateways_start (sim, 2, "--sessions php=*", s_listen);
+    const char *options = sim->plan.seed % 2 ? "--sessions php=*" : "--sessions php=* --users";
+    gateways_start (sim, 2, options, s_listen);
     scene_pass (sim, 1);
     for (stall_t stall = 0; stall < STALLS_COUNT && !sim->failed; stall++)
         s_play_stall (sim, stall);

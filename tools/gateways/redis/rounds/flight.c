@@ -169,6 +169,7 @@ void flight_land (flight_t *self)
     fair_queue_close (&round->rounds->due, &round->entry);
     free (self);
     round->rounds->flights--;
+    round->flight_us = 0;
     round->busy = false;
     round_tend (round);
 }

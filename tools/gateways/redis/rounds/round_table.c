@@ -97,6 +97,32 @@ void rounds_forget (caller_t *caller)
     session_guard_clear (&caller->guard);
 }
 
+/*  Returns when the key's oldest command came, or UINT64_MAX if none is due or under way. */
+static uint64_t s_oldest_us (const round_t *round)
+{
+    const job_t *first = TAILQ_FIRST (&round->waiting);
+    if (round->flight_us > 0)
+        return round->flight_us;
+    return round->busy && first ? first->root->began_us : UINT64_MAX;
+}
+
+size_t round_count_earliest (const round_t *round, size_t count, uint64_t wait_ms)
+{
+    const rounds_t *self = round->rounds;
+    uint64_t oldest_us = UINT64_MAX;
+    for (const round_t *other = LIST_FIRST (&self->buckets[s_bucket (self, round->key)]); other;
+         other = LIST_NEXT (other, bucket))
+        if (other != round && bytes_equal (other->key, round->key))
+            oldest_us = MIN (oldest_us, s_oldest_us (other));
+    if (oldest_us == UINT64_MAX || clock_now_us () < oldest_us + 1000 * wait_ms)
+        return count;
+    size_t earliest = 0;
+    for (const job_t *job = TAILQ_FIRST (&round->waiting);
+         earliest < count && job->root->began_us <= oldest_us; job = TAILQ_NEXT (job, waiting))
+        earliest++;
+    return earliest;
+}
+
 /* ---- pauses ---- */
 
 uint64_t round_hash (const round_t *round)

@@ -62,6 +62,7 @@ typedef struct round {
     bool merged;             /* The last write may be missing at a majority. */
     bool narrow;             /* The floor may lack shares (fast_path.h). */
     uint64_t defeated_ms;    /* since when its writes have got `changed`; 0: they have not */
+    uint64_t flight_us;      /* when the oldest command of its flight came; 0: it has no flight */
     uint64_t resume_ms;      /* when the key's rest ends */
     bytes_t floor;           /* the context of the last write; owned */
     uint64_t floor_until_ms; /* when a purge may have made it useless; 0: it says so itself */
@@ -111,6 +112,9 @@ void round_tend (round_t *round);
 /*  Points a place in a caller's floors to another key, or to none. */
 void round_use (round_t **place, round_t *round);
 uint64_t round_hash (const round_t *round);
+/*  Returns how many of a key's first `count` jobs came before each command that has waited for
+ *  `wait_ms` or longer on the same key under another login. */
+size_t round_count_earliest (const round_t *round, size_t count, uint64_t wait_ms);
 /*  Returns whether the key must pause. If so, it will be due again. */
 bool round_rests (round_t *round);
 /*  Makes the keys due whose pause is over. */

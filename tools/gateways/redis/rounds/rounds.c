@@ -687,6 +687,7 @@ static void s_launch (round_t *round, size_t early, method_t method)
     rounds_t *rounds = round->rounds;
     assert (early > 0 && round->turn.phase != TURN_RUNS); /* A turn serves one round. */
     job_t *job = TAILQ_FIRST (&round->waiting);
+    round->flight_us = job->root->began_us;
     for (size_t i = 0; i < early; i++, job = TAILQ_NEXT (job, waiting))
         job->root->begun = job->caller->begun = true;
     flight_t *flight = memory_new (1, sizeof *flight);
@@ -733,7 +734,7 @@ void rounds_send (rounds_t *self)
             round_tend (round);
             continue;
         }
-        if (!round->busy || round_rests (round))
+        if (!round->busy || round_rests (round) || !lanes_keep_order (round, &early))
             continue;
         if (!round->readers.have_run) /* The writers go on, so the readers' time is over. */
             round->readers.until_ms = 0;
