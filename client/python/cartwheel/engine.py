@@ -137,7 +137,7 @@ class Engine:
         """Closes all connections permanently, and ends all calls."""
         self.nodes.closed = True
         for flight in list(self._flights):
-            if flight.done is _raise:
+            if flight.done is _raise and not flight.stepping:  # A signal handler may have interrupted its step.
                 self.cancel(flight)
         for link in list(self._links):
             self._close(link)
@@ -146,6 +146,10 @@ class Engine:
                 self._answer(attempt, Answer(sent=self._forget(attempt)))
         while self._take_off():
             pass
+
+    def is_usable(self) -> bool:
+        """False if a signal handler has interrupted the sending of a message, or the opening or closing of a socket."""
+        return not any(link.posting or (link.socket is None) == (link in self._links) for link in (*self.nodes.links(), *self._links))
 
     def renew(self, failed: Optional[Owner] = None, forked: bool = False) -> None:
         """Drops all connections, in any state that an exception or a `fork` left.

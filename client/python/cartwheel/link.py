@@ -166,6 +166,7 @@ class Link:
     connected: bool = False
     reached: bool = False  # This socket has connected at least once.
     aligned: bool = True  # Each receive has brought two frames, as `_align` requires.
+    posting: bool = False  # The socket may have only the first frame of a message.
     tcp: int = -1  # the descriptor of the TCP connection, once a message has come
     named: object = None  # the id that the node has named on this connection; empty: it is in no cluster
     untold: bool = False  # It is too old to name one, or refuses all requests.
@@ -230,7 +231,7 @@ class Link:
 
     def abandon(self) -> None:
         """Drops the socket without closing it."""
-        self.socket, self.monitor, self.connected = None, None, False
+        self.socket, self.monitor, self.connected, self.posting = None, None, False, False
         self._forget_connection()
 
     def adopt(self, other: Link) -> None:
@@ -321,12 +322,14 @@ class Link:
     def post(self, request: Map) -> bool:
         """Sends a message. Returns False if the connection is gone."""
         assert self.socket is not None
-        body = msgpack.packb(request)
+        body, self.posting = msgpack.packb(request), True
         try:
             zmq.Socket.send(self.socket, b"", DONTWAIT | SNDMORE)
             zmq.Socket.send(self.socket, body, DONTWAIT)
         except zmq.Again:
             return False
+        finally:
+            self.posting = False
         return True
 
     def has_room(self) -> bool:

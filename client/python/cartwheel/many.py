@@ -45,7 +45,11 @@ class Many:
     def _begin(self) -> None:
         index = self.waiting.popleft()
         self.flying += 1
-        self.engine.begin(Flight(self._steps(index), partial(self._take, index), concurrent=True, owner=self.caller))
+        self.engine.begin(Flight(self._steps(index), partial(self._take, index), self.engine.has_room(), owner=self.caller))
+
+    def _has_room(self) -> bool:
+        """Another batch may keep the window full. This one then has one call beside the window, like any thread."""
+        return not self.flying or self.engine.has_room()
 
     def _goes_on(self) -> bool:
         has_time = time.monotonic() + self.margin < self.until
@@ -54,8 +58,8 @@ class Many:
     def _round(self) -> None:
         """Begins each waiting call once. Returns when the next round is due, or the batch is over."""
         for _ in range(len(self.waiting)):
-            while (goes_on := self._goes_on()) and not self.engine.has_room():
-                self.drive(self.engine.has_room, self.until)
+            while (goes_on := self._goes_on()) and not self._has_room():
+                self.drive(self._has_room, self.until)
             if not goes_on:
                 break
             self._begin()

@@ -3,6 +3,9 @@
 A mutex guards the engine, and is free while a thread waits or merges. One waiting thread, the
 leader, polls the sockets for all. Only a call's own thread runs its steps, so an exception there
 harms no other call. Calls on one key take turns in their order, if one of them writes.
+
+A signal handler may run while its thread has the mutex. No other thread can go on until the handler
+ends. So its calls wait for no turn, and poll the sockets themselves.
 """
 from __future__ import annotations
 
@@ -52,7 +55,7 @@ class Caller(Owner):
     def __init__(self, threads: Threads, keys: Keys) -> None:
         self.threads, self.keys, self.thread = threads, keys, threading.get_ident()
         self.ready, self.since = [], time.monotonic()  # `since`: when it last took the mutex
-        self.waiters: List[Caller] = []  # for its turn to end
+        self.blocker: Optional[Caller] = None  # the call for whose end it waits
         self.has_turn = self.unlocked = False
 
 
@@ -61,7 +64,6 @@ class Threads:
         self._engine, self._watched = engine, watched
         self._mutex = threading.RLock()
         self._callers: List[Caller] = []  # in the order of their coming
-        self._blockers: Dict[int, Caller] = {}  # for which each thread waits
         self._followers: Dict[Caller, None] = {}
         self._leader: Optional[Caller] = None
         self._polled = 0.0, 0  # until when the leader waits, and the engine's `changes` that it knows
@@ -71,11 +73,15 @@ class Threads:
 
     def run(self, keys: Keys, work: Callable[[Caller], T], timeout: float) -> T:
         """Calls `work` with the mutex, once it is the turn of these keys. Cleans up after an exception such as KeyboardInterrupt."""
-        caller = Caller(self, keys)
+        caller, reentered = Caller(self, keys), self._mutex._is_owned()  # type: ignore[attr-defined]
         try:
             self._mutex.acquire()
             self._callers.append(caller)
-            if len(self._callers) > 1:
+            if reentered:
+                self._leader = None
+                if not self._engine.is_usable():
+                    self._renew()
+            elif len(self._callers) > 1:
                 self._await_turn(caller, timeout)
             caller.has_turn = True
             result, caller.has_turn = work(caller), False
@@ -142,18 +148,23 @@ class Threads:
         for end in pipe or ():
             end.close()
 
+    def _renew(self, failed: Optional[Caller] = None) -> None:
+        self._watched.clear()
+        self._engine.renew(failed)
+
     def _leave(self, caller: Caller) -> None:
         if caller.has_turn and caller.unlocked and len(self._callers) > 1:  # The engine is in order, and others use its connections.
             self._engine.cancel_all(caller)
         elif caller.has_turn:
-            self._watched.clear()
-            self._engine.renew(caller)
+            self._renew(caller)
         if caller in self._callers:
             self._callers.remove(caller)
         if self._leader is caller:
             self._leader = None
-        for waiter in caller.waiters:
-            waiter.wake()
+        for one in self._callers:
+            if one.blocker is caller:
+                one.wake()  # first, because an exception here repeats this loop
+                one.blocker = None
         if self._followers:
             self._followers.pop(caller, None)
             self._hand_over()
@@ -166,40 +177,41 @@ class Threads:
             os.set_blocking(reader, False)
             os.set_blocking(writer, False)
             self._pipe = io.FileIO(reader), io.FileIO(writer, "w")
+        outer = [one for one in self._callers if one.thread == caller.thread and one is not caller]
+        for one in outer:  # A call that a signal has interrupted cannot poll for the others.
+            self._leader = None if self._leader is one else self._leader
+            self._followers.pop(one, None)
+            one.wake()
         deadline = caller.since + timeout
-        while blocker := self._blocker(caller):
+        while blocker := self._blocker(caller, nested=bool(outer)):
             if time.monotonic() >= deadline:
                 raise CartwheelError("timeout", "other threads have been using this key for %g s, and nothing was sent" % timeout)
-            blocker.waiters.append(caller)
-            self._blockers[caller.thread] = blocker
-            try:
-                self._sleep(caller, min(deadline - time.monotonic(), 3600))
-            finally:
-                self._blockers.pop(caller.thread, None)
+            caller.blocker = blocker
+            self._sleep(caller, min(deadline - time.monotonic(), 3600))
+            caller.blocker = None
 
-    def _blocker(self, caller: Caller) -> Optional[Caller]:
-        """The last call that comes first. A nested call holds a turn already, so it passes those that would wait for it."""
+    def _blocker(self, caller: Caller, nested: bool) -> Optional[Caller]:
+        """The last call that comes first. Others may wait for a nested call's thread, so that call passes them."""
         place = self._callers.index(caller)
-        nested = any(one.thread == caller.thread for one in self._callers[:place])
         for index, one in reversed(list(enumerate(self._callers))):
-            if (one.has_turn or (index < place and not nested)) and _conflict(one.keys, caller.keys) and not self._waits_for(one, caller.thread):
+            comes_first = one.has_turn or (index < place and not nested)
+            if comes_first and _conflict(one.keys, caller.keys) and not (nested and self._waits_for(one, caller.thread)):
                 return one
         return None
 
     def _waits_for(self, one: Optional[Caller], thread: int) -> bool:
-        for _ in range(len(self._blockers) + 1):
-            if one is None or one.thread == thread:
-                return one is not None
-            one = self._blockers.get(one.thread)
-        return False
+        blockers = {each.thread: each.blocker for each in self._callers}  # of each thread's innermost call
+        while one and one.thread != thread:
+            one = blockers.pop(one.thread, None)
+        return one is not None
 
     # ---- waiting ----
 
     def _wait(self, caller: Caller, due: float, until: float, now: float) -> None:
-        if self._leader and self._leader.thread != caller.thread:
+        if self._leader:
             self._followers[caller] = None
             self._sleep(caller, min(until - now, NAP))
-            del self._followers[caller]
+            self._followers.pop(caller, None)
             return
         pipe, when = self._pipe, min(due, until, now + (NAP if self._pipe else LOOK))
         self._leader, self._polled, caller.alarm = caller, (when, self._engine.changes), self._ring

@@ -1,12 +1,17 @@
 #!/usr/bin/python3
-"""test_threads.py - threads that share a Client wait only for their own keys, and an exception ends only its own call."""
+"""test_threads.py - threads that share a Client take turns only on their own keys, an exception ends only its own call,
+and a signal handler may use and close the client. Environment: SEED."""
+import functools
 import itertools
 import os
 import queue
+import random
 import sys
 import threading
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor
 from unittest import mock
+
+import zmq
 
 import harness
 from cartwheel import CartwheelError, Client, Get, Put, threads
@@ -14,6 +19,48 @@ from cartwheel.engine import Engine
 from fakes import FakeNode, pack, proper
 
 SECONDS = 60
+ROUNDS = 60
+
+
+def in_daemon(work):
+    """Returns the future of a thread that may hang without keeping the test from its end."""
+    def run():
+        try:
+            future.set_result(work())
+        except BaseException as error:
+            future.set_exception(error)
+    future = Future()
+    threading.Thread(target=run, daemon=True).start()
+    return future
+
+
+def until_signal(work, is_due, handler):
+    """Repeats `work`, and runs a handler that exits, at the first point that is due.
+
+    Python runs a signal's handler at the start of a function, and after a call into C."""
+    def interrupt(frame, event, _):
+        if event in ("call", "c_return") and is_due(frame):
+            handler()
+            handled.append(True)
+            raise SystemExit
+    handled = []
+    try:
+        sys.setprofile(interrupt)
+        while sys.getprofile():
+            work()
+        assert handled, "the handler has failed"
+    except (SystemExit, Exception):  # A finalizer swallows the exit, and the broken call then goes on.
+        if not handled:
+            raise
+    finally:
+        sys.setprofile(None)
+
+
+def call_at_random(client, rng):
+    key, other = rng.choices("aab", k=2)
+    rng.choice([lambda: client.get(key), lambda: client.put(key, "milk"), lambda: client.set(key, "milk"),
+                lambda: client.many([Get(key), Put(other, "milk"), *map(Get, "cdefgh")]),
+                lambda: client.update(key, lambda values: client.get(other).value)])()
 
 
 class Holding(FakeNode):
@@ -132,6 +179,58 @@ class Threads(harness.Case):
                 self.node.resume()
         self.assertGreater(chosen, 20)
         client.close()
+
+    def test_drawn_calls_keep_their_order_and_a_handler_may_use_and_close_the_client(self):
+        def checked_run(self, keys, work, timeout):
+            def checked(caller):
+                before = self._callers[:self._callers.index(caller)]
+                if all(one.thread != caller.thread for one in before) and not has_mutex:  # A nested call may pass.
+                    passed.extend((keys, one.keys) for one in before if keys is None or one.keys is None or
+                                  any(key in one.keys and (writes or one.keys[key]) for key, writes in keys.items()))
+                return work(caller)
+            has_mutex = self._mutex._is_owned()
+            return run(self, keys, checked, timeout)
+
+        def serve(client, rng):
+            with self.assertRaisesRegex(CartwheelError, "the client was closed"):
+                while True:
+                    call_at_random(client, rng)
+
+        def stop(client, rng):
+            def handle():
+                for _ in range(calls):
+                    self.assertEqual(client.many([Get(key)])[0].value if batches else client.update(key, lambda values: None).value, key)
+                if closes:
+                    client.close()
+            calls, key, batches, closes = rng.randrange(3), rng.choice([b"a", b"c"]), rng.random() < 0.3, rng.random() < 0.7
+            points, chosen, place = itertools.count(), rng.randrange(400), rng.choice(["", "threads.py", "engine.py", "link.py"])
+            until_signal(lambda: call_at_random(client, rng), lambda frame: frame.f_code.co_filename.endswith(place) and next(points) == chosen, handle)
+            client.close()
+
+        rng, node, run, passed = random.Random(self.draw_seed()), Holding(), threads.Threads.run, []
+        self.addCleanup(node.close)
+        self.enterContext(mock.patch.object(threads.Threads, "run", checked_run))
+        for number in range(ROUNDS):
+            client = Client(node.endpoint, timeout=SECONDS)
+            parts = [(part, client, random.Random(rng.random())) for part in [stop] + rng.randrange(4) * [serve]]
+            for end in [in_daemon(functools.partial(*part)) for part in parts]:
+                end.result(SECONDS / 2)
+            self.assertEqual(passed, [], "round %d" % number)
+
+    def test_a_handler_may_call_between_the_frames_of_a_request(self):
+        def handle():
+            values.append(client.get("other").value)
+        node, values = Holding(), []
+        self.addCleanup(node.close)
+        client = self.connect(node)
+        until_signal(lambda: client.get("key"), lambda frame: frame.f_code is zmq.Socket.send.__code__ and frame.f_locals["data"], handle)
+        self.assertEqual(values, [b"other"])
+
+    def test_a_batch_goes_on_while_another_fills_the_window(self):
+        client, _, held = self.hold(lambda client: client.many([Get("held")]))
+        with mock.patch.object(Engine, "has_room", lambda engine: False):
+            self.assertEqual([one.value for one in client.many([Get("a"), Get("b")])], [b"a", b"b"])
+        self.assertFalse(held.done())
 
     def test_merges_that_read_each_others_keys_do_not_deadlock(self):
         def update(own, other):
