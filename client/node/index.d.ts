@@ -409,8 +409,9 @@ export class Client {
    *  has passed since the write that took the lock was sent. Only `extend` renews the lock.
    *
    *  The lock is released when `body` ends, also after an exception. If it was lost meanwhile, the
-   *  call rejects with `lock_lost`, unless `body` has thrown. A release that reaches no node is only a
-   *  warning, to the `logger` or else the process. The lock is not reentrant. */
+   *  call rejects with `lock_lost`, unless `body` has thrown. A refused release or `extend` is repeated
+   *  for the time-out. A release that no node takes is then only a warning, to the `logger` or else the
+   *  process. The lock is not reentrant. */
   withLock<T> (name: Bytes, options: LockOptions, body: (lock: Lock) => T): Promise<Awaited<T>>;
   withLock<T> (name: Bytes, body: (lock: Lock) => T, options?: LockOptions): Promise<Awaited<T>>;
 

@@ -2,7 +2,7 @@
  *
  *  The lock is its key, with a random token as the value. A decided get that shows the token settles
  *  each write in doubt. The lock's time counts from before its put was sent, so it ends here no later
- *  than at the nodes. Python's lock has the same steps.
+ *  than at the nodes. Python's lock has the same steps, and both follow one table in tests/client/cases.json.
  */
 // @ts-check
 import { randomBytes } from "node:crypto";
@@ -27,10 +27,18 @@ const UNSETTLED = new Set(["changed", "unknown"]); // A decided get shows whose 
 
 const statusOf = (/** @type {unknown} */ error) => (error instanceof CartwheelError ? error.status : "");
 
-/** Returns a function that pauses with exponential backoff and jitter, but not beyond `until`. */
-function backoff () {
+/** Exponential backoff with jitter, until `ends`. An unsettled write gets one time-out more.
+ *  Returns a function that pauses before the next try, or throws the error if none follows.
+ *  @type {(store: Store, ends: number) => (error: unknown, unsettled?: boolean) => Promise<unknown>} */
+function retries (store, ends) {
   let maxMs = PAUSE_MS / 2;
-  return (/** @type {number} */ until) => pause(Math.max(Math.min((maxMs = Math.min(2 * maxMs, PAUSE_MAX_MS)) * Math.random(), until - now()), 0));
+  return (error, unsettled = false) => {
+    const status = statusOf(error);
+    const left = ends + (unsettled || UNSETTLED.has(status) ? store.timeout : 0) - now();
+    if (left <= 0 || !(status === "locked" || UNSETTLED.has(status) || TRANSIENT.has(status)) || store.isClosed()) throw error;
+    maxMs = Math.min(2 * maxMs, PAUSE_MAX_MS);
+    return pause(Math.min(maxMs * Math.random(), left));
+  };
 }
 
 class Holder {
@@ -38,9 +46,10 @@ class Holder {
   #name;
   #ttl;
   #token = Buffer.from(randomBytes(16).toString("hex"));
-  /** @type {Buffer | null} The key's tag while it has the token; null: a get must tell. */
-  #tag = null;
+  /** @type {Buffer} The key's last known tag. */
+  #tag = Buffer.alloc(0);
   #mayHold = false; // A put of the token may have been stored.
+  #isGone = false; // The lock was lost or released.
   #ends = 0; // Until then, a key that has the token keeps it.
   #revision = 0;
   /** @type {Promise<unknown>} The last `extend`. They take turns, and the release follows them. */
@@ -55,11 +64,11 @@ class Holder {
 
   /** @template T @param {number} wait @param {(lock: Lock) => T} body */
   async run (wait, body) {
-    const waitEnds = now() + wait;
+    const retry = retries(this.#store, now() + wait);
     let result;
     try {
       // The body begins in the same turn of the event loop as this check.
-      do await this.#acquire(waitEnds); while (now() >= this.#ends);
+      do await this.#acquire(retry); while (now() >= this.#ends);
       const revision = () => this.#revision;
       result = await body({ get revision () { return revision(); }, extend: (ttl) => this.#queueExtend(ttl) });
     } catch (error) {
@@ -82,10 +91,16 @@ class Holder {
     return holds;
   }
 
-  /** @param {number} ttl @param {Buffer} tag */
+  /** After `changed` or `unknown`, whether a decided get shows that the key lacks the token. @param {unknown} error */
+  async #lacksToken (error) {
+    return UNSETTLED.has(statusOf(error)) && this.#store.get().then((seen) => !this.#holds(seen), () => false);
+  }
+
+  /** Returns if the lock now holds. While a put is in doubt, the earlier end counts.
+   *  @param {number} ttl @param {Buffer} tag */
   async #put (ttl, tag) {
     const ends = now() + 1000 * ttl;
-    this.#tag = null;
+    this.#tag = tag;
     try {
       const done = await this.#store.put(this.#token, ttl, tag);
       [this.#tag, this.#revision, this.#ends, this.#mayHold] = [done.tag, done.revision, ends, true];
@@ -93,30 +108,23 @@ class Holder {
       if (statusOf(error) === "unknown") [this.#ends, this.#mayHold] = [this.#mayHold ? Math.min(this.#ends, ends) : ends, true];
       throw error;
     }
+    if (now() < ends) return;
+    throw new CartwheelError("timeout", `the ttl of the lock ${this.#name} had passed when the nodes granted it; give it a longer ttl`);
   }
 
-  /** Returns once the key has the token. A write that is under way gets one time-out beyond the wait.
-   *  @param {number} waitEnds */
-  async #acquire (waitEnds) {
-    const [rest, lastEnds] = [backoff(), waitEnds + this.#store.timeout];
-    if (this.#mayHold && now() >= lastEnds) {
-      throw new CartwheelError("timeout", `the ttl of the lock ${this.#name} had passed when the nodes granted it; give it a longer ttl`);
-    }
+  /** Returns once the key has the token. @param {ReturnType<typeof retries>} retry */
+  async #acquire (retry) {
     for (;;) {
-      let until = waitEnds;
       try {
         const seen = await this.#store.get();
         const holds = this.#holds(seen);
         if (holds && now() < this.#ends) return;
         if (holds || !(seen.found || seen.hasFields)) return await this.#put(this.#ttl, seen.tag);
-        if (now() >= until) throw this.#locked();
+        this.#mayHold = false;
+        throw this.#locked();
       } catch (error) {
-        const status = statusOf(error);
-        if (UNSETTLED.has(status) || this.#mayHold) until = lastEnds;
-        const goesOn = (UNSETTLED.has(status) || TRANSIENT.has(status)) && now() < until && !this.#store.isClosed();
-        if (!goesOn) throw status === "changed" ? this.#locked() : error;
+        await (statusOf(error) === "changed" ? retry(this.#locked(), true) : retry(error, this.#mayHold));
       }
-      await rest(until);
     }
   }
 
@@ -124,45 +132,46 @@ class Holder {
     return new CartwheelError("locked", `another client holds the lock ${this.#name}; try again later, or with a longer wait`);
   }
 
-  /** Makes a write on the key's tag, and again after `changed` or `unknown`. Returns false if the key lacks the token.
-   *  @param {(tag: Buffer) => Promise<unknown>} write */
-  async #whileHeld (write) {
-    for (const [rest, until] = [backoff(), now() + this.#store.timeout]; ; await rest(until)) {
-      if (!this.#tag) this.#holds(await this.#store.get());
-      const tag = this.#tag;
-      if (!tag) return false;
-      this.#tag = null;
+  /** After `unknown` it puts again, because a get does not show which put has stored the token. @param {number} ttl */
+  async #extend (ttl) {
+    for (const retry = retries(this.#store, now() + this.#store.timeout); !this.#isGone;) {
       try {
-        await write(tag);
-        return true;
+        return await this.#put(ttl, this.#tag);
       } catch (error) {
-        if (!UNSETTLED.has(statusOf(error))) throw error;
-        if (!this.#holds(await this.#store.get())) return false;
-        if (now() >= until) throw statusOf(error) === "unknown" ? error : new CartwheelError("timeout", "other writes of the lock's key came first");
+        if (await this.#lacksToken(error)) this.#isGone = true;
+        else await retry(error);
       }
     }
+    throw this.#lost();
   }
 
   /** @param {import("./index.js").Numeric | undefined} ttl */
   async #queueExtend (ttl) {
     const seconds = leaseOf(ttl ?? this.#ttl);
-    const extended = this.#extending.then(() => this.#whileHeld((tag) => this.#put(seconds, tag)));
+    const extended = this.#extending.then(() => this.#extend(seconds));
     this.#extending = extended.catch(() => {});
-    if (!await extended) throw this.#lost();
+    await extended;
   }
 
-  /** Returns false if the lock was lost before. It never throws. */
+  /** Returns false if the lock was lost before. It never throws. A delete on the tag of a put in doubt
+   *  also keeps that put from being stored later. */
   async #release () {
     const ended = now();
     await this.#extending;
-    if (!this.#mayHold) return true;
-    const inTime = ended < this.#ends;
-    let inDoubt = false; // Then the own delete may be why the token is gone.
+    if (this.#isGone || !this.#mayHold) return false;
+    this.#isGone = true;
+    const [inTime, retry] = [ended < this.#ends, retries(this.#store, now() + this.#store.timeout)];
     try {
-      return await this.#whileHeld((tag) => this.#store.delete(tag).catch((error) => {
-        inDoubt ||= statusOf(error) === "unknown";
-        throw error;
-      })) || (inDoubt && inTime);
+      for (let inDoubt = false; ;) { // If so, the own delete may be why the token is gone.
+        try {
+          await this.#store.delete(this.#tag);
+          return true;
+        } catch (error) {
+          inDoubt ||= statusOf(error) === "unknown";
+          if (await this.#lacksToken(error)) return inDoubt && inTime;
+          await retry(error);
+        }
+      }
     } catch (error) {
       this.#store.warn(`the lock ${this.#name} was not released, and ends with its ttl: ${error instanceof Error ? error.message : error}`);
       return inTime;

@@ -99,7 +99,13 @@ def _needed_ttl(value: Ttl, name: str) -> int:
     return whole
 
 
-def lock_ttl(ttl: Ttl) -> int:
+LOCK_TTL = timedelta(seconds=30)  # Only this object stands for a lock without a `ttl`.
+
+
+def lock_ttl(ttl: Ttl, timeout: Optional[Seconds] = None) -> int:
+    """In redis-py, a lock lasts for its `timeout`. So without a `ttl`, it lasts at least that long here."""
+    if ttl is LOCK_TTL and timeout is not None:
+        ttl = max(LOCK_TTL, timedelta(seconds=seconds(timeout)))
     whole = _needed_ttl(ttl, "ttl")
     if whole < 1:
         raise ValueError("ttl: a lock lasts 1 second or more, not %r" % (ttl,))

@@ -9,8 +9,8 @@ from typing import Any, AsyncIterator, Dict, Iterable, List, Optional, Sequence,
 import zmq
 
 from . import short
-from .arguments import (Add, Bytes, Change, Delete, Get, Put, Quorum, Request, Resolve, Seconds, Ttl, expire_request,
-                        persist_request, seconds, to_bytes, write_request)
+from .arguments import (LOCK_TTL, Add, Bytes, Change, Delete, Get, Put, Quorum, Request, Resolve, Seconds, Ttl, expire_request,
+                        lock_ttl, persist_request, seconds, to_bytes, write_request)
 from .atomic import create
 from .base import TIMEOUT, Base, finish, request_of
 from .calls import CartwheelError, Merge, Reply, Steps, T, about_key, add, write
@@ -190,10 +190,10 @@ class AsyncClient(Base):
                   quorum=quorum)
         return resolved(get, await self._run(self._update(get, put, merge, atomic, timeout), key, writes=True))
 
-    def lock(self, name: Bytes, *, ttl: Ttl = 30, wait: Seconds = 5, timeout: Optional[Seconds] = None) -> AsyncKeyLock:
+    def lock(self, name: Bytes, *, ttl: Ttl = LOCK_TTL, wait: Seconds = 5, timeout: Optional[Seconds] = None) -> AsyncKeyLock:
         """For `async with`. A cancelled task still releases its lock."""
-        return AsyncKeyLock(lambda step: self._run(self._one(step, timeout), name, not isinstance(step, Get)), name, ttl, wait,
-                            self._seconds(timeout), self._is_closed)
+        return AsyncKeyLock(lambda step: self._run(self._one(step, timeout), name, not isinstance(step, Get)),
+                            name, lock_ttl(ttl, timeout), wait, self._seconds(timeout), self._is_closed)
 
     async def many(self, requests: Iterable[Request], *, timeout: Optional[Seconds] = None) -> List[Union[Reply, CartwheelError]]:
         """Like Client.many, but `timeout` applies to each call, from when it leaves the queue."""

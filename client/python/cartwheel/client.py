@@ -10,8 +10,8 @@ from typing import Any, Callable, Dict, Iterable, Iterator, List, Optional, Sequ
 import zmq
 
 from . import short
-from .arguments import (Add, Bytes, Change, Delete, Get, Put, Quorum, Request, Resolve, Seconds, Ttl, expire_request,
-                        persist_request, to_bytes, write_request)
+from .arguments import (LOCK_TTL, Add, Bytes, Change, Delete, Get, Put, Quorum, Request, Resolve, Seconds, Ttl, expire_request,
+                        lock_ttl, persist_request, to_bytes, write_request)
 from .async_client import AsyncClient
 from .atomic import create
 from .base import TIMEOUT, Base, finish, request_of
@@ -319,18 +319,20 @@ class Client(Base):
                   quorum=quorum)
         return resolved(get, self._run(self._update(get, put, merge, atomic, timeout), timeout, key, writes=True))
 
-    def lock(self, name: Bytes, *, ttl: Ttl = 30, wait: Seconds = 5, timeout: Optional[Seconds] = None) -> KeyLock:
+    def lock(self, name: Bytes, *, ttl: Ttl = LOCK_TTL, wait: Seconds = 5, timeout: Optional[Seconds] = None) -> KeyLock:
         """For `with client.lock(name) as lock`. The lock is the key `name`, and ends after `ttl`.
+
+        Without a `ttl`, it lasts 30 s, or this call's `timeout` if that is longer. `timeout` also
+        bounds each request.
 
         The `with` raises `locked` if others hold the lock for all of `wait`. The body begins only
         within `ttl` of the request that took the lock. Only `lock.extend` renews it. Send
         `lock.revision` to the guarded resource, for fencing (docs/develop/conditional-writes.md).
 
         The end of the body releases the lock. If the lock has ended before, that raises `lock_lost`,
-        unless the body has raised. A release that no node takes is only logged. `timeout` is for
-        each request."""
+        unless the body has raised. A release that no node takes within the time-out is only logged."""
         return KeyLock(lambda step: self._run(self._one(step, timeout), timeout, name, not isinstance(step, Get)),
-                       name, ttl, wait, self._seconds(timeout), self._is_closed)
+                       name, lock_ttl(ttl, timeout), wait, self._seconds(timeout), self._is_closed)
 
     def many(self, requests: Iterable[Request], *, timeout: Optional[Seconds] = None) -> List[Union[Reply, CartwheelError]]:
         """Runs a batch of gets, puts, deletes and adds, pipelined and in no particular order.

@@ -2,7 +2,8 @@
 
 The lock is its key, with a random token as the value. So a decided get settles an `unknown`. A put in
 doubt cannot follow a later write, because both have the same condition. The lock's time counts from
-before its put was sent, so it ends here no later than at the nodes. Node.js has the same steps.
+before its put was sent, so it ends here no later than at the nodes. Node.js has the same steps,
+and both follow one table in tests/client/cases.json.
 
 The rules are generators that yield requests, and pauses in seconds. Each request is a call of its
 own, so a wait holds no turn. KeyLock and AsyncKeyLock differ only in how they run those steps.
@@ -48,12 +49,12 @@ class _Retries:
 class _Lease(Generic[T]):
     """The state and the rules of a lock."""
 
-    def __init__(self, call: Callable[[Step], T], name: Bytes, ttl: Ttl, wait: Seconds, timeout: float,
+    def __init__(self, call: Callable[[Step], T], name: Bytes, ttl: int, wait: Seconds, timeout: float,
                  is_closed: Callable[[], bool]) -> None:
         self.name = to_bytes(name, "name")
         self.revision = 0  # the fencing token
         self._call, self._timeout, self._is_closed = call, timeout, is_closed
-        self._ttl, self._wait = lock_ttl(ttl), lock_wait(wait)
+        self._ttl, self._wait = ttl, lock_wait(wait)
         self._token = b""  # empty outside the `with`
         self._tag = b""    # the key's last known one
         self._end = 0.0    # by time.monotonic. Until then, a key that has the token keeps it.

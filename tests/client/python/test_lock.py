@@ -1,13 +1,48 @@
 #!/usr/bin/python3
-"""test_lock.py - a lock on a real node, whose replies get lost or come late."""
+"""test_lock.py - the table of both libraries' locks, and a lock on a real node, whose replies get lost or come late."""
 import asyncio
 import math
+import re
 import time
+import unittest
 from datetime import timedelta
 from unittest import mock
 
 import harness
-from cartwheel import AsyncClient, CartwheelError, Client, Delete, Put
+from cartwheel import AsyncClient, CartwheelError, Client, Delete, Put, Reply
+from cartwheel.lock import KeyLock
+from scripted import table
+
+
+class Table(unittest.TestCase):
+    def play(self, row):
+        def call(step):
+            request, reply, seconds = re.fullmatch(r"(\w+):(\w+)\+?(\d*)", steps.pop(0)).groups()
+            self.assertEqual(type(step).__name__.lower() + getattr(step, "if_unchanged", b"").decode(), request)
+            clock.return_value += int(seconds or 0)
+            kind, revision = re.fullmatch(r"(\D*)(\d*)", reply).groups()
+            values = {"": [], "free": [], "theirs": [b"theirs"], "ours": [lock._token]}.get(kind)
+            if values is None:
+                raise CartwheelError(kind, "told to say so")
+            return Reply(values, tag=(revision or "1").encode(), revision=int(revision or 1))
+        steps, body, lock = row["steps"].split(), row.get("body"), KeyLock(call, "k", 30, row.get("wait", 0), 10, lambda: False)
+        with mock.patch("time.monotonic", return_value=0.0) as clock, mock.patch("time.sleep"), mock.patch("logging.Logger.warning") as warning:
+            try:
+                with lock:
+                    clock.return_value += 30 * (body == "outlast")
+                    if body == "throw":
+                        raise CartwheelError("thrown", "by the body")
+                    if body == "extend":
+                        lock.extend()
+                    end = lock.revision
+            except CartwheelError as error:
+                end = error.status
+        self.assertEqual((end, steps, warning.call_count), (row["end"], [], row.get("warns", 0)))
+
+    def test_each_case(self):
+        for row in table("locks"):
+            with self.subTest(row["name"]):
+                self.play(row)
 
 
 class Locks(harness.Case):
@@ -36,6 +71,19 @@ class Locks(harness.Case):
             raise KeyError
         self.assertFalse(self.client.exists(self.name))
         self.assertRaisesRegex(CartwheelError, "^lock_lost", lock.extend)
+
+    def test_without_a_ttl_it_lasts_for_the_timeout_of_its_call(self):
+        async def ttls(options):
+            async with AsyncClient(self.node.client_endpoint, timeout=900) as client:
+                with Client(self.node.client_endpoint, timeout=900) as blocking, blocking.lock(self.name, **options):
+                    first = blocking.ttl(self.name)
+                async with client.lock(self.name, **options) as lock:
+                    await lock.extend()
+                    return first, await client.ttl(self.name)
+        for options, ttl in (({}, 30), ({"timeout": 10}, 30), ({"timeout": 119.5}, 120), ({"timeout": timedelta(minutes=2)}, 120),
+                             ({"timeout": 120, "ttl": 30}, 30), ({"timeout": 120, "ttl": timedelta(seconds=30)}, 30)):
+            for left in asyncio.run(ttls(options)):
+                self.assertAlmostEqual(left, ttl, delta=15, msg=options)
 
     def test_it_waits_beyond_its_own_ttl(self):
         before = self.client.create(self.name, "crashed", ttl=3)
