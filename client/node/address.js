@@ -4,7 +4,7 @@
  *  The process keeps each endpoint's last good addresses, so a failed lookup changes nothing that worked.
  */
 // @ts-check
-import { lookup } from "node:dns/promises";
+import { lookup, Resolver } from "node:dns/promises";
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -15,6 +15,7 @@ const TCP = /^tcp:\/\/(?:\[?([^;]+?)\]?:(\d+|\*);)?\[?([^;]+?)\]?:(\d+)$/;
 const LOOKUP_MS = 250; // A longer lookup goes on in the background, if there are addresses.
 const FRESH_MS = 2000; // So long after a lookup, its addresses may lead to any cluster.
 const AGE_MS = 30000; // between two lookups that no connection needs
+const PROBE_MS = 1000; // A name server that takes longer counts as silent.
 const NAMES = 4096; // in the table; a full one begins again
 
 /** The local address for a source: an address, the name of an interface, or `*`.
@@ -41,12 +42,21 @@ async function addressesOf (endpoint) {
   }));
 }
 
+/** Whether the name server is silent about a host. Unlike a lookup, this query can be cancelled.
+ *  @type {(host: string) => Promise<boolean>} */
+function isSilent (host) {
+  const resolver = new Resolver();
+  setTimeout(() => resolver.cancel(), PROBE_MS).unref();
+  return resolver.resolve4(host).then(() => false, ({ code }) => code === "ECANCELLED");
+}
+
 /** @type {Map<string, Name>} */
 const names = new Map();
 
 export class Name {
   cluster = ""; // that the addresses have last led to. Without one, no old address is used.
   #endpoint;
+  #host;
   /** @type {Address[]} */
   #found = [];
   #foundAt = 0;
@@ -65,17 +75,22 @@ export class Name {
   /** @param {string} endpoint */
   constructor (endpoint) {
     this.#endpoint = endpoint;
-    this.isLiteral = isIP(TCP.exec(endpoint)?.[3] ?? "::") !== 0;
+    this.#host = TCP.exec(endpoint)?.[3] ?? "::";
+    this.isLiteral = isIP(this.#host) !== 0;
   }
 
   get #hasOld () { return this.cluster !== "" && this.#found.length > 0; }
 
   /** Looks the name up before a connection needs it. No lookup begins in a process that has nothing else to do.
+   *  A process cannot end during a lookup. So if the name server is silent, the first one is put off by AGE_MS.
    *  @type {(cluster: string, warn: (sentence: string) => void) => Promise<void>} */
   async prefetch (cluster, warn) {
     this.cluster ||= cluster;
     if (this.isLiteral || performance.now() < this.#askedAt + AGE_MS) return;
+    const isFirst = this.#askedAt === -Infinity;
+    this.#askedAt = performance.now();
     await sleep(0, null, { ref: false });
+    if (isFirst && this.#host !== "localhost" && await isSilent(this.#host)) return;
     await (this.#lookup ??= this.#lookUp(warn)).ended;
   }
 

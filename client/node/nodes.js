@@ -24,7 +24,7 @@ import { REFUSED } from "./zmtp.js";
 const MEMBERS = 16; // that discovery learns
 const LEARN_MS = 10000; // between two requests for the members or the ring, as in Dynamo
 const LEARN_MEMBER_MS = 1000; // For `status`, it is at least so long for each member.
-const SEARCH_AGE_MS = 3000; // After so long without a search, each member gets a new chance.
+const SEARCH_AGE_MS = 3000; // After so long without a search, each member gets a new chance, and a new connection.
 const STRANGERS = 8; // with direct routing, a call tries at most this many nodes beyond the given ones
 const CONNECTIONS = 128; // limit of connections to such nodes
 const RING_HURRY_MS = 1000; // first refresh after a failure; the delay grows while nothing changes
@@ -206,7 +206,9 @@ export class Nodes {
   /*  Connects to learned members until one is ready: to two at a time, and in the own region first. */
   #search (members, asked) {
     const time = now();
-    for (const link of time > this.#searchedAt + SEARCH_AGE_MS ? members.filter((one) => !one.connected) : []) {
+    for (const link of time > this.#searchedAt + SEARCH_AGE_MS ? members : []) {
+      if (link.connected && (link.busy || (link === this.#serving && this.givenFail()))) continue;
+      if (link.connected) link.drop(); // An idle connection may be dead, and would leave a write in doubt.
       link.health.observe("life", time);
       link.awaitedAt = Infinity;
     }

@@ -1,4 +1,4 @@
-/*  test_link.mjs - the requests that are too large to be sent, the node's clock, and replacements. */
+/*  test_link.mjs - the requests that are too large to be sent, the node's clock, and dead connections. */
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createRequire } from "node:module";
@@ -57,6 +57,21 @@ test("a member that refuses its greeting keeps its connection, and does not serv
   link.expect("1d");
   for (; greeted.length < 2; await pause(50)) assert.equal(link.check(), false);
   assert.deepEqual(greeted.slice(0, 2), [0, 0]);
+});
+
+test("a refused write goes to no connection of a member that has long been idle", async (t) => {
+  let [isCut, late] = [false, 0];
+  const clock = performance.now.bind(performance);
+  t.mock.method(performance, "now", () => clock() + late);
+  const status = { status: "ok", cluster_id: "1d", members: [] };
+  const member = await listen(t, ({ op }) => (isCut ? null : op === "put" ? STORED : status));
+  status.members.push({ name: "other", state: "up", client: member });
+  const given = await listen(t, ({ op }) => (op === "put" ? refusal("unavailable", { clock: 1 }) : status));
+  const client = new Client(given, { timeout: 10000, discovery: true });
+  t.after(() => client.close());
+  while (!await client.put("k", "v").catch(() => null)) await pause(50);
+  [isCut, late] = [true, 5000];
+  await assert.rejects(client.put("k", "v"), { status: "unavailable" });
 });
 
 test("each clock", () => {
