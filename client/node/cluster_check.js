@@ -99,8 +99,8 @@ export class ClusterCheck {
     let sentence = strangers &&
       `${strangers}, but this client ${affinity.own === before ? "belongs" : "belonged"} to ${shown(before)}; ${MEANINGS[verdict]}`;
     if (["refuses", "avoids"].includes(verdict)) {
-      const silent = given.flatMap((one, index) => (one ? [] : [this.#given[index].endpoint]));
-      sentence += `; to use that cluster instead, drop the silent addresses: ${silent.join(", ")}`;
+      const answering = given.flatMap((one, index) => (one ? [this.#given[index].endpoint] : []));
+      sentence += `; to use that cluster instead, make a new client with the nodes ${answering.join(",")}`;
     }
     this.trouble = ["waits", "refuses", "avoids", "split"].includes(verdict) ? sentence : "";
     this.#dueAt = now() + (sentence && verdict === "stays" ? WATCH_MS : DOUBT_MS);

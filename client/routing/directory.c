@@ -18,6 +18,8 @@
 #define WATCH_MS 5000u /* while the own cluster serves */
 #define DOUBT_MS 1000u /* while only strangers answer */
 #define FIRST_MS 100u  /* before a stranger is known */
+/*  While only the operator can end a refusal, later lines of the log must not hide its warning. */
+#define REPEAT_MS 30000u
 
 struct directory {
     directory_t *shared; /* itself, or the one that has the members and their lock */
@@ -30,6 +32,7 @@ struct directory {
     uint64_t checked_ms;         /* the end of the last cluster check */
     affinity_verdict_t verdict;
     char sentence[LIMIT_SENTENCE_BYTES]; /* about that verdict */
+    uint64_t logged_ms;                  /* when the log last got it */
     cw_log_t *log;
 };
 
@@ -272,17 +275,22 @@ static void s_list_strangers (const cw_client_t *client, affinity_answers_t answ
     }
 }
 
-static void s_append_silent (const cw_client_t *client, affinity_answers_t answers,
-                             char sentence[LIMIT_SENTENCE_BYTES])
+/*  Names the way to the cluster that answers. The silent addresses may be inside a token, and named
+ *  nodes replace those. Any part of the list will do, so one that does not fit is left out. */
+static void s_append_way (const cw_client_t *client, affinity_answers_t answers,
+                          char sentence[LIMIT_SENTENCE_BYTES])
 {
-    const char *before = "; to use that cluster instead, drop the silent addresses: ";
-    for (size_t i = 0; i < answers.count; i++)
-        if (!*answers.given[i].id) {
-            size_t size = strlen (sentence);
-            snprintf (sentence + size, LIMIT_SENTENCE_BYTES - size, "%s%s", before,
-                      client->links[i].endpoint);
-            before = ", ";
+    const char *before = client->service
+                             ? "; to use that cluster instead, restart with --node "
+                             : "; to use that cluster instead, make a new client with the nodes ";
+    for (size_t i = 0; i < answers.count; i++) {
+        const char *endpoint = client->links[i].endpoint;
+        size_t size = strlen (sentence), room = LIMIT_SENTENCE_BYTES - size;
+        if (*answers.given[i].id && strlen (before) + strlen (endpoint) < room) {
+            snprintf (sentence + size, room, "%s%s", before, endpoint);
+            before = ",";
         }
+    }
 }
 
 /*  Says what the verdict on `answers` means for a client that belonged to `before`, and now has
@@ -314,7 +322,7 @@ static void s_write_warning (const cw_client_t *client, affinity_answers_t answe
                   "start again with addresses of one cluster only",
                   list);
     if (verdict == AFFINITY_REFUSES || verdict == AFFINITY_AVOIDS)
-        s_append_silent (client, answers, sentence);
+        s_append_way (client, answers, sentence);
 }
 
 static void s_judge (directory_t *self, const cw_client_t *client, affinity_answers_t answers,
@@ -331,8 +339,12 @@ static void s_judge (directory_t *self, const cw_client_t *client, affinity_answ
     char sentence[LIMIT_SENTENCE_BYTES] = "";
     s_write_warning (client, answers, self->verdict, &before, &affinity->own, sentence);
     cw_log_t *log = directory_log (client);
-    if (log && *sentence && strcmp (sentence, self->sentence) != 0)
+    bool repeats =
+        client->service && self->verdict > AFFINITY_WAITS && now_ms >= self->logged_ms + REPEAT_MS;
+    if (log && *sentence && (repeats || strcmp (sentence, self->sentence) != 0)) {
         log (client->log_argument, sentence);
+        self->logged_ms = now_ms;
+    }
     memcpy (self->sentence, sentence, sizeof sentence);
     self->checked_ms = now_ms;
     uint64_t pause_ms = !*sentence || changed             ? FIRST_MS

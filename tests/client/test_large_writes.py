@@ -91,10 +91,10 @@ class Case(ClusterCase):
         for caller in cls.callers.values():
             cls.addClassCleanup(caller.close)
 
-    def connect(self, upload=0, direct=False):
+    def connect(self, upload=0, direct=False, timeout_ms=TIMEOUT_MS):
         relays = {language: Relay(self, upload) for language in self.callers}
         for language, caller in self.callers.items():
-            caller.connect(relays[language].endpoints, direct, TIMEOUT_MS)
+            caller.connect(relays[language].endpoints, direct, timeout_ms)
         return relays
 
     def call(self, do, **fields):
@@ -209,6 +209,13 @@ class Slow(Case):
         for _ in range(2):
             self.call("put", value=LARGE)
         self.expect_statuses(relays, "overloaded", "ok", "ok")
+
+    def test_three_times_the_upload_is_time_enough(self):
+        """failover.md advises this time-out for a slow link."""
+        upload = 1.5 + SLACK_MS / 1000
+        relays = self.connect(upload, timeout_ms=int(3000 * upload))
+        self.call("put", value=LARGE)
+        self.expect_statuses(relays, "overloaded", "ok")
 
     def test_a_slow_reply_does_not_delay_the_next_deadline(self):
         relays = self.connect(upload=4)

@@ -6,6 +6,8 @@ Each cluster has its own value in the key `which`, so a test sees which one has 
 import contextlib
 import http.client
 import json
+import os
+import re
 import socket
 import tempfile
 import time
@@ -13,6 +15,7 @@ import types
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from unittest import mock
 
 import callers
 import harness
@@ -20,6 +23,7 @@ import releases
 from cluster import ClusterCase, ask
 from commands import PROGRAM, Ran
 from harness import wait_for
+from secure import Secure, altered, new_secret
 
 SECONDS = 120
 CALL_MS = 2000
@@ -49,7 +53,7 @@ class Service:
 
     def start(self, program=PROGRAM):
         with open(self.folder / "log", "wb") as log:
-            self.process = harness.launch([*self.words, "--node", " ".join(self.given)], log, other=program)
+            self.process = harness.launch([*self.words, *(["--node", " ".join(self.given)] if self.given else [])], log, other=program)
 
     def stop(self):
         self.process.terminate()
@@ -159,9 +163,9 @@ class TwoClusters(ClusterCase):
         for service in self.services:
             self.wait(lambda: all(word in service.log() for word in words), "%s to log %s" % (service.name, words))
 
-    def all_avoid(self, stranger, silent):
-        """Waits until each reader's error names both addresses. Meanwhile no cluster may serve."""
-        words = stranger + " leads to cluster", "left or skipped", "the silent addresses: " + silent
+    def all_avoid(self, stranger):
+        """Waits until each reader's error names the address. Meanwhile no cluster may serve."""
+        words = stranger + " leads to cluster", "left or skipped", "to use that cluster instead"
         libraries = [one for one in self.readers if isinstance(one, Library)]
         self.wait(lambda: self.served_by_none() or all(word in one.said for one in libraries for word in words), "the libraries' errors")
         self.all_log(*words)
@@ -235,9 +239,53 @@ class TwoClusters(ClusterCase):
         self.served_by("rebuilt")
         self.saved_from(rebuilt)
         rebuilt.stop()
-        self.all_avoid(self.second, silent=self.first)
+        self.all_avoid(self.second)
         rebuilt.start()
         self.served_by("rebuilt")
+
+    def follow_advice(self):
+        for service in self.services:
+            service.given = re.findall(r"restart with --node (\S+)", service.log())[-1:]
+        self.restart()
+        for library in (one for one in self.readers if isinstance(one, Library)):
+            library.caller.connect(re.findall(r"make a new client with the nodes ([\w:/.,]+)", library.said), timeout=CALL_MS)
+
+    def test_the_advice_leads_back_to_a_cluster_that_was_left(self):
+        shop, restored = self.found("shop", "shop", 2), self.found("restored", "shop", 2)
+        self.place_pair(shop, self.first, self.second)
+        self.start_all(self.first, self.second)
+        for node in shop:
+            node.stop()
+        self.place_pair(restored, self.first, self.second)
+        self.served_by("restored")
+        self.saved_from(restored[0])
+        for node in restored:
+            node.stop()
+        shop[1].start()
+        self.all_avoid(self.second)
+        self.follow_advice()
+        self.served_by("shop")
+        self.all_log("so it follows")
+        shop[0].start()  # With w = 1, a backup needs each member.
+        self.saved_from(shop[1])
+
+    def test_the_advice_works_if_a_token_has_the_silent_address(self):
+        shop = self.enterContext(Secure(1, n=1, r=1, w=1))
+        shop.give(new_secret())
+        shop.up()
+        shop.must("put", "which", "shop")
+        token = altered(shop.must("user", "add", "shop"), nodes=[self.first, shop[0].client_endpoint])
+        self.enterContext(mock.patch.dict(os.environ, CARTWHEEL_TOKEN=token))
+        self.readers = self.services = [gateway := Service(self, "redis", ())]
+        self.served_by("shop")
+        self.wait((file := gateway.folder / "redis.members").exists, "the state file")
+        gateway.stop()
+        file.write_text(file.read_text().replace("\ncluster ", "\ncluster 0123456789abcdef\navoid "))
+        gateway.start()
+        self.all_avoid(shop[0].client_endpoint)
+        self.wait(lambda: self.served_by_none() or "--node" in gateway.log().splitlines()[-1], "the advice at the log's end")
+        self.follow_advice()
+        self.served_by("shop")
 
     def test_a_skipped_cluster_is_avoided_until_an_address_changes(self):
         [shop], [copy] = self.found("shop", "shop"), self.found("copy", "shop")
@@ -250,7 +298,7 @@ class TwoClusters(ClusterCase):
         self.served_by("shop")
         shop.stop()
         self.restart()
-        self.all_avoid(self.second, silent=self.first)
+        self.all_avoid(self.second)
 
         for service in self.services:  # So does 0.10.0 write a cluster that it has left.
             service.stop()
@@ -258,7 +306,7 @@ class TwoClusters(ClusterCase):
             self.assertNotIn("\nformer ", file.read_text(), "0.10.0 would return there")
             file.write_text(file.read_text().replace("\navoid ", "\nformer "))
             service.start()
-        self.all_avoid(self.second, silent=self.first)
+        self.all_avoid(self.second)
         for service in self.services:
             service.given = self.third, self.second
         self.restart()

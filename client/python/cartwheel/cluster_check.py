@@ -113,8 +113,8 @@ class ClusterCheck:
         sentence = strangers and "%s, but this client %s to %s; %s" % (
             strangers, "belongs" if affinity.own == before else "belonged", _shown(before), MEANINGS[verdict])
         if verdict in ("refuses", "avoids"):
-            sentence += "; to use that cluster instead, drop the silent addresses: " + ", ".join(
-                link.endpoint for link, one in zip(self._given, given) if not one)
+            sentence += "; to use that cluster instead, make a new client with the nodes " + ",".join(
+                link.endpoint for link, one in zip(self._given, given) if one)
         if sentence and sentence != self._told:
             logging.getLogger("cartwheel").warning("%s", sentence)
         self._told, self.trouble = sentence, sentence if verdict in ("waits", "refuses", "avoids", "split") else ""
