@@ -1,9 +1,11 @@
 /*  tls_pair.c - see tls_pair.h. */
 #include "tls_pair.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
+#include <openssl/x509v3.h>
 #include <sys/param.h>
 #include <sys/stat.h>
 
@@ -22,7 +24,7 @@
 typedef struct {
     tls_files_t files;
     uint64_t hash;
-    uint64_t begin_ms, expiry_ms; /* The whole chain is valid between these times. */
+    uint64_t begin_ms, expiry_ms; /* All that clients need is valid between these times. */
     char *fault;                  /* owned; NULL: none */
 } reading_t;
 
@@ -67,14 +69,74 @@ static bool s_parse_chain (reading_t *reading)
     tls_files_t *files = &reading->files;
     BIO *pem = BIO_new_mem_buf (files->certificate.data, (int) files->certificate.size);
     files->chain = sk_X509_new_null ();
-    for (X509 *one; (one = PEM_read_bio_X509_AUX (pem, NULL, NULL, ""));) {
+    for (X509 *one; (one = PEM_read_bio_X509_AUX (pem, NULL, NULL, ""));)
         sk_X509_push (files->chain, one);
-        reading->begin_ms = MAX (reading->begin_ms, s_time_ms (X509_get0_notBefore (one)));
-        reading->expiry_ms = MIN (reading->expiry_ms, s_time_ms (X509_get0_notAfter (one)));
-    }
     BIO_free (pem);
     return sk_X509_num (files->chain) > 0 &&
            ERR_GET_REASON (ERR_peek_last_error ()) == PEM_R_NO_START_LINE;
+}
+
+/*  Returns the path that a client builds from the first certificate, as far as it leads. OpenSSL
+ *  prefers issuers that are valid now. The caller frees the path, which may be NULL. */
+static STACK_OF (X509) * s_build_path (STACK_OF (X509) * chain)
+{
+    X509_STORE *roots = X509_STORE_new ();
+    X509_STORE_CTX *context = X509_STORE_CTX_new ();
+    assert (roots && context);
+    /* The machine's folder of roots is read by name. Its bundle would stall the service. */
+    X509_LOOKUP_add_dir (X509_STORE_add_lookup (roots, X509_LOOKUP_hash_dir ()), NULL,
+                         X509_FILETYPE_DEFAULT);
+    for (int i = 1; i < sk_X509_num (chain); i++) {
+        X509 *one = sk_X509_value (chain, i);
+        if ((X509_get_extension_flags (one) & EXFLAG_SS) &&
+            X509_cmp_current_time (X509_get0_notBefore (one)) < 0 &&
+            X509_cmp_current_time (X509_get0_notAfter (one)) > 0)
+            X509_STORE_add_cert (roots, one);
+    }
+    if (X509_STORE_CTX_init (context, roots, sk_X509_value (chain, 0), chain))
+        (void) X509_verify_cert (context); /* Only a client can judge whom it trusts. */
+    STACK_OF (X509) *path = X509_STORE_CTX_get1_chain (context);
+    X509_STORE_CTX_free (context);
+    X509_STORE_free (roots);
+    return path;
+}
+
+/*  Moves the certificates that a client needs to the front, and returns their number. */
+static int s_sort_chain (STACK_OF (X509) * chain)
+{
+    STACK_OF (X509) *path = s_build_path (chain);
+    int needed = 1;
+    for (int step = 1; step < sk_X509_num (path); step++)
+        for (int i = needed; i < sk_X509_num (chain); i++)
+            if (X509_cmp (sk_X509_value (chain, i), sk_X509_value (path, step)) == 0) {
+                sk_X509_insert (chain, sk_X509_delete (chain, i), needed++);
+                break;
+            }
+    sk_X509_pop_free (path, X509_free);
+    return needed;
+}
+
+/*  Takes the times of the needed certificates. The PEM gets their order, because GnuTLS serves only
+ *  the first of two versions of an issuer. */
+static void s_take_chain (reading_t *reading)
+{
+    tls_files_t *files = &reading->files;
+    int needed = s_sort_chain (files->chain);
+    BIO *pem = BIO_new (BIO_s_mem ());
+    assert (pem);
+    for (int i = 0; i < sk_X509_num (files->chain); i++) {
+        X509 *one = sk_X509_value (files->chain, i);
+        PEM_write_bio_X509 (pem, one);
+        if (i >= needed)
+            continue;
+        reading->begin_ms = MAX (reading->begin_ms, s_time_ms (X509_get0_notBefore (one)));
+        reading->expiry_ms = MIN (reading->expiry_ms, s_time_ms (X509_get0_notAfter (one)));
+    }
+    char *text = NULL;
+    size_t size = (size_t) BIO_get_mem_data (pem, &text);
+    bytes_clear (&files->certificate);
+    files->certificate = bytes_copy (text, size);
+    BIO_free (pem);
 }
 
 /*  Installs the pair and returns NULL, or returns why not. */
@@ -86,11 +148,14 @@ static const char *s_install (tls_pair_t *self, reading_t *reading)
         return reading->fault;
     if (!s_parse_chain (reading))
         return no_pair;
+    s_take_chain (reading);
     uint64_t now_ms = timestamp_now_ms ();
     if (now_ms < self->expiry_ms && now_ms >= reading->expiry_ms)
-        return "the new certificate has expired; check it, and this machine's clock";
+        return "the new certificate has expired, or its issuer has; check the chain, and this "
+               "machine's clock";
     if (now_ms < self->expiry_ms && now_ms < reading->begin_ms)
-        return "the new certificate is not valid yet; check it, and this machine's clock";
+        return "the new certificate is not valid yet, or its issuer is not; check the chain, and "
+               "this machine's clock";
     if (!self->install (self->argument, &reading->files))
         return no_pair;
     self->used = reading->hash;

@@ -5,7 +5,8 @@
  *  because a chain that is half written may look whole.
  *
  *  The old pair stays in use while the new one is bad, or while only the old one is valid now.
- *  Open connections keep the pair with which they began.
+ *  Only the certificates that a client needs count for that: those on the path from the first one
+ *  to a root of the file or of this machine. Open connections keep the pair with which they began.
  */
 #ifndef CARTWHEEL_TLS_PAIR_H
 #define CARTWHEEL_TLS_PAIR_H
@@ -33,7 +34,7 @@ typedef bool tls_pair_install_fn (void *argument, const tls_files_t *files);
 /*  A zeroed pair stands for a service without TLS. */
 typedef struct tls_pair {
     bool enabled;
-    uint64_t expiry_ms; /* since 1970; the earliest in the chain that is in use */
+    uint64_t expiry_ms; /* since 1970; the earliest on the path that is in use */
     const options_t *options;
     tls_pair_install_fn *install;
     void *argument;

@@ -11,12 +11,29 @@ import urllib.request
 
 import harness
 from certificates import make_pair
+from commands import environment
 from harness import address, wait_for
 from real_redis import SECONDS
 from services import ASK, Service
 from web_gateway import free_port
 
 KEPT = "old TLS certificate stays in use: "
+CONFIG = """[ca]
+default_ca = own
+[own]
+database = index
+serial = serial
+new_certs_dir = .
+default_md = sha256
+policy = names
+x509_extensions = extensions
+[names]
+commonName = supplied
+[extensions]
+basicConstraints = critical, CA:true
+keyUsage = digitalSignature, keyCertSign
+authorityKeyIdentifier = keyid
+"""
 
 
 class TlsPair(harness.Case):
@@ -33,14 +50,33 @@ class TlsPair(harness.Case):
         folder.mkdir()
         certificate, key = make_pair(folder, "tls.crt", "tls.key", days=max(days, 1))
         if days < 0:
-            request = subprocess.check_output(["openssl", "req", "-new", "-key", key, "-subj", "/CN=test"])
-            (folder / "index").touch()
-            (folder / "config").write_text("[ca]\ndefault_ca = own\n[own]\ndatabase = index\nserial = serial\nnew_certs_dir = .\n"
-                                           "default_md = sha256\npolicy = names\n[names]\ncommonName = supplied\n")
-            (folder / "request").write_bytes(request)
-            subprocess.run(["openssl", "ca", "-config", "config", "-batch", "-notext", "-selfsign", "-create_serial", "-in", "request",
-                            "-keyfile", key, "-out", certificate, "-startdate", "20200101000000Z", "-enddate", "20200201000000Z"],
-                           cwd=folder, check=True, capture_output=True)
+            os.replace(self.issue(name, expired=True), certificate)
+            os.replace(self.folder / (name + ".key"), key)
+        return folder
+
+    def issue(self, name, issuer=None, expired=False):
+        """Returns the path of a new certificate. All those of one name have the same key."""
+        def openssl(*words):
+            subprocess.run(["openssl", *words], cwd=self.folder, check=True, capture_output=True)
+
+        key, path = name + ".key", self.folder / ("%s.%d.crt" % (name, len(list(self.folder.glob("*.crt")))))
+        if not (self.folder / key).exists():
+            openssl("genpkey", "-algorithm", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-out", key)
+        (self.folder / "index").write_text("")
+        (self.folder / "config").write_text(CONFIG)
+        openssl("req", "-new", "-key", key, "-subj", "/CN=" + name, "-out", "request")
+        openssl("ca", "-config", "config", "-batch", "-notext", "-create_serial", "-in", "request", "-out", path,
+                *(["-cert", issuer, "-keyfile", issuer.name.split(".")[0] + ".key"] if issuer else ["-selfsign", "-keyfile", key]),
+                *(["-startdate", "20200101000000Z", "-enddate", "20200201000000Z"] if expired else ["-days", "30"]))
+        return path
+
+    def bundle(self, issuer, *further):
+        """Returns a folder with a new certificate of that issuer, and those behind it."""
+        first = self.issue("leaf", issuer)
+        folder = first.with_suffix("")
+        folder.mkdir()
+        (folder / "tls.crt").write_text("".join(one.read_text() for one in (first, *further)))
+        (folder / "tls.key").write_text((self.folder / "leaf.key").read_text())
         return folder
 
     def switch(self, folder):
@@ -48,12 +84,12 @@ class TlsPair(harness.Case):
         (self.folder / "next").symlink_to(folder)
         os.rename(self.folder / "next", self.folder / "data")
 
-    def serve(self, folder):
+    def serve(self, folder, **process):
         self.switch(folder)
         self.metrics = "%s:%d" % (address(), free_port())
         self.ports = {kind: free_port() for kind in ASK}
         self.services = [Service(self, kind, "--listen", "%s:%d" % (address(), port), "--tls-certificate", self.folder / "data/tls.crt",
-                                 "--tls-key", self.folder / "data/tls.key", *["--metrics", self.metrics] * (kind == "redis"))
+                                 "--tls-key", self.folder / "data/tls.key", *["--metrics", self.metrics] * (kind == "redis"), **process)
                          for kind, port in self.ports.items()]
 
     def all_say(self, pattern, times=1):
@@ -62,10 +98,10 @@ class TlsPair(harness.Case):
 
     def all_show(self, folder):
         """Returns the new connections."""
-        connections = []
+        connections, first = [], subprocess.check_output(["openssl", "x509", "-outform", "der", "-in", folder / "tls.crt"])
         for service in self.services:
             connection = self.enterContext(self.context.wrap_socket(socket.create_connection((address(), self.ports[service.kind]), SECONDS)))
-            self.assertEqual(connection.getpeercert(True), ssl.PEM_cert_to_DER_cert((folder / "tls.crt").read_text()), service.kind)
+            self.assertEqual(connection.getpeercert(True), first, service.kind)
             service.check(connection)
             connections.append(connection)
         return connections
@@ -113,6 +149,29 @@ class TlsPair(harness.Case):
         (written / "tls.crt").write_text(chain)
         self.all_say("new TLS certificate is in use")
         self.all_show(second)
+
+    def test_only_needed_certificates_must_be_valid(self):
+        """A client that trusts the root verifies each file that is taken."""
+        root, former_root = self.issue("root"), self.issue("former", expired=True)
+        issuer, expired_issuer, cross = self.issue("issuer", root), self.issue("issuer", root, True), self.issue("root", former_root, True)
+        self.context.verify_mode = ssl.CERT_REQUIRED
+        self.context.load_verify_locations(root)
+        roots = self.folder / "roots"
+        roots.mkdir()
+        first = self.bundle(issuer, issuer)
+        self.serve(first, env=environment(SSL_CERT_DIR=str(roots)))
+        self.switch(self.bundle(issuer, expired_issuer, root))
+        self.all_say(KEPT + "the new certificate has expired, or its issuer")
+        self.all_show(first)
+        for times, further in enumerate([(former_root, expired_issuer, issuer, cross, root), (issuer, cross, former_root)], 1):
+            if root not in further:  # The machine then knows it.
+                (roots / "root.pem").write_text(root.read_text())
+                subprocess.run(["openssl", "rehash", roots], check=True)
+            renewed = self.bundle(issuer, *further)
+            self.switch(renewed)
+            self.all_say("new TLS certificate is in use", times)
+            self.all_show(renewed)
+        self.all_say("warning")
 
     def test_a_key_from_a_terminal_is_read_once(self):
         """The warning follows the first look for new files."""
