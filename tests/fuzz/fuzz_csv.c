@@ -72,8 +72,12 @@ static void s_round_trip (bytes_t cell)
 
 int LLVMFuzzerTestOneInput (const uint8_t *data, size_t size)
 {
-    static const entry_layout_t layouts[] = {
-        {0}, {.key = "a", .prefix = "p"}, {.value = "a"}, {.fields = true}, {.json = true}};
+    static const entry_layout_t layouts[] = {{0},
+                                             {.key = "a", .prefix = "p"},
+                                             {.value = "a"},
+                                             {.fields = true},
+                                             {.json = true},
+                                             {.expiry = "a"}};
     if (size == 0)
         return 0;
     for (size_t i = 0; i < sizeof layouts / sizeof *layouts; i++)

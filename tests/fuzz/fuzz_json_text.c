@@ -67,8 +67,12 @@ static void s_check_value (bytes_t text)
 
 static void s_import (bytes_t object)
 {
-    static const entry_layout_t layouts[] = {
-        {0}, {.key = "a", .prefix = "p"}, {.value = "a"}, {.fields = true}, {.json = true}};
+    static const entry_layout_t layouts[] = {{0},
+                                             {.key = "a", .prefix = "p"},
+                                             {.value = "a"},
+                                             {.fields = true},
+                                             {.json = true},
+                                             {.expiry = "a"}};
     for (size_t i = 0; i < sizeof layouts / sizeof *layouts; i++) {
         entries_t entries = {0};
         char *error = entries_parse (&entries, object, &layouts[i], 1, 1800000000000);

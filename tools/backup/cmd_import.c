@@ -346,6 +346,7 @@ static command_exit_t s_import_from (const options_t *options, cw_client_t *clie
                                      const char *name, FILE *file)
 {
     const char *prefix = options_text (options, "--prefix");
+    const char *ttl = options_text (options, "--ttl-from");
     const text_import_options_t text = {
         .prefix = prefix,
         .encoding = options_text (options, "--encoding"),
@@ -355,7 +356,9 @@ static command_exit_t s_import_from (const options_t *options, cw_client_t *clie
                    .prefix = options_text (options, "--key-prefix"),
                    .value = options_text (options, "--value"),
                    .fields = options_given (options, "--fields"),
-                   .json = options_given (options, "--json-value")}};
+                   .json = options_given (options, "--json-value"),
+                   .expiry = ttl ? ttl : options_text (options, "--expires-from"),
+                   .relative = ttl != NULL}};
     if (s_is_text (options))
         return text_import (options, &text, client, name, file);
     import_t *self = memory_new (1, sizeof *self);
@@ -440,6 +443,12 @@ static const char *s_check_usage (const options_t *options)
                "--csv";
     if (values > 1)
         return "only one of --value, --fields and --json-value can be given";
+    int expiries = (options_given (options, "--expires-from") > 0) +
+                   (options_given (options, "--ttl-from") > 0);
+    if (!s_is_text (options) && expiries > 0)
+        return "--expires-from and --ttl-from require --json-lines or --csv";
+    if (expiries > 1)
+        return "--expires-from and --ttl-from cannot be used together";
     if (!options->count && !s_is_text (options) && !options_given (options, "--redis"))
         return "missing FILE";
     return redis_import_check (options);
@@ -464,6 +473,10 @@ static const option_t s_options[] = {
      .once = true},
     {"--fields", .help = "store the other columns or members as fields of the key"},
     {"--json-value", .help = "store the other columns or members as one JSON object"},
+    {"--expires-from", "NAME", "let each key expire at the time in this column or JSON member",
+     .filled = true, .once = true},
+    {"--ttl-from", "NAME", "let each key expire after the seconds in this column or JSON member",
+     .filled = true, .once = true},
     {"--skip-bad",
      .help = "skip invalid lines; by default, one invalid line cancels the whole import"},
     {"--encoding", "NAME",
@@ -507,7 +520,7 @@ const command_t command_import = {
         "expires, key_ttl, key_expires, "
         "field, count, siblings, fields, base64, key_base64 and field_base64. If the columns "
         "have other names, choose the key with --key, and the data with --value, --fields or "
-        "--json-value.\n\n"
+        "--json-value. Keys then expire only with --expires-from or --ttl-from.\n\n"
         "--redis copies the strings, hashes, sets and sorted sets of all databases, with their "
         "expiry. Each "
         "replaces the whole key in the cluster. Other keys are named and skipped. "

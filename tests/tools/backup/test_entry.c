@@ -95,6 +95,37 @@ Test (entry, reads_a_files_own_members)
     }
 }
 
+Test (entry, ends_a_key_by_a_chosen_member)
+{
+    static const entry_layout_t time = {.value = "v", .expiry = "end"},
+                                ttl = {.fields = true, .expiry = "end", .relative = true},
+                                plain = {.expiry = "ttl"};
+    static const struct {
+        const entry_layout_t *layout;
+        const char *line, *wanted;
+    } cases[] = {
+        {&time, "{'key':'k','v':1,'end':1896091200}", "k=1 key until 1896091200000"},
+        {&time, "{'key':'k','v':1,'End':'2030-01-31T12:00:00Z'}", "k=1 key until 1896091200000"},
+        {&time, "{'key':'k','v':1,'end':'1970-01-01T00:00:00Z'}", "bad"},
+        {&time, "{'key':'k','v':1,'end':null}", "k=1"},
+        {&time, "{'key':'k','v':1,'end':''}", "k=1"},
+        {&time, "{'key':'k','v':1,'end':'NA'}", "k=1"},
+        {&time, "{'key':'k','v':1}", "k=1"},
+        {&time, "{'key':'k','v':1,'end':3600}", "bad"},
+        {&time, "{'key':'k','v':1,'end':1896091200000}", "bad"},
+        {&time, "{'key':'k','v':1,'end':null,'end':1896091200}", "bad"},
+        {&ttl, "{'key':'k','v':1,'end':'60'}", "k.v=1 key for 60 k.end=60 key for 60"},
+        {&ttl, "{'key':'k','end':-1}", "k.end=-1"},
+        {&ttl, "{'key':'k','end':-2}", "bad"},
+        {&plain, "{'key':'k','count':1,'ttl':1896091200}", "k+1 key until 1896091200000"},
+        {&plain, "{'key':'k','count':1,'ttl':1896091200,'key_ttl':5}", "bad"},
+    };
+    EACH_ROW (row, cases) {
+        s_parse_with (row->line, row->layout);
+        cases_expect (row->line, row->wanted);
+    }
+}
+
 Test (entry, expires_with_its_value_or_its_key)
 {
     const entry_t own = {.end.expires_ms = 9000}, by_key = {.key_end.expires_ms = 9000};

@@ -222,6 +222,32 @@ class TextFormats(TextCase):
         self.run_on("import", "--csv", "--fields", "--json-value", status=USAGE)
         self.run_on("import", "-", "--key", "sku", status=USAGE)
 
+    def test_expiry_from_own_columns(self):
+        end = int(time.time()) + 3600
+        rows = [{"id": "live", "Expires": str(end), "ttl": "3600", "value": "a"}, {"id": "ended", "Expires": str(end - 86400), "ttl": "-1", "value": "b"},
+                {"id": "open", "Expires": "", "ttl": "", "value": "c"}]
+        table = "\n".join(map(",".join, [rows[0], *(row.values() for row in rows)])).encode()
+
+        def load(*options):
+            """Returns the data, whether each key expires in an hour, and the advised options."""
+            data, said = self.imported(text, form, "--key", "id", *options)
+            ends = {one["key"]: one.get("key_expires") and end <= datetime.datetime.fromisoformat(one["key_expires"]).timestamp() < end + 300
+                    for one in self.exported()}
+            return data, ends, re.findall(r"--\w+-from \w+", said)
+
+        for form, text in ("--csv", table), ("--json-lines", json_lines(*rows)):
+            for layout in ["--value", "value"], ["--fields"], ["--json-value"]:
+                data, *rest = load(*layout)
+                self.assertEqual(rest, [{"live": None, "ended": None, "open": None}, ["--expires-from expires", "--ttl-from ttl"]])
+                self.assertEqual(load(*layout, "--ttl-from", "ttl"), (data, {"live": True, "ended": None, "open": None}, ["--expires-from expires"]))
+                del data["ended"]
+                self.assertEqual(load(*layout, "--expires-from", "expires"), (data, {"live": True, "open": None}, ["--ttl-from ttl"]))
+            self.wipe()
+            said = self.run_on("import", form, "--key", "id", "--fields", "--ttl-from", "tll", stdin=text, status=REFUSED).err
+            self.assertEqual(('"tll" for --ttl-from' in said, self.exported()), (True, []))
+        form, text = "--csv", b"id,count,until\nlive,1,%d\nopen,2,NA" % end
+        self.assertEqual(load("--expires-from", "until"), ({"live": 1, "open": 2}, {"live": True, "open": None}, []))
+
     def imported(self, data, *options):
         """The values, and the messages."""
         self.wipe()

@@ -237,13 +237,19 @@ static const char *s_known_name (const csv_reader_t *self, bytes_t title)
 
 static bool s_take_header (csv_reader_t *self, const char *name)
 {
-    bool all = self->layout->fields || self->layout->json, valid = true;
+    const entry_layout_t *layout = self->layout;
+    if (layout->expiry && !s_count_titles (self, layout->expiry)) {
+        command_say ("%s has no column \"%s\" for %s", name, layout->expiry,
+                     entry_layout_expiry_option (layout));
+        return false;
+    }
+    bool all = layout->fields || layout->json, valid = true;
     json_t *seen = json_object ();
     for (size_t i = 0; valid && i < json_array_size (self->cells); i++) {
         bytes_t title = line_reader_trim (s_cell (self, i));
         const char *known = s_known_name (self, title);
         char *column = known ? memory_string (known) : memory_text (title.data, title.size);
-        bool taken = known || (all && title.size > 0);
+        bool taken = known || (all && title.size > 0) || entry_layout_is_expiry (layout, title);
         valid = !taken || (utf8_is_text (title) && !memchr (title.data, 0, title.size));
         if (!valid)
             command_say ("%s, the header: " ENTRY_NOT_TEXT, name);
@@ -257,6 +263,10 @@ static bool s_take_header (csv_reader_t *self, const char *name)
         else if (i == self->unnamed)
             command_say ("%s: column %zu has no name, and is ignored", name, ++self->unnamed);
         json_array_append_new (self->header, taken && valid ? json_string (column) : json_null ());
+        char *advice = entry_layout_advise (layout, title);
+        if (advice)
+            command_say ("%s: the column %s", name, advice);
+        free (advice);
         free (column);
     }
     json_decref (seen);
@@ -379,7 +389,7 @@ static const char *s_name_cells (csv_reader_t *self)
         if (cell.size > 0 || own)
             s_add_member (self, name, cell);
     }
-    if (own && !blank && s_is_short (self))
+    if ((own || self->layout->expiry) && !blank && s_is_short (self))
         return "fewer cells than the header has; add a delimiter for each empty cell";
     if (!own && !valued && value_cell)
         s_add_member (self, "value", bytes_text (""));

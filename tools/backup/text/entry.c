@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "messages/limits.h"
 #include "messages/memory.h"
@@ -35,7 +36,7 @@ typedef enum {
     SIBLINGS,
     VALUE,
     BASE64,
-    EXPIRES,
+    EXPIRES, /* This and all later members are about expiry. */
     TTL,
     KEY_EXPIRES,
     KEY_TTL,
@@ -70,6 +71,36 @@ typedef struct {
 bool entry_layout_is_own (const entry_layout_t *layout)
 {
     return layout->value || layout->fields || layout->json;
+}
+
+static bool s_is_named (bytes_t name, const char *text)
+{
+    return name.size == strlen (text) && !strncasecmp ((const char *) name.data, text, name.size);
+}
+
+bool entry_layout_is_expiry (const entry_layout_t *layout, bytes_t name)
+{
+    return layout->expiry && s_is_named (name, layout->expiry);
+}
+
+const char *entry_layout_expiry_option (const entry_layout_t *layout)
+{
+    return layout->relative ? "--ttl-from" : "--expires-from";
+}
+
+char *entry_layout_advise (const entry_layout_t *layout, bytes_t name)
+{
+    if (!entry_layout_is_own (layout) || entry_layout_is_expiry (layout, name))
+        return NULL;
+    for (size_t i = EXPIRES; i < MEMBERS; i++) {
+        const entry_layout_t advised = {.relative = i == TTL || i == KEY_TTL};
+        if (s_is_named (name, s_members[i].name))
+            return print_format (
+                "\"%.*s\" sets no expiry time; to let keys expire by it, use %s %s%s",
+                (int) name.size, name.data, entry_layout_expiry_option (&advised),
+                s_members[i].name, layout->expiry ? " instead" : "");
+    }
+    return NULL;
 }
 
 static bool s_has_passed (entry_end_t end, uint64_t now_ms)
@@ -130,6 +161,11 @@ static char *s_twice (bytes_t name)
     return print_format ("%.*s is given twice; remove one", s_shown (name), name.data);
 }
 
+static char *s_both (const char *one, const char *other)
+{
+    return print_format ("%s and %s are both given; keep one", one, other);
+}
+
 /*  An error about a line that may have columns of its own. */
 static char *s_lacks (bytes_t object, const char *name)
 {
@@ -162,9 +198,20 @@ static char *s_find (bytes_t object, const char *name, bytes_t *member)
     return member->size > 0 ? NULL : s_lacks (object, name);
 }
 
-/*  `key` is another name for the member `key`, or NULL. */
-static char *s_read_members (bytes_t object, level_t level, const char *key, members_t *members)
+static bool s_is_expiry (const entry_layout_t *layout, bytes_t json_name)
 {
+    bytes_t name = {0};
+    bool is = layout->expiry && json_text_bytes (json_name, &name) &&
+              entry_layout_is_expiry (layout, name);
+    bytes_clear (&name);
+    return is;
+}
+
+/*  `layout` is NULL for an object inside a line. */
+static char *s_read_members (bytes_t object, level_t level, const entry_layout_t *layout,
+                             members_t *members)
+{
+    const char *key = layout ? layout->key : NULL;
     static const char *const names[] = {"a line", "an item of fields", "a sibling"};
     bool seen[MEMBERS] = {false};
     *members = (members_t){0};
@@ -175,6 +222,8 @@ static char *s_read_members (bytes_t object, level_t level, const char *key, mem
         while (i < MEMBERS &&
                !json_text_equals (at.name, i == KEY && key ? key : s_members[i].name))
             i++;
+        if (i >= EXPIRES && layout && s_is_expiry (layout, at.name))
+            continue;
         if (i == MEMBERS || level > s_members[i].deepest)
             return print_format (
                 "%s cannot have %.*s; %s", names[level], s_shown (at.name), at.name.data,
@@ -325,6 +374,25 @@ static bool s_read_time (bytes_t json, uint64_t *time_ms)
     return valid;
 }
 
+static char *s_read_end (bytes_t json, const char *name, bool relative, uint64_t now_ms,
+                         entry_end_t *end)
+{
+    int64_t seconds;
+    *end = (entry_end_t){0};
+    if (relative) {
+        if (!s_read_integer (json, -1, LIMIT_TTL_S, &seconds))
+            return s_wrong (name, json, "whole seconds, at most ten years");
+        end->ttl_s = seconds > 0 ? (uint32_t) seconds : 0;
+        return NULL;
+    }
+    if (!s_read_time (json, &end->expires_ms))
+        return s_wrong (name, json,
+                        "a time with its zone (2030-01-31T12:00:00Z) or seconds since 1970");
+    if (end->expires_ms / 1000 > now_ms / 1000 + LIMIT_TTL_S)
+        return s_wrong (name, json, "within ten years");
+    return NULL;
+}
+
 /*  An object without an expiry keeps that of the object around it. */
 static char *s_read_expiry (const members_t *members, bool of_key, entry_t *entry)
 {
@@ -332,22 +400,31 @@ static char *s_read_expiry (const members_t *members, bool of_key, entry_t *entr
     const char *ttl_name = s_members[relative].name, *name = s_members[absolute].name;
     bytes_t ttl = members->of[relative], expires = members->of[absolute];
     entry_end_t *end = of_key ? &entry->key_end : &entry->end;
-    int64_t seconds;
     if (ttl.size > 0 && expires.size > 0)
-        return print_format ("%s and %s are both given; keep one", ttl_name, name);
-    if (ttl.size > 0) {
-        if (!s_read_integer (ttl, -1, LIMIT_TTL_S, &seconds))
-            return s_wrong (ttl_name, ttl, "whole seconds, at most ten years");
-        *end = (entry_end_t){.ttl_s = seconds > 0 ? (uint32_t) seconds : 0};
-    } else if (expires.size > 0) {
-        end->ttl_s = 0;
-        if (!s_read_time (expires, &end->expires_ms))
-            return s_wrong (name, expires,
-                            "a time with its zone (2030-01-31T12:00:00Z) or seconds since 1970");
-        if (end->expires_ms / 1000 > entry->read_ms / 1000 + LIMIT_TTL_S)
-            return s_wrong (name, expires, "within ten years");
+        return s_both (ttl_name, name);
+    if (ttl.size > 0)
+        return s_read_end (ttl, ttl_name, true, entry->read_ms, end);
+    return expires.size > 0 ? s_read_end (expires, name, false, entry->read_ms, end) : NULL;
+}
+
+/*  Reads the member that the layout names as the key's end. "NA" is R's missing value. */
+static char *s_read_chosen_expiry (bytes_t object, const entry_layout_t *layout, entry_t *entry)
+{
+    bytes_t json = {0};
+    for (json_text_items_t at = json_text_items (object); json_text_next (&at);) {
+        if (!s_is_expiry (layout, at.name))
+            continue;
+        if (json.size > 0)
+            return s_twice (at.name);
+        json = at.value;
     }
-    return NULL;
+    if (json.size == 0 || json_text_is (json, 'n') || json_text_equals (json, "") ||
+        json_text_equals (json, "NA"))
+        return NULL;
+    entry_end_t *end = &entry->key_end;
+    if (end->ttl_s || end->expires_ms)
+        return s_both (s_members[end->ttl_s ? KEY_TTL : KEY_EXPIRES].name, layout->expiry);
+    return s_read_end (json, layout->expiry, layout->relative, entry->read_ms, end);
 }
 
 /* ---- objects ---- */
@@ -492,7 +569,7 @@ static char *s_add_line (entries_t *self, bytes_t object, const entry_layout_t *
                          entry_t *entry)
 {
     members_t members;
-    char *error = s_read_members (object, LEVEL_KEY, layout->key, &members);
+    char *error = s_read_members (object, LEVEL_KEY, layout, &members);
     if (error) { /* a line with members of its own is told which it has */
         bytes_t key, coded;
         char *lacks = s_find (object, layout->key ? layout->key : "key", &key);
@@ -504,6 +581,8 @@ static char *s_add_line (entries_t *self, bytes_t object, const entry_layout_t *
     error = s_read_key (members.of[KEY], members.of[KEY_BASE64], layout->prefix, &entry->key);
     if (!error)
         error = s_read_expiry (&members, true, entry);
+    if (!error && layout->expiry)
+        error = s_read_chosen_expiry (object, layout, entry);
     if (!error)
         error = s_add_object (self, &members, LEVEL_KEY, entry);
     if (s_is_exported (&members))
@@ -542,6 +621,8 @@ static char *s_add_own (entries_t *self, bytes_t object, const entry_layout_t *l
     char *error = s_find (object, key, &member);
     if (!error)
         error = s_read_key (member, bytes_view (NULL, 0), layout->prefix, &entry->key);
+    if (!error && layout->expiry)
+        error = s_read_chosen_expiry (object, layout, entry);
     if (error)
         return error;
     if (layout->fields)

@@ -57,6 +57,8 @@ typedef struct {
     const char *value;  /* the value's column, or NULL */
     bool fields;        /* each column but the key's is a field */
     bool json;          /* those columns are one JSON object, which is the value */
+    const char *expiry; /* the column that ends the whole key, in any case; or NULL */
+    bool relative;      /* that column has a ttl, and not a time */
 } entry_layout_t;
 
 #define ENTRY_LAYOUT_HINT \
@@ -64,6 +66,13 @@ typedef struct {
 
 /*  Whether the layout has `value`, `fields` or `json`. */
 bool entry_layout_is_own (const entry_layout_t *layout);
+/*  Whether a column of this name is the layout's `expiry`. */
+bool entry_layout_is_expiry (const entry_layout_t *layout, bytes_t name);
+/*  The option that gives `expiry`. */
+const char *entry_layout_expiry_option (const entry_layout_t *layout);
+/*  If a column is named like an expiry time but sets none, returns the advice for it, which the
+ *  caller frees. Otherwise NULL. */
+char *entry_layout_advise (const entry_layout_t *layout, bytes_t name);
 
 /*  Reads a JSON object, which json_text_check has passed, into an empty list. Returns NULL, or an
  *  error that the caller frees. Call entries_clear in both cases. */

@@ -34,6 +34,9 @@ typedef struct {
     uint64_t bad_lines;
     size_t record_bytes; /* the limit of a line, a row or an item */
     json_t *ignored;     /* the members that have been named as ignored */
+    json_t *advised;     /* those that have got the advice of entry_layout_advise */
+    bool has_members;    /* a good record of JSON has been read */
+    bool has_expiry;     /* one of them has the layout's `expiry` */
 } text_import_t;
 
 /*  NULL, or an error that the caller frees. */
@@ -83,20 +86,40 @@ static char *s_check_record (const text_import_t *self, const text_record_t *rec
     return print_format ("not one JSON object: %s at byte %zu", mistake, at + 1);
 }
 
-/*  Names each member that --value leaves out, once. */
-static void s_name_ignored (text_import_t *self, bytes_t object)
+/*  Returns true the first time that a member has this name. */
+static bool s_is_new (json_t *names, bytes_t name)
+{
+    char *text = memory_text (name.data, name.size < 100 ? name.size : 100);
+    bool is_new = !json_object_get (names, text);
+    if (is_new)
+        json_object_set_new_nocheck (names, text, json_null ());
+    free (text);
+    return is_new;
+}
+
+/*  Names each member that --value leaves out, or that sets no expiry time despite its name, once.
+ *  For CSV, the reader does so at the header. */
+static void s_note_members (text_import_t *self, bytes_t object)
 {
     const entry_layout_t *layout = &self->how->layout;
-    for (json_text_items_t at = json_text_items (object);
-         json_object_size (self->ignored) < IGNORED_SHOWN && json_text_next (&at);) {
-        if (json_text_equals (at.name, layout->key ? layout->key : "key") ||
-            json_text_equals (at.name, layout->value))
-            continue;
-        char *name = memory_text (at.name.data, at.name.size < 100 ? at.name.size : 100);
-        if (!json_object_get (self->ignored, name))
-            command_say ("%s: the member %s is ignored", self->name, name);
-        json_object_set_new_nocheck (self->ignored, name, json_null ());
-        free (name);
+    if (!entry_layout_is_own (layout) && !layout->expiry)
+        return;
+    self->has_members = true;
+    for (json_text_items_t at = json_text_items (object); json_text_next (&at);) {
+        bytes_t name = {0};
+        json_text_bytes (at.name, &name);
+        bool is_expiry = entry_layout_is_expiry (layout, name);
+        self->has_expiry = self->has_expiry || is_expiry;
+        if (layout->value && !is_expiry && json_object_size (self->ignored) < IGNORED_SHOWN &&
+            !json_text_equals (at.name, layout->key ? layout->key : "key") &&
+            !json_text_equals (at.name, layout->value) && s_is_new (self->ignored, at.name))
+            command_say ("%s: the member %.*s is ignored", self->name,
+                         (int) (at.name.size < 100 ? at.name.size : 100), at.name.data);
+        char *advice = entry_layout_advise (layout, name);
+        if (advice && s_is_new (self->advised, name))
+            command_say ("%s: the member %s", self->name, advice);
+        free (advice);
+        bytes_clear (&name);
     }
 }
 
@@ -109,8 +132,8 @@ static bool s_take (text_import_t *self, const text_record_t *record, uint64_t l
     if (!error)
         error = entries_parse (&entries, record->json, &self->how->layout, record->line,
                                cluster_time_ms (&self->limits.time));
-    if (!error && self->how->layout.value && !self->how->csv)
-        s_name_ignored (self, record->json);
+    if (!error && !self->how->csv)
+        s_note_members (self, record->json);
     bool wanted = !error && key_selection_take (&self->selection, entries.items[0].key);
     for (size_t i = 0; wanted && !error && i < entries.count; i++)
         error = s_check_limits (self, &entries.items[i]);
@@ -142,7 +165,8 @@ static void s_take_pairs (text_import_t *self, const text_record_t *object)
     buffer_clear (&text);
 }
 
-static void s_read_json (text_import_t *self)
+/*  False if no record has the member for the expiry time: its name is then likely mistyped. */
+static bool s_read_json (text_import_t *self)
 {
     json_reader_t reader;
     text_record_t record;
@@ -154,6 +178,12 @@ static void s_read_json (text_import_t *self)
         else if (!s_take (self, &record, reader.line))
             break;
     json_reader_clear (&reader);
+    const entry_layout_t *layout = &self->how->layout;
+    if (!layout->expiry || !self->has_members || self->has_expiry)
+        return true;
+    command_say ("%s has no member \"%s\" for %s; nothing was imported", self->name, layout->expiry,
+                 entry_layout_expiry_option (layout));
+    return false;
 }
 
 /*  False if the file has no valid header. */
@@ -180,7 +210,7 @@ static bool s_read (text_import_t *self, FILE *file)
     else if (self->how->csv)
         read = s_read_csv (self);
     else
-        s_read_json (self);
+        read = s_read_json (self);
     int error = self->lines.error;
     if (error)
         command_say ("%s cannot be read: %s", self->name, strerror (error));
@@ -225,6 +255,7 @@ command_exit_t text_import (const options_t *options, const text_import_options_
                           .name = name,
                           .selection = key_selection_new (options, how->prefix),
                           .ignored = json_object (),
+                          .advised = json_object (),
                           .spool = entry_spool_new ()};
     command_exit_t result = import_limits_ask (&self.limits, client);
     self.record_bytes = RECORD_VALUES * self.limits.draft.value_bytes + RECORD_SPARE_BYTES;
@@ -233,5 +264,6 @@ command_exit_t text_import (const options_t *options, const text_import_options_
     entry_spool_destroy (&self.spool);
     key_selection_clear (&self.selection);
     json_decref (self.ignored);
+    json_decref (self.advised);
     return result;
 }
