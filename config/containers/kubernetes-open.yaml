@@ -155,4 +155,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 10Gi}
-# checksum: 232231bb870beb20
+# checksum: 87d29e2fc68ee8af

@@ -277,4 +277,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 10Gi}
-# checksum: b07d3da464181faa
+# checksum: 34216b0f914bd160

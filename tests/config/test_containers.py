@@ -14,6 +14,7 @@ import signal
 import socket
 import subprocess
 import tempfile
+import urllib.parse
 from concurrent.futures import ThreadPoolExecutor
 
 import redis
@@ -237,6 +238,24 @@ class Containers(homes.Machines):
         self.assertEqual(verdict(3, "false"), (1, ["cartwheel-2 is down"]))
         self.assertEqual([verdict(3, "true"), verdict(3, "rollback")], [(0, [])] * 2)
         self.assertEqual(verdict(2, "true"), (1, ["cartwheel-2 has not left the cluster"]))
+
+    def test_the_charts_test_logs_in_as_applications_do(self):
+        """First the gateway has a password, and then none."""
+        def verdict(password, url):
+            done = one.run("env", "CARTWHEEL_REDIS_PASSWORD=" + password, "REDIS_URL=" + (url and "redis://:%s@redis:6379" % url),
+                           "bash", FOLDER / "chart/files/test.sh", "127.0.0.1")
+            return done.returncode, "bread" in done.stdout, "refuse the REDIS_URL" in done.stdout
+
+        one = Container(self, self.machines(1)[0].host, "one", ["cartwheeld"], SECRET | {"CARTWHEELD_CLUSTER_PARTITIONS": "8"})
+        one.launch(*one.words)
+        one.says("serving clients")
+        password = "0123456789 @:%\\/é"
+        url = urllib.parse.quote(password, safe="")
+        for own, cases in ((password, {url: (0, True, False), "": (0, True, False), "former": (1, False, True)}),
+                           ("", {url: (1, False, True), "": (0, False, False)})):
+            gateway = self.gateway(one.host, (None, None, SECRET, ["cartwheel", "redis", "--users"]), CARTWHEEL_REDIS_PASSWORD=own)
+            self.assertEqual({url: verdict(own, url) for url in cases}, cases)
+            gateway.stop()
 
     def test_kubernetes(self):
         kinds = read_manifest("kubernetes.yaml")

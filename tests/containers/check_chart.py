@@ -170,6 +170,16 @@ class Chart(unittest.TestCase):
         pod = pod_of(self.render({"backup": {"enabled": True, "extraContainers": [container], "extraVolumes": [volume]}})["Deployment/cartwheel-backup"])
         self.assertEqual((pod["containers"][1:], pod["volumes"][1:]), ([container], [volume]))
 
+    def test_each_server_has_a_readiness_probe(self):
+        """Without one, a container that exits at each start passes `--wait`. The backup's probe asks nothing, so it must wait."""
+        probes = {name: pod["spec"]["containers"][0]["readinessProbe"] for name, pod in pods_of(self.render(ALL, "--no-hooks")).items()}
+        self.assertGreaterEqual(probes["Deployment/cartwheel-backup"]["initialDelaySeconds"], 10)
+
+    def test_the_test_gets_the_applications_url(self):
+        for values in {"existingSecret": "mine"}, {"tls": {"enabled": True, "existingSecret": "mine"}}:
+            self.assertIn({"name": "REDIS_URL", "valueFrom": {"secretKeyRef": {"name": "cartwheel-client", "key": "REDIS_URL", "optional": True}}},
+                          self.render(values)["Pod/cartwheel-test"]["spec"]["containers"][0]["env"])
+
     def test_wrong_values_are_refused_by_name(self):
         for values, word in (({"image": ""}, "--set image="), ({"node": 5}, "node"), ({"nodes": 2}, "nodes"), ({"shareHosts": "no"}, "shareHosts"),
                              ({"backup": {"enable": True}}, "enable"), ({"storage": {"size": "10GB"}}, "size"),

@@ -30,6 +30,7 @@ SKIPPED = 77
 LAB, BUILD = pathlib.Path(os.environ["LAB"]), pathlib.Path(os.environ["CARTWHEEL_BUILD"])
 LOG = (BUILD / "lab/log/commands.log").open("a", buffering=1)
 RESTORABLE = "kubectl exec deploy/cartwheel-backup -- cartwheel import /backup/keys --output - --json-lines --at "
+CLEAR = "kubectl delete secret --selector owner=helm,name=cartwheel,status=pending-rollback"
 NODES = "cartwheel-0", "cartwheel-1", "cartwheel-2"
 HOSTS = "scheduler.alpha.kubernetes.io/node-selector"  # of a namespace's pods
 thread = threading.local()  # Its attributes are further variables of that thread's commands.
@@ -258,6 +259,11 @@ def production():
         until('curl -fsS -m 10 -H "Authorization: Bearer %s" "%s" | grep -Fx \'%s\'' % (password, url, wanted))
 
 
+def broken_backup():
+    refused(UPGRADE + "--set 'backup.options={--keep,1mo}' --rollback-on-failure --timeout 2m", "rolled back")
+    backed_up()
+
+
 def other_namespace():
     token = run("kubectl exec cartwheel-0 -- cartwheel user add shop")
     url = urllib.parse.urlparse(secret("cartwheel-client")["REDIS_URL"])
@@ -295,7 +301,7 @@ def dead_host():
         refused(UPGRADE + "--set settings.log/level=info", "Not ready: cartwheel-1")
         run(UPGRADE + "--set upgradeWhileDown=true")
         refused("helm rollback cartwheel " + before, "cartwheel-1 is down")
-        run("helm rollback cartwheel --no-hooks " + before)
+        run(CLEAR + "; helm rollback cartwheel --no-hooks " + before)
         load.check()
         assert field("pod cartwheel-0 cartwheel-2", "..metadata.uid") == others
         run(section("A dead host"), host=host)
@@ -344,6 +350,7 @@ def password():
         load.password = None
         load.connect()
         until("[ $(kubectl get pods -l app=cartwheel-redis -o name | wc -l) = 2 ]")
+    run("helm test cartwheel")
     assert all(gateway(load.password).ping() for _ in range(20))
     assert load.password != old and pods("cartwheel") == nodes
     with contextlib.suppress(redis.AuthenticationError, redis.ResponseError):
@@ -355,7 +362,7 @@ def cluster_secret():
     run(section("Change the cluster's secret", 2))
     assert secret("cartwheel")["CARTWHEEL_SECRET"] != old
     refused("helm rollback cartwheel " + before, "another secret")
-    run("kubectl delete secret --selector owner=helm,name=cartwheel,status=pending-rollback")
+    run(CLEAR)
 
 
 def tls():
@@ -552,7 +559,7 @@ def open_manifest():
 
 # After restore_everything the backup has two histories, so the other steps that read it come first.
 STEPS = (stuck_rollout, tls, atomic, dead_host, grow, drain, other_namespace, scale, all_pods, two_volumes, password, restore_keys, reinstall,
-         shipped_backup, restore_everything, upgrade, cluster_secret, second_release)
+         broken_backup, shipped_backup, restore_everything, upgrade, cluster_secret, second_release)
 OWN_CLUSTER = manifest, open_manifest, last_chart
 
 

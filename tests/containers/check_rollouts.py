@@ -155,6 +155,7 @@ class Rollouts(unittest.TestCase):
         status, said = self.attempt(script)
         self.assertNotEqual(status, 0, said)
         self.assertRegex(said, words)
+        return said
 
     def install(self, options=""):
         self.shell('helm install cartwheel "$chart" -f values.yaml --wait ' + options)
@@ -212,6 +213,44 @@ class Rollouts(unittest.TestCase):
         self.shell("\n".join(re.findall(r"(?m)^  (.*)", self.hook_log)))
         self.shell(UPGRADE)
         self.assertEqual((self.get("pods/cartwheel-2")["spec"]["containers"][0]["resources"]["requests"]["cpu"], self.most_down), ("500m", 1))
+
+    def test_the_advised_override_removes_the_failed_change(self):
+        """Only a release without server-side apply, as from Helm 3, depends on the last revision's manifest."""
+        self.install("--set redis.enabled=false --server-side=false")
+        self.stuck = {("cartwheel-1", "1200m")}
+        self.shell(UPGRADE + "--reuse-values --set resources.requests.cpu=1200m,nodeSelector.size=large")
+        self.await_down("cartwheel-1")
+        self.refused("helm rollback cartwheel 1", "refused: cartwheel-1 is down")
+        self.shell("\n".join(re.findall("`(.*?)`", self.hook_log.splitlines()[-1])))
+        self.assertEqual(self.attempt("kubectl get statefulset/cartwheel -o jsonpath={.spec.template.spec.nodeSelector}"), (0, ""))
+
+    def test_a_held_rollout(self):
+        def images():
+            return [self.get("pods/cartwheel-%d" % number)["spec"]["containers"][0]["image"] for number in range(3)]
+
+        hold = """kubectl patch statefulset/cartwheel -p '{"spec": {"updateStrategy": {"rollingUpdate": {"partition": %d}}}}'\n"""
+        self.install("--set redis.enabled=false")
+        self.shell(hold % 2 + UPGRADE + "--reuse-values --set image=image:2 --wait | grep 'below 2'")
+        self.assertEqual(images(), ["image:1", "image:1", "image:2"])
+        said = self.refused(hold % 3 + UPGRADE + "--reuse-values --set image=image:3", "would reach no node")
+        self.shell(UPGRADE + "--reuse-values --set image=image:3,upgradeWhileDown=true")
+        self.shell("\n".join(re.findall(r"(?m)^  (.*)", said)))
+        self.assertEqual((images(), self.most_down), (["image:3"] * 3, 1))
+
+    def test_a_new_password_in_both_kinds_of_secret(self):
+        def password():
+            found = self.secret("cartwheel")["CARTWHEEL_REDIS_PASSWORD"]
+            self.assertIn(":%s@" % found, self.secret("cartwheel-client")["REDIS_URL"])
+            return found
+
+        self.install()
+        first = password()
+        self.shell(section("Change a password"))
+        second = password()
+        self.shell("helm rollback cartwheel 1 --force-conflicts --wait")
+        self.assertEqual(password(), first)
+        self.shell("echo 'existingSecret: cartwheel' >>values.yaml;" + UPGRADE + "--wait\n" + section("Change a password"))
+        self.assertEqual(len({first, second, password()}), 3)
 
     def test_an_atomic_upgrade_keeps_members(self):
         self.install()

@@ -69,7 +69,7 @@ tls: # for the gateways and the dashboard; turning it on or off cuts off running
   # NAME-redis.NAMESPACE.svc, and those of the other Services that you use.
   existingSecret: ""
 
-# Allows `helm upgrade` while a node is down. If the rollout stops a second one, commands fail.
+# Allows `helm upgrade` while a node is down, or the rollout is held. If a second node stops, commands fail.
 upgradeWhileDown: false
 
 redis: # gateways at NAME-redis:6379

@@ -56,8 +56,10 @@ fi
 [ $refused = 1 ] || exit 0
 
 partition () { echo "  $kubectl patch statefulset/$name -p '{\"spec\": {\"updateStrategy\": {\"rollingUpdate\": {\"partition\": $1}}}}'"; }
-echo 'The release is now pending-rollback, which blocks each upgrade. Clear that:'
-echo "  $kubectl delete secret --selector owner=helm,name=$5,status=pending-rollback"
+clear="$kubectl delete secret --selector owner=helm,name=$5,status=pending-rollback"
+echo "This refusal leaves a pending revision. It blocks each upgrade, and a repeated rollback would keep a part of the present values."
+echo 'So first delete it:'
+echo "  $clear"
 if [ "$no_steps" ]; then
     echo "$no_steps"
 else
@@ -78,5 +80,5 @@ else
     echo "  $kubectl rollout status statefulset/$name"
     echo "After that, correct your values, and run \`helm upgrade\`."
 fi
-echo "To accept an outage instead, run \`$rollback --no-hooks\`."
+echo "To accept an outage instead, run \`$clear\`, and then \`$rollback --no-hooks\`."
 exit 1

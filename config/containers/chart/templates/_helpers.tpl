@@ -135,6 +135,16 @@ securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, 
 {{- toYaml $context }}
 {{- end }}
 
+{{/* The `partition` of the present StatefulSet, which an operator sets. No rollout reaches a pod with a lower number. */}}
+{{- define "cartwheel.partition" -}}
+{{ lookup "apps/v1" "StatefulSet" .Release.Namespace (include "cartwheel.name" .) | dig "spec" "updateStrategy" "rollingUpdate" "partition" 0 | int }}
+{{- end }}
+
+{{/* The command that ends that hold. */}}
+{{- define "cartwheel.endHold" -}}
+kubectl -n {{ .Release.Namespace }} patch statefulset/{{ include "cartwheel.name" . }} -p '{"spec": {"updateStrategy": {"rollingUpdate": {"partition": 0}}}}'
+{{- end }}
+
 {{- define "cartwheel.account" -}}
 {{- with .Values.serviceAccount }}{{ .name | default (ternary "" (include "cartwheel.name" $) (not .create)) }}{{ end }}
 {{- end }}

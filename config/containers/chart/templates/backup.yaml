@@ -24,6 +24,9 @@ spec:
         - name: backup
           command: [cartwheel, export, --follow, /backup/keys{{ include "cartwheel.options" .Values.backup.options }}]
           {{- include "cartwheel.client" (dict "root" . "tmp" "/backup") | nindent 10 }}
+          readinessProbe: # Without it, a follower that exits at each start would pass `--wait`.
+            exec: {command: ["true"]}
+            initialDelaySeconds: 20 # A follower that reaches no node has exited by then.
           resources: {{- toYaml .Values.backup.resources | nindent 12 }}
           volumeMounts:
             - {name: backup, mountPath: /backup}

@@ -1,6 +1,6 @@
 {{- /*
-Refuses an upgrade or a rollback that would stop a second node, or drop a member. What the pods' states show
-is refused here, before Helm records a revision. Hooks then check the settings, and ask the cluster.
+Refuses an upgrade or a rollback that would stop a second node, or drop a member, and an upgrade that would reach no node.
+What Kubernetes shows is refused here, before Helm records a revision. Hooks then check the settings, and ask the cluster.
 A rollback renders nothing: it runs the hook that was rendered with the revision to which it returns.
 */}}
 {{- $name := include "cartwheel.name" . }}
@@ -41,6 +41,9 @@ A rollback renders nothing: it runs the hook that was rendered with the revision
 {{- $cure = printf "If an upgrade has broken this last pod, run `helm -n %s rollback %s REVISION`, with the last revision that worked." $namespace .Release.Name }}
 {{- end }}
 {{- fail (printf "Not ready: %s. A rollout would stop a second node, and commands would fail. Wait until all pods are ready. %s To accept that failure, add --set upgradeWhileDown=true." (join ", " $down) $cure) }}
+{{- end }}
+{{- if and (ge (include "cartwheel.partition" . | int) (min $nodes ($present | default $nodes))) (not .Values.upgradeWhileDown) }}
+{{- fail (printf "The rollout is held by its `partition`, so this upgrade would reach no node. If an upgrade has failed, first roll it back: see \"A stuck rollout\" in the guide kubernetes.md. To end the hold, run:\n  %s\n  kubectl -n %s rollout status statefulset/%s\nThen repeat this upgrade. To keep the hold, add --set upgradeWhileDown=true." (include "cartwheel.endHold" .) $namespace $name) }}
 {{- end }}
 
 {{- if .Release.IsUpgrade }}
