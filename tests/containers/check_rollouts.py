@@ -170,7 +170,7 @@ class Rollouts(unittest.TestCase):
             return self.identities("persistentvolumeclaims"), self.identities("services"), self.secret("cartwheel"), self.secret("cartwheel-client")
 
         self.shell('helm install cartwheel "$last" -f values.yaml --set http.enabled=true,web.enabled=true --wait')
-        before = kept()
+        before, labels = kept(), self.get("pods/cartwheel-0")["metadata"]["labels"]
         self.refused(UPGRADE + "--set nameOverride=store", "would rename the StatefulSet cartwheel to cartwheel-store")
         self.shell(UPGRADE + "--reuse-values --set serviceAccount.create=true --wait")
         pod = self.get("pods/cartwheel-0")["spec"]
@@ -179,7 +179,7 @@ class Rollouts(unittest.TestCase):
         self.assertEqual(kept(), before)
         self.shell("helm rollback cartwheel 1 --wait")
         pod = self.get("pods/cartwheel-0")
-        self.assertNotIn("app.kubernetes.io/name", pod["metadata"]["labels"])
+        self.assertEqual(pod["metadata"]["labels"].keys(), labels.keys())
         self.assertEqual(pod["spec"]["serviceAccountName"], "default")
         self.assertEqual((kept(), self.most_down), (before, 1))
 
