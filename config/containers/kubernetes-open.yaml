@@ -155,4 +155,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 10Gi}
-# checksum: 87d29e2fc68ee8af
+# checksum: e1a1619c811df1ec

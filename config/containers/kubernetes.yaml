@@ -277,4 +277,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 10Gi}
-# checksum: 34216b0f914bd160
+# checksum: c9b6bb9a82f2781f
