@@ -18,7 +18,7 @@ LOOSE = ("--relaxed", "*", "--allow-flush")
 class RedisGateway:
     """Runs until the end of the test, and must then stop cleanly. It may have merged commands only with `merges`.
     Only with `follows` may it have changed its cluster, as after the restart of a node without a disk.
-    Only with `fills` may it have reached its limit of connections."""
+    Only with `fills` may it have reached its limit of connections or of memory."""
 
     def __init__(self, case, nodes, *options, merges=False, follows=False, fills=False, **process):
         self.case, self.merges, self.follows, self.fills = case, merges, follows, fills

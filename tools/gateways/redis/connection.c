@@ -13,11 +13,13 @@
 
 #include "intake.h"
 #include "messages/memory.h"
+#include "tools/cli/command.h"
 #include "tools/gateways/redis/rounds/rounds.h"
 #include "tools/gateways/redis/sentinel/subscriptions.h"
 #include "tools/gateways/shared/listener.h"
 
 #define INPUT_BYTES 65536u       /* read ahead of the parser */
+#define STALL_MS_BYTES 16384u    /* more of that for each ms of a stall */
 #define RUNNING_BYTES (4u << 20) /* of requests; then no further one is read while a job runs */
 #define FIRST_WINDOW_COUNT 16u
 #define STRANGER_S 60               /* of silence before AUTH */
@@ -30,6 +32,7 @@
 #define PIPELINE_BYTES 512u /* So much input behind an open command makes a pipeline too. */
 #define STANDSTILL_MIN_MS (2 * CONNECTION_TICK_MS)
 #define LINGER_S 5
+#define EVICTION_LOG_MS 1000u /* min time between two such lines in the log */
 
 typedef struct connection {
     caller_t caller; /* must be the first member */
@@ -142,10 +145,15 @@ static job_t *s_parse (connection_t *self)
     return job;
 }
 
+static bool s_has_too_many_replies (const caller_t *caller)
+{
+    return caller_is_over (caller, caller->unsent_bytes + caller->reply_bytes);
+}
+
 static bool s_has_room (const connection_t *self)
 {
     const caller_t *caller = &self->caller;
-    if (caller->quits || caller_is_over (caller, caller->unsent_bytes + caller->reply_bytes) ||
+    if (caller->quits || s_has_too_many_replies (caller) ||
         (caller->stranger && caller->unsent_bytes > INPUT_BYTES))
         return false;
     return self->count == 0 ||
@@ -217,11 +225,30 @@ static void s_flush (connection_t *self)
         s_drain (self->replies);
 }
 
+/*  Returns true if the commands wait until the client reads. */
+static bool s_awaits_reader (const caller_t *caller)
+{
+    return !caller->stranger && caller->unsent_bytes > 0 && s_has_too_many_replies (caller);
+}
+
+/*  A client whose commands wait, and which takes no reply, has *stalled*. It may be one that sends
+ *  all before it reads. So the longer a stall lasts, the more input is read, until s_evict ends it.
+ *  A client that goes on reading is only slowed. The kernel tells the length of the stall, because
+ *  a slow reader makes the socket writable much less often than it takes data. */
+static bool s_has_room_for_input (const connection_t *self)
+{
+    size_t bytes = evbuffer_get_length (self->input);
+    struct tcp_info info = {0};
+    if (bytes >= INPUT_BYTES && s_awaits_reader (&self->caller))
+        getsockopt (self->caller.socket, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){sizeof info});
+    return bytes < INPUT_BYTES + (uint64_t) info.tcpi_last_data_sent * STALL_MS_BYTES;
+}
+
 static void s_throttle (connection_t *self)
 {
     connections_t *all = self->connections;
     const caller_t *caller = &self->caller;
-    bool reads = !self->silent && evbuffer_get_length (self->input) < INPUT_BYTES;
+    bool reads = !self->silent && s_has_room_for_input (self);
     bool large = self->held_bytes - caller->unsent_bytes + caller->request_bytes > FREE_BYTES;
     if (!caller->stranger && !(large && self->queue_entry.queue == &all->served))
         queue_entry_move (&self->queue_entry,
@@ -439,14 +466,27 @@ void connections_accept (connections_t *self, int socket, bool asks_sentinel)
 
 /* ---- all connections ---- */
 
-/*  If the open connections hold too much, closes the one that holds most and returns true. Closed
- *  ones are about to free their memory. */
+static void s_log_eviction (connections_t *self, const connection_t *largest, size_t bytes)
+{
+    char peer[LISTENER_PEER_BYTES];
+    if (self->pass_ms < self->eviction_log_ms)
+        return;
+    self->eviction_log_ms = self->pass_ms + EVICTION_LOG_MS;
+    listener_write_peer (largest->caller.socket, peer);
+    command_say ("warning: the gateway has reached its limit of %u MiB for requests and replies, "
+                 "so it closes the connection that holds most (%s, %zu KiB); send shorter "
+                 "pipelines, or read the replies while sending",
+                 LIMIT_REDIS_HELD_BYTES >> 20, peer[0] ? peer : "its client has left", bytes >> 10);
+}
+
+/*  If the connections hold too much, closes the one that holds most and returns true. Those that
+ *  are closed and run no further command are about to free their memory. */
 static bool s_evict (connections_t *self)
 {
     connection_t *largest = NULL;
     size_t most = 0, sum = 0;
     for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link)) {
-        if (!one->socket || one->caller.stranger)
+        if ((!one->socket && one->caller.quits) || one->caller.stranger)
             continue;
         size_t bytes = one->held_bytes + one->caller.request_bytes + one->caller.reply_bytes;
         sum += bytes;
@@ -458,6 +498,7 @@ static bool s_evict (connections_t *self)
     if (!largest || sum <= LIMIT_REDIS_HELD_BYTES)
         return false;
     self->service->figures.evicted++;
+    s_log_eviction (self, largest, most);
     s_end (largest, true);
     return true;
 }
@@ -528,7 +569,7 @@ void connections_begin_pass (connections_t *self)
 void connections_tend (connections_t *self)
 {
     for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link))
-        if (s_has_had_its_time (one))
+        if (s_has_had_its_time (one) || s_awaits_reader (&one->caller))
             caller_wake (&one->caller);
 }
 

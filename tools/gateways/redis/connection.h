@@ -29,9 +29,10 @@ typedef struct connections {
     LIST_HEAD (, connection) all;
     connection_queue_t strangers; /* open, and not logged in */
     connection_queue_t waiting,
-        served;              /* connections that wait for a turn, and those that have one */
-    uint64_t stranger_bytes; /* in the buffers of all `strangers` */
-    uint64_t pass_ms;        /* when this pass of the event loop began */
+        served;               /* connections that wait for a turn, and those that have one */
+    uint64_t stranger_bytes;  /* in the buffers of all `strangers` */
+    uint64_t pass_ms;         /* when this pass of the event loop began */
+    uint64_t eviction_log_ms; /* No eviction is logged before this time. */
 } connections_t;
 
 /*  Consumes the socket. */
@@ -40,7 +41,8 @@ void connections_accept (connections_t *self, int socket, bool asks_sentinel);
 void connections_begin_pass (connections_t *self);
 /*  Serves the connections that were woken. */
 void connections_work (connections_t *self);
-/*  Ends the connections that have had their time: by `leaves_ms`, or as the gateway stops. */
+/*  Ends the connections that have had their time: by `leaves_ms`, or as the gateway stops. Reads
+ *  more from clients that have stalled. Call it at each tick. */
 void connections_tend (connections_t *self);
 /*  Closes the connections of the Sentinel's port at once, and the others when their replies are
  *  sent, so that clients ask another Sentinel. A new one has a moment for PING or INFO. */

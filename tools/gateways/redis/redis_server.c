@@ -226,7 +226,7 @@ static void s_on_tick (int descriptor, short what, void *argument)
     uint64_t ends_ms = self->service.ends_ms;
     if (ends_ms > 0 && clock_now_ms () >= ends_ms + FINISH_MS)
         connections_close (&self->connections);
-    else if (ends_ms > 0 || self->service.sentinel)
+    else
         connections_tend (&self->connections);
 }
 

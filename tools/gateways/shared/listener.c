@@ -85,6 +85,18 @@ uint16_t listener_write_host (const struct sockaddr_storage *address, char host[
     return ntohs (six->sin6_port);
 }
 
+void listener_write_peer (int socket, char text[LISTENER_PEER_BYTES])
+{
+    struct sockaddr_storage address;
+    char host[INET6_ADDRSTRLEN];
+    memset (&address, 0, sizeof address);
+    text[0] = '\0';
+    if (getpeername (socket, (struct sockaddr *) &address, &(socklen_t){sizeof address}))
+        return;
+    unsigned port = listener_write_host (&address, host);
+    snprintf (text, LISTENER_PEER_BYTES, strchr (host, ':') ? "[%s]:%u" : "%s:%u", host, port);
+}
+
 static int s_inherited_option (int name)
 {
     int value = 0;

@@ -39,6 +39,8 @@ typedef struct listener {
 #define LISTENER_GRACE_MS 500u
 #define LISTENER_DUE_MS 2000u
 
+#define LISTENER_PEER_BYTES (INET6_ADDRSTRLEN + sizeof "[]:65535")
+
 /*  Resolves the option's value `listen`, which is ADDRESS:PORT like `example`. */
 command_exit_t listener_resolve (listener_t *self, const char *option, const char *listen,
                                  const char *example);
@@ -59,6 +61,8 @@ void listener_log_full (listener_t *self, size_t max_connections);
 /*  Writes the host of an IP address, and returns its port. An IPv4 client of an IPv6 socket has
  *  its usual form. */
 uint16_t listener_write_host (const struct sockaddr_storage *address, char host[INET6_ADDRSTRLEN]);
+/*  Writes the address and port of a connection's other end, or "" if it has none. */
+void listener_write_peer (int socket, char text[LISTENER_PEER_BYTES]);
 
 /*  Raises the limit on open files. Returns for how many of these connections it suffices. */
 size_t listener_make_room (size_t connections);

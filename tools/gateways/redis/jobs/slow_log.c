@@ -84,13 +84,8 @@ static void s_write_waits (resp_t *entry, const job_t *job, uint64_t took_us)
 
 static void s_write_address (resp_t *entry, int socket)
 {
-    struct sockaddr_storage address = {0};
-    socklen_t size = sizeof address;
-    char host[INET6_ADDRSTRLEN], text[sizeof host + sizeof "[]:65535"] = "";
-    if (getpeername (socket, (struct sockaddr *) &address, &size) == 0) {
-        unsigned port = listener_write_host (&address, host);
-        snprintf (text, sizeof text, strchr (host, ':') ? "[%s]:%u" : "%s:%u", host, port);
-    }
+    char text[LISTENER_PEER_BYTES];
+    listener_write_peer (socket, text);
     resp_text (entry, text);
 }
 
