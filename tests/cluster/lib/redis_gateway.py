@@ -81,7 +81,19 @@ class TappedGateway:
         return plain(self.wire.receive())
 
     def pass_on(self):
-        *envelope, body = self.relay.recv_multipart()
+        self.forward(self.relay.recv_multipart())
+
+    def hold(self, op):
+        """Passes requests on until one has this op, and returns that one for `forward`."""
+        while self.relay.poll(SECONDS * 1000):
+            frames = self.relay.recv_multipart()
+            if harness.unpack(frames[-1])["op"] == op:
+                return frames
+            self.forward(frames)
+        raise AssertionError("the gateway sends no " + op)
+
+    def forward(self, frames):
+        *envelope, body = frames
         request = harness.unpack(body)
         if request["op"] in self.added:
             body = harness.pack({**request, **self.added[request["op"]]})

@@ -2,10 +2,19 @@
  *
  *  A worker lists a page. Child jobs then delete its keys, or read their types. A listing may show
  *  a key whose delete has not reached each owner, so recently written keys are read in any case.
+ *
+ *  A flush may outlast its client's patience, and the application then goes on writing. So an
+ *  abandoned flush ends its work, but spares the keys that were written since it began. Only the
+ *  nodes' clocks tell that, so a flush that ends in time does not depend on them.
  */
 #include <sys/param.h>
 
 #include "client/clock.h"
+#include "core/hash.h"
+#include "core/hlc.h"
+#include "core/key/backdating.h"
+#include "core/key/context.h"
+#include "tools/cli/command.h"
 #include "tools/common/redis_layout.h"
 #include "messages/memory.h"
 #include "tools/gateways/redis/rounds/rounds.h"
@@ -25,6 +34,8 @@ typedef struct {
     scan_page_t page;
     const bytes_t *type;
     uint64_t asked_us; /* for the present page */
+    uint64_t began_ms;
+    int64_t offset_ms; /* The cluster's time is at least so far ahead of clock_now_ms. */
 } walk_t;
 
 static void s_list (task_t *task, cw_client_t *client)
@@ -76,6 +87,8 @@ static bool s_begin (job_t *self)
     *walk = (walk_t){.task = {.run = s_list, .done = s_listed},
                      .job = self,
                      .type = options.type,
+                     .began_ms = clock_now_ms (),
+                     .offset_ms = INT64_MIN,
                      .page = {.database = everywhere ? 0 : self->database,
                               .everywhere = everywhere,
                               .pattern = options.pattern,
@@ -101,10 +114,49 @@ static void s_probe (action_t *self, key_copy_t *key)
         resp_null (&self->reply);
 }
 
+/*  Returns the cluster's time of the key's last write, or 0 if that is unknown or comes from a
+ *  wrong clock. Only the context has the time of an increment. A decided write is backdated there,
+ *  but its revision is its time in microseconds. */
+static int64_t s_written_ms (const job_t *job, const key_copy_t *key)
+{
+    uint8_t room[LIMIT_KEY_BYTES];
+    context_t context = {0};
+    seen_times_t seen;
+    if (key->changes > 0) /* An earlier command of this round has written. */
+        return key->now_ms;
+    bytes_t stored = redis_layout_key (room, job->database, job->action.words[1]);
+    bool opened = context_open (key->read->context, hash_bytes (stored), &context, &seen) == 0;
+    context_clear (&context);
+    if (!opened || hlc_is_ahead (seen.hlc, (uint64_t) key->now_ms))
+        return 0;
+    uint64_t dated_ms = seen.hlc >> 16;
+    if (key->read->has_revision && !HAS (get_reply, key->read, revision))
+        return (int64_t) (dated_ms + BACKDATING_MS);
+    return (int64_t) MAX (dated_ms, MIN (key->read->revision / 1000, dated_ms + BACKDATING_MS));
+}
+
+/*  Returns true if the flush must leave a key that was written at this time of clock_now_ms. */
+static bool s_spares (const walk_t *walk, int64_t written_ms)
+{
+    const job_t *root = walk->job->root;
+    int64_t timeout_ms = root->caller->service->options->timeout_ms;
+    int64_t now_ms = (int64_t) clock_now_ms (), began_ms = (int64_t) walk->began_ms;
+    /* Unread commands may hide a hang-up, so the time-out counts as one. */
+    if (written_ms > began_ms && now_ms > began_ms + timeout_ms)
+        return true;
+    /* In a pipeline, the client may have left long before the flush began. */
+    return written_ms > MIN (began_ms, (int64_t) root->arrived_ms + timeout_ms) &&
+           caller_has_left (root->caller);
+}
+
 static void s_delete (action_t *self, key_copy_t *key)
 {
-    (void) self;
-    key_copy_delete (key);
+    const job_t *job = (job_t *) self;
+    walk_t *walk = job->parent->state;
+    if (key->read->now > 0)
+        walk->offset_ms = MAX (walk->offset_ms, key->now_ms - (int64_t) clock_now_ms ());
+    if (key->read->now == 0 || !s_spares (walk, s_written_ms (job, key) - walk->offset_ms))
+        key_copy_delete (key);
 }
 
 /*  Shows a key, or starts a child for it. */
@@ -163,6 +215,10 @@ static bool s_advance (job_t *self)
     scan_page_clear (&walk->page);
     if (good && walk->page.cursor != 0 && self->action.verb->variant != SCAN)
         return s_next_page (self, walk);
+    if (!good && self->action.verb->flushes && caller_has_left (self->caller))
+        command_say ("warning: a flush is incomplete, and its client has left: %s; send it again, "
+                     "with a longer time-out in the client",
+                     self->why);
     s_answer (self, walk->page.cursor);
     self->caller->service->listings--;
     return true;
