@@ -50,12 +50,13 @@ typedef struct connection {
     uint64_t *sum;      /* `stranger_bytes` before AUTH, then `figures.held_bytes` */
     uint64_t behind_ms; /* since when it has had input that is not parsed; 0: it has none */
     uint64_t opened_ms;
-    uint64_t active_ms; /* of its last input or reply, or else of its start */
-    bool answered;      /* It has had a reply. */
-    bool more;          /* The last read may have left input in the socket. */
-    bool silent;        /* the client has sent its last byte */
-    bool talks;         /* some of its input was discarded */
-    uint64_t until_ms;  /* if not 0, all is sent, and input is discarded until then */
+    uint64_t dismissed_ms; /* by connections_dismiss; 0: it was not */
+    uint64_t active_ms;    /* of its last input or reply, or else of its start */
+    bool answered;         /* It has had a reply. */
+    bool more;             /* The last read may have left input in the socket. */
+    bool silent;           /* the client has sent its last byte */
+    bool talks;            /* some of its input was discarded */
+    uint64_t until_ms;     /* if not 0, all is sent, and input is discarded until then */
 } connection_t;
 
 static void s_close_socket (connection_t *self)
@@ -100,12 +101,14 @@ static void s_account (connection_t *self)
 
 /* ---- commands ---- */
 
-/*  Returns true if no further command should be read. A gateway that stops waits longer for one
+/*  Returns true if no further command should be read. A stop or a dismissal waits longer for one
  *  after a connect, and in the middle of a command or a transaction. */
 static bool s_has_had_its_time (const connection_t *self)
 {
     const caller_t *caller = &self->caller;
     uint64_t ends_ms = caller->service->ends_ms, now_ms = self->connections->pass_ms;
+    if (self->dismissed_ms > 0 && !caller->is_peer)
+        ends_ms = self->dismissed_ms;
     if (ends_ms == 0 || caller->asks_sentinel)
         return ends_ms > 0 || (caller->leaves_ms > 0 && now_ms >= caller->leaves_ms);
     bool waits = self->count > 0 || evbuffer_get_length (self->input) > 0;
@@ -579,6 +582,13 @@ void connections_send_away (connections_t *self)
     for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link))
         if (one->caller.asks_sentinel || now_ms >= one->opened_ms + LISTENER_GRACE_MS)
             s_end (one, one->caller.asks_sentinel);
+}
+
+void connections_dismiss (connections_t *self)
+{
+    for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link))
+        if (!one->caller.asks_sentinel && one->dismissed_ms == 0 && self->service->ends_ms == 0)
+            one->dismissed_ms = clock_now_ms ();
 }
 
 void connections_publish (connections_t *self, const char *channel, const char *text)

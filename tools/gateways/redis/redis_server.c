@@ -397,7 +397,8 @@ static bool s_begin_monitor (redis_server_t *self, const options_t *options)
                            .borrows = s_only_users (service) && !self->sentinel.group,
                            .judges = s_needs_readiness (self)};
     connections_t *all = &self->connections;
-    const sentinel_group_setup_t setup = {service, all->base, all->tls, all, connections_publish};
+    const sentinel_group_setup_t setup = {service, all->base,           all->tls,
+                                          all,     connections_publish, connections_dismiss};
     if (plan.searches && !(service->group = sentinel_group_new (setup, &plan.report)))
         return false;
     gateway_monitor_describe (&plan.report, options, &self->listener);

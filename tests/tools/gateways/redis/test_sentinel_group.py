@@ -1,5 +1,6 @@
 #!/usr/bin/python3
 """test_sentinel_group.py - --sentinel-group (tools/gateways/redis/sentinel/sentinel_group.h). Real clients are in tests/frameworks/."""
+import select
 import signal
 
 import harness
@@ -78,6 +79,27 @@ class Group(ClusterCase):
         channel("SUBSCRIBE", "+reset-master")
         next(one for one in rest if one is not third).process.terminate()
         self.assertEqual(plain(channel.receive()), [b"message", b"+reset-master", b" ".join([b"master mymaster", *words(third.address)])])
+
+    def test_a_new_master_closes_the_connections_of_its_clients(self):
+        cluster = self.new_cluster(1, partitions=4, engine="memory")
+        cluster.start()
+        group = []
+        for _ in range(3):  # Each gets a higher rank than the one before.
+            group.append(self.join(cluster[0]))
+            self.assertIs(self.agree(*group), group[0])
+        first, second, third = group
+        idle, busy, bystander, events = second.connect(), second.connect(), third.connect(), Wire(self, third.sentinel)
+        self.assertEqual([one("ROLE")[0] for one in (idle, busy, bystander)], [b"slave"] * 3)
+        events("SUBSCRIBE", "+switch-master")
+        busy("MULTI")
+        first.process.terminate()
+        wait_for(lambda: busy("PING") and select.select([idle.socket], [], [], 0)[0], "the end of a connection", SECONDS, pause=0.05)
+        fresh = second.connect()
+        self.assertEqual((idle.file.read(), set(busy("EXEC")), busy.file.read()), (b"", {b"PONG"}, b""))
+        self.assertIs(self.agree(second, third), second)
+        self.assertEqual((fresh("ROLE")[0], bystander("ROLE")[0]), (b"master", b"slave"))
+        self.assertEqual(plain(events.receive())[2].split()[3:], words(second.address))
+        self.assertEqual(events("PING"), [b"pong", b""])
 
     def test_a_revoked_token_ends_a_membership(self):
         """Both gateways go on serving clients with valid tokens."""

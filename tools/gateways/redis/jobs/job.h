@@ -91,6 +91,7 @@ typedef struct caller {
     struct subscription *subscriptions; /* there; owned (subscriptions.h) */
     size_t channels;                    /* their number */
     uint64_t leaves_ms;                 /* when it is closed for that; 0: never */
+    bool is_peer;                       /* It is another gateway of the Sentinel group. */
     bool counts_keys; /* It has asked for the number of databases, so a bare INFO counts. */
     bool quits;       /* no further command is read */
     job_list_t jobs;  /* that have started, in the order of their replies */

@@ -25,6 +25,7 @@ struct sentinel_group {
     size_t count;
     uint64_t awake_ms; /* the last sign that this process runs */
     bool searched;
+    bool was_replica; /* for its clients, at the last review */
 };
 
 /* ---- events ---- */
@@ -81,6 +82,15 @@ static void s_note_pause (sentinel_group_t *self)
     self->awake_ms = now_ms;
 }
 
+static void s_note_role (sentinel_group_t *self)
+{
+    bool is_replica =
+        self->choice.claim.follows || service_readiness (self->setup.service) == READINESS_UNREADY;
+    if (self->was_replica && !is_replica)
+        self->setup.dismiss (self->setup.connections);
+    self->was_replica = is_replica;
+}
+
 /*  Brings the rank and the master up to date, and publishes what has changed. */
 static void s_review (void *argument)
 {
@@ -115,6 +125,7 @@ static void s_review (void *argument)
         s_publish (self, "+switch-master",
                    print_format ("%s %s %u %s %u", self->name, old.host, old.port, best->data.host,
                                  best->data.port));
+    s_note_role (self);
     if (self->choice.known && !knew)
         job_resume_all (&service->pings);
 }
@@ -136,6 +147,7 @@ static bool s_answer (job_t *job)
     const group_claim_t *claim = &self->choice.claim;
     bool meant = s_is_number (action->words[2], self->own.instance) &&
                  s_is_number (action->words[3], self->wires.scope);
+    job->caller->is_peer |= meant;
     if (action->verb->variant == CLAIM)
         buffer_print (
             &action->reply.buffer, "+%" PRIu64 " %d\r\n", meant ? claim->rank : 0,

@@ -4,6 +4,8 @@
  *  their answers (group_choice.h).
  *
  *  The events are those of Redis: +switch-master, +reset-master, +slave, +sentinel and +sdown.
+ *  As in Redis, a gateway that becomes the master closes its clients' connections, because some
+ *  clients read a role only when they connect.
  */
 #ifndef CARTWHEEL_SENTINEL_GROUP_H
 #define CARTWHEEL_SENTINEL_GROUP_H
@@ -25,6 +27,7 @@ typedef struct {
     bool tls;
     struct connections *connections;
     void (*publish) (struct connections *connections, const char *channel, const char *text);
+    void (*dismiss) (struct connections *connections);
 } sentinel_group_setup_t;
 
 /*  Adds the group to the gateway's report. On failure, prints the error and returns NULL. */
