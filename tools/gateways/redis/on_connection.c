@@ -94,13 +94,7 @@ static bool s_role (job_t *self)
 
 static bool s_select (job_t *self)
 {
-    int64_t database;
-    if (!action_read_integer (&self->action, 1, &database))
-        return true;
-    if ((uint64_t) database >= REDIS_LAYOUT_DATABASES_COUNT)
-        return s_fail (self, "ERR DB index is out of range");
-    self->caller->database = (unsigned) database;
-    return s_ok (self);
+    return !action_read_database (&self->action, 1, &self->caller->database) || s_ok (self);
 }
 
 /* ---- AUTH and HELLO ---- */

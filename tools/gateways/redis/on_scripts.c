@@ -65,6 +65,7 @@ static bool s_start (job_t *self)
     cached_script_t *script;
     if (!s_check_key_count (action))
         return false;
+    action->database = self->database;
     if (action->verb->variant == BY_DIGEST) {
         script = script_cache_find (s_cache (self), action->words[1]);
         if (!script)

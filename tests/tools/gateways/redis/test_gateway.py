@@ -184,6 +184,12 @@ class Data(Base):
             wire(*command)
             self.assertAlmostEqual(wire("TTL", "late"), 315360000, delta=SECONDS)
 
+    def test_a_script_selects_the_database_of_its_connection(self):
+        wire, script = self.serve(), "redis.pcall('SELECT', ARGV[1]) return redis.call('INCR', KEYS[1])"
+        replies = wire.pipeline([["MULTI"], ["SELECT", 5], ["EVAL", script, 1, "chosen", 5], ["EXEC"], ["EVAL", script, 1, "chosen", 5]])
+        self.assertEqual([plain(reply) for reply in replies[-2:]], [[b"OK", 1], 2])
+        self.fails("^NOPERM .*SELECT only", ["EVAL", script, 1, "chosen", 0])
+
     def test_info_counts_keys(self):
         wire = self.serve()
         wire.pipeline([["PING"], ["SELECT", 12], *(["SET", i, 1] for i in range(400))])

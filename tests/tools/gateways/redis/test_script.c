@@ -56,6 +56,19 @@ Test (script, a_refused_script_stores_nothing)
     REDIS_RIG_RUN (cases);
 }
 
+Test (script, selects_only_its_own_database)
+{
+    static const redis_case_t cases[] = {
+        {"", EVAL ("redis.pcall('SELECT', 0) return " INCR), ":1", "add 1"},
+        {"", "EVAL \"return redis.call('select', '0')\" 0", "+OK", ""},
+        {"", EVAL (INCR "redis.pcall('select', 1)"), REFUSED, ""},
+        {"", EVAL ("return redis.pcall('select', 16)"), "-ERR DB index is out of range", ""},
+        {"", EVAL ("return redis.pcall('select', 'x')"), "-ERR value is not an integer ...", ""},
+        {"", EVAL ("return redis.pcall('select')"), "-ERR Wrong number of args ...", ""},
+    };
+    REDIS_RIG_RUN (cases);
+}
+
 Test (script, leaves_nothing_to_the_next)
 {
     static const redis_case_t cases[] = {

@@ -126,6 +126,17 @@ bool action_replaces (const action_t *self, bool *deleted)
     return s_is (self, "mset") || s_is (self, "getset") || (*deleted && self->verb->creates);
 }
 
+bool action_read_database (action_t *self, size_t word, unsigned *database)
+{
+    int64_t number;
+    if (!action_read_integer (self, word, &number))
+        return false;
+    if ((uint64_t) number >= REDIS_LAYOUT_DATABASES_COUNT)
+        return resp_error (&self->reply, "ERR DB index is out of range");
+    *database = (unsigned) number;
+    return true;
+}
+
 void action_follow_select (const action_t *self, unsigned *database)
 {
     int64_t number;

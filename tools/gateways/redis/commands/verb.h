@@ -21,9 +21,10 @@ typedef struct {
     size_t count;
     uint64_t value_bytes; /* the setting limits/value */
     resp_t reply;
-    bool guarded;  /* This script must not replace its key (session_guard.h). */
-    bool stopped;  /* It has tried to, and has changed nothing. */
-    bool has_read; /* Its last run has read its key. */
+    unsigned database; /* in which this script runs */
+    bool guarded;      /* This script must not replace its key (session_guard.h). */
+    bool stopped;      /* It has tried to, and has changed nothing. */
+    bool has_read;     /* Its last run has read its key. */
 } action_t;
 
 /*  Which arguments are keys. KEYS_ANY: none is, but the command concerns all keys. KEYS_COUNTED:
@@ -143,6 +144,7 @@ bool action_check_size (action_t *self, size_t value_bytes);
 /*  Checks that the command ends before `word`, or has only SYNC or ASYNC there. */
 bool action_check_flush_mode (action_t *self, size_t word);
 bool action_read_integer (action_t *self, size_t word, int64_t *number);
+bool action_read_database (action_t *self, size_t word, unsigned *database);
 /*  Reads a time of at least `least` in this variant, as ms since 1970. */
 bool action_read_time (action_t *self, const key_copy_t *key, size_t word, int variant,
                        int64_t least, int64_t *ends_ms);

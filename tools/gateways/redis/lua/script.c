@@ -118,22 +118,39 @@ static void s_run_on_key (lua_State *lua, action_t *call, key_copy_t *key)
         free (words);
 }
 
+/*  The script's key was read before the run, so the database cannot change. */
+static void s_select (lua_State *lua, const script_t *self, action_t *call)
+{
+    unsigned database;
+    if (!action_read_database (call, 1, &database))
+        return;
+    if (database != self->action->database)
+        sandbox_refuse (lua, "a script can SELECT only the database of its connection; give the "
+                             "connection and the script the same one");
+    resp_status (&call->reply, "OK");
+}
+
 static void s_dispatch (lua_State *lua, script_t *self, action_t *call)
 {
     const bytes_t *name;
-    bool is_time = resp_is (call->words[0], "time");
+    bool is_time = resp_is (call->words[0], "time"), is_select = resp_is (call->words[0], "select");
     call->verb = verb_find_for_data (call->words[0]);
     if (call->verb && call->verb->on_one_key) /* Another key is refused below. */
         call->verb = call->verb->on_one_key;
-    if (!is_time && !(call->verb && call->verb->run))
+    if (!is_time && !is_select && !(call->verb && call->verb->run))
         sandbox_refuse (lua,
                         "a script cannot call '%.*s', but only TIME and the commands for a string, "
                         "hash, set or sorted set; keep this script in Redis",
                         RESP_QUOTE (call->words[0]));
-    if (is_time ? call->count > 1 : !verb_takes (call->verb, call->count))
+    bool fits = is_time     ? call->count == 1
+                : is_select ? call->count == 2
+                            : verb_takes (call->verb, call->count);
+    if (!fits)
         resp_error (&call->reply, "ERR Wrong number of args calling Redis command from script");
     else if (is_time)
         resp_time (&call->reply);
+    else if (is_select)
+        s_select (lua, self, call);
     else {
         bool declared = self->key != NULL;
         for (size_t i = 0; declared && (name = action_key (call, i)); i++)
