@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "client/dispatch/dispatcher.h"
 #include "client/key_pager.h"
 #include "core/hash.h"
 #include "core/sealed_key.h"
@@ -14,8 +15,106 @@
 #include "tools/gateways/redis/commands/pattern.h"
 
 #define DROPPED_BITS 12u
-#define PAGE_MS 30u       /* After this time, a page sends no further request. */
-#define ASKED_COUNT 1000u /* keys of one request */
+#define PAGE_MS 30u            /* After this time, a page sends no further request. */
+#define SMALL_PAGE_MS 500u     /* the same in a small store, so that one page can show all of it */
+#define ASKED_COUNT 1000u      /* keys of one request */
+#define SMALL_COUNT 500u       /* max keys in a partition of a small store */
+#define AHEAD_COUNT 32u        /* max partitions that are asked at once */
+#define AHEAD_KEYS_COUNT 4000u /* max keys that those are expected to have */
+
+/*  The request for a page of a partition, and its reply. */
+typedef struct {
+    dispatch_t job; /* It must be the first member. */
+    request_t request;
+    cw_status_t status;
+    bytes_t reply; /* owned; or else the message of the failure */
+} ask_t;
+
+/*  The pages that were asked for at once. Those from `taken` on are the walk's next ones. */
+typedef struct {
+    ask_t asks[AHEAD_COUNT];
+    size_t count, taken;
+} batch_t;
+
+/* ---- asking ahead ---- */
+
+static void s_prepare (void *argument, dispatch_t *job, data_request_t *prepared)
+{
+    (void) argument;
+    prepared->call = (call_t){.request = ((ask_t *) job)->request};
+}
+
+static void s_clear_batch (batch_t *batch)
+{
+    while (batch->count > 0)
+        bytes_clear (&batch->asks[--batch->count].reply);
+    batch->taken = 0;
+}
+
+/*  Waits for the first pages of so many partitions, from the pager's on. */
+static void s_ask_ahead (batch_t *batch, cw_client_t *client, key_pager_t pager, size_t count)
+{
+    dispatcher_t *dispatcher =
+        dispatcher_new (client, &(dispatcher_options_t){.prepare = s_prepare});
+    uint64_t now_ms = clock_now_ms (), timeout_ms = call_deadline_ms (client, 0) - now_ms;
+    s_clear_batch (batch);
+    dispatcher_cork (dispatcher, true);
+    for (; batch->count < count; pager.partition++) {
+        ask_t *ask = &batch->asks[batch->count++];
+        *ask =
+            (ask_t){.job.timeout_ms = (uint32_t) timeout_ms, .request = key_pager_request (&pager)};
+        dispatcher_start (dispatcher, &ask->job);
+    }
+    dispatcher_cork (dispatcher, false);
+    while (dispatcher_pending (dispatcher) > 0) {
+        dispatch_outcome_t outcome;
+        ask_t *ask = (ask_t *) dispatcher_next (dispatcher, &outcome);
+        if (!ask) {
+            dispatcher_wait (dispatcher, UINT64_MAX);
+            continue;
+        }
+        bytes_t reply = outcome.status == CW_OK ? outcome.reply : bytes_text (outcome.message);
+        ask->status = outcome.status;
+        ask->reply = bytes_copy (reply.data, reply.size);
+    }
+    dispatcher_destroy (&dispatcher);
+}
+
+/*  Works like key_pager_next, but takes a partition's first page from the batch if that has it. */
+static cw_status_t s_next (batch_t *batch, cw_client_t *client, key_pager_t *pager, cw_page_t *page)
+{
+    if (batch->taken == batch->count || pager->after.size > 0)
+        return key_pager_next (pager, client, page);
+    const ask_t *ask = &batch->asks[batch->taken++];
+    cw_page_clear (page);
+    if (ask->status != CW_OK)
+        return call_fail (client, ask->status, "%.*s", (int) ask->reply.size,
+                          (const char *) ask->reply.data);
+    if (key_pager_take (pager, ask->reply, page))
+        return call_fail (client, CW_INTERNAL, "the reply is malformed: it is no list of keys");
+    return CW_OK;
+}
+
+/*  A reply with a prefix does not tell how many keys the nodes have looked at. So this lists the
+ *  beginning of a partition without one. */
+static cw_status_t s_learn_width (scan_page_t *self, cw_client_t *client, uint32_t partition)
+{
+    cw_page_t sample = {0};
+    cw_status_t status = cw_keys (client, partition, (cw_bytes_t){0}, SMALL_COUNT, &sample);
+    self->width = sample.next.size > 0 ? 1 : MAX (AHEAD_KEYS_COUNT / (sample.count + 1), 1);
+    cw_page_clear (&sample);
+    return status;
+}
+
+/*  Returns how many of the next partitions the page is likely to need, after `walked` of them. */
+static size_t s_count_needed (const scan_page_t *self, uint32_t next, uint32_t walked)
+{
+    size_t room = self->wanted - MIN (self->count, self->wanted);
+    size_t needed = self->count > 0 ? room * walked / self->count : AHEAD_COUNT;
+    return MIN (needed, MIN (AHEAD_COUNT, self->partitions - next));
+}
+
+/* ---- the walk ---- */
 
 static uint64_t s_cursor (const void *key, size_t size)
 {
@@ -83,22 +182,49 @@ static bool s_take (scan_page_t *self, cw_client_t *client, pattern_t *pattern,
     return false;
 }
 
+static uint64_t s_until_ms (const scan_page_t *self, uint64_t began_ms)
+{
+    return began_ms + (self->width > 1 ? SMALL_PAGE_MS : PAGE_MS);
+}
+
+/*  Takes a page that has begun, and has used up its batch. Returns false if it ends here. */
+static bool s_go_on (scan_page_t *self, cw_client_t *client, batch_t *batch,
+                     const key_pager_t *pager, uint64_t began_ms)
+{
+    uint32_t first =
+        (uint32_t) ((pager->start >> DROPPED_BITS) / (SCAN_PAGE_CURSORS_COUNT / self->partitions));
+    size_t needed = pager->after.size > 0
+                        ? 1
+                        : s_count_needed (self, pager->partition, pager->partition - first);
+    if (needed > 1 && self->width == 0)
+        self->status = s_learn_width (self, client, pager->partition);
+    if (self->status != CW_OK || clock_now_ms () >= s_until_ms (self, began_ms))
+        return false;
+    if (needed > 1 && self->width > 1)
+        s_ask_ahead (batch, client, *pager, MIN (needed, self->width));
+    return true;
+}
+
 static void s_walk (scan_page_t *self, cw_client_t *client)
 {
     uint8_t room[LIMIT_KEY_BYTES];
     bytes_t prefix = redis_layout_prefix (room, self->database, pattern_prefix (self->pattern));
     uint64_t width = SCAN_PAGE_CURSORS_COUNT / self->partitions, first = self->cursor;
-    uint64_t until_ms = clock_now_ms () + PAGE_MS;
+    uint64_t began_ms = clock_now_ms ();
+    batch_t batch = {0};
     key_pager_t pager = {prefix, first << DROPPED_BITS, .partition = (uint32_t) (first / width)};
     cw_page_t listed = {0};
     pattern_t pattern;
     pattern_init (&pattern, self->pattern);
-    while (self->cursor < SCAN_PAGE_CURSORS_COUNT &&
-           (self->cursor == first || clock_now_ms () < until_ms)) {
+    while (self->cursor < SCAN_PAGE_CURSORS_COUNT) {
         pager.limit =
             listed.next.size ? ASKED_COUNT : (unsigned) MIN (self->wanted + 1, ASKED_COUNT);
-        self->status = key_pager_next (&pager, client, &listed);
-        if (self->status != CW_OK || s_take (self, client, &pattern, &listed, until_ms))
+        if (self->cursor != first && batch.taken == batch.count &&
+            !s_go_on (self, client, &batch, &pager, began_ms))
+            break;
+        self->status = s_next (&batch, client, &pager, &listed);
+        if (self->status != CW_OK ||
+            s_take (self, client, &pattern, &listed, s_until_ms (self, began_ms)))
             break;
         self->cursor = listed.next.size ? MAX (first, sealed_key_hash (pager.after) >> DROPPED_BITS)
                                         : pager.partition * width;
@@ -106,6 +232,7 @@ static void s_walk (scan_page_t *self, cw_client_t *client)
     pattern_clear (&pattern);
     bytes_clear (&pager.after);
     cw_page_clear (&listed);
+    s_clear_batch (&batch);
     while (s_ends_at (self, self->cursor)) /* the next page has it */
         bytes_clear (&self->keys[--self->count]);
     if (self->cursor >= SCAN_PAGE_CURSORS_COUNT)

@@ -2,6 +2,10 @@
  *
  *  Keys lie in the order of their hashes. A cursor is the top 52 bits of the next key's hash, so it
  *  fits a number of JavaScript, and any gateway can go on from it. No key is listed twice.
+ *
+ *  In a small store, most of a listing's time is round trips. So there a page asks several
+ *  partitions at once, and takes their replies in order. In a large store one request is as much
+ *  work for the nodes as all those, and more would delay other clients.
  */
 #ifndef CARTWHEEL_SCAN_PAGE_H
 #define CARTWHEEL_SCAN_PAGE_H
@@ -25,6 +29,7 @@ typedef struct {
     size_t count;
     cw_status_t status;
     char why[512];
+    size_t width; /* So many partitions may be asked at once; 0: not known. Later pages keep it. */
 } scan_page_t;
 
 /*  The page must have no keys. */

@@ -10,6 +10,33 @@ from redis_gateway import LOOSE, RedisGateway, TappedGateway
 class Keyspace(ClusterCase):
     shape = {"number": 1, "engine": "memory", "partitions": 64}
 
+    def test_a_small_store_is_listed_by_several_requests_at_once(self):
+        wire, tapped = RedisGateway(self, [self.cluster[0]], "--allow-flush").connect(), TappedGateway(self, self.cluster[0])
+        keys = sorted(b"user:%d" % i for i in range(300))
+        wire.pipeline([["FLUSHALL"], *(["SET", key, 1] for key in keys), ["SET", "menu", 1]])
+        self.assertEqual((sorted(wire("KEYS", "user:*")), wire("DBSIZE")), (keys, 301))
+        for count in 1, 7, 40:
+            found, cursor = [], 0
+            while cursor != b"0":
+                cursor, page = wire("SCAN", cursor, "MATCH", "user:*", "COUNT", count)
+                self.assertLessEqual(len(page), count)
+                found += page
+            self.assertEqual(sorted(found), keys)
+        wait_for(lambda: sorted(wire("SCAN", 0, "MATCH", "user:*", "COUNT", 1000)[1]) == keys, "one page with all keys", SECONDS)
+
+        tapped.wire.socket.sendall(b"KEYS menu\n")
+        for _ in "the first page", "the sample":
+            tapped.forward(tapped.hold("keys"))
+        held = [tapped.hold("keys") for _ in range(32)]
+        for frames in reversed(held):
+            tapped.forward(frames)
+        self.assertEqual(tapped("PING"), [b"menu"])
+        tapped.wire.receive()
+
+        tapped.answers = lambda request: "forbidden" if request.get("partition") == 5 else None
+        with self.assertRaisesRegex(AssertionError, "the test refuses it"):
+            tapped("KEYS menu")
+
     def test_an_abandoned_flush_spares_later_writes(self):
         """The flushes get their keys only after the later writes, which come through another gateway."""
         wire = RedisGateway(self, [self.cluster[0]]).connect()
