@@ -213,8 +213,10 @@ static bool s_advance (job_t *self)
     if (!TAILQ_EMPTY (&self->children))
         return false;
     scan_page_clear (&walk->page);
-    if (good && walk->page.cursor != 0 && self->action.verb->variant != SCAN)
+    if (good && walk->page.cursor != 0 && self->action.verb->variant != SCAN) {
+        self->root->batch = true; /* So no limit on the wait of one key ends a long walk. */
         return s_next_page (self, walk);
+    }
     if (!good && self->action.verb->flushes && caller_has_left (self->caller))
         command_say ("warning: a flush is incomplete, and its client has left: %s; send it again, "
                      "with a longer time-out in the client",
