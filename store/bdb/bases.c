@@ -28,6 +28,14 @@ int bases_read (base_t base, uint8_t *data, size_t size)
     return error == DB_BUFFER_SMALL || (!error && entry.size != size) ? DB_NOTFOUND : error;
 }
 
+int bases_probe (base_t base)
+{
+    uint8_t room[BASES_KEY_BYTES];
+    DBT name = s_name (room, base);
+    int error = base.db->exists (base.db, base.batch, &name, 0);
+    return error == DB_NOTFOUND ? 0 : error;
+}
+
 static int s_put (base_t base, DBT entry)
 {
     uint8_t room[BASES_KEY_BYTES];

@@ -27,6 +27,8 @@ bytes_t bases_key (uint8_t *data, bytes_t key);
 
 /*  Reads the base. Returns DB_NOTFOUND if it is missing, or does not have `size` bytes. */
 int bases_read (base_t base, uint8_t *data, size_t size);
+/*  Reads the leaf in which the base is, or would be. */
+int bases_probe (base_t base);
 int bases_write (base_t base, bytes_t content);
 /*  Appends to a base that has `size` bytes. */
 int bases_append (base_t base, size_t size, bytes_t more);

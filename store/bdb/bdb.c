@@ -227,7 +227,7 @@ static int s_probe (store_t *base, store_database_t database, bytes_t key, size_
     const read_probe_t probes = s_probes (self, database);
     if (!failure_enter (&self->failure))
         return STORE_FAILED;
-    return s_probed (self, "reading", read_probe_key (&probes, key, put_bytes));
+    return s_probed (self, "reading", read_probe_key (&probes, key, put_bytes, base->extents));
 }
 
 static int s_try_scan (store_t *base, store_database_t database, bytes_t first, bytes_t end,

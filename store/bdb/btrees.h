@@ -31,6 +31,8 @@ int btrees_probe (btrees_t *self, store_database_t database, bytes_t key, bool *
 /*  After that: slabs_probe. */
 int btrees_probe_hole (btrees_t *self, store_database_t database, unsigned per_slab,
                        uint64_t *hole);
+/*  After btrees_probe: bases_probe, if a put of so many bytes would give the key its first base. */
+int btrees_probe_base (btrees_t *self, store_database_t database, size_t put_bytes);
 /*  DB_NOTFOUND for an absent key. */
 int btrees_get (btrees_t *self, store_database_t database, bytes_t key, bytes_t *value);
 /*  With `packs`, it may use packed.h. */

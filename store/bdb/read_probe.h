@@ -25,7 +25,8 @@ typedef struct {
     DB *db;
 } read_probe_t;
 
-int read_probe_key (const read_probe_t *self, bytes_t key, size_t put_bytes);
+/*  `extents`: the put may use them (store_allow_extents). */
+int read_probe_key (const read_probe_t *self, bytes_t key, size_t put_bytes, bool extents);
 int read_probe_scan (const read_probe_t *self, bytes_t first, bytes_t end, size_t prefix,
                      store_visit_fn *visit, void *argument);
 

@@ -237,7 +237,7 @@ static int s_copy_slice (repack_t *self, store_compaction_t *job, readers_t *rea
             bytes += ENTRY_BYTES;
             continue;
         }
-        error = readers ? read_probe_key (&probes, key, 0) : 0;
+        error = readers ? read_probe_key (&probes, key, 0, false) : 0;
         if (error == READ_PROBE_COLD || (!error && ahead > 0))
             ahead++;
         else if (error || (error = s_copy_one (self, key, job)))

@@ -22,6 +22,7 @@
 #include "store/store.h"
 #include "tests/store/pauses.h"
 #include "tests/store/session.h"
+#include "tests/store/visit.h"
 
 #define VALUE_BYTES_MOST 40000u
 
@@ -93,6 +94,19 @@ static bytes_t s_session (uint8_t *data, uint64_t number)
     bytes_t result = bytes_view (memcpy (data, record.data, record.size), record.size);
     buffer_clear (&record);
     return result;
+}
+
+/*  Each of VISIT_SIZES has a key, and they take turns: each number is the next step of one of them. */
+static bytes_t s_visited_key (uint8_t *data, uint64_t number)
+{
+    return s_key (data, ~(BALLAST_COUNT + number % VISIT_SIZES_COUNT));
+}
+
+static bytes_t s_visited (uint8_t *data, uint64_t number)
+{
+    uint64_t steps = number / VISIT_SIZES_COUNT;
+    return visit_record (data, VISIT_SIZES[number % VISIT_SIZES_COUNT], steps / VISIT_STEPS,
+                         (visit_step_t) (steps % VISIT_STEPS));
 }
 
 static store_t *s_open (const char *folder, durability_t durability, uint64_t cache_bytes)
@@ -185,6 +199,18 @@ static void s_churn (store_t *store, uint64_t number)
         s_die (store, "churn");
 }
 
+/*  Every other visit begins with a new key, and the others replace a record that may have a base. */
+static void s_visit (store_t *store, uint64_t number)
+{
+    uint8_t data[16], value[VISIT_MAX_BYTES];
+    bytes_t key = s_visited_key (data, number), before;
+    bool is_new = number / VISIT_SIZES_COUNT % (2 * VISIT_STEPS) == 0;
+    if ((is_new && store_delete (store, STORE_HINTS, key)) ||
+        store_get (store, STORE_HINTS, key, &before) == STORE_FAILED ||
+        store_put (store, STORE_HINTS, key, s_visited (value, number)))
+        s_die (store, "visit");
+}
+
 /*  Adds or removes large records, so that a compaction finds free pages before used ones. */
 static void s_change_ballast (store_t *store, bool add)
 {
@@ -242,6 +268,7 @@ static void s_write (const char *folder, durability_t durability, uint64_t numbe
             if (store_put (store, STORE_DATA, s_key (key, number), s_value (value, number)))
                 s_die (store, "put");
             s_churn (store, number);
+            s_visit (store, number);
         }
         if (store_commit (store))
             s_die (store, "commit");
@@ -303,6 +330,19 @@ static void s_check_churned (store_t *store, uint64_t number)
         }
 }
 
+static void s_check_visited (store_t *store, uint64_t number)
+{
+    uint8_t key[16], value[VISIT_MAX_BYTES];
+    bytes_t found;
+    for (uint64_t i = number > VISIT_SIZES_COUNT ? number - VISIT_SIZES_COUNT : 0; i < number; i++)
+        if (store_get (store, STORE_HINTS, s_visited_key (key, i), &found) != STORE_OK ||
+            !bytes_equal (found, s_visited (value, i))) {
+            fprintf (stderr, "kill_store: the record of %zu bytes is lost or wrong\n",
+                     VISIT_SIZES[i % VISIT_SIZES_COUNT]);
+            exit (1);
+        }
+}
+
 static void s_read (const char *folder, uint64_t acked)
 {
     store_t *store = s_open (folder, DURABILITY_BATCH, 1u << 20);
@@ -321,6 +361,7 @@ static void s_read (const char *folder, uint64_t acked)
         store_scan (store, STORE_HINTS, (bytes_t){0}, (bytes_t){0}, 0, s_count, &(uint64_t){0}))
         s_die (store, "scan");
     s_check_churned (store, number);
+    s_check_visited (store, number);
     if (all != number) {
         fprintf (stderr, "kill_store: %llu keys without a gap, but %llu in all\n",
                  (unsigned long long) number, (unsigned long long) all);

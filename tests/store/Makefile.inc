@@ -36,4 +36,5 @@ unit_tests += %D%/unit
 	%D%/test_slabs.c \
 	%D%/test_store.c \
 	%D%/test_stub.c \
-	%D%/test_watermark.c
+	%D%/test_watermark.c \
+	%D%/visit.h

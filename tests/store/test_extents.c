@@ -124,14 +124,14 @@ static void s_check_all (void)
 
 static void s_step (void)
 {
-    static const size_t sizes[] = {0, 100, 1500, 2100, 3000, 9000, 40000};
+    static const size_t sizes[] = {0, 100, 1500, 2100, 3000, 9000, 16300, 16400, 40000};
     size_t number = s_below (KEYS);
     if (s_below (4) > 0)
         s_check (number);
     if (s_below (4) == 0)
         s_check (s_below (KEYS));
     if (s_below (25) == 0 || s_model[number].size == 0)
-        s_splice (number, 0, SIZE_MAX, sizes[s_below (7)]);
+        s_splice (number, 0, SIZE_MAX, sizes[s_below (sizeof sizes / sizeof *sizes)]);
     else
         s_change (number, s_below (s_below (20) > 0 ? 200 : 5000));
     s_put (number, s_below (50) > 0 ? RECORD_TYPED : 0);
@@ -197,6 +197,42 @@ Test (extents, a_small_change_logs_little, .timeout = 600)
     cr_assert_gt (s_cost (3000, 0, 0), 6000, "a plain value stays whole");
     store_allow_extents (s_store, false);
     cr_assert_gt (s_cost (3000, 0, RECORD_ENDS), 6000);
+}
+
+/*  The bytes that a put of the model's record logs. */
+static uint64_t s_put_cost (size_t number)
+{
+    uint64_t before = s_logged ();
+    s_put (number, RECORD_TYPED);
+    s_check (number);
+    return s_logged () - before;
+}
+
+Test (extents, the_first_change_logs_little_from_four_pages_on)
+{
+    static const size_t sizes[] = {4 * 4096 - 1, 4 * 4096, 20000};
+    for (size_t i = 0; i < 3; i++) {
+        s_splice (i, 0, SIZE_MAX, sizes[i] - RECORD_HEADER_BYTES);
+        cr_assert_lt (s_put_cost (i), sizes[i] * 5 / 4);
+        s_splice (i, s_model[i].size - 60, 60, 60); /* an expiry time */
+        cr_assert_eq (s_put_cost (i) < 1000, i > 0, "%zu bytes", sizes[i]);
+    }
+}
+
+Test (extents, a_proposal_is_appended)
+{
+    static const size_t sizes[] = {3000, 20000, 90000};
+    for (size_t i = 0; i < 3; i++) {
+        s_splice (0, 0, SIZE_MAX, sizes[i]);
+        s_put (0, RECORD_TYPED);
+        for (unsigned write = 0; write < 3; write++) {
+            s_splice (0, sizes[i], 0, sizes[i]);
+            uint64_t cost = s_put_cost (0); /* Only the first proposal may have to write a base. */
+            cr_assert (write == 0 || cost < sizes[i] * 3 / 2, "%zu bytes", sizes[i]);
+            s_splice (0, 0, sizes[i], 0); /* its commit */
+            s_put_cost (0);
+        }
+    }
 }
 
 Test (extents, a_damaged_entry_or_base_gives_no_wrong_record)

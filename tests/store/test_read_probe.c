@@ -430,6 +430,26 @@ Test (read_probe, few_inserts_wait)
     cr_assert_lt (s_waits, KEYS / 2 / 100);
 }
 
+/*  The bases of long keys fill many leaves. */
+Test (read_probe, few_inserts_of_records_with_a_base_wait)
+{
+    static uint8_t value[20000], key[400];
+    record_head (&(stored_t){.flags = RECORD_TYPED}, value);
+    s_open (EAGAIN, 0, 0);
+    for (uint32_t i = 0; i < 360; i++) {
+        if (i == 300)
+            s_chill ();
+        store_allow_extents (s_store, true);
+        s_key (key, i);
+        bytes_t name = bytes_view (key, sizeof key);
+        while (store_probe_put (s_store, STORE_DATA, name, sizeof value) == STORE_COLD)
+            s_await ();
+        cr_assert_eq (store_put (s_store, STORE_DATA, name, bytes_view (value, sizeof value)),
+                      STORE_OK);
+    }
+    cr_assert_lt (s_waits, 15);
+}
+
 typedef struct {
     uint8_t next[13];
     size_t size;

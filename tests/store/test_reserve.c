@@ -1,7 +1,9 @@
 /*  test_reserve.c - the log and the dirty pages stay within their bounds, whatever the cache. */
 #include "bdb_rig.h"
 #include "kernel.h"
+#include "visit.h"
 
+#include <fcntl.h>
 #include <sched.h>
 #include <sys/mount.h>
 #include <sys/statvfs.h>
@@ -183,4 +185,71 @@ Test (reserve, a_disk_is_filled_and_the_store_goes_on, .timeout = 120)
         cr_assert_eq (umount (folder), 0);
         folder_remove (folder);
     }
+}
+
+/* ---- a disk that is full ---- */
+
+#define VISITED_KEYS (5 * VISIT_SIZES_COUNT)
+
+/*  The keys take turns, and each of them goes through its visits. */
+static bytes_t s_visited (uint8_t *data, uint64_t number)
+{
+    uint64_t steps = number / VISITED_KEYS + number % VISITED_KEYS / VISIT_SIZES_COUNT;
+    return visit_record (data, VISIT_SIZES[number % VISIT_SIZES_COUNT], steps / VISIT_STEPS,
+                         (visit_step_t) (steps % VISIT_STEPS));
+}
+
+static bool s_visit (store_t *store, uint64_t number)
+{
+    static uint8_t data[VISIT_MAX_BYTES];
+    char text[16];
+    bytes_t key = bdb_rig_key (text, (int) (number % VISITED_KEYS));
+    return store_put (store, STORE_DATA, key, s_visited (data, number)) == STORE_OK &&
+           store_commit (store) == STORE_OK && store_flush (store) == STORE_OK;
+}
+
+/*  Returns true if each key has its last record of those before `end`. */
+static bool s_has_visits (store_t *store, uint64_t end)
+{
+    static uint8_t data[VISIT_MAX_BYTES];
+    for (uint64_t number = end - VISITED_KEYS; number < end; number++) {
+        char text[16];
+        bytes_t key = bdb_rig_key (text, (int) (number % VISITED_KEYS)), value;
+        if (store_get (store, STORE_DATA, key, &value) != STORE_OK ||
+            !bytes_equal (value, s_visited (data, number)))
+            return false;
+    }
+    return true;
+}
+
+/*  Another program takes the reserve. The write that fails may have reached the disk. */
+Test (reserve, large_records_outlast_a_full_disk, .timeout = 120)
+{
+    char folder[FOLDER_PATH_BYTES], path[FOLDER_PATH_BYTES + 16];
+    folder_make (folder);
+    if (!s_mount_small (folder)) {
+        folder_remove (folder);
+        cr_skip_test ("no right to mount a file system");
+    }
+    snprintf (path, sizeof path, "%s/filler", folder);
+    uint64_t number = 0;
+    for (unsigned round = 0; round < 8; round++) {
+        store_t *store = bdb_rig_open (folder);
+        store_allow_extents (store, true);
+        if (round > 0 && !s_has_visits (store, number))
+            cr_assert (s_has_visits (store, ++number), "round %u", round);
+        for (; number < VISITED_KEYS; number++)
+            cr_assert (s_visit (store, number), "%s", store_error (store));
+        int filler = open (path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+        cr_assert_eq (posix_fallocate (filler, 0, (off_t) (s_free (folder) - round * 150000)), 0);
+        close (filler);
+        while (s_visit (store, number))
+            number++;
+        cr_assert_not (store_damaged (store), "%s", store_error (store));
+        store_destroy (&store);
+        cr_assert_eq (unlink (path), 0);
+    }
+    cr_assert_gt (number, VISITED_KEYS * VISIT_STEPS);
+    cr_assert_eq (umount (folder), 0);
+    folder_remove (folder);
 }
