@@ -42,14 +42,14 @@ uninstall-completion:
 
 # A Debian package, from this build.
 CLEANFILES += *.deb
-package: all
+package: lto
 	$(SHELL_FOR_TESTS) $(srcdir)/%D%/package . .
 
 # All that a release needs, in release/. A refusal comes before the long build.
 release_script = CROSS='$(CROSS)' PYTHON3='$(PYTHON3)' $(SHELL_FOR_TESTS) $(srcdir)/%D%/release
 release:
 	@$(release_script) --check .
-	$(MAKE) $(AM_MAKEFLAGS) all
+	$(MAKE) $(AM_MAKEFLAGS) lto
 	rm -rf release
 	$(release_script) . release
 .PHONY: install-completion uninstall-completion package release

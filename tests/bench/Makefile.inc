@@ -44,6 +44,7 @@ test_programs += %D%/slow_disk
 CLEANFILES += %D%/clock_shift.so
 EXTRA_DIST += \
 	%D%/README.md \
+	%D%/builds \
 	%D%/churn_rig.py \
 	%D%/clock_shift.c \
 	%D%/ranking.py \
@@ -107,6 +108,7 @@ bench_python = $(environment) BENCH_BEFORE='$(BENCH_BEFORE)' $(PYTHON3) -B
 
 # `make bench OF=shop`. The header of each script explains it and its variables.
 bench: $(call row_needs,bench,loads)
+	@$(SHELL_FOR_TESTS) $(srcdir)/%D%/builds '$(BENCH_BEFORE)' $(build_flags)
 	$(call row,bench,loads)
 .PHONY: bench
 

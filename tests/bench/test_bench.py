@@ -127,6 +127,21 @@ class Bench(harness.Case):
                 self.assertEqual(done.returncode, 0, done.stdout)
                 self.assert_nothing_left()
 
+    def test_flags(self):
+        """A release needs this build's flags, and the manual those of the packages."""
+        def builds(before, lto, **more):
+            done = subprocess.run(["bash", os.path.join(SOURCE, "tests/bench/builds"), before, "CC=gcc", "CFLAGS=-g1 -O2", lto],
+                                  env={**os.environ, "WRITE": "", **more}, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+            self.assertIn("this build: CC=gcc CFLAGS=-g1 -O2 " + lto, done.stdout)
+            return done.returncode
+        release = os.path.join(self.folder, "cartwheeld")
+        os.symlink(harness.program(), release)
+        Path(self.folder, "commit").touch()
+        self.assertEqual(builds(release, "--disable-lto"), 1)
+        Path(self.folder, "flags").write_text("CC=gcc CFLAGS=-g1 -O2 --enable-lto\n")
+        self.assertEqual([builds(release, lto) for lto in ("--enable-lto", "--disable-lto")], [0, 1])
+        self.assertEqual([builds("", lto, WRITE="1") for lto in ("--enable-lto", "--disable-lto")], [0, 1])
+
     def test_large_says_what_it_lacks(self):
         environment = dict(os.environ, PATH=self.temporary, TMPDIR=self.temporary, PYTHONPATH=os.path.join(SOURCE, "client/python"))
         done = subprocess.run([sys.executable, "-B", os.path.join(SOURCE, "tests/bench/large.py")], env=environment,

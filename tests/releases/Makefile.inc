@@ -11,7 +11,8 @@ last-release:
 	@$(build_release) last $@
 release-%: always
 	@$(build_release) $* $@
-# The same with the release's default flags, for the BENCH_BEFORE of benchmarks: `make optimized-last`.
+# The same with this build's flags, for the BENCH_BEFORE of benchmarks: `make optimized-last`.
+build_flags = CC='$(CC)' CFLAGS='$(strip $(CFLAGS) $(INSTRUMENT))' $(lto_option)
 optimized-%: always
-	@$(build_release) --optimize $* $@
+	@$(build_release) $* $@ $(build_flags)
 .PHONY: always last-release

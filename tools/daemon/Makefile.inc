@@ -35,4 +35,12 @@ if LTO
 cartwheeld_SOURCES += $(libactors_a_SOURCES) $(libcore_a_SOURCES) $(libstore_a_SOURCES) \
 	$(libresolver_a_SOURCES) $(libmessages_a_SOURCES)
 cartwheeld_CFLAGS += $(LTO_CFLAGS)
+lto_option = --enable-lto
+else
+lto_option = --disable-lto
 endif
+# The node's objects have the same names with both options. This file makes a change compile them again.
+CLEANFILES += %D%/stamp--*-lto
+$(cartwheeld_OBJECTS): %D%/stamp$(lto_option)
+%D%/stamp$(lto_option):
+	@$(MKDIR_P) %D% && rm -f %D%/stamp--*-lto && touch $@
