@@ -20,6 +20,7 @@ test_programs += %D%/bench
 	%D%/run.c %D%/run.h \
 	%D%/servers.c %D%/servers.h \
 	%D%/shopper.c %D%/shopper.h \
+	%D%/steady.c %D%/steady.h \
 	%D%/stream.c %D%/stream.h \
 	%D%/usage.c %D%/usage.h
 %C%_bench_LDADD = libclient.a $(node_libraries) $(SODIUM_LIBS) $(JANSSON_LIBS) -lm
@@ -97,8 +98,8 @@ CLEANFILES += bench.json bench.svg bench-peers.json bench-peers.svg %D%/copies.s
 	@$(MKDIR_P) %D%
 	$(preloaded) $(srcdir)/%D%/slow.c -ldl
 
-BENCH_ROUNDS = $(if $(filter shop journaled,$(OF)),3,5)
-BENCH_SECONDS = 1
+BENCH_ROUNDS = $(if $(filter shop journaled,$(OF)),3,$(if $(filter steady,$(OF)),15,5))
+BENCH_SECONDS = $(if $(filter steady,$(OF)),60,1)
 BENCH_LOADS =
 BENCH_BEFORE =
 bench_program = %D%/bench$(EXEEXT)
@@ -130,8 +131,12 @@ bench.shop = $(bench_command) --before '' --json bench-shop.json $(bench_node) s
 bench.shop.needs = all $(bench_program)
 
 # That mix and each of its parts, in turn with BENCH_BEFORE.
-bench.shop_cost = $(bench_command) --only '^three (shop|gateways): .*, 64 clients' $(bench_node) shop
+bench.shop_cost = $(bench_command) --only '^three (shop|shop large|gateways): .*, 64 clients' $(bench_node) shop
 bench.shop_cost.needs = all $(bench_program)
+
+# That mix until keys are purged as fast as they are made, and then on Redis. Takes about 12 minutes.
+bench.steady = $(bench_command) --before '' $(bench_node) steady
+bench.steady.needs = all $(bench_program)
 
 # That mix with a slow, journaled disk for each server; the requests that such a disk gets. Both need root.
 bench.journaled = $(bench_python) $(srcdir)/%D%/journaled.py $(bench_command)

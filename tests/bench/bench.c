@@ -1,6 +1,6 @@
 /*  bench.c - compares Cartwheel's cost with its parts and its peers (see docs/benchmarks.md).
  *
- *  bench [OPTION ...] CARTWHEELD loads|peers|shop|budgets; the options are in USAGE below.
+ *  bench [OPTION ...] CARTWHEELD loads|peers|shop|steady|budgets; the options are in USAGE below.
  */
 #include <errno.h>
 #include <getopt.h>
@@ -12,10 +12,11 @@
 #include "keeper.h"
 #include "loads.h"
 #include "report.h"
+#include "steady.h"
 
 static const char USAGE[] =
-    "usage: bench [OPTION ...] CARTWHEELD loads|peers|shop|budgets\n"
-    "  --rounds N       interleaved (5)\n"
+    "usage: bench [OPTION ...] CARTWHEELD loads|peers|shop|steady|budgets\n"
+    "  --rounds N       interleaved (5); `steady` ends earlier, in its steady state\n"
     "  --seconds S      of each load in each round (1)\n"
     "  --operations N   a load ends earlier, after so many\n"
     "  --only REGEX     only loads (or budgets) whose name it matches, for example 'one: get'\n"
@@ -118,6 +119,8 @@ int main (int count, char **words)
         return s_report (&options, loads_peers, loads_peers_count, true);
     if (strcmp (what, "shop") == 0)
         return s_report (&options, loads_shop, loads_shop_count, false);
+    if (strcmp (what, "steady") == 0)
+        return steady_print (&options.run, loads_steady, loads_steady_count);
     if (strcmp (what, "budgets") != 0)
         return s_usage ();
     budgets_print (&options.run);

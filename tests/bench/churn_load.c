@@ -24,7 +24,7 @@
 #define TRIES_COUNT 10u  /* of a command */
 #define LATE_US 1000000u /* Keys that are later than this are left out. */
 #define NAP_US 200u      /* Keys that are due more often begin in groups. */
-#define VALUE_BYTES 16384u
+#define VALUE_BYTES 65536u
 #define WORDS_BYTES 256u /* of a command without its value */
 
 /*  In a command, K stands for the key, V for the value, and S and M for the lifetime in s and ms. */

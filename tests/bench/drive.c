@@ -95,7 +95,7 @@ static void s_ask (driver_t *self, uint32_t number, uint64_t now_ns)
                            .flight = number,
                            .value = bytes_view (self->value, load->stock->bytes)};
     if (load->ask >= ASK_SESSION)
-        shopper_ask (&self->flights[number].shopper, load->ask, &question);
+        shopper_ask (&self->flights[number].shopper, load->ask, load->lifetime_s, &question);
     else
         s_choose (self, &question, key);
     self->flights[number].sent_ns = now_ns;

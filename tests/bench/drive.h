@@ -47,6 +47,7 @@ typedef struct {
     unsigned depth;   /* requests that each has under way */
     double seconds;
     uint64_t operations; /* ends the load after this many, if that is earlier; 0: no limit */
+    unsigned lifetime_s; /* of each key of a shopper; 0: as in a shop, up to a day */
     bool calls;          /* count system calls, which costs time */
 } drive_t;
 

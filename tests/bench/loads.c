@@ -112,9 +112,19 @@ const load_t loads_shop[] = {
     {"three gateways", ASK_SHOP, 1, 1, KIB},
     {"three lazy", ASK_SHOP, 64, 1, KIB},
     {"three lazy", ASK_SHOP, 1, 1, KIB},
+    {"three shop large", ASK_SHOP, 64, 1, 20000},
+    {"three shop large", ASK_SHOP, 1, 1, 20000},
+    {"redis two large", ASK_SHOP, 64, 1, 20000},
+    {"redis two large", ASK_SHOP, 1, 1, 20000},
     IN_EACH_STORE (ASK_SESSION, 64),
     IN_EACH_STORE (ASK_CART, 64),
     IN_EACH_STORE (ASK_LIMIT, 64),
     IN_EACH_STORE (ASK_LOCK, 64),
 };
 const size_t loads_shop_count = sizeof loads_shop / sizeof *loads_shop;
+
+const load_t loads_steady[] = {
+    {"three shop", ASK_SHOP, 64, 1, KIB},
+    {"redis two", ASK_SHOP, 64, 1, KIB},
+};
+const size_t loads_steady_count = sizeof loads_steady / sizeof *loads_steady;

@@ -54,6 +54,9 @@ static const place_t PLACES[] = {
                 "to be named"},
     {"three shop", "three nodes, batch, behind `cartwheel redis`", NODES (3, 3, "batch"),
      .gateway = "redis", .promise = "likewise, and a put is on two disks"},
+    /* Large sessions have their own servers, so that their checkpoints add to no other load. */
+    {"three shop large", "three nodes, batch, behind `cartwheel redis`, for large sessions",
+     NODES (3, 3, "batch"), .gateway = "redis"},
     {"three gateways", "three nodes, batch, each behind a `cartwheel redis`", NODES (3, 3, "batch"),
      .gateway = "redis", .each = true},
     {"three relaxed", "three nodes, batch, behind `cartwheel redis --relaxed`",
@@ -76,6 +79,8 @@ static const place_t PLACES[] = {
      PEER (PEER_REDIS_TWO,
            "a put is on two disks, which flush one after the other. The last put wins; only one "
            "node takes puts, and when it dies another one has to be named")},
+    {"redis two large", "Redis with two replicas, WAIT 1, appendfsync always, for large sessions",
+     .kind = PLACE_PEER, .peer = PEER_REDIS_TWO},
     {"redis primary", "Redis with two replicas, WAIT 1, appendfsync always on the primary alone",
      PEER (PEER_REDIS_PRIMARY, "likewise, on one disk and in one more process")},
     {"redis memory", "Redis with two replicas, WAIT 1, nothing on disk",

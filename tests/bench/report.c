@@ -60,11 +60,11 @@ static void s_print_ratio (const run_t *run, const row_t *row, const row_t *base
 static void s_print_row (const run_t *run, const row_t *row)
 {
     const row_t *echo = s_echo (run, row);
-    printf ("%-42s %9.1f %9.1f %9.1f %9.0f %8.1f %8.1f %6.1f", row->name,
+    printf ("%-42s %9.1f %9.1f %9.1f %9.0f %8.1f %8.1f %6.1f %8.0f", row->name,
             run_median (run, row, FIGURE_P50), run_median (run, row, FIGURE_P99),
             run_median (run, row, FIGURE_P999), run_median (run, row, FIGURE_RATE),
             run_median (run, row, FIGURE_CPU), run_median (run, row, FIGURE_SWITCHES),
-            run_median (run, row, FIGURE_PAGES));
+            run_median (run, row, FIGURE_PAGES), run_median (run, row, FIGURE_WRITTEN));
     if (row->calls >= 0)
         printf (" %8.1f", row->calls);
     else
@@ -94,8 +94,9 @@ void report_print (const run_t *run)
         " at the end.\nMedians of %zu interleaved rounds of %g s. A single client and its servers "
         "share one processor.\n\n",
         run->options->rounds, run->options->seconds);
-    printf ("%-42s %9s %9s %9s %9s %8s %8s %6s %8s %8s %8s", "load", "p50 us", "p99 us", "p99.9 us",
-            "ops/s", "CPU us", "switches", "pages", "calls", "p50/echo", "CPU/echo");
+    printf ("%-42s %9s %9s %9s %9s %8s %8s %6s %8s %8s %8s %8s", "load", "p50 us", "p99 us",
+            "p99.9 us", "ops/s", "CPU us", "switches", "pages", "written", "calls", "p50/echo",
+            "CPU/echo");
     printf ("%s\n", run->options->before != NULL ? "  /before  /before" : "");
     for (size_t i = 0; i < run->count; i++)
         s_print_row (run, &run->rows[i]);
@@ -118,8 +119,9 @@ void report_promises (const run_t *run)
 
 static json_t *s_row (const run_t *run, const row_t *row)
 {
-    static const char *const NAMES[FIGURES] = {"p50_us", "p99_us",   "p999_us", "ops_s",
-                                               "cpu_us", "switches", "pages",   "mean_us"};
+    static const char *const NAMES[FIGURES] = {"p50_us", "p99_us",  "p999_us",
+                                               "ops_s",  "cpu_us",  "switches",
+                                               "pages",  "mean_us", "written_bytes"};
     json_t *json = json_object (), *rounds = json_object (), *threads = json_object ();
     json_object_set_new (json, "name", json_string (row->name));
     json_object_set_new (json, "place", json_string (row->site->place->about));

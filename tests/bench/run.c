@@ -45,11 +45,24 @@ static site_t *s_site (run_t *self, const place_t *place, bool before)
     return site;
 }
 
-/*  Whether a load is wanted, and can run. */
-static bool s_wanted (const load_t *load, const char *name, const regex_t *only)
+static bool s_matches (const char *expression, const char *name)
 {
+    regex_t only;
+    if (regcomp (&only, expression, REG_EXTENDED | REG_NOSUB) != 0) {
+        fprintf (stderr, "bench: \"%s\" is no regular expression\n", expression);
+        exit (2);
+    }
+    bool matches = regexec (&only, name, 0, NULL, 0) == 0;
+    regfree (&only);
+    return matches;
+}
+
+bool run_wants (const run_options_t *options, const load_t *load)
+{
+    char name[RUN_NAME_BYTES];
+    run_name (load, name);
     const char *missing = places_missing (places_find (load->place));
-    if (only != NULL && regexec (only, name, 0, NULL, 0) != 0)
+    if (options->only != NULL && !s_matches (options->only, name))
         return false;
     if (missing != NULL)
         fprintf (stderr, "without %s: %s\n", name, missing);
@@ -58,17 +71,11 @@ static bool s_wanted (const load_t *load, const char *name, const regex_t *only)
 
 static void s_choose (run_t *self, const load_t *loads, size_t count)
 {
-    regex_t only;
-    const char *expression = self->options->only;
-    if (expression != NULL && regcomp (&only, expression, REG_EXTENDED | REG_NOSUB) != 0) {
-        fprintf (stderr, "bench: \"%s\" is no regular expression\n", expression);
-        exit (2);
-    }
     for (size_t i = 0; i < count; i++) {
         row_t *row = &self->rows[self->count];
         run_name (&loads[i], row->name);
         row->load = &loads[i];
-        if (!s_wanted (&loads[i], row->name, expression != NULL ? &only : NULL))
+        if (!run_wants (self->options, &loads[i]))
             continue;
         self->count++;
         if (self->options->before == NULL || places_find (loads[i].place)->kind != PLACE_NODES)
@@ -78,8 +85,6 @@ static void s_choose (run_t *self, const load_t *loads, size_t count)
         run_name (&loads[i], name);
         snprintf (row[1].name, sizeof row->name, "%s, before", name);
     }
-    if (expression != NULL)
-        regfree (&only);
 }
 
 /* ---- one load ---- */
@@ -97,6 +102,7 @@ static void s_note (row_t *row, size_t round, const outcome_t *outcome)
     row->figures[FIGURE_SWITCHES][round] = (double) usage_switches (&outcome->usage) / operations;
     row->figures[FIGURE_PAGES][round] =
         (double) outcome->usage.read_bytes / PAGE_BYTES / operations;
+    row->figures[FIGURE_WRITTEN][round] = (double) outcome->usage.written_bytes / operations;
     row->operations += outcome->operations;
     usage_add (&row->usage, &outcome->usage);
 }

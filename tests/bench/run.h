@@ -43,6 +43,7 @@ typedef enum {
     FIGURE_SWITCHES, /* of context, an operation */
     FIGURE_PAGES,    /* that the servers read from their files, an operation */
     FIGURE_MEAN,     /* us */
+    FIGURE_WRITTEN,  /* bytes that the servers write to their disks, an operation */
     FIGURES
 } figure_t;
 
@@ -69,6 +70,8 @@ typedef struct {
 
 /*  `one: get, 1 client`; with another size of value that too. */
 void run_name (const load_t *load, char name[RUN_NAME_BYTES]);
+/*  Returns true if the load is selected, and can run here. */
+bool run_wants (const run_options_t *options, const load_t *load);
 /*  Runs the selected loads that can run here, and ends their servers. */
 void run_loads (run_t *self, const run_options_t *options, const load_t *loads, size_t count);
 void run_clear (run_t *self);

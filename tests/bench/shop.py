@@ -24,6 +24,8 @@ STORES = {
     "redis primary": ("Redis, the primary flushes", "#8c8280",
                       "a power cut of all, or the loss of the primary, but not both. It is on one disk, and in a replica's memory"),
     "redis memory": ("Redis, no disk", "#bab0ac", "the loss of the primary, if the right replica takes over; no power cut of all"),
+    "three shop large": ("Cartwheel, sessions of 20 KB", plots.BLUE, "as in the first row"),
+    "redis two large": ("Redis, sessions of 20 KB", "#57504e", "as in the row where all three flush"),
 }
 SECTION = "A shop's mix"
 PARTS = {"shop": "the whole mix", "sessions": "sessions alone", "carts": "carts alone", "limits": "limits alone", "locks": "locks alone"}
@@ -39,15 +41,16 @@ def table(run, places, head="store"):
     loads = loads_of(run)
     if absent := set(places) - {place for place, _, _ in loads}:
         raise SystemExit("%s did not run: bash tools/install peers" % " and ".join(sorted(absent)))
-    lines = [f"| {head} | an answered write survives | commands a second | p50, ms | p99, ms | CPU µs | one client: p50, ms | its mean, ms |",
-             "| --- | --- |" + " ---: |" * 6]
+    lines = [f"| {head} | an answered write survives | commands a second | p50, ms | p99, ms | CPU µs | bytes written | one client: p50, ms | its mean, ms |",
+             "| --- | --- |" + " ---: |" * 7]
     for place, side in itertools.product(places, ("", ", before")):
         if (place + side, "shop", 64) not in loads:
             continue
         name, _, survives = STORES[place]
         many, one = loads[place + side, "shop", 64], loads[place + side, "shop", 1]
         lines.append(f"| {name}{side} | {survives} | {round(many['ops_s'], -2):,.0f} | {many['p50_us'] / 1000:.1f} | "
-                     f"{many['p99_us'] / 1000:.1f} | {many['cpu_us']:.0f} | {one['p50_us'] / 1000:.2f} | {one['mean_us'] / 1000:.2f} |")
+                     f"{many['p99_us'] / 1000:.1f} | {many['cpu_us']:.0f} | {round(many['written_bytes'], -2):,.0f} | "
+                     f"{one['p50_us'] / 1000:.2f} | {one['mean_us'] / 1000:.2f} |")
     return lines + ["", tables.note(run)]
 
 

@@ -22,8 +22,11 @@ typedef struct {
 } shopper_t;
 
 /*  Gives the question the next command of `ask`, which is ASK_SESSION or a later one. A session
- *  holds `question->value.size` bytes. The question's views last until the next call. */
-void shopper_ask (shopper_t *self, ask_t ask, question_t *question);
+ *  holds `question->value.size` bytes, and drive_t explains `lifetime_s`. The question's views last
+ *  until the next call. */
+void shopper_ask (shopper_t *self, ask_t ask, unsigned lifetime_s, question_t *question);
 void shopper_clear (shopper_t *self);
+/*  The number of keys that all shoppers have made. */
+uint64_t shopper_keys (void);
 
 #endif

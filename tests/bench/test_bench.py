@@ -99,6 +99,14 @@ class Bench(harness.Case):
         self.assertEqual(bench.returncode, 0, said)
         self.assertRegex(said, r"three batch: swap, 1 client +\d")
 
+    def test_steady(self):
+        """No key is purged in so short a run, and the table says so."""
+        bench = self.start("--rounds", "4", "--only", "^three shop", harness.program(), "steady")
+        said = bench.communicate(timeout=120)[0]
+        self.assertEqual(bench.returncode, 0, said)
+        self.assertRegex(said, r"\| three shop \| still growing: rounds 2 to 4 \| [1-9]")
+        self.assert_nothing_left()
+
     def test_budgets(self):
         bench = self.start("--only", "one node, get", harness.program(), "budgets")
         said = bench.communicate(timeout=120)[0]

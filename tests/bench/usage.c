@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/param.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -29,16 +30,21 @@ static void s_each (const pid_t *pids, size_t count, each_fn *each, void *argume
     }
 }
 
-/*  A file of a thread as text; empty when the thread is gone. */
-static void s_file (pid_t pid, pid_t thread, const char *name, char *text, size_t size)
+/*  A file as text; empty when it is gone. */
+static void s_read (const char *path, char *text, size_t size)
 {
-    char path[96];
-    snprintf (path, sizeof path, "/proc/%d/task/%d/%s", (int) pid, (int) thread, name);
     FILE *file = fopen (path, "r");
     size_t length = file == NULL ? 0 : fread (text, 1, size - 1, file);
     text[length] = 0;
     if (file != NULL)
         fclose (file);
+}
+
+static void s_file (pid_t pid, pid_t thread, const char *name, char *text, size_t size)
+{
+    char path[96];
+    snprintf (path, sizeof path, "/proc/%d/task/%d/%s", (int) pid, (int) thread, name);
+    s_read (path, text, size);
 }
 
 static uint64_t s_number (const char *text, const char *name)
@@ -81,12 +87,19 @@ void usage_read (const pid_t *pids, size_t count, usage_t *usage)
 {
     *usage = (usage_t){0};
     s_each (pids, count, s_add, usage);
+    for (size_t i = 0; i < count;
+         i++) { /* This file includes children, such as Redis's rewrites. */
+        char path[64], text[512];
+        snprintf (path, sizeof path, "/proc/%d/io", (int) pids[i]);
+        s_read (path, text, sizeof text);
+        usage->written_bytes += s_number (text, "\nwrite_bytes:");
+    }
 }
 
 void usage_since (usage_t *usage, const usage_t *before)
 {
-    usage->read_bytes -=
-        before->read_bytes < usage->read_bytes ? before->read_bytes : usage->read_bytes;
+    usage->read_bytes -= MIN (before->read_bytes, usage->read_bytes);
+    usage->written_bytes -= MIN (before->written_bytes, usage->written_bytes);
     for (size_t i = 0; i < before->count; i++) {
         usage_thread_t *thread = s_thread (usage, before->threads[i].name);
         const usage_thread_t *then = &before->threads[i];

@@ -22,7 +22,8 @@ typedef struct {
 typedef struct {
     usage_thread_t threads[USAGE_THREADS_MOST];
     size_t count;
-    uint64_t read_bytes; /* by `read` and `pread`; a node's sockets do not count */
+    uint64_t read_bytes;    /* by `read` and `pread`; a node's sockets do not count */
+    uint64_t written_bytes; /* for the disk, in whole pages; a file in memory does not count */
 } usage_t;
 
 void usage_read (const pid_t *pids, size_t count, usage_t *usage);
