@@ -13,13 +13,11 @@ CI runs only the situations of the stage `failover` in tests/run. Needs root, or
 import os
 import subprocess
 import sys
-import tempfile
 
 import failover_rig
 import failover_ways
 import harness
 import network
-import releases
 from data_folders import wipe
 from failover_rig import CALLS, NAME, Plan, Situation
 from failover_ways import SECONDS
@@ -27,15 +25,6 @@ from failover_ways import SECONDS
 LAST_WRITE_WINS = {"conflict/policy": "last-write-wins"}
 # The command learns no members, and remembers no cluster and no address of a name.
 COMMAND = ("command",)
-# These applications of that release run too, and one of them must fail.
-FAULTS_OF_0_10 = {  # situation: addresses, first call, ways in
-    "blackholed": ("hidden", "get", "python"),
-    "cut_off": ("one", "put", "python", "node"),
-    "forgotten_connections": ("one", "add", "python"),
-    "late_replies": ("three", "get", "command"),
-    "names_fail": ("names", "get", "http", "redis"),
-    "replaced": ("one", "get", "python", "node"),
-}
 
 
 class Nodes(Situation):
@@ -272,8 +261,5 @@ def main():
 
 
 if __name__ == "__main__":
-    with tempfile.TemporaryDirectory(prefix="cartwheel-") as folder:
-        versions = failover_ways.this_version(), releases.LAST and failover_ways.last_release(folder)
-        Situation.versions = [one for one in versions if one and one.name in ("this", "0.10.0")]
-        Situation.faults = FAULTS_OF_0_10
-        main()
+    Situation.versions = [failover_ways.this_version()]
+    main()

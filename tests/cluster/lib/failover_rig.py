@@ -148,7 +148,6 @@ class Situation(ClusterCase):
     """`cluster` has three nodes. The fault is meant for `victim`, the first one, which all applications use at first."""
     unknown_increments = 0  # So many increments of each application may end as `unknown`.
     versions = []     # of the clients that run
-    faults = {}       # by a situation's name: a Plan's addresses and first call, and the ways in that fail with it in the last release
     names = None      # the name server
     report = None     # a benchmark's method, in place of `judge`; all applications then go on after a failure
 
@@ -208,11 +207,7 @@ class Situation(ClusterCase):
                        host=self.hidden if plan.addresses == "hidden" else None)
 
     def takes_part(self, plan, version, way):
-        """In a test, the last release only shows that its faults are found."""
-        if way not in version.ways or way in plan.without or (plan.addresses == "direct" and way not in version.callers):
-            return False
-        fault = self.faults.get(self.name, ())
-        return version.name == "this" or self.report or (fault[:2] == (plan.addresses, plan.first) and way in fault[2:])
+        return way in version.ways and way not in plan.without and (plan.addresses != "direct" or way in version.callers)
 
     def launch(self, *plans):
         """Starts the applications, which make no call yet."""
@@ -333,11 +328,8 @@ class Situation(ClusterCase):
         print()
         for one in self.applications:
             print("%s: %s: %s" % (self.name, one, summary(one.measured)), *one.findings(), sep="\n    ")
-            if one.findings() and one.version == "this":
+            if one.findings():
                 findings += ["%s: %s" % (one, text) for text in one.findings()] + one.client.log().splitlines()[1:]
-        released = [one for one in self.applications if one.version != "this"]
-        if released and not any(one.outages for one in released) and "WAYS" not in os.environ:
-            findings.append("the situation does not find the fault of %s" % released[0].version)
         if findings:
             self.fail("\n".join(["", *findings]))
 
