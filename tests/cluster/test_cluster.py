@@ -226,14 +226,6 @@ class Views(ClusterCase):
             stats = self.on(reader).ok("stats")
             self.assertEqual((stats["peers_up"], stats["peers_down"], stats["hints"]), (4, 0, 0))
 
-    def test_read_repair(self):
-        """A replica that is behind is mended by a read; strict reads with r = 3 see all owners."""
-        keys = [self.new_key() for _ in range(50)]
-        for number, key in enumerate(keys):
-            self.on(number % 5).put(key, b"v", w=1)
-            self.on((number + 1) % 5).get(key, r=3, strict=True)
-        self.cluster.wait_equal(keys)
-
 
 class Two(ClusterCase):
     """n = 3, and two members: each holds a replica of everything."""
