@@ -11,7 +11,8 @@
  *  the application merges them, so no write is lost. cw_set reads first and replaces what it read.
  *
  *  Only one thread at a time may use a client. The library drops and counts malformed replies:
- *  nothing that a node sends can end the process. Running out of memory does end it.
+ *  nothing that a node sends can end the process. Running out of memory does end it. The library
+ *  starts a thread only to look up a host name, and that thread ends with its lookup.
  */
 #ifndef CARTWHEEL_CLIENT_H
 #define CARTWHEEL_CLIENT_H
@@ -67,7 +68,7 @@ typedef struct cw_client cw_client_t;
 cw_client_t *cw_new (const char *endpoints, int timeout_ms);
 
 /*  Like cw_new; for programs written for release 0.3.0, whose clients could share a ZeroMQ context.
- *  `zmq_context` is ignored: the library uses neither libzmq nor a thread. */
+ *  `zmq_context` is ignored: the library does not use libzmq. */
 cw_client_t *cw_new_in (void *zmq_context, const char *endpoints, int timeout_ms);
 
 #define CW_KEY_BYTES 32
