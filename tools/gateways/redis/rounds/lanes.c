@@ -382,15 +382,3 @@ void lanes_note_shed (round_t *round, size_t count)
     round->resume_ms = now_ms + MIN (rest_ms, REST_MAX_UNITS * rounds->concurrency_limit.unit_ms);
     concurrency_limit_shrink (&rounds->concurrency_limit, lanes_lane (round));
 }
-
-bool lanes_keep_order (round_t *round, size_t *count)
-{
-    rounds_t *rounds = round->rounds;
-    if (round->patient && !round->holder)
-        *count = round_count_earliest (round, *count, rounds->concurrency_limit.unit_ms);
-    if (*count > 0)
-        return true;
-    lanes_rest (round);
-    TAILQ_INSERT_TAIL (&rounds->resting, round, resting);
-    return false;
-}

@@ -61,9 +61,5 @@ uint32_t lanes_timeout_ms (const job_t *job);
 bool lanes_note_stall (job_t *job, size_t count, const dispatch_t *request);
 /*  Lets a key rest before it repeats such a request. */
 void lanes_rest (round_t *round);
-/*  Each login has its own rounds, so a patient write could undo another login's later logout.
- *  Lowers `count`, so that the key's next jobs pass no command that has waited long under another
- *  login. If none is left, the key rests, and the result is false. */
-bool lanes_keep_order (round_t *round, size_t *count);
 
 #endif

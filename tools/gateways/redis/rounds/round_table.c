@@ -106,7 +106,8 @@ static uint64_t s_oldest_us (const round_t *round)
     return round->busy && first ? first->root->began_us : UINT64_MAX;
 }
 
-size_t round_count_earliest (const round_t *round, size_t count, uint64_t wait_ms)
+/*  Returns how many of the first `count` jobs came before the waiting commands of other logins. */
+static size_t s_count_earliest (const round_t *round, size_t count)
 {
     const rounds_t *self = round->rounds;
     uint64_t oldest_us = UINT64_MAX;
@@ -114,13 +115,25 @@ size_t round_count_earliest (const round_t *round, size_t count, uint64_t wait_m
          other = LIST_NEXT (other, bucket))
         if (other != round && bytes_equal (other->key, round->key))
             oldest_us = MIN (oldest_us, s_oldest_us (other));
-    if (oldest_us == UINT64_MAX || clock_now_us () < oldest_us + 1000 * wait_ms)
+    if (oldest_us == UINT64_MAX ||
+        clock_now_us () < oldest_us + 1000 * self->concurrency_limit.unit_ms)
         return count;
     size_t earliest = 0;
     for (const job_t *job = TAILQ_FIRST (&round->waiting);
          earliest < count && job->root->began_us <= oldest_us; job = TAILQ_NEXT (job, waiting))
         earliest++;
     return earliest;
+}
+
+bool round_keep_order (round_t *round, size_t *count)
+{
+    if (round->patient && !round->holder)
+        *count = s_count_earliest (round, *count);
+    if (*count > 0)
+        return true;
+    lanes_rest (round);
+    TAILQ_INSERT_TAIL (&round->rounds->resting, round, resting);
+    return false;
 }
 
 /* ---- pauses ---- */

@@ -734,7 +734,7 @@ void rounds_send (rounds_t *self)
             round_tend (round);
             continue;
         }
-        if (!round->busy || round_rests (round) || !lanes_keep_order (round, &early))
+        if (!round->busy || round_rests (round) || !round_keep_order (round, &early))
             continue;
         if (!round->readers.have_run) /* The writers go on, so the readers' time is over. */
             round->readers.until_ms = 0;
