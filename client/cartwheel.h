@@ -11,8 +11,7 @@
  *  the application merges them, so no write is lost. cw_set reads first and replaces what it read.
  *
  *  Only one thread at a time may use a client. The library drops and counts malformed replies:
- *  nothing that a node sends can end the process. Running out of memory does end it. The library
- *  starts a thread only to look up a host name, and that thread ends with its lookup.
+ *  nothing that a node sends can end the process. Running out of memory does end it.
  */
 #ifndef CARTWHEEL_CLIENT_H
 #define CARTWHEEL_CLIENT_H
@@ -61,7 +60,7 @@ typedef struct cw_client cw_client_t;
  *
  *  The client starts with the first node, and connects on demand. If a node does not reply or
  *  cannot serve a request, the client tries the next one. It stays with the node that served it,
- *  and tries a failed node last for a while.
+ *  and tries a failed node last for a while. Each lookup of a host name has a thread of its own.
  *
  *  `timeout_ms` (1 .. 3600000) limits each request, including all retries. Returns NULL with errno
  *  EINVAL if the time-out is out of range, or `endpoints` has no endpoint or more than 256. */
