@@ -107,13 +107,13 @@ static step_t s_check_node (coordinator_t *self, operation_t *operation, uint64_
         return reply_failure_for (self, operation, effects, REASON_ASK_ANOTHER, "%s", obstacle);
     if (operation->phase != PHASE_WAITING)
         return STEP_CONTINUE;
-    if (operation_writes (operation) && operation_is_expired (operation, operation->began_us)) {
+    if (operation_is_expired (operation, now_us)) {
         operation->late = stalls_has_majority (self, operation);
         return reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
-                              "this node has got the write after its `until`; nothing was done; "
-                              "try again");
+                              "this node is busy or has just started, and could not begin the "
+                              "write before its `until`; nothing was done; try again");
     }
-    if (operation_is_expired (operation, now_us) || now_us >= operation->deadline_us)
+    if (now_us >= operation->deadline_us)
         return reply_failure (
             self, operation, effects, STATUS_UNAVAILABLE,
             "this node has just started, and has not reached the key's owners yet; "
