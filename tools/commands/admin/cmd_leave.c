@@ -21,8 +21,8 @@ typedef struct {
     size_t members; /* without it */
 } leaving_t;
 
-/*  Prints why nothing moves: unreachable members, their disks, or data that remains on the node. */
-static void s_complain (leaving_t *leaving, const status_reply_t *condition)
+/*  Returns why nothing moves, and the remedy. The caller frees the line. */
+static char *s_explain (const status_reply_t *condition)
 {
     size_t away = 0, full = 0;
     for (size_t i = 0; i < condition->members.count; i++) {
@@ -30,17 +30,30 @@ static void s_complain (leaving_t *leaving, const status_reply_t *condition)
         away += !member->reachable;
         full += (member->disk_full || member->disk_low) && member != node_view_own (condition);
     }
-    char *line = away > 0 ? print_format ("the leave is stalled, because members are down (%zu). "
-                                          "Start them, or remove those that will never return",
-                                          away)
-                 : full > 0
-                     ? print_format ("the leave is stalled, because members lack disk space (%zu). "
-                                     "Free some space, or run `cartwheel leave --cancel`",
-                                     full)
-                     : print_format ("the leave is stalled: %" PRIu64 " hints and %" PRIu64
-                                     " keys are still on this node; run `cartwheel status` on "
-                                     "the other nodes to see why",
-                                     condition->hints, condition->keys);
+    if (away > 0)
+        return print_format ("the leave is stalled, because members are down (%zu). "
+                             "Start them, or remove those that will never return",
+                             away);
+    if (full > 0)
+        return print_format ("the leave is stalled, because members lack disk space (%zu). "
+                             "Free some space, or run `cartwheel leave --cancel`",
+                             full);
+    for (size_t i = 0; i < condition->paused.count; i++)
+        if (bytes_equal (condition->paused.items[i].name, bytes_text ("transfers")))
+            return print_format ("the leave is stalled, because transfers are paused on this node. "
+                                 "Run `cartwheel resume transfers` on it");
+    if (condition->regions.count > 1 && condition->steps > 0)
+        return print_format ("the leave is stalled, because a change of n has not ended. If a "
+                             "region has fewer nodes than replicas, add nodes, or lower its n");
+    return print_format ("the leave is stalled: %" PRIu64 " hints and %" PRIu64
+                         " keys are still on this node; run `cartwheel status` on the other nodes "
+                         "to see why",
+                         condition->hints, condition->keys);
+}
+
+static void s_complain (leaving_t *leaving, const status_reply_t *condition)
+{
+    char *line = s_explain (condition);
     transfer_progress_say (&leaving->progress, line);
     free (line);
 }
