@@ -79,6 +79,7 @@ static ability_t *s_abilities (const ring_t *ring, uint8_t refuses, availability
                          (counts == NULL || counts (argument, node));
         ability->writes = ability->reads && !(lacks & REFUSES_WRITES);
         ability->assists = ability->reads && members[i].state <= MEMBER_UP &&
+                           !machines_is_unchecked_shard (&members[i], lacks) &&
                            region_id (members[i].region) == ring_local_region (ring, 0);
         ability->stands_in = ability->writes && ability->assists && !(lacks & REFUSES_HINTS);
     }

@@ -61,6 +61,29 @@ bool machines_are_coshards (const member_list_t *members, const member_t *one,
            machines_share_node (one, other) && !machines_is_lone (members, one);
 }
 
+bool machines_clears_out (const member_list_t *members, const member_t *row, const slot_t *slots,
+                          size_t count)
+{
+    if (row->state != MEMBER_LEAVING)
+        return false;
+    for (size_t i = 0; i < members->count; i++) {
+        const member_t *shard = &members->items[i];
+        bool awaited = row->shard == 0 && shard->shard > 0 && shard->state <= MEMBER_LEAVING &&
+                       machines_share_node (row, shard);
+        if (shard->node != row->node && !awaited)
+            continue;
+        for (size_t k = 0; k < count; k++)
+            if (slots[k].owner == shard->node)
+                return false;
+    }
+    return true;
+}
+
+bool machines_is_unchecked_shard (const member_t *row, uint8_t refuses)
+{
+    return row->shard > 0 && row->state == MEMBER_JOINING && (refuses & REFUSES_UNCHECKED);
+}
+
 static bool s_has_shards (const member_list_t *members)
 {
     for (size_t i = 0; i < members->count; i++)

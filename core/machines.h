@@ -35,6 +35,16 @@ bool machines_is_lone (const member_list_t *members, const member_t *row);
 bool machines_are_coshards (const member_list_t *members, const member_t *one,
                             const member_t *other);
 
+/*  Returns true if the member *clears out*: it is leaving, and only has to hand over its data. So
+ *  it owns none of these slots, and neither does a further shard that it has to wait for. Such a
+ *  leave needs no slot to move, so moves and rebuilds may wait for its end. */
+bool machines_clears_out (const member_list_t *members, const member_t *row, const slot_t *slots,
+                          size_t count);
+
+/*  Returns true if the member is a further shard that has not checked its ports yet. `refuses` has
+ *  its REFUSES_ bits. Behind closed ports it could deliver no hint, so it must get none. */
+bool machines_is_unchecked_shard (const member_t *row, uint8_t refuses);
+
 /*  These return an id for each row, in an array that the caller frees. Members with equal ids count
  *  once. In a cluster without shards, the ids are the members' own. The first gives the ids of the
  *  nodes. The second gives the *units* of a quorum, which differ from those in a lone node. */

@@ -572,7 +572,8 @@ const slot_t *ring_slot (const ring_t *self, uint32_t partition, uint8_t slot)
 bool ring_clears_out (const ring_t *self, uint64_t node)
 {
     const member_t *member = ring_member (self, node);
-    return member != NULL && member_gave_up (member, self->slots, s_places (self));
+    return member != NULL &&
+           machines_clears_out (&self->table.members, member, self->slots, s_places (self));
 }
 
 uint64_t ring_members_hash (const ring_t *self)

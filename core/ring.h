@@ -89,7 +89,7 @@ uint64_t ring_score (uint32_t partition, uint64_t node);
 /*  The region's members that own no slot of the partition, in the order in which they stand in
  *  for `slot`. Members that share a zone with the owner of another slot come later, and those
  *  that share its ring_machine last. Otherwise the order is by rendezvous, so that a dead node's
- *  load spreads (Dynamo 4.6). Returns their number, at most `most`. */
+ *  load spreads (Dynamo 4.6). Unchecked shards are left out. Returns their number, up to `most`. */
 size_t ring_fallbacks (const ring_t *self, uint32_t partition, uint8_t slot, uint32_t region,
                        uint64_t *nodes, size_t most);
 
@@ -159,7 +159,7 @@ uint8_t ring_owners (const ring_t *self, uint32_t partition);
 uint32_t ring_stages (const ring_t *self, uint32_t partition);
 /*  Whether a slot of the partition had an owner, is vacant, and is not closed. */
 bool ring_vacated (const ring_t *self, uint32_t partition);
-/*  Whether the member is leaving and owns no slot. It still hands over its remaining data. */
+/*  Whether the member is leaving, and only has to hand over its data (machines_clears_out). */
 bool ring_clears_out (const ring_t *self, uint64_t node);
 
 /*  Whether no slot of the partition moves, is rebuilt, opens or closes, and its voters do not

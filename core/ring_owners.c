@@ -71,6 +71,7 @@ size_t ring_fallbacks (const ring_t *self, uint32_t partition, uint8_t slot, uin
     for (size_t i = 0; i < known; i++) {
         const member_t *member = &members[i];
         if (member->state > MEMBER_UP || region_id (member->region) != region ||
+            machines_is_unchecked_shard (member, ring_refuses (self, member->node)) ||
             ring_slot_of (self, partition, member->node) >= 0)
             continue;
         candidates[count++] = (candidate_node_t){

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "capability_gate.h"
+#include "core/machines.h"
 #include "timestamps.h"
 #include "delegate.h"
 #include "fence.h"
@@ -82,6 +83,15 @@ static step_t s_begin (coordinator_t *self, operation_t *operation, uint64_t now
     }
 }
 
+/*  Returns true if this member is a further shard whose ports may be closed: it has not checked
+ *  them, or leaves without a slot. As a coordinator, it would keep hints that it cannot deliver. */
+static bool s_is_idle_shard (const coordinator_t *self)
+{
+    const member_t *own = ring_member (self->ring, ring_self (self->ring));
+    return machines_is_unchecked_shard (own, self->paths.report.refuses) ||
+           (own->shard > 0 && ring_clears_out (self->ring, own->node));
+}
+
 /*  Returns why another node has to serve the operation, or NULL. Gossip handles changes of members
  *  even outside a cluster. Clients up to 0.6.0 look for the words "ask another". */
 static const char *s_obstacle (const coordinator_t *self, const operation_t *operation)
@@ -93,6 +103,8 @@ static const char *s_obstacle (const coordinator_t *self, const operation_t *ope
                "try again, or ask another";
     if (!s_is_member (self) && !op_reconfigures (operation->op))
         return "this node is not a member of a cluster; try again, or ask another";
+    if (operation_writes (operation) && s_is_idle_shard (self))
+        return "this shard is joining or leaving; nothing was done; try again, or ask another";
     return NULL;
 }
 

@@ -352,3 +352,20 @@ Test (machines, a_vacant_slot_waits_for_no_shard_of_an_owner)
     fleet.items[2].state = MEMBER_REMOVED;
     cr_assert (voters_is_still (&view));
 }
+
+Test (machines, a_first_shard_clears_out_only_when_its_node_has_no_slot)
+{
+    static fleet_t fleet;
+    member_t *first = s_join (&fleet, 0), *second = &fleet.items[1], *third = &fleet.items[2];
+    s_add_shard (&fleet, 0, 1);
+    s_add_shard (&fleet, 0, 2);
+    s_join (&fleet, 3);
+    first->state = second->state = third->state = MEMBER_LEAVING;
+    const slot_t slots[] = {{.owner = 4}, {.owner = second->node}};
+    cr_assert (machines_clears_out (&fleet.list, first, slots, 1));
+    cr_assert_not (machines_clears_out (&fleet.list, first, slots, 2));
+    cr_assert_not (machines_clears_out (&fleet.list, second, slots, 2));
+    cr_assert (machines_clears_out (&fleet.list, third, slots, 2), "it waits for no other shard");
+    second->state = MEMBER_REMOVED;
+    cr_assert (machines_clears_out (&fleet.list, first, slots, 2));
+}

@@ -405,6 +405,32 @@ Test (ring, a_fallback_in_the_zone_of_another_owner_comes_last)
         cr_assert_eq (s_first_fallback (slot), 4u + slot);
 }
 
+/*  Returns true if node 4, which joins and is the only member without a slot, is a fallback. */
+static bool s_stands_in (uint8_t shard, uint8_t refuses)
+{
+    settings_t settings = drive_settings (1, 3, 2, 2);
+    message_t *message = drive_snapshot (&settings, 4);
+    member_t *member = &message->snapshot.members.items[3];
+    member->state = MEMBER_JOINING;
+    member->shard = shard;
+    member->shard_of = bytes_text (shard > 0 ? "node1" : "");
+    ring_t *ring = ring_new (&message->snapshot);
+    peer_status_t peer = {.node = 4, .reachable = true, .refuses = refuses};
+    ring_apply_peers (ring, &(peers_t){.peers = {.items = &peer, .count = 1}}, 1);
+    uint64_t node;
+    size_t count = ring_fallbacks (ring, 0, 0, 0, &node, 1);
+    ring_destroy (&ring);
+    message_destroy (&message);
+    return count == 1;
+}
+
+Test (ring, a_joining_member_is_a_fallback_unless_it_is_an_unchecked_shard)
+{
+    cr_assert_not (s_stands_in (1, REFUSES_UNCHECKED));
+    cr_assert (s_stands_in (1, 0));
+    cr_assert (s_stands_in (0, REFUSES_UNCHECKED));
+}
+
 Test (ring, states_have_names)
 {
     cr_assert_str_eq (member_state_name (MEMBER_UP), "up");

@@ -93,8 +93,7 @@ static void s_count_silence (const coordinator_t *self, const member_t *member, 
  *  cluster, its next few members may all be on its own. */
 static bool s_is_new_shard (const coordinator_t *self, const member_t *member)
 {
-    return member != NULL && member->shard > 0 && member->state == MEMBER_JOINING &&
-           (s_refuses (self, member->node) & REFUSES_UNCHECKED);
+    return member != NULL && machines_is_unchecked_shard (member, s_refuses (self, member->node));
 }
 
 /*  Pings each process that gossip has newly reached, and at a `tick` the silent ones. */

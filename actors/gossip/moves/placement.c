@@ -53,7 +53,7 @@ typedef struct {
     uint64_t node; /* the planning node */
     bool empty_moves;
     bool leaves;
-    bool clears; /* a member that leaves owns no slot any more, and hands on its data */
+    bool clears; /* a member clears out (machines_clears_out) */
     uint8_t phase;
 } wishes_t;
 
@@ -183,34 +183,32 @@ bool placement_is_vacated (const slot_t *row)
     return row->version != 0 && row->owner == 0 && row_stage (row) == STAGE_OPEN;
 }
 
-/*  Whether a slot was given up while a member without slots is still leaving. That member may have
- *  the slot's only data (cleanup.h), so the slot is assigned when it has left. */
-static bool s_waits (const cluster_state_t *table, uint32_t partition)
+/*  Whether a slot of the region was given up, and a member there is leaving without a slot of the
+ *  partition. That member may have the slot's only data (cleanup.h), so the slot is assigned or
+ *  closed when it has left. */
+static bool s_waits (const cluster_state_t *table, uint32_t partition, uint32_t region)
 {
     uint8_t n = table->identity.n;
     bool vacated = false;
     for (uint8_t i = 0; i < n; i++) {
         const slot_t *row = cluster_state_slot (table, partition, i);
-        vacated |= placement_is_vacated (row);
+        vacated |= placement_is_vacated (row) && row->region == region;
     }
     for (size_t i = 0; vacated && i < table->members_count; i++) {
         const member_t *member = &table->members[i].now;
-        if (member->node != 0 &&
+        if (member->node != 0 && region_id (member->region) == region &&
             member_gave_up (member, cluster_state_slot (table, partition, 0), n))
             return true;
     }
     return false;
 }
 
-/*  Whether a member that leaves has given up all its slots. */
-static bool s_any_clears (const cluster_state_t *table)
+static bool s_any_clears (const cluster_state_t *table, const member_list_t *members)
 {
     size_t count = (size_t) table->identity.partitions * table->identity.n;
-    for (size_t i = 0; i < table->members_count; i++) {
-        const member_t *member = &table->members[i].now;
-        if (member->node != 0 && member_gave_up (member, table->slots, count))
+    for (size_t i = 0; i < members->count; i++)
+        if (machines_clears_out (members, &members->items[i], table->slots, count))
             return true;
-    }
     return false;
 }
 
@@ -405,18 +403,19 @@ static uint8_t s_plan_vacant (placement_t *self, const share_t *share, uint64_t 
 
 /*  Has the decider close a vacant slot that is not wanted, or that opens without a member for it.
  *  A write may have its quorum only with that slot. So the decider takes it beside its own, merges
- *  from all owners, and hands the result to all. In a region without owners it just closes. */
+ *  from all owners, and hands the result to all. In a region without owners it just closes.
+ *  An opening slot stops all moves, so it closes also while it waits for a member to leave. */
 static void s_plan_unwanted (placement_t *self, const share_t *share, uint64_t node)
 {
     const slot_t *vacant = NULL;
-    bool open = false;
+    bool open = false, surplus = share->count > share->n && !share->steps && !share->waits;
     for (uint8_t i = 0; i < share->count; i++) {
         const slot_t *row = &share->rows[i];
         open |= row->owner == node && row_stage (row) == STAGE_OPEN;
-        if (row->owner == 0 && (row_changes (row) || (share->count > share->n && !share->steps)))
+        if (row->owner == 0 && (row_changes (row) || surplus))
             vacant = row;
     }
-    if ((!open && share->owned) || share->waits || share->missing_count > 0)
+    if ((!open && share->owned) || (share->missing_count > 0 && !share->waits))
         vacant = NULL;
     if (share->orphan.version != 0)
         vacant = &share->orphan;
@@ -529,16 +528,16 @@ static void s_plan_filled (placement_t *self, const share_t *share, const wishes
 void placement_make (placement_t *self, const cluster_state_t *table, const uint64_t *target,
                      uint64_t node, bool empty_moves, bool leaves, uint8_t phase)
 {
+    member_list_t members = cluster_state_members (table);
     const wishes_t wishes = {.node = node,
                              .empty_moves = empty_moves,
                              .leaves = leaves,
-                             .clears = leaves && s_any_clears (table),
+                             .clears = s_any_clears (table, &members),
                              .phase = phase};
     memset (self, 0, sizeof *self);
     self->whole = true;
     const replication_t wanted = cluster_state_replication (table);
     bool all_new = s_all_new (table);
-    member_list_t members = cluster_state_members (table);
     for (uint32_t partition = 0; partition < table->identity.partitions; partition++) {
         if (s_is_at_rest (cluster_state_slot (table, partition, 0), table->identity.n,
                           target + (size_t) partition * wanted.n, wanted.n))
@@ -552,7 +551,9 @@ void placement_make (placement_t *self, const cluster_state_t *table, const uint
             share_t share;
             s_share (&share, &all, i);
             s_find_heirs (&share, table, &members);
-            share.waits = !empty_moves && s_waits (table, partition);
+            /* In a region without replicas, a leave waits until the slots have closed. */
+            share.waits = !empty_moves && (share.n > 0 || wishes.clears) &&
+                          s_waits (table, partition, all.regions[i]);
             if (table->identity.used & CAPABILITY_MACHINES)
                 s_pair (&share, table);
             uint8_t next = s_plan_vacant (self, &share, node, phase);

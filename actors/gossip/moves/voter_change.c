@@ -31,16 +31,16 @@ static void s_write (gossip_t *self, slot_t row, voters_t record)
         cluster_state_offer_slot (&self->table, &row);
 }
 
-/*  Returns true if the region lacks a slot that one of its members could have. */
+/*  Returns true if the region lacks a slot that one of its nodes could have. */
 static bool s_grows (const partition_view_t *view, const replication_t *wanted, uint32_t region)
 {
-    size_t slots = 0, members = 0;
+    size_t slots = 0, nodes = 0;
     for (uint8_t slot = 0; slot < view->count; slot++)
         slots += view->rows[slot].region == region && row_serves (&view->rows[slot]);
     for (size_t i = 0; i < view->members_count; i++)
-        members +=
-            view->members[i].state <= MEMBER_UP && region_id (view->members[i].region) == region;
-    return slots < members && slots < replication_in (wanted, region);
+        nodes += view->members[i].state <= MEMBER_UP && view->members[i].shard == 0 &&
+                 region_id (view->members[i].region) == region;
+    return slots < nodes && slots < replication_in (wanted, region);
 }
 
 static bool s_may_begin (const gossip_t *self, const partition_view_t *view,

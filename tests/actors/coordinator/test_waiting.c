@@ -229,3 +229,32 @@ Test (waiting, a_write_is_dated_by_the_clocks_that_it_has_waited_for)
     cr_assert_eq (drive_sent (&rig.drive, MESSAGE_mint, 0)->message->mint.ends, true_ms + 60010);
     rig_close (&rig);
 }
+
+/*  Node 1 is a further shard of node 2 in that state. It has no slot, and no ping has passed. */
+static void s_open_shard (rig_t *rig, member_state_t state)
+{
+    s_open (rig);
+    message_t *message = drive_snapshot (&rig->settings, 4);
+    member_t *own = &message->snapshot.members.items[0];
+    own->state = (uint8_t) state;
+    own->shard = 1;
+    own->shard_of = bytes_text ("node2");
+    for (size_t i = 0; i < message->snapshot.slots.count; i++)
+        message->snapshot.slots.items[i].owner = i + 2;
+    drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
+}
+
+Test (waiting, a_shard_whose_ports_may_be_closed_coordinates_no_write)
+{
+    for (member_state_t state = MEMBER_JOINING; state <= MEMBER_LEAVING; state++) {
+        rig_t rig;
+        s_open_shard (&rig, state);
+        request_t put = rig_put ("milk");
+        rig_ask (&rig, &put);
+        if (state == MEMBER_UP)
+            cr_assert_gt (drive_sent_count (&rig.drive, MESSAGE_mint), 0);
+        else
+            s_check_refused (&rig, "this shard is joining or leaving", "ask_another");
+        rig_close (&rig);
+    }
+}

@@ -506,3 +506,68 @@ Test (placement, two_that_leave_go_on_after_n_is_lowered)
     placement_clear (&plan);
     cluster_state_clear (&table);
 }
+
+/*  Node 1 leaves, and has a slot of partition 0, whose second slot is vacated. Node 2 leaves too,
+ *  and has a slot of partition 1. Node 3 stays. */
+static cluster_state_t s_table_with_two_leaving (void)
+{
+    cluster_state_t table = s_table (2);
+    for (uint64_t node = 1; node <= 3; node++)
+        s_member (&table, node, node < 3 ? MEMBER_LEAVING : MEMBER_UP);
+    s_own (&table, 0, 0, 1);
+    s_own (&table, 0, 1, 0);
+    s_own (&table, 1, 0, 2);
+    return table;
+}
+
+/*  Returns the only row that node 1 assigns, or one of version 0. */
+static slot_t s_assigned (cluster_state_t *table, const uint64_t *target)
+{
+    placement_t plan;
+    placement_make (&plan, table, target, 1, false, true, SLOT_REBUILD);
+    cr_assert_leq (plan.assigned.count, 1);
+    slot_t row = plan.assigned.count > 0 ? plan.assigned.items[0] : (slot_t){0};
+    placement_clear (&plan);
+    return row;
+}
+
+Test (placement, a_vacant_opening_slot_waits_for_no_leave)
+{
+    cluster_state_t table = s_table_with_two_leaving ();
+    cluster_state_load_slot (&table, &(slot_t){.slot = 2, .version = 1, .stage = STAGE_OPENING});
+    slot_t row = s_assigned (&table, (const uint64_t[]){3, 0, 0, 3, 0, 0});
+    cr_assert (row.slot == 2 && row_stage (&row) == STAGE_CLOSING, "it stops the move of node 1");
+    cluster_state_clear (&table);
+}
+
+Test (placement, a_vacated_slot_waits_for_no_member_of_another_region)
+{
+    cluster_state_t table = s_table_with_two_leaving ();
+    const uint64_t target[] = {3, 0, 0, 3, 0, 0};
+    cr_assert_eq (s_assigned (&table, target).version, 0);
+    member_t row = *cluster_state_member (&table, 2), far;
+    row.region = bytes_text ("us");
+    codec_copy (&member_schema, &row, &far);
+    cluster_state_load_member (&table, &far);
+    codec_clear (&member_schema, &far);
+    cr_assert_eq (s_assigned (&table, target).owner, 3);
+    cluster_state_clear (&table);
+}
+
+Test (placement, a_region_without_replicas_waits_only_for_a_member_that_clears_out)
+{
+    cluster_state_t table = s_table_with_two_leaving ();
+    factor_t elsewhere = {.region = region_id (bytes_text ("us")), .n = 1};
+    cluster_state_load_member (&table, &(member_t){.node = 3,
+                                                   .region = bytes_text ("us"),
+                                                   .state = MEMBER_UP,
+                                                   .version = 2,
+                                                   .replicas_time = 1,
+                                                   .replicas = {.items = &elsewhere, .count = 1}});
+    const uint64_t target[] = {3, 3};
+    slot_t row = s_assigned (&table, target);
+    cr_assert_eq (row_stage (&row), STAGE_CLOSING, "node 2 may wait for node 1 in the same way");
+    s_own (&table, 1, 0, 3);
+    cr_assert_eq (s_assigned (&table, target).version, 0);
+    cluster_state_clear (&table);
+}
