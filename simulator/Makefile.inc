@@ -1,6 +1,7 @@
 ##  Makefile.inc - the files of simulator/
 
 libsimulator_a_SOURCES += \
+	%D%/any_order.c %D%/any_order.h \
 	%D%/ballot_scenes.c %D%/ballot_scenes.h \
 	%D%/bottleneck.c %D%/bottleneck.h \
 	%D%/burst.c %D%/burst.h \

@@ -5,10 +5,11 @@
 #include <string.h>
 
 static const char *const s_liveness[] = {
-    "answered",       "available",     "converge",       "data-path",  "decides",      "delivered",
-    "folded",         "hints-drained", "names-shortage", "names-slow", "near-rebuild", "outlives",
-    "purged",         "reached",       "ready",          "recovers",   "removed",      "rest",
-    "second-cluster", "session-waits", "space",          "stuck",      "turn-comes",   "voters",
+    "answered",      "available",    "change-ends", "converge",      "data-path",
+    "decides",       "delivered",    "folded",      "hints-drained", "names-shortage",
+    "names-slow",    "near-rebuild", "outlives",    "purged",        "reached",
+    "ready",         "recovers",     "removed",     "rest",          "second-cluster",
+    "session-waits", "space",        "stuck",       "turn-comes",    "voters",
 };
 
 /*  docs/internals/simulation.md derives the shares. */

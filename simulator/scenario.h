@@ -133,6 +133,7 @@ typedef struct {
     bool bridged;        /* CUT_OFF strikes one node at a time, and leaves it some links. */
     bool wrong_folders;  /* wrong_folders.h */
     bool two_clusters;   /* two_clusters.h */
+    bool any_order;      /* any_order.h */
     /* The longest commit or flush on disks that are always slow; 0: they are not. */
     uint32_t sluggish_us;
     uint32_t service_us;     /* a replica's time for one message; 0: none (service_times.h) */

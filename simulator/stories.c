@@ -5,6 +5,7 @@
 
 #include "simulator/checkers/backlogs.h"
 #include "simulator/checkers/old_peers.h"
+#include "any_order.h"
 #include "ballot_scenes.h"
 #include "burst.h"
 #include "busy_key.h"
@@ -563,6 +564,7 @@ static const story_t s_stories[] = {
     {"shards", 0, machine_story_direct_shards},
     {"slow-node", 0, slow_scene_direct},
     {"two-clusters", 0, two_clusters_direct},
+    {"any-order", 0, any_order_direct},
 };
 
 const story_t *stories_at (size_t index)

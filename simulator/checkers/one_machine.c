@@ -36,7 +36,7 @@ bool one_machine_is_late (const sim_t *sim, const node_t *node)
 bool one_machine_is_strict (const sim_t *sim)
 {
     if (sim->plan.sharded) /* The shards of a lone node each count. */
-        return sim->plan.first_count - sim->plan.shards_count > 1;
+        return sim->plan.first_count - sim->plan.shards_count > 1 && !sim->plan.any_order;
     if (sim->plan.machines_count == 0)
         return false;
     for (size_t i = 0; i < sim->plan.reconfigs_count; i++)
