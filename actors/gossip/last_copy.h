@@ -5,7 +5,7 @@
  *  that. So the node stays outside, and the member stays down, until an operator decides.
  *
  *  A READY row is no proof of a copy: its owner may have lost its folder in the same minute. The
- *  owner must also have shown its table since the node began to ask.
+ *  owner must also have sent its table since the node began to ask.
  *
  *  The admitting member counts the last copies. The joining node decides, because only it knows of
  *  --lose-data.

@@ -343,7 +343,9 @@ void push_missing (gossip_t *self, const message_t *message, effects_t *effects)
     s_dispatch (&parcel);
     if (!lacking && !groups &&
         failure_detector_recent (&self->detector, message->from.node, &message->origin))
-        failure_detector_listen (&self->detector, message->from.node, self->now_us);
+        failure_detector_listen (&self->detector, message->from.node,
+                                 failure_detector_sent_us (&self->detector, message->from.node,
+                                                           &message->origin, self->now_us));
     if ((differs || digest->unheard) && !digest->answer && !(groups && overdrawn))
         push_digest (self, message->from.node, digest->hello.gossip, true, effects);
 }

@@ -225,14 +225,15 @@ bool failure_detector_heard_living (const failure_detector_t *self)
     return true;
 }
 
-void failure_detector_listen (failure_detector_t *self, uint64_t node, uint64_t now_us)
+void failure_detector_listen (failure_detector_t *self, uint64_t node, uint64_t sent_us)
 {
     watched_peer_t *peer = s_find (self, node);
     if (peer == NULL)
         return;
     self->unheard -= !peer->heard;
     peer->heard = true;
-    peer->shown_us = now_us;
+    if (sent_us > peer->shown_us)
+        peer->shown_us = sent_us;
 }
 
 void failure_detector_unhear (failure_detector_t *self)
@@ -409,6 +410,24 @@ bool failure_detector_recent (const failure_detector_t *self, uint64_t node, con
     const watched_peer_t *peer = s_find (self, node);
     return peer != NULL && peer->stamp.nonce == origin->nonce && origin->nonce != 0 &&
            origin->clock_ms >= peer->first_ms;
+}
+
+uint64_t failure_detector_sent_us (const failure_detector_t *self, uint64_t node,
+                                   const origin_t *origin, uint64_t now_us)
+{
+    const watched_peer_t *peer = s_find (self, node);
+    if (peer == NULL)
+        return 0;
+    /* A stamp was made up to a round trip after `stamp_us`, and its clock is rounded down. */
+    uint64_t made_us = peer->stamp_us + peer->distance_us + 1000;
+    if (origin->clock_ms < peer->stamp.clock_ms) {
+        uint64_t earlier_ms = peer->stamp.clock_ms - origin->clock_ms;
+        made_us = earlier_ms < made_us / 1000 ? made_us - earlier_ms * 1000 : 0;
+    } else {
+        uint64_t later_ms = origin->clock_ms - peer->stamp.clock_ms;
+        made_us = later_ms < now_us / 1000 ? made_us + later_ms * 1000 : now_us;
+    }
+    return made_us < now_us ? made_us : now_us;
 }
 
 void failure_detector_raise (failure_detector_t *self, uint64_t node, uint64_t nonce, uint64_t mark)

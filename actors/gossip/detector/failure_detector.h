@@ -55,7 +55,7 @@ typedef struct {
     bool reported;         /* it reported whether it holds a record, ... */
     bool data;             /* ... and it does, or may */
     bool heard;            /* it sent a digest of its table, which had no row that ours lacks */
-    uint64_t shown_us;     /* the time of the last such digest; 0: never */
+    uint64_t shown_us;     /* when the newest such digest was sent; 0: never */
     uint8_t refuses;       /* which data it has no space for: REFUSES_ bits of ring.h */
     uint64_t capabilities; /* what it knows and uses (core/capabilities.h) */
     uint32_t release;      /* of its program (core/release.h); 0: not known */
@@ -137,7 +137,7 @@ void failure_detector_set_release (failure_detector_t *self, uint64_t node, uint
 bool failure_detector_all_reachable (const failure_detector_t *self);
 /*  Whether all members are `heard`; sets it for one; clears it for all. */
 bool failure_detector_heard (const failure_detector_t *self);
-void failure_detector_listen (failure_detector_t *self, uint64_t node, uint64_t now_us);
+void failure_detector_listen (failure_detector_t *self, uint64_t node, uint64_t sent_us);
 void failure_detector_unhear (failure_detector_t *self);
 /*  Whether all members are `heard`, except those that were found down. */
 bool failure_detector_heard_living (const failure_detector_t *self);
@@ -163,6 +163,10 @@ bool failure_detector_answer (failure_detector_t *self, uint64_t node, const ori
  *  frame may have been in flight since before this process began. */
 bool failure_detector_recent (const failure_detector_t *self, uint64_t node,
                               const origin_t *origin);
+/*  Returns the latest time of this node at which such a recent frame can have been sent. The frame
+ *  may have been under way for long, and its process may have ended since. */
+uint64_t failure_detector_sent_us (const failure_detector_t *self, uint64_t node,
+                                   const origin_t *origin, uint64_t now_us);
 /*  This process of the node reports its store mark. */
 void failure_detector_raise (failure_detector_t *self, uint64_t node, uint64_t nonce,
                              uint64_t mark);

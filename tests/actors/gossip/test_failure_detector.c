@@ -287,3 +287,18 @@ Test (failure_detector, a_clock_that_was_set_back_during_a_restart_is_not_taken_
 {
     cr_assert_eq (s_error_after_a_restart_ms (-60000), -2000);
 }
+
+Test (failure_detector, a_late_frame_is_dated_by_the_clock_of_its_sender)
+{
+    const uint64_t sent_us = s_now_us;
+    origin_t origin = {.nonce = NONCE, .clock_ms = sent_us / 1000};
+    for (unsigned second = 0; second < 2; second++) { /* The second time, a newer stamp is there. */
+        s_pass (1000, second == 0 ? PEERS + 1 : 1);
+        uint64_t dated_us = failure_detector_sent_us (&s_detector, 1, &origin, s_now_us);
+        cr_assert (dated_us >= sent_us && dated_us <= sent_us + 2 * STEP_US);
+    }
+    origin.clock_ms = s_now_us / 1000;
+    cr_assert_eq (failure_detector_sent_us (&s_detector, 1, &origin, s_now_us), s_now_us);
+    origin.clock_ms = UINT64_MAX;
+    cr_assert_eq (failure_detector_sent_us (&s_detector, 1, &origin, s_now_us), s_now_us);
+}
