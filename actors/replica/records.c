@@ -15,6 +15,9 @@
 #include "actors/replica/merkle/census.h"
 
 #define LISTED_BYTES (1u << 18) /* of the states that a slice of a listing reads */
+/*  These bits are set in the date of a postponed key, and in few expiry times. If the clocks were
+ *  ahead, that date is in the future. So a listing reads the state of each key with such a date. */
+#define POSTPONED_BITS 0xffu
 #define PURGED_COUNT (1u << 16)
 
 place_t place_of (uint32_t partitions, bytes_t key)
@@ -167,7 +170,7 @@ static void s_postpone (const records_t *self, stored_t *record)
 {
     record->postponed = (record->flags & RECORD_KEY_ENDS) && record->seen_ms < self->slowest_ms;
     if (record->postponed)
-        record->seen_ms = self->slowest_ms;
+        record->seen_ms = self->slowest_ms | (record->live > 0 ? POSTPONED_BITS : 0);
 }
 
 /*  Makes a tombstone brief if it may be, and dates it or an expiring key by its last change. */
@@ -423,7 +426,7 @@ typedef struct {
     listing_t *listing;
     unflushed_t *unflushed;
     buffer_t last;   /* the key that was looked at last */
-    size_t *unclear; /* listed keys of which some values have ended, as indexes; owned */
+    size_t *unclear; /* listed keys whose values may have ended, as indexes; owned */
     size_t unclear_count;
     size_t unclear_bytes; /* of their states */
 } lister_t;
@@ -457,7 +460,9 @@ static bool s_list_one (void *argument, bytes_t key, bytes_t value)
     bool ended = (record.flags & RECORD_ENDS) && record.seen_ms <= listing->wall_ms;
     if (record.live == 0 || (ended && record.live == 1 && !(record.flags & RECORD_KEY_ENDS)))
         return true;
-    if (ended) {
+    bool may_be_postponed =
+        (record.flags & RECORD_KEY_ENDS) && (record.seen_ms & POSTPONED_BITS) == POSTPONED_BITS;
+    if (ended || may_be_postponed) {
         lister->unclear = memory_grow (lister->unclear, lister->unclear_count, sizeof (size_t));
         lister->unclear[lister->unclear_count++] = listing->keys->count;
         lister->unclear_bytes += record.bytes;

@@ -154,7 +154,7 @@ Test (aged_purge, an_expiry_time_that_arrives_late_counts_from_its_arrival)
     rig_t rig;
     s_open (&rig);
     purge_entry_t entry = s_put (&rig, 2, -3600);
-    s_wait (&rig, AGE_S - 1);
+    s_wait (&rig, AGE_S); /* The date of its arrival is rounded up. */
     cr_assert_eq (s_confirm (&rig, &entry), PURGE_LATER, "a renewal may be on its way");
     s_wait (&rig, 1);
     cr_assert_eq (s_confirm (&rig, &entry), PURGE_AGREED);
@@ -222,7 +222,7 @@ Test (aged_purge, a_key_that_fast_clocks_have_postponed_gets_its_expiry_time_bac
     static const struct {
         int64_t ends_s; /* from the true time */
         uint64_t due_s;
-    } rows[] = {{-600, AGE_S}, {600, 600 + AGE_S}, {30 * DAY_S, 30 * DAY_S + AGE_S}};
+    } rows[] = {{-600, AGE_S + 1}, {600, 600 + AGE_S}, {30 * DAY_S, 30 * DAY_S + AGE_S}};
     const int64_t ahead_s = 365 * DAY_S;
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
         rig_t rig;
@@ -234,6 +234,28 @@ Test (aged_purge, a_key_that_fast_clocks_have_postponed_gets_its_expiry_time_bac
             drive_kind (&rig.drive, EVENT_TICK);
         cr_assert_eq (tombstones_due_us (s_replica (&rig)), NEVER);
         s_expect_due (&rig, rows[i].due_s);
+        rig_close (&rig);
+    }
+}
+
+Test (aged_purge, a_key_that_fast_clocks_have_postponed_is_listed_only_until_it_expires)
+{
+    const int64_t ahead_s = 3600; /* less than the grace, so the date stays */
+    for (int64_t ends_s = -600; ends_s <= 600; ends_s += 1200) {
+        rig_t rig;
+        s_open (&rig);
+        s_put (&rig, 2, ends_s - ahead_s);
+        key_name_list_t keys = {0};
+        listing_t listing = {.limit = 10,
+                             .most = LIMIT_SCAN_RECORDS,
+                             .wall_ms = rig.drive.wall_ms - (uint64_t) ahead_s * 1000,
+                             .keys = &keys};
+        cr_assert_eq (records_list (&s_replica (&rig)->records, 0, &listing), STORE_OK);
+        cr_assert_eq (keys.count, ends_s > 0);
+        for (size_t i = 0; i < keys.count; i++)
+            bytes_clear (&keys.items[i].bytes);
+        free (keys.items);
+        bytes_clear (&listing.next);
         rig_close (&rig);
     }
 }
