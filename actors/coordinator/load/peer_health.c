@@ -201,19 +201,23 @@ void peer_health_order (const peer_health_t *self, uint64_t own, uint64_t favour
 {
     uint64_t fastest = UINT64_MAX, means[LIMIT_N], keys[LIMIT_N];
     size_t count = quorum->count;
+    bool unmeasured = false;
     bool backed_up = s_is_backed_up (self, own, quorum, now_us);
     for (size_t i = 0; i < count; i++) {
         const attempt_state_t *attempt = &quorum->items[i];
         means[i] = s_mean (self, attempt->node);
-        if (attempt->node != own && attempt->result == RESULT_PENDING && means[i] != 0 &&
-            means[i] < fastest)
+        if (attempt->node == own || attempt->result != RESULT_PENDING)
+            continue;
+        unmeasured |= means[i] == 0;
+        if (means[i] != 0 && means[i] < fastest)
             fastest = means[i];
     }
     for (size_t i = 0; i < count; i++) {
         attempt_state_t attempt = quorum->items[i];
         uint64_t node = attempt.node;
         bool lacks = attempt.unready || s_lacks (self, node, now_us);
-        bool slow = node == own ? backed_up : s_is_slow (means[i], fastest);
+        bool distant = unmeasured && rtt_is_farther (means[i], 0);
+        bool slow = node == own ? backed_up : distant || s_is_slow (means[i], fastest);
         uint64_t rank = peer_health_suspects (self, node) ? RANK_SUSPECTED
                         : lacks                           ? RANK_LACKING
                         : slow                            ? RANK_SLOW

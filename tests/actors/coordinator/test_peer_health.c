@@ -136,6 +136,16 @@ Test (peer_health, far_peers_are_asked_by_their_distance)
     peer_health_clear (&health);
 }
 
+Test (peer_health, a_far_peer_is_asked_after_those_that_have_never_answered)
+{
+    peer_health_t health = {0};
+    peer_health_answer (&health, 1, PEER_HEALTH_QUICK, 80 * MS);
+    cr_assert_eq (s_order (&health, 9), 2341);
+    peer_health_answer (&health, 2, PEER_HEALTH_QUICK, 1 * MS);
+    cr_assert_eq (s_order (&health, 9), 2341, "a near one keeps its place");
+    peer_health_clear (&health);
+}
+
 Test (peer_health, who_was_away_is_asked_after_those_who_were_there)
 {
     peer_health_t health = {0};
