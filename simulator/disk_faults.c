@@ -214,7 +214,8 @@ static void s_move (sim_t *sim, node_t *self)
 }
 
 /*  All machines stop, and the first seed loses its disk. It keeps its seeds, so it may found a
- *  cluster. But another machine boots while it still asks them. */
+ *  cluster. But another machine boots while it still asks them. Only a first shard founds, so the
+ *  times depend on its start, whichever shard loses its folder now. */
 static void s_come_home (sim_t *sim, node_t *self)
 {
     uint64_t base_us = scenario_between (&sim->rng_faults, HOME_US, 5 * HOME_US);
@@ -222,8 +223,9 @@ static void s_come_home (sim_t *sim, node_t *self)
         node_t *node = &sim->nodes[i];
         if (node->up)
             sim_node_fall (sim, node, node == self ? FAULT_WIPE : FAULT_POWER);
-        uint64_t at_us =
-            node == self ? base_us : base_us - HOME_US + rng_below (&sim->rng_faults, 2 * HOME_US);
+        uint64_t at_us = i == self->first
+                             ? base_us
+                             : base_us - HOME_US + rng_below (&sim->rng_faults, 2 * HOME_US);
         sim_after (sim, at_us,
                    (action_t){.kind = ACTION_RESTART, .who = (uint32_t) i, .life = node->life});
     }
