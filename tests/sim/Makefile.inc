@@ -27,7 +27,8 @@ sim: %D%/sim$(EXEEXT)
 search_command = $(watch) %D%/sim$(EXEEXT) --search --keep-going \
 	--first "$${SOAK_FIRST:-$$(od -An -N4 -tu4 /dev/urandom | tr -d ' ')000}"
 SEARCH_SEEDS = 10000
-SEARCH_LOAD = 200000
+# About one seed in twenty has a larger load.
+SEARCH_LOAD = 500000
 search: %D%/sim$(EXEEXT)
 	@$(search_command) --seeds $(SEARCH_SEEDS) --max-load $(SEARCH_LOAD) --twice 30
 
