@@ -15,6 +15,7 @@
 
 #include "store/bdb/control_file.h"
 #include "file_limit.h"
+#include "folder_pin.h"
 #include "messages/limits.h"
 
 #define FILE_MODE 0640
@@ -145,7 +146,10 @@ bool folder_lacks_inodes (const char *path)
 const char *folder_strerror (const char *path, int error)
 {
     bool inodes = error == ENOSPC && folder_lacks_inodes (path);
+    bool proc = error == ENOSYS && folder_pin_lacks_proc ();
     errno = error;
+    if (proc)
+        return FOLDER_PIN_NO_PROC;
     return inodes ? "No inodes left on device (see `df -i`, and delete some files)"
                   : strerror (error);
 }

@@ -65,7 +65,8 @@ uint64_t folder_free_share (const char *folder, unsigned sharers);
 /*  Whether the file system of `path`, which need not exist, has free space but no free inodes. The
  *  kernel then answers ENOSPC, as for a full disk. */
 bool folder_lacks_inodes (const char *path);
-/*  Like strerror, for an error of creating or writing `path`. It names a lack of inodes. */
+/*  Like strerror, for an error of creating or writing `path`. It names a lack of inodes, or
+ *  of /proc. */
 const char *folder_strerror (const char *path, int error);
 
 /*  Syncs the content of a file. Returns 0, or -1 with errno. */

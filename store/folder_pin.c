@@ -11,8 +11,17 @@
 
 #include "messages/limits.h"
 
+bool folder_pin_lacks_proc (void)
+{
+    return access ("/proc/self/fd", F_OK) != 0 && errno == ENOENT;
+}
+
 int folder_pin_open (folder_pin_t *self, const char *folder)
 {
+    if (folder_pin_lacks_proc ()) {
+        errno = ENOSYS;
+        return -1;
+    }
     folder_pin_t pin = {.file = open (folder, O_PATH | O_DIRECTORY | O_CLOEXEC)};
     if (pin.file < 0)
         return -1;

@@ -14,6 +14,8 @@
 /*  The refusal of a backup, with its folder and the `fate` of folder_pin_check. */
 #define BACKUP_DISPLACED "folder: %.512s %.400s, so the copy was removed; try again"
 
+#define FOLDER_PIN_NO_PROC "/proc is not mounted, and folders are opened through it; mount /proc"
+
 /*  It is closed while it is zeroed. A copy borrows the descriptor. */
 typedef struct {
     int file;
@@ -22,9 +24,11 @@ typedef struct {
 } folder_pin_t;
 
 /*  Opens a folder that exists. `folder` may be below the present `path`, whose descriptor then
- *  stays open. Returns 0, or -1 with errno and without a change. */
+ *  stays open. Returns 0, or -1 with errno and without a change. Without /proc that is ENOSYS,
+ *  which folder_strerror explains. */
 int folder_pin_open (folder_pin_t *self, const char *folder);
 void folder_pin_close (folder_pin_t *self);
+bool folder_pin_lacks_proc (void);
 
 /*  The following functions also take a closed pin, or NULL. */
 

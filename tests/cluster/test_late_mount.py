@@ -117,6 +117,68 @@ class LateMount(harness.Case):
         cluster[0].start()
         self.play(cluster[1], 2, [b"second"])
 
+    def wait_without_volume(self, node: Node, words: str, *arguments: str, stdin=subprocess.DEVNULL) -> None:
+        """Starts the node on an empty folder, and mounts its volume when it says that it waits."""
+        os.rename(node.data, node.folder + "/volume")
+        os.mkdir(node.data)
+        with open(node.log, "wb") as log:
+            node.process = subprocess.Popen([harness.program(), "--service", *arguments], stdin=stdin, stderr=log,
+                                            env={"HOME": node.folder}, start_new_session=True)
+        harness.wait_for(lambda: words in node.errors(), words, END_SECONDS)
+        self.mount("--bind", node.folder + "/volume", node.data)
+
+    def test_a_node_that_waits_for_a_host(self) -> None:
+        for has_file, answers in (True, False), (False, False), (True, True):
+            with self.subTest(has_file=has_file, answers=answers):
+                node, host = self.new_node().start(), self.new_node()
+                node.stop()
+                if has_file:
+                    os.mkdir(node.data + "/config")
+                    shutil.copy(node.config, node.data + "/config/node.cfg")
+                before = files(node.data)
+                self.wait_without_volume(node, "on a volume, mount it", "--set", "node/data=" + node.data, "--listen",
+                                         node.client_endpoint.removeprefix("tcp://"), "--join", host.client_endpoint.removeprefix("tcp://"))
+                if answers:
+                    host.start()
+                self.assertEqual(node.wait_end(END_SECONDS), 1)
+                self.assertIn("has appeared during the start", node.errors().splitlines()[-1])
+                self.assertEqual(files(node.data), before)
+
+    def test_a_node_that_waits_for_its_secret(self) -> None:
+        node = self.new_node().start()
+        node.stop()
+        secret = pathlib.Path(node.data, "cluster.secret")
+        secret.write_bytes(commands.Ran("secret", "new").out)
+        before = files(node.data)
+        node.settings.update({"security/secret": secret, "cluster/seeds": harness.free_endpoints(1)[0]})
+        node.write_config()
+        keyboard, terminal = (self.enterContext(open(end, "r+b", 0)) for end in os.openpty())
+        self.wait_without_volume(node, "The cluster's secret", "--config", node.config, "--secure", stdin=terminal)
+        keyboard.write(commands.Ran("secret", "new").out)
+        self.assertEqual(node.wait_end(END_SECONDS), 1)
+        self.assertEqual(files(node.data), before)
+
+    def test_a_node_that_waits_for_its_seeds(self) -> None:
+        for shards in 1, 2:
+            node = self.new_node(shards)
+            node.settings["cluster/seeds"] = harness.free_endpoints(1)[0]
+            node.write_config()
+            self.wait_without_volume(node, "serving clients", "--config", node.config)
+            self.expect_end(node, "is hidden by a mount")
+
+    def test_without_proc(self) -> None:
+        node = self.new_node().start()
+        before, other = node.stop() or files(node.data), self.new_node().start()
+        own = harness.program(), "--config", node.config
+        asks = commands.PROGRAM, "--node", other.client_endpoint, "export"
+        for words in (own, (*own, "--salvage"), (*own, "--export", node.folder + "/a"), (own[0], "--verify", node.data),
+                      (*asks, node.folder + "/b"), (*asks, "--follow", node.folder + "/c")):
+            done = subprocess.run(["unshare", "-m", "sh", "-c", 'mount -t tmpfs none /proc && exec "$@"', "sh", *words],
+                                  capture_output=True, timeout=END_SECONDS, check=False)
+            self.assertNotEqual(done.returncode, 0, done)
+            self.assertIn(b"/proc is not mounted", done.stderr)
+        self.assertEqual(files(node.data), before)
+
     def test_a_stop_after_a_swap(self) -> None:
         node = self.new_node().start().restart()
         shutil.copytree(node.data, node.folder + "/copy")

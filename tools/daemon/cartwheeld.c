@@ -238,7 +238,10 @@ static int s_arguments (int argc, char **argv, arguments_t *arguments)
                  argv[optind]);
     else if (conflict)
         fprintf (stderr, "cartwheeld: %s\n", conflict);
-    else if (arguments->verify)
+    else if (!arguments->check && folder_pin_lacks_proc ()) {
+        fputs ("cartwheeld: " FOLDER_PIN_NO_PROC "\n", stderr);
+        return EXIT_SETTINGS;
+    } else if (arguments->verify)
         return shard_folders_verify (arguments->verify) ? EXIT_DONE : EXIT_FAILED;
     else
         return -1;
@@ -284,8 +287,11 @@ static int s_configure (arguments_t *arguments, int signals, config_t **config, 
         return EXIT_SETTINGS;
     if (starts && !arguments->file && default_config_in_use (*config, why))
         return EXIT_FAILED;
+    config_draft_watch_store (draft, (*config)->data);
     bool secures = starts && draft->secure;
     int obtained = secures ? secure_option_obtain (*config, arguments->join.count > 0, why) : 0;
+    if (secures && config_draft_is_outdated (draft, why))
+        return EXIT_FAILED;
     if (obtained < 0)
         return EXIT_SETTINGS;
     if (arguments->file)
@@ -296,11 +302,16 @@ static int s_configure (arguments_t *arguments, int signals, config_t **config, 
                                     .listens = arguments->listen != NULL,
                                     .waits = starts,
                                     .signals = signals};
-        if (join_option_apply (&join, draft, *config, why) != 0)
-            return *why ? EXIT_SETTINGS : EXIT_DONE;
+        int joined = join_option_apply (&join, draft, *config, why);
+        if (joined != 0 && !*why)
+            return EXIT_DONE;
+        if (joined != 0)
+            return config_draft_is_outdated (draft, why) ? EXIT_FAILED : EXIT_SETTINGS;
     }
     config_destroy (config);
     *config = s_load (arguments);
+    if (starts && config_draft_is_outdated (draft, why))
+        return EXIT_FAILED;
     if (!*config || (starts && default_config_save (draft, *config, why) != 0))
         return EXIT_SETTINGS;
     listen_option_warn_of_loopback (*config);

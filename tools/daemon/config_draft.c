@@ -11,6 +11,8 @@
 #include "actors/runtime/config_table.h"
 #include "actors/runtime/zpl.h"
 #include "messages/memory.h"
+#include "store/bdb/control_file.h"
+#include "store/folder.h"
 
 #define PREFIX "CARTWHEELD_"
 #define NAME_BYTES 32u
@@ -36,8 +38,43 @@ void config_draft_clear (config_draft_t *self)
     free (self->overrides);
     free (self->origins);
     free (self->file);
+    free (self->control_file);
     bytes_clear (&self->text);
     *self = (config_draft_t){0};
+}
+
+/* ---- mounts ---- */
+
+void config_draft_watch_store (config_draft_t *self, const char *folder)
+{
+    char path[PATH_MAX];
+    if (folder_path (folder, CONTROL_FILE_NAME, path) != 0)
+        return;
+    self->control_file = memory_string (path);
+    (void) stat (path, &self->store);
+}
+
+static bool s_is_replaced (const char *path, const struct stat *before, char *why)
+{
+    struct stat now = {0};
+    (void) stat (path, &now);
+    if (now.st_dev == before->st_dev && now.st_ino == before->st_ino)
+        return false;
+    snprintf (
+        why, LIMIT_SENTENCE_BYTES,
+        "%.512s %s during the start, as after a mount; the node has changed nothing, so start "
+        "it again",
+        path,
+        before->st_ino == 0 ? "has appeared"
+        : now.st_ino == 0   ? "has gone"
+                            : "was replaced");
+    return true;
+}
+
+bool config_draft_is_outdated (const config_draft_t *self, char *why)
+{
+    return s_is_replaced (self->file, &self->read, why) ||
+           (self->control_file && s_is_replaced (self->control_file, &self->store, why));
 }
 
 /* ---- overrides ---- */

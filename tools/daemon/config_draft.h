@@ -17,6 +17,8 @@ typedef struct {
     char *file;
     bytes_t text;       /* empty if the file cannot be read, which config_draft_load reports */
     struct stat read;   /* of the file, when its text was read */
+    char *control_file; /* of the data folder's store, after config_draft_watch_store */
+    struct stat store;  /* of that file then; zeroed, like `read`, if there was none */
     bool fresh;         /* the file does not exist yet */
     bool changed;       /* the text was edited */
     bool borrowed;      /* edits hold for this start only */
@@ -30,6 +32,13 @@ typedef struct {
 /*  Reads the file. If it does not exist, the text is `initial`, which may be NULL. */
 void config_draft_open (config_draft_t *self, const char *file, const char *initial);
 void config_draft_clear (config_draft_t *self);
+
+/*  A start may wait long for a host or a prompt, and a volume may be mounted meanwhile. The first
+ *  function notes which store the data folder has. The second returns true, with a sentence in
+ *  `why` (LIMIT_SENTENCE_BYTES), if that store or the file has since appeared, gone or been
+ *  replaced. The draft must not be used then. */
+void config_draft_watch_store (config_draft_t *self, const char *folder);
+bool config_draft_is_outdated (const config_draft_t *self, char *why);
 
 /*  Adds "section/name=value", above all earlier ones. If `origin` is NULL, it is --set. */
 void config_draft_override (config_draft_t *self, const char *text, const char *origin);

@@ -155,14 +155,6 @@ int default_config_save (const config_draft_t *draft, const config_t *config, ch
     if (default_config_in_use (config, why) || config_find_secrets (config, &secrets, why) != 0 ||
         (config->curve && !config->secured && certificate_files_own (config, &own, why) != 0))
         return -1;
-    struct stat now; /* A join may have waited for long, and a volume been mounted meanwhile. */
-    if (stat (draft->file, &now) == 0 && !draft->fresh &&
-        (now.st_dev != draft->read.st_dev || now.st_ino != draft->read.st_ino)) {
-        snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "%.512s was replaced during the start, and stays as it is; start again",
-                  draft->file);
-        return -1;
-    }
     snprintf (path, sizeof path, "%s", draft->file);
     /* The data folder comes first if the file is in it: as a parent, others could read it. */
     bool inside = config_draft_given (draft, "node/data", NULL) != NULL;

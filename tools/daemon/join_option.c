@@ -268,8 +268,11 @@ static member_query_t s_ask (joiner_t *self, bool optional, char *why)
             "that is this node; name another, or leave out --join on the first node";
         bool asked = false, logs = self->option->waits && !optional && tries % QUIET_TRIES == 0;
         member_query_t result = s_ask_each (self, logs, &asked, cause);
-        if (result == MEMBER_QUERY_ANSWERED || result == MEMBER_QUERY_STOPPED ||
-            (result == MEMBER_QUERY_SILENT && optional))
+        if (result == MEMBER_QUERY_STOPPED)
+            return result;
+        if (config_draft_is_outdated (self->draft, why))
+            return MEMBER_QUERY_FAILED;
+        if (result == MEMBER_QUERY_ANSWERED || (result == MEMBER_QUERY_SILENT && optional))
             return result;
         if (result == MEMBER_QUERY_FAILED || !asked || !self->option->waits) {
             snprintf (why, LIMIT_SENTENCE_BYTES, "--join %s: %.750s", self->host_name, cause);
@@ -277,9 +280,10 @@ static member_query_t s_ask (joiner_t *self, bool optional, char *why)
         }
         if (!logs)
             continue;
-        log_print ("cartwheeld: if all nodes have lost their data, they wait for each other: start "
-                   "one with --listen ADDRESS in place of --join, and restore the backup (see "
-                   "day-two.md)\n");
+        log_print (
+            "cartwheeld: if this node's data is on a volume, mount it. If all nodes have lost "
+            "their data, they wait for each other: start one with --listen ADDRESS in place "
+            "of --join, and restore the backup (see day-two.md)\n");
         systemd_tell ("STATUS=waiting for a node of --join; see the log");
     }
 }
