@@ -19,13 +19,14 @@
 
 /*  The relation of a hello's sender to a cluster. The numbers are on the wire. */
 typedef enum {
-    OUTLOOK_NONE = 1, /* in no cluster, and without witnesses */
-    OUTLOOK_TOLD,     /* in no cluster, but it has witnesses, perhaps from a folder it lost */
-    OUTLOOK_UNSURE,   /* about to be in one: it checks its folder, or writes the first rows */
-    OUTLOOK_MEMBER,   /* in a cluster, which `cluster` names */
-    OUTLOOK_LEFT      /* it has left that cluster, and still runs */
+    OUTLOOK_NONE = 1,   /* in no cluster, and without witnesses */
+    OUTLOOK_TOLD,       /* in no cluster, but it has witnesses, perhaps from a folder it lost */
+    OUTLOOK_UNSURE,     /* about to be in one: it checks its folder, or writes the first rows */
+    OUTLOOK_MEMBER,     /* in a cluster, which `cluster` names */
+    OUTLOOK_LEFT,       /* it has left that cluster, and still runs */
+    OUTLOOK_UNCONFIRMED /* a member whose folder may be an older copy */
 } outlook_t;
-/*  An unknown number counts as OUTLOOK_UNSURE, and a node that has left as OUTLOOK_MEMBER. */
+/*  An unknown number counts as OUTLOOK_UNSURE, and each node with a cluster as OUTLOOK_MEMBER. */
 outlook_t bootstrap_guard_outlook (const hello_t *hello);
 
 typedef struct {

@@ -15,6 +15,7 @@
 #define PURGE_S (LIMIT_PURGE_AGE_MS / 1000 + 2 * PASS_S) /* A purge has ended by then. */
 #define LATE_S 24u /* A frame is so late, and still younger than LIMIT_MESSAGE_AGE_MS. */
 #define DOWN_S 8u  /* Gossip has found a node down after this time. */
+#define ALONE_S 5u /* A node that no member confirms serves by then. */
 #define HOUR_MS INT64_C (3600000)
 
 static bool s_plan (scenario_t *plan, uint32_t nodes, void (*play) (sim_t *sim))
@@ -276,6 +277,45 @@ static void s_play_older_copy (sim_t *sim)
 bool purge_scenes_older_copy (scenario_t *plan)
 {
     s_plan (plan, 3, s_play_older_copy);
+    scenario_set_fault (plan, FAULT_RESTORE, 0, 0);
+    return true;
+}
+
+static void s_play_two_copies (sim_t *sim)
+{
+    node_t *first = scene_owner (sim, 0), *nodes[] = {scene_owner (sim, 1), scene_owner (sim, 2)};
+    const char *const values[] = {"one", "other"};
+    const get_reply_t *put = scene_ask (sim, first, OP_PUT, scene_value ("old"));
+    scene_pass (sim, 1);
+    for (size_t i = 0; i < 2; i++)
+        nodes[i]->copy = memory_store_backup (nodes[i]->store);
+    for (size_t i = 0; i < 2; i++)
+        scene_restart (sim, nodes[i]);
+    s_delete (sim, put);
+    SCENE_AWAIT (sim, 2 * PURGE_S, scene_owners_have (sim, SCENE_NOTHING), "the key is purged");
+    scene_cut (sim, first, true);
+    for (size_t i = 0; i < 2; i++) {
+        sim_node_fall (sim, nodes[i], FAULT_RESTORE);
+        disk_faults_restore (sim, nodes[i]);
+        scene_reach (sim, scene_record (sim, nodes[i]) == SCENE_VALUE,
+                     "a folder has the purged value");
+        sim_after (sim, 1, (action_t){.kind = ACTION_RESTART, .who = (uint32_t) nodes[i]->index});
+    }
+    scene_pass (sim, ALONE_S);
+    for (size_t i = 0; i < 2; i++)
+        scene_ask (sim, nodes[i], OP_PUT, scene_alone (scene_value (values[i])));
+    scene_cut (sim, first, false);
+    scene_pass (sim, 2 * PASS_S);
+    s_check_deleted (sim);
+    for (size_t i = 0; i < 2; i++)
+        if (!scene_shows (scene_get (sim, first), values[i]))
+            sim_fail (sim, "older-copy", "node%zu forgets the put that it took alone",
+                      nodes[i]->index + 1);
+}
+
+bool purge_scenes_two_copies (scenario_t *plan)
+{
+    s_plan (plan, 3, s_play_two_copies);
     scenario_set_fault (plan, FAULT_RESTORE, 0, 0);
     return true;
 }

@@ -565,6 +565,7 @@ static const story_t s_stories[] = {
     {"slow-node", 0, slow_scene_direct},
     {"two-clusters", 0, two_clusters_direct},
     {"any-order", 0, any_order_direct},
+    {"purge-two-copies", 0, purge_scenes_two_copies},
 };
 
 const story_t *stories_at (size_t index)

@@ -80,8 +80,10 @@ const char *hello_clean (bytes_t said, char *text)
 
 static outlook_t s_outlook (const gossip_t *self)
 {
+    if (gossip_cluster (self) != 0 && gossip_has_left (self))
+        return OUTLOOK_LEFT;
     if (gossip_cluster (self) != 0)
-        return gossip_has_left (self) ? OUTLOOK_LEFT : OUTLOOK_MEMBER;
+        return self->incarnation.unconfirmed ? OUTLOOK_UNCONFIRMED : OUTLOOK_MEMBER;
     if (self->phase == GOSSIP_LOOKING || self->phase == GOSSIP_SERVING ||
         self->phase == GOSSIP_DISSOLVING)
         return OUTLOOK_UNSURE;

@@ -390,6 +390,13 @@ static slot_list_t s_slots (uint32_t partitions, const member_list_t *members)
     return list;
 }
 
+/*  Without one confirmed node, all would wait for the last one, and then beat as one. */
+static void s_confirm (gossip_t *gossip)
+{
+    gossip->incarnation.answered = true;
+    gossip->incarnation.until_us = gossip->now_us;
+}
+
 crowd_t *crowd_new (size_t count, uint32_t partitions)
 {
     crowd_t *self = memory_new (1, sizeof *self);
@@ -406,6 +413,8 @@ crowd_t *crowd_new (size_t count, uint32_t partitions)
         crowd_pass (self, START_US / count);
         s_start (self, &self->nodes[i]);
         s_load (self, &self->nodes[i], &members, &slots, 1);
+        if (i == 0)
+            s_confirm (self->nodes[0].core);
     }
     free (members.items);
     free (slots.items);

@@ -121,7 +121,7 @@ class BringUp(Founding):
                 self.assertGreaterEqual(ask(cluster[0], op="ring")["version"], version)
 
     def test_restart_without_one(self):
-        """Two of three come back: they serve as soon as the third is found down."""
+        """Two of three come back: they serve when they have waited for the third."""
         with self.new_cluster(3, partitions=PARTITIONS) as cluster:
             cluster.start()
             cluster.stop()
@@ -164,8 +164,8 @@ class FirstMoment(Founding):
         with self.new_cluster(3, partitions=PARTITIONS) as cluster:
             cluster.start()
             cluster.kill()
-            cluster[1].launch()
-            self.first_call(cluster[0], cluster[0].launch, op="put", key=b"session", value=b"anna", ttl=1800)
+            cluster.start([0, 1])
+            self.client_to(cluster[0]).put(b"session", b"anna", ttl=1800)
             self.client_to(cluster[1]).put(b"basket", b"2", field=b"milk")
             self.assertEqual(self.ok("add", key=b"sold")["count"], 1)
 

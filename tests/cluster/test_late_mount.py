@@ -11,7 +11,7 @@ import subprocess
 import commands
 import disk
 import harness
-from cluster import Cluster
+from cluster import Cluster, ask
 from harness import Node
 
 NO_MOUNTS = disk.enter()
@@ -116,6 +116,30 @@ class LateMount(harness.Case):
         self.addCleanup(cluster.close)
         cluster[0].start()
         self.play(cluster[1], 2, [b"second"])
+
+    def test_two_older_folders_keep_only_their_new_writes(self) -> None:
+        cluster = Cluster(3, durability="batch", settings={"store/engine": "bdb"})
+        self.addCleanup(cluster.close)
+        first, *late = cluster.nodes
+        cluster.stop(late)
+        for node in late:
+            shutil.copytree(node.data, node.folder + "/volume")
+            node.launch()
+        cluster.wait_ready()
+        cluster.stop(late)
+        first.pause()
+        for node in late:
+            shutil.rmtree(node.data)
+            os.rename(node.folder + "/volume", node.data)
+            node.launch()
+        harness.wait_for(lambda: all("waits for node1" in node.errors() for node in late), "both to serve", END_SECONDS)
+        for node in late:
+            self.assertEqual(ask(node, op="put", key=node.name.encode(), value=b"tea", w=1, timeout=2000)["status"], "ok")
+        first.resume()
+        for node in late:
+            harness.wait_for(lambda: list(pathlib.Path(node.data).glob("aside-*")), "the folder to go aside", END_SECONDS)
+        for node in late:
+            harness.wait_for(lambda: ask(first, op="get", key=node.name.encode(), r=3).get("values") == [b"tea"], "the write", END_SECONDS)
 
     def wait_without_volume(self, node: Node, words: str, *arguments: str, stdin=subprocess.DEVNULL) -> None:
         """Starts the node on an empty folder, and mounts its volume when it says that it waits."""

@@ -2,6 +2,7 @@
 #include "incarnation.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "actors/gossip/gossip_state.h"
@@ -20,10 +21,14 @@
 #define SOON_US 25000u     /* connections to other members may not be open yet */
 #define OFTEN_US 250000u
 #define GREETED 16u /* members asked at once */
+/*  For all members, from the first weak answer on. The next round of questions ends the wait. */
+#define WEAK_US (10000000u - OFTEN_US)
+#define WEAK_MAX_AGE_US 20000000u /* Then the weak answers are forgotten. */
 
 void incarnation_clear (gossip_t *self)
 {
     bytes_clear (&self->incarnation.rival);
+    free (self->incarnation.weak.senders);
     self->incarnation = (incarnation_t){0};
 }
 
@@ -152,12 +157,60 @@ static void s_note (gossip_t *self, const member_t *row, uint64_t patience_us)
     incarnation->since_us = incarnation->next_us = self->now_us;
 }
 
-/* ---- at the start ---- */
+/* ---- weak answers ---- */
 
 static bool s_is_peer (const gossip_t *self, const member_t *row)
 {
     return row->node != self->node && row->state <= MEMBER_LEAVING;
 }
+
+static bool s_has_weak_answers (const gossip_t *self)
+{
+    const weak_answers_t *weak = &self->incarnation.weak;
+    return weak->since_us > 0 && self->now_us - weak->since_us < WEAK_MAX_AGE_US;
+}
+
+bool incarnation_has_answered (const gossip_t *self, bytes_t name)
+{
+    const weak_answers_t *weak = &self->incarnation.weak;
+    uint64_t hash = hash_bytes (name);
+    for (size_t i = 0; i < weak->count; i++)
+        if (weak->senders[i] == hash)
+            return s_has_weak_answers (self);
+    return false;
+}
+
+/*  Returns a member of another node that has not answered, or NULL. */
+static const member_t *s_find_silent (const gossip_t *self)
+{
+    for (size_t i = 0; i < self->table.members_count; i++) {
+        const member_t *row = &self->table.members[i].newest;
+        if (s_is_peer (self, row) && !shard_duty_is_sibling (self, row) &&
+            !incarnation_has_answered (self, row->name))
+            return row;
+    }
+    return NULL;
+}
+
+/*  Notes a weak answer, and returns true if it confirms the folder. A node that has left stays
+ *  silent in that count: members that this folder does not know may have taken its place. */
+static bool s_take_weak (gossip_t *self, const hello_t *hello)
+{
+    weak_answers_t *weak = &self->incarnation.weak;
+    if (!s_has_weak_answers (self))
+        *weak = (weak_answers_t){.since_us = self->now_us, .senders = weak->senders};
+    if (hello->outlook != OUTLOOK_LEFT && !incarnation_has_answered (self, hello->name) &&
+        weak->count < LIMIT_MEMBERS_COUNT) {
+        weak->senders = memory_grow (weak->senders, weak->count, sizeof *weak->senders);
+        weak->senders[weak->count++] = hash_bytes (hello->name);
+        if (self->incarnation.next_us >
+            self->now_us + SOON_US) /* A large cluster needs many rounds. */
+            self->incarnation.next_us = self->now_us + SOON_US;
+    }
+    return self->now_us - weak->since_us >= WEAK_US || s_find_silent (self) == NULL;
+}
+
+/* ---- at the start ---- */
 
 static bool s_has_peers (const gossip_t *self)
 {
@@ -167,15 +220,18 @@ static bool s_has_peers (const gossip_t *self)
     return false;
 }
 
-/*  Greets up to GREETED members, others each time, all seeds, and the hosts of --join. Returns
- *  whether a member or a seed is another node. */
+/*  Greets up to GREETED members, others each time, all seeds, and the hosts of --join. Members that
+ *  have not answered come first, until the wait for them is over. Returns whether a member or a
+ *  seed is another node. */
 static bool s_greet_all (gossip_t *self, effects_t *effects)
 {
     size_t count = self->table.members_count, greeted = 0;
     size_t first = count > 0 ? (size_t) rng_below (&self->rng, count) : 0;
-    for (size_t i = 0; i < count && greeted < GREETED; i++) {
+    bool waits = self->now_us - self->incarnation.weak.since_us < WEAK_US;
+    for (size_t i = 0; i < 2 * count && greeted < GREETED; i++) {
         const member_t *row = &self->table.members[(first + i) % count].newest;
-        if (!s_is_peer (self, row))
+        bool comes_last = waits && incarnation_has_answered (self, row->name);
+        if (!s_is_peer (self, row) || comes_last != (i >= count))
             continue;
         hello_greet (self, row->gossip, effects);
         greeted++;
@@ -234,7 +290,7 @@ static uint64_t s_started_ms (const gossip_t *self)
 /*  All answers have come, or their time is over. */
 static void s_conclude (gossip_t *self, effects_t *effects)
 {
-    const incarnation_t *incarnation = &self->incarnation;
+    incarnation_t *incarnation = &self->incarnation;
     bool outdated = incarnation->boots >= self->boots;
     bool old = outdated || incarnation->older;
     if (old && incarnation->elsewhere && !self->settings.lose_data) {
@@ -252,7 +308,9 @@ static void s_conclude (gossip_t *self, effects_t *effects)
     const incarnation_t kept = {.origin = incarnation->origin,
                                 .former = incarnation->former,
                                 .found = incarnation->found,
+                                .weak = incarnation->weak,
                                 .unconfirmed = !incarnation->answered && s_has_peers (self)};
+    incarnation->weak.senders = NULL;
     incarnation_clear (self);
     self->incarnation = kept;
     if (!kept.unconfirmed)
@@ -308,6 +366,26 @@ static void s_look (gossip_t *self, effects_t *effects)
         hello_greet (self, incarnation->rival, effects);
 }
 
+/*  Returns true if the node serves, and only weak answers have come. */
+static bool s_awaits_members (const gossip_t *self)
+{
+    return self->incarnation.unconfirmed && self->table.identity.unconfirmed > 0 &&
+           s_has_weak_answers (self);
+}
+
+/*  One round of questions in that state. */
+static void s_look_again (gossip_t *self, effects_t *effects)
+{
+    const member_t *silent = self->incarnation.weak.logged ? NULL : s_find_silent (self);
+    if (silent != NULL)
+        effects_log (effects, LEVEL_NOTICE,
+                     "no node that answers can tell whether the data folder is an older copy; this "
+                     "node serves alone for up to 10 s, and waits for %.*s",
+                     HELLO_TEXT (silent->name));
+    self->incarnation.weak.logged = true;
+    s_greet_all (self, effects);
+}
+
 void incarnation_tick (gossip_t *self, effects_t *effects)
 {
     incarnation_t *incarnation = &self->incarnation;
@@ -318,6 +396,8 @@ void incarnation_tick (gossip_t *self, effects_t *effects)
     incarnation->next_us = self->now_us + (soon ? SOON_US : OFTEN_US);
     if (self->phase == GOSSIP_LOOKING)
         s_look (self, effects);
+    else if (s_awaits_members (self))
+        s_look_again (self, effects);
     else if (self->now_us >= incarnation->rival_us)
         s_reclaim (self);
     else
@@ -327,13 +407,17 @@ void incarnation_tick (gossip_t *self, effects_t *effects)
 uint64_t incarnation_wake (const gossip_t *self)
 {
     bool looking = self->phase == GOSSIP_LOOKING;
-    bool waits = looking || (self->phase == GOSSIP_SERVING && self->incarnation.rival.size > 0);
+    bool asks = self->incarnation.rival.size > 0 || s_awaits_members (self);
+    bool waits = looking || (self->phase == GOSSIP_SERVING && asks);
     return waits ? self->incarnation.next_us : UINT64_MAX;
 }
 
 /* ---- what others know of us ---- */
 
-bool incarnation_trusts (const gossip_t *self, const member_t *row)
+/*  Returns true if that member can confirm this node. The shards of a node are restored together,
+ *  so they cannot confirm each other while another node may have newer copies. The exception is a
+ *  shard without slots (shard_duty_vouches). */
+static bool s_trusts (const gossip_t *self, const member_t *row)
 {
     if (!shard_duty_is_sibling (self, row) || !s_is_replicated (self))
         return true;
@@ -347,7 +431,7 @@ bool incarnation_trusts (const gossip_t *self, const member_t *row)
 static bool s_trusts_sender (const gossip_t *self, const hello_t *hello)
 {
     const entry_t *sender = cluster_state_find (&self->table, hello->node);
-    return sender == NULL || incarnation_trusts (self, &sender->newest);
+    return sender == NULL || s_trusts (self, &sender->newest);
 }
 
 /*  A folder still holds all that its process reported as stored, unless an older copy replaced
@@ -381,13 +465,17 @@ static bool s_is_of_cluster (const gossip_t *self, const hello_t *hello)
 
 void incarnation_ask (gossip_t *self, uint64_t node, const hello_t *hello, effects_t *effects)
 {
-    /* Two shards would greet each other without end, because no answer confirms either. */
-    if (!self->incarnation.unconfirmed || (hello != NULL && !s_trusts_sender (self, hello)))
+    if (!self->incarnation.unconfirmed)
+        return;
+    /* The two would greet each other without end, because no answer confirms either. */
+    if (hello != NULL &&
+        (!s_trusts_sender (self, hello) ||
+         (hello->outlook == OUTLOOK_UNCONFIRMED && incarnation_has_answered (self, hello->name))))
         return;
     const member_t *member = cluster_state_member (&self->table, node);
     if (hello != NULL && hello_valid (hello) && s_is_of_cluster (self, hello))
         hello_greet (self, hello->gossip, effects);
-    else if (member != NULL && incarnation_trusts (self, member))
+    else if (member != NULL && s_trusts (self, member))
         hello_greet (self, member->gossip, effects);
 }
 
@@ -403,7 +491,13 @@ bool incarnation_defers (gossip_t *self, const message_t *message, effects_t *ef
 void incarnation_answered (gossip_t *self, const hello_t *hello)
 {
     if (self->incarnation.unconfirmed && s_is_of_cluster (self, hello) &&
-        s_trusts_sender (self, hello))
+        s_trusts_sender (self, hello) && s_take_weak (self, hello))
+        cluster_state_set_unconfirmed (&self->table, 0, 0);
+}
+
+void incarnation_asked (gossip_t *self, const ask_join_t *ask)
+{
+    if (s_trusts (self, &ask->member) && s_take_weak (self, &ask->hello))
         cluster_state_set_unconfirmed (&self->table, 0, 0);
 }
 
@@ -413,18 +507,25 @@ void incarnation_persisted (gossip_t *self, const identity_t *identity)
         self->incarnation.unconfirmed = false;
 }
 
-/*  Checks whether the folder is an older copy, after the node has served without a member's answer.
- *  No member knows of such starts, so the comparison of `boots` leaves them out. Returns true if
- *  the folder is moved aside. */
+/*  Returns true if the sender's row of this node shows that the folder is an older copy. No member
+ *  knows of unconfirmed starts, so the comparison of `boots` leaves them out. */
+static bool s_shows_older (const gossip_t *self, const greeting_t *greeting)
+{
+    const member_t *row = &greeting->you.items[0];
+    uint64_t unconfirmed = self->table.identity.unconfirmed;
+    bool later = row->nonce != self->nonce && row->nonce != self->incarnation.former &&
+                 row->boots >= (unconfirmed > 0 ? unconfirmed : self->boots);
+    return later || s_is_behind (self, greeting);
+}
+
+/*  Checks a folder from which the node has served unconfirmed. Returns true if it is moved aside. */
 static bool s_check_late (gossip_t *self, const greeting_t *greeting, effects_t *effects)
 {
     incarnation_t *incarnation = &self->incarnation;
     const member_t *row = &greeting->you.items[0];
-    bool later = row->nonce != self->nonce && row->nonce != incarnation->former &&
-                 row->boots >= self->table.identity.unconfirmed;
     replication_merge (&incarnation->replication, row);
-    if (row->state > MEMBER_LEAVING || !(later || s_is_behind (self, greeting)) ||
-        !s_is_replicated (self) || !(gossip_is_own (self, row->gossip) || self->settings.lose_data))
+    if (row->state > MEMBER_LEAVING || !s_shows_older (self, greeting) || !s_is_replicated (self) ||
+        !(gossip_is_own (self, row->gossip) || self->settings.lose_data))
         return false;
     s_date_unconfirmed (self);
     self->phase = GOSSIP_HALTED;
@@ -435,16 +536,15 @@ static bool s_check_late (gossip_t *self, const greeting_t *greeting, effects_t 
     return true;
 }
 
-/*  A node that has left answers without this node's row, so it cannot reveal an older copy. Such
- *  answers confirm this node only after the members have had time to give a better one. */
-static bool s_awaits_row (gossip_t *self, const hello_t *hello)
+/*  Returns true if the answer is weak. `shown`: it has this node's row. News in that row is true
+ *  whoever tells it. A sender that checks its own folder names no cluster yet. */
+static bool s_is_weak (const gossip_t *self, const greeting_t *greeting, bool shown)
 {
-    incarnation_t *incarnation = &self->incarnation;
-    if (!incarnation->unconfirmed || hello->cluster != self->table.identity.cluster)
+    if (!shown)
+        return true;
+    if (greeting->you.items[0].state > MEMBER_LEAVING || s_shows_older (self, greeting))
         return false;
-    if (incarnation->rowless_us == 0)
-        incarnation->rowless_us = self->now_us;
-    return self->now_us - incarnation->rowless_us < LOOK_US;
+    return greeting->hello.cluster == 0 || greeting->hello.outlook == OUTLOOK_UNCONFIRMED;
 }
 
 void incarnation_shown (gossip_t *self, const message_t *greeting, effects_t *effects)
@@ -457,7 +557,8 @@ void incarnation_shown (gossip_t *self, const message_t *greeting, effects_t *ef
                    (greeting->greeting.slotless && shard_duty_is_slotless (self, self->node));
     if (!trusted && gossip_cluster (self) != 0 && self->incarnation.unconfirmed)
         removal_outlived (self, &greeting->greeting, effects); /* It may have removed all others. */
-    if (!trusted && (self->phase == GOSSIP_LOOKING || self->incarnation.unconfirmed)) {
+    bool asks = self->phase == GOSSIP_LOOKING || self->incarnation.unconfirmed;
+    if (!trusted && asks) {
         bytes_t via = greeting->greeting.via;
         if (via.size > 0 && bytes_printable (via))
             hello_greet (self, via, effects);
@@ -468,7 +569,9 @@ void incarnation_shown (gossip_t *self, const message_t *greeting, effects_t *ef
     if (shown && self->table.identity.unconfirmed > 0 &&
         s_check_late (self, &greeting->greeting, effects))
         return;
-    if ((shown || !s_awaits_row (self, hello)) && self->incarnation.unconfirmed)
+    if (asks && s_is_weak (self, &greeting->greeting, shown) && !s_take_weak (self, hello))
+        return;
+    if (self->incarnation.unconfirmed)
         cluster_state_set_unconfirmed (&self->table, 0, 0);
     if (!shown)
         return;

@@ -1,14 +1,14 @@
 /*  incarnation.h - whether this process is the newest one of the node that its data folder names.
  *
  *  Each process of a node enters itself in the node's row, with a nonce and the number of times
- *  that the folder was opened. When a node starts, it asks other members which process they saw
- *  last. If that was a later one, the folder is an older copy: it is put aside before the node
- *  serves any request.
+ *  that the folder was opened. A node that starts asks other members which process they saw last.
+ *  If that was a later one, the folder is an older copy, and is put aside before the node serves.
  *
- *  If no member answers, the node serves *unconfirmed*: it exchanges no data with other nodes until
- *  one does. An older copy then goes aside too, but the node keeps the versions since its first
- *  unconfirmed start (replica/older_copy.h). If a confirmed node learns of a later process, it
- *  rebuilds in place.
+ *  One answer of a confirmed member confirms the folder. Any other node may be on an older copy
+ *  too, so its answer is *weak*: it confirms only when all members have answered, or 10 s after the
+ *  first one. After 3 s the node serves *unconfirmed*, and exchanges no data with other nodes. An
+ *  older copy then goes aside too, but the versions since its first unconfirmed start stay
+ *  (replica/older_copy.h). If a confirmed node learns of a later process, it rebuilds in place.
  *
  *  A node with an older copy at another address halts: the real folder may still be where it was.
  *  If two processes of one node run at once, the younger one ends.
@@ -20,6 +20,13 @@
 #include "core/replication.h"
 
 typedef struct gossip gossip_t;
+
+typedef struct {
+    uint64_t since_us; /* when the first one came */
+    uint64_t *senders; /* the hashes of their names, which a wiped member keeps; owned */
+    size_t count;
+    bool logged; /* The log says that the node waits. */
+} weak_answers_t;
 
 /*  Other processes of this node. */
 typedef struct {
@@ -34,10 +41,9 @@ typedef struct {
     uint64_t found;    /* store_mark, when this process opened the store */
     bool older;        /* a member was told a higher mark by the folder's last process */
     bool elsewhere;    /* a member knows this node under another address */
-    bool answered;     /* a member has shown its row of this node */
-    bool unconfirmed;  /* the node serves, and no member has answered yet */
-    /* When an answer without this node's row first came while it was unconfirmed; 0: never. */
-    uint64_t rowless_us;
+    bool answered;     /* a member's row of this node has ended the questions */
+    bool unconfirmed;  /* the node serves, and no answer has confirmed it yet */
+    weak_answers_t weak;
     /* The hash of the address from which the folder has moved, until a member has checked it. */
     uint64_t origin;
     replication_t replication; /* the newest in this node's rows at other members */
@@ -54,8 +60,8 @@ void incarnation_rekey (gossip_t *self, bytes_t public_key);
  *  opened.
  *
  *  A copy from the time of the folder's last process is found by store_mark: each process tells the
- *  other members how far its store has come on disk. The first member that answers reports what it
- *  was told. If it was told nothing, the copy is not noticed. Members store these marks while they
+ *  other members how far its store has come on disk. The member that confirms the folder reports what
+ *  it was told. If it was told nothing, the copy is not noticed. Members store these marks while they
  *  purge (replica/purge/aging.h).
  */
 void incarnation_look (gossip_t *self, uint64_t found, effects_t *effects);
@@ -63,18 +69,17 @@ void incarnation_look (gossip_t *self, uint64_t found, effects_t *effects);
 void incarnation_tick (gossip_t *self, effects_t *effects);
 uint64_t incarnation_wake (const gossip_t *self);
 
-/*  Returns true if that member can confirm this node. The shards of a node are restored together,
- *  so they cannot confirm each other while another node may have newer copies. The exception is a
- *  shard without slots (shard_duty_vouches). */
-bool incarnation_trusts (const gossip_t *self, const member_t *row);
 /*  Greets the member if this node is unconfirmed. The greeting goes to the endpoint in `hello`, or
  *  to that in the member's row if `hello` is NULL. */
 void incarnation_ask (gossip_t *self, uint64_t node, const hello_t *hello, effects_t *effects);
 /*  Returns true if this node is unconfirmed and must ignore the peer's message. It greets the peer
  *  instead. The two then have no stamps of each other, so neither takes the other's writes. */
 bool incarnation_defers (gossip_t *self, const message_t *message, effects_t *effects);
-/*  Handles an answer to a greeting. An answer from this cluster confirms this node. */
+/*  These take a refusal and a request to join as weak answers. */
 void incarnation_answered (gossip_t *self, const hello_t *hello);
+void incarnation_asked (gossip_t *self, const ask_join_t *ask);
+/*  Returns true if the member has lately given a weak answer: it runs, though it may be unheard. */
+bool incarnation_has_answered (const gossip_t *self, bytes_t name);
 /*  Lets a confirmation take effect once `identity` is on disk. If members learned of this process
  *  earlier, its folder would look like an older copy after a crash. */
 void incarnation_persisted (gossip_t *self, const identity_t *identity);

@@ -201,9 +201,10 @@ void join_greeting (gossip_t *self, const message_t *message, effects_t *effects
         s_consider (self, hello, told, effects);
         incarnation_shown (self, message, effects);
         s_prove (self, message);
-        /* A member that has left would get the answer each time, so it sends no digest. */
+        /* A member that has left or is unconfirmed would get the answer each time, so it sends no
+         * digest. */
         if (hello->cluster != 0 && hello->cluster == gossip_cluster (self) &&
-            !cluster_state_gone (&self->table, self->node))
+            !cluster_state_gone (&self->table, self->node) && self->table.identity.unconfirmed == 0)
             /* its endpoint may be a new one */
             push_digest (self, hello->node, hello->gossip, false, effects);
     }
@@ -219,8 +220,7 @@ void join_ask (gossip_t *self, const message_t *message, effects_t *effects)
         return;
     /* A welcome shows this node's row, so the confirmation comes first. The sender asks again. */
     if (self->incarnation.unconfirmed) {
-        if (incarnation_trusts (self, &ask->member))
-            cluster_state_set_unconfirmed (&self->table, 0, 0);
+        incarnation_asked (self, ask);
         return;
     }
     self->join.awaiting_stats[self->join.awaiting_stats_count++] = message_copy (message);

@@ -44,14 +44,14 @@ Test (incarnation, each_process_is_in_its_nodes_row)
     mesh_close (&mesh);
 }
 
-Test (incarnation, a_restart_waits_for_one_answer_alone)
+Test (incarnation, a_restart_waits_for_one_answer_or_for_all)
 {
     mesh_t mesh;
     rig_cluster (&mesh, 4, 4, 3);
     for (size_t all = 0; all < 2; all++) {
         for (size_t i = 0; i < 4; i++)
             mesh_stop (&mesh, i);
-        if (all == 0) /* two of four are back already, and one has no answer to give */
+        if (all == 0) /* one of four is back already */
             mesh_start (&mesh, 0);
         mesh_run (&mesh, 4 * SECOND);
         for (size_t i = all == 0; i < 4; i++) /* or all start at once, and none serves yet */
@@ -67,6 +67,60 @@ Test (incarnation, a_restart_waits_for_one_answer_alone)
     cr_assert_null (mesh_ring (&mesh, 2), "nobody else is there, so it waits");
     mesh_run (&mesh, 300 * MS);
     cr_assert_not_null (mesh_ring (&mesh, 2));
+    mesh_close (&mesh);
+}
+
+static bool s_is_confirmed (const mesh_t *mesh, size_t node)
+{
+    return mesh_ring (mesh, node) != NULL && !mesh_ring (mesh, node)->unconfirmed;
+}
+
+static uint64_t s_sent_count;
+
+static void s_count_sent (message_t *message)
+{
+    (void) message;
+    s_sent_count++;
+}
+
+Test (incarnation, a_start_of_all_but_one_takes_ten_seconds)
+{
+    /* The second node starts with the first, or when that already serves. */
+    for (uint64_t later_s = 0; later_s <= 30; later_s += 30) {
+        mesh_t mesh;
+        rig_cluster (&mesh, 3, 3, 3);
+        for (size_t i = 0; i < 3; i++)
+            mesh_stop (&mesh, i);
+        mesh_start (&mesh, 0);
+        mesh_run (&mesh, later_s * SECOND);
+        mesh_start (&mesh, 1);
+        s_sent_count = 0;
+        mesh.nodes[0].alter = s_count_sent;
+        mesh_run (&mesh, 9500 * MS);
+        cr_assert_lt (s_sent_count, 1000, "the two greet each other without a pause");
+        for (size_t i = 0; i < 2; i++) {
+            cr_assert (mesh_ring (&mesh, i)->unconfirmed);
+            cr_assert (mesh_said (&mesh, i, "serves alone for up to 10 s, and waits for node3"));
+        }
+        mesh_run (&mesh, 550 * MS);
+        cr_assert (s_is_confirmed (&mesh, 0) && s_is_confirmed (&mesh, 1));
+        mesh_close (&mesh);
+    }
+}
+
+Test (incarnation, the_last_member_ends_the_wait)
+{
+    mesh_t mesh;
+    rig_cluster (&mesh, 3, 3, 3);
+    for (size_t i = 0; i < 3; i++)
+        mesh_stop (&mesh, i);
+    for (size_t i = 0; i < 3; i++) {
+        mesh_run (&mesh, 4 * SECOND);
+        mesh_start (&mesh, i);
+    }
+    mesh_run (&mesh, 300 * MS);
+    for (size_t i = 0; i < 3; i++)
+        cr_assert (s_is_confirmed (&mesh, i), "node%zu", i + 1);
     mesh_close (&mesh);
 }
 
@@ -178,6 +232,70 @@ Test (incarnation, an_older_folder_keeps_the_versions_since_its_first_unconfirme
         cr_assert_geq (mesh.nodes[1].cutoff_ms, cases[i].kept_ms - 5000, "case %zu", i);
         mesh_close (&mesh);
     }
+}
+
+/*  The second and third node are stopped, and have older folders. The first is cut off. */
+static void s_put_back_two (mesh_t *mesh)
+{
+    s_open_filled (mesh, 3, 3);
+    load_rows_reply_t backups[] = {rig_backup (mesh, 1), rig_backup (mesh, 2)};
+    rig_restart (mesh, 1);
+    rig_restart (mesh, 2);
+    for (size_t i = 1; i < 3; i++) {
+        mesh_stop (mesh, i);
+        rig_restore (mesh, i, &backups[i - 1]);
+    }
+    rig_cut (mesh, 0, true);
+}
+
+Test (incarnation, one_older_folder_does_not_confirm_another)
+{
+    const struct {
+        uint64_t apart_s, cut_s; /* between the two starts, and from the second to the first node */
+        bool wiped, met;         /* The third node is empty; the two have met long ago. */
+    } cases[] = {{0, 2, false, false},
+                 {0, 9, false, false},
+                 {30, 9, false, false},
+                 {30, 9, true, false},
+                 {30, 9, false, true}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        mesh_t mesh;
+        s_put_back_two (&mesh);
+        mesh_start (&mesh, 1);
+        if (cases[i].met) {
+            mesh_start (&mesh, 2);
+            mesh_run (&mesh, SECOND);
+            mesh_stop (&mesh, 2);
+        }
+        mesh_run (&mesh, cases[i].apart_s * SECOND);
+        if (cases[i].wiped)
+            rig_restore (&mesh, 2, &(load_rows_reply_t){0});
+        mesh_start (&mesh, 2);
+        mesh_run (&mesh, cases[i].cut_s * SECOND);
+        rig_cut (&mesh, 0, false);
+        mesh_run (&mesh, 10 * SECOND);
+        cr_assert_eq (mesh.nodes[1].asides, 1, "case %zu: %s", i, mesh.nodes[1].log);
+        cr_assert_eq (mesh.nodes[2].asides, !cases[i].wiped, "case %zu", i);
+        cr_assert_eq (mesh.nodes[1].cutoff_ms > 0, cases[i].cut_s > 3, "it keeps what it took");
+        for (size_t k = 1; k < 3; k++)
+            cr_assert_eq (rig_count (&mesh, 0, mesh_id (&mesh, k), SLOT_REBUILD), 16, "case %zu",
+                          i);
+        mesh_close (&mesh);
+    }
+}
+
+Test (incarnation, an_unconfirmed_member_that_knows_better_is_believed_at_once)
+{
+    mesh_t mesh;
+    s_open_filled (&mesh, 3, 3);
+    s_put_back (&mesh, 1);
+    mesh_stop (&mesh, 0);
+    mesh_stop (&mesh, 2);
+    mesh_start (&mesh, 0);
+    mesh_start (&mesh, 1);
+    mesh_run (&mesh, 50 * MS);
+    cr_assert_eq (mesh.nodes[1].asides, 1);
+    mesh_close (&mesh);
 }
 
 Test (incarnation, where_nobody_else_has_a_copy_an_older_folder_is_used)

@@ -113,9 +113,9 @@ Test (old_release, a_stopped_cluster_starts_while_a_member_is_down_or_old)
     mesh_run (&mesh, 4 * SECOND);
     cr_assert (s_serves (&mesh, 0));
     mesh_start (&mesh, 1);
-    mesh_run (&mesh, 2 * SECOND);
+    mesh_run (&mesh, 4 * SECOND);
     s_start (&mesh, 2, s_as_0_8_0);
-    mesh_run (&mesh, 2 * SECOND);
+    mesh_run (&mesh, 8 * SECOND);
     cr_assert (mesh_reaches (&mesh, 1, 0));
     message_t *message = message_new (MESSAGE_use_capabilities);
     message->use_capabilities.capabilities = CAPABILITIES_REQUIRED;

@@ -94,7 +94,7 @@ static uint32_t s_used_by_two (mesh_t *mesh)
         mesh_stop (mesh, i);
     mesh_start (mesh, 0);
     mesh_start (mesh, 1);
-    mesh_run (mesh, 1500 * MS);
+    mesh_run (mesh, 11 * SECOND); /* They wait for the third. */
     s_adopt (mesh, 0);
     return s_used (mesh, 0);
 }
@@ -131,8 +131,8 @@ Test (upgrade, a_member_that_runs_is_asked_before_its_row_counts)
     mesh_start (&mesh, 0);
     while (mesh_ring (&mesh, 0) == NULL)
         mesh_run (&mesh, 100);
-    s_adopt (&mesh, 0);
-    s_adopt (&mesh, 0);
+    for (int i = 0; i < 4; i++) /* Both wait for the second member meanwhile. */
+        s_adopt (&mesh, 0);
     cr_assert_eq (s_used (&mesh, 0), 0);
     cr_assert (mesh_reaches (&mesh, 0, 2));
     mesh_close (&mesh);
