@@ -31,8 +31,8 @@ bool purge_scenes_import (scenario_t *plan);
  *  starts twice on it without reaching a member, and must keep the put that it takes then. */
 bool purge_scenes_older_copy (scenario_t *plan);
 
-/*  Two owners start on old folders, and meet seconds before they reach the third. Each must keep the
- *  put that it takes meanwhile. */
+/*  Two owners start on old folders, and meet seconds before they reach the third. Each must keep
+ *  the put that it takes meanwhile. */
 bool purge_scenes_two_copies (scenario_t *plan);
 
 /*  The copy is a snapshot of a running node, and no other process has run on the folder since. */

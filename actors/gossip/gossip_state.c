@@ -145,3 +145,19 @@ void gossip_persist (gossip_t *self, message_t **persist_p, effects_t *effects)
     message_t *copy = message_copy (self->persist.flight);
     effects_send_here (effects, ROLE_REPLICA, &copy);
 }
+
+bool gossip_has_weak_answers (const gossip_t *self)
+{
+    const weak_answers_t *weak = &self->incarnation.weak;
+    return weak->since_us > 0 && self->now_us - weak->since_us < WEAK_MAX_AGE_US;
+}
+
+bool gossip_has_weak_answer_of (const gossip_t *self, bytes_t name)
+{
+    const weak_answers_t *weak = &self->incarnation.weak;
+    uint64_t hash = hash_bytes (name);
+    for (size_t i = 0; i < weak->count; i++)
+        if (weak->senders[i] == hash)
+            return gossip_has_weak_answers (self);
+    return false;
+}

@@ -141,6 +141,9 @@ bool gossip_had_endpoint (const gossip_t *self, bytes_t endpoint);
 bool gossip_is_seed (const gossip_t *self, size_t index);
 /*  Whether no seed is another node. */
 bool gossip_seeds_own (const gossip_t *self);
+/*  Whether weak answers (join/incarnation.h) have come lately: any, or one of that member. */
+bool gossip_has_weak_answers (const gossip_t *self);
+bool gossip_has_weak_answer_of (const gossip_t *self, bytes_t name);
 /*  Whether the log may get another line about the node at `whom`: at most one in 10 s. */
 bool gossip_may_complain (gossip_t *self, bytes_t whom);
 

@@ -34,7 +34,7 @@ static const member_t *s_lacking (const gossip_t *self, uint32_t capabilities, u
         const member_t *row = cluster_state_member (&self->table, peer->node);
         bool silent = peer->wall_us == 0 && self->now_us >= peer->since_us + silence_us;
         if (silent && silence_us > 0 && row != NULL)
-            silent = !incarnation_has_answered (self, row->name);
+            silent = !gossip_has_weak_answer_of (self, row->name);
         uint64_t known = silent && row != NULL ? row->capabilities : peer->capabilities;
         if (CAPABILITIES_LACKING (known | CAPABILITIES_REQUIRED, capabilities) != 0)
             return row;

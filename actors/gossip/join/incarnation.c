@@ -23,7 +23,6 @@
 #define GREETED 16u /* members asked at once */
 /*  For all members, from the first weak answer on. The next round of questions ends the wait. */
 #define WEAK_US (10000000u - OFTEN_US)
-#define WEAK_MAX_AGE_US 20000000u /* Then the weak answers are forgotten. */
 
 void incarnation_clear (gossip_t *self)
 {
@@ -164,29 +163,13 @@ static bool s_is_peer (const gossip_t *self, const member_t *row)
     return row->node != self->node && row->state <= MEMBER_LEAVING;
 }
 
-static bool s_has_weak_answers (const gossip_t *self)
-{
-    const weak_answers_t *weak = &self->incarnation.weak;
-    return weak->since_us > 0 && self->now_us - weak->since_us < WEAK_MAX_AGE_US;
-}
-
-bool incarnation_has_answered (const gossip_t *self, bytes_t name)
-{
-    const weak_answers_t *weak = &self->incarnation.weak;
-    uint64_t hash = hash_bytes (name);
-    for (size_t i = 0; i < weak->count; i++)
-        if (weak->senders[i] == hash)
-            return s_has_weak_answers (self);
-    return false;
-}
-
 /*  Returns a member of another node that has not answered, or NULL. */
 static const member_t *s_find_silent (const gossip_t *self)
 {
     for (size_t i = 0; i < self->table.members_count; i++) {
         const member_t *row = &self->table.members[i].newest;
         if (s_is_peer (self, row) && !shard_duty_is_sibling (self, row) &&
-            !incarnation_has_answered (self, row->name))
+            !gossip_has_weak_answer_of (self, row->name))
             return row;
     }
     return NULL;
@@ -197,9 +180,9 @@ static const member_t *s_find_silent (const gossip_t *self)
 static bool s_take_weak (gossip_t *self, const hello_t *hello)
 {
     weak_answers_t *weak = &self->incarnation.weak;
-    if (!s_has_weak_answers (self))
+    if (!gossip_has_weak_answers (self))
         *weak = (weak_answers_t){.since_us = self->now_us, .senders = weak->senders};
-    if (hello->outlook != OUTLOOK_LEFT && !incarnation_has_answered (self, hello->name) &&
+    if (hello->outlook != OUTLOOK_LEFT && !gossip_has_weak_answer_of (self, hello->name) &&
         weak->count < LIMIT_MEMBERS_COUNT) {
         weak->senders = memory_grow (weak->senders, weak->count, sizeof *weak->senders);
         weak->senders[weak->count++] = hash_bytes (hello->name);
@@ -230,7 +213,7 @@ static bool s_greet_all (gossip_t *self, effects_t *effects)
     bool waits = self->now_us - self->incarnation.weak.since_us < WEAK_US;
     for (size_t i = 0; i < 2 * count && greeted < GREETED; i++) {
         const member_t *row = &self->table.members[(first + i) % count].newest;
-        bool comes_last = waits && incarnation_has_answered (self, row->name);
+        bool comes_last = waits && gossip_has_weak_answer_of (self, row->name);
         if (!s_is_peer (self, row) || comes_last != (i >= count))
             continue;
         hello_greet (self, row->gossip, effects);
@@ -370,7 +353,7 @@ static void s_look (gossip_t *self, effects_t *effects)
 static bool s_awaits_members (const gossip_t *self)
 {
     return self->incarnation.unconfirmed && self->table.identity.unconfirmed > 0 &&
-           s_has_weak_answers (self);
+           gossip_has_weak_answers (self);
 }
 
 /*  One round of questions in that state. */
@@ -470,7 +453,7 @@ void incarnation_ask (gossip_t *self, uint64_t node, const hello_t *hello, effec
     /* The two would greet each other without end, because no answer confirms either. */
     if (hello != NULL &&
         (!s_trusts_sender (self, hello) ||
-         (hello->outlook == OUTLOOK_UNCONFIRMED && incarnation_has_answered (self, hello->name))))
+         (hello->outlook == OUTLOOK_UNCONFIRMED && gossip_has_weak_answer_of (self, hello->name))))
         return;
     const member_t *member = cluster_state_member (&self->table, node);
     if (hello != NULL && hello_valid (hello) && s_is_of_cluster (self, hello))
@@ -518,7 +501,7 @@ static bool s_shows_older (const gossip_t *self, const greeting_t *greeting)
     return later || s_is_behind (self, greeting);
 }
 
-/*  Checks a folder from which the node has served unconfirmed. Returns true if it is moved aside. */
+/*  Checks a folder from which the node has served unconfirmed. Returns true if it goes aside. */
 static bool s_check_late (gossip_t *self, const greeting_t *greeting, effects_t *effects)
 {
     incarnation_t *incarnation = &self->incarnation;

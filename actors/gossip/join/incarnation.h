@@ -21,6 +21,8 @@
 
 typedef struct gossip gossip_t;
 
+#define WEAK_MAX_AGE_US 20000000u /* Then the weak answers are forgotten. */
+
 typedef struct {
     uint64_t since_us; /* when the first one came */
     uint64_t *senders; /* the hashes of their names, which a wiped member keeps; owned */
@@ -60,9 +62,9 @@ void incarnation_rekey (gossip_t *self, bytes_t public_key);
  *  opened.
  *
  *  A copy from the time of the folder's last process is found by store_mark: each process tells the
- *  other members how far its store has come on disk. The member that confirms the folder reports what
- *  it was told. If it was told nothing, the copy is not noticed. Members store these marks while they
- *  purge (replica/purge/aging.h).
+ *  other members how far its store has come on disk. The member that confirms the folder reports
+ *  what it was told. If it was told nothing, the copy is not noticed. Members store these marks
+ *  while they purge (replica/purge/aging.h).
  */
 void incarnation_look (gossip_t *self, uint64_t found, effects_t *effects);
 /*  Does what is due; `incarnation_wake` is when the next tick is due. */
@@ -78,8 +80,6 @@ bool incarnation_defers (gossip_t *self, const message_t *message, effects_t *ef
 /*  These take a refusal and a request to join as weak answers. */
 void incarnation_answered (gossip_t *self, const hello_t *hello);
 void incarnation_asked (gossip_t *self, const ask_join_t *ask);
-/*  Returns true if the member has lately given a weak answer: it runs, though it may be unheard. */
-bool incarnation_has_answered (const gossip_t *self, bytes_t name);
 /*  Lets a confirmation take effect once `identity` is on disk. If members learned of this process
  *  earlier, its folder would look like an older copy after a crash. */
 void incarnation_persisted (gossip_t *self, const identity_t *identity);
