@@ -72,7 +72,7 @@ static void s_advise (const gossip_t *self, uint32_t count, effects_t *effects)
                  name);
 }
 
-bool last_copy_declines (gossip_t *self, const welcome_t *welcome, effects_t *effects)
+bool last_copy_defer_welcome (gossip_t *self, const welcome_t *welcome, effects_t *effects)
 {
     bootstrap_t *bootstrap = &self->bootstrap;
     bool brings = bootstrap->salvaged && !bootstrap->outdated;

@@ -21,6 +21,6 @@ uint32_t last_copy_count (gossip_t *self, uint64_t member, uint64_t since_us, ef
 
 /*  Returns true if this node must not take the member's place that the welcome offers. The node
  *  then asks again. It never declines if it has that member's salvaged records. */
-bool last_copy_declines (gossip_t *self, const welcome_t *welcome, effects_t *effects);
+bool last_copy_defer_welcome (gossip_t *self, const welcome_t *welcome, effects_t *effects);
 
 #endif

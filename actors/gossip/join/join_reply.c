@@ -121,8 +121,9 @@ void join_reply_welcome (gossip_t *self, const message_t *message, effects_t *ef
     }
     if ((self->phase != GOSSIP_JOINING && !merges) || self->bootstrap.target.size == 0 ||
         self->persist.flight != NULL || !s_welcome_valid (self, welcome) ||
-        removal_drain_declines (self, welcome) || salvaged_declines (self, welcome, effects) ||
-        last_copy_declines (self, welcome, effects))
+        removal_drain_declines (self, welcome) ||
+        salvaged_halt_if_replaced (self, welcome, effects) ||
+        last_copy_defer_welcome (self, welcome, effects))
         return;
     if (merges)
         join_merge_turn (self, effects);

@@ -37,7 +37,7 @@ void salvaged_refuse (gossip_t *self, const hello_t *hello, effects_t *effects)
     hello_refuse (self, hello, removed, removed ? s_removed : s_unknown, effects);
 }
 
-bool salvaged_declines (gossip_t *self, const welcome_t *welcome, effects_t *effects)
+bool salvaged_halt_if_replaced (gossip_t *self, const welcome_t *welcome, effects_t *effects)
 {
     uint64_t was = self->bootstrap.former_node, offered = welcome->identity.node;
     if (!self->bootstrap.salvaged || offered == self->node || offered == was)

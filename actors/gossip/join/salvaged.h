@@ -19,6 +19,6 @@ bool salvaged_is_flagged (const ask_join_t *ask);
 void salvaged_refuse (gossip_t *self, const hello_t *hello, effects_t *effects);
 /*  Halts the node and returns true if the welcome may offer the place of a member other than the
  *  one that stored the salvaged records. */
-bool salvaged_declines (gossip_t *self, const welcome_t *welcome, effects_t *effects);
+bool salvaged_halt_if_replaced (gossip_t *self, const welcome_t *welcome, effects_t *effects);
 
 #endif

@@ -47,8 +47,8 @@ static bool s_is_held (const search_t *search, place_t place, const stored_t *he
     stored_t record;
     return (header->flags & RECORD_TYPED) &&
            records_load (&search->replica->records, place, &record) == STORE_OK &&
-           !acceptor_allows_purge (search->replica, place.key, record.object, search->wall_ms,
-                                   &search->reply->promise_us, search->effects);
+           !acceptor_prepare_purge (search->replica, place.key, record.object, search->wall_ms,
+                                    &search->reply->promise_us, search->effects);
 }
 
 static void s_keep_due (search_t *search, due_kind_t kind, place_t place, uint64_t wall_ms)

@@ -317,8 +317,8 @@ static bool s_may_forget (const replica_t *self, uint64_t promise_us, uint64_t w
     return true;
 }
 
-bool acceptor_allows_purge (const replica_t *self, bytes_t key, bytes_t state, uint64_t wall_ms,
-                            uint64_t *promise_us, effects_t *effects)
+bool acceptor_prepare_purge (const replica_t *self, bytes_t key, bytes_t state, uint64_t wall_ms,
+                             uint64_t *promise_us, effects_t *effects)
 {
     object_t object;
     object_decode (state, &object); /* A malformed state decodes as empty; the purge reports it. */

@@ -61,8 +61,8 @@ void acceptor_dry_mint (replica_t *self, const event_t *event, effects_t *effect
  *  tombstone whose promise is too near the slowest clock. It asks the coordinator to decide an open
  *  proposal. Once CAPABILITY_BRIEF is in use, it raises `promise_us` above the promise of a
  *  tombstone that may go, for acceptor_note_purged on each member. */
-bool acceptor_allows_purge (const replica_t *self, bytes_t key, bytes_t state, uint64_t wall_ms,
-                            uint64_t *promise_us, effects_t *effects);
+bool acceptor_prepare_purge (const replica_t *self, bytes_t key, bytes_t state, uint64_t wall_ms,
+                             uint64_t *promise_us, effects_t *effects);
 
 /*  Raises the *purged promise*, in the open batch: a time above the promise of each purged key. No
  *  write is applied under a lower ballot, so revisions rise even if the clocks are set back.
