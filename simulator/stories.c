@@ -583,8 +583,8 @@ const story_t *stories_find (const char *name)
 
 const story_t *stories_of_overload (size_t index)
 {
-    static const char *const names[] = {"burst", "redis-burst", "scarcity", "neighbours",
-                                        "busy-readers"};
+    static const char *const names[] = {"burst",      "redis-burst",  "scarcity",
+                                        "neighbours", "busy-readers", "waiting-sessions"};
     return index < sizeof names / sizeof *names ? stories_find (names[index]) : NULL;
 }
 
