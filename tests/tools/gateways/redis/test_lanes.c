@@ -209,12 +209,25 @@ Test (lanes, a_session_does_not_wait_without_its_client)
     static const rounds_case_t cases[] = {
         {"a stalled read", SESSIONS "a> GET k | -> get k sloppy | a leaves | " SILENT_3_S "+9000"},
         {"a queued read", SESSIONS "busy | a> GET k | a leaves | +9000"},
+        {"a dropped read guards no key against the writes behind it",
+         "--sessions k* | a> GET k | -> get k sloppy | +2000 | a> SET k v | a leaves | +1100 | "
+         "<- overloaded | +20 | -> write k ... | <- ok"},
         {"a write that has stored nothing",
          SESSIONS SETS "a leaves | +2950 | <- slow unavailable | +9000"},
         {"a write in doubt", SESSIONS SETS "a leaves | +2950 | <- slow unknown | +9000"},
         {"also of a pipeline",
          SESSIONS PIPELINE (
              "SET k v") "-> write k ... | a leaves | +3000 | <- slow unknown | +9000"},
+        {"nor the rest of a command that has stored a part",
+         SESSIONS "a> MSET j 1 k 2 | -> write j ... | -> write k ... | <- ok | a leaves | +3000 | "
+                  "<- slow unknown | +9000"},
+        {"nor a pipeline's write beyond --max-wait",
+         "--max-wait 200 " SESSIONS PIPELINE ("SET k v") "-> write k ... | a leaves | +201 | "
+                                                         "<- overloaded | +9000"},
+        {"a read does not run again before a SET that may be stored",
+         SESSIONS "c> GET k | -> get k sloppy | a> SET k 1 | b> GET k\nSET k 2 | <- none | "
+                  "-> get k sloppy | c< $-1 | <- none | -> write k ... | a leaves | +3000 | "
+                  "<- slow unknown | b< -TRYAGAIN ...-ERR the outcome is unknown..."},
         {"a SET that shares its write runs again", SESSIONS
          "c> GET k | -> get k sloppy | a> SET k 1 | b> SET k 2 | <- none | -> write k ... | "
          "c< $-1 | a leaves | +3000 | <- slow unknown | -> get k sloppy | <- none | "

@@ -114,6 +114,8 @@ void session_guard_note (const job_t *root)
     session_guard_t *self = &root->caller->guard;
     if (root->outcome == OUTCOME_GOOD && (self->count == 0 || root->aborted))
         return;
+    if (root->dropped == DROPPED_ABANDONED) /* Its client had sent all its writes before. */
+        return;
     unsigned database = root->database;
     for (const job_t *job = s_first (root); job; job = s_next (job, &database))
         if (action_reads (&job->action) || job->action.has_read ||

@@ -125,7 +125,7 @@ static bool s_is_abandoned (const job_t *root, uint64_t now_ms)
     bool fails_over = service->sentinel != NULL;
     late |= fails_over && (root->arrived_ms + JOB_FAILOVER_MS < now_ms ||
                            root->arrived_ms < service->woke_ms + JOB_FAILOVER_MS);
-    bool half_done = root->changed && root->action.verb->advance;
+    bool half_done = root->changed && root->action.verb->advance && !root->stalled;
     return late && !half_done && !action_only_reads (&root->action) &&
            ((fails_over && slept) || caller_has_left (caller));
 }
@@ -176,13 +176,11 @@ uint32_t lanes_timeout_ms (const job_t *job)
     return (uint32_t) MIN (left_ms, s_timeout_ms (round->rounds->service));
 }
 
-/*  Returns true if --max-wait refuses the command. It refuses no write of a session. */
-static bool s_exceeds_max_wait (const job_t *root, bool patient, uint64_t now_ms)
+static bool s_exceeds_max_wait (const job_t *root, uint64_t now_ms)
 {
     uint64_t max_wait_ms = root->caller->service->max_wait_ms;
     return max_wait_ms > 0 && (root->shed_ms > 0 || !root->begun) &&
-           now_ms > root->arrived_ms + max_wait_ms &&
-           (!patient || action_only_reads (&root->action));
+           now_ms > root->arrived_ms + max_wait_ms;
 }
 
 /*  Returns true if a command has waited too long for its key's turn. `stands`: the key has waited
@@ -217,8 +215,12 @@ static dropped_t s_find_verdict (job_t *root, const round_t *round, bool patient
     if (looks && (s_is_abandoned (root, now_ms) ||
                   (round && patient && s_is_unwanted (root, round->entry.flow, now_ms))))
         return DROPPED_ABANDONED;
-    if (s_exceeds_max_wait (root, patient, now_ms))
-        return DROPPED_EXCESS;
+    if (s_exceeds_max_wait (root, now_ms)) {
+        if (!patient || action_only_reads (&root->action))
+            return DROPPED_EXCESS;
+        if (looks && caller_has_left (root->caller)) /* Only that ends a session's write. */
+            return DROPPED_ABANDONED;
+    }
     if (round && patient && s_left_ms (root, round, now_ms) == 0)
         return root->stalled ? DROPPED_STALLED : DROPPED_EXCESS;
     return round && s_is_excess (root, round, stands, now_ms) ? DROPPED_EXCESS : DROPPED_NOT;
@@ -281,11 +283,19 @@ static void s_sift (round_t *round, bool stands, uint64_t now_ms)
     }
 }
 
+/*  Patient writes may stay in doubt for long, so they leave half of the rounds to others. */
+static bool s_has_room_for_patient_write (const rounds_t *rounds)
+{
+    size_t places = 0;
+    for (flow_t *flow = TAILQ_FIRST (&rounds->due.flows); flow; flow = TAILQ_NEXT (flow, link))
+        places += flow->patient_writes ? flow->places : 0;
+    return places < LIMIT_REDIS_ROUNDS_COUNT / 2;
+}
+
 static bool s_admits (fair_entry_t *entry, uint64_t now_ms)
 {
     round_t *round = entry->owner;
-    /* Patient writes may stay in doubt for long, so they leave rounds for all others. */
-    if (entry->flow->patient_writes && round->rounds->flights >= LIMIT_REDIS_ROUNDS_COUNT / 2)
+    if (entry->flow->patient_writes && !s_has_room_for_patient_write (round->rounds))
         return false;
     return concurrency_limit_admits (&round->rounds->concurrency_limit, lanes_lane (round), now_ms);
 }

@@ -106,8 +106,7 @@ static uint64_t s_oldest_us (const round_t *round)
     return round->busy && first ? first->root->began_us : UINT64_MAX;
 }
 
-/*  Returns how many of the first `count` jobs came before the waiting commands of other logins. */
-static size_t s_count_earliest (const round_t *round, size_t count)
+size_t round_count_earliest (const round_t *round, size_t count)
 {
     const rounds_t *self = round->rounds;
     uint64_t oldest_us = UINT64_MAX;
@@ -123,17 +122,6 @@ static size_t s_count_earliest (const round_t *round, size_t count)
          earliest < count && job->root->began_us <= oldest_us; job = TAILQ_NEXT (job, waiting))
         earliest++;
     return earliest;
-}
-
-bool round_keep_order (round_t *round, size_t *count)
-{
-    if (round->patient && !round->holder)
-        *count = s_count_earliest (round, *count);
-    if (*count > 0)
-        return true;
-    lanes_rest (round);
-    TAILQ_INSERT_TAIL (&round->rounds->resting, round, resting);
-    return false;
 }
 
 /* ---- pauses ---- */

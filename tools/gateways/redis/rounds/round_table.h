@@ -112,10 +112,9 @@ void round_tend (round_t *round);
 /*  Points a place in a caller's floors to another key, or to none. */
 void round_use (round_t **place, round_t *round);
 uint64_t round_hash (const round_t *round);
-/*  Each login has its own rounds, so a patient write could undo another login's later logout.
- *  Lowers `count`, so that the key's next jobs pass no command that has waited long under another
- *  login. If none is left, the key rests, and the result is false. */
-bool round_keep_order (round_t *round, size_t *count);
+/*  Returns how many of the key's first `count` jobs pass no command that has waited long for the
+ *  same key under another login. */
+size_t round_count_earliest (const round_t *round, size_t count);
 /*  Returns whether the key must pause. If so, it will be due again. */
 bool round_rests (round_t *round);
 /*  Makes the keys due whose pause is over. */

@@ -263,12 +263,17 @@ static void s_resend (flight_t *self)
 }
 
 /*  Returns true if a write in doubt has lost one of its clients, and the jobs of the others may run
- *  again. A plain SET may: it replaces what its earlier try has stored. */
+ *  again. A plain SET may: it replaces what its earlier try has stored. A read before it may not,
+ *  because it could see that try. */
 static bool s_has_survivors (const flight_t *self)
 {
-    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
-        if (job->changed && action_class (&job->action) != ACTION_SET && !lanes_is_abandoned (job))
+    bool has_read = false;
+    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting)) {
+        if (job->changed && !lanes_is_abandoned (job) &&
+            (has_read || action_class (&job->action) != ACTION_SET))
             return false;
+        has_read |= !job->changed;
+    }
     return !s_is_decided_write (self) && s_is_abandoned (self);
 }
 
@@ -425,8 +430,11 @@ static void s_shrink_frame (flight_t *self)
 static void s_write (flight_t *self)
 {
     rounds_t *rounds = self->round->rounds;
-    if (s_is_abandoned (self)) /* The next round drops that job. */
+    if (s_is_abandoned (self)) { /* The next round drops that job, even in this pass. */
+        for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
+            job->root->judged_pass = 0;
         flight_put_back (self);
+    }
     const job_t *writer = TAILQ_FIRST (&self->taken);
     while (writer && !writer->changed)
         writer = TAILQ_NEXT (writer, waiting);
@@ -722,6 +730,23 @@ static size_t s_plan_turn (round_t *round, size_t early, method_t *method)
     return ordering_plan_reads (round, method);
 }
 
+/*  Each login has its own rounds, so a patient write could undo another login's later logout.
+ *  Lowers `count` to prevent that. If no job is left that may run, the key rests, and the result is
+ *  false. */
+static bool s_keep_order (round_t *round, size_t *count)
+{
+    if (!round->patient || round->holder)
+        return true;
+    *count = round_count_earliest (round, *count);
+    const job_t *job = TAILQ_FIRST (&round->waiting);
+    for (size_t i = 0; i < *count; i++, job = TAILQ_NEXT (job, waiting))
+        if (flight_may_run (job))
+            return true;
+    lanes_rest (round);
+    TAILQ_INSERT_TAIL (&round->rounds->resting, round, resting);
+    return false;
+}
+
 void rounds_send (rounds_t *self)
 {
     round_t *round;
@@ -734,7 +759,7 @@ void rounds_send (rounds_t *self)
             round_tend (round);
             continue;
         }
-        if (!round->busy || round_rests (round) || !round_keep_order (round, &early))
+        if (!round->busy || round_rests (round) || !s_keep_order (round, &early))
             continue;
         if (!round->readers.have_run) /* The writers go on, so the readers' time is over. */
             round->readers.until_ms = 0;
