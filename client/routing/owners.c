@@ -281,6 +281,8 @@ void owners_leave_usual (cw_client_t *client, uint64_t now_ms)
     }
     client->usual.left_ms = now_ms;
     client->usual.replies = 0;
+    if (best == client->current)
+        return;
     client->current = best;
     /* A backlog makes one node after the other look slow, until the last has all load. */
     for (size_t i = 0; i < client->count; i++)

@@ -217,6 +217,22 @@ Test (usual_node, in_a_lasting_backlog_a_gateway_stays_with_the_fastest_node)
     s_end ();
 }
 
+Test (usual_node, a_gateway_that_stays_with_its_node_still_avoids_the_slow_ones)
+{
+    s_begin ((layout_t){.distant = 0xd});
+    s_serve_until_chosen ();
+    size_t current = s_client->current;
+    for (size_t i = 0; i < NODES; i++)
+        if (i != current)
+            link_close (&s_client->links[i]);
+    outlier_t *slow = &s_client->links[(current + 1) % NODES].health.outlier;
+    outlier_mark_slow (slow, NOW_MS);
+    owners_leave_usual (s_client, NOW_MS);
+    cr_expect_eq (s_client->current, current);
+    cr_expect (outlier_is_slow (slow, NOW_MS));
+    s_end ();
+}
+
 Test (usual_node, a_gateway_chooses_once)
 {
     s_begin ((layout_t){.distant = 0x1});
