@@ -308,7 +308,7 @@ static cw_status_t s_check_options (cw_client_t *self, cw_op_t op, const cw_call
     if ((more->if_unchanged.data || more->again) && more->if_unchanged.size != LIMIT_TAG_BYTES)
         return call_fail (self, CW_BAD_REQUEST,
                           "`if_unchanged` needs the tag of a decided get or a conditional write");
-    if (more->amount > LIMIT_COUNT_MOST || more->amount < -LIMIT_COUNT_MOST)
+    if (more->amount > LIMIT_COUNT_MAX || more->amount < -LIMIT_COUNT_MAX)
         return call_fail (self, CW_BAD_REQUEST, "an amount is from -2^53 to 2^53");
     if (op == CW_EXPIRE && more->ttl == 0)
         return call_fail (self, CW_BAD_REQUEST, "`expire` needs a ttl of 1 second or more");
@@ -390,17 +390,17 @@ uint64_t data_value_bytes (const request_t *request)
     return size;
 }
 
-bool data_exceeds (const request_t *request, uint64_t most, char message[CALL_MESSAGE_CHARS])
+bool data_exceeds (const request_t *request, uint64_t max, char message[CALL_MESSAGE_CHARS])
 {
     bool several = request->changes.count > 0;
     uint64_t size = data_value_bytes (request);
     if (several) { /* the limit of a message: docs/reference/protocol.md, Transport */
-        most = MIN (most, LIMIT_VALUE_BYTES);
-        most += MAX (most, 1u << 20);
+        max = MIN (max, LIMIT_VALUE_BYTES);
+        max += MAX (max, 1u << 20);
     }
-    if (size > most)
+    if (size > max)
         snprintf (message, CALL_MESSAGE_CHARS,
                   "the %s has %" PRIu64 " bytes, but the setting limits/value allows only %" PRIu64,
-                  several ? "write" : "value", size, most);
-    return size > most;
+                  several ? "write" : "value", size, max);
+    return size > max;
 }

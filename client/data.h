@@ -32,7 +32,7 @@ bool data_has_put_id (cw_op_t op);
 /*  The size of a request's value. With several changes, an upper bound of the whole message. */
 uint64_t data_value_bytes (const request_t *request);
 /*  Whether the request is too large for a node with this limit. If so, `message` says why. */
-bool data_exceeds (const request_t *request, uint64_t most, char message[CALL_MESSAGE_CHARS]);
+bool data_exceeds (const request_t *request, uint64_t max, char message[CALL_MESSAGE_CHARS]);
 
 /*  Whether the caller's struct has a member. The program may be older than this library. */
 #define DATA_HAS_MEMBER(with, member) \

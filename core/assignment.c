@@ -7,7 +7,7 @@
 
 void assignment_init (assignment_t *self, uint32_t partitions, uint8_t n, uint32_t count)
 {
-    *self = (assignment_t){.partitions = partitions, .n = n, .count = count, .machine_most = 1};
+    *self = (assignment_t){.partitions = partitions, .n = n, .count = count, .machine_max = 1};
     size_t places = assignment_places (self);
     self->owners = memory_new (places, sizeof *self->owners);
     self->zones = memory_new (count, sizeof *self->zones);
@@ -54,7 +54,7 @@ bool assignment_crowds (const assignment_t *self, uint32_t partition, uint32_t w
     uint32_t count = 0;
     for (uint8_t slot = 0; slot < self->n && who != ASSIGNMENT_NOBODY; slot++)
         count += row[slot] != ASSIGNMENT_NOBODY && self->machines[row[slot]] == self->machines[who];
-    return count > self->machine_most;
+    return count > self->machine_max;
 }
 
 static bool s_is_settled (const assignment_t *self, uint32_t partition, uint32_t who)
@@ -77,7 +77,7 @@ bool assignment_may (const assignment_t *self, uint32_t partition, uint32_t who,
         in_zone += self->zones[row[slot]] == self->zones[who];
         on_machine += self->machines[row[slot]] == self->machines[who];
     }
-    return in_zone < self->zone_most && on_machine < self->machine_most &&
+    return in_zone < self->zone_max && on_machine < self->machine_max &&
            (self->settled == NULL || !s_is_settled (self, partition, gone) ||
             s_is_settled (self, partition, who));
 }

@@ -1,6 +1,6 @@
 /*  assignment.h - the owners of all slots while a claim is computed, and which holder may take
- *  which slot. A holder has at most one slot of a partition, a zone at most `zone_most`, and a
- *  machine at most `machine_most`.
+ *  which slot. A holder has at most one slot of a partition, a zone at most `zone_max`, and a
+ *  machine at most `machine_max`.
  *
  *  The search for a chain of holders often asks for the first slot that one holder may take from
  *  another. With many slots, a scan for each question takes seconds in all. So the answers are
@@ -23,8 +23,8 @@ typedef struct {
     uint32_t *zones;    /* of each holder */
     uint32_t *machines; /* likewise */
     /* Call assignment_forget after a change of the next three. */
-    uint32_t zone_most;    /* the most replicas of a partition in one zone */
-    uint32_t machine_most; /* likewise */
+    uint32_t zone_max;    /* the most replicas of a partition in one zone */
+    uint32_t machine_max; /* likewise */
     /* NULL, or earlier owners, borrowed. One of them then gives its slot only to another. */
     const uint32_t *settled;
     /* The cache, by taker and then by holder: no earlier place may be taken; NULL: not computed. */

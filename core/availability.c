@@ -88,9 +88,9 @@ static ability_t *s_abilities (const ring_t *ring, uint8_t refuses, availability
     return abilities;
 }
 
-static void s_least (uint64_t *least, uint64_t value)
+static void s_min (uint64_t *min, uint64_t value)
 {
-    *least = value < *least ? value : *least;
+    *min = value < *min ? value : *min;
 }
 
 /*  Adds one partition to the totals. */
@@ -127,8 +127,8 @@ static void s_look (const ring_t *ring, uint32_t partition, const ability_t *abi
     availability->unreadable += reading < r;
     availability->unwritable += writing < w || filled < w; /* a slot is acknowledged once */
     availability->ownerless += owning == 0 && writing >= w && filled >= w;
-    s_least (&availability->spare_reads, reading < r ? 0 : reading - r);
-    s_least (&availability->spare_writes, writing < w || filled < w ? 0 : writing - w);
+    s_min (&availability->spare_reads, reading < r ? 0 : reading - r);
+    s_min (&availability->spare_writes, writing < w || filled < w ? 0 : writing - w);
 }
 
 static uint16_t s_votes (const ring_t *ring, uint32_t partition, const ability_t *abilities)
@@ -151,7 +151,7 @@ static void s_look_at_votes (const ring_t *ring, uint32_t partition, const abili
     vote_rule_t rule = vote_rule (&view, 0);
     unsigned able = s_votes (ring, partition, abilities);
     availability->undecidable += !vote_rule_decides (&rule, able);
-    s_least (&availability->spare_votes, vote_rule_spare (&rule, able));
+    s_min (&availability->spare_votes, vote_rule_spare (&rule, able));
 }
 
 uint16_t *availability_votes (const ring_t *ring, uint8_t refuses, availability_counts_fn *counts,

@@ -6,10 +6,10 @@
 #include "messages/memory.h"
 #include "hash.h"
 
-void bytes_map_init (bytes_map_t *self, size_t most)
+void bytes_map_init (bytes_map_t *self, size_t max)
 {
     size_t size = 2;
-    while (size < 2 * most)
+    while (size < 2 * max)
         size *= 2;
     self->entries = memory_new (size, sizeof *self->entries);
     self->mask = size - 1;

@@ -20,8 +20,8 @@ typedef struct {
     size_t mask;
 } bytes_map_t;
 
-/*  Makes room for `most` entries. */
-void bytes_map_init (bytes_map_t *self, size_t most);
+/*  Makes room for `max` entries. */
+void bytes_map_init (bytes_map_t *self, size_t max);
 void bytes_map_clear (bytes_map_t *self);
 
 /*  Adds `key` with `number`, unless it is present. Returns its number, which the caller may change

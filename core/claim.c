@@ -24,7 +24,7 @@
 
 #define PASSES 4           /* of s_shift: one member's gain can open a chain for another */
 #define UNITS (1ull << 32) /* the largest weight; the others are scaled to it */
-#define WEIGHT_MOST 1e9
+#define WEIGHT_MAX 1e9
 
 /* ---- orders that differ from member to member ---- */
 
@@ -96,12 +96,12 @@ static uint32_t s_neediest (const claim_t *self, uint32_t partition, uint32_t go
 /*  Likewise, but it crowds a machine if the zones leave no other way. */
 static uint32_t s_taker (claim_t *self, uint32_t partition, uint32_t gone)
 {
-    uint32_t who = s_neediest (self, partition, gone), most = self->assignment.machine_most;
+    uint32_t who = s_neediest (self, partition, gone), max = self->assignment.machine_max;
     if (who != NOBODY || !self->spreads)
         return who;
-    self->assignment.machine_most = self->n;
+    self->assignment.machine_max = self->n;
     who = s_neediest (self, partition, gone);
-    self->assignment.machine_most = most;
+    self->assignment.machine_max = max;
     return who;
 }
 
@@ -131,7 +131,7 @@ static bool s_spread_one (claim_t *self, uint32_t partition)
     for (uint8_t slot = 0; slot < self->n; slot++) {
         if (row[slot] == NOBODY ||
             assignment_in_zone (&self->assignment, partition, self->holders[row[slot]].zone) <=
-                self->assignment.zone_most)
+                self->assignment.zone_max)
             continue;
         if (worst < 0 || s_surplus (self, row[slot]) > s_surplus (self, row[worst]))
             worst = slot;
@@ -382,7 +382,7 @@ static double s_weight (const member_t *member)
 {
     if (!(member->weight > 0))
         return 0;
-    return member->weight < WEIGHT_MOST ? member->weight : WEIGHT_MOST;
+    return member->weight < WEIGHT_MAX ? member->weight : WEIGHT_MAX;
 }
 
 static void s_weigh (claim_t *self)

@@ -58,14 +58,14 @@ static groups_t s_group (const claim_t *self)
 
 /*  How many replicas of a partition the zones can hold under these limits. `rooms` gets the number
  *  of each zone. */
-static uint32_t s_zone_places (claim_t *self, const groups_t *groups, uint32_t zone_most,
-                               uint32_t machine_most)
+static uint32_t s_zone_places (claim_t *self, const groups_t *groups, uint32_t zone_max,
+                               uint32_t machine_max)
 {
     uint32_t places = 0;
     memset (self->rooms, 0, self->zones * sizeof *self->rooms);
     for (const group_t *group = groups->items; group < groups->items + groups->count; group++) {
         uint32_t *room = &self->rooms[group->zone];
-        uint32_t more = s_min (s_min (group->members, machine_most), zone_most - *room);
+        uint32_t more = s_min (s_min (group->members, machine_max), zone_max - *room);
         *room += more;
         places += more;
     }
@@ -73,12 +73,12 @@ static uint32_t s_zone_places (claim_t *self, const groups_t *groups, uint32_t z
 }
 
 /*  Likewise for the machines, whatever their zones. */
-static uint32_t s_machine_places (claim_t *self, const groups_t *groups, uint32_t machine_most)
+static uint32_t s_machine_places (claim_t *self, const groups_t *groups, uint32_t machine_max)
 {
     uint32_t places = 0;
     memset (self->rooms, 0, self->count * sizeof *self->rooms);
     for (const group_t *group = groups->items; group < groups->items + groups->count; group++) {
-        uint32_t more = s_min (group->members, machine_most - self->rooms[group->machine]);
+        uint32_t more = s_min (group->members, machine_max - self->rooms[group->machine]);
         self->rooms[group->machine] += more;
         places += more;
     }
@@ -89,14 +89,14 @@ static uint32_t s_machine_places (claim_t *self, const groups_t *groups, uint32_
  *  a place, and then the fewest for one machine. With n zones on n machines, both are 1. */
 static void s_limit (claim_t *self, const groups_t *groups, uint32_t replicas)
 {
-    uint32_t zone_most = 1, machine_most = 1;
-    while (s_zone_places (self, groups, zone_most, replicas) < replicas)
-        zone_most++;
-    while (s_machine_places (self, groups, machine_most) < replicas ||
-           s_zone_places (self, groups, zone_most, machine_most) < replicas)
-        machine_most++;
-    self->assignment.zone_most = zone_most;
-    self->assignment.machine_most = machine_most;
+    uint32_t zone_max = 1, machine_max = 1;
+    while (s_zone_places (self, groups, zone_max, replicas) < replicas)
+        zone_max++;
+    while (s_machine_places (self, groups, machine_max) < replicas ||
+           s_zone_places (self, groups, zone_max, machine_max) < replicas)
+        machine_max++;
+    self->assignment.zone_max = zone_max;
+    self->assignment.machine_max = machine_max;
 }
 
 /*  Divides `total` slots among the members of the group. */
@@ -122,7 +122,7 @@ static uint32_t s_share_zone (claim_t *self, const groups_t *groups, uint32_t fi
     for (; first + count < groups->count && ours[count].zone == ours->zone; count++) {
         self->weights[count] = ours[count].units;
         self->rooms[count] =
-            s_min (ours[count].members, self->assignment.machine_most) * self->partitions;
+            s_min (ours[count].members, self->assignment.machine_max) * self->partitions;
     }
     apportion (self->weights, self->rooms, totals + first, count, total);
     return first + count;
@@ -132,7 +132,7 @@ static uint32_t s_share_zone (claim_t *self, const groups_t *groups, uint32_t fi
 static uint32_t *s_share_zones (claim_t *self, const groups_t *groups, uint32_t replicas)
 {
     uint32_t *totals = memory_new (self->zones, sizeof *totals);
-    s_zone_places (self, groups, self->assignment.zone_most, self->assignment.machine_most);
+    s_zone_places (self, groups, self->assignment.zone_max, self->assignment.machine_max);
     for (uint32_t zone = 0; zone < self->zones; zone++) {
         self->rooms[zone] *= self->partitions;
         self->weights[zone] = 0;

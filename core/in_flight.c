@@ -3,10 +3,10 @@
 
 #include <string.h>
 
-void in_flight_init (in_flight_t *self, size_t most, uint64_t seed)
+void in_flight_init (in_flight_t *self, size_t max, uint64_t seed)
 {
     memset (self, 0, sizeof *self);
-    rate_limit_init (&self->rate_limit, most);
+    rate_limit_init (&self->rate_limit, max);
     self->request = seed;
     self->due_us = UINT64_MAX;
 }

@@ -37,8 +37,8 @@ typedef struct {
 } in_flight_t;
 
 /*  `seed` is random, so an answer to a former process matches no request of this one. At most
- *  `most` states are on their way at once, which is IN_FLIGHT_STATES or fewer. */
-void in_flight_init (in_flight_t *self, size_t most, uint64_t seed);
+ *  `max` states are on their way at once, which is IN_FLIGHT_STATES or fewer. */
+void in_flight_init (in_flight_t *self, size_t max, uint64_t seed);
 
 /*  A number for a request of another kind, never 0. */
 uint64_t in_flight_request (in_flight_t *self);

@@ -43,14 +43,14 @@ quorum_rule_t quorum_rule (const ring_t *ring, const settings_t *settings, uint3
     return rule;
 }
 
-quorum_rule_t quorum_rule_least (const ring_t *ring, const settings_t *settings)
+quorum_rule_t quorum_rule_min (const ring_t *ring, const settings_t *settings)
 {
-    uint8_t least = ring != NULL ? LIMIT_N : settings->n;
+    uint8_t min = ring != NULL ? LIMIT_N : settings->n;
     for (uint32_t p = 0; ring != NULL && p < ring_identity (ring)->partitions; p++) {
         uint8_t n = quorum_rule (ring, settings, p).n;
-        least = n < least ? n : least;
+        min = n < min ? n : min;
     }
-    return quorum_rule_at (settings, least);
+    return quorum_rule_at (settings, min);
 }
 
 bool quorum_rule_counts_machines (const ring_t *ring, uint32_t partition, unsigned slots)

@@ -31,7 +31,7 @@ quorum_rule_t quorum_rule (const ring_t *ring, const settings_t *settings, uint3
 
 /*  The rule at rest for the fewest local open slots of any partition. Without a ring, the
  *  settings'. */
-quorum_rule_t quorum_rule_least (const ring_t *ring, const settings_t *settings);
+quorum_rule_t quorum_rule_min (const ring_t *ring, const settings_t *settings);
 
 /*  Returns true if the cluster spreads its replicas, and each of these slots (a bit each) has an
  *  owner on a machine of its own. The members of a machine then count once for w. */

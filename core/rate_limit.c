@@ -8,17 +8,17 @@
 #define SLICE_US 100000u
 #define SLICE_RATE ((uint64_t) SLICE_BYTES * (1000000 / SLICE_US)) /* bytes a second */
 #define BURST_US 3000u
-#define BURST_BYTES 8192u       /* the least burst: each one wakes several threads */
-#define FEW_STATES 64u          /* on their way while clients wait, ... */
-#define SLICE_WINDOW 8u         /* ... or so many for each slice: a flush must not set the pace */
-#define SLICE_STATES 4u         /* in one request while clients wait, ... */
-#define BATCH_LEAST 8u          /* ... and at least so many */
-#define PAUSE_MOST_US 10000000u /* or the stamps of waiting states would grow too old */
+#define BURST_BYTES 8192u      /* the least burst: each one wakes several threads */
+#define FEW_STATES 64u         /* on their way while clients wait, ... */
+#define SLICE_WINDOW 8u        /* ... or so many for each slice: a flush must not set the pace */
+#define SLICE_STATES 4u        /* in one request while clients wait, ... */
+#define BATCH_MIN 8u           /* ... and at least so many */
+#define PAUSE_MAX_US 10000000u /* or the stamps of waiting states would grow too old */
 #define ANSWER_US 2000000u
 
-void rate_limit_init (rate_limit_t *self, size_t most)
+void rate_limit_init (rate_limit_t *self, size_t max)
 {
-    *self = (rate_limit_t){.slices = SLICES_FIRST, .most = most};
+    *self = (rate_limit_t){.slices = SLICES_FIRST, .max = max};
 }
 
 void rate_limit_set (rate_limit_t *self, uint32_t slices)
@@ -36,7 +36,7 @@ uint32_t rate_limit_floor (uint32_t slices, uint64_t rate)
     return needed > slices ? (uint32_t) needed : slices;
 }
 
-uint64_t rate_limit_least (uint64_t rate)
+uint64_t rate_limit_min (uint64_t rate)
 {
     return rate > SLICE_RATE ? rate : SLICE_RATE;
 }
@@ -55,24 +55,24 @@ static uint64_t s_time_us (const rate_limit_t *self, size_t bytes)
 
 bool rate_limit_is_free (const rate_limit_t *self, uint64_t now_us)
 {
-    uint64_t least_us = s_time_us (self, BURST_BYTES);
-    return self->free_us <= now_us + (least_us > BURST_US ? least_us : BURST_US);
+    uint64_t min_us = s_time_us (self, BURST_BYTES);
+    return self->free_us <= now_us + (min_us > BURST_US ? min_us : BURST_US);
 }
 
-/*  `most`, or fewer while clients wait (rate_limit.h). */
-static size_t s_states (const rate_limit_t *self, size_t most)
+/*  `max`, or fewer while clients wait (rate_limit.h). */
+static size_t s_states (const rate_limit_t *self, size_t max)
 {
     size_t few =
         self->slices * SLICE_WINDOW > FEW_STATES ? self->slices * SLICE_WINDOW : FEW_STATES;
-    return s_is_narrow (self) && most > few ? few : most;
+    return s_is_narrow (self) && max > few ? few : max;
 }
 
 bool rate_limit_has_room (const rate_limit_t *self, size_t bytes, uint64_t now_us)
 {
     if (!rate_limit_is_free (self, now_us))
         return false;
-    size_t most = s_states (self, self->most);
-    return self->states == 0 || (self->states < most && self->bytes + bytes <= RATE_LIMIT_BYTES);
+    size_t max = s_states (self, self->max);
+    return self->states == 0 || (self->states < max && self->bytes + bytes <= RATE_LIMIT_BYTES);
 }
 
 void rate_limit_spend (rate_limit_t *self, size_t bytes, uint64_t now_us)
@@ -82,8 +82,8 @@ void rate_limit_spend (rate_limit_t *self, size_t bytes, uint64_t now_us)
     if (self->free_us < now_us)
         self->free_us = now_us;
     self->free_us += s_time_us (self, bytes);
-    if (self->free_us > now_us + PAUSE_MOST_US)
-        self->free_us = now_us + PAUSE_MOST_US;
+    if (self->free_us > now_us + PAUSE_MAX_US)
+        self->free_us = now_us + PAUSE_MAX_US;
 }
 
 void rate_limit_take (rate_limit_t *self, size_t bytes, uint64_t now_us)
@@ -105,20 +105,20 @@ void rate_limit_give_back (rate_limit_t *self, size_t bytes)
     self->bytes -= bytes;
 }
 
-size_t rate_limit_batch (const rate_limit_t *self, size_t most)
+size_t rate_limit_batch (const rate_limit_t *self, size_t max)
 {
     size_t states = self->slices * SLICE_STATES;
-    if (states < BATCH_LEAST)
-        states = BATCH_LEAST;
+    if (states < BATCH_MIN)
+        states = BATCH_MIN;
     if (states > FEW_STATES)
         states = FEW_STATES;
-    return s_is_narrow (self) && states < most ? states : most;
+    return s_is_narrow (self) && states < max ? states : max;
 }
 
-size_t rate_limit_lanes (const rate_limit_t *self, size_t most)
+size_t rate_limit_lanes (const rate_limit_t *self, size_t max)
 {
     size_t lanes = (self->slices + 1) / 2;
-    return lanes < most ? lanes : most;
+    return lanes < max ? lanes : max;
 }
 
 uint64_t rate_limit_wake_us (const rate_limit_t *self, uint64_t now_us)

@@ -28,19 +28,19 @@
 
 typedef struct {
     uint32_t slices;
-    size_t most;      /* states on their way with 64 slices */
+    size_t max;       /* states on their way with 64 slices */
     size_t states;    /* on their way */
     size_t bytes;     /* of these states */
     uint64_t free_us; /* when the time for the sent states is over */
 } rate_limit_t;
 
 /*  2 slices, until the coordinator grants others. */
-void rate_limit_init (rate_limit_t *self, size_t most);
+void rate_limit_init (rate_limit_t *self, size_t max);
 void rate_limit_set (rate_limit_t *self, uint32_t slices);
 /*  `slices`, or as many more as `rate` bytes a second need. */
 uint32_t rate_limit_floor (uint32_t slices, uint64_t rate);
 /*  The bytes a second that a floor of `rate` allows: at least those of one slice. */
-uint64_t rate_limit_least (uint64_t rate);
+uint64_t rate_limit_min (uint64_t rate);
 
 /*  Whether a state of `bytes` may go. */
 bool rate_limit_has_room (const rate_limit_t *self, size_t bytes, uint64_t now_us);
@@ -54,10 +54,10 @@ uint64_t rate_limit_due_us (const rate_limit_t *self, uint64_t now_us);
 /*  Charges bytes that background work has read. */
 void rate_limit_spend (rate_limit_t *self, size_t bytes, uint64_t now_us);
 
-/*  How many states to ask for at once, at most `most`. */
-size_t rate_limit_batch (const rate_limit_t *self, size_t most);
-/*  How many partitions to work on at once: one for two slices, at least 1 and at most `most`. */
-size_t rate_limit_lanes (const rate_limit_t *self, size_t most);
+/*  How many states to ask for at once, at most `max`. */
+size_t rate_limit_batch (const rate_limit_t *self, size_t max);
+/*  How many partitions to work on at once: one for two slices, at least 1 and at most `max`. */
+size_t rate_limit_lanes (const rate_limit_t *self, size_t max);
 /*  When the pause ends; UINT64_MAX: there is none. */
 uint64_t rate_limit_wake_us (const rate_limit_t *self, uint64_t now_us);
 

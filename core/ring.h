@@ -89,9 +89,9 @@ uint64_t ring_score (uint32_t partition, uint64_t node);
 /*  The region's members that own no slot of the partition, in the order in which they stand in
  *  for `slot`. Members that share a zone with the owner of another slot come later, and those
  *  that share its ring_machine last. Otherwise the order is by rendezvous, so that a dead node's
- *  load spreads (Dynamo 4.6). Unchecked shards are left out. Returns their number, up to `most`. */
+ *  load spreads (Dynamo 4.6). Unchecked shards are left out. Returns their number, up to `max`. */
 size_t ring_fallbacks (const ring_t *self, uint32_t partition, uint8_t slot, uint32_t region,
-                       uint64_t *nodes, size_t most);
+                       uint64_t *nodes, size_t max);
 
 /*  Whether every slot that can have an owner has the owner that the claim names. */
 bool ring_settled (const ring_t *self);

@@ -62,7 +62,7 @@ static bool s_shares_machine (const ring_t *self, uint32_t partition, uint8_t sl
 }
 
 size_t ring_fallbacks (const ring_t *self, uint32_t partition, uint8_t slot, uint32_t region,
-                       uint64_t *nodes, size_t most)
+                       uint64_t *nodes, size_t max)
 {
     size_t known;
     const member_t *members = ring_members (self, &known);
@@ -81,8 +81,8 @@ size_t ring_fallbacks (const ring_t *self, uint32_t partition, uint8_t slot, uin
             .shares_machine = s_shares_machine (self, partition, slot, member->node)};
     }
     qsort (candidates, count, sizeof *candidates, s_by_score);
-    if (count > most)
-        count = most;
+    if (count > max)
+        count = max;
     for (size_t i = 0; i < count; i++)
         nodes[i] = candidates[i].node;
     free (candidates);

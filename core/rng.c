@@ -47,10 +47,10 @@ uint64_t rng_below (rng_t *self, uint64_t bound)
 {
     assert (bound > 0);
     /* Numbers below this would make the first residues likelier than the others. */
-    uint64_t least = -bound % bound;
+    uint64_t min = -bound % bound;
     for (;;) {
         uint64_t x = rng_next (self);
-        if (x >= least)
+        if (x >= min)
             return x % bound;
     }
 }

@@ -1,7 +1,7 @@
 /*  row.c - see row.h. */
 #include "row.h"
 
-#define WEIGHT_MOST 1000000.0
+#define WEIGHT_MAX 1000000.0
 
 uint8_t row_first_n (const identity_t *identity)
 {
@@ -26,7 +26,7 @@ static bool s_exclusions_valid (const exclusion_list_t *exclusions)
 {
     for (size_t i = 0; i < exclusions->count; i++) {
         const exclusion_t *item = &exclusions->items[i];
-        if (item->time == 0 || item->time >= ROW_VERSION_MOST || item->after_time >= item->time)
+        if (item->time == 0 || item->time >= ROW_VERSION_MAX || item->after_time >= item->time)
             return false;
     }
     return true;
@@ -50,11 +50,11 @@ bool row_member_valid (const member_t *row)
         if (!bytes_printable (texts[i]))
             return false;
     return row->node != 0 && row->name.size > 0 && row->gossip.size > 0 && row->weight > 0 &&
-           row->weight < WEIGHT_MOST && row->state <= MEMBER_REMOVED && row->version > 0 &&
-           row->version < ROW_VERSION_MOST && row->joined < ROW_VERSION_MOST &&
-           row->left < ROW_VERSION_MOST && row->boots < ROW_VERSION_MOST &&
-           s_exclusions_valid (&row->exclusions) && row->replicas_time < ROW_VERSION_MOST &&
-           s_factors_valid (row) && row->spread_time < ROW_VERSION_MOST &&
+           row->weight < WEIGHT_MAX && row->state <= MEMBER_REMOVED && row->version > 0 &&
+           row->version < ROW_VERSION_MAX && row->joined < ROW_VERSION_MAX &&
+           row->left < ROW_VERSION_MAX && row->boots < ROW_VERSION_MAX &&
+           s_exclusions_valid (&row->exclusions) && row->replicas_time < ROW_VERSION_MAX &&
+           s_factors_valid (row) && row->spread_time < ROW_VERSION_MAX &&
            (row->shard == 0) == (row->shard_of.size == 0) &&
            (row->public_key.size == 0 || row->public_key.size == LIMIT_PUBLIC_KEY_BYTES);
 }
@@ -71,6 +71,6 @@ bool row_slot_valid (const identity_t *identity, const slot_t *row)
     return row->partition < identity->partitions &&
            row->slot < (row->stage > 0 ? LIMIT_N : identity->n) &&
            (row_stage (row) != STAGE_CLOSED || row->owner == 0) && row->version > 0 &&
-           row->version < ROW_VERSION_MOST && (row->owner != 0 || row->pending == 0) &&
+           row->version < ROW_VERSION_MAX && (row->owner != 0 || row->pending == 0) &&
            row->phase <= SLOT_DOUBT && row->term <= INT32_MAX && s_voters_valid (row);
 }

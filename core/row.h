@@ -4,7 +4,7 @@
 
 #include "messages/message.h"
 
-#define ROW_VERSION_MOST ((uint64_t) 1 << 62) /* so that adding to one never wraps around */
+#define ROW_VERSION_MAX ((uint64_t) 1 << 62) /* so that adding to one never wraps around */
 
 typedef enum {
     MEMBER_JOINING,

@@ -11,13 +11,13 @@
 #define DEVIATIONS 4
 #define FARTHER_SHARE 8u
 #define FARTHER_US 5000u
-#define TOOK_US_MOST ((uint64_t) 1 << 40) /* twelve days: no sum of these overflows */
+#define TOOK_US_MAX ((uint64_t) 1 << 40) /* twelve days: no sum of these overflows */
 
 void rtt_answer (rtt_t *self, uint64_t took_us)
 {
     self->misses = 0;
-    if (took_us > TOOK_US_MOST)
-        took_us = TOOK_US_MOST;
+    if (took_us > TOOK_US_MAX)
+        took_us = TOOK_US_MAX;
     if (took_us == 0)
         took_us = 1; /* a mean of 0 stands for none */
     if (self->mean_us == 0) {
@@ -39,14 +39,14 @@ void rtt_miss (rtt_t *self)
         self->misses++;
 }
 
-uint64_t rtt_timeout (const rtt_t *self, uint64_t least_us, uint64_t most_us)
+uint64_t rtt_timeout (const rtt_t *self, uint64_t min_us, uint64_t max_us)
 {
-    assert (least_us <= most_us);
+    assert (min_us <= max_us);
     if (self->mean_us == 0)
-        return most_us;
+        return max_us;
     uint64_t margin_us = DEVIATIONS * self->deviation_us;
-    uint64_t timeout_us = self->mean_us + (margin_us > least_us ? margin_us : least_us);
-    return timeout_us < most_us ? timeout_us : most_us;
+    uint64_t timeout_us = self->mean_us + (margin_us > min_us ? margin_us : min_us);
+    return timeout_us < max_us ? timeout_us : max_us;
 }
 
 bool rtt_is_farther (uint64_t one_us, uint64_t other_us)

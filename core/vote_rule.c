@@ -85,16 +85,16 @@ unsigned vote_rule_spare (const vote_rule_t *self, unsigned able)
     /* The fewest failures that end the quorum take the weakest voters, one after another. */
     unsigned failures = 0;
     while (vote_rule_decides (self, able)) {
-        int least = LIMIT_N;
+        int min = LIMIT_N;
         unsigned weakest = 0;
         for (uint8_t i = 0; i < self->count; i++) {
             int margin = s_margin (self, &self->regions[i], able);
-            if (self->regions[i].votes && margin >= 0 && margin < least) {
-                least = margin;
+            if (self->regions[i].votes && margin >= 0 && margin < min) {
+                min = margin;
                 weakest = self->regions[i].slots;
             }
         }
-        failures += (unsigned) least + 1;
+        failures += (unsigned) min + 1;
         able &= ~weakest;
     }
     return failures > 0 ? failures - 1 : 0;

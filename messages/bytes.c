@@ -9,7 +9,7 @@
 
 #include "memory.h"
 
-#define BUFFER_LEAST_BYTES 256u
+#define BUFFER_MIN_BYTES 256u
 
 const shared_t bytes_alone;
 
@@ -153,8 +153,8 @@ __attribute__ ((noinline)) int buffer_reserve (buffer_t *self, size_t size)
     size_t capacity = wanted + wanted / 8;
     if (capacity < 2 * self->capacity)
         capacity = 2 * self->capacity;
-    if (capacity < BUFFER_LEAST_BYTES)
-        capacity = BUFFER_LEAST_BYTES;
+    if (capacity < BUFFER_MIN_BYTES)
+        capacity = BUFFER_MIN_BYTES;
     if (self->maximum < capacity - 1)
         capacity = self->maximum + 1;
     self->data = memory_resize (self->data, capacity, 1);
@@ -217,7 +217,7 @@ bytes_t buffer_share (buffer_t *self, size_t offset)
 {
     assert (offset <= self->size);
     size_t size = self->size - offset;
-    if (size < BYTES_SHARED_LEAST)
+    if (size < BYTES_SHARED_MIN)
         return bytes_copy (size ? self->data + offset : NULL, size);
     bytes_t taken = bytes_own_to_share (self->data, size);
     taken.data += offset;

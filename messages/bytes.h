@@ -33,7 +33,7 @@ extern const shared_t bytes_alone;
 #define BYTES_ALONE ((shared_t *) &bytes_alone)
 
 /*  Smaller runs are cheaper to copy than to share. */
-#define BYTES_SHARED_LEAST 8192u
+#define BYTES_SHARED_MIN 8192u
 
 /*  A view. The caller keeps the bytes alive while the view is used. */
 bytes_t bytes_view (const void *data, size_t size);

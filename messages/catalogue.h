@@ -3,10 +3,10 @@
  *  A row in RECORDS and its fields expand to a struct (`NAME_t`), a list (`NAME_list_t`) and a
  *  schema (`NAME_schema`) for codec.h. A message is a record with a row in MESSAGES.
  *
- *  Fields:  F (KIND, name, least, most)   a scalar, or a run of bytes whose size has these bounds
- *           L (record, name, most)        a list of at most `most` records
+ *  Fields:  F (KIND, name, min, max)      a scalar, or a run of bytes whose size has these bounds
+ *           L (record, name, max)         a list of at most `max` records
  *           R (record, name)              one record
- *  Kinds:   BOOL U8 U16 U32 U64 F64, I64 (-most to most), BIN, DATA (bin or str, written as bin),
+ *  Kinds:   BOOL U8 U16 U32 U64 F64, I64 (-max to max), BIN, DATA (bin or str, written as bin),
  *           TEXT (str), RAW (one encoded MessagePack value, copied as it is; empty is nil)
  *  Shapes:  ARRAY: all fields by position, for nodes and disks. New fields go at the end, and are
  *           0 or empty from an older node. TAILED: an ARRAY that omits the fields of TAIL_name
@@ -93,7 +93,7 @@
     F (BIN, field, 0, LIMIT_FIELD_BYTES) /* that is written; empty: the key's own value */ \
     F (BOOL, fields, 0, 1) /* the client has seen that the key has fields */               \
     F (BOOL, add, 0, 1)    /* to a count: no value */                                      \
-    F (I64, amount, 0, LIMIT_COUNT_MOST)                                                   \
+    F (I64, amount, 0, LIMIT_COUNT_MAX)                                                   \
     F (BIN, ticket, 0, LIMIT_TICKET_BYTES) /* of the add; empty: it is to get one */ \
     F (BIN, shares, 0, LIMIT_READ_SHARES_BYTES) /* of the client's context (seen_times_t) */ \
     F (BOOL, over, 0, 1) /* likewise */ \

@@ -23,7 +23,7 @@
     F (DATA, field, 1, SIZE_MAX)                  \
     F (DATA, value, 0, SIZE_MAX)                  \
     F (U32, ttl, 1, LIMIT_TTL_S)                  \
-    F (I64, amount, 0, LIMIT_COUNT_MOST)
+    F (I64, amount, 0, LIMIT_COUNT_MAX)
 
 #define FIELDS_rank_span(F, L, R) /* of a get; core/key/field_order.h */ \
     F (I64, first, 0, LIMIT_RANK)                                        \
@@ -84,7 +84,7 @@
     F (U32, ttl, 1, LIMIT_TTL_S)                                  \
     F (DATA, field, 1, SIZE_MAX)                                  \
     F (BOOL, fields, 0, 1)                                        \
-    F (I64, amount, 0, LIMIT_COUNT_MOST)                          \
+    F (I64, amount, 0, LIMIT_COUNT_MAX)                          \
     F (BIN, ticket, 0, SIZE_MAX)                                  \
     F (DATA, prefix, 0, LIMIT_KEY_BYTES)                          \
     F (BOOL, times, 0, 1)                                         \

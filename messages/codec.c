@@ -37,11 +37,11 @@ static inline void s_release_list (void (*free_item) (void *), void *items, size
  *  there. */
 #define CODEC_NAME(member) .name = #member, .name_size = sizeof #member - 1
 #define CODEC_ROW_F(which, member, low, high)                                 \
-    member, CODEC_NAME (member), .kind = KIND_##which, .least = low, .most = high \
+    member, CODEC_NAME (member), .kind = KIND_##which, .min = low, .max = high \
     }                                                                             \
     ,
 #define CODEC_ROW_L(record, member, high)                                            \
-    member, CODEC_NAME (member), .kind = KIND_LIST, .most = high, .of = &record##_schema \
+    member, CODEC_NAME (member), .kind = KIND_LIST, .max = high, .of = &record##_schema \
     }                                                                                    \
     ,
 #define CODEC_ROW_R(record, member)                                      \

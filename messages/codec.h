@@ -27,8 +27,8 @@
 #define CODEC_TYPE_RAW bytes_t
 
 /*  A struct with one byte a field, so that a field's offset is its position at compile time. */
-#define CODEC_INDEX_F(kind, name, least, most) char name;
-#define CODEC_INDEX_L(record, name, most) char name;
+#define CODEC_INDEX_F(kind, name, min, max) char name;
+#define CODEC_INDEX_L(record, name, max) char name;
 #define CODEC_INDEX_R(record, name) char name;
 #define CODEC_INDEX(record, shape)                                    \
     typedef struct {                                                  \
@@ -50,8 +50,8 @@ RECORDS (CODEC_INDEX)
     };
 #define CODEC_HAS_FLAT CODEC_HAS_MAP
 
-#define CODEC_MEMBER_F(kind, name, least, most) CODEC_TYPE_##kind name;
-#define CODEC_MEMBER_L(record, name, most) record##_list_t name;
+#define CODEC_MEMBER_F(kind, name, min, max) CODEC_TYPE_##kind name;
+#define CODEC_MEMBER_L(record, name, max) record##_list_t name;
 #define CODEC_MEMBER_R(record, name) record##_t name;
 #define CODEC_STRUCT(record, shape)                                                        \
     typedef struct {                                                                       \
@@ -95,8 +95,8 @@ typedef struct {
     size_t name_size;
     kind_t kind;
     size_t offset;      /* of the member in the struct */
-    uint64_t least;     /* smallest number, or size in bytes */
-    uint64_t most;      /* largest number (of I64 either way), size in bytes, or count of a list */
+    uint64_t min;     /* smallest number, or size in bytes */
+    uint64_t max;      /* largest number (of I64 either way), size in bytes, or count of a list */
     const schema_t *of; /* of LIST and RECORD */
 } field_t;
 

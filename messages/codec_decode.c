@@ -90,7 +90,7 @@ static const char *s_value_number (const field_t *field, const msgpack_object *v
     if (value->type != MSGPACK_OBJECT_POSITIVE_INTEGER)
         return "an integer of 0 or more is needed";
     uint64_t number = value->via.u64;
-    if (number < field->least || number > field->most)
+    if (number < field->min || number > field->max)
         return "a number is out of range";
     if (field->kind == KIND_U8)
         *(uint8_t *) member = (uint8_t) number;
@@ -109,7 +109,7 @@ static const char *s_value_signed (const field_t *field, const msgpack_object *v
     bool negative = value->type == MSGPACK_OBJECT_NEGATIVE_INTEGER;
     if (!negative && value->type != MSGPACK_OBJECT_POSITIVE_INTEGER)
         return "an integer is needed";
-    if ((negative ? -value->via.u64 : value->via.u64) > field->most)
+    if ((negative ? -value->via.u64 : value->via.u64) > field->max)
         return "a number is out of range";
     *member = value->via.i64;
     return NULL;
@@ -136,7 +136,7 @@ static const char *s_value_run (const field_t *field, const msgpack_object *valu
         return "a str or bin has the wrong type";
     bytes_t run = is_str ? bytes_view (value->via.str.ptr, value->via.str.size)
                          : bytes_view (value->via.bin.ptr, value->via.bin.size);
-    if (run.size < field->least || run.size > field->most)
+    if (run.size < field->min || run.size > field->max)
         return "a str or bin is too short or too long";
     *member = run;
     return NULL;
@@ -177,7 +177,7 @@ static void s_skip (reader_t *reader)
 static const char *s_read_raw (reader_t *reader, const field_t *field, bytes_t *member)
 {
     size_t size = skim_value (reader->input, reader->offset);
-    if (size < field->least || size > field->most)
+    if (size < field->min || size > field->max)
         return "a value is too short or too long";
     *member = bytes_view (reader->input.data + reader->offset, size);
     reader->offset += size;
@@ -188,11 +188,11 @@ static const char *s_read_raw (reader_t *reader, const field_t *field, bytes_t *
  *  0 or empty. */
 static bool s_may_lack (const field_t *field)
 {
-    return field->least == 0 && field->kind != KIND_RECORD;
+    return field->min == 0 && field->kind != KIND_RECORD;
 }
 
 /*  The fewest bytes that a record can be encoded in. */
-static size_t s_least_bytes (const schema_t *schema)
+static size_t s_min_bytes (const schema_t *schema)
 {
     if (schema->shape == SHAPE_MAP)
         return 1;
@@ -203,9 +203,9 @@ static size_t s_least_bytes (const schema_t *schema)
     for (size_t i = 0; i < count; i++) {
         const field_t *field = &schema->fields[i];
         if (field->kind == KIND_RECORD)
-            bytes += s_least_bytes (field->of);
+            bytes += s_min_bytes (field->of);
         else if (field->kind == KIND_BIN || field->kind == KIND_DATA || field->kind == KIND_TEXT)
-            bytes += 1 + (size_t) field->least;
+            bytes += 1 + (size_t) field->min;
         else
             bytes += 1;
     }
@@ -221,9 +221,9 @@ static const char *s_read_list (reader_t *reader, const field_t *field, void *me
     list_t list = {.count = head.via.array.size};
     if (list.count == 0)
         return NULL;
-    if (list.count > field->most)
+    if (list.count > field->max)
         return "a list is too long";
-    if (list.count * s_least_bytes (field->of) > left)
+    if (list.count * s_min_bytes (field->of) > left)
         return "a list is shorter than its declared length";
     list.items = memory_new (list.count, field->of->size);
     memcpy (member, &list, sizeof list); /* codec_clear frees it after any failure */

@@ -14,7 +14,7 @@ static int s_encode_record (const schema_t *schema, const void *item, buffer_t *
 
 static bool s_within (const field_t *field, uint64_t number)
 {
-    return number >= field->least && number <= field->most;
+    return number >= field->min && number <= field->max;
 }
 
 static int s_encode_run (const field_t *field, bytes_t run, buffer_t *buffer)
@@ -35,7 +35,7 @@ static int s_encode_double (double number, buffer_t *buffer)
 static int s_encode_signed (const field_t *field, int64_t number, buffer_t *buffer)
 {
     uint64_t size = number < 0 ? -(uint64_t) number : (uint64_t) number;
-    return size <= field->most ? pack_int (buffer, number) : -1;
+    return size <= field->max ? pack_int (buffer, number) : -1;
 }
 
 static int s_encode_list (const field_t *field, list_t list, buffer_t *buffer)
@@ -146,8 +146,8 @@ static bool s_is_empty (const field_t *field, const void *member)
 /*  How many fields an ARRAY record is written with. */
 static size_t s_length (const schema_t *schema, const void *item)
 {
-    size_t count = schema->count, least = schema->count - schema->tail;
-    while (count > least &&
+    size_t count = schema->count, min = schema->count - schema->tail;
+    while (count > min &&
            s_is_empty (&schema->fields[count - 1], codec_member (&schema->fields[count - 1], item)))
         count--;
     return count;

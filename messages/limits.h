@@ -17,7 +17,7 @@
 #define LIMIT_CHANGES_COUNT 32768u            /* of one `write`, ... */
 #define LIMIT_OLDER_CHANGES_COUNT 4096u       /* ... and of one that 0.5.0 can decode */
 #define LIMIT_READ_SHARES_BYTES (512u << 10)  /* of the shares that a client's context carries */
-#define LIMIT_COUNT_MOST (1ll << 53)          /* of a share of a count, either way */
+#define LIMIT_COUNT_MAX (1ll << 53)           /* of a share of a count, either way */
 #define LIMIT_TICKET_BYTES 64u                /* of an add */
 #define LIMIT_TICKETS_COUNT (1u << 24)        /* that a node remembers: 2 MiB */
 #define LIMIT_ID_BYTES 64u
@@ -232,7 +232,7 @@ _Static_assert(LIMIT_PURGE_AGE_MS > LIMIT_PURGE_WAIT_MS, "an age proves the wait
 #define LIMIT_DISK_STEADY_BYTES (4u << 20)  /* ... or so much more for LIMIT_DISK_STEADY_MS, ... */
 #define LIMIT_DISK_SPARE_BYTES (256u << 10) /* ... or so much in the files (store/bdb/space.h) */
 #define LIMIT_DISK_STEADY_MS 2000u
-#define LIMIT_DISK_LEAST_BYTES (8u << 20) /* below this, deletes are refused too */
+#define LIMIT_DISK_MIN_BYTES (8u << 20) /* below this, deletes are refused too */
 /*  A node takes no copies of slots if its free space is less than this above the reserve. With less
  *  space, a checkpoint is due (reserve.h). */
 #define LIMIT_DISK_COPIES_BYTES LIMIT_DISK_RESUME_BYTES

@@ -10,7 +10,7 @@
 #include <string.h>
 #include <sys/mman.h>
 
-#define MAPPED_BYTES_LEAST (128u * 1024) /* of a table */
+#define MAPPED_BYTES_MIN (128u * 1024) /* of a table */
 
 #define CACHED_BYTES 1024u /* glibc caches blocks up to this size for each thread */
 
@@ -56,7 +56,7 @@ void *memory_grow (void *memory, size_t count, size_t size)
 
 void *memory_table_new (size_t bytes)
 {
-    if (bytes < MAPPED_BYTES_LEAST)
+    if (bytes < MAPPED_BYTES_MIN)
         return memory_new (bytes, 1);
     void *table = mmap (NULL, bytes, PROT_READ | PROT_WRITE,
                         MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE, -1, 0);
@@ -67,7 +67,7 @@ void *memory_table_new (size_t bytes)
 
 void memory_table_free (void *table, size_t bytes)
 {
-    if (bytes < MAPPED_BYTES_LEAST)
+    if (bytes < MAPPED_BYTES_MIN)
         free (table);
     else
         munmap (table, bytes);

@@ -18,8 +18,8 @@
 #define QUOTE_TEXT_BYTES (QUOTE_BYTES * 4 + 4) /* each as \xNN, an ellipsis and a NUL */
 
 #define EVERYWHERE (BIT (op) | BIT (id) | BIT (timeout))
-#define LEAST_WEIGHT 0.01 /* of a node, as its configuration may have it */
-#define MOST_WEIGHT 100.0
+#define MIN_WEIGHT 0.01 /* of a node, as its configuration may have it */
+#define MAX_WEIGHT 100.0
 
 /*  Fields that take one of a few words. */
 static const struct {
@@ -91,12 +91,12 @@ static int s_needed_number (reading_t *self, const field_t *field)
 {
     if (field->kind == KIND_I64)
         return s_wrong (self, "%s: an integer from -%llu to %llu is needed", field->name,
-                        (unsigned long long) field->most, (unsigned long long) field->most);
-    if (field->most != UINT32_MAX && field->most != UINT64_MAX)
+                        (unsigned long long) field->max, (unsigned long long) field->max);
+    if (field->max != UINT32_MAX && field->max != UINT64_MAX)
         return s_wrong (self, "%s: an integer from %llu to %llu is needed", field->name,
-                        (unsigned long long) field->least, (unsigned long long) field->most);
+                        (unsigned long long) field->min, (unsigned long long) field->max);
     return s_wrong (self, "%s: an integer of %llu or more is needed", field->name,
-                    (unsigned long long) field->least);
+                    (unsigned long long) field->min);
 }
 
 static int s_needed_run (reading_t *self, const field_t *field)
@@ -104,15 +104,15 @@ static int s_needed_run (reading_t *self, const field_t *field)
     const char *type = field->kind == KIND_BIN    ? "a bin"
                        : field->kind == KIND_DATA ? "a bin or str"
                                                   : "a str";
-    unsigned long long least = field->least;
-    unsigned long long most = field->most;
-    if (least == most)
-        return s_wrong (self, "%s: %s of %llu bytes is needed", field->name, type, most);
-    if (most < LIMIT_VALUE_BYTES)
-        return s_wrong (self, "%s: %s of %llu to %llu bytes is needed", field->name, type, least,
-                        most);
-    if (least > 0)
-        return s_wrong (self, "%s: %s of %llu or more bytes is needed", field->name, type, least);
+    unsigned long long min = field->min;
+    unsigned long long max = field->max;
+    if (min == max)
+        return s_wrong (self, "%s: %s of %llu bytes is needed", field->name, type, max);
+    if (max < LIMIT_VALUE_BYTES)
+        return s_wrong (self, "%s: %s of %llu to %llu bytes is needed", field->name, type, min,
+                        max);
+    if (min > 0)
+        return s_wrong (self, "%s: %s of %llu or more bytes is needed", field->name, type, min);
     return s_wrong (self, "%s: %s is needed", field->name, type);
 }
 
@@ -265,7 +265,7 @@ static bool s_read_candidate (reading_t *self, msgpack_object value, candidate_t
         return false;
     bool weighs = HAS (candidate, candidate, weight);
     return HAS (candidate, candidate, name) &&
-           (!weighs || (candidate->weight >= LEAST_WEIGHT && candidate->weight <= MOST_WEIGHT));
+           (!weighs || (candidate->weight >= MIN_WEIGHT && candidate->weight <= MAX_WEIGHT));
 }
 
 /*  A list of candidates, names or prefixes. The request owns the list, even after an error. */
@@ -273,9 +273,9 @@ static int s_read_list (reading_t *self, const field_t *field, msgpack_object va
 {
     bool candidates = field->of == &candidate_schema, prefixes = field->of == &key_name_schema;
     bool valid = value.type == MSGPACK_OBJECT_ARRAY;
-    if (valid && value.via.array.size > field->most)
+    if (valid && value.via.array.size > field->max)
         return s_wrong (self, "%s: at most %llu %s are allowed", field->name,
-                        (unsigned long long) field->most,
+                        (unsigned long long) field->max,
                         !prefixes                           ? "nodes"
                         : strcmp (field->name, "only") == 0 ? "names"
                                                             : "prefixes");

@@ -9,7 +9,7 @@
 
 #include <assert.h>
 
-#define SKIM_DEPTH_MOST 32u
+#define SKIM_DEPTH_MAX 32u
 
 /*  The first bytes of a value. */
 typedef struct {
@@ -96,9 +96,9 @@ static const char *s_head (bytes_t input, size_t offset, head_t *head)
 
 __attribute__ ((flatten)) const char *skim_check (bytes_t input, size_t depth, size_t items)
 {
-    assert (depth <= SKIM_DEPTH_MOST);
-    uint64_t wanted = 1;             /* values still to come in the innermost container ... */
-    uint64_t outer[SKIM_DEPTH_MOST]; /* ... and in those around it */
+    assert (depth <= SKIM_DEPTH_MAX);
+    uint64_t wanted = 1;            /* values still to come in the innermost container ... */
+    uint64_t outer[SKIM_DEPTH_MAX]; /* ... and in those around it */
     size_t level = 0;
     size_t offset = 0;
     size_t seen = 0;

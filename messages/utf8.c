@@ -1,11 +1,11 @@
 /*  utf8.c - see utf8.h. */
 #include "utf8.h"
 
-#define MOST 0x10ffffu
+#define CODE_POINT_MAX 0x10ffffu
 
 size_t utf8_character (const uint8_t *data, size_t size, uint32_t *number)
 {
-    static const uint32_t least[] = {0, 0, 0x80, 0x800, 0x10000}; /* overlong forms are invalid */
+    static const uint32_t min[] = {0, 0, 0x80, 0x800, 0x10000}; /* overlong forms are invalid */
     uint8_t first = size > 0 ? data[0] : 0xff;
     size_t bytes = first < 0x80             ? 1
                    : (first & 0xe0) == 0xc0 ? 2
@@ -21,7 +21,7 @@ size_t utf8_character (const uint8_t *data, size_t size, uint32_t *number)
         *number = *number << 6 | (data[i] & 0x3f);
     }
     bool surrogate = *number >= 0xd800 && *number < 0xe000;
-    return *number < least[bytes] || *number > MOST || surrogate ? 0 : bytes;
+    return *number < min[bytes] || *number > CODE_POINT_MAX || surrogate ? 0 : bytes;
 }
 
 void utf8_append (buffer_t *to, uint32_t code)

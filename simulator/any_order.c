@@ -334,7 +334,7 @@ bool any_order_direct (scenario_t *plan)
     else {
         scene_plan (plan, plan->seed % 4 == 0 ? 4 : NODES_COUNT, MAX_REPLICAS, s_play);
         plan->first_n = plan->seed % 5 == 0 ? 2 : MAX_REPLICAS;
-        plan->least_n = plan->settings.r = plan->settings.w = 1;
+        plan->min_n = plan->settings.r = plan->settings.w = 1;
     }
     plan->nodes_count = TRIAL_NODES;
     plan->sharded = plan->any_order = true;

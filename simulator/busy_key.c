@@ -29,7 +29,7 @@ typedef enum { WRITER, READER, JOB, PURPOSES_COUNT } purpose_t;
 typedef struct {
     purpose_t purpose;
     uint64_t began_us;        /* 0: it has no open request */
-    int64_t least;            /* the highest number that was answered before */
+    int64_t min;              /* the highest number that was answered before */
     const scene_call_t *call; /* of a native reader */
 } visitor_t;
 
@@ -60,7 +60,7 @@ static visitor_t *s_open (sim_t *sim, purpose_t purpose)
         client++;
     if (client->began_us > 0)
         sim_fail (sim, self->checker, "%u commands wait", CLIENTS_COUNT);
-    *client = (visitor_t){.purpose = purpose, .began_us = sim->now_us, .least = self->highest};
+    *client = (visitor_t){.purpose = purpose, .began_us = sim->now_us, .min = self->highest};
     self->open[purpose]++;
     return client;
 }
@@ -83,9 +83,9 @@ static void s_release (sim_t *sim, visitor_t *client)
 static void s_close (sim_t *sim, visitor_t *client, int64_t number)
 {
     busy_key_t *self = sim->busy_key;
-    if (self->rises && number < client->least + (client->purpose == WRITER))
+    if (self->rises && number < client->min + (client->purpose == WRITER))
         sim_fail (sim, "one-redis", "a client gets %" PRId64 " after another has got %" PRId64,
-                  number, client->least);
+                  number, client->min);
     self->highest = MAX (self->highest, number);
     if (client->purpose == JOB)
         self->last = number;

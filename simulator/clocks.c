@@ -36,27 +36,27 @@ void clocks_set (node_t *node, int64_t off_ms)
 {
     node->clock_ms = off_ms;
     node->clock_was_wrong |= off_ms != 0;
-    if (off_ms > node->clock_most_ms)
-        node->clock_most_ms = off_ms;
+    if (off_ms > node->clock_max_ms)
+        node->clock_max_ms = off_ms;
 }
 
 uint64_t clocks_passed_ms (const sim_t *sim)
 {
-    uint64_t least_ms = clocks_reached_ms (sim);
+    uint64_t min_ms = clocks_reached_ms (sim);
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         const node_t *node = &sim->nodes[i];
         bool counted = i < sim->plan.first_count && node->standing == STANDING_IN;
-        if (counted && s_off (sim, node->clock_most_ms) < least_ms)
-            least_ms = s_off (sim, node->clock_most_ms);
+        if (counted && s_off (sim, node->clock_max_ms) < min_ms)
+            min_ms = s_off (sim, node->clock_max_ms);
     }
-    return least_ms;
+    return min_ms;
 }
 
 uint64_t clocks_reached_ms (const sim_t *sim)
 {
-    int64_t most = 0;
+    int64_t max = 0;
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        if (sim->nodes[i].clock_most_ms > most)
-            most = sim->nodes[i].clock_most_ms;
-    return s_off (sim, most);
+        if (sim->nodes[i].clock_max_ms > max)
+            max = sim->nodes[i].clock_max_ms;
+    return s_off (sim, max);
 }

@@ -7,7 +7,7 @@
 #include "actors/replica/records.h"
 #include "names.h"
 
-#define WRITES_MOST 12u
+#define WRITES_MAX 12u
 
 /*  Stores one acknowledged put, under a unique actor. */
 static void s_write (sim_t *sim, records_t *holdings, uint32_t key)
@@ -36,7 +36,7 @@ void cluster_merge_prepare (sim_t *sim, node_t *node)
     records_t holdings;
     node->settings.seeds_count = 0;
     records_init (&holdings, node->store, sim->plan.settings.partitions);
-    for (uint32_t key = 0; key < sim->plan.keys_count && key < WRITES_MOST; key++)
+    for (uint32_t key = 0; key < sim->plan.keys_count && key < WRITES_MAX; key++)
         if (rng_below (&sim->operator.rng, 2))
             s_write (sim, &holdings, key);
     records_clear (&holdings);

@@ -6,7 +6,7 @@
 #include "messages/memory.h"
 #include "sim_node.h"
 
-#define TRIES_MOST 6u
+#define TRIES_MAX 6u
 
 void counter_clients_clear (sim_t *sim)
 {
@@ -60,7 +60,7 @@ static void s_begin (sim_t *sim, uint32_t client)
     s_drop_ticket (self);
     self->add = NO_CHANGE;
     self->tries = 0;
-    if (rng_below (rng, 3) == 0 || sim->counter_clients->places[key] == COUNTER_CLIENTS_MOST) {
+    if (rng_below (rng, 3) == 0 || sim->counter_clients->places[key] == COUNTER_CLIENTS_MAX) {
         request_spec_t spec = {
             .op = OP_GET, .client = client, .key = key, .change = NO_CHANGE, .strict = true};
         random_clients_ask (sim, client, &spec, random_clients_choose_node (sim, client));
@@ -84,7 +84,7 @@ static void s_begin (sim_t *sim, uint32_t client)
 static void s_again (sim_t *sim, uint32_t client)
 {
     const counter_client_t *self = &sim->counter_clients->items[client];
-    if (self->add == NO_CHANGE || self->tries == TRIES_MOST || (self->blind && self->doubtful))
+    if (self->add == NO_CHANGE || self->tries == TRIES_MAX || (self->blind && self->doubtful))
         random_clients_rest (sim, client);
     else
         s_send (sim, client);

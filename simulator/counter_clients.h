@@ -9,7 +9,7 @@
 
 #include "trial_clients.h"
 
-#define COUNTER_CLIENTS_MOST 26u /* adds to one key; more would exceed the limit of a count */
+#define COUNTER_CLIENTS_MAX 26u /* adds to one key; more would exceed the limit of a count */
 
 /*  One add, with all its tries. */
 typedef struct {

@@ -23,9 +23,9 @@
 #include "simulator/checkers/slot_table.h"
 #include "messages/memory.h"
 
-#define CLONE_US 30000000u      /* longer than a second process takes to detect the first */
-#define ALONE_LEAST_US 1000000u /* some nodes reach the others during their 3 s of asking */
-#define ALONE_MOST_US 12000000u
+#define CLONE_US 30000000u    /* longer than a second process takes to detect the first */
+#define ALONE_MIN_US 1000000u /* some nodes reach the others during their 3 s of asking */
+#define ALONE_MAX_US 12000000u
 #define HOME_US 2400000u /* shorter than the time for which a founder asks its seeds */
 
 /* ---- seeds ---- */
@@ -193,7 +193,7 @@ void disk_faults_lose_node (sim_t *sim, node_t *self)
 static void s_leave_alone (sim_t *sim, const node_t *self, fault_t fault)
 {
     uint64_t until_us = sim->now_us + sim->plan.length_us[fault] +
-                        scenario_between (&sim->rng_faults, ALONE_LEAST_US, ALONE_MOST_US);
+                        scenario_between (&sim->rng_faults, ALONE_MIN_US, ALONE_MAX_US);
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         sim->links[self->index][i].dead_until_us = sim->links[i][self->index].dead_until_us =
             until_us;
@@ -385,7 +385,7 @@ static void s_stop_others (sim_t *sim, const node_t *self)
         store_destroy (&node->copy); /* the next one is of its next process */
         sim_after (
             sim,
-            node->index == late ? scenario_between (&sim->rng_faults, ALONE_LEAST_US, ALONE_MOST_US)
+            node->index == late ? scenario_between (&sim->rng_faults, ALONE_MIN_US, ALONE_MAX_US)
                                 : 1,
             (action_t){.kind = ACTION_RESTART, .who = (uint32_t) node->index, .life = node->life});
     }

@@ -124,10 +124,9 @@ static void s_clock (sim_t *sim, node_t *node)
         if (sim->nodes[i].restored && sim->nodes[i].first == node->first)
             return;
     int64_t hour = 3600000;
-    int64_t most = rng_below (&sim->rng_faults, 4) == 0 ? 365 * 24 * hour : hour;
+    int64_t max = rng_below (&sim->rng_faults, 4) == 0 ? 365 * 24 * hour : hour;
     bool right = rng_below (&sim->rng_faults, 3) == 0;
-    int64_t off_ms =
-        right ? 0 : (int64_t) rng_below (&sim->rng_faults, (uint64_t) (2 * most)) - most;
+    int64_t off_ms = right ? 0 : (int64_t) rng_below (&sim->rng_faults, (uint64_t) (2 * max)) - max;
     /* One error in four is a matter of seconds, as after some weeks without NTP. */
     clocks_set (node, off_ms % 4 == 0 ? off_ms % 5001 : off_ms);
     machine_faults_share (sim, node);
@@ -167,9 +166,9 @@ void faults_strike (sim_t *sim, fault_t fault, uint64_t fault_epoch)
         return;
     s_schedule (sim, fault);
     node_t *node = &sim->nodes[rng_below (&sim->rng_faults, sim->plan.nodes_count)];
-    uint64_t most_us = sim->plan.length_us[fault];
-    uint64_t least_us = sim->plan.lasting ? most_us / 2 : 1;
-    uint64_t until_us = sim->now_us + scenario_between (&sim->rng_faults, least_us, most_us);
+    uint64_t max_us = sim->plan.length_us[fault];
+    uint64_t min_us = sim->plan.lasting ? max_us / 2 : 1;
+    uint64_t until_us = sim->now_us + scenario_between (&sim->rng_faults, min_us, max_us);
     if (!node->up)
         return;
     sim->changed_us = sim->now_us;

@@ -35,12 +35,12 @@ void set_unite (const history_t *self, uint64_t *set, const uint64_t *other)
         set[i] |= other[i];
 }
 
-void history_prepare (history_t *self, uint32_t keys_count, uint32_t changes_most)
+void history_prepare (history_t *self, uint32_t keys_count, uint32_t changes_max)
 {
     memset (self, 0, sizeof *self);
-    self->words = changes_most / 64 + 1;
-    self->changes_most = changes_most;
-    self->changes = memory_new (changes_most, sizeof *self->changes);
+    self->words = changes_max / 64 + 1;
+    self->changes_max = changes_max;
+    self->changes = memory_new (changes_max, sizeof *self->changes);
     self->keys_count = keys_count;
     self->knowledge = memory_new ((size_t) keys_count * KNOWLEDGE_COUNT, sizeof *self->knowledge);
     self->touched = set_new (self);
@@ -69,7 +69,7 @@ void history_clear (history_t *self)
 
 uint32_t history_add_change (history_t *self, uint32_t key, bool remove, const knowledge_t *basis)
 {
-    if (self->changes_count == self->changes_most)
+    if (self->changes_count == self->changes_max)
         return NO_CHANGE;
     past_write_t *change = &self->changes[self->changes_count];
     change->key = key;

@@ -146,7 +146,7 @@ typedef struct {
     size_t words; /* of a set */
     past_write_t *changes;
     uint32_t changes_count;
-    uint32_t changes_most;
+    uint32_t changes_max;
     call_t *attempts;
     uint32_t attempts_count;
     uint32_t attempts_capacity;
@@ -156,7 +156,7 @@ typedef struct {
     uint64_t *touched; /* The events that a write may have replaced; history_touch computes them. */
 } history_t;
 
-void history_prepare (history_t *self, uint32_t keys_count, uint32_t changes_most);
+void history_prepare (history_t *self, uint32_t keys_count, uint32_t changes_max);
 void history_clear (history_t *self);
 
 /*  Adds a change of the key, with a copy of `basis` (NULL: a blind write). Returns NO_CHANGE if the

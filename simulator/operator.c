@@ -20,7 +20,7 @@
 
 #define AGAIN_US 2000000u   /* until a command is repeated */
 #define PARTED_US 10000000u /* the longest partition during a command */
-#define MEMBERS_LEAST 2u
+#define MEMBERS_MIN 2u
 #define DISMISS_S 300u      /* for all members but one to leave */
 #define RETURN_US 60000000u /* for a removed node to learn of its removal */
 
@@ -93,10 +93,10 @@ static node_t *s_next_shard (sim_t *sim, const node_t *shard)
 
 static bool s_leave (sim_t *sim, operator_command_t *command)
 {
-    if (membership_count (sim) <= MEMBERS_LEAST)
+    if (membership_count (sim) <= MEMBERS_MIN)
         return false;
     node_t *node = s_draw_node (sim);
-    if (membership_near (sim, node) <= MEMBERS_LEAST)
+    if (membership_near (sim, node) <= MEMBERS_MIN)
         return false;
     command->node = node->index;
     for (; node != NULL; node = s_next_shard (sim, node))
@@ -110,7 +110,7 @@ static bool s_lose_node (sim_t *sim, operator_command_t *command)
     if (sim->plan.double_removal)
         return double_removal_begin (sim);
     node_t *node = s_draw_node (sim);
-    if (membership_near (sim, node) <= MEMBERS_LEAST || !disk_faults_may_lose (sim, node))
+    if (membership_near (sim, node) <= MEMBERS_MIN || !disk_faults_may_lose (sim, node))
         return false;
     command->node = node->index;
     for (; node != NULL; node = s_next_shard (sim, node)) {
@@ -288,7 +288,7 @@ static void s_resize (sim_t *sim, uint32_t reconfig)
         .client = sim->plan.clients_count + 1, .op = OP_REPLICAS, .change = NO_CHANGE};
     if (sim->healed)
         return;
-    spec.n = (uint8_t) scenario_between (rng, sim->plan.least_n, sim->plan.settings.n);
+    spec.n = (uint8_t) scenario_between (rng, sim->plan.min_n, sim->plan.settings.n);
     random_clients_send (sim, &spec, membership_draw (sim, rng));
     sim->score.reconfigs[RECONFIG_REPLICAS]++;
     uint64_t mean_us = sim->plan.purges ? 25 * AGAIN_US : AGAIN_US / 2;

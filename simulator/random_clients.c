@@ -301,24 +301,23 @@ static uint8_t s_quorum (const sim_t *sim, client_t *self, uint8_t usual)
     if (sim->plan.first_n > 0)
         return usual;
     uint32_t nodes = membership_nodes (sim);
-    uint32_t most = sim->plan.settings.n < nodes ? sim->plan.settings.n : nodes;
+    uint32_t max = sim->plan.settings.n < nodes ? sim->plan.settings.n : nodes;
     bool read = usual == 0; /* a removed node may not know that yet, and must not answer alone */
     bool alone =
         sim->plan.lone || scenario_merges (&sim->plan) || (read && scenario_expels (&sim->plan));
-    uint8_t least = alone ? 2 : 1;
-    uint8_t drawn =
-        rng_below (&self->rng, 3) ? usual : (uint8_t) (1 + rng_below (&self->rng, most));
-    return drawn > 0 && drawn < least ? least : drawn;
+    uint8_t min = alone ? 2 : 1;
+    uint8_t drawn = rng_below (&self->rng, 3) ? usual : (uint8_t) (1 + rng_below (&self->rng, max));
+    return drawn > 0 && drawn < min ? min : drawn;
 }
 
 static size_t s_value_size (const sim_t *sim, client_t *self)
 {
     if (sim->plan.plot == PLOT_BACKLOG)
         return sim->plan.value_bytes;
-    size_t most = sim->plan.settings.value_bytes;
+    size_t max = sim->plan.settings.value_bytes;
     uint64_t kind = rng_below (&self->rng, 200);
     if (kind == 0)
-        return most > 100000 ? 100000 : most;
+        return max > 100000 ? 100000 : max;
     if (kind < 10)
         return HISTORY_VALUE_BYTES;
     return HISTORY_VALUE_BYTES + rng_below (&self->rng, sim->plan.value_bytes);

@@ -68,7 +68,7 @@ static void s_draw (sim_t *sim, unsigned none_in, uint8_t *n)
     for (uint32_t i = 0; i < sim->plan.regions_count; i++) {
         n[i] = membership_near (sim, &sim->nodes[i]) > 2 ? 3 : 2;
         if (rng_below (rng, 2))
-            n[i] = (uint8_t) scenario_between (rng, sim->plan.least_n, n[i]);
+            n[i] = (uint8_t) scenario_between (rng, sim->plan.min_n, n[i]);
         if (none_in > 0 && rng_below (rng, none_in) == 0)
             n[i] = 0;
     }

@@ -25,7 +25,7 @@ static void s_allow_changes (scenario_t *self)
     for (size_t i = 0; i < self->reconfigs_count; i++)
         loses |= self->reconfigs[i].kind == RECONFIG_REMOVE;
     self->settings.r = 1;
-    self->settings.w = self->least_n = loses ? 2 : 1;
+    self->settings.w = self->min_n = loses ? 2 : 1;
     self->reconfigs[self->reconfigs_count++] =
         (reconfig_t){.kind = RECONFIG_REPLICAS, .after_us = 1};
 }
@@ -36,13 +36,13 @@ void resize_scenarios_replicas (scenario_t *self)
     rng_seed (&rng, self->seed ^ 0x7265706c69636173);
     scenario_pace (self);
     s_draw_gaps (self, &rng);
-    for (uint64_t least = scenario_between (&rng, 3, 5);
-         self->first_count < least && self->nodes_count < PLAN_NODES; self->first_count++)
+    for (uint64_t min = scenario_between (&rng, 3, 5);
+         self->first_count < min && self->nodes_count < PLAN_NODES; self->first_count++)
         self->nodes_count++;
     self->settings.n =
         (uint8_t) scenario_between (&rng, 3, self->first_count < 5 ? self->first_count : 5);
     s_allow_changes (self);
-    self->first_n = (uint8_t) scenario_between (&rng, self->least_n, 3);
+    self->first_n = (uint8_t) scenario_between (&rng, self->min_n, 3);
     if (!scenario_calm (self) && rng_below (&rng, 2)) /* steps and requests overlap */
         self->link_jitter_us = (uint32_t) scenario_between (&rng, 3000, 30000);
 }
@@ -104,7 +104,7 @@ void resize_scenarios_regions (scenario_t *self, plot_t plot)
     self->settings.timeout_ms = 2000;
     s_allow_changes (self);
     self->first_n =
-        (uint8_t) scenario_between (&rng, self->least_n, self->first_count / self->regions_count);
+        (uint8_t) scenario_between (&rng, self->min_n, self->first_count / self->regions_count);
     if (self->plot == PLOT_RESIZE) /* a region begins and ends with one replica */
         self->settings.w = 1;
 }

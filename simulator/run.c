@@ -43,7 +43,7 @@
 
 #define START_US 1000000000u /* machines have been running for a while */
 #define WALL_MS 1700000000000u
-#define ACTIONS_MOST 50000000u /* a run with more actions counts as stuck */
+#define ACTIONS_MAX 50000000u /* a run with more actions counts as stuck */
 
 static void s_on_node (sim_t *self, action_t *action)
 {
@@ -96,8 +96,8 @@ static void s_act (sim_t *self, action_t *action)
     case ACTION_STUTTER: sick_node_stutter (self, &self->nodes[action->who]); break;
     }
     letter_destroy (&action->letter);
-    if (self->score.actions > ACTIONS_MOST && !self->plan.own) /* a trial has a time limit */
-        sim_fail (self, "answered", "after %u actions nothing has come to rest", ACTIONS_MOST);
+    if (self->score.actions > ACTIONS_MAX && !self->plan.own) /* a trial has a time limit */
+        sim_fail (self, "answered", "after %u actions nothing has come to rest", ACTIONS_MAX);
 }
 
 /*  A node halts. */

@@ -204,8 +204,8 @@ static uint32_t s_measure_capacity (sim_t *sim)
     s_await_replies (sim);
     self->patient = false;
     /* Of a large write, the value is nearly all. So waste cannot lower the measure by much. */
-    uint32_t least = self->size > 0 ? s_sizes[self->size].rate * BUSY_PERCENT / 100 : 0;
-    return capacity > least ? capacity : least;
+    uint32_t min = self->size > 0 ? s_sizes[self->size].rate * BUSY_PERCENT / 100 : 0;
+    return capacity > min ? capacity : min;
 }
 
 static void s_check_status (sim_t *sim)

@@ -38,30 +38,30 @@ bool scenario_chance (rng_t *rng, uint32_t rate)
     return rate > 0 && rng_below (rng, MILLION) < rate;
 }
 
-uint64_t scenario_between (rng_t *rng, uint64_t least, uint64_t most)
+uint64_t scenario_between (rng_t *rng, uint64_t min, uint64_t max)
 {
-    return least + rng_below (rng, most - least + 1);
+    return min + rng_below (rng, max - min + 1);
 }
 
 uint64_t scenario_wait (rng_t *rng, uint64_t mean_us)
 {
     /* The minimum of three draws favours short waits, like an exponential distribution. It needs no
      * logarithm, whose last bit may differ between machines. */
-    uint64_t most = mean_us * 4;
-    uint64_t a = rng_below (rng, most + 1), b = rng_below (rng, most + 1),
-             c = rng_below (rng, most + 1);
-    uint64_t least = a < b ? a : b;
-    return 1 + (least < c ? least : c);
+    uint64_t max = mean_us * 4;
+    uint64_t a = rng_below (rng, max + 1), b = rng_below (rng, max + 1),
+             c = rng_below (rng, max + 1);
+    uint64_t min = a < b ? a : b;
+    return 1 + (min < c ? min : c);
 }
 
-uint64_t scenario_magnitude (rng_t *rng, uint64_t least, uint64_t most)
+uint64_t scenario_magnitude (rng_t *rng, uint64_t min, uint64_t max)
 {
     uint64_t doublings = 0;
-    while (least << (doublings + 1) <= most)
+    while (min << (doublings + 1) <= max)
         doublings++;
-    uint64_t value = least << rng_below (rng, doublings + 1);
+    uint64_t value = min << rng_below (rng, doublings + 1);
     value += rng_below (rng, value);
-    return value < most ? value : most;
+    return value < max ? value : max;
 }
 
 static uint32_t s_pick (rng_t *rng, const uint32_t *choices, size_t count)
@@ -122,7 +122,7 @@ static void s_draw_faults (scenario_t *self, rng_t *rng)
     /* Each fault strikes several times, whether the run is short and busy or long and slow. */
     uint64_t length_us = (uint64_t) self->ops_count / self->clients_count *
                          (self->mean_think_us + 3000u + self->flush_us);
-    uint64_t least_us = length_us / 20 + 10000;
+    uint64_t min_us = length_us / 20 + 10000;
     bool long_ones = rng_below (rng, 3) == 0;
     if (self->on[FAULT_PARTITION] && rng_below (rng, 2))
         self->split_us = (uint32_t) scenario_magnitude (rng, 500000, 10000000);
@@ -130,7 +130,7 @@ static void s_draw_faults (scenario_t *self, rng_t *rng)
         self->early_us = (uint32_t) scenario_magnitude (rng, 100000, 10000000);
     for (size_t i = 0; i < sizeof timed / sizeof timed[0]; i++)
         if (self->on[timed[i]]) {
-            self->mean_us[timed[i]] = scenario_magnitude (rng, least_us, least_us * 20);
+            self->mean_us[timed[i]] = scenario_magnitude (rng, min_us, min_us * 20);
             /* Gossip detects long ones. Short ones only delay answers. */
             self->length_us[timed[i]] =
                 scenario_magnitude (rng, 5000, long_ones ? 12000000 : 2500000);
@@ -202,9 +202,9 @@ static void s_draw_commands (scenario_t *self, rng_t *rng)
     static const reconfig_kind_t kinds[] = {RECONFIG_JOIN,  RECONFIG_JOIN,  RECONFIG_JOIN,
                                             RECONFIG_LEAVE, RECONFIG_LEAVE, RECONFIG_REMOVE,
                                             RECONFIG_REMOVE};
-    size_t most = 1 + rng_below (rng, PLAN_RECONFIGS);
+    size_t max = 1 + rng_below (rng, PLAN_RECONFIGS);
     uint32_t members = self->nodes_count;
-    for (size_t i = 0; i < most && self->reconfigs_count < PLAN_RECONFIGS; i++) {
+    for (size_t i = 0; i < max && self->reconfigs_count < PLAN_RECONFIGS; i++) {
         reconfig_t reconfig = {.kind = kinds[rng_below (rng, sizeof kinds / sizeof kinds[0])],
                                .after_us = scenario_between (rng, 1, PLAN_LOAD_US),
                                .manual = rng_below (rng, 2) == 0,

@@ -191,7 +191,7 @@ typedef struct {
     /* If n changes: the founder's, and the least; else 0. `settings` then has the largest n and
      * the least r and w, for the checkers. Clients name no quorum. */
     uint8_t first_n;
-    uint8_t least_n;
+    uint8_t min_n;
     bool seesaws; /* Regions are cut off in turn, and the voters change as each cut ends. */
     bool gaps;    /* replicas miss many writes, and rival operators are cut off from each other */
     /* Operators cancel leaves, FULL_DISK stops only slot copies, and the last member gets n = 1. */
@@ -250,9 +250,9 @@ uint64_t scenario_load_us (const scenario_t *self);
 /*  True `rate` times in a million. */
 bool scenario_chance (rng_t *rng, uint32_t rate);
 /*  least .. most, both included. */
-uint64_t scenario_between (rng_t *rng, uint64_t least, uint64_t most);
+uint64_t scenario_between (rng_t *rng, uint64_t min, uint64_t max);
 /*  Draws like scenario_between, but each power of two is equally likely. */
-uint64_t scenario_magnitude (rng_t *rng, uint64_t least, uint64_t most);
+uint64_t scenario_magnitude (rng_t *rng, uint64_t min, uint64_t max);
 /*  A waiting time with that mean, at most ten times as long. */
 uint64_t scenario_wait (rng_t *rng, uint64_t mean_us);
 

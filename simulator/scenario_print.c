@@ -68,7 +68,7 @@ void scenario_print (const scenario_t *self)
         printf ("; links of %u KB/s, far ones of %u KB/s, queues of %u KB", self->link_bytes >> 10,
                 self->remote_bytes >> 10, self->queue_bytes >> 10);
     if (self->first_n > 0)
-        printf ("; n begins at %u, and is at least %u%s", self->first_n, self->least_n,
+        printf ("; n begins at %u, and is at least %u%s", self->first_n, self->min_n,
                 self->gaps ? ", gaps" : "");
     if (self->regions_count > 0)
         printf ("; %u regions, %u ms apart: %s", self->regions_count, self->far_delay_us / 1000,

@@ -8,7 +8,7 @@
 #include "shop_history.h"
 #include "simulator/checkers/blind_writes.h"
 
-#define TRIES_MOST 5u
+#define TRIES_MAX 5u
 #define COMMON_COUNT 2u
 #define LONG_TTL_MS (LIMIT_TTL_S * 500ull) /* beyond the error of any clock */
 
@@ -254,7 +254,7 @@ static void s_write (sim_t *sim, uint32_t client, const shop_basis_t *basis)
     shopper_t *self = &sim->shop_clients->items[client];
     rng_t *rng = &sim->clients[client].rng;
     shop_key_t *key = &sim->shop[self->key];
-    if (key->count == SHOP_WRITES_MOST) {
+    if (key->count == SHOP_WRITES_MAX) {
         random_clients_rest (sim, client);
         return;
     }
@@ -299,7 +299,7 @@ static uint32_t s_choose_key (sim_t *sim, shopper_t *self, rng_t *rng)
         return (uint32_t) rng_below (rng, all->used);
     bool own = s_one_in (rng, sim->plan.resets ? 10 : 2);
     uint32_t *key = own ? &self->own : &all->common[rng_below (rng, COMMON_COUNT)];
-    if (sim->shop[*key].count == SHOP_WRITES_MOST || (own && sim->shop[*key].server.left))
+    if (sim->shop[*key].count == SHOP_WRITES_MAX || (own && sim->shop[*key].server.left))
         *key =
             all->used < sim->plan.keys_count ? all->used++ : (uint32_t) rng_below (rng, all->used);
     return *key;
@@ -330,7 +330,7 @@ static void s_begin (sim_t *sim, uint32_t client)
 static void s_again (sim_t *sim, uint32_t client)
 {
     const shopper_t *self = &sim->shop_clients->items[client];
-    if (self->stage == STAGE_WRITE && self->write->sent < TRIES_MOST &&
+    if (self->stage == STAGE_WRITE && self->write->sent < TRIES_MAX &&
         (self->write->adds == 0 || self->ticket.size > 0))
         s_try (sim, client);
     else

@@ -11,8 +11,8 @@
 
 #include "names.h"
 
-#define SHOP_WRITES_MOST 26u /* of a key; more would exceed the limit of a count */
-#define SHOP_BASES_COUNT 4u  /* contexts of a key that clients keep */
+#define SHOP_WRITES_MAX 26u /* of a key; more would exceed the limit of a count */
+#define SHOP_BASES_COUNT 4u /* contexts of a key that clients keep */
 #define SHOP_NEVER UINT64_MAX
 #define SHOP_AT_REST (SHOP_NEVER - 1)
 #define SHOP_OWN 1u /* as a set of fields: the key's own value */
@@ -86,11 +86,11 @@ typedef struct {
     shop_items_t items; /* also those that have ended */
     uint64_t end_ms;    /* of the key */
     uint64_t began_ms;  /* when the previous lifetime expired; a slow clock still shows it */
-    uint64_t ends_ms[NAMES_FIELDS][SHOP_WRITES_MOST]; /* of each item by itself */
+    uint64_t ends_ms[NAMES_FIELDS][SHOP_WRITES_MAX]; /* of each item by itself */
 } shop_server_t;
 
 typedef struct shop_key {
-    shop_write_t writes[SHOP_WRITES_MOST];
+    shop_write_t writes[SHOP_WRITES_MAX];
     uint32_t count;
     uint32_t mints;                       /* of all writes */
     shop_basis_t bases[SHOP_BASES_COUNT]; /* the newest first */

@@ -181,7 +181,7 @@ struct node {
     uint64_t full_until_us;
     int64_t clock_ms;         /* the offset of its wall clock */
     bool clock_was_wrong;     /* The offset has been other than 0 at some time. */
-    int64_t clock_most_ms;    /* the largest such offset; 0: it was never ahead */
+    int64_t clock_max_ms;     /* the largest such offset; 0: it was never ahead */
     store_t *copy;            /* of its folder, owned; NULL: none */
     uint64_t copy_life;       /* of the process that had it open last */
     bool copy_is_backup;      /* it was taken from the running node */

@@ -191,7 +191,7 @@ static bool s_region_backlog (scenario_t *plan)
     scenario_drop_faults (plan);
     if (plan->seed % 5 == 3) {
         plan->distant_zone = true;
-        plan->regions_count = plan->first_n = plan->least_n = 0;
+        plan->regions_count = plan->first_n = plan->min_n = 0;
         plan->reconfigs_count = 0;
         plan->nodes_count = plan->first_count = plan->zones_count = plan->settings.n = 3;
         plan->settings.r = plan->settings.w = 2;

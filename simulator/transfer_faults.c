@@ -5,7 +5,7 @@
 
 #include "simulator/checkers/slot_table.h"
 
-#define EFFECTS_MOST 12u /* that are carried out before the node dies */
+#define EFFECTS_MAX 12u  /* that are carried out before the node dies */
 #define SECRET_US 20000u /* longer than most rows take to the taker */
 
 const char *step_name (move_step_t step)
@@ -33,7 +33,7 @@ static void s_schedule_kill (sim_t *sim, node_t *node)
     bool power = rng_below (&sim->rng_faults, 2) == 0;
     if (!node || !node->up || node->kill_countdown > 0)
         return;
-    node->kill_countdown = (uint32_t) scenario_between (&sim->rng_faults, 1, EFFECTS_MOST);
+    node->kill_countdown = (uint32_t) scenario_between (&sim->rng_faults, 1, EFFECTS_MAX);
     node->kill_by = power ? FAULT_POWER : FAULT_STEP;
 }
 

@@ -74,10 +74,10 @@ static void s_plan (scenario_t *plan, const trial_order_t *order, bool regions)
                          .keys_count = TRIAL_KEYS,
                          .ops_count = TRIAL_REQUESTS,
                          .value_bytes = TRIAL_VALUE_BYTES,
-                         .link_delay_us = TRIAL_LINK_LEAST_US,
-                         .link_jitter_us = TRIAL_LINK_MOST_US - TRIAL_LINK_LEAST_US,
+                         .link_delay_us = TRIAL_LINK_MIN_US,
+                         .link_jitter_us = TRIAL_LINK_MAX_US - TRIAL_LINK_MIN_US,
                          .far_delay_us = TRIAL_FAR_US,
-                         .flush_us = TRIAL_FLUSH_MOST_US,
+                         .flush_us = TRIAL_FLUSH_MAX_US,
                          .mailbox_count = 100000,
                          .batch_count = 64,
                          .keep_timers = true};
@@ -85,11 +85,11 @@ static void s_plan (scenario_t *plan, const trial_order_t *order, bool regions)
     if (regions) {
         plan->first_n = plan->settings.n;
         plan->settings.n = LIMIT_N;
-        plan->least_n = plan->settings.r = plan->settings.w = 1;
+        plan->min_n = plan->settings.r = plan->settings.w = 1;
     } else if (order->replicas > 0) {
         settings_t *all = &plan->settings;
         plan->first_n = all->n;
-        plan->least_n = order->replicas < all->n ? order->replicas : all->n;
+        plan->min_n = order->replicas < all->n ? order->replicas : all->n;
         all->n = order->replicas > all->n ? order->replicas : all->n;
         all->r = all->w = 1;
     }

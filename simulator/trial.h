@@ -15,10 +15,10 @@
 #define TRIAL_KEYS 100u
 #define TRIAL_VALUE_BYTES 1000u
 #define TRIAL_REQUESTS 6000u /* approximately, for any duration */
-#define TRIAL_LINK_LEAST_US 100u
-#define TRIAL_LINK_MOST_US 300u
+#define TRIAL_LINK_MIN_US 100u
+#define TRIAL_LINK_MAX_US 300u
 #define TRIAL_FAR_US 40000u /* between regions, each way */
-#define TRIAL_FLUSH_MOST_US 2000u
+#define TRIAL_FLUSH_MAX_US 2000u
 #define TRIAL_TROUBLES 32u
 #define TRIAL_PARTITIONS 1024u /* at most: more take longer and show nothing new */
 

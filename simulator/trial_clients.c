@@ -8,7 +8,7 @@
 
 #define LOOK_US 100000u /* the time to notice a broken connection, or to try another one */
 #define PATIENCE 3u     /* a client gives up after so many time-outs of a node */
-#define PATIENCE_LEAST_US 3000000u
+#define PATIENCE_MIN_US 3000000u
 #define WRITES_PERCENT 40u
 #define DELETES_PERCENT 10u
 
@@ -139,11 +139,11 @@ static void s_go_on (sim_t *sim, uint32_t client, bool same)
 {
     operation_t *operation = &sim->users->operations[client];
     client_t *self = &sim->clients[client];
-    uint64_t most_us = (uint64_t) sim->plan.settings.timeout_ms * 1000 * PATIENCE;
-    most_us = most_us < PATIENCE_LEAST_US ? PATIENCE_LEAST_US : most_us;
+    uint64_t max_us = (uint64_t) sim->plan.settings.timeout_ms * 1000 * PATIENCE;
+    max_us = max_us < PATIENCE_MIN_US ? PATIENCE_MIN_US : max_us;
     bool write = operation->op != OP_GET;
     if (operation->tries > sim->plan.nodes_count + write ||
-        sim->now_us - operation->began_us > most_us) {
+        sim->now_us - operation->began_us > max_us) {
         s_end (sim, client, operation->status, 0);
         return;
     }

@@ -7,11 +7,11 @@
 #include <time.h>
 
 #define PAUSE_NS 10000000L
-#define TRIES_MOST 1000u
+#define TRIES_MAX 1000u
 
 bool file_limit_wait (int error, unsigned *tries)
 {
-    if ((error != EMFILE && error != ENFILE) || (*tries)++ >= TRIES_MOST)
+    if ((error != EMFILE && error != ENFILE) || (*tries)++ >= TRIES_MAX)
         return false;
     int kept = errno;
     nanosleep (&(struct timespec){.tv_nsec = PAUSE_NS}, NULL);

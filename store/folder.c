@@ -20,8 +20,8 @@
 
 #define FILE_MODE 0640
 #define USAGE_MAX_DEPTH 4
-#define FEW_INODES 16u  /* A task that has failed may have deleted some files since. */
-#define NAMES_MOST 1000 /* of folders made in the same second */
+#define FEW_INODES 16u /* A task that has failed may have deleted some files since. */
+#define NAMES_MAX 1000 /* of folders made in the same second */
 
 int folder_path (const char *folder, const char *name, char path[PATH_MAX])
 {
@@ -204,7 +204,7 @@ static int s_make (const char *folder, char *name, size_t size)
     gmtime_r (&now, &utc);
     char stamp[32];
     strftime (stamp, sizeof stamp, "%Y%m%dT%H%M%SZ", &utc);
-    for (int i = 1; i <= NAMES_MOST; i++) {
+    for (int i = 1; i <= NAMES_MAX; i++) {
         char path[PATH_MAX];
         if (i == 1)
             snprintf (name, size, FOLDER_ASIDE "%s", stamp);

@@ -55,10 +55,10 @@ static uint64_t s_number (const char *text, const char *label, uint64_t unit, ui
     return isdigit ((unsigned char) *at) ? strtoull (at, NULL, 10) * unit : otherwise;
 }
 
-static void s_lower (uint64_t *bytes, uint64_t most)
+static void s_lower (uint64_t *bytes, uint64_t max)
 {
-    if (*bytes > most)
-        *bytes = most;
+    if (*bytes > max)
+        *bytes = max;
 }
 
 typedef void (visit_fn) (void *argument, const version_t *version, const char *folder);

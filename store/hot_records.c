@@ -82,8 +82,8 @@ hot_records_t *hot_records_new (uint64_t cache_bytes)
 {
     hot_records_t *self = memory_new (1, sizeof *self);
     uint64_t bytes = cache_bytes / HOT_RECORDS_SHARE;
-    bytes = bytes < HOT_RECORDS_BYTES_MOST ? bytes : HOT_RECORDS_BYTES_MOST;
-    bytes = bytes > HOT_RECORDS_BYTES_LEAST ? bytes : HOT_RECORDS_BYTES_LEAST;
+    bytes = bytes < HOT_RECORDS_BYTES_MAX ? bytes : HOT_RECORDS_BYTES_MAX;
+    bytes = bytes > HOT_RECORDS_BYTES_MIN ? bytes : HOT_RECORDS_BYTES_MIN;
     self->places = (size_t) bytes / PLACE_BYTES / WAYS * WAYS;
     self->ring_bytes = self->places * PLACE_BYTES;
     self->ring = memory_resize (NULL, self->ring_bytes, 1);

@@ -14,8 +14,8 @@
 #include "messages/bytes.h"
 
 #define HOT_RECORDS_SHARE 16u /* of the store's cache: so much memory is taken beside it */
-#define HOT_RECORDS_BYTES_MOST (8u << 20)
-#define HOT_RECORDS_BYTES_LEAST (64u << 10)
+#define HOT_RECORDS_BYTES_MAX (8u << 20)
+#define HOT_RECORDS_BYTES_MIN (64u << 10)
 #define HOT_RECORDS_RECORD_BYTES 8192u /* with its key; a larger one is not copied */
 
 typedef struct hot_records hot_records_t;

@@ -29,16 +29,16 @@ static bool s_visit_one (void *argument, bytes_t key, bytes_t value)
     return slice->visit (slice->argument, key, value);
 }
 
-int walk_slice (store_t *store, store_database_t database, bytes_t *cursor, uint32_t most,
+int walk_slice (store_t *store, store_database_t database, bytes_t *cursor, uint32_t max,
                 store_visit_fn *visit, void *argument, bool *ended)
 {
-    slice_t slice = {.cursor = cursor, .left = most, .visit = visit, .argument = argument};
+    slice_t slice = {.cursor = cursor, .left = max, .visit = visit, .argument = argument};
     bytes_t first = bytes_copy (cursor->data, cursor->size);
     int rc = store_try_scan (store, database, first, bytes_view (NULL, 0), RECORD_HEADER_BYTES,
                              s_visit_one, &slice);
     bytes_clear (&first);
     *ended = rc == STORE_OK && !slice.more;
-    return rc == STORE_COLD && slice.left < most ? STORE_OK : rc;
+    return rc == STORE_COLD && slice.left < max ? STORE_OK : rc;
 }
 
 /*  The keys that walk_probe has found. */

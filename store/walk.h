@@ -4,10 +4,10 @@
 
 #include "store.h"
 
-/*  Visits at most `most` headers after the key `cursor` (owned; empty: from the start). The cursor
+/*  Visits at most `max` headers after the key `cursor` (owned; empty: from the start). The cursor
  *  moves to each key before its visit. `ended`: no record is left. It does not wait for the disk,
  *  and returns STORE_OK, STORE_FAILED, or STORE_COLD if it has visited nothing. */
-int walk_slice (store_t *store, store_database_t database, bytes_t *cursor, uint32_t most,
+int walk_slice (store_t *store, store_database_t database, bytes_t *cursor, uint32_t max,
                 store_visit_fn *visit, void *argument, bool *ended);
 
 /*  The first records of a range. */

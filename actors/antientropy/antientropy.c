@@ -25,7 +25,7 @@
 #define ACTIVE_COUNT 4u      /* without them */
 #define REBUILDS_FEW 16u     /* at once, ... */
 #define REBUILDS_COUNT 64u   /* ... and of small slots, if there are as many slices */
-#define SMALL_KEYS 4u        /* times s_rebuilds_most: a copy of fewer keys is small */
+#define SMALL_KEYS 4u        /* times s_rebuilds_max: a copy of fewer keys is small */
 #define SMALL_LEAVES 64u     /* a copy of so many differing leaves needs no lane */
 #define SMALL_BYTES 262144u  /* a comparison that has fetched more gives way to small copies, ... */
 #define YIELD_US 3000000u    /* ... for so long at a time */
@@ -122,7 +122,7 @@ static void s_exchanged (antientropy_t *self, const pair_t *pair, uint64_t keys,
 }
 
 /*  The most rebuilds at once. A failed copy does not show the size of its slot. */
-static size_t s_rebuilds_most (const antientropy_t *self)
+static size_t s_rebuilds_max (const antientropy_t *self)
 {
     size_t slices = self->in_flight.rate_limit.slices;
     if (self->failed || slices < REBUILDS_FEW)
@@ -142,7 +142,7 @@ static void s_end (antientropy_t *self, size_t index, bool aborted, const event_
         self->trials -= comparison->trial;
         if (!comparison->trial) {
             self->failed = !done;
-            self->small = keys < SMALL_KEYS * s_rebuilds_most (self) ? self->small + 1 : 0;
+            self->small = keys < SMALL_KEYS * s_rebuilds_max (self) ? self->small + 1 : 0;
         }
         rebuild_ended (&self->rebuild, pair, comparison->version, keys, done, event->now_us);
     } else if (comparison->mend == MEND_THERE)
@@ -213,7 +213,7 @@ static unsigned s_room (const antientropy_t *self)
     size_t lanes = rate_limit_lanes (&self->in_flight.rate_limit, REBUILDS_FEW) + self->small / 2;
     size_t copies = self->rebuild.running - self->trials;
     unsigned room = self->trials < TRIALS_COUNT ? ROOM_TRIAL : 0;
-    if (copies < s_rebuilds_most (self))
+    if (copies < s_rebuilds_max (self))
         room |= copies < lanes ? ROOM_SMALL | ROOM_LANE : ROOM_SMALL;
     return room;
 }

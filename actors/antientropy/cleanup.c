@@ -6,8 +6,8 @@
 #include "messages/memory.h"
 
 /*  The scan is periodic, so the one timer that it needs anyway also repeats a lost request. */
-#define LOOK_US 2000000u       /* between two scans of all partitions, ... */
-#define LOOK_MOST_US 64000000u /* ... doubled up to this while they find nothing */
+#define LOOK_US 2000000u      /* between two scans of all partitions, ... */
+#define LOOK_MAX_US 64000000u /* ... doubled up to this while they find nothing */
 #define SOON_US 100000u       /* until the next one, after the ring of a leaving node has changed */
 #define ANSWER_US 5000000u    /* a request without an answer is sent again */
 #define PATIENCE_US 20000000u /* for an owner out of reach, if a slot was vacated */
@@ -256,7 +256,7 @@ static void s_pause (cleanup_t *self, const means_t *means)
     self->due_us = means->now_us + self->pause_us;
     if (self->pause_us < LOOK_US || s_leaves (means->ring))
         self->pause_us = LOOK_US;
-    else if (self->pause_us < LOOK_MOST_US)
+    else if (self->pause_us < LOOK_MAX_US)
         self->pause_us *= 2;
 }
 

@@ -27,9 +27,9 @@
 #define TOLD_US 600000000u /* ... once in this time */
 _Static_assert(ROUND_US < (LIMIT_PURGE_WAIT_MS - LIMIT_MESSAGE_AGE_MS) * 1000,
                "a round ends within the margin of the wait");
-#define WINDOW_LEAST 4u
+#define WINDOW_MIN 4u
 /*  These batches have twice as many keys as a node has requests of clients by default. */
-#define WINDOW_MOST 64u
+#define WINDOW_MAX 64u
 
 typedef enum {
     BATCH_LOOKS,    /* All owners check the keys, and name their actors. */
@@ -77,7 +77,7 @@ struct purge_batch {
 
 void purge_init (purges_t *self)
 {
-    *self = (purges_t){.next_us = UINT64_MAX, .window = WINDOW_LEAST};
+    *self = (purges_t){.next_us = UINT64_MAX, .window = WINDOW_MIN};
 }
 
 static size_t s_bytes (const purge_entry_t *entry)
@@ -370,7 +370,7 @@ static void s_advance (purges_t *self, purge_batch_t *batch, means_t *means)
     case BATCH_FINISHES:
         for (size_t i = 0; i < batch->count; i++)
             self->purged += batch->entries[i].aim == PURGE_FORGETS;
-        self->window += batch->by_age && self->window < WINDOW_MOST;
+        self->window += batch->by_age && self->window < WINDOW_MAX;
         batch->phase = BATCH_OVER;
         break;
     case BATCH_WAITS:
@@ -596,7 +596,7 @@ static void s_search (purges_t *self, means_t *means)
 static void s_tick (purges_t *self, purge_batch_t *batch, means_t *means)
 {
     if (batch->by_age)
-        self->window = self->window / 2 > WINDOW_LEAST ? self->window / 2 : WINDOW_LEAST;
+        self->window = self->window / 2 > WINDOW_MIN ? self->window / 2 : WINDOW_MIN;
     if (batch->phase == BATCH_WAITS)
         s_begin (self, batch, BATCH_CLEARS, means);
     else if (batch->phase == BATCH_CLEARS && means->now_us - batch->asked_us > ROUND_US)

@@ -14,7 +14,7 @@
 #define AFTER_YOU_US 3000000u /* for the other owner to begin, if it saw the same change */
 #define WAIT_US 4000000u      /* All members hear of a backlog of hints within this time. */
 #define RETRY_US 1000000u
-#define RETRY_MOST_US 60000000u
+#define RETRY_MAX_US 60000000u
 #define LOOKS_COUNT 65536u /* turns that one step examines */
 #define AHEAD_SHARE 20u    /* a query includes pairs due within this share of the interval */
 
@@ -366,7 +366,7 @@ static pair_t s_pair (const schedule_t *self, const schedule_turn_t *turn)
                     .peer = self->peers[turn->peer].node};
 }
 
-size_t schedule_pick (schedule_t *self, uint64_t now_us, pair_t *pairs, size_t most)
+size_t schedule_pick (schedule_t *self, uint64_t now_us, pair_t *pairs, size_t max)
 {
     if (self->next_us > now_us)
         return 0;
@@ -374,7 +374,7 @@ size_t schedule_pick (schedule_t *self, uint64_t now_us, pair_t *pairs, size_t m
     uint32_t ahead = now + (uint32_t) (self->interval_us / AHEAD_SHARE / TENTH_US);
     size_t count = 0;
     uint16_t peer = 0;
-    for (size_t looks = 0; self->passed < self->count && looks < LOOKS_COUNT && count < most;
+    for (size_t looks = 0; self->passed < self->count && looks < LOOKS_COUNT && count < max;
          looks++) {
         schedule_turn_t *turn = &self->turns[self->cursor];
         self->cursor = self->cursor + 1 < self->count ? self->cursor + 1 : 0;
@@ -437,9 +437,9 @@ void schedule_retry (schedule_t *self, const pair_t *pair, uint64_t now_us)
     if (turn == NULL)
         return;
     uint64_t wait_us = (uint64_t) RETRY_US << turn->failures;
-    uint64_t most_us = self->interval_us < RETRY_MOST_US ? self->interval_us : RETRY_MOST_US;
-    if (wait_us >= most_us)
-        wait_us = most_us;
+    uint64_t max_us = self->interval_us < RETRY_MAX_US ? self->interval_us : RETRY_MAX_US;
+    if (wait_us >= max_us)
+        wait_us = max_us;
     else if (turn->failures == 0 || now_us >= self->wait_us) /* a wait for hints is no failure */
         turn->failures++;
     s_put_back (self, pair, now_us, wait_us + rng_below (&self->rng, wait_us / 4 + 1));

@@ -70,10 +70,10 @@ void schedule_follow (schedule_t *self, const ring_t *ring, uint64_t now_us);
 /*  When reachability changes. */
 void schedule_hear (schedule_t *self, const ring_t *ring, uint64_t now_us);
 
-/*  Fills `pairs` with at most `most` pairs of one reachable peer that are due, or will be soon.
+/*  Fills `pairs` with at most `max` pairs of one reachable peer that are due, or will be soon.
  *  Returns their number. Each pair stays out until a function below puts it back. It may return 0
  *  before it has examined all pairs: `next_us` tells when to call again. */
-size_t schedule_pick (schedule_t *self, uint64_t now_us, pair_t *pairs, size_t most);
+size_t schedule_pick (schedule_t *self, uint64_t now_us, pair_t *pairs, size_t max);
 
 /*  Put a pair back: for its next regular turn; after a pause that doubles with each failure; for a
  *  comparison at once. */

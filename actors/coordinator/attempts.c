@@ -18,8 +18,8 @@
 #define SCAN_US 50000u
 /* number of tries; after that, each time-out is twice as long as the one before */
 #define BACKOFF_FROM 2u
-#define BACKOFF_MOST 4u
-#define TRIES_MOST 3u /* after so many time-outs, the operation no longer counts on the node */
+#define BACKOFF_MAX 4u
+#define TRIES_MAX 3u /* after so many time-outs, the operation no longer counts on the node */
 /* if a tick is so late, this node was suspended: that says nothing about others */
 #define LAG_US 100000u
 #define LAG_GRACE_US 20000u
@@ -145,7 +145,7 @@ void attempts_expect (coordinator_t *self, operation_t *operation, uint64_t byte
 static uint64_t s_edits_us (const operation_t *operation)
 {
     uint64_t steps = operation_writes (operation) ? operation->write.edits / EDITS_A_STEP : 0;
-    uint64_t max_us = (operation->deadline_us - operation->began_us) / (TRIES_MOST + 2);
+    uint64_t max_us = (operation->deadline_us - operation->began_us) / (TRIES_MAX + 2);
     return steps * EDITS_STEP_US < max_us ? steps * EDITS_STEP_US : max_us;
 }
 
@@ -156,7 +156,7 @@ static void s_begin_try (coordinator_t *self, operation_t *operation, attempt_st
                           s_bytes (message) / BYTES_A_US + self->bytes / QUEUED_A_US;
     if (attempt->tries > BACKOFF_FROM) {
         unsigned more = attempt->tries - BACKOFF_FROM;
-        timeout_us <<= more < BACKOFF_MOST ? more : BACKOFF_MOST;
+        timeout_us <<= more < BACKOFF_MAX ? more : BACKOFF_MAX;
     }
     if (!attempt->asked)
         attempt->asked_us = now_us; /* `took` counts from the first try */
@@ -331,7 +331,7 @@ void attempts_use_patch (const coordinator_t *self, attempt_state_t *attempt, by
 
 bool attempts_counts_on (const coordinator_t *self, const attempt_state_t *attempt)
 {
-    return attempt->result == RESULT_PENDING && attempt->tries < TRIES_MOST &&
+    return attempt->result == RESULT_PENDING && attempt->tries < TRIES_MAX &&
            !peer_health_suspects (&self->peer_health, attempt->node);
 }
 

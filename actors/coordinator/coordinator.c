@@ -88,7 +88,7 @@ static void *coordinator_create (const setup_t *setup)
     self->paths.is_runnable = setup->is_runnable;
     /* A random start, so that replies to the previous process match no operation. */
     self->generation = rng_next (&self->rng);
-    self->rule = quorum_rule_least (NULL, &self->settings);
+    self->rule = quorum_rule_min (NULL, &self->settings);
     self->next_due_us = UINT64_MAX;
     self->key_queue.due_us = &self->next_due_us;
     statistics_init (&self->statistics);
@@ -134,9 +134,9 @@ static bool s_insert (coordinator_t *self, operation_t *operation)
 {
     assert (operation->id == 0 && self->used <= self->capacity);
     bool internal = operation->client.size == 0; /* It may take one place beyond the limit. */
-    size_t most =
+    size_t max =
         (size_t) self->settings.in_flight_count * LINGER_SHARE + self->forwarded + internal;
-    if (self->used >= most || self->used >= (1u << LIMIT_PLACE_BITS))
+    if (self->used >= max || self->used >= (1u << LIMIT_PLACE_BITS))
         return false;
     if (self->used == self->capacity) {
         size_t capacity = self->capacity ? self->capacity * 2 : 64;

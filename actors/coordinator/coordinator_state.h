@@ -57,7 +57,7 @@ struct coordinator {
     char version[32]; /* of the program */
     rng_t rng;
     ring_t *ring;        /* NULL: not a member yet */
-    quorum_rule_t rule;  /* quorum_rule_least of the ring */
+    quorum_rule_t rule;  /* quorum_rule_min of the ring */
     operation_t **table; /* by the low bits of an operation's id; NULL: free */
     size_t capacity;
     operation_spares_t spares;

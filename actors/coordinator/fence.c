@@ -9,7 +9,7 @@
 
 #define BEHIND_US \
     20000u /* the next snapshot comes sooner, unless the rows were lost on their way to gossip: */
-#define SETBACKS_MOST 4u  /* then the node is asked again, each time after a longer wait */
+#define SETBACKS_MAX 4u   /* then the node is asked again, each time after a longer wait */
 #define PASS_ON_US 10000u /* many operations get the same rows, and gossip needs them once */
 #define LAG_SHARE 4u      /* A read waits for this part of its time-out for an owner that lags. */
 
@@ -212,7 +212,7 @@ static bool s_examine (const coordinator_t *self, const operation_t *operation,
 /*  Repeats the attempt when gossip has had time to make the two rings equal. */
 static void s_ask_later (operation_t *operation, attempt_state_t *attempt, uint64_t now_us)
 {
-    unsigned shift = attempt->setbacks < SETBACKS_MOST ? attempt->setbacks : SETBACKS_MOST;
+    unsigned shift = attempt->setbacks < SETBACKS_MAX ? attempt->setbacks : SETBACKS_MAX;
     attempt->result = RESULT_PENDING;
     attempt->behind = true;
     attempt->minting = false;

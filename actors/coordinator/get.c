@@ -48,7 +48,7 @@
 
 #define LATE_US 200000u /* from the start: how long read repair waits for late answers */
 #define ASK_ALL_ONE_IN 10u
-#define GROUP_READS_MOST 16u /* bounds the memory of a group that asks all owners */
+#define GROUP_READS_MAX 16u /* bounds the memory of a group that asks all owners */
 /* A floor is a context that the reply should cover (floors.h). The wait for it, or for all owners,
  * ends so long before the deadline, or this share of the time-out if that is less. */
 #define FLOOR_MARGIN_US 20000u
@@ -171,7 +171,7 @@ static bool s_join_group (coordinator_t *self, const operation_t *operation)
         group->ask_all = rng_below (&self->rng, ASK_ALL_ONE_IN) == 0;
     }
     bool ask_all = group->ask_all;
-    if (group->count == GROUP_READS_MOST)
+    if (group->count == GROUP_READS_MAX)
         *group = (read_group_t){0};
     return ask_all;
 }

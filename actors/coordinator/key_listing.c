@@ -75,7 +75,7 @@ step_t key_listing_begin (coordinator_t *self, operation_t *operation, uint64_t 
 /*  The smallest wanted key from the positions `at` of the pages on; NULL at the end of all. */
 static const bytes_t *s_head (const operation_t *operation, size_t *at)
 {
-    const bytes_t *least = NULL;
+    const bytes_t *min = NULL;
     for (size_t i = 0; i < operation->quorum.count; i++) {
         const key_name_list_t *keys = &operation->pages[i].keys;
         while (at[i] < keys->count && !permission_shows (operation, keys->items[at[i]].bytes))
@@ -83,10 +83,10 @@ static const bytes_t *s_head (const operation_t *operation, size_t *at)
         if (at[i] == keys->count)
             continue;
         const bytes_t *key = &keys->items[at[i]].bytes;
-        if (least == NULL || s_compare (*key, *least) < 0)
-            least = key;
+        if (min == NULL || s_compare (*key, *min) < 0)
+            min = key;
     }
-    return least;
+    return min;
 }
 
 /*  The end of the merged page: the earliest `next` of any page. Empty: no page has one. */

@@ -92,7 +92,7 @@ void operation_destroy (operation_spares_t *spares, operation_t **self_p)
         free (self->get.holders);
     }
     *self_p = NULL;
-    if (spares->count == OPERATION_SPARES_MOST) {
+    if (spares->count == OPERATION_SPARES_MAX) {
         free (self);
         return;
     }

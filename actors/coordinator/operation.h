@@ -7,7 +7,7 @@
 #include "core/effects.h"
 #include "quorum.h"
 
-#define OPERATION_SPARES_MOST 256u
+#define OPERATION_SPARES_MAX 256u
 #define OPERATION_ROOM_BYTES 128u
 
 /*  The result of each function that may end a request. It is a struct, so that the compiler refuses
@@ -306,7 +306,7 @@ typedef struct operation {
 /*  Finished operations, kept for reuse. malloc is slower for blocks of this size, and most of an
  *  operation is still zero. */
 typedef struct {
-    operation_t *items[OPERATION_SPARES_MOST];
+    operation_t *items[OPERATION_SPARES_MAX];
     size_t count;
 } operation_spares_t;
 

@@ -12,13 +12,13 @@ static step_t s_check_limits (coordinator_t *self, operation_t *operation, const
                               effects_t *effects)
 {
     bool latest = self->settings.policy == POLICY_LAST_WRITE_WINS;
-    uint64_t most = self->settings.value_bytes;
+    uint64_t max = self->settings.value_bytes;
     for (size_t i = 0; i < object->siblings.count; i++)
-        if (object->siblings.items[i].value.size > most)
+        if (object->siblings.items[i].value.size > max)
             return reply_failure (
                 self, operation, effects, STATUS_TOO_LARGE,
                 "object: a value has %zu bytes, but the setting limits/value allows only %llu",
-                object->siblings.items[i].value.size, (unsigned long long) most);
+                object->siblings.items[i].value.size, (unsigned long long) max);
     size_t crowd = 0, fields = 0;
     if (object->siblings.count > self->settings.siblings_count)
         fields = object_fields (object, &crowd);

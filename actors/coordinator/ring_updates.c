@@ -53,7 +53,7 @@ static void s_follow_rule (coordinator_t *self, effects_t *effects)
     if (self->ring == NULL || !(ring_identity (self->ring)->used & CAPABILITY_REPLICAS))
         return;
     bool configured = self->rule.n == self->settings.n;
-    self->rule = quorum_rule_least (self->ring, &self->settings);
+    self->rule = quorum_rule_min (self->ring, &self->settings);
     replication_t wanted = replication_of (self->ring);
     /* A new region passes through smaller numbers. */
     if (configured && self->rule.n != self->settings.n &&

@@ -9,7 +9,7 @@
 
 /*  Other regions do not count, because a local read does not ask them. A node is reached if one
  *  of its shards is. */
-static bool s_reaches_most (const ring_t *ring, uint32_t region)
+static bool s_reaches_majority (const ring_t *ring, uint32_t region)
 {
     size_t count;
     const member_t *members = ring_members (ring, &count);
@@ -21,9 +21,9 @@ static bool s_reaches_most (const ring_t *ring, uint32_t region)
         all[i] = ring_unit (ring, member->node);
         reached[i] = ring_reachable (ring, member->node) ? all[i] : 0;
     }
-    bool most = 2 * machines_count_ids (reached, count) > machines_count_ids (all, count);
+    bool max = 2 * machines_count_ids (reached, count) > machines_count_ids (all, count);
     free (all);
-    return most;
+    return max;
 }
 
 /*  Returns true if the owner's data comes from a backup, or its folder may be an older copy. */
@@ -49,7 +49,7 @@ static absence_level_t s_grade (const ring_t *ring, const operation_t *operation
         whole |= answered && !s_is_behind (ring, operation->partition, owner);
     }
     if (whole && !operation->get.stale && quorum->parts_count == 0 &&
-        s_reaches_most (ring, ring_local_region (ring, operation->partition)))
+        s_reaches_majority (ring, ring_local_region (ring, operation->partition)))
         return ABSENCE_LIKELY;
     return present ? ABSENCE_DOUBTFUL : ABSENCE_NO_OWNER;
 }

@@ -107,7 +107,7 @@ void announce_peers (gossip_t *self, effects_t *effects)
     for (size_t i = 0; i < LISTENERS && detector->count > 0; i++) {
         message_t *message = message_new (MESSAGE_peers);
         message->peers = (peers_t){LATENCY_REPORT_OF (&self->sampler.report)};
-        message->peers.withheld = backpressure_most (&self->backpressure);
+        message->peers.withheld = backpressure_max (&self->backpressure);
         peer_status_list_t *list = &message->peers.peers;
         list->items = memory_new (detector->count, sizeof *list->items);
         for (size_t k = 0; k < detector->count; k++) {

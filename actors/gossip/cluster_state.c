@@ -111,15 +111,15 @@ uint64_t cluster_state_revision (const member_t *row)
 /*  The index of the node's entry, or where it would be inserted. */
 static size_t s_index (const cluster_state_t *self, uint64_t node)
 {
-    size_t least = 0, most = self->members_count;
-    while (least < most) {
-        size_t middle = (least + most) / 2;
+    size_t min = 0, max = self->members_count;
+    while (min < max) {
+        size_t middle = (min + max) / 2;
         if (self->members[middle].newest.node < node)
-            least = middle + 1;
+            min = middle + 1;
         else
-            most = middle;
+            max = middle;
     }
-    return least;
+    return min;
 }
 
 const entry_t *cluster_state_find (const cluster_state_t *self, uint64_t node)
@@ -317,10 +317,10 @@ void cluster_state_exclude (cluster_state_t *self, uint64_t node, uint64_t autho
                              .after_author = self->last.author,
                              .side = *side};
     const exclusion_list_t one = {.items = &exclusion, .count = 1};
-    if (cluster_state_find (self, node) == NULL || exclusion.time >= ROW_VERSION_MOST)
+    if (cluster_state_find (self, node) == NULL || exclusion.time >= ROW_VERSION_MAX)
         return;
     entry_t *entry = s_entry (self, node);
-    if (entry->newest.version + 1 < ROW_VERSION_MOST)
+    if (entry->newest.version + 1 < ROW_VERSION_MAX)
         self->unjudged |= removal_conflicts_unite (&entry->newest.exclusions, &one);
     cluster_state_judge (self);
 }
@@ -333,7 +333,7 @@ static int s_latest_first (const void *a, const void *b)
     return (time < over) - (time > over);
 }
 
-void cluster_state_excluded (const cluster_state_t *self, size_t most, member_list_t *rows)
+void cluster_state_excluded (const cluster_state_t *self, size_t max, member_list_t *rows)
 {
     const member_t **found = memory_new (self->members_count, sizeof (member_t *));
     size_t count = 0;
@@ -342,7 +342,7 @@ void cluster_state_excluded (const cluster_state_t *self, size_t most, member_li
             found[count++] = &self->members[i].newest;
     if (count > 1)
         qsort (found, count, sizeof (member_t *), s_latest_first);
-    count = count < most ? count : most;
+    count = count < max ? count : max;
     rows->items = memory_new (count, sizeof *rows->items);
     for (; rows->count < count; rows->count++)
         codec_copy (&member_schema, found[rows->count], &rows->items[rows->count]);

@@ -72,9 +72,9 @@ void cluster_state_judge (cluster_state_t *self);
 /*  Queues the exclusion of a member by `author`, which reaches the nodes in `side`. */
 void cluster_state_exclude (cluster_state_t *self, uint64_t node, uint64_t author,
                             const node_id_list_t *side);
-/*  Copies the rows of the last removed members to the list, which owns its items: `most` at
+/*  Copies the rows of the last removed members to the list, which owns its items: `max` at
  *  most. */
-void cluster_state_excluded (const cluster_state_t *self, size_t most, member_list_t *rows);
+void cluster_state_excluded (const cluster_state_t *self, size_t max, member_list_t *rows);
 /*  Queues the member's newest row, also if it is on disk already. */
 void cluster_state_queue_member (cluster_state_t *self, uint64_t node);
 

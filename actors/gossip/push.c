@@ -11,12 +11,12 @@
 #include "core/ring.h"
 
 #define PUSHES 3
-#define ODDS 10                /* one second in so many has these extra greetings */
-#define ANYWHERE_S 30u         /* one second in so many, any member may get news */
-#define LAG_TURNS 6u           /* a lagging node greets a down member once in so many seconds */
-#define MEMBERS_MOST 1024u     /* rows in a message: within LIMIT_GOSSIP_FRAME_BYTES */
-#define ROW_PAUSE_US 250u      /* for each slot row that a digest called for, ... */
-#define PAUSE_MOST_US 6000000u /* ... up to this */
+#define ODDS 10               /* one second in so many has these extra greetings */
+#define ANYWHERE_S 30u        /* one second in so many, any member may get news */
+#define LAG_TURNS 6u          /* a lagging node greets a down member once in so many seconds */
+#define MEMBERS_MAX 1024u     /* rows in a message: within LIMIT_GOSSIP_FRAME_BYTES */
+#define ROW_PAUSE_US 250u     /* for each slot row that a digest called for, ... */
+#define PAUSE_MAX_US 6000000u /* ... up to this */
 
 /* ---- rows on their way out ---- */
 
@@ -42,7 +42,7 @@ static rows_t *s_open (parcel_t *self)
     return &self->message->rows;
 }
 
-static size_t s_least (size_t one, size_t other)
+static size_t s_min (size_t one, size_t other)
 {
     return one < other ? one : other;
 }
@@ -51,10 +51,10 @@ static void s_put_member (parcel_t *self, const member_t *row)
 {
     member_list_t *list = &s_open (self)->members;
     if (list->items == NULL)
-        list->items = memory_new (s_least (self->gossip->table.members_count, MEMBERS_MOST),
+        list->items = memory_new (s_min (self->gossip->table.members_count, MEMBERS_MAX),
                                   sizeof *list->items);
     codec_copy (&member_schema, row, &list->items[list->count++]);
-    if (list->count == MEMBERS_MOST)
+    if (list->count == MEMBERS_MAX)
         s_dispatch (self);
 }
 
@@ -179,12 +179,12 @@ static void s_ask_unheard (gossip_t *self, effects_t *effects)
 
 /*  Greets members that are down. One may be back with an empty folder, while all its seeds are
  *  down. A member that answers late needs no greeting. */
-static void s_greet_down (gossip_t *self, size_t most, effects_t *effects)
+static void s_greet_down (gossip_t *self, size_t max, effects_t *effects)
 {
     bool *marked = memory_new (self->detector.count, sizeof *marked);
     for (size_t i = 0; i < self->detector.count; i++)
         marked[i] = probe_budget_tardy (&self->detector.items[i], self->now_us);
-    for (size_t greeted = 0; greeted < most; greeted++) {
+    for (size_t greeted = 0; greeted < max; greeted++) {
         const watched_peer_t *peer = s_pick (self, WHO_DOWN, marked);
         if (peer == NULL)
             break;
@@ -240,15 +240,15 @@ void push_beat (gossip_t *self, effects_t *effects)
  *  are sent in vain. */
 static row_id_t s_told (const row_id_list_t *list, uint64_t node)
 {
-    size_t least = 0, most = list->count;
-    while (least < most) {
-        size_t middle = (least + most) / 2;
+    size_t min = 0, max = list->count;
+    while (min < max) {
+        size_t middle = (min + max) / 2;
         if (list->items[middle].node == node)
             return list->items[middle];
         if (list->items[middle].node < node)
-            least = middle + 1;
+            min = middle + 1;
         else
-            most = middle;
+            max = middle;
     }
     return (row_id_t){0};
 }
@@ -293,13 +293,13 @@ static void s_pause_digests (gossip_t *self, uint64_t rows)
         return;
     uint64_t pause_us = self->digest_us > self->now_us ? self->digest_us - self->now_us : 0;
     pause_us += rows * ROW_PAUSE_US;
-    self->digest_us = self->now_us + (pause_us < PAUSE_MOST_US ? pause_us : PAUSE_MOST_US);
+    self->digest_us = self->now_us + (pause_us < PAUSE_MAX_US ? pause_us : PAUSE_MAX_US);
 }
 
 /*  Whether this node has sent so many rows that it passes over digests which call for more. */
 static bool s_overdrawn (const gossip_t *self)
 {
-    return self->digest_us > self->now_us + PAUSE_MOST_US / 2;
+    return self->digest_us > self->now_us + PAUSE_MAX_US / 2;
 }
 
 /*  Packs the slots of each group that differs, unless overdrawn. Returns whether any did. */

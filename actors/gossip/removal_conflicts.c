@@ -45,16 +45,16 @@ static bool s_beside (const exclusion_t *self, uint64_t node)
 static const ruling_t *s_base (const ruling_t *rulings, size_t end, const exclusion_t *later)
 {
     const exclusion_t wanted = {.time = later->after_time, .author = later->after_author};
-    size_t least = 0, most = end;
-    while (later->after_time != 0 && least < most) {
-        size_t middle = (least + most) / 2;
+    size_t min = 0, max = end;
+    while (later->after_time != 0 && min < max) {
+        size_t middle = (min + max) / 2;
         int order = s_order (rulings[middle].item, &wanted);
         if (order == 0)
             return &rulings[middle];
         if (order < 0)
-            least = middle + 1;
+            min = middle + 1;
         else
-            most = middle;
+            max = middle;
     }
     return NULL;
 }

@@ -7,7 +7,7 @@
 
 #define PATIENCE_US 30000000u /* for a member to admit the node */
 #define LATE_US 3000000u      /* the longest pause between two checks, which are a second apart */
-#define LEAST_WEIGHT 0.01     /* so that no slot moves because of it */
+#define MIN_WEIGHT 0.01       /* so that no slot moves because of it */
 #define NEWS_US 3000000u      /* for the other members to learn that it has left */
 
 /*  Notes since when all members are in reach, and when that was long enough to compare each
@@ -84,7 +84,7 @@ bool removal_drain_begin (gossip_t *self, effects_t *effects)
     self->node = rng_id (&self->rng);
     announce_none (self, effects);
     drain->on = true;
-    self->settings.weight = LEAST_WEIGHT;
+    self->settings.weight = MIN_WEIGHT;
     drain->until_us = self->now_us + PATIENCE_US;
     /* the folder says that the node is removed, until a member admits it */
     self->bootstrap.identified = true;

@@ -11,7 +11,7 @@
 #define PAGE_US 10000000u       /* An older page is fetched again, with newer stamps. */
 #define PAGE_HINTS 128u         /* in a page, so that it delays no read for long */
 #define WALK_US 5000000u        /* between walks, because new hints arrive at any time */
-#define WALK_MOST_US 60000000u  /* the longest pause between walks */
+#define WALK_MAX_US 60000000u   /* the longest pause between walks */
 #define SEARCH_PAUSE_US 1000u   /* added to the pause for each search of the last walk */
 #define SOON_US 1000000u        /* the pause after a walk that delivered only some hints */
 #define WINDOW_MIN_BYTES 32768u /* at the start of a walk, and always for a distant node */
@@ -93,7 +93,7 @@ void hint_sender_destroy (hint_sender_t **self_p)
     hint_sender_t *self = *self_p;
     if (self == NULL)
         return;
-    for (size_t i = 0; self->sent != NULL && i < self->in_flight.rate_limit.most; i++)
+    for (size_t i = 0; self->sent != NULL && i < self->in_flight.rate_limit.max; i++)
         bytes_clear (&self->sent[i].id.key);
     codec_clear (&hint_page_reply_schema, &self->page);
     message_destroy (&self->drops);
@@ -115,8 +115,8 @@ static void s_ask_page (hint_sender_t *self, walk_phase_t phase, effects_t *effe
     page->partition = self->partition;
     page->slot = self->slot;
     page->after = bytes_copy (self->after.data, self->after.size);
-    size_t most = phase == WALK_SEARCH ? 1 : PAGE_HINTS;
-    page->limit = (uint32_t) rate_limit_batch (&self->in_flight.rate_limit, most);
+    size_t max = phase == WALK_SEARCH ? 1 : PAGE_HINTS;
+    page->limit = (uint32_t) rate_limit_batch (&self->in_flight.rate_limit, max);
     effects_send_here (effects, ROLE_REPLICA, &message);
     self->phase = phase;
 }
@@ -231,8 +231,8 @@ static void s_end (hint_sender_t *self, const event_t *event, effects_t *effects
         self->rest_us = SOON_US;
     uint64_t usual_us = self->moved_us > 0 ? SOON_US : WALK_US;
     uint64_t pause_us = left ? self->rest_us : usual_us + self->searches * SEARCH_PAUSE_US;
-    if (pause_us > WALK_MOST_US)
-        pause_us = WALK_MOST_US;
+    if (pause_us > WALK_MAX_US)
+        pause_us = WALK_MAX_US;
     if (left && !delivered)
         self->rest_us = 2 * pause_us;
     self->phase = WALK_NONE;
@@ -277,7 +277,7 @@ static void s_send (hint_sender_t *self, hint_t *hint, uint64_t now_us, effects_
 {
     rate_limit_t *limit = &self->in_flight.rate_limit;
     if (self->sent == NULL)
-        self->sent = memory_new (limit->most, sizeof *self->sent);
+        self->sent = memory_new (limit->max, sizeof *self->sent);
     sent_hint_t *sent = self->sent;
     while (sent->route.count > 0)
         sent++;

@@ -3,7 +3,7 @@
 
 #include "messages/memory.h"
 
-#define FAILURES_MOST 64u  /* a receiver with so many failures is skipped */
+#define FAILURES_MAX 64u   /* a receiver with so many failures is skipped */
 #define FALLBACKS_COUNT 8u /* candidates for a partition's hints */
 
 /* ---- receivers ---- */
@@ -33,7 +33,7 @@ void routes_begin_walk (receivers_t *receivers)
 static bool s_can_receive (const ring_t *ring, receivers_t *receivers, uint64_t node)
 {
     return node != 0 && ring_takes_states (ring, node) &&
-           routes_receiver (receivers, node)->failures < FAILURES_MOST;
+           routes_receiver (receivers, node)->failures < FAILURES_MAX;
 }
 
 /* ---- to one node ---- */

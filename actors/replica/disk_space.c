@@ -77,14 +77,14 @@ void disk_space_measured (replica_t *self, const host_stats_t *host, uint64_t wa
     self->disk_free = host->disk_free;
     self->disk_written = store_written (self->store);
     self->aside = host->aside;
-    uint64_t least = store_reserve (self->store);
-    if (!self->read_only || host->disk_free < least + LIMIT_DISK_STEADY_BYTES)
+    uint64_t min = store_reserve (self->store);
+    if (!self->read_only || host->disk_free < min + LIMIT_DISK_STEADY_BYTES)
         self->short_us = self->now_us;
     /* The margin is a log file, since the free space rises and falls by so much under writes. A
      * small disk may never have that much. */
     if (self->read_only && self->now_us - self->short_us < LIMIT_DISK_STEADY_MS * 1000ull)
-        least += LIMIT_DISK_RESUME_BYTES;
-    bool full = host->disk_free < least && !s_has_spare (self);
+        min += LIMIT_DISK_RESUME_BYTES;
+    bool full = host->disk_free < min && !s_has_spare (self);
     if (full != self->read_only)
         s_set_read_only (self, full, wall_ms, effects);
 }

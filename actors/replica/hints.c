@@ -13,11 +13,11 @@
 #define SLOT_BYTES 3u    /* of a key: the partition and the slot */
 #define ROOM_PART 8u     /* the limit counts as lifted when an eighth is free */
 
-void hints_init (hints_t *self, store_t *store, uint64_t most_bytes)
+void hints_init (hints_t *self, store_t *store, uint64_t max_bytes)
 {
     memset (self, 0, sizeof *self);
     self->store = store;
-    self->most = most_bytes;
+    self->max = max_bytes;
     self->oldest_ms = self->found_ms = UINT64_MAX;
     buffer_init (&self->buffer, LIMIT_STATE_BYTES + RECORD_HEADER_BYTES);
 }
@@ -180,7 +180,7 @@ int hints_probe (hints_t *self, place_t place, uint8_t n)
 /*  Whether enough is free that the next hints will probably fit. */
 static bool s_has_room (const hints_t *self)
 {
-    return self->bytes <= self->most - self->most / ROOM_PART;
+    return self->bytes <= self->max - self->max / ROOM_PART;
 }
 
 /*  Writes the record that is in the buffer, unless that would pass the limit. */
@@ -189,7 +189,7 @@ static int s_put (hints_t *self, bytes_t key, const stored_t *record, const stor
     bool existed = before->object.size > 0;
     uint64_t now = s_bytes (key, record);
     uint64_t then = existed ? s_bytes (key, before) : 0;
-    if (now > then && self->bytes + (now - then) > self->most) {
+    if (now > then && self->bytes + (now - then) > self->max) {
         self->refused = true;
         self->refusals++;
         return HINTS_FULL;
@@ -441,11 +441,11 @@ int hints_set_damaged (hints_t *self, place_t place, uint8_t slot, rng_t *rng)
     object_t damaged;
     object_make_damaged (left, (dot_t){.actor = own->actor, .counter = ++own->counter}, &damaged);
     rc = hints_discard (self, key);
-    uint64_t most = self->most;
-    self->most = UINT64_MAX; /* it replaces a hint, so the limit does not apply */
+    uint64_t max = self->max;
+    self->max = UINT64_MAX; /* it replaces a hint, so the limit does not apply */
     if (rc == STORE_OK)
         rc = hints_save (self, place, slot, &damaged, &none, seen_ms, NULL);
-    self->most = most;
+    self->max = max;
     object_clear (&damaged);
     bytes_clear (&left);
     return rc;

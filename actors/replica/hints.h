@@ -42,7 +42,7 @@ typedef struct {
 
 typedef struct {
     store_t *store; /* the node's */
-    uint64_t most;  /* limits/hints: bytes of keys and values */
+    uint64_t max;   /* limits/hints: bytes of keys and values */
     uint64_t count;
     uint64_t bytes;
     uint64_t oldest_ms; /* wall clock: no hint was stored earlier; UINT64_MAX: there is none */
@@ -67,7 +67,7 @@ typedef struct {
     uint16_t slots[HINTS_SLOT_SETS];
 } hints_t;
 
-void hints_init (hints_t *self, store_t *store, uint64_t most_bytes);
+void hints_init (hints_t *self, store_t *store, uint64_t max_bytes);
 void hints_clear (hints_t *self);
 
 /*  An upper bound in ms for the age of the hints of a region's block of slots; 0: there is none. */

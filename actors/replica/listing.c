@@ -27,7 +27,7 @@ static int s_list (replica_t *self, task_t *task, scan_reply_t *reply)
                          .start = scan->start,
                          .wall_ms = scan->wall_ms,
                          .limit = scan->limit,
-                         .most = left < SLICE_RECORDS ? left : SLICE_RECORDS,
+                         .max = left < SLICE_RECORDS ? left : SLICE_RECORDS,
                          .keys = &reply->keys,
                          .digests = scan->digests ? &reply->digests : NULL};
     int rc = records_list (&self->records, scan->partition, &listing);

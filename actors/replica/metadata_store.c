@@ -20,7 +20,7 @@ typedef struct {
     const schema_t *schema;
     uint8_t *items;
     size_t count;
-    size_t most;
+    size_t max;
     bool damaged;
 } loaded_rows_t;
 
@@ -31,7 +31,7 @@ static bool s_row (void *argument, bytes_t key, bytes_t value)
     size_t size = rows->schema->size;
     uint8_t *row = memory_new (1, size);
     (void) key;
-    if (rows->count == rows->most || codec_decode (rows->schema, value, row, NULL) != 0) {
+    if (rows->count == rows->max || codec_decode (rows->schema, value, row, NULL) != 0) {
         rows->damaged = true;
         free (row);
         return false;
@@ -90,7 +90,7 @@ int metadata_store_cluster (store_t *store, uint64_t *cluster)
 
 int metadata_store_users (store_t *store, user_row_list_t *users)
 {
-    loaded_rows_t rows = {.schema = &user_row_schema, .most = LIMIT_STORED_USER_ROWS_COUNT};
+    loaded_rows_t rows = {.schema = &user_row_schema, .max = LIMIT_STORED_USER_ROWS_COUNT};
     int rc = s_rows (store, STORE_MEMBERS, STORE_USER_PREFIX, &rows);
     *users = (user_row_list_t){.items = (user_row_t *) (void *) rows.items, .count = rows.count};
     return rc;
@@ -109,13 +109,13 @@ int metadata_store_load (store_t *store, load_rows_reply_t *reply)
     if (rc != STORE_OK)
         return rc;
     s_allow_formats (store, &reply->identity);
-    loaded_rows_t members = {.schema = &member_schema, .most = LIMIT_MEMBERS_COUNT};
+    loaded_rows_t members = {.schema = &member_schema, .max = LIMIT_MEMBERS_COUNT};
     rc = s_rows (store, STORE_MEMBERS, MEMBER_KEY, &members);
     reply->members.items = (member_t *) (void *) members.items;
     reply->members.count = members.count;
     if (rc != STORE_OK)
         return rc;
-    loaded_rows_t slots = {.schema = &slot_schema, .most = LIMIT_SLOTS_COUNT};
+    loaded_rows_t slots = {.schema = &slot_schema, .max = LIMIT_SLOTS_COUNT};
     rc = s_rows (store, STORE_SLOTS, "", &slots);
     reply->slots.items = (slot_t *) (void *) slots.items;
     reply->slots.count = slots.count;

@@ -197,8 +197,8 @@ static void s_drop (parking_t *self, lane_t *lane, uint64_t before_us)
 
 static uint64_t s_overdue_us (const replica_t *replica)
 {
-    const uint64_t most_us = LIMIT_PARKED_MS * 1000ull;
-    return replica->now_us > most_us ? replica->now_us - most_us : 0;
+    const uint64_t max_us = LIMIT_PARKED_MS * 1000ull;
+    return replica->now_us > max_us ? replica->now_us - max_us : 0;
 }
 
 void parking_clear (parking_t *self)

@@ -38,7 +38,7 @@ static bool s_answer (replica_t *self, const read_t *read, read_reply_t *reply, 
     if (rc == STORE_OK) {
         reply->result = RESULT_FOUND;
         reply->state = bytes_copy (record.object.data, record.object.size);
-        if (reply->state.size >= BYTES_SHARED_LEAST)
+        if (reply->state.size >= BYTES_SHARED_MIN)
             reply->state = bytes_own_to_share (reply->state.data, reply->state.size);
     } else if (rc == STORE_ABSENT)
         reply->result = RESULT_ABSENT;

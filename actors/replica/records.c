@@ -34,8 +34,8 @@ void records_init (records_t *self, store_t *store, uint32_t partitions)
     due_init (&self->due, partitions);
     self->census = memory_new (partitions, sizeof *self->census);
     self->recount.hashes = memory_new (merkle_width (self->merkle.depth), sizeof (uint64_t));
-    self->idle_most = LIMIT_IDLE_COUNT;
-    self->shares_most = SIZE_MAX;
+    self->idle_max = LIMIT_IDLE_COUNT;
+    self->shares_max = SIZE_MAX;
     buffer_init (&self->buffer, LIMIT_STATE_BYTES + RECORD_HEADER_BYTES);
 }
 
@@ -125,8 +125,8 @@ int records_encode (const object_t *object, buffer_t *buffer, stored_t *record)
 
 bool records_is_wide (const records_t *self, const object_t *object)
 {
-    return object->context.scopes.count == 0 && object->context.vv.count > self->idle_most &&
-           object_idle (object) > self->idle_most;
+    return object->context.scopes.count == 0 && object->context.vv.count > self->idle_max &&
+           object_idle (object) > self->idle_max;
 }
 
 void records_set_time (stored_t *record, const object_t *object, uint64_t seen_ms)
@@ -200,7 +200,7 @@ int records_save_as (records_t *self, place_t place, const object_t *object, enc
         return STORE_FAILED;
     encoding->hash = record.hash;
     bool folds = (record.flags & RECORD_TYPED) && (traits.kinds & KINDS_OF_COUNTERS) &&
-                 counter_fold_is_wanted (object, self->shares_most);
+                 counter_fold_is_wanted (object, self->shares_max);
     if (record.live > 0 && (folds || records_is_wide (self, object)))
         record.flags |= RECORD_WIDE;
     /* The grace period starts with this exact state, so any change restarts it. */
@@ -442,7 +442,7 @@ static bool s_list_one (void *argument, bytes_t key, bytes_t value)
         return true;
     if (name.size > LIMIT_KEY_BYTES) /* damaged: no request finds it */
         return true;
-    if (listing->keys->count == listing->limit || listing->looked == listing->most ||
+    if (listing->keys->count == listing->limit || listing->looked == listing->max ||
         lister->unclear_bytes >= LISTED_BYTES) {
         listing->more = true;
         return false;

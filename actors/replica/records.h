@@ -57,8 +57,8 @@ typedef struct {
     merkle_t merkle;     /* over the states that the census covers, except STABLE ones */
     due_t due;           /* of the records that it covers */
     census_t *census;    /* by partition; owned */
-    size_t idle_most;    /* a context with more unneeded entries is WIDE */
-    size_t shares_most;  /* so is a count with more shares (core/key/counter_fold.h) */
+    size_t idle_max;     /* a context with more unneeded entries is WIDE */
+    size_t shares_max;   /* so is a count with more shares (core/key/counter_fold.h) */
     uint64_t brief_ms;   /* `delete/grace`; 0: no tombstone becomes brief */
     uint64_t slowest_ms; /* the present time on the slowest clock; 0: unknown */
     uint64_t *purged;    /* hashes of the last deleted tombstones; NULL: none. Owned */
@@ -147,7 +147,7 @@ typedef struct {
     uint64_t start;        /* the least hash */
     uint64_t wall_ms;      /* keys that have ended by then are left out */
     uint32_t limit;        /* of `keys` */
-    uint32_t most;         /* records to read */
+    uint32_t max;          /* records to read */
     key_name_list_t *keys; /* gets those with the prefix; empty, or filled by the slices before */
     hash_list_t *digests;  /* likewise gets their digests, unless it is NULL */
     uint32_t looked;       /* records that were read */

@@ -12,8 +12,8 @@
 #include "actors/replica/purge/tombstones.h"
 #include "core/voters.h"
 
-#define COPIES_MOST (LIMIT_COPIES_COUNT * 4u) /* in one answer: keys may share a hash */
-#define AHEAD_PAGES 32u                       /* that a cold request notes */
+#define COPIES_MAX (LIMIT_COPIES_COUNT * 4u) /* in one answer: keys may share a hash */
+#define AHEAD_PAGES 32u                      /* that a cold request notes */
 #define SLICE_HASHES 16u   /* of a fetch, in one turn: a client's request may wait behind it */
 #define HELD_BYTES 262144u /* an answer with more is sent, and does not wait for the disk */
 
@@ -219,7 +219,7 @@ typedef struct {
 static bool s_find_one (void *argument, place_t place, const stored_t *header)
 {
     finding_t *finding = argument;
-    if (finding->count == COPIES_MOST) {
+    if (finding->count == COPIES_MAX) {
         finding->full = true;
         return false;
     }
@@ -296,7 +296,7 @@ static int s_fetch (replica_t *self, task_t *task, effects_t *effects)
             return BACKLOG_AGAIN;
         finding_t finding = {0};
         int rc = s_find (self, fetch, reply->covered, &finding);
-        bool room = !finding.full && reply->copies.count + finding.count <= COPIES_MOST;
+        bool room = !finding.full && reply->copies.count + finding.count <= COPIES_MAX;
         for (size_t i = 0; i < finding.count && rc == STORE_OK && room; i++)
             rc = s_copy (self, s_place (fetch, reply->covered, finding.keys[i]), fetch->id.slot,
                          &reply->copies, effects);

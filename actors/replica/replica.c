@@ -81,10 +81,10 @@ static void *replica_create (const setup_t *setup)
     minter_init (&self->minter, setup->settings->partitions, &self->rng);
     records_init (&self->records, setup->store, setup->settings->partitions);
     if (setup->settings->idle_count > 0)
-        self->records.idle_most = setup->settings->idle_count;
-    self->records.shares_most = self->settings.shares_count > 0
-                                    ? self->settings.shares_count
-                                    : self->settings.n + COUNTER_FOLD_SPARE_COUNT;
+        self->records.idle_max = setup->settings->idle_count;
+    self->records.shares_max = self->settings.shares_count > 0
+                                   ? self->settings.shares_count
+                                   : self->settings.n + COUNTER_FOLD_SPARE_COUNT;
     hints_init (&self->hints, setup->store, setup->settings->hints_bytes);
     return self;
 }

@@ -24,9 +24,9 @@
 #define ITEM_SPARE 3
 
 /*  While the node stops, it tells clients to use another node. After QUIET_US without a request,
- *  and after QUIET_MOST_US in any case, it reads no more requests. */
+ *  and after QUIET_MAX_US in any case, it reads no more requests. */
 #define QUIET_US 50000u
-#define QUIET_MOST_US 1000000u
+#define QUIET_MAX_US 1000000u
 
 /*  Clients are read for longer than peers, because an unread request is not refused in time. */
 #define CLIENTS_US 2000u
@@ -368,7 +368,7 @@ static void s_read_pipe (shell_t *self)
         self->killed = true;
     if (command && streq (command, "$TERM") && !s_stopping (self)) {
         self->stop_us = host_now_us () + self->stop_timeout_us;
-        self->shut_us = host_now_us () + QUIET_MOST_US;
+        self->shut_us = host_now_us () + QUIET_MAX_US;
         s_step_kind (self, EVENT_STOP);
     }
     zstr_free (&command);

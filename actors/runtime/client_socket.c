@@ -56,8 +56,8 @@ client_socket_t *client_socket_new (listen_t listen, uint64_t value_bytes, drop_
     self->input = listen.limits ? listen.limits->input : (input_hooks_t){0};
     self->guarded = listen.curve != NULL;
     self->clients = client_table_new (socket_share (listen, LIMIT_REPLIES_BYTES));
-    uint64_t least = value_bytes + 1024 * 1024;
-    socket_limit (self->socket, listen.curve, 2 * value_bytes > least ? 2 * value_bytes : least,
+    uint64_t min = value_bytes + 1024 * 1024;
+    socket_limit (self->socket, listen.curve, 2 * value_bytes > min ? 2 * value_bytes : min,
                   LIMIT_CLIENT_FRAMES);
     zsock_set_linger (self->socket, LINGER_MS);
     /* Else a reply to a closed connection counts as sent. */

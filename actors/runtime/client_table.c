@@ -7,7 +7,7 @@
 #include "messages/limits.h"
 #include "messages/memory.h"
 
-#define CAPACITY_LEAST 64u /* chains; a power of two, as all capacities are */
+#define CAPACITY_MIN 64u /* chains; a power of two, as all capacities are */
 
 typedef struct entry entry_t;
 struct entry {
@@ -27,7 +27,7 @@ client_table_t *client_table_new (uint64_t replies_bytes)
 {
     client_table_t *self = memory_new (1, sizeof *self);
     self->whole = send_window_new (NULL, replies_bytes);
-    self->capacity = CAPACITY_LEAST;
+    self->capacity = CAPACITY_MIN;
     self->chains = memory_new (self->capacity, sizeof *self->chains);
     return self;
 }
@@ -80,7 +80,7 @@ static void s_renew (client_table_t *self)
         }
     free (self->chains);
     self->count = count;
-    self->capacity = CAPACITY_LEAST;
+    self->capacity = CAPACITY_MIN;
     while (self->capacity < 2 * count)
         self->capacity *= 2;
     self->chains = memory_new (self->capacity, sizeof *self->chains);

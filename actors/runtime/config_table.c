@@ -25,9 +25,9 @@ static const config_table_row_t s_rows[] = {
     ROW ("node", "machine", TEXT, settings.machine, .initial = ""),
     ROW ("node", "zone", TEXT, settings.zone, .initial = ""),
     ROW ("node", "region", TEXT, settings.region, .initial = "default"),
-    ROW ("node", "weight", WEIGHT, settings.weight, .initial = "1.0", .least = 1, .most = 10000),
-    ROW ("node", "shards", NUMBER, settings.shards, .initial = "1", .least = 1,
-         .most = LIMIT_SHARDS_COUNT),
+    ROW ("node", "weight", WEIGHT, settings.weight, .initial = "1.0", .min = 1, .max = 10000),
+    ROW ("node", "shards", NUMBER, settings.shards, .initial = "1", .min = 1,
+         .max = LIMIT_SHARDS_COUNT),
     ROW ("node", "scheduling", CHOICE, scheduling, .initial = "auto",
          .choices = "normal batch auto"),
     ROW ("listen", "client", LISTEN, client, .required = true, .example = "tcp://127.0.0.1:7101"),
@@ -46,43 +46,43 @@ static const config_table_row_t s_rows[] = {
     ROW ("cluster", "bootstrap", CHOICE, settings.all_seeds, .initial = "timeout",
          .choices = "timeout all-seeds"),
     ROW ("cluster", "partitions", NUMBER, settings.partitions, .initial = "256", .doubling = true,
-         .least = 1, .most = LIMIT_PARTITIONS_COUNT),
-    ROW ("cluster", "n", NUMBER, settings.n, .initial = "3", .least = 1, .most = LIMIT_REPLICAS),
-    ROW ("cluster", "r", NUMBER, settings.r, .initial = "2", .least = 1, .most = LIMIT_REPLICAS),
-    ROW ("cluster", "w", NUMBER, settings.w, .initial = "2", .least = 1, .most = LIMIT_REPLICAS),
+         .min = 1, .max = LIMIT_PARTITIONS_COUNT),
+    ROW ("cluster", "n", NUMBER, settings.n, .initial = "3", .min = 1, .max = LIMIT_REPLICAS),
+    ROW ("cluster", "r", NUMBER, settings.r, .initial = "2", .min = 1, .max = LIMIT_REPLICAS),
+    ROW ("cluster", "w", NUMBER, settings.w, .initial = "2", .min = 1, .max = LIMIT_REPLICAS),
     ROW ("request", "timeout", NUMBER, settings.timeout_ms, .initial = "1000", .unit = "ms",
-         .least = 1, .most = LIMIT_TIMEOUT_MS),
+         .min = 1, .max = LIMIT_TIMEOUT_MS),
     ROW ("store", "engine", CHOICE, engine, .initial = "bdb", .choices = "bdb memory"),
     ROW ("store", "durability", CHOICE, settings.durability, .initial = "batch",
          .choices = "batch periodic none"),
-    ROW ("store", "sync", NUMBER, settings.sync_ms, .initial = "100", .unit = "ms", .least = 1,
-         .most = 10000),
+    ROW ("store", "sync", NUMBER, settings.sync_ms, .initial = "100", .unit = "ms", .min = 1,
+         .max = 10000),
     ROW ("store", "cache", SIZE, cache_bytes, .initial = "auto", .automatic = true,
-         .least = MB, .most = 1024 * GB),
-    ROW ("store", "page", SIZE, page_bytes, .initial = "4KB", .doubling = true, .least = 512,
-         .most = 64 * KB),
-    ROW ("store", "scrub", NUMBER, settings.scrub_s, .initial = "604800", .unit = "s", .least = 1,
-         .most = 3650 * DAY_S),
+         .min = MB, .max = 1024 * GB),
+    ROW ("store", "page", SIZE, page_bytes, .initial = "4KB", .doubling = true, .min = 512,
+         .max = 64 * KB),
+    ROW ("store", "scrub", NUMBER, settings.scrub_s, .initial = "604800", .unit = "s", .min = 1,
+         .max = 3650 * DAY_S),
     ROW ("conflict", "policy", CHOICE, settings.policy, .initial = "siblings",
          .choices = "siblings last-write-wins"),
-    ROW ("limits", "value", SIZE, settings.value_bytes, .initial = "1MB", .least = KB,
-         .most = LIMIT_VALUE_BYTES),
-    ROW ("limits", "siblings", NUMBER, settings.siblings_count, .initial = "100", .least = 1,
-         .most = 1000),
-    ROW ("limits", "hints", SIZE, settings.hints_bytes, .initial = "1GB", .least = 1,
-         .most = 1024 * 1024 * GB),
-    ROW ("limits", "in_flight", NUMBER, settings.in_flight_count, .initial = "4096", .least = 1,
-         .most = 1000000),
+    ROW ("limits", "value", SIZE, settings.value_bytes, .initial = "1MB", .min = KB,
+         .max = LIMIT_VALUE_BYTES),
+    ROW ("limits", "siblings", NUMBER, settings.siblings_count, .initial = "100", .min = 1,
+         .max = 1000),
+    ROW ("limits", "hints", SIZE, settings.hints_bytes, .initial = "1GB", .min = 1,
+         .max = 1024 * 1024 * GB),
+    ROW ("limits", "in_flight", NUMBER, settings.in_flight_count, .initial = "4096", .min = 1,
+         .max = 1000000),
     ROW ("log", "level", CHOICE, level, .initial = "notice",
          .choices = "error warning notice info debug"),
-    ROW ("delete", "grace", NUMBER, settings.grace_s, .initial = "86400", .unit = "s", .least = 1,
-         .most = 36500 * DAY_S),
-    ROW ("repair", "interval", NUMBER, settings.repair_s, .initial = "600", .unit = "s", .least = 1,
-         .most = 365 * DAY_S),
-    ROW ("repair", "rate", SIZE, settings.repair_bytes, .initial = "32MB", .least = 1,
-         .most = LIMIT_RATE_BYTES),
+    ROW ("delete", "grace", NUMBER, settings.grace_s, .initial = "86400", .unit = "s", .min = 1,
+         .max = 36500 * DAY_S),
+    ROW ("repair", "interval", NUMBER, settings.repair_s, .initial = "600", .unit = "s", .min = 1,
+         .max = 365 * DAY_S),
+    ROW ("repair", "rate", SIZE, settings.repair_bytes, .initial = "32MB", .min = 1,
+         .max = LIMIT_RATE_BYTES),
     ROW ("monitor", "interval", NUMBER, settings.monitor_ms, .initial = "1000", .unit = "ms",
-         .least = 100, .most = 1000 * DAY_S),
+         .min = 100, .max = 1000 * DAY_S),
     ROW ("security", "curve", CHOICE, curve, .initial = "no", .choices = "no yes"),
     ROW ("security", "trusted", CHOICE, trusted, .initial = "no", .choices = "no yes"),
     ROW ("security", "certificate", PATH, certificate, .initial = "node1.cert"),
@@ -90,7 +90,7 @@ static const config_table_row_t s_rows[] = {
     ROW ("security", "clients", PATH, clients, .initial = "clients/"),
     ROW ("security", "operators", PATH, operators, .initial = "operators/"),
     ROW ("security", "secret", PATH, secret, .initial = "cluster.secret"),
-    ROW ("security", "spare", NUMBER, spare, .initial = "50", .least = 1, .most = 60000),
+    ROW ("security", "spare", NUMBER, spare, .initial = "50", .min = 1, .max = 60000),
 };
 /* clang-format on */
 
@@ -145,7 +145,7 @@ size_t config_table_find_section (const char *section)
 
 #define GUESS_BYTES 31u /* the longest "section/name" has 19 */
 
-static size_t s_least (size_t a, size_t b)
+static size_t s_min (size_t a, size_t b)
 {
     return a < b ? a : b;
 }
@@ -165,10 +165,10 @@ static size_t s_distance (const char *a, const char *b)
         now[0] = i;
         for (size_t j = 1; j <= b_size; j++) {
             int x = tolower ((unsigned char) a[i - 1]), y = tolower ((unsigned char) b[j - 1]);
-            now[j] = s_least (s_least (now[j - 1], above[j]) + 1, above[j - 1] + (x != y));
+            now[j] = s_min (s_min (now[j - 1], above[j]) + 1, above[j - 1] + (x != y));
             if (i > 1 && j > 1 && x == tolower ((unsigned char) b[j - 2]) &&
                 y == tolower ((unsigned char) a[i - 2]))
-                now[j] = s_least (now[j], twice[j - 2] + 1);
+                now[j] = s_min (now[j], twice[j - 2] + 1);
         }
     }
     return rows[a_size % 3][b_size];
@@ -177,7 +177,7 @@ static size_t s_distance (const char *a, const char *b)
 size_t config_table_slip (const char *written, const char *word)
 {
     size_t distance = s_distance (written, word);
-    return distance <= s_least ((strlen (word) + 1) / 3, 2) ? distance : SIZE_MAX;
+    return distance <= s_min ((strlen (word) + 1) / 3, 2) ? distance : SIZE_MAX;
 }
 
 size_t config_table_guess (const char *section, const char *name)

@@ -33,8 +33,8 @@ typedef struct {
     const char *choices; /* words with a space between them */
     const char *unit;    /* behind a number, or NULL */
     const char *example; /* of an endpoint, and of a required value */
-    uint64_t least;
-    uint64_t most;
+    uint64_t min;
+    uint64_t max;
     size_t offset; /* in config_t */
     size_t size;
 } config_table_row_t;

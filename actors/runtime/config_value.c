@@ -47,7 +47,7 @@ static void s_right_choice (const config_table_row_t *row, char *right)
 static char *s_right (const config_table_row_t *row, char *right)
 {
     const char *what = row->doubling ? "a power of two" : NULL;
-    char least[SIZE_BYTES], most[SIZE_BYTES];
+    char min[SIZE_BYTES], max[SIZE_BYTES];
     switch (row->kind) {
     case VALUE_TEXT:
         snprintf (right, LIMIT_SENTENCE_BYTES, "a name of at most %u bytes in UTF-8",
@@ -72,19 +72,19 @@ static char *s_right (const config_table_row_t *row, char *right)
         break;
     case VALUE_NUMBER:
         snprintf (right, LIMIT_SENTENCE_BYTES, "%s from %llu to %llu%s%s",
-                  what ? what : "a whole number", (unsigned long long) row->least,
-                  (unsigned long long) row->most, row->unit ? " " : "", row->unit ? row->unit : "");
+                  what ? what : "a whole number", (unsigned long long) row->min,
+                  (unsigned long long) row->max, row->unit ? " " : "", row->unit ? row->unit : "");
         break;
     case VALUE_SIZE:
         snprintf (right, LIMIT_SENTENCE_BYTES,
                   "%s from %s to %s, in bytes or with KB, MB or GB directly after the number%s",
-                  what ? what : "a size", s_print_size (row->least, least),
-                  s_print_size (row->most, most), row->automatic ? "; or auto" : "");
+                  what ? what : "a size", s_print_size (row->min, min),
+                  s_print_size (row->max, max), row->automatic ? "; or auto" : "");
         break;
     case VALUE_WEIGHT:
         snprintf (right, LIMIT_SENTENCE_BYTES, "a number from %llu.%02llu to %llu.%02llu",
-                  (unsigned long long) row->least / 100, (unsigned long long) row->least % 100,
-                  (unsigned long long) row->most / 100, (unsigned long long) row->most % 100);
+                  (unsigned long long) row->min / 100, (unsigned long long) row->min % 100,
+                  (unsigned long long) row->max / 100, (unsigned long long) row->max % 100);
         break;
     case VALUE_CHOICE: s_right_choice (row, right); break;
     }
@@ -214,14 +214,14 @@ static wrong_t s_read_number (const config_table_row_t *row, void *field, const 
         return sized ? "is not a size" : "is not a whole number";
     uint64_t number = 0;
     for (size_t i = 0; i < digits; i++) {
-        if (number > row->most)
+        if (number > row->max)
             return "is too large";
         number = number * 10 + (uint64_t) (value[i] - '0');
     }
-    if (number > row->most >> shift)
+    if (number > row->max >> shift)
         return "is too large";
     number <<= shift;
-    if (number < row->least)
+    if (number < row->min)
         return "is too small";
     if (row->doubling && (number & (number - 1)) != 0)
         return "is not a power of two";
@@ -248,9 +248,9 @@ static wrong_t s_read_weight (const config_table_row_t *row, double *field, cons
         if (at > value + whole)
             scale *= 10;
     }
-    if (number * 100 < row->least * scale)
+    if (number * 100 < row->min * scale)
         return "is too small";
-    if (number * 100 > row->most * scale)
+    if (number * 100 > row->max * scale)
         return "is too large";
     *field = (double) number / (double) scale;
     return NULL;

@@ -13,16 +13,16 @@
 #include "store/file_limit.h"
 #include "failed_handshakes.h"
 
-#define RESERVE 24u        /* for the store's files, and sockets within the node */
-#define RESERVE_SHARE 8u   /* plus an eighth of all, for connections to peers */
-#define RESERVE_MOST 1000u /* the maximum of that eighth */
-#define QUEUE_SHARE 32u    /* the listen backlog is a thirty-second of all descriptors */
-#define QUEUE_LEAST 8u     /* its minimum */
-#define QUEUE_MOST 100u    /* its maximum, ZeroMQ's default */
-#define HELD_MORE 8u       /* descriptors held beyond the backlog */
-#define RETRY_MS 100       /* between two checks of a shut socket */
-#define NOTICES_MOST 1000u /* read at a time */
-#define PROBES_MAX 256u    /* descriptors that one system call tests */
+#define RESERVE 24u       /* for the store's files, and sockets within the node */
+#define RESERVE_SHARE 8u  /* plus an eighth of all, for connections to peers */
+#define RESERVE_MAX 1000u /* the maximum of that eighth */
+#define QUEUE_SHARE 32u   /* the listen backlog is a thirty-second of all descriptors */
+#define QUEUE_MIN 8u      /* its minimum */
+#define QUEUE_MAX 100u    /* its maximum, ZeroMQ's default */
+#define HELD_MORE 8u      /* descriptors held beyond the backlog */
+#define RETRY_MS 100      /* between two checks of a shut socket */
+#define NOTICES_MAX 1000u /* read at a time */
+#define PROBES_MAX 256u   /* descriptors that one system call tests */
 
 struct connection_limit {
     void *socket;                       /* the caller's */
@@ -31,9 +31,9 @@ struct connection_limit {
     atomic_int listener;                /* the kernel's socket, ZeroMQ's; -1: not bound yet */
     int further[LIMIT_ADDRESSES_COUNT]; /* likewise, of other addresses and listen/local */
     atomic_size_t further_count;
-    rlim_t most;    /* descriptors that this process may have */
+    rlim_t max;     /* descriptors that this process may have */
     rlim_t reserve; /* of those, the number that must stay free */
-    int held[QUEUE_MOST + HELD_MORE];
+    int held[QUEUE_MAX + HELD_MORE];
     size_t held_count;
     connection_limit_kind_t kind;
     bool shut;
@@ -57,7 +57,7 @@ static rlim_t s_free (const connection_limit_t *self, rlim_t wanted)
         return 0;
     close (next);
     rlim_t found = 0;
-    for (rlim_t fd = self->most; fd > 0 && found < wanted;) {
+    for (rlim_t fd = self->max; fd > 0 && found < wanted;) {
         struct pollfd probes[PROBES_MAX];
         size_t count = 0;
         while (count < PROBES_MAX && fd > 0 && found + count < wanted)
@@ -73,8 +73,8 @@ static rlim_t s_free (const connection_limit_t *self, rlim_t wanted)
 /*  The backlog: connections that the kernel may accept before ZeroMQ takes them. */
 static unsigned s_queue (const connection_limit_t *self)
 {
-    rlim_t share = self->most / QUEUE_SHARE;
-    return share < QUEUE_LEAST ? QUEUE_LEAST : share > QUEUE_MOST ? QUEUE_MOST : (unsigned) share;
+    rlim_t share = self->max / QUEUE_SHARE;
+    return share < QUEUE_MIN ? QUEUE_MIN : share > QUEUE_MAX ? QUEUE_MAX : (unsigned) share;
 }
 
 /*  The number of descriptors held for the backlog while the socket is open. */
@@ -86,7 +86,7 @@ static size_t s_quota (const connection_limit_t *self)
 /*  Returns how many of the highest descriptors are closed to accepted connections. */
 static rlim_t s_floor (const connection_limit_t *self)
 {
-    return self->reserve < self->most ? self->reserve / 2 : 0;
+    return self->reserve < self->max ? self->reserve / 2 : 0;
 }
 
 /*  Fills the quota of held descriptors. False if too few are left. */
@@ -119,7 +119,7 @@ static void s_notice (connection_limit_t *self, int event, uint32_t value)
     else if (event == ZMQ_EVENT_LISTENING && self->further_count < LIMIT_ADDRESSES_COUNT) {
         self->further[self->further_count] = (int) value;
         self->further_count++;
-    } else if (event == ZMQ_EVENT_ACCEPTED && value >= self->most - s_floor (self))
+    } else if (event == ZMQ_EVENT_ACCEPTED && value >= self->max - s_floor (self))
         shutdown ((int) value, SHUT_RDWR); /* libzmq reads the end, and closes the descriptor */
     self->stopped = self->stopped || event == ZMQ_EVENT_MONITOR_STOPPED;
     if (self->handshakes)
@@ -132,7 +132,7 @@ static bool s_notices (connection_limit_t *self)
     unsigned count = 0;
     uint32_t value;
     int event;
-    while (count < NOTICES_MOST && (event = socket_notice (self->watch, &value)) != 0) {
+    while (count < NOTICES_MAX && (event = socket_notice (self->watch, &value)) != 0) {
         s_notice (self, event, value);
         count++;
     }
@@ -212,9 +212,9 @@ connection_limit_t *connection_limit_new (void *socket, connection_limit_kind_t 
     atomic_init (&self->news, 0);
     struct rlimit limit;
     getrlimit (RLIMIT_NOFILE, &limit); /* cannot fail, and the limit is finite */
-    self->most = limit.rlim_cur;
-    rlim_t share = self->most / RESERVE_SHARE;
-    self->reserve = (RESERVE + (share < RESERVE_MOST ? share : RESERVE_MOST)) /
+    self->max = limit.rlim_cur;
+    rlim_t share = self->max / RESERVE_SHARE;
+    self->reserve = (RESERVE + (share < RESERVE_MAX ? share : RESERVE_MAX)) /
                     (kind == CONNECTION_LIMIT_PEERS ? 2 : 1);
     s_hold (self);
     self->kind = kind;

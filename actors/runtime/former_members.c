@@ -9,7 +9,7 @@
 #include "store/salvage/members_file.h"
 #include "store/identity_row.h"
 
-#define FILE_BYTES_MOST (16u << 20) /* of LIMIT_MEMBERS_COUNT rows, and more */
+#define FILE_BYTES_MAX (16u << 20) /* of LIMIT_MEMBERS_COUNT rows, and more */
 
 /* ---- from the store ---- */
 
@@ -63,7 +63,7 @@ int former_members_write (const char *folder, store_t *recovered, const settings
     }
     former.outdated = outdated;
     buffer_t buffer;
-    buffer_init (&buffer, FILE_BYTES_MOST);
+    buffer_init (&buffer, FILE_BYTES_MAX);
     int result = -1;
     if (codec_encode (&load_rows_reply_schema, &former, &buffer) == 0)
         result = folder_replace (folder, FOLDER_FORMER_MEMBERS, buffer.data, buffer.size);
@@ -79,8 +79,8 @@ int former_members_write (const char *folder, store_t *recovered, const settings
 void former_members_read (const char *folder, load_rows_reply_t *former)
 {
     *former = (load_rows_reply_t){.identity = {.cluster = 0}};
-    char *data = memory_resize (NULL, FILE_BYTES_MOST, 1);
-    ssize_t size = folder_load (folder, FOLDER_FORMER_MEMBERS, data, FILE_BYTES_MOST);
+    char *data = memory_resize (NULL, FILE_BYTES_MAX, 1);
+    ssize_t size = folder_load (folder, FOLDER_FORMER_MEMBERS, data, FILE_BYTES_MAX);
     load_rows_reply_t read;
     if (size > 0 && codec_decode (&load_rows_reply_schema, bytes_view (data, (size_t) size), &read,
                                   NULL) == 0) {

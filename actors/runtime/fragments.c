@@ -12,7 +12,7 @@
 #define AT_OFFSET 9u
 #define AT_TOTAL 17u
 #define TIMEOUT_US 10000000u /* from one fragment to the next */
-#define PARTIALS_MOST 256u   /* frames that are not whole yet */
+#define PARTIALS_MAX 256u    /* frames that are not whole yet */
 
 /* ---- the sender ---- */
 
@@ -55,17 +55,17 @@ typedef struct {
 } partial_t;
 
 struct fragments {
-    uint64_t most;
+    uint64_t max;
     uint64_t held;
     partial_t *items;
     size_t count;
     size_t capacity;
 };
 
-fragments_t *fragments_new (uint64_t most)
+fragments_t *fragments_new (uint64_t max)
 {
     fragments_t *self = memory_new (1, sizeof *self);
-    self->most = most;
+    self->max = max;
     return self;
 }
 
@@ -126,7 +126,7 @@ static partial_t *s_begin (fragments_t *self, bytes_t source, uint64_t number, u
 /*  Makes room for `size` bytes by dropping frames of other sources. False if that is not enough. */
 static bool s_make_room (fragments_t *self, bytes_t source, size_t size)
 {
-    while (self->held + size > self->most || self->count > PARTIALS_MOST) {
+    while (self->held + size > self->max || self->count > PARTIALS_MAX) {
         partial_t *oldest = NULL;
         for (size_t i = 0; i < self->count; i++)
             if (!bytes_equal (self->items[i].source, source) &&
@@ -154,7 +154,7 @@ fragments_outcome_t fragments_join (fragments_t *self, bytes_t source, bytes_t f
         s_drop (self, partial);
         partial = NULL;
     }
-    bool room = total <= self->most && s_make_room (self, source, piece.size);
+    bool room = total <= self->max && s_make_room (self, source, piece.size);
     partial = s_find (self, source); /* others may have moved */
     if (!partial && offset == 0 && room && piece.size < total)
         partial = s_begin (self, source, number, total);

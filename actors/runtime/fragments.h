@@ -26,8 +26,8 @@ int fragments_send (send_window_t *window, void *handle, bytes_t route, bytes_t 
 
 typedef struct fragments fragments_t;
 
-/*  Holds incomplete frames, of `most` bytes together. */
-fragments_t *fragments_new (uint64_t most);
+/*  Holds incomplete frames, of `max` bytes together. */
+fragments_t *fragments_new (uint64_t max);
 void fragments_destroy (fragments_t **self_p);
 
 /*  Whether the message is a fragment and not a frame. */

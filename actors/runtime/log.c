@@ -43,12 +43,12 @@ static bool s_is_enabled (const log_t *self, level_t level)
     return level <= self->level;
 }
 
-/*  Quotes up to `most` bytes of the text into `to`, which holds 2 * most + 3. UTF-8 is kept;
+/*  Quotes up to `max` bytes of the text into `to`, which holds 2 * most + 3. UTF-8 is kept;
  *  control characters become spaces. */
-static void s_quote (char *to, const char *text, size_t most)
+static void s_quote (char *to, const char *text, size_t max)
 {
     *to++ = '"';
-    for (size_t i = 0; i < most && text[i]; i++) {
+    for (size_t i = 0; i < max && text[i]; i++) {
         if (text[i] == '"' || text[i] == '\\')
             *to++ = '\\';
         *to++ = (char) ((unsigned char) text[i] < ' ' || text[i] == 0x7f ? ' ' : text[i]);

@@ -250,8 +250,8 @@ static bool s_has_room (const outbox_t *self, uint64_t values)
     if (frames >= LIMIT_MAILBOX_FRAMES)
         return false;
     uint64_t bytes = atomic_load_explicit (&self->load->bytes, memory_order_relaxed);
-    uint64_t most = self->max_bytes;
-    return bytes < (values > 0 ? most : most + most / LIGHT_SHARE);
+    uint64_t max = self->max_bytes;
+    return bytes < (values > 0 ? max : max + max / LIGHT_SHARE);
 }
 
 size_t outbox_add (outbox_t *self, message_t **message_p)

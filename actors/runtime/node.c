@@ -54,10 +54,10 @@ struct node {
     load_rows_reply_t former; /* the members known to a store that was moved aside */
     bool data_aside;          /* the files of such a store are still in the folder */
     uint64_t recovery_us;
-    uint64_t cuts_us;                 /* when the next search for cut connections is due */
-    bool port_used;                   /* by this process, which may not have freed it yet */
-    actor_t *actors[ROLE_TABLE_MOST]; /* as roles_rows */
-    connection_limits_t limits;       /* of all listening sockets */
+    uint64_t cuts_us;                /* when the next search for cut connections is due */
+    bool port_used;                  /* by this process, which may not have freed it yet */
+    actor_t *actors[ROLE_TABLE_MAX]; /* as roles_rows */
+    connection_limits_t limits;      /* of all listening sockets */
 };
 
 static listen_t s_listen (node_t *self, listen_id_t id)
@@ -328,7 +328,7 @@ static int s_begin_patiently (node_t *self, char *why)
 
 node_t *node_new (const config_t *config, const char *version, char *why)
 {
-    assert (roles_count <= ROLE_TABLE_MOST);
+    assert (roles_count <= ROLE_TABLE_MAX);
     node_t *self = memory_new (1, sizeof *self);
     self->config = config;
     self->version = version;

@@ -13,17 +13,17 @@ _Static_assert(LIMIT_IDLE_REQUESTS_US > LIMIT_TIMEOUT_MS * 1000,
                "no connection closes while a request waits for its answer");
 
 #define RECONNECT_MS 100
-#define RECONNECT_MS_MOST 1000
+#define RECONNECT_MS_MAX 1000
 #define CONNECT_MS 2000           /* the kernel would try a machine without power for two minutes */
 #define WAIT_US 1000000u          /* for the first connection */
 #define WAIT_BYTES (1024u * 1024) /* of the one frame that waits by default */
 #define IDLE_US 60000000u
-#define LOOK_US 5000u         /* until a name without an address is looked up again */
-#define LOOK_US_MOST 1000000u /* that pause doubles each time, up to this */
-#define FOLLOW_US 10000000u   /* between two checks whether a name's address has changed */
-#define REST_US 1000000u      /* the pause after all keys have failed */
-#define RENEW_US 5000000u     /* a socket without a connection is replaced after this time */
-#define TURN_US 1000000u      /* the same in the first pass, if the name has several addresses */
+#define LOOK_US 5000u        /* until a name without an address is looked up again */
+#define LOOK_US_MAX 1000000u /* that pause doubles each time, up to this */
+#define FOLLOW_US 10000000u  /* between two checks whether a name's address has changed */
+#define REST_US 1000000u     /* the pause after all keys have failed */
+#define RENEW_US 5000000u    /* a socket without a connection is replaced after this time */
+#define TURN_US 1000000u     /* the same in the first pass, if the name has several addresses */
 #define TRIED_EVENTS                                                        \
     (ZMQ_EVENT_HANDSHAKE_SUCCEEDED | ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL | \
      ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL | ZMQ_EVENT_HANDSHAKE_FAILED_AUTH)
@@ -104,10 +104,10 @@ static waiting_t s_take_waiting (peer_socket_t *self)
     return oldest;
 }
 
-/*  Drops all waiting frames that came before `before_us`, and the oldest beyond `most`. */
-static void s_drop_waiting (peer_socket_t *self, uint64_t before_us, size_t most)
+/*  Drops all waiting frames that came before `before_us`, and the oldest beyond `max`. */
+static void s_drop_waiting (peer_socket_t *self, uint64_t before_us, size_t max)
 {
-    while (self->waiting_count > most ||
+    while (self->waiting_count > max ||
            (self->waiting_count > 0 && self->waiting[0].since_us < before_us)) {
         waiting_t oldest = s_take_waiting (self);
         bytes_clear (&oldest.frame);
@@ -199,7 +199,7 @@ static void s_connect (peer_socket_t *self, bytes_t key)
     zsock_set_immediate (socket, 1); /* no queue for a peer that is not there */
     zsock_set_connect_timeout (socket, CONNECT_MS);
     zsock_set_reconnect_ivl (socket, RECONNECT_MS);
-    zsock_set_reconnect_ivl_max (socket, RECONNECT_MS_MOST);
+    zsock_set_reconnect_ivl_max (socket, RECONNECT_MS_MAX);
     zsock_set_ipv6 (socket, strchr (target, '[') != NULL);
     socket_draw_id (socket);
     if (self->curve)
@@ -295,7 +295,7 @@ uint64_t peer_sockets_look (peer_sockets_t *self)
     if (self->look_us == UINT64_MAX || host_now_us () < self->look_us)
         return self->look_us;
     self->look_us = UINT64_MAX;
-    self->pause_us = 2 * self->pause_us < LOOK_US_MOST ? 2 * self->pause_us : LOOK_US_MOST;
+    self->pause_us = 2 * self->pause_us < LOOK_US_MAX ? 2 * self->pause_us : LOOK_US_MAX;
     for (size_t i = 0; i < self->count; i++)
         if (!self->items[i]->socket && self->items[i]->place.kind == HOST_NAME &&
             self->items[i]->address[0] == '\0')
@@ -368,8 +368,8 @@ static peer_socket_t *s_find (const peer_sockets_t *self, bytes_t endpoint, byte
     return NULL;
 }
 
-/*  Closes the sockets that are not kept, except for the `most` most recently used. */
-static void s_shrink (peer_sockets_t *self, size_t most)
+/*  Closes the sockets that are not kept, except for the `max` most recently used. */
+static void s_shrink (peer_sockets_t *self, size_t max)
 {
     for (;;) {
         size_t spare = 0;
@@ -381,7 +381,7 @@ static void s_shrink (peer_sockets_t *self, size_t most)
                 oldest = i;
         }
         bool idle = spare > 0 && host_now_us () - self->items[oldest]->used_us > IDLE_US;
-        if (spare <= most && !idle)
+        if (spare <= max && !idle)
             return;
         s_close (self, oldest);
     }

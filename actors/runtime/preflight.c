@@ -24,21 +24,21 @@
 #include "secure_folder.h"
 #include "socket.h"
 
-#define DESCRIPTORS_LEAST 160u /* of a node without peers and clients */
+#define DESCRIPTORS_MIN 160u /* of a node without peers and clients */
 #define LOOK_CACHE_BYTES (1u << 20)
 #define DESCRIPTORS_CURVE 16u /* and so many more with CURVE */
 
 int preflight_descriptors (const config_t *config, char *why)
 {
     struct rlimit limit;
-    rlim_t least = DESCRIPTORS_LEAST + (config->curve || config->secured ? DESCRIPTORS_CURVE : 0);
-    if (getrlimit (RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur >= least)
+    rlim_t min = DESCRIPTORS_MIN + (config->curve || config->secured ? DESCRIPTORS_CURVE : 0);
+    if (getrlimit (RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur >= min)
         return 0;
     snprintf (
         why, LIMIT_SENTENCE_BYTES,
         "this process is limited to %llu file descriptors, but a node needs %llu, plus one for "
         "each client and each peer; raise `ulimit -n`, or LimitNOFILE of its service",
-        (unsigned long long) limit.rlim_cur, (unsigned long long) least);
+        (unsigned long long) limit.rlim_cur, (unsigned long long) min);
     return -1;
 }
 

@@ -25,6 +25,6 @@ typedef struct {
 /*  A role comes after those it sends to when it starts, and stops before them. */
 extern const role_table_row_t roles_rows[];
 extern const size_t roles_count;
-#define ROLE_TABLE_MOST ROLE_COUNT
+#define ROLE_TABLE_MAX ROLE_COUNT
 
 #endif

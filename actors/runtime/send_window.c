@@ -15,7 +15,7 @@
 
 struct send_window {
     send_window_t *whole; /* NULL: this is one */
-    uint64_t most;
+    uint64_t max;
     atomic_uint_fast64_t held;
     atomic_uint_fast64_t users; /* its owner, its frames, and for a whole its windows */
 };
@@ -30,11 +30,11 @@ typedef struct {
 
 /* ---- life ---- */
 
-send_window_t *send_window_new (send_window_t *whole, uint64_t most)
+send_window_t *send_window_new (send_window_t *whole, uint64_t max)
 {
     send_window_t *self = memory_new (1, sizeof *self);
     self->whole = whole;
-    self->most = most;
+    self->max = max;
     atomic_init (&self->held, 0);
     atomic_init (&self->users, 1);
     if (whole)
@@ -81,17 +81,17 @@ static void s_discount (send_window_t *self, uint64_t bytes)
 static uint64_t s_bound (const send_window_t *self)
 {
     if (!self->whole)
-        return self->most;
+        return self->max;
     uint64_t held = send_window_held (self->whole);
-    uint64_t share = held < self->whole->most ? (self->whole->most - held) / SHARE : 0;
-    return share < self->most ? share : self->most;
+    uint64_t share = held < self->whole->max ? (self->whole->max - held) / SHARE : 0;
+    return share < self->max ? share : self->max;
 }
 
 bool send_window_has_room (const send_window_t *self, size_t size)
 {
     uint64_t bound = s_bound (self);
     if (size <= LIMIT_SMALL_REPLY_BYTES)
-        bound += self->most / SMALL_SHARE;
+        bound += self->max / SMALL_SHARE;
     return send_window_held (self) < bound;
 }
 

@@ -16,8 +16,8 @@
 
 typedef struct send_window send_window_t;
 
-/*  A window of `most` bytes, part of `whole`. If `whole` is NULL, the window is itself a whole. */
-send_window_t *send_window_new (send_window_t *whole, uint64_t most);
+/*  A window of `max` bytes, part of `whole`. If `whole` is NULL, the window is itself a whole. */
+send_window_t *send_window_new (send_window_t *whole, uint64_t max);
 /*  May be called at any time: frames that are out keep the memory, and still count. */
 void send_window_destroy (send_window_t **self_p);
 

@@ -14,7 +14,7 @@
 /*  The connection to a silent peer, such as a machine without power, is closed after this time. */
 #define DEAD_PEER_MS 20000 /* the longest request: a busy client keeps its replies */
 #define IDLE_PROBE_S 60
-#define FRAMES_LEAST 2u /* one is worked on while the next one comes */
+#define FRAMES_MIN 2u /* one is worked on while the next one comes */
 #define REBIND_MS 5000
 
 const curve_t *socket_new_keys (const keyring_t *keyring)
@@ -170,8 +170,8 @@ int socket_bind (void *self, listen_t listen, char *why)
 {
     uint32_t frames_in = (uint32_t) zsock_rcvhwm (self);
     uint64_t fitting = socket_share (listen, frames_in);
-    if (frames_in > FRAMES_LEAST)
-        zsock_set_rcvhwm (self, (int) (fitting > FRAMES_LEAST ? fitting : FRAMES_LEAST));
+    if (frames_in > FRAMES_MIN)
+        zsock_set_rcvhwm (self, (int) (fitting > FRAMES_MIN ? fitting : FRAMES_MIN));
     if (listen.curve)
         s_require_curve (self, listen);
     if (s_bind_addresses (self, listen, why) != 0)
@@ -239,11 +239,11 @@ void socket_limit (void *self, const curve_t *curve, uint64_t frame_bytes, uint3
 {
     /* The option has 64 bits, CZMQ's setter only 32. libzmq compares it with the size on the
      * wire. */
-    int64_t most = (int64_t) frame_bytes + (curve ? LIMIT_SEAL_BYTES : 0);
-    zmq_setsockopt (zsock_resolve (self), ZMQ_MAXMSGSIZE, &most, sizeof most);
+    int64_t max = (int64_t) frame_bytes + (curve ? LIMIT_SEAL_BYTES : 0);
+    zmq_setsockopt (zsock_resolve (self), ZMQ_MAXMSGSIZE, &max, sizeof max);
     uint64_t frames_in = LIMIT_ARRIVED_BYTES / frame_bytes;
-    if (frames_in < FRAMES_LEAST)
-        frames_in = FRAMES_LEAST;
+    if (frames_in < FRAMES_MIN)
+        frames_in = FRAMES_MIN;
     if (frames_in > frames_out)
         frames_in = frames_out;
     zsock_set_sndhwm (self, (int) frames_out);
@@ -281,7 +281,7 @@ bytes_t socket_bytes (zmq_msg_t *frame)
 {
     /* libzmq reads many small frames into one block, and a kept frame would keep the whole
      * block. */
-    if (zmq_msg_size (frame) < BYTES_SHARED_LEAST)
+    if (zmq_msg_size (frame) < BYTES_SHARED_MIN)
         return bytes_view (zmq_msg_data (frame), zmq_msg_size (frame));
     shared_frame_t *self = memory_new (1, sizeof *self);
     self->shared.free = s_shared_free;

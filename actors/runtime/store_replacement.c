@@ -23,7 +23,7 @@
 #include "systemd.h"
 
 /*  If a store is replaced this often, an operator must check the disk. */
-#define ASIDES_MOST 4
+#define ASIDES_MAX 4
 #define ADVICE_EXPORT "save its intact keys with `cartwheeld --export`, or restore it from a backup"
 
 /*  The new store is in a subfolder, whose name shows the next step after a crash. */
@@ -57,12 +57,12 @@ __attribute__ ((format (printf, 2, 3))) static int s_refuse (char *why, const ch
 
 static int s_check_asides (const config_t *config, char *why)
 {
-    if (folder_usage (config->data).asides < ASIDES_MOST)
+    if (folder_usage (config->data).asides < ASIDES_MAX)
         return 0;
     return s_refuse (why,
                      "the store was already replaced %d times, and failed again: %.600s; check the "
                      "disk, then move the folders " FOLDER_ASIDE "* out of %.200s and start again",
-                     ASIDES_MOST, why, config->data);
+                     ASIDES_MAX, why, config->data);
 }
 
 static int s_cannot_move (const config_t *config, char *why)
@@ -135,7 +135,7 @@ static int s_plan (salvage_work_t *self, char *why)
         self->others = self->others || (rows.members.items[i].node != rows.identity.node &&
                                         rows.members.items[i].state <= MEMBER_LEAVING);
     ring_t *ring = ring_new (&(snapshot_t){.identity = rows.identity, .slots = rows.slots});
-    self->shared = self->others && quorum_rule_least (ring, settings).n > 1;
+    self->shared = self->others && quorum_rule_min (ring, settings).n > 1;
     ring_destroy (&ring);
     bool readable = identity_is_readable (&rows.identity, why);
     codec_clear (&load_rows_reply_schema, &rows);

@@ -208,8 +208,8 @@ void transport_flush (transport_t *self)
  *  reused. A large one takes the buffer's memory, to avoid a copy. */
 static bytes_t s_frame (transport_t *self)
 {
-    return self->buffer.size < BYTES_SHARED_LEAST ? buffer_view (&self->buffer)
-                                                  : buffer_take (&self->buffer);
+    return self->buffer.size < BYTES_SHARED_MIN ? buffer_view (&self->buffer)
+                                                : buffer_take (&self->buffer);
 }
 
 /*  Sends a frame as fragments_send does. Returns the reason for its loss, or DROP_COUNT if sent. */
@@ -521,8 +521,8 @@ zmq_pollitem_t *transport_items (transport_t *self, size_t *count)
     if (s_stale (self)) {
         free (self->items);
         self->rebound = false;
-        size_t most = ITEM_INBOX + 2 + 2 * peer_sockets_count (self->dealers);
-        self->items = memory_new (most, sizeof *self->items);
+        size_t max = ITEM_INBOX + 2 + 2 * peer_sockets_count (self->dealers);
+        self->items = memory_new (max, sizeof *self->items);
         size_t next = ITEM_INBOX;
         self->items[next++].socket = inbox_handle (self->inbox);
         if (self->router)

@@ -449,8 +449,8 @@ static void s_give_limits (request_t *request, bool write, const link_t *link, u
                            uint64_t until_ms)
 {
     uint64_t time_ms = until_ms > now_ms ? until_ms - now_ms : 0;
-    uint64_t least_ms = time_ms > 2 * MARGIN_MS ? time_ms - MARGIN_MS : 1 + time_ms / 2;
-    uint32_t limit_ms = least_ms < LIMIT_TIMEOUT_MS ? (uint32_t) least_ms : LIMIT_TIMEOUT_MS;
+    uint64_t min_ms = time_ms > 2 * MARGIN_MS ? time_ms - MARGIN_MS : 1 + time_ms / 2;
+    uint32_t limit_ms = min_ms < LIMIT_TIMEOUT_MS ? (uint32_t) min_ms : LIMIT_TIMEOUT_MS;
     GIVE (request, request, timeout, limit_ms);
     request->has &= ~CODEC_BIT (request, until); /* it was computed for another node's clock */
     uint64_t until = write ? link_clock (link, now_ms + limit_ms) : 0;

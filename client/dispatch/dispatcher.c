@@ -36,7 +36,7 @@
 #define WINDOW_COUNT 4096u      /* the same for other jobs with a pace */
 #define ANSWER_BYTES (1u << 20) /* assumed size of a read's reply, at first */
 #define PAUSE_MS 20u            /* after all nodes have failed; doubles until a job succeeds */
-#define PAUSE_MS_MOST 320u
+#define PAUSE_MS_MAX 320u
 #define CONNECT_LOOK_MS 10u  /* no event tells when a link may connect again */
 #define FEW_MEMBERS_COUNT 3u /* links to learned members, if descriptors are too few for owners */
 #define SLOW_BYTES_A_MS 50u  /* No new connection cuts off an upload that is this quick. */
@@ -586,7 +586,7 @@ static void s_end_pass (dispatcher_t *self)
             else
                 self->resume_ms = MIN (self->resume_ms, job->until_ms);
         }
-        self->pause_ms = MIN (2 * self->pause_ms, PAUSE_MS_MOST);
+        self->pause_ms = MIN (2 * self->pause_ms, PAUSE_MS_MAX);
     }
 }
 
@@ -761,11 +761,11 @@ dispatcher_t *dispatcher_new (cw_client_t *client, const dispatcher_options_t *o
     client->checks = options->bulk;
     if (client->checks && client->health_table)
         atomic_store (&client->health_table->is_checked, true);
-    size_t most = (size_t) sysconf (_SC_OPEN_MAX) / 4;
+    size_t max = (size_t) sysconf (_SC_OPEN_MAX) / 4;
     size_t members =
         options->bulk && !options->owners ? FEW_MEMBERS_COUNT : DIRECTORY_ENTRIES_COUNT;
-    self->owners_end = client->given + MIN (options->owners, most);
-    self->max_count = MAX (self->owners_end, client->given + MIN (members, most));
+    self->owners_end = client->given + MIN (options->owners, max);
+    self->max_count = MAX (self->owners_end, client->given + MIN (members, max));
     failover_read (client, SIZE_MAX, SIZE_MAX, clock_now_ms ());
     failover_tend (client, self->max_count, clock_now_ms ());
     self->prepared = memory_new (1, sizeof *self->prepared);

@@ -217,8 +217,8 @@ void direct_routing_served (cw_client_t *client, size_t node, bool write, uint64
     uint64_t mean_us = link->took_us[write];
     /* One late reply, such as the first on a connection, must not mark a node as slow. Samples are
      * capped, so that it takes three in a row. */
-    uint64_t most_us = HOMES_SLOWER_US / 2 + 4 * mean_us;
-    took_us = took_us < most_us ? took_us : most_us;
+    uint64_t max_us = HOMES_SLOWER_US / 2 + 4 * mean_us;
+    took_us = took_us < max_us ? took_us : max_us;
     link->took_us[write] = mean_us ? (7 * mean_us + took_us) / 8 : took_us;
     link->took_ms[write] = clock_now_ms ();
 }

@@ -21,11 +21,11 @@
 
 /*  Pause between two attempts to connect; it doubles. */
 #define PAUSE_MS 10u
-#define PAUSE_MS_MOST 160u
+#define PAUSE_MS_MAX 160u
 /*  Time-out of one attempt to connect; it doubles with each round of the addresses. The kernel's
  *  own retries are seconds apart. */
 #define TRY_MS 250u
-#define TRY_MS_MOST 4000u
+#define TRY_MS_MAX 4000u
 /*  Detection of a vanished machine: DEAD_MS with unacknowledged data, TCP keepalive without. */
 #define DEAD_MS 5000u
 #define IDLE_S 10
@@ -163,7 +163,7 @@ void channel_close (channel_t *self, const char *why)
     self->begin = self->end = self->gone = 0;
     buffer_trim (&self->out);
     self->again_ms = clock_now_ms () + self->pause_ms;
-    if (self->pause_ms < PAUSE_MS_MOST)
+    if (self->pause_ms < PAUSE_MS_MAX)
         self->pause_ms *= 2;
 }
 
@@ -218,7 +218,7 @@ static void s_next_address (channel_t *self, int error)
     }
     if (self->status.has_name)
         resolver_doubt (process_resolver (), self->host);
-    if (self->try_ms < TRY_MS_MOST)
+    if (self->try_ms < TRY_MS_MAX)
         self->try_ms *= 2;
 }
 
@@ -412,20 +412,20 @@ bytes_t channel_peek (channel_t *self, size_t wanted)
     return s_rest (bytes_view (self->in, self->end), self->begin);
 }
 
-void channel_wait (channel_t *self, uint64_t most_ms)
+void channel_wait (channel_t *self, uint64_t max_ms)
 {
     bool idle = channel_number (self) != 0 && self->out.size == 0 && self->begin == self->end;
-    if (idle && self->blocks && most_ms >= 2 * (uint64_t) RECEIVE_MS) {
+    if (idle && self->blocks && max_ms >= 2 * (uint64_t) RECEIVE_MS) {
         s_receive (self, 1, 0);
         return;
     }
     uint64_t now_ms = clock_now_ms ();
     uint64_t until_ms = self->fd < 0       ? self->again_ms
                         : self->connecting ? self->until_ms
-                                           : now_ms + most_ms;
+                                           : now_ms + max_ms;
     uint64_t wait_ms = until_ms > now_ms ? until_ms - now_ms : 0;
     struct pollfd item = channel_pollfd (self);
-    poll (&item, 1, (int) (wait_ms < most_ms ? wait_ms : most_ms));
+    poll (&item, 1, (int) (wait_ms < max_ms ? wait_ms : max_ms));
     channel_flush (self);
 }
 

@@ -47,9 +47,9 @@ channel_status_t channel_status (const channel_t *self);
 struct pollfd channel_pollfd (const channel_t *self);
 /*  Sends as many queued bytes as the kernel accepts. */
 void channel_flush (channel_t *self);
-/*  Waits at most `most_ms` for bytes, a connection, or the next attempt to connect. It may read
+/*  Waits at most `max_ms` for bytes, a connection, or the next attempt to connect. It may read
  *  the bytes too, which saves a system call. */
-void channel_wait (channel_t *self, uint64_t most_ms);
+void channel_wait (channel_t *self, uint64_t max_ms);
 
 /*  Sends `head`, then `body`. Returns -1 if the connection is absent or breaks. */
 int channel_write (channel_t *self, bytes_t head, bytes_t body);

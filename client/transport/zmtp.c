@@ -19,7 +19,7 @@
 #define GREETING_BYTES 64u
 #define VERSION_BYTES 11u /* After so much of a greeting, the peer sends all of its own. */
 #define MECHANISM_BYTES 20u
-#define HEAD_BYTES_MOST 9u
+#define HEAD_BYTES_MAX 9u
 #define ROUTING_ID_BYTES 17u
 #define PING_CONTEXT_BYTES 16u
 #define STALLED_MS 1000u /* A handshake of this age says more than an earlier failure. */
@@ -152,12 +152,12 @@ static void s_hang_up (zmtp_t *self, zmtp_stage_t reached, const char *why)
 /* ---- frames ---- */
 
 /*  Writes a frame's header, and returns its size. */
-static size_t s_write_head (uint8_t head[HEAD_BYTES_MOST], uint8_t flags, size_t size)
+static size_t s_write_head (uint8_t head[HEAD_BYTES_MAX], uint8_t flags, size_t size)
 {
     if (size > UINT8_MAX) {
         head[0] = (uint8_t) (flags | LONG);
         bytes_write_number (head + 1, size, 8);
-        return HEAD_BYTES_MOST;
+        return HEAD_BYTES_MAX;
     }
     head[0] = flags;
     head[1] = (uint8_t) size;
@@ -172,7 +172,7 @@ static bool s_next_frame (zmtp_t *self, uint8_t *flags, bytes_t *frame)
         bytes_t in = channel_peek (self->channel, wanted);
         if (in.size < wanted)
             return false;
-        size_t head = in.data[0] & LONG ? HEAD_BYTES_MOST : 2;
+        size_t head = in.data[0] & LONG ? HEAD_BYTES_MAX : 2;
         uint64_t size = head == 2        ? in.data[1]
                         : in.size < head ? 0
                                          : bytes_read_number (in.data + 1, 8);
@@ -204,12 +204,12 @@ static size_t s_seal (zmtp_t *self, uint8_t flags, bytes_t frame, uint8_t *at)
 static int s_send (zmtp_t *self, uint8_t flags, bool delimited, bytes_t body)
 {
     if (!self->own || self->phase != OPEN) {
-        uint8_t head[2 + HEAD_BYTES_MOST] = {MORE, 0}; /* the delimiter */
+        uint8_t head[2 + HEAD_BYTES_MAX] = {MORE, 0}; /* the delimiter */
         size_t size = delimited ? 2 : 0;
         size += s_write_head (head + size, flags, body.size);
         return channel_write (self->channel, bytes_view (head, size), body);
     }
-    uint8_t *boxes = memory_resize (NULL, 2 * (HEAD_BYTES_MOST + CURVE_BOX_BYTES) + body.size, 1);
+    uint8_t *boxes = memory_resize (NULL, 2 * (HEAD_BYTES_MAX + CURVE_BOX_BYTES) + body.size, 1);
     size_t size = delimited ? s_seal (self, MORE, (bytes_t){0}, boxes) : 0;
     size += s_seal (self, flags, body, boxes + size);
     int rc = channel_write (self->channel, bytes_view (boxes, size), (bytes_t){0});
@@ -229,7 +229,7 @@ static const char *s_mechanism (const zmtp_t *self)
 /*  Sends the greeting from byte `from` on, and the first command. */
 static void s_greet (zmtp_t *self, size_t from)
 {
-    uint8_t greeting[GREETING_BYTES + HEAD_BYTES_MOST] = {0};
+    uint8_t greeting[GREETING_BYTES + HEAD_BYTES_MAX] = {0};
     uint8_t hello[CURVE_HELLO_BYTES] = "\x05READY";
     size_t size = self->own ? sizeof hello : 6 + self->metadata.size;
     memcpy (greeting, s_version, sizeof s_version);

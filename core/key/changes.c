@@ -10,7 +10,7 @@
 #include "field_index.h"
 #include "backdating.h"
 
-#define SCOPES_DOTS_MOST (1u << 22) /* in the scopes of one write, before they are trimmed */
+#define SCOPES_DOTS_MAX (1u << 22) /* in the scopes of one write, before they are trimmed */
 #define INSERTED_MAX 8u /* More new versions are sorted in, and not inserted one by one. */
 
 /*  An edit, and what the state has for it. */
@@ -189,7 +189,7 @@ static bool s_remember (const applying_t *self, const context_t *local, context_
     context_join (local, self->changer->context, result);
     if (self->whole || context_includes (local, self->changer->context))
         return true;
-    if ((result->vv.count + result->ex.count) * self->count > SCOPES_DOTS_MOST)
+    if ((result->vv.count + result->ex.count) * self->count > SCOPES_DOTS_MAX)
         return false;
     context_t seen = {.scopes.items = memory_new (self->count, sizeof (scope_t))}, one;
     for (size_t i = 0; i < self->count; i++) {
@@ -341,7 +341,7 @@ static bool s_make (const applying_t *self, const step_t *step, sibling_list_t *
                             self->changer->writer};
         siblings->items[siblings->count++] =
             counter_share_make (&total, step->origin.actor != 0 ? step->origin : total.dot);
-        return total.amount <= LIMIT_COUNT_MOST && total.amount >= -LIMIT_COUNT_MOST;
+        return total.amount <= LIMIT_COUNT_MAX && total.amount >= -LIMIT_COUNT_MAX;
     }
     write_t write = s_write (self, edit);
     write.spares = self->changer->spares && !step->overrules;

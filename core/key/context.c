@@ -131,13 +131,13 @@ bool context_covers_in (const context_t *self, bytes_t field, dot_t dot)
 
 uint64_t context_reach (const context_t *self, uint64_t actor)
 {
-    uint64_t most = context_counter (self, actor);
+    uint64_t max = context_counter (self, actor);
     for (size_t i = 0; i < self->scopes.count; i++) {
         context_t part = s_part (&self->scopes.items[i]);
         uint64_t counter = context_counter (&part, actor);
-        most = counter > most ? counter : most;
+        max = counter > max ? counter : max;
     }
-    return most;
+    return max;
 }
 
 /*  How many dots of `actor` with low < counter <= high are in the list. */

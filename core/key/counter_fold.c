@@ -22,7 +22,7 @@ typedef struct {
     bool changed;
 } folder_t;
 
-bool counter_fold_is_wanted (const object_t *object, size_t most)
+bool counter_fold_is_wanted (const object_t *object, size_t max)
 {
     size_t marks = 0, actors = 0, counted = 0;
     uint64_t last = 0;
@@ -30,7 +30,7 @@ bool counter_fold_is_wanted (const object_t *object, size_t most)
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
         if (sibling_is (sibling, KIND_FOLD_PLAN) ||
-            (sibling_is (sibling, KIND_MARK) && ++marks > most))
+            (sibling_is (sibling, KIND_MARK) && ++marks > max))
             return true;
         expires = expires || sibling->note != 0 || sibling_is (sibling, KIND_EXPIRY);
         if (!sibling_is (sibling, KINDS_COUNTED))
@@ -40,14 +40,14 @@ bool counter_fold_is_wanted (const object_t *object, size_t most)
         last = sibling->dot.actor;
     }
     /* An actor has one share of a counter, and a further one after each expiry. */
-    if ((expires ? counted : actors) <= most)
+    if ((expires ? counted : actors) <= max)
         return false;
     bytes_map_t shares;
     bool crowded = false;
     bytes_map_init (&shares, object->siblings.count);
     for (size_t i = 0; i < object->siblings.count && !crowded; i++)
         if (sibling_is (&object->siblings.items[i], KINDS_COUNTED))
-            crowded = ++*bytes_map_add (&shares, object->siblings.items[i].field, 0) > most;
+            crowded = ++*bytes_map_add (&shares, object->siblings.items[i].field, 0) > max;
     bytes_map_clear (&shares);
     return crowded;
 }

@@ -18,8 +18,8 @@
 /*  A count is folded when it has so many more shares than owners. */
 #define COUNTER_FOLD_SPARE_COUNT 8u
 
-/*  Whether the object has a plan, over `most` shares of one count, or over `most` marks. */
-bool counter_fold_is_wanted (const object_t *object, size_t most);
+/*  Whether the object has a plan, over `max` shares of one count, or over `max` marks. */
+bool counter_fold_is_wanted (const object_t *object, size_t max);
 /*  The time until its first plan is ripe; 0 if it has none. */
 uint64_t counter_fold_wait_ms (const object_t *object, uint64_t wall_ms, uint64_t grace_ms);
 

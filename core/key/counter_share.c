@@ -224,7 +224,7 @@ bool counter_share_add (const object_t *local, const addition_t *addition, objec
     *result = ballot_keep (local);
     if (replaced != NULL)
         counter_share_take (replaced, &total.amount);
-    if (total.amount > LIMIT_COUNT_MOST || total.amount < -LIMIT_COUNT_MOST)
+    if (total.amount > LIMIT_COUNT_MAX || total.amount < -LIMIT_COUNT_MAX)
         return false;
     sibling_list_t *siblings = &result->siblings;
     siblings->items = memory_new (local->siblings.count + 1, sizeof *siblings->items);

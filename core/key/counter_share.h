@@ -27,7 +27,7 @@ typedef struct {
 
 /*  Adds to the newest share of the dot's actor, or begins a share if that one has expired. The
  *  result borrows from both arguments. Returns false, with an empty result, if the share would be
- *  beyond LIMIT_COUNT_MOST. */
+ *  beyond LIMIT_COUNT_MAX. */
 bool counter_share_add (const object_t *local, const addition_t *addition, object_t *result);
 
 /*  A share with the dot, time and field of `addition`, and its amount as the whole sum. It owns its

@@ -102,14 +102,14 @@ key_name_list_t field_order_pick (const field_order_t *self, key_name_list_t nam
                                   rank_span_list_t spans)
 {
     ranks_t *ranks = memory_new (spans.count, sizeof *ranks);
-    size_t most = 0;
+    size_t max = 0;
     for (size_t i = 0; i < spans.count; i++) {
         ranks[i] = s_resolve (self, &spans.items[i]);
-        most += ranks[i].end - ranks[i].first;
+        max += ranks[i].end - ranks[i].first;
     }
-    most = most < self->count ? most : self->count;
+    max = max < self->count ? max : self->count;
     qsort (ranks, spans.count, sizeof *ranks, s_by_first);
-    key_name_list_t all = {.items = memory_new (names.count + most, sizeof (key_name_t))};
+    key_name_list_t all = {.items = memory_new (names.count + max, sizeof (key_name_t))};
     for (; all.count < names.count; all.count++)
         all.items[all.count].bytes = bytes_lend (names.items[all.count].bytes);
     for (size_t i = 0, rank = 0; i < spans.count; i++)

@@ -82,8 +82,8 @@ void object_merge (const object_t *a, const object_t *b, object_t *result)
     uint8_t flags = 0;
     *result = ballot_merge (a, b);
     context_join (&a->context, &b->context, &result->context);
-    size_t most = a->siblings.count + b->siblings.count;
-    result->siblings.items = memory_resize (NULL, most, sizeof (sibling_t));
+    size_t max = a->siblings.count + b->siblings.count;
+    result->siblings.items = memory_resize (NULL, max, sizeof (sibling_t));
     size_t i = 0;
     size_t j = 0;
     while (i < a->siblings.count || j < b->siblings.count) {
@@ -225,18 +225,18 @@ size_t object_versions (const object_t *object, bytes_t field)
     return count;
 }
 
-size_t object_fields (const object_t *object, size_t *most)
+size_t object_fields (const object_t *object, size_t *max)
 {
     bytes_map_t names;
     size_t count = 0;
-    *most = object_versions (object, bytes_view (NULL, 0));
+    *max = object_versions (object, bytes_view (NULL, 0));
     bytes_map_init (&names, object->siblings.count);
     for (size_t i = 0; i < object->siblings.count; i++) {
         if (!s_in_field (&object->siblings.items[i]))
             continue;
         uint32_t *versions = bytes_map_add (&names, object->siblings.items[i].field, 0);
         count += ++*versions == 1;
-        *most = *versions > *most ? *versions : *most;
+        *max = *versions > *max ? *versions : *max;
     }
     bytes_map_clear (&names);
     return count;

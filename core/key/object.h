@@ -91,8 +91,8 @@ bool object_needs_changes (const object_t *object);
 bool object_has_fields (const object_t *object);
 /*  The number of values and shares of that field. */
 size_t object_versions (const object_t *object, bytes_t field);
-/*  The number of fields. `most` gets the largest number of siblings of a field or the own value. */
-size_t object_fields (const object_t *object, size_t *most);
+/*  The number of fields. `max` gets the largest number of siblings of a field or the own value. */
+size_t object_fields (const object_t *object, size_t *max);
 /*  When the first of its values expires, in ms since 1970; UINT64_MAX: none does. */
 uint64_t object_ends (const object_t *object);
 /*  The state without the values that have expired by `wall_ms`. The context stays, as after a

@@ -30,12 +30,12 @@ enum { MEMBERS_PLAIN = 5, MEMBERS_ENDS, MEMBERS_FIELD, MEMBERS_NOTE };
 /*  The members of an encoded state: without ballots, with revisions, and with a proposal too. */
 enum { MEMBERS_DATA = 2, MEMBERS_REVISIONS = 7, MEMBERS_PROPOSAL };
 
-#define FIXARRAY_MOST 15u
-#define MOST_DOT_BYTES 19u
-#define LEAST_ITEM_BYTES 3u    /* of a dot; scopes and siblings have more */
-#define MOST_NUMBERS_BYTES 64u /* of a sibling without the contents of its runs */
-#define LEAST_SIBLING_BYTES 10u
-#define USUAL_MAX_BYTES (MOST_NUMBERS_BYTES + LIMIT_PUT_ID_BYTES + 2 * UINT8_MAX)
+#define FIXARRAY_MAX 15u
+#define MAX_DOT_BYTES 19u
+#define MIN_ITEM_BYTES 3u     /* of a dot; scopes and siblings have more */
+#define MAX_NUMBERS_BYTES 64u /* of a sibling without the contents of its runs */
+#define MIN_SIBLING_BYTES 10u
+#define USUAL_MAX_BYTES (MAX_NUMBERS_BYTES + LIMIT_PUT_ID_BYTES + 2 * UINT8_MAX)
 _Static_assert(LIMIT_FIELD_BYTES >= UINT8_MAX, "a usual sibling is within the limits");
 
 /*  With these hints, a usual sibling is read almost without a jump. */
@@ -125,42 +125,41 @@ static inline const uint8_t *s_set_run (const uint8_t *at, size_t size, bytes_t 
     return at + size;
 }
 
-static inline void s_read_run (reader_t *reader, size_t most, bytes_t *run)
+static inline void s_read_run (reader_t *reader, size_t max, bytes_t *run)
 {
     uint64_t type = s_read_fixed (reader, 1);
     uint64_t size = LIKELY (type == BIN_8) ? s_read_fixed (reader, 1)
                     : type == BIN_16       ? s_read_above (reader, 2, UINT8_MAX)
                     : type == BIN_32       ? s_read_above (reader, 4, UINT16_MAX)
                                            : UINT64_MAX;
-    if (!s_require (reader, size <= most) || !s_has (reader, size))
+    if (!s_require (reader, size <= max) || !s_has (reader, size))
         size = 0;
     reader->at = s_set_run (reader->at, (size_t) size, run);
 }
 
 /*  The head of an array of up to 15 values: how many follow. */
-static inline size_t s_read_members (reader_t *reader, size_t least, size_t most)
+static inline size_t s_read_members (reader_t *reader, size_t min, size_t max)
 {
     uint64_t count = s_read_fixed (reader, 1) - FIXARRAY;
-    return s_require (reader, count >= least && count <= most) ? (size_t) count : 0;
+    return s_require (reader, count >= min && count <= max) ? (size_t) count : 0;
 }
 
 /*  The head of a list: how many items follow. */
-static size_t s_read_count (reader_t *reader, size_t most)
+static size_t s_read_count (reader_t *reader, size_t max)
 {
     size_t count;
     if (reader->at < reader->end && *reader->at == ARRAY_16) {
         reader->at++;
-        count = (size_t) s_read_above (reader, 2, FIXARRAY_MOST);
+        count = (size_t) s_read_above (reader, 2, FIXARRAY_MAX);
     } else
-        count = s_read_members (reader, 0, FIXARRAY_MOST);
-    return s_require (reader, count <= most) && s_has (reader, count * LEAST_ITEM_BYTES) ? count
-                                                                                         : 0;
+        count = s_read_members (reader, 0, FIXARRAY_MAX);
+    return s_require (reader, count <= max) && s_has (reader, count * MIN_ITEM_BYTES) ? count : 0;
 }
 
 /*  Likewise. Returns memory for the items, which the caller must fill, or NULL for none. */
-static void *s_read_list (reader_t *reader, size_t most, size_t item_size, size_t *count)
+static void *s_read_list (reader_t *reader, size_t max, size_t item_size, size_t *count)
 {
-    *count = s_read_count (reader, most);
+    *count = s_read_count (reader, max);
     return *count > 0 ? memory_resize (NULL, *count, item_size) : NULL;
 }
 
@@ -172,9 +171,9 @@ static inline void s_read_dot (reader_t *reader, dot_t *dot)
     s_require (reader, dot->counter > 0);
 }
 
-static void s_read_dots (reader_t *reader, size_t most, dot_list_t *dots)
+static void s_read_dots (reader_t *reader, size_t max, dot_list_t *dots)
 {
-    dots->items = s_read_list (reader, most, sizeof (dot_t), &dots->count);
+    dots->items = s_read_list (reader, max, sizeof (dot_t), &dots->count);
     for (size_t i = 0; i < dots->count; i++)
         s_read_dot (reader, &dots->items[i]);
 }
@@ -392,8 +391,8 @@ static inline uint8_t *s_write_dot (uint8_t *at, dot_t dot)
 static int s_append_context (const context_t *context, buffer_t *buffer)
 {
     const dot_list_t *vv = &context->vv;
-    bool usual = vv->count <= FIXARRAY_MOST && context->ex.count + context->scopes.count == 0 &&
-                 (vv->count + 1) * MOST_DOT_BYTES < buffer->capacity - buffer->size;
+    bool usual = vv->count <= FIXARRAY_MAX && context->ex.count + context->scopes.count == 0 &&
+                 (vv->count + 1) * MAX_DOT_BYTES < buffer->capacity - buffer->size;
     for (size_t i = 0; usual && i < vv->count; i++)
         usual = vv->items[i].counter > 0;
     if (!usual)
@@ -430,9 +429,9 @@ static int s_append_sibling (const sibling_t *sibling, buffer_t *buffer)
     bool valid = sibling->dot.counter > 0 && sibling->put_id.size <= LIMIT_PUT_ID_BYTES &&
                  sibling->value.size <= LIMIT_VALUE_BYTES &&
                  sibling->field.size <= LIMIT_FIELD_BYTES;
-    size_t most =
-        MOST_NUMBERS_BYTES + sibling->put_id.size + sibling->value.size + sibling->field.size;
-    if (!valid || most >= buffer->capacity - buffer->size)
+    size_t max =
+        MAX_NUMBERS_BYTES + sibling->put_id.size + sibling->value.size + sibling->field.size;
+    if (!valid || max >= buffer->capacity - buffer->size)
         return codec_encode (&sibling_schema, sibling, buffer);
     buffer->size = (size_t) (s_write_sibling (buffer->data + buffer->size, sibling) - buffer->data);
     return 0;
@@ -450,7 +449,7 @@ static int s_append_ballots (const object_t *object, size_t start, buffer_t *buf
                              object->accepted_id};
     size_t members = s_object_members (object);
     buffer->data[start] = (uint8_t) (FIXARRAY + members);
-    uint8_t numbers[MOST_NUMBERS_BYTES], *at = numbers;
+    uint8_t numbers[MAX_NUMBERS_BYTES], *at = numbers;
     for (size_t i = MEMBERS_DATA; i < members && i + 1 < MEMBERS_REVISIONS; i++)
         at = s_write_number (at, tail[i - MEMBERS_DATA]);
     if ((object->promise_us | object->accepted_us) > INT64_MAX ||
@@ -496,21 +495,21 @@ static const uint8_t *s_start_of (const sibling_list_t *siblings, size_t index, 
     if (index == siblings->count)
         return data.data + data.size;
     const sibling_t *sibling = &siblings->items[index];
-    uint8_t head[MOST_NUMBERS_BYTES];
+    uint8_t head[MAX_NUMBERS_BYTES];
     const uint8_t *end = s_write_size (s_write_dot (head + 1, sibling->dot), sibling->put_id.size);
     return sibling->put_id.data - (end - head);
 }
 
-/*  Skips the siblings from `first` on that the reader has in the same bytes, `most` at most.
+/*  Skips the siblings from `first` on that the reader has in the same bytes, `max` at most.
  *  Returns their number. Both sides are at the start of a sibling, so equal bytes decode alike. */
-static size_t s_skip_common (reader_t *reader, size_t most, const sibling_list_t *siblings,
+static size_t s_skip_common (reader_t *reader, size_t max, const sibling_list_t *siblings,
                              size_t first, bytes_t data)
 {
     const uint8_t *from = s_start_of (siblings, first, data);
     size_t common = patch_common (bytes_view (from, (size_t) (data.data + data.size - from)),
                                   bytes_view (reader->at, (size_t) (reader->end - reader->at)));
-    size_t low = 0, high = most < siblings->count - first ? most : siblings->count - first;
-    high = high < common / LEAST_SIBLING_BYTES ? high : common / LEAST_SIBLING_BYTES;
+    size_t low = 0, high = max < siblings->count - first ? max : siblings->count - first;
+    high = high < common / MIN_SIBLING_BYTES ? high : common / MIN_SIBLING_BYTES;
     while (low < high) {
         size_t middle = (low + high + 1) / 2;
         if (s_start_of (siblings, first + middle, data) <= from + common)

@@ -32,8 +32,8 @@ static bool s_is_served (const sim_t *sim, reach_t reach, available_row_t row)
         return false;
     if (row == AVAILABLE_SET || reach.owners >= 2)
         return true;
-    bool most = 2 * reach.nodes > sim->plan.nodes_count - sim->plan.shards_count;
-    return reach.owners == 1 && (row == AVAILABLE_WRITE || (row == AVAILABLE_READ && most));
+    bool max = 2 * reach.nodes > sim->plan.nodes_count - sim->plan.shards_count;
+    return reach.owners == 1 && (row == AVAILABLE_WRITE || (row == AVAILABLE_READ && max));
 }
 
 void available_check_command (sim_t *sim, const node_t *site, available_row_t row,

@@ -77,10 +77,9 @@ void far_links_answered (sim_t *sim, uint32_t index, status_t status)
 
 void far_links_check (sim_t *sim)
 {
-    uint32_t least = sim->regions.writes * (sim->plan.regions_count - 1u);
+    uint32_t min = sim->regions.writes * (sim->plan.regions_count - 1u);
     if (sim->plan.plot == PLOT_CUTS && scenario_calm (&sim->plan))
-        sim_measure (sim, "crosses-once",
-                     10 * sim->regions.crossings <= 13 * least + 10 * sim->regions.unfit,
-                     "%u states crossed the links, and %u were needed", sim->regions.crossings,
-                     least);
+        sim_measure (
+            sim, "crosses-once", 10 * sim->regions.crossings <= 13 * min + 10 * sim->regions.unfit,
+            "%u states crossed the links, and %u were needed", sim->regions.crossings, min);
 }

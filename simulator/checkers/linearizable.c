@@ -267,7 +267,7 @@ static void s_note_losses (sim_t *sim, unsigned first)
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         if (!sim->nodes[i].lost)
             self->lost &= ~(1u << i);
-    int n = sim->plan.first_n > 0 ? sim->plan.least_n : sim->plan.settings.n;
+    int n = sim->plan.first_n > 0 ? sim->plan.min_n : sim->plan.settings.n;
     for (unsigned key = first; key < self->used; key++)
         self->keys[key].forfeit |= (int) one_machine_count (sim, self->lost) > n / 2;
 }

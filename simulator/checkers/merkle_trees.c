@@ -11,7 +11,7 @@
 #include "slot_table.h"
 
 #define ANSWER_US 1000000u /* longer than a replica takes to read its mail */
-#define DISPUTES_MOST 3u
+#define DISPUTES_MAX 3u
 
 /*  Counts the node's slots, in a fixed order. Fills `ids`, unless it is NULL. */
 static size_t s_list (sim_t *sim, const node_t *self, slot_id_t *ids)
@@ -80,7 +80,7 @@ void merkle_trees_judge (sim_t *sim, node_t *self, const roots_reply_t *reply)
                       self->index + 1, ids[i].slot, ids[i].partition);
         else if (root->hash == merkle_hash (&recount.merkle, ids[i].partition, 0, 0))
             continue;
-        else if (++self->disputes < DISPUTES_MOST) { /* a purge may have intervened */
+        else if (++self->disputes < DISPUTES_MAX) { /* a purge may have intervened */
             s_ask (sim, self);
             break;
         } else

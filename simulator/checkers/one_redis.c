@@ -13,7 +13,7 @@
 
 #define TIMELY_US ((BACKDATING_MS - 2 * REDIS_SKEW_MS - 2) * UINT64_C (1000))
 #define DEAD_ENDS_COUNT (1u << 16) /* A search that meets half as many gives no verdict. */
-#define EFFECTS_MOST 3u            /* of one SET */
+#define EFFECTS_MAX 3u             /* of one SET */
 #define TWINS_COUNT (63u - REDIS_COMMANDS_COUNT) /* Each step of a search has a bit. */
 #define ABSENT INT64_MIN
 
@@ -187,7 +187,7 @@ static bool s_has_order (const sim_t *sim, const redis_key_t *key)
                                        : s_is_write (one))
             search.steps[search.count++] = (order_step_t){one, late, late, s_end_us (one)};
         for (unsigned mint = 1; s_is_write (one) && one->verb == REDIS_SET && mint < one->mints &&
-                                mint < EFFECTS_MOST && twins++ < TWINS_COUNT;
+                                mint < EFFECTS_MAX && twins++ < TWINS_COUNT;
              mint++)
             search.steps[search.count++] =
                 (order_step_t){one, true, late, s_twin_end_us (key, one)};
@@ -296,7 +296,7 @@ void one_redis_check (sim_t *sim)
 
 static bool s_has_lost_majority (const sim_t *sim)
 {
-    unsigned lost = 0, n = sim->plan.first_n > 0 ? sim->plan.least_n : sim->plan.settings.n;
+    unsigned lost = 0, n = sim->plan.first_n > 0 ? sim->plan.min_n : sim->plan.settings.n;
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         lost |= (unsigned) sim->nodes[i].lost << sim->nodes[i].first;
     return (unsigned) __builtin_popcount (lost) > n / 2;

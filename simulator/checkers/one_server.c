@@ -21,7 +21,7 @@ static uint64_t s_last (const shop_server_t *self, unsigned fields)
 {
     uint64_t last_ms = 0;
     for (unsigned field = 0; field < NAMES_FIELDS; field++)
-        for (unsigned i = 0; (fields >> field & 1) && i < SHOP_WRITES_MOST; i++)
+        for (unsigned i = 0; (fields >> field & 1) && i < SHOP_WRITES_MAX; i++)
             if (s_ends (self, field, i) > last_ms)
                 last_ms = s_ends (self, field, i);
     return last_ms;
@@ -37,7 +37,7 @@ static bool s_ends_within (const shop_server_t *self, unsigned fields, uint64_t 
                            uint64_t to_ms)
 {
     for (unsigned field = 0; field < NAMES_FIELDS; field++)
-        for (unsigned i = 0; (fields >> field & 1) && i < SHOP_WRITES_MOST; i++)
+        for (unsigned i = 0; (fields >> field & 1) && i < SHOP_WRITES_MAX; i++)
             if (s_ends (self, field, i) > from_ms && s_ends (self, field, i) <= to_ms)
                 return true;
     return false;

@@ -25,9 +25,9 @@ typedef struct {
     uint32_t attempt;
     unsigned fields; /* that were asked for */
     bool found;
-    bool sure;                                        /* by shop_history_is_sure */
-    shop_basis_t basis;                               /* borrows its context */
-    uint64_t ends_ms[NAMES_FIELDS][SHOP_WRITES_MOST]; /* of the values; 0: not told */
+    bool sure;                                       /* by shop_history_is_sure */
+    shop_basis_t basis;                              /* borrows its context */
+    uint64_t ends_ms[NAMES_FIELDS][SHOP_WRITES_MAX]; /* of the values; 0: not told */
 } shop_read_t;
 
 /*  Compares the reply, and completes its basis. */

@@ -231,7 +231,7 @@ static void s_check_endless (sim_t *sim, uint32_t number)
     for (size_t i = 0; i < object.siblings.count && !persists; i++) {
         const sibling_t *value = &object.siblings.items[i];
         if (value->flags == 0 && value->field.size > 0 && value->note != SHOP_NEVER &&
-            sim->shop[number].writes[value->value.data[1] % SHOP_WRITES_MOST].keeps_expiry &&
+            sim->shop[number].writes[value->value.data[1] % SHOP_WRITES_MAX].keeps_expiry &&
             key_expiry_of (&expiries, value) == SHOP_NEVER)
             sim_fail (sim, "endless",
                       "write %u of key-%u has no end, although its writer had seen one",

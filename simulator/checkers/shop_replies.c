@@ -277,11 +277,11 @@ void shop_replies_count (sim_t *sim, uint32_t number, unsigned field, int64_t co
     for (unsigned i = 0; i < key->count; i++) {
         bool adds = key->writes[i].adds >> field & 1;
         unsigned times = (unsigned) ((uint64_t) count >> 2 * i & 3);
-        unsigned least = adds && key->writes[i].acked_us > 0 && !key->writes[i].forfeit &&
-                         !s_may_be_removed (sim, key, i, field) &&
-                         s_weigh_expiries (sim, key, i, field) == EXPIRY_UNRELATED;
-        unsigned most = adds && !(removed >> i & 1);
-        if (times < least || times > most)
+        unsigned min = adds && key->writes[i].acked_us > 0 && !key->writes[i].forfeit &&
+                       !s_may_be_removed (sim, key, i, field) &&
+                       s_weigh_expiries (sim, key, i, field) == EXPIRY_UNRELATED;
+        unsigned max = adds && !(removed >> i & 1);
+        if (times < min || times > max)
             sim_fail (sim, "reset",
                       "all copies of key-%u together count write %u in field %u %u times", number,
                       i, field, times);

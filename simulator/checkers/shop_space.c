@@ -123,10 +123,10 @@ static const char *s_unfolded (const search_t *search, uint32_t partition, const
                 !s_is_foldable (search, partition, object, sibling))
                 continue;
             ++*(sibling->flags & SIBLING_MARK ? &marks : &shares);
-            if (s_count_alike (search, partition, object, sibling) > search->records->shares_most)
+            if (s_count_alike (search, partition, object, sibling) > search->records->shares_max)
                 return "shares of past actors";
         }
-        if (shares == 0 && marks > search->records->shares_most)
+        if (shares == 0 && marks > search->records->shares_max)
             return "marks of past actors";
     }
     return NULL;

@@ -26,7 +26,7 @@
 
 #define FILE_MODE 0640
 #define PIECE_BYTES (1u << 20)
-#define FILES_MOST 65536u /* logs, 32 MB each */
+#define FILES_MAX 65536u /* logs, 32 MB each */
 
 /*  A running backup. Berkeley DB's callbacks reach it through the environment and its store. */
 struct backup {
@@ -254,7 +254,7 @@ static void s_copy_log (struct backup *self)
                  source->env->log_archive (source->env, &logs, DB_ARCH_LOG) == 0;
     if (!known)
         s_refuse (self, STATUS_INTERNAL, "the log cannot be copied; see this node's log");
-    for (size_t i = 0; logs && logs[i] && i < FILES_MOST && self->status == STATUS_OK; i++)
+    for (size_t i = 0; logs && logs[i] && i < FILES_MAX && self->status == STATUS_OK; i++)
         s_copy_file (self, logs[i], flushed);
     free (logs);
     /* The copy may have later commits, and some of those count only once they are on disk here. */

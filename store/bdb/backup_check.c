@@ -5,12 +5,12 @@
 
 bool backup_check_pages (backup_check_t *self, size_t database, bytes_t pages, uint64_t offset)
 {
-    if (offset == 0 && pages.size >= PAGE_BYTES_LEAST) {
+    if (offset == 0 && pages.size >= PAGE_BYTES_MIN) {
         self->files[database].page_bytes = page_meta_size (pages.data);
         self->files[database].last = page_meta_last (pages.data);
     }
     size_t size = self->files[database].page_bytes;
-    if (size < PAGE_BYTES_LEAST || size > PAGE_BYTES_MOST)
+    if (size < PAGE_BYTES_MIN || size > PAGE_BYTES_MAX)
         return false;
     for (size_t at = 0; at + size <= pages.size; at += size) {
         uint32_t number = (uint32_t) ((offset + at) / size);

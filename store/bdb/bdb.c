@@ -332,15 +332,15 @@ static int s_checkpoint (store_t *base, bool force, bool *done)
     checkpoint_attend (&self->pages);
     force |= atomic_exchange (&self->pages.wanted, false);
     uint64_t logged, log, older, free_bytes = folder_free_share (self->folder, self->space.sharers);
-    uint64_t most = reserve_log_bytes (self->pages.log_bytes, free_bytes);
+    uint64_t max = reserve_log_bytes (self->pages.log_bytes, free_bytes);
     int error = s_check_names (self);
     error = error ? error : checkpoint_logged (&self->pages, &logged);
     error = error ? error : log_files_measure (self->env, self->folder, &log, &older);
     int rc = error ? failure_set (&self->failure, "checking the files", error) : STORE_OK;
-    *done = !error && (force || logged >= most || store_owes_checkpoint (base) ||
+    *done = !error && (force || logged >= max || store_owes_checkpoint (base) ||
                        reserve_awaits (s_reserve (base), older, free_bytes));
     if (*done) /* if the disk is nearly full, writes may be waiting for this checkpoint */
-        rc = s_checkpoint_make (self, force || most < self->pages.log_bytes, true);
+        rc = s_checkpoint_make (self, force || max < self->pages.log_bytes, true);
     checkpoint_release (&self->pages);
     return rc;
 }
@@ -384,7 +384,7 @@ static int s_afford (store_t *base, uint64_t bytes)
         return STORE_OK;
     if (!failure_enter (&self->failure))
         return STORE_FAILED;
-    uint64_t log, older = 0, need = bytes + bytes / 8 + LIMIT_DISK_LEAST_BYTES;
+    uint64_t log, older = 0, need = bytes + bytes / 8 + LIMIT_DISK_MIN_BYTES;
     bool fits = space_left (&self->space, s_reserve (base)) >= need;
     if (!fits && log_files_measure (self->env, self->folder, &log, &older) == 0 && older > 0 &&
         store_commit (base) == STORE_OK && checkpoint_claim (&self->pages, true)) {

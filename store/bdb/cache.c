@@ -15,33 +15,33 @@
 
 #define MB (UINT64_C (1) << 20)
 
-#define BYTES_LEAST MB
+#define BYTES_MIN MB
 #define LIMIT_SHARE 4u    /* of the limit: the size, and the memory that growth leaves available */
 #define RECOVERY_SHARE 2u /* a recovery leaves more, for what the node allocates next */
 #define RESUME_SHARE 8u   /* of the limit: with so much more available, the ballast is dropped */
 #define FLOOR_SHARE 64u   /* of the limit: the cache may reach this however little is available */
-#define FLOOR_BYTES_LEAST (4 * MB)
-#define FLOOR_BYTES_MOST (64 * MB)
+#define FLOOR_BYTES_MIN (4 * MB)
+#define FLOOR_BYTES_MAX (64 * MB)
 #define PADDED_BYTES (500 * MB) /* Berkeley DB adds a quarter to a smaller size */
 
 #define PAGE_BYTES 4096u
 #define HEADER_BYTES 128u /* of a cached page, at most */
 #define BUCKET_BYTES 72u  /* at most, with the rounding of their number */
-#define BUCKETS_LEAST 32768u
-#define BUCKETS_MOST (1u << 30)
-#define CHAIN_PAGES 4u       /* in a bucket, if the present data is cached */
-#define CHAIN_PAGES_MOST 16u /* each of them can cost a search 0.25 us */
+#define BUCKETS_MIN 32768u
+#define BUCKETS_MAX (1u << 30)
+#define CHAIN_PAGES 4u      /* in a bucket, if the present data is cached */
+#define CHAIN_PAGES_MAX 16u /* each of them can cost a search 0.25 us */
 #define BUCKET_MUTEXES 128u
 
 #define SPARE_MUTEXES 1024u /* beside those for the pages of the present data */
 #define FAST_PAGES 1024u    /* a cache that has gained so many since a look grows fast */
 
-#define BALLAST_BYTES_LEAST (256u << 10) /* more than any page of a database */
-#define BALLAST_BYTES_MOST (1u << 30)
+#define BALLAST_BYTES_MIN (256u << 10) /* more than any page of a database */
+#define BALLAST_BYTES_MAX (1u << 30)
 #define BALLAST_COUNT 256u
 
-#define PAUSE_US_LEAST 50000u
-#define PAUSE_US_MOST 1000000u
+#define PAUSE_US_MIN 50000u
+#define PAUSE_US_MAX 1000000u
 #define GROWTH_BYTES_PER_US 1000u /* of all nodes together */
 
 struct cache {
@@ -63,9 +63,9 @@ struct cache {
     bool stopped;
 };
 
-static uint64_t s_clamp (uint64_t number, uint64_t least, uint64_t most)
+static uint64_t s_clamp (uint64_t number, uint64_t min, uint64_t max)
 {
-    return number > most ? most : number < least ? least : number;
+    return number > max ? max : number < min ? min : number;
 }
 
 static uint64_t s_less (uint64_t number, uint64_t taken)
@@ -79,8 +79,8 @@ static uint64_t s_automatic_bytes (const char *machine, unsigned sharers)
 {
     uint64_t limit_bytes = host_limits_memory (machine).limit_bytes / (sharers > 0 ? sharers : 1);
     /* On a strict machine, ballast would count as used memory. */
-    return s_clamp (limit_bytes / LIMIT_SHARE, FLOOR_BYTES_LEAST,
-                    host_limits_strict (machine) ? FLOOR_BYTES_MOST : SIZE_MAX / LIMIT_SHARE);
+    return s_clamp (limit_bytes / LIMIT_SHARE, FLOOR_BYTES_MIN,
+                    host_limits_strict (machine) ? FLOOR_BYTES_MAX : SIZE_MAX / LIMIT_SHARE);
 }
 
 typedef struct {
@@ -92,19 +92,19 @@ typedef struct {
 static plan_t s_plan (const store_options_t *options)
 {
     if (options->cache_bytes != STORE_CACHE_AUTO)
-        return (plan_t){.bytes = s_clamp (options->cache_bytes, BYTES_LEAST, UINT64_MAX)};
+        return (plan_t){.bytes = s_clamp (options->cache_bytes, BYTES_MIN, UINT64_MAX)};
     char path[PATH_MAX];
     struct stat status;
     snprintf (path, sizeof path, "%s/%s", options->folder, bdb_file_name (STORE_DATA));
     uint64_t bytes = s_automatic_bytes (options->machine, options->sharers);
     uint64_t data = stat (path, &status) ? 0 : s_clamp ((uint64_t) status.st_size, 0, bytes);
     uint64_t page = options->page_bytes ? options->page_bytes : PAGE_BYTES;
-    uint64_t wanted = s_clamp (bytes / page / 2, 0, BUCKETS_LEAST);
-    wanted = s_clamp (data / page / CHAIN_PAGES, wanted, BUCKETS_MOST);
+    uint64_t wanted = s_clamp (bytes / page / 2, 0, BUCKETS_MIN);
+    wanted = s_clamp (data / page / CHAIN_PAGES, wanted, BUCKETS_MAX);
     uint32_t buckets = 32;
     while (buckets < wanted) /* Berkeley DB takes a prime near a power of two */
         buckets *= 2;
-    return (plan_t){.bytes = s_clamp (bytes, 0, (uint64_t) buckets * CHAIN_PAGES_MOST * page),
+    return (plan_t){.bytes = s_clamp (bytes, 0, (uint64_t) buckets * CHAIN_PAGES_MAX * page),
                     .buckets = buckets,
                     .mutexes = (uint32_t) s_clamp (data / page + SPARE_MUTEXES, 0, INT32_MAX)};
 }
@@ -142,7 +142,7 @@ static bool s_measure (cache_t *self, usage_t *usage)
         return false;
     for (DB_MPOOL_FSTAT **file = files; file && *file; file++) {
         uint64_t bytes = (*file)->st_pagesize;
-        if (bytes >= BALLAST_BYTES_LEAST)
+        if (bytes >= BALLAST_BYTES_MIN)
             usage->ballast_bytes += bytes;
         else if (usage->page_bytes < bytes + HEADER_BYTES)
             usage->page_bytes = bytes + HEADER_BYTES;
@@ -180,11 +180,11 @@ static void s_fill_room (cache_t *self, usage_t *usage, uint64_t floor_bytes)
 {
     for (;;) {
         uint64_t kept = s_less (floor_bytes, self->pages * usage->page_bytes);
-        uint64_t most = s_less (usage->room_bytes, kept) / 4 * 3;
-        uint32_t bytes = BALLAST_BYTES_MOST;
-        while (bytes > most)
+        uint64_t max = s_less (usage->room_bytes, kept) / 4 * 3;
+        uint32_t bytes = BALLAST_BYTES_MAX;
+        while (bytes > max)
             bytes /= 2;
-        if (bytes < BALLAST_BYTES_LEAST || !s_add_ballast (self, bytes) || !s_measure (self, usage))
+        if (bytes < BALLAST_BYTES_MIN || !s_add_ballast (self, bytes) || !s_measure (self, usage))
             return;
     }
 }
@@ -209,27 +209,26 @@ static uint64_t s_look (cache_t *self, unsigned left_share)
     usage_t usage;
     uint64_t before = self->pages;
     if (!s_measure (self, &usage))
-        return PAUSE_US_MOST;
+        return PAUSE_US_MAX;
     host_limits_memory_t memory = host_limits_memory (self->machine);
     uint64_t surplus = s_less (memory.available_bytes, memory.limit_bytes / left_share);
     if (surplus == 0)
-        s_fill_room (
-            self, &usage,
-            s_clamp (memory.limit_bytes / FLOOR_SHARE, FLOOR_BYTES_LEAST, FLOOR_BYTES_MOST));
+        s_fill_room (self, &usage,
+                     s_clamp (memory.limit_bytes / FLOOR_SHARE, FLOOR_BYTES_MIN, FLOOR_BYTES_MAX));
     else if (surplus >= memory.limit_bytes / RESUME_SHARE)
         s_drop_ballast (self);
     if (self->pages > before + FAST_PAGES)
-        return PAUSE_US_LEAST;
+        return PAUSE_US_MIN;
     if (surplus == 0 && usage.ballast_bytes == self->ballast_bytes) /* there is no room to grow */
-        return PAUSE_US_MOST;
-    return s_clamp (surplus / GROWTH_BYTES_PER_US, PAUSE_US_LEAST, PAUSE_US_MOST);
+        return PAUSE_US_MAX;
+    return s_clamp (surplus / GROWTH_BYTES_PER_US, PAUSE_US_MIN, PAUSE_US_MAX);
 }
 
 void cache_recovering (cache_t *self)
 {
     if (self->automatic && steady_clock_us () >= self->due_us) {
         s_look (self, RECOVERY_SHARE);
-        self->due_us = steady_clock_us () + PAUSE_US_LEAST;
+        self->due_us = steady_clock_us () + PAUSE_US_MIN;
     }
 }
 
@@ -259,7 +258,7 @@ int cache_new (cache_t **self_p, DB_ENV *env, const store_options_t *options, io
     const plan_t plan = s_plan (options);
     self->bytes = plan.bytes;
     self->buckets = plan.buckets;
-    self->due_us = steady_clock_us () + PAUSE_US_LEAST;
+    self->due_us = steady_clock_us () + PAUSE_US_MIN;
     uint64_t bytes = self->bytes;
     if (self->automatic && bytes < PADDED_BYTES)
         bytes = bytes / 5 * 4;

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#define PAGE_BYTES_MOST 65536u /* of a database; other files only hold room in the cache */
+#define PAGE_BYTES_MAX 65536u /* of a database; other files only hold room in the cache */
 
 /*  A compaction replaces a file, and its counts with it. A counter must not fall. */
 static uint64_t s_rise (uint64_t *last, uint64_t now)
@@ -21,7 +21,7 @@ void cache_meter_update (cache_meter_t *self, DB_ENV *env, uint64_t size_bytes)
     uint64_t hits = 0, misses = 0, entered_bytes = 0, room_bytes = size_bytes;
     for (DB_MPOOL_FSTAT **at = files; at != NULL && *at != NULL; at++) {
         const DB_MPOOL_FSTAT *file = *at;
-        if (file->st_pagesize > PAGE_BYTES_MOST) {
+        if (file->st_pagesize > PAGE_BYTES_MAX) {
             room_bytes -= file->st_pagesize < room_bytes ? file->st_pagesize : room_bytes;
             continue;
         }

@@ -15,22 +15,22 @@
 #include "log_files.h"
 #include "store/folder.h"
 
-#define FILES_MOST 8u
+#define FILES_MAX 8u
 
 #define SLICE_PAGES 32u
-#define SLICE_PAGES_MOST 4096u
-#define PAUSE_US_LEAST 1000u
-#define PAUSE_US_MOST 50000u
-#define SPREAD_US_MOST 5000000u
+#define SLICE_PAGES_MAX 4096u
+#define PAUSE_US_MIN 1000u
+#define PAUSE_US_MAX 50000u
+#define SPREAD_US_MAX 5000000u
 
 /* After a slower flush, much new log may be waiting, so the flush is repeated. */
 #define QUICK_US 5000u
-#define FLUSHES_MOST 4u
+#define FLUSHES_MAX 4u
 
 /* With `log_bytes` of log too much, the writer waits so long for each step: it puts 5 MB/s. */
 #define STALL_STEP_BYTES (256u << 10)
 #define STALL_STEP_US 50000u
-#define STALL_US_MOST 100000u
+#define STALL_US_MAX 100000u
 #define STALL_LOGS 2u /* times `log_bytes`: a stall begins */
 #define ATTENDED_US 2000000u
 
@@ -39,10 +39,10 @@
 static _Thread_local struct {
     const checkpoint_t *checkpoint;
     unsigned long pause_us;
-    uint32_t slice_pages;  /* of the next slice */
-    uint64_t pages;        /* written so far */
-    uint64_t pages_most;   /* dirty at the start */
-    int files[FILES_MOST]; /* of the databases; -1: left to the sync at the end */
+    uint32_t slice_pages; /* of the next slice */
+    uint64_t pages;       /* written so far */
+    uint64_t pages_max;   /* dirty at the start */
+    int files[FILES_MAX]; /* of the databases; -1: left to the sync at the end */
     int error;
 } s_running;
 
@@ -55,11 +55,11 @@ static int s_begin_to_write (void)
     return error;
 }
 
-static int s_flush_log (DB_ENV *env, unsigned most)
+static int s_flush_log (DB_ENV *env, unsigned max)
 {
     int error = 0;
     uint64_t took_us = QUICK_US + 1;
-    for (unsigned i = 0; i < most && took_us > QUICK_US && !error; i++) {
+    for (unsigned i = 0; i < max && took_us > QUICK_US && !error; i++) {
         uint64_t began_us = steady_clock_us ();
         error = env->log_flush (env, NULL);
         took_us = steady_clock_us () - began_us;
@@ -98,7 +98,7 @@ void checkpoint_attend (checkpoint_t *self)
 
 bool checkpoint_claim (checkpoint_t *self, bool wait)
 {
-    const struct timespec pause = {.tv_nsec = PAUSE_US_LEAST * 1000L};
+    const struct timespec pause = {.tv_nsec = PAUSE_US_MIN * 1000L};
     while (pthread_mutex_trylock (&self->claim) != 0) {
         if (!wait || self->frozen)
             return false;
@@ -119,13 +119,13 @@ int checkpoint_stall (checkpoint_t *self, uint64_t written)
     if (steps == 0)
         return 0;
     self->paced = written;
-    uint64_t place = self->recovery_at, most = STALL_LOGS * self->log_bytes;
+    uint64_t place = self->recovery_at, max = STALL_LOGS * self->log_bytes;
     int error = steady_clock_us () < self->attended_us ? s_logged_since (self, place, &logged) : 0;
-    if (logged <= most)
+    if (logged <= max)
         return error;
-    uint64_t stall_us = steps * STALL_STEP_US * (logged - most) / self->log_bytes;
-    uint64_t until_us = steady_clock_us () + (stall_us < STALL_US_MOST ? stall_us : STALL_US_MOST);
-    const struct timespec pause = {.tv_nsec = PAUSE_US_LEAST * 1000L};
+    uint64_t stall_us = steps * STALL_STEP_US * (logged - max) / self->log_bytes;
+    uint64_t until_us = steady_clock_us () + (stall_us < STALL_US_MAX ? stall_us : STALL_US_MAX);
+    const struct timespec pause = {.tv_nsec = PAUSE_US_MIN * 1000L};
     while (self->recovery_at == place && steady_clock_us () < until_us)
         nanosleep (&pause, NULL);
     return 0;
@@ -137,16 +137,16 @@ int checkpoint_stall (checkpoint_t *self, uint64_t written)
 static int s_set_pace (bool *late)
 {
     const checkpoint_t *self = s_running.checkpoint;
-    uint64_t logged = 0, most = self->log_bytes / 4 * 3 + 1;
+    uint64_t logged = 0, max = self->log_bytes / 4 * 3 + 1;
     int error = checkpoint_logged (self, &logged);
     s_running.pages += s_running.slice_pages;
-    *late = logged * s_running.pages_most > s_running.pages * most ||
+    *late = logged * s_running.pages_max > s_running.pages * max ||
             self->began_at + logged - self->recovery_at > STALL_LOGS * self->log_bytes;
     uint32_t pages = *late ? s_running.slice_pages * 2 : s_running.slice_pages / 2;
     if (pages < SLICE_PAGES)
         pages = SLICE_PAGES;
-    if (pages > SLICE_PAGES_MOST)
-        pages = SLICE_PAGES_MOST;
+    if (pages > SLICE_PAGES_MAX)
+        pages = SLICE_PAGES_MAX;
     if (!error && pages != s_running.slice_pages)
         error =
             self->env->set_mp_max_write (self->env, (int) pages, (db_timeout_t) s_running.pause_us);
@@ -172,7 +172,7 @@ int checkpoint_pause (unsigned long seconds, unsigned long us)
     if (!s_running.error)
         s_running.error = s_begin_to_write ();
     if (!s_running.error)
-        s_running.error = s_flush_log (s_running.checkpoint->env, late ? 1 : FLUSHES_MOST);
+        s_running.error = s_flush_log (s_running.checkpoint->env, late ? 1 : FLUSHES_MAX);
     return 0;
 }
 
@@ -181,23 +181,23 @@ int checkpoint_pause (unsigned long seconds, unsigned long us)
 static db_timeout_t s_pause_us (const checkpoint_t *self, uint64_t now_us)
 {
     DB_MPOOL_STAT *cache;
-    uint64_t spread_us = (now_us - self->began_us) / 2, pause_us = PAUSE_US_LEAST;
-    if (spread_us > SPREAD_US_MOST)
-        spread_us = SPREAD_US_MOST;
-    s_running.pages_most = 0;
+    uint64_t spread_us = (now_us - self->began_us) / 2, pause_us = PAUSE_US_MIN;
+    if (spread_us > SPREAD_US_MAX)
+        spread_us = SPREAD_US_MAX;
+    s_running.pages_max = 0;
     if (self->env->memp_stat (self->env, &cache, NULL, 0) == 0) {
-        s_running.pages_most = cache->st_page_dirty;
+        s_running.pages_max = cache->st_page_dirty;
         pause_us = spread_us / (cache->st_page_dirty / SLICE_PAGES + 1);
         free (cache);
     }
-    if (pause_us < PAUSE_US_LEAST)
-        pause_us = PAUSE_US_LEAST;
-    return (db_timeout_t) (pause_us < PAUSE_US_MOST ? pause_us : PAUSE_US_MOST) | 1;
+    if (pause_us < PAUSE_US_MIN)
+        pause_us = PAUSE_US_MIN;
+    return (db_timeout_t) (pause_us < PAUSE_US_MAX ? pause_us : PAUSE_US_MAX) | 1;
 }
 
 static void s_begin (const checkpoint_t *self)
 {
-    assert (self->count <= FILES_MOST);
+    assert (self->count <= FILES_MAX);
     for (size_t i = 0; i < self->count; i++) {
         s_running.files[i] = folder_open (self->folder, self->files[i], O_RDONLY);
     }
@@ -220,7 +220,7 @@ int checkpoint_make (checkpoint_t *self, bool hurry)
     int error = checkpoint_logged (self, &logged);
     if (error)
         return error;
-    s_running.pause_us = hurry ? PAUSE_US_LEAST | 1 : pause_us;
+    s_running.pause_us = hurry ? PAUSE_US_MIN | 1 : pause_us;
     s_running.slice_pages = SLICE_PAGES;
     s_running.pages = 0;
     s_running.error =

@@ -27,7 +27,7 @@ static inline size_t leaf_item_bytes (size_t size)
 }
 
 /*  The size of the largest item that fits into `room`. */
-static inline size_t leaf_item_most (size_t room)
+static inline size_t leaf_item_max (size_t room)
 {
     return (room - LEAF_ITEM_INDEX_BYTES) / LEAF_ALIGNMENT * LEAF_ALIGNMENT -
            LEAF_ITEM_HEADER_BYTES;

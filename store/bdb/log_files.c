@@ -21,8 +21,8 @@
 
 /* A file is nearly full if a few more flushes would fill it, within these bounds. */
 #define ROLL_TURNS 5u
-#define ROLL_BYTES_LEAST (64u * 1024)
-#define ROLL_BYTES_MOST (2048u * 1024)
+#define ROLL_BYTES_MIN (64u * 1024)
+#define ROLL_BYTES_MAX (2048u * 1024)
 
 /* A flush that took less found an idle disk. */
 #define IDLE_US 5000u
@@ -89,14 +89,14 @@ static int s_look (DB_ENV *env, uint32_t *file, uint32_t *left)
     return 0;
 }
 
-/*  Pads `file` until `least` bytes are left; with 0, until the next file starts. Does nothing if
+/*  Pads `file` until `min` bytes are left; with 0, until the next file starts. Does nothing if
  *  the replica has started the next file already. Returns 0 or an error. */
-static int s_fill (DB_ENV *env, uint32_t file, uint32_t least)
+static int s_fill (DB_ENV *env, uint32_t file, uint32_t min)
 {
     uint32_t now, left;
     int error = s_look (env, &now, &left);
-    while (!error && now == file && left > least) {
-        for (uint32_t i = 0; !error && i <= (left - least) / NOTE_BYTES; i++)
+    while (!error && now == file && left > min) {
+        for (uint32_t i = 0; !error && i <= (left - min) / NOTE_BYTES; i++)
             error = env->log_printf (env, NULL, "%*s", NOTE_BYTES, "");
         if (!error)
             error = s_look (env, &now, &left);
@@ -118,10 +118,10 @@ int log_files_roll (DB_ENV *env, uint64_t before, uint64_t mark)
     uint32_t file = (uint32_t) (mark >> 32), offset = (uint32_t) mark;
     uint32_t logged = file == before >> 32 ? offset - (uint32_t) before : offset;
     uint32_t left = LOG_FILES_BYTES - offset;
-    if (left > ROLL_BYTES_LEAST + ROLL_TURNS * logged || left > ROLL_BYTES_MOST)
+    if (left > ROLL_BYTES_MIN + ROLL_TURNS * logged || left > ROLL_BYTES_MAX)
         return 0;
     /* The flush at the end of a file blocks writers, so most of the padding is flushed earlier. */
-    const uint32_t rests[] = {ROLL_BYTES_LEAST + logged / 4, 0};
+    const uint32_t rests[] = {ROLL_BYTES_MIN + logged / 4, 0};
     bool idle = true;
     int error = 0;
     for (size_t i = 0; i < 2 && !error && idle; i++) {

@@ -10,7 +10,7 @@
 #include "page.h"
 
 /* The offsets in a record: its header, its type, and the fields of some types. */
-enum { AT_PREVIOUS = 0, AT_SIZE = 4, AT_CHECKSUM = 8, AT_TYPE = 12, RECORD_BYTES_LEAST = 28 };
+enum { AT_PREVIOUS = 0, AT_SIZE = 4, AT_CHECKSUM = 8, AT_TYPE = 12, RECORD_BYTES_MIN = 28 };
 enum { TYPE_CHECKPOINT = 11, AT_REDO = 28, AT_TIME = 44, CHECKPOINT_BYTES = 48 };
 enum { TYPE_OPEN = 2, AT_NAME = 32 }; /* a name's size, the name, the id's size, the id, a number */
 enum { TYPE_ALLOCATE = 49, AT_ALLOCATED = 52, TYPE_FREE = 50, TYPE_FREE_DATA = 52, AT_FREED = 32 };
@@ -30,8 +30,8 @@ static inline uint32_t log_record_checksum (const uint8_t *record, uint32_t prev
 /*  Returns the size of the record at the start of these bytes, or 0 if it is not valid. */
 static inline uint32_t log_record_size (const uint8_t *record, size_t room)
 {
-    uint32_t size = room < RECORD_BYTES_LEAST ? 0 : log_record_word (record + AT_SIZE);
-    bool valid = size >= RECORD_BYTES_LEAST && size <= room &&
+    uint32_t size = room < RECORD_BYTES_MIN ? 0 : log_record_word (record + AT_SIZE);
+    bool valid = size >= RECORD_BYTES_MIN && size <= room &&
                  log_record_word (record + AT_CHECKSUM) ==
                      log_record_checksum (record, log_record_word (record + AT_PREVIOUS), size);
     return valid ? size : 0;

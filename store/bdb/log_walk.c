@@ -30,7 +30,7 @@ static uint32_t s_next (FILE *log, uint8_t head[LOG_WALK_HEAD_BYTES])
     memset (head, 0, LOG_WALK_HEAD_BYTES);
     uint32_t size = fread (head, AT_TYPE, 1, log) == 1 ? log_record_word (head + AT_SIZE) : 0;
     uint32_t read = size < LOG_WALK_HEAD_BYTES ? size : LOG_WALK_HEAD_BYTES;
-    if (size < RECORD_BYTES_LEAST || fread (head + AT_TYPE, read - AT_TYPE, 1, log) != 1)
+    if (size < RECORD_BYTES_MIN || fread (head + AT_TYPE, read - AT_TYPE, 1, log) != 1)
         return 0;
     return size == read || fseek (log, (long) (size - read), SEEK_CUR) == 0 ? size : 0;
 }

@@ -11,10 +11,10 @@ static_assert (sizeof (page_header_t) == LEAF_HEADER_BYTES, "the header is read 
 
 /* The offsets in a meta page. */
 enum { AT_MAGIC = 12, AT_VERSION = 16, AT_SIZE = 20, AT_TYPE = 25, AT_FLAGS = 26, AT_LAST = 32 };
-enum { AT_FREE = 28, AT_FILE_ID = 52, AT_KEYS_LEAST = 76, AT_ROOT = 88, AT_META_CHECKSUM = 492 };
+enum { AT_FREE = 28, AT_FILE_ID = 52, AT_KEYS_MIN = 76, AT_ROOT = 88, AT_META_CHECKSUM = 492 };
 #define TREE_MAGIC 0x053162u
 #define TREE_VERSION 9u
-#define TREE_KEYS_LEAST 2u
+#define TREE_KEYS_MIN 2u
 #define META_HAS_CHECKSUMS 1u
 
 /* An item is its size (2 bytes), its kind, and its bytes. Or it is 2 bytes, its kind, 1 byte, its
@@ -58,10 +58,10 @@ uint64_t page_lsn (const uint8_t *page)
 
 bool page_is_sound (const uint8_t *page, size_t size, uint32_t number)
 {
-    uint8_t copy[PAGE_BYTES_MOST]; /* the checksum covers zeros in its own place */
+    uint8_t copy[PAGE_BYTES_MAX]; /* the checksum covers zeros in its own place */
     size_t at = number == 0 ? AT_META_CHECKSUM : offsetof (page_header_t, checksum);
-    size_t covered = number == 0 ? PAGE_BYTES_LEAST : size;
-    assert (size >= PAGE_BYTES_LEAST && size <= PAGE_BYTES_MOST);
+    size_t covered = number == 0 ? PAGE_BYTES_MIN : size;
+    assert (size >= PAGE_BYTES_MIN && size <= PAGE_BYTES_MAX);
     if (page_header (page).number != number || (number == 0 && page[AT_TYPE] != PAGE_META))
         return false;
     memcpy (copy, page, covered);
@@ -101,14 +101,14 @@ bool page_item (const uint8_t *page, size_t size, size_t index, page_item_t *ite
     return true;
 }
 
-bool page_child (const uint8_t *page, size_t size, size_t index, bytes_t *least, uint32_t *child)
+bool page_child (const uint8_t *page, size_t size, size_t index, bytes_t *min, uint32_t *child)
 {
     size_t at = LEAF_HEADER_BYTES + index * LEAF_ITEM_INDEX_BYTES;
     size_t offset = at + LEAF_ITEM_INDEX_BYTES <= size ? s_short (page + at) : size;
     if (offset + INNER_AT_KEY > size || page[offset + ITEM_AT_KIND] != KIND_HERE ||
         offset + INNER_AT_KEY + s_short (page + offset) > size)
         return false;
-    *least = bytes_view (page + offset + INNER_AT_KEY, s_short (page + offset));
+    *min = bytes_view (page + offset + INNER_AT_KEY, s_short (page + offset));
     *child = s_word (page + offset + INNER_AT_CHILD);
     return true;
 }
@@ -138,7 +138,7 @@ uint32_t page_meta_size (const uint8_t *meta)
 bool page_is_plausible (const uint8_t *page, uint32_t number)
 {
     if (number == 0)
-        return page_is_sound (page, PAGE_BYTES_LEAST, 0);
+        return page_is_sound (page, PAGE_BYTES_MIN, 0);
     return page_header (page).number == number && page_header (page).type <= PAGE_OVERFLOW;
 }
 
@@ -152,7 +152,7 @@ uint32_t page_size_of (int file)
 
 void page_make_meta (uint8_t *page, uint32_t size, uint32_t pages, const uint8_t *file_id)
 {
-    memset (page, 0, PAGE_BYTES_LEAST);
+    memset (page, 0, PAGE_BYTES_MIN);
     s_set_word (page + AT_MAGIC, TREE_MAGIC);
     s_set_word (page + AT_VERSION, TREE_VERSION);
     s_set_word (page + AT_SIZE, size);
@@ -160,7 +160,7 @@ void page_make_meta (uint8_t *page, uint32_t size, uint32_t pages, const uint8_t
     page[AT_FLAGS] = META_HAS_CHECKSUMS;
     s_set_word (page + AT_LAST, pages - 1);
     memcpy (page + AT_FILE_ID, file_id, PAGE_FILE_ID_BYTES);
-    s_set_word (page + AT_KEYS_LEAST, TREE_KEYS_LEAST);
+    s_set_word (page + AT_KEYS_MIN, TREE_KEYS_MIN);
     s_set_word (page + AT_ROOT, PAGE_ROOT);
-    s_set_word (page + AT_META_CHECKSUM, checksum_bytes (NULL, page, PAGE_BYTES_LEAST));
+    s_set_word (page + AT_META_CHECKSUM, checksum_bytes (NULL, page, PAGE_BYTES_MIN));
 }

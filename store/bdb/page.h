@@ -9,8 +9,8 @@
 #include "leaf.h"
 #include "messages/bytes.h"
 
-#define PAGE_BYTES_LEAST 512u /* also the part of a meta page that is used */
-#define PAGE_BYTES_MOST 65536u
+#define PAGE_BYTES_MIN 512u /* also the part of a meta page that is used */
+#define PAGE_BYTES_MAX 65536u
 #define PAGE_ROOT 1u /* the meta page is page 0 */
 #define PAGE_FILE_ID_BYTES 20u
 #define PAGE_LEVEL_LEAF 1u
@@ -53,7 +53,7 @@ bool page_is_blank (const uint8_t *page);
 bool page_item (const uint8_t *page, size_t size, size_t index, page_item_t *item);
 /*  Likewise an item of an inner page: a child, and a view of the least key that it may have. The
  *  first item's key means nothing. False also if the key overflows. */
-bool page_child (const uint8_t *page, size_t size, size_t index, bytes_t *least, uint32_t *child);
+bool page_child (const uint8_t *page, size_t size, size_t index, bytes_t *min, uint32_t *child);
 /*  The room between a leaf's index and its items. */
 size_t page_free_bytes (const uint8_t *page);
 /*  The free page behind a free page, or the first one if `number` is 0; 0: none. */
@@ -68,7 +68,7 @@ bool page_is_plausible (const uint8_t *page, uint32_t number);
 
 /*  The page size in a file's meta page, unchecked; 0 for another file, such as a log. */
 uint32_t page_size_of (int file);
-/*  Fills PAGE_BYTES_LEAST with a meta page for a file of `pages`. It has no position in the log, so
+/*  Fills PAGE_BYTES_MIN with a meta page for a file of `pages`. It has no position in the log, so
  *  recovery skips the changes to it. */
 void page_make_meta (uint8_t *page, uint32_t size, uint32_t pages, const uint8_t *file_id);
 

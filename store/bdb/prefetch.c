@@ -11,7 +11,7 @@
 #include "log_walk.h"
 
 #define CHUNK_BYTES (128u << 10) /* the kernel cuts a longer request */
-#define MEMBERS_BYTES_MOST (256u << 20)
+#define MEMBERS_BYTES_MAX (256u << 20)
 
 /*  Where the common records of Berkeley DB 5.3 have a file's number and those of its pages. */
 static const struct {
@@ -95,7 +95,7 @@ static void s_fetch_changes (store_options_t *options, lsn_t checkpoint)
         self.files[i] =
             folder_open (options->folder, bdb_file_name ((store_database_t) i), O_RDONLY);
         self.page_bytes[i] = page_size_of (self.files[i]);
-        if (self.page_bytes[i] < PAGE_BYTES_LEAST || self.page_bytes[i] > PAGE_BYTES_MOST)
+        if (self.page_bytes[i] < PAGE_BYTES_MIN || self.page_bytes[i] > PAGE_BYTES_MAX)
             self.numbers[i] = UINT32_MAX;
     }
     log_walk (options->folder, checkpoint, s_fetch, &self);
@@ -110,7 +110,7 @@ static void s_fetch_members (const char *folder)
     if (file < 0)
         return;
     off_t size = lseek (file, 0, SEEK_END);
-    for (off_t at = 0; at < size && at < MEMBERS_BYTES_MOST; at += CHUNK_BYTES)
+    for (off_t at = 0; at < size && at < MEMBERS_BYTES_MAX; at += CHUNK_BYTES)
         posix_fadvise (file, at, CHUNK_BYTES, POSIX_FADV_WILLNEED);
     close (file);
 }

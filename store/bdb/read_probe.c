@@ -7,9 +7,9 @@
 #include "store/record.h"
 #include "stub.h"
 
-#define FREE_PAGES_MOST 64u /* that a probe looks at for a put */
+#define FREE_PAGES_MAX 64u /* that a probe looks at for a put */
 #define HOLES_AHEAD 16u
-#define LEVELS_MOST 32u
+#define LEVELS_MAX 32u
 
 static uint32_t s_page_bytes (const read_probe_t *self)
 {
@@ -42,7 +42,7 @@ static int s_page_put (const read_probe_t *self, uint8_t *page)
 static int s_probe_free_pages (const read_probe_t *self, size_t put_bytes)
 {
     size_t count = 1 + put_bytes / s_page_bytes (self);
-    count = count < FREE_PAGES_MOST ? count : FREE_PAGES_MOST;
+    count = count < FREE_PAGES_MAX ? count : FREE_PAGES_MAX;
     readers_probe (self->readers, (sequel_t){.free_pages = (uint32_t) count - 1});
     int error = 0;
     for (uint32_t i = 0, number = 0; i <= count && !error && (i == 0 || number != 0); i++) {
@@ -123,15 +123,15 @@ static uint32_t s_descend (const ahead_t *ahead, const uint8_t *page)
 {
     page_header_t header = page_header (page);
     uint32_t found = 0, noted = 1, child;
-    bytes_t least;
+    bytes_t min;
     for (size_t i = 0; i < header.items && noted < READERS_WINDOW_PAGES; i++) {
-        if (!page_child (page, ahead->page_bytes, i, &least, &child))
+        if (!page_child (page, ahead->page_bytes, i, &min, &child))
             break;
-        if (i == 0 || (noted == 1 && bytes_compare (least, ahead->from) <= 0)) {
+        if (i == 0 || (noted == 1 && bytes_compare (min, ahead->from) <= 0)) {
             found = child;
             continue;
         }
-        if (header.level != PAGE_LEVEL_LEAF + 1 || s_is_behind (ahead, least))
+        if (header.level != PAGE_LEVEL_LEAF + 1 || s_is_behind (ahead, min))
             break;
         readers_note (ahead->probes->readers, ahead->file, ahead->page_bytes, child);
         noted++;
@@ -146,7 +146,7 @@ static int s_read_ahead (const read_probe_t *self, bytes_t from, bytes_t end)
     ahead_t ahead = {.probes = self, .page_bytes = s_page_bytes (self), .from = from, .end = end};
     int error = self->db->fd (self->db, &ahead.file);
     readers_probe (self->readers, (sequel_t){0});
-    for (uint32_t i = 0, number = PAGE_ROOT; i < LEVELS_MOST && number != 0 && !error; i++) {
+    for (uint32_t i = 0, number = PAGE_ROOT; i < LEVELS_MAX && number != 0 && !error; i++) {
         uint8_t *page;
         error = s_page_get (self, number, &page);
         if (error)

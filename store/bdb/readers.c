@@ -20,9 +20,9 @@
 #include "messages/memory.h"
 #include "page.h"
 
-#define THREADS_MOST 64u /* a disk's queue holds more, so the start of a read does not wait */
+#define THREADS_MAX 64u /* a disk's queue holds more, so the start of a read does not wait */
 #define STACK_BYTES (256u << 10)
-#define NOTED_MOST 1024u /* pages of a job */
+#define NOTED_MAX 1024u  /* pages of a job */
 #define NARROW_PAGES 4u  /* a job with more is a scan's */
 #define WIDE_JOBS 4u     /* of those at once; half as many if the disk has a queue */
 #define WINDOW_US 20000u /* if a window takes longer, the disk has a queue: the next one is half */
@@ -80,7 +80,7 @@ struct readers {
     unsigned under_way;        /* narrow jobs that were started and not collected */
     jobs_t collected;          /* from `done` */
     mark_t marks[MARKS_COUNT]; /* by a hash of the page */
-    pthread_t threads[THREADS_MOST];
+    pthread_t threads[THREADS_MAX];
     unsigned threads_count;
     atomic_uint window; /* pages */
     atomic_bool news;   /* `done` has a job */
@@ -182,7 +182,7 @@ static void s_start_read (const wanted_t *page)
  *  while the kernel has the pages, and starts the read of the first missing one. */
 static bool s_follow (chain_t *chain, bool alone)
 {
-    uint8_t data[PAGE_BYTES_MOST];
+    uint8_t data[PAGE_BYTES_MAX];
     const wanted_t *page = &chain->page;
     const struct iovec into = {data, page->size};
     if (pread (page->file, data, page->size, s_offset (page)) != page->size)
@@ -224,7 +224,7 @@ static void s_read_to_keep (const readers_t *self, const wanted_t *pages, size_t
 /*  Whether the kernel has the page. Unlike a read, this does not count as a use of it. */
 static bool s_has_arrived (const wanted_t *page, uint8_t *map)
 {
-    unsigned char present[PAGE_BYTES_MOST / PAGE_BYTES_LEAST];
+    unsigned char present[PAGE_BYTES_MAX / PAGE_BYTES_MIN];
     memset (present, 1, sizeof present);
     return mincore (map + s_offset (page), page->size, present) == 0 &&
            memchr (present, 0, sizeof present) == NULL;
@@ -342,8 +342,7 @@ static void s_note (readers_t *self, wanted_t page)
 {
     job_t *job = &self->noted;
     const wanted_t *last = job->count > 0 ? &job->pages[job->count - 1] : NULL;
-    if (job->count == NOTED_MOST ||
-        (last && last->file == page.file && last->number == page.number))
+    if (job->count == NOTED_MAX || (last && last->file == page.file && last->number == page.number))
         return;
     job->pages = memory_grow (job->pages, job->count, sizeof *job->pages);
     job->pages[job->count++] = page;
@@ -419,7 +418,7 @@ static bool s_ask_sparingly (readers_t *self, int file, void *page, size_t size,
 ssize_t readers_pread (int file, void *page, size_t size, off_t offset)
 {
     readers_t *self = s_probing;
-    if (!self || self->trusting || size < PAGE_BYTES_LEAST || size > PAGE_BYTES_MOST)
+    if (!self || self->trusting || size < PAGE_BYTES_MIN || size > PAGE_BYTES_MAX)
         return pread (file, page, size, offset);
     uint32_t number = (uint32_t) (offset / (off_t) size);
     uint64_t id = s_page_id (file, number);
@@ -432,7 +431,7 @@ ssize_t readers_pread (int file, void *page, size_t size, off_t offset)
         return got;
     }
     /* Once a job is needed anyway, its reader starts the other reads. */
-    bool asks = marked || (self->noted.count == 0 && self->under_way < THREADS_MOST);
+    bool asks = marked || (self->noted.count == 0 && self->under_way < THREADS_MAX);
     if (marked && self->looks == LOOKS_WORK && self->misses > MISSES_TO_GUESS)
         asks = cachestat_has (file, offset, size); /* The kernel may have dropped the page. */
     if (self->asking == ASK_KERNEL && asks &&
@@ -471,7 +470,7 @@ void readers_start (readers_t *self, uint64_t ticket)
     unsigned wanted = self->busy + self->narrow.count + 1;
     if (self->wide.count > 0 && s_has_room_for_wide (self))
         wanted++;
-    if (self->threads_count < wanted && self->threads_count < THREADS_MOST)
+    if (self->threads_count < wanted && self->threads_count < THREADS_MAX)
         s_add_thread (self);
     if (self->threads_count == 0) /* the caller's next probe waits by itself */
         s_report (self, job);

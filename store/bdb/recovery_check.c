@@ -28,8 +28,8 @@ __attribute__ ((format (printf, 2, 3))) static int s_tell (char *said, const cha
     return DB_RUNRECOVERY;
 }
 
-/*  Checks that a file exists and has at least `least` bytes. */
-static int s_find (const char *folder, const char *name, off_t least, char *said)
+/*  Checks that a file exists and has at least `min` bytes. */
+static int s_find (const char *folder, const char *name, off_t min, char *said)
 {
     char path[PATH_MAX];
     struct stat status;
@@ -37,12 +37,12 @@ static int s_find (const char *folder, const char *name, off_t least, char *said
         return ENAMETOOLONG;
     if (stat (path, &status))
         return errno == ENOENT ? s_tell (said, "%s " DIAGNOSIS_MISSING, name) : errno;
-    return status.st_size >= least ? 0 : s_tell (said, "a part of %s " DIAGNOSIS_MISSING, name);
+    return status.st_size >= min ? 0 : s_tell (said, "a part of %s " DIAGNOSIS_MISSING, name);
 }
 
 int recovery_check_meta (const char *folder, const char *name, char *said)
 {
-    uint8_t meta[PAGE_BYTES_LEAST];
+    uint8_t meta[PAGE_BYTES_MIN];
     int file = folder_open (folder, name, O_RDONLY);
     if (file < 0)
         return errno == ENOENT ? 0 : errno;

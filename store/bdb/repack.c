@@ -457,7 +457,7 @@ static repack_t *s_new (const repack_source_t *source, const store_compaction_t 
     /* A node that has room for writes keeps it. One that has none leaves room for its log. */
     uint64_t left = s_left (self);
     bool roomy = left >= LIMIT_DISK_RESERVE_BYTES + LOG_FILES_BYTES;
-    self->floor_bytes = roomy ? LIMIT_DISK_RESERVE_BYTES : 2 * LIMIT_DISK_LEAST_BYTES;
+    self->floor_bytes = roomy ? LIMIT_DISK_RESERVE_BYTES : 2 * LIMIT_DISK_MIN_BYTES;
     if (space_database_bytes (s_database (self)) <= SMALL_BYTES)
         self->step = STEP_END;
     else if (left < self->floor_bytes + job->live_bytes)

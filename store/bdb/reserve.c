@@ -3,7 +3,7 @@
 
 #include "messages/limits.h"
 
-#define LOG_BYTES_LEAST (1024u * 1024)
+#define LOG_BYTES_MIN (1024u * 1024)
 
 /* Berkeley DB makes its cache up to a quarter larger than configured. */
 #define CACHE_PERCENT 125u
@@ -15,20 +15,20 @@ uint64_t reserve_bytes (uint64_t waiting, uint64_t grown, uint64_t cache_bytes)
     uint64_t used = waiting > grown ? waiting : grown;
     used = used > ESTIMATED_BYTES ? used : ESTIMATED_BYTES;
     uint64_t pages = waiting * RESERVE_PAGES_SHARE;
-    uint64_t most = (used < cache_bytes ? used : cache_bytes) / 100 * CACHE_PERCENT;
-    return LIMIT_DISK_RESERVE_BYTES + (pages < most ? pages : most);
+    uint64_t max = (used < cache_bytes ? used : cache_bytes) / 100 * CACHE_PERCENT;
+    return LIMIT_DISK_RESERVE_BYTES + (pages < max ? pages : max);
 }
 
 /*  Half of the space above the reserve is for this checkpoint's pages, and half for the writes that
  *  arrive meanwhile. */
-uint64_t reserve_log_bytes (uint64_t most, uint64_t free_bytes)
+uint64_t reserve_log_bytes (uint64_t max, uint64_t free_bytes)
 {
     uint64_t room =
         free_bytes > LIMIT_DISK_RESERVE_BYTES ? free_bytes - LIMIT_DISK_RESERVE_BYTES : 0;
     uint64_t bytes = room / (2 * RESERVE_PAGES_SHARE);
-    if (bytes < LOG_BYTES_LEAST)
-        bytes = LOG_BYTES_LEAST;
-    return bytes < most ? bytes : most;
+    if (bytes < LOG_BYTES_MIN)
+        bytes = LOG_BYTES_MIN;
+    return bytes < max ? bytes : max;
 }
 
 bool reserve_awaits (uint64_t reserve, uint64_t older, uint64_t free_bytes)

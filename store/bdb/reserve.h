@@ -23,8 +23,8 @@
  *  The databases have `grown` by so many bytes since then. */
 uint64_t reserve_bytes (uint64_t waiting, uint64_t grown, uint64_t cache_bytes);
 
-/*  The bytes of log between two checkpoints: `most`, or less if the disk is nearly full. */
-uint64_t reserve_log_bytes (uint64_t most, uint64_t free_bytes);
+/*  The bytes of log between two checkpoints: `max`, or less if the disk is nearly full. */
+uint64_t reserve_log_bytes (uint64_t max, uint64_t free_bytes);
 
 /*  Whether writes are refused for room that a checkpoint would give: that of dirty pages, or of
  *  `older` bytes in log files before the current one. No write would come to make it due. */

@@ -10,7 +10,7 @@
 #include "messages/bytes.h"
 #include "messages/memory.h"
 
-#define ROOM_BYTES_LEAST 4096u
+#define ROOM_BYTES_MIN 4096u
 #define ROOM_BYTES_KEPT (1024u * 1024) /* a buffer that grew past this is not kept */
 
 typedef struct {
@@ -19,21 +19,21 @@ typedef struct {
     size_t capacity;
 } room_t;
 
-static inline void room_grow (room_t *room, size_t least)
+static inline void room_grow (room_t *room, size_t min)
 {
-    if (room->capacity >= least)
+    if (room->capacity >= min)
         return;
-    room->capacity = least > ROOM_BYTES_LEAST ? least : ROOM_BYTES_LEAST;
+    room->capacity = min > ROOM_BYTES_MIN ? min : ROOM_BYTES_MIN;
     room->data = memory_resize (room->data, room->capacity, 1);
 }
 
 /*  Empties a room for at least so many bytes. */
-static inline DBT room_empty (room_t *room, size_t least)
+static inline DBT room_empty (room_t *room, size_t min)
 {
-    if (room->capacity < least || room->capacity > ROOM_BYTES_KEPT) {
+    if (room->capacity < min || room->capacity > ROOM_BYTES_KEPT) {
         free (room->data);
         *room = (room_t){0};
-        room_grow (room, least);
+        room_grow (room, min);
     }
     return (DBT){.data = room->data, .ulen = (uint32_t) room->capacity, .flags = DB_DBT_USERMEM};
 }

@@ -31,7 +31,7 @@ typedef struct {
     uint32_t page_bytes;
     bool opened; /* If the open failed, as when descriptors run out, the read is repeated. */
     uint64_t took_us;
-    found_t found[SLICE_BYTES / PAGE_BYTES_LEAST];
+    found_t found[SLICE_BYTES / PAGE_BYTES_MIN];
     uint8_t room[SLICE_BYTES + ALIGNMENT];
     _Atomic bool done;
 } slice_t;

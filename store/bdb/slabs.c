@@ -35,7 +35,7 @@ static size_t s_slab_bytes (size_t page_bytes)
 
 size_t slabs_cell_bytes (size_t page_bytes, unsigned per_slab)
 {
-    return leaf_item_most (s_slab_bytes (page_bytes) / per_slab - leaf_item_bytes (CELL_KEY_BYTES));
+    return leaf_item_max (s_slab_bytes (page_bytes) / per_slab - leaf_item_bytes (CELL_KEY_BYTES));
 }
 
 /* ---- keys ---- */

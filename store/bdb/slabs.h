@@ -18,8 +18,8 @@
 
 #include "messages/bytes.h"
 
-#define SLABS_CELLS_LEAST 4u /* a larger cell would overflow */
-#define SLABS_CELLS_MOST 8u
+#define SLABS_CELLS_MIN 4u /* a larger cell would overflow */
+#define SLABS_CELLS_MAX 8u
 #define SLABS_ADDRESS_BYTES 6u
 #define SLABS_CELL_KEY_BYTES (3u + SLABS_ADDRESS_BYTES)
 
@@ -32,7 +32,7 @@ typedef struct {
     bool cold;        /* its page was read for it, and is the first to leave the cache */
     uint64_t last;    /* the cell that was appended last; 0: not looked up */
     size_t room;      /* that its slab has left */
-    bool no_holes[SLABS_CELLS_MOST + 1]; /* by class; false if that is not known */
+    bool no_holes[SLABS_CELLS_MAX + 1]; /* by class; false if that is not known */
 } slabs_t;
 
 size_t slabs_cell_bytes (size_t page_bytes, unsigned per_slab);

@@ -8,8 +8,8 @@
 #include "messages/limits.h"
 #include "page.h"
 
-#define SPARE_BYTES_MOST (1u << 20) /* bounds the walk over the free pages */
-#define LOG_ROOM_BYTES (LOG_FILES_BYTES + 2 * LIMIT_DISK_LEAST_BYTES)
+#define SPARE_BYTES_MAX (1u << 20) /* bounds the walk over the free pages */
+#define LOG_ROOM_BYTES (LOG_FILES_BYTES + 2 * LIMIT_DISK_MIN_BYTES)
 #define BLOCK_BYTES 512u
 
 static uint32_t s_page_bytes (DB *db)
@@ -32,7 +32,7 @@ static uint64_t s_less (uint64_t bytes, uint64_t taken)
     return bytes > taken ? bytes - taken : 0;
 }
 
-static uint64_t s_least (uint64_t one, uint64_t other)
+static uint64_t s_min (uint64_t one, uint64_t other)
 {
     return one < other ? one : other;
 }
@@ -65,16 +65,16 @@ uint64_t space_left (const space_t *self, uint64_t reserve)
                 s_less (space_database_bytes (db), (uint64_t) status.st_blocks * BLOCK_BYTES);
     }
     /* On a file system that compresses, written pages have no blocks either. */
-    unwritten = s_least (unwritten, reserve - LIMIT_DISK_RESERVE_BYTES);
+    unwritten = s_min (unwritten, reserve - LIMIT_DISK_RESERVE_BYTES);
     return s_less (folder_free_share (self->folder, self->sharers), unwritten);
 }
 
-/*  Counts the free pages up to SPARE_BYTES_MOST. Returns 0 or an error. */
+/*  Counts the free pages up to SPARE_BYTES_MAX. Returns 0 or an error. */
 static int s_freed_bytes (DB *db, uint64_t *bytes)
 {
     DB_MPOOLFILE *pages = db->get_mpf (db);
     db_pgno_t number = 0;
-    for (*bytes = 0; *bytes < SPARE_BYTES_MOST; *bytes += s_page_bytes (db)) {
+    for (*bytes = 0; *bytes < SPARE_BYTES_MAX; *bytes += s_page_bytes (db)) {
         uint8_t *page;
         int error = pages->get (pages, &number, NULL, 0, &page);
         if (error)
@@ -99,7 +99,7 @@ int space_spare (space_t *self, uint64_t reserve, uint64_t *bytes)
         return error;
     uint64_t room = space_left (self, reserve) + log;
     /* The files may also grow again by what they have given back, but not into the reserve. */
-    uint64_t regrown = s_least (self->peak_bytes - size, s_less (room, LIMIT_DISK_RESERVE_BYTES));
-    *bytes = s_least (s_least (freed + regrown, s_less (room, LOG_ROOM_BYTES)), SPARE_BYTES_MOST);
+    uint64_t regrown = s_min (self->peak_bytes - size, s_less (room, LIMIT_DISK_RESERVE_BYTES));
+    *bytes = s_min (s_min (freed + regrown, s_less (room, LOG_ROOM_BYTES)), SPARE_BYTES_MAX);
     return 0;
 }

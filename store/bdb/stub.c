@@ -44,14 +44,14 @@ static size_t s_cost (const stub_t *self, size_t page_bytes)
 static stub_t s_cheapest (size_t page_bytes, size_t value_bytes)
 {
     stub_t best = {0};
-    size_t least = SIZE_MAX;
-    for (unsigned count = 1; count <= STUB_CELLS_MOST && best.count == 0; count++)
-        for (unsigned per_slab = SLABS_CELLS_LEAST; per_slab <= SLABS_CELLS_MOST; per_slab++) {
+    size_t min = SIZE_MAX;
+    for (unsigned count = 1; count <= STUB_CELLS_MAX && best.count == 0; count++)
+        for (unsigned per_slab = SLABS_CELLS_MIN; per_slab <= SLABS_CELLS_MAX; per_slab++) {
             stub_t plan = {.count = count, .per_slab = per_slab, .value_bytes = value_bytes};
             size_t cost = s_cost (&plan, page_bytes);
-            if (cost < least) {
+            if (cost < min) {
                 best = plan;
-                least = cost;
+                min = cost;
             }
         }
     return best;
@@ -69,7 +69,7 @@ static bool s_in_share (size_t page_bytes, bytes_t key, size_t value_bytes, size
 {
     size_t room = leaf_room (page_bytes);
     size_t aim = (value_bytes - RECORD_VERSIONS_BYTES) * DISK_PERCENT / 100;
-    size_t stub = leaf_item_bytes (key.size) + STUB_TAG_BYTES_MOST + RECORD_HEADER_BYTES;
+    size_t stub = leaf_item_bytes (key.size) + STUB_TAG_BYTES_MAX + RECORD_HEADER_BYTES;
     if (s_whole_bytes (page_bytes, room, entry) <= aim || 3 * stub >= room)
         return false;
     /* A leaf then holds about three stubs, which can displace a whole value. */
@@ -132,8 +132,8 @@ stub_t stub_decode (bytes_t entry)
     if (entry.size <= AT_SHAPE || entry.data[AT_MAGIC] != STUB_MAGIC)
         return (stub_t){0};
     stub_t self = {.count = entry.data[AT_SHAPE] & 0xfu, .per_slab = entry.data[AT_SHAPE] >> 4};
-    if (self.count == 0 || self.count > STUB_CELLS_MOST || self.per_slab < SLABS_CELLS_LEAST ||
-        self.per_slab > SLABS_CELLS_MOST || entry.size < stub_tag_bytes (&self))
+    if (self.count == 0 || self.count > STUB_CELLS_MAX || self.per_slab < SLABS_CELLS_MIN ||
+        self.per_slab > SLABS_CELLS_MAX || entry.size < stub_tag_bytes (&self))
         return (stub_t){0};
     self.value_bytes = (size_t) bytes_read_number (entry.data + AT_SIZE, 2);
     for (size_t i = 0; i < self.count; i++)

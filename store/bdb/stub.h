@@ -14,14 +14,14 @@
 #include "slabs.h"
 
 #define STUB_MAGIC 0xbcu /* differs in each bit from the first byte of a record */
-#define STUB_CELLS_MOST 2u
-#define STUB_TAG_BYTES_MOST (4u + STUB_CELLS_MOST * SLABS_ADDRESS_BYTES)
+#define STUB_CELLS_MAX 2u
+#define STUB_TAG_BYTES_MAX (4u + STUB_CELLS_MAX * SLABS_ADDRESS_BYTES)
 
 typedef struct {
     unsigned count;    /* of cells; 0: the value is whole, and has no stub */
     unsigned per_slab; /* their size class */
     size_t value_bytes;
-    uint64_t cells[STUB_CELLS_MOST]; /* addresses */
+    uint64_t cells[STUB_CELLS_MAX]; /* addresses */
 } stub_t;
 
 /*  How to store a value, without addresses. `former` describes the value that it replaces: a value
@@ -43,7 +43,7 @@ size_t stub_head_bytes (const stub_t *self, size_t page_bytes);
 
 static inline size_t stub_tag_bytes (const stub_t *self)
 {
-    return STUB_TAG_BYTES_MOST - (STUB_CELLS_MOST - self->count) * SLABS_ADDRESS_BYTES;
+    return STUB_TAG_BYTES_MAX - (STUB_CELLS_MAX - self->count) * SLABS_ADDRESS_BYTES;
 }
 
 /*  Writes the tag. */

@@ -170,7 +170,7 @@ static ssize_t s_write_ahead (int file, const void *data, size_t size)
  *  here, and its checksum fails. A backup's reads of several pages pass unchanged. */
 static ssize_t s_check_page (int file, void *page, size_t size, off_t offset, ssize_t got)
 {
-    if (got < 0 || (size_t) got != size || size < PAGE_BYTES_LEAST || offset % (off_t) size != 0)
+    if (got < 0 || (size_t) got != size || size < PAGE_BYTES_MIN || offset % (off_t) size != 0)
         return got;
     if (!page_is_plausible (page, (uint32_t) ((uint64_t) offset / size)) &&
         page_size_of (file) == size)
@@ -200,7 +200,7 @@ static ssize_t s_read_overlay_page (int file, void *page, size_t size, off_t off
 /*  Works as s_check_page, but accepts a blank page, because recovery reads unwritten pages. */
 static ssize_t s_check_written (int file, void *page, size_t size, off_t offset, ssize_t got)
 {
-    bool blank = got >= (ssize_t) PAGE_BYTES_LEAST && page_is_blank (page);
+    bool blank = got >= (ssize_t) PAGE_BYTES_MIN && page_is_blank (page);
     return blank ? got : s_check_page (file, page, size, offset, got);
 }
 

@@ -50,9 +50,9 @@ static bool s_read (leaves_t *self, uint32_t number, uint8_t *page)
 /*  Appends an item that the cursor's leaf keeps in overflow pages. A page of another time than the
  *  leaf may belong to another key by now, and that key's record would pass its checksum. */
 static void s_read_overflow (leaves_t *self, const leaves_cursor_t *cursor, const page_item_t *item,
-                             size_t most, buffer_t *into)
+                             size_t max, buffer_t *into)
 {
-    size_t left = item->size < most ? item->size : most;
+    size_t left = item->size < max ? item->size : max;
     if (page_lsn (cursor->page) > self->options.consistent)
         return;
     for (uint32_t number = item->overflow; number != 0 && left > 0;) {
@@ -402,11 +402,11 @@ bytes_t leaves_key (const leaves_cursor_t *cursor)
     return bytes_lend (cursor->entries[cursor->at].key);
 }
 
-void leaves_value (leaves_t *self, const leaves_cursor_t *cursor, size_t most, buffer_t *value)
+void leaves_value (leaves_t *self, const leaves_cursor_t *cursor, size_t max, buffer_t *value)
 {
     const page_item_t *item = &cursor->entries[cursor->at].value;
     if (item->overflow)
-        s_read_overflow (self, cursor, item, most, value);
+        s_read_overflow (self, cursor, item, max, value);
     else
-        buffer_append (value, item->bytes.data, item->bytes.size < most ? item->bytes.size : most);
+        buffer_append (value, item->bytes.data, item->bytes.size < max ? item->bytes.size : max);
 }

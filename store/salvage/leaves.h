@@ -58,8 +58,8 @@ bool leaves_seek (leaves_t *self, leaves_cursor_t *cursor, bytes_t key);
 bool leaves_next (leaves_t *self, leaves_cursor_t *cursor);
 /*  The entry's key: a view until the cursor moves. */
 bytes_t leaves_key (const leaves_cursor_t *cursor);
-/*  Appends as much of the entry's value as can be read, but no more than `most` bytes. */
-void leaves_value (leaves_t *self, const leaves_cursor_t *cursor, size_t most, buffer_t *value);
+/*  Appends as much of the entry's value as can be read, but no more than `max` bytes. */
+void leaves_value (leaves_t *self, const leaves_cursor_t *cursor, size_t max, buffer_t *value);
 void leaves_cursor_clear (leaves_cursor_t *cursor);
 
 #endif

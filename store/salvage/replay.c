@@ -25,9 +25,9 @@
 
 #define FILE_MODE 0600
 #define PAGE_BYTES_USUAL 4096u
-#define CACHE_BYTES_LEAST (4u << 20)
+#define CACHE_BYTES_MIN (4u << 20)
 #define CACHE_BYTES_AUTO (64u << 20)
-#define CACHE_BYTES_MOST (256u << 20)
+#define CACHE_BYTES_MAX (256u << 20)
 
 #define FIRST_RECORD 28u /* behind the record that begins each file */
 
@@ -132,7 +132,7 @@ static lsn_t s_log_trim (work_t *self, lsn_t start, log_file_t *log)
 {
     s_log_read (self, start.file, log);
     uint32_t size = s_record_size (log, start.offset), last = 0;
-    if (size > 0 && start.offset >= FIRST_RECORD + RECORD_BYTES_LEAST) {
+    if (size > 0 && start.offset >= FIRST_RECORD + RECORD_BYTES_MIN) {
         s_record_seal (self, log, FIRST_RECORD, 0, start.offset - FIRST_RECORD);
         s_record_seal (self, log, start.offset, FIRST_RECORD, size);
     }
@@ -190,13 +190,13 @@ static int s_open (work_t *self, store_database_t database)
 /*  The page size that a sound meta page or root shows; 0 if both are damaged. */
 static uint32_t s_find_page_bytes (int file, uint8_t *page)
 {
-    if (pread (file, page, PAGE_BYTES_LEAST, 0) == PAGE_BYTES_LEAST &&
-        page_is_sound (page, PAGE_BYTES_LEAST, 0)) {
+    if (pread (file, page, PAGE_BYTES_MIN, 0) == PAGE_BYTES_MIN &&
+        page_is_sound (page, PAGE_BYTES_MIN, 0)) {
         uint32_t size = page_size_of (file);
-        if (size >= PAGE_BYTES_LEAST && size <= PAGE_BYTES_MOST)
+        if (size >= PAGE_BYTES_MIN && size <= PAGE_BYTES_MAX)
             return size;
     }
-    for (uint32_t size = PAGE_BYTES_LEAST; size <= PAGE_BYTES_MOST; size *= 2)
+    for (uint32_t size = PAGE_BYTES_MIN; size <= PAGE_BYTES_MAX; size *= 2)
         if (overlay_read (file, page, size, size) == size && page_is_sound (page, size, PAGE_ROOT))
             return size;
     return 0;
@@ -206,7 +206,7 @@ static uint32_t s_find_page_bytes (int file, uint8_t *page)
  *  that it cannot open, and reports nothing. */
 static void s_prepare_database (work_t *self, int file, store_database_t database, uint64_t log_end)
 {
-    uint8_t meta[PAGE_BYTES_LEAST];
+    uint8_t meta[PAGE_BYTES_MIN];
     uint32_t size = self->result->page_bytes;
     off_t bytes = lseek (file, 0, SEEK_END);
     uint32_t pages = bytes > size ? (uint32_t) ((bytes + size - 1) / size) : PAGE_ROOT + 1;
@@ -223,7 +223,7 @@ static void s_prepare_database (work_t *self, int file, store_database_t databas
 static bool s_prepare_databases (work_t *self, uint64_t log_end)
 {
     int files[STORE_DATABASES];
-    uint8_t *page = memory_new (PAGE_BYTES_MOST, 1);
+    uint8_t *page = memory_new (PAGE_BYTES_MAX, 1);
     uint32_t size = 0;
     for (int i = 0; i < STORE_DATABASES; i++) {
         files[i] = s_open (self, (store_database_t) i);
@@ -267,8 +267,8 @@ static bool s_recover (work_t *self, uint64_t cache_bytes)
     DB_ENV *env = NULL;
     io_error_t io_error = 0;
     cache_bytes = cache_bytes == STORE_CACHE_AUTO ? CACHE_BYTES_AUTO : cache_bytes;
-    cache_bytes = cache_bytes < CACHE_BYTES_LEAST ? CACHE_BYTES_LEAST : cache_bytes;
-    cache_bytes = cache_bytes > CACHE_BYTES_MOST ? CACHE_BYTES_MOST : cache_bytes;
+    cache_bytes = cache_bytes < CACHE_BYTES_MIN ? CACHE_BYTES_MIN : cache_bytes;
+    cache_bytes = cache_bytes > CACHE_BYTES_MAX ? CACHE_BYTES_MAX : cache_bytes;
     io_error_bind (&io_error);
     vfs_install (true, true);
     db_env_set_func_pread (s_read_page);

@@ -24,7 +24,7 @@
 #include "store/bdb/stub.h"
 #include "store/folder.h"
 
-#define VALUE_BYTES_MOST (RECORD_HEADER_BYTES + (size_t) LIMIT_STATE_BYTES)
+#define VALUE_BYTES_MAX (RECORD_HEADER_BYTES + (size_t) LIMIT_STATE_BYTES)
 
 typedef struct {
     leaves_t *leaves;
@@ -81,21 +81,21 @@ static bytes_t s_value (salvage_t *self, store_database_t database, size_t prefi
     bool header = prefix > 0 && prefix <= RECORD_HEADER_BYTES;
     buffer_trim (value);
     leaves_value (tree->leaves, &tree->entries,
-                  header ? prefix + STUB_TAG_BYTES_MOST : VALUE_BYTES_MOST, value);
+                  header ? prefix + STUB_TAG_BYTES_MAX : VALUE_BYTES_MAX, value);
     bool records = database == STORE_DATA || database == STORE_HINTS;
     if (records && !header && extents_has_tag (buffer_view (value)))
         s_assemble (self, tree);
     stub_t stub = records ? stub_decode (buffer_view (value)) : (stub_t){0};
     size_t tag = stub.count > 0 ? stub_tag_bytes (&stub) : 0;
-    size_t most = stub.count > 0 ? stub.value_bytes : SIZE_MAX;
-    most = header && prefix < most ? prefix : most;
-    for (unsigned i = 0; i < stub.count && value->size - tag < most; i++) {
+    size_t max = stub.count > 0 ? stub.value_bytes : SIZE_MAX;
+    max = header && prefix < max ? prefix : max;
+    for (unsigned i = 0; i < stub.count && value->size - tag < max; i++) {
         uint8_t key[SLABS_CELL_KEY_BYTES];
         if (!s_find (tree, &tree->cells, slabs_cell_key (key, stub.cells[i])))
             break;
         leaves_value (tree->leaves, &tree->cells, self->page_bytes, value);
     }
-    size_t size = value->size - tag < most ? value->size - tag : most;
+    size_t size = value->size - tag < max ? value->size - tag : max;
     bytes_t found = bytes_view (size > 0 ? value->data + tag : NULL, size);
     found = records ? packed_decode (found, &self->unpacked) : found;
     found.size = prefix > 0 && prefix < found.size ? prefix : found.size;
@@ -170,7 +170,7 @@ store_t *salvage_open (const char *shadow, uint32_t partitions, uint64_t cache_b
     store_t *store = &self->base;
     store->vtable = &s_vtable;
     self->page_bytes = replay.page_bytes;
-    buffer_init (&self->value, VALUE_BYTES_MOST);
+    buffer_init (&self->value, VALUE_BYTES_MAX);
     *report = (salvage_report_t){.log_lost = replay.consistent != UINT64_MAX,
                                  .checkpoint_s = replay.checkpoint_s};
     for (int i = 0; i < STORE_DATABASES && !error; i++) {

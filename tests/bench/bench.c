@@ -107,7 +107,7 @@ int main (int count, char **words)
     for (int option; (option = getopt_long (count, words, "", LONG, NULL)) != -1;)
         if (s_option (&options, option) != 0)
             return s_usage ();
-    if (count - optind != 2 || options.run.rounds == 0 || options.run.rounds > MEDIANS_MOST ||
+    if (count - optind != 2 || options.run.rounds == 0 || options.run.rounds > MEDIANS_MAX ||
         !(options.run.seconds > 0))
         return s_usage ();
     options.run.program = s_path (words[optind]);

@@ -24,7 +24,7 @@ typedef struct {
     const char *unit;
     double budget;
     double aim;
-    bool least; /* it has to be as much at least, not at most */
+    bool min; /* it has to be as much at least, not at most */
     figure_t what;
     load_t load;
     load_t base; /* divisor of the ratio (median of the rounds); if none: `load`'s system calls */
@@ -62,11 +62,11 @@ static const budget_t BUDGETS[] = {
     {RUN_ECHO, SAID ("three nodes, put, 64 clients, system calls", "a put", 26, 26),
      .load = LOAD ("three", ASK_PUT, 64, 1)},
     RATIO (RUN_PEERS, FIGURE_RATE, LOAD ("three batch", ASK_PUT, 64, 1), LOAD ("etcd", ASK_PUT, 64, 1),
-           SAID ("three nodes, put `batch`, 64 clients, puts/s", "etcd's", 3, 5), .least = true),
+           SAID ("three nodes, put `batch`, 64 clients, puts/s", "etcd's", 3, 5), .min = true),
     RATIO (RUN_PEERS, FIGURE_P999, LOAD ("three batch", ASK_PUT, 64, 1), LOAD ("etcd", ASK_PUT, 64, 1),
            SAID ("three nodes, put `batch`, 64 clients, p99.9", "etcd's", 0.4, 0.15)),
     RATIO (RUN_PEERS, FIGURE_RATE, LOAD ("one batch", ASK_PUT, 64, 1), LOAD ("one", ASK_PUT, 64, 1),
-           SAID ("one node, put `batch`, 64 clients, puts/s", "`periodic`'s", 0.6, 0.75), .least = true),
+           SAID ("one node, put `batch`, 64 clients, puts/s", "`periodic`'s", 0.6, 0.75), .min = true),
     RATIO (RUN_PEERS, FIGURE_CPU, LOAD ("three", ASK_PUT, 64, 1), LOAD ("redis memory", ASK_PUT, 64, 1),
            SAID ("three nodes, put, 64 clients, CPU", "Redis', two replicas, WAIT 1, no disk", 2.0, 1.5)),
     RATIO (RUN_SIZES, FIGURE_CPU, LOAD ("one large", ASK_GET, 64, 1), LOAD ("one", ASK_GET, 64, 1),
@@ -155,7 +155,7 @@ static void s_run_part (const run_options_t *options, part_t part, finding_t *fi
 
 static const char *s_verdict (const budget_t *budget, double measured)
 {
-    double sign = budget->least ? -1 : 1;
+    double sign = budget->min ? -1 : 1;
     if (isnan (measured))
         return "not measured";
     if (sign * measured <= sign * budget->aim)
@@ -175,7 +175,7 @@ static void s_print (const run_options_t *options, const finding_t *findings)
         if (!findings[i].wanted)
             continue;
         printf ("| %s | %s | %s%g | %g | ", budget->figure, budget->unit,
-                budget->least ? "at least " : "", budget->budget, budget->aim);
+                budget->min ? "at least " : "", budget->budget, budget->aim);
         if (!isnan (findings[i].measured))
             printf ("%.2f", findings[i].measured);
         printf (" | %s | %s |\n", s_verdict (budget, findings[i].measured), findings[i].note);

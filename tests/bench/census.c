@@ -222,12 +222,12 @@ static void s_rest (sim_t *sim, census_t *census)
         for (size_t role = 0; role < ROLE_COUNT; role++) {
             double rate = (double) sim->nodes[i].sent[role] / census->rest_s;
             census->mean[role] += rate / (double) count;
-            census->most[role] = rate > census->most[role] ? rate : census->most[role];
+            census->max[role] = rate > census->max[role] ? rate : census->max[role];
             all += rate;
         }
         census->mean_all += all / (double) count;
-        census->most_all = all > census->most_all ? all : census->most_all;
-        census->least_all = i == 0 || all < census->least_all ? all : census->least_all;
+        census->max_all = all > census->max_all ? all : census->max_all;
+        census->min_all = i == 0 || all < census->min_all ? all : census->min_all;
     }
 }
 
@@ -240,9 +240,9 @@ static sim_t *s_new (const settings_t *own, uint32_t nodes)
                              .settings = own[0],
                              .nodes_count = nodes,
                              .first_count = nodes,
-                             .link_delay_us = TRIAL_LINK_LEAST_US,
-                             .link_jitter_us = TRIAL_LINK_MOST_US - TRIAL_LINK_LEAST_US,
-                             .flush_us = TRIAL_FLUSH_MOST_US,
+                             .link_delay_us = TRIAL_LINK_MIN_US,
+                             .link_jitter_us = TRIAL_LINK_MAX_US - TRIAL_LINK_MIN_US,
+                             .flush_us = TRIAL_FLUSH_MAX_US,
                              .mailbox_count = UINT32_MAX,
                              .batch_count = 64,
                              .keep_timers = true};

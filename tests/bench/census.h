@@ -15,11 +15,11 @@
 /*  Rates are messages a second of one node. */
 typedef struct {
     double mean[ROLE_COUNT]; /* by the role that sends */
-    double most[ROLE_COUNT]; /* likewise: of the node where the role sends most */
+    double max[ROLE_COUNT];  /* likewise: of the node where the role sends most */
     double mean_all;
-    double least_all; /* of the quietest node */
-    double most_all;  /* of the busiest node */
-    double cpu_ms;    /* a second of one node, with the simulator's own work */
+    double min_all; /* of the quietest node */
+    double max_all; /* of the busiest node */
+    double cpu_ms;  /* a second of one node, with the simulator's own work */
     uint32_t repair_s;
     uint32_t rest_s;
 } census_t;

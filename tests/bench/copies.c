@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #define COPY_BYTES 32768u
-#define KINDS_MOST 256
+#define KINDS_MAX 256
 
 typedef void *(copy_fn) (void *to, const void *from, size_t size);
 
@@ -24,7 +24,7 @@ typedef struct {
 } kind_t;
 
 static pthread_mutex_t s_lock = PTHREAD_MUTEX_INITIALIZER;
-static kind_t s_kinds[KINDS_MOST]; /* guarded by the lock */
+static kind_t s_kinds[KINDS_MAX]; /* guarded by the lock */
 
 static void s_count (const void *caller, size_t size)
 {
@@ -32,7 +32,7 @@ static void s_count (const void *caller, size_t size)
     prctl (PR_GET_NAME, thread);
     pthread_mutex_lock (&s_lock);
     size_t i = 0;
-    while (i < KINDS_MOST - 1 && s_kinds[i].bytes > 0 &&
+    while (i < KINDS_MAX - 1 && s_kinds[i].bytes > 0 &&
            (strcmp (s_kinds[i].thread, thread) != 0 || s_kinds[i].caller != caller))
         i++;
     snprintf (s_kinds[i].thread, sizeof s_kinds[i].thread, "%s", thread);
@@ -68,7 +68,7 @@ __attribute__ ((destructor)) static void s_tell (void)
     FILE *file = report ? fopen (report, "a") : NULL;
     if (!file)
         return;
-    for (size_t i = 0; i < KINDS_MOST && s_kinds[i].bytes > 0; i++) {
+    for (size_t i = 0; i < KINDS_MAX && s_kinds[i].bytes > 0; i++) {
         const char *caller = s_kinds[i].caller;
         Dl_info info = {0};
         const char *path = dladdr (caller, &info) && info.dli_fname ? info.dli_fname : "?";

@@ -158,14 +158,14 @@ static void s_send (crowd_t *self, face_t *node, effect_t *effect)
 
 static const member_t *s_row (const member_list_t *members, uint64_t node)
 {
-    for (size_t least = 0, most = members->count; least < most;) {
-        size_t middle = (least + most) / 2;
+    for (size_t min = 0, max = members->count; min < max;) {
+        size_t middle = (min + max) / 2;
         if (members->items[middle].node == node)
             return &members->items[middle];
         if (members->items[middle].node < node)
-            least = middle + 1;
+            min = middle + 1;
         else
-            most = middle;
+            max = middle;
     }
     return NULL;
 }
@@ -178,7 +178,7 @@ static void s_look (crowd_t *self, face_t *node, const snapshot_t *snapshot)
     node->settled = snapshot->settled;
     const member_t *row =
         self->sought != 0 && !node->knows ? s_row (&snapshot->members, self->sought) : NULL;
-    if (row == NULL || row->version < self->least)
+    if (row == NULL || row->version < self->min)
         return;
     node->knows = true;
     if (self->knowing++ == 0)
@@ -339,10 +339,10 @@ void crowd_count_anew (crowd_t *self)
 
 double crowd_busiest (const crowd_t *self)
 {
-    uint64_t most = 0;
+    uint64_t max = 0;
     for (size_t i = 0; i < self->count; i++)
-        most = self->nodes[i].frames > most ? self->nodes[i].frames : most;
-    return (double) most * SECOND_US / (double) (self->now_us - self->counts.since_us);
+        max = self->nodes[i].frames > max ? self->nodes[i].frames : max;
+    return (double) max * SECOND_US / (double) (self->now_us - self->counts.since_us);
 }
 
 void crowd_calm (crowd_t *self)
@@ -481,7 +481,7 @@ bool crowd_detected (const crowd_t *self)
 void crowd_seek (crowd_t *self, uint64_t member, uint64_t version)
 {
     self->sought = member;
-    self->least = version;
+    self->min = version;
     self->knowing = 0;
     for (size_t i = 0; i < self->count; i++)
         self->nodes[i].knows = false;

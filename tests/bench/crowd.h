@@ -65,7 +65,7 @@ typedef struct {
     message_t *ring;    /* its newest snapshot, or NULL */
     message_t *peers;   /* its newest peers, or NULL */
     uint64_t sought;    /* the member whose row is waited for; 0: none */
-    uint64_t least;     /* the version of it that is new */
+    uint64_t min;       /* the version of it that is new */
     size_t knowing;     /* how many have it */
     uint64_t sought_us; /* when the first one had it */
 } crowd_t;

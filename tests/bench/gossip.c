@@ -34,7 +34,7 @@ static const struct {
 typedef struct {
     double rest_bytes;  /* that a node sends in a second */
     double rest_frames; /* likewise */
-    double most_frames; /* of the node that sends most */
+    double max_frames;  /* of the node that sends most */
     double rest_steps;  /* of a node in a second */
     double step_us;     /* of the processor, at rest */
     double join_s;      /* from the first member that knows of the change to the last */
@@ -79,7 +79,7 @@ static void s_rest (crowd_t *crowd, row_t *row)
     double seconds = (double) crowd->count * REST_S;
     row->rest_bytes = (double) counts->bytes / seconds;
     row->rest_frames = (double) counts->frames / seconds;
-    row->most_frames = crowd_busiest (crowd);
+    row->max_frames = crowd_busiest (crowd);
     row->rest_steps = (double) counts->steps / seconds;
     row->step_us = (double) counts->step_ns / 1000 / (double) counts->timed;
     for (size_t type = 0; getenv ("BENCH_TYPES") != NULL && type < MESSAGE_COUNT; type++)
@@ -208,7 +208,7 @@ static void s_measure (size_t nodes, uint32_t partitions)
             row.update_bytes / 1024, row.rest_bytes / 1024, row.rest_steps, row.step_us,
             row.rest_steps * row.step_us / 1000, row.gossip_kib, row.ring_kib, row.claim_ms,
             row.claimed_ms, row.follow_us, row.hear_us, row.lookup_ns, row.rest_frames,
-            row.most_frames);
+            row.max_frames);
     fflush (stdout);
 }
 

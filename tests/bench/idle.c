@@ -21,9 +21,9 @@ static census_t s_print_row (uint32_t nodes, uint32_t repair_s)
                                ROLE_HANDOFF};
     census_t census = census_take (nodes, repair_s);
     printf ("| %u | %u s | %u s | %.1f | %.1f | %.1f |", nodes, census.repair_s, census.rest_s,
-            census.least_all, census.mean_all, census.most_all);
+            census.min_all, census.mean_all, census.max_all);
     for (size_t i = 0; i < sizeof roles / sizeof *roles; i++)
-        printf (" %.2f (%.2f) |", census.mean[roles[i]], census.most[roles[i]]);
+        printf (" %.2f (%.2f) |", census.mean[roles[i]], census.max[roles[i]]);
     printf (" %.2f |\n", census.cpu_ms);
     fflush (stdout);
     return census;
@@ -40,9 +40,9 @@ int main (int argc, char **argv)
                      (uint32_t) strtoul (argv[2], NULL, 10));
         return 0;
     }
-    double bound = s_print_row (10, 0).least_all;
-    bool holds = s_print_row (100, 0).most_all <= bound;
-    holds &= s_print_row (1000, SHORT_S).most_all <= bound;
+    double bound = s_print_row (10, 0).min_all;
+    bool holds = s_print_row (100, 0).max_all <= bound;
+    holds &= s_print_row (1000, SHORT_S).max_all <= bound;
     if (!holds)
         fprintf (stderr, "bench-idle: a node of a larger cluster sends more than a node of 10\n");
     return !holds;

@@ -6,7 +6,7 @@
 
 #include <stddef.h>
 
-#define MEDIANS_MOST 101
+#define MEDIANS_MAX 101
 
 double medians_of (const double *values, size_t count);
 /*  Of values[i] / base[i]. */

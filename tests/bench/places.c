@@ -164,7 +164,7 @@ static void s_settle (const servers_t *servers)
     }
 }
 
-stock_t *site_stock (site_t *self, uint32_t bytes, bool swaps, uint32_t many, uint64_t most)
+stock_t *site_stock (site_t *self, uint32_t bytes, bool swaps, uint32_t many, uint64_t max)
 {
     for (size_t i = 0; i < self->stocks_count; i++)
         if (self->stocks[i].bytes == bytes && self->stocks[i].swaps == swaps)
@@ -177,7 +177,7 @@ stock_t *site_stock (site_t *self, uint32_t bytes, bool swaps, uint32_t many, ui
     uint32_t keys = PLACES_KEYS < STOCK_BYTES / bytes ? PLACES_KEYS : STOCK_BYTES / bytes;
     if (self->place->keys > 0)
         keys = self->place->keys == PLACES_MANY ? many : self->place->keys;
-    stock_init (stock, most > 0 && most < keys ? (uint32_t) most : keys, bytes);
+    stock_init (stock, max > 0 && max < keys ? (uint32_t) max : keys, bytes);
     stock->swaps = swaps;
     if (swaps) /* a node's first pass only reads the tags */
         drive_fill (&self->servers, stock);

@@ -45,8 +45,8 @@ const char *places_missing (const place_t *place);
 
 /*  `many`: the keys of PLACES_MANY. */
 void site_open (site_t *self, const place_t *place, const char *program);
-/*  The keys with values of that size, each of which has one; at most `most`, unless that is 0. */
-stock_t *site_stock (site_t *self, uint32_t bytes, bool swaps, uint32_t many, uint64_t most);
+/*  The keys with values of that size, each of which has one; at most `max`, unless that is 0. */
+stock_t *site_stock (site_t *self, uint32_t bytes, bool swaps, uint32_t many, uint64_t max);
 void site_drive (site_t *self, drive_t *load, outcome_t *outcome);
 void site_close (site_t *self);
 

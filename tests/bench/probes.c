@@ -16,7 +16,7 @@
 #define LOG_STEP 2000u  /* puts between two looks */
 #define COPIES_BYTES 65536u
 #define COPIES_PUTS 300u
-#define TAKES_MOST 5 /* rounds of a probe that takes seconds */
+#define TAKES_MAX 5 /* rounds of a probe that takes seconds */
 
 static const servers_shape_t ONE = {.nodes = 1, .replicas = 1, .durability = "periodic"};
 static const servers_shape_t THREE = {.nodes = 3, .replicas = 3, .durability = "periodic"};
@@ -33,7 +33,7 @@ static void s_wait (time_t seconds)
 double probe_idle (const run_options_t *options, char note[PROBE_NOTE_BYTES])
 {
     servers_t servers;
-    double shares[MEDIANS_MOST];
+    double shares[MEDIANS_MAX];
     servers_start_nodes (&servers, options->program, &THREE);
     s_wait (IDLE_SETTLE_S);
     for (size_t i = 0; i < options->rounds; i++) {
@@ -115,8 +115,8 @@ static uint64_t s_write_log (const servers_t *servers, stock_t *stock)
 
 double probe_recovery (const run_options_t *options, char note[PROBE_NOTE_BYTES])
 {
-    double seconds[TAKES_MOST];
-    size_t rounds = options->rounds < TAKES_MOST ? options->rounds : TAKES_MOST;
+    double seconds[TAKES_MAX];
+    size_t rounds = options->rounds < TAKES_MAX ? options->rounds : TAKES_MAX;
     uint64_t puts = 0;
     for (size_t i = 0; i < rounds; i++) {
         servers_t servers;

@@ -15,8 +15,8 @@
 #include "stream.h"
 
 #define PREFACE "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
-#define VALUE_BYTES_MOST 16384u /* a frame's, without settings */
-#define FLIGHTS_MOST 64u        /* of a connection, a power of two */
+#define VALUE_BYTES_MAX 16384u /* a frame's, without settings */
+#define FLIGHTS_MAX 64u        /* of a connection, a power of two */
 #define FRAME_HEAD_BYTES 9u
 #define WINDOW_BYTES 0x3fffffffu /* bytes that the server may send before a window update */
 
@@ -32,13 +32,13 @@ typedef struct {
 typedef struct {
     stream_t stream;
     buffer_t out;
-    uint32_t next;                  /* stream; the client's are odd */
-    uint32_t flights[FLIGHTS_MOST]; /* by stream */
-    bool answered[FLIGHTS_MOST];    /* a message has come */
-    bool open[FLIGHTS_MOST];
+    uint32_t next;                 /* stream; the client's are odd */
+    uint32_t flights[FLIGHTS_MAX]; /* by stream */
+    bool answered[FLIGHTS_MAX];    /* a message has come */
+    bool open[FLIGHTS_MAX];
     bool swaps;
-    varint_t revisions[FLIGHTS_MOST]; /* of swaps */
-    size_t received;                  /* since the window was opened */
+    varint_t revisions[FLIGHTS_MAX]; /* of swaps */
+    size_t received;                 /* since the window was opened */
 } line_t;
 
 /* ---- frames out ---- */
@@ -142,7 +142,7 @@ static void s_ask (void *line, const question_t *question)
 {
     line_t *self = line;
     buffer_t headers, message;
-    assert (question->value.size <= VALUE_BYTES_MOST - 64);
+    assert (question->value.size <= VALUE_BYTES_MAX - 64);
     buffer_init (&headers, 1024);
     buffer_init (&message, SIZE_MAX);
     s_field (&headers, ":method", "POST");
@@ -163,9 +163,9 @@ static void s_ask (void *line, const question_t *question)
     if (question->put && !self->swaps)
         s_bytes (&message, 2, question->value);
     bytes_write_number (message.data + 1, message.size - 5, 4);
-    while (self->open[self->next / 2 % FLIGHTS_MOST]) /* Many later calls may overtake one. */
+    while (self->open[self->next / 2 % FLIGHTS_MAX]) /* Many later calls may overtake one. */
         self->next += 2;
-    size_t place = self->next / 2 % FLIGHTS_MOST;
+    size_t place = self->next / 2 % FLIGHTS_MAX;
     self->open[place] = true;
     self->flights[place] = question->flight;
     self->answered[place] = false;
@@ -199,7 +199,7 @@ static bool s_swapped (bytes_t body, varint_t *revision)
 static bool s_take (line_t *self, bytes_t head, bytes_t body, answer_t *answer)
 {
     uint8_t type = head.data[3], flags = head.data[4];
-    size_t place = bytes_read_number (head.data + 5, 4) / 2 % FLIGHTS_MOST;
+    size_t place = bytes_read_number (head.data + 5, 4) / 2 % FLIGHTS_MAX;
     if ((type == SETTINGS || type == PING) && !(flags & ACK)) {
         s_frame (self, type, ACK, 0, type == PING ? body : bytes_view (NULL, 0));
         s_flush (self);

@@ -9,7 +9,7 @@
 #include "messages/memory.h"
 #include "stream.h"
 
-#define FLIGHTS_MOST 64u /* of a connection */
+#define FLIGHTS_MAX 64u /* of a connection */
 
 typedef struct {
     uint32_t flight;
@@ -19,7 +19,7 @@ typedef struct {
 
 typedef struct {
     stream_t stream;
-    awaited_t awaited[FLIGHTS_MOST];
+    awaited_t awaited[FLIGHTS_MAX];
     size_t asked;
     size_t heard;
     buffer_t request;
@@ -50,15 +50,15 @@ static void s_close (void *line)
 /*  The request leaves before the next read, so those of a pipeline leave together. */
 static void s_send (line_t *self, const question_t *question, bool waits)
 {
-    assert (self->asked - self->heard < FLIGHTS_MOST);
-    self->awaited[self->asked++ % FLIGHTS_MOST] =
+    assert (self->asked - self->heard < FLIGHTS_MAX);
+    self->awaited[self->asked++ % FLIGHTS_MAX] =
         (awaited_t){.flight = question->flight, .waits = waits, .reply = question->reply};
 }
 
 /*  Takes `size` bytes, which are the answer to the next flight. */
 static bool s_land (line_t *self, size_t size, answer_t *answer)
 {
-    answer->flight = self->awaited[self->heard++ % FLIGHTS_MOST].flight;
+    answer->flight = self->awaited[self->heard++ % FLIGHTS_MAX].flight;
     answer->context = bytes_view (NULL, 0);
     stream_take (&self->stream, size);
     return true;
@@ -135,7 +135,7 @@ static size_t s_reply_size (const stream_t *stream)
 /*  Likewise, with the reply to its WAIT. */
 static size_t s_whole_redis (line_t *self, answer_t *answer)
 {
-    const awaited_t *awaited = &self->awaited[self->heard % FLIGHTS_MOST];
+    const awaited_t *awaited = &self->awaited[self->heard % FLIGHTS_MAX];
     size_t size = s_reply_size (&self->stream);
     if (size == 0)
         return 0;

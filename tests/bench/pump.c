@@ -26,10 +26,10 @@
 #include "messages/codec.h"
 #include "messages/memory.h"
 
-#define WINDOW 512u         /* puts under way */
-#define READS_WINDOW 256u   /* reads in flight without a rate: too few to be refused */
-#define FLIGHTS_MOST 65536u /* reads in flight; any further read counts as failed */
-#define NAP_US 200u         /* requests that are due more often are sent in groups */
+#define WINDOW 512u        /* puts under way */
+#define READS_WINDOW 256u  /* reads in flight without a rate: too few to be refused */
+#define FLIGHTS_MAX 65536u /* reads in flight; any further read counts as failed */
+#define NAP_US 200u        /* requests that are due more often are sent in groups */
 #define PUTS_EVERY 10u
 #define PUTS_FIRST ((uint64_t) 1 << 39) /* beyond all other keys */
 #define FAILED ((uint64_t) 1 << 63)
@@ -59,9 +59,9 @@ typedef struct {
     uint64_t answered;
     uint64_t failed;
     uint64_t heard_us;
-    uint64_t *due_us;  /* by number of the request, modulo FLIGHTS_MOST; 0: none is under way */
-    uint64_t *numbers; /* likewise: of its key */
-    bool *gets;        /* likewise: whether it is a get */
+    uint64_t *due_us;       /* by number of the request, modulo FLIGHTS_MAX; 0: none is under way */
+    uint64_t *numbers;      /* likewise: of its key */
+    bool *gets;             /* likewise: whether it is a get */
     uint64_t again[WINDOW]; /* keys of puts that were shed, which stored nothing */
     size_t again_count;
     uint64_t shed;
@@ -83,9 +83,9 @@ static void s_open (pump_t *self, char *endpoints)
     int none = 0;
     memset (self, 0, sizeof *self);
     self->context = zmq_ctx_new ();
-    self->due_us = memory_new (FLIGHTS_MOST, sizeof *self->due_us);
-    self->numbers = memory_new (FLIGHTS_MOST, sizeof *self->numbers);
-    self->gets = memory_new (FLIGHTS_MOST, sizeof *self->gets);
+    self->due_us = memory_new (FLIGHTS_MAX, sizeof *self->due_us);
+    self->numbers = memory_new (FLIGHTS_MAX, sizeof *self->numbers);
+    self->gets = memory_new (FLIGHTS_MAX, sizeof *self->gets);
     buffer_init (&self->buffer, SIZE_MAX);
     void *socket = zmq_socket (self->context, ZMQ_DEALER);
     zmq_setsockopt (socket, ZMQ_LINGER, &none, sizeof none);
@@ -136,9 +136,9 @@ static void s_send (pump_t *self, uint64_t number, size_t bytes, bytes_t context
         GIVE (request, &request, context, context);
     self->buffer.size = 0;
     codec_encode (&request_schema, &request, &self->buffer);
-    self->due_us[flight % FLIGHTS_MOST] = due_us;
-    self->numbers[flight % FLIGHTS_MOST] = number;
-    self->gets[flight % FLIGHTS_MOST] = bytes == SIZE_MAX;
+    self->due_us[flight % FLIGHTS_MAX] = due_us;
+    self->numbers[flight % FLIGHTS_MAX] = number;
+    self->gets[flight % FLIGHTS_MAX] = bytes == SIZE_MAX;
     zmq_send (self->items[0].socket, "", 0, ZMQ_SNDMORE | ZMQ_DONTWAIT);
     zmq_send (self->items[0].socket, self->buffer.data, self->buffer.size, ZMQ_DONTWAIT);
 }
@@ -151,8 +151,8 @@ static void s_ask (pump_t *self, uint64_t number, size_t bytes, uint64_t due_us)
 /*  Of the request with that number. */
 static void s_note (pump_t *self, uint64_t flight, uint64_t took_us)
 {
-    const sample_t sample = {.due_us = self->due_us[flight % FLIGHTS_MOST], .took_us = took_us};
-    bool put = self->numbers[flight % FLIGHTS_MOST] >= PUTS_FIRST;
+    const sample_t sample = {.due_us = self->due_us[flight % FLIGHTS_MAX], .took_us = took_us};
+    bool put = self->numbers[flight % FLIGHTS_MAX] >= PUTS_FIRST;
     FILE *file = put ? self->put_samples : self->samples;
     if (file != NULL)
         fwrite (&sample, sizeof sample, 1, file);
@@ -180,13 +180,13 @@ static void s_answer (pump_t *self, bytes_t frame)
     if (codec_decode (&write_reply_schema, frame, &reply, NULL) != 0)
         return;
     uint64_t flight = s_flight (reply.id);
-    uint64_t *due_us = &self->due_us[flight % FLIGHTS_MOST];
-    if (flight < self->sent && self->sent - flight <= FLIGHTS_MOST && *due_us != 0) {
+    uint64_t *due_us = &self->due_us[flight % FLIGHTS_MAX];
+    if (flight < self->sent && self->sent - flight <= FLIGHTS_MAX && *due_us != 0) {
         bool good = bytes_equal (reply.status, bytes_text ("ok"));
         bool shed = bytes_equal (reply.status, bytes_text ("overloaded"));
         self->answered++;
         if (shed && self->samples == NULL && self->again_count < WINDOW) {
-            self->again[self->again_count++] = self->numbers[flight % FLIGHTS_MOST];
+            self->again[self->again_count++] = self->numbers[flight % FLIGHTS_MAX];
             self->shed++;
         } else
             self->failed += !good;
@@ -194,8 +194,8 @@ static void s_answer (pump_t *self, bytes_t frame)
             snprintf (self->why, sizeof self->why, "%.*s: %.*s", (int) reply.status.size,
                       (const char *) reply.status.data, (int) reply.message.size,
                       (const char *) reply.message.data);
-        if (good && self->options.update > 0 && self->gets[flight % FLIGHTS_MOST])
-            s_send (self, self->numbers[flight % FLIGHTS_MOST], self->options.update, reply.context,
+        if (good && self->options.update > 0 && self->gets[flight % FLIGHTS_MAX])
+            s_send (self, self->numbers[flight % FLIGHTS_MAX], self->options.update, reply.context,
                     *due_us);
         else
             s_note (self, flight, (now_us - *due_us) | (good ? 0 : FAILED) | (shed ? SHED : 0));
@@ -292,7 +292,7 @@ static int s_read (pump_t *self, uint64_t count, uint64_t rate, const char *path
             usleep (NAP_US);
         uint64_t now_us = s_now_us ();
         while ((due_us = s_next_us (self, rate, began_us, now_us)) <= now_us && open) {
-            if (self->due_us[self->sent % FLIGHTS_MOST] != 0)
+            if (self->due_us[self->sent % FLIGHTS_MAX] != 0)
                 s_note (self, self->sent, UINT64_MAX);
             s_ask_next (self, &rng, count, bytes, due_us);
         }
@@ -301,7 +301,7 @@ static int s_read (pump_t *self, uint64_t count, uint64_t rate, const char *path
             open = false; /* the parent has closed the pipe or exited */
         self->items[2].revents = 0;
     }
-    for (size_t i = 0; i < FLIGHTS_MOST; i++)
+    for (size_t i = 0; i < FLIGHTS_MAX; i++)
         if (self->due_us[i] != 0)
             s_note (self, i, UINT64_MAX);
     fclose (self->samples);

@@ -26,7 +26,7 @@ typedef struct {
 typedef struct {
     const char *program; /* cartwheeld */
     const char *before;  /* another one, under the same loads; or NULL */
-    size_t rounds;       /* 1 .. MEDIANS_MOST */
+    size_t rounds;       /* 1 .. MEDIANS_MAX */
     double seconds;      /* of a load, in each round */
     uint64_t operations; /* or less, after this many; 0: no limit */
     uint32_t keys;       /* of places with many */
@@ -52,7 +52,7 @@ typedef struct {
     site_t *site;
     bool before; /* of the program `before` */
     char name[RUN_NAME_BYTES];
-    double figures[FIGURES][MEDIANS_MOST]; /* of each round */
+    double figures[FIGURES][MEDIANS_MAX]; /* of each round */
     double calls;  /* system calls an operation, the lesser of two counts; -1: none */
     usage_t usage; /* of all rounds, with their number of operations */
     uint64_t operations;

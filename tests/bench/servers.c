@@ -21,7 +21,7 @@
 #include "tests/loopback.h"
 #include "usage.h"
 
-#define WORDS_MOST 32
+#define WORDS_MAX 32
 #define READY_TRIES 12000u
 #define READY_PAUSE_NS 5000000
 #define READY_REPLY_MS 1000
@@ -122,13 +122,13 @@ void servers_fail (const servers_t *self, size_t number, const char *what)
 
 void servers_run (servers_t *self, const char *format, ...)
 {
-    char line[1024], *words[WORDS_MOST + 1] = {0}, *state = NULL;
+    char line[1024], *words[WORDS_MAX + 1] = {0}, *state = NULL;
     size_t count = 0;
     va_list arguments;
     va_start (arguments, format);
     vsnprintf (line, sizeof line, format, arguments);
     va_end (arguments);
-    for (char *word = strtok_r (line, " ", &state); word != NULL && count < WORDS_MOST;
+    for (char *word = strtok_r (line, " ", &state); word != NULL && count < WORDS_MAX;
          word = strtok_r (NULL, " ", &state))
         words[count++] = strcmp (word, "\"\"") == 0 ? word + 2 : word;
     self->pids[self->count] = s_start (self, self->count, words, NULL);
@@ -267,7 +267,7 @@ void servers_launch (servers_t *self, const char *program, const char *preload)
 
 void servers_start_nodes (servers_t *self, const char *program, const servers_shape_t *shape)
 {
-    place_of_node_t places[SERVERS_NODES_MOST] = {0};
+    place_of_node_t places[SERVERS_NODES_MAX] = {0};
     *self = (servers_t){.count = shape->nodes, .reached = shape->nodes, .protocol = &protocol_node};
     servers_make_folder (self);
     for (size_t i = 0; i < shape->nodes; i++) {

@@ -14,14 +14,14 @@
 
 #include "protocol.h"
 
-#define SERVERS_NODES_MOST 9u
+#define SERVERS_NODES_MAX 9u
 
 typedef struct {
-    pid_t pids[SERVERS_NODES_MOST]; /* 0: it does not run */
+    pid_t pids[SERVERS_NODES_MAX]; /* 0: it does not run */
     size_t count;
-    char endpoints[SERVERS_NODES_MOST][64]; /* where clients connect ... */
-    size_t reached;                         /* ... if they do: to the first so many */
-    char folder[256];                       /* of configuration and data; empty: none */
+    char endpoints[SERVERS_NODES_MAX][64]; /* where clients connect ... */
+    size_t reached;                        /* ... if they do: to the first so many */
+    char folder[256];                      /* of configuration and data; empty: none */
     const protocol_t *protocol;
     char public_key[41]; /* CURVE's, of all nodes and clients; empty: in the clear */
     char secret_key[41];

@@ -189,11 +189,11 @@ long syscall (long number, ...)
     return next (number, words[0], words[1], words[2], words[3], words[4], words[5]);
 }
 
-int epoll_wait (int poller, struct epoll_event *events, int most, int ms)
+int epoll_wait (int poller, struct epoll_event *events, int max, int ms)
 {
     NEXT (epoll_wait);
     s_pay ();
-    return next (poller, events, most, s_longer_ms (ms));
+    return next (poller, events, max, s_longer_ms (ms));
 }
 
 int poll (struct pollfd *items, nfds_t count, int ms)

@@ -23,7 +23,7 @@
 #define AROUND_BYTES (RECORD_HEADER_BYTES + 59) /* header, context, dot, put_id and clock */
 #define BATCH_PUTS 8
 #define NOISE_BYTES 65536u
-#define MIB_MOST 65536u
+#define MIB_MAX 65536u
 
 typedef enum { INSERT, UPDATE, GET, PHASES } phase_t;
 
@@ -133,13 +133,13 @@ static void s_row (space_t *self)
     fflush (stdout);
 }
 
-static uint32_t s_number (const char *text, uint32_t most)
+static uint32_t s_number (const char *text, uint32_t max)
 {
     char *end;
     unsigned long number = strtoul (text, &end, 10);
-    if (*end == '\0' && number > 0 && number <= most)
+    if (*end == '\0' && number > 0 && number <= max)
         return (uint32_t) number;
-    fprintf (stderr, "space: `%s` is no number from 1 to %u\n", text, most);
+    fprintf (stderr, "space: `%s` is no number from 1 to %u\n", text, max);
     exit (1);
 }
 
@@ -148,8 +148,8 @@ int main (int argc, char **argv)
     if (argc < 7)
         s_die ("usage: space KEYS CACHE_MIB LOG_MIB PAGE_BYTES KEY_BYTES VALUE_BYTES...");
     space_t self = {.keys = s_number (argv[1], UINT32_MAX),
-                    .cache_bytes = (uint64_t) s_number (argv[2], MIB_MOST) << 20,
-                    .log_bytes = (uint64_t) s_number (argv[3], MIB_MOST) << 20,
+                    .cache_bytes = (uint64_t) s_number (argv[2], MIB_MAX) << 20,
+                    .log_bytes = (uint64_t) s_number (argv[3], MIB_MAX) << 20,
                     .page_bytes = s_number (argv[4], 65536),
                     .key_bytes = s_number (argv[5], LIMIT_KEY_BYTES)};
     size_t size = 2 * NOISE_BYTES + AROUND_BYTES;

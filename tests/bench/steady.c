@@ -121,7 +121,7 @@ static void s_print (FILE *file, const load_t *load, const char *when, sums_t su
 /*  Prints the load's rows to `table`, and each round to stderr. */
 static void s_run (const run_options_t *options, const load_t *load, FILE *table)
 {
-    sums_t rounds[MEDIANS_MOST], last = {0};
+    sums_t rounds[MEDIANS_MAX], last = {0};
     site_t site;
     char when[48];
     bool steady = false;

@@ -58,7 +58,7 @@ static usage_thread_t *s_thread (usage_t *usage, const char *name)
     size_t i = 0;
     while (i < usage->count && strcmp (usage->threads[i].name, name) != 0)
         i++;
-    if (i == USAGE_THREADS_MOST)
+    if (i == USAGE_THREADS_MAX)
         return &usage->threads[i - 1]; /* the last one has the rest */
     if (i == usage->count) {
         usage->threads[usage->count++] = (usage_thread_t){0};
@@ -156,7 +156,7 @@ static void s_open (void *argument, pid_t pid, pid_t thread)
     int found = file == NULL ? 0 : fscanf (file, "%llu", &event.config);
     if (file != NULL)
         fclose (file);
-    if (found != 1 || self->count == USAGE_CALLS_MOST)
+    if (found != 1 || self->count == USAGE_CALLS_MAX)
         return;
     int fd = (int) syscall (SYS_perf_event_open, &event, thread, -1, -1, PERF_FLAG_FD_CLOEXEC);
     if (fd >= 0)

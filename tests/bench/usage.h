@@ -10,8 +10,8 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#define USAGE_THREADS_MOST 32 /* names */
-#define USAGE_CALLS_MOST 512  /* threads whose system calls are counted at a time */
+#define USAGE_THREADS_MAX 32 /* names */
+#define USAGE_CALLS_MAX 512  /* threads whose system calls are counted at a time */
 
 typedef struct {
     char name[16];
@@ -20,7 +20,7 @@ typedef struct {
 } usage_thread_t;
 
 typedef struct {
-    usage_thread_t threads[USAGE_THREADS_MOST];
+    usage_thread_t threads[USAGE_THREADS_MAX];
     size_t count;
     uint64_t read_bytes;    /* by `read` and `pread`; a node's sockets do not count */
     uint64_t written_bytes; /* for the disk, in whole pages; a file in memory does not count */
@@ -38,7 +38,7 @@ uint64_t usage_memory (const pid_t *pids, size_t count);
 
 /*  Counts system calls of all their threads, which itself costs some 0.1 us a call. */
 typedef struct {
-    int fds[USAGE_CALLS_MOST];
+    int fds[USAGE_CALLS_MAX];
     size_t count;
 } usage_calls_t;
 

@@ -91,10 +91,10 @@ static void s_note (const char *op, const char *key, const char *word, const cha
 }
 
 /*  Waits for so long; true when the program is to end. */
-static bool s_pause (int most_ms)
+static bool s_pause (int max_ms)
 {
     struct pollfd input = {.fd = STDIN_FILENO, .events = POLLIN};
-    return poll (&input, 1, most_ms) > 0;
+    return poll (&input, 1, max_ms) > 0;
 }
 
 /*  Makes a value that begins with a unique word, which gives the length of the rest. A few values

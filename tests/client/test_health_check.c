@@ -9,7 +9,7 @@
 #define LINKS_COUNT 8u
 
 /*  Each letter is a link to a shard of the node of that name. A capital one is silent. */
-static bool s_holds_most (const char *letters, size_t spares)
+static bool s_lacks_majority (const char *letters, size_t spares)
 {
     size_t count = strlen (letters);
     routing_node_t nodes[LINKS_COUNT];
@@ -28,10 +28,10 @@ static bool s_holds_most (const char *letters, size_t spares)
 
 Test (health_check, the_shards_and_ports_of_a_node_count_once)
 {
-    cr_expect (s_holds_most ("aBC", 0));
-    cr_expect_not (s_holds_most ("aB", 0));
-    cr_expect_not (s_holds_most ("AAAAbc", 0));
-    cr_expect (s_holds_most ("aaaaBC", 0));
-    cr_expect_not (s_holds_most ("AAaBc", 0));
-    cr_expect_not (s_holds_most ("abCABC", 3));
+    cr_expect (s_lacks_majority ("aBC", 0));
+    cr_expect_not (s_lacks_majority ("aB", 0));
+    cr_expect_not (s_lacks_majority ("AAAAbc", 0));
+    cr_expect (s_lacks_majority ("aaaaBC", 0));
+    cr_expect_not (s_lacks_majority ("AAaBc", 0));
+    cr_expect_not (s_lacks_majority ("abCABC", 3));
 }

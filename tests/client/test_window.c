@@ -87,11 +87,11 @@ Test (window, work_that_yields_shrinks_for_a_queue_but_not_for_a_slow_disk)
         window_take (&window, WINDOW_DELAY, &sample);
     }
     cr_expect_eq (s_room (&window), 64);
-    size_t least = 64;
+    size_t min = 64;
     for (uint64_t i = 100; i < 400; i++) { /* From now on, even a lone read is slow. */
         window_sample_t sample = s_sample (1000 * i, 300, s_room (&window));
         window_take (&window, WINDOW_DELAY, &sample);
-        least = s_room (&window) < least ? s_room (&window) : least;
+        min = s_room (&window) < min ? s_room (&window) : min;
     }
-    cr_expect (least == 2 && s_room (&window) > 16);
+    cr_expect (min == 2 && s_room (&window) > 16);
 }

@@ -30,7 +30,7 @@ Test (assignment, what_is_kept_is_what_a_look_through_all_finds)
     assignment_init (&assignment, PARTITIONS, N, HOLDERS);
     for (uint32_t i = 0; i < HOLDERS; i++)
         assignment.zones[i] = i % 4;
-    assignment.zone_most = 1;
+    assignment.zone_max = 1;
     for (unsigned i = 0; i < GIVES; i++) {
         size_t place = rng_below (&rng, PARTITIONS * N);
         uint32_t to = (uint32_t) rng_below (&rng, HOLDERS + 1);
@@ -43,7 +43,7 @@ Test (assignment, what_is_kept_is_what_a_look_through_all_finds)
         cr_assert_eq (assignment_first (&assignment, who, holder),
                       s_first (&assignment, who, holder));
         if (i % 500 == 499) {
-            assignment.zone_most = 1 + i % 2;
+            assignment.zone_max = 1 + i % 2;
             assignment_forget (&assignment);
         }
     }

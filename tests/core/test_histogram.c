@@ -6,7 +6,7 @@
 #include "core/rng.h"
 #include "messages/memory.h"
 
-#define MOST_US (((uint64_t) 1 << 37) - 1) /* the upper bound of the last bucket */
+#define MAX_US (((uint64_t) 1 << 37) - 1) /* the upper bound of the last bucket */
 
 static int s_compare (const void *a, const void *b)
 {
@@ -131,10 +131,10 @@ Test (histogram, what_is_longer_than_all_buckets_counts_as_the_longest)
 {
     histogram_t histogram;
     histogram_init (&histogram);
-    histogram_add (&histogram, MOST_US);
-    cr_assert_eq (histogram_percentile (&histogram, 50), MOST_US);
+    histogram_add (&histogram, MAX_US);
+    cr_assert_eq (histogram_percentile (&histogram, 50), MAX_US);
     histogram_add (&histogram, UINT64_MAX / 4);
     histogram_add (&histogram, UINT64_MAX / 4);
-    cr_assert_geq (histogram_percentile (&histogram, 50), MOST_US);
+    cr_assert_geq (histogram_percentile (&histogram, 50), MAX_US);
     cr_assert_eq (histogram_max (&histogram), UINT64_MAX / 4);
 }

@@ -24,7 +24,7 @@
 #include "tests/store/session.h"
 #include "tests/store/visit.h"
 
-#define VALUE_BYTES_MOST 40000u
+#define VALUE_BYTES_MAX 40000u
 
 typedef struct {
     store_t *store;
@@ -67,7 +67,7 @@ static bytes_t s_key (uint8_t *data, uint64_t number)
 static bytes_t s_value (uint8_t *data, uint64_t number)
 {
     uint64_t dice = s_mix (number + 1);
-    size_t size = dice % 64 == 0 ? dice / 64 % VALUE_BYTES_MOST : dice / 64 % 1500;
+    size_t size = dice % 64 == 0 ? dice / 64 % VALUE_BYTES_MAX : dice / 64 % 1500;
     for (size_t i = 0; i < size; i++)
         data[i] = (uint8_t) (dice >> i % 57);
     return bytes_view (data, size);
@@ -87,7 +87,7 @@ static bytes_t s_sliding (uint8_t *data, uint64_t number)
 static bytes_t s_session (uint8_t *data, uint64_t number)
 {
     buffer_t record;
-    buffer_init (&record, VALUE_BYTES_MOST);
+    buffer_init (&record, VALUE_BYTES_MAX);
     bytes_t value = s_value (data, number / 8);
     value.size %= 2000;
     session_record (value, number % 8, &record);
@@ -185,7 +185,7 @@ static void s_committed (syncer_t *self, bool flush)
 /*  In another database, each batch rewrites one record, adds one, and removes an older one. */
 static void s_churn (store_t *store, uint64_t number)
 {
-    uint8_t key[16], value[VALUE_BYTES_MOST];
+    uint8_t key[16], value[VALUE_BYTES_MAX];
     bytes_t content = s_value (value, number);
     bytes_t before; /* read first, as a replica does */
     if (store_get (store, STORE_HINTS, bytes_text (CHURNED_KEY), &before) == STORE_FAILED ||
@@ -214,7 +214,7 @@ static void s_visit (store_t *store, uint64_t number)
 /*  Adds or removes large records, so that a compaction finds free pages before used ones. */
 static void s_change_ballast (store_t *store, bool add)
 {
-    static const uint8_t value[VALUE_BYTES_MOST];
+    static const uint8_t value[VALUE_BYTES_MAX];
     for (uint64_t i = 0; i < BALLAST_COUNT; i++) {
         uint8_t data[16];
         bytes_t key = s_key (data, ~i);
@@ -264,7 +264,7 @@ static void s_write (const char *folder, durability_t durability, uint64_t numbe
     for (;;) {
         uint64_t end = number + 1 + s_mix (number + 2) % 20;
         for (; number < end; number++) {
-            uint8_t key[16], value[VALUE_BYTES_MOST];
+            uint8_t key[16], value[VALUE_BYTES_MAX];
             if (store_put (store, STORE_DATA, s_key (key, number), s_value (value, number)))
                 s_die (store, "put");
             s_churn (store, number);
@@ -285,7 +285,7 @@ static void s_write (const char *folder, durability_t durability, uint64_t numbe
 /*  Whether key `number` is there; a wrong value ends the program. */
 static bool s_holds (store_t *store, uint64_t number)
 {
-    uint8_t key[16], value[VALUE_BYTES_MOST];
+    uint8_t key[16], value[VALUE_BYTES_MAX];
     bytes_t found;
     int result = store_get (store, STORE_DATA, s_key (key, number), &found);
     if (result == STORE_FAILED)
@@ -309,7 +309,7 @@ static bool s_count (void *argument, bytes_t key, bytes_t value)
  *  whole, though they reuse the cells of deleted ones. */
 static void s_check_churned (store_t *store, uint64_t number)
 {
-    uint8_t key[16], value[VALUE_BYTES_MOST];
+    uint8_t key[16], value[VALUE_BYTES_MAX];
     bytes_t found;
     if (store_get (store, STORE_HINTS, bytes_text (CHURNED_KEY), &found) == STORE_FAILED)
         s_die (store, "get");

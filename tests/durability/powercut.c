@@ -28,7 +28,7 @@
 
 #define BLOCK_BYTES 4096
 #define DESCRIPTORS 65536
-#define FILES_MOST 65536
+#define FILES_MAX 65536
 
 typedef struct {
     ino_t inode; /* 0: the file is gone, or was replaced by one with its inode */
@@ -61,7 +61,7 @@ static real_t s_real;
 static pthread_mutex_t s_lock = PTHREAD_MUTEX_INITIALIZER; /* guards all below */
 static char s_folder[PATH_MAX];                            /* "": nothing is watched */
 static char s_shadow[PATH_MAX];
-static watched_t s_files[FILES_MOST];
+static watched_t s_files[FILES_MAX];
 static unsigned int s_count;
 static int s_descriptors[DESCRIPTORS]; /* index of the file + 1; -1: a directory; 0: neither */
 
@@ -123,7 +123,7 @@ static watched_t *s_add (const struct stat *status)
     watched_t *former = s_find (status->st_ino);
     if (former)
         former->inode = 0;
-    if (s_count == FILES_MOST)
+    if (s_count == FILES_MAX)
         s_die ("too many files");
     watched_t *file = &s_files[s_count++];
     file->inode = status->st_ino;
@@ -286,7 +286,7 @@ static void s_go_on (void)
     FILE *list = fopen (path, "re");
     unsigned long long inode;
     unsigned int number;
-    while (list && fscanf (list, "%llu %u", &inode, &number) == 2 && number <= FILES_MOST) {
+    while (list && fscanf (list, "%llu %u", &inode, &number) == 2 && number <= FILES_MAX) {
         watched_t *former = s_find ((ino_t) inode);
         if (former)
             former->inode = 0;

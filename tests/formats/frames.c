@@ -21,24 +21,24 @@ static uint64_t s_number (const field_t *field, uint64_t *count)
 {
     static const unsigned widths[] = {0, 8, 0, 16, 32, 0, 48};
     uint64_t number = ++*count;
-    uint64_t range = field->most - field->least;
+    uint64_t range = field->max - field->min;
     uint64_t wide = number << widths[number % 7];
     if (range == UINT64_MAX)
         return wide;
-    return field->least + (wide <= range ? wide : number % (range + 1));
+    return field->min + (wide <= range ? wide : number % (range + 1));
 }
 
 static bytes_t s_run (const field_t *field)
 {
     size_t size = strlen (field->name);
-    if (size > field->most)
-        size = (size_t) field->most;
-    if (size >= field->least)
+    if (size > field->max)
+        size = (size_t) field->max;
+    if (size >= field->min)
         return bytes_copy (field->name, size);
-    uint8_t *data = memory_new ((size_t) field->least, 1);
-    for (size_t i = 0; i < field->least; i++)
+    uint8_t *data = memory_new ((size_t) field->min, 1);
+    for (size_t i = 0; i < field->min; i++)
         data[i] = (uint8_t) field->name[i % size];
-    return bytes_own (data, (size_t) field->least);
+    return bytes_own (data, (size_t) field->min);
 }
 
 static void s_fill_list (const field_t *field, void *member, uint64_t *count)
@@ -46,7 +46,7 @@ static void s_fill_list (const field_t *field, void *member, uint64_t *count)
     struct {
         void *items;
         size_t count;
-    } list = {.count = field->most < 2 ? (size_t) field->most : 2};
+    } list = {.count = field->max < 2 ? (size_t) field->max : 2};
     list.items = memory_new (list.count, field->of->size);
     for (size_t i = 0; i < list.count; i++)
         s_fill (field->of, (uint8_t *) list.items + i * field->of->size, count);

@@ -13,7 +13,7 @@
 #include "messages/memory.h"
 #include "messages/request.h"
 
-#define LIST_MOST 64u /* items that a list gets */
+#define LIST_MAX 64u /* items that a list gets */
 
 static void s_fill (feed_t *self, const schema_t *schema, void *item);
 
@@ -105,13 +105,13 @@ static bytes_t s_name (feed_t *self)
     return s_text (names[feed_byte (self) % 5]);
 }
 
-static bytes_t s_raw_run (feed_t *self, uint64_t least, uint64_t most)
+static bytes_t s_raw_run (feed_t *self, uint64_t min, uint64_t max)
 {
     uint64_t size = feed_below (self, 24);
-    if (size < least)
-        size = least;
-    if (size > most)
-        size = most;
+    if (size < min)
+        size = min;
+    if (size > max)
+        size = max;
     uint8_t *data = memory_new (size + 1, 1);
     for (uint64_t i = 0; i < size; i++)
         data[i] = feed_byte (self);
@@ -221,9 +221,9 @@ static bytes_t s_run (feed_t *self, const schema_t *schema, const field_t *field
     }
     if (choice < 232)
         run = s_run_named (self, schema, field);
-    if (run.size < field->least || run.size > field->most || choice >= 232) {
+    if (run.size < field->min || run.size > field->max || choice >= 232) {
         bytes_clear (&run);
-        run = s_raw_run (self, field->least, field->most);
+        run = s_raw_run (self, field->min, field->max);
     }
     return run;
 }
@@ -273,10 +273,10 @@ static uint64_t s_number (feed_t *self, const field_t *field)
 {
     uint8_t choice = feed_byte (self);
     uint64_t value = choice < 240 ? s_number_named (self, field) : feed_number (self);
-    if (value >= field->least && value <= field->most)
+    if (value >= field->min && value <= field->max)
         return value;
-    uint64_t span = field->most - field->least;
-    return span == UINT64_MAX ? value : field->least + value % (span + 1);
+    uint64_t span = field->max - field->min;
+    return span == UINT64_MAX ? value : field->min + value % (span + 1);
 }
 
 static double s_double (feed_t *self)
@@ -396,9 +396,9 @@ static void s_sort_dots (dot_list_t *list, bool actors)
 static void s_fill_list (feed_t *self, const field_t *field, list_t *list)
 {
     uint8_t choice = feed_byte (self);
-    size_t count = choice < 200 ? choice % 4 : choice % LIST_MOST;
-    if (count > field->most)
-        count = field->most;
+    size_t count = choice < 200 ? choice % 4 : choice % LIST_MAX;
+    if (count > field->max)
+        count = field->max;
     if (feed_over (self))
         count = 0;
     list->items = memory_new (count, field->of->size);

@@ -14,7 +14,7 @@
 #include "actors/runtime/zpl.h"
 #include "messages/memory.h"
 
-#define SETS_MOST 4u
+#define SETS_MAX 4u
 #define MISTAKES_BYTES (1u << 20)
 
 int LLVMFuzzerTestOneInput (const uint8_t *data, size_t size);
@@ -41,10 +41,10 @@ static void s_lines (const uint8_t *data, size_t size)
 
 int LLVMFuzzerTestOneInput (const uint8_t *data, size_t size)
 {
-    char *sets[SETS_MOST];
+    char *sets[SETS_MAX];
     size_t count = 0;
     const uint8_t *end;
-    while (count < SETS_MOST && size > 0 && (end = memchr (data, 0, size)) != NULL) {
+    while (count < SETS_MAX && size > 0 && (end = memchr (data, 0, size)) != NULL) {
         sets[count++] = memory_text (data, (size_t) (end - data));
         size -= (size_t) (end - data) + 1;
         data = end + 1;

@@ -15,14 +15,14 @@
 #include "store/memory/memory_store.h"
 #include "store/record.h"
 
-#define EVENTS_MOST 200u
-#define EFFECTS_MOST 70000u /* of one step; a snapshot for each role is far below */
-#define MAIL_MOST 64u
+#define EVENTS_MAX 200u
+#define EFFECTS_MAX 70000u /* of one step; a snapshot for each role is far below */
+#define MAIL_MAX 64u
 #define RUN_STEPS 24u
-#define CLIENTS_MOST EVENTS_MOST
+#define CLIENTS_MAX EVENTS_MAX
 #define REPLICAS 3u
 #define PATIENCE_US 26000000u /* the time for a stopped node to send all pending replies */
-#define TICKS_MOST 20000u
+#define TICKS_MAX 20000u
 
 /*  A message on its way: to the role under test, or to a replica. */
 typedef struct {
@@ -47,9 +47,9 @@ typedef struct {
     bool damaged;                  /* something on disk was overwritten, or its disk fails */
     store_t *stores[REPLICAS + 1]; /* by node */
     void *replicas[REPLICAS + 1];  /* of the role under test there is none: its own is `core` */
-    mail_t mail[MAIL_MOST];
+    mail_t mail[MAIL_MAX];
     size_t mail_count;
-    bool owed[CLIENTS_MOST]; /* by request: its answer */
+    bool owed[CLIENTS_MAX]; /* by request: its answer */
     size_t clients_count;
 } stage_t;
 
@@ -67,7 +67,7 @@ static void s_post (stage_t *self, size_t to, message_t **message_p)
 {
     message_t *message = *message_p;
     *message_p = NULL;
-    if (self->mail_count == MAIL_MOST)
+    if (self->mail_count == MAIL_MAX)
         message_destroy (&message);
     else
         self->mail[self->mail_count++] = (mail_t){.to = to, .message = message};
@@ -153,7 +153,7 @@ static void s_halted (stage_t *self, const effect_t *effect)
 /*  Carries out the effects of a role of `node`. */
 static void s_carry_out (stage_t *self, size_t node, role_id_t from, effects_t *effects)
 {
-    s_must (effects->lost == 0 && effects->count <= EFFECTS_MOST, "too many effects");
+    s_must (effects->lost == 0 && effects->count <= EFFECTS_MAX, "too many effects");
     for (size_t i = 0; i < effects->count; i++) {
         effect_t *effect = &effects->items[i];
         if (effect->kind == EFFECT_SEND)
@@ -218,9 +218,9 @@ static void s_deliver (stage_t *self, size_t place, bool again)
     message_destroy (&mail.message);
 }
 
-static void s_deliver_all (stage_t *self, size_t most)
+static void s_deliver_all (stage_t *self, size_t max)
 {
-    for (size_t i = 0; i < most && self->mail_count > 0 && !self->halted; i++)
+    for (size_t i = 0; i < max && self->mail_count > 0 && !self->halted; i++)
         s_deliver (self, 0, false);
 }
 
@@ -306,7 +306,7 @@ static void s_local (stage_t *self)
 
 static void s_request (stage_t *self)
 {
-    if (self->role->id != ROLE_COORDINATOR || self->clients_count == CLIENTS_MOST || self->stopped)
+    if (self->role->id != ROLE_COORDINATOR || self->clients_count == CLIENTS_MAX || self->stopped)
         return;
     uint32_t number = (uint32_t) self->clients_count++;
     self->owed[number] = true;
@@ -399,7 +399,7 @@ static void s_run (stage_t *self)
 {
     uint64_t end_us = self->now_us + 200000u * (uint64_t) feed_byte (&self->feed);
     for (size_t i = 0; i < RUN_STEPS && !self->halted && self->now_us <= end_us; i++) {
-        s_deliver_all (self, MAIL_MOST);
+        s_deliver_all (self, MAIL_MAX);
         if (self->halted)
             return;
         s_step (self, (event_t){.kind = EVENT_DRAINED});
@@ -549,11 +549,11 @@ static void s_end (stage_t *self)
     if (!self->halted)
         s_step (self, (event_t){.kind = EVENT_STOP});
     uint64_t end_us = self->now_us + PATIENCE_US;
-    for (size_t i = 0; i < TICKS_MOST && self->now_us < end_us && !self->halted; i++) {
+    for (size_t i = 0; i < TICKS_MAX && self->now_us < end_us && !self->halted; i++) {
         if (self->role->busy == NULL || !self->role->busy (self->core))
             break;
         if (self->mail_count > 0) {
-            s_deliver_all (self, MAIL_MOST);
+            s_deliver_all (self, MAIL_MAX);
             continue;
         }
         s_must (self->wake_us != UINT64_MAX || self->role->id != ROLE_COORDINATOR,
@@ -591,7 +591,7 @@ int stage_run (const role_t *role, const uint8_t *data, size_t size)
     feed_init (&self->feed, data, size);
     s_settle (self);
     s_begin (self, role);
-    for (size_t i = 0; i < EVENTS_MOST && !self->halted && !feed_over (&self->feed); i++)
+    for (size_t i = 0; i < EVENTS_MAX && !self->halted && !feed_over (&self->feed); i++)
         s_event (self);
     s_end (self);
     s_clear (self);

@@ -36,17 +36,17 @@ static inline size_t items_below (uint64_t *seed, size_t below)
 
 static inline uint64_t items_number (uint64_t *seed, const field_t *field)
 {
-    uint64_t range = field->most - field->least;
+    uint64_t range = field->max - field->min;
     switch (items_below (seed, 6)) {
-    case 0: return field->least;
-    case 1: return field->most;
-    case 2: return range < 127 ? field->least : field->least + 127;
-    case 3: return range < 128 ? field->most : field->most - 128;
+    case 0: return field->min;
+    case 1: return field->max;
+    case 2: return range < 127 ? field->min : field->min + 127;
+    case 3: return range < 128 ? field->max : field->max - 128;
     case 4: {
         uint64_t drawn = items_random (seed) >> items_below (seed, 64);
-        return range == UINT64_MAX ? drawn : field->least + drawn % (range + 1);
+        return range == UINT64_MAX ? drawn : field->min + drawn % (range + 1);
     }
-    default: return field->least + items_random (seed) % (range < 100 ? range + 1 : 100);
+    default: return field->min + items_random (seed) % (range < 100 ? range + 1 : 100);
     }
 }
 
@@ -56,10 +56,10 @@ static inline bytes_t items_run (uint64_t *seed, const field_t *field)
     size_t size = items_below (seed, 3) == 0
                       ? sizes[items_below (seed, sizeof sizes / sizeof sizes[0])]
                       : items_below (seed, 24);
-    if (size < field->least)
-        size = (size_t) field->least;
-    if (size > field->most)
-        size = (size_t) field->most;
+    if (size < field->min)
+        size = (size_t) field->min;
+    if (size > field->max)
+        size = (size_t) field->max;
     uint8_t *data = memory_new (size, 1);
     for (size_t i = 0; i < size; i++)
         data[i] = (uint8_t) items_random (seed);
@@ -100,8 +100,8 @@ static inline void items_list (uint64_t *seed, const field_t *field, void *membe
         size_t count;
     } list = {0};
     list.count = depth == 0 && items_below (seed, 16) == 0 ? 17 : items_below (seed, 4);
-    if (list.count > field->most)
-        list.count = (size_t) field->most;
+    if (list.count > field->max)
+        list.count = (size_t) field->max;
     list.items = list.count == 0 ? NULL : memory_new (list.count, field->of->size);
     for (size_t i = 0; i < list.count; i++)
         items_fill (seed, field->of, (uint8_t *) list.items + i * field->of->size, depth + 1);

@@ -226,17 +226,17 @@ Test (bytes, shares_its_memory_when_that_is_large)
 {
     buffer_t buffer;
     buffer_init (&buffer, SIZE_MAX);
-    uint8_t *large = memory_new (BYTES_SHARED_LEAST, 1);
-    for (size_t size = BYTES_SHARED_LEAST - 1; size <= BYTES_SHARED_LEAST; size++) {
+    uint8_t *large = memory_new (BYTES_SHARED_MIN, 1);
+    for (size_t size = BYTES_SHARED_MIN - 1; size <= BYTES_SHARED_MIN; size++) {
         buffer_append (&buffer, "head", 4);
         buffer_append (&buffer, large, size);
         const uint8_t *place = buffer.data;
         bytes_t shared = buffer_share (&buffer, 4);
         cr_assert_eq (shared.size, size);
-        cr_assert_eq (shared.data == place + 4, size == BYTES_SHARED_LEAST);
-        cr_assert_eq (buffer.data == NULL, size == BYTES_SHARED_LEAST);
+        cr_assert_eq (shared.data == place + 4, size == BYTES_SHARED_MIN);
+        cr_assert_eq (buffer.data == NULL, size == BYTES_SHARED_MIN);
         bytes_t again = bytes_share (shared);
-        cr_assert_eq (again.data == shared.data, size == BYTES_SHARED_LEAST);
+        cr_assert_eq (again.data == shared.data, size == BYTES_SHARED_MIN);
         bytes_clear (&shared);
         cr_assert_eq (again.data[size - 1], 0);
         bytes_clear (&again);

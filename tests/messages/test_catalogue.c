@@ -61,8 +61,8 @@ Test (catalogue, rows_are_sound)
         cr_assert (schema->shape != SHAPE_MAP || schema->fields[0].offset >= sizeof (uint64_t));
         for (size_t j = 0; j < schema->count; j++) {
             const field_t *field = &schema->fields[j];
-            cr_assert (field->least <= field->most, "%s.%s", schema->name, field->name);
-            cr_assert (field->most <= s_largest (field), "%s.%s: its kind cannot hold its bound",
+            cr_assert (field->min <= field->max, "%s.%s", schema->name, field->name);
+            cr_assert (field->max <= s_largest (field), "%s.%s: its kind cannot hold its bound",
                        schema->name, field->name);
             cr_assert_lt (field->offset, schema->size);
             cr_assert (j == 0 || field->offset > field[-1].offset, "%s.%s", schema->name,

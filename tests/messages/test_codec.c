@@ -66,10 +66,10 @@ Test (codec, integers_may_have_any_width)
         cr_assert_eq (dot.counter, 7);
         s_expect (&dot_schema, &dot, "[5 7]"); /* but one form is written */
     }
-    dot_t most;
-    cr_assert_null (s_decode (&dot_schema, "[18446744073709551615 9223372036854775808]", &most));
-    cr_assert_eq (most.actor, UINT64_MAX);
-    cr_assert_eq (most.counter, (uint64_t) 1 << 63);
+    dot_t max;
+    cr_assert_null (s_decode (&dot_schema, "[18446744073709551615 9223372036854775808]", &max));
+    cr_assert_eq (max.actor, UINT64_MAX);
+    cr_assert_eq (max.counter, (uint64_t) 1 << 63);
 }
 
 Test (codec, what_is_no_integer_is_refused)
@@ -394,8 +394,8 @@ Test (codec, a_tail_may_be_missing)
     for (size_t i = 0; i < ITEMS_SCHEMAS_COUNT; i++) {
         const schema_t *schema = items_schemas[i];
         for (size_t k = schema->count - schema->tail; k < schema->count; k++)
-            cr_assert (schema->fields[k].kind != KIND_RECORD && schema->fields[k].least == 0,
-                       "%s.%s", schema->name, schema->fields[k].name);
+            cr_assert (schema->fields[k].kind != KIND_RECORD && schema->fields[k].min == 0, "%s.%s",
+                       schema->name, schema->fields[k].name);
     }
 }
 
@@ -459,7 +459,7 @@ Test (codec, a_signed_integer_has_one_bound_for_both_signs)
     request_t request = {0};
     buffer_t buffer;
     buffer_init (&buffer, BUFFER_BYTES);
-    GIVE (request, &request, amount, -LIMIT_COUNT_MOST - 1);
+    GIVE (request, &request, amount, -LIMIT_COUNT_MAX - 1);
     cr_assert_eq (codec_encode (&request_schema, &request, &buffer), -1);
     request.amount = INT64_MIN;
     cr_assert_eq (codec_encode (&request_schema, &request, &buffer), -1);

@@ -19,8 +19,8 @@
 #include "store/record.h"
 
 #define LINE_BYTES (1u << 20)
-#define LEAST_LINES 40
-#define LEAST_STATES 20
+#define MIN_LINES 40
+#define MIN_STATES 20
 
 static uint8_t s_digit (char digit)
 {
@@ -229,7 +229,7 @@ Test (formats, what_former_versions_wrote_is_read)
             line[strcspn (line, "\n")] = '\0';
             s_check_line (line);
         }
-        cr_assert_gt (lines, LEAST_LINES, "%s", found.gl_pathv[i]);
+        cr_assert_gt (lines, MIN_LINES, "%s", found.gl_pathv[i]);
         fclose (file);
     }
     free (line);
@@ -269,7 +269,7 @@ Test (formats, states_keep_their_bytes)
         s_check_record (now, meant, true);
         bytes_clear (&bytes);
     }
-    cr_assert_gt (lines, LEAST_STATES);
+    cr_assert_gt (lines, MIN_STATES);
     fclose (file);
     free (line);
 }

@@ -146,7 +146,7 @@ static message_t *s_arrived (size_t value_bytes)
 Test (message, what_is_kept_of_a_large_frame_is_not_copied)
 {
     for (int large = 0; large < 2; large++) {
-        message_t *message = s_arrived (large ? 2 * BYTES_SHARED_LEAST : 100);
+        message_t *message = s_arrived (large ? 2 * BYTES_SHARED_MIN : 100);
         const uint8_t *place = message->replicate.state.data;
         bytes_t state = message_keep (message, &message->replicate.state);
         message_destroy (&message);

@@ -371,14 +371,14 @@ Test (request, lists_of_a_plan_are_bounded)
 {
     static const struct {
         const char *head, *item, *why;
-        size_t most;
+        size_t max;
     } rows[] = {
         {"{'op' 'plan' 'leave' [", "'a' ", "leave: at most 4096", LIMIT_MEMBERS_COUNT},
         {"{'op' 'plan' 'join' [", "{'name' 'a'} ", "join: at most 64", LIMIT_CANDIDATES_COUNT},
     };
     for (size_t row = 0; row < 2; row++)
         for (size_t over = 0; over < 2; over++) {
-            size_t count = rows[row].most + over, size = strlen (rows[row].item);
+            size_t count = rows[row].max + over, size = strlen (rows[row].item);
             char *text = memory_new (count * size + 100, 1);
             size_t at = strlen (rows[row].head);
             memcpy (text, rows[row].head, at);

@@ -6,18 +6,18 @@
 #include "messages/resolver.h"
 
 #define HOST "n1.toys"
-#define TURNS_MOST 20000 /* of 1 ms each: far longer than a lookup */
+#define TURNS_MAX 20000 /* of 1 ms each: far longer than a lookup */
 
 static char s_address[RESOLVER_ADDRESS_BYTES];
 
 /*  Asks until the condition holds. */
-#define AWAIT(condition)                                                 \
-    do {                                                                 \
-        int turns = 0;                                                   \
-        while (!(condition)) {                                           \
-            cr_assert_lt (turns++, TURNS_MOST, "never: %s", #condition); \
-            poll (NULL, 0, 1);                                           \
-        }                                                                \
+#define AWAIT(condition)                                                \
+    do {                                                                \
+        int turns = 0;                                                  \
+        while (!(condition)) {                                          \
+            cr_assert_lt (turns++, TURNS_MAX, "never: %s", #condition); \
+            poll (NULL, 0, 1);                                          \
+        }                                                               \
     } while (0)
 
 static const char *s_find (resolver_t *resolver, size_t turn)

@@ -11,7 +11,7 @@
 #include "runner.h"
 #include "search.h"
 
-#define OPS_MOST 100000u
+#define OPS_MAX 100000u
 #ifndef KNOWN_FAILURES /* the makefile gives the whole path */
 #define KNOWN_FAILURES "tests/known-failures"
 #endif
@@ -49,7 +49,7 @@ static int s_run_kept (char *line, const options_t *options, totals_t *totals)
     const story_t *story = second ? s_story (first) : stories_of_seed (seed);
     const char *third = strtok_r (NULL, " ", &rest);
     uint64_t ops = third && !*end ? strtoull (third, &end, 10) : options->ops;
-    if (!story || *end || ops > OPS_MOST || strtok_r (NULL, " ", &rest))
+    if (!story || *end || ops > OPS_MAX || strtok_r (NULL, " ", &rest))
         return -1;
     options_t own = *options;
     own.ops = (uint32_t) ops;
@@ -170,7 +170,7 @@ static int s_options (int argc, char **argv, options_t *options)
             options->max_load = number;
         else if (strcmp (argv[i], "--first") == 0 && numeric)
             options->first = number;
-        else if (strcmp (argv[i], "--ops") == 0 && numeric && number <= OPS_MOST)
+        else if (strcmp (argv[i], "--ops") == 0 && numeric && number <= OPS_MAX)
             options->ops = (uint32_t) number;
         else if (strcmp (argv[i], "--seed") == 0 && numeric) {
             options->first = number;

@@ -76,15 +76,15 @@ Test (stories, shards_are_equal_or_unequal_also_on_fewer_machines_than_n)
     scenario_t plan;
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
         stories_draw (stories_find ("plain"), seed, 0, &plan);
-        uint32_t nodes = plan.first_count, shards[PLAN_NODES] = {0}, most = 0;
+        uint32_t nodes = plan.first_count, shards[PLAN_NODES] = {0}, max = 0;
         shard_draw (&plan);
         cr_assert (plan.shards_count > 0 && plan.first_count == nodes + plan.shards_count);
         for (uint32_t i = 0; i < plan.shards_count; i++) {
             cr_assert (plan.shard_of[i] < nodes);
-            most += ++shards[plan.shard_of[i]] > most;
+            max += ++shards[plan.shard_of[i]] > max;
         }
-        equal += nodes > 2 && plan.shards_count == most * nodes;
-        outnumbering += nodes > 2 && 2 * (most + 1) > plan.first_count;
+        equal += nodes > 2 && plan.shards_count == max * nodes;
+        outnumbering += nodes > 2 && 2 * (max + 1) > plan.first_count;
         few += nodes > 1 && nodes < plan.settings.n;
         due += shard_draw_is_due (seed);
     }

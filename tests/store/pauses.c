@@ -13,9 +13,9 @@
 
 #include "core/rng.h"
 
-#define THREADS_MOST 128u
-#define PAUSE_US_MOST 2000u
-#define GAP_US_MOST 500u
+#define THREADS_MAX 128u
+#define PAUSE_US_MAX 2000u
+#define GAP_US_MAX 500u
 
 static pthread_t s_pauser;
 static rng_t s_rng;
@@ -40,10 +40,10 @@ static void s_on_signal (int number)
 /*  Returns the kernel's id of another thread, or 0. */
 static pid_t s_draw_thread (void)
 {
-    pid_t threads[THREADS_MOST];
+    pid_t threads[THREADS_MAX];
     unsigned count = 0;
     DIR *entries = opendir ("/proc/self/task");
-    for (struct dirent *entry; entries && count < THREADS_MOST && (entry = readdir (entries));) {
+    for (struct dirent *entry; entries && count < THREADS_MAX && (entry = readdir (entries));) {
         threads[count] = (pid_t) strtol (entry->d_name, NULL, 10);
         count += threads[count] > 0 && threads[count] != gettid ();
     }
@@ -55,9 +55,9 @@ static pid_t s_draw_thread (void)
 static void *s_run (void *argument)
 {
     while (!s_ended) {
-        s_pause_us = (unsigned) rng_below (&s_rng, PAUSE_US_MOST) >> rng_below (&s_rng, 4);
+        s_pause_us = (unsigned) rng_below (&s_rng, PAUSE_US_MAX) >> rng_below (&s_rng, 4);
         tgkill (getpid (), s_draw_thread (), SIGUSR2);
-        s_sleep (s_pause_us + (unsigned) rng_below (&s_rng, GAP_US_MOST));
+        s_sleep (s_pause_us + (unsigned) rng_below (&s_rng, GAP_US_MAX));
     }
     return argument;
 }

@@ -48,8 +48,8 @@ static void *s_back_up (void *argument)
 
 typedef struct {
     int count;
-    int least;
-    int most; /* rounds that were seen */
+    int min;
+    int max; /* rounds that were seen */
     int before;
 } seen_t;
 
@@ -65,8 +65,8 @@ static bool s_see (void *argument, bytes_t key, bytes_t value)
     cr_assert (seen->count == 0 || round <= seen->before, "key %d is newer than the one before",
                seen->count);
     seen->before = round;
-    seen->least = seen->count == 0 || round < seen->least ? round : seen->least;
-    seen->most = round > seen->most ? round : seen->most;
+    seen->min = seen->count == 0 || round < seen->min ? round : seen->min;
+    seen->max = round > seen->max ? round : seen->max;
     seen->count++;
     return true;
 }
@@ -78,8 +78,8 @@ CONCURRENT_TEST (backup, a_copy_under_writes_is_of_one_moment)
     folder_make (place);
     store_t *store = bdb_rig_open (folder);
     s_write_all (store, 1);
-    int most = bdb_rig_cache_bytes == 1u << 20 ? 4 : 1; /* only that cache evicts during a copy */
-    for (int copies = 0, round = 2; copies < most; copies++) {
+    int max = bdb_rig_cache_bytes == 1u << 20 ? 4 : 1; /* only that cache evicts during a copy */
+    for (int copies = 0, round = 2; copies < max; copies++) {
         run_t run = {.store = store};
         snprintf (run.folder, sizeof run.folder, "%s/copy%d", place, copies);
         int first = round;
@@ -99,8 +99,8 @@ CONCURRENT_TEST (backup, a_copy_under_writes_is_of_one_moment)
         cr_assert_eq (store_scan (copy, STORE_DATA, none, none, 0, s_see, &seen), STORE_OK, "%s",
                       store_error (copy));
         cr_assert_eq (seen.count, KEYS);
-        cr_assert_geq (seen.least, first - 1, "what was there before it began");
-        cr_assert_leq (seen.most - seen.least, 1);
+        cr_assert_geq (seen.min, first - 1, "what was there before it began");
+        cr_assert_leq (seen.max - seen.min, 1);
         store_destroy (&copy);
     }
     store_destroy (&store);

@@ -5,7 +5,7 @@
 
 #include "store/bdb/checksum.h"
 
-#define PAGE_BYTES_MOST 65536u
+#define PAGE_BYTES_MAX 65536u
 
 typedef __typeof__ (checksum_bytes) checksum_fn;
 
@@ -23,7 +23,7 @@ static void s_compare (const uint8_t *data)
     checksum_fn *original = s_find (RTLD_NEXT);
     cr_assert (original != checksum_bytes);
     unsigned wrong = 0;
-    for (uint32_t size = 0; size <= PAGE_BYTES_MOST; size = size < 512 ? size + 1 : size * 2)
+    for (uint32_t size = 0; size <= PAGE_BYTES_MAX; size = size < 512 ? size + 1 : size * 2)
         for (size_t offset = 0; offset < 8; offset++)
             wrong +=
                 checksum_bytes (NULL, data + offset, size) != original (NULL, data + offset, size);
@@ -32,7 +32,7 @@ static void s_compare (const uint8_t *data)
 
 Test (checksum, each_size_and_alignment_gives_the_result_of_berkeley_db)
 {
-    static uint8_t data[PAGE_BYTES_MOST + 8];
+    static uint8_t data[PAGE_BYTES_MAX + 8];
     for (uint32_t i = 0; i < sizeof data; i++)
         data[i] = (uint8_t) (i * i * 2654435761u >> 24);
     s_compare (data);

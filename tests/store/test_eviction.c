@@ -60,12 +60,12 @@ Test (eviction, a_cold_get_reads_the_page_of_its_cells_only)
 {
     const struct {
         size_t value_bytes;
-        uint64_t pages_most; /* for 100 gets; two cells may lie on two pages */
+        uint64_t pages_max; /* for 100 gets; two cells may lie on two pages */
     } cases[] = {{1100, 108}, {1500, 120}};
     for (size_t i = 0; i < 2; i++) {
         s_open (cases[i].value_bytes);
         uint64_t pages = s_get_cold (2 * KEYS);
-        cr_assert_leq (pages, cases[i].pages_most);
+        cr_assert_leq (pages, cases[i].pages_max);
         s_close ();
     }
 }

@@ -17,29 +17,29 @@
 
 #define KEYS 6000u
 #define PAGE 4096u
-#define PAGES_MOST 65536u
-#define VALUE_MOST 40000u
+#define PAGES_MAX 65536u
+#define VALUE_MAX 40000u
 
 static char s_folder[FOLDER_PATH_BYTES];
 static store_t *s_store;
 static uint32_t s_sizes[KEYS]; /* 0: absent */
 static uint8_t s_versions[KEYS];
 static rng_t s_rng;
-static atomic_bool s_cached[PAGES_MOST]; /* by page; only data.db has many */
-static unsigned s_waits;                 /* reads of the store's own thread that needed the disk */
-static int s_refusal;                    /* of RWF_NOWAIT, for a page that is not cached */
+static atomic_bool s_cached[PAGES_MAX]; /* by page; only data.db has many */
+static unsigned s_waits;                /* reads of the store's own thread that needed the disk */
+static int s_refusal;                   /* of RWF_NOWAIT, for a page that is not cached */
 static bool s_arrives;     /* each page that a reader has announced is there when it looks */
 static atomic_uint s_uses; /* pages that readers have read */
 
-static atomic_bool s_started[PAGES_MOST]; /* by RWF_NOWAIT or by advice */
-static atomic_uint s_depth, s_depth_most; /* of such pages that no thread has waited for yet */
+static atomic_bool s_started[PAGES_MAX]; /* by RWF_NOWAIT or by advice */
+static atomic_uint s_depth, s_depth_max; /* of such pages that no thread has waited for yet */
 static atomic_uint s_unannounced; /* pages whose read began only when a thread waited for it */
 
 static unsigned s_starts; /* of reads, by the store's own thread */
 
 static bool s_cachestat (off_t offset)
 {
-    return s_cached[offset / PAGE % PAGES_MOST];
+    return s_cached[offset / PAGE % PAGES_MAX];
 }
 
 static int s_mincore (unsigned char *present)
@@ -51,10 +51,10 @@ static int s_mincore (unsigned char *present)
 static ssize_t s_pread (int file, void *data, size_t size, off_t offset)
 {
     s_uses += size == PAGE && gettid () != getpid ();
-    s_unannounced += size == PAGE && !s_cached[offset / PAGE % PAGES_MOST] &&
-                     !s_started[offset / PAGE % PAGES_MOST];
-    s_depth -= atomic_exchange (&s_started[offset / PAGE % PAGES_MOST], false);
-    if (size == PAGE && !atomic_exchange (&s_cached[offset / PAGE % PAGES_MOST], true) &&
+    s_unannounced += size == PAGE && !s_cached[offset / PAGE % PAGES_MAX] &&
+                     !s_started[offset / PAGE % PAGES_MAX];
+    s_depth -= atomic_exchange (&s_started[offset / PAGE % PAGES_MAX], false);
+    if (size == PAGE && !atomic_exchange (&s_cached[offset / PAGE % PAGES_MAX], true) &&
         gettid () == getpid ())
         s_waits++;
     return syscall (SYS_pread64, file, data, size, offset);
@@ -63,20 +63,20 @@ static ssize_t s_pread (int file, void *data, size_t size, off_t offset)
 static ssize_t s_pwrite (int file, const void *data, size_t size, off_t offset)
 {
     if (size == PAGE)
-        s_cached[offset / PAGE % PAGES_MOST] = true;
+        s_cached[offset / PAGE % PAGES_MAX] = true;
     return syscall (SYS_pwrite64, file, data, size, offset);
 }
 
 static void s_start_read (off_t offset)
 {
-    s_depth += !atomic_exchange (&s_started[offset / PAGE % PAGES_MOST], true);
-    if (s_depth > s_depth_most)
-        s_depth_most = s_depth;
+    s_depth += !atomic_exchange (&s_started[offset / PAGE % PAGES_MAX], true);
+    if (s_depth > s_depth_max)
+        s_depth_max = s_depth;
 }
 
 static ssize_t s_pread_nowait (int file, void *data, size_t size, off_t offset)
 {
-    if (s_refusal == EAGAIN && s_cached[offset / PAGE % PAGES_MOST])
+    if (s_refusal == EAGAIN && s_cached[offset / PAGE % PAGES_MAX])
         return syscall (SYS_pread64, file, data, size, offset);
     if (s_refusal == EAGAIN)
         s_start_read (offset);
@@ -94,7 +94,7 @@ static bytes_t s_key (uint8_t *data, uint32_t number)
 
 static bytes_t s_value (uint32_t number)
 {
-    static uint8_t data[VALUE_MOST];
+    static uint8_t data[VALUE_MAX];
     memset (data, (int) (number + s_versions[number]) % 128, s_sizes[number]);
     return bytes_view (data, s_sizes[number]);
 }
@@ -111,7 +111,7 @@ static void s_put (uint32_t number, uint32_t size)
 
 static void s_evict (void)
 {
-    for (size_t i = 0; i < PAGES_MOST; i++)
+    for (size_t i = 0; i < PAGES_MAX; i++)
         s_cached[i] = false;
 }
 
@@ -334,7 +334,7 @@ Test (read_probe, without_cachestat_they_do_while_nearly_all_pages_are_missing)
 
 Test (read_probe, a_reader_follows_the_pages_of_a_large_value)
 {
-    s_open (EOPNOTSUPP, 50, VALUE_MOST);
+    s_open (EOPNOTSUPP, 50, VALUE_MAX);
     s_check (0, 0);
     cr_assert_eq (s_check (1, 0), 1);
     cr_assert_eq (s_waits, 0);
@@ -343,14 +343,14 @@ Test (read_probe, a_reader_follows_the_pages_of_a_large_value)
 static void s_large_values_overlap (int refusal)
 {
     uint8_t key[12];
-    s_open (refusal, 50, VALUE_MOST);
+    s_open (refusal, 50, VALUE_MAX);
     s_check (0, 0);
     kernel.fadvise = s_start_read;
     s_unannounced = 0;
     for (uint32_t i = 1; i <= 8; i++)
         cr_assert_eq (store_probe (s_store, STORE_DATA, s_key (key, i)), STORE_COLD);
     s_await ();
-    cr_assert_eq (s_depth_most, 8);
+    cr_assert_eq (s_depth_max, 8);
     cr_assert_eq (s_unannounced, 0);
     for (uint32_t i = 1; i <= 8; i++)
         cr_assert_eq (s_check (i, 0), 0);

@@ -10,7 +10,7 @@
 #include "store/bdb/repack.h"
 
 #define KEYS 3000u
-#define VALUE_BYTES_MOST 20000u
+#define VALUE_BYTES_MAX 20000u
 #define NO_ROOM_BYTES (UINT64_C (1) << 62) /* of records: no disk has room for a copy */
 #define SEEDS 4u
 #define SHOWN_KEYS 5u /* of the wrong ones */
@@ -43,7 +43,7 @@ static bytes_t s_key (uint8_t *data, unsigned i)
 /*  Small values, values in one or two cells, and values on overflow pages. */
 static bytes_t s_value (uint8_t *data, uint64_t version)
 {
-    static const size_t sizes[] = {100, 300, 1000, 2000, 2000, VALUE_BYTES_MOST};
+    static const size_t sizes[] = {100, 300, 1000, 2000, 2000, VALUE_BYTES_MAX};
     size_t size = version / 6 % sizes[version % 6];
     for (size_t i = 0; i < size; i++)
         data[i] = (uint8_t) (version >> i % 23);
@@ -52,7 +52,7 @@ static bytes_t s_value (uint8_t *data, uint64_t version)
 
 static void s_set (rig_t *rig, unsigned i, uint64_t version)
 {
-    uint8_t key[1030], value[VALUE_BYTES_MOST];
+    uint8_t key[1030], value[VALUE_BYTES_MAX];
     rig->versions[i] = version;
     int rc = version
                  ? store_put (rig->store, rig->database, s_key (key, i), s_value (value, version))
@@ -74,7 +74,7 @@ static uint64_t s_check (rig_t *rig)
     unsigned present = 0, scanned = 0, wrong = 0;
     uint64_t bytes = 0;
     for (unsigned i = 0; i < KEYS; i++) {
-        uint8_t key[1030], value[VALUE_BYTES_MOST];
+        uint8_t key[1030], value[VALUE_BYTES_MAX];
         bytes_t found;
         int rc = store_get (rig->store, rig->database, s_key (key, i), &found);
         bytes_t wanted = s_value (value, rig->versions[i]);
@@ -204,7 +204,7 @@ Test (repack, other_writes_may_evict_all_pages_of_the_old_file)
     for (s_slice (&rig, &job); !job.ended; s_slice (&rig, &job))
         for (int i = 0; i < BDB_RIG_RECORDS; i++) {
             char text[16];
-            static const uint8_t value[VALUE_BYTES_MOST];
+            static const uint8_t value[VALUE_BYTES_MAX];
             bytes_t key = bdb_rig_key (text, i), found;
             if (store_get (rig.store, STORE_DATA, key, &found) == STORE_ABSENT)
                 cr_assert_eq (

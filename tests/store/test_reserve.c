@@ -77,14 +77,14 @@ Test (reserve, what_waits_for_a_checkpoint_must_find_room, .timeout = 60)
     char folder[FOLDER_PATH_BYTES];
     bool done;
     s_open (folder);
-    uint64_t least = store_reserve (s_store);
-    cr_assert_eq (least, LIMIT_DISK_RESERVE_BYTES);
+    uint64_t min = store_reserve (s_store);
+    cr_assert_eq (min, LIMIT_DISK_RESERVE_BYTES);
     for (int i = 0; i < 12; i++)
         s_put ();
-    cr_assert_geq (store_reserve (s_store), least + 12 * VALUE_BYTES);
+    cr_assert_geq (store_reserve (s_store), min + 12 * VALUE_BYTES);
     cr_assert_eq (store_checkpoint (s_store, true, &done), STORE_OK);
     size_t during = s_number - 12;
-    cr_assert_leq (store_reserve (s_store), least + during * 6 * VALUE_BYTES);
+    cr_assert_leq (store_reserve (s_store), min + during * 6 * VALUE_BYTES);
     s_close (folder);
 }
 
@@ -168,18 +168,18 @@ Test (reserve, a_disk_is_filled_and_the_store_goes_on, .timeout = 120)
             .folder = folder, .cache_bytes = 1024 * MB, .page_bytes = 4096}; /* all of it */
         store_t *store = bdb_open (&options, bdb_rig_why);
         cr_assert_not_null (store, "%s", bdb_rig_why);
-        uint64_t number = 0, put = 0, least = DISK_BYTES;
+        uint64_t number = 0, put = 0, min = DISK_BYTES;
         for (uint64_t more = 1; more > 0;) {
             bool done;
             more = s_fill (store, folder, sizes[i], &number);
             put += more;
             cr_assert_eq (store_checkpoint (store, true, &done), STORE_OK, "%zu: %s", sizes[i],
                           store_error (store));
-            least = s_free (folder) < least ? s_free (folder) : least;
+            min = s_free (folder) < min ? s_free (folder) : min;
         }
         printf ("values of %zu: %llu MB were put, %llu MB free at least\n", sizes[i],
-                (unsigned long long) (put / MB), (unsigned long long) (least / MB));
-        cr_assert_gt (least, LIMIT_DISK_RESERVE_BYTES / 4);
+                (unsigned long long) (put / MB), (unsigned long long) (min / MB));
+        cr_assert_gt (min, LIMIT_DISK_RESERVE_BYTES / 4);
         cr_assert_gt (put, 4 * MB);
         store_destroy (&store);
         cr_assert_eq (umount (folder), 0);

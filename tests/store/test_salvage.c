@@ -20,8 +20,8 @@
 
 #define KEYS 1500u
 #define STEPS 2500u
-#define VALUE_BYTES_MOST 9000u
-#define ENTRY_BYTES_LEAST 40u /* in a leaf: a short key, and the number of an overflow page */
+#define VALUE_BYTES_MAX 9000u
+#define ENTRY_BYTES_MIN 40u /* in a leaf: a short key, and the number of an overflow page */
 #define FRESH_BYTES 300u
 #define CACHE_BYTES (1u << 20)
 
@@ -64,8 +64,8 @@ static bytes_t s_key (const rig_t *rig, unsigned number, uint8_t data[RECORD_HIN
 /*  A record that names its key and version. Its size puts it in a leaf, cells or overflow pages. */
 static void s_record (unsigned number, uint32_t version, buffer_t *record)
 {
-    static const size_t sizes[] = {60, 60, 60, 200, 700, 1200, 3000, VALUE_BYTES_MOST};
-    uint8_t object[VALUE_BYTES_MOST];
+    static const size_t sizes[] = {60, 60, 60, 200, 700, 1200, 3000, VALUE_BYTES_MAX};
+    uint8_t object[VALUE_BYTES_MAX];
     size_t size = sizes[(number + version / 2) % (sizeof sizes / sizeof sizes[0])];
     memset (object, (int) (number + version) | 1, size);
     memset (object, 2, FRESH_BYTES);
@@ -243,12 +243,12 @@ static void s_salvage (rig_t *rig)
     folder_remove (rig->folder);
 }
 
-static void s_expect_loss (const rig_t *rig, unsigned most)
+static void s_expect_loss (const rig_t *rig, unsigned max)
 {
     cr_assert_not (rig->report.log_lost, "seed %" PRIu64, rig->seed);
-    cr_assert_leq (rig->damaged + rig->absent, most, "seed %" PRIu64 ": %u damaged, %u absent",
+    cr_assert_leq (rig->damaged + rig->absent, max, "seed %" PRIu64 ": %u damaged, %u absent",
                    rig->seed, rig->damaged, rig->absent);
-    if (most == 0)
+    if (max == 0)
         cr_assert_not (salvage_lost_keys (&rig->report), "seed %" PRIu64, rig->seed);
 }
 
@@ -334,7 +334,7 @@ static void s_one_page (rig_t *rig)
     }
     s_write (rig, &file);
     s_salvage (rig);
-    s_expect_loss (rig, (unsigned) size / ENTRY_BYTES_LEAST);
+    s_expect_loss (rig, (unsigned) size / ENTRY_BYTES_MIN);
 }
 
 Test (salvage, one_page_costs_its_keys_alone, .timeout = 600)

@@ -121,12 +121,12 @@ static size_t s_percent (size_t size)
     return ((size_t) status.st_size * 100 + KEYS * size - 1) / (KEYS * size);
 }
 
-static void s_check_sizes (size_t from, size_t to, size_t step, size_t most_percent)
+static void s_check_sizes (size_t from, size_t to, size_t step, size_t max_percent)
 {
     for (size_t size = from; size <= to; size += step) {
         s_fill (0, KEYS, 1, size);
         size_t percent = s_percent (size);
-        cr_assert_leq (percent, most_percent, "%zu bytes take %zu %%", size, percent);
+        cr_assert_leq (percent, max_percent, "%zu bytes take %zu %%", size, percent);
         s_fini ();
         s_init ();
     }

@@ -117,9 +117,9 @@ static bool s_gather (void *argument, bytes_t key, bytes_t value)
 }
 
 static void s_expect_scan (rig_t *rig, const char *first, const char *end, size_t prefix,
-                           unsigned int most, const char *text)
+                           unsigned int max, const char *text)
 {
-    gathered_t gathered = {.left = most};
+    gathered_t gathered = {.left = max};
     cr_assert_eq (store_scan (rig->store, STORE_HINTS, bytes_text (first), bytes_text (end), prefix,
                               s_gather, &gathered),
                   STORE_OK);

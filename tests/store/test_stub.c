@@ -91,13 +91,13 @@ Test (stub, each_plan_holds_its_value_and_nothing_overflows)
 Test (stub, cells_have_the_documented_sizes)
 {
     const size_t sizes[] = {989, 789, 653, 557, 485};
-    for (unsigned per_slab = SLABS_CELLS_LEAST; per_slab <= SLABS_CELLS_MOST; per_slab++)
-        cr_assert_eq (slabs_cell_bytes (4096, per_slab), sizes[per_slab - SLABS_CELLS_LEAST]);
+    for (unsigned per_slab = SLABS_CELLS_MIN; per_slab <= SLABS_CELLS_MAX; per_slab++)
+        cr_assert_eq (slabs_cell_bytes (4096, per_slab), sizes[per_slab - SLABS_CELLS_MIN]);
 }
 
 Test (stub, a_tag_has_the_documented_bytes)
 {
-    uint8_t data[STUB_TAG_BYTES_MOST];
+    uint8_t data[STUB_TAG_BYTES_MAX];
     const stub_t stub = {2, 5, 1591, {0x104, 0xab0000000200}};
     stub_encode (&stub, data);
     cr_assert_arr_eq (data, "\xbc\x52\x06\x37\0\0\0\0\x01\x04\xab\0\0\0\x02\0", sizeof data);

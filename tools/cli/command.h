@@ -30,13 +30,13 @@ typedef struct command {
     const option_t *options; /* its own, or NULL */
     const char *words;       /* completions of the first argument, separated by blanks; or NULL */
     bool repeats;            /* `words` complete further arguments too */
-    size_t least;            /* minimum and maximum number of arguments */
-    size_t most;
+    size_t min;              /* minimum and maximum number of arguments */
+    size_t max;
     bool json;    /* has a form for --json */
     bool single;  /* acts on one node, so only one --node is allowed */
     bool offline; /* does not use the client, and gets NULL for it */
     bool local;   /* contacts no node at all */
-    /* Returns a usage error, or NULL. Optional; runs if there are `least` arguments. */
+    /* Returns a usage error, or NULL. Optional; runs if there are `min` arguments. */
     const char *(*check) (const options_t *options);
     /* Returns true if the command prints its own JSON with these options. It may be NULL. */
     bool (*has_json) (const options_t *options);

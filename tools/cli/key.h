@@ -15,7 +15,7 @@
 /*  Each command that takes a key or a prefix has this row. */
 #define KEY_DATABASE_OPTION                                                 \
     "--database", "N", "use this Redis database; keys are named within it", \
-        .most = REDIS_LAYOUT_DATABASES_COUNT - 1, .once = true
+        .max = REDIS_LAYOUT_DATABASES_COUNT - 1, .once = true
 
 /*  These convert a key to its printed form, and back. The caller frees the result. */
 char *key_print (bytes_t key);

@@ -39,14 +39,14 @@ static const struct {
 static command_exit_t s_unknown (const char *name)
 {
     const command_t *meant = NULL;
-    size_t least = SIZE_MAX;
+    size_t min = SIZE_MAX;
     for (size_t i = 0; i < sizeof s_elsewhere / sizeof s_elsewhere[0]; i++)
         if (!strcasecmp (name, s_elsewhere[i].name))
             meant = command_find (s_elsewhere[i].meant);
-    for (size_t i = 0; command_at (i) && (!meant || least != SIZE_MAX); i++) {
+    for (size_t i = 0; command_at (i) && (!meant || min != SIZE_MAX); i++) {
         size_t slips = config_table_slip (name, command_at (i)->name);
-        if (slips < least) {
-            least = slips;
+        if (slips < min) {
+            min = slips;
             meant = command_at (i);
         }
     }
@@ -61,14 +61,14 @@ static command_exit_t s_unknown (const char *name)
 static bool s_fits (const command_t *command, const options_t *options)
 {
     const char *why =
-        command->check && options->count >= command->least ? command->check (options) : NULL;
+        command->check && options->count >= command->min ? command->check (options) : NULL;
     if (why)
         command_say ("%s", why);
-    else if (options->count < command->least)
+    else if (options->count < command->min)
         command_say ("missing argument");
-    else if (options->count > command->most)
-        command_say ("unexpected argument \"%s\"%s", options->arguments[command->most],
-                     command->most ? "; put quotes around text with spaces" : "");
+    else if (options->count > command->max)
+        command_say ("unexpected argument \"%s\"%s", options->arguments[command->max],
+                     command->max ? "; put quotes around text with spaces" : "");
     else if (command->single && strchr (options->endpoints, ' '))
         command_say ("%s acts on one node; give exactly one --node", command->name);
     else

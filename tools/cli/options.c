@@ -22,11 +22,11 @@ const option_t options_common[] = {
              "(default: $CARTWHEEL_NODE, "
              "the nodes in ~/.config/cartwheel/cluster or /etc/cartwheel/cluster, or " OPTIONS_NODE
              ")"},
-    {"--timeout", "MS", "time limit for each request", "3000", .least = 1, .most = 3600000},
-    {"--r", "N", "replicas that must answer a read (default: the setting cluster/r)", .least = 1,
-     .most = 7},
-    {"--w", "N", "replicas that must store a write (default: the setting cluster/w)", .least = 1,
-     .most = 7},
+    {"--timeout", "MS", "time limit for each request", "3000", .min = 1, .max = 3600000},
+    {"--r", "N", "replicas that must answer a read (default: the setting cluster/r)", .min = 1,
+     .max = 7},
+    {"--w", "N", "replicas that must store a write (default: the setting cluster/w)", .min = 1,
+     .max = 7},
     {"--strict",
      .help = "count only a key's owners toward --r and --w, not nodes that stand in for them"},
     {"--quorum", "WHERE", "regions in which --r and --w must be met: local or each",
@@ -85,9 +85,9 @@ static int s_check_value (const option_t *option, const char *value)
 {
     char *end = NULL;
     long long number = strtoll (value, &end, 10);
-    if (option->most && (!*value || *end || number < option->least || number > option->most))
+    if (option->max && (!*value || *end || number < option->min || number > option->max))
         command_say ("%s must be a whole number from %u to %u, not \"%s\"", option->name,
-                     option->least, option->most, value);
+                     option->min, option->max, value);
     else if (option->filled && !*value)
         command_say ("%s must not be empty", option->name);
     else
@@ -108,13 +108,13 @@ static const option_t *s_guess (const command_t *command, const char *word)
 {
     const option_t *const tables[] = {command ? command->options : NULL, options_common};
     const option_t *meant = NULL;
-    size_t least = SIZE_MAX;
+    size_t min = SIZE_MAX;
     char *typed = memory_text (word + 2, strcspn (word + 2, "="));
     for (size_t i = 0; i < sizeof tables / sizeof (option_t *); i++)
         for (const option_t *row = tables[i]; row && row->name; row++) {
             size_t slips = s_slips (typed, row->name + 2);
-            meant = slips < least ? row : meant;
-            least = slips < least ? slips : least;
+            meant = slips < min ? row : meant;
+            min = slips < min ? slips : min;
         }
     free (typed);
     return meant;

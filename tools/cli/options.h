@@ -22,8 +22,8 @@ typedef struct {
     const char *value;  /* its value's name in --help; NULL: it has none. FILE completes files */
     const char *help;   /* one phrase, without line breaks */
     const char *preset; /* the default value, or NULL */
-    unsigned least;     /* if `most` is set, the value is a whole number within these bounds */
-    unsigned most;
+    unsigned min;       /* if `max` is set, the value is a whole number within these bounds */
+    unsigned max;
     bool filled; /* the value must not be empty */
     bool once;   /* it selects something, so a second value is refused; else the last one counts */
 } option_t;

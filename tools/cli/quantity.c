@@ -30,7 +30,7 @@ int quantity_amount (const char *text, int64_t *amount)
     char *end;
     errno = 0;
     long long number = strtoll (text, &end, 10);
-    if (end == text || *end || errno || number > LIMIT_COUNT_MOST || number < -LIMIT_COUNT_MOST) {
+    if (end == text || *end || errno || number > LIMIT_COUNT_MAX || number < -LIMIT_COUNT_MAX) {
         command_say ("AMOUNT must be a whole number from -2^53 to 2^53, not %s", text);
         return -1;
     }

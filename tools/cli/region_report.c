@@ -72,7 +72,7 @@ static void s_note_losses (FILE *out, const status_reply_t *status, bool can)
 }
 
 /*  Returns the most replicas that the members of the region can keep, without those that leave. */
-static unsigned s_most_replicas (const status_reply_t *status, const region_status_t *region)
+static unsigned s_max_replicas (const status_reply_t *status, const region_status_t *region)
 {
     uint64_t staying = region->nodes;
     for (size_t i = 0; i < status->members.count && staying > 0; i++)
@@ -97,18 +97,18 @@ static bool s_may_set (const status_reply_t *status, const region_status_t *regi
 static void s_advise (FILE *out, const status_reply_t *status, const region_status_t *region)
 {
     char *name = print_text (region->name, false), *word = print_word (region->name);
-    unsigned most = s_most_replicas (status, region);
-    bool may = s_may_set (status, region, most);
+    unsigned max = s_max_replicas (status, region);
+    bool may = s_may_set (status, region, max);
     if (region_report_is_away (region))
         fprintf (out, "; region %s is down or cut off", name);
     else if (region->replicas == 0 && status->steps == 0) {
         fprintf (out, "; region %s has members but no replicas", name);
         if (may)
-            fprintf (out, ": run `cartwheel replicas %s=%u`, or let them leave", word, most);
+            fprintf (out, ": run `cartwheel replicas %s=%u`, or let them leave", word, max);
     } else if (region->nodes < region->replicas) {
         fprintf (out, "; region %s has fewer members than replicas: start nodes there", name);
         if (may)
-            fprintf (out, ", or run `cartwheel replicas %s=%u`", word, most);
+            fprintf (out, ", or run `cartwheel replicas %s=%u`", word, max);
     }
     free (name);
     free (word);
@@ -174,7 +174,7 @@ static void s_merge (json_t *region, const json_t *view, const json_t *replies)
 {
     size_t i;
     json_t *member, *name = json_object_get (region, "name");
-    json_int_t most = s_number (region, "lag");
+    json_int_t max = s_number (region, "lag");
     bool known = true;
     if (s_number (region, "nodes") == 0) /* its slots are open, but vacant */
         json_object_set_new (region, "n", json_integer (0));
@@ -184,12 +184,12 @@ static void s_merge (json_t *region, const json_t *view, const json_t *replies)
             continue;
         const json_t *its = s_reported (json_object_get (replies, s_name (member)), name);
         bool inside = json_equal (json_object_get (member, "region"), name);
-        most = s_number (its, "lag") > most ? s_number (its, "lag") : most;
+        max = s_number (its, "lag") > max ? s_number (its, "lag") : max;
         known &= its != NULL ? s_number (its, "n") > 0 || s_number (region, "n") == 0
                              : inside || s_number (region, "replicas") == 0;
     }
-    json_object_set_new (region, "lag", known ? json_integer (most) : json_null ());
-    json_object_set_new (region, "lag_least", json_integer (most));
+    json_object_set_new (region, "lag", known ? json_integer (max) : json_null ());
+    json_object_set_new (region, "lag_least", json_integer (max));
 }
 
 json_t *region_report_merge (const json_t *view, const json_t *replies)

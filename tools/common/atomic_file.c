@@ -14,8 +14,8 @@
 #include "messages/memory.h"
 #include "store/folder.h"
 
-#define LINKS_MOST 40 /* limit of symbolic links to follow, as in the kernel */
-#define TRIES_MOST 1000u
+#define LINKS_MAX 40 /* limit of symbolic links to follow, as in the kernel */
+#define TRIES_MAX 1000u
 
 static int s_fail (const char *path, const char *doing, char *why)
 {
@@ -35,7 +35,7 @@ static int s_follow (const char *name, char path[PATH_MAX])
         errno = ENAMETOOLONG;
         return -1;
     }
-    for (int i = 0; i < LINKS_MOST; i++) {
+    for (int i = 0; i < LINKS_MAX; i++) {
         char link[PATH_MAX], folder[PATH_MAX], next[2 * PATH_MAX];
         ssize_t size = readlink (path, link, sizeof link - 1);
         if (size < 0)
@@ -91,7 +91,7 @@ static int s_create (atomic_file_t *self, mode_t mode)
     int file = open (self->folder.path, O_TMPFILE | O_WRONLY | O_CLOEXEC, mode);
     if (file >= 0 || (errno != EOPNOTSUPP && errno != EISDIR && errno != EINVAL))
         return file;
-    for (unsigned i = 0; i < TRIES_MOST; i++) {
+    for (unsigned i = 0; i < TRIES_MAX; i++) {
         free (self->beside);
         self->beside = s_beside (self, i);
         file = open (self->beside, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
@@ -184,7 +184,7 @@ static int s_place (atomic_file_t *self, const char *path, bool fresh)
         return 0;
     if (!self->beside && (errno != EEXIST || fresh))
         return -1;
-    for (unsigned i = 0; !self->beside && i < TRIES_MOST; i++) {
+    for (unsigned i = 0; !self->beside && i < TRIES_MAX; i++) {
         char *beside = s_beside (self, i);
         if (s_name (self, beside) == 0)
             self->beside = beside;

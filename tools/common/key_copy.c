@@ -387,7 +387,7 @@ void key_copy_put_until (key_copy_t *self, key_type_t type, bytes_t name, bytes_
 
 static bool s_count_fits (int64_t count, int64_t amount)
 {
-    return count <= LIMIT_COUNT_MOST - amount && count >= -LIMIT_COUNT_MOST - amount;
+    return count <= LIMIT_COUNT_MAX - amount && count >= -LIMIT_COUNT_MAX - amount;
 }
 
 void key_copy_add (key_copy_t *self, key_type_t type, bytes_t name, int64_t amount)

@@ -16,10 +16,10 @@
 #include "messages/skim.h"
 #include "messages/utf8.h"
 
-#define BAR_MOST_COLUMNS 30
-#define BAR_LEAST_COLUMNS 5
+#define BAR_MAX_COLUMNS 30
+#define BAR_MIN_COLUMNS 5
 
-#define NAME_LEAST_COLUMNS 7u
+#define NAME_MIN_COLUMNS 7u
 #define PRINT_GAP 2u
 
 char *print_ascii (bytes_t run, bool exact)
@@ -146,14 +146,14 @@ void print_bar (const char *title, double share, const char *rest)
         print_columns (STDERR_FILENO) - 1; /* writing the last column would wrap the line */
     size_t words = strlen (title) + strlen (rest) + strlen (" [] ");
     size_t bar = columns > words ? columns - words : 0;
-    bar = bar < BAR_LEAST_COLUMNS ? BAR_LEAST_COLUMNS : bar;
-    bar = bar > BAR_MOST_COLUMNS ? BAR_MOST_COLUMNS : bar;
-    char blocks[2 * BAR_MOST_COLUMNS + 1];
-    memset (blocks, '#', BAR_MOST_COLUMNS);
-    memset (blocks + BAR_MOST_COLUMNS, '.', BAR_MOST_COLUMNS);
+    bar = bar < BAR_MIN_COLUMNS ? BAR_MIN_COLUMNS : bar;
+    bar = bar > BAR_MAX_COLUMNS ? BAR_MAX_COLUMNS : bar;
+    char blocks[2 * BAR_MAX_COLUMNS + 1];
+    memset (blocks, '#', BAR_MAX_COLUMNS);
+    memset (blocks + BAR_MAX_COLUMNS, '.', BAR_MAX_COLUMNS);
     size_t full = (size_t) (share * (double) bar);
     char *line =
-        print_format ("%s [%.*s] %s", title, (int) bar, blocks + BAR_MOST_COLUMNS - full, rest);
+        print_format ("%s [%.*s] %s", title, (int) bar, blocks + BAR_MAX_COLUMNS - full, rest);
     fprintf (stderr, "\r%-*.*s", (int) columns, (int) columns, line);
     free (line);
 }
@@ -217,7 +217,7 @@ void table_print (const table_t *self, FILE *file)
     size_t total = (self->columns - 1) * PRINT_GAP;
     for (size_t i = 0; i < self->columns; i++)
         total += widths[i] = s_width (self, i);
-    for (; self->max_width && total > self->max_width && widths[0] > NAME_LEAST_COLUMNS; total--)
+    for (; self->max_width && total > self->max_width && widths[0] > NAME_MIN_COLUMNS; total--)
         widths[0]--;
     for (size_t i = 0; i < self->count; i++) {
         size_t column = i % self->columns;

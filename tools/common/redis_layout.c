@@ -21,9 +21,9 @@ static bool s_plain (bytes_t name)
     return name.size > 0 && name.data[0] != ESCAPE;
 }
 
-static bytes_t s_store (uint8_t *room, size_t most, bool plain, uint8_t tag, bytes_t name)
+static bytes_t s_store (uint8_t *room, size_t max, bool plain, uint8_t tag, bytes_t name)
 {
-    if (name.size > (plain ? most : most - HEAD_BYTES))
+    if (name.size > (plain ? max : max - HEAD_BYTES))
         return bytes_view (NULL, 0);
     if (plain)
         return bytes_lend (name);

@@ -16,7 +16,7 @@ bool redis_score_read_bound (bytes_t text, redis_score_bound_t *bound)
 
 bool redis_score_is_whole (double amount)
 {
-    return fabs (amount) <= (double) LIMIT_COUNT_MOST && amount == trunc (amount);
+    return fabs (amount) <= (double) LIMIT_COUNT_MAX && amount == trunc (amount);
 }
 
 bytes_t redis_score_print (char room[REDIS_SCORE_BYTES], double score)

@@ -179,13 +179,13 @@ static bool s_has_secret (int argc, char **argv)
 static void s_advise (const struct option *options, const char *word)
 {
     const char *meant = NULL;
-    size_t least = SIZE_MAX;
+    size_t min = SIZE_MAX;
     bool unknown = optopt == 0 && strncmp (word, "--", 2) == 0;
     char *typed = unknown ? memory_text (word + 2, strcspn (word + 2, "=")) : NULL;
     for (const struct option *row = options; typed && row->name; row++) {
         size_t slips = config_table_slip (typed, row->name);
-        meant = slips < least ? row->name : meant;
-        least = slips < least ? slips : least;
+        meant = slips < min ? row->name : meant;
+        min = slips < min ? slips : min;
     }
     free (typed);
     if (meant)

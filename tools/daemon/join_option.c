@@ -17,7 +17,7 @@
 #include "member_query.h"
 #include "store/bdb/control_file.h"
 
-#define SEEDS_MOST 3u   /* so many endpoints fit a line */
+#define SEEDS_MAX 3u    /* so many endpoints fit a line */
 #define QUIET_TRIES 10u /* between two messages */
 
 typedef struct {
@@ -176,7 +176,7 @@ static int s_take_seeds (joiner_t *self, char *why)
     const char *given = config_draft_given (self->draft, "cluster/seeds", NULL);
     const member_status_t *former = s_predecessor (self);
     size_t size = 0, count = 0;
-    for (size_t i = 0; i < self->status.members.count && count < SEEDS_MOST; i++) {
+    for (size_t i = 0; i < self->status.members.count && count < SEEDS_MAX; i++) {
         const member_status_t *member = &self->status.members.items[i];
         if (!member->reachable || member == former || member->gossip.size == 0 ||
             memmem (seeds, size, member->gossip.data, member->gossip.size))

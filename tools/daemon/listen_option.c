@@ -12,7 +12,7 @@
 #include "client/node_list.h"
 
 #define PORTS_COUNT 4u
-#define NODES_MOST 256u /* that --join finds ports for on one address */
+#define NODES_MAX 256u /* that --join finds ports for on one address */
 
 /*  Claims a port against other nodes that start now, and have not bound theirs yet. The claim is
  *  an abstract socket's name, which lasts until the process ends. */
@@ -102,7 +102,7 @@ int listen_option_choose (config_draft_t *draft, const endpoint_t *member, char 
 {
     endpoint_t own;
     bool routed = host_address_route (member, &own);
-    for (unsigned node = 0; routed && node < NODES_MOST; node++) {
+    for (unsigned node = 0; routed && node < NODES_MAX; node++) {
         unsigned unused = 0;
         own.port = (uint16_t) (NODE_LIST_PORT + node * PORTS_COUNT);
         while (unused < PORTS_COUNT && host_address_try (&own, own.port + unused) == 0)

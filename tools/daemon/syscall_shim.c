@@ -382,10 +382,10 @@ int epoll_ctl (int epoll, int operation, int file, struct epoll_event *event)
 }
 
 /*  Reports room for the thread's senders. Returns the number of events. */
-static int s_guess (struct epoll_event *events, int most)
+static int s_guess (struct epoll_event *events, int max)
 {
     int count = 0;
-    for (size_t i = s_thread.count; i-- > 0 && count < most;) {
+    for (size_t i = s_thread.count; i-- > 0 && count < max;) {
         sender_t *sender = &s_thread.senders[i];
         if (sender->guesses++ < ROOM_GUESSES) {
             events[count++] = (struct epoll_event){.events = EPOLLOUT, .data = sender->data};
@@ -415,13 +415,13 @@ static void s_pause (int file, bool paused)
     s_control (s_thread.epoll, EPOLL_CTL_MOD, file, &s_descriptors[file].wanted);
 }
 
-int epoll_wait (int epoll, struct epoll_event *events, int most, int timeout_ms)
+int epoll_wait (int epoll, struct epoll_event *events, int max, int timeout_ms)
 {
     NEXT (epoll_wait);
     if (!s_is_io_thread)
         s_thread.epoll = epoll;
     s_is_io_thread = true;
-    int count = s_thread.epoll == epoll ? s_guess (events, most) : 0;
+    int count = s_thread.epoll == epoll ? s_guess (events, max) : 0;
     if (count > 0)
         return count;
     bool waiting;
@@ -430,7 +430,7 @@ int epoll_wait (int epoll, struct epoll_event *events, int most, int timeout_ms)
     if (waiting && (timeout_ms < 0 || timeout_ms > RESUME_MS))
         timeout_ms = RESUME_MS;
     s_wake_deferred ();
-    count = next (epoll, events, most, timeout_ms);
+    count = next (epoll, events, max, timeout_ms);
     s_hide_errors (events, count);
     return count;
 }

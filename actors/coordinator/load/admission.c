@@ -7,39 +7,39 @@
 #define MANY_REQUESTS 8u /* a client with so many in progress leaves ... */
 #define OTHERS_SHARE 4u  /* ... a fourth to others */
 
-void admission_init (admission_t *self, uint64_t most)
+void admission_init (admission_t *self, uint64_t max)
 {
-    *self = (admission_t){.most = most, .limit = most, .least_us = UINT64_MAX};
+    *self = (admission_t){.max = max, .limit = max, .min_us = UINT64_MAX};
 }
 
 void admission_note (admission_t *self, uint64_t took_us)
 {
-    if (took_us < self->least_us)
-        self->least_us = took_us;
+    if (took_us < self->min_us)
+        self->min_us = took_us;
 }
 
 /*  The limit for the next tenth of a second. */
 static uint64_t s_next (const admission_t *self)
 {
-    if (self->least_us == UINT64_MAX || self->least_us <= ADMISSION_TARGET_US) {
+    if (self->min_us == UINT64_MAX || self->min_us <= ADMISSION_TARGET_US) {
         uint64_t more = self->limit + self->limit / RISE_SHARE + 1;
-        return more < self->most ? more : self->most;
+        return more < self->max ? more : self->max;
     }
-    uint64_t fitting = self->reached * ADMISSION_TARGET_US / self->least_us;
-    uint64_t least = ADMISSION_LEAST < self->most ? ADMISSION_LEAST : self->most;
-    return fitting > least ? fitting : least;
+    uint64_t fitting = self->reached * ADMISSION_TARGET_US / self->min_us;
+    uint64_t min = ADMISSION_MIN < self->max ? ADMISSION_MIN : self->max;
+    return fitting > min ? fitting : min;
 }
 
 uint64_t admission_limit (const admission_t *self, uint64_t now_us)
 {
-    return now_us < self->overload_us ? self->limit : self->most;
+    return now_us < self->overload_us ? self->limit : self->max;
 }
 
 /*  The limit for a client with `own` requests in progress. */
 static uint64_t s_share (const admission_t *self, uint32_t own, uint64_t now_us)
 {
     uint64_t limit = admission_limit (self, now_us);
-    return own >= MANY_REQUESTS && limit < self->most ? limit - limit / OTHERS_SHARE : limit;
+    return own >= MANY_REQUESTS && limit < self->max ? limit - limit / OTHERS_SHARE : limit;
 }
 
 bool admission_admit (admission_t *self, size_t in_progress, uint32_t own, uint64_t now_us)
@@ -47,7 +47,7 @@ bool admission_admit (admission_t *self, size_t in_progress, uint32_t own, uint6
     if (now_us >= self->until_us) {
         self->limit = s_next (self);
         self->reached = 0;
-        self->least_us = UINT64_MAX;
+        self->min_us = UINT64_MAX;
         self->until_us = now_us + INTERVAL_US;
     }
     if (in_progress > self->reached)

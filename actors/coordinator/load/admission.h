@@ -19,18 +19,18 @@
 #include <stdint.h>
 
 #define ADMISSION_TARGET_US 20000u
-#define ADMISSION_LEAST 256u /* the lowest limit */
+#define ADMISSION_MIN 256u /* the lowest limit */
 
 typedef struct {
-    uint64_t most;        /* limits/in_flight */
+    uint64_t max;         /* limits/in_flight */
     uint64_t limit;       /* under overload */
     uint64_t reached;     /* the most requests in progress in this interval */
-    uint64_t least_us;    /* the shortest answer time in it; UINT64_MAX: no answer */
+    uint64_t min_us;      /* the shortest answer time in it; UINT64_MAX: no answer */
     uint64_t until_us;    /* the end of the interval */
     uint64_t overload_us; /* the end of overload, unless another request is refused */
 } admission_t;
 
-void admission_init (admission_t *self, uint64_t most);
+void admission_init (admission_t *self, uint64_t max);
 
 /*  Notes an answer time of this node's replica. Waits for other nodes or a flush must not be
  *  noted. */

@@ -3,19 +3,19 @@
  */
 #include "hedge.h"
 
-#define LEAST_US 4000u
-#define MOST_US 200000u
+#define MIN_US 4000u
+#define MAX_US 200000u
 #define SCALE 256u
 #define READS 20u       /* one read in so many may be hedged; this also sets the percentile */
 #define STEP_SHARE 512u /* a step is this fraction of the estimate */
-#define OWED_MOST 1000u /* allows a burst of 50 hedges, as when a node becomes slow */
+#define OWED_MAX 1000u  /* allows a burst of 50 hedges, as when a node becomes slow */
 #define TIMEOUT_SHARE 16u
 
 uint64_t hedge_begin (hedge_t *self)
 {
     self->owed -= self->owed > 0;
     uint64_t usual_us = self->usual / SCALE;
-    return usual_us < LEAST_US ? LEAST_US : usual_us;
+    return usual_us < MIN_US ? MIN_US : usual_us;
 }
 
 uint64_t hedge_begin_within (hedge_t *self, uint64_t timeout_us)
@@ -26,18 +26,18 @@ uint64_t hedge_begin_within (hedge_t *self, uint64_t timeout_us)
 
 void hedge_note (hedge_t *self, uint64_t took_us)
 {
-    if (self->usual < (uint64_t) LEAST_US * SCALE / 2)
-        self->usual = (uint64_t) LEAST_US * SCALE / 2; /* lower values change nothing */
+    if (self->usual < (uint64_t) MIN_US * SCALE / 2)
+        self->usual = (uint64_t) MIN_US * SCALE / 2; /* lower values change nothing */
     uint64_t step = self->usual / STEP_SHARE;
     if (took_us * SCALE <= self->usual)
         self->usual -= step;
-    else if (self->usual < (uint64_t) MOST_US * SCALE)
+    else if (self->usual < (uint64_t) MAX_US * SCALE)
         self->usual += step * (READS - 1);
 }
 
 bool hedge_take (hedge_t *self)
 {
-    if (self->owed + READS > OWED_MOST)
+    if (self->owed + READS > OWED_MAX)
         return false;
     self->owed += READS;
     return true;

@@ -3,11 +3,11 @@
 
 #include "core/memory_share.h"
 
-#define USUAL_SHARE 8u        /* each new size counts for an eighth of the average */
-#define USUAL_MOST (1u << 20) /* larger states say nothing about the next one */
-#define PAGE_BYTES 65536u     /* of a page of keys */
-#define MANY_REQUESTS 8u      /* a client with so many requests in progress leaves ... */
-#define OTHERS_SHARE 4u       /* ... a fourth of the budget to others */
+#define USUAL_SHARE 8u       /* each new size counts for an eighth of the average */
+#define USUAL_MAX (1u << 20) /* larger states say nothing about the next one */
+#define PAGE_BYTES 65536u    /* of a page of keys */
+#define MANY_REQUESTS 8u     /* a client with so many requests in progress leaves ... */
+#define OTHERS_SHARE 4u      /* ... a fourth of the budget to others */
 
 static uint64_t s_giant_bytes (const coordinator_t *self)
 {
@@ -33,10 +33,10 @@ bool memory_budget_admit (const coordinator_t *self, operation_t *operation, con
 {
     operation->kept = event->frame.size;
     operation->expected = event->frame.size + s_expected (self, operation);
-    uint64_t most = memory_share (self->memory_bytes, LIMIT_IN_FLIGHT_BYTES);
+    uint64_t max = memory_share (self->memory_bytes, LIMIT_IN_FLIGHT_BYTES);
     if (event->asked >= MANY_REQUESTS)
-        most -= most / OTHERS_SHARE;
-    return self->bytes == 0 || self->bytes + operation->expected <= most;
+        max -= max / OTHERS_SHARE;
+    return self->bytes == 0 || self->bytes + operation->expected <= max;
 }
 
 /*  Charges the larger of what the operation holds and what it is expected to hold. */
@@ -61,7 +61,7 @@ void memory_budget_open (coordinator_t *self, operation_t *operation)
 bool memory_budget_request (coordinator_t *self, operation_t *operation, uint64_t bytes)
 {
     operation->key_bytes = bytes > operation->key_bytes ? bytes : operation->key_bytes;
-    uint64_t usual = bytes < USUAL_MOST ? bytes : USUAL_MOST;
+    uint64_t usual = bytes < USUAL_MAX ? bytes : USUAL_MAX;
     self->usual_bytes += (usual + USUAL_SHARE - 1) / USUAL_SHARE;
     self->usual_bytes -= self->usual_bytes / USUAL_SHARE;
     uint64_t kept = operation->kept + bytes;
@@ -97,7 +97,7 @@ void memory_budget_keep (coordinator_t *self, operation_t *operation, bytes_t *p
                          bytes_t *bytes)
 {
     *place = bytes_take (bytes);
-    if (place->owner == BYTES_ALONE && place->size >= BYTES_SHARED_LEAST)
+    if (place->owner == BYTES_ALONE && place->size >= BYTES_SHARED_MIN)
         *place = bytes_own_to_share (place->data, place->size); /* No message then copies it. */
     memory_budget_add (self, operation, place->size);
 }

@@ -6,8 +6,8 @@
 
 #include "messages/memory.h"
 
-#define MOST_US 2000000u
-#define MISSES_MOST 3u
+#define MAX_US 2000000u
+#define MISSES_MAX 3u
 #define SUSPECT_EVERY_US 250000u
 #define FLUSHES_COUNT 512u
 #define CATCH_UP_US 20000000u /* hints and a comparison take seconds */
@@ -25,15 +25,15 @@ void peer_health_clear (peer_health_t *self)
 /*  The place of the node's entry, or the place where it would be. */
 static size_t s_index (const peer_health_t *self, uint64_t node)
 {
-    size_t least = 0, most = self->count;
-    while (least < most) {
-        size_t middle = (least + most) / 2;
+    size_t min = 0, max = self->count;
+    while (min < max) {
+        size_t middle = (min + max) / 2;
         if (self->items[middle].node < node)
-            least = middle + 1;
+            min = middle + 1;
         else
-            most = middle;
+            max = middle;
     }
-    return least;
+    return min;
 }
 
 peer_entry_t *peer_health_find (const peer_health_t *self, uint64_t node)
@@ -109,7 +109,7 @@ bool peer_health_miss (peer_health_t *self, uint64_t node, uint64_t sent_us, uin
         peer->misses++;
         peer->missed_us = now_us;
     }
-    if (peer->misses < MISSES_MOST ||
+    if (peer->misses < MISSES_MAX ||
         (peer->suspected_us != 0 && now_us - peer->suspected_us < SUSPECT_EVERY_US))
         return false;
     peer->suspected_us = now_us;
@@ -137,7 +137,7 @@ void peer_health_back (peer_health_t *self, uint64_t node, uint64_t now_us)
 bool peer_health_suspects (const peer_health_t *self, uint64_t node)
 {
     const peer_entry_t *peer = peer_health_find (self, node);
-    return peer != NULL && peer->misses >= MISSES_MOST;
+    return peer != NULL && peer->misses >= MISSES_MAX;
 }
 
 uint64_t peer_health_timeout (const peer_health_t *self, uint64_t node, peer_health_kind_t kind,
@@ -146,7 +146,7 @@ uint64_t peer_health_timeout (const peer_health_t *self, uint64_t node, peer_hea
     const peer_entry_t *peer = peer_health_find (self, node);
     if (peer == NULL || peer->rtt[kind].mean_us == 0)
         return first_us;
-    return rtt_timeout (&peer->rtt[kind], PEER_HEALTH_MARGIN_US, MOST_US);
+    return rtt_timeout (&peer->rtt[kind], PEER_HEALTH_MARGIN_US, MAX_US);
 }
 
 /* ---- order ---- */

@@ -6,8 +6,8 @@
 #include "messages/limits.h"
 
 #define FIRST_SLICES 1u     /* at each begin of background work */
-#define LEAST_US 500u       /* clients do not notice less */
-#define MOST_US 100000u     /* the highest threshold */
+#define MIN_US 500u         /* clients do not notice less */
+#define MAX_US 100000u      /* the highest threshold */
 #define UNKNOWN_US 5000u    /* the threshold before the first quiet period */
 #define QUIET_PERCENT 150u  /* of the measured latency without background work */
 #define ROOM_PERCENT 80u    /* of the threshold: below this, a slice is added */
@@ -83,7 +83,7 @@ uint64_t throttle_threshold (const throttle_t *self, foreground_t kind)
     uint64_t threshold = s_percentile (self->waits[kind].quiet, MEDIAN) * QUIET_PERCENT / 100;
     if (threshold == 0)
         return UNKNOWN_US;
-    return threshold < LEAST_US ? LEAST_US : threshold > MOST_US ? MOST_US : threshold;
+    return threshold < MIN_US ? MIN_US : threshold > MAX_US ? MAX_US : threshold;
 }
 
 /*  Adds the last period to those without background work. */
@@ -123,8 +123,8 @@ static bool s_judge (waits_t *waits, uint64_t threshold, bool disturbed)
 /*  The slices of a node without a load of its own: no more than the other nodes allow. */
 static uint32_t s_follow (const throttle_t *self)
 {
-    uint32_t most = self->elsewhere < LIMIT_SLICES_COUNT ? LIMIT_SLICES_COUNT - self->elsewhere : 1;
-    return self->slices < most ? self->slices : most;
+    uint32_t max = self->elsewhere < LIMIT_SLICES_COUNT ? LIMIT_SLICES_COUNT - self->elsewhere : 1;
+    return self->slices < max ? self->slices : max;
 }
 
 uint8_t throttle_withheld (const throttle_t *self, bool idle)

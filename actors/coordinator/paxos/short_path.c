@@ -39,11 +39,11 @@ static attempt_state_t *s_home (const coordinator_t *self, operation_t *operatio
 static bool s_has_steady_owners (const coordinator_t *self, const operation_t *operation)
 {
     const quorum_t *quorum = &operation->quorum;
-    uint64_t most_us = (operation->deadline_us - self->stepped_us) / TIMEOUT_SHARE;
+    uint64_t max_us = (operation->deadline_us - self->stepped_us) / TIMEOUT_SHARE;
     for (size_t i = 0; i < quorum->count; i++) {
         const attempt_state_t *owner = &quorum->items[i];
         if (owner->result != RESULT_PENDING || !paths_serves (self, owner->node) ||
-            s_patience_us (self, owner->node) > most_us)
+            s_patience_us (self, owner->node) > max_us)
             return false;
     }
     unsigned owners = 0;

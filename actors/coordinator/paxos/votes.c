@@ -84,9 +84,9 @@ void votes_note_end (coordinator_t *self, const operation_t *operation)
     hedge_note (&self->vote_hedge, took_us);
     if (operation->phase == PHASE_READ)
         return;
-    uint64_t most_us = 2 * self->vote_us + RISE_US;
+    uint64_t max_us = 2 * self->vote_us + RISE_US;
     if (took_us > self->vote_us)
-        self->vote_us = took_us < most_us ? took_us : most_us;
+        self->vote_us = took_us < max_us ? took_us : max_us;
     else
         self->vote_us -= (self->vote_us - took_us) / FALL_VOTES;
 }

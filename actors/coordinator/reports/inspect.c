@@ -58,9 +58,9 @@ static void s_tell (replica_status_t *replica, bytes_t state)
         GIVE (replica_status, replica, ends, object_ends (&object));
     if (key_expiry_time (&object) < UINT64_MAX)
         GIVE (replica_status, replica, key_ends, key_expiry_time (&object));
-    size_t most;
+    size_t max;
     if (object_has_fields (&object))
-        GIVE (replica_status, replica, fields, (uint32_t) object_fields (&object, &most));
+        GIVE (replica_status, replica, fields, (uint32_t) object_fields (&object, &max));
     int64_t count;
     if (counter_share_sum (&object, bytes_view (NULL, 0), &count))
         GIVE (replica_status, replica, count, count);

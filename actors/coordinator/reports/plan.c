@@ -158,12 +158,12 @@ static bool s_members (plan_t *self, const request_t *request, char *why, size_t
 {
     size_t known;
     const member_t *members = ring_members (self->ring, &known);
-    size_t most = known + request->admin.join.count;
-    self->members.items = memory_new (most, sizeof *members);
-    self->outcomes = memory_new (most, sizeof *self->outcomes);
-    self->load = memory_new (most, sizeof *self->load);
-    self->fills = memory_new (most, sizeof *self->fills);
-    self->by_node = memory_new (most, sizeof *self->by_node);
+    size_t max = known + request->admin.join.count;
+    self->members.items = memory_new (max, sizeof *members);
+    self->outcomes = memory_new (max, sizeof *self->outcomes);
+    self->load = memory_new (max, sizeof *self->load);
+    self->fills = memory_new (max, sizeof *self->fills);
+    self->by_node = memory_new (max, sizeof *self->by_node);
     for (size_t i = 0; i < known; i++) {
         self->members.items[i] = members[i];
         self->members.items[i].reachable = ring_reachable (self->ring, members[i].node);
@@ -387,7 +387,7 @@ static uint64_t s_estimate_bytes (plan_t *self, plan_disk_t disk)
  *  its rate. The slots that are complete here give the size of one. */
 static uint64_t s_estimate_seconds (const plan_t *self, plan_disk_t disk)
 {
-    uint64_t whole = 0, most = 0;
+    uint64_t whole = 0, max = 0;
     for (uint32_t partition = 0; partition < ring_identity (self->ring)->partitions; partition++) {
         int slot = ring_slot_of (self->ring, partition, ring_self (self->ring));
         whole +=
@@ -399,13 +399,13 @@ static uint64_t s_estimate_seconds (const plan_t *self, plan_disk_t disk)
         for (size_t k = 0; k < self->members.count && self->fills[i] > 0; k++)
             if (bytes_equal (machines_node_name (&members[k]), machines_node_name (&members[i])))
                 fills += self->fills[k];
-        most = fills > most ? fills : most;
+        max = fills > max ? fills : max;
     }
-    if (whole == 0 || most == 0 || self->settings->repair_bytes == 0)
+    if (whole == 0 || max == 0 || self->settings->repair_bytes == 0)
         return 0;
     double bytes = (double) disk.bytes + (double) disk.keys * RATE_LIMIT_STATE_BYTES;
-    double seconds = bytes / (double) whole * (double) most /
-                     (double) rate_limit_least (self->settings->repair_bytes);
+    double seconds = bytes / (double) whole * (double) max /
+                     (double) rate_limit_min (self->settings->repair_bytes);
     return seconds < 9e18 ? (uint64_t) seconds + (seconds > 0) : (uint64_t) 9e18;
 }
 

@@ -265,17 +265,17 @@ static member_status_list_t s_member_statuses (coordinator_t *self, uint8_t refu
 static const rebuilding_t *s_progress (const coordinator_t *self, slot_id_t id)
 {
     const rebuilding_list_t *slots = &self->progress.slots;
-    size_t least = 0, most = slots->count;
-    while (least < most) {
-        size_t middle = (least + most) / 2;
+    size_t min = 0, max = slots->count;
+    while (min < max) {
+        size_t middle = (min + max) / 2;
         if (slots->items[middle].id.partition < id.partition)
-            least = middle + 1;
+            min = middle + 1;
         else
-            most = middle;
+            max = middle;
     }
-    bool found = least < slots->count && slots->items[least].id.partition == id.partition &&
-                 slots->items[least].id.slot == id.slot;
-    return found ? &slots->items[least] : NULL;
+    bool found = min < slots->count && slots->items[min].id.partition == id.partition &&
+                 slots->items[min].id.slot == id.slot;
+    return found ? &slots->items[min] : NULL;
 }
 
 /*  Describes a slot that moves or is rebuilt. A rebuild is listed once anti-entropy reports it. */
@@ -461,7 +461,7 @@ static void s_gather (coordinator_t *self, stats_t *stats)
     stats->hints_refused = self->store_stats.hints_refused;
     stats->hints_full = self->store_stats.hints_full;
     stats->disk_full = self->store_stats.read_only;
-#define FROM_STORE(kind, name, least, most) stats->name = self->store_stats.name;
+#define FROM_STORE(kind, name, min, max) stats->name = self->store_stats.name;
     FIELDS_READS (FROM_STORE)
 #undef FROM_STORE
     stats->paused = (uint8_t) (self->allowance.hints_paused + self->allowance.anti_entropy_paused +
@@ -491,8 +491,8 @@ static void s_stats (coordinator_t *self, operation_t *operation, effects_t *eff
     stats_t stats;
     s_gather (self, &stats);
     stats_reply_t stats_reply = {0};
-#define STATS_F(kind, name, least, most) GIVE (stats_reply, &stats_reply, name, stats.name);
-#define STATS_L(record, name, most)
+#define STATS_F(kind, name, min, max) GIVE (stats_reply, &stats_reply, name, stats.name);
+#define STATS_L(record, name, max)
 #define STATS_R(record, name) GIVE (stats_reply, &stats_reply, name, stats.name);
     FIELDS_STATS (STATS_F, STATS_L, STATS_R)
 #undef STATS_F

@@ -15,23 +15,23 @@ void backpressure_beat (backpressure_t *self)
     self->heard[0] = 0;
 }
 
-uint8_t backpressure_most (const backpressure_t *self)
+uint8_t backpressure_max (const backpressure_t *self)
 {
-    uint8_t most = 0;
+    uint8_t max = 0;
     for (unsigned i = 0; i < BACKPRESSURE_SECONDS; i++)
-        most = self->heard[i] > most ? self->heard[i] : most;
-    return most;
+        max = self->heard[i] > max ? self->heard[i] : max;
+    return max;
 }
 
 bool backpressure_is_on (const backpressure_t *self)
 {
-    return self->own > 0 || backpressure_most (self) > 0;
+    return self->own > 0 || backpressure_max (self) > 0;
 }
 
-size_t backpressure_window (const backpressure_t *self, size_t most)
+size_t backpressure_window (const backpressure_t *self, size_t max)
 {
     if (!backpressure_is_on (self))
-        return most;
+        return max;
     size_t slots = self->slices > 0 ? self->slices : 1;
-    return slots < most ? slots : most;
+    return slots < max ? slots : max;
 }

@@ -25,10 +25,10 @@ void backpressure_hear (backpressure_t *self, uint8_t withheld);
 /*  A second is over. */
 void backpressure_beat (backpressure_t *self);
 /*  The most slices that a peer has lately withheld. */
-uint8_t backpressure_most (const backpressure_t *self);
+uint8_t backpressure_max (const backpressure_t *self);
 /*  Whether clients wait here or at a peer. */
 bool backpressure_is_on (const backpressure_t *self);
-/*  How many slots may move at once, at most `most`: one for each slice while clients wait. */
-size_t backpressure_window (const backpressure_t *self, size_t most);
+/*  How many slots may move at once, at most `max`: one for each slice while clients wait. */
+size_t backpressure_window (const backpressure_t *self, size_t max);
 
 #endif

@@ -10,10 +10,10 @@
 #include "probe_budget.h"
 
 #define INTERVAL_US 1000000u
-#define TIMEOUT_LEAST_US 100000u
-#define TIMEOUT_MOST_US 2000000u
+#define TIMEOUT_MIN_US 100000u
+#define TIMEOUT_MAX_US 2000000u
 #define MISSES 3u
-#define STRAIN_MOST 8u
+#define STRAIN_MAX 8u
 #define PRECISION_US 500000u /* of the age of a stamp, in a large cluster */
 
 void failure_detector_init (failure_detector_t *self)
@@ -112,14 +112,14 @@ void failure_detector_follow (failure_detector_t *self, const cluster_state_t *t
 
 static watched_peer_t *s_find (const failure_detector_t *self, uint64_t node)
 {
-    for (size_t least = 0, most = self->count; least < most;) {
-        size_t middle = (least + most) / 2;
+    for (size_t min = 0, max = self->count; min < max;) {
+        size_t middle = (min + max) / 2;
         if (self->items[middle].node == node)
             return &self->items[middle];
         if (self->items[middle].node < node)
-            least = middle + 1;
+            min = middle + 1;
         else
-            most = middle;
+            max = middle;
     }
     return NULL;
 }
@@ -324,7 +324,7 @@ static void s_hasten (failure_detector_t *self, watched_peer_t *peer, uint64_t n
         peer->tries = 0;
     peer->stranger = nonce;
     if (peer->tries >= 2 * PROBE_BUDGET_TRIES || peer->probe_us <= now_us ||
-        now_us - peer->probed_us < (uint64_t) TIMEOUT_LEAST_US << peer->tries / 2)
+        now_us - peer->probed_us < (uint64_t) TIMEOUT_MIN_US << peer->tries / 2)
         return;
     peer->tries++;
     peer->probe_us = now_us;
@@ -342,7 +342,7 @@ bool failure_detector_hear (failure_detector_t *self, uint64_t node, const origi
         if (origin->nonce != peer->stamp.nonce && origin->nonce != peer->stranger) {
             peer->stranger = origin->nonce;
             peer->tries = 0;
-            peer->probe_us = peer->probed_us + TIMEOUT_LEAST_US;
+            peer->probe_us = peer->probed_us + TIMEOUT_MIN_US;
         }
         s_sign (self, peer, (stamp_t){.nonce = origin->nonce, .clock_ms = origin->clock_ms},
                 now_us);
@@ -490,7 +490,7 @@ static uint64_t s_interval (const watched_peer_t *peer, uint64_t now_us)
 
 static uint64_t s_timeout (const failure_detector_t *self, const watched_peer_t *peer)
 {
-    return self->strain * rtt_timeout (&peer->rtt, TIMEOUT_LEAST_US, TIMEOUT_MOST_US);
+    return self->strain * rtt_timeout (&peer->rtt, TIMEOUT_MIN_US, TIMEOUT_MAX_US);
 }
 
 void failure_detector_ask (failure_detector_t *self, uint64_t node, uint64_t now_us,
@@ -536,7 +536,7 @@ bool failure_detector_ask_overdue (failure_detector_t *self, uint64_t now_us, co
     for (size_t i = 0; i < self->count; i++) {
         watched_peer_t *peer = &self->items[i];
         bool pauses = (!peer->reachable || peer->tries >= PROBE_BUDGET_TRIES) &&
-                      now_us - peer->probed_us < PROBE_BUDGET_PAUSE_MOST_US;
+                      now_us - peer->probed_us < PROBE_BUDGET_PAUSE_MAX_US;
         if (failure_detector_large (self) && probe_budget_reason_us (self, peer) <= now_us &&
             !pauses && (chosen == NULL || peer->since_us < chosen->since_us))
             chosen = peer;
@@ -608,7 +608,7 @@ uint64_t failure_detector_wake (const failure_detector_t *self)
 
 void failure_detector_late (failure_detector_t *self, uint64_t late_us, uint64_t now_us)
 {
-    if (self->strain < STRAIN_MOST)
+    if (self->strain < STRAIN_MAX)
         self->strain *= 2;
     for (size_t i = 0; i < self->count; i++) {
         watched_peer_t *peer = &self->items[i];

@@ -17,9 +17,9 @@ size_t neighbours_select (uint64_t own, size_t peers, uint64_t *nodes, size_t co
     if (peers <= 2 * (size_t) NEIGHBOURS_MEAN)
         return count;
     size_t found = 0;
-    for (size_t i = 0; i < count && found < NEIGHBOURS_LEAST; i++)
+    for (size_t i = 0; i < count && found < NEIGHBOURS_MIN; i++)
         found += s_adjacent (own, nodes[i], peers);
-    if (found < NEIGHBOURS_LEAST)
+    if (found < NEIGHBOURS_MIN)
         return count;
     found = 0;
     for (size_t i = 0; i < count; i++)

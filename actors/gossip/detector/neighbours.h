@@ -12,10 +12,10 @@
 #include <stdint.h>
 
 #define NEIGHBOURS_MEAN 12u
-#define NEIGHBOURS_LEAST 4u
+#define NEIGHBOURS_MIN 4u
 
 /*  `nodes` are `count` candidates among the `peers` other members of node `own`. Moves the
- *  neighbours to the front, and returns their number. If they are fewer than NEIGHBOURS_LEAST, or
+ *  neighbours to the front, and returns their number. If they are fewer than NEIGHBOURS_MIN, or
  *  the peers are at most twice NEIGHBOURS_MEAN, it changes nothing and returns `count`. */
 size_t neighbours_select (uint64_t own, size_t peers, uint64_t *nodes, size_t count);
 

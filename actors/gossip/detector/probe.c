@@ -92,9 +92,9 @@ static heartbeat_list_t s_heartbeats (const failure_detector_t *detector)
     return list;
 }
 
-/*  Probes up to `most` random neighbours that are `up`, or peers that are down.
+/*  Probes up to `max` random neighbours that are `up`, or peers that are down.
  *  Returns how many. */
-static size_t s_ask_some (gossip_t *self, size_t most, bool up, const probe_t *said,
+static size_t s_ask_some (gossip_t *self, size_t max, bool up, const probe_t *said,
                           effects_t *effects)
 {
     uint64_t *nodes = memory_new (self->detector.count, sizeof *nodes);
@@ -108,7 +108,7 @@ static size_t s_ask_some (gossip_t *self, size_t most, bool up, const probe_t *s
     if (up)
         count = neighbours_select (self->node, self->detector.count, nodes, count);
     size_t asked = 0;
-    for (; asked < most && count > 0; asked++) {
+    for (; asked < max && count > 0; asked++) {
         size_t chosen = (size_t) rng_below (&self->rng, count);
         failure_detector_ask (&self->detector, nodes[chosen], self->now_us, said, effects);
         nodes[chosen] = nodes[--count];

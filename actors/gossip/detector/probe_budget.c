@@ -9,7 +9,7 @@
 #define COST_US 200000u   /* the budget grows by one probe in this time */
 #define RETRY_US 1000000u /* for a probe that the budget refused */
 #define LAG_US 1500000u   /* without a timely answer: more than a round of probes */
-#define VAIN_MOST 32u
+#define VAIN_MAX 32u
 #define HOPS 4u /* a heartbeat ages on its way by up to so many delays of an answer */
 
 /* ---- late answers ---- */
@@ -45,7 +45,7 @@ bool probe_budget_unanswered (const failure_detector_t *self, uint64_t now_us)
 bool probe_budget_rations (const failure_detector_t *self, uint64_t now_us)
 {
     bool unanswered =
-        self->vain >= VAIN_MOST && now_us - self->timely_us >= PROBE_BUDGET_SILENCE_US + LAG_US;
+        self->vain >= VAIN_MAX && now_us - self->timely_us >= PROBE_BUDGET_SILENCE_US + LAG_US;
     return unanswered || probe_budget_lags (self, now_us);
 }
 
@@ -141,5 +141,5 @@ uint64_t probe_budget_pause_us (const failure_detector_t *self, const watched_pe
     uint64_t pause_us = ((uint64_t) PROBE_BUDGET_SOON_US << doublings) * self->strain;
     if (pause_us < peer->rtt.mean_us)
         pause_us = peer->rtt.mean_us;
-    return pause_us < PROBE_BUDGET_PAUSE_MOST_US ? pause_us : PROBE_BUDGET_PAUSE_MOST_US;
+    return pause_us < PROBE_BUDGET_PAUSE_MAX_US ? pause_us : PROBE_BUDGET_PAUSE_MAX_US;
 }

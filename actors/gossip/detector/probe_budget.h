@@ -21,7 +21,7 @@
 #define PROBE_BUDGET_TRIES 4u            /* before a silent peer is down */
 #define PROBE_BUDGET_SILENCE_US 5000000u /* likewise */
 #define PROBE_BUDGET_SOON_US 250000u     /* the first pause between them */
-#define PROBE_BUDGET_PAUSE_MOST_US 4000000u
+#define PROBE_BUDGET_PAUSE_MAX_US 4000000u
 #define PROBE_BUDGET_TIMELY_US 250000u
 
 /*  The peer answered a probe after `delay_us`. */

@@ -239,15 +239,15 @@ static bool s_is_lost (const survey_t *self, bool all_new)
  *  could hold it. */
 static uint64_t s_first (const cluster_state_t *table, uint32_t partition)
 {
-    uint64_t first = 0, least = 0;
+    uint64_t first = 0, min = 0;
     for (size_t i = 0; i < table->members_count; i++) {
         const member_t *member = &table->members[i].now;
         if (member->node == 0 || member->state > MEMBER_UP)
             continue;
         uint64_t score = ring_score (partition, member->node);
-        if (first == 0 || score < least || (score == least && member->node < first)) {
+        if (first == 0 || score < min || (score == min && member->node < first)) {
             first = member->node;
-            least = score;
+            min = score;
         }
     }
     return first;
@@ -429,9 +429,8 @@ static void s_plan_unwanted (placement_t *self, const share_t *share, uint64_t n
 static bool s_shrinks (const share_t *share)
 {
     const survey_t *all = share->all;
-    unsigned least =
-        all->wanted->n < LIMIT_REGION_REPLICAS ? all->wanted->n : LIMIT_REGION_REPLICAS;
-    return share->count > share->n && all->copies > (all->block != NULL ? least : 1);
+    unsigned min = all->wanted->n < LIMIT_REGION_REPLICAS ? all->wanted->n : LIMIT_REGION_REPLICAS;
+    return share->count > share->n && all->copies > (all->block != NULL ? min : 1);
 }
 
 /*  The owner of the region's last slot takes one step toward n, while all its slots are filled and

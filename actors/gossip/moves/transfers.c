@@ -138,9 +138,9 @@ static size_t s_window (const transfers_t *self)
 {
     uint64_t slot_bytes = self->bytes / (self->owned > 0 ? self->owned : 1);
     uint64_t slots = TRANSFERS_WINDOW_BYTES / (slot_bytes > 0 ? slot_bytes : 1);
-    if (slots < TRANSFERS_WINDOW_LEAST)
-        return TRANSFERS_WINDOW_LEAST;
-    return slots < TRANSFERS_WINDOW_MOST ? (size_t) slots : TRANSFERS_WINDOW_MOST;
+    if (slots < TRANSFERS_WINDOW_MIN)
+        return TRANSFERS_WINDOW_MIN;
+    return slots < TRANSFERS_WINDOW_MAX ? (size_t) slots : TRANSFERS_WINDOW_MAX;
 }
 
 /* ---- offers, at the owner ---- */

@@ -22,11 +22,11 @@ typedef struct gossip gossip_t;
  *  have TRANSFERS_WINDOW_BYTES, by the mean size of this node's slots. While clients wait, it is
  *  narrower (backpressure.h). */
 #define TRANSFERS_WINDOW_BYTES (4u * 1024 * 1024)
-#define TRANSFERS_WINDOW_LEAST 8u
+#define TRANSFERS_WINDOW_MIN 8u
 /* A queue is sure to take half its frames, and a slot has two messages in it at most. */
-#define TRANSFERS_WINDOW_MOST (LIMIT_GOSSIP_FRAMES / 4)
+#define TRANSFERS_WINDOW_MAX (LIMIT_GOSSIP_FRAMES / 4)
 #define TRANSFERS_IN_WINDOWS 4u /* of slots that are promised to owners, or on their way here */
-#define TRANSFERS_NOTES (4u * TRANSFERS_WINDOW_MOST) /* remembered offers, with declined ones */
+#define TRANSFERS_NOTES (4u * TRANSFERS_WINDOW_MAX) /* remembered offers, with declined ones */
 
 /*  An own slot that was offered. */
 typedef struct {
@@ -53,7 +53,7 @@ typedef struct {
 typedef struct {
     proposal_t proposals[TRANSFERS_NOTES];
     size_t proposals_count;
-    promise_t promises[TRANSFERS_IN_WINDOWS * TRANSFERS_WINDOW_MOST];
+    promise_t promises[TRANSFERS_IN_WINDOWS * TRANSFERS_WINDOW_MAX];
     size_t promises_count;
     merged_t *merged; /* owned */
     size_t merged_count;

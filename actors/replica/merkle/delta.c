@@ -9,7 +9,7 @@ enum { BIT_HASH, BIT_COUNTS, BIT_DUE = BIT_COUNTS + DELTA_COUNTS };
 enum { BIT_EMPTIED = BIT_DUE + DUE_KINDS, BITS };
 _Static_assert(BITS == 13, "other fields need another SUMMARY_FORMAT");
 
-#define NUMBER_BYTES_MOST 10u
+#define NUMBER_BYTES_MAX 10u
 
 /*  Seven bits a byte, the lowest first (LEB128). */
 static uint8_t *s_write_number (uint8_t *at, uint64_t number)
@@ -56,7 +56,7 @@ void delta_write (deltas_t *deltas, unsigned leaf_bits, const delta_t *delta)
         present |= (unsigned) (numbers[i] != 0) << i;
     if (present == 0)
         return;
-    uint8_t data[(BITS + 2) * NUMBER_BYTES_MOST], *at = s_write_number (data, present);
+    uint8_t data[(BITS + 2) * NUMBER_BYTES_MAX], *at = s_write_number (data, present);
     uint64_t leaf = (uint64_t) delta->partition << leaf_bits | delta->leaf;
     at = s_write_number (at, s_fold (leaf - deltas->last));
     deltas->last = leaf;

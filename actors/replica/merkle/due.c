@@ -74,9 +74,9 @@ uint32_t due_earlier (uint32_t one, uint32_t other)
 static void s_set (due_row_t *row, uint32_t leaf, uint32_t time)
 {
     row->times[leaf] = time;
-    row->least = due_earlier (row->least, time);
-    if (time > row->most)
-        row->most = time;
+    row->min = due_earlier (row->min, time);
+    if (time > row->max)
+        row->max = time;
 }
 
 void due_prefetch (const due_t *self, uint32_t partition, uint64_t key_hash)
@@ -98,7 +98,7 @@ void due_lower (due_t *self, due_kind_t kind, uint32_t partition, uint32_t leaf,
     if (row->times == NULL)
         row->times = memory_new (self->leaves, sizeof *row->times);
     s_set (row, leaf, due_earlier (row->times[leaf], time));
-    self->least[kind] = due_earlier (self->least[kind], time);
+    self->min[kind] = due_earlier (self->min[kind], time);
     due_visit_t *visit = &self->visits[kind];
     if (visit->partition == partition && visit->leaf == leaf)
         visit->time = due_earlier (visit->time, time);
@@ -142,13 +142,13 @@ bool due_is (uint32_t time, due_span_t span)
 
 uint32_t due_first (const due_t *self, due_kind_t kind, uint32_t partition)
 {
-    return s_row (self, kind, partition)->least;
+    return s_row (self, kind, partition)->min;
 }
 
 bool due_any (const due_t *self, due_kind_t kind, uint32_t partition, due_span_t span)
 {
     const due_row_t *row = s_row (self, kind, partition);
-    return due_is (row->least, span) || due_is (row->most, span);
+    return due_is (row->min, span) || due_is (row->max, span);
 }
 
 uint32_t due_find (const due_t *self, due_kind_t kind, uint32_t partition, uint32_t leaf,
@@ -164,19 +164,19 @@ uint32_t due_find (const due_t *self, due_kind_t kind, uint32_t partition, uint3
 
 void due_gather (due_t *self, due_kind_t kind)
 {
-    self->least[kind] = DUE_NEVER;
+    self->min[kind] = DUE_NEVER;
     for (uint32_t partition = 0; partition < self->partitions; partition++)
-        self->least[kind] = due_earlier (self->least[kind], due_first (self, kind, partition));
+        self->min[kind] = due_earlier (self->min[kind], due_first (self, kind, partition));
 }
 
 void due_settle (due_t *self, due_kind_t kind, uint32_t partition)
 {
     due_row_t *row = s_row (self, kind, partition);
-    row->least = row->most = DUE_NEVER;
+    row->min = row->max = DUE_NEVER;
     for (uint32_t leaf = 0; row->times != NULL && leaf < self->leaves; leaf++)
         if (row->times[leaf] != DUE_NEVER)
             s_set (row, leaf, row->times[leaf]);
-    if (row->least == DUE_NEVER)
+    if (row->min == DUE_NEVER)
         due_put (self, kind, partition, NULL);
 }
 

@@ -27,8 +27,8 @@ typedef enum {
 /*  The times of one kind in one partition. */
 typedef struct {
     uint32_t *times; /* by leaf; NULL: all are DUE_NEVER. Owned */
-    uint32_t least;  /* no time is earlier, ... */
-    uint32_t most;   /* ... and none is later */
+    uint32_t min;    /* no time is earlier, ... */
+    uint32_t max;    /* ... and none is later */
 } due_row_t;
 
 /*  The leaf that is being visited. */
@@ -45,7 +45,7 @@ typedef struct {
     uint32_t leaves; /* of a partition */
     due_row_t *rows; /* by partition and kind; owned */
     due_visit_t visits[DUE_KINDS];
-    uint32_t least[DUE_KINDS]; /* no time of any partition is earlier */
+    uint32_t min[DUE_KINDS]; /* no time of any partition is earlier */
 } due_t;
 
 /*  A leaf is due if its time is `until` or earlier, or later than `beyond`. */
@@ -94,7 +94,7 @@ bool due_any (const due_t *self, due_kind_t kind, uint32_t partition, due_span_t
 /*  The first due leaf from `leaf` on; `leaves` if there is none. */
 uint32_t due_find (const due_t *self, due_kind_t kind, uint32_t partition, uint32_t leaf,
                    due_span_t span);
-/*  Makes `least` that of the partitions again. */
+/*  Makes `min` that of the partitions again. */
 void due_gather (due_t *self, due_kind_t kind);
 /*  Makes due_any exact again after visits, and frees the times if all are DUE_NEVER. */
 void due_settle (due_t *self, due_kind_t kind, uint32_t partition);

@@ -13,7 +13,7 @@
 #define PADDED_BYTES 448u             /* of a row that later commits fill up */
 #define FULL_BYTES (PADDED_BYTES - 48u)
 #define SPLIT_BYTES 800u /* with the deltas of 8 more writes, a row fits into a leaf of 4 KB */
-#define TRIMMED_MOST 4u  /* rows for each new one, if many are obsolete */
+#define TRIMMED_MAX 4u   /* rows for each new one, if many are obsolete */
 
 #define PREFIX_BYTES (sizeof STORE_SUMMARY_PREFIX - 1)
 #define NUMBER_BYTES 6u
@@ -274,9 +274,9 @@ static int s_go_round (summary_t *self)
 static int s_trim (summary_t *self)
 {
     uint64_t kept = self->first != 0 ? self->first : self->round;
-    unsigned most = kept - self->oldest > self->next - kept ? TRIMMED_MOST : 1;
+    unsigned max = kept - self->oldest > self->next - kept ? TRIMMED_MAX : 1;
     int rc = STORE_OK;
-    for (unsigned i = 0; i < most && self->oldest < kept && rc == STORE_OK; i++)
+    for (unsigned i = 0; i < max && self->oldest < kept && rc == STORE_OK; i++)
         rc = s_delete (self, self->oldest++);
     return rc;
 }

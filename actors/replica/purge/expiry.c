@@ -47,7 +47,7 @@ static int s_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
     removal_t removal = {.replica = self, .wall_ms = wall_ms, .effects = effects};
     sweep_task_t task = {.kind = DUE_ENDS,
                          .span = s_span (&self->expiry),
-                         .most = ENDED_COUNT,
+                         .max = ENDED_COUNT,
                          .work = s_expire,
                          .argument = &removal};
     int rc = sweep_slice (&self->expiry.sweep, &self->records, &task);

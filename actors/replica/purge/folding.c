@@ -15,7 +15,7 @@ bool folding_look (replica_t *self, const object_t *object, uint64_t wall_ms, pu
 {
     uint64_t grace_ms = self->settings.grace_s * 1000;
     *wait_ms = grace_ms;
-    if (!counter_fold_is_wanted (object, self->records.shares_most))
+    if (!counter_fold_is_wanted (object, self->records.shares_max))
         return false;
     if (!s_is_adopted (self)) {
         replica_use (self, CAPABILITY_TYPES | CAPABILITY_CHANGES, effects);

@@ -5,7 +5,7 @@
 
 #include "messages/memory.h"
 
-#define DOTS_MOST (1u << 20) /* in memory, of all keys: 16 MB */
+#define DOTS_MAX (1u << 20)  /* in memory, of all keys: 16 MB */
 #define KEPT_US 3600000000u  /* a client's context is seldom older */
 #define SETTLED_US 40000000u /* by then every owner has dropped them, or will not */
 
@@ -42,7 +42,7 @@ static void s_note (pruning_t *self, entries_t *entries, place_t place, dot_list
                     uint64_t now_us)
 {
     s_forget (self, entries);
-    if (dots->count == 0 || self->dots + dots->count > DOTS_MOST)
+    if (dots->count == 0 || self->dots + dots->count > DOTS_MAX)
         return;
     self->dots += dots->count;
     *entries = (entries_t){

@@ -204,7 +204,7 @@ static int s_search (search_t *search, uint32_t partition, bytes_t after)
     uint32_t room = LIMIT_PURGE_COUNT - (uint32_t) reply->entries.count;
     sweep_task_t task = {.kind = self->tombstones.sought,
                          .span = ends ? s_ended (search, partition) : search->span,
-                         .most = room < BUDGET_PURGE_KEYS ? room : BUDGET_PURGE_KEYS,
+                         .max = room < BUDGET_PURGE_KEYS ? room : BUDGET_PURGE_KEYS,
                          .work = ends ? s_search_ended : s_search_one,
                          .argument = search};
     if (reply->entries.items == NULL)
@@ -271,7 +271,7 @@ static int s_slice (replica_t *self, list_tombstones_t *query, list_tombstones_r
 static bool s_has_room (const list_tombstones_reply_t *reply)
 {
     return !reply->ended && reply->next == reply->partition && reply->looked < REPLY_LOOKED &&
-           reply->entries.count + SWEEP_LEAST <= LIMIT_PURGE_COUNT &&
+           reply->entries.count + SWEEP_MIN <= LIMIT_PURGE_COUNT &&
            s_dots (&reply->entries) < LIMIT_IDLE_ROUND;
 }
 

@@ -54,7 +54,7 @@ void sweep_end (sweep_t *self)
 
 static bool s_is_full (const slice_t *slice)
 {
-    return slice->looked == LOOKED_COUNT || slice->found_count == slice->task->most ||
+    return slice->looked == LOOKED_COUNT || slice->found_count == slice->task->max ||
            slice->bytes >= FOUND_BYTES;
 }
 
@@ -92,7 +92,7 @@ static int s_read (slice_t *slice, records_t *records, uint32_t partition)
     for (uint32_t leaf = slice->first;; leaf++) {
         leaf = due_find (due, task->kind, partition, leaf, task->span);
         slice->more = leaf < due->leaves;
-        if (!slice->more || s_is_full (slice) || slice->seen_count == task->most)
+        if (!slice->more || s_is_full (slice) || slice->seen_count == task->max)
             return STORE_OK;
         uint64_t first = merkle_first (due->partitions, partition, due->depth, leaf);
         uint64_t last = merkle_first (due->partitions, partition, due->depth, leaf + 1ull) - 1;
@@ -160,13 +160,13 @@ static void s_advance (sweep_t *self, slice_t *slice, due_t *due, bool goes_on)
 
 int sweep_slice (sweep_t *self, records_t *records, const sweep_task_t *task)
 {
-    assert (task->most >= SWEEP_LEAST);
+    assert (task->max >= SWEEP_MIN);
     due_t *due = &records->due;
     slice_t slice = {.task = task,
                      .after = self->after,
                      .first = merkle_node (due->partitions, due->depth, self->after.hash),
-                     .seen = memory_new (task->most, sizeof (leaf_seen_t)),
-                     .found = memory_new (task->most, sizeof (found_t))};
+                     .seen = memory_new (task->max, sizeof (leaf_seen_t)),
+                     .found = memory_new (task->max, sizeof (found_t))};
     buffer_init (&slice.last, LIMIT_KEY_BYTES);
     int rc = s_read (&slice, records, self->partition);
     if (rc == STORE_OK)

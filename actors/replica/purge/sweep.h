@@ -22,13 +22,13 @@ typedef struct {
  *  wants to see it again, it calls due_lower. Any result but STORE_OK ends the sweep. */
 typedef int (sweep_work_fn) (void *argument, place_t place, const stored_t *header);
 
-/*  A slice begins in the leaf of the last record, so with a smaller `most` it may not advance. */
-#define SWEEP_LEAST 2u
+/*  A slice begins in the leaf of the last record, so with a smaller `max` it may not advance. */
+#define SWEEP_MIN 2u
 
 typedef struct {
     due_kind_t kind;
     due_span_t span;
-    uint32_t most; /* leaves that a slice reads, and records that it hands to `work` */
+    uint32_t max; /* leaves that a slice reads, and records that it hands to `work` */
     sweep_work_fn *work;
     void *argument;
 } sweep_task_t;

@@ -241,7 +241,7 @@ static int s_unmark_some (replica_t *self)
     sweep_t *sweep = &self->tombstones.marks;
     sweep_task_t task = {.kind = DUE_MARKS,
                          .span = s_span (self),
-                         .most = UNMARKED_COUNT,
+                         .max = UNMARKED_COUNT,
                          .work = s_unmark,
                          .argument = self};
     int rc = sweep_slice (sweep, &self->records, &task);
@@ -256,9 +256,9 @@ static int s_unmark_some (replica_t *self)
 uint64_t tombstones_due_us (const replica_t *self)
 {
     const records_t *records = &self->records;
-    uint32_t least = records->due.least[DUE_MARKS];
+    uint32_t min = records->due.min[DUE_MARKS];
     bool finds = self->ring != NULL && records->counted &&
-                 (records->stable > 0 || (least != DUE_NEVER && due_is (least, s_span (self))));
+                 (records->stable > 0 || (min != DUE_NEVER && due_is (min, s_span (self))));
     return finds || self->tombstones.marks.walking ? 0 : UINT64_MAX;
 }
 

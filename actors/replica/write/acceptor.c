@@ -123,7 +123,7 @@ void acceptor_show (const replica_t *self, const replicate_t *vote, place_t plac
     if (reply->digest != 0)
         return;
     reply->state = bytes_share (state);
-    if (reply->state.owner == BYTES_ALONE && state.size >= BYTES_SHARED_LEAST)
+    if (reply->state.owner == BYTES_ALONE && state.size >= BYTES_SHARED_MIN)
         reply->state = bytes_own_to_share (reply->state.data, state.size);
 }
 

@@ -11,7 +11,7 @@
 
 #define AGAIN_US 500000u   /* a forward without an answer is sent again */
 #define REFUSED_US 100000u /* likewise after a refusal: the next owner lacks the row */
-#define LINK_MOST_US 4000000u
+#define LINK_MAX_US 4000000u
 
 /* ---- the table ---- */
 
@@ -73,7 +73,7 @@ bool dual_writes_is_on (const replica_t *self, uint32_t partition, uint8_t slot)
 static uint64_t s_due_us (const replica_t *self)
 {
     uint64_t link_us = (uint64_t) self->forwards.kib * LIMIT_LINK_KIB_US;
-    return self->now_us + AGAIN_US + (link_us < LINK_MOST_US ? link_us : LINK_MOST_US);
+    return self->now_us + AGAIN_US + (link_us < LINK_MAX_US ? link_us : LINK_MAX_US);
 }
 
 /*  The message, with a state that it takes. */

@@ -73,9 +73,9 @@ static uint64_t s_next_hlc (const minting_t *minting)
 
 /*  The time of a plain write. Two homes must not give their values the same one: a decided share
  *  has the time of the value that it adds to, so the other value would not overrule it. */
-static uint64_t s_plain_hlc (const replica_t *self, const minting_t *minting, uint64_t least)
+static uint64_t s_plain_hlc (const replica_t *self, const minting_t *minting, uint64_t min)
 {
-    uint64_t next = s_next_hlc (minting), hlc = least > next ? least : next;
+    uint64_t next = s_next_hlc (minting), hlc = min > next ? min : next;
     return self->settings.policy == POLICY_SIBLINGS ? hlc_of_slot (hlc, minting->mint->slot) : hlc;
 }
 

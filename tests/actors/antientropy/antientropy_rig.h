@@ -27,7 +27,7 @@ typedef struct {
     size_t tail;
     posted_t *held; /* replicates that wait */
     size_t held_count;
-    size_t held_most;
+    size_t held_max;
     uint64_t reachable; /* a bit for each node */
     uint64_t nonces[RIG_NODES];
     uint64_t distances_us[RIG_NODES];
@@ -43,8 +43,8 @@ typedef struct {
     bool leaves;                 /* our replica has leftovers, of which `others` tells */
     message_t *(*others) (void *rig, uint64_t node,
                           const message_t *message); /* answers the rest */
-    uint64_t stamps_least_ms; /* the oldest stamp of a replicate to another node */
-    uint64_t rate;            /* the floor in each allowance */
+    uint64_t stamps_min_ms; /* the oldest stamp of a replicate to another node */
+    uint64_t rate;          /* the floor in each allowance */
 } rig_t;
 
 /* ---- what the replicas have ---- */
@@ -187,8 +187,8 @@ static inline message_t *rig_replicate (rig_t *rig, uint64_t node, const message
     bool owned = rig_owns (rig, node, (slot_id_t){.partition = partition, .slot = replicate->slot});
     bool stamped = node == 1 || replicate->stamp.nonce == rig->nonces[node];
     cr_assert_eq (replicate->versions.count, 0, "it is not counted in a quorum");
-    if (node != 1 && replicate->stamp.clock_ms < rig->stamps_least_ms)
-        rig->stamps_least_ms = replicate->stamp.clock_ms;
+    if (node != 1 && replicate->stamp.clock_ms < rig->stamps_min_ms)
+        rig->stamps_min_ms = replicate->stamp.clock_ms;
     if (owned && stamped) {
         fake_merge (&rig->nodes[node], replicate->key, replicate->state);
         rig->nodes[node].replicates++;
@@ -318,8 +318,8 @@ static inline void rig_settle (rig_t *rig)
         else if (node->holds && posted.message->type == MESSAGE_replicate) {
             rig->held = memory_resize (rig->held, rig->held_count + 1, sizeof *rig->held);
             rig->held[rig->held_count++] = posted;
-            if (rig->held_count > rig->held_most)
-                rig->held_most = rig->held_count;
+            if (rig->held_count > rig->held_max)
+                rig->held_max = rig->held_count;
         } else
             rig_deliver (rig, posted);
     }
@@ -422,7 +422,7 @@ static inline void rig_open (rig_t *rig, uint32_t partitions, uint8_t n, size_t 
     rig->settings = drive_settings (partitions, n, 1, 1);
     rig->settings.repair_s = 600;
     rig->queue = memory_new (RIG_QUEUE, sizeof *rig->queue);
-    rig->stamps_least_ms = UINT64_MAX;
+    rig->stamps_min_ms = UINT64_MAX;
     for (uint64_t node = 1; node < RIG_NODES; node++) {
         fake_init (&rig->nodes[node], partitions);
         rig->nonces[node] = 70 + node;

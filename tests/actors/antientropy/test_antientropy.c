@@ -346,7 +346,7 @@ Test (antientropy, the_stamp_is_from_before_the_states_were_asked_for)
     uint64_t stamp_ms = rig.stamp_ms;
     rig_run (&rig, 4 * SECOND);
     cr_assert (rig_equal (&rig, 1, 2));
-    cr_assert_eq (rig.stamps_least_ms, stamp_ms);
+    cr_assert_eq (rig.stamps_min_ms, stamp_ms);
     rig_close (&rig);
 }
 
@@ -484,7 +484,7 @@ Test (antientropy, no_more_are_on_their_way_than_is_allowed)
             rig_release (&rig);
         }
         cr_assert (rig_equal (&rig, 1, 2));
-        cr_assert_eq (rig.held_most, slices[i] > 8 ? 80 : 64, "few, while clients are in front");
+        cr_assert_eq (rig.held_max, slices[i] > 8 ? 80 : 64, "few, while clients are in front");
         rig_close (&rig);
     }
 }

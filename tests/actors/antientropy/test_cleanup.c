@@ -53,8 +53,8 @@ static message_t *s_discard (rig_t *rig, const discard_t *discard)
     message_t *reply = message_new (MESSAGE_discard_reply);
     if (s_concerns (rig, discard->partition))
         count = 0; /* it has come back */
-    size_t most = discard->limit < SLICE ? discard->limit : SLICE;
-    size_t slice = count < most ? count : most;
+    size_t max = discard->limit < SLICE ? discard->limit : SLICE;
+    size_t slice = count < max ? count : max;
     for (size_t i = first; i < first + slice; i++) {
         merkle_toggle (&node->merkle, discard->partition, node->items[i].hash,
                        hash_bytes (node->items[i].state));

@@ -385,7 +385,7 @@ Test (rebuild, the_next_states_are_fetched_while_the_last_are_being_stored)
     rig_release (&rig);
     rig_run (&rig, 1 * SECOND);
     cr_assert (rig_equal (&rig, 1, 2));
-    cr_assert_leq (rig.held_most, 512);
+    cr_assert_leq (rig.held_max, 512);
     rig_close (&rig);
 }
 

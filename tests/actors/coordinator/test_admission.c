@@ -3,14 +3,14 @@
 
 #include "actors/coordinator/load/admission.h"
 
-#define MOST 4096u
+#define COUNT_MAX 4096u
 
 /*  A model of a node that answers one request every `each_us`, in order. A request arrives every
  *  `every_us`, from clients that each have `own` requests in progress. */
 typedef struct {
     admission_t admission;
     uint64_t now_us;
-    uint64_t began_us[MOST]; /* a ring buffer of the requests in progress */
+    uint64_t began_us[COUNT_MAX]; /* a ring buffer of the requests in progress */
     size_t first;
     size_t count;
     uint64_t free_us; /* when the node is done with the present one */
@@ -28,7 +28,7 @@ static void s_run (queue_t *self, uint64_t for_us, unsigned each_us, unsigned ev
             uint64_t took_us = self->free_us - self->began_us[self->first];
             admission_note (&self->admission, took_us);
             self->longest_us = took_us > self->longest_us ? took_us : self->longest_us;
-            self->first = (self->first + 1) % MOST;
+            self->first = (self->first + 1) % COUNT_MAX;
             self->count--;
         }
         if (!admission_admit (&self->admission, self->count, own, self->now_us)) {
@@ -37,14 +37,14 @@ static void s_run (queue_t *self, uint64_t for_us, unsigned each_us, unsigned ev
         }
         if (self->count == 0 && self->free_us < self->now_us)
             self->free_us = self->now_us;
-        self->began_us[(self->first + self->count++) % MOST] = self->now_us;
+        self->began_us[(self->first + self->count++) % COUNT_MAX] = self->now_us;
     }
 }
 
 static queue_t s_queue (void)
 {
     queue_t queue = {.now_us = 1000 * MS};
-    admission_init (&queue.admission, MOST);
+    admission_init (&queue.admission, COUNT_MAX);
     return queue;
 }
 
@@ -53,7 +53,7 @@ Test (admission, what_can_be_served_is_let_in)
     queue_t queue = s_queue ();
     s_run (&queue, 5000 * MS, 20, 22, 100);
     cr_assert_eq (queue.refused, 0);
-    cr_assert_eq (admission_limit (&queue.admission, queue.now_us), MOST);
+    cr_assert_eq (admission_limit (&queue.admission, queue.now_us), COUNT_MAX);
 }
 
 Test (admission, a_burst_is_no_queue)
@@ -75,7 +75,7 @@ Test (admission, twice_as_much_as_can_be_served)
     cr_assert_leq (queue.longest_us, ADMISSION_TARGET_US * 3 / 2, "%llu us",
                    (unsigned long long) queue.longest_us);
     cr_assert_lt (queue.refused, 255000, "it is never idle: one half is served");
-    cr_assert_lt (admission_limit (&queue.admission, queue.now_us), MOST);
+    cr_assert_lt (admission_limit (&queue.admission, queue.now_us), COUNT_MAX);
     /* A client with few requests in progress gets the remaining room. */
     cr_assert (admission_admit (&queue.admission, queue.count, 0, queue.now_us));
     s_run (&queue, 3000 * MS, 20, 25, 100);
@@ -87,7 +87,7 @@ Test (admission, twice_as_much_as_can_be_served)
 Test (admission, who_waits_for_its_answers_is_served)
 {
     admission_t admission;
-    admission_init (&admission, MOST);
+    admission_init (&admission, COUNT_MAX);
     uint64_t now_us = 1000 * MS;
     for (int i = 0; i < 5; i++) {
         for (size_t sent = 0; sent < 4000; sent++)
@@ -101,9 +101,9 @@ Test (admission, who_waits_for_its_answers_is_served)
 Test (admission, who_waits_for_its_answers_is_served_after_a_crowd_too)
 {
     admission_t admission;
-    admission_init (&admission, MOST);
+    admission_init (&admission, COUNT_MAX);
     uint64_t now_us = 1000 * MS;
-    cr_assert_not (admission_admit (&admission, MOST, 1000, now_us));
+    cr_assert_not (admission_admit (&admission, COUNT_MAX, 1000, now_us));
     for (int i = 0; i < 5; i++)
         for (size_t sent = 0; sent < 3000; sent++, now_us += 100)
             cr_assert (admission_admit (&admission, sent, 1000, now_us));
@@ -113,9 +113,9 @@ Test (admission, slow_answers_to_a_few_are_no_queue)
 {
     queue_t queue = s_queue ();
     for (int i = 0; i < 100; i++) {
-        cr_assert_not (admission_admit (&queue.admission, MOST, 100, queue.now_us), "a crowd");
+        cr_assert_not (admission_admit (&queue.admission, COUNT_MAX, 100, queue.now_us), "a crowd");
         admission_note (&queue.admission, 5000 * MS);
-        cr_assert (admission_admit (&queue.admission, ADMISSION_LEAST * 3 / 4 - 1, 100,
+        cr_assert (admission_admit (&queue.admission, ADMISSION_MIN * 3 / 4 - 1, 100,
                                     queue.now_us += 100 * MS));
     }
 }
@@ -142,7 +142,7 @@ Test (admission, it_shortens_a_queue_that_no_other_limit_does)
         uint64_t sent_us;
     } queue[4 * TURNS_COUNT];
     settings_t settings = drive_settings (1, 1, 1, 1);
-    settings.in_flight_count = MOST;
+    settings.in_flight_count = COUNT_MAX;
     settings.timeout_ms = 1000;
     rig_t rig;
     rig_open_with (&rig, &settings, 1, 0);

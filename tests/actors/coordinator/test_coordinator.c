@@ -334,14 +334,14 @@ Test (coordinator, waits_for_the_status_of_other_members_refuse_no_get)
 
 Test (coordinator, a_crowd_is_let_in_as_fast_as_it_is_served)
 {
-    enum { MOST = 600 };
+    enum { COUNT_MAX = 600 };
     rig_t rig;
     settings_t settings = drive_settings (1, 1, 1, 1);
-    settings.in_flight_count = MOST;
+    settings.in_flight_count = COUNT_MAX;
     rig_open_with (&rig, &settings, 1, 0);
     request_t request = rig_about ("get");
-    uint64_t asked[MOST];
-    for (size_t i = 0; i < MOST; i++) {
+    uint64_t asked[COUNT_MAX];
+    for (size_t i = 0; i < COUNT_MAX; i++) {
         rig_ask (&rig, &request);
         cr_assert_not (rig_answered (&rig));
         asked[i] = rig.request;
@@ -349,18 +349,18 @@ Test (coordinator, a_crowd_is_let_in_as_fast_as_it_is_served)
     rig_ask (&rig, &request);
     rig_failure (&rig, "overloaded");
     rig.drive.now_us += 200 * MS;
-    for (size_t i = 0; i < MOST / 2; i++) {
+    for (size_t i = 0; i < COUNT_MAX / 2; i++) {
         rig.request = asked[i];
         rig_absent (&rig, 1);
         cr_assert (rig_answered (&rig));
     }
     rig_ask (&rig, &request);
     rig_failure (&rig, "overloaded"); /* 300 wait for too long */
-    for (size_t i = MOST / 2; i < MOST; i++) {
+    for (size_t i = COUNT_MAX / 2; i < COUNT_MAX; i++) {
         rig.request = asked[i];
         rig_absent (&rig, 1);
     }
-    for (size_t i = 0; i < MOST; i++) {
+    for (size_t i = 0; i < COUNT_MAX; i++) {
         rig_ask (&rig, &request);
         cr_assert_not (rig_answered (&rig), "nothing was in progress: that crowd is gone");
     }

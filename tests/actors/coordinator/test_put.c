@@ -91,10 +91,10 @@ Test (put, a_large_value_is_in_memory_once)
 {
     rig_t rig;
     rig_open (&rig, 3, 2, 2);
-    uint8_t *value = memory_new (3, BYTES_SHARED_LEAST);
-    memset (value, 'v', 3 * BYTES_SHARED_LEAST);
+    uint8_t *value = memory_new (3, BYTES_SHARED_MIN);
+    memset (value, 'v', 3 * BYTES_SHARED_MIN);
     request_t request = rig_put ("");
-    request.value = bytes_view (value, 3 * BYTES_SHARED_LEAST);
+    request.value = bytes_view (value, 3 * BYTES_SHARED_MIN);
     rig_ask (&rig, &request);
     const mint_t *mint = put_mint (&rig, 1);
     cr_assert (bytes_equal (mint->value, request.value));
@@ -104,7 +104,7 @@ Test (put, a_large_value_is_in_memory_once)
     reply->mint_reply.version = rig_version (&rig, 1, 0);
     buffer_t buffer;
     buffer_init (&buffer, SIZE_MAX);
-    buffer_append (&buffer, value, 3 * BYTES_SHARED_LEAST);
+    buffer_append (&buffer, value, 3 * BYTES_SHARED_MIN);
     reply->mint_reply.state = buffer_share (&buffer, 0);
     rig_from (&rig, 1, reply);
     cr_assert_eq (rig_asked (&rig, MESSAGE_replicate), NODE (2) | NODE (3));

@@ -14,18 +14,18 @@ static void s_note (uint64_t number, uint64_t bytes)
 }
 
 /*  The highest rate and size in the list; `busy` gets the number of keys with a rate. */
-static top_key_t s_most (size_t *busy)
+static top_key_t s_max (size_t *busy)
 {
     top_key_list_t list = top_keys_list (&s_top);
-    top_key_t most = {0};
+    top_key_t max = {0};
     *busy = 0;
     for (size_t i = 0; i < list.count; i++) {
         *busy += list.items[i].rate > 0;
-        most.rate = list.items[i].rate > most.rate ? list.items[i].rate : most.rate;
-        most.bytes = list.items[i].bytes > most.bytes ? list.items[i].bytes : most.bytes;
+        max.rate = list.items[i].rate > max.rate ? list.items[i].rate : max.rate;
+        max.bytes = list.items[i].bytes > max.bytes ? list.items[i].bytes : max.bytes;
     }
     free (list.items);
-    return most;
+    return max;
 }
 
 Test (top_keys, a_key_with_each_16th_request_stands_alone)
@@ -36,11 +36,11 @@ Test (top_keys, a_key_with_each_16th_request_stands_alone)
         if (i % 16000 == 0)
             top_keys_tick (&s_top);
     }
-    double rate = s_most (&busy).rate;
+    double rate = s_max (&busy).rate;
     cr_assert (busy == 1 && rate > 800 && rate < 1200, "%zu keys, %f a second", busy, rate);
     for (unsigned i = 0; i < 10 * TOP_KEYS_HALF_S; i++)
         top_keys_tick (&s_top);
-    s_most (&busy);
+    s_max (&busy);
     cr_assert_eq (busy, 0);
     top_keys_clear (&s_top);
 }
@@ -50,11 +50,11 @@ Test (top_keys, a_large_key_stays_until_it_shrinks_or_rests)
     size_t busy;
     for (uint64_t i = 0; i < 10000; i++)
         s_note (i, i == 77 ? 5000 : 100 + i % 100);
-    cr_assert_eq (s_most (&busy).bytes, 5000);
+    cr_assert_eq (s_max (&busy).bytes, 5000);
     s_note (77, 1);
-    cr_assert_eq (s_most (&busy).bytes, 199);
+    cr_assert_eq (s_max (&busy).bytes, 199);
     for (unsigned i = 0; i < TOP_KEYS_KEPT_S; i++)
         top_keys_tick (&s_top);
-    cr_assert_eq (s_most (&busy).bytes, 0);
+    cr_assert_eq (s_max (&busy).bytes, 0);
     top_keys_clear (&s_top);
 }

@@ -106,9 +106,9 @@ Test (cluster_state, merging_is_the_same_in_any_order)
         cluster_state_t table;
         cluster_state_init (&table, &s_identity);
         bool given[6] = {false};
-        size_t most = round % 2 ? 6 : 4; /* with and without the two that end it */
-        for (size_t left = most; left > 0;) {
-            size_t i = (size_t) rng_below (&rng, most);
+        size_t max = round % 2 ? 6 : 4; /* with and without the two that end it */
+        for (size_t left = max; left > 0;) {
+            size_t i = (size_t) rng_below (&rng, max);
             left -= !given[i];
             given[i] = true;
             cluster_state_offer_member (&table, &rows[i]);

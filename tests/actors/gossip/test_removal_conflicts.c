@@ -11,13 +11,13 @@
 #define SIDES 3
 #define EACH 3
 #define DEAD 4 /* members that were dead when the partition began */
-#define MOST 256
+#define COUNT_MAX 256
 
 typedef struct {
     rng_t rng;
-    ruling_t rulings[MOST];
-    exclusion_t items[MOST];
-    node_id_t sides[MOST][EACH];
+    ruling_t rulings[COUNT_MAX];
+    exclusion_t items[COUNT_MAX];
+    node_id_t sides[COUNT_MAX][EACH];
     size_t count;
     bool gone[SIDES][1 + SIDES * EACH + DEAD]; /* as each side has it */
     exclusion_t last[SIDES];                   /* that the side knows */
@@ -34,7 +34,7 @@ static void s_exclude (history_t *self, size_t side, uint64_t author, uint64_t v
     exclusion_t *item = &self->items[self->count];
     exclusion_t *last = &self->last[side];
     node_id_t *sides = self->sides[self->count];
-    cr_assert_lt (self->count, MOST);
+    cr_assert_lt (self->count, COUNT_MAX);
     *item = (exclusion_t){.time = last->time + 1 + rng_below (&self->rng, 3),
                           .author = author,
                           .after_time = last->time,

@@ -50,8 +50,8 @@ Test (traffic, no_whole_node_of_a_large_cluster_sends_more_than_a_whole_node_of_
     census_t small = census_take (10, 0), large = census_take (60, 20);
     cr_assert_gt (small.mean[ROLE_ANTIENTROPY], 0);
     cr_assert_gt (large.mean[ROLE_ANTIENTROPY], 0);
-    cr_assert_leq (large.most_all, small.least_all, "%.1f messages a second, not %.1f",
-                   large.most_all, small.least_all);
+    cr_assert_leq (large.max_all, small.min_all, "%.1f messages a second, not %.1f", large.max_all,
+                   small.min_all);
 }
 
 /*  Delays the answers to probes, or all frames by half as much (`both_ways`). Before the first late

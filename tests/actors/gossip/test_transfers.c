@@ -135,7 +135,7 @@ Test (transfers, a_slot_that_has_moved_makes_room_for_the_next)
     rig.mesh.nodes[GIVER].bytes = UINT64_C (1) << 40;
     rig_leave (&rig, GIVER);
     cr_assert (rig_until (&rig, s_offered, 5 * SECOND));
-    cr_assert_gt (rig_load (&rig, GIVER), TRANSFERS_WINDOW_LEAST);
+    cr_assert_gt (rig_load (&rig, GIVER), TRANSFERS_WINDOW_MIN);
     rig_run (&rig, 500 * MS);
     cr_assert_eq (rig_load (&rig, GIVER), 0);
     rig_close (&rig);
@@ -147,7 +147,7 @@ Test (transfers, the_bytes_of_the_slots_decide_how_many_move_at_once)
         uint64_t slot_bytes;
         unsigned going;
     } cases[] = {
-        {UINT64_C (1) << 40, TRANSFERS_WINDOW_LEAST}, {TRANSFERS_WINDOW_BYTES / 10, 10}, {100, 12}};
+        {UINT64_C (1) << 40, TRANSFERS_WINDOW_MIN}, {TRANSFERS_WINDOW_BYTES / 10, 10}, {100, 12}};
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         rig_t rig;
         rig_open (&rig, 5, 4);

@@ -10,7 +10,7 @@
 
 #define PARTITIONS 2u
 #define OUTSTANDING 64u
-#define HINTS_MOST 1000u
+#define HINTS_MAX 1000u
 
 /*  A hint that the replica here holds. */
 typedef struct {
@@ -26,10 +26,10 @@ typedef struct {
     drive_t drive;
     uint64_t reachable; /* a bit for each node */
     uint64_t nonce;     /* of all others */
-    kept_t kept[HINTS_MOST];
+    kept_t kept[HINTS_MAX];
     size_t count;
-    message_t *sent[HINTS_MOST]; /* replicates that are not answered */
-    uint64_t to[HINTS_MOST];
+    message_t *sent[HINTS_MAX]; /* replicates that are not answered */
+    uint64_t to[HINTS_MAX];
     size_t sent_count;
     size_t pages;     /* that were asked for */
     bool mute;        /* pages get lost, but for those of one hint that a search asks for */
@@ -185,14 +185,14 @@ static inline void rig_lose (rig_t *rig, size_t count)
 /*  Acknowledges all hints, including later ones. Returns the most that were outstanding at once. */
 static inline size_t rig_answer_all (rig_t *rig)
 {
-    size_t most = rig->sent_count;
+    size_t max = rig->sent_count;
     while (rig->sent_count > 0) {
         rig_answer (rig, true, 0);
-        if (rig->sent_count > most)
-            most = rig->sent_count;
+        if (rig->sent_count > max)
+            max = rig->sent_count;
     }
     rig_drained (rig);
-    return most;
+    return max;
 }
 
 static inline size_t rig_held (const rig_t *rig)

@@ -333,13 +333,13 @@ Test (handoff, an_owner_that_answers_few_in_time_does_not_hold_up_the_others)
 static size_t s_deliver (size_t bytes, uint64_t flush_ms, uint64_t state_ms, size_t *rounds)
 {
     rig_t rig;
-    size_t most = 0;
+    size_t max = 0;
     rig_open (&rig);
     rig_keep (&rig, 0, 1, 640, bytes);
     rig_start (&rig);
     for (*rounds = 0; rig.sent_count > 0; ++*rounds) {
         size_t count = rig.sent_count;
-        most = *rounds > 5 && count > most ? count : most;
+        max = *rounds > 5 && count > max ? count : max;
         rig_tick (&rig, flush_ms * MS);
         for (size_t i = 0; i < count; i++) {
             rig_tick (&rig, state_ms * MS);
@@ -349,7 +349,7 @@ static size_t s_deliver (size_t bytes, uint64_t flush_ms, uint64_t state_ms, siz
     rig_drained (&rig);
     cr_assert_eq (rig_held (&rig), 0);
     rig_close (&rig);
-    return most;
+    return max;
 }
 
 Test (handoff, a_narrow_link_gets_a_short_queue)

@@ -106,9 +106,9 @@ Test (additions, that_were_refused_may_come_again)
     replica->read_only = true;
     rig_refused (&rig, s_add (&rig, 1, ticket), STATUS_READ_ONLY);
     replica->read_only = false;
-    cr_assert_eq (s_added (&rig, s_add (&rig, LIMIT_COUNT_MOST, ticket)), LIMIT_COUNT_MOST);
+    cr_assert_eq (s_added (&rig, s_add (&rig, LIMIT_COUNT_MAX, ticket)), LIMIT_COUNT_MAX);
     rig_refused (&rig, s_add (&rig, 1, other), STATUS_TOO_LARGE);
-    cr_assert_eq (s_added (&rig, s_add (&rig, -1, other)), LIMIT_COUNT_MOST - 1);
+    cr_assert_eq (s_added (&rig, s_add (&rig, -1, other)), LIMIT_COUNT_MAX - 1);
     other.data[0] ^= 1;
     rig_refused (&rig, s_add (&rig, 1, other), STATUS_BAD_CONTEXT);
     message_t *hint = s_add (&rig, 1, ticket);

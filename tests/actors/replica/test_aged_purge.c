@@ -247,7 +247,7 @@ Test (aged_purge, a_key_that_fast_clocks_have_postponed_is_listed_only_until_it_
         s_put (&rig, 2, ends_s - ahead_s);
         key_name_list_t keys = {0};
         listing_t listing = {.limit = 10,
-                             .most = LIMIT_SCAN_RECORDS,
+                             .max = LIMIT_SCAN_RECORDS,
                              .wall_ms = rig.drive.wall_ms - (uint64_t) ahead_s * 1000,
                              .keys = &keys};
         cr_assert_eq (records_list (&s_replica (&rig)->records, 0, &listing), STORE_OK);

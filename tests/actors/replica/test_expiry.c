@@ -148,7 +148,7 @@ Test (expiry, a_listing_leaves_out_what_has_ended)
         records_save (&records, place_of (1, bytes_text ("key")), &object, &(stored_t){0}, 1, NULL);
         for (uint64_t wall_ms = 0; wall_ms < 40; wall_ms++) {
             scan_reply_t page = {0};
-            listing_t listing = {.wall_ms = wall_ms, .limit = 9, .most = 9, .keys = &page.keys};
+            listing_t listing = {.wall_ms = wall_ms, .limit = 9, .max = 9, .keys = &page.keys};
             cr_assert_eq (records_list (&records, 0, &listing), STORE_OK);
             cr_assert_eq (page.keys.count, wall_ms < cases[i].last_ms, "case %zu", i);
             codec_clear (&scan_reply_schema, &page);

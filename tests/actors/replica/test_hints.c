@@ -27,20 +27,20 @@ static unsigned s_count_all (rig_t *rig)
     return slices;
 }
 
-static void s_open (rig_t *rig, uint64_t most)
+static void s_open (rig_t *rig, uint64_t max)
 {
     rig->store = memory_store_new (DURABILITY_BATCH);
     rig->wall_ms = WALL_MS;
     rng_seed (&rig->rng, 1);
-    hints_init (&rig->hints, rig->store, most);
+    hints_init (&rig->hints, rig->store, max);
     s_count_all (rig);
 }
 
 static void s_reopen (rig_t *rig)
 {
-    uint64_t most = rig->hints.most;
+    uint64_t max = rig->hints.max;
     hints_clear (&rig->hints);
-    hints_init (&rig->hints, rig->store, most);
+    hints_init (&rig->hints, rig->store, max);
 }
 
 static void s_close (rig_t *rig)

@@ -6,7 +6,7 @@
 #include "core/rng.h"
 
 #define ALL_COLD 1024u
-#define MOST_US (LIMIT_PARKED_MS * 1000ull)
+#define MAX_US (LIMIT_PARKED_MS * 1000ull)
 
 static rig_t s_rig;
 
@@ -112,13 +112,13 @@ Test (parking, a_survey_has_the_waits_of_the_last_interval)
 Test (parking, a_message_waits_for_a_limited_time)
 {
     cr_assert (s_parks (rig_read (&s_rig, KEY), true));
-    drive_tick (&s_rig.drive, MOST_US);
+    drive_tick (&s_rig.drive, MAX_US);
     cr_assert (s_parks (rig_read (&s_rig, KEY), true));
     cr_assert_eq (s_parking ()->count, 2);
     drive_tick (&s_rig.drive, s_rig.drive.effects.wake_us - s_rig.drive.now_us);
     cr_assert_eq (s_parking ()->count, 1);
     cr_assert_not_null (strstr (drive_effect (&s_rig.drive, EFFECT_LOG)->text, "does not keep up"));
-    s_rig.drive.now_us += MOST_US; /* the thread was paused */
+    s_rig.drive.now_us += MAX_US; /* the thread was paused */
     memory_store_end_read (s_rig.store, 0);
     cr_assert_eq (s_next (), 0);
     cr_assert_eq (s_parking ()->lost, 2);
@@ -135,7 +135,7 @@ static uint64_t s_cpu_wait_us (void)
 static void s_expect_blame (uint64_t step_us, uint64_t waits_us, const char *words)
 {
     ((replica_t *) s_rig.drive.core)->parking.cpu_wait_us = s_cpu_wait_us;
-    s_waited_us = 100 * MOST_US; /* Earlier waits do not count. */
+    s_waited_us = 100 * MAX_US; /* Earlier waits do not count. */
     cr_assert (s_parks (rig_read (&s_rig, KEY), true));
     drive_tick (&s_rig.drive, 0);
     while (s_parking ()->lost == 0) {
@@ -159,7 +159,7 @@ Test (parking, a_starved_replica_does_not_blame_the_disk)
 
 Test (parking, a_paused_replica_does_not_blame_the_disk)
 {
-    s_expect_blame (2 * MOST_US, 0, "stood still");
+    s_expect_blame (2 * MAX_US, 0, "stood still");
 }
 
 Test (parking, so_many_messages_wait_and_warm_keys_are_still_served)

@@ -70,7 +70,7 @@ static int s_list (records_t *records, uint32_t partition, bytes_t after, bytes_
                    uint32_t limit, key_name_list_t *keys, bytes_t *next)
 {
     listing_t listing = {
-        .after = after, .prefix = prefix, .limit = limit, .most = LIMIT_SCAN_RECORDS, .keys = keys};
+        .after = after, .prefix = prefix, .limit = limit, .max = LIMIT_SCAN_RECORDS, .keys = keys};
     *keys = (key_name_list_t){0};
     int rc = records_list (records, partition, &listing);
     *next = listing.next;
@@ -519,7 +519,7 @@ typedef struct {
     uint64_t last;
     size_t count;
     size_t damaged;
-    size_t most;
+    size_t max;
 } visited_t;
 
 static bool s_visit (void *argument, place_t place, const stored_t *header)
@@ -529,7 +529,7 @@ static bool s_visit (void *argument, place_t place, const stored_t *header)
     cr_assert_eq (hash_bytes (place.key), place.hash);
     visited->last = place.hash;
     visited->damaged += header == NULL;
-    return ++visited->count < visited->most;
+    return ++visited->count < visited->max;
 }
 
 Test (records, each_leaf_shows_what_it_has_and_all_of_them_show_all)
@@ -543,7 +543,7 @@ Test (records, each_leaf_shows_what_it_has_and_all_of_them_show_all)
         for (unsigned k = 0; k < COUNT; k++)
             s_save (&rig, s_key (text, k), 1, WALL_MS);
         damage_record (rig.store, place_of (partitions[i], s_key (text, 0)), true);
-        visited_t all = {.most = SIZE_MAX};
+        visited_t all = {.max = SIZE_MAX};
         unsigned depth = merkle_depth (partitions[i]);
         for (uint32_t partition = 0; partition < partitions[i]; partition++)
             for (uint32_t leaf = 0; leaf < merkle_width (depth); leaf++)
@@ -556,7 +556,7 @@ Test (records, each_leaf_shows_what_it_has_and_all_of_them_show_all)
         cr_assert_eq (all.count, COUNT);
         cr_assert_eq (all.damaged, 1);
         uint64_t hash = hash_bytes (s_key (text, 7));
-        visited_t one = {.most = SIZE_MAX};
+        visited_t one = {.max = SIZE_MAX};
         records_try_visit (&rig.records, hash, hash, s_visit, &one);
         cr_assert_eq (one.count, 1);
         cr_assert_eq (one.last, hash);

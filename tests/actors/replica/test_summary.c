@@ -235,7 +235,7 @@ Test (summary, takes_no_room_on_a_full_disk)
     size_t bytes = s_bytes ();
     for (unsigned i = 0; i < 100; i++) {
         s_change ();
-        s_commit (LIMIT_DISK_LEAST_BYTES);
+        s_commit (LIMIT_DISK_MIN_BYTES);
     }
     cr_assert_leq (s_bytes (), bytes);
     cr_assert_eq (summary_verify (s_store, s_partitions, &wrong), STORE_ABSENT);

@@ -229,7 +229,7 @@ static sweep_task_t s_open_ended (rig_t *rig)
     s_pass (rig, HOUR_MS);
     return (sweep_task_t){.kind = DUE_ENDS,
                           .span = due_span (rig->drive.wall_ms, UINT64_MAX),
-                          .most = 32,
+                          .max = 32,
                           .work = s_no_room};
 }
 

@@ -69,7 +69,7 @@ Test (writes, changes_that_delete_nothing_leave_no_record)
 /*  Mints a value of many equal bytes. The state that the reply has, which is the caller's. */
 static bytes_t s_mint_large (rig_t *rig, char byte)
 {
-    size_t size = 3 * BYTES_SHARED_LEAST;
+    size_t size = 3 * BYTES_SHARED_MIN;
     char *value = memory_new (size + 1, 1);
     memset (value, byte, size);
     context_t context = rig_minted (rig, rig_mint (rig, value, &NOTHING));
@@ -87,7 +87,7 @@ Test (writes, a_large_state_that_was_sent_stays_as_it_was)
     object_t object;
     cr_assert_eq (object_decode (first, &object), 0);
     cr_assert_eq (object.siblings.count, 1);
-    cr_assert_eq (object.siblings.items[0].value.data[BYTES_SHARED_LEAST], 'a');
+    cr_assert_eq (object.siblings.items[0].value.data[BYTES_SHARED_MIN], 'a');
     object_clear (&object);
     bytes_t frame;
     cr_assert_eq (rig_state (&rig, &object, &frame), RESULT_FOUND);

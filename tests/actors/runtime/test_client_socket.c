@@ -140,8 +140,8 @@ Test (client_socket, a_large_body_may_outlast_the_next_one)
 {
     rig_t rig;
     s_init (&rig);
-    char *body = memory_new (BYTES_SHARED_LEAST + 1, 1);
-    memset (body, 'a', BYTES_SHARED_LEAST);
+    char *body = memory_new (BYTES_SHARED_MIN + 1, 1);
+    memset (body, 'a', BYTES_SHARED_MIN);
     SEND (&rig, "", body);
     SEND (&rig, "", "small");
     event_t event;
@@ -232,18 +232,18 @@ Test (client_socket, a_message_over_the_limit_closes_its_connection_only)
 {
     rig_t rig;
     s_init (&rig);
-    size_t most = VALUE_BYTES + 1024 * 1024;
-    char *large = memory_new (most + 1, 1);
+    size_t max = VALUE_BYTES + 1024 * 1024;
+    char *large = memory_new (max + 1, 1);
     void *client = zsock_resolve (rig.client);
     zmq_send (client, "", 0, ZMQ_SNDMORE);
-    zmq_send (client, large, most, 0);
+    zmq_send (client, large, max, 0);
     event_t event;
     cr_assert_eq (s_next (&rig, &event), CLIENT_SOCKET_EVENT);
-    cr_assert_eq (event.frame.size, most);
+    cr_assert_eq (event.frame.size, max);
     bytes_clear (&event.frame);
 
     zmq_send (client, "", 0, ZMQ_SNDMORE);
-    zmq_send (client, large, most + 1, 0);
+    zmq_send (client, large, max + 1, 0);
     zsock_t *other = zsock_new (ZMQ_DEALER);
     zmq_connect (zsock_resolve (other), rig.endpoint.text);
     zmq_send (zsock_resolve (other), "", 0, ZMQ_SNDMORE);

@@ -339,7 +339,7 @@ Test (config, bounds_hold_for_each_row)
         bool quorum = strcmp (row->name, "r") == 0 || strcmp (row->name, "w") == 0;
         if ((row->kind != VALUE_NUMBER && row->kind != VALUE_SIZE) || quorum)
             continue;
-        const uint64_t tries[] = {row->least, row->most, row->least - 1, row->most + 1};
+        const uint64_t tries[] = {row->min, row->max, row->min - 1, row->max + 1};
         for (size_t j = 0; j < 4; j++) {
             snprintf (set, sizeof set, "%s/%s=%llu", row->section, row->name,
                       (unsigned long long) tries[j]);

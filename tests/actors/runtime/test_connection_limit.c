@@ -8,14 +8,14 @@
 
 #include "actors/runtime/connection_limit.h"
 
-#define MOST 1000u /* the guarding thread may be late by an eighth of these */
+#define COUNT_MAX 1000u /* the guarding thread may be late by an eighth of these */
 #define LAST 100u
 
 typedef struct {
     void *socket; /* ROUTER */
     connection_limit_t *limit;
     connection_limits_t limits;
-    int clients[MOST];
+    int clients[COUNT_MAX];
     size_t count;
     struct sockaddr_in address;
 } rig_t;
@@ -23,7 +23,7 @@ typedef struct {
 static void s_init (rig_t *rig)
 {
     memset (rig, 0, sizeof *rig);
-    struct rlimit limit = {MOST, MOST};
+    struct rlimit limit = {COUNT_MAX, COUNT_MAX};
     cr_assert_eq (setrlimit (RLIMIT_NOFILE, &limit), 0); /* each test is a process of its own */
     rig->socket = socket_new (ZMQ_ROUTER);
     endpoint_text_t endpoint = loopback_endpoint ();
@@ -72,7 +72,7 @@ static void s_crowd (rig_t *rig)
 {
     while (connection_limit_news (rig->limit) == 0) {
         bool made = s_connect (rig, 100);
-        if (made && rig->clients[rig->count - 1] > (int) (MOST - LAST))
+        if (made && rig->clients[rig->count - 1] > (int) (COUNT_MAX - LAST))
             poll (NULL, 0, 20);
     }
 }
@@ -90,7 +90,7 @@ Test (connection_limit, it_shuts_before_the_last_descriptor_and_opens_again)
     /* Each took two of them here: this process is on both sides. */
     int next = dup (0);
     cr_assert_geq (next, 0);
-    cr_assert_lt (next, (int) MOST - 20, "some are left for others");
+    cr_assert_lt (next, (int) COUNT_MAX - 20, "some are left for others");
     close (next);
 
     size_t left = rig.count / 2;
@@ -111,7 +111,7 @@ Test (connection_limit, no_connection_keeps_one_of_the_last_descriptors)
     pthread_mutex_lock (&rig.limits.mutex); /* the guarding thread is late */
     do
         rig.clients[rig.count] = dup (0);
-    while (rig.clients[rig.count++] < (int) MOST - 5);
+    while (rig.clients[rig.count++] < (int) COUNT_MAX - 5);
     cr_assert (s_connect (&rig, 20000));
     pthread_mutex_unlock (&rig.limits.mutex);
     struct pollfd client = {.fd = rig.clients[rig.count - 1], .events = POLLRDHUP};

@@ -5,7 +5,7 @@
 #include "actors/runtime/socket.h"
 
 #define PART 100u
-#define MOST 10000u
+#define COUNT_MAX 10000u
 
 static bytes_t s_frame (size_t size, uint64_t seed)
 {
@@ -76,7 +76,7 @@ Test (fragments, a_small_frame_travels_as_it_is)
 
 Test (fragments, what_is_cut_is_joined)
 {
-    fragments_t *fragments = fragments_new (MOST);
+    fragments_t *fragments = fragments_new (COUNT_MAX);
     for (size_t size = PART + 1; size < 12 * PART; size += 37) {
         bytes_t frame = s_frame (size, size);
         cut_t cut = s_cut (frame, size);
@@ -102,7 +102,7 @@ Test (fragments, what_is_cut_is_joined)
 
 Test (fragments, connections_are_told_apart)
 {
-    fragments_t *fragments = fragments_new (MOST);
+    fragments_t *fragments = fragments_new (COUNT_MAX);
     bytes_t frames[2] = {s_frame (5 * PART, 1), s_frame (5 * PART, 2)};
     cut_t cuts[2] = {s_cut (frames[0], 7), s_cut (frames[1], 7)};
     bytes_t joined;
@@ -144,7 +144,7 @@ static bool s_is_whole_without (fragments_t *fragments, const cut_t *cut, size_t
 
 Test (fragments, a_missing_fragment_costs_its_frame_and_no_other)
 {
-    fragments_t *fragments = fragments_new (MOST);
+    fragments_t *fragments = fragments_new (COUNT_MAX);
     bytes_t frame = s_frame (5 * PART, 1);
     cut_t cut = s_cut (frame, 1);
     cut_t next = s_cut (frame, 2);
@@ -165,7 +165,7 @@ Test (fragments, a_missing_fragment_costs_its_frame_and_no_other)
 
 Test (fragments, there_is_never_more_than_the_bound)
 {
-    fragments_t *fragments = fragments_new (MOST);
+    fragments_t *fragments = fragments_new (COUNT_MAX);
     bytes_t frame = s_frame (40 * PART, 1);
     cut_t cut = s_cut (frame, 1);
     bytes_t joined;
@@ -174,7 +174,7 @@ Test (fragments, there_is_never_more_than_the_bound)
         snprintf (source, sizeof source, "peer %u", peer);
         for (size_t i = 0; i + 1 < cut.count; i++) {
             cr_assert_eq (s_join (fragments, source, cut.items[i], peer, &joined), FRAGMENTS_WAIT);
-            cr_assert_leq (fragments_held (fragments), MOST);
+            cr_assert_leq (fragments_held (fragments), COUNT_MAX);
         }
     }
     /* The newest remain: the oldest were evicted. */
@@ -187,7 +187,7 @@ Test (fragments, there_is_never_more_than_the_bound)
     s_clear (&cut);
     bytes_clear (&frame);
 
-    frame = s_frame (MOST + 1, 1); /* more than may ever be held */
+    frame = s_frame (COUNT_MAX + 1, 1); /* more than may ever be held */
     cut = s_cut (frame, 2);
     cr_assert_eq (s_join (fragments, "peer", cut.items[0], 0, &joined), FRAGMENTS_LOST);
     cr_assert_eq (fragments_held (fragments), 0);
@@ -198,7 +198,7 @@ Test (fragments, there_is_never_more_than_the_bound)
 
 Test (fragments, garbage_is_lost)
 {
-    fragments_t *fragments = fragments_new (MOST);
+    fragments_t *fragments = fragments_new (COUNT_MAX);
     bytes_t frame = s_frame (3 * PART, 1);
     cut_t cut = s_cut (frame, 1);
     bytes_t joined;

@@ -139,10 +139,10 @@ Test (mailbox, a_full_one_is_bounded_in_bytes_too)
     prefix_t prefix = prefix_new ();
     inbox_t *inbox = inbox_new (&prefix, ROLE_REPLICA);
     outbox_t *outbox = outbox_new (&prefix, ROLE_REPLICA);
-    size_t most = LIMIT_MAILBOX_BYTES >> 20;
+    size_t max = LIMIT_MAILBOX_BYTES >> 20;
     size_t sent = s_fill (outbox);
-    cr_assert_leq (sent, most);
-    cr_assert_gt (sent, most - 2);
+    cr_assert_leq (sent, max);
+    cr_assert_gt (sent, max - 2);
     s_add (outbox, 1); /* a message without a value still fits */
     cr_assert_eq (outbox_flush (outbox), 0);
     for (size_t i = 0; i < sent / 2; i++) {
@@ -156,7 +156,7 @@ Test (mailbox, a_full_one_is_bounded_in_bytes_too)
     size_t left = 0;
     for (; (message = s_next (inbox)); left++)
         message_destroy (&message);
-    cr_assert_gt (left, most - 3);
+    cr_assert_gt (left, max - 3);
     inbox_destroy (&inbox);
 }
 

@@ -376,12 +376,12 @@ Test (transport, a_peer_that_does_not_read_costs_no_more_than_the_bound)
         message = s_state (MESSAGE_read_reply, 1u << 20);
         transport_rig_post (rig.replica, (address_t){1, ROLE_COORDINATOR}, &message);
     }
-    size_t most = 2 * (LIMIT_PEER_BYTES + LIMIT_ARRIVED_BYTES) + (64u << 20);
+    size_t max = 2 * (LIMIT_PEER_BYTES + LIMIT_ARRIVED_BYTES) + (64u << 20);
     size_t grown = host_rss () - before;
 #ifdef INSTRUMENTED
-    most = SIZE_MAX; /* they keep what was freed, or a shadow of it */
+    max = SIZE_MAX; /* they keep what was freed, or a shadow of it */
 #endif
-    cr_assert_lt (grown, most);
+    cr_assert_lt (grown, max);
     cr_assert_gt (rig.drops[0].count[DROP_PEER], 200);
     cr_assert_gt (rig.drops[1].count[DROP_PEER], 200);
     s_clear (&rig);

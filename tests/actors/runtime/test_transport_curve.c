@@ -139,8 +139,8 @@ static void *s_former_replica (const rig_t *rig)
 {
     char why[LIMIT_SENTENCE_BYTES] = "";
     void *router = socket_open (&rig->curve, ZMQ_ROUTER);
-    const int64_t most = 2 * 1024 * 1024 + FRAGMENTS_HEAD_BYTES;
-    zmq_setsockopt (router, ZMQ_MAXMSGSIZE, &most, sizeof most);
+    const int64_t max = 2 * 1024 * 1024 + FRAGMENTS_HEAD_BYTES;
+    zmq_setsockopt (router, ZMQ_MAXMSGSIZE, &max, sizeof max);
     const listen_t listen = {
         .setting = "listen/peer", .endpoint = rig->endpoints[1].text, .curve = &rig->curve};
     cr_assert_eq (socket_bind (router, listen, why), 0, "%s", why);

@@ -213,8 +213,8 @@ Test (transport_gossip, strangers_get_a_bounded_number_of_connections)
     gossips_t rig;
     s_init_gossips (&rig);
     s_learn_gossips (&rig);
-    size_t items, least;
-    transport_items (rig.wires[0], &least);
+    size_t items, min;
+    transport_items (rig.wires[0], &min);
     for (unsigned port = 1; port <= 1000; port++) {
         char endpoint[64];
         snprintf (endpoint, sizeof endpoint, "tcp://127.0.0.1:%u", port);
@@ -222,7 +222,7 @@ Test (transport_gossip, strangers_get_a_bounded_number_of_connections)
         transport_send_endpoint (rig.wires[0], bytes_text (endpoint), &message);
     }
     transport_items (rig.wires[0], &items);
-    cr_assert_eq (items, least + 2 * LIMIT_SEEDS_COUNT);
+    cr_assert_eq (items, min + 2 * LIMIT_SEEDS_COUNT);
     message_t *message = s_probe (8); /* and the member's is not among those that gave way */
     transport_send (rig.wires[0], (address_t){2, ROLE_GOSSIP}, &message);
     message = s_hear (&rig);

@@ -83,19 +83,19 @@ Test (counter_share, each_addition_is_in_the_sum_once)
 Test (counter_share, stays_within_its_limit)
 {
     object_t empty = {.siblings = {NULL, 0}}, full, result;
-    addition_t most = {.dot = {.actor = 1, .counter = 1}, .amount = LIMIT_COUNT_MOST};
-    cr_assert (counter_share_add (&empty, &most, &full));
+    addition_t max = {.dot = {.actor = 1, .counter = 1}, .amount = LIMIT_COUNT_MAX};
+    cr_assert (counter_share_add (&empty, &max, &full));
     addition_t one = {.dot = {.actor = 1, .counter = 2}, .amount = 1};
     cr_assert_not (counter_share_add (&full, &one, &result));
     cr_assert_eq (result.siblings.count, 0);
-    one.amount = -2 * LIMIT_COUNT_MOST;
+    one.amount = -2 * LIMIT_COUNT_MAX;
     cr_assert (counter_share_add (&full, &one, &result));
-    cr_assert_eq (s_count (&result, ""), -LIMIT_COUNT_MOST);
+    cr_assert_eq (s_count (&result, ""), -LIMIT_COUNT_MAX);
     object_clear (&result);
     one.dot.actor = 2; /* has a share of its own */
     one.amount = 1;
     cr_assert (counter_share_add (&full, &one, &result));
-    cr_assert_eq (s_count (&result, ""), LIMIT_COUNT_MOST + 1);
+    cr_assert_eq (s_count (&result, ""), LIMIT_COUNT_MAX + 1);
     object_clear (&result);
     object_clear (&full);
 }

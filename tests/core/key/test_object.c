@@ -387,20 +387,20 @@ static double s_write_time (size_t count)
     }
     local.context = (context_t){.vv = {&all, 1}};
     context_t context = {.vv = {&half, 1}}, reply;
-    clock_t least = 0;
+    clock_t min = 0;
     for (int i = 0; i < TRIES; i++) {
         object_t result;
         clock_t began = clock ();
         object_delete (&local, &context, &result, &reply);
         clock_t took = clock () - began;
-        least = i == 0 || took < least ? took : least;
+        min = i == 0 || took < min ? took : min;
         cr_assert_eq (result.siblings.count, count - count / 2);
         context_clear (&reply);
         object_clear (&result);
     }
     free (local.siblings.items);
     free (ids);
-    return (double) least;
+    return (double) min;
 }
 
 Test (object, a_write_takes_time_by_the_number_of_siblings)

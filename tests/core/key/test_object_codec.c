@@ -15,10 +15,10 @@ static uint64_t s_number (rng_t *rng)
     return edges[rng_below (rng, 6)] + rng_below (rng, 2);
 }
 
-/*  Rarely one byte more than `most`. */
-static bytes_t s_run (rng_t *rng, size_t most)
+/*  Rarely one byte more than `max`. */
+static bytes_t s_run (rng_t *rng, size_t max)
 {
-    size_t size = rng_below (rng, 40) ? rng_below (rng, 4) : most + rng_below (rng, 2);
+    size_t size = rng_below (rng, 40) ? rng_below (rng, 4) : max + rng_below (rng, 2);
     return bytes_copy (s_filler, size);
 }
 

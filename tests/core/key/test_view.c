@@ -100,19 +100,19 @@ static double s_time (size_t count)
         bytes_t id = bytes_view (&ids[2 * i], 16);
         object.siblings.items[object.siblings.count++] = (sibling_t){.put_id = id, .value = id};
     }
-    clock_t least = 0;
+    clock_t min = 0;
     for (int i = 0; i < TRIES; i++) {
         value_list_t values = {0};
         clock_t began = clock ();
         view_values (&object, OWN, 0, &values);
         clock_t took = clock () - began;
-        least = i == 0 || took < least ? took : least;
+        min = i == 0 || took < min ? took : min;
         cr_assert_eq (values.count, count);
         free (values.items);
     }
     free (object.siblings.items);
     free (ids);
-    return (double) least;
+    return (double) min;
 }
 
 Test (view, they_take_time_by_their_number)

@@ -155,8 +155,8 @@ int round_output_add (round_output_t *self, round_record_t record)
         errno = EFBIG;
         return -1;
     }
-    uint64_t most = MIN (MAX (self->flushed / BLOCK_SHARE, BLOCK_MIN_RECORDS), BLOCK_MAX_RECORDS);
-    bool full = ++self->records - self->flushed >= most || self->block.size >= BLOCK_FULL_BYTES;
+    uint64_t max = MIN (MAX (self->flushed / BLOCK_SHARE, BLOCK_MIN_RECORDS), BLOCK_MAX_RECORDS);
+    bool full = ++self->records - self->flushed >= max || self->block.size >= BLOCK_FULL_BYTES;
     return full ? s_flush (self) : 0;
 }
 

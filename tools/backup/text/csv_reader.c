@@ -138,13 +138,13 @@ static bool s_has_titles (const csv_reader_t *self)
             s_count_titles (self, "count"));
 }
 
-/*  Lists the cells in `titles`, if more than `least` of them have text. */
-static void s_note_titles (csv_reader_t *self, size_t least)
+/*  Lists the cells in `titles`, if more than `min` of them have text. */
+static void s_note_titles (csv_reader_t *self, size_t min)
 {
     size_t count = 0, size = json_array_size (self->cells);
     for (size_t i = 0; i < size; i++)
         count += line_reader_trim (s_cell (self, i)).size > 0;
-    if (count <= least || count <= self->titles_count)
+    if (count <= min || count <= self->titles_count)
         return;
     self->titles_count = count;
     buffer_trim (&self->titles);
@@ -172,7 +172,7 @@ static bool s_is_padded (bytes_t line, unsigned char delimiter)
 static bool s_is_header (csv_reader_t *self, bytes_t line)
 {
     /* The first line with several cells is the likely header. A title above it has one. */
-    size_t least = self->titles_count > 1 ? SIZE_MAX : self->titles_count;
+    size_t min = self->titles_count > 1 ? SIZE_MAX : self->titles_count;
     if (bytes_begin (line, bytes_text ("sep=")) && line_reader_trim (line).size <= 5)
         return false;
     for (const char *delimiter = ",;\t|"; *delimiter && line.size > 0; delimiter++) {
@@ -186,7 +186,7 @@ static bool s_is_header (csv_reader_t *self, bytes_t line)
             self->header_text = bytes_copy (line.data, line.size);
             return true;
         }
-        s_note_titles (self, least);
+        s_note_titles (self, min);
     }
     return false;
 }

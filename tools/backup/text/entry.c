@@ -338,7 +338,7 @@ static char *s_word (bytes_t json)
 
 /*  An integer, also as 5.0 or 5e3, or in a string. There "5.0" and "5,00" are 5; "5.000" may be
  *  5000, and is refused. */
-static bool s_read_integer (bytes_t json, int64_t least, int64_t most, int64_t *number)
+static bool s_read_integer (bytes_t json, int64_t min, int64_t max, int64_t *number)
 {
     char *text = s_word (json), *end;
     errno = 0;
@@ -348,8 +348,8 @@ static bool s_read_integer (bytes_t json, int64_t least, int64_t most, int64_t *
     if (whole && *end && (!json_text_is (json, '"') || strstr (text, "e+"))) {
         json_t *parsed = json_loads (text, JSON_DECODE_ANY, NULL);
         double real = json_real_value (parsed);
-        bool exact = real >= (double) -LIMIT_COUNT_MOST && real <= (double) LIMIT_COUNT_MOST;
-        *number = exact ? (int64_t) real : least - 1;
+        bool exact = real >= (double) -LIMIT_COUNT_MAX && real <= (double) LIMIT_COUNT_MAX;
+        *number = exact ? (int64_t) real : min - 1;
         whole = parsed && real >= (double) *number && real <= (double) *number;
         json_decref (parsed);
     } else {
@@ -358,7 +358,7 @@ static bool s_read_integer (bytes_t json, int64_t least, int64_t most, int64_t *
         whole = whole && end[strspn (end, " ")] == '\0';
     }
     free (text);
-    return whole && *number >= least && *number <= most;
+    return whole && *number >= min && *number <= max;
 }
 
 static bool s_read_time (bytes_t json, uint64_t *time_ms)

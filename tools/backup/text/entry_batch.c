@@ -21,7 +21,7 @@ static entries_t s_field (const entries_t *entries, size_t first)
 
 bool entry_batch_is_large (int64_t count)
 {
-    return count > LIMIT_COUNT_MOST || count < -LIMIT_COUNT_MOST;
+    return count > LIMIT_COUNT_MAX || count < -LIMIT_COUNT_MAX;
 }
 
 /*  `count` is the field's present one. */

@@ -132,10 +132,10 @@ static int64_t s_amount (int64_t from, int64_t to)
 {
     if (entry_batch_is_large (to))
         return 1; /* only so that the count exists: a restore does not begin a key that is over */
-    if (from < to - LIMIT_COUNT_MOST)
-        return LIMIT_COUNT_MOST;
-    if (from > to + LIMIT_COUNT_MOST)
-        return -LIMIT_COUNT_MOST;
+    if (from < to - LIMIT_COUNT_MAX)
+        return LIMIT_COUNT_MAX;
+    if (from > to + LIMIT_COUNT_MAX)
+        return -LIMIT_COUNT_MAX;
     return from == to ? 1 : to - from; /* an add of 0 would not create a count of 0 */
 }
 

@@ -58,8 +58,8 @@ const command_t command_backup = {
             "aside and fetches its data from those members.",
     .example = "  cartwheel --node tcp://127.0.0.1:7201 backup /var/backups/node2-monday\n",
     .words = COMMAND_FILES,
-    .least = 1,
-    .most = 1,
+    .min = 1,
+    .max = 1,
     .single = true,
     .run = s_run,
 };

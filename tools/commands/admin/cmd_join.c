@@ -77,7 +77,7 @@ const command_t command_join = {
             "cannot be undone, so first find your case in members.md.",
     .example = "  cartwheel --node tcp://127.0.0.1:7401 join tcp://127.0.0.1:7103\n",
     .options = s_options,
-    .most = 1,
+    .max = 1,
     .json = true,
     .single = true,
     .run = s_run,

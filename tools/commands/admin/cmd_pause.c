@@ -87,8 +87,8 @@ const command_t command_pause = {
         "serves no reads.",
     .example = "  cartwheel --node tcp://127.0.0.1:7401 pause anti_entropy\n",
     .words = "transfers hints anti_entropy all",
-    .least = 1,
-    .most = 1,
+    .min = 1,
+    .max = 1,
     .single = true,
     .run = s_pause,
 };
@@ -101,8 +101,8 @@ const command_t command_resume = {
             "is not an error if the work is not paused. Give exactly one --node.",
     .example = "  cartwheel --node tcp://127.0.0.1:7401 resume all\n",
     .words = "transfers hints anti_entropy all",
-    .least = 1,
-    .most = 1,
+    .min = 1,
+    .max = 1,
     .single = true,
     .run = s_resume,
 };
@@ -116,8 +116,8 @@ const command_t command_rate = {
             "receives, and to the hints that it delivers. Give exactly one --node. `cartwheel "
             "status --json` shows the current `rate`.",
     .example = "  cartwheel --node tcp://127.0.0.1:7401 rate 8MB\n",
-    .least = 1,
-    .most = 1,
+    .min = 1,
+    .max = 1,
     .single = true,
     .run = s_rate,
 };

@@ -95,7 +95,7 @@ static void s_print_loads (const loads_t *loads)
     static const char *const titles[] = {"NODE", ">SLOTS NOW", ">AFTER", NULL};
     table_t table;
     table_begin (&table, titles);
-    uint64_t total = 0, most = 0, nodes = 0;
+    uint64_t total = 0, max = 0, nodes = 0;
     if (loads->count)
         qsort (loads->items, loads->count, sizeof *loads->items, s_by_name);
     for (size_t i = 0; i < loads->count; i++) {
@@ -106,11 +106,11 @@ static void s_print_loads (const loads_t *loads)
                    load->would_be ? print_format ("%" PRIu64, load->after) : memory_string ("-"));
         total += load->after;
         nodes += load->would_be && (load->after > 0 || !loads->regions);
-        most = load->after > most ? load->after : most;
+        max = load->after > max ? load->after : max;
     }
     table_print (&table, stdout);
     table_end (&table);
-    double fullest = total ? (double) most * (double) nodes / (double) total : 0;
+    double fullest = total ? (double) max * (double) nodes / (double) total : 0;
     if (total)
         printf ("\nbalance after: max over mean %.2f\nThe fullest node would hold %.2f times the "
                 "average.\n",
@@ -340,8 +340,8 @@ const command_t command_plan = {
                "  cartwheel plan lose node1 node2\n",
     .options = s_options,
     .words = "join leave lose cut replicas spread",
-    .least = 1,
-    .most = LIMIT_MEMBERS_COUNT + 1,
+    .min = 1,
+    .max = LIMIT_MEMBERS_COUNT + 1,
     .json = true,
     .check = s_check,
     .run = s_run,

@@ -59,16 +59,16 @@ static double s_rate (const transfer_progress_t *self, double seconds)
 static void s_print (transfer_progress_t *self, double seconds)
 {
     uint64_t slots = self->last.slots;
-    uint64_t arrived = self->most - slots;
+    uint64_t arrived = self->max - slots;
     char left[40] = "";
     if (arrived > 0 && slots > 0)
         snprintf (left, sizeof left, "about %.0f s left, ",
                   seconds * (double) slots / (double) arrived);
     char *rest =
         print_format ("%" PRIu64 " of %" PRIu64 " slots to go, %s%zu moving now, %.0f keys/s",
-                      slots, self->most, left, self->last.moving, s_rate (self, seconds));
+                      slots, self->max, left, self->last.moving, s_rate (self, seconds));
     if (self->terminal)
-        print_bar (self->what, self->most ? (double) arrived / (double) self->most : 0, rest);
+        print_bar (self->what, self->max ? (double) arrived / (double) self->max : 0, rest);
     else
         fprintf (stderr, "%s: %s\n", self->what, rest);
     free (rest);
@@ -86,7 +86,7 @@ bool transfer_progress_show (transfer_progress_t *self, reading_t reading)
         self->first = reading.keys;
     self->begun = true;
     self->last = reading;
-    self->most = reading.slots > self->most ? reading.slots : self->most;
+    self->max = reading.slots > self->max ? reading.slots : self->max;
     bool still = now_s - self->moved_s >= STILL_S;
     if (still)
         self->moved_s = now_s + 5 * STILL_S;

@@ -25,7 +25,7 @@ typedef struct {
     bool shown; /* a bar is on the terminal */
     bool begun; /* there was a reading */
     reading_t last;
-    uint64_t most;  /* the highest number of slots left in any reading */
+    uint64_t max;   /* the highest number of slots left in any reading */
     uint64_t first; /* keys in the first reading */
     double began_s;
     double line_s;  /* when the last line was printed */

@@ -15,21 +15,21 @@
 /*  The drawn area and what it shows. */
 typedef struct {
     double top;
-    double x_least, x_most;
-    double y_least, y_most; /* on a logarithmic scale: of the logarithm */
+    double x_min, x_max;
+    double y_min, y_max; /* on a logarithmic scale: of the logarithm */
     bool logarithmic;
 } frame_t;
 
 static double s_x (const frame_t *frame, double x)
 {
-    double span = frame->x_most - frame->x_least;
-    return LEFT + (x - frame->x_least) / span * (WIDTH - LEFT - RIGHT);
+    double span = frame->x_max - frame->x_min;
+    return LEFT + (x - frame->x_min) / span * (WIDTH - LEFT - RIGHT);
 }
 
 static double s_y (const frame_t *frame, double y)
 {
     double value = frame->logarithmic ? log10 (y) : y;
-    double share = (value - frame->y_least) / (frame->y_most - frame->y_least);
+    double share = (value - frame->y_min) / (frame->y_max - frame->y_min);
     return frame->top + TOP + (1 - share) * (PANEL - TOP - BOTTOM);
 }
 
@@ -70,17 +70,17 @@ static void s_mark_y (FILE *file, const frame_t *frame, double value)
 static void s_draw_y (FILE *file, const frame_t *frame)
 {
     if (!frame->logarithmic) {
-        double step = s_step (frame->y_most, 4);
-        for (int i = 0; i * step <= frame->y_most * 1.0001; i++)
+        double step = s_step (frame->y_max, 4);
+        for (int i = 0; i * step <= frame->y_max * 1.0001; i++)
             s_mark_y (file, frame, i * step);
         return;
     }
-    bool fine = frame->y_most - frame->y_least < 2.5;
-    for (int power = (int) frame->y_least - 1; power <= frame->y_most + 1; power++)
+    bool fine = frame->y_max - frame->y_min < 2.5;
+    for (int power = (int) frame->y_min - 1; power <= frame->y_max + 1; power++)
         for (int times = 1; times <= 5; times += times == 1 ? 1 : 3) {
             double place = power + log10 (times);
-            if ((times == 1 || fine) && place >= frame->y_least - 1e-9 &&
-                place <= frame->y_most + 1e-9)
+            if ((times == 1 || fine) && place >= frame->y_min - 1e-9 &&
+                place <= frame->y_max + 1e-9)
                 s_mark_y (file, frame, times * pow (10, power));
         }
 }
@@ -89,9 +89,9 @@ static void s_draw_x (FILE *file, const frame_t *frame, const panel_t *panel)
 {
     double base = frame->top + PANEL - BOTTOM;
     fprintf (file, "<path d=\"M%d %.1fH%d\" stroke=\"" GREY "\"/>\n", LEFT, base, WIDTH - RIGHT);
-    double step = panel->x_labels ? 1 : fmax (s_step (frame->x_most - frame->x_least, 10), 1);
-    double first = ceil (frame->x_least / step);
-    for (size_t label = 0; (first + (double) label) * step <= frame->x_most * 1.0001; label++) {
+    double step = panel->x_labels ? 1 : fmax (s_step (frame->x_max - frame->x_min, 10), 1);
+    double first = ceil (frame->x_min / step);
+    for (size_t label = 0; (first + (double) label) * step <= frame->x_max * 1.0001; label++) {
         double value = (first + (double) label) * step;
         char text[32];
         s_number (value, text);
@@ -136,24 +136,24 @@ static void s_draw_names (FILE *file, const frame_t *frame, const panel_t *panel
 /*  Computes the axis ranges. A range is never empty, which avoids a division by 0. */
 static frame_t s_frame (const panel_t *panel, double top)
 {
-    frame_t frame = {.top = top, .x_most = 1, .logarithmic = panel->logarithmic};
-    double least = INFINITY, most = 0;
+    frame_t frame = {.top = top, .x_max = 1, .logarithmic = panel->logarithmic};
+    double min = INFINITY, max = 0;
     bool any = false;
     for (size_t i = 0; i < panel->count; i++)
         for (size_t j = 0; j < panel->series[i].count; j++) {
             double x = panel->series[i].x[j], y = panel->series[i].y[j];
-            frame.x_least = any ? fmin (frame.x_least, x) : x;
-            frame.x_most = fmax (frame.x_most, x);
+            frame.x_min = any ? fmin (frame.x_min, x) : x;
+            frame.x_max = fmax (frame.x_max, x);
             any = true;
-            most = fmax (most, y);
-            least = y > 0 ? fmin (least, y) : least;
+            max = fmax (max, y);
+            min = y > 0 ? fmin (min, y) : min;
         }
-    if (frame.x_least >= frame.x_most)
-        frame.x_least = frame.x_most - 1;
-    if (most <= 0)
-        most = least = 1;
-    frame.y_most = panel->logarithmic ? log10 (most * 1.1) : most * 1.05;
-    frame.y_least = panel->logarithmic ? log10 (least / 1.1) : 0;
+    if (frame.x_min >= frame.x_max)
+        frame.x_min = frame.x_max - 1;
+    if (max <= 0)
+        max = min = 1;
+    frame.y_max = panel->logarithmic ? log10 (max * 1.1) : max * 1.05;
+    frame.y_min = panel->logarithmic ? log10 (min / 1.1) : 0;
     return frame;
 }
 

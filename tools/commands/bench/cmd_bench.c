@@ -105,16 +105,16 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 }
 
 static const option_t s_options[] = {
-    {"--clients", "N", "number of connections", "4", .least = 1, .most = 500},
-    {"--depth", "N", "requests in flight per connection", "16", .least = 1, .most = 250},
-    {"--seconds", "N", "duration of the run", "10", .least = 1, .most = 86400},
-    {"--size", "BYTES", "size of each value", "1000", .most = LIMIT_VALUE_BYTES},
-    {"--reads", "PERCENT", "share of requests that are gets", "90", .most = 100},
-    {"--keys", "N", "number of keys", "10000", .least = 1, .most = 10000000},
+    {"--clients", "N", "number of connections", "4", .min = 1, .max = 500},
+    {"--depth", "N", "requests in flight per connection", "16", .min = 1, .max = 250},
+    {"--seconds", "N", "duration of the run", "10", .min = 1, .max = 86400},
+    {"--size", "BYTES", "size of each value", "1000", .max = LIMIT_VALUE_BYTES},
+    {"--reads", "PERCENT", "share of requests that are gets", "90", .max = 100},
+    {"--keys", "N", "number of keys", "10000", .min = 1, .max = 10000000},
     {"--rate", "N",
      "send N requests per second; the time that a request waits to be sent counts as latency "
      "(default: as fast as replies arrive)",
-     .least = 1, .most = 1000000},
+     .min = 1, .max = 1000000},
     {"--zipfian", .help = "send most requests to a few keys"},
     {"--clean", .help = "delete the keys afterwards"},
     {"--csv", "FILE", .help = "write the results of each second to FILE", .once = true},

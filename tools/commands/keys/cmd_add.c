@@ -65,8 +65,8 @@ const command_t command_add = {
                "  cartwheel add visits/14h --ttl 2h\n"
                "  cartwheel add sold --field 'book 4'\n",
     .options = s_options,
-    .least = 1,
-    .most = 2,
+    .min = 1,
+    .max = 2,
     .json = true,
     .check = quantity_check_ttl,
     .run = s_run,

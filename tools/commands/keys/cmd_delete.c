@@ -145,7 +145,7 @@ const command_t command_delete = {
                "  cartwheel delete cart --field milk\n"
                "  cartwheel delete --prefix cart/ --yes\n",
     .options = s_options,
-    .most = 1000,
+    .max = 1000,
     .check = s_check,
     .run = s_run,
 };

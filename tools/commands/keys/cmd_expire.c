@@ -67,8 +67,8 @@ const command_t command_expire = {
             "if there is no such key.",
     .example = "  cartwheel expire cart 30m\n",
     .options = s_set_options,
-    .least = 2,
-    .most = 2,
+    .min = 2,
+    .max = 2,
     .check = s_check,
     .run = s_set,
 };
@@ -81,8 +81,8 @@ const command_t command_persist = {
             "such key.",
     .example = "  cartwheel persist cart\n",
     .options = s_set_options,
-    .least = 1,
-    .most = 1,
+    .min = 1,
+    .max = 1,
     .run = s_set,
 };
 
@@ -100,8 +100,8 @@ const command_t command_ttl = {
             "such key.",
     .example = "  cartwheel ttl cart\n",
     .options = s_options,
-    .least = 1,
-    .most = 1,
+    .min = 1,
+    .max = 1,
     .json = true,
     .run = s_show,
 };

@@ -303,8 +303,8 @@ const command_t command_get = {
                "  cartwheel get cart --fields\n"
                "  cartwheel get --raw photo > photo.jpg\n",
     .options = s_options,
-    .least = 1,
-    .most = 1000,
+    .min = 1,
+    .max = 1000,
     .json = true,
     .check = s_check,
     .run = s_run,

@@ -127,8 +127,8 @@ const command_t command_put = {
                "  cartwheel put session7 anna --ttl 30m\n"
                "  cartwheel put photo - < photo.jpg\n",
     .options = s_options,
-    .least = 1,
-    .most = 2,
+    .min = 1,
+    .max = 2,
     .json = true,
     .check = s_check,
     .run = s_run,

@@ -52,10 +52,10 @@ static size_t s_read_changes (const options_t *options, cw_change_t *changes)
     return count;
 }
 
-static void s_print (const options_t *options, const cw_result_t *result, size_t most)
+static void s_print (const options_t *options, const cw_result_t *result, size_t max)
 {
-    int64_t *counts = memory_new (most, sizeof *counts);
-    size_t count = cw_counts (result, counts, most);
+    int64_t *counts = memory_new (max, sizeof *counts);
+    size_t count = cw_counts (result, counts, max);
     json_t *list = options->json ? json_array () : NULL;
     for (size_t i = 0; i < count; i++)
         if (list)
@@ -136,8 +136,8 @@ const command_t command_write = {
             "increment.",
     .example = "  cartwheel write cart put milk 2 delete eggs add clicks 1 --ttl 7d\n",
     .options = s_options,
-    .least = 1,
-    .most = 1 + 3 * LIMIT_CHANGES_COUNT,
+    .min = 1,
+    .max = 1 + 3 * LIMIT_CHANGES_COUNT,
     .json = true,
     .check = s_check,
     .run = s_run,

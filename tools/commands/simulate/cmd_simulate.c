@@ -102,10 +102,10 @@ static int s_read_replicas (const config_folder_t *folder, const options_t *opti
 {
     uint8_t first = folder->configs[0]->settings.n;
     order->replicas = (uint8_t) options_number (options, "--replicas");
-    unsigned most = order->replicas > first ? order->replicas : first;
-    if (order->replicas == 0 || most <= folder->count)
+    unsigned max = order->replicas > first ? order->replicas : first;
+    if (order->replicas == 0 || max <= folder->count)
         return 0;
-    command_say ("--replicas needs %u nodes here, and the folder has %zu", most, folder->count);
+    command_say ("--replicas needs %u nodes here, and the folder has %zu", max, folder->count);
     return -1;
 }
 
@@ -185,10 +185,10 @@ static const option_t s_options[] = {
     {"--cut", "A,B", .help = "cut the network between these two nodes"},
     {"--lose-region", "NAME", .help = "cut the power of this region"},
     {"--cut-region", "NAME", .help = "cut this region off from the others"},
-    {"--replicas", "N", "change n under load, before the failures", .least = 1,
-     .most = LIMIT_REPLICAS},
-    {"--minutes", "N", "simulated time", "10", .least = 1, .most = 60},
-    {"--seed", "N", "random seed; the same seed repeats a run", "1", .most = 1000000000},
+    {"--replicas", "N", "change n under load, before the failures", .min = 1,
+     .max = LIMIT_REPLICAS},
+    {"--minutes", "N", "simulated time", "10", .min = 1, .max = 60},
+    {"--seed", "N", "random seed; the same seed repeats a run", "1", .max = 1000000000},
     {0},
 };
 
@@ -206,8 +206,8 @@ const command_t command_simulate = {
     .example = "  cartwheel simulate ~/shop --lose node3 --cut node1,node2\n",
     .options = s_options,
     .words = COMMAND_FOLDERS,
-    .least = 1,
-    .most = 1,
+    .min = 1,
+    .max = 1,
     .json = true,
     .offline = true,
     .local = true,

@@ -21,7 +21,7 @@ static int s_is_config (const struct dirent *entry)
 }
 
 /*  Lists the configuration files. */
-static int s_list (config_folder_t *self, const char *path, size_t most)
+static int s_list (config_folder_t *self, const char *path, size_t max)
 {
     struct dirent **entries = NULL;
     int count = scandir (path, &entries, s_is_config, versionsort);
@@ -38,9 +38,9 @@ static int s_list (config_folder_t *self, const char *path, size_t most)
     free (entries);
     if (count == 0)
         command_say ("%s has no file NODE.cfg; config/three is an example of such a folder", path);
-    else if ((size_t) count > most)
-        command_say ("%s has %d nodes, but at most %zu can be simulated", path, count, most);
-    return count > 0 && (size_t) count <= most ? 0 : -1;
+    else if ((size_t) count > max)
+        command_say ("%s has %d nodes, but at most %zu can be simulated", path, count, max);
+    return count > 0 && (size_t) count <= max ? 0 : -1;
 }
 
 /*  Reads all files, so that all errors are reported at once. */
@@ -110,11 +110,11 @@ static void s_settle_seed (const config_folder_t *self, char *seed, size_t size)
         }
 }
 
-int config_folder_load (config_folder_t *self, const char *path, size_t most)
+int config_folder_load (config_folder_t *self, const char *path, size_t max)
 {
     int rc = 0;
     *self = (config_folder_t){0};
-    if (s_list (self, path, most) != 0 || s_read (self, path) != 0)
+    if (s_list (self, path, max) != 0 || s_read (self, path) != 0)
         return -1;
     for (size_t i = 1; i < self->count && rc == 0; i++) {
         rc = s_check_agreed (self, i);

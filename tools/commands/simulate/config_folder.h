@@ -15,9 +15,9 @@ typedef struct {
     size_t count;
 } config_folder_t;
 
-/*  Reads up to `most` files. Returns 0, or prints the errors and returns -1. Always call
+/*  Reads up to `max` files. Returns 0, or prints the errors and returns -1. Always call
  *  config_folder_clear afterwards. */
-int config_folder_load (config_folder_t *self, const char *path, size_t most);
+int config_folder_load (config_folder_t *self, const char *path, size_t max);
 void config_folder_clear (config_folder_t *self);
 
 /*  The index of the node with that name, or `count`. */

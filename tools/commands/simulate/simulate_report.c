@@ -184,7 +184,7 @@ static void s_print_notes (const trial_t *trial)
         printf ("%" PRIu64 " read%s showed more than one value, for the application to merge\n",
                 conflicts, conflicts == 1 ? "" : "s");
     printf ("assumed: %.1f to %.1f ms between nodes, up to %.0f ms for a flush to disk\n",
-            TRIAL_LINK_LEAST_US / 1e3, TRIAL_LINK_MOST_US / 1e3, TRIAL_FLUSH_MOST_US / 1e3);
+            TRIAL_LINK_MIN_US / 1e3, TRIAL_LINK_MAX_US / 1e3, TRIAL_FLUSH_MAX_US / 1e3);
     if (trial->regions)
         printf ("assumed: a round trip of %.0f ms between regions, and the quorum `local`\n",
                 2 * TRIAL_FAR_US / 1e3);

@@ -190,17 +190,17 @@ static bool s_is_denied (const listener_t *self)
     return true;
 }
 
-/*  Polls the streams, and the `others` items before them, for `most_ms`; -1: without a limit. */
-static void s_wait (const listener_t *self, struct pollfd *items, size_t others, int most_ms)
+/*  Polls the streams, and the `others` items before them, for `max_ms`; -1: without a limit. */
+static void s_wait (const listener_t *self, struct pollfd *items, size_t others, int max_ms)
 {
     for (size_t i = 0; i < self->count; i++) {
         items[others + i] = stream_pollfd (&self->sources[i].stream);
         /* A read may have met the end of a stream that was up at the last look. */
         bool up = self->sources[i].up && zmtp_ready (self->sources[i].stream.zmtp);
-        if (!up && (most_ms < 0 || most_ms > STREAM_TICK_MS))
-            most_ms = STREAM_TICK_MS;
+        if (!up && (max_ms < 0 || max_ms > STREAM_TICK_MS))
+            max_ms = STREAM_TICK_MS;
     }
-    poll (items, others + self->count, most_ms);
+    poll (items, others + self->count, max_ms);
 }
 
 /*  Waits for the first connection, so that a wrong endpoint causes an error. */
@@ -316,7 +316,7 @@ const command_t command_monitor = {
     .options = s_options,
     .words = "stats member peer transfer handoff repair store log",
     .repeats = true,
-    .most = 64,
+    .max = 64,
     .json = true,
     .offline = true,
     .check = s_check,

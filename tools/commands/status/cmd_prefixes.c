@@ -92,8 +92,8 @@ static const option_t s_options[] = {
      .once = true},
     {KEY_DATABASE_OPTION},
     {"--sample", "N",
-     "read N keys, however long that takes (default: 20000, or those of 5 seconds)", .least = 1,
-     .most = 1000000000},
+     "read N keys, however long that takes (default: 20000, or those of 5 seconds)", .min = 1,
+     .max = 1000000000},
     {0},
 };
 

@@ -115,7 +115,7 @@ static void s_print_nodes (const tally_ring_t *tally)
     table_t table;
     table_begin (&table, titles);
     double fullest = 0;
-    uint64_t most = 0;
+    uint64_t max = 0;
     size_t holders = 0;
     const ring_node_t **sorted = s_sort (tally);
     for (size_t at = 0; sorted[at]; at++) {
@@ -125,7 +125,7 @@ static void s_print_nodes (const tally_ring_t *tally)
         if (fair > 0 && (double) tally->slots[i] / fair > fullest)
             fullest = (double) tally->slots[i] / fair;
         holders += s_stays (node);
-        most = tally->slots[i] > most ? tally->slots[i] : most;
+        max = tally->slots[i] > max ? tally->slots[i] : max;
         table_add (&table, print_text (node->name, false));
         table_add (&table, node->zone.size ? print_text (node->zone, false) : memory_string ("-"));
         table_add (&table, print_format ("%.4g", node->weight));
@@ -141,7 +141,7 @@ static void s_print_nodes (const tally_ring_t *tally)
     table_end (&table);
     double mean = holders ? (double) tally->total / (double) holders : 0;
     printf ("\nbalance: max over mean %.2f; the fullest node has %.2f times its fair share\n",
-            mean > 0 ? (double) most / mean : 0, fullest);
+            mean > 0 ? (double) max / mean : 0, fullest);
 }
 
 /*  Each zone once, with its nodes and slots, in the order of the table above. */

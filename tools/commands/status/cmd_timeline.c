@@ -276,7 +276,7 @@ const command_t command_timeline = {
     .options = s_options,
     .words = "stats member peer transfer handoff repair store log",
     .repeats = true,
-    .most = 64,
+    .max = 64,
     .json = true,
     .run = s_run,
 };

@@ -323,10 +323,10 @@ static void s_print_table (const top_t *self, unsigned which, const column_t *so
 /*  Breaks a text into lines at its spaces. Returns the number of lines. */
 static unsigned s_wrap (const char *text, FILE *file)
 {
-    size_t most = print_columns (STDOUT_FILENO);
+    size_t max = print_columns (STDOUT_FILENO);
     unsigned lines = 0;
     for (; *text; lines++) {
-        size_t size = (size_t) (utf8_skip (text, most) - text);
+        size_t size = (size_t) (utf8_skip (text, max) - text);
         const char *space = text[size] ? memrchr (text, ' ', size + 1) : NULL;
         size = space ? (size_t) (space - text) : size;
         fprintf (file, "%.*s\n", (int) size, text);

@@ -54,14 +54,14 @@ void screen_draw (const screen_t *self, const char *text, unsigned title, unsign
     fputs (HOME, stdout);
     for (unsigned line = 0; *text && line < size.ws_row; line++) {
         int length = (int) strcspn (text, "\n");
-        int most = (int) (utf8_skip (text, size.ws_col) - text);
+        int max = (int) (utf8_skip (text, size.ws_col) - text);
         unsigned row = line < title ? UINT_MAX : (line - title) % period;
         bool red = row < 64 && (bad >> row & 1) != 0;
         const char *style = row == 0 ? REVERSE : red && self->coloured ? RED : "";
         /* No newline on the last row, which would scroll the page. Erasing after a full line would
          * take its last character. */
         printf ("%s" REST_OF_LINE "%s%.*s" PLAIN, line ? "\r\n" : "", style,
-                length < most ? length : most, text);
+                length < max ? length : max, text);
         text += length + (text[length] == '\n');
     }
     fputs (REST_OF_PAGE, stdout);

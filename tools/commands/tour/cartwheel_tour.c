@@ -12,7 +12,7 @@
 #include "steps.h"
 
 #define TOUR_CLIENTS 16
-#define TOUR_CLIENTS_MOST 512
+#define TOUR_CLIENTS_MAX 512
 #define TOUR_WAIT_S 120
 
 static const char s_help[] =
@@ -36,15 +36,15 @@ static const char s_help[] =
     "Example:\n"
     "  cartwheel tour -- --records 3000\n";
 
-static int s_number (const char *name, const char *text, size_t most, size_t *number)
+static int s_number (const char *name, const char *text, size_t max, size_t *number)
 {
     char *end = NULL;
     unsigned long long value = strtoull (text, &end, 10);
-    if (*text >= '0' && *text <= '9' && !*end && value >= 1 && value <= most) {
+    if (*text >= '0' && *text <= '9' && !*end && value >= 1 && value <= max) {
         *number = (size_t) value;
         return 0;
     }
-    tour_complain ("%s must be a whole number from 1 to %zu, not \"%s\"", name, most, text);
+    tour_complain ("%s must be a whole number from 1 to %zu, not \"%s\"", name, max, text);
     return -1;
 }
 
@@ -53,7 +53,7 @@ static int s_take (tour_t *tour, const char *name, const char *value)
     if (!strcmp (name, "--records"))
         return s_number (name, value, 100000000, &tour->limit);
     if (!strcmp (name, "--clients"))
-        return s_number (name, value, TOUR_CLIENTS_MOST, &tour->clients);
+        return s_number (name, value, TOUR_CLIENTS_MAX, &tour->clients);
     if (!strcmp (name, "--wait"))
         return s_number (name, value, 86400, &tour->wait_s);
     if (!strcmp (name, "--file"))

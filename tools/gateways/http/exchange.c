@@ -264,18 +264,17 @@ bool exchange_has_json (exchange_t *self)
     return !self->code;
 }
 
-json_t *exchange_take_array (exchange_t *self, unsigned least, unsigned most, const char *items)
+json_t *exchange_take_array (exchange_t *self, unsigned min, unsigned max, const char *items)
 {
     json_error_t error;
     json_t *array = json_loadb ((const char *) self->body.data, self->body.size,
                                 JSON_ALLOW_NUL | JSON_REJECT_DUPLICATES, &error);
     buffer_clear (&self->body);
-    if (json_is_array (array) && json_array_size (array) >= least &&
-        json_array_size (array) <= most)
+    if (json_is_array (array) && json_array_size (array) >= min && json_array_size (array) <= max)
         return array;
     self->order.call.status = CW_BAD_REQUEST;
     snprintf (self->order.why, sizeof self->order.why,
-              "the body must be a JSON array of %u to %u %s%s%s", least, most, items,
+              "the body must be a JSON array of %u to %u %s%s%s", min, max, items,
               array ? "" : "; it is not valid: ", array ? "" : error.text);
     json_decref (array);
     return NULL;

@@ -120,9 +120,9 @@ bool exchange_is_refused (exchange_t *self);
 
 /*  Whether the body is declared as JSON. If not, responds with an error. */
 bool exchange_has_json (exchange_t *self);
-/*  Parses and frees the body, an array of `least` to `most` items. If it is none, sets the order's
+/*  Parses and frees the body, an array of `min` to `max` items. If it is none, sets the order's
  *  error and returns NULL. A worker thread may call this. */
-json_t *exchange_take_array (exchange_t *self, unsigned least, unsigned most, const char *items);
+json_t *exchange_take_array (exchange_t *self, unsigned min, unsigned max, const char *items);
 
 /*  Starts the clock of a complete request. Returns false if too little of its time is left. */
 bool exchange_is_in_time (exchange_t *self);

@@ -110,8 +110,8 @@ static void s_route (exchange_t *self, const char *path, const char *method)
         if (route->path[size - 1] == '/')
             s_take_key (self, path + size);
         exchange_take_input (self);
-        size_t most = input_body_most (&self->input);
-        buffer_init (&self->body, most ? most : sizeof s_empty_body - 1);
+        size_t max = input_body_max (&self->input);
+        buffer_init (&self->body, max ? max : sizeof s_empty_body - 1);
         return;
     }
     if (!allowed[0]) {
@@ -189,7 +189,7 @@ static uint64_t s_announced (const exchange_t *self)
 
 static void s_refuse_body (exchange_t *self)
 {
-    if (input_body_most (&self->input))
+    if (input_body_max (&self->input))
         exchange_fail (self, CW_TOO_LARGE, "the request body is too large");
     else
         exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
@@ -244,7 +244,7 @@ static void s_begin (exchange_t *self)
     uint64_t waited_ms = self->body.size ? http_server_waited_ms (self->connection) : 0;
     self->waited_ms = MAX (self->waited_ms, waited_ms);
     body_sum_verify (&self->input, buffer_view (&self->body));
-    if (self->body.size && !input_body_most (&self->input) &&
+    if (self->body.size && !input_body_max (&self->input) &&
         !bytes_equal (buffer_view (&self->body), bytes_text (s_empty_body)))
         s_refuse_body (self);
     else if (exchange_is_refused (self))
@@ -445,10 +445,10 @@ void gateway_serve (gateway_t *self, int signals)
         gateway_monitor_tend (&self->monitor, self->checks.until_ms > 0, self->exchanges > 0);
         size_t count = STORE + gateway_poll (self, items + STORE);
         items[SIGNALS].revents = 0;
-        long most_ms = multiplexer_wait_ms (self->multiplexer,
-                                            self->ends ? GATEWAY_END_LOOK_MS : GATEWAY_LOOK_MS);
+        long max_ms = multiplexer_wait_ms (self->multiplexer,
+                                           self->ends ? GATEWAY_END_LOOK_MS : GATEWAY_LOOK_MS);
         poll (items, count + watches_poll (&self->watches, items + count),
-              (int) http_server_timeout_ms (&self->http, most_ms));
+              (int) http_server_timeout_ms (&self->http, max_ms));
         multiplexer_cork (self->multiplexer, true);
         gateway_work (self, items + STORE);
         if (items[MONITOR].revents)

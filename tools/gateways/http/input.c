@@ -25,11 +25,11 @@ typedef enum { NUMBER, FLAG, BYTES, HEADER, BODY } kind_t;
 typedef struct {
     const char *name;
     kind_t kind;
-    unsigned on;         /* the requests that take it */
-    int64_t least, most; /* of a number, or of the size in bytes */
-    unsigned idle;       /* the requests that ignore it, as it cannot change their result */
-    const char *only;    /* a header's allowed values, separated by spaces; NULL: any */
-    const char *advice;  /* for a request that does not take the header */
+    unsigned on;        /* the requests that take it */
+    int64_t min, max;   /* of a number, or of the size in bytes */
+    unsigned idle;      /* the requests that ignore it, as it cannot change their result */
+    const char *only;   /* a header's allowed values, separated by spaces; NULL: any */
+    const char *advice; /* for a request that does not take the header */
 } row_t;
 
 #define ON_KEY (ON_GET | ON_PUT | ON_DELETE | ON_ADD)
@@ -50,33 +50,33 @@ static const char s_no_resend[] = "the gateway cannot recognize its resend, and 
 static const char s_no_override[] = "send the request with the method itself";
 
 static const row_t s_rows[] = {
-    {"op", BYTES, ON_JSON, .most = INT64_MAX},
-    {"key", BYTES, ON_CALL | ON_NAMED, .least = 1, .most = LIMIT_KEY_BYTES},
-    {"value", BYTES, ON_JSON_PUT, .most = INT64_MAX, .idle = ON_CALL_GET},
-    {"etag", BYTES, ON_CALL_PUT | ON_CALL_DELETE, .most = INT64_MAX, .idle = ON_CALL_GET},
+    {"op", BYTES, ON_JSON, .max = INT64_MAX},
+    {"key", BYTES, ON_CALL | ON_NAMED, .min = 1, .max = LIMIT_KEY_BYTES},
+    {"value", BYTES, ON_JSON_PUT, .max = INT64_MAX, .idle = ON_CALL_GET},
+    {"etag", BYTES, ON_CALL_PUT | ON_CALL_DELETE, .max = INT64_MAX, .idle = ON_CALL_GET},
     {"id", BYTES, .idle = ON_CALL},
-    {"field", BYTES, ON_KEY | ON_TTL | ON_JSON, .least = 1, .most = LIMIT_FIELD_BYTES},
-    {"fields", FLAG, ON_GET | ON_CALL_GET, .most = 1},
-    {"times", FLAG, ON_GET | ON_CALL_GET, .most = 1},
-    {"newest", FLAG, ON_GET | ON_CALL_GET, .most = 1},
-    {"sum", FLAG, ON_GET | ON_CALL_GET, .most = 1},
-    {"ttl", NUMBER, ON_PUT | ON_JSON_PUT | ON_ADD | ON_CALL_ADD | ON_PATCH | ON_EXPIRE, .least = 1,
-     .most = LIMIT_TTL_S},
-    {"keep_ttl", FLAG, ON_PUT | ON_CALL_PUT | ON_PATCH, .most = 1},
-    {"atomic", FLAG, ON_GET | ON_PUT | ON_DELETE | ON_PATCH, .most = 1},
-    {"persist", FLAG, ON_PATCH, .most = 1},
-    {"amount", NUMBER, ON_ANY_ADD, .least = -LIMIT_COUNT_MOST, .most = LIMIT_COUNT_MOST},
-    {"r", NUMBER, ON_QUORUM | ON_TTL, .least = 1, .most = LIMIT_REPLICAS},
-    {"w", NUMBER, ON_QUORUM | ON_END, .least = 1, .most = LIMIT_REPLICAS, .idle = ON_READ},
-    {"strict", FLAG, ON_QUORUM | ON_TTL | ON_END, .most = 1},
-    {"quorum", BYTES, ON_QUORUM | ON_TTL | ON_END | ON_LIST, .most = INT64_MAX},
-    {"timeout", NUMBER, ON_KEY | ON_TTL | ON_END, .least = 1, .most = 60000,
+    {"field", BYTES, ON_KEY | ON_TTL | ON_JSON, .min = 1, .max = LIMIT_FIELD_BYTES},
+    {"fields", FLAG, ON_GET | ON_CALL_GET, .max = 1},
+    {"times", FLAG, ON_GET | ON_CALL_GET, .max = 1},
+    {"newest", FLAG, ON_GET | ON_CALL_GET, .max = 1},
+    {"sum", FLAG, ON_GET | ON_CALL_GET, .max = 1},
+    {"ttl", NUMBER, ON_PUT | ON_JSON_PUT | ON_ADD | ON_CALL_ADD | ON_PATCH | ON_EXPIRE, .min = 1,
+     .max = LIMIT_TTL_S},
+    {"keep_ttl", FLAG, ON_PUT | ON_CALL_PUT | ON_PATCH, .max = 1},
+    {"atomic", FLAG, ON_GET | ON_PUT | ON_DELETE | ON_PATCH, .max = 1},
+    {"persist", FLAG, ON_PATCH, .max = 1},
+    {"amount", NUMBER, ON_ANY_ADD, .min = -LIMIT_COUNT_MAX, .max = LIMIT_COUNT_MAX},
+    {"r", NUMBER, ON_QUORUM | ON_TTL, .min = 1, .max = LIMIT_REPLICAS},
+    {"w", NUMBER, ON_QUORUM | ON_END, .min = 1, .max = LIMIT_REPLICAS, .idle = ON_READ},
+    {"strict", FLAG, ON_QUORUM | ON_TTL | ON_END, .max = 1},
+    {"quorum", BYTES, ON_QUORUM | ON_TTL | ON_END | ON_LIST, .max = INT64_MAX},
+    {"timeout", NUMBER, ON_KEY | ON_TTL | ON_END, .min = 1, .max = 60000,
      .idle = ON_LIST | ON_BULK},
-    {"prefix", BYTES, ON_LIST | ON_WATCH | ON_PREFIXES, .most = LIMIT_KEY_BYTES},
-    {"all", FLAG, ON_WATCH, .most = 1},
-    {"ready", FLAG, ON_WATCH, .most = 1},
-    {"after", BYTES, ON_LIST, .most = INT64_MAX},
-    {"limit", NUMBER, ON_LIST, .least = 1, .most = LIMIT_HTTP_KEYS_COUNT},
+    {"prefix", BYTES, ON_LIST | ON_WATCH | ON_PREFIXES, .max = LIMIT_KEY_BYTES},
+    {"all", FLAG, ON_WATCH, .max = 1},
+    {"ready", FLAG, ON_WATCH, .max = 1},
+    {"after", BYTES, ON_LIST, .max = INT64_MAX},
+    {"limit", NUMBER, ON_LIST, .min = 1, .max = LIMIT_HTTP_KEYS_COUNT},
     {"_", BYTES, .idle = ON_ALL},
 
     {"If-Match", HEADER, ON_PUT | ON_DELETE | ON_PATCH,
@@ -99,9 +99,9 @@ static const row_t s_rows[] = {
     {"X-HTTP-Method", HEADER, .advice = s_no_override},
     {"X-Method-Override", HEADER, .advice = s_no_override},
 
-    {"a value", BODY, ON_PUT, .most = LIMIT_VALUE_BYTES},
-    {"calls", BODY, ON_BULK | ON_PATCH, .most = LIMIT_HTTP_BULK_BYTES},
-    {"a change", BODY, ON_MEMBERS, .most = 4096},
+    {"a value", BODY, ON_PUT, .max = LIMIT_VALUE_BYTES},
+    {"calls", BODY, ON_BULK | ON_PATCH, .max = LIMIT_HTTP_BULK_BYTES},
+    {"a change", BODY, ON_MEMBERS, .max = 4096},
     {0},
 };
 
@@ -170,11 +170,11 @@ cw_call_options_t input_options (const input_t *self)
     return with;
 }
 
-size_t input_body_most (const input_t *self)
+size_t input_body_max (const input_t *self)
 {
     for (const row_t *row = s_rows; row->name; row++)
         if (row->kind == BODY && (row->on & self->on))
-            return (size_t) row->most;
+            return (size_t) row->max;
     return 0;
 }
 
@@ -282,17 +282,17 @@ static void s_check (input_t *self, const input_value_t *value, bool readable)
     if (!strcmp (row->name, "quorum") && !bytes_equal (value->bytes, bytes_text ("local")) &&
         !bytes_equal (value->bytes, bytes_text ("each")))
         input_refuse (self, "quorum must be local or each");
-    if (readable && measure >= row->least && measure <= row->most)
+    if (readable && measure >= row->min && measure <= row->max)
         return;
     if (row->kind == FLAG)
         s_refuse (self, print_format ("%s must be %s", row->name,
                                       self->on & ON_JSON ? "true or false" : "0 or 1"));
     else if (row->kind == NUMBER)
         s_refuse (self, print_format ("%s must be a whole number from %" PRId64 " to %" PRId64,
-                                      row->name, row->least, row->most));
+                                      row->name, row->min, row->max));
     else if (readable)
         s_refuse (self, print_format ("%s must have %" PRId64 " to %" PRId64 " bytes", row->name,
-                                      row->least, row->most));
+                                      row->min, row->max));
     else
         s_refuse (self, print_format ("%s must be a string, or {\"base64\": \"...\"} with valid "
                                       "base64",

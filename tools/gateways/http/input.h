@@ -71,7 +71,7 @@ void input_refuse (input_t *self, const char *sentence);
 void input_clear (input_t *self);
 
 /*  The largest body that the request takes; 0: it takes none. */
-size_t input_body_most (const input_t *self);
+size_t input_body_max (const input_t *self);
 
 /*  These read a value by name. They assert that the table has such a row. */
 bool input_has (const input_t *self, const char *name);

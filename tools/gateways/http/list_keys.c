@@ -29,9 +29,9 @@ static char *s_write_cursor (const listing_t *listing)
     bytes_write_number (bytes + 4, listing->pager.partition, 4);
     if (listing->pager.after.size)
         memcpy (bytes + LISTING_HEAD_BYTES, listing->pager.after.data, listing->pager.after.size);
-    size_t most = sodium_base64_ENCODED_LEN (size, LISTING_VARIANT);
-    char *text = memory_new (most, 1);
-    sodium_bin2base64 (text, most, bytes, size, LISTING_VARIANT);
+    size_t max = sodium_base64_ENCODED_LEN (size, LISTING_VARIANT);
+    char *text = memory_new (max, 1);
+    sodium_bin2base64 (text, max, bytes, size, LISTING_VARIANT);
     free (bytes);
     return text;
 }

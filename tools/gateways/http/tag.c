@@ -36,11 +36,11 @@ char *tag_make (cw_bytes_t context, uint64_t digest)
 {
     if (!tag_holds (context.size))
         return print_format ("\"~%016" PRIx64 ".%016" PRIx64 "\"", tag_hash (context), digest);
-    size_t most = sodium_base64_ENCODED_LEN (context.size, TAG_VARIANT); /* with a NUL */
-    char *text = memory_new (most + TAG_DIGEST_CHARS + 3, 1);
+    size_t max = sodium_base64_ENCODED_LEN (context.size, TAG_VARIANT); /* with a NUL */
+    char *text = memory_new (max + TAG_DIGEST_CHARS + 3, 1);
     text[0] = '"';
-    sodium_bin2base64 (text + 1, most, context.data, context.size, TAG_VARIANT);
-    snprintf (text + most, TAG_DIGEST_CHARS + 3, ".%016" PRIx64 "\"", digest);
+    sodium_bin2base64 (text + 1, max, context.data, context.size, TAG_VARIANT);
+    snprintf (text + max, TAG_DIGEST_CHARS + 3, ".%016" PRIx64 "\"", digest);
     return text;
 }
 

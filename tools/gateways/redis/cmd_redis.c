@@ -45,9 +45,9 @@ static const option_t s_options[] = {
     {"--max-wait", "MS",
      "answer TRYAGAIN if a command cannot begin within this time, also in a pipeline, unless it "
      "writes a session; for servers that put all visitors on one connection",
-     .least = 1, .most = 3600000},
-    {"--slowlog", "MS", "keep commands that take this long for SLOWLOG", .least = 1,
-     .most = 3600000, .preset = "100"},
+     .min = 1, .max = 3600000},
+    {"--slowlog", "MS", "keep commands that take this long for SLOWLOG", .min = 1, .max = 3600000,
+     .preset = "100"},
     {"--allow-flush", .help = "allow FLUSHDB and FLUSHALL, which delete keys in the whole cluster"},
     {"--metrics", "ADDRESS:PORT",
      .help = "serve /metrics for Prometheus, and /ready for load balancers, on this address"},

@@ -422,7 +422,7 @@ void connections_accept (connections_t *self, int socket, bool asks_sentinel)
 {
     static const char full[] = "-ERR max number of clients reached\r\n";
     service_t *service = self->service;
-    bool room = service->figures.connections < self->most;
+    bool room = service->figures.connections < self->max;
     if (!room && self->strangers.count > 0) {
         service->figures.rejected++;
         s_end (TAILQ_FIRST (&self->strangers.all)->connection, true);
@@ -487,21 +487,21 @@ static void s_log_eviction (connections_t *self, const connection_t *largest, si
 static bool s_evict (connections_t *self)
 {
     connection_t *largest = NULL;
-    size_t most = 0, sum = 0;
+    size_t max = 0, sum = 0;
     for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link)) {
         if ((!one->socket && one->caller.quits) || one->caller.stranger)
             continue;
         size_t bytes = one->held_bytes + one->caller.request_bytes + one->caller.reply_bytes;
         sum += bytes;
-        if (bytes > most) {
-            most = bytes;
+        if (bytes > max) {
+            max = bytes;
             largest = one;
         }
     }
     if (!largest || sum <= LIMIT_REDIS_HELD_BYTES)
         return false;
     self->service->figures.evicted++;
-    s_log_eviction (self, largest, most);
+    s_log_eviction (self, largest, max);
     s_end (largest, true);
     return true;
 }

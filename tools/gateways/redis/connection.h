@@ -25,7 +25,7 @@ typedef struct connections {
     service_t *service;
     struct event_base *base;
     SSL_CTX *tls; /* NULL: none */
-    size_t most;  /* connections */
+    size_t max;   /* connections */
     LIST_HEAD (, connection) all;
     connection_queue_t strangers; /* open, and not logged in */
     connection_queue_t waiting,

@@ -71,7 +71,7 @@ static void s_on_accept (struct evconnlistener *acceptor, int socket, struct soc
     else
         connections_accept (&self->connections, socket, asks_sentinel);
     if (self->service.figures.rejected > rejected)
-        listener_log_full (&self->listener, self->connections.most);
+        listener_log_full (&self->listener, self->connections.max);
 }
 
 /*  Without a free descriptor the listener stays readable, so it rests until the next tick. */
@@ -374,7 +374,7 @@ static command_exit_t s_listen (redis_server_t *self, const options_t *options)
     }
     self->service.tls = &listener->tls;
     self->service.port = listener->endpoint.port;
-    self->connections.most = listener_make_room (LIMIT_REDIS_CONNECTIONS_COUNT);
+    self->connections.max = listener_make_room (LIMIT_REDIS_CONNECTIONS_COUNT);
     self->connections.base = event_base_new ();
     self->service.sentinel = options_given (options, "--sentinel") ? &self->sentinel : NULL;
     result = s_open_port (self, PORT_DATA, listener);

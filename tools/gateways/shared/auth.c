@@ -10,7 +10,7 @@
 #include "messages/memory.h"
 #include "tools/common/secret_line.h"
 
-#define AUTH_TOKEN_CHARS_MOST 1024u
+#define AUTH_TOKEN_CHARS_MAX 1024u
 
 const secret_t auth_token = {"token", "CARTWHEEL_HTTP_TOKEN", true};
 
@@ -40,7 +40,7 @@ static int s_take (const secret_t *secret, bool may_be_short, const char *file, 
 
 static int s_read (const secret_t *secret, bool may_be_short, const char *file, char **token)
 {
-    char text[AUTH_TOKEN_CHARS_MOST + 1] = "";
+    char text[AUTH_TOKEN_CHARS_MAX + 1] = "";
     *token = NULL;
     const char *variable = getenv (secret->variable);
     if (!file && variable && *variable) {

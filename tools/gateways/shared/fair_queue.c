@@ -139,12 +139,12 @@ fair_entry_t *fair_queue_next (fair_queue_t *self, bool (*admits) (fair_entry_t 
                                uint64_t now_ms)
 {
     for (;;) {
-        fair_entry_t *best = NULL, *least = NULL;
+        fair_entry_t *best = NULL, *min = NULL;
         for (flow_t *flow = TAILQ_FIRST (&self->flows), *next; flow; flow = next) {
             fair_entry_t *first = s_first (self, flow, now_ms);
             next = TAILQ_NEXT (flow, link);
-            if (first && (!least || s_claim (first) < s_claim (least)))
-                least = first;
+            if (first && (!min || s_claim (first) < s_claim (min)))
+                min = first;
             if (first && (!best || flow->places < best->flow->places) &&
                 fair_queue_has_room (self, flow->kind) && (!admits || admits (first, now_ms)))
                 best = first;
@@ -153,8 +153,8 @@ fair_entry_t *fair_queue_next (fair_queue_t *self, bool (*admits) (fair_entry_t 
                 free (flow);
             }
         }
-        if (!best && least && s_is_within_share (self, least))
-            best = least;
+        if (!best && min && s_is_within_share (self, min))
+            best = min;
         if (!best || s_classify (self, best) == best->flow)
             return best;
         fair_queue_remove (best); /* A reply has told its size while it waited. */

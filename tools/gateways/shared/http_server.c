@@ -396,11 +396,11 @@ int http_server_descriptor (const http_server_t *self)
 
 /*  While a TLS handshake waits for its client, libmicrohttpd 0.9.75 asks for a time-out of 0, which
  *  would take a whole core. So a long series of those gets a pause, which any event ends. */
-long http_server_timeout_ms (http_server_t *self, long most_ms)
+long http_server_timeout_ms (http_server_t *self, long max_ms)
 {
     MHD_UNSIGNED_LONG_LONG wait_ms;
-    if (MHD_get_timeout (self->daemon, &wait_ms) != MHD_YES || (long) wait_ms >= most_ms)
-        return most_ms;
+    if (MHD_get_timeout (self->daemon, &wait_ms) != MHD_YES || (long) wait_ms >= max_ms)
+        return max_ms;
     self->hurried = self->listener.tls.enabled && wait_ms == 0 ? self->hurried + 1 : 0;
     if (self->hurried < HTTP_SERVER_HURRIED_COUNT)
         return (long) wait_ms;

@@ -60,9 +60,9 @@ void http_server_end (http_server_t *self);
 /*  "http" or "https". */
 const char *http_server_scheme (const http_server_t *self);
 
-/*  The descriptor to poll for input, and the poll's time-out, at most `most_ms`. */
+/*  The descriptor to poll for input, and the poll's time-out, at most `max_ms`. */
 int http_server_descriptor (const http_server_t *self);
-long http_server_timeout_ms (http_server_t *self, long most_ms);
+long http_server_timeout_ms (http_server_t *self, long max_ms);
 /*  Serves the connections, after that poll. Call it once a second or more often. */
 void http_server_run (http_server_t *self);
 /*  Notes that the connection's request has passed the access checks. */

@@ -258,16 +258,16 @@ void multiplexer_cork (multiplexer_t *self, bool corked)
             dispatcher_cork (self->paths[i].dispatcher, corked);
 }
 
-long multiplexer_wait_ms (const multiplexer_t *self, long most_ms)
+long multiplexer_wait_ms (const multiplexer_t *self, long max_ms)
 {
     uint64_t now_ms = clock_now_ms ();
     for (size_t i = 0; self && i < self->count; i++) {
         const dispatcher_t *dispatcher = self->paths[i].dispatcher;
         uint64_t due_ms = dispatcher ? dispatcher_due_ms (dispatcher) : UINT64_MAX;
-        if (due_ms < now_ms + (uint64_t) most_ms)
-            most_ms = due_ms > now_ms ? (long) (due_ms - now_ms) : 0;
+        if (due_ms < now_ms + (uint64_t) max_ms)
+            max_ms = due_ms > now_ms ? (long) (due_ms - now_ms) : 0;
     }
-    return self ? fair_queue_wait_ms (&self->queue, most_ms) : most_ms;
+    return self ? fair_queue_wait_ms (&self->queue, max_ms) : max_ms;
 }
 
 void multiplexer_set_wording (multiplexer_t *self, multiplexer_reword_fn *reword)

@@ -76,8 +76,8 @@ size_t multiplexer_poll (multiplexer_t *self, struct pollfd *items);
 /*  A number for an item's connection. While it stays the same and is not 0, so does the socket. */
 uint64_t multiplexer_connection (const multiplexer_t *self, size_t item);
 void multiplexer_cork (multiplexer_t *self, bool corked);
-/*  The time until multiplexer_work is due, `most_ms` at most. `self` may be NULL. */
-long multiplexer_wait_ms (const multiplexer_t *self, long most_ms);
+/*  The time until multiplexer_work is due, `max_ms` at most. `self` may be NULL. */
+long multiplexer_wait_ms (const multiplexer_t *self, long max_ms);
 /*  Calls `done` for the orders that have ended, after a poll of these items. */
 void multiplexer_work (multiplexer_t *self, const struct pollfd *items);
 

@@ -40,8 +40,8 @@ static void s_serve (server_t *server, poller_t *poller, event_feed_t *events,
         struct pollfd *store = items + count;
         count += gateway_poll (gateway, store);
         items[SIGNALS].revents = 0;
-        long most_ms = multiplexer_wait_ms (gateway->multiplexer, WEB_TICK_MS);
-        poll (items, count, (int) http_server_timeout_ms (&gateway->http, most_ms));
+        long max_ms = multiplexer_wait_ms (gateway->multiplexer, WEB_TICK_MS);
+        poll (items, count, (int) http_server_timeout_ms (&gateway->http, max_ms));
         gateway_work (gateway, store);
     } while (!items[SIGNALS].revents);
 }

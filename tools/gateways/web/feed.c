@@ -32,7 +32,7 @@ static void s_load (reader_t *reader)
     reader->woken_ms = clock_now_ms ();
 }
 
-static ssize_t s_read (void *argument, uint64_t position, char *buffer, size_t most)
+static ssize_t s_read (void *argument, uint64_t position, char *buffer, size_t max)
 {
     (void) position;
     reader_t *reader = argument;
@@ -44,7 +44,7 @@ static ssize_t s_read (void *argument, uint64_t position, char *buffer, size_t m
     if (!reader->text)
         s_load (reader);
     size_t left = reader->size - reader->sent;
-    size_t size = left < most ? left : most;
+    size_t size = left < max ? left : max;
     memcpy (buffer, reader->text + reader->sent, size);
     reader->sent += size;
     if (reader->sent == reader->size) {

@@ -451,14 +451,14 @@ static void s_spread (FILE *out, const target_t *target, const json_t *spread)
         return;
     json_array_foreach (buckets, i, bucket)
     {
-        const json_t *most = json_object_get (bucket, "most");
+        const json_t *max = json_object_get (bucket, "most");
         count = json_integer_value (json_object_get (bucket, "count"));
         s_sample (out, "request_duration_seconds_bucket", target);
         fputs (",op=", out);
         s_quote (out, op);
-        if (most)
+        if (max)
             fprintf (out, ",le=\"%g\"} %" JSON_INTEGER_FORMAT "\n",
-                     (double) json_integer_value (most) / 1e6, count);
+                     (double) json_integer_value (max) / 1e6, count);
         else
             fprintf (out, ",le=\"+Inf\"} %" JSON_INTEGER_FORMAT "\n", count);
     }

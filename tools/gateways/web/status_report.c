@@ -41,17 +41,17 @@ static json_t *s_missed_by (const poller_t *poller, const char *name)
 
 json_t *report_clock_offset (const poller_t *poller, const char *name)
 {
-    json_t *most = NULL;
+    json_t *max = NULL;
     for (size_t i = 0; i < poller->count; i++) {
         const target_t *other = poller->targets[i];
         if (!poller_answers (other) || !poller_shows (poller, other))
             continue;
         json_t *offset = json_object_get (poller_member (other->status, name), "clock_offset");
         if (json_is_integer (offset) &&
-            (!most || llabs (json_integer_value (offset)) > llabs (json_integer_value (most))))
-            most = offset;
+            (!max || llabs (json_integer_value (offset)) > llabs (json_integer_value (max))))
+            max = offset;
     }
-    return most;
+    return max;
 }
 
 const char *report_fault (const poller_t *poller, const char *name)

@@ -10,7 +10,7 @@
     "cluster\n    seeds = tcp://127.0.0.1:7103\n    name = " cluster "\n"
 
 /*  The folder has this text as node10.cfg, beside node2.cfg. */
-static void s_load_with (const char *text, size_t most)
+static void s_load_with (const char *text, size_t max)
 {
     char *folder = cases_folder ();
     char *paths[] = {cases_write (folder, "node10.cfg", text),
@@ -18,7 +18,7 @@ static void s_load_with (const char *text, size_t most)
                      cases_write (folder, "notes.txt", "no configuration")};
     config_folder_t configs;
     capture_t messages = capture_begin (stderr);
-    int rc = config_folder_load (&configs, folder, most);
+    int rc = config_folder_load (&configs, folder, max);
     capture_end (&messages, rc != 0);
     if (rc == 0)
         cases_note ("%s, %s; b is %zu, c is %zu", configs.files[0], configs.files[1],

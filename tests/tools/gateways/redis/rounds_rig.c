@@ -345,7 +345,7 @@ static void s_begin (const options_t *options)
     signal (SIGPIPE, SIG_IGN);
     s_rig = (rig_t){.now_us = BEGIN_US};
     s_rig.connections =
-        (connections_t){.service = service, .base = event_base_new (), .most = CLIENTS_COUNT};
+        (connections_t){.service = service, .base = event_base_new (), .max = CLIENTS_COUNT};
     service->options = options;
     key_patterns_init (&service->patterns, options);
     s_rig.connections.pass_ms = BEGIN_US / 1000;

@@ -8,7 +8,7 @@
 #include "tools/gateways/redis/sentinel/group_choice.h"
 #include "tools/cli/readiness.h"
 
-#define MOST 5u
+#define COUNT_MAX 5u
 #define KNOWN_COUNT 64u
 #define SEEDS_COUNT 300u
 #define FAULTS_COUNT 12u
@@ -28,12 +28,12 @@ typedef struct {
     uint64_t reported_ms; /* 0: never */
     /* The world: */
     bool runs, has_nodes, revoked;
-    bool cut[MOST]; /* Its questions do not reach that gateway. */
+    bool cut[COUNT_MAX]; /* Its questions do not reach that gateway. */
     uint64_t skew_ms;
 } gateway_t;
 
 typedef struct {
-    gateway_t all[MOST];
+    gateway_t all[COUNT_MAX];
     size_t count;
     uint64_t seed, random, now_ms, instances;
 } world_t;
@@ -47,7 +47,7 @@ static size_t s_below (world_t *self, size_t bound)
 /*  An instance names its gateway's place too. */
 static gateway_t *s_find (world_t *self, uint64_t instance)
 {
-    gateway_t *gateway = &self->all[instance % MOST];
+    gateway_t *gateway = &self->all[instance % COUNT_MAX];
     return gateway->runs && gateway->choice.instance == instance ? gateway : NULL;
 }
 
@@ -55,7 +55,7 @@ static gateway_t *s_find (world_t *self, uint64_t instance)
 static void s_start (world_t *self, size_t place)
 {
     gateway_t *gateway = &self->all[place];
-    uint64_t instance = ++self->instances * MOST + place;
+    uint64_t instance = ++self->instances * COUNT_MAX + place;
     gateway->choice = (group_choice_t){.instance = instance, .master = instance};
     gateway->readiness = (readiness_t){0};
     gateway->look_ms = 0;
@@ -121,7 +121,7 @@ static void s_act (world_t *self, gateway_t *own)
     for (size_t i = 0; i < own->count; i++) {
         group_standing_t *member = &own->members[i];
         const gateway_t *other =
-            own->cut[member->instance % MOST] ? NULL : s_find (self, member->instance);
+            own->cut[member->instance % COUNT_MAX] ? NULL : s_find (self, member->instance);
         members[i] = member;
         own->heard_ms[i] = other ? self->now_ms : own->heard_ms[i];
         if (other || self->now_ms >= own->heard_ms[i] + SILENT_MS) {
@@ -245,7 +245,7 @@ Test (group_choice, a_returning_gateway_takes_no_clients_back)
         *(seed % 2 ? &lost->runs : &lost->has_nodes) = false;
         for (size_t tick = 0; tick < SETTLE_TICKS + 20; tick++) {
             if (tick == SETTLE_TICKS && seed % 2)
-                s_start (&world, first % MOST);
+                s_start (&world, first % COUNT_MAX);
             lost->has_nodes |= tick == SETTLE_TICKS;
             s_run (&world, 1);
             for (const gateway_t *one = world.all; one < world.all + world.count; one++) {
@@ -256,7 +256,7 @@ Test (group_choice, a_returning_gateway_takes_no_clients_back)
             }
         }
         cr_assert_eq (s_check_agreement (&world), second);
-        cr_assert_neq (second % MOST, first % MOST);
+        cr_assert_neq (second % COUNT_MAX, first % COUNT_MAX);
     }
 }
 

@@ -65,14 +65,14 @@ static void s_add (rank_plan_t *self, rank_span_t span, uint32_t margin)
 
 static rank_span_t s_span (double min, double max, int64_t first, int64_t last)
 {
-    const int64_t most = LIMIT_RANK;
+    const int64_t limit = LIMIT_RANK;
     rank_span_t span = {0};
     if (min > -HUGE_VAL)
         GIVE (rank_span, &span, min, s_finite (min));
     if (max < HUGE_VAL)
         GIVE (rank_span, &span, max, s_finite (max));
-    GIVE (rank_span, &span, first, MAX (MIN (first, most), -most));
-    GIVE (rank_span, &span, last, MAX (MIN (last, most), -most));
+    GIVE (rank_span, &span, first, MAX (MIN (first, limit), -limit));
+    GIVE (rank_span, &span, last, MAX (MIN (last, limit), -limit));
     return span;
 }
 

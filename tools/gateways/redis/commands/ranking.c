@@ -88,12 +88,12 @@ static size_t s_count_before (key_copy_t *key, ranked_t limit, bool ties, bool *
     const ranking_t *self = s_ranking (key);
     size_t next = score_count_before (self->landmarks, self->landmarks_count, limit, ties);
     bool inner = next < self->landmarks_count;
-    size_t least = next > 0 ? self->omitted[next - 1] : 0;
-    size_t most = inner ? self->omitted[next] : key->omitted;
+    size_t min = next > 0 ? self->omitted[next - 1] : 0;
+    size_t max = inner ? self->omitted[next] : key->omitted;
     if (inner && score_compare (&self->landmarks[next], &limit) == 0)
-        least = most;
-    *exact = least == most;
-    return least + score_count_before (self->members, self->count, limit, ties);
+        min = max;
+    *exact = min == max;
+    return min + score_count_before (self->members, self->count, limit, ties);
 }
 
 static size_t s_count_exactly (key_copy_t *key, ranked_t limit, bool ties)

@@ -165,9 +165,9 @@ void action_add (action_t *self, key_copy_t *key, key_type_t type, bytes_t name,
                     type == KEY_HASH ? "ERR hash value is not an integer" : RESP_NO_INTEGER);
     else if (__builtin_add_overflow (sum, amount, &sum))
         resp_error (&self->reply, "ERR increment or decrement would overflow");
-    else if (amount > LIMIT_COUNT_MOST || amount < -LIMIT_COUNT_MOST)
+    else if (amount > LIMIT_COUNT_MAX || amount < -LIMIT_COUNT_MAX)
         resp_error (&self->reply, RESP_REFUSED "an increment is at most 2^53 (%lld), either way",
-                    LIMIT_COUNT_MOST);
+                    LIMIT_COUNT_MAX);
     else {
         key_copy_add (key, type, name, amount);
         resp_integer (&self->reply, sum);
@@ -229,12 +229,12 @@ bool action_read_integer (action_t *self, size_t word, int64_t *number)
            resp_error (&self->reply, RESP_NO_INTEGER);
 }
 
-bool action_read_time (action_t *self, const key_copy_t *key, size_t word, int variant,
-                       int64_t least, int64_t *ends_ms)
+bool action_read_time (action_t *self, const key_copy_t *key, size_t word, int variant, int64_t min,
+                       int64_t *ends_ms)
 {
     if (!action_read_integer (self, word, ends_ms))
         return false;
-    if (*ends_ms < least ||
+    if (*ends_ms < min ||
         __builtin_mul_overflow (*ends_ms, variant & TIME_MS ? 1 : 1000, ends_ms) ||
         __builtin_add_overflow (*ends_ms, variant & TIME_AT ? 0 : key->now_ms, ends_ms))
         return resp_error (&self->reply, "ERR invalid expire time in '%s' command",

@@ -145,9 +145,9 @@ bool action_check_size (action_t *self, size_t value_bytes);
 bool action_check_flush_mode (action_t *self, size_t word);
 bool action_read_integer (action_t *self, size_t word, int64_t *number);
 bool action_read_database (action_t *self, size_t word, unsigned *database);
-/*  Reads a time of at least `least` in this variant, as ms since 1970. */
-bool action_read_time (action_t *self, const key_copy_t *key, size_t word, int variant,
-                       int64_t least, int64_t *ends_ms);
+/*  Reads a time of at least `min` in this variant, as ms since 1970. */
+bool action_read_time (action_t *self, const key_copy_t *key, size_t word, int variant, int64_t min,
+                       int64_t *ends_ms);
 
 typedef struct {
     bytes_t pattern;

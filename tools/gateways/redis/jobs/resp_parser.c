@@ -13,7 +13,7 @@
 #define LINE_BYTES 65536u
 #define STRANGER_BYTES 16384u
 #define KEPT_BYTES 4096u /* of each buffer, between commands */
-#define LEAST_BYTES 6u   /* of a word in an array */
+#define MIN_BYTES 6u     /* of a word in an array */
 #define TLS_HANDSHAKE 0x16
 
 void resp_parser_init (resp_parser_t *self)
@@ -107,10 +107,10 @@ static const char *s_take_inline (resp_parser_t *self, bytes_t line)
 
 static const char *s_check_size (const resp_parser_t *self)
 {
-    size_t least = self->bytes + self->missing * LEAST_BYTES;
-    if (self->stranger && least > STRANGER_BYTES)
+    size_t min = self->bytes + self->missing * MIN_BYTES;
+    if (self->stranger && min > STRANGER_BYTES)
         return "a request before AUTH has at most 16 KiB";
-    return least > LIMIT_REDIS_REQUEST_BYTES ? "a request has at most 32 MiB" : NULL;
+    return min > LIMIT_REDIS_REQUEST_BYTES ? "a request has at most 32 MiB" : NULL;
 }
 
 /*  Takes a whole line, with its LF. Returns an error, or NULL. */

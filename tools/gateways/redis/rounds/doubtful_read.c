@@ -85,11 +85,11 @@ typedef struct {
     bool served, writes;
 } unit_t;
 
-/*  Judges the unit that begins with this job, and has `most` jobs at most. */
-static unit_t s_judge (absence_level_t level, const job_t *job, size_t most)
+/*  Judges the unit that begins with this job, and has `max` jobs at most. */
+static unit_t s_judge (absence_level_t level, const job_t *job, size_t max)
 {
     unit_t unit = {.served = true};
-    for (const job_t *root = job->root; unit.count < most && job->root == root;
+    for (const job_t *root = job->root; unit.count < max && job->root == root;
          job = TAILQ_NEXT (job, waiting), unit.count++) {
         unit.served = unit.served && s_serves (level, job, unit.writes);
         unit.writes |= s_creates (job);

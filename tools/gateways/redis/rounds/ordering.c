@@ -23,15 +23,15 @@ static bool s_is_decided (const job_t *job, bool regions)
            round->rounds->service->options->quorum == CW_QUORUM_EACH;
 }
 
-/*  Plans a round of `most` jobs at most. */
-static size_t s_plan (const round_t *round, size_t most, method_t *method)
+/*  Plans a round of `max` jobs at most. */
+static size_t s_plan (const round_t *round, size_t max, method_t *method)
 {
     /* Until the survey has an answer, a plain read tells whether there are regions. */
     const cluster_facts_t *cluster = &round->rounds->service->cluster;
     bool regions = cluster->regions || cluster->n == 0, runs = false;
     size_t count = 0;
     *method = METHOD_MERGING;
-    for (job_t *job = TAILQ_FIRST (&round->waiting); job && count < most;
+    for (job_t *job = TAILQ_FIRST (&round->waiting); job && count < max;
          job = TAILQ_NEXT (job, waiting)) {
         bool merges = !job->root->conditional && (round->relaxed || job->second);
         if (runs && merges != (*method == METHOD_MERGING))
@@ -110,13 +110,13 @@ void ordering_condition (flight_t *flight)
 
 /* ---- quorums ---- */
 
-/*  Returns the `r` or `w` to send, or 0 for the cluster's `setting`. A first try needs `least`,
+/*  Returns the `r` or `w` to send, or 0 for the cluster's `setting`. A first try needs `min`,
  *  which is 0 until the survey has an answer. */
-static uint32_t s_quorum (method_t method, uint32_t option, uint32_t setting, uint32_t least)
+static uint32_t s_quorum (method_t method, uint32_t option, uint32_t setting, uint32_t min)
 {
-    if (method == METHOD_MERGING || option > MAX (least, 1))
+    if (method == METHOD_MERGING || option > MAX (min, 1))
         return option;
-    return setting == least || (option == 0 && setting > least) ? 0 : least;
+    return setting == min || (option == 0 && setting > min) ? 0 : min;
 }
 
 /*  A read needs so many owners to meet each write of a majority. */

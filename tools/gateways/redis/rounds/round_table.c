@@ -207,10 +207,10 @@ void rounds_release (job_t *job, bytes_t key)
 }
 
 /*  Returns whether that were all of them. */
-static bool s_resume (job_list_t *jobs, size_t most)
+static bool s_resume (job_list_t *jobs, size_t max)
 {
     job_t *job = TAILQ_FIRST (jobs);
-    for (; job && most-- > 0; job = TAILQ_NEXT (job, sibling))
+    for (; job && max-- > 0; job = TAILQ_NEXT (job, sibling))
         if (job->round && !job->deferred)
             round_tend (job->round);
         else

@@ -453,7 +453,7 @@ static void s_write (flight_t *self)
         GIVE (request, &self->request, merge, true);
         GIVE (request, &self->request, context, bytes_lend (*covered));
     }
-    if (self->frame.size >= BYTES_SHARED_LEAST && (conditional || self->request.context.size > 0))
+    if (self->frame.size >= BYTES_SHARED_MIN && (conditional || self->request.context.size > 0))
         s_shrink_frame (self);
     flight_finish (self, writer->root); /* Earlier replies do not depend on the write. */
     /* Each write gets a new put_id, whose second half is a counter. */
