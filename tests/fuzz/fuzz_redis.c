@@ -97,7 +97,7 @@ static void s_run (const verb_t *table, words_t words, key_copy_t *key)
     action_run (&action, key);
     s_check_ranking (key);
     assert (action.reply.buffer.data[0] != '-' || key->changes == changes);
-    assert ((key->type == KEY_NONE) == (key->count == 0) && key->ends_ms > key->now_ms);
+    assert ((key->type == KEY_NONE) == (key->count == 0) && key->expiry_ms > key->now_ms);
     buffer_clear (&action.reply.buffer);
 }
 

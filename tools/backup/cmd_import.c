@@ -120,7 +120,7 @@ static void s_note (import_t *self, const job_t *job)
     for (size_t i = 0; i < plan->losses_count; i++)
         s_name (self, job->archived.record.key, plan->losses[i].field, plan->losses[i].status,
                 plan->losses[i].why);
-    if (job->archived.lacks_ends)
+    if (job->archived.lacks_expiry)
         s_name (self, job->archived.record.key, bytes_view (NULL, 0), STATUS_OK,
                 "release 0.4.0 has exported it without its end or the resets of its counts; "
                 "check the key, and export with this release from now on");
@@ -128,7 +128,7 @@ static void s_note (import_t *self, const job_t *job)
                  plan->losses_count == 0 && !job->damaged;
     self->written += plan->gained;
     self->deleted += plan->deletes;
-    self->refused += plan->losses_count > 0 || job->archived.lacks_ends;
+    self->refused += plan->losses_count > 0 || job->archived.lacks_expiry;
     self->alone += alone;
     self->newer += alone && plan->newer;
 }

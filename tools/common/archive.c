@@ -20,11 +20,11 @@
 
 static void s_forget_erased (archive_t *self)
 {
-    for (size_t i = 0; i < self->erased.count; i++)
-        codec_clear (&exported_tombstone_schema, &self->erased.items[i]);
-    free (self->erased.items);
-    self->erased = (exported_tombstone_list_t){0};
-    self->handed = 0;
+    for (size_t i = 0; i < self->tombstones.count; i++)
+        codec_clear (&exported_tombstone_schema, &self->tombstones.items[i]);
+    free (self->tombstones.items);
+    self->tombstones = (exported_tombstone_list_t){0};
+    self->tombstones_returned = 0;
 }
 
 static void s_init (archive_t *self, FILE *file)
@@ -133,8 +133,8 @@ static void s_take_apart (const object_t *object, export_record_t *record)
 /*  Writes a key's record, together with the pending deleted keys. */
 static int s_write_key (archive_t *self, export_record_t *record)
 {
-    if (self->erased.count > 0)
-        GIVE (export_record, record, erased, self->erased);
+    if (self->tombstones.count > 0)
+        GIVE (export_record, record, erased, self->tombstones);
     self->records++;
     int rc = s_write (self, record);
     s_forget_erased (self);
@@ -148,7 +148,7 @@ static int s_erase (archive_t *self, const export_record_t *record)
     GIVE (exported_tombstone, &erased, key, record->key);
     GIVE (exported_tombstone, &erased, context, record->context);
     GIVE (exported_tombstone, &erased, versions, record->versions);
-    exported_tombstone_list_t *list = &self->erased;
+    exported_tombstone_list_t *list = &self->tombstones;
     list->items = memory_grow (list->items, list->count, sizeof *list->items);
     codec_copy (&exported_tombstone_schema, &erased, &list->items[list->count++]);
     return 0;
@@ -167,7 +167,7 @@ int archive_add (archive_t *self, bytes_t key, const object_t *object)
     if (!key_expiry_is_single (object)) /* The field makes 0.5.0 refuse what it would misread. */
         GIVE (export_record, &record, lifetimes, true);
     self->keys += record.values.count > 0;
-    bool alone = record.values.count > 0 || changes || self->erased.count == LIMIT_ERASED_COUNT;
+    bool alone = record.values.count > 0 || changes || self->tombstones.count == LIMIT_ERASED_COUNT;
     int rc = alone ? s_write_key (self, &record) : s_erase (self, &record);
     free (record.values.items);
     free (record.ends_and_marks.items);
@@ -179,8 +179,8 @@ int archive_finish (archive_t *self)
 {
     export_record_t record = {0};
     GIVE (export_record, &record, keys, self->records);
-    if (self->erased.count > 0)
-        GIVE (export_record, &record, erased, self->erased);
+    if (self->tombstones.count > 0)
+        GIVE (export_record, &record, erased, self->tombstones);
     int rc = s_write (self, &record);
     s_forget_erased (self);
     return rc != 0 || fflush (self->file) != 0 ? -1 : 0;
@@ -346,7 +346,7 @@ static int s_put_together (const export_record_t *record, archived_t *archived)
         bool apart = sibling_is (&version, KINDS_METADATA);
         if (apart && !HAS (export_record, record, ends_and_marks)) {
             context_except_in (&object.context, descent->field, descent->dot);
-            archived->lacks_ends = true;
+            archived->lacks_expiry = true;
             continue;
         }
         const value_list_t *values = apart ? &record->ends_and_marks : &record->values;
@@ -373,7 +373,7 @@ static int s_put_together (const export_record_t *record, archived_t *archived)
 /*  Returns the next deleted key of the last record. */
 static archive_found_t s_next_erased (archive_t *self, archived_t *archived, const char **why)
 {
-    const exported_tombstone_t *erased = &self->erased.items[self->handed++];
+    const exported_tombstone_t *erased = &self->tombstones.items[self->tombstones_returned++];
     const export_record_t record = {.context = erased->context, .versions = erased->versions};
     *archived = (archived_t){0};
     *why = s_damaged;
@@ -388,15 +388,15 @@ static archive_found_t s_next_erased (archive_t *self, archived_t *archived, con
 static void s_keep_erased (archive_t *self, const export_record_t *record)
 {
     s_forget_erased (self);
-    self->erased.items = memory_new (record->erased.count, sizeof *self->erased.items);
-    for (; self->erased.count < record->erased.count; self->erased.count++)
-        codec_copy (&exported_tombstone_schema, &record->erased.items[self->erased.count],
-                    &self->erased.items[self->erased.count]);
+    self->tombstones.items = memory_new (record->erased.count, sizeof *self->tombstones.items);
+    for (; self->tombstones.count < record->erased.count; self->tombstones.count++)
+        codec_copy (&exported_tombstone_schema, &record->erased.items[self->tombstones.count],
+                    &self->tombstones.items[self->tombstones.count]);
 }
 
 archive_found_t archive_next (archive_t *self, archived_t *archived, const char **why)
 {
-    if (self->handed < self->erased.count)
+    if (self->tombstones_returned < self->tombstones.count)
         return s_next_erased (self, archived, why);
     if (self->ended)
         return ARCHIVE_END;

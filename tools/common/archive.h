@@ -15,19 +15,19 @@
 #include "core/key/object.h"
 
 #define ARCHIVE_ROUND_MARKER \
-    "CWB" /* begins a file of a continuous backup, and each of its blocks */
+    "CWB" /* begins a file of a continuous backup, and each of its chunks */
 
 typedef struct {
     FILE *file;
-    off_t offset, next_offset;        /* of the record that was read last, and of the next */
-    uint64_t checksum;                /* of the last record */
-    uint64_t records;                 /* of keys, so far */
-    uint64_t keys;                    /* keys with values, expired ones included */
-    buffer_t buffer;                  /* one record */
-    exported_tombstone_list_t erased; /* deleted keys to write or to return; owned */
-    size_t handed;                    /* how many of them were returned */
-    bool ended;                       /* its last record was read */
-    bool partial;                     /* exported from one node's folder, not from a cluster */
+    off_t offset, next_offset;            /* of the record that was read last, and of the next */
+    uint64_t checksum;                    /* of the last record */
+    uint64_t records;                     /* of keys, so far */
+    uint64_t keys;                        /* keys with values, expired ones included */
+    buffer_t buffer;                      /* one record */
+    exported_tombstone_list_t tombstones; /* deleted keys to write or to return; owned */
+    size_t tombstones_returned;
+    bool ended;   /* The file's last record was read. */
+    bool partial; /* exported from one node's folder, not from a cluster */
 } archive_t;
 
 /*  A key as it was read. */
@@ -36,7 +36,8 @@ typedef struct {
     export_record_t record; /* the key and its values, if any */
     bytes_t state;          /* encoded, for object_decode; owned. Empty: the file has no versions */
     bytes_t unknown_field;  /* name of an unknown field, which an import would lose */
-    bool lacks_ends;        /* release 0.4.0 has written its end or marks without their values */
+    /* Release 0.4.0 has written the key's expiry time or marks without their values. */
+    bool lacks_expiry;
 } archived_t;
 
 typedef enum { ARCHIVE_KEY, ARCHIVE_END, ARCHIVE_DAMAGED } archive_found_t;
@@ -60,8 +61,8 @@ void archived_clear (archived_t *archived);
 /*  These read a file of a continuous backup that 0.6.0 wrote (tools/backup/folder/round_file.h).
  *  It has version 2, so that no program takes it for a whole export. */
 int archive_open_rounds (archive_t *self, FILE *file, const char **why);
-/*  Reads only the last record of such a file, which the caller clears. Returns NULL, or a reason as
- *  archive_open does. */
+/*  Reads only the last record of a backup's file of 0.6.0, which the caller clears. Returns NULL,
+ *  or a reason as archive_open does. */
 const char *archive_read_last (FILE *file, archived_t *last);
 /*  After damage, moves on to what seems to be the next record. Returns false if there is none. */
 bool archive_skip_damage (archive_t *self);

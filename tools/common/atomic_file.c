@@ -92,9 +92,9 @@ static int s_create (atomic_file_t *self, mode_t mode)
     if (file >= 0 || (errno != EOPNOTSUPP && errno != EISDIR && errno != EINVAL))
         return file;
     for (unsigned i = 0; i < TRIES_MAX; i++) {
-        free (self->beside);
-        self->beside = s_beside (self, i);
-        file = open (self->beside, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
+        free (self->temporary_name);
+        self->temporary_name = s_beside (self, i);
+        file = open (self->temporary_name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
         if (file >= 0 || errno != EEXIST)
             break;
     }
@@ -180,24 +180,24 @@ static int s_rename_fresh (const char *from, const char *to)
 /*  Moves the file to `path`. Replaces an existing file unless `fresh` is set. */
 static int s_place (atomic_file_t *self, const char *path, bool fresh)
 {
-    if (!self->beside && s_name (self, path) == 0)
+    if (!self->temporary_name && s_name (self, path) == 0)
         return 0;
-    if (!self->beside && (errno != EEXIST || fresh))
+    if (!self->temporary_name && (errno != EEXIST || fresh))
         return -1;
-    for (unsigned i = 0; !self->beside && i < TRIES_MAX; i++) {
+    for (unsigned i = 0; !self->temporary_name && i < TRIES_MAX; i++) {
         char *beside = s_beside (self, i);
         if (s_name (self, beside) == 0)
-            self->beside = beside;
+            self->temporary_name = beside;
         else {
             free (beside);
             if (errno != EEXIST)
                 return -1;
         }
     }
-    if (fresh ? s_rename_fresh (self->beside, path) : rename (self->beside, path))
+    if (fresh ? s_rename_fresh (self->temporary_name, path) : rename (self->temporary_name, path))
         return -1;
-    free (self->beside);
-    self->beside = NULL;
+    free (self->temporary_name);
+    self->temporary_name = NULL;
     return 0;
 }
 
@@ -216,7 +216,7 @@ int atomic_file_commit (atomic_file_t *self, const char *suffix, bool fresh, cha
     bool whole = fflush (self->file) == 0 && !ferror (self->file);
     bool synced = whole && self->path && fsync (fileno (self->file)) == 0;
     bool placed = synced && s_place (self, path, fresh) == 0;
-    bool unlinked = synced && !placed && !self->beside && s_lacks_links (errno);
+    bool unlinked = synced && !placed && !self->temporary_name && s_lacks_links (errno);
     whole = whole && (placed || !self->path);
     whole = whole && (!placed || folder_sync_name (path) == 0);
     if (!whole)
@@ -234,10 +234,10 @@ void atomic_file_discard (atomic_file_t *self)
 {
     if (self->file && self->file != stdout)
         fclose (self->file);
-    if (self->beside)
-        unlink (self->beside);
+    if (self->temporary_name)
+        unlink (self->temporary_name);
     folder_pin_close (&self->folder);
-    free (self->beside);
+    free (self->temporary_name);
     free (self->path);
     *self = (atomic_file_t){0};
 }

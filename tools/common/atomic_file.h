@@ -25,10 +25,10 @@ typedef enum {
 } atomic_file_mode_t;       /* for a new file */
 
 typedef struct {
-    FILE *file;          /* to be written to */
-    char *path;          /* after following links; owned. NULL: written in place */
-    char *beside;        /* the temporary name, below `folder`; owned. NULL: it has none */
-    folder_pin_t folder; /* of `path` */
+    FILE *file;           /* to be written to */
+    char *path;           /* after following links; owned. NULL: written in place */
+    char *temporary_name; /* below `folder`; owned. NULL: the file has none */
+    folder_pin_t folder;  /* of `path` */
 } atomic_file_t;
 
 /*  Returns 0, or -1 with the cause in `why` (LIMIT_SENTENCE_BYTES). */

@@ -11,9 +11,9 @@
 #include "redis_score.h"
 #include "messages/memory.h"
 
-/*  An add this close to the key's end repeats the end. If it arrived after the end, it would
- *  otherwise begin a count that never ends. */
-#define NEAR_END_MS 1000
+/*  An add this close to the key's expiry repeats that time. If it arrived later, it would
+ *  otherwise begin a count that never expires. */
+#define NEAR_EXPIRY_MS 1000
 
 /* ---- types and names ---- */
 
@@ -168,7 +168,7 @@ static void s_load (key_copy_t *self, const field_values_t *field, bool joins)
     if (type == KEY_NONE)
         return;
     if (self->type != KEY_NONE && self->type != type) {
-        self->mixed = true;
+        self->mixed_types = true;
         if (type != self->details.newest)
             return;
         s_drop_items (self);
@@ -178,8 +178,8 @@ static void s_load (key_copy_t *self, const field_values_t *field, bool joins)
     if (field->values.count > 0)
         item->value = bytes_lend (field->values.items[0].bytes);
     if (field->times.count > 0 && field->times.items[0].ends < INT64_MAX)
-        item->ends_ms = (int64_t) field->times.items[0].ends;
-    item->valued |= field->values.count > 0;
+        item->expiry_ms = (int64_t) field->times.items[0].ends;
+    item->had_value |= field->values.count > 0;
     item->count = field->count;
     item->plain |= plain;
     item->kept = true;
@@ -193,7 +193,8 @@ static void s_load_omitted (key_copy_t *self, const count_list_t *omitted)
         return;
     redis_layout_kind_t kind = redis_layout_read_counts (omitted);
     key_type_t type = kind == REDIS_LAYOUT_FOREIGN ? KEY_HASH : s_type_of (kind);
-    self->mixed |= kind == REDIS_LAYOUT_FOREIGN || (self->type != KEY_NONE && self->type != type);
+    self->mixed_types |=
+        kind == REDIS_LAYOUT_FOREIGN || (self->type != KEY_NONE && self->type != type);
     self->type = type;
     self->omitted = (size_t) omitted->items[0].count;
 }
@@ -204,7 +205,7 @@ void key_copy_init (key_copy_t *self, const get_reply_t *read, key_details_t det
     *self = (key_copy_t){.read = read,
                          .details = details,
                          .now_ms = now_ms,
-                         .ends_ms = KEY_COPY_NEVER,
+                         .expiry_ms = KEY_COPY_NEVER,
                          .capacity = read->fields.count + 1};
     self->items = memory_resize (NULL, self->capacity, sizeof (item_t));
     bool joins = s_has_both_spellings (read);
@@ -220,7 +221,7 @@ void key_copy_init (key_copy_t *self, const get_reply_t *read, key_details_t det
     self->wiped = self->type == KEY_NONE && read->fields.count > 0;
     if (self->type != KEY_NONE && read->ttl_ms > 0 && read->ttl_ms < read->ends &&
         read->ends < INT64_MAX) {
-        self->ends_ms = (int64_t) read->ends;
+        self->expiry_ms = (int64_t) read->ends;
         self->now_ms = (int64_t) (read->ends - read->ttl_ms);
     }
 }
@@ -268,12 +269,12 @@ void key_copy_restore (key_copy_t *self, key_copy_t *saved)
     *saved = (key_copy_t){0};
 }
 
-/*  The first count of a string has to end with the value. */
+/*  The first count of a string has to expire with the value. */
 bool key_copy_needs_details (const key_copy_t *self)
 {
-    return self->mixed || self->wants_ends ||
-           (self->type == KEY_STRING && self->items[0].added && !self->renewed &&
-            self->ends_ms != KEY_COPY_NEVER && !HAS (get_reply, self->read, count));
+    return self->mixed_types || self->wants_expiries ||
+           (self->type == KEY_STRING && self->items[0].added && !self->expiry_set &&
+            self->expiry_ms != KEY_COPY_NEVER && !HAS (get_reply, self->read, count));
 }
 
 key_details_t key_copy_details (bytes_t state, int64_t now_ms)
@@ -292,12 +293,12 @@ key_details_t key_copy_details (bytes_t state, int64_t now_ms)
         details.newest = type;
     }
     free (all.items);
-    details.value_ends = key_expiry_time (&object) == UINT64_MAX;
+    details.value_expires = key_expiry_time (&object) == UINT64_MAX;
     object_clear (&object);
     return details;
 }
 
-uint64_t key_copy_find_own_ends (get_reply_t *read, bytes_t state, int64_t now_ms)
+uint64_t key_copy_find_own_expiries (get_reply_t *read, bytes_t state, int64_t now_ms)
 {
     object_t object;
     uint64_t key_ms = read->ends > 0 ? read->ends : UINT64_MAX;
@@ -323,12 +324,12 @@ uint64_t key_copy_find_own_ends (get_reply_t *read, bytes_t state, int64_t now_m
     return key_ms;
 }
 
-int64_t key_copy_own_end (key_copy_t *self)
+int64_t key_copy_own_expiry (key_copy_t *self)
 {
-    self->wants_ends = self->type != KEY_STRING && self->ends_ms != KEY_COPY_NEVER;
-    if (!self->wants_ends || self->details.ends_ms == 0)
-        return self->ends_ms;
-    return (int64_t) MIN (self->details.ends_ms, KEY_COPY_NEVER);
+    self->wants_expiries = self->type != KEY_STRING && self->expiry_ms != KEY_COPY_NEVER;
+    if (!self->wants_expiries || self->details.expiry_ms == 0)
+        return self->expiry_ms;
+    return (int64_t) MIN (self->details.expiry_ms, KEY_COPY_NEVER);
 }
 
 /* ---- changes ---- */
@@ -369,20 +370,20 @@ void key_copy_put (key_copy_t *self, key_type_t type, bytes_t name, bytes_t valu
     s_replace (item, value);
 }
 
-static int64_t s_ttl_s (const key_copy_t *self, int64_t ends_ms)
+static int64_t s_ttl_s (const key_copy_t *self, int64_t expiry_ms)
 {
-    return MIN ((ends_ms - self->now_ms + 500) / 1000, LIMIT_TTL_S);
+    return MIN ((expiry_ms - self->now_ms + 500) / 1000, LIMIT_TTL_S);
 }
 
 void key_copy_put_until (key_copy_t *self, key_type_t type, bytes_t name, bytes_t value,
-                         int64_t ends_ms)
+                         int64_t expiry_ms)
 {
-    if (ends_ms > 0 && s_ttl_s (self, ends_ms) <= 0) {
+    if (expiry_ms > 0 && s_ttl_s (self, expiry_ms) <= 0) {
         bytes_clear (&value);
         return;
     }
     key_copy_put (self, type, name, value);
-    s_insert (self, name)->ends_ms = ends_ms;
+    s_insert (self, name)->expiry_ms = expiry_ms;
 }
 
 static bool s_count_fits (int64_t count, int64_t amount)
@@ -439,22 +440,22 @@ void key_copy_delete (key_copy_t *self)
 {
     s_note_edit (self, KEY_NONE);
     s_drop_items (self);
-    self->ends_ms = KEY_COPY_NEVER;
+    self->expiry_ms = KEY_COPY_NEVER;
     self->wiped = true;
-    self->renewed = self->emptied = false;
+    self->expiry_set = self->emptied = false;
 }
 
-void key_copy_end (key_copy_t *self, int64_t ends_ms, bool relative)
+void key_copy_expire (key_copy_t *self, int64_t expiry_ms, bool relative)
 {
-    if (self->keeps_end)
+    if (self->keeps_expiry)
         return;
     int64_t max_ms = self->now_ms + LIMIT_TTL_S * INT64_C (1000);
-    bool shortened = ends_ms > max_ms && ends_ms != KEY_COPY_NEVER;
-    self->ends_ms = shortened ? max_ms : ends_ms;
-    self->relative = relative || shortened;
-    self->renewed = true;
+    bool shortened = expiry_ms > max_ms && expiry_ms != KEY_COPY_NEVER;
+    self->expiry_ms = shortened ? max_ms : expiry_ms;
+    self->expiry_is_relative = relative || shortened;
+    self->expiry_set = true;
     self->changes++;
-    if (ends_ms <= self->now_ms)
+    if (expiry_ms <= self->now_ms)
         key_copy_delete (self);
 }
 
@@ -464,7 +465,7 @@ void key_copy_make_conditional (key_copy_t *self, bool sums)
 {
     self->conditional = true;
     for (item_t *item = self->items; item < self->items + self->count; item++)
-        if (item->added && sums && (item->valued || item->put))
+        if (item->added && sums && (item->had_value || item->put))
             s_rewrite (self, item, 0);
 }
 
@@ -485,7 +486,7 @@ static void s_write_deletes (key_copy_t *self, request_t *request)
     if (!self->wiped && self->type != KEY_STRING && s_has_string (self->read)) {
         /* Only a delete of the whole key removes its own value. */
         self->wiped = true;
-        self->renewed |= self->ends_ms != KEY_COPY_NEVER;
+        self->expiry_set |= self->expiry_ms != KEY_COPY_NEVER;
         for (size_t i = 0; i < self->count; i++)
             s_rewrite (self, &self->items[i], self->items[i].amount);
     }
@@ -514,8 +515,8 @@ static void s_write_items (key_copy_t *self, int timeout_ms, request_t *request)
             change_t *put =
                 s_change (request, "put", key_copy_stored_name (room, type, item->name));
             GIVE (change, put, value, bytes_lend (item->value));
-            if (item->ends_ms > 0)
-                GIVE (change, put, ttl, (uint32_t) s_ttl_s (self, item->ends_ms));
+            if (item->expiry_ms > 0)
+                GIVE (change, put, ttl, (uint32_t) s_ttl_s (self, item->expiry_ms));
         }
         if (item->added) {
             change_t *add =
@@ -525,11 +526,11 @@ static void s_write_items (key_copy_t *self, int timeout_ms, request_t *request)
         puts |= item->put;
         adds |= item->added;
     }
-    if (self->renewed || self->ends_ms == KEY_COPY_NEVER)
+    if (self->expiry_set || self->expiry_ms == KEY_COPY_NEVER)
         return;
-    int64_t left_ms = self->ends_ms - self->now_ms;
-    if (adds && (left_ms < NEAR_END_MS || self->details.value_ends))
-        self->renewed = true;
+    int64_t left_ms = self->expiry_ms - self->now_ms;
+    if (adds && (left_ms < NEAR_EXPIRY_MS || self->details.value_expires))
+        self->expiry_set = true;
     else if (puts && (left_ms < timeout_ms || self->type == KEY_STRING))
         GIVE (request, request, keep_ttl, true); /* it costs the node another read */
 }
@@ -550,7 +551,7 @@ bool key_copy_write (key_copy_t *self, int timeout_ms, request_t *request)
         s_write_items (self, timeout_ms, request);
         s_write_tail (self, request);
     }
-    bool edits = request->changes.count > 0, ends = self->ends_ms != KEY_COPY_NEVER;
+    bool edits = request->changes.count > 0, ends = self->expiry_ms != KEY_COPY_NEVER;
     bool writes = edits || self->conditional;
     GIVE (request, request, op, bytes_text (writes ? "write" : ends ? "expire" : "persist"));
     if (edits)
@@ -559,12 +560,12 @@ bool key_copy_write (key_copy_t *self, int timeout_ms, request_t *request)
         GIVE (request, request, if_unchanged, bytes_lend (self->read->tag));
     else if (edits)
         GIVE (request, request, context, bytes_lend (self->read->context));
-    if (!self->renewed)
+    if (!self->expiry_set)
         return edits;
-    if (ends && self->relative)
-        GIVE (request, request, ttl_ms, (uint64_t) (self->ends_ms - self->now_ms));
+    if (ends && self->expiry_is_relative)
+        GIVE (request, request, ttl_ms, (uint64_t) (self->expiry_ms - self->now_ms));
     else if (ends)
-        GIVE (request, request, ends, (uint64_t) self->ends_ms);
+        GIVE (request, request, ends, (uint64_t) self->expiry_ms);
     else if (writes)
         GIVE (request, request, persist, true);
     return true;

@@ -16,12 +16,12 @@ typedef enum { KEY_NONE, KEY_STRING, KEY_HASH, KEY_SET, KEY_ZSET } key_type_t;
 
 typedef struct {
     bytes_t name;
-    bytes_t value;   /* "0" if there is only a count */
-    int64_t count;   /* with `amount` */
-    int64_t amount;  /* to add in the store */
-    int64_t ends_ms; /* the own expiry time of a field's value; 0: none is known */
-    bool kept;       /* it was read, and has not been removed since */
-    bool valued;     /* it was read with a value */
+    bytes_t value;     /* "0" if there is only a count */
+    int64_t count;     /* with `amount` */
+    int64_t amount;    /* to add in the store */
+    int64_t expiry_ms; /* the own expiry time of a field's value; 0: none is known */
+    bool kept;         /* it was read, and has not been removed since */
+    bool had_value;    /* The item was read with a value. */
     bool put, added;
     bool plain; /* This member of a set is stored under its own name. */
 } item_t;
@@ -29,24 +29,25 @@ typedef struct {
 /*  The facts of a key's whole state that the reply to a get lacks. */
 typedef struct {
     key_type_t newest; /* the type of the newest version */
-    bool value_ends;   /* the key has no end, so an end in the reply is a value's `ttl` */
-    uint64_t ends_ms;  /* the result of key_copy_find_own_ends; 0: it was not called */
+    /* The key has no expiry time, so one in the reply is a value's `ttl`. */
+    bool value_expires;
+    uint64_t expiry_ms; /* the result of key_copy_find_own_expiries; 0: it was not called */
 } key_details_t;
 
 typedef struct {
     key_type_t type;
     item_t *items;
     size_t count;
-    size_t omitted;  /* further items, which the read has left out */
-    int64_t now_ms;  /* since 1970 */
-    int64_t ends_ms; /* later than `now_ms` */
-    size_t changes;  /* grows with each change */
-    bool folds;      /* set by the caller: an add first moves the count into the value */
-    bool keeps_end;  /* set by the caller: key_copy_end does nothing */
-    bytes_t tail;    /* set by the caller to the result of redis_layout_tail */
+    size_t omitted;    /* further items, which the read has left out */
+    int64_t now_ms;    /* since 1970 */
+    int64_t expiry_ms; /* later than `now_ms` */
+    size_t changes;    /* grows with each change */
+    bool folds;        /* set by the caller: an add first moves the count into the value */
+    bool keeps_expiry; /* set by the caller: key_copy_expire does nothing */
+    bytes_t tail;      /* set by the caller to the result of redis_layout_tail */
     /* Set by the caller: a conditional write replaces only what this context covers; or NULL. */
     const bytes_t *covered;
-    bool lacking; /* A command has needed omitted items, so its reply and changes are void. */
+    bool needs_omitted; /* A command has needed omitted items, so its reply and changes are void. */
     size_t kept_bytes;
     const get_reply_t *read;
     struct ranking *ranking; /* of ranking.h, or NULL; each change frees it */
@@ -56,13 +57,15 @@ typedef struct {
     bool conditional;
     key_details_t details;
     size_t capacity;
-    bool wants_ends; /* key_copy_own_end needs the details */
-    bool mixed;      /* the store has several types */
-    bool edited;     /* an item has changed */
-    bool wiped;      /* all that was read is removed */
-    bool emptied;    /* That was the removal of the last items, and no delete of the key. */
-    bool renewed;    /* the end is set */
-    bool relative;   /* it was given as a time from now, so the node's clock decides */
+    bool wants_expiries; /* key_copy_own_expiry needs the details */
+    bool mixed_types;    /* the store has several types */
+    bool edited;         /* an item has changed */
+    bool wiped;          /* all that was read is removed */
+    /* The key was `wiped` by the removal of its last items, and not by a delete. */
+    bool emptied;
+    bool expiry_set;
+    /* The expiry was given as a time from now, so the node's clock decides. */
+    bool expiry_is_relative;
 } key_copy_t;
 
 /*  `read` answers a get with `times` and `newest`, and with `fields` or as in fast_path_narrow. If
@@ -85,10 +88,10 @@ bool key_copy_needs_details (const key_copy_t *self);
 key_details_t key_copy_details (bytes_t state, int64_t now_ms);
 /*  A get shows the earlier of a value's own expiry time and the key's. From the same `object`, this
  *  gives the fields of `read` their own times. Returns that of the key; UINT64_MAX: it has none. */
-uint64_t key_copy_find_own_ends (get_reply_t *read, bytes_t state, int64_t now_ms);
+uint64_t key_copy_find_own_expiries (get_reply_t *read, bytes_t state, int64_t now_ms);
 /*  Returns the key's expiry time without those of its fields, which the items have. Both may need
  *  the details. The copy is unchanged since a read of all fields. */
-int64_t key_copy_own_end (key_copy_t *self);
+int64_t key_copy_own_expiry (key_copy_t *self);
 
 const char *key_copy_type_name (key_type_t type);
 /*  Returns the field of such an item, as a view of `name` or of `room`. It is empty for a string,
@@ -109,9 +112,9 @@ bytes_t key_copy_fold (const key_copy_t *self, const item_t *item);
 /*  These two create the key and the item. The key has no other type. An owned value is consumed. */
 void key_copy_put (key_copy_t *self, key_type_t type, bytes_t name, bytes_t value);
 /*  Like key_copy_put, for a field with its own expiry time; 0: none. The store rounds that to whole
- *  seconds from now, and if those are 0, nothing is put. key_copy_end must follow. */
+ *  seconds from now, and if those are 0, nothing is put. key_copy_expire must follow. */
 void key_copy_put_until (key_copy_t *self, key_type_t type, bytes_t name, bytes_t value,
-                         int64_t ends_ms);
+                         int64_t expiry_ms);
 /*  The item shows an integer or a score, and the sum does not overflow. */
 void key_copy_add (key_copy_t *self, key_type_t type, bytes_t name, int64_t amount);
 /*  Returns whether there was such an item. The key goes with its last one. */
@@ -120,10 +123,10 @@ bool key_copy_remove (key_copy_t *self, bytes_t name);
 void key_copy_remove_marked (key_copy_t *self, const bool *marked);
 void key_copy_delete (key_copy_t *self);
 /*  Sets the key's expiry time, at most LIMIT_TTL_S from now. A time in the past deletes the key. */
-void key_copy_end (key_copy_t *self, int64_t ends_ms, bool relative);
+void key_copy_expire (key_copy_t *self, int64_t expiry_ms, bool relative);
 
-/*  Gives an empty request the op, changes, context and end that store the difference. It borrows
- *  from the copy, and codec_clear frees it. The write may take up to `timeout_ms`. Returns
+/*  Gives an empty request the op, changes, context and expiry time that store the difference. It
+ *  borrows from the copy, and codec_clear frees it. The write may take up to `timeout_ms`. Returns
  *  whether there is a difference. */
 bool key_copy_write (key_copy_t *self, int timeout_ms, request_t *request);
 

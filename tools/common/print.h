@@ -14,7 +14,7 @@
 /*  Returns the bytes as a string that the caller frees: printable characters unchanged, other bytes
  *  as \xNN. With `exact`, it works like print_ascii, and the result is reversible. */
 char *print_text (bytes_t run, bool exact);
-/*  The same, written to a file. */
+/*  Writes the text of print_text to a file. */
 void print_escaped (FILE *file, bytes_t run, bool exact);
 /*  Like print_text, for a word of a command that is pasted into a shell: in quotes, if needed. */
 char *print_word (bytes_t run);

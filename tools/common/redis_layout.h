@@ -33,7 +33,7 @@ typedef enum {
 /*  The stored key, as a view of `key` or of `room`. Empty if `key` is empty, or has more
  *  than LIMIT_KEY_BYTES. */
 bytes_t redis_layout_key (uint8_t room[LIMIT_KEY_BYTES], unsigned database, bytes_t key);
-/*  The way back; `key` is a view of `stored`. False if the key is foreign. */
+/*  Reverses redis_layout_key; `key` is a view of `stored`. False if the key is foreign. */
 bool redis_layout_read_key (bytes_t stored, unsigned *database, bytes_t *key);
 /*  Returns the end of `key` that its stored key lacks. It is empty for all but the longest keys. */
 bytes_t redis_layout_tail (unsigned database, bytes_t key);
@@ -51,7 +51,7 @@ bytes_t redis_layout_prefix (uint8_t room[LIMIT_KEY_BYTES], unsigned database, b
  *  it would have more than LIMIT_FIELD_BYTES. */
 bytes_t redis_layout_field (uint8_t room[LIMIT_FIELD_BYTES], redis_layout_kind_t kind,
                             bytes_t name);
-/*  The way back; `name` is a view of `stored`. */
+/*  Reverses redis_layout_field; `name` is a view of `stored`. */
 redis_layout_kind_t redis_layout_read_field (bytes_t stored, bytes_t *name);
 
 /*  Returns the `prefixes` by which a get counts the omitted fields. The caller owns them. */

@@ -22,7 +22,8 @@ bool redis_score_is_whole (double amount);
 
 /*  Returns the text of a reply, which has up to 17 digits, as a view of `room`. */
 bytes_t redis_score_print (char room[REDIS_SCORE_BYTES], double score);
-/*  Likewise for the stored value. It reads back exactly, but 0.1 stays 0.1, and -0 becomes 0. */
+/*  Returns the text of the stored value, as a view of `room`. It reads back exactly, but 0.1 stays
+ *  0.1, and -0 becomes 0. */
 bytes_t redis_score_value (char room[REDIS_SCORE_BYTES], double score);
 
 #endif

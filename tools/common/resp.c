@@ -115,7 +115,7 @@ void resp_integer (resp_t *self, int64_t number)
 void resp_score (resp_t *self, double score)
 {
     char room[REDIS_SCORE_BYTES];
-    if (self->three)
+    if (self->resp3)
         s_line (self, ",", redis_score_print (room, score));
     else
         resp_bulk (self, redis_score_print (room, score));
@@ -140,19 +140,19 @@ void resp_texts (resp_t *self, const char *const *texts)
 
 void resp_verbatim (resp_t *self, bytes_t text)
 {
-    const char *format = self->three ? "txt:" : "";
-    s_number (self, self->three ? "=" : "$", (int64_t) (strlen (format) + text.size));
+    const char *format = self->resp3 ? "txt:" : "";
+    s_number (self, self->resp3 ? "=" : "$", (int64_t) (strlen (format) + text.size));
     s_line (self, format, text);
 }
 
 void resp_null (resp_t *self)
 {
-    s_line (self, self->three ? "_" : "$-1", (bytes_t){0});
+    s_line (self, self->resp3 ? "_" : "$-1", (bytes_t){0});
 }
 
 void resp_null_array (resp_t *self)
 {
-    s_line (self, self->three ? "_" : "*-1", (bytes_t){0});
+    s_line (self, self->resp3 ? "_" : "*-1", (bytes_t){0});
 }
 
 void resp_array (resp_t *self, size_t count)
@@ -162,12 +162,12 @@ void resp_array (resp_t *self, size_t count)
 
 void resp_map (resp_t *self, size_t count)
 {
-    s_number (self, self->three ? "%" : "*", (int64_t) (self->three ? count : 2 * count));
+    s_number (self, self->resp3 ? "%" : "*", (int64_t) (self->resp3 ? count : 2 * count));
 }
 
 void resp_set (resp_t *self, size_t count)
 {
-    s_number (self, self->three ? "~" : "*", (int64_t) count);
+    s_number (self, self->resp3 ? "~" : "*", (int64_t) count);
 }
 
 void resp_append (resp_t *self, const resp_t *other)

@@ -16,7 +16,7 @@
 
 typedef struct {
     buffer_t buffer;
-    bool three; /* RESP3 */
+    bool resp3;
 } resp_t;
 
 void resp_status (resp_t *self, const char *text);
@@ -39,7 +39,7 @@ void resp_texts (resp_t *self, const char *const *texts);
 void resp_verbatim (resp_t *self, bytes_t text);
 void resp_null (resp_t *self);
 void resp_null_array (resp_t *self);
-/*  Heads, which their items follow. A map counts pairs. */
+/*  These write the head of an aggregate, which its items follow. A map counts pairs. */
 void resp_array (resp_t *self, size_t count);
 void resp_map (resp_t *self, size_t count);
 void resp_set (resp_t *self, size_t count);
@@ -47,7 +47,7 @@ void resp_append (resp_t *self, const resp_t *other);
 
 /*  A number in decimal, as a view of `room`. */
 bytes_t resp_digits (uint8_t room[RESP_DIGITS_BYTES], int64_t number);
-/*  The way back. It takes only what resp_digits writes: no blank, `+` or leading 0. */
+/*  Reads a number in decimal. It takes only what resp_digits writes: no blank, `+` or leading 0. */
 bool resp_read_integer (bytes_t word, int64_t *number);
 /*  Whether the word is `name`, which is in lower case, in any case. */
 bool resp_is (bytes_t word, const char *name);

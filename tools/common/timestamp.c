@@ -35,7 +35,7 @@ char *timestamp_print (uint64_t time_ms)
 typedef struct {
     struct tm parts;
     unsigned ms;
-    bool fixed; /* The zone is `offset_s` east of UTC. Otherwise it is the local one. */
+    bool has_offset; /* The zone is `offset_s` east of UTC. Otherwise it is the local one. */
     long offset_s;
     bool zoned;       /* The text has that zone. */
     const char *name; /* of the local zone, such as CET; or empty */
@@ -126,10 +126,10 @@ static bool s_parse_zone (const char *text, unsigned options, typed_t *typed)
     typed->zoned =
         s_read_word (&text, "UTC") || s_read_word (&text, "GMT") || s_read_word (&text, "Z");
     typed->zoned = s_read_format (&text, "%z ", &zone) || typed->zoned;
-    typed->fixed = typed->zoned || !(options & TIMESTAMP_LOCAL);
+    typed->has_offset = typed->zoned || !(options & TIMESTAMP_LOCAL);
     typed->offset_s = zone.tm_gmtoff;
     typed->name = text;
-    return !typed->fixed || !*text;
+    return !typed->has_offset || !*text;
 }
 
 /*  Returns the day of `time_s` in the typed zone. */
@@ -137,7 +137,7 @@ static struct tm s_day (const typed_t *typed, time_t time_s)
 {
     struct tm day = {0};
     time_s += typed->offset_s;
-    (typed->fixed ? gmtime_r : localtime_r) (&time_s, &day);
+    (typed->has_offset ? gmtime_r : localtime_r) (&time_s, &day);
     return day;
 }
 
@@ -169,7 +169,7 @@ static timestamp_fault_t s_resolve (const typed_t *typed, struct tm day, uint64_
     time_t shown_s = timegm (&day);
     long offset_s = typed->offset_s;
     timestamp_fault_t fault =
-        typed->fixed ? TIMESTAMP_OK : s_find_offset (typed, shown_s, &offset_s);
+        typed->has_offset ? TIMESTAMP_OK : s_find_offset (typed, shown_s, &offset_s);
     time_t time_s = shown_s - offset_s + typed->parts.tm_sec;
     *time_ms = (uint64_t) time_s * 1000 + typed->ms;
     return time_s < 0 ? TIMESTAMP_UNKNOWN : fault;

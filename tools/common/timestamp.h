@@ -28,7 +28,7 @@ typedef enum {
     TIMESTAMP_OK,
     TIMESTAMP_UNKNOWN,  /* no time, one before 1970, or on a day that does not exist */
     TIMESTAMP_REPEATED, /* a local time that occurs twice, as the clocks go back */
-    TIMESTAMP_SKIPPED   /* a local time that does not occur, as they go forward */
+    TIMESTAMP_SKIPPED   /* a local time that does not occur, as the clocks go forward */
 } timestamp_fault_t;
 
 typedef struct {

@@ -2,9 +2,9 @@
 #include "tests/tools/cases.h"
 #include "tools/common/resp.h"
 
-static void s_write_all (bool three)
+static void s_write_all (bool resp3)
 {
-    resp_t reply = {.three = three};
+    resp_t reply = {.resp3 = resp3};
     buffer_init (&reply.buffer, 1024);
     resp_status (&reply, "OK");
     resp_error (&reply, "ERR a\r\n%s", "b");

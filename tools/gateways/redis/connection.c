@@ -596,7 +596,7 @@ void connections_publish (connections_t *self, const char *channel, const char *
     for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link)) {
         if (one->caller.channels == 0 || one->caller.quits)
             continue;
-        resp_t messages = {.buffer.maximum = LIMIT_REDIS_REPLY_BYTES, .three = one->caller.three};
+        resp_t messages = {.buffer.maximum = LIMIT_REDIS_REPLY_BYTES, .resp3 = one->caller.three};
         subscriptions_write (&one->caller, channel, text, &messages);
         /* A subscriber that does not read loses its connection, and so learns of the gap. */
         if (one->caller.unsent_bytes > INPUT_BYTES ||

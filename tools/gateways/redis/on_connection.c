@@ -215,7 +215,7 @@ static bool s_hello (job_t *self)
         return !s_waits (self);
     if (self->caller->stranger && !self->caller->asks_sentinel)
         return s_fail (self, "NOAUTH send AUTH first, or HELLO 3 AUTH default PASSWORD");
-    reply->three = self->caller->three = version == 3;
+    reply->resp3 = self->caller->three = version == 3;
     resp_map (reply, 7);
     resp_texts (reply,
                 (const char *[]){"server", "redis", "version", REDIS_VERSION, "proto", NULL});

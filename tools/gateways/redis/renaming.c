@@ -65,12 +65,12 @@ static void s_dump (buffer_t *dump, key_copy_t *key)
 {
     if (key->type == KEY_NONE)
         return;
-    dump_head_t head = {key->type, key_copy_own_end (key), s_written_ms (key)};
+    dump_head_t head = {key->type, key_copy_own_expiry (key), s_written_ms (key)};
     buffer_append (dump, &head, sizeof head);
     s_pack (dump, key->read->context);
     for (const item_t *item = key->items; item < key->items + key->count; item++) {
         bytes_t value = key_copy_fold (key, item);
-        buffer_append (dump, &item->ends_ms, sizeof item->ends_ms);
+        buffer_append (dump, &item->expiry_ms, sizeof item->expiry_ms);
         s_pack (dump, item->name);
         s_pack (dump, value);
         bytes_clear (&value);
@@ -89,8 +89,8 @@ static size_t s_open_dump (bytes_t dump, dump_head_t *head, bytes_t *context)
 static item_t s_unpack_item (bytes_t dump, size_t *at)
 {
     item_t item = {0};
-    memcpy (&item.ends_ms, dump.data + *at, sizeof item.ends_ms);
-    *at += sizeof item.ends_ms;
+    memcpy (&item.expiry_ms, dump.data + *at, sizeof item.expiry_ms);
+    *at += sizeof item.expiry_ms;
     item.name = s_unpack (dump, at);
     item.value = s_unpack (dump, at);
     return item;
@@ -104,10 +104,10 @@ static void s_restore (key_copy_t *key, bytes_t dump)
         return;
     for (size_t at = s_open_dump (dump, &head, &(bytes_t){0}); at < dump.size;) {
         item_t item = s_unpack_item (dump, &at);
-        key_copy_put_until (key, head.type, item.name, item.value, item.ends_ms);
+        key_copy_put_until (key, head.type, item.name, item.value, item.expiry_ms);
     }
     if (key->type != KEY_NONE)
-        key_copy_end (key, head.ends_ms, false);
+        key_copy_expire (key, head.ends_ms, false);
 }
 
 /*  Returns false if the key shows a removal or a renewal since the dump. A new string brings its
@@ -121,7 +121,7 @@ static bool s_has_only_gained (key_copy_t *key, bytes_t dump, bytes_t *context)
     while (at < dump.size)
         if (!key_copy_find (key, s_unpack_item (dump, &at).name))
             return false;
-    return key_copy_own_end (key) == head.ends_ms || s_written_ms (key) != head.written_ms;
+    return key_copy_own_expiry (key) == head.ends_ms || s_written_ms (key) != head.written_ms;
 }
 
 /* ---- the children; their arguments are a key, a tag or nothing, and a dump ---- */
@@ -156,7 +156,7 @@ static void s_touch (action_t *self, key_copy_t *key)
     (void) self;
     key->covered = &key->read->context;
     if (key->type != KEY_NONE)
-        key_copy_end (key, key_copy_own_end (key), false);
+        key_copy_expire (key, key_copy_own_expiry (key), false);
 }
 
 static void s_read (action_t *self, key_copy_t *key)

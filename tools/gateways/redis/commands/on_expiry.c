@@ -30,27 +30,27 @@ static void s_expire (action_t *self, key_copy_t *key)
     if (!s_read_conditions (self, &given) ||
         !action_read_time (self, key, 2, variant, INT64_MIN, &ends_ms))
         return;
-    int met = (key->ends_ms == KEY_COPY_NEVER ? NX | LT : XX) | (ends_ms > key->ends_ms ? GT : 0) |
-              (ends_ms < key->ends_ms ? LT : 0);
+    int met = (key->expiry_ms == KEY_COPY_NEVER ? NX | LT : XX) |
+              (ends_ms > key->expiry_ms ? GT : 0) | (ends_ms < key->expiry_ms ? LT : 0);
     if (key->type == KEY_NONE || (given & ~met))
         resp_integer (&self->reply, 0);
     else {
-        key_copy_end (key, ends_ms, !(variant & TIME_AT));
+        key_copy_expire (key, ends_ms, !(variant & TIME_AT));
         resp_integer (&self->reply, 1);
     }
 }
 
 static void s_persist (action_t *self, key_copy_t *key)
 {
-    resp_integer (&self->reply, key->ends_ms != KEY_COPY_NEVER);
-    if (key->ends_ms != KEY_COPY_NEVER)
-        key_copy_end (key, KEY_COPY_NEVER, false);
+    resp_integer (&self->reply, key->expiry_ms != KEY_COPY_NEVER);
+    if (key->expiry_ms != KEY_COPY_NEVER)
+        key_copy_expire (key, KEY_COPY_NEVER, false);
 }
 
 static void s_ttl (action_t *self, key_copy_t *key)
 {
-    int64_t time_ms = key->ends_ms - (self->verb->variant & TIME_AT ? 0 : key->now_ms);
-    if (key->ends_ms == KEY_COPY_NEVER)
+    int64_t time_ms = key->expiry_ms - (self->verb->variant & TIME_AT ? 0 : key->now_ms);
+    if (key->expiry_ms == KEY_COPY_NEVER)
         resp_integer (&self->reply, key->type == KEY_NONE ? -2 : -1);
     else
         resp_integer (&self->reply,

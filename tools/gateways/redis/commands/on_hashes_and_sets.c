@@ -227,11 +227,11 @@ static void s_random (action_t *self, key_copy_t *key)
         return;
     size_t *drawn = s_draw (key, wanted, &count);
     if (listed)
-        resp_array (&self->reply, values && !self->reply.three ? 2 * count : count);
+        resp_array (&self->reply, values && !self->reply.resp3 ? 2 * count : count);
     else if (count == 0)
         resp_null (&self->reply);
     for (size_t i = 0; i < count; i++) {
-        if (values && self->reply.three)
+        if (values && self->reply.resp3)
             resp_array (&self->reply, 2);
         resp_bulk (&self->reply, key->items[drawn[i]].name);
         if (values)

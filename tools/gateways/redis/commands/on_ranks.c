@@ -115,7 +115,7 @@ static void s_zrange (action_t *self, key_copy_t *key)
         return;
     if (options.given & BYSCORE) /* As in Redis, a negative offset skips all. */
         ranks = s_slice (ranks, options.given, (uint64_t) options.offset, (uint64_t) options.limit);
-    s_list (self, key, ranks, options.given, self->reply.three && (options.given & WITHSCORES));
+    s_list (self, key, ranks, options.given, self->reply.resp3 && (options.given & WITHSCORES));
 }
 
 /*  Counts the members of a range. A command that writes also removes them. */
@@ -141,7 +141,7 @@ static void s_zpop (action_t *self, key_copy_t *key)
         resp_error (&self->reply, "ERR value is out of range, must be positive");
     else if (action_check_type (self, key, KEY_ZSET)) {
         ranks_t ranks = s_slice ((ranks_t){0, ranking_count (key)}, given, 0, (uint64_t) count);
-        s_list (self, key, ranks, given, self->reply.three && self->count == 3);
+        s_list (self, key, ranks, given, self->reply.resp3 && self->count == 3);
         ranking_remove_ranks (key, ranks);
     }
 }

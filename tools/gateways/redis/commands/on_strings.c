@@ -79,15 +79,15 @@ static bool s_equals (const key_copy_t *key, bytes_t wanted)
 
 static void s_store (key_copy_t *key, bytes_t value, const set_options_t *options)
 {
-    bool keeps = (options->given & KEEPTTL) && key->ends_ms != KEY_COPY_NEVER;
+    bool keeps = (options->given & KEEPTTL) && key->expiry_ms != KEY_COPY_NEVER;
     if (keeps && key->type == KEY_STRING) {
         key_copy_put (key, KEY_STRING, s_own, value);
         return;
     }
-    int64_t ends_ms = keeps ? key->ends_ms : options->ends_ms;
+    int64_t ends_ms = keeps ? key->expiry_ms : options->ends_ms;
     key_copy_delete (key);
     key_copy_put (key, KEY_STRING, s_own, value);
-    key_copy_end (key, ends_ms, !keeps && !(options->variant & TIME_AT));
+    key_copy_expire (key, ends_ms, !keeps && !(options->variant & TIME_AT));
 }
 
 static void s_set_with (action_t *self, key_copy_t *key, bytes_t value, set_options_t options)
@@ -134,8 +134,8 @@ static void s_getex (action_t *self, key_copy_t *key)
         (key->type != KEY_NONE && !s_read_end (self, key, &options)))
         return;
     s_get (self, key);
-    if (key->type != KEY_NONE && options.given && options.ends_ms != key->ends_ms)
-        key_copy_end (key, options.ends_ms, !(options.variant & TIME_AT));
+    if (key->type != KEY_NONE && options.given && options.ends_ms != key->expiry_ms)
+        key_copy_expire (key, options.ends_ms, !(options.variant & TIME_AT));
 }
 
 static void s_getdel (action_t *self, key_copy_t *key)

@@ -100,7 +100,7 @@ static size_t s_count_exactly (key_copy_t *key, ranked_t limit, bool ties)
 {
     bool exact;
     size_t count = s_count_before (key, limit, ties, &exact);
-    key->lacking |= !exact;
+    key->needs_omitted |= !exact;
     return count;
 }
 
@@ -131,8 +131,8 @@ const ranked_t *ranking_members (key_copy_t *key, ranks_t ranks)
     if (count > 0 &&
         (first + count > self->count || ranking_place (key, self->members[first]) != ranks.first ||
          ranking_place (key, self->members[first + count - 1]) != ranks.end - 1))
-        key->lacking = true;
-    return key->lacking ? NULL : self->members + first;
+        key->needs_omitted = true;
+    return key->needs_omitted ? NULL : self->members + first;
 }
 
 /* ---- changes ---- */

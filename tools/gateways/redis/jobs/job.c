@@ -85,7 +85,7 @@ static void s_account (job_t *self)
 job_t *job_new (caller_t *caller, const verb_t *verb, words_t words)
 {
     job_t *self = memory_resize (NULL, 1, sizeof *self);
-    *self = (job_t){.action = {verb, words.items, words.count, .reply.three = caller->three},
+    *self = (job_t){.action = {verb, words.items, words.count, .reply.resp3 = caller->three},
                     .caller = caller,
                     .root = self,
                     .words = words};
@@ -143,7 +143,7 @@ void job_destroy (job_t **self_p)
 void job_begin (job_t *self)
 {
     self->database = self->caller->database;
-    self->action.reply.three = self->caller->three;
+    self->action.reply.resp3 = self->caller->three;
     self->action.value_bytes = self->caller->service->cluster.value_bytes;
     if (self->parent)
         self->parent->running++;
@@ -205,7 +205,7 @@ void job_run (job_t *self, key_copy_t *key)
     self->action.reply.buffer.maximum =
         LIMIT_REDIS_REPLY_BYTES -
         MIN (self->root->family_bytes, LIMIT_REDIS_REPLY_BYTES - SMALL_BYTES);
-    key->keeps_end = self->spared;
+    key->keeps_expiry = self->spared;
     if (self->root->action.stopped)
         job_hold_back (self);
     self->action.guarded =

@@ -27,11 +27,11 @@ void last_write_remember (flight_t *flight, const write_reply_t *written)
     round->merged = flight->method == METHOD_MERGING;
     if (written->context.size > 0)
         fast_path_keep_floor (round, written->context, flight->read.narrow);
-    else if (flight->copy.ends_ms == KEY_COPY_NEVER)
+    else if (flight->copy.expiry_ms == KEY_COPY_NEVER)
         round->floor_until_ms = 0;
     else /* The reply to an `expire` has no context, so the floor lacks the new expiry time. */
         round->floor_until_ms = flight->began_ms + LIMIT_PURGE_WAIT_MS +
-                                (uint64_t) MAX (flight->copy.ends_ms - flight->copy.now_ms, 0);
+                                (uint64_t) MAX (flight->copy.expiry_ms - flight->copy.now_ms, 0);
     for (job_t *job = TAILQ_FIRST (&flight->taken); job; job = TAILQ_NEXT (job, waiting))
         if (job->changed)
             round_use (&job->caller->floors[job->caller->floors_count++ % LIMIT_REDIS_FLOORS_COUNT],

@@ -67,9 +67,10 @@ bool lazy_renewal_spares (const flight_t *flight, const job_t *job)
 {
     const key_copy_t *copy = &flight->copy;
     if (!flight->lazy || flight->read.stale || flight->read.catching_up || copy->changes > 0 ||
-        copy->ends_ms == KEY_COPY_NEVER || (s_is_getex (&job->action) && copy->type != KEY_STRING))
+        copy->expiry_ms == KEY_COPY_NEVER ||
+        (s_is_getex (&job->action) && copy->type != KEY_STRING))
         return false;
-    int64_t time_ms = s_time_ms (job), gain_ms = time_ms - (copy->ends_ms - copy->now_ms);
+    int64_t time_ms = s_time_ms (job), gain_ms = time_ms - (copy->expiry_ms - copy->now_ms);
     return gain_ms >= 0 && gain_ms < time_ms / SLIGHT_ONE_IN &&
            s_has_one_end (&flight->read, flight->round->key);
 }

@@ -98,8 +98,8 @@ void ordering_condition (flight_t *flight)
     /* A later command of the round may have shown the expiry time, so the node must not choose
      * another. But near the limit, a node with a slower clock would refuse this one. */
     if (flight->round->exact && flight->read.now > 0 &&
-        flight->copy.ends_ms - flight->copy.now_ms < (LIMIT_TTL_S - DAY_S) * INT64_C (1000))
-        flight->copy.relative = false;
+        flight->copy.expiry_ms - flight->copy.now_ms < (LIMIT_TTL_S - DAY_S) * INT64_C (1000))
+        flight->copy.expiry_is_relative = false;
     for (job_t *job = TAILQ_FIRST (&flight->taken); job; job = TAILQ_NEXT (job, waiting)) {
         decided |= job->changed && s_is_decided (job, false);
         sums |= job->changed && job->root->conditional;

@@ -549,7 +549,7 @@ typedef enum {
 
 static run_result_t s_classify_run (const flight_t *self, bool finished)
 {
-    if (self->copy.lacking && s_is_partial (self))
+    if (self->copy.needs_omitted && s_is_partial (self))
         return RUN_NEEDS_WHOLE_KEY;
     if (!finished)
         return RUN_TOO_LONG;
@@ -619,7 +619,7 @@ static void s_on_read_reply (order_t *order)
     if (got && self->detailed) {
         bytes_t state = got->reply.got.object;
         self->details = key_copy_details (state, s_now_ms (self));
-        self->details.ends_ms = key_copy_find_own_ends (&self->read, state, s_now_ms (self));
+        self->details.expiry_ms = key_copy_find_own_expiries (&self->read, state, s_now_ms (self));
         data_conclude (got, NULL, NULL);
     } else if (got) {
         self->read = got->reply.got;

@@ -233,7 +233,7 @@ static bool s_ask (job_t *self)
 static bool s_ping (job_t *self)
 {
     action_t *action = &self->action;
-    bool subscribed = self->caller->channels > 0 && !action->reply.three;
+    bool subscribed = self->caller->channels > 0 && !action->reply.resp3;
     if (subscribed) {
         resp_array (&action->reply, 2);
         resp_text (&action->reply, "pong");

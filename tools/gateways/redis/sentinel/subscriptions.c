@@ -22,7 +22,7 @@ typedef struct subscription {
 
 static void s_begin_push (resp_t *reply, unsigned count, const char *kind)
 {
-    buffer_print (&reply->buffer, "%c%u\r\n", reply->three ? '>' : '*', count);
+    buffer_print (&reply->buffer, "%c%u\r\n", reply->resp3 ? '>' : '*', count);
     resp_text (reply, kind);
 }
 
