@@ -26,14 +26,14 @@ int cw_read_certificate (cw_certificate_t *certificate, const char *file, bool o
     else if (rc != 0)
         snprintf (why, size, "%s: %s; `cartwheel keygen` makes certificates", file,
                   errno == EINVAL ? "not a certificate file" : strerror (errno));
-    else if (own && !found.secret)
+    else if (own && !found.has_secret_key)
         snprintf (why, size,
                   "%s has no secret key, and %s_secret is missing; keep both files from `cartwheel "
                   "keygen` in one folder",
                   file, file);
     else if (shared)
         snprintf (why, size, "%s: others may read the secret key; run chmod 600 on its file", file);
-    if (rc != 0 || (own && !found.secret) || shared)
+    if (rc != 0 || (own && !found.has_secret_key) || shared)
         return -1;
     memcpy (certificate->public_key, found.public_key, CW_KEY_BYTES);
     memcpy (certificate->secret_key, found.secret_key, CW_KEY_BYTES);

@@ -108,7 +108,7 @@ static int s_take (reading_t *self, const char *name, const char *value)
         free (endpoint);
         return 0;
     }
-    if (!strcmp (name, "token") && !self->token->own.secret)
+    if (!strcmp (name, "token") && !self->token->own.has_secret_key)
         return credentials_parse_token (bytes_text (value), self->token)
                    ? s_wrong (self, "token: " NO_TOKEN)
                    : 0;
@@ -171,7 +171,7 @@ static int s_take_all (reading_t *self, char *text)
             return -1;
         text = next;
     }
-    if (self->token->own.secret)
+    if (self->token->own.has_secret_key)
         return 0;
     if (self->cluster->nodes_count == 0)
         return s_wrong (self, "there is no `node = ENDPOINT`");
@@ -203,7 +203,8 @@ static int s_read (cw_cluster_t *cluster, const char *path, credentials_t *token
     else
         rc = s_take_all (&reading, text);
     struct stat status;
-    if (rc == 0 && token->own.secret && stat (path, &status) == 0 && (status.st_mode & S_IROTH))
+    if (rc == 0 && token->own.has_secret_key && stat (path, &status) == 0 &&
+        (status.st_mode & S_IROTH))
         snprintf (why, size, "%s: all users may read the token in this file; run chmod o-r on it",
                   path);
     bytes_clear (&saved);
@@ -268,7 +269,8 @@ int cluster_find (cw_cluster_t *cluster, const char *endpoints, credentials_t *t
         snprintf (why, size, "CARTWHEEL_TOKEN: " NO_TOKEN);
         return -1;
     }
-    if (!token->own.secret && s_find (path) && s_read (cluster, path, token, why, size) != 0) {
+    if (!token->own.has_secret_key && s_find (path) &&
+        s_read (cluster, path, token, why, size) != 0) {
         cw_cluster_clear (cluster);
         if (!endpoints) /* given endpoints work even if the file is bad */
             return -1;
@@ -311,7 +313,7 @@ int cw_find_cluster (cw_cluster_t *cluster, const char *endpoints, char *why, si
 {
     credentials_t token;
     int rc = cluster_find (cluster, endpoints, &token, why, size);
-    if (rc == 0 && token.own.secret)
+    if (rc == 0 && token.own.has_secret_key)
         cluster_secure (cluster, &token);
     return rc;
 }

@@ -1,4 +1,4 @@
-/*  bundle.h - the small frames of one turn for one connection, in one ZeroMQ message.
+/*  bundle.h - small frames that are sent together on one connection, as one ZeroMQ message.
  *
  *  Each ZeroMQ message costs memory, a queue's entry and often a wake on both sides. A bundle is
  *  [0xc2], and then for each frame [its size, 2, big-endian][its bytes]. No frame begins with 0xc2,

@@ -47,7 +47,7 @@ bytes_t bytes_own (void *data, size_t size)
 bytes_t bytes_own_shared (void *data, size_t size, shared_t *shared)
 {
     assert (data != NULL);
-    atomic_init (&shared->users, 1);
+    atomic_init (&shared->references, 1);
     return (bytes_t){.data = data, .size = size, .owner = shared};
 }
 
@@ -61,7 +61,7 @@ bytes_t bytes_share_part (bytes_t whole, bytes_t part)
     if (part.size == 0 || whole.owner == NULL || whole.owner == BYTES_ALONE)
         return bytes_copy (part.data, part.size);
     assert (part.data >= whole.data && part.data + part.size <= whole.data + whole.size);
-    atomic_fetch_add_explicit (&whole.owner->users, 1, memory_order_relaxed);
+    atomic_fetch_add_explicit (&whole.owner->references, 1, memory_order_relaxed);
     part.owner = whole.owner;
     return part;
 }
@@ -80,7 +80,7 @@ __attribute__ ((noinline)) static void s_release (uint8_t *data, shared_t *owner
 {
     if (owner == BYTES_ALONE)
         free (data);
-    else if (atomic_fetch_sub_explicit (&owner->users, 1, memory_order_acq_rel) == 1)
+    else if (atomic_fetch_sub_explicit (&owner->references, 1, memory_order_acq_rel) == 1)
         owner->free (owner);
 }
 

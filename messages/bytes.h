@@ -17,7 +17,7 @@
 
 /*  The reference count of shared memory. */
 typedef struct shared {
-    atomic_uint users;
+    atomic_uint references;
     void (*free) (struct shared *self); /* the last owner calls it, in its own thread */
 } shared_t;
 
@@ -44,9 +44,10 @@ bytes_t bytes_lend (bytes_t from);
 bytes_t bytes_copy (const void *data, size_t size);
 /*  Makes `data` (from the heap) owned by the result. */
 bytes_t bytes_own (void *data, size_t size);
-/*  The same, and the result may be shared. */
+/*  Works as bytes_own, and the result may be shared. */
 bytes_t bytes_own_to_share (void *data, size_t size);
-/*  The same for memory of another allocator. The caller sets only `free` of `shared`. */
+/*  Works as bytes_own_to_share for memory of another allocator. The caller sets only `free` of
+ *  `shared`. */
 bytes_t bytes_own_shared (void *data, size_t size, shared_t *shared);
 /*  An owned run with the same bytes, or with a part of them. A part keeps all of `whole` in memory.
  *  If `whole` is not shared memory, the result is a copy. */
@@ -99,7 +100,8 @@ void buffer_clear (buffer_t *self);
 void buffer_trim (buffer_t *self);
 /*  Makes room for `size` more bytes and a NUL. 0, or -1 when that would pass the maximum. */
 int buffer_reserve (buffer_t *self, size_t size);
-/*  0, or -1 likewise (nothing is appended then). Inline, since most appends have a few bytes. */
+/*  Returns 0, or -1 with nothing appended if the maximum would be passed. It is inline, since most
+ *  appends have a few bytes. */
 static inline int buffer_append (buffer_t *self, const void *data, size_t size)
 {
     if (size >= self->capacity - self->size && buffer_reserve (self, size) != 0)

@@ -55,9 +55,9 @@
 /*  The members that may hold hints for the slot of an owner that is catching up; else empty. */
 #define FIELDS_HOLDERS(L) L (node_id, holders, LIMIT_HOLDERS_COUNT)
 
-#define FIELDS_DEADLINE(F) /* The receiver refuses the message ... */ \
-    F (U64, until_ms, 0, UINT64_MAX)    /* ... after this time on its clock (0: never), ... */ \
-    F (U64, until_nonce, 0, UINT64_MAX) /* ... if it is this process. */
+#define FIELDS_DEADLINE(F) /* The receiver refuses a message that comes too late. */ \
+    F (U64, until_ms, 0, UINT64_MAX)    /* the deadline, on the receiver's clock; 0: none */   \
+    F (U64, until_nonce, 0, UINT64_MAX) /* of the process whose clock that is */
 
 #define TAIL_read(F, L, R)                                                   \
     F (BOOL, bulk, 0, 1)   /* of an export or import: it yields to others */ \
@@ -96,10 +96,11 @@
     F (I64, amount, 0, LIMIT_COUNT_MAX)                                                   \
     F (BIN, ticket, 0, LIMIT_TICKET_BYTES) /* of the add; empty: it is to get one */ \
     F (BIN, shares, 0, LIMIT_READ_SHARES_BYTES) /* of the client's context (seen_times_t) */ \
-    F (BOOL, over, 0, 1) /* likewise */ \
+    F (BOOL, over, 0, 1) /* seen_times_t.is_void of the client's context */                \
     F (BOOL, several, 0, 1) /* `value` is an encoded `changes`, which is carried out instead */ \
-    F (U64, looked_ms, 0, UINT64_MAX) /* the coordinator's time, if it has read the key ... */ \
-    F (BIN, found, 0, LIMIT_STATE_BYTES) /* ... and found this state (coordinator/lookup.h) */ \
+    F (U64, looked_ms, 0, UINT64_MAX) /* the coordinator's time, if it has read the key */ \
+    /* the state that the coordinator has read (coordinator/lookup.h) */                   \
+    F (BIN, found, 0, LIMIT_STATE_BYTES)                                                   \
     F (BOOL, confirmed, 0, 1) /* unused since 0.9.0 */ \
     FIELDS_LIFETIME (F) /* of the client's context */ \
     F (U64, begun_ms, 0, UINT64_MAX) /* no try of this put is older; 0: not said */ \
@@ -128,7 +129,8 @@
     L (count, counts, LIMIT_CHANGES_COUNT) /* as `sum`, for each add of several changes */ \
     F (BOOL, over, 0, 1) /* unused since 0.9.0 */ \
     FIELDS_LIFETIME (F) /* for the client's context */ \
-    F (BIN, shares, 0, LIMIT_READ_SHARES_BYTES) /* for that context; empty: as in the mint */ \
+    /* for the client's context; empty: as in the mint */                                 \
+    F (BIN, shares, 0, LIMIT_READ_SHARES_BYTES)                                           \
     F (BIN, patch, 0, LIMIT_STATE_BYTES) /* from the previous state to `state`; may be empty */  \
     F (BOOL, replaced, 0, 1) /* the home has used its own context (replica/write/own_context.h) */
 #define FIELDS_mint_reply(F, L, R)                                                            \

@@ -22,7 +22,7 @@
     F (TEXT, reason, 0, LIMIT_NAME_BYTES) /* reason.h */                    \
     F (U64, limit, 0, UINT64_MAX) /* the one that the reason names */     \
     F (BOOL, late, 0, 1) /* A majority of the key's owners is alive. */     \
-    F (TEXT, absence, 0, LIMIT_NAME_BYTES) /* absence.h, as the next two */ \
+    F (TEXT, absence, 0, LIMIT_NAME_BYTES) /* absence.h, with `siblings` and `now` */ \
     F (BOOL, siblings, 0, 1)                                                \
     F (U64, now, 0, UINT64_MAX)
 
@@ -44,7 +44,7 @@
     L (key_name, prefixes, LIMIT_PREFIXES_COUNT) /* of the client's user, if it has any */ \
     F (U32, gateways, 0, UINT32_MAX) /* max gateways that the node lists */ \
     F (BOOL, overrules, 0, 1) /* A get takes the field of this name. */ \
-    F (BOOL, ranks, 0, 1) /* likewise */ \
+    F (BOOL, ranks, 0, 1) /* A get takes the field `ranks`. */ \
     F (TEXT, user, 0, LIMIT_USER_NAME_BYTES) /* whose token the client has, if any */
 
 #define FIELDS_attempt(F, L, R) /* one replica that was asked */ \
@@ -107,13 +107,13 @@
     L (attempt, explain, 64)                             \
     F (U64, clock, 0, UINT64_MAX) \
     L (count, counts, LIMIT_CHANGES_COUNT) /* of a `write` with adds */ \
-    F (BIN, ticket, 0, LIMIT_TICKET_BYTES) /* likewise */               \
+    F (BIN, ticket, 0, LIMIT_TICKET_BYTES) /* of a `write` with adds */ \
     F (BOOL, replaced, 0, 1) /* with `replace`: a read would have found no more */ \
     FIELDS_DECIDED (F)                                                  \
     F (TEXT, region, 0, LIMIT_NAME_BYTES)                               \
     F (BOOL, uncontested, 0, 1) /* a conditional write has met no sign of another client's */ \
     F (U64, guess_time, 0, INT64_MAX) /* as in get_reply */ \
-    F (BIN, shown, 0, LIMIT_SHOWN_BYTES) /* likewise; an encoded get_reply */ \
+    F (BIN, shown, 0, LIMIT_SHOWN_BYTES) /* an encoded get_reply; only nodes of 0.8.0 send it */ \
     F (BOOL, catching_up, 0, 1) /* as in get_reply, if the write has read the key */
 
 #define FIELDS_add_reply(F, L, R) /* add */ \
@@ -203,7 +203,7 @@
     F (TEXT, region, 0, LIMIT_NAME_BYTES) /* as in ring_node */                           \
     F (BOOL, disk_low, 0, 1) /* it takes no copies of slots; only if true */ \
     F (TEXT, overload, 0, LIMIT_NAME_BYTES) /* "cpu" or "disk", while it refuses requests */ \
-    F (TEXT, machine, 0, LIMIT_ENDPOINT_BYTES) /* These two are as in ring_node. */ \
+    F (TEXT, machine, 0, LIMIT_ENDPOINT_BYTES) /* as in ring_node, like `shard_of` */     \
     F (TEXT, shard_of, 0, LIMIT_NAME_BYTES) \
     F (BOOL, link_bound, 0, 1) /* `overload` says "cpu", but the network is short; only if true */ \
     FIELDS_SAMPLES (F) /* only if it is much slower than the others */
@@ -212,7 +212,7 @@
     F (BOOL, spread, 0, 1) /* Replicas are spread over machines. */                        \
     /* Partitions with several replicas on one machine, in a region with enough machines. */ \
     F (U64, crowded, 0, UINT64_MAX)                                                        \
-    F (TEXT, most_crowded, 0, LIMIT_ENDPOINT_BYTES) /* the machine with most of those */ \
+    F (TEXT, most_crowded, 0, LIMIT_ENDPOINT_BYTES) /* the machine with most crowded partitions */ \
     F (U8, advised_shards, 0, UINT8_MAX) /* the node/shards that this node's load suggests */ \
     F (U8, missing_shards, 0, UINT8_MAX) /* of this node's node/shards; they are no members */ \
     F (U64, lacking_bytes, 0, UINT64_MAX) /* the disk space that it lacks to start them */
@@ -249,16 +249,17 @@
     F (TEXT, given, 0, LIMIT_GATEWAY_OPTIONS_BYTES) /* the endpoints that it was given */ \
     F (BOOL, adrift, 0, 1)           /* None of those answers as a member. */            \
     F (BOOL, remembers, 0, 1)        /* It has stored the members for its next start. */ \
-    F (U64, requests, 0, UINT64_MAX) /* This and the next four count from its start. */  \
+    F (U64, requests, 0, UINT64_MAX) /* `requests` to `merged` count from its start. */  \
     F (U64, errors, 0, UINT64_MAX)                                                       \
-    F (U64, overloaded, 0, UINT64_MAX) /* This and the next two are only for Redis. */   \
+    F (U64, overloaded, 0, UINT64_MAX) /* only for Redis, like `refused` and `merged` */ \
     F (U64, refused, 0, UINT64_MAX)                                                      \
     F (U64, merged, 0, UINT64_MAX)                                                       \
     F (F64, request_rate, 0, 0)      /* a second, since the report before */             \
-    F (F64, error_rate, 0, 0)        /* likewise */                                      \
+    F (F64, error_rate, 0, 0)        /* a second, since the report before */             \
     F (U64, p99, 0, UINT64_MAX)      /* us, in that time; 0: no request */               \
     F (U64, damaged, 0, UINT64_MAX)  /* when a backup last found damage, in ms since 1970 */ \
-    F (TEXT, group, 0, LIMIT_NAME_BYTES) /* --sentinel-group; the next four come with it */ \
+    /* --sentinel-group; `announced` to `user` come with it */                           \
+    F (TEXT, group, 0, LIMIT_NAME_BYTES)                                                 \
     F (TEXT, announced, 0, LIMIT_ENDPOINT_BYTES) /* where clients reach it */            \
     F (TEXT, sentinel, 0, LIMIT_ENDPOINT_BYTES)  /* where they reach its Sentinel */     \
     F (U64, instance, 0, INT64_MAX) /* a random number of its process */                 \
@@ -274,7 +275,7 @@
     F (TEXT, phase, 0, LIMIT_NAME_BYTES)              \
     F (U64, done, 0, UINT64_MAX)                      \
     F (U64, total, 0, UINT64_MAX)                     \
-    F (TEXT, waits, 0, LIMIT_NAME_BYTES) /* for that node, which is not reached */
+    F (TEXT, waits, 0, LIMIT_NAME_BYTES) /* the unreachable node that it waits for */
 
 #define FIELDS_status_reply(F, L, R) /* the reply to `status` */                                  \
     FIELDS_HEAD (F)                                                                               \
@@ -293,12 +294,12 @@
     F (U32, r, 0, LIMIT_N)                                                                        \
     F (U32, w, 0, LIMIT_N)                                                                        \
     F (U64, unreadable, 0, UINT64_MAX) /* partitions, at r */                                     \
-    F (U64, unwritable, 0, UINT64_MAX) /* likewise, at w */                                       \
+    F (U64, unwritable, 0, UINT64_MAX) /* partitions, at w */                                     \
     /* Further nodes that may fail before a partition is unreadable. */                           \
     F (U64, spare_reads, 0, UINT64_MAX)                                                           \
-    F (U64, spare_writes, 0, UINT64_MAX) /* likewise */                                           \
+    F (U64, spare_writes, 0, UINT64_MAX) /* as spare_reads, for writes */                         \
     F (U64, undecidable, 0, UINT64_MAX) /* partitions in which conditional writes fail */         \
-    F (U64, spare_votes, 0, UINT64_MAX) /* as spare_reads, for those */                           \
+    F (U64, spare_votes, 0, UINT64_MAX) /* as spare_reads, for conditional writes */              \
     F (U8, votes_needed, 0, LIMIT_N + 1) /* of the regions that vote; the most of any partition */ \
     F (U64, unsettled, 0, UINT64_MAX) /* partitions whose voters have yet to change */            \
     F (TEXT, voters_wait, 0, LIMIT_NAME_BYTES) /* only nodes before 0.9.0 send it */               \
@@ -309,7 +310,7 @@
     F (TEXT, expiry_waits, 0, LIMIT_NAME_BYTES) /* ended values stay while that member is away */ \
     F (U64, rate, 0, LIMIT_RATE_BYTES) /* repair/rate, as it is now */                            \
     F (U32, replicas, 0, LIMIT_N) /* the n that all partitions are to have */ \
-    F (U64, steps, 0, UINT64_MAX) /* slots that have yet to open or close for that */ \
+    F (U64, steps, 0, UINT64_MAX) /* slots that have yet to open or close to reach `replicas` */  \
     L (region_status, regions, LIMIT_MEMBERS_COUNT) /* only in a cluster with regions */ \
     F (U32, counted, 0, 100) /* percent of its keys; only while this node counts them */          \
     F (U64, sloppy, 0, UINT64_MAX) /* of `unreadable`: fallbacks make up r; only if over 0 */     \
@@ -325,7 +326,7 @@
     F (TEXT, secret, 0, LIMIT_NAME_BYTES) /* the stage of a change, while it has two lines */   \
     F (U16, spare, 0, UINT16_MAX) /* security/spare, while that port is open */ \
     F (TEXT, obstacle, 0, LIMIT_SENTENCE_BYTES) /* why it waits for seeds, or an old release */ \
-    F (U64, purge_overdue, 0, UINT64_MAX)       /* s; the next three only if it is over 0 */ \
+    F (U64, purge_overdue, 0, UINT64_MAX) /* s; it, its cause and member only if it is over 0 */  \
     F (TEXT, purge_cause, 0, LIMIT_NAME_BYTES)  /* purge_cause.h */ \
     F (TEXT, purge_member, 0, LIMIT_NAME_BYTES) /* that the cause names */ \
     F (U64, disk_lasts, 0, UINT64_MAX)          /* s until the disk is full, at this rate */ \
@@ -354,10 +355,10 @@
     L (warning, warnings, LIMIT_WARNINGS_COUNT)              \
     F (U64, undecidable, 0, UINT64_MAX) /* partitions, at least for a while */ \
     L (label, voters, LIMIT_REGIONS) /* the regions that would vote */ \
-    F (U8, votes_needed, 0, LIMIT_N + 1) /* of these */ \
+    F (U8, votes_needed, 0, LIMIT_N + 1) /* of the `voters` */ \
     F (U64, seconds, 0, UINT64_MAX) /* until all slots are filled, at repair/rate; 0: not known */ \
     F (U64, unwritable, 0, UINT64_MAX) /* right after a loss, as in `status` */ \
-    F (U64, ownerless, 0, UINT64_MAX)  /* likewise */
+    F (U64, ownerless, 0, UINT64_MAX)  /* right after a loss, as in `status` */
 
 #define FIELDS_events_reply(F, L, R) /* the reply to `events` */ \
     FIELDS_HEAD (F)                                              \
@@ -403,8 +404,8 @@
     F (TEXT, cluster_id, 0, LIMIT_NAME_BYTES)                                                    \
     F (U64, first, 1, INT64_MAX)   /* Rounds are numbered from 1. */                             \
     F (U64, last, 1, INT64_MAX)                                                                  \
-    F (U64, id, 0, UINT64_MAX)     /* This random number identifies the last round, ... */       \
-    F (U64, parent, 0, UINT64_MAX) /* ... and this one the round before the first. */            \
+    F (U64, id, 0, UINT64_MAX)     /* a random number that identifies the last round */          \
+    F (U64, parent, 0, UINT64_MAX) /* the id of the round before the first */                    \
     F (U64, began, 0, INT64_MAX)   /* of the last round, in ms since 1970 */                     \
     F (U64, ended, 0, INT64_MAX)                                                                 \
     F (U64, merged, 0, INT64_MAX)  /* when thinning wrote the file; otherwise 0 */               \

@@ -14,7 +14,7 @@
     F (U64, time, 0, UINT64_MAX)         /* Lamport time; with the author, the exclusion's id */ \
     F (U64, author, 0, UINT64_MAX)       /* the node that wrote it; 0: unknown */                \
     F (U64, after_time, 0, UINT64_MAX)   /* the author's newest known exclusion; 0: none */      \
-    F (U64, after_author, 0, UINT64_MAX) /* likewise */                                          \
+    F (U64, after_author, 0, UINT64_MAX) /* the author of the exclusion at `after_time` */       \
     L (node_id, side, LIMIT_SIDE_COUNT)  /* members that the author reached, as many as fit */
 
 #define TAIL_factor(F, L, R) F (BOOL, decides, 0, 1) /* an operator has chosen it (core/voters.h) */
@@ -52,15 +52,16 @@
     L (exclusion, exclusions, LIMIT_EXCLUSIONS_COUNT) /* its removals, in order */             \
     /* Members that left by then are forgotten (actors/gossip/horizon.h); 0: unknown. */       \
     F (U64, forgets, 0, UINT64_MAX)                                                            \
-    /* Those that the process of `nonce` knows (actors/gossip/upgrade.h); 0: not said. */      \
+    /* The capabilities that the process of `nonce` knows (actors/gossip/upgrade.h); 0: not    \
+     * said. */                                                                                \
     F (U32, capabilities, 0, UINT32_MAX) \
     TAIL_member (F, L, R)
 
 #define TAIL_slot(F, L, R) \
-    F (U16, stage, 0, UINT16_MAX) /* counts round slot_stage_t */ \
+    F (U16, stage, 0, UINT16_MAX) /* modulo STAGE_COUNT, a slot_stage_t */ \
     F (U32, region, 0, UINT32_MAX) /* region_id of its owners */ \
     F (BOOL, copied, 0, 1) /* its data is from a backup, and has yet to merge (core/ring.h) */ \
-    F (U32, term, 0, INT32_MAX) /* These four are a voters_t (core/voters.h). */ \
+    F (U32, term, 0, INT32_MAX) /* With the three voters, it is a voters_t (core/voters.h). */ \
     F (U32, voter_0, 0, UINT32_MAX) \
     F (U32, voter_1, 0, UINT32_MAX) \
     F (U32, voter_2, 0, UINT32_MAX)
@@ -188,7 +189,7 @@
 #define FIELDS_row_id(F, L, R)      \
     F (U64, node, 0, UINT64_MAX)    \
     F (U64, version, 0, UINT64_MAX) \
-    F (U64, exclusions, 0, UINT64_MAX) /* their hash; 0: there are none */
+    F (U64, exclusions, 0, UINT64_MAX) /* a hash of the member's exclusions; 0: it has none */
 
 /*  A summary of the sender's rows; the receiver sends newer rows, and its own digest unless
  *  `answer`. */
@@ -224,8 +225,8 @@
     F (U32, patience_ms, 0, UINT32_MAX) /* how long the operator waits; 0: unknown */ \
     F (BOOL, merge, 0, 1) /* join: even from a cluster that holds data */             \
     F (BOOL, replicated, 0, 1) /* remove: only if the member holds no sole copy */ \
-    F (U8, n, 0, LIMIT_REPLICAS) /* replicas: of each region that has some, ... */ \
-    L (region_replicas, regions, LIMIT_REGIONS) /* ... or of these */                 \
+    F (U8, n, 0, LIMIT_REPLICAS) /* replicas: of each region that has some */         \
+    L (region_replicas, regions, LIMIT_REGIONS) /* replicas: by region, in place of `n` */ \
     F (TEXT, deciding, 0, LIMIT_NAME_BYTES) /* replicas: as in the request */ \
     F (BOOL, cancel, 0, 1) /* leave: the node is to stay after all */ \
     F (BIN, frame, 0, SIZE_MAX) /* user, secret: the client's request */

@@ -30,7 +30,7 @@
     F (BIN, events, 0, LIMIT_TIMELINE_BYTES) /* an encoded array */                         \
     FIELDS_CHANGED (F, L)                                                                   \
     F (U64, bytes, 0, UINT64_MAX)            /* of the backup, or of the databases */       \
-    F (U64, before, 0, UINT64_MAX)           /* of those, before the compaction */          \
+    F (U64, before, 0, UINT64_MAX)           /* bytes of the databases before the compaction */ \
     F (U8, percent, 0, 100)                  /* progress of the compaction or scrub */      \
     F (U64, mended, 0, UINT64_MAX)           /* pages, by the scrub */                      \
     F (BIN, unchanged, 0, LIMIT_KEYS_COUNT)  /* as in changes_reply */
@@ -45,7 +45,8 @@
     F (U8, advised_shards, 0, LIMIT_SHARDS_COUNT) /* 0: more shards would not help */
 
 #define FIELDS_shard_report(F, L, R) /* gossip -> monitor: for the supervisor of shards */ \
-    F (BOOL, member, 0, 1)         /* The next three hold only if it is in a cluster. */  \
+    /* It is in a cluster; only then do `state`, `shards` and `layout` hold. */           \
+    F (BOOL, member, 0, 1)                                                                \
     F (U8, state, 0, UINT8_MAX)    /* member_state_t */                                   \
     F (U64, shards, 0, UINT64_MAX) /* a bit for each further shard that is a member */    \
     F (U64, layout, 0, UINT64_MAX) /* a hash of the slots that the node's shards own */   \

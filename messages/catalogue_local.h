@@ -23,10 +23,11 @@
     R (mint, mint)               \
     F (U64, ballot_us, 0, UINT64_MAX) \
     F (U64, hlc, 0, UINT64_MAX) /* of the new versions (core/key/backdating.h) */ \
-    F (U64, accept_until_us, 0, UINT64_MAX) /* Before then, the replica accepts the result ... */ \
-    F (U64, ballot_id, 0, UINT64_MAX)       /* ... under this ballot, ... */ \
-    F (U64, write_id, 0, UINT64_MAX)        /* (for the revision, which each result gets) */ \
-    F (U64, accepted_us, 0, UINT64_MAX)     /* ... if it has `found` from this ballot. */ \
+    /* Before then, the replica also accepts the result. */ \
+    F (U64, accept_until_us, 0, UINT64_MAX) \
+    F (U64, ballot_id, 0, UINT64_MAX)       /* With `ballot_us`, the ballot of that acceptance. */ \
+    F (U64, write_id, 0, UINT64_MAX)        /* for the revision, which each result gets */ \
+    F (U64, accepted_us, 0, UINT64_MAX) /* It accepts only if it has `found` from this ballot. */ \
     F (U64, accepted_id, 0, UINT64_MAX)
 
 /* Replica -> coordinator here: an open proposal keeps this key from its purge. It has no reply. */
@@ -71,7 +72,7 @@
     F (U64, hint_oldest, 0, UINT64_MAX) /* s */                                                 \
     F (BOOL, read_only, 0, 1)                                                                   \
     F (U64, hints_stored, 0, UINT64_MAX)    /* since the process started */                     \
-    F (U64, hints_delivered, 0, UINT64_MAX) /* likewise */                                      \
+    F (U64, hints_delivered, 0, UINT64_MAX) /* since the process started */                     \
     F (U64, mark, 0, UINT64_MAX)            /* store_mark now: on disk for certain */           \
     F (U64, bytes, 0, UINT64_MAX)           /* of the records, about */                         \
     F (U64, served, 0, UINT64_MAX)          /* requests for clients, since the start */         \
@@ -91,11 +92,12 @@
     F (U64, near_limit, 0, UINT64_MAX)      /* writes that key_limits_warn has counted */       \
     F (U64, scrubbed, 0, UINT64_MAX)        /* store_scrubbed */                                \
     F (U64, purged_promise_us, 0, UINT64_MAX) /* acceptor_note_purged */                        \
-    F (BOOL, counting, 0, 1)                /* the census has yet to cover all records ... */   \
-    F (U8, counted, 0, 100)                 /* ... and has come so far, in percent */           \
+    F (BOOL, counting, 0, 1)                /* the census has yet to cover all records */       \
+    F (U8, counted, 0, 100)                 /* the progress of the census, in percent */        \
     F (U64, room, 0, UINT64_MAX) /* bytes free for copies of slots; 0: unknown, or none */      \
     F (BOOL, disk_low, 0, 1)     /* The disk has no room for such copies. */                    \
-    F (U64, purge_overdue, 0, UINT64_MAX) /* s (replica/purge/overdue.h); 0: the next three are 0 */  \
+    /* s (replica/purge/overdue.h); if 0, so are cause and member */                            \
+    F (U64, purge_overdue, 0, UINT64_MAX)                                                       \
     F (U8, purge_cause, 0, UINT8_MAX)     /* purge_cause_t */                                   \
     F (U64, purge_member, 0, UINT64_MAX)  /* that the cause names; 0: none */                   \
     F (U64, disk_lasts, 0, UINT64_MAX)    /* s until the disk is full; 0: unknown, or far away */
@@ -154,8 +156,8 @@
     F (BOOL, reachable, 0, 1)                                                                  \
     R (stamp, stamp) /* its newest; nonce 0: none from its current process */                  \
     F (U8, refuses, 0, UINT8_MAX) /* as it said in its last probe */                           \
-    F (U64, capabilities, 0, UINT64_MAX) /* likewise */                                        \
-    F (U64, wall_ms, 0, UINT64_MAX) /* likewise: its wall clock, as it is now; 0: not known */ \
+    F (U64, capabilities, 0, UINT64_MAX) /* as it said in its last probe */                    \
+    F (U64, wall_ms, 0, UINT64_MAX) /* its wall clock now, by its last probe; 0: not known */  \
     F (U64, stamp_us, 0, UINT64_MAX) /* when the stamp was made, by our clock; 0: just now */  \
     TAIL_peer_status (F, L, R)
 

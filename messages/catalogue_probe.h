@@ -12,7 +12,7 @@
 
 #define FIELDS_SAMPLES(F) /* a member's own samples: actors/gossip/detector/latency_sampler.h */ \
     F (U16, probes, 0, UINT16_MAX)      /* in the last 30 s; 0: none, or not said */            \
-    F (U16, late_probes, 0, UINT16_MAX) /* of those */                                          \
+    F (U16, late_probes, 0, UINT16_MAX) /* how many of `probes` were late */                     \
     F (U16, late_ms, 0, UINT16_MAX)     /* the longest late one in the last 10 s; 0: none */
 
 #define FIELDS_path_report(F, L, R) /* handoff -> coordinator -> gossip here, for its probes */ \
@@ -70,8 +70,8 @@
     F (BOOL, data, 0, 1)                                \
     F (U64, mark, 0, UINT64_MAX)                        \
     F (U8, refuses, 0, UINT8_MAX)   /* as in probe */   \
-    F (U64, capabilities, 0, UINT64_MAX) /* likewise */ \
-    F (U64, wall_ms, 0, UINT64_MAX) /* likewise */      \
+    F (U64, capabilities, 0, UINT64_MAX) /* as in probe */ \
+    F (U64, wall_ms, 0, UINT64_MAX) /* as in probe */   \
     TAIL_probe_reply (F, L, R)
 
 #endif

@@ -59,7 +59,7 @@
     F (U8, result, 0, RESULT_COUNT - 1)                                                           \
     F (U8, status, 0, STATUS_COUNT - 1)                                                           \
     F (U32, covered, 0, UINT32_MAX)     /* so many of the leaves, from the first; at least one */ \
-    L (leaf_entry, entries, LIMIT_LEAF_ENTRIES_COUNT) /* of these, by key hash */
+    L (leaf_entry, entries, LIMIT_LEAF_ENTRIES_COUNT) /* of the covered leaves, by key hash */
 
 #define FIELDS_key_state(F, L, R)    \
     F (BIN, key, 1, LIMIT_KEY_BYTES) \
@@ -118,7 +118,8 @@
 #define FIELDS_purge_entry(F, L, R)                                                         \
     F (BIN, key, 1, LIMIT_KEY_BYTES)                                                        \
     F (U64, hash, 0, UINT64_MAX)                                                            \
-    /* Those entries, sorted by actor; the hash is then 0 (actors/replica/purge/pruning.h). */ \
+    /* The context's entries to drop, sorted by actor; the hash is then 0                   \
+     * (actors/replica/purge/pruning.h). */                                                 \
     L (dot, idle, LIMIT_IDLE_DOTS) \
  F (U8, aim, 0, PURGE_AIM_COUNT - 1) \
  F (U64, actor, 0, UINT64_MAX) /* of a fold: a fresh one */ \
@@ -148,8 +149,8 @@
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1)                                     \
     F (BIN, after, 0, LIMIT_KEY_BYTES) /* of the last reply; empty: from its beginning */ \
     F (BIN, busy, 0, LIMIT_PARTITIONS_COUNT / 8) /* a bit for each partition with a purge in steps */ \
-    F (U32, more, 0, LIMIT_PURGE_BATCHES) /* So many further replies may follow the first, ... */ \
-    F (U32, until, 0, UINT32_MAX)         /* ... up to this partition. */
+    F (U32, more, 0, LIMIT_PURGE_BATCHES) /* So many further replies may follow the first. */ \
+    F (U32, until, 0, UINT32_MAX)         /* Further replies go up to this partition. */
 
 #define FIELDS_list_tombstones_reply(F, L, R)                                            \
     F (U64, request, 0, UINT64_MAX)                                                      \

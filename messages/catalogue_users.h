@@ -18,15 +18,15 @@
 #define FIELDS_user_rows(F, L, R) /* gossip -> gossip: actors/gossip/users/user_sync.h */ \
     F (U8, step, 0, UINT8_MAX)                                                      \
     F (U64, asker, 0, UINT64_MAX) /* the nonce of the asking process */             \
-    F (U64, digest, 0, UINT64_MAX) /* of the sender's table, ... */                 \
-    F (BOOL, saved, 0, 1) /* ... all of which is on its disk */                     \
+    F (U64, digest, 0, UINT64_MAX) /* of the sender's table */                      \
+    F (BOOL, saved, 0, 1) /* the sender's whole table is on its disk */             \
     F (BOOL, confirmed, 0, 1) /* the sender serves tokens */                        \
     L (user_row, rows, LIMIT_USER_ROWS_COUNT)
 
 #define FIELDS_keyring(F, L, R) /* what the actors know of the secret */              \
     F (U8, stage, 0, UINT8_MAX) /* key_stage_t */                                     \
     F (TEXT, node_key, 0, 40) /* public, in Z85 */                                    \
-    F (TEXT, operator_key, 0, 40) /* likewise */                                      \
+    F (TEXT, operator_key, 0, 40) /* public, in Z85 */                                \
     F (BIN, row_key, 0, 32)                                                           \
     F (BIN, former_row_key, 0, 32) /* of the secret that this one replaces, if any */ \
     F (BIN, cursor_key, 0, 64)                                                        \
@@ -54,7 +54,7 @@
 /*  coordinator -> gossip here, gossip -> gossip: actors/gossip/users/last_use.h */
 #define FIELDS_token_uses(F, L, R)                                           \
     F (U64, asks, 0, UINT64_MAX) /* the number of a question; 0: none */     \
-    F (U64, answers, 0, UINT64_MAX) /* likewise, of the one that it answers */ \
+    F (U64, answers, 0, UINT64_MAX) /* the number of the question that it answers; 0: none */ \
     L (token_use, uses, LIMIT_USER_ROWS_COUNT)
 
 #define FIELDS_token_status(F, L, R)                                    \

@@ -13,8 +13,8 @@
 
 #define FIELDS_SEEN(L)                                                                         \
     L (dot, vv,                                                                                \
-       LIMIT_ENTRIES_COUNT) /* sorted by actor: all of the actor's events up to counter ... */ \
-    L (dot, ex, LIMIT_SIBLINGS_COUNT) /* ... but for these, sorted by dot */
+       LIMIT_ENTRIES_COUNT) /* sorted by actor: all of the actor's events up to counter */     \
+    L (dot, ex, LIMIT_SIBLINGS_COUNT) /* the exceptions, which `vv` does not cover; sorted by dot */
 
 #define FIELDS_scope(F, L, R) /* a context's entries for one field alone */         \
     F (BIN, field, 0, LIMIT_FIELD_BYTES) /* its name; empty: the key's own value */ \

@@ -62,7 +62,7 @@ static bytes_t s_value (bytes_t line, const char *name)
 
 int certificate_parse (bytes_t text, certificate_t *self)
 {
-    *self = (certificate_t){.secret = false};
+    *self = (certificate_t){.has_secret_key = false};
     bool found = false;
     while (text.size > 0) {
         const uint8_t *newline = memchr (text.data, '\n', text.size);
@@ -74,7 +74,7 @@ int certificate_parse (bytes_t text, certificate_t *self)
         if (closed.data && certificate_decode (closed, self->secret_key) != 0)
             return -1;
         found = found || open.data;
-        self->secret = self->secret || closed.data;
+        self->has_secret_key = self->has_secret_key || closed.data;
         size += newline != NULL;
         text = bytes_view (text.data + size, text.size - size);
     }

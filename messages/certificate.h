@@ -17,16 +17,17 @@
 typedef struct {
     uint8_t public_key[LIMIT_PUBLIC_KEY_BYTES];
     uint8_t secret_key[LIMIT_PUBLIC_KEY_BYTES];
-    bool secret; /* it has a secret key */
+    bool has_secret_key;
 } certificate_t;
 
 /*  0, or -1 if the text has no public key, or an invalid key. */
 int certificate_parse (bytes_t text, certificate_t *self);
-/*  Likewise from a file; -1 sets errno, to EINVAL if it is no certificate. `shared`: the file's
- *  mode is wider than docs/operate/security.md allows, so the caller refuses a secret key in it. */
+/*  Parses a file as certificate_parse does; -1 sets errno, to EINVAL if it is no certificate.
+ *  `shared`: the file's mode is wider than docs/operate/security.md allows, so the caller refuses a
+ *  secret key in it. */
 int certificate_load (const char *path, certificate_t *self, bool *shared);
-/*  Reads up to CERTIFICATE_BYTES of a file that may hold a secret, and sets `shared` as above.
- *  Returns the number of bytes, or -1 with errno. */
+/*  Reads up to CERTIFICATE_BYTES of a file that may hold a secret, and sets `shared` as
+ *  certificate_load does. Returns the number of bytes, or -1 with errno. */
 long certificate_read_file (const char *path, char text[CERTIFICATE_BYTES], bool *shared);
 
 /*  The key as text, with a NUL behind it. */

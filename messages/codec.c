@@ -41,11 +41,11 @@ static inline void s_release_list (void (*free_item) (void *), void *items, size
     }                                                                             \
     ,
 #define CODEC_ROW_L(record, member, high)                                            \
-    member, CODEC_NAME (member), .kind = KIND_LIST, .max = high, .of = &record##_schema \
+    member, CODEC_NAME (member), .kind = KIND_LIST, .max = high, .schema = &record##_schema \
     }                                                                                    \
     ,
 #define CODEC_ROW_R(record, member)                                      \
-    member, CODEC_NAME (member), .kind = KIND_RECORD, .of = &record##_schema \
+    member, CODEC_NAME (member), .kind = KIND_RECORD, .schema = &record##_schema \
     }                                                                        \
     ,
 /*  Frees all that a record owns, even fields missing from `has`, such as a partly read list. Each
@@ -180,14 +180,14 @@ static bool s_equal_field (const field_t *field, const void *a, const void *b)
     case KIND_TEXT: return bytes_equal (*(const bytes_t *) a, *(const bytes_t *) b);
     case KIND_RAW:
         return bytes_equal (codec_raw (*(const bytes_t *) a), codec_raw (*(const bytes_t *) b));
-    case KIND_RECORD: return codec_equal (field->of, a, b);
+    case KIND_RECORD: return codec_equal (field->schema, a, b);
     case KIND_LIST: {
         list_t left = codec_list (a);
         list_t right = codec_list (b);
         bool equal = left.count == right.count;
         for (size_t i = 0; equal && i < left.count; i++)
-            equal = codec_equal (field->of, codec_list_item (field->of, left, i),
-                                 codec_list_item (field->of, right, i));
+            equal = codec_equal (field->schema, codec_list_item (field->schema, left, i),
+                                 codec_list_item (field->schema, right, i));
         return equal;
     }
     case KIND_F64: return memcmp (a, b, sizeof (double)) == 0; /* equal on the wire */
@@ -227,15 +227,15 @@ static void s_copy_field (const field_t *field, const void *from, void *to)
         *(bytes_t *) to = bytes_copy (run->data, run->size);
         break;
     }
-    case KIND_RECORD: codec_copy (field->of, from, to); break;
+    case KIND_RECORD: codec_copy (field->schema, from, to); break;
     case KIND_LIST: {
         list_t source = codec_list (from);
         list_t copy = {.count = source.count};
         if (source.count > 0)
-            copy.items = memory_new (source.count, field->of->size);
+            copy.items = memory_new (source.count, field->schema->size);
         for (size_t i = 0; i < source.count; i++)
-            codec_copy (field->of, codec_list_item (field->of, source, i),
-                        codec_list_item (field->of, copy, i));
+            codec_copy (field->schema, codec_list_item (field->schema, source, i),
+                        codec_list_item (field->schema, copy, i));
         memcpy (to, &copy, sizeof copy);
         break;
     }
@@ -292,8 +292,8 @@ static void s_print_field (const field_t *field, const void *member, buffer_t *b
     case KIND_DATA:
     case KIND_TEXT:
     case KIND_RAW: s_print_run (*(const bytes_t *) member, buffer); break;
-    case KIND_RECORD: codec_print (field->of, member, buffer); break;
-    case KIND_LIST: s_print_list (field->of, codec_list (member), buffer); break;
+    case KIND_RECORD: codec_print (field->schema, member, buffer); break;
+    case KIND_LIST: s_print_list (field->schema, codec_list (member), buffer); break;
     case KIND_F64: buffer_print (buffer, "%g", *(const double *) member); break;
     case KIND_BOOL:
         buffer_print (buffer, "%s", codec_number (field, member) != 0 ? "true" : "false");
@@ -313,7 +313,7 @@ static void s_print_fields (const schema_t *schema, const void *item, bool *firs
         if (!codec_has (schema, item, i))
             continue;
         if (codec_is_flat (field)) {
-            s_print_fields (field->of, codec_member (field, item), first, buffer);
+            s_print_fields (field->schema, codec_member (field, item), first, buffer);
             continue;
         }
         buffer_print (buffer, "%s%s: ", *first ? "" : ", ", field->name);

@@ -97,7 +97,7 @@ typedef struct {
     size_t offset;      /* of the member in the struct */
     uint64_t min;     /* smallest number, or size in bytes */
     uint64_t max;      /* largest number (of I64 either way), size in bytes, or count of a list */
-    const schema_t *of; /* of LIST and RECORD */
+    const schema_t *schema; /* of LIST and RECORD */
 } field_t;
 
 struct schema {
@@ -131,7 +131,7 @@ RECORDS (CODEC_SCHEMA)
     } while (0)
 /*  Marks a field as absent. Its value stays for codec_clear. */
 #define OMIT(record, item, field) (CODEC_WORD (record, item, field) &= ~CODEC_MASK (record, field))
-/*  The same for the operators' fields of a request: GIVE_ADMIN (&request, watch, true). */
+/*  HAS and GIVE for the operators' fields of a request: GIVE_ADMIN (&request, watch, true). */
 #define HAS_ADMIN(item, field) HAS (admin_request, &(item)->admin, field)
 #define GIVE_ADMIN(item, field, ...)                              \
     do {                                                          \
@@ -155,7 +155,7 @@ int codec_decode (const schema_t *schema, bytes_t input, void *item, const char 
 
 /*  The name of an unknown field of a MAP record, as a view into `input`; empty if there is none.
  *  `input` must have passed codec_decode. For records that must lose nothing when they are read. */
-bytes_t codec_stranger (const schema_t *schema, bytes_t input);
+bytes_t codec_unknown_field (const schema_t *schema, bytes_t input);
 
 /*  Marks the field with this index of a MAP record as there. */
 static inline void codec_mark (void *item, size_t index)
@@ -178,7 +178,8 @@ void codec_print (const schema_t *schema, const void *item, buffer_t *buffer);
 
 /*  The schema's field of that name, or NULL; `index` may be NULL. A FLAT record has no name. */
 const field_t *codec_field (const schema_t *schema, const char *name, size_t size, size_t *index);
-/*  The same, but the search begins at index `first`. Most maps have the order of their schema. */
+/*  Works as codec_field, but the search begins at index `first`. Most maps have the order of their
+ *  schema. */
 const field_t *codec_field_from (const schema_t *schema, const char *name, size_t size, size_t first, size_t *index);
 
 #endif

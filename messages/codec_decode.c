@@ -203,7 +203,7 @@ static size_t s_min_bytes (const schema_t *schema)
     for (size_t i = 0; i < count; i++) {
         const field_t *field = &schema->fields[i];
         if (field->kind == KIND_RECORD)
-            bytes += s_min_bytes (field->of);
+            bytes += s_min_bytes (field->schema);
         else if (field->kind == KIND_BIN || field->kind == KIND_DATA || field->kind == KIND_TEXT)
             bytes += 1 + (size_t) field->min;
         else
@@ -223,13 +223,13 @@ static const char *s_read_list (reader_t *reader, const field_t *field, void *me
         return NULL;
     if (list.count > field->max)
         return "a list is too long";
-    if (list.count * s_min_bytes (field->of) > left)
+    if (list.count * s_min_bytes (field->schema) > left)
         return "a list is shorter than its declared length";
-    list.items = memory_new (list.count, field->of->size);
+    list.items = memory_new (list.count, field->schema->size);
     memcpy (member, &list, sizeof list); /* codec_clear frees it after any failure */
     const char *wrong = NULL;
     for (size_t i = 0; wrong == NULL && i < list.count; i++)
-        wrong = s_read_record (reader, field->of, codec_list_item (field->of, list, i));
+        wrong = s_read_record (reader, field->schema, codec_list_item (field->schema, list, i));
     return wrong;
 }
 
@@ -249,7 +249,7 @@ static inline const char *s_read_field (reader_t *reader, const field_t *field, 
     if (field->kind == KIND_LIST)
         return s_read_list (reader, field, member);
     if (field->kind == KIND_RECORD)
-        return s_read_record (reader, field->of, member);
+        return s_read_record (reader, field->schema, member);
     return s_read_single (reader, field, member);
 }
 
@@ -283,7 +283,7 @@ static const field_t *s_find (const schema_t *schema, msgpack_object_str name, s
         return field;
     for (*index = 0; *index < schema->count; ++*index) {
         field = &schema->fields[*index];
-        if (codec_is_flat (field) && codec_field (field->of, name.ptr, name.size, NULL) != NULL)
+        if (codec_is_flat (field) && codec_field (field->schema, name.ptr, name.size, NULL) != NULL)
             return field;
     }
     return NULL;
@@ -301,7 +301,7 @@ static const char *s_read_named (reader_t *reader, const schema_t *schema, msgpa
     bool repeated = codec_has (schema, item, *index);
     codec_mark (item, *index);
     if (codec_is_flat (field))
-        return s_read_named (reader, field->of, name, codec_member (field, item), &(size_t){0});
+        return s_read_named (reader, field->schema, name, codec_member (field, item), &(size_t){0});
     return repeated ? "a field is given twice"
                     : s_read_field (reader, field, codec_member (field, item));
 }
@@ -348,7 +348,7 @@ int codec_decode (const schema_t *schema, bytes_t input, void *item, const char 
     return wrong == NULL ? 0 : -1;
 }
 
-bytes_t codec_stranger (const schema_t *schema, bytes_t input)
+bytes_t codec_unknown_field (const schema_t *schema, bytes_t input)
 {
     tree_t tree;
     bytes_t name = {0};

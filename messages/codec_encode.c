@@ -43,7 +43,7 @@ static int s_encode_list (const field_t *field, list_t list, buffer_t *buffer)
     if (!s_within (field, list.count) || pack_array (buffer, list.count) != 0)
         return -1;
     for (size_t i = 0; i < list.count; i++)
-        if (s_encode_record (field->of, codec_list_item (field->of, list, i), buffer) != 0)
+        if (s_encode_record (field->schema, codec_list_item (field->schema, list, i), buffer) != 0)
             return -1;
     return 0;
 }
@@ -55,7 +55,7 @@ static int s_encode_field (const field_t *field, const void *member, buffer_t *b
     case KIND_DATA:
     case KIND_TEXT:
     case KIND_RAW: return s_encode_run (field, *(const bytes_t *) member, buffer);
-    case KIND_RECORD: return s_encode_record (field->of, member, buffer);
+    case KIND_RECORD: return s_encode_record (field->schema, member, buffer);
     case KIND_LIST: return s_encode_list (field, codec_list (member), buffer);
     case KIND_F64: return s_encode_double (*(const double *) member, buffer);
     case KIND_I64: return s_encode_signed (field, *(const int64_t *) member, buffer);
@@ -93,8 +93,9 @@ static size_t s_count_pairs (const schema_t *schema, const void *item)
     for (size_t first = 0; first < schema->count; first += 64)
         for (uint64_t has = s_has (schema, item, first); has != 0; has &= has - 1) {
             const field_t *field = schema->fields + first + __builtin_ctzll (has);
-            count +=
-                codec_is_flat (field) ? s_count_pairs (field->of, codec_member (field, item)) : 1;
+            count += codec_is_flat (field)
+                         ? s_count_pairs (field->schema, codec_member (field, item))
+                         : 1;
         }
     return count;
 }
@@ -106,7 +107,7 @@ static int s_encode_pairs (const schema_t *schema, const void *item, buffer_t *b
             const field_t *field = schema->fields + first + __builtin_ctzll (has);
             const void *member = codec_member (field, item);
             if (codec_is_flat (field)) {
-                if (s_encode_pairs (field->of, member, buffer) != 0)
+                if (s_encode_pairs (field->schema, member, buffer) != 0)
                     return -1;
             } else if (pack_text (buffer, bytes_view (field->name, field->name_size)) != 0 ||
                        s_encode_field (field, member, buffer) != 0)

@@ -25,7 +25,7 @@ void *codec_member (const field_t *field, const void *item);
 /*  Whether the field is a FLAT record. */
 static inline bool codec_is_flat (const field_t *field)
 {
-    return field->kind == KIND_RECORD && field->of->flat;
+    return field->kind == KIND_RECORD && field->schema->flat;
 }
 
 /*  Which fields of a record are there: all of them, or what the `has` of a MAP record says. */
@@ -44,8 +44,8 @@ typedef struct {
     msgpack_object root; /* its runs of bytes point into the input */
     msgpack_object few[TREE_FEW_COUNT];
     msgpack_object *more; /* on the heap, if `few` is too small */
-    msgpack_object *next; /* the first free object of those two, ... */
-    size_t left;          /* ... and how many are free */
+    msgpack_object *next; /* the first free object in `few` or `more` */
+    size_t left;          /* the number of free objects from `next` on */
 } tree_t;
 
 /*  NULL, or what is wrong with the input; then there is nothing to clear. */

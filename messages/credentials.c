@@ -52,7 +52,7 @@ void credentials_new_secret (char text[SECRET_CHARS + 1])
 static void s_derive_pair (certificate_t *pair, uint64_t number, const uint8_t *key)
 {
     crypto_kdf_derive_from_key (pair->secret_key, sizeof pair->secret_key, number, CONTEXT, key);
-    pair->secret = crypto_scalarmult_base (pair->public_key, pair->secret_key) == 0;
+    pair->has_secret_key = crypto_scalarmult_base (pair->public_key, pair->secret_key) == 0;
 }
 
 static secret_kind_t s_parse_line (const char *line, secret_line_t *self)
@@ -171,7 +171,7 @@ int credentials_parse_token (bytes_t text, credentials_t *self)
         memcpy (self->own.secret_key, token.secret.data, sizeof self->own.secret_key);
         valid = crypto_scalarmult_base (self->own.public_key, self->own.secret_key) == 0;
     }
-    self->own.secret = valid;
+    self->own.has_secret_key = valid;
     codec_clear (&user_token_schema, &token);
     sodium_memzero (data, size);
     return valid ? 0 : -1;

@@ -45,8 +45,8 @@ typedef struct {
 void credentials_new_secret (char text[SECRET_CHARS + 1]);
 /*  Parses one or two lines. Returns 0, or -1 with a sentence that begins with `origin`. */
 int credentials_parse_secrets (bytes_t text, const char *origin, secrets_t *secrets, char *why);
-/*  Parses a file likewise, or $CARTWHEEL_SECRET if `path` is NULL. If there is no such file or
- *  variable, the result is 0 with SECRET_NONE. */
+/*  Works as credentials_parse_secrets on a file, or on $CARTWHEEL_SECRET if `path` is NULL. If
+ *  there is no such file or variable, the result is 0 with SECRET_NONE. */
 int credentials_load_secrets (const char *path, secrets_t *secrets, char *why);
 /*  Reads both the file and the variable. The variable wins, unless the file has a change away from
  *  its secret. Returns -1 if neither is equal to the other or follows from it. */

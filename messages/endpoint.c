@@ -165,7 +165,7 @@ static bool s_sheltered_ipv4 (const uint8_t *address)
            (address[0] == 169 && address[1] == 254);
 }
 
-bool endpoint_sheltered (const endpoint_t *self)
+bool endpoint_is_private (const endpoint_t *self)
 {
     static const uint8_t loopback[16] = {[15] = 1};
     if (self->kind == HOST_IPV4)

@@ -14,8 +14,8 @@
 #define LIMIT_TTL_S 315360000u                /* ten years */
 #define LIMIT_FIELD_BYTES 255u                /* the name of a field of a key */
 #define LIMIT_FIELDS_COUNT 10000u             /* of a key, by client puts */
-#define LIMIT_CHANGES_COUNT 32768u            /* of one `write`, ... */
-#define LIMIT_OLDER_CHANGES_COUNT 4096u       /* ... and of one that 0.5.0 can decode */
+#define LIMIT_CHANGES_COUNT 32768u            /* of one `write` */
+#define LIMIT_OLDER_CHANGES_COUNT 4096u       /* of one `write` that 0.5.0 can decode */
 #define LIMIT_READ_SHARES_BYTES (512u << 10)  /* of the shares that a client's context carries */
 #define LIMIT_COUNT_MAX (1ll << 53)           /* of a share of a count, either way */
 #define LIMIT_TICKET_BYTES 64u                /* of an add */
@@ -33,7 +33,7 @@
 /* Versions: far above the limits of client puts, because a replica must accept others' states. */
 #define LIMIT_ENTRIES_COUNT 65536u
 #define LIMIT_VERSIONS_COUNT 65536u /* up to which a client's write lets a key grow */
-/*  Of n separated homes and a hint, each at that limit. */
+/*  The siblings of n separated homes and a hint, each at LIMIT_VERSIONS_COUNT. */
 #define LIMIT_SIBLINGS_COUNT ((LIMIT_REPLICAS + 1) * LIMIT_VERSIONS_COUNT)
 /* Before a put, a key's siblings total less than this times limits/value. */
 #define LIMIT_SIBLINGS_VALUES 4u
@@ -63,8 +63,8 @@
  * the longest wait for an answer: of the coordinator, and of the other actors. */
 #define LIMIT_IDLE_REQUESTS_US 30000000u
 #define LIMIT_IDLE_US 10000000u
-/* Of a ZeroMQ context, which takes 12 bytes for each. A member needs one of each actor, and two
- * more while gossip tries its keys. */
+/*  The sockets of a ZeroMQ context, which takes 12 bytes for each. A member needs one of each
+ *  actor, and two more while gossip tries its keys. */
 #define LIMIT_SOCKETS_COUNT (8 * (int) LIMIT_MEMBERS_COUNT)
 #define LIMIT_HOSTS_COUNT (2u * LIMIT_MEMBERS_COUNT) /* names whose addresses are remembered */
 #define LIMIT_ADDRESSES_COUNT 8u                     /* of one name */
@@ -80,9 +80,10 @@
 #define LIMIT_CLOCK_MS 300000u      /* the tolerated difference between two wall clocks */
 /* After this time, no earlier message is accepted; with a margin. */
 #define LIMIT_PURGE_WAIT_MS (LIMIT_MESSAGE_AGE_MS + 10000u)
-#define LIMIT_PURGE_AGE_MS 60000u /* that wait on a wall clock, with a margin for its drift */
+/* LIMIT_PURGE_WAIT_MS on a wall clock, with a margin for its drift */
+#define LIMIT_PURGE_AGE_MS 60000u
 _Static_assert(LIMIT_PURGE_AGE_MS > LIMIT_PURGE_WAIT_MS, "an age proves the wait");
-#define LIMIT_TURN_MS 250u   /* A turn on a hot key lapses so long after its holder's last step. */
+#define LIMIT_TURN_MS 250u   /* A turn on a hot key lapses so long after its client's last step. */
 #define LIMIT_RIVAL_MS 1000u /* A conditional writer that keeps losing shows itself so often. */
 #define LIMIT_REPLACE_WAIT_MS \
     200u /* The resend of a write with `replace` takes at least so long. */
@@ -92,10 +93,10 @@ _Static_assert(LIMIT_PURGE_AGE_MS > LIMIT_PURGE_WAIT_MS, "an age proves the wait
  *  patch where that suffices. */
 #define LIMIT_LARGE_STATE_BYTES 960u
 #define LIMIT_IDLE_DOTS 4096u         /* unneeded entries of a context that are dropped at once */
-#define LIMIT_IDLE_ROUND 8192u        /* found by one search in all keys, roughly */
+#define LIMIT_IDLE_SEARCH_DOTS 8192u  /* idle entries that one search in all keys finds, roughly */
 #define LIMIT_PURGE_COUNT 128u        /* tombstones in one message of a purge */
-#define LIMIT_PURGE_BATCHES 1024u     /* such messages that a node handles at once */
-#define LIMIT_PURGE_BYTES (16u << 20) /* of their keys */
+#define LIMIT_PURGE_BATCHES 1024u     /* messages of purges that a node handles at once */
+#define LIMIT_PURGE_BYTES (16u << 20) /* of the keys in the purges that a node handles at once */
 #define LIMIT_HINTS_COUNT 256u        /* in one batch of a delivery */
 #define LIMIT_HINTS_BATCH_BYTES (1024u * 1024)
 /* Replicas that one request asks: owners and fallbacks. */
@@ -109,7 +110,7 @@ _Static_assert(LIMIT_PURGE_AGE_MS > LIMIT_PURGE_WAIT_MS, "an age proves the wait
 #define LIMIT_ROOTS_COUNT 4096u             /* trees in one message */
 #define LIMIT_BRANCHES_COUNT 256u           /* nodes of a tree in one message */
 #define LIMIT_LEAVES_COUNT 128u             /* leaves in one message */
-#define LIMIT_LEAF_ENTRIES_COUNT (1u << 20) /* keys in them */
+#define LIMIT_LEAF_ENTRIES_COUNT (1u << 20) /* keys in the leaves of one message */
 #define LIMIT_LEAVES_RECORDS 128u /* records that one answer with leaves looks at, or one leaf */
 #define LIMIT_COPIES_COUNT 256u   /* keys' states in one message */
 #define LIMIT_COPIES_BYTES (4u * 1024 * 1024)
@@ -118,11 +119,13 @@ _Static_assert(LIMIT_PURGE_AGE_MS > LIMIT_PURGE_WAIT_MS, "an age proves the wait
 #define LIMIT_FORWARDS_COUNT 16384u /* states of slots on the move that wait for the other node */
 /* The time that a KiB may need on a link whose pace is not known: 1 MB/s. */
 #define LIMIT_LINK_KIB_US 1000u
-#define LIMIT_BACKLOG_COUNT 256u               /* background requests queued at the replica */
-#define LIMIT_BACKLOG_BYTES (4u * 1024 * 1024) /* their bytes; a single one may be larger */
-#define LIMIT_PARKED_COUNT 16384u              /* messages that wait for the disk ... */
-#define LIMIT_PARKED_BYTES (256u << 20)        /* ... their bytes ... */
-#define LIMIT_PARKED_MS (LIMIT_PURGE_WAIT_MS - LIMIT_MESSAGE_AGE_MS) /* ... and how long */
+#define LIMIT_BACKLOG_COUNT 256u /* background requests queued at the replica */
+/*  The bytes of queued background requests; a single one may be larger. */
+#define LIMIT_BACKLOG_BYTES (4u * 1024 * 1024)
+#define LIMIT_PARKED_COUNT 16384u       /* messages that wait for the disk */
+#define LIMIT_PARKED_BYTES (256u << 20) /* of the messages that wait for the disk */
+/* How long a message may wait for the disk. */
+#define LIMIT_PARKED_MS (LIMIT_PURGE_WAIT_MS - LIMIT_MESSAGE_AGE_MS)
 #define LIMIT_SLICES_COUNT 64u        /* the full allowance of background work */
 #define LIMIT_RATE_BYTES (1ull << 40) /* a second: the highest repair/rate */
 
@@ -137,7 +140,7 @@ _Static_assert(LIMIT_PURGE_AGE_MS > LIMIT_PURGE_WAIT_MS, "an age proves the wait
 #define LIMIT_ERASED_COUNT 1024u    /* deleted keys that go with one record of an export */
 #define LIMIT_SCAN_RECORDS 10000u   /* read by one `scan` */
 #define LIMIT_RANK_SPANS_COUNT 256u /* of a get */
-#define LIMIT_RANK 1000000u         /* in those, either way; no key has so many fields */
+#define LIMIT_RANK 1000000u         /* in a span of ranks, either way; no key has so many fields */
 #define LIMIT_CANDIDATES_COUNT 64u  /* new nodes in a `plan` */
 #define LIMIT_WARNINGS_COUNT 64u    /* of a plan: a few kinds, each one sentence */
 #define LIMIT_NESTING_DEPTH 8u
@@ -151,12 +154,13 @@ _Static_assert(LIMIT_PURGE_AGE_MS > LIMIT_PURGE_WAIT_MS, "an age proves the wait
 #define LIMIT_FRAGMENT_BYTES (2u * 1024 * 1024)
 /* CURVE's overhead in a message, which counts toward ZeroMQ's size limit. */
 #define LIMIT_SEAL_BYTES 33u
-/* Of all incomplete frames. */
+/*  The bytes of all frames whose fragments are still arriving. */
 #define LIMIT_REASSEMBLY_BYTES (LIMIT_PEER_FRAME_BYTES + (128u << 20))
 
 /* Actors. */
-#define LIMIT_DRAIN_MESSAGES 64u /* taken from one socket before another has its turn */
-/*  Of a request's number: its place in the coordinator's table. A serial number is above them. */
+#define LIMIT_DRAIN_MESSAGES 64u /* taken from one socket before the next is served */
+/*  The bits of a request's number that are its place in the coordinator's table. A serial number is
+ *  above them. */
 #define LIMIT_PLACE_BITS 20u
 #define LIMIT_BATCH_MESSAGES 4096u  /* pointers in one inproc frame */
 #define LIMIT_EFFECTS_COUNT 262144u /* effects of one step */
@@ -164,13 +168,13 @@ _Static_assert(LIMIT_PURGE_AGE_MS > LIMIT_PURGE_WAIT_MS, "an age proves the wait
 /* From one role to another, in messages that carry values. */
 #define LIMIT_MAILBOX_BYTES (256u << 20)
 #define LIMIT_WAITING_FRAMES 256u        /* for a connection that is opened on demand */
-#define LIMIT_PEER_FRAMES 4096u          /* high-water mark towards a peer, in frames ... */
-#define LIMIT_PEER_BYTES (64u << 20)     /* ... and in bytes, of a role's connection */
+#define LIMIT_PEER_FRAMES 4096u          /* high-water mark towards a peer, in frames */
+#define LIMIT_PEER_BYTES (64u << 20)     /* queued on a role's connection to one peer */
 #define LIMIT_PEERS_BYTES (256u << 20)   /* of a role's connections to all peers */
 #define LIMIT_SUBSCRIBER_FRAMES 1000u    /* towards a subscriber of the monitor stream */
 #define LIMIT_SMALL_REPLY_BYTES 4096u    /* a reply for which there is a little more room */
 #define LIMIT_CLIENT_BYTES (32u << 20)   /* replies that wait for one client */
-#define LIMIT_REPLIES_BYTES (256u << 20) /* for all of them */
+#define LIMIT_REPLIES_BYTES (256u << 20) /* replies that wait for all clients together */
 #define LIMIT_ARRIVED_BYTES (64u << 20)  /* of a connection, that ZeroMQ has read and we have not */
 #define LIMIT_GOSSIP_FRAMES 256u         /* high-water mark towards a peer's gossip */
 /* Replies queued for one client; more than the default limits/in_flight. */
@@ -178,7 +182,7 @@ _Static_assert(LIMIT_PURGE_AGE_MS > LIMIT_PURGE_WAIT_MS, "an age proves the wait
 #define LIMIT_SUBSCRIPTION_BYTES 65536u /* a frame from a subscriber of the monitor stream */
 /* Held or expected by requests in progress; then `overloaded`. */
 #define LIMIT_IN_FLIGHT_BYTES (256u << 20)
-#define LIMIT_GATHERED_BYTES (512u << 20)  /* actually held by them */
+#define LIMIT_GATHERED_BYTES (512u << 20)  /* actually held by requests in progress */
 #define LIMIT_QUEUED_REPLIES_COUNT 131072u /* acknowledgements that wait for the disk */
 #define LIMIT_EVENT_BYTES 65536u           /* one event on the monitor stream */
 #define LIMIT_BUCKETS_COUNT 32u            /* into which latencies are sorted for Prometheus */
@@ -216,21 +220,24 @@ _Static_assert(LIMIT_PURGE_AGE_MS > LIMIT_PURGE_WAIT_MS, "an age proves the wait
 /* Requests and replies of all connections; then the one that holds most is closed. */
 #define LIMIT_REDIS_HELD_BYTES (256u << 20)
 #define LIMIT_REDIS_WINDOW_COUNT 256u        /* commands of a connection that run at once */
-#define LIMIT_REDIS_ROUNDS_COUNT 1024u       /* under way; further keys wait */
+#define LIMIT_REDIS_BATCHES_COUNT 1024u      /* under way; further keys wait */
 #define LIMIT_REDIS_FLOORS_COUNT 64u         /* writes of a connection whose contexts are kept */
 #define LIMIT_REDIS_FLOORS_BYTES (32u << 20) /* of all such keys and contexts */
 #define LIMIT_REDIS_THREADS_COUNT 4u         /* for pages of listings */
 #define LIMIT_SCRIPT_BYTES (1u << 20)        /* of one Lua source */
 #define LIMIT_SCRIPT_DIGEST_BYTES 20u        /* SHA-1 */
-#define LIMIT_SCRIPTS_COUNT 1024u            /* that one gateway or node keeps, ... */
-#define LIMIT_SCRIPTS_BYTES (16u << 20)      /* ... and their size */
+#define LIMIT_SCRIPTS_COUNT 1024u            /* that one gateway or node keeps */
+#define LIMIT_SCRIPTS_BYTES (16u << 20)      /* of all scripts that one gateway or node keeps */
 
 /* Disk. */
 /* Writes are refused below this, plus the needs of a checkpoint (store/bdb/reserve.h). */
 #define LIMIT_DISK_RESERVE_BYTES (64u << 20)
-#define LIMIT_DISK_RESUME_BYTES (32u << 20) /* writes resume when so much more is free, ... */
-#define LIMIT_DISK_STEADY_BYTES (4u << 20)  /* ... or so much more for LIMIT_DISK_STEADY_MS, ... */
-#define LIMIT_DISK_SPARE_BYTES (256u << 10) /* ... or so much in the files (store/bdb/space.h) */
+/* Writes resume when so much more than the reserve is free. */
+#define LIMIT_DISK_RESUME_BYTES (32u << 20)
+/* Writes also resume if so much more is free for LIMIT_DISK_STEADY_MS. */
+#define LIMIT_DISK_STEADY_BYTES (4u << 20)
+/* Writes also resume with so much room in the files (store/bdb/space.h). */
+#define LIMIT_DISK_SPARE_BYTES (256u << 10)
 #define LIMIT_DISK_STEADY_MS 2000u
 #define LIMIT_DISK_MIN_BYTES (8u << 20) /* below this, deletes are refused too */
 /*  A node takes no copies of slots if its free space is less than this above the reserve. With less
@@ -247,8 +254,8 @@ _Static_assert(LIMIT_PURGE_AGE_MS > LIMIT_PURGE_WAIT_MS, "an age proves the wait
 /* ---- users ---- */
 
 #define LIMIT_USER_NAME_BYTES 64u
-#define LIMIT_PREFIXES_COUNT 32u     /* of one user, ... */
-#define LIMIT_PREFIXES_BYTES 512u    /* ... and their sizes together */
+#define LIMIT_PREFIXES_COUNT 32u     /* of one user */
+#define LIMIT_PREFIXES_BYTES 512u    /* of all prefixes of one user together */
 #define LIMIT_TOKENS_COUNT 1024u     /* a node issues no more, but a merge may give more */
 #define LIMIT_USER_ROWS_COUNT 16384u /* tokens and removals */
 #define LIMIT_STORED_USER_ROWS_COUNT (1u << 20)   /* with those of earlier secrets */

@@ -271,7 +271,8 @@ static bool s_read_candidate (reading_t *self, msgpack_object value, candidate_t
 /*  A list of candidates, names or prefixes. The request owns the list, even after an error. */
 static int s_read_list (reading_t *self, const field_t *field, msgpack_object value, void *member)
 {
-    bool candidates = field->of == &candidate_schema, prefixes = field->of == &key_name_schema;
+    bool candidates = field->schema == &candidate_schema,
+         prefixes = field->schema == &key_name_schema;
     bool valid = value.type == MSGPACK_OBJECT_ARRAY;
     if (valid && value.via.array.size > field->max)
         return s_wrong (self, "%s: at most %llu %s are allowed", field->name,
@@ -281,14 +282,14 @@ static int s_read_list (reading_t *self, const field_t *field, msgpack_object va
                                                             : "prefixes");
     list_t list = {.count = valid ? value.via.array.size : 0};
     if (list.count > 0) {
-        list.items = memory_new (list.count, field->of->size);
+        list.items = memory_new (list.count, field->schema->size);
         memcpy (member, &list, sizeof list);
     }
     for (size_t i = 0; valid && i < list.count; i++) {
         msgpack_object item = value.via.array.ptr[i];
-        void *place = codec_list_item (field->of, list, i);
+        void *place = codec_list_item (field->schema, list, i);
         valid = candidates ? s_read_candidate (self, item, place)
-                           : codec_value (field->of->fields, &item, place) == NULL;
+                           : codec_value (field->schema->fields, &item, place) == NULL;
     }
     if (valid)
         return 0;

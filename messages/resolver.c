@@ -27,23 +27,23 @@ typedef struct {
 
 typedef struct {
     char *host;
-    addresses_t known;  /* of the last lookup that found any */
-    bool looking;       /* one is under way */
-    bool unstarted;     /* The last one got no thread. */
-    bool failed;        /* The last one found no address. */
-    bool untold;        /* resolver_take_failure has yet to return it. */
-    uint64_t began_ms;  /* when the last one began */
-    uint64_t looked_ms; /* when the last one ended; 0: none has */
-    uint64_t wanted_ms; /* when it was last requested */
+    addresses_t known;       /* of the last lookup that found any */
+    bool in_progress;        /* one is under way */
+    bool lacks_thread;       /* The last one got no thread. */
+    bool failed;             /* The last one found no address. */
+    bool failure_unreported; /* resolver_take_failure has yet to return it. */
+    uint64_t began_ms;       /* when the last one began */
+    uint64_t ended_ms;       /* when the last one ended; 0: none has */
+    uint64_t requested_ms;   /* when it was last requested */
 } name_t;
 
 struct resolver {
     pthread_mutex_t lock; /* guards all below but the atomic ones */
-    size_t users;         /* its owner, and each lookup that is under way */
+    size_t references;    /* its owner, and each lookup that is under way */
     name_t *names;
     size_t count;
-    atomic_uint_fast64_t news;
-    atomic_bool has_untold;
+    atomic_uint_fast64_t generation;
+    atomic_bool has_unreported_failure;
 };
 
 /*  The arguments of a lookup's thread. */
@@ -65,15 +65,15 @@ resolver_t *resolver_new (void)
 {
     resolver_t *self = memory_new (1, sizeof *self);
     pthread_mutex_init (&self->lock, NULL);
-    atomic_init (&self->news, 0);
-    self->users = 1;
+    atomic_init (&self->generation, 0);
+    self->references = 1;
     return self;
 }
 
 /*  Releases the caller's lock and reference. The last user frees the resolver. */
 static void s_leave (resolver_t *self)
 {
-    bool last = --self->users == 0;
+    bool last = --self->references == 0;
     pthread_mutex_unlock (&self->lock);
     if (!last)
         return;
@@ -114,7 +114,8 @@ static name_t *s_room (resolver_t *self)
     }
     name_t *oldest = NULL;
     for (size_t i = 0; i < self->count; i++)
-        if (!self->names[i].looking && (!oldest || self->names[i].wanted_ms < oldest->wanted_ms))
+        if (!self->names[i].in_progress &&
+            (!oldest || self->names[i].requested_ms < oldest->requested_ms))
             oldest = &self->names[i];
     if (oldest)
         free (oldest->host);
@@ -130,7 +131,7 @@ static name_t *s_want (resolver_t *self, const char *host)
             return NULL;
         *name = (name_t){.host = memory_string (host)};
     }
-    name->wanted_ms = s_now_ms ();
+    name->requested_ms = s_now_ms ();
     return name;
 }
 
@@ -186,15 +187,16 @@ static void *s_thread (void *argument)
     const addresses_t found = s_look_up (lookup->host);
     pthread_mutex_lock (&self->lock);
     name_t *name = s_name (self, lookup->host); /* it stays while it is being looked up */
-    name->looking = false;
-    name->looked_ms = s_now_ms ();
-    name->untold = found.count == 0 && name->known.count > 0 && (name->untold || !name->failed);
+    name->in_progress = false;
+    name->ended_ms = s_now_ms ();
+    name->failure_unreported =
+        found.count == 0 && name->known.count > 0 && (name->failure_unreported || !name->failed);
     name->failed = found.count == 0;
-    if (name->untold)
-        self->has_untold = true;
+    if (name->failure_unreported)
+        self->has_unreported_failure = true;
     if (found.count > 0 && s_differ (&found, &name->known)) {
         name->known = found;
-        atomic_fetch_add_explicit (&self->news, 1, memory_order_release);
+        atomic_fetch_add_explicit (&self->generation, 1, memory_order_release);
     }
     s_leave (self);
     free (lookup->host);
@@ -206,8 +208,8 @@ static void *s_thread (void *argument)
  *  lock. */
 static void s_begin (resolver_t *self, name_t *name, uint64_t pause_ms)
 {
-    bool due = name->looked_ms == 0 || s_now_ms () - name->looked_ms >= pause_ms;
-    if (name->looking || !due || self->users > LIMIT_LOOKUPS_COUNT)
+    bool due = name->ended_ms == 0 || s_now_ms () - name->ended_ms >= pause_ms;
+    if (name->in_progress || !due || self->references > LIMIT_LOOKUPS_COUNT)
         return;
     lookup_t *lookup = memory_new (1, sizeof *lookup);
     *lookup = (lookup_t){.resolver = self, .host = memory_string (name->host)};
@@ -215,22 +217,22 @@ static void s_begin (resolver_t *self, name_t *name, uint64_t pause_ms)
     sigfillset (&all);
     pthread_sigmask (SIG_SETMASK, &all, &before);
     pthread_t thread;
-    name->looking = pthread_create (&thread, NULL, s_thread, lookup) == 0;
+    name->in_progress = pthread_create (&thread, NULL, s_thread, lookup) == 0;
     pthread_sigmask (SIG_SETMASK, &before, NULL);
-    name->unstarted = !name->looking;
-    if (name->looking) {
+    name->lacks_thread = !name->in_progress;
+    if (name->in_progress) {
         name->began_ms = s_now_ms ();
-        self->users++;
+        self->references++;
         pthread_detach (thread);
     } else { /* as good as a name server that does not answer */
-        name->looked_ms = s_now_ms ();
+        name->ended_ms = s_now_ms ();
         name->failed = true;
         free (lookup->host);
         free (lookup);
     }
 }
 
-size_t resolver_find (resolver_t *self, const char *host, size_t turn,
+size_t resolver_find (resolver_t *self, const char *host, size_t index,
                       char address[RESOLVER_ADDRESS_BYTES])
 {
     size_t count = 0;
@@ -240,7 +242,7 @@ size_t resolver_find (resolver_t *self, const char *host, size_t turn,
     if (name) {
         count = name->known.count;
         if (count > 0)
-            memcpy (address, name->known.items[turn % count], RESOLVER_ADDRESS_BYTES);
+            memcpy (address, name->known.items[index % count], RESOLVER_ADDRESS_BYTES);
         s_begin (self, name, count > 0 ? FRESH_MS : DOUBT_MS);
     }
     pthread_mutex_unlock (&self->lock);
@@ -264,7 +266,7 @@ void resolver_doubt (resolver_t *self, const char *host)
 void resolver_prefetch (resolver_t *self, const char *host)
 {
     pthread_mutex_lock (&self->lock);
-    name_t *name = self->users <= LIMIT_LOOKUPS_COUNT / 2 ? s_want (self, host) : NULL;
+    name_t *name = self->references <= LIMIT_LOOKUPS_COUNT / 2 ? s_want (self, host) : NULL;
     if (name)
         s_begin (self, name, name->known.count > 0 ? FRESH_MS : DOUBT_MS);
     pthread_mutex_unlock (&self->lock);
@@ -287,27 +289,27 @@ static name_t s_copy (resolver_t *self, const char *host)
 bool resolver_is_renewing (resolver_t *self, const char *host)
 {
     const name_t name = s_copy (self, host);
-    return name.looking && !name.failed && s_now_ms () < name.began_ms + RENEWING_MS;
+    return name.in_progress && !name.failed && s_now_ms () < name.began_ms + RENEWING_MS;
 }
 
 bool resolver_is_fresh (resolver_t *self, const char *host)
 {
     const name_t name = s_copy (self, host);
-    return name.looked_ms > 0 && !name.failed && s_now_ms () < name.looked_ms + CONFIRMED_MS;
+    return name.ended_ms > 0 && !name.failed && s_now_ms () < name.ended_ms + CONFIRMED_MS;
 }
 
 bool resolver_take_failure (resolver_t *self, char *host, size_t size)
 {
-    if (!self->has_untold)
+    if (!self->has_unreported_failure)
         return false;
     pthread_mutex_lock (&self->lock);
     size_t i = 0;
-    while (i < self->count && !self->names[i].untold)
+    while (i < self->count && !self->names[i].failure_unreported)
         i++;
     bool found = i < self->count;
-    self->has_untold = found;
+    self->has_unreported_failure = found;
     if (found) {
-        self->names[i].untold = false;
+        self->names[i].failure_unreported = false;
         snprintf (host, size, "%s", self->names[i].host);
     }
     pthread_mutex_unlock (&self->lock);
@@ -322,10 +324,10 @@ bool resolver_knows (resolver_t *self, const char *host, const char *address)
 
 bool resolver_lacks_thread (resolver_t *self, const char *host)
 {
-    return s_copy (self, host).unstarted;
+    return s_copy (self, host).lacks_thread;
 }
 
-uint64_t resolver_news (const resolver_t *self)
+uint64_t resolver_generation (const resolver_t *self)
 {
-    return atomic_load_explicit (&self->news, memory_order_acquire);
+    return atomic_load_explicit (&self->generation, memory_order_acquire);
 }

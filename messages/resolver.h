@@ -27,10 +27,10 @@ resolver_t *resolver_new (void);
 /*  Waits for no lookup. */
 void resolver_destroy (resolver_t **self_p);
 
-/*  Writes address number `turn` of the host, modulo their count, into `address`. Returns the count.
- *  After 0, `address` is empty, and a call some ms later may succeed. Starts a lookup if the name
- *  is new, or its last lookup is 30 s old. */
-size_t resolver_find (resolver_t *self, const char *host, size_t turn,
+/*  Writes address number `index` of the host, modulo their count, into `address`. Returns the
+ *  count. After 0, `address` is empty, and a call some ms later may succeed. Starts a lookup if the
+ *  name is new, or its last lookup is 30 s old. */
+size_t resolver_find (resolver_t *self, const char *host, size_t index,
                       char address[RESOLVER_ADDRESS_BYTES]);
 
 /*  The address did not help: looks the name up again, at most once a second. */
@@ -57,6 +57,6 @@ bool resolver_knows (resolver_t *self, const char *host, const char *address);
 bool resolver_lacks_thread (resolver_t *self, const char *host);
 
 /*  A number that changes whenever the addresses of any name change. It takes no lock. */
-uint64_t resolver_news (const resolver_t *self);
+uint64_t resolver_generation (const resolver_t *self);
 
 #endif

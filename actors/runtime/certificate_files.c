@@ -28,7 +28,7 @@ int certificate_files_own (const config_t *config, certificate_t *own, char *why
                   errno == EACCES ? "it has to belong to the user that the node runs as"
                                   : "`cartwheel keygen NAME` makes NAME.cert and NAME.cert_secret; "
                                     "keep them in one folder");
-    else if (!own->secret)
+    else if (!own->has_secret_key)
         snprintf (why, LIMIT_SENTENCE_BYTES,
                   "security/certificate: %.512s has no secret key, and there is no file of this "
                   "name with " SECRET
@@ -39,7 +39,7 @@ int certificate_files_own (const config_t *config, certificate_t *own, char *why
                   "security/certificate: others may read the secret key in %.512s; chmod 600 that "
                   "file, and if somebody may have read it, make a new certificate",
                   path);
-    return rc == 0 && own->secret && !shared ? 0 : -1;
+    return rc == 0 && own->has_secret_key && !shared ? 0 : -1;
 }
 
 /* ---- folders ---- */

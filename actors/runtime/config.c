@@ -434,7 +434,7 @@ static void s_check_listen (loader_t *self)
                          "`%s` conflicts with listen/%s; give each socket a port of its own", text,
                          s_sockets[j]);
         }
-        bool exposed = sheltered_only && !endpoint_sheltered (&mine);
+        bool exposed = sheltered_only && !endpoint_is_private (&mine);
         if (endpoint_wildcard (&mine) && !advertised)
             s_error (self, place, subject,
                      "`%s` is a wildcard that nobody can connect to; write one address, or set the "

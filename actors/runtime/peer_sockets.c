@@ -40,7 +40,7 @@ struct peer_socket {
     /* The host name's address in use; empty: none is known. */
     char address[RESOLVER_ADDRESS_BYTES];
     size_t turn;           /* which of its addresses that is */
-    uint64_t news;         /* resolver_news at the last look-up of the name */
+    uint64_t news;         /* resolver_generation at the last look-up of the name */
     uint64_t follow_us;    /* the time of the next look-up */
     bytes_t key;           /* with CURVE, of the node there, as far as it is known */
     const curve_t *curve;  /* the keys with which this node connects */
@@ -163,7 +163,7 @@ static bool s_locate (peer_socket_t *self, char target[ENDPOINT_TEXT_BYTES])
     size_t count = 1;
     if (place->kind == HOST_NAME) {
         resolver_t *resolver = self->dealers->options.resolver;
-        self->news = resolver_news (resolver);
+        self->news = resolver_generation (resolver);
         count = resolver_find (resolver, host, self->turn, self->address);
         host = self->address;
     }
@@ -281,7 +281,7 @@ static void s_renew (peer_socket_t *self)
 static void s_follow (peer_socket_t *self)
 {
     resolver_t *resolver = self->dealers->options.resolver;
-    uint64_t news = resolver_news (resolver), now_us = host_now_us ();
+    uint64_t news = resolver_generation (resolver), now_us = host_now_us ();
     if (news == self->news && now_us < self->follow_us)
         return;
     self->news = news;

@@ -47,9 +47,9 @@ static void s_fill_list (const field_t *field, void *member, uint64_t *count)
         void *items;
         size_t count;
     } list = {.count = field->max < 2 ? (size_t) field->max : 2};
-    list.items = memory_new (list.count, field->of->size);
+    list.items = memory_new (list.count, field->schema->size);
     for (size_t i = 0; i < list.count; i++)
-        s_fill (field->of, (uint8_t *) list.items + i * field->of->size, count);
+        s_fill (field->schema, (uint8_t *) list.items + i * field->schema->size, count);
     memcpy (member, &list, sizeof list);
 }
 
@@ -68,7 +68,7 @@ static void s_fill_field (const field_t *field, void *member, uint64_t *count)
     case KIND_TEXT: *(bytes_t *) member = s_run (field); break;
     case KIND_RAW: *(bytes_t *) member = bytes_copy ("\x92\x05\xc0", 3); break; /* [5, nil] */
     case KIND_LIST: s_fill_list (field, member, count); break;
-    case KIND_RECORD: s_fill (field->of, member, count); break;
+    case KIND_RECORD: s_fill (field->schema, member, count); break;
     }
 }
 

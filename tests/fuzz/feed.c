@@ -401,10 +401,10 @@ static void s_fill_list (feed_t *self, const field_t *field, list_t *list)
         count = field->max;
     if (feed_over (self))
         count = 0;
-    list->items = memory_new (count, field->of->size);
+    list->items = memory_new (count, field->schema->size);
     list->count = count;
     for (size_t i = 0; i < count; i++)
-        s_fill (self, field->of, list->items + i * field->of->size);
+        s_fill (self, field->schema, list->items + i * field->schema->size);
 }
 
 static void s_fill (feed_t *self, const schema_t *schema, void *item)
@@ -424,7 +424,7 @@ static void s_fill (feed_t *self, const schema_t *schema, void *item)
         if (field->kind == KIND_LIST)
             s_fill_list (self, field, (list_t *) (void *) at);
         else if (field->kind == KIND_RECORD)
-            s_fill (self, field->of, at);
+            s_fill (self, field->schema, at);
         else if (field->kind >= KIND_BIN && field->kind <= KIND_RAW)
             *(bytes_t *) (void *) at = s_run (self, schema, field);
         else if (field->kind == KIND_F64)
@@ -523,9 +523,9 @@ void feed_learn (feed_t *self, const schema_t *schema, const void *item)
         if (field->kind == KIND_LIST) {
             const list_t *list = (const list_t *) (const void *) at;
             for (size_t k = 0; k < list->count && k < 4; k++)
-                feed_learn (self, field->of, list->items + k * field->of->size);
+                feed_learn (self, field->schema, list->items + k * field->schema->size);
         } else if (field->kind == KIND_RECORD)
-            feed_learn (self, field->of, at);
+            feed_learn (self, field->schema, at);
         else if (field->kind == KIND_U64 && s_is (field, "request"))
             self->requests[self->requests_count++ % FEED_NUMBERS] =
                 *(const uint64_t *) (const void *) at;

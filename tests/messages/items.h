@@ -102,9 +102,10 @@ static inline void items_list (uint64_t *seed, const field_t *field, void *membe
     list.count = depth == 0 && items_below (seed, 16) == 0 ? 17 : items_below (seed, 4);
     if (list.count > field->max)
         list.count = (size_t) field->max;
-    list.items = list.count == 0 ? NULL : memory_new (list.count, field->of->size);
+    list.items = list.count == 0 ? NULL : memory_new (list.count, field->schema->size);
     for (size_t i = 0; i < list.count; i++)
-        items_fill (seed, field->of, (uint8_t *) list.items + i * field->of->size, depth + 1);
+        items_fill (seed, field->schema, (uint8_t *) list.items + i * field->schema->size,
+                    depth + 1);
     memcpy (member, &list, sizeof list);
 }
 
@@ -127,7 +128,7 @@ static inline void items_field (uint64_t *seed, const field_t *field, void *memb
     case KIND_TEXT: *(bytes_t *) member = items_run (seed, field); break;
     case KIND_RAW: *(bytes_t *) member = items_raw (seed); break;
     case KIND_LIST: items_list (seed, field, member, depth); break;
-    case KIND_RECORD: items_fill (seed, field->of, member, depth + 1); break;
+    case KIND_RECORD: items_fill (seed, field->schema, member, depth + 1); break;
     }
 }
 

@@ -68,11 +68,12 @@ Test (catalogue, rows_are_sound)
             cr_assert (j == 0 || field->offset > field[-1].offset, "%s.%s", schema->name,
                        field->name);
             bool nested = field->kind == KIND_LIST || field->kind == KIND_RECORD;
-            cr_assert_eq (field->of != NULL, nested);
-            if (nested && field->of->flat) { /* Its names share one map with the record's own. */
+            cr_assert_eq (field->schema != NULL, nested);
+            if (nested &&
+                field->schema->flat) { /* Its names share one map with the record's own. */
                 cr_assert (field->kind == KIND_RECORD && schema->shape == SHAPE_MAP);
-                for (const field_t *in = field->of->fields;
-                     in < field->of->fields + field->of->count; in++)
+                for (const field_t *in = field->schema->fields;
+                     in < field->schema->fields + field->schema->count; in++)
                     cr_assert_null (codec_field (schema, in->name, in->name_size, NULL), "%s",
                                     in->name);
                 continue;
@@ -217,7 +218,7 @@ static bool s_inside (const schema_t *schema, const void *item, bytes_t input)
                      (run->data == NULL || (run->data >= input.data &&
                                             run->data + run->size <= input.data + input.size));
         } else if (field->kind == KIND_RECORD)
-            inside = inside && s_inside (field->of, member, input);
+            inside = inside && s_inside (field->schema, member, input);
         else if (field->kind == KIND_LIST) {
             struct {
                 void *items;
@@ -225,8 +226,9 @@ static bool s_inside (const schema_t *schema, const void *item, bytes_t input)
             } list;
             memcpy (&list, member, sizeof list);
             for (size_t j = 0; j < list.count; j++)
-                inside = inside &&
-                         s_inside (field->of, (uint8_t *) list.items + j * field->of->size, input);
+                inside =
+                    inside && s_inside (field->schema,
+                                        (uint8_t *) list.items + j * field->schema->size, input);
         }
     }
     return inside;

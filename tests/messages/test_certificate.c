@@ -59,7 +59,7 @@ Test (certificate, is_read_as_czmq_writes_it)
     certificate_t certificate;
     char key[CERTIFICATE_KEY_CHARS + 1];
     cr_assert_eq (certificate_parse (bytes_text (text), &certificate), 0);
-    cr_assert (certificate.secret);
+    cr_assert (certificate.has_secret_key);
     certificate_encode (certificate.public_key, key);
     cr_assert_str_eq (key, PUBLIC);
     certificate_encode (certificate.secret_key, key);
@@ -86,7 +86,7 @@ Test (certificate, public_halves_and_other_hands)
     certificate_t certificate;
     for (size_t i = 0; i < sizeof fine / sizeof *fine; i++) {
         cr_expect_eq (certificate_parse (bytes_text (fine[i]), &certificate), 0, "%s", fine[i]);
-        cr_expect_not (certificate.secret);
+        cr_expect_not (certificate.has_secret_key);
     }
     for (size_t i = 0; i < sizeof wrong / sizeof *wrong; i++)
         cr_expect_eq (certificate_parse (bytes_text (wrong[i]), &certificate), -1, "%s", wrong[i]);

@@ -117,11 +117,11 @@ Test (endpoint, shelter_is_what_no_stranger_reaches)
     for (size_t i = 0; i < COUNT (sheltered); i++) {
         snprintf (text, sizeof text, "tcp://%s:1", sheltered[i]);
         endpoint_t endpoint = s_read (text);
-        cr_expect (endpoint_sheltered (&endpoint), "%s", text);
+        cr_expect (endpoint_is_private (&endpoint), "%s", text);
     }
     for (size_t i = 0; i < COUNT (open); i++) {
         snprintf (text, sizeof text, "tcp://%s:1", open[i]);
         endpoint_t endpoint = s_read (text);
-        cr_expect_not (endpoint_sheltered (&endpoint), "%s", text);
+        cr_expect_not (endpoint_is_private (&endpoint), "%s", text);
     }
 }

@@ -68,18 +68,18 @@ Test (resolver, an_address_holds_until_another_one_is_known)
     resolver_t *resolver = resolver_new ();
     fake_names_set ("127.0.0.2");
     AWAIT (*s_find (resolver, 0));
-    uint64_t news = resolver_news (resolver);
+    uint64_t generation = resolver_generation (resolver);
     fake_names_set (""); /* the name is gone */
     AWAIT (({
         resolver_doubt (resolver, HOST);
         atomic_load (&fake_names.asked) == 3; /* so the second one has ended */
     }));
     cr_assert_str_eq (s_find (resolver, 0), "127.0.0.2");
-    cr_assert_eq (resolver_news (resolver), news);
+    cr_assert_eq (resolver_generation (resolver), generation);
     fake_names_set ("127.0.0.9");
     AWAIT (({
         resolver_doubt (resolver, HOST);
-        resolver_news (resolver) != news;
+        resolver_generation (resolver) != generation;
     }));
     cr_assert_str_eq (s_find (resolver, 0), "127.0.0.9");
     cr_assert_not (resolver_knows (resolver, HOST, "127.0.0.2"));

@@ -334,14 +334,14 @@ static int s_apply_token (options_t *self, cw_cluster_t *cluster, credentials_t 
     if (spare == 0)
         return -1;
     if (!(given && *given) &&
-        local_secret_find (&secrets, !cluster->own && !token->own.secret) != 0)
+        local_secret_find (&secrets, !cluster->own && !token->own.has_secret_key) != 0)
         return -1;
     if (secrets.current.kind != SECRET_NONE)
         credentials_of_secrets (&secrets, token);
     self->spare = secrets.former.kind != SECRET_NONE ? spare : token->spare;
     token->spare = 0;
-    self->one_key = token->own.secret;
-    if (token->own.secret)
+    self->one_key = token->own.has_secret_key;
+    if (token->own.has_secret_key)
         cluster_secure (cluster, token);
     return 0;
 }

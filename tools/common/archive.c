@@ -408,7 +408,7 @@ archive_found_t archive_next (archive_t *self, archived_t *archived, const char 
     if (HAS (export_record, record, key) && HAS (export_record, record, values)) {
         self->records++;
         self->keys += record->values.count > 0;
-        archived->unknown_field = codec_stranger (&export_record_schema, archived->bytes);
+        archived->unknown_field = codec_unknown_field (&export_record_schema, archived->bytes);
         if (!HAS (export_record, record, versions) || s_put_together (record, archived) == 0)
             return ARCHIVE_KEY;
         archived_clear (archived);

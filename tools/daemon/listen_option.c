@@ -73,7 +73,7 @@ static int s_rank (const config_draft_t *draft, const endpoint_t *address)
 {
     if (host_address_is_loopback (address))
         return 0;
-    return draft->all_addresses && endpoint_sheltered (address) ? 2 : 1;
+    return draft->all_addresses && endpoint_is_private (address) ? 2 : 1;
 }
 
 int listen_option_apply (config_draft_t *draft, const char *text, char *why)
@@ -126,7 +126,7 @@ void listen_option_add_addresses (config_t *config, const char *text)
     host_address_parse (text, &host);
     size_t count = host_address_resolve (&host, found);
     for (const endpoint_t *one = found; one < found + count; one++)
-        if ((may_be_public || endpoint_sheltered (one)) && !host_address_is_loopback (one) &&
+        if ((may_be_public || endpoint_is_private (one)) && !host_address_is_loopback (one) &&
             !address_set_has (&config->addresses, one) && host_address_try (one, 0) == 0)
             config->addresses.items[config->addresses.count++] = *one;
 }

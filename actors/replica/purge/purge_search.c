@@ -71,7 +71,7 @@ static bool s_look_at_changing (search_t *search, place_t place, const object_t 
                                 purge_entry_t *entry, uint64_t *since_ms)
 {
     replica_t *self = search->replica;
-    if (s_dots (&search->reply->entries) >= LIMIT_IDLE_ROUND) {
+    if (s_dots (&search->reply->entries) >= LIMIT_IDLE_SEARCH_DOTS) {
         *since_ms = 0; /* it is left to the next search */
         return false;
     }
@@ -272,7 +272,7 @@ static bool s_has_room (const list_tombstones_reply_t *reply)
 {
     return !reply->ended && reply->next == reply->partition && reply->looked < REPLY_LOOKED &&
            reply->entries.count + SWEEP_MIN <= LIMIT_PURGE_COUNT &&
-           s_dots (&reply->entries) < LIMIT_IDLE_ROUND;
+           s_dots (&reply->entries) < LIMIT_IDLE_SEARCH_DOTS;
 }
 
 int purge_search_slice (replica_t *self, task_t *task, uint64_t wall_ms, effects_t *effects)

@@ -289,7 +289,7 @@ static bool s_has_room_for_patient_write (const rounds_t *rounds)
     size_t places = 0;
     for (flow_t *flow = TAILQ_FIRST (&rounds->due.flows); flow; flow = TAILQ_NEXT (flow, link))
         places += flow->patient_writes ? flow->places : 0;
-    return places < LIMIT_REDIS_ROUNDS_COUNT / 2;
+    return places < LIMIT_REDIS_BATCHES_COUNT / 2;
 }
 
 static bool s_admits (fair_entry_t *entry, uint64_t now_ms)

@@ -231,7 +231,8 @@ rounds_t *rounds_new (service_t *service, multiplexer_t *multiplexer)
     self->service = service;
     self->multiplexer = multiplexer;
     concurrency_limit_init (&self->concurrency_limit, (uint64_t) service->options->timeout_ms);
-    fair_queue_init (&self->due, LIMIT_REDIS_ROUNDS_COUNT, (uint64_t) service->options->timeout_ms);
+    fair_queue_init (&self->due, LIMIT_REDIS_BATCHES_COUNT,
+                     (uint64_t) service->options->timeout_ms);
     TAILQ_INIT (&self->resting);
     cw_put_id (self->put_id);
     self->seed = bytes_read_number (self->put_id, 8);

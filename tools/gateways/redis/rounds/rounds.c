@@ -751,7 +751,7 @@ void rounds_send (rounds_t *self)
 {
     round_t *round;
     round_table_wake (self);
-    while (self->flights < LIMIT_REDIS_ROUNDS_COUNT && (round = lanes_next (self))) {
+    while (self->flights < LIMIT_REDIS_BATCHES_COUNT && (round = lanes_next (self))) {
         method_t method;
         size_t early = readers_first_plan (round, &method);
         round->busy = early > 0;
