@@ -13,7 +13,7 @@
 #include <string.h>
 
 /*  Maximum puts of one update. Siblings may remain afterwards; the next update merges them. */
-#define UPDATE_ROUNDS 4u
+#define UPDATE_PUTS_MAX 4u
 
 typedef struct {
     cw_client_t *client;
@@ -23,11 +23,11 @@ typedef struct {
     void *argument;
     cw_options_t options;
     const cw_put_options_t *with;
-    hot_key_t hot;     /* has the deadline */
-    cw_result_t seen;  /* the last read */
-    bool partial;      /* It lacks its quorum, so it is no answer for the caller. */
-    cw_result_t wrote; /* the last put that was acknowledged */
-    unsigned rounds;   /* puts that were acknowledged */
+    hot_key_t hot;         /* has the deadline */
+    cw_result_t seen;      /* the last read */
+    bool partial;          /* It lacks its quorum, so it is no answer for the caller. */
+    cw_result_t wrote;     /* the last put that was acknowledged */
+    unsigned acknowledged; /* the number of puts that have succeeded */
 } update_t;
 
 /*  Gives the next request the remaining time. */
@@ -45,7 +45,7 @@ static cw_status_t s_set_remaining_time (update_t *self)
 static prior_verdict_t s_ask (update_t *self, prior_read_t *read, cw_status_t *status)
 {
     cw_call_t call = single_call (CW_GET, self->key, self->key_size, &self->options);
-    if (self->rounds)
+    if (self->acknowledged)
         call.options.floor = self->wrote.context;
     const cw_call_options_t more = single_put_options (self->with);
     const cw_call_options_t get = {.field = more.field, .times = more.keep_ttl};
@@ -97,24 +97,24 @@ static cw_status_t s_write (update_t *self, cw_bytes_t merged)
         cw_put_with (self->client, self->key, self->key_size, merged.size ? merged.data : "",
                      merged.size, &options, self->with, &result);
     free ((void *) merged.data);
-    /* A put_id belongs to one value, and the next round writes another. */
+    /* A put_id belongs to one value, and the next put writes another. */
     self->options.put_id = NULL;
     if (status != CW_OK)
         return status;
     cw_result_clear (&self->wrote);
     self->wrote = result;
-    self->rounds++;
+    self->acknowledged++;
     return CW_OK;
 }
 
-/*  One read, and one write if needed. `more` receives whether another round may be needed. */
-static cw_status_t s_round (update_t *self, bool *more)
+/*  One read, and one write if needed. `more` receives whether it must be called again. */
+static cw_status_t s_read_and_write (update_t *self, bool *more)
 {
     *more = false;
     cw_status_t status = s_set_remaining_time (self);
     if (status != CW_OK || !s_read (self, &status))
         return status;
-    if (self->rounds && self->seen.count <= 1)
+    if (self->acknowledged && self->seen.count <= 1)
         return status;
     cw_bytes_t merged;
     if (!s_merge (self, &merged))
@@ -156,17 +156,18 @@ cw_status_t cw_update_with (cw_client_t *self, const void *key, size_t key_size,
 
     cw_status_t status = CW_OK;
     bool more = true;
-    while (more && update.rounds < UPDATE_ROUNDS)
-        status = s_round (&update, &more);
-    bool fine = status == CW_OK || (status == CW_NOT_FOUND && !update.rounds);
+    while (more && update.acknowledged < UPDATE_PUTS_MAX)
+        status = s_read_and_write (&update, &more);
+    bool fine = status == CW_OK || (status == CW_NOT_FOUND && !update.acknowledged);
     /* An acknowledged put is a success, even if the following read failed or found nothing. */
     if (!fine)
         cw_result_clear (&update.seen);
-    if (!fine && update.rounds) {
+    if (!fine && update.acknowledged) {
         status = CW_OK;
         self->error[0] = 0;
     }
-    cw_result_t *last = update.rounds && !update.seen.reply.data ? &update.wrote : &update.seen;
+    cw_result_t *last =
+        update.acknowledged && !update.seen.reply.data ? &update.wrote : &update.seen;
     /* Cleared this late because the options may point into the result. */
     if (result) {
         cw_result_clear (result);

@@ -5,7 +5,7 @@
  *      ready   _begin, RETRY_NOW          No try is under way. `status` is the latest outcome.
  *      held    _prepare, _choose, _route  `link` and `limits` are set.
  *      flying  _encode                    The node may carry out the request.
- *      paused  RETRY_AFTER_PAUSE          A round has failed, and the job persists.
+ *      paused  RETRY_AFTER_PAUSE          A pass has failed, and the job persists.
  *      ended   _take_reply, RETRY_NEVER   _conclude gives the status, and frees `message`.
  *
  *  A job also ends at its deadline, unless _extends pauses it. The *given* links are the caller's
@@ -131,7 +131,7 @@ static void s_note_served (const dispatch_t *job, cw_client_t *client, bytes_t r
 }
 
 /*  Keeps the strongest *absence*: a refusal's word on how likely it is that the key does not exist.
- *  A blocking call stays with the node that knows most, where the write is likely to pass. */
+ *  A blocking call stays with the node that knows most, where the write is likely to succeed. */
 static void s_take_absence (dispatch_t *job, cw_client_t *client, bytes_t reply)
 {
     absence_t absence = absence_read (reply);
@@ -322,7 +322,7 @@ bool dispatch_leaves (const dispatch_t *job, const cw_client_t *client, bool wai
     if (!fails || (job->stays && !client->health_table))
         return false;
     /* A library's health checks rest between its calls. So before it returns to a node that has
-     * failed in this round, this node gets a chance of its own. */
+     * failed in this pass, this node gets a chance of its own. */
     if (client->health_table || link->watch.unanswered_ms > job->began_ms)
         choice.asked = 0;
     choice.after_id = waits ? 0 : job->id;
@@ -353,7 +353,7 @@ void dispatch_unhedge (dispatch_t *job, const cw_client_t *client, uint64_t now_
     job->at_owner = job->hedged.at_owner;
     job->hedged.id = 0;
     s_plan_try (job, client, now_ms);
-    job->may_hedge &= job->asked != 0; /* One round of hedges is enough. */
+    job->may_hedge &= job->asked != 0; /* One pass of hedges is enough. */
     job->is_probed = false;            /* No probe has had the time to vouch for it. */
 }
 

@@ -91,7 +91,7 @@ typedef struct dispatch {
     uint64_t began_ms; /* when it was sent, or began to wait for its connection */
     uint64_t until_ms; /* when the try times out, or the job's pause ends */
     uint64_t binds_ms; /* The try is not given up before this time. */
-    uint64_t asked;    /* a bit for each node that has failed in this round */
+    uint64_t asked;    /* a bit for each node that has failed in this pass */
     dispatch_spill_t spill;
     char *message;   /* of the last refusal; owned */
     reason_t reason; /* likewise */

@@ -9,8 +9,8 @@
  *  A hedged read becomes ready again, and is also listed in `hedges`. Its earlier try returns to
  *  `flying` if that is answered first, or if the later one fails.
  *
- *  Each dispatcher_wake begins a pass, which reads all links and then looks for time-outs. They are
- *  judged by the time of the wake, so a caller that is slow with its results causes none.
+ *  Each dispatcher_wake begins an *iteration*, which reads all links and then looks for time-outs.
+ *  They are judged by the time of the wake, so a caller that is slow with its results causes none.
  */
 #include "dispatcher.h"
 
@@ -40,7 +40,7 @@
 #define CONNECT_LOOK_MS 10u  /* no event tells when a link may connect again */
 #define FEW_MEMBERS_COUNT 3u /* links to learned members, if descriptors are too few for owners */
 #define SLOW_BYTES_A_MS 50u  /* No new connection cuts off an upload that is this quick. */
-#define READ_COUNT 64u       /* messages that a pass reads beyond a link's tries, despite a flood */
+#define READ_COUNT 64u       /* messages that an iteration reads beyond a link's tries */
 
 struct dispatcher {
     cw_client_t *client;
@@ -63,9 +63,9 @@ struct dispatcher {
     uint64_t expiry_ms;    /* no try times out earlier */
     uint64_t resume_ms;    /* when the paused jobs become ready */
     uint64_t pause_ms;
-    uint64_t look_ms; /* when a link needs another pass */
-    uint64_t pass_ms; /* when this pass began */
-    size_t visited;   /* links that this pass has read; over `count` after the pass */
+    uint64_t look_ms; /* when a link needs another iteration */
+    uint64_t woke_ms; /* when this iteration began */
+    size_t visited;   /* links that this iteration has read; over `count` after its end */
     bool stopped;
     buffer_t buffer;
     data_request_t *prepared;
@@ -118,7 +118,7 @@ static uint64_t s_expiry (const dispatcher_t *self, const dispatch_t *job, bool 
     if (self->stopped)
         return flying && job->write ? job->until_ms : 0;
     return MIN (
-        try_queue_expiry_ms (s_try_queue (self, job), job, self->client, flying, self->pass_ms),
+        try_queue_expiry_ms (s_try_queue (self, job), job, self->client, flying, self->woke_ms),
         s_deadline (self, job));
 }
 
@@ -217,7 +217,7 @@ static void s_unhedge (dispatcher_t *self, dispatch_t *job)
         s_end_try (self, job->place, &self->ready, job);
     TAILQ_REMOVE (&self->ready, job, queue);
     TAILQ_REMOVE (&self->hedges, job, hedges);
-    dispatch_unhedge (job, self->client, self->pass_ms);
+    dispatch_unhedge (job, self->client, self->woke_ms);
     try_queue_t *tries = s_try_queue (self, job);
     if (self->blocks) {
         self->links = &self->client->links[job->link];
@@ -455,7 +455,7 @@ static void s_receive (dispatcher_t *self, size_t index, dispatch_outcome_t *out
     write_reply_t head; /* has all fields that replies share */
     int got = link_receive (link, &reply);
     if (got == 0)
-        health_check_take_bytes (link, self->pass_ms);
+        health_check_take_bytes (link, self->woke_ms);
     if (got == 0 && hedged) {
         link = &self->client->links[hedged->hedged.link];
         got = link_receive (link, &reply);
@@ -465,7 +465,7 @@ static void s_receive (dispatcher_t *self, size_t index, dispatch_outcome_t *out
         self->client->traffic.refused += got != 0;
         return;
     }
-    health_check_take_message (self->client, link, self->pass_ms);
+    health_check_take_message (self->client, link, self->woke_ms);
     uint64_t id = link_read_id (head.id);
     dispatch_t *job = try_queue_find (&self->try_queues[index], id);
     if (!job || job->id != id)
@@ -473,7 +473,7 @@ static void s_receive (dispatcher_t *self, size_t index, dispatch_outcome_t *out
     if (job && s_answered (self, job, &head, reply))
         *outcome = (dispatch_outcome_t){.reply = reply, .context = head.context};
     else if (!job) {
-        try_queue_take_reply (&self->try_queues[index], link, NULL, &head, self->pass_ms);
+        try_queue_take_reply (&self->try_queues[index], link, NULL, &head, self->woke_ms);
         discovery_take (self->client, link, reply);
     }
     codec_clear (&write_reply_schema, &head);
@@ -489,23 +489,23 @@ static void s_expire (dispatcher_t *self, try_queue_t *tries, queue_t *queue, bo
         after = TAILQ_NEXT (job, queue);
         uint64_t expiry_ms = lost ? 0 : s_expiry (self, job, flying);
         uint64_t hedge_ms = flying ? try_queue_hedge_ms (job, self->client) : UINT64_MAX;
-        if (MIN (expiry_ms, hedge_ms) > self->pass_ms) {
+        if (MIN (expiry_ms, hedge_ms) > self->woke_ms) {
             self->expiry_ms = MIN (self->expiry_ms, MIN (expiry_ms, hedge_ms));
             continue;
         }
         bool silent = tries->number != 0 && !lost;
         /* As many tries could break a batch's next connection too. */
         if (flying && (lost ? self->options.batch
-                            : !dispatch_leaves (job, self->client, false, self->pass_ms)))
-            s_adapt_window (self, job, lost ? CW_NO_NODE : CW_TIMEOUT, self->pass_ms);
-        if (expiry_ms > self->pass_ms) {
+                            : !dispatch_leaves (job, self->client, false, self->woke_ms)))
+            s_adapt_window (self, job, lost ? CW_NO_NODE : CW_TIMEOUT, self->woke_ms);
+        if (expiry_ms > self->woke_ms) {
             dispatch_hedge (job, self->client);
             TAILQ_INSERT_TAIL (&self->hedges, job, hedges);
             s_end_try (self, queue, &self->ready, job);
             continue;
         }
-        retry_step_t step = retry_after_loss (job, self->client, flying, silent, self->pass_ms);
-        s_fail_try (self, queue, job, step, self->pass_ms);
+        retry_step_t step = retry_after_loss (job, self->client, flying, silent, self->woke_ms);
+        s_fail_try (self, queue, job, step, self->woke_ms);
     }
 }
 
@@ -521,16 +521,16 @@ static void s_tend (dispatcher_t *self, try_queue_t *tries, link_t *link, bool s
     bool given = s_is_given (self, link);
     if (!given && !self->blocks && !searches && TAILQ_EMPTY (&tries->held) &&
         tries->flying_count == 0)
-        owners_tend (self->client, link, self->pass_ms);
+        owners_tend (self->client, link, self->woke_ms);
     bool wanted = self->blocks || (given && self->options.connections) ||
                   !TAILQ_EMPTY (&tries->held) || link_pollfd (link).fd >= 0 ||
                   (given && self->client->gateway && self->client->members.learn_ms == 0);
     tries->number = wanted && link_connected (link) ? link_number (link) : 0;
-    health_check_take_handshake (self->client, link, self->pass_ms);
-    bool waits = wanted && !s_may_carry (self, link, self->pass_ms);
+    health_check_take_handshake (self->client, link, self->woke_ms);
+    bool waits = wanted && !s_may_carry (self, link, self->woke_ms);
     tries->unproven = waits && (!given || cluster_check_rejects (self->client, link));
     if (waits && self->pending > 0)
-        self->look_ms = MIN (self->look_ms, self->pass_ms + CONNECT_LOOK_MS);
+        self->look_ms = MIN (self->look_ms, self->woke_ms + CONNECT_LOOK_MS);
     for (dispatch_t *job; (job = TAILQ_FIRST (&tries->held));) {
         uint64_t now_us = clock_now_us ();
         if (dispatch_withdraws (job) || now_us / 1000 >= s_deadline (self, job) ||
@@ -552,22 +552,22 @@ static void s_follow_ring (dispatcher_t *self)
     }
 }
 
-static void s_end_pass (dispatcher_t *self)
+static void s_end_iteration (dispatcher_t *self)
 {
     cw_client_t *client = self->client;
     bool busy = self->blocks
-                    ? s_tend_beside (self, (size_t) (self->links - client->links), self->pass_ms)
-                    : failover_tend (client, self->max_count, self->pass_ms);
-    bool due = self->pass_ms >= self->expiry_ms;
+                    ? s_tend_beside (self, (size_t) (self->links - client->links), self->woke_ms)
+                    : failover_tend (client, self->max_count, self->woke_ms);
+    bool due = self->woke_ms >= self->expiry_ms;
     bool searches = client->members.needed || client->check.began_ms > 0 ||
-                    self->pass_ms <= client->members.search_until_ms;
-    self->look_ms = busy && self->pending > 0 ? self->pass_ms + CONNECT_LOOK_MS : UINT64_MAX;
+                    self->woke_ms <= client->members.search_until_ms;
+    self->look_ms = busy && self->pending > 0 ? self->woke_ms + CONNECT_LOOK_MS : UINT64_MAX;
     self->visited = SIZE_MAX;
     if (!self->blocks)
         s_follow_ring (self);
     if (due)
         self->expiry_ms = UINT64_MAX;
-    try_queue_watch (self->try_queues, self->links, self->count, self->client, self->pass_ms,
+    try_queue_watch (self->try_queues, self->links, self->count, self->client, self->woke_ms,
                      &self->expiry_ms);
     for (size_t i = 0; i < self->count; i++) {
         try_queue_t *tries = &self->try_queues[i];
@@ -577,11 +577,11 @@ static void s_end_pass (dispatcher_t *self)
         if (due || node_health_is_unresponsive (&self->links[i].health))
             s_expire (self, tries, &tries->flying, false);
     }
-    if (self->pass_ms >= self->resume_ms || self->stopped) {
+    if (self->woke_ms >= self->resume_ms || self->stopped) {
         self->resume_ms = UINT64_MAX;
         for (dispatch_t *job = TAILQ_FIRST (&self->paused), *after; job; job = after) {
             after = TAILQ_NEXT (job, queue);
-            if (job->until_ms <= self->pass_ms)
+            if (job->until_ms <= self->woke_ms)
                 s_move (&self->paused, &self->ready, job);
             else
                 self->resume_ms = MIN (self->resume_ms, job->until_ms);
@@ -636,7 +636,7 @@ static dispatch_t *s_next_ended (dispatcher_t *self, dispatch_outcome_t *outcome
         if (self->visited < self->count && tries->readable && tries->reads-- > 0)
             s_receive (self, self->visited, outcome);
         else if (self->visited++ == self->count)
-            s_end_pass (self);
+            s_end_iteration (self);
     }
     return TAILQ_FIRST (&self->ended);
 }
@@ -673,12 +673,12 @@ uint64_t dispatcher_due_ms (const dispatcher_t *self)
 
 void dispatcher_wake (dispatcher_t *self, const struct pollfd *items)
 {
-    self->pass_ms = clock_now_ms ();
+    self->woke_ms = clock_now_ms ();
     self->visited = 0;
     for (size_t i = 0; i < self->count; i++) {
         try_queue_t *tries = &self->try_queues[i];
         /* Before a time-out all links are read: this process may have stalled since its poll. */
-        tries->readable |= items[i].revents != 0 || self->pass_ms >= self->expiry_ms;
+        tries->readable |= items[i].revents != 0 || self->woke_ms >= self->expiry_ms;
         tries->reads = tries->flying_count + READ_COUNT;
         if ((items[i].revents & POLLOUT) && self->links[i].zmtp)
             zmtp_process (self->links[i].zmtp);

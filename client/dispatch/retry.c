@@ -14,8 +14,8 @@
  *  large overloaded cluster could cause a thousand more requests. */
 #define EXTRA_NODES_COUNT 8u
 #define SPILLS_COUNT 2u /* learned members that get a call which the given nodes have refused */
-/*  A round of `overloaded` reduces the retry budget for REDUCED_MS. A second round in that time
- *  spends it, until no such refusal has come for SPENT_MS. */
+/*  A pass that ends as `overloaded` reduces the retry budget for REDUCED_MS. A second one in that
+ *  time spends it, until no such refusal has come for SPENT_MS. */
 #define REDUCED_MS 4000u
 #define SPENT_MS 2000u
 #define REST_MS 500u /* the mean of retry_rest_ms at most */
@@ -35,7 +35,7 @@ const retry_rule_t retry_rules[TRY_OUTCOMES_COUNT] = {
 };
 /* clang-format on */
 
-/* ---- the round ---- */
+/* ---- the pass ---- */
 
 static uint64_t s_bit (const dispatch_t *job, size_t link)
 {
@@ -86,14 +86,14 @@ static bool s_spill (dispatch_t *job, cw_client_t *client, bool hurries, uint64_
     return job->spill.goes_on = is_left && has_tries && now_ms < job->spill.until_ms;
 }
 
-/*  Returns the next step in the job's round. */
-static retry_step_t s_advance_round (dispatch_t *job, cw_client_t *client, uint64_t now_ms)
+/*  Returns the next step in the job's pass. */
+static retry_step_t s_advance_pass (dispatch_t *job, cw_client_t *client, uint64_t now_ms)
 {
     uint32_t awake = s_skip_unresponsive (job, client);
     if (job->repeats)
         return RETRY_NOW;
     /* Without a refusal that says otherwise, mostly silent nodes mean a lost majority. A request
-     * that needs one is then not worth a second round. */
+     * that needs one is then not worth a second pass. */
     bool minority = awake < job->nodes && health_check_lacks_majority (client, job->nodes);
     bool hopeless = minority && job->strict && !job->doubtful;
     job->late &= job->message || !minority;
@@ -218,7 +218,7 @@ static retry_step_t s_apply_rule (dispatch_t *job, cw_client_t *client, failed_t
     else if (is_free)
         job->refusals = 0;
     else
-        step = s_advance_round (job, client, now_ms);
+        step = s_advance_pass (job, client, now_ms);
     return rule->next == NEXT_BACKOFF ? s_spend_budget (job, client, step, now_ms) : step;
 }
 

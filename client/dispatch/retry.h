@@ -3,7 +3,7 @@
  *  The try is classified once, and one table says the rest. docs/reference/failover.md shows that
  *  table, and all clients follow its copy in tests/client/cases.json.
  *
- *  A *round* asks each given node once. A job ends when as many nodes have refused it at once. If
+ *  A *pass* asks each given node once. A job ends when as many nodes have refused it at once. If
  *  they were `unavailable`, it first *spills* to learned members, which may have a majority. The
  *  *retry budget* keeps resends after `overloaded` from multiplying the load.
  */
@@ -27,7 +27,7 @@ typedef enum {
 } try_outcome_t;
 
 typedef enum {
-    NEXT_OTHER,     /* the next node of the round */
+    NEXT_OTHER,     /* the next node of the pass */
     NEXT_SAME_ONCE, /* A write first goes to this node once more, which knows its put_id. */
     NEXT_LEARNED,   /* the next node, and after the given ones a learned member */
     NEXT_BACKOFF,   /* the next node, within the retry budget */
@@ -51,7 +51,7 @@ retry_step_t retry_after_refusal (dispatch_t *job, cw_client_t *client, uint64_t
 retry_step_t retry_after_loss (dispatch_t *job, cw_client_t *client, bool sent, bool timed_out,
                                uint64_t now_ms);
 
-/*  Returns how long a blocking call waits before it repeats a round, or reports `overloaded`. Many
+/*  Returns how long a blocking call waits before it repeats a pass, or reports `overloaded`. Many
  *  threads that call again at once would leave the nodes no time for anything but refusals. */
 uint32_t retry_rest_ms (const dispatch_t *job, const cw_client_t *client, uint64_t now_ms);
 

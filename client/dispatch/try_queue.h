@@ -21,7 +21,7 @@ typedef struct {
     uint64_t probed_ms;  /* when the last probe was sent */
     uint64_t probed_id;  /* the try for which it was sent */
     uint64_t refused_id; /* the last try whose probe was refused */
-    size_t reads;        /* messages that this pass may still read */
+    size_t reads;        /* messages that the dispatcher's present iteration may still read */
     bool readable;
     bool unproven; /* The link's node is a stranger, or a member that has yet to show that. */
 } try_queue_t;

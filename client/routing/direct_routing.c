@@ -113,8 +113,8 @@ static void s_prune (cw_client_t *client, const routing_table_t *route, size_t f
 static void s_relink (cw_client_t *client, routing_table_t *route)
 {
     size_t first = client->direct ? 0 : (uint16_t) client->id;
-    for (size_t turn = 0; turn < route->nodes_count; turn++) {
-        routing_node_t *node = &route->nodes[(first + turn) % route->nodes_count];
+    for (size_t i = 0; i < route->nodes_count; i++) {
+        routing_node_t *node = &route->nodes[(first + i) % route->nodes_count];
         node->link = SIZE_MAX;
         if (!s_needs_link (client, node))
             continue;

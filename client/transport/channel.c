@@ -22,8 +22,8 @@
 /*  Pause between two attempts to connect; it doubles. */
 #define PAUSE_MS 10u
 #define PAUSE_MS_MAX 160u
-/*  Time-out of one attempt to connect; it doubles with each round of the addresses. The kernel's
- *  own retries are seconds apart. */
+/*  Time-out of one attempt to connect; it doubles with each pass over the addresses. The
+ *  kernel's own retries are seconds apart. */
 #define TRY_MS 250u
 #define TRY_MS_MAX 4000u
 /*  Detection of a vanished machine: DEAD_MS with unacknowledged data, TCP keepalive without. */

@@ -70,8 +70,8 @@ static void s_batch (void)
                         : (cw_call_options_t){.size = sizeof *with, .amount = 2};
     }
     CHECK (cw_many (s_client, calls, 2) == 2 && calls[0].status == CW_BAD_REQUEST);
-    for (int64_t round = 1; round <= 2; round++) /* the second begins with cached tickets */
-        CHECK (cw_many_with (s_client, calls, with, MANY) == 0 && s_count () == round * 2 * MANY);
+    for (int64_t batch = 1; batch <= 2; batch++) /* the second begins with cached tickets */
+        CHECK (cw_many_with (s_client, calls, with, MANY) == 0 && s_count () == batch * 2 * MANY);
     int64_t counts[3];
     CHECK (cw_count (&calls[0].result, counts) && cw_counts (&calls[1].result, counts, 3) == 2);
     static const cw_op_t ops[] = {CW_EXPIRE, CW_TTL, CW_PERSIST, CW_TTL};
