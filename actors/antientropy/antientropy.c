@@ -26,11 +26,11 @@
 #define REBUILDS_FEW 16u     /* at once, ... */
 #define REBUILDS_COUNT 64u   /* ... and of small slots, if there are as many slices */
 #define SMALL_KEYS 4u        /* times s_rebuilds_max: a copy of fewer keys is small */
-#define SMALL_LEAVES 64u     /* a copy of so many differing leaves needs no lane */
+#define SMALL_LEAVES 64u     /* a copy of up to so many differing leaves is small */
 #define SMALL_BYTES 262144u  /* a comparison that has fetched more gives way to small copies, ... */
 #define YIELD_US 3000000u    /* ... for so long at a time */
 #define TRIALS_COUNT 8u      /* at once, beside the rebuilds */
-#define COMPARISONS_COUNT (EXCHANGES_COUNT + REBUILDS_COUNT + TRIALS_COUNT + CLEANUP_LANES_COUNT)
+#define COMPARISONS_COUNT (EXCHANGES_COUNT + REBUILDS_COUNT + TRIALS_COUNT + CLEANUP_TASKS_COUNT)
 #define PROGRESS_US 1000000u
 #define FOLLOW_US 100000u /* between two schedules while only slots change */
 
@@ -38,14 +38,14 @@ typedef struct {
     settings_t settings;
     ring_t *ring; /* NULL until gossip has sent one */
     rng_t rng;
-    bool begun; /* the schedule is initialized */
+    bool has_schedule;
     bool stopping;
     bool exchanges_paused;
     bool rebuild_paused;
     allowance_t allowance; /* the last one; no slices: there was none */
     schedule_t schedule;
-    bool outdated;      /* the schedule is of an older ring, ... */
-    uint64_t follow_us; /* ... and is not made again before this time */
+    bool schedule_outdated; /* The schedule is of an older ring. */
+    uint64_t reschedule_us; /* An outdated schedule is not made again before this time. */
     rebuild_t rebuild;
     cleanup_t cleanup;
     purges_t purges;
@@ -56,12 +56,12 @@ typedef struct {
     in_flight_t in_flight;
     comparison_t *comparisons[COMPARISONS_COUNT]; /* owned */
     size_t count;
-    size_t trials;     /* of these */
-    size_t small;      /* copies in a row that were small or failed */
-    bool failed;       /* the last copy failed */
-    size_t turn;       /* the comparison that is served first */
-    uint64_t yield_us; /* until when those with many bytes give way */
-    uint64_t number;   /* of the last comparison */
+    size_t trials;       /* the number of `comparisons` that are trials */
+    size_t small_copies; /* copies in a row that were small or failed */
+    bool last_copy_failed;
+    size_t first_served;  /* the index of the comparison that is served first */
+    uint64_t yield_us;    /* until when those with many bytes give way */
+    uint64_t last_number; /* of the last comparison */
     uint64_t exchanges;
     uint64_t repairs;
     uint64_t progress_us; /* when the next is due */
@@ -98,9 +98,9 @@ static void antientropy_destroy (void **core_p)
     *core_p = NULL;
 }
 
-static means_t s_means (antientropy_t *self, uint64_t now_us, effects_t *effects)
+static repair_env_t s_env (antientropy_t *self, uint64_t now_us, effects_t *effects)
 {
-    return (means_t){
+    return (repair_env_t){
         .ring = self->ring, .in_flight = &self->in_flight, .now_us = now_us, .effects = effects};
 }
 
@@ -125,7 +125,7 @@ static void s_exchanged (antientropy_t *self, const pair_t *pair, uint64_t keys,
 static size_t s_rebuilds_max (const antientropy_t *self)
 {
     size_t slices = self->in_flight.rate_limit.slices;
-    if (self->failed || slices < REBUILDS_FEW)
+    if (self->last_copy_failed || slices < REBUILDS_FEW)
         return REBUILDS_FEW;
     return slices < REBUILDS_COUNT ? slices : REBUILDS_COUNT;
 }
@@ -136,16 +136,17 @@ static void s_end (antientropy_t *self, size_t index, bool aborted, const event_
 {
     comparison_t *comparison = self->comparisons[index];
     const pair_t *pair = &comparison->pair;
-    uint64_t keys = comparison->repair.mended;
+    uint64_t keys = comparison->repair.repaired_keys;
     bool done = comparison->phase == COMPARISON_DONE && !aborted;
     if (comparison->fenced) {
         self->trials -= comparison->trial;
         if (!comparison->trial) {
-            self->failed = !done;
-            self->small = keys < SMALL_KEYS * s_rebuilds_max (self) ? self->small + 1 : 0;
+            self->last_copy_failed = !done;
+            self->small_copies =
+                keys < SMALL_KEYS * s_rebuilds_max (self) ? self->small_copies + 1 : 0;
         }
         rebuild_ended (&self->rebuild, pair, comparison->version, keys, done, event->now_us);
-    } else if (comparison->mend == MEND_THERE)
+    } else if (comparison->direction == DIRECTION_PUSH)
         cleanup_ended (&self->cleanup, pair, done);
     else
         s_exchanged (self, pair, keys, done, aborted, event, effects);
@@ -158,7 +159,7 @@ static bool s_holds (const antientropy_t *self, const comparison_t *comparison, 
 {
     if (comparison->fenced)
         return rebuild_holds (self->ring, &comparison->pair, comparison->version);
-    if (comparison->mend == MEND_THERE)
+    if (comparison->direction == DIRECTION_PUSH)
         return cleanup_holds (self->ring, &comparison->pair);
     return schedule_admits (&self->schedule, self->ring, &comparison->pair, now_us);
 }
@@ -168,7 +169,8 @@ static void s_review (antientropy_t *self, const event_t *event, effects_t *effe
 {
     for (size_t i = self->count; i-- > 0;) {
         const comparison_t *comparison = self->comparisons[i];
-        bool paused = comparison->mend == MEND_BOTH ? self->exchanges_paused : self->rebuild_paused;
+        bool paused =
+            comparison->direction == DIRECTION_BOTH ? self->exchanges_paused : self->rebuild_paused;
         if (!s_holds (self, comparison, event->now_us) || paused ||
             !ring_reachable (self->ring, comparison->pair.peer))
             s_end (self, i, true, event, effects);
@@ -177,11 +179,12 @@ static void s_review (antientropy_t *self, const event_t *event, effects_t *effe
 
 /* ---- the start of a comparison ---- */
 
-static comparison_t *s_begin (antientropy_t *self, const pair_t *pair, mend_t mend, means_t *means)
+static comparison_t *s_begin (antientropy_t *self, const pair_t *pair, direction_t direction,
+                              repair_env_t *env)
 {
-    comparison_t *comparison = comparison_new (pair, mend, self->ring, ++self->number);
+    comparison_t *comparison = comparison_new (pair, direction, self->ring, ++self->last_number);
     self->comparisons[self->count++] = comparison;
-    comparison_pump (comparison, means);
+    comparison_pump (comparison, env);
     return comparison;
 }
 
@@ -193,8 +196,8 @@ static size_t s_exchanges (const antientropy_t *self, size_t *active)
     *active = 0;
     for (size_t i = 0; i < self->count; i++) {
         const comparison_t *comparison = self->comparisons[i];
-        count += comparison->mend == MEND_BOTH;
-        *active += comparison->mend == MEND_BOTH && !comparison_rests (comparison);
+        count += comparison->direction == DIRECTION_BOTH;
+        *active += comparison->direction == DIRECTION_BOTH && !comparison_rests (comparison);
     }
     return count;
 }
@@ -205,31 +208,32 @@ static bool s_may_transfer (const antientropy_t *self)
     return !self->rebuild_paused && self->count < COMPARISONS_COUNT;
 }
 
-/*  The ROOM_ bits. The rate limit shares its bytes among few lanes, so that the slots do not all
- *  end at once. A small copy waits for flushes and not for bytes, so each two in a row allow one
- *  lane more. */
+/*  The ROOM_ bits. The rate limit shares its bytes among few large copies, so that the slots do not
+ *  all end at once. A small copy waits for flushes and not for bytes, so each two in a row allow
+ *  one more large copy. */
 static unsigned s_room (const antientropy_t *self)
 {
-    size_t lanes = rate_limit_lanes (&self->in_flight.rate_limit, REBUILDS_FEW) + self->small / 2;
+    size_t concurrency =
+        rate_limit_lanes (&self->in_flight.rate_limit, REBUILDS_FEW) + self->small_copies / 2;
     size_t copies = self->rebuild.running - self->trials;
     unsigned room = self->trials < TRIALS_COUNT ? ROOM_TRIAL : 0;
     if (copies < s_rebuilds_max (self))
-        room |= copies < lanes ? ROOM_SMALL | ROOM_LANE : ROOM_SMALL;
+        room |= copies < concurrency ? ROOM_SMALL | ROOM_LARGE : ROOM_SMALL;
     return room;
 }
 
-/*  Begins the comparisons of rebuilds, as trials if no lane is free. */
-static void s_begin_rebuilds (antientropy_t *self, const event_t *event, means_t *means)
+/*  Begins the comparisons of rebuilds, as trials if there is no room for a large copy. */
+static void s_begin_rebuilds (antientropy_t *self, const event_t *event, repair_env_t *env)
 {
     pair_t pair;
     while (s_may_transfer (self)) {
         unsigned room = s_room (self);
-        if ((room & (ROOM_TRIAL | ROOM_LANE)) == 0) /* a small copy begins as one of these */
+        if ((room & (ROOM_TRIAL | ROOM_LARGE)) == 0) /* a small copy begins as one of these */
             room = 0;
-        if (!rebuild_next (&self->rebuild, self->ring, event, room, &pair, means->effects))
+        if (!rebuild_next (&self->rebuild, self->ring, event, room, &pair, env->effects))
             return;
-        bool trial = (room & ROOM_LANE) == 0;
-        s_begin (self, &pair, rebuild_mend (&self->rebuild, &pair), means)->trial = trial;
+        bool trial = (room & ROOM_LARGE) == 0;
+        s_begin (self, &pair, rebuild_direction (&self->rebuild, &pair), env)->trial = trial;
         self->trials += trial;
     }
 }
@@ -244,7 +248,7 @@ static void s_judge_trials (antientropy_t *self, const event_t *event, effects_t
         if (!comparison->trial || leaves == 0 ||
             (small && comparison->phase == COMPARISON_DESCENDS))
             continue;
-        unsigned needs = small ? ROOM_SMALL : ROOM_LANE;
+        unsigned needs = small ? ROOM_SMALL : ROOM_LARGE;
         if ((s_room (self) & needs) != 0) {
             comparison->trial = false;
             self->trials--;
@@ -257,56 +261,56 @@ static void s_judge_trials (antientropy_t *self, const event_t *event, effects_t
 
 static bool s_may_ask_roots (const antientropy_t *self)
 {
-    return !self->exchanges_paused && !self->outdated && self->root_query.peer == 0 &&
+    return !self->exchanges_paused && !self->schedule_outdated && self->root_query.peer == 0 &&
            self->waiting_next == self->waiting_count;
 }
 
-static void s_begin_exchanges (antientropy_t *self, means_t *means)
+static void s_begin_exchanges (antientropy_t *self, repair_env_t *env)
 {
     size_t active, count = s_exchanges (self, &active);
-    size_t lanes = rate_limit_lanes (&self->in_flight.rate_limit, ACTIVE_COUNT);
-    while (self->waiting_next < self->waiting_count && count < EXCHANGES_COUNT && active < lanes &&
-           self->count < COMPARISONS_COUNT) {
+    size_t concurrency = rate_limit_lanes (&self->in_flight.rate_limit, ACTIVE_COUNT);
+    while (self->waiting_next < self->waiting_count && count < EXCHANGES_COUNT &&
+           active < concurrency && self->count < COMPARISONS_COUNT) {
         const pair_t *pair = &self->waiting[self->waiting_next++];
-        if (!schedule_admits (&self->schedule, self->ring, pair, means->now_us) ||
+        if (!schedule_admits (&self->schedule, self->ring, pair, env->now_us) ||
             !ring_takes_states (self->ring, pair->peer)) {
-            schedule_retry (&self->schedule, pair, means->now_us);
+            schedule_retry (&self->schedule, pair, env->now_us);
             continue;
         }
-        s_begin (self, pair, MEND_BOTH, means);
+        s_begin (self, pair, DIRECTION_BOTH, env);
         count++;
         active++;
     }
 }
 
-static void s_ask_roots (antientropy_t *self, means_t *means)
+static void s_ask_roots (antientropy_t *self, repair_env_t *env)
 {
-    if (self->schedule.next_us > means->now_us)
+    if (self->schedule.next_us > env->now_us)
         return;
     pair_t *pairs = memory_new (LIMIT_ROOTS_COUNT, sizeof *pairs);
-    size_t count = schedule_pick (&self->schedule, means->now_us, pairs, LIMIT_ROOTS_COUNT);
+    size_t count = schedule_pick (&self->schedule, env->now_us, pairs, LIMIT_ROOTS_COUNT);
     if (count > 0)
-        roots_ask (&self->root_query, &pairs, count, means);
+        roots_ask (&self->root_query, &pairs, count, env);
     free (pairs);
 }
 
-static void s_begin_some (antientropy_t *self, const event_t *event, means_t *means)
+static void s_begin_some (antientropy_t *self, const event_t *event, repair_env_t *env)
 {
     pair_t pair;
-    s_begin_rebuilds (self, event, means);
-    while (s_may_transfer (self) && cleanup_next (&self->cleanup, means, &pair))
-        s_begin (self, &pair, MEND_THERE, means);
-    cleanup_scan (&self->cleanup, means);
+    s_begin_rebuilds (self, event, env);
+    while (s_may_transfer (self) && cleanup_next (&self->cleanup, env, &pair))
+        s_begin (self, &pair, DIRECTION_PUSH, env);
+    cleanup_scan (&self->cleanup, env);
     if (!self->exchanges_paused)
-        s_begin_exchanges (self, means);
+        s_begin_exchanges (self, env);
     if (s_may_ask_roots (self))
-        s_ask_roots (self, means);
+        s_ask_roots (self, env);
 }
 
-/* ---- rounds ---- */
+/* ---- queries of roots ---- */
 
 /*  Reschedules the pairs of a query of roots, and queues those that differ for a comparison. */
-static void s_end_round (antientropy_t *self, uint64_t now_us)
+static void s_end_root_query (antientropy_t *self, uint64_t now_us)
 {
     free (self->waiting);
     self->waiting = memory_new (self->root_query.count, sizeof *self->waiting);
@@ -336,11 +340,11 @@ static void s_forget_waiting (antientropy_t *self, uint64_t now_us)
 
 static void s_follow (antientropy_t *self, uint64_t now_us)
 {
-    if (!self->outdated || now_us < self->follow_us)
+    if (!self->schedule_outdated || now_us < self->reschedule_us)
         return;
     schedule_follow (&self->schedule, self->ring, now_us);
-    self->outdated = false;
-    self->follow_us = now_us + FOLLOW_US;
+    self->schedule_outdated = false;
+    self->reschedule_us = now_us + FOLLOW_US;
 }
 
 static void s_ring (antientropy_t *self, const event_t *event, effects_t *effects)
@@ -351,8 +355,8 @@ static void s_ring (antientropy_t *self, const event_t *event, effects_t *effect
     if (self->ring == NULL)
         return;
     if (ring_members_hash (self->ring) != members)
-        self->follow_us = event->now_us;
-    self->outdated = true;
+        self->reschedule_us = event->now_us;
+    self->schedule_outdated = true;
     s_follow (self, event->now_us);
     rebuild_follow (&self->rebuild, self->ring, event, effects);
     cleanup_follow (&self->cleanup, self->ring, event->now_us);
@@ -380,7 +384,7 @@ static void s_limit (antientropy_t *self)
 {
     bool moves = cleanup_discards (&self->cleanup);
     for (size_t i = 0; i < self->count && !moves; i++)
-        moves = self->comparisons[i]->mend != MEND_BOTH;
+        moves = self->comparisons[i]->direction != DIRECTION_BOTH;
     if (self->allowance.slices > 0)
         rate_limit_set (
             &self->in_flight.rate_limit,
@@ -409,17 +413,17 @@ static unsigned s_side (uint64_t node, uint64_t peer)
     return node == 0 ? SIDE_HERE : node == peer ? SIDE_THERE : SIDES;
 }
 
-static void s_answer (antientropy_t *self, message_t *message, uint64_t node, means_t *means)
+static void s_answer (antientropy_t *self, message_t *message, uint64_t node, repair_env_t *env)
 {
     if (message->type == MESSAGE_roots_reply) {
         unsigned side = s_side (node, self->root_query.peer);
         if (side != SIDES && roots_answer (&self->root_query, &message->roots_reply, side))
-            s_end_round (self, means->now_us);
+            s_end_root_query (self, env->now_us);
         return;
     }
     for (size_t i = 0; i < self->count; i++) {
         unsigned side = s_side (node, self->comparisons[i]->pair.peer);
-        if (side != SIDES && comparison_answer (self->comparisons[i], means, message, side))
+        if (side != SIDES && comparison_answer (self->comparisons[i], env, message, side))
             return;
     }
 }
@@ -440,24 +444,24 @@ static void s_replicated (antientropy_t *self, const message_t *message, uint64_
 }
 
 /*  Takes a reply for a purge. Without a ring, no request was sent. */
-static void s_purge (antientropy_t *self, message_t *message, uint64_t node, means_t *means)
+static void s_purge (antientropy_t *self, message_t *message, uint64_t node, repair_env_t *env)
 {
     if (self->ring == NULL)
         return;
     purges_t *purges = &self->purges;
     if (message->type == MESSAGE_purge_reply)
-        purge_answer (purges, &message->purge_reply, node, means);
+        purge_answer (purges, &message->purge_reply, node, env);
     else if (node == 0)
-        purge_found (purges, &message->list_tombstones_reply, means);
+        purge_found (purges, &message->list_tombstones_reply, env);
     if (purges->lacking.peer != 0)
-        schedule_again (&self->schedule, &purges->lacking, means->now_us);
+        schedule_again (&self->schedule, &purges->lacking, env->now_us);
     purges->lacking.peer = 0;
 }
 
 static void s_message (antientropy_t *self, const event_t *event, effects_t *effects)
 {
     message_t *message = event->message;
-    means_t means = s_means (self, event->now_us, effects);
+    repair_env_t env = s_env (self, event->now_us, effects);
     uint64_t node = message->from.node;
     if (self->ring != NULL && node == ring_self (self->ring))
         node = 0;
@@ -469,12 +473,12 @@ static void s_message (antientropy_t *self, const event_t *event, effects_t *eff
     case MESSAGE_roots_reply:
     case MESSAGE_branches_reply:
     case MESSAGE_leaves_reply:
-    case MESSAGE_fetch_reply: s_answer (self, message, node, &means); break;
+    case MESSAGE_fetch_reply: s_answer (self, message, node, &env); break;
     case MESSAGE_list_orphans_reply:
-    case MESSAGE_discard_reply: cleanup_answer (&self->cleanup, message, &means); break;
+    case MESSAGE_discard_reply: cleanup_answer (&self->cleanup, message, &env); break;
     case MESSAGE_replicate_reply: s_replicated (self, message, node); break;
     case MESSAGE_purge_reply:
-    case MESSAGE_list_tombstones_reply: s_purge (self, message, node, &means); break;
+    case MESSAGE_list_tombstones_reply: s_purge (self, message, node, &env); break;
     default: break; /* no message for anti-entropy: harmless */
     }
     /* clang-format on */
@@ -487,7 +491,7 @@ static void s_progress (antientropy_t *self, const event_t *event, effects_t *ef
     for (size_t i = 0; i < self->count; i++) {
         const comparison_t *comparison = self->comparisons[i];
         if (comparison->fenced)
-            rebuild_moved (&self->rebuild, &comparison->pair, comparison->repair.mended,
+            rebuild_moved (&self->rebuild, &comparison->pair, comparison->repair.repaired_keys,
                            key_repair_left (&comparison->repair));
     }
     rebuild_publish (&self->rebuild, self->ring, event->wall_ms, effects);
@@ -510,7 +514,7 @@ static bool s_yields (const antientropy_t *self, uint64_t now_us)
         return false;
     for (size_t i = 0; i < self->count; i++) {
         const comparison_t *comparison = self->comparisons[i];
-        if (comparison->mend == MEND_HERE && comparison->repair.bytes <= SMALL_BYTES &&
+        if (comparison->direction == DIRECTION_PULL && comparison->repair.bytes <= SMALL_BYTES &&
             comparison_differences (comparison) <= SMALL_LEAVES)
             return true;
     }
@@ -519,36 +523,36 @@ static bool s_yields (const antientropy_t *self, uint64_t now_us)
 
 /*  Advances all comparisons. Another one is first each time, so that none takes the whole
  *  window. */
-static void s_pump (antientropy_t *self, const event_t *event, means_t *means)
+static void s_pump (antientropy_t *self, const event_t *event, repair_env_t *env)
 {
-    self->turn++;
-    bool yields = s_yields (self, means->now_us);
-    if (!yields && rate_limit_is_free (&self->in_flight.rate_limit, means->now_us))
-        self->yield_us = means->now_us + YIELD_US;
+    self->first_served++;
+    bool yields = s_yields (self, env->now_us);
+    if (!yields && rate_limit_is_free (&self->in_flight.rate_limit, env->now_us))
+        self->yield_us = env->now_us + YIELD_US;
     for (size_t i = 0; i < self->count; i++) {
-        comparison_t *comparison = self->comparisons[(self->turn + i) % self->count];
+        comparison_t *comparison = self->comparisons[(self->first_served + i) % self->count];
         if (yields && comparison->repair.bytes > SMALL_BYTES && comparison_sends (comparison))
             in_flight_forget (&self->in_flight, comparison->number);
         else
-            comparison_pump (comparison, means);
+            comparison_pump (comparison, env);
     }
     for (size_t i = self->count; i-- > 0;)
         if (comparison_over (self->comparisons[i]))
-            s_end (self, i, false, event, means->effects);
+            s_end (self, i, false, event, env->effects);
 }
 
 static void s_wake (const antientropy_t *self, uint64_t now_us, effects_t *effects)
 {
     effects_wake (effects, self->progress_us);
-    if (self->outdated)
-        effects_wake (effects, self->follow_us);
+    if (self->schedule_outdated)
+        effects_wake (effects, self->reschedule_us);
     effects_wake (effects, in_flight_wake_us (&self->in_flight, now_us));
     for (size_t i = 0; i < self->count; i++)
         effects_wake (effects, comparison_wake_us (self->comparisons[i]));
     if (self->root_query.peer != 0)
         effects_wake (effects, self->root_query.due_us);
     effects_wake (effects, purge_wake_us (&self->purges, self->ring, now_us));
-    if (s_may_transfer (self) && (s_room (self) & (ROOM_TRIAL | ROOM_LANE)) != 0)
+    if (s_may_transfer (self) && (s_room (self) & (ROOM_TRIAL | ROOM_LARGE)) != 0)
         effects_wake (effects, self->rebuild.next_us);
     if (s_may_transfer (self))
         effects_wake (effects, cleanup_wake_us (&self->cleanup));
@@ -559,19 +563,19 @@ static void s_wake (const antientropy_t *self, uint64_t now_us, effects_t *effec
 /*  Does all that is due, and sets the next tick. */
 static void s_advance (antientropy_t *self, const event_t *event, effects_t *effects)
 {
-    means_t means = s_means (self, event->now_us, effects);
+    repair_env_t env = s_env (self, event->now_us, effects);
     s_follow (self, event->now_us);
     in_flight_entry_t ended;
     while (in_flight_expire (&self->in_flight, event->now_us, &ended))
         s_settled (self, &ended, false);
     if (self->root_query.peer != 0 && self->root_query.due_us <= event->now_us)
-        s_end_round (self, event->now_us);
+        s_end_root_query (self, event->now_us);
     s_judge_trials (self, event, effects);
-    s_pump (self, event, &means);
-    s_begin_some (self, event, &means);
+    s_pump (self, event, &env);
+    s_begin_some (self, event, &env);
     s_limit (self);
-    purge_pump (&self->purges, &means);
-    if (self->progress_us <= event->now_us || self->schedule.news)
+    purge_pump (&self->purges, &env);
+    if (self->progress_us <= event->now_us || self->schedule.has_new_doubts)
         s_progress (self, event, effects);
     s_wake (self, event->now_us, effects);
 }
@@ -579,9 +583,9 @@ static void s_advance (antientropy_t *self, const event_t *event, effects_t *eff
 static void antientropy_step (void *core, const event_t *event, effects_t *effects)
 {
     antientropy_t *self = core;
-    if (!self->begun)
+    if (!self->has_schedule)
         schedule_init (&self->schedule, self->rng, self->settings.repair_s, event->now_us);
-    self->begun = true;
+    self->has_schedule = true;
     self->stopping = self->stopping || event->kind == EVENT_STOP;
     if (event->kind == EVENT_MESSAGE)
         s_message (self, event, effects);

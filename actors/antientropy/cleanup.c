@@ -58,7 +58,8 @@ static void s_note_left (cleanup_t *self, const ring_t *ring, uint64_t now_us)
 
 /*  Updates `left_us` for the scanned partitions, which begin at `self->next`. The reply lists those
  *  that still have records, in ascending order. */
-static void s_note_scan (cleanup_t *self, const list_orphans_reply_t *reply, const means_t *means)
+static void s_note_scan (cleanup_t *self, const list_orphans_reply_t *reply,
+                         const repair_env_t *env)
 {
     const number_list_t *found = &reply->partitions;
     size_t at = 0;
@@ -67,18 +68,18 @@ static void s_note_scan (cleanup_t *self, const list_orphans_reply_t *reply, con
         uint64_t *left_us = &self->left_us[p];
         if (at < found->count && found->items[at].number == p) {
             at++;
-            *left_us = *left_us != 0 ? *left_us : means->now_us;
-        } else if (!s_is_ours (means->ring, p) && *left_us + SNAPSHOT_US <= means->now_us)
+            *left_us = *left_us != 0 ? *left_us : env->now_us;
+        } else if (!s_is_ours (env->ring, p) && *left_us + SNAPSHOT_US <= env->now_us)
             *left_us = 0;
     }
 }
 
-static void s_note_compared (cleanup_t *self, const lane_t *lane, const ring_t *ring)
+static void s_note_compared (cleanup_t *self, const cleanup_task_t *task, const ring_t *ring)
 {
-    if (lane->partition >= self->left_count)
+    if (task->partition >= self->left_count)
         return;
-    self->left_us[lane->partition] = 0;
-    self->unsent += lane->compared < ring_owners (ring, lane->partition);
+    self->left_us[task->partition] = 0;
+    self->unsent += task->compared_owners < ring_owners (ring, task->partition);
 }
 
 void cleanup_report (const cleanup_t *self, repair_progress_t *progress)
@@ -135,165 +136,167 @@ static bool s_find_owner (const ring_t *ring, uint32_t partition, uint8_t first,
     return false;
 }
 
-static void s_ask (cleanup_t *self, means_t *means)
+static void s_ask (cleanup_t *self, repair_env_t *env)
 {
     message_t *message = message_new (MESSAGE_list_orphans);
-    self->asked = message->list_orphans.request = in_flight_request (means->in_flight);
+    self->scan_request = message->list_orphans.request = in_flight_request (env->in_flight);
     message->list_orphans.partition = self->next;
-    self->due_us = means->now_us + ANSWER_US;
-    effects_send_here (means->effects, ROLE_REPLICA, &message);
+    self->due_us = env->now_us + ANSWER_US;
+    effects_send_here (env->effects, ROLE_REPLICA, &message);
 }
 
 /*  Has the next records deleted, now or when the rate limit allows it. */
-static void s_discard (lane_t *lane, means_t *means)
+static void s_discard (cleanup_task_t *task, repair_env_t *env)
 {
-    const rate_limit_t *limit = &means->in_flight->rate_limit;
-    if (!rate_limit_is_free (limit, means->now_us)) {
-        lane->due_us = rate_limit_wake_us (limit, means->now_us);
+    const rate_limit_t *limit = &env->in_flight->rate_limit;
+    if (!rate_limit_is_free (limit, env->now_us)) {
+        task->due_us = rate_limit_wake_us (limit, env->now_us);
         return;
     }
     message_t *message = message_new (MESSAGE_discard);
-    lane->asked = message->discard.request = in_flight_request (means->in_flight);
-    message->discard.partition = lane->partition;
+    task->request = message->discard.request = in_flight_request (env->in_flight);
+    message->discard.partition = task->partition;
     message->discard.limit = (uint32_t) rate_limit_batch (limit, LIMIT_DISCARD_RECORDS);
-    lane->due_us = means->now_us + ANSWER_US;
-    effects_send_here (means->effects, ROLE_REPLICA, &message);
+    task->due_us = env->now_us + ANSWER_US;
+    effects_send_here (env->effects, ROLE_REPLICA, &message);
 }
 
 /*  Whether the partition's records stay for an owner that was passed over. No new owner replaces a
  *  vacated slot, so a write would otherwise lose one of its copies. */
-static bool s_waits (cleanup_t *self, const lane_t *lane, const means_t *means)
+static bool s_waits (cleanup_t *self, const cleanup_task_t *task, const repair_env_t *env)
 {
-    if (!ring_vacated (means->ring, lane->partition))
+    if (!ring_vacated (env->ring, task->partition))
         return false;
-    if (lane->compared >= ring_owners (means->ring, lane->partition))
+    if (task->compared_owners >= ring_owners (env->ring, task->partition))
         return false;
-    if (self->patience_us == 0)
-        self->patience_us = means->now_us + PATIENCE_US;
-    return means->now_us < self->patience_us;
+    if (self->await_owners_until_us == 0)
+        self->await_owners_until_us = env->now_us + PATIENCE_US;
+    return env->now_us < self->await_owners_until_us;
 }
 
 /*  Finds the next owner to compare the partition with. After the last one, the partition is deleted
  *  here. If a slot of it moves, or no owner is in reach, the partition stays: the replica reports
  *  it again. */
-static void s_next_owner (cleanup_t *self, lane_t *lane, means_t *means, pair_t *pair)
+static void s_next_owner (cleanup_t *self, cleanup_task_t *task, repair_env_t *env, pair_t *pair)
 {
-    if (s_find_owner (means->ring, lane->partition, lane->slot, pair))
-        lane->phase = LANE_COMPARES;
-    else if (lane->compared > 0 && s_may_compare (means->ring, lane->partition) &&
-             !s_waits (self, lane, means)) {
-        lane->phase = LANE_DISCARDS;
-        s_note_compared (self, lane, means->ring);
-        s_discard (lane, means);
+    if (s_find_owner (env->ring, task->partition, task->slot, pair))
+        task->phase = CLEANUP_COMPARES;
+    else if (task->compared_owners > 0 && s_may_compare (env->ring, task->partition) &&
+             !s_waits (self, task, env)) {
+        task->phase = CLEANUP_DISCARDS;
+        s_note_compared (self, task, env->ring);
+        s_discard (task, env);
     } else
-        lane->phase = LANE_FREE;
+        task->phase = CLEANUP_FREE;
 }
 
-/*  Does what is due in a lane. If the lane is `open`, it takes waiting partitions. Returns whether
+/*  Does what is due in a task. If the task is `open`, it takes waiting partitions. Returns whether
  *  a comparison of `pair` begins. */
-static bool s_advance (cleanup_t *self, lane_t *lane, bool open, means_t *means, pair_t *pair)
+static bool s_advance (cleanup_t *self, cleanup_task_t *task, bool open, repair_env_t *env,
+                       pair_t *pair)
 {
-    if (lane->phase == LANE_COMPARES)
+    if (task->phase == CLEANUP_COMPARES)
         return false;
-    if (lane->phase == LANE_DISCARDS && lane->due_us <= means->now_us)
-        s_discard (lane, means);
-    if (lane->phase == LANE_SEEKS_OWNER)
-        s_next_owner (self, lane, means, pair);
-    while (open && lane->phase == LANE_FREE && self->count > 0) {
-        *lane = (lane_t){.partition = self->partitions[--self->count]};
-        s_next_owner (self, lane, means, pair);
+    if (task->phase == CLEANUP_DISCARDS && task->due_us <= env->now_us)
+        s_discard (task, env);
+    if (task->phase == CLEANUP_SEEKS_OWNER)
+        s_next_owner (self, task, env, pair);
+    while (open && task->phase == CLEANUP_FREE && self->count > 0) {
+        *task = (cleanup_task_t){.partition = self->partitions[--self->count]};
+        s_next_owner (self, task, env, pair);
     }
-    return lane->phase == LANE_COMPARES;
+    return task->phase == CLEANUP_COMPARES;
 }
 
 static bool s_is_busy (const cleanup_t *self)
 {
-    for (size_t i = 0; i < CLEANUP_LANES_COUNT; i++)
-        if (self->lanes[i].phase != LANE_FREE)
+    for (size_t i = 0; i < CLEANUP_TASKS_COUNT; i++)
+        if (self->tasks[i].phase != CLEANUP_FREE)
             return true;
     return self->count > 0;
 }
 
 bool cleanup_discards (const cleanup_t *self)
 {
-    for (size_t i = 0; i < CLEANUP_LANES_COUNT; i++)
-        if (self->lanes[i].phase == LANE_DISCARDS)
+    for (size_t i = 0; i < CLEANUP_TASKS_COUNT; i++)
+        if (self->tasks[i].phase == CLEANUP_DISCARDS)
             return true;
     return false;
 }
 
-void cleanup_scan (cleanup_t *self, means_t *means)
+void cleanup_scan (cleanup_t *self, repair_env_t *env)
 {
-    if (!s_is_busy (self) && self->due_us <= means->now_us)
-        s_ask (self, means);
+    if (!s_is_busy (self) && self->due_us <= env->now_us)
+        s_ask (self, env);
 }
 
-bool cleanup_next (cleanup_t *self, means_t *means, pair_t *pair)
+bool cleanup_next (cleanup_t *self, repair_env_t *env, pair_t *pair)
 {
-    size_t open = rate_limit_lanes (&means->in_flight->rate_limit, CLEANUP_LANES_COUNT);
-    for (size_t i = 0; i < CLEANUP_LANES_COUNT; i++)
-        if (s_advance (self, &self->lanes[i], i < open, means, pair))
+    size_t open = rate_limit_lanes (&env->in_flight->rate_limit, CLEANUP_TASKS_COUNT);
+    for (size_t i = 0; i < CLEANUP_TASKS_COUNT; i++)
+        if (s_advance (self, &self->tasks[i], i < open, env, pair))
             return true;
     return false;
 }
 
 void cleanup_ended (cleanup_t *self, const pair_t *pair, bool done)
 {
-    for (size_t i = 0; i < CLEANUP_LANES_COUNT; i++) {
-        lane_t *lane = &self->lanes[i];
-        if (lane->phase != LANE_COMPARES || lane->partition != pair->partition)
+    for (size_t i = 0; i < CLEANUP_TASKS_COUNT; i++) {
+        cleanup_task_t *task = &self->tasks[i];
+        if (task->phase != CLEANUP_COMPARES || task->partition != pair->partition)
             continue;
-        lane->phase = done ? LANE_SEEKS_OWNER : LANE_FREE; /* a later scan reports it again */
-        lane->slot = pair->there + 1;
-        lane->compared++;
+        task->phase = done ? CLEANUP_SEEKS_OWNER : CLEANUP_FREE; /* a later scan reports it again */
+        task->slot = pair->there + 1;
+        task->compared_owners++;
         return;
     }
 }
 
 /*  A scan has passed the last partition. */
-static void s_pause (cleanup_t *self, const means_t *means)
+static void s_pause (cleanup_t *self, const repair_env_t *env)
 {
-    self->due_us = means->now_us + self->pause_us;
-    if (self->pause_us < LOOK_US || s_leaves (means->ring))
+    self->due_us = env->now_us + self->pause_us;
+    if (self->pause_us < LOOK_US || s_leaves (env->ring))
         self->pause_us = LOOK_US;
     else if (self->pause_us < LOOK_MAX_US)
         self->pause_us *= 2;
 }
 
 /*  Records were deleted, so more may be due. */
-static void s_discarded (cleanup_t *self, const discard_reply_t *reply, const means_t *means)
+static void s_discarded (cleanup_t *self, const discard_reply_t *reply, const repair_env_t *env)
 {
-    rate_limit_t *limit = &means->in_flight->rate_limit;
-    for (size_t i = 0; i < CLEANUP_LANES_COUNT; i++) {
-        lane_t *lane = &self->lanes[i];
-        if (lane->phase != LANE_DISCARDS || lane->asked == 0 || lane->asked != reply->request)
+    rate_limit_t *limit = &env->in_flight->rate_limit;
+    for (size_t i = 0; i < CLEANUP_TASKS_COUNT; i++) {
+        cleanup_task_t *task = &self->tasks[i];
+        if (task->phase != CLEANUP_DISCARDS || task->request == 0 ||
+            task->request != reply->request)
             continue;
-        rate_limit_spend (limit, (size_t) reply->deleted * RATE_LIMIT_DELETE_BYTES, means->now_us);
-        lane->phase = reply->done ? LANE_FREE : LANE_DISCARDS;
-        lane->due_us = self->due_us = means->now_us;
+        rate_limit_spend (limit, (size_t) reply->deleted * RATE_LIMIT_DELETE_BYTES, env->now_us);
+        task->phase = reply->done ? CLEANUP_FREE : CLEANUP_DISCARDS;
+        task->due_us = self->due_us = env->now_us;
     }
 }
 
-void cleanup_answer (cleanup_t *self, const message_t *message, means_t *means)
+void cleanup_answer (cleanup_t *self, const message_t *message, repair_env_t *env)
 {
     if (message->type == MESSAGE_discard_reply) {
-        s_discarded (self, &message->discard_reply, means);
+        s_discarded (self, &message->discard_reply, env);
         return;
     }
     const list_orphans_reply_t *reply = &message->list_orphans_reply;
-    if (self->asked == 0 || reply->request != self->asked)
+    if (self->scan_request == 0 || reply->request != self->scan_request)
         return;
-    self->asked = 0;
+    self->scan_request = 0;
     for (; self->count < reply->partitions.count && self->count < LIMIT_LEFTOVERS_COUNT;
          self->count++)
         self->partitions[self->count] = reply->partitions.items[self->count].number;
-    s_note_scan (self, reply, means);
+    s_note_scan (self, reply, env);
     self->next = reply->next;
-    self->due_us = means->now_us;
+    self->due_us = env->now_us;
     if (self->count > 0 && self->pause_us > LOOK_US)
         self->pause_us = LOOK_US;
     if (reply->next == 0)
-        s_pause (self, means);
+        s_pause (self, env);
 }
 
 void cleanup_follow (cleanup_t *self, const ring_t *ring, uint64_t now_us)
@@ -301,15 +304,15 @@ void cleanup_follow (cleanup_t *self, const ring_t *ring, uint64_t now_us)
     if (ring_has_regions (ring) || self->left_us != NULL)
         s_note_left (self, ring, now_us);
     self->pause_us = s_leaves (ring) ? SOON_US : LOOK_US;
-    if (self->asked == 0 && self->due_us > now_us + self->pause_us)
+    if (self->scan_request == 0 && self->due_us > now_us + self->pause_us)
         self->due_us = now_us + self->pause_us;
 }
 
 uint64_t cleanup_wake_us (const cleanup_t *self)
 {
     uint64_t wake_us = s_is_busy (self) ? UINT64_MAX : self->due_us;
-    for (size_t i = 0; i < CLEANUP_LANES_COUNT; i++)
-        if (self->lanes[i].phase == LANE_DISCARDS && self->lanes[i].due_us < wake_us)
-            wake_us = self->lanes[i].due_us;
+    for (size_t i = 0; i < CLEANUP_TASKS_COUNT; i++)
+        if (self->tasks[i].phase == CLEANUP_DISCARDS && self->tasks[i].due_us < wake_us)
+            wake_us = self->tasks[i].due_us;
     return wake_us;
 }

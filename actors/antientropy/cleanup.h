@@ -17,30 +17,35 @@
 
 #include "pair.h"
 
-#define CLEANUP_LANES_COUNT 16u /* partitions at once, if the rate limit allows it */
+#define CLEANUP_TASKS_COUNT 16u /* partitions at once, if the rate limit allows it */
 
-typedef enum { LANE_FREE, LANE_SEEKS_OWNER, LANE_COMPARES, LANE_DISCARDS } lane_phase_t;
+typedef enum {
+    CLEANUP_FREE,
+    CLEANUP_SEEKS_OWNER,
+    CLEANUP_COMPARES,
+    CLEANUP_DISCARDS
+} cleanup_phase_t;
 
 /*  The work on one partition. */
 typedef struct {
-    lane_phase_t phase;
+    cleanup_phase_t phase;
     uint32_t partition;
-    uint8_t slot;     /* the owners of the slots before it have all records */
-    uint8_t compared; /* owners that have them: those out of reach are passed over */
-    uint64_t asked;   /* the last discard */
-    uint64_t due_us;  /* of the next discard */
-} lane_t;
+    uint8_t slot;            /* the owners of the slots before it have all records */
+    uint8_t compared_owners; /* how many have all records; those out of reach are passed over */
+    uint64_t request;        /* of the last discard */
+    uint64_t due_us;         /* of the next discard */
+} cleanup_task_t;
 
 typedef struct {
-    /* partitions that the replica reported, and that wait for a lane */
+    /* partitions that the replica reported, and that wait for a task */
     uint32_t partitions[LIMIT_LEFTOVERS_COUNT];
     size_t count;
-    lane_t lanes[CLEANUP_LANES_COUNT];
-    uint32_t next;        /* where the search goes on; 0: at the beginning */
-    uint64_t asked;       /* scan that waits for an answer; 0: none */
-    uint64_t due_us;      /* of the next scan, which also waits for all lanes */
-    uint64_t pause_us;    /* after the scan that is under way, or the next one */
-    uint64_t patience_us; /* until when owners out of reach are awaited; 0: none was */
+    cleanup_task_t tasks[CLEANUP_TASKS_COUNT];
+    uint32_t next;                  /* where the search goes on; 0: at the beginning */
+    uint64_t scan_request;          /* of the scan that waits for an answer; 0: none */
+    uint64_t due_us;                /* of the next scan, which also waits for all tasks */
+    uint64_t pause_us;              /* after the scan that is under way, or the next one */
+    uint64_t await_owners_until_us; /* for owners out of reach; 0: none was awaited */
     /* With regions, this owned array tells for each partition since when the node may hold records
      * that the new owners lack. 0 means that it holds none. */
     uint64_t *left_us;
@@ -50,11 +55,11 @@ typedef struct {
 
 void cleanup_clear (cleanup_t *self);
 
-/*  The next partition to compare, with MEND_THERE. Returns false if there is none. */
-bool cleanup_next (cleanup_t *self, means_t *means, pair_t *pair);
+/*  The next partition to compare, with DIRECTION_PUSH. Returns false if there is none. */
+bool cleanup_next (cleanup_t *self, repair_env_t *env, pair_t *pair);
 /*  Asks the replica which partitions have leftover records, if a scan is due. Call it even while
  *  transfers are paused, because the lag depends on the answer. */
-void cleanup_scan (cleanup_t *self, means_t *means);
+void cleanup_scan (cleanup_t *self, repair_env_t *env);
 /*  Returns true while records are being deleted. */
 bool cleanup_discards (const cleanup_t *self);
 /*  Fills in `orphans_us` and `unsent`. */
@@ -62,7 +67,7 @@ void cleanup_report (const cleanup_t *self, repair_progress_t *progress);
 /*  The comparison has ended. `done`: the peer has all records. */
 void cleanup_ended (cleanup_t *self, const pair_t *pair, bool done);
 /*  Takes a list_orphans_reply or discard_reply. */
-void cleanup_answer (cleanup_t *self, const message_t *message, means_t *means);
+void cleanup_answer (cleanup_t *self, const message_t *message, repair_env_t *env);
 /*  When the next tick is due; UINT64_MAX: never. */
 uint64_t cleanup_wake_us (const cleanup_t *self);
 

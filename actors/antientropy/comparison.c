@@ -16,19 +16,21 @@
 
 /* ---- life ---- */
 
-comparison_t *comparison_new (const pair_t *pair, mend_t mend, const ring_t *ring, uint64_t number)
+comparison_t *comparison_new (const pair_t *pair, direction_t direction, const ring_t *ring,
+                              uint64_t number)
 {
     comparison_t *self = memory_new (1, sizeof *self);
     self->number = number;
     self->pair = *pair;
-    self->mend = mend;
+    self->direction = direction;
     bool ours = ring_slot (ring, pair->partition, pair->here)->owner == ring_self (ring);
-    self->fenced = mend == MEND_HERE || (mend == MEND_THERE && ours);
+    self->fenced = direction == DIRECTION_PULL || (direction == DIRECTION_PUSH && ours);
     self->version = pair_version (pair, ring);
     self->depth = merkle_depth (ring_identity (ring)->partitions);
     self->nodes = memory_new (1, sizeof *self->nodes);
     self->nodes_count = 1; /* the root */
-    self->repair = (key_repair_t){.pair = *pair, .mend = mend, .owner = number};
+    self->repair =
+        (key_repair_t){.pair = *pair, .direction = direction, .comparison_number = number};
     return self;
 }
 
@@ -63,7 +65,7 @@ bool comparison_rests (const comparison_t *self)
 
 bool comparison_sends (const comparison_t *self)
 {
-    return self->phase == COMPARISON_MENDS && self->repair.asked == 0;
+    return self->phase == COMPARISON_REPAIRS && self->repair.request == 0;
 }
 
 size_t comparison_differences (const comparison_t *self)
@@ -81,57 +83,56 @@ static void s_put_numbers (number_list_t *list, const uint32_t *numbers, size_t 
         list->items[i].number = numbers[i];
 }
 
-static void s_ask_branches (comparison_t *self, means_t *means)
+static void s_ask_branches (comparison_t *self, repair_env_t *env)
 {
-    self->asked = in_flight_request (means->in_flight);
-    self->due_us = means->now_us + BRANCHES_US;
+    self->request = in_flight_request (env->in_flight);
+    self->due_us = env->now_us + BRANCHES_US;
     for (unsigned side = 0; side < SIDES; side++) {
         message_t *message = message_new (MESSAGE_branches);
         branches_t *branches = &message->branches;
-        branches->request = self->asked;
+        branches->request = self->request;
         branches->id = pair_slot (&self->pair, side);
         branches->depth = (uint8_t) self->level;
         s_put_numbers (&branches->nodes, self->nodes, self->nodes_count);
         if (self->fenced && side == SIDE_THERE && self->level == 0)
-            ring_rows (means->ring, self->pair.partition, &branches->rows);
-        effects_send (means->effects, pair_replica (&self->pair, side), &message);
+            ring_rows (env->ring, self->pair.partition, &branches->rows);
+        effects_send (env->effects, pair_replica (&self->pair, side), &message);
     }
 }
 
 /*  Ends the comparison after the last repair. A fenced one waits for a flush first. */
-static void s_end (comparison_t *self, means_t *means)
+static void s_end (comparison_t *self, repair_env_t *env)
 {
     self->phase = self->repair.incomplete ? COMPARISON_FAILED : COMPARISON_DONE;
     if (self->phase == COMPARISON_FAILED || !self->fenced)
         return;
-    unsigned side = self->mend == MEND_HERE ? SIDE_HERE : SIDE_THERE;
+    unsigned side = self->direction == DIRECTION_PULL ? SIDE_HERE : SIDE_THERE;
     self->phase = COMPARISON_SETTLES;
-    self->asked = in_flight_request (means->in_flight);
-    self->due_us = means->now_us + BRANCHES_US;
+    self->request = in_flight_request (env->in_flight);
+    self->due_us = env->now_us + BRANCHES_US;
     message_t *message = message_new (MESSAGE_branches);
-    message->branches.request = self->asked;
+    message->branches.request = self->request;
     message->branches.id = pair_slot (&self->pair, side);
     s_put_numbers (&message->branches.nodes, &(uint32_t){0}, 1);
-    ring_rows (means->ring, self->pair.partition, &message->branches.rows);
-    effects_send (means->effects, pair_replica (&self->pair, side), &message);
+    ring_rows (env->ring, self->pair.partition, &message->branches.rows);
+    effects_send (env->effects, pair_replica (&self->pair, side), &message);
 }
 
-static void s_ask_leaves (comparison_t *self, means_t *means)
+static void s_ask_leaves (comparison_t *self, repair_env_t *env)
 {
     self->leaves_asked = self->leaves_count - self->leaves_next;
     if (self->leaves_asked > LIMIT_LEAVES_COUNT)
         self->leaves_asked = LIMIT_LEAVES_COUNT;
-    self->asked = in_flight_request (means->in_flight);
-    self->due_us = means->now_us + LEAVES_US;
-    rate_limit_spend (&means->in_flight->rate_limit, LEAF_BYTES * self->leaves_asked,
-                      means->now_us);
+    self->request = in_flight_request (env->in_flight);
+    self->due_us = env->now_us + LEAVES_US;
+    rate_limit_spend (&env->in_flight->rate_limit, LEAF_BYTES * self->leaves_asked, env->now_us);
     for (unsigned side = 0; side < SIDES; side++) {
         message_t *message = message_new (MESSAGE_leaves);
-        message->leaves.request = self->asked;
+        message->leaves.request = self->request;
         message->leaves.id = pair_slot (&self->pair, side);
         s_put_numbers (&message->leaves.leaves, self->leaves + self->leaves_next,
                        self->leaves_asked);
-        effects_send (means->effects, pair_replica (&self->pair, side), &message);
+        effects_send (env->effects, pair_replica (&self->pair, side), &message);
     }
 }
 
@@ -151,8 +152,8 @@ static uint32_t *s_differing (const comparison_t *self, size_t *count)
     uint32_t *differing = memory_new (children, sizeof *differing);
     for (size_t i = 0; i < children; i++) {
         uint64_t ours = here->hashes.items[i].hash, theirs = there->hashes.items[i].hash;
-        if (ours != theirs && !(self->mend == MEND_HERE && theirs == 0) &&
-            !(self->mend == MEND_THERE && ours == 0))
+        if (ours != theirs && !(self->direction == DIRECTION_PULL && theirs == 0) &&
+            !(self->direction == DIRECTION_PUSH && ours == 0))
             differing[(*count)++] = self->nodes[i / LIMIT_TREE_WIDTH] * LIMIT_TREE_WIDTH +
                                     (uint32_t) (i % LIMIT_TREE_WIDTH);
     }
@@ -173,7 +174,7 @@ static void s_confirm (comparison_t *self, const uint32_t *leaves, size_t count)
 }
 
 /*  Asks about the parents of the leaves that differed. */
-static void s_look_again (comparison_t *self, means_t *means)
+static void s_look_again (comparison_t *self, repair_env_t *env)
 {
     free (self->nodes);
     self->nodes = memory_new (self->leaves_count, sizeof *self->nodes);
@@ -185,11 +186,11 @@ static void s_look_again (comparison_t *self, means_t *means)
     }
     self->level = self->depth - 1;
     self->phase = COMPARISON_CONFIRMS;
-    s_ask_branches (self, means);
+    s_ask_branches (self, env);
 }
 
 /*  The leaves that differ are known. */
-static void s_reach_leaves (comparison_t *self, means_t *means, uint32_t *leaves, size_t count)
+static void s_reach_leaves (comparison_t *self, repair_env_t *env, uint32_t *leaves, size_t count)
 {
     if (self->phase == COMPARISON_CONFIRMS) {
         s_confirm (self, leaves, count);
@@ -198,30 +199,30 @@ static void s_reach_leaves (comparison_t *self, means_t *means, uint32_t *leaves
         free (self->leaves);
         self->leaves = leaves;
         self->leaves_count = count;
-        if (self->mend == MEND_BOTH && count > 0) {
+        if (self->direction == DIRECTION_BOTH && count > 0) {
             self->phase = COMPARISON_RESTS;
-            self->due_us = means->now_us + REST_US;
+            self->due_us = env->now_us + REST_US;
             return;
         }
     }
     self->phase = COMPARISON_LISTS;
 }
 
-static void s_take_branches (comparison_t *self, means_t *means)
+static void s_take_branches (comparison_t *self, repair_env_t *env)
 {
     size_t count;
     uint32_t *differing = s_differing (self, &count);
     if (differing == NULL)
         self->phase = COMPARISON_FAILED;
     else if (count == 0 || self->level + 1 == self->depth)
-        s_reach_leaves (self, means, differing, count);
+        s_reach_leaves (self, env, differing, count);
     else {
         free (self->nodes);
         self->nodes = differing;
         self->nodes_count = count;
         self->level++;
         if (!self->fenced) /* that asks at the next pump, unless it is put off */
-            s_ask_branches (self, means);
+            s_ask_branches (self, env);
     }
 }
 
@@ -259,8 +260,8 @@ static size_t s_until (const leaf_entry_list_t *list, uint32_t partitions, unsig
 
 /*  The key hashes whose entries differ in the two lists, ascending, owned. */
 static uint64_t *s_differing_keys (const leaf_entry_list_t *ours, size_t ours_end,
-                                   const leaf_entry_list_t *theirs, size_t theirs_end, mend_t mend,
-                                   size_t *count)
+                                   const leaf_entry_list_t *theirs, size_t theirs_end,
+                                   direction_t direction, size_t *count)
 {
     uint64_t *keys = memory_new (ours_end + theirs_end, sizeof *keys);
     *count = 0;
@@ -275,7 +276,8 @@ static uint64_t *s_differing_keys (const leaf_entry_list_t *ours, size_t ours_en
         bool equal = our_count == their_count;
         for (size_t i = 0; equal && i < our_count; i++)
             equal = ours->items[h + i].hash == theirs->items[t + i].hash;
-        if (!equal && (they_have || mend != MEND_HERE) && (have || mend != MEND_THERE))
+        if (!equal && (they_have || direction != DIRECTION_PULL) &&
+            (have || direction != DIRECTION_PUSH))
             keys[(*count)++] = they_have ? there : here;
         h += our_count;
         t += their_count;
@@ -283,7 +285,7 @@ static uint64_t *s_differing_keys (const leaf_entry_list_t *ours, size_t ours_en
     return keys;
 }
 
-static void s_take_leaves (comparison_t *self, means_t *means)
+static void s_take_leaves (comparison_t *self, repair_env_t *env)
 {
     leaves_reply_t *here = &self->answers[SIDE_HERE]->leaves_reply;
     leaves_reply_t *there = &self->answers[SIDE_THERE]->leaves_reply;
@@ -291,40 +293,40 @@ static void s_take_leaves (comparison_t *self, means_t *means)
         self->phase = COMPARISON_FAILED;
         return;
     }
-    rate_limit_spend (&means->in_flight->rate_limit,
-                      ENTRY_BYTES * (here->entries.count + there->entries.count), means->now_us);
+    rate_limit_spend (&env->in_flight->rate_limit,
+                      ENTRY_BYTES * (here->entries.count + there->entries.count), env->now_us);
     size_t covered = here->covered < there->covered ? here->covered : there->covered;
     uint32_t last = self->leaves[self->leaves_next + covered - 1];
-    uint32_t partitions = ring_identity (means->ring)->partitions;
+    uint32_t partitions = ring_identity (env->ring)->partitions;
     size_t count;
     uint64_t *keys = s_differing_keys (
         &here->entries, s_until (&here->entries, partitions, self->depth, last), &there->entries,
-        s_until (&there->entries, partitions, self->depth, last), self->mend, &count);
+        s_until (&there->entries, partitions, self->depth, last), self->direction, &count);
     key_repair_begin (&self->repair, &keys, count);
     self->leaves_next += covered;
-    self->phase = COMPARISON_MENDS;
+    self->phase = COMPARISON_REPAIRS;
 }
 
 /* ---- phases ---- */
 
-bool comparison_answer (comparison_t *self, means_t *means, message_t *message, unsigned side)
+bool comparison_answer (comparison_t *self, repair_env_t *env, message_t *message, unsigned side)
 {
     if (message->type == MESSAGE_fetch_reply) {
-        if (self->repair.asked == 0 || self->repair.asked != message->fetch_reply.request)
+        if (self->repair.request == 0 || self->repair.request != message->fetch_reply.request)
             return false;
-        key_repair_fetched (&self->repair, means, &message->fetch_reply, side);
+        key_repair_fetched (&self->repair, env, &message->fetch_reply, side);
         return true;
     }
     bool leaves = self->phase == COMPARISON_LISTS;
     message_type_t wanted = leaves ? MESSAGE_leaves_reply : MESSAGE_branches_reply;
     uint64_t request = message->type == MESSAGE_leaves_reply ? message->leaves_reply.request
                                                              : message->branches_reply.request;
-    if (self->asked == 0 || message->type != wanted || request != self->asked)
+    if (self->request == 0 || message->type != wanted || request != self->request)
         return false;
     if (self->phase == COMPARISON_SETTLES) {
         bool shown = message->branches_reply.result == RESULT_FOUND;
         self->phase = shown ? COMPARISON_DONE : COMPARISON_FAILED;
-        self->asked = 0;
+        self->request = 0;
         return true;
     }
     if (self->answers[side] != NULL)
@@ -336,11 +338,11 @@ bool comparison_answer (comparison_t *self, means_t *means, message_t *message, 
     memset (message_record (message), 0, size);
     if (self->answers[SIDE_HERE] == NULL || self->answers[SIDE_THERE] == NULL)
         return true;
-    self->asked = 0;
+    self->request = 0;
     if (leaves)
-        s_take_leaves (self, means);
+        s_take_leaves (self, env);
     else
-        s_take_branches (self, means);
+        s_take_branches (self, env);
     s_drop_answers (self);
     return true;
 }
@@ -352,52 +354,52 @@ void comparison_settled (comparison_t *self, bool stored, bool counts)
 
 /*  Asks for the root's children when the rate limit allows it. A fenced one does not wait: its slot
  *  may answer no read until the end. */
-static void s_begin (comparison_t *self, means_t *means)
+static void s_begin (comparison_t *self, repair_env_t *env)
 {
-    rate_limit_t *limit = &means->in_flight->rate_limit;
+    rate_limit_t *limit = &env->in_flight->rate_limit;
     if (!self->fenced) {
-        if (!rate_limit_is_free (limit, means->now_us))
+        if (!rate_limit_is_free (limit, env->now_us))
             return;
-        rate_limit_spend (limit, BEGIN_BYTES, means->now_us);
+        rate_limit_spend (limit, BEGIN_BYTES, env->now_us);
     }
-    s_ask_branches (self, means);
+    s_ask_branches (self, env);
 }
 
 /*  Lists the next leaves while earlier states are being stored. Ends after the last leaf. */
-static void s_list (comparison_t *self, means_t *means)
+static void s_list (comparison_t *self, repair_env_t *env)
 {
     if (self->leaves_next < self->leaves_count) {
-        if (!rate_limit_is_free (&means->in_flight->rate_limit, means->now_us))
+        if (!rate_limit_is_free (&env->in_flight->rate_limit, env->now_us))
             return;
         self->phase = COMPARISON_LISTS;
-        s_ask_leaves (self, means);
+        s_ask_leaves (self, env);
     } else if (key_repair_over (&self->repair))
-        s_end (self, means);
+        s_end (self, env);
 }
 
-void comparison_pump (comparison_t *self, means_t *means)
+void comparison_pump (comparison_t *self, repair_env_t *env)
 {
-    if (self->asked != 0 && self->due_us <= means->now_us)
+    if (self->request != 0 && self->due_us <= env->now_us)
         self->phase = COMPARISON_FAILED;
     switch (self->phase) {
     case COMPARISON_DESCENDS:
-        if (self->asked == 0)
-            s_begin (self, means);
+        if (self->request == 0)
+            s_begin (self, env);
         break;
     case COMPARISON_RESTS:
-        if (self->due_us <= means->now_us)
-            s_look_again (self, means);
+        if (self->due_us <= env->now_us)
+            s_look_again (self, env);
         break;
     case COMPARISON_LISTS:
-        if (self->asked == 0)
-            s_list (self, means);
+        if (self->request == 0)
+            s_list (self, env);
         break;
-    case COMPARISON_MENDS:
-        key_repair_pump (&self->repair, means);
+    case COMPARISON_REPAIRS:
+        key_repair_pump (&self->repair, env);
         if (self->repair.failed)
             self->phase = COMPARISON_FAILED;
         else if (key_repair_idle (&self->repair))
-            s_list (self, means);
+            s_list (self, env);
         break;
     case COMPARISON_CONFIRMS:
     case COMPARISON_SETTLES:
@@ -408,7 +410,7 @@ void comparison_pump (comparison_t *self, means_t *means)
 
 uint64_t comparison_wake_us (const comparison_t *self)
 {
-    if (self->phase == COMPARISON_MENDS)
-        return self->repair.asked != 0 ? self->repair.due_us : UINT64_MAX;
-    return self->asked != 0 || self->phase == COMPARISON_RESTS ? self->due_us : UINT64_MAX;
+    if (self->phase == COMPARISON_REPAIRS)
+        return self->repair.request != 0 ? self->repair.due_us : UINT64_MAX;
+    return self->request != 0 || self->phase == COMPARISON_RESTS ? self->due_us : UINT64_MAX;
 }

@@ -5,13 +5,13 @@
  *  flight do not count (as in Riak's tictac trees). key_repair.h repairs the keys that still
  *  differ. If a request is refused or times out, the comparison fails: a new one is cheap.
  *
- *  A one-way comparison (mend_t) does not rest. MEND_HERE fills a slot of this node. Its first
- *  request carries the partition's rows, and the peer writes them to disk before it answers. So the
- *  answer covers all writes that the peer acknowledges under older rows (the fence of
- *  consistency.md). The replica here may show states that are not on its disk yet, and the
- *  former owner gives the slot up when this node reports the copy. So the last request goes to the
- *  replica here alone, which answers after a flush. The hand-over of a closing slot is fenced
- *  likewise, and ends with a flush of the peer.
+ *  A one-way comparison (direction_t) does not rest. DIRECTION_PULL fills a slot of this node. Its
+ *  first request carries the partition's rows, and the peer writes them to disk before it answers.
+ *  So the answer covers all writes that the peer acknowledges under older rows (the fence of
+ *  consistency.md). The replica here may show states that are not on its disk yet, and the former
+ *  owner gives the slot up when this node reports the copy. So the last request goes to the replica
+ *  here alone, which answers after a flush. The hand-over of a closing slot is fenced in the same
+ *  way, and ends with a flush of the peer.
  */
 #ifndef CARTWHEEL_COMPARISON_H
 #define CARTWHEEL_COMPARISON_H
@@ -23,7 +23,7 @@ typedef enum {
     COMPARISON_RESTS,
     COMPARISON_CONFIRMS,
     COMPARISON_LISTS,
-    COMPARISON_MENDS,
+    COMPARISON_REPAIRS,
     COMPARISON_SETTLES, /* fenced: waits for the receiver's flush */
     COMPARISON_DONE,    /* all differences are repaired */
     COMPARISON_FAILED   /* some differences may remain */
@@ -32,38 +32,39 @@ typedef enum {
 typedef struct {
     uint64_t number; /* unique in this process */
     pair_t pair;
-    mend_t mend;
+    direction_t direction;
     bool fenced;      /* it fills a slot of this node, or hands one over (rebuild.h) */
     uint64_t version; /* pair_version when it began */
     unsigned depth;   /* of the leaves */
     comparison_phase_t phase;
     bool trial; /* it has no room yet to copy what it finds (rebuild.h) */
 
-    uint64_t asked; /* request that waits for answers; 0: none */
+    uint64_t request; /* that waits for answers; 0: none */
     uint64_t due_us;
     unsigned level;  /* of the nodes that were asked about */
     uint32_t *nodes; /* their numbers, ascending; owned */
     size_t nodes_count;
-    message_t *answers[SIDES]; /* to the request `asked`; owned */
+    message_t *answers[SIDES]; /* to `request`; owned */
 
     uint32_t *leaves; /* those that differ, ascending; owned */
     size_t leaves_count;
     size_t leaves_next;  /* the first leaf that is not listed yet */
-    size_t leaves_asked; /* leaves in the request `asked` */
+    size_t leaves_asked; /* leaves in `request` */
     key_repair_t repair;
 } comparison_t;
 
 /*  The comparison begins at the next comparison_pump. Never NULL. */
-comparison_t *comparison_new (const pair_t *pair, mend_t mend, const ring_t *ring, uint64_t number);
+comparison_t *comparison_new (const pair_t *pair, direction_t direction, const ring_t *ring,
+                              uint64_t number);
 void comparison_destroy (comparison_t **self_p, in_flight_t *in_flight);
 
 /*  Takes a branches_reply, leaves_reply or fetch_reply of that side, and may move its fields out.
  *  Returns whether the reply belongs to this comparison. */
-bool comparison_answer (comparison_t *self, means_t *means, message_t *message, unsigned side);
+bool comparison_answer (comparison_t *self, repair_env_t *env, message_t *message, unsigned side);
 /*  A state that this comparison sent is acknowledged, refused or overdue. */
 void comparison_settled (comparison_t *self, bool stored, bool counts);
 /*  Sends the requests that are due, as far as the window allows. */
-void comparison_pump (comparison_t *self, means_t *means);
+void comparison_pump (comparison_t *self, repair_env_t *env);
 /*  When the next tick is due; UINT64_MAX: never. */
 uint64_t comparison_wake_us (const comparison_t *self);
 

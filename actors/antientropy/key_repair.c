@@ -27,14 +27,14 @@ static void s_drop_copies (key_repair_t *self)
 
 static void s_drop_parcels (key_repair_t *self, in_flight_t *in_flight)
 {
-    for (size_t i = self->parcels_next; i < self->parcels_count; i++) {
-        in_flight->waiting -= self->parcels[i].state.size;
-        bytes_clear (&self->parcels[i].key);
-        bytes_clear (&self->parcels[i].state);
+    for (size_t i = self->outgoing_next; i < self->outgoing_count; i++) {
+        in_flight->waiting -= self->outgoing[i].state.size;
+        bytes_clear (&self->outgoing[i].key);
+        bytes_clear (&self->outgoing[i].state);
     }
-    free (self->parcels);
-    self->parcels = NULL;
-    self->parcels_count = self->parcels_next = 0;
+    free (self->outgoing);
+    self->outgoing = NULL;
+    self->outgoing_count = self->outgoing_next = 0;
 }
 
 void key_repair_begin (key_repair_t *self, uint64_t **keys_p, size_t count)
@@ -48,10 +48,10 @@ void key_repair_begin (key_repair_t *self, uint64_t **keys_p, size_t count)
 
 void key_repair_clear (key_repair_t *self, in_flight_t *in_flight)
 {
-    if (self->asked != 0)
+    if (self->request != 0)
         in_flight->fetches--;
-    self->asked = 0;
-    in_flight_forget (in_flight, self->owner);
+    self->request = 0;
+    in_flight_forget (in_flight, self->comparison_number);
     s_drop_copies (self);
     s_drop_parcels (self, in_flight);
     free (self->keys);
@@ -61,8 +61,8 @@ void key_repair_clear (key_repair_t *self, in_flight_t *in_flight)
 
 bool key_repair_idle (const key_repair_t *self)
 {
-    return self->next == self->count && self->asked == 0 &&
-           self->parcels_next == self->parcels_count;
+    return self->next == self->count && self->request == 0 &&
+           self->outgoing_next == self->outgoing_count;
 }
 
 bool key_repair_over (const key_repair_t *self)
@@ -72,55 +72,56 @@ bool key_repair_over (const key_repair_t *self)
 
 size_t key_repair_left (const key_repair_t *self)
 {
-    return self->count - self->next + self->parcels_count - self->parcels_next + self->outstanding;
+    return self->count - self->next + self->outgoing_count - self->outgoing_next +
+           self->outstanding;
 }
 
 /* ---- fetching ---- */
 
-static void s_ask (key_repair_t *self, means_t *means, unsigned side)
+static void s_ask (key_repair_t *self, repair_env_t *env, unsigned side)
 {
     message_t *message = message_new (MESSAGE_fetch);
     fetch_t *fetch = &message->fetch;
-    fetch->request = self->asked;
+    fetch->request = self->request;
     fetch->id = pair_slot (&self->pair, side);
     fetch->keys.items = memory_new (self->asked_count, sizeof *fetch->keys.items);
     fetch->keys.count = self->asked_count;
     for (size_t i = 0; i < self->asked_count; i++)
         fetch->keys.items[i].hash = self->keys[self->next + i];
-    effects_send (means->effects, pair_replica (&self->pair, side), &message);
+    effects_send (env->effects, pair_replica (&self->pair, side), &message);
 }
 
-static void s_fetch (key_repair_t *self, means_t *means)
+static void s_fetch (key_repair_t *self, repair_env_t *env)
 {
     uint32_t age_ms;
-    self->asked = in_flight_request (means->in_flight);
+    self->request = in_flight_request (env->in_flight);
     self->asked_stamps[SIDE_HERE] =
-        ring_stamp (means->ring, ring_self (means->ring), means->now_us, &age_ms);
-    self->asked_stamps[SIDE_THERE] =
-        ring_stamp (means->ring, self->pair.peer, means->now_us, &age_ms);
-    self->due_us = means->now_us + FETCH_US;
-    self->asked_count = rate_limit_batch (&means->in_flight->rate_limit, FETCH_KEYS);
+        ring_stamp (env->ring, ring_self (env->ring), env->now_us, &age_ms);
+    self->asked_stamps[SIDE_THERE] = ring_stamp (env->ring, self->pair.peer, env->now_us, &age_ms);
+    self->due_us = env->now_us + FETCH_US;
+    self->asked_count = rate_limit_batch (&env->in_flight->rate_limit, FETCH_KEYS);
     if (self->asked_count > self->count - self->next)
         self->asked_count = self->count - self->next;
-    means->in_flight->fetches++;
-    self->answered[SIDE_HERE] = self->mend == MEND_HERE;   /* this node sends nothing */
-    self->answered[SIDE_THERE] = self->mend == MEND_THERE; /* the other node sends nothing */
+    env->in_flight->fetches++;
+    self->answered[SIDE_HERE] = self->direction == DIRECTION_PULL; /* this node sends nothing */
+    self->answered[SIDE_THERE] =
+        self->direction == DIRECTION_PUSH; /* the other node sends nothing */
     for (unsigned side = 0; side < SIDES; side++)
         if (!self->answered[side])
-            s_ask (self, means, side);
+            s_ask (self, env, side);
 }
 
-static void s_pack (key_repair_t *self, means_t *means, unsigned to, bytes_t *key, bytes_t *state,
-                    bool counts)
+static void s_pack (key_repair_t *self, repair_env_t *env, unsigned to, bytes_t *key,
+                    bytes_t *state, bool counts)
 {
-    in_flight_state_t *parcel = &self->parcels[self->parcels_count++];
+    in_flight_state_t *parcel = &self->outgoing[self->outgoing_count++];
     *parcel = (in_flight_state_t){.node = pair_replica (&self->pair, to).node,
                                   .slot = pair_slot (&self->pair, to).slot,
                                   .stamp = self->asked_stamps[to],
                                   .counts = counts};
     parcel->key = bytes_take (key);
     parcel->state = bytes_take (state);
-    means->in_flight->waiting += parcel->state.size;
+    env->in_flight->waiting += parcel->state.size;
     self->bytes += parcel->state.size;
 }
 
@@ -143,7 +144,8 @@ static bytes_t s_merge (bytes_t a, bytes_t b)
 }
 
 /*  Both replicas have the key: each gets the merge, unless it has exactly that. */
-static void s_pack_both (key_repair_t *self, means_t *means, key_state_t *here, key_state_t *there)
+static void s_pack_both (key_repair_t *self, repair_env_t *env, key_state_t *here,
+                         key_state_t *there)
 {
     if (bytes_equal (here->state, there->state))
         return; /* the states have become equal since */
@@ -156,10 +158,10 @@ static void s_pack_both (key_repair_t *self, means_t *means, key_state_t *here, 
     if (!bytes_equal (there->state, merged)) {
         bytes_t key = bytes_copy (here->key.data, here->key.size);
         bytes_t state = bytes_copy (merged.data, merged.size);
-        s_pack (self, means, SIDE_THERE, &key, &state, !here_lacks);
+        s_pack (self, env, SIDE_THERE, &key, &state, !here_lacks);
     }
     if (here_lacks)
-        s_pack (self, means, SIDE_HERE, &here->key, &merged, true);
+        s_pack (self, env, SIDE_HERE, &here->key, &merged, true);
     bytes_clear (&merged);
 }
 
@@ -199,30 +201,30 @@ static void s_sift (key_repair_t *self, key_state_list_t *copies, size_t covered
 }
 
 /*  Both replicas have answered: packs what each of them lacks. */
-static void s_sort_out (key_repair_t *self, means_t *means)
+static void s_sort_out (key_repair_t *self, repair_env_t *env)
 {
     key_state_list_t *ours = &self->copies[SIDE_HERE], *theirs = &self->copies[SIDE_THERE];
     size_t covered = self->asked_count;
     for (unsigned side = 0; side < SIDES; side++)
-        if (self->mend != (side == SIDE_HERE ? MEND_HERE : MEND_THERE) &&
+        if (self->direction != (side == SIDE_HERE ? DIRECTION_PULL : DIRECTION_PUSH) &&
             self->covered[side] < covered)
             covered = self->covered[side];
     s_sift (self, ours, covered);
     s_sift (self, theirs, covered);
-    s_drop_parcels (self, means->in_flight);
-    self->parcels =
-        memory_new (PARCELS_A_KEY * (ours->count + theirs->count), sizeof *self->parcels);
+    s_drop_parcels (self, env->in_flight);
+    self->outgoing =
+        memory_new (PARCELS_A_KEY * (ours->count + theirs->count), sizeof *self->outgoing);
     size_t h = 0, t = 0;
     while (h < ours->count || t < theirs->count) {
         key_state_t *here = h < ours->count ? &ours->items[h] : NULL;
         key_state_t *there = t < theirs->count ? &theirs->items[t] : NULL;
         int order = here == NULL ? 1 : there == NULL ? -1 : bytes_compare (here->key, there->key);
         if (order < 0)
-            s_pack (self, means, SIDE_THERE, &here->key, &here->state, true);
+            s_pack (self, env, SIDE_THERE, &here->key, &here->state, true);
         else if (order > 0)
-            s_pack (self, means, SIDE_HERE, &there->key, &there->state, true);
+            s_pack (self, env, SIDE_HERE, &there->key, &there->state, true);
         else
-            s_pack_both (self, means, here, there);
+            s_pack_both (self, env, here, there);
         h += order <= 0;
         t += order >= 0;
     }
@@ -230,9 +232,9 @@ static void s_sort_out (key_repair_t *self, means_t *means)
     s_drop_copies (self);
 }
 
-void key_repair_fetched (key_repair_t *self, means_t *means, fetch_reply_t *reply, unsigned side)
+void key_repair_fetched (key_repair_t *self, repair_env_t *env, fetch_reply_t *reply, unsigned side)
 {
-    if (self->asked == 0 || self->answered[side])
+    if (self->request == 0 || self->answered[side])
         return;
     if (reply->result != RESULT_FOUND || reply->covered == 0 ||
         reply->covered > self->asked_count) {
@@ -250,9 +252,9 @@ void key_repair_fetched (key_repair_t *self, means_t *means, fetch_reply_t *repl
     }
     if (!self->answered[SIDE_HERE] || !self->answered[SIDE_THERE])
         return;
-    self->asked = 0;
-    means->in_flight->fetches--;
-    s_sort_out (self, means);
+    self->request = 0;
+    env->in_flight->fetches--;
+    s_sort_out (self, env);
 }
 
 /* ---- sending ---- */
@@ -260,34 +262,34 @@ void key_repair_fetched (key_repair_t *self, means_t *means, fetch_reply_t *repl
 void key_repair_settled (key_repair_t *self, bool stored, bool counts)
 {
     self->outstanding--;
-    self->mended += stored && counts;
+    self->repaired_keys += stored && counts;
     if (stored)
         return;
     self->incomplete = true;
     self->failed = self->failed || ++self->losses >= LOSSES_COUNT;
 }
 
-static void s_send (key_repair_t *self, means_t *means)
+static void s_send (key_repair_t *self, repair_env_t *env)
 {
-    while (self->parcels_next < self->parcels_count) {
-        in_flight_state_t *parcel = &self->parcels[self->parcels_next];
+    while (self->outgoing_next < self->outgoing_count) {
+        in_flight_state_t *parcel = &self->outgoing[self->outgoing_next];
         size_t bytes = parcel->state.size;
-        if (!in_flight_has_room (means->in_flight, self->owner, bytes, means->now_us))
+        if (!in_flight_has_room (env->in_flight, self->comparison_number, bytes, env->now_us))
             return;
         parcel->hash = hash_bytes (parcel->state);
-        in_flight_send (means->in_flight, self->owner, parcel, means->now_us, means->effects);
-        means->in_flight->waiting -= bytes;
-        self->parcels_next++;
+        in_flight_send (env->in_flight, self->comparison_number, parcel, env->now_us, env->effects);
+        env->in_flight->waiting -= bytes;
+        self->outgoing_next++;
         self->outstanding++;
     }
 }
 
-void key_repair_pump (key_repair_t *self, means_t *means)
+void key_repair_pump (key_repair_t *self, repair_env_t *env)
 {
-    s_send (self, means);
-    if (self->asked != 0 && self->due_us <= means->now_us)
+    s_send (self, env);
+    if (self->request != 0 && self->due_us <= env->now_us)
         self->failed = true;
-    if (self->asked == 0 && !self->failed && self->parcels_next == self->parcels_count &&
-        self->next < self->count && in_flight_may_fetch (means->in_flight, means->now_us))
-        s_fetch (self, means);
+    if (self->request == 0 && !self->failed && self->outgoing_next == self->outgoing_count &&
+        self->next < self->count && in_flight_may_fetch (env->in_flight, env->now_us))
+        s_fetch (self, env);
 }

@@ -1,7 +1,7 @@
 /*  key_repair.h - makes keys equal that two replicas hold in different states.
  *
- *  Both states are fetched. With MEND_BOTH each replica gets the merge of the two, unless it has
- *  exactly that. Otherwise one replica gets the other's state, and merges it itself. The next
+ *  Both states are fetched. With DIRECTION_BOTH each replica gets the merge of the two, unless it
+ *  has exactly that. Otherwise one replica gets the other's state, and merges it itself. The next
  *  states are fetched while others are being stored.
  *
  *  The stamp of a state is taken before the state is asked for, so no state is older than its stamp
@@ -14,13 +14,13 @@
 
 typedef struct {
     pair_t pair;
-    mend_t mend;
-    uint64_t owner; /* the comparison's number */
+    direction_t direction;
+    uint64_t comparison_number;
     uint64_t *keys; /* hashes, ascending; owned */
     size_t count;
     size_t next; /* the first key that is not fetched yet */
 
-    uint64_t asked; /* request of the fetch that waits for answers; 0: none */
+    uint64_t request; /* of the fetch that waits for answers; 0: none */
     uint64_t due_us;
     size_t asked_count;
     stamp_t asked_stamps[SIDES];
@@ -28,25 +28,27 @@ typedef struct {
     size_t covered[SIDES];
     key_state_list_t copies[SIDES]; /* owned */
 
-    in_flight_state_t *parcels; /* fetched states to be sent; owned */
-    size_t parcels_count;
-    size_t parcels_next;
-    size_t outstanding; /* states sent and not acknowledged */
-    uint64_t mended;    /* repaired keys, in all */
-    uint64_t bytes;     /* of the states that were packed, in all */
-    unsigned losses;    /* states that were refused or not acknowledged in time */
-    bool incomplete;    /* a state was refused or lost: the comparison has to be repeated */
-    bool failed;        /* the repair cannot go on */
+    in_flight_state_t *outgoing; /* fetched states to be sent; owned */
+    size_t outgoing_count;
+    size_t outgoing_next;
+    size_t outstanding;     /* states sent and not acknowledged */
+    uint64_t repaired_keys; /* in all */
+    uint64_t bytes;         /* of the states that were packed, in all */
+    unsigned losses;        /* states that were refused or not acknowledged in time */
+    bool incomplete;        /* a state was refused or lost: the comparison has to be repeated */
+    bool failed;            /* the repair cannot go on */
 } key_repair_t;
 
-/*  Takes the list of keys. Nothing may be left to fetch or send. `mended` goes on counting. */
+/*  Takes the list of keys. Nothing may be left to fetch or send. `repaired_keys` goes on
+ *  counting. */
 void key_repair_begin (key_repair_t *self, uint64_t **keys_p, size_t count);
 void key_repair_clear (key_repair_t *self, in_flight_t *in_flight);
 
 /*  Sends and asks for as many states as have room. */
-void key_repair_pump (key_repair_t *self, means_t *means);
-/*  A fetch_reply to the request `asked` came from that side. */
-void key_repair_fetched (key_repair_t *self, means_t *means, fetch_reply_t *reply, unsigned side);
+void key_repair_pump (key_repair_t *self, repair_env_t *env);
+/*  A fetch_reply to `request` came from that side. */
+void key_repair_fetched (key_repair_t *self, repair_env_t *env, fetch_reply_t *reply,
+                         unsigned side);
 /*  A state that was sent is acknowledged, refused or overdue. */
 void key_repair_settled (key_repair_t *self, bool stored, bool counts);
 

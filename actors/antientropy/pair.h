@@ -25,10 +25,10 @@ enum { SIDE_HERE, SIDE_THERE, SIDES };
 
 /*  Which replica gets what it lacks. */
 typedef enum {
-    MEND_BOTH,
-    MEND_HERE, /* only this node: its slot is rebuilt, or moves here */
-    MEND_THERE /* only the other node: the slot here closes, or its records will be deleted */
-} mend_t;
+    DIRECTION_BOTH,
+    DIRECTION_PULL, /* only this node: its slot is rebuilt, or moves here */
+    DIRECTION_PUSH  /* only the other node: the slot here closes, or its records will be deleted */
+} direction_t;
 
 /*  The slot on one side of a pair, and its replica: node 0 is this node. */
 slot_id_t pair_slot (const pair_t *pair, unsigned side);
@@ -40,8 +40,8 @@ typedef struct {
     in_flight_t *in_flight;
     uint64_t now_us;
     effects_t *effects;
-} means_t;
-/*  Publishes the `repair` event: this `node` and the peer have mended so many keys. */
+} repair_env_t;
+/*  Publishes the `repair` event: this `node` and the peer have repaired so many keys. */
 void pair_publish (const pair_t *self, const ring_t *ring, const char *node, uint64_t keys,
                    uint64_t wall_ms, effects_t *effects);
 

@@ -59,7 +59,7 @@ struct purge_batch {
     uint64_t actors[LIMIT_N]; /* of the owners, as they have answered LOOK */
     size_t actors_count;
     purge_entry_t *entries; /* owned, and their keys */
-    bool *held;             /* for each tombstone: no node has objected in this phase */
+    bool *unopposed;        /* for each tombstone: no node has objected in this phase */
     size_t count;
     size_t bytes;
     asked_t *nodes; /* owned */
@@ -70,7 +70,7 @@ struct purge_batch {
     uint64_t asked_us;
     uint64_t prepared_us;
     unsigned tries;
-    bool repeated; /* A round has failed. */
+    bool round_failed;
 };
 
 /* ---- life ---- */
@@ -100,11 +100,11 @@ static void s_destroy (purges_t *self, size_t index)
     for (size_t i = 0; i < batch->count; i++)
         s_drop_entry (self, batch, i);
     assert (batch->bytes == 0);
-    assert (!batch->by_age || self->aged > 0);
+    assert (!batch->by_age || self->by_age_count > 0);
     free (batch->entries);
-    free (batch->held);
+    free (batch->unopposed);
     free (batch->nodes);
-    self->aged -= batch->by_age;
+    self->by_age_count -= batch->by_age;
     free (batch);
     self->batches[index] = self->batches[--self->count];
 }
@@ -161,9 +161,9 @@ static bool s_holds (const purge_batch_t *batch, const ring_t *ring)
 void purge_follow (purges_t *self, const ring_t *ring, uint64_t now_us)
 {
     bool open = s_all_in_reach (ring);
-    if (self->open && !open)
-        self->shut_us = now_us;
-    self->open = open;
+    if (self->all_reachable && !open)
+        self->unreachable_us = now_us;
+    self->all_reachable = open;
     if (!open)
         s_stop (self);
     for (size_t i = self->count; i-- > 0;)
@@ -172,15 +172,15 @@ void purge_follow (purges_t *self, const ring_t *ring, uint64_t now_us)
 }
 
 /*  Logs why nothing is purged, at most once in TOLD_US. */
-static void s_complain (purges_t *self, means_t *means)
+static void s_complain (purges_t *self, repair_env_t *env)
 {
-    if (!self->found || means->now_us - self->shut_us < SHUT_US ||
-        (self->told_us != 0 && means->now_us - self->told_us < TOLD_US))
+    if (!self->found || env->now_us - self->unreachable_us < SHUT_US ||
+        (self->logged_us != 0 && env->now_us - self->logged_us < TOLD_US))
         return;
-    self->told_us = means->now_us;
-    const member_t *down = ring_unreachable (means->ring);
+    self->logged_us = env->now_us;
+    const member_t *down = ring_unreachable (env->ring);
     if (down != NULL)
-        effects_log (means->effects, LEVEL_NOTICE,
+        effects_log (env->effects, LEVEL_NOTICE,
                      "tombstones of deleted keys cannot be purged while %.*s is down; start it, or "
                      "remove it if it will never return",
                      (int) down->name.size, (const char *) down->name.data);
@@ -225,9 +225,9 @@ static message_t *s_new_step (const purge_batch_t *batch, purge_step_t step, con
     return message;
 }
 
-static void s_send (const purge_batch_t *batch, const asked_t *asked, means_t *means)
+static void s_send (const purge_batch_t *batch, const asked_t *asked, repair_env_t *env)
 {
-    message_t *message = s_new_step (batch, s_step (batch), means->ring);
+    message_t *message = s_new_step (batch, s_step (batch), env->ring);
     purge_t *purge = &message->purge;
     purge->request = batch->request;
     purge->promise_us = purge->step == PURGE_CONFIRM ? batch->promise_us : 0;
@@ -236,18 +236,18 @@ static void s_send (const purge_batch_t *batch, const asked_t *asked, means_t *m
     purge->actors.items = memory_new (batch->actors_count, sizeof *purge->actors.items);
     for (size_t k = 0; k < batch->actors_count; k++)
         purge->actors.items[purge->actors.count++].hash = batch->actors[k];
-    effects_send (means->effects, (address_t){.node = asked->node, .role = ROLE_REPLICA}, &message);
+    effects_send (env->effects, (address_t){.node = asked->node, .role = ROLE_REPLICA}, &message);
 }
 
 /*  Asks the nodes that have not answered. */
-static void s_ask (purge_batch_t *batch, means_t *means)
+static void s_ask (purge_batch_t *batch, repair_env_t *env)
 {
     assert (batch->phase != BATCH_WAITS && batch->phase != BATCH_OVER);
     assert (batch->awaited > 0 && batch->tries < TRIES_COUNT);
     for (size_t i = 0; i < batch->nodes_count; i++)
         if (!batch->nodes[i].answered)
-            s_send (batch, &batch->nodes[i], means);
-    batch->due_us = means->now_us + REPLY_US;
+            s_send (batch, &batch->nodes[i], env);
+    batch->due_us = env->now_us + REPLY_US;
     batch->tries++;
 }
 
@@ -292,7 +292,7 @@ static void s_list_nodes (purge_batch_t *batch, const ring_t *ring)
 }
 
 /*  Begins a phase. A phase without a node to ask is skipped. */
-static void s_begin (purges_t *self, purge_batch_t *batch, batch_phase_t phase, means_t *means)
+static void s_begin (purges_t *self, purge_batch_t *batch, batch_phase_t phase, repair_env_t *env)
 {
     assert (batch->count > 0 && phase != BATCH_OVER);
     assert (!batch->by_age || (phase != BATCH_LOOKS && phase != BATCH_PREPARES));
@@ -300,17 +300,17 @@ static void s_begin (purges_t *self, purge_batch_t *batch, batch_phase_t phase, 
     batch->tries = 0;
     batch->request = 0;
     for (size_t i = 0; i < batch->count; i++)
-        batch->held[i] = true;
+        batch->unopposed[i] = true;
     if (phase == BATCH_WAITS)
         return;
-    s_list_nodes (batch, means->ring);
+    s_list_nodes (batch, env->ring);
     if (batch->nodes_count == 0) {
-        s_begin (self, batch, BATCH_FINISHES, means);
+        s_begin (self, batch, BATCH_FINISHES, env);
         return;
     }
-    batch->request = in_flight_request (means->in_flight);
-    batch->asked_us = means->now_us;
-    s_ask (batch, means);
+    batch->request = in_flight_request (env->in_flight);
+    batch->asked_us = env->now_us;
+    s_ask (batch, env);
 }
 
 /* ---- answers ---- */
@@ -320,12 +320,12 @@ static void s_sift (purges_t *self, purge_batch_t *batch)
 {
     size_t kept = 0;
     for (size_t i = 0; i < batch->count; i++) {
-        if (!batch->held[i]) {
+        if (!batch->unopposed[i]) {
             s_drop_entry (self, batch, i);
             continue;
         }
         batch->entries[kept] = batch->entries[i];
-        batch->held[kept++] = true;
+        batch->unopposed[kept++] = true;
     }
     batch->count = kept;
 }
@@ -333,40 +333,40 @@ static void s_sift (purges_t *self, purge_batch_t *batch)
 /*  Repeats a failed round of CLEAR after a pause, unless the batch is too old. CONFIRM is repeated
  *  once, because a member may only wait for its checkpoint. Then the keys are left to the next
  *  pass. */
-static void s_round_again (purges_t *self, purge_batch_t *batch, means_t *means)
+static void s_round_again (purges_t *self, purge_batch_t *batch, repair_env_t *env)
 {
     assert (batch->phase == BATCH_CLEARS);
-    batch->due_us = means->now_us + (batch->by_age ? REPLY_US : AGAIN_US);
-    if (batch->by_age ? batch->repeated : means->now_us - batch->prepared_us > LIFE_US)
+    batch->due_us = env->now_us + (batch->by_age ? REPLY_US : AGAIN_US);
+    if (batch->by_age ? batch->round_failed : env->now_us - batch->prepared_us > LIFE_US)
         batch->phase = BATCH_OVER;
     else
-        s_begin (self, batch, BATCH_WAITS, means);
-    batch->repeated = true;
+        s_begin (self, batch, BATCH_WAITS, env);
+    batch->round_failed = true;
 }
 
 /*  All nodes have answered: begins the next phase. */
-static void s_advance (purges_t *self, purge_batch_t *batch, means_t *means)
+static void s_advance (purges_t *self, purge_batch_t *batch, repair_env_t *env)
 {
     assert (batch->awaited == 0);
     size_t count = batch->count;
     s_sift (self, batch);
     if (batch->by_age && batch->count == 0)
-        purge_pass_rest (&self->pass, count, means->now_us);
+        purge_pass_rest (&self->pass, count, env->now_us);
     batch_phase_t phase = batch->count == 0 ? BATCH_OVER : batch->phase;
     switch (phase) {
-    case BATCH_LOOKS: s_begin (self, batch, BATCH_PREPARES, means); break;
+    case BATCH_LOOKS: s_begin (self, batch, BATCH_PREPARES, env); break;
     case BATCH_PREPARES:
-        batch->prepared_us = means->now_us;
-        batch->due_us = means->now_us + LIMIT_PURGE_WAIT_MS * 1000ull;
-        s_begin (self, batch, BATCH_WAITS, means);
+        batch->prepared_us = env->now_us;
+        batch->due_us = env->now_us + LIMIT_PURGE_WAIT_MS * 1000ull;
+        s_begin (self, batch, BATCH_WAITS, env);
         break;
     case BATCH_CLEARS:
-        if (means->now_us - batch->asked_us > ROUND_US)
-            s_round_again (self, batch, means);
+        if (env->now_us - batch->asked_us > ROUND_US)
+            s_round_again (self, batch, env);
         else
-            s_begin (self, batch, BATCH_REMOVES, means);
+            s_begin (self, batch, BATCH_REMOVES, env);
         break;
-    case BATCH_REMOVES: s_begin (self, batch, BATCH_FINISHES, means); break;
+    case BATCH_REMOVES: s_begin (self, batch, BATCH_FINISHES, env); break;
     case BATCH_FINISHES:
         for (size_t i = 0; i < batch->count; i++)
             self->purged += batch->entries[i].aim == PURGE_FORGETS;
@@ -377,7 +377,7 @@ static void s_advance (purges_t *self, purge_batch_t *batch, means_t *means)
     case BATCH_OVER: batch->phase = BATCH_OVER; break;
     }
     if (batch->due_us < self->next_us || batch->phase == BATCH_OVER)
-        self->next_us = batch->phase == BATCH_OVER ? means->now_us : batch->due_us;
+        self->next_us = batch->phase == BATCH_OVER ? env->now_us : batch->due_us;
 }
 
 /*  Returns NULL if no answer of the node is awaited. */
@@ -414,25 +414,25 @@ static void s_note_folds (purge_batch_t *batch, const purge_reply_t *reply)
             continue;
         if (entry->hash == 0)
             entry->hash = digest;
-        batch->held[i] = batch->held[i] && digest != 0 && digest == entry->hash;
+        batch->unopposed[i] = batch->unopposed[i] && digest != 0 && digest == entry->hash;
     }
 }
 
 /*  Defers the keys that are not due at the owner that has answered. No answer is awaited. */
-static void s_defer (const purge_batch_t *batch, const purge_reply_t *reply, means_t *means)
+static void s_defer (const purge_batch_t *batch, const purge_reply_t *reply, repair_env_t *env)
 {
-    message_t *message = s_new_step (batch, PURGE_DEFER, means->ring);
+    message_t *message = s_new_step (batch, PURGE_DEFER, env->ring);
     purge_entry_list_t *list = &message->purge.entries;
     list->items = memory_new (batch->count, sizeof *list->items);
     for (size_t i = 0; i < reply->held.size; i++)
         if (reply->held.data[i] == PURGE_NOT_DUE)
             codec_copy (&purge_entry_schema, &batch->entries[i], &list->items[list->count++]);
-    effects_send (means->effects, (address_t){.role = ROLE_REPLICA}, &message);
+    effects_send (env->effects, (address_t){.role = ROLE_REPLICA}, &message);
 }
 
 /*  Takes a node's verdict on each key of the batch. */
 static void s_take_verdicts (purges_t *self, purge_batch_t *batch, asked_t *asked,
-                             const purge_reply_t *reply, means_t *means)
+                             const purge_reply_t *reply, repair_env_t *env)
 {
     assert (!asked->answered && batch->awaited > 0);
     assert (reply->held.size <= batch->count); /* s_judge_answer has refused any other size. */
@@ -443,14 +443,14 @@ static void s_take_verdicts (purges_t *self, purge_batch_t *batch, asked_t *aske
         uint8_t verdict = reply->held.data[i];
         lacks = lacks || (verdict == PURGE_DIFFERS && batch->entries[i].idle.count == 0);
         early = early || verdict == PURGE_NOT_DUE;
-        batch->held[i] = batch->held[i] && verdict == PURGE_AGREED;
+        batch->unopposed[i] = batch->unopposed[i] && verdict == PURGE_AGREED;
     }
     if (early && batch->by_age)
-        s_defer (batch, reply, means);
+        s_defer (batch, reply, env);
     if (lacks && (batch->by_age || batch->phase == BATCH_LOOKS) && asked->node != 0)
-        s_note_lacking (self, batch->partition, asked->node, means->ring);
+        s_note_lacking (self, batch->partition, asked->node, env->ring);
     if (--batch->awaited == 0)
-        s_advance (self, batch, means);
+        s_advance (self, batch, env);
 }
 
 typedef enum {
@@ -480,7 +480,7 @@ static purge_batch_t *s_find_batch (const purges_t *self, uint64_t request)
     return NULL;
 }
 
-void purge_answer (purges_t *self, const purge_reply_t *reply, uint64_t node, means_t *means)
+void purge_answer (purges_t *self, const purge_reply_t *reply, uint64_t node, repair_env_t *env)
 {
     purge_batch_t *batch = s_find_batch (self, reply->request);
     asked_t *asked = batch != NULL ? s_find_node (batch, node) : NULL;
@@ -488,18 +488,18 @@ void purge_answer (purges_t *self, const purge_reply_t *reply, uint64_t node, me
         return;
     assert (batch->phase != BATCH_WAITS); /* A waiting batch has no request. */
     switch (s_judge_answer (batch, asked, reply)) {
-    case ANSWER_VERDICTS: s_take_verdicts (self, batch, asked, reply, means); break;
+    case ANSWER_VERDICTS: s_take_verdicts (self, batch, asked, reply, env); break;
     case ANSWER_WANTS_KEYS:
         asked->keyless = false;
-        s_send (batch, asked, means);
+        s_send (batch, asked, env);
         break;
     case ANSWER_STALE: break;
     case ANSWER_REFUSED:
         if (batch->phase == BATCH_CLEARS)
-            s_round_again (self, batch, means);
+            s_round_again (self, batch, env);
         else
             batch->phase = BATCH_OVER;
-        self->next_us = means->now_us;
+        self->next_us = env->now_us;
         break;
     }
 }
@@ -524,13 +524,14 @@ static bytes_t s_busy_bits (const purges_t *self, uint32_t partitions)
 static size_t s_room (const purges_t *self, bool by_age)
 {
     if (by_age)
-        return self->window > self->aged ? self->window - self->aged : 0;
-    return self->count - self->aged < LIMIT_PURGE_BATCHES && self->bytes < LIMIT_PURGE_BYTES;
+        return self->window > self->by_age_count ? self->window - self->by_age_count : 0;
+    return self->count - self->by_age_count < LIMIT_PURGE_BATCHES &&
+           self->bytes < LIMIT_PURGE_BYTES;
 }
 
 /*  Begins a batch with the reply's keys that go by age, or with its others. It takes those keys. */
 static void s_begin_batch (purges_t *self, list_tombstones_reply_t *reply, bool by_age,
-                           means_t *means)
+                           repair_env_t *env)
 {
     purge_entry_list_t *entries = &reply->entries;
     purge_batch_t *batch = memory_new (1, sizeof *batch);
@@ -539,7 +540,7 @@ static void s_begin_batch (purges_t *self, list_tombstones_reply_t *reply, bool 
     batch->promise_us = reply->promise_us;
     batch->pass = self->pass.number;
     batch->entries = memory_new (entries->count, sizeof *batch->entries);
-    batch->held = memory_new (entries->count, sizeof *batch->held);
+    batch->unopposed = memory_new (entries->count, sizeof *batch->unopposed);
     for (purge_entry_t *entry = entries->items; entry < entries->items + entries->count; entry++) {
         if (entry->key.size == 0 || by_age != purge_entry_goes_by_age (entry))
             continue;
@@ -550,89 +551,89 @@ static void s_begin_batch (purges_t *self, list_tombstones_reply_t *reply, bool 
         batch->bytes += s_bytes (own);
     }
     self->bytes += batch->bytes;
-    for (uint8_t slot = 0; slot < ring_identity (means->ring)->n; slot++)
-        batch->versions[slot] = ring_slot (means->ring, batch->partition, slot)->version;
+    for (uint8_t slot = 0; slot < ring_identity (env->ring)->n; slot++)
+        batch->versions[slot] = ring_slot (env->ring, batch->partition, slot)->version;
     self->batches = memory_resize (self->batches, self->count + 1, sizeof (purge_batch_t *));
     self->batches[self->count++] = batch;
-    self->aged += by_age;
+    self->by_age_count += by_age;
     if (batch->count == 0) {
         s_destroy (self, self->count - 1);
         return;
     }
-    s_begin (self, batch, by_age ? BATCH_CLEARS : BATCH_LOOKS, means);
+    s_begin (self, batch, by_age ? BATCH_CLEARS : BATCH_LOOKS, env);
     if (batch->due_us < self->next_us)
         self->next_us = batch->due_us;
 }
 
-void purge_found (purges_t *self, list_tombstones_reply_t *reply, means_t *means)
+void purge_found (purges_t *self, list_tombstones_reply_t *reply, repair_env_t *env)
 {
-    if (!purge_pass_take (&self->pass, reply, means->now_us))
+    if (!purge_pass_take (&self->pass, reply, env->now_us))
         return;
     if (reply->entries.count == 0)
         return;
     self->found = true;
-    if (s_leads (means->ring, reply->partition, true))
-        s_begin_batch (self, reply, true, means);
-    if (s_room (self, false) > 0 && s_leads (means->ring, reply->partition, false))
-        s_begin_batch (self, reply, false, means);
+    if (s_leads (env->ring, reply->partition, true))
+        s_begin_batch (self, reply, true, env);
+    if (s_room (self, false) > 0 && s_leads (env->ring, reply->partition, false))
+        s_begin_batch (self, reply, false, env);
 }
 
 /*  Asks the replica here for the next keys, if the search is due and the limits allow it. */
-static void s_search (purges_t *self, means_t *means)
+static void s_search (purges_t *self, repair_env_t *env)
 {
     size_t room = s_room (self, true);
     uint64_t number = self->pass.number;
-    if (room == 0 || !purge_pass_is_due (&self->pass, means))
+    if (room == 0 || !purge_pass_is_due (&self->pass, env))
         return;
     if (self->pass.number != number)
         self->found = self->count > 0;
     purge_pass_ask (&self->pass, (uint32_t) room,
-                    s_busy_bits (self, ring_identity (means->ring)->partitions), means);
+                    s_busy_bits (self, ring_identity (env->ring)->partitions), env);
 }
 
 /* ---- time ---- */
 
 /*  Advances a batch whose timer is due. */
-static void s_tick (purges_t *self, purge_batch_t *batch, means_t *means)
+static void s_tick (purges_t *self, purge_batch_t *batch, repair_env_t *env)
 {
     if (batch->by_age)
         self->window = self->window / 2 > WINDOW_MIN ? self->window / 2 : WINDOW_MIN;
     if (batch->phase == BATCH_WAITS)
-        s_begin (self, batch, BATCH_CLEARS, means);
-    else if (batch->phase == BATCH_CLEARS && means->now_us - batch->asked_us > ROUND_US)
-        s_round_again (self, batch, means);
+        s_begin (self, batch, BATCH_CLEARS, env);
+    else if (batch->phase == BATCH_CLEARS && env->now_us - batch->asked_us > ROUND_US)
+        s_round_again (self, batch, env);
     else if (batch->tries == TRIES_COUNT)
         batch->phase = BATCH_OVER;
     else
-        s_ask (batch, means);
+        s_ask (batch, env);
 }
 
-void purge_pump (purges_t *self, means_t *means)
+void purge_pump (purges_t *self, repair_env_t *env)
 {
     if (self->paused)
         return;
-    if (!self->open) {
-        s_complain (self, means);
+    if (!self->all_reachable) {
+        s_complain (self, env);
         return;
     }
-    if (self->next_us <= means->now_us) {
+    if (self->next_us <= env->now_us) {
         self->next_us = UINT64_MAX;
         for (size_t i = self->count; i-- > 0;) {
             purge_batch_t *batch = self->batches[i];
-            if (batch->phase != BATCH_OVER && batch->due_us <= means->now_us)
-                s_tick (self, batch, means);
+            if (batch->phase != BATCH_OVER && batch->due_us <= env->now_us)
+                s_tick (self, batch, env);
             if (batch->phase == BATCH_OVER)
                 s_destroy (self, i);
             else if (batch->due_us < self->next_us)
                 self->next_us = batch->due_us;
         }
     }
-    s_search (self, means);
+    s_search (self, env);
 }
 
 uint64_t purge_wake_us (const purges_t *self, const ring_t *ring, uint64_t now_us)
 {
-    if (!self->open || self->paused)
+    if (!self->all_reachable || self->paused)
         return UINT64_MAX;
     uint64_t wake_us = purge_pass_wake_us (&self->pass, ring_identity (ring)->partitions, now_us);
     return wake_us < self->next_us ? wake_us : self->next_us;

@@ -27,15 +27,15 @@ typedef struct purge_batch purge_batch_t;
 typedef struct {
     purge_batch_t **batches; /* owned */
     size_t count;
-    size_t bytes;     /* of their keys */
-    size_t aged;      /* batches by age */
-    size_t window;    /* So many of those may be under way. It shrinks if answers are late. */
-    bool paused;      /* by an operator */
-    bool open;        /* all members are in reach and known */
-    uint64_t shut_us; /* when `open` became false */
-    uint64_t told_us; /* when a line was logged about that; 0: never */
-    uint64_t next_us; /* no batch is due before */
-    bool found;       /* the last search found tombstones */
+    size_t bytes;        /* of their keys */
+    size_t by_age_count; /* the number of `batches` that purge by age */
+    size_t window; /* So many batches by age may be under way. It shrinks if answers are late. */
+    bool paused;   /* by an operator */
+    bool all_reachable;      /* all members are in reach and known */
+    uint64_t unreachable_us; /* when `all_reachable` became false */
+    uint64_t logged_us;      /* when a line was logged about members out of reach; 0: never */
+    uint64_t next_us;        /* no batch is due before */
+    bool found;              /* the last search found tombstones */
 
     purge_pass_t pass;
     uint64_t purged; /* keys, since the process started */
@@ -51,11 +51,11 @@ void purge_follow (purges_t *self, const ring_t *ring, uint64_t now_us);
 void purge_pause (purges_t *self, bool paused);
 
 /*  Take a list_tombstones_reply, which is emptied, and a purge_reply of `node` (0: this node). */
-void purge_found (purges_t *self, list_tombstones_reply_t *reply, means_t *means);
-void purge_answer (purges_t *self, const purge_reply_t *reply, uint64_t node, means_t *means);
+void purge_found (purges_t *self, list_tombstones_reply_t *reply, repair_env_t *env);
+void purge_answer (purges_t *self, const purge_reply_t *reply, uint64_t node, repair_env_t *env);
 
 /*  Sends the requests that are due; `purge_wake_us` is when the next tick is due. */
-void purge_pump (purges_t *self, means_t *means);
+void purge_pump (purges_t *self, repair_env_t *env);
 uint64_t purge_wake_us (const purges_t *self, const ring_t *ring, uint64_t now_us);
 
 #endif

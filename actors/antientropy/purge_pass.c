@@ -7,8 +7,8 @@
 
 void purge_pass_stop (purge_pass_t *self)
 {
-    self->asked = 0;
-    self->passing = false;
+    self->request = 0;
+    self->running = false;
     bytes_clear (&self->after);
 }
 
@@ -21,53 +21,53 @@ static uint64_t s_left_us (const purge_pass_t *self, uint32_t partitions)
 /*  When the next request is due. */
 static uint64_t s_due_us (const purge_pass_t *self, uint32_t partitions)
 {
-    uint64_t due_us = self->end_us - (self->passing ? s_left_us (self, partitions) : 0);
+    uint64_t due_us = self->end_us - (self->running ? s_left_us (self, partitions) : 0);
     return due_us > self->rest_us ? due_us : self->rest_us;
 }
 
-bool purge_pass_is_due (purge_pass_t *self, const means_t *means)
+bool purge_pass_is_due (purge_pass_t *self, const repair_env_t *env)
 {
-    uint32_t partitions = ring_identity (means->ring)->partitions;
-    if (self->asked != 0 && self->asked_due_us <= means->now_us)
+    uint32_t partitions = ring_identity (env->ring)->partitions;
+    if (self->request != 0 && self->request_due_us <= env->now_us)
         purge_pass_stop (self);
-    if (self->asked != 0 || s_due_us (self, partitions) > means->now_us)
+    if (self->request != 0 || s_due_us (self, partitions) > env->now_us)
         return false;
-    if (!self->passing) {
+    if (!self->running) {
         self->number++;
-        self->passing = true;
-        self->end_us = means->now_us + s_left_us (self, partitions);
+        self->running = true;
+        self->end_us = env->now_us + s_left_us (self, partitions);
     }
     return true;
 }
 
-void purge_pass_ask (purge_pass_t *self, uint32_t replies, bytes_t busy, means_t *means)
+void purge_pass_ask (purge_pass_t *self, uint32_t replies, bytes_t busy, repair_env_t *env)
 {
-    uint32_t partitions = ring_identity (means->ring)->partitions;
-    uint64_t left_us = self->end_us > means->now_us ? self->end_us - means->now_us : 0;
+    uint32_t partitions = ring_identity (env->ring)->partitions;
+    uint64_t left_us = self->end_us > env->now_us ? self->end_us - env->now_us : 0;
     message_t *message = message_new (MESSAGE_list_tombstones);
-    self->asked = in_flight_request (means->in_flight);
-    self->asked_due_us = means->now_us + SEARCH_US;
+    self->request = in_flight_request (env->in_flight);
+    self->request_due_us = env->now_us + SEARCH_US;
     message->list_tombstones =
-        (list_tombstones_t){.request = self->asked,
+        (list_tombstones_t){.request = self->request,
                             .partition = self->partition,
                             .after = bytes_copy (self->after.data, self->after.size),
                             .busy = busy,
                             .more = replies - 1,
                             .until = (uint32_t) ((PASS_US - left_us) * partitions / PASS_US)};
-    effects_send_here (means->effects, ROLE_REPLICA, &message);
+    effects_send_here (env->effects, ROLE_REPLICA, &message);
 }
 
 bool purge_pass_take (purge_pass_t *self, list_tombstones_reply_t *reply, uint64_t now_us)
 {
-    if (self->asked == 0 || reply->request != self->asked)
+    if (self->request == 0 || reply->request != self->request)
         return false;
-    self->asked = reply->goes_on ? self->asked : 0;
-    self->asked_due_us = now_us + SEARCH_US;
+    self->request = reply->goes_on ? self->request : 0;
+    self->request_due_us = now_us + SEARCH_US;
     self->partition = reply->ended ? 0 : reply->next;
     bytes_clear (&self->after);
     if (!reply->ended)
         self->after = bytes_take (&reply->after);
-    self->passing = !reply->ended;
+    self->running = !reply->ended;
     return true;
 }
 
@@ -78,8 +78,8 @@ void purge_pass_rest (purge_pass_t *self, size_t keys, uint64_t now_us)
 
 uint64_t purge_pass_wake_us (const purge_pass_t *self, uint32_t partitions, uint64_t now_us)
 {
-    if (self->asked != 0)
-        return self->asked_due_us > now_us ? self->asked_due_us : UINT64_MAX;
+    if (self->request != 0)
+        return self->request_due_us > now_us ? self->request_due_us : UINT64_MAX;
     uint64_t due_us = s_due_us (self, partitions);
     return due_us > now_us ? due_us : UINT64_MAX;
 }

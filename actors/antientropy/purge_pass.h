@@ -10,23 +10,23 @@
 
 /*  Zeroed: the first pass is due. */
 typedef struct {
-    uint64_t asked; /* request of the search; 0: none */
-    uint64_t asked_due_us;
-    uint64_t end_us;    /* when the pass is to end, and the next one to begin */
-    uint64_t rest_us;   /* No request is sent before this time. */
-    bool passing;       /* a pass is under way, and continues at ... */
-    uint32_t partition; /* ... this partition, ... */
-    bytes_t after;      /* ... behind this key; owned */
+    uint64_t request; /* of the search; 0: none */
+    uint64_t request_due_us;
+    uint64_t end_us;  /* when the pass is to end, and the next one to begin */
+    uint64_t rest_us; /* No request is sent before this time. */
+    bool running;
+    uint32_t partition; /* where a running pass continues */
+    bytes_t after;      /* The pass continues behind this key. Owned. */
     uint64_t number;    /* of the pass */
 } purge_pass_t;
 
-/*  Breaks the pass off. The next one begins at the same partition, so that each gets its turn. */
+/*  Breaks the pass off. The next one begins at the same partition, so that none is left out. */
 void purge_pass_stop (purge_pass_t *self);
 
 /*  Returns true if a request is due. It may begin the next pass. */
-bool purge_pass_is_due (purge_pass_t *self, const means_t *means);
-/*  Sends that request, for at most `replies` replies. Takes `busy`. */
-void purge_pass_ask (purge_pass_t *self, uint32_t replies, bytes_t busy, means_t *means);
+bool purge_pass_is_due (purge_pass_t *self, const repair_env_t *env);
+/*  Sends the request that is due, for at most `replies` replies. Takes `busy`. */
+void purge_pass_ask (purge_pass_t *self, uint32_t replies, bytes_t busy, repair_env_t *env);
 /*  Takes the position of a reply. Returns false if that reply is not awaited. */
 bool purge_pass_take (purge_pass_t *self, list_tombstones_reply_t *reply, uint64_t now_us);
 

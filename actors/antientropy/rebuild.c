@@ -32,7 +32,7 @@ size_t rebuild_lacking (const rebuild_t *self)
 {
     size_t count = 0;
     for (size_t i = 0; i < self->count; i++)
-        count += !self->slots[i].comes && !self->slots[i].closes && !self->slots[i].settles;
+        count += !self->slots[i].incoming && !self->slots[i].closes && !self->slots[i].settles;
     return count;
 }
 
@@ -61,19 +61,20 @@ static void s_publish (const rebuild_t *self, const recovery_t *recovery, const 
     GIVE (transfer_event, &event, time, wall_ms);
     GIVE (transfer_event, &event, partition, recovery->partition);
     GIVE (transfer_event, &event, slot, recovery->here);
-    bytes_t own = bytes_text (self->name), other = ring_name (ring, recovery->from);
+    bytes_t own = bytes_text (self->name), other = ring_name (ring, recovery->source);
     GIVE (transfer_event, &event, from, recovery->closes ? own : other);
     GIVE (transfer_event, &event, to, recovery->closes ? other : own);
     GIVE (transfer_event, &event, phase, bytes_text (phase));
-    GIVE (transfer_event, &event, done, recovery->done + recovery->now);
-    GIVE (transfer_event, &event, total, recovery->done + recovery->now + recovery->left);
+    GIVE (transfer_event, &event, done, recovery->done_keys + recovery->running_keys);
+    GIVE (transfer_event, &event, total,
+          recovery->done_keys + recovery->running_keys + recovery->left_keys);
     effects_publish (effects, "transfer", &transfer_event_schema, &event);
 }
 
 /*  The phase's name in the `transfer` event. */
 static const char *s_phase (const recovery_t *recovery)
 {
-    return recovery->comes ? "stream" : recovery->closes ? "close" : "rebuild";
+    return recovery->incoming ? "stream" : recovery->closes ? "close" : "rebuild";
 }
 
 void rebuild_publish (rebuild_t *self, const ring_t *ring, uint64_t wall_ms, effects_t *effects)
@@ -89,13 +90,13 @@ void rebuild_report (const rebuild_t *self, rebuilding_list_t *slots)
     slots->count = self->count;
     for (size_t i = 0; i < self->count; i++) {
         const recovery_t *recovery = &self->slots[i];
-        uint64_t done = recovery->done + recovery->now;
+        uint64_t done = recovery->done_keys + recovery->running_keys;
         slots->items[i] =
             (rebuilding_t){.id = {.partition = recovery->partition, .slot = recovery->here},
-                           .from = recovery->running ? recovery->from : 0,
+                           .from = recovery->running ? recovery->source : 0,
                            .done = done,
-                           .total = done + recovery->left,
-                           .waits = recovery->running ? 0 : recovery->waits};
+                           .total = done + recovery->left_keys,
+                           .waits = recovery->running ? 0 : recovery->awaited_member};
     }
 }
 
@@ -113,10 +114,10 @@ static bool s_closes (const ring_t *ring, const slot_t *slot)
     return slot->owner == ring_self (ring) && !row_serves (slot) && slot->phase == SLOT_READY;
 }
 
-mend_t rebuild_mend (rebuild_t *self, const pair_t *pair)
+direction_t rebuild_direction (rebuild_t *self, const pair_t *pair)
 {
     const recovery_t *recovery = s_find (self, pair->partition);
-    return recovery->closes || recovery->hands ? MEND_THERE : MEND_HERE;
+    return recovery->closes || recovery->hands_over ? DIRECTION_PUSH : DIRECTION_PULL;
 }
 
 /*  This node's slot, if it has to make the passes of a change of voters; otherwise NULL. */
@@ -160,9 +161,9 @@ static bool s_any_clears_out (const ring_t *ring)
  *  owner that was merged before. */
 static void s_await (recovery_t *recovery, bool awaits)
 {
-    if (recovery->awaits && !awaits)
+    if (recovery->awaits_leaver && !awaits)
         recovery->merged = 0;
-    recovery->awaits = awaits;
+    recovery->awaits_leaver = awaits;
 }
 
 void rebuild_follow (rebuild_t *self, const ring_t *ring, const event_t *event, effects_t *effects)
@@ -186,7 +187,7 @@ void rebuild_follow (rebuild_t *self, const ring_t *ring, const event_t *event, 
             *recovery = (recovery_t){.partition = p,
                                      .here = slot->slot,
                                      .phase = slot->phase,
-                                     .comes = s_comes (ring, slot),
+                                     .incoming = s_comes (ring, slot),
                                      .closes = s_closes (ring, slot),
                                      .settles = settling != NULL,
                                      .stages = ring_stages (ring, p),
@@ -205,7 +206,7 @@ void rebuild_follow (rebuild_t *self, const ring_t *ring, const event_t *event, 
         if (old->closes ? slot->owner == 0
                         : slot->owner == ring_self (ring) && slot_is_whole (slot))
             s_publish (self, old, ring, "done", event->wall_ms, effects);
-        else if (old->comes && !s_comes (ring, slot))
+        else if (old->incoming && !s_comes (ring, slot))
             s_publish (self, old, ring, "aborted", event->wall_ms, effects);
     }
     rebuild_clear (&former);
@@ -298,7 +299,7 @@ static need_t s_need (const recovery_t *recovery, const ring_t *ring, uint8_t sl
         return NEED_NONE;
     if (recovery->settles) {
         bool votes = voters_include (voters_of (rows, ring_identity (ring)->n), rows[slot].region);
-        return votes || !recovery->hands ? NEED_ALWAYS : NEED_NONE;
+        return votes || !recovery->hands_over ? NEED_ALWAYS : NEED_NONE;
     }
     bool any = false, all = true;
     for (uint8_t i = 0; i < ring_identity (ring)->n && rows[slot].region != region; i++)
@@ -313,7 +314,7 @@ static need_t s_need (const recovery_t *recovery, const ring_t *ring, uint8_t sl
 static obstacle_t s_obstacle (const recovery_t *recovery, const ring_t *ring, uint64_t now_us,
                               uint8_t *there)
 {
-    if (recovery->comes)
+    if (recovery->incoming)
         return s_obstacle_to_come (recovery, ring, there);
     uint8_t n = ring_identity (ring)->n;
     bool calm = ring_heard_near (ring) || now_us - recovery->since_us >= PATIENCE_US;
@@ -339,7 +340,7 @@ static obstacle_t s_obstacle (const recovery_t *recovery, const ring_t *ring, ui
     if (recovery->phase == SLOT_DOUBT)
         waits = waits || !calm;
     else if (!recovery->settles)
-        waits = waits || recovery->awaits || s_lacks_peers (recovery, ring);
+        waits = waits || recovery->awaits_leaver || s_lacks_peers (recovery, ring);
     return waits ? OBSTACLE_WAIT : OBSTACLE_NONE;
 }
 
@@ -348,9 +349,9 @@ static obstacle_t s_advance (recovery_t *recovery, const ring_t *ring, uint64_t 
                              uint8_t *there)
 {
     obstacle_t obstacle = s_obstacle (recovery, ring, now_us, there);
-    if (obstacle != OBSTACLE_NONE || !recovery->settles || recovery->hands)
+    if (obstacle != OBSTACLE_NONE || !recovery->settles || recovery->hands_over)
         return obstacle;
-    recovery->hands = true;
+    recovery->hands_over = true;
     recovery->merged = 0;
     return s_obstacle (recovery, ring, now_us, there);
 }
@@ -360,8 +361,8 @@ static uint64_t s_missing (const recovery_t *recovery, const ring_t *ring)
 {
     for (uint8_t slot = 0; slot < ring_identity (ring)->n; slot++) {
         uint64_t owner = ring_slot (ring, recovery->partition, slot)->owner;
-        bool wanted =
-            recovery->comes ? slot == recovery->here : s_need (recovery, ring, slot) == NEED_ALWAYS;
+        bool wanted = recovery->incoming ? slot == recovery->here
+                                         : s_need (recovery, ring, slot) == NEED_ALWAYS;
         if (wanted && owner != 0 && (recovery->merged >> slot & 1) == 0 &&
             !ring_reachable (ring, owner))
             return owner;
@@ -385,7 +386,7 @@ static pair_t s_begin (rebuild_t *self, recovery_t *recovery, const ring_t *ring
 {
     recovery->running = true;
     recovery->needs = 0;
-    recovery->from = ring_slot (ring, recovery->partition, there)->owner;
+    recovery->source = ring_slot (ring, recovery->partition, there)->owner;
     self->running++;
     if (!recovery->begun)
         s_publish (self, recovery, ring, s_phase (recovery), wall_ms, effects);
@@ -393,7 +394,7 @@ static pair_t s_begin (rebuild_t *self, recovery_t *recovery, const ring_t *ring
     return (pair_t){.partition = recovery->partition,
                     .here = recovery->here,
                     .there = there,
-                    .peer = recovery->from};
+                    .peer = recovery->source};
 }
 
 bool rebuild_next (rebuild_t *self, const ring_t *ring, const event_t *event, unsigned room,
@@ -416,12 +417,12 @@ bool rebuild_next (rebuild_t *self, const ring_t *ring, const event_t *event, un
             uint8_t there = 0;
             looks++;
             obstacle_t obstacle = s_advance (recovery, ring, now_us, &there);
-            recovery->waits = obstacle == OBSTACLE_WAIT ? s_missing (recovery, ring) : 0;
+            recovery->awaited_member = obstacle == OBSTACLE_WAIT ? s_missing (recovery, ring) : 0;
             if (obstacle != OBSTACLE_MERGE)
                 recovery->needs = 0;
-            else if (recovery->comes) /* its owner answers the reads meanwhile */
-                recovery->needs = ROOM_LANE;
-            unsigned needs = recovery->needs != 0 ? recovery->needs : ROOM_TRIAL | ROOM_LANE;
+            else if (recovery->incoming) /* its owner answers the reads meanwhile */
+                recovery->needs = ROOM_LARGE;
+            unsigned needs = recovery->needs != 0 ? recovery->needs : ROOM_TRIAL | ROOM_LARGE;
             if (obstacle == OBSTACLE_MERGE && (needs & room) != 0) {
                 *pair = s_begin (self, recovery, ring, there, event->wall_ms, effects);
                 return true;
@@ -453,8 +454,8 @@ void rebuild_moved (rebuild_t *self, const pair_t *pair, uint64_t keys, uint64_t
     recovery_t *recovery = s_find (self, pair->partition);
     if (recovery == NULL || !recovery->running)
         return;
-    recovery->now = keys;
-    recovery->left = left;
+    recovery->running_keys = keys;
+    recovery->left_keys = left;
 }
 
 void rebuild_ended (rebuild_t *self, const pair_t *pair, uint64_t version, uint64_t keys,
@@ -465,8 +466,8 @@ void rebuild_ended (rebuild_t *self, const pair_t *pair, uint64_t version, uint6
         return;
     recovery->running = false;
     self->running--;
-    recovery->done += keys;
-    recovery->now = recovery->left = 0;
+    recovery->done_keys += keys;
+    recovery->running_keys = recovery->left_keys = 0;
     if (merged)
         recovery->merged |= (uint16_t) (1u << pair->there);
     recovery->due_us = now_us + (merged ? 0 : AGAIN_US);

@@ -6,7 +6,7 @@
  *  no other has. Slots in REBUILD count too, so rebuilds never wait for each other. A slot counts
  *  as vacant only after each member has shown its table. A leaving member hands the data of a
  *  vacated slot to the other owners. The rebuild waits until it has left, and then merges again.
- *  The nearest owner is merged first, so that little data comes from the far ones.
+ *  The nearest owner is merged first, so that little data comes from the distant ones.
  *
  *  A slot in DOUBT lacks at most the last writes before a crash. It skips unreachable owners.
  *
@@ -29,35 +29,35 @@
  *  The author of a change of voters (core/voters.h) does both. It merges from all owners, and then
  *  hands the result to those of the voters. No event reports that. */
 
-/*  Bits for the kinds of comparison that may begin. Few large copies run at once, each in a lane. A
- *  slot that answers no reads does not wait for a lane to learn what it lacks: it is compared
- *  as a trial. If no leaf differs, that is all. If few do, the copy is small and needs no lane.
- *  Otherwise the slot is put off until a lane is free. */
-enum { ROOM_TRIAL = 1, ROOM_SMALL = 2, ROOM_LANE = 4 };
+/*  Bits for the kinds of comparison that may begin. Few large copies run at once. A slot that
+ *  answers no reads need not wait for them to learn what it lacks: it is compared as a trial. If no
+ *  leaf differs, that is all. If few do, the copy is small, and goes on beside the large ones.
+ *  Otherwise the slot is put off until a large copy may begin. */
+enum { ROOM_TRIAL = 1, ROOM_SMALL = 2, ROOM_LARGE = 4 };
 
 /*  A slot of ours that is being rebuilt, that closes, that comes to us, or that settles voters. */
 typedef struct {
     uint32_t partition;
     uint8_t here;
-    uint8_t phase;   /* of the slot */
-    bool comes;      /* the slot moves here: another node still owns it */
-    uint16_t merged; /* a bit for each slot whose content is in ours */
-    bool closes;     /* the slot is handed over: `merged` are those that have its content */
-    bool settles;    /* it is READY, and makes the passes of a change of voters */
-    bool hands;      /* It is in the second pass, so `merged` is as for `closes`. */
-    bool awaits;     /* a leaving member may hold data that the owners lack */
-    bool running;    /* a comparison is under way */
-    bool begun;      /* its first `transfer` event is published */
-    uint8_t needs;   /* it was put off until there is one of these ROOM_ bits; 0: it was not */
-    uint32_t stages; /* of the partition */
+    uint8_t phase;      /* of the slot */
+    bool incoming;      /* the slot moves here: another node still owns it */
+    uint16_t merged;    /* a bit for each slot whose content is in ours */
+    bool closes;        /* the slot is handed over: `merged` are those that have its content */
+    bool settles;       /* it is READY, and makes the passes of a change of voters */
+    bool hands_over;    /* It is in the second pass, so `merged` is as for `closes`. */
+    bool awaits_leaver; /* a leaving member may hold data that the owners lack */
+    bool running;       /* a comparison is under way */
+    bool begun;         /* its first `transfer` event is published */
+    uint8_t needs;      /* it was put off until there is one of these ROOM_ bits; 0: it was not */
+    uint32_t stages;    /* of the partition */
     uint64_t version;
     uint64_t since_us;
-    uint64_t due_us; /* when the slot is examined next */
-    uint64_t from;   /* the present or last source; 0: none yet */
-    uint64_t waits;  /* a needed member that is unreachable; 0: none */
-    uint64_t done;   /* keys merged, in comparisons that are over */
-    uint64_t now;    /* keys merged by the present comparison */
-    uint64_t left;   /* differing keys that are not merged yet */
+    uint64_t due_us;         /* when the slot is examined next */
+    uint64_t source;         /* the present or last one; 0: none yet */
+    uint64_t awaited_member; /* a needed member that is unreachable; 0: none */
+    uint64_t done_keys;      /* merged in comparisons that are over */
+    uint64_t running_keys;   /* merged by the present comparison */
+    uint64_t left_keys;      /* that differ, and are not merged yet */
 } recovery_t;
 
 typedef struct {
@@ -76,17 +76,17 @@ void rebuild_clear (rebuild_t *self);
 /*  How many slots of ours are not READY. */
 size_t rebuild_lacking (const rebuild_t *self);
 
-/*  After a new ring. Publishes `transfer` (done) for slots that have become READY. Here and below,
- *  only the time of `event` is used. */
+/*  After a new ring. Publishes `transfer` (done) for slots that have become READY. In each function
+ *  of this module, only the time of `event` is used. */
 void rebuild_follow (rebuild_t *self, const ring_t *ring, const event_t *event, effects_t *effects);
 
 /*  Finds the next pair to compare one way; its slot is skipped until rebuild_ended. Returns false
  *  if there is none: `next_us` tells when to call again. Reports complete slots to gossip.
- *  `room` has ROOM_ bits. With neither ROOM_TRIAL nor ROOM_LANE, `next_us` does not count. */
+ *  `room` has ROOM_ bits. With neither ROOM_TRIAL nor ROOM_LARGE, `next_us` does not count. */
 bool rebuild_next (rebuild_t *self, const ring_t *ring, const event_t *event, unsigned room,
                    pair_t *pair, effects_t *effects);
 /*  The direction in which to compare such a pair. */
-mend_t rebuild_mend (rebuild_t *self, const pair_t *pair);
+direction_t rebuild_direction (rebuild_t *self, const pair_t *pair);
 
 /*  A trial has found differences, and ends. The slot waits for one of the ROOM_ bits `needs`. */
 void rebuild_put_off (rebuild_t *self, const pair_t *pair, unsigned needs);

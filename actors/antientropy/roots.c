@@ -9,31 +9,31 @@
 #define ANSWER_US 2000000u
 #define ROOT_BYTES 16u
 
-void roots_ask (root_query_t *self, pair_t **pairs_p, size_t count, means_t *means)
+void roots_ask (root_query_t *self, pair_t **pairs_p, size_t count, repair_env_t *env)
 {
     roots_clear (self);
     self->pairs = *pairs_p;
     *pairs_p = NULL;
     self->count = count;
     self->peer = self->pairs[0].peer;
-    self->asked = in_flight_request (means->in_flight);
-    self->due_us = means->now_us + ANSWER_US;
+    self->request = in_flight_request (env->in_flight);
+    self->due_us = env->now_us + ANSWER_US;
     for (unsigned side = 0; side < SIDES; side++) {
         message_t *message = message_new (MESSAGE_roots);
-        message->roots.request = self->asked;
+        message->roots.request = self->request;
         slot_id_list_t *ids = &message->roots.ids;
         ids->items = memory_new (count, sizeof *ids->items);
         ids->count = count;
         for (size_t i = 0; i < count; i++)
             ids->items[i] = pair_slot (&self->pairs[i], side);
-        effects_send (means->effects, pair_replica (&self->pairs[0], side), &message);
+        effects_send (env->effects, pair_replica (&self->pairs[0], side), &message);
     }
-    rate_limit_spend (&means->in_flight->rate_limit, ROOT_BYTES * count, means->now_us);
+    rate_limit_spend (&env->in_flight->rate_limit, ROOT_BYTES * count, env->now_us);
 }
 
 bool roots_answer (root_query_t *self, roots_reply_t *reply, unsigned side)
 {
-    if (self->peer == 0 || reply->request != self->asked || self->answered[side])
+    if (self->peer == 0 || reply->request != self->request || self->answered[side])
         return false;
     self->answered[side] = true;
     self->roots[side] = reply->roots;

@@ -13,8 +13,8 @@ typedef enum {
 } root_result_t;
 
 typedef struct {
-    uint64_t peer;  /* 0: no comparison is on */
-    uint64_t asked; /* the request */
+    uint64_t peer; /* 0: no comparison is on */
+    uint64_t request;
     uint64_t due_us;
     pair_t *pairs; /* owned, as are the answers */
     size_t count;
@@ -24,7 +24,7 @@ typedef struct {
 
 /*  Asks both replicas for the roots of these pairs, all with one peer, at most LIMIT_ROOTS_COUNT.
  *  Takes the list. */
-void roots_ask (root_query_t *self, pair_t **pairs_p, size_t count, means_t *means);
+void roots_ask (root_query_t *self, pair_t **pairs_p, size_t count, repair_env_t *env);
 /*  Takes a roots_reply from that side. Returns whether both have answered. */
 bool roots_answer (root_query_t *self, roots_reply_t *reply, unsigned side);
 /*  The result for one pair, when both have answered or the request was given up. */

@@ -7,15 +7,15 @@
 #include "messages/memory.h"
 
 #define TENTH_US 100000u
-#define OUT UINT32_MAX         /* schedule_turn_t.due of a pair that is being compared */
-#define NEVER (UINT32_MAX - 1) /* ... of a pair that the other owner begins */
-#define SURE UINT32_MAX /* This value in schedule_turn_t.doubt means that there is no doubt. */
+#define IN_COMPARISON UINT32_MAX /* schedule_pair_t.due of a pair that is being compared */
+#define NEVER (UINT32_MAX - 1)   /* `due` of a pair that the other owner begins */
+#define NO_DOUBT UINT32_MAX /* This value in schedule_pair_t.doubt means that there is no doubt. */
 #define SOON_US 1000000u
 #define AFTER_YOU_US 3000000u /* for the other owner to begin, if it saw the same change */
 #define WAIT_US 4000000u      /* All members hear of a backlog of hints within this time. */
 #define RETRY_US 1000000u
 #define RETRY_MAX_US 60000000u
-#define LOOKS_COUNT 65536u /* turns that one step examines */
+#define LOOKS_COUNT 65536u /* pairs that one step examines */
 #define AHEAD_SHARE 20u    /* a query includes pairs due within this share of the interval */
 
 /* ---- life ---- */
@@ -27,14 +27,14 @@ void schedule_init (schedule_t *self, rng_t rng, uint32_t interval_s, uint64_t n
     self->interval_us = (uint64_t) (interval_s > 0 ? interval_s : 1) * 1000000;
     self->begun_us = now_us;
     self->next_us = UINT64_MAX;
-    self->earliest = OUT;
+    self->earliest = IN_COMPARISON;
 }
 
 void schedule_clear (schedule_t *self)
 {
-    free (self->turns);
+    free (self->pairs);
     free (self->peers);
-    self->turns = NULL;
+    self->pairs = NULL;
     self->peers = NULL;
     self->count = self->peers_count = 0;
 }
@@ -44,7 +44,7 @@ void schedule_clear (schedule_t *self)
 static uint32_t s_tenths (const schedule_t *self, uint64_t at_us)
 {
     uint64_t tenths = at_us > self->begun_us ? (at_us - self->begun_us) / TENTH_US : 0;
-    return tenths < OUT ? (uint32_t) tenths : OUT - 1;
+    return tenths < IN_COMPARISON ? (uint32_t) tenths : IN_COMPARISON - 1;
 }
 
 static uint64_t s_time_us (const schedule_t *self, uint32_t tenths)
@@ -74,32 +74,33 @@ static uint32_t s_soon (schedule_t *self, uint64_t now_us)
 
 static int s_by_node (const void *a, const void *b)
 {
-    const fellow_owner_t *one = a, *other = b;
+    const schedule_peer_t *one = a, *other = b;
     return (one->node > other->node) - (one->node < other->node);
 }
 
-static fellow_owner_t *s_find_peer (fellow_owner_t *peers, size_t count, uint64_t node)
+static schedule_peer_t *s_find_peer (schedule_peer_t *peers, size_t count, uint64_t node)
 {
-    fellow_owner_t key = {.node = node};
+    schedule_peer_t key = {.node = node};
     return count == 0 ? NULL : bsearch (&key, peers, count, sizeof *peers, s_by_node);
 }
 
 /*  Lists the other members. A member that was listed already keeps its state. */
-static fellow_owner_t *s_list_peers (const schedule_t *self, const ring_t *ring, size_t *count)
+static schedule_peer_t *s_list_peers (const schedule_t *self, const ring_t *ring, size_t *count)
 {
     size_t members_count;
     const member_t *members = ring_members (ring, &members_count);
-    fellow_owner_t *peers = memory_new (members_count, sizeof *peers);
+    schedule_peer_t *peers = memory_new (members_count, sizeof *peers);
     *count = 0;
     for (size_t i = 0; i < members_count; i++) {
         if (members[i].state > MEMBER_LEAVING || members[i].node == ring_self (ring))
             continue;
-        const fellow_owner_t *known = s_find_peer (self->peers, self->peers_count, members[i].node);
-        peers[(*count)++] = known != NULL
-                                ? *known
-                                : (fellow_owner_t){.node = members[i].node,
-                                                   .region = region_id (members[i].region),
-                                                   .ours = members[i].node > ring_self (ring)};
+        const schedule_peer_t *known =
+            s_find_peer (self->peers, self->peers_count, members[i].node);
+        peers[(*count)++] =
+            known != NULL ? *known
+                          : (schedule_peer_t){.node = members[i].node,
+                                              .region = region_id (members[i].region),
+                                              .begins_here = members[i].node > ring_self (ring)};
     }
     if (*count > 1)
         qsort (peers, *count, sizeof *peers, s_by_node);
@@ -135,7 +136,7 @@ static void s_find_guests (schedule_t *self, const ring_t *ring)
 
 static bool s_writes_here (const schedule_t *self, const ring_t *ring, const member_t *member)
 {
-    const fellow_owner_t *peer = s_find_peer (self->peers, self->peers_count, member->node);
+    const schedule_peer_t *peer = s_find_peer (self->peers, self->peers_count, member->node);
     return region_id (member->region) == ring_region (ring) || (peer != NULL && peer->guest);
 }
 
@@ -143,26 +144,26 @@ static void s_hear_near (schedule_t *self, const ring_t *ring, uint64_t now_us)
 {
     size_t count;
     const member_t *members = ring_members (ring, &count);
-    uint64_t near = 0;
+    uint64_t hash = 0;
     for (size_t i = 0; i < count; i++)
         if (s_writes_here (self, ring, &members[i]))
-            near += (members[i].node | 1) * (2 * members[i].version + members[i].reachable);
+            hash += (members[i].node | 1) * (2 * members[i].version + members[i].reachable);
         else if (members[i].state > MEMBER_LEAVING)
-            near += members[i].node | 1;
-    if (near == self->near)
+            hash += members[i].node | 1;
+    if (hash == self->loss_hash)
         return;
-    self->near = near;
-    self->lost = s_tenths (self, now_us);
-    self->news = true;
+    self->loss_hash = hash;
+    self->last_loss = s_tenths (self, now_us);
+    self->has_new_doubts = true;
     for (size_t i = 0; i < self->count; i++) {
-        schedule_turn_t *turn = &self->turns[i];
-        if (self->peers[turn->peer].region == ring_region (ring))
+        schedule_pair_t *scheduled = &self->pairs[i];
+        if (self->peers[scheduled->peer].region == ring_region (ring))
             continue;
-        if (turn->doubt == SURE)
-            turn->doubt = self->lost;
-        turn->failures = 0;
-        if (turn->due != OUT && turn->ready)
-            turn->due = s_after (self, now_us, 1);
+        if (scheduled->doubt == NO_DOUBT)
+            scheduled->doubt = self->last_loss;
+        scheduled->failures = 0;
+        if (scheduled->due != IN_COMPARISON && scheduled->ready)
+            scheduled->due = s_after (self, now_us, 1);
     }
 }
 
@@ -170,13 +171,13 @@ void schedule_report (schedule_t *self, repair_progress_t *progress)
 {
     region_lag_list_t *doubts = &progress->doubts;
     progress->version = self->version;
-    self->news = false;
-    for (size_t i = 0; self->near != 0 && i < self->count; i++) {
-        const schedule_turn_t *turn = &self->turns[i];
-        if (turn->doubt == SURE)
+    self->has_new_doubts = false;
+    for (size_t i = 0; self->loss_hash != 0 && i < self->count; i++) {
+        const schedule_pair_t *scheduled = &self->pairs[i];
+        if (scheduled->doubt == NO_DOUBT)
             continue;
-        const region_lag_t doubt = {.region = self->peers[turn->peer].region,
-                                    .since_us = s_time_us (self, turn->doubt)};
+        const region_lag_t doubt = {.region = self->peers[scheduled->peer].region,
+                                    .since_us = s_time_us (self, scheduled->doubt)};
         size_t at = 0;
         while (at < doubts->count && doubts->items[at].region != doubt.region)
             at++;
@@ -198,37 +199,38 @@ void schedule_hear (schedule_t *self, const ring_t *ring, uint64_t now_us)
     const member_t *members = ring_members (ring, &members_count);
     bool any = false;
     for (size_t i = 0; i < members_count; i++) {
-        fellow_owner_t *peer = s_find_peer (self->peers, self->peers_count, members[i].node);
+        schedule_peer_t *peer = s_find_peer (self->peers, self->peers_count, members[i].node);
         if (peer == NULL)
             continue;
         bool back = !peer->reachable;
-        bool changed = peer->ours ? back || peer->nonce != members[i].nonce : back && peer->met;
+        bool changed = peer->begins_here ? back || peer->nonce != members[i].nonce
+                                         : back && peer->was_reachable;
         bool delivers = ring_refuses (ring, peer->node) & REFUSES_COMPARISONS;
         if (members[i].reachable ? back || delivers || peer->nonce != members[i].nonce
                                  : peer->reachable)
             self->wait_us = now_us + WAIT_US;
         peer->reachable = members[i].reachable;
         peer->nonce = members[i].nonce;
-        peer->met = peer->met || peer->reachable;
-        peer->due = peer->reachable && changed;
-        any = any || peer->due;
+        peer->was_reachable = peer->was_reachable || peer->reachable;
+        peer->just_reachable = peer->reachable && changed;
+        any = any || peer->just_reachable;
     }
     if (!any)
         return;
     uint32_t soon = s_soon (self, now_us);
     uint32_t later = s_after (self, now_us, AFTER_YOU_US);
     for (size_t i = 0; i < self->count; i++) {
-        schedule_turn_t *turn = &self->turns[i];
-        const fellow_owner_t *peer = &self->peers[turn->peer];
-        if (!peer->due || turn->due == OUT || !turn->ready)
+        schedule_pair_t *scheduled = &self->pairs[i];
+        const schedule_peer_t *peer = &self->peers[scheduled->peer];
+        if (!peer->just_reachable || scheduled->due == IN_COMPARISON || !scheduled->ready)
             continue;
-        turn->failures = 0;
-        uint32_t due = peer->ours ? soon : later;
-        if (turn->due > due)
-            turn->due = due;
+        scheduled->failures = 0;
+        uint32_t due = peer->begins_here ? soon : later;
+        if (scheduled->due > due)
+            scheduled->due = due;
     }
     for (size_t i = 0; i < self->peers_count; i++)
-        self->peers[i].due = false;
+        self->peers[i].just_reachable = false;
 }
 
 void schedule_allow (schedule_t *self, const allowance_t *allowance, uint64_t now_us)
@@ -250,120 +252,124 @@ bool schedule_admits (const schedule_t *self, const ring_t *ring, const pair_t *
            there->owner == pair->peer && there->phase == SLOT_READY;
 }
 
-static int s_order (const schedule_turn_t *turn, uint32_t partition, uint8_t there)
+static int s_order (const schedule_pair_t *scheduled, uint32_t partition, uint8_t there)
 {
-    if (turn->partition != partition)
-        return turn->partition < partition ? -1 : 1;
-    return (turn->there > there) - (turn->there < there);
+    if (scheduled->partition != partition)
+        return scheduled->partition < partition ? -1 : 1;
+    return (scheduled->there > there) - (scheduled->there < there);
 }
 
-/*  A new list of turns while it is built. */
+/*  A new list of pairs while it is built. */
 typedef struct {
     const ring_t *ring;
-    fellow_owner_t *peers;
+    schedule_peer_t *peers;
     size_t peers_count;
-    schedule_turn_t *turns;
+    schedule_pair_t *pairs;
     size_t count;
     size_t before; /* position in the old list */
     uint32_t now, soon;
-} making_t;
+} builder_t;
 
-/*  Adds a pair, which keeps its turn when it was in the old list. */
-static void s_add (const schedule_t *self, making_t *making, const schedule_turn_t *fresh)
+/*  Adds a pair, which keeps its times if it was in the old list. */
+static void s_add (const schedule_t *self, builder_t *builder, const schedule_pair_t *fresh)
 {
-    while (making->before < self->count &&
-           s_order (&self->turns[making->before], fresh->partition, fresh->there) < 0)
-        making->before++;
-    making->turns = memory_grow (making->turns, making->count, sizeof *making->turns);
-    schedule_turn_t *turn = &making->turns[making->count++];
-    *turn = *fresh;
-    if (making->before == self->count)
+    while (builder->before < self->count &&
+           s_order (&self->pairs[builder->before], fresh->partition, fresh->there) < 0)
+        builder->before++;
+    builder->pairs = memory_grow (builder->pairs, builder->count, sizeof *builder->pairs);
+    schedule_pair_t *scheduled = &builder->pairs[builder->count++];
+    *scheduled = *fresh;
+    if (builder->before == self->count)
         return;
-    const schedule_turn_t *old = &self->turns[making->before];
+    const schedule_pair_t *old = &self->pairs[builder->before];
     if (s_order (old, fresh->partition, fresh->there) == 0 && old->here == fresh->here &&
         old->ready == fresh->ready &&
-        self->peers[old->peer].node == making->peers[fresh->peer].node) {
-        turn->due = old->due;
-        turn->failures = old->failures;
-        turn->begun = old->begun;
-        turn->doubt = old->doubt;
-    } else if (fresh->doubt != SURE && old->partition == fresh->partition && old->doubt != SURE)
-        turn->doubt = old->doubt;
+        self->peers[old->peer].node == builder->peers[fresh->peer].node) {
+        scheduled->due = old->due;
+        scheduled->failures = old->failures;
+        scheduled->begun = old->begun;
+        scheduled->doubt = old->doubt;
+    } else if (fresh->doubt != NO_DOUBT && old->partition == fresh->partition &&
+               old->doubt != NO_DOUBT)
+        scheduled->doubt = old->doubt;
 }
 
-static void s_add_partition (const schedule_t *self, making_t *making, uint32_t partition)
+static void s_add_partition (const schedule_t *self, builder_t *builder, uint32_t partition)
 {
-    int here = ring_slot_of (making->ring, partition, ring_self (making->ring));
+    int here = ring_slot_of (builder->ring, partition, ring_self (builder->ring));
     if (here < 0)
         return;
-    const slot_t *own = ring_slot (making->ring, partition, (uint8_t) here);
-    uint8_t n = ring_identity (making->ring)->n;
+    const slot_t *own = ring_slot (builder->ring, partition, (uint8_t) here);
+    uint8_t n = ring_identity (builder->ring)->n;
     for (uint8_t there = 0; there < n; there++) {
-        const slot_t *slot = ring_slot (making->ring, partition, there);
+        const slot_t *slot = ring_slot (builder->ring, partition, there);
         bool ready = own->phase == SLOT_READY && slot->phase == SLOT_READY;
-        bool far = slot->region != own->region;
-        if (there == here || !(ready || far))
+        bool remote = slot->region != own->region;
+        if (there == here || !(ready || remote))
             continue;
-        const fellow_owner_t *peer = s_find_peer (making->peers, making->peers_count, slot->owner);
+        const schedule_peer_t *peer =
+            s_find_peer (builder->peers, builder->peers_count, slot->owner);
         if (peer == NULL)
             continue;
-        const schedule_turn_t fresh = {.partition = partition,
+        const schedule_pair_t fresh = {.partition = partition,
                                        .ready = ready,
-                                       .doubt = far ? making->now : SURE,
-                                       .due = ready && (peer->ours || far) ? making->soon : NEVER,
-                                       .peer = (uint16_t) (peer - making->peers),
+                                       .doubt = remote ? builder->now : NO_DOUBT,
+                                       .due = ready && (peer->begins_here || remote) ? builder->soon
+                                                                                     : NEVER,
+                                       .peer = (uint16_t) (peer - builder->peers),
                                        .here = (uint8_t) here,
                                        .there = there};
-        s_add (self, making, &fresh);
+        s_add (self, builder, &fresh);
     }
 }
 
 void schedule_follow (schedule_t *self, const ring_t *ring, uint64_t now_us)
 {
-    making_t making = {.ring = ring, .now = s_tenths (self, now_us), .soon = s_soon (self, now_us)};
-    making.peers = s_list_peers (self, ring, &making.peers_count);
-    for (uint32_t p = 0; making.peers_count > 0 && p < ring_identity (ring)->partitions; p++)
-        s_add_partition (self, &making, p);
+    builder_t builder = {
+        .ring = ring, .now = s_tenths (self, now_us), .soon = s_soon (self, now_us)};
+    builder.peers = s_list_peers (self, ring, &builder.peers_count);
+    for (uint32_t p = 0; builder.peers_count > 0 && p < ring_identity (ring)->partitions; p++)
+        s_add_partition (self, &builder, p);
     schedule_clear (self);
     self->version = ring_version (ring);
-    self->turns = making.turns;
-    self->count = making.count;
-    self->peers = making.peers;
-    self->peers_count = making.peers_count;
-    self->news = ring_has_regions (ring);
+    self->pairs = builder.pairs;
+    self->count = builder.count;
+    self->peers = builder.peers;
+    self->peers_count = builder.peers_count;
+    self->has_new_doubts = ring_has_regions (ring);
     if (ring_has_regions (ring))
         s_find_guests (self, ring);
-    self->cursor = self->passed = 0;
-    self->earliest = OUT;
+    self->cursor = self->examined = 0;
+    self->earliest = IN_COMPARISON;
     if (self->next_us > now_us)
         self->next_us = now_us;
     schedule_hear (self, ring, now_us);
 }
 
-/* ---- turns ---- */
+/* ---- due pairs ---- */
 
-static schedule_turn_t *s_find (schedule_t *self, const pair_t *pair)
+static schedule_pair_t *s_find (schedule_t *self, const pair_t *pair)
 {
     size_t low = 0, high = self->count;
     while (low < high) {
         size_t middle = low + (high - low) / 2;
-        if (s_order (&self->turns[middle], pair->partition, pair->there) < 0)
+        if (s_order (&self->pairs[middle], pair->partition, pair->there) < 0)
             low = middle + 1;
         else
             high = middle;
     }
-    if (low == self->count || s_order (&self->turns[low], pair->partition, pair->there) != 0)
+    if (low == self->count || s_order (&self->pairs[low], pair->partition, pair->there) != 0)
         return NULL;
-    schedule_turn_t *turn = &self->turns[low];
-    return self->peers[turn->peer].node == pair->peer && turn->ready ? turn : NULL;
+    schedule_pair_t *scheduled = &self->pairs[low];
+    return self->peers[scheduled->peer].node == pair->peer && scheduled->ready ? scheduled : NULL;
 }
 
-static pair_t s_pair (const schedule_t *self, const schedule_turn_t *turn)
+static pair_t s_pair (const schedule_t *self, const schedule_pair_t *scheduled)
 {
-    return (pair_t){.partition = turn->partition,
-                    .here = turn->here,
-                    .there = turn->there,
-                    .peer = self->peers[turn->peer].node};
+    return (pair_t){.partition = scheduled->partition,
+                    .here = scheduled->here,
+                    .there = scheduled->there,
+                    .peer = self->peers[scheduled->peer].node};
 }
 
 size_t schedule_pick (schedule_t *self, uint64_t now_us, pair_t *pairs, size_t max)
@@ -374,56 +380,57 @@ size_t schedule_pick (schedule_t *self, uint64_t now_us, pair_t *pairs, size_t m
     uint32_t ahead = now + (uint32_t) (self->interval_us / AHEAD_SHARE / TENTH_US);
     size_t count = 0;
     uint16_t peer = 0;
-    for (size_t looks = 0; self->passed < self->count && looks < LOOKS_COUNT && count < max;
+    for (size_t looks = 0; self->examined < self->count && looks < LOOKS_COUNT && count < max;
          looks++) {
-        schedule_turn_t *turn = &self->turns[self->cursor];
+        schedule_pair_t *scheduled = &self->pairs[self->cursor];
         self->cursor = self->cursor + 1 < self->count ? self->cursor + 1 : 0;
-        self->passed++;
-        if (!self->peers[turn->peer].reachable || turn->due == OUT)
+        self->examined++;
+        if (!self->peers[scheduled->peer].reachable || scheduled->due == IN_COMPARISON)
             continue;
-        bool fits = count == 0 ? turn->due <= now : turn->peer == peer && turn->due <= ahead;
+        bool fits =
+            count == 0 ? scheduled->due <= now : scheduled->peer == peer && scheduled->due <= ahead;
         if (fits) {
-            peer = turn->peer;
-            pairs[count++] = s_pair (self, turn);
-            turn->due = OUT;
-            turn->begun = now;
-        } else if (turn->due < self->earliest)
-            self->earliest = turn->due;
+            peer = scheduled->peer;
+            pairs[count++] = s_pair (self, scheduled);
+            scheduled->due = IN_COMPARISON;
+            scheduled->begun = now;
+        } else if (scheduled->due < self->earliest)
+            self->earliest = scheduled->due;
     }
-    if (count == 0 && self->passed < self->count)
+    if (count == 0 && self->examined < self->count)
         return 0; /* the next call goes on from here */
     bool rests = count == 0 && self->earliest > now;
     self->next_us = !rests                    ? now_us
                     : self->earliest >= NEVER ? UINT64_MAX
                                               : s_time_us (self, self->earliest);
-    self->passed = 0;
-    self->earliest = OUT;
+    self->examined = 0;
+    self->earliest = IN_COMPARISON;
     return count;
 }
 
 /*  Only the node that compares a pair puts it back. After a change of owners another node does. */
 static void s_put_back (schedule_t *self, const pair_t *pair, uint64_t now_us, uint64_t wait_us)
 {
-    schedule_turn_t *turn = s_find (self, pair);
-    if (turn != NULL)
-        turn->due = s_after (self, now_us, wait_us);
+    schedule_pair_t *scheduled = s_find (self, pair);
+    if (scheduled != NULL)
+        scheduled->due = s_after (self, now_us, wait_us);
 }
 
 void schedule_done (schedule_t *self, const pair_t *pair, uint64_t now_us)
 {
-    schedule_turn_t *turn = s_find (self, pair);
-    if (turn == NULL)
+    schedule_pair_t *scheduled = s_find (self, pair);
+    if (scheduled == NULL)
         return;
-    turn->failures = 0;
-    if (turn->doubt != SURE && turn->begun <= self->lost) {
-        if (turn->begun > turn->doubt)
-            turn->doubt = turn->begun;
+    scheduled->failures = 0;
+    if (scheduled->doubt != NO_DOUBT && scheduled->begun <= self->last_loss) {
+        if (scheduled->begun > scheduled->doubt)
+            scheduled->doubt = scheduled->begun;
         s_put_back (self, pair, now_us, 1);
         return;
     }
-    turn->doubt = SURE;
-    if (!self->peers[turn->peer].ours) {
-        turn->due = NEVER;
+    scheduled->doubt = NO_DOUBT;
+    if (!self->peers[scheduled->peer].begins_here) {
+        scheduled->due = NEVER;
         return;
     }
     uint64_t tenth_us = self->interval_us / 10;
@@ -433,15 +440,16 @@ void schedule_done (schedule_t *self, const pair_t *pair, uint64_t now_us)
 
 void schedule_retry (schedule_t *self, const pair_t *pair, uint64_t now_us)
 {
-    schedule_turn_t *turn = s_find (self, pair);
-    if (turn == NULL)
+    schedule_pair_t *scheduled = s_find (self, pair);
+    if (scheduled == NULL)
         return;
-    uint64_t wait_us = (uint64_t) RETRY_US << turn->failures;
+    uint64_t wait_us = (uint64_t) RETRY_US << scheduled->failures;
     uint64_t max_us = self->interval_us < RETRY_MAX_US ? self->interval_us : RETRY_MAX_US;
     if (wait_us >= max_us)
         wait_us = max_us;
-    else if (turn->failures == 0 || now_us >= self->wait_us) /* a wait for hints is no failure */
-        turn->failures++;
+    else if (scheduled->failures == 0 ||
+             now_us >= self->wait_us) /* a wait for hints is no failure */
+        scheduled->failures++;
     s_put_back (self, pair, now_us, wait_us + rng_below (&self->rng, wait_us / 4 + 1));
 }
 

@@ -17,49 +17,50 @@
 #include "key_repair.h"
 #include "core/rng.h"
 
-/*  When a pair's turn comes. A pair takes 24 bytes. Pairs are sorted by partition and slot, and are
- *  searched only when one is due, so 65,536 partitions cost nothing in between. */
+/*  When a pair is compared next. A pair takes 24 bytes. Pairs are sorted by partition and slot, and
+ *  are searched only when one is due, so 65,536 partitions cost nothing in between. */
 typedef struct {
     uint32_t partition;
     uint32_t due;   /* tenths of a second after `begun_us`; UINT32_MAX: being compared */
-    uint32_t begun; /* likewise, the start of its last comparison */
-    uint32_t doubt; /* likewise, since when the peer may lack writes; UINT32_MAX: no doubt */
-    uint16_t peer;  /* index */
+    uint32_t begun; /* the start of its last comparison, in the unit of `due` */
+    /* since when the peer may lack writes, in the unit of `due`; UINT32_MAX: no doubt */
+    uint32_t doubt;
+    uint16_t peer; /* index */
     uint8_t here;
     uint8_t there;
     uint8_t failures; /* since it was last compared to the end */
     bool ready;       /* Both slots are READY. Other pairs are listed only to keep `doubt`. */
-} schedule_turn_t;
+} schedule_pair_t;
 
 /*  An owner of slots that we share partitions with. */
 typedef struct {
     uint64_t node;
-    uint64_t nonce; /* of its process, as its row says */
-    bool ours;      /* this node begins: the peer has the higher id */
-    bool met;       /* it has been in reach */
+    uint64_t nonce;   /* of its process, as its row says */
+    bool begins_here; /* this node begins: the peer has the higher id */
+    bool was_reachable;
     bool reachable;
-    bool due;   /* it has just come into reach */
+    bool just_reachable;
     bool guest; /* its region lacks an open slot in some partition */
     uint32_t region;
-} fellow_owner_t;
+} schedule_peer_t;
 
 typedef struct {
     rng_t rng;
     uint64_t interval_us;
-    uint64_t begun_us;      /* origin of the times in `turns` */
+    uint64_t begun_us;      /* origin of the times in `pairs` */
     uint64_t next_us;       /* nothing is due before; UINT64_MAX: never */
-    schedule_turn_t *turns; /* owned */
+    schedule_pair_t *pairs; /* owned */
     size_t count;
     size_t cursor;
-    size_t passed;         /* turns examined since the last pick */
-    uint32_t earliest;     /* the lowest `due` of these, and of turns put back meanwhile */
-    fellow_owner_t *peers; /* sorted by node; owned */
+    size_t examined;   /* pairs since the last pick */
+    uint32_t earliest; /* the lowest `due` of the examined pairs, and of those put back meanwhile */
+    schedule_peer_t *peers; /* sorted by node; owned */
     size_t peers_count;
-    uint64_t near;    /* changes with each loss */
-    uint64_t version; /* of the ring that the pairs are from */
-    uint64_t wait_us; /* distant replicas wait until then */
-    uint32_t lost;    /* the time of the last loss, as in schedule_turn_t */
-    bool news;        /* there may be new doubts since the last schedule_report */
+    uint64_t loss_hash;  /* changes with each loss */
+    uint64_t version;    /* of the ring that the pairs are from */
+    uint64_t wait_us;    /* distant replicas wait until then */
+    uint32_t last_loss;  /* its time, in the unit of schedule_pair_t.due */
+    bool has_new_doubts; /* There may be some since the last schedule_report. */
 } schedule_t;
 
 void schedule_init (schedule_t *self, rng_t rng, uint32_t interval_s, uint64_t now_us);
@@ -75,8 +76,8 @@ void schedule_hear (schedule_t *self, const ring_t *ring, uint64_t now_us);
  *  before it has examined all pairs: `next_us` tells when to call again. */
 size_t schedule_pick (schedule_t *self, uint64_t now_us, pair_t *pairs, size_t max);
 
-/*  Put a pair back: for its next regular turn; after a pause that doubles with each failure; for a
- *  comparison at once. */
+/*  Put a pair back: for its next regular comparison; after a pause that doubles with each failure;
+ *  for a comparison at once. */
 void schedule_done (schedule_t *self, const pair_t *pair, uint64_t now_us);
 void schedule_retry (schedule_t *self, const pair_t *pair, uint64_t now_us);
 void schedule_again (schedule_t *self, const pair_t *pair, uint64_t now_us);
