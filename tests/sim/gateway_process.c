@@ -65,7 +65,7 @@ static void s_surveyed (order_t *order)
                                    .n = ring.n,
                                    .r = ring.r,
                                    .w = ring.w,
-                                   .regions = ring.region.size > 0,
+                                   .multi_region = ring.region.size > 0,
 
                                    .reach = REACH_NODE};
     codec_clear (&ring_reply_schema, &ring);

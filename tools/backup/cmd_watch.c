@@ -46,7 +46,7 @@ const command_t command_watch = {
         "{\"gap\":true} says that changes may have been missed. Ctrl-C ends the command.",
     .example = "  cartwheel watch cart:\n",
     .options = s_options,
-    .max = 1,
+    .max_arguments = 1,
     .json = true,
     .run = s_run,
 };

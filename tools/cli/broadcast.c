@@ -111,7 +111,7 @@ void broadcast_run (broadcast_t *self, const char *op, uint32_t wait_ms)
 {
     for (size_t i = 0; i < self->count; i++) {
         callee_t *member = self->members[i];
-        answer_move (&member->before, &member->contact.answer);
+        answer_move (&member->previous_answer, &member->contact.answer);
         member->answered = false;
         if (!member->skipped && !s_ask_by_detour (self, member, op, wait_ms))
             s_ask (member, op, wait_ms);
@@ -150,7 +150,7 @@ void broadcast_clear (broadcast_t *self)
         callee_t *member = self->members[--self->count];
         contact_close (&member->contact);
         contact_close (&member->detour);
-        answer_clear (&member->before);
+        answer_clear (&member->previous_answer);
         free (member->name);
         free (member);
     }

@@ -24,13 +24,13 @@
 typedef struct {
     char *name;
     bool reachable;
-    bool remote;        /* The member is not in the region of the node that listed it. */
-    bool skipped;       /* the caller sets it to leave the member out */
-    request_t request;  /* the caller may set fields for the op */
-    bool answered;      /* contact.answer has its reply */
-    bool stranger;      /* Its address has led to another cluster. */
-    answer_t before;    /* its reply in the previous run; may be empty */
-    uint64_t silent_ms; /* for the caller: since when the member is silent */
+    bool remote;              /* The member is not in the region of the node that listed it. */
+    bool skipped;             /* the caller sets it to leave the member out */
+    request_t request;        /* the caller may set fields for the op */
+    bool answered;            /* contact.answer has its reply */
+    bool stranger;            /* Its address has led to another cluster. */
+    answer_t previous_answer; /* the member's reply in the previous run; may be empty */
+    uint64_t silent_ms;       /* for the caller: since when the member is silent */
     contact_t contact;
     contact_t detour;
 } callee_t;
@@ -57,8 +57,8 @@ void broadcast_clear (broadcast_t *self);
 
 /*  Sends `op` to all members of `view`, and waits. Returns a new map from names to replies. */
 json_t *broadcast (const options_t *options, const status_reply_t *view, const char *op);
-/*  The same for `status`, with a detour to each member, so that no other client port needs to be
- *  open. It waits for at most `wait_ms` a try, or --timeout. */
+/*  Works like `broadcast` for `status`, with a detour to each member, so that no other client port
+ *  needs to be open. It waits for at most `wait_ms` a try, or --timeout. */
 json_t *broadcast_status (const options_t *options, const status_reply_t *view, uint32_t wait_ms);
 
 #endif

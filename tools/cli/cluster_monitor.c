@@ -47,16 +47,16 @@ struct cluster_monitor {
     member_file_t file;
     cw_client_t *own, *borrowed;
     enum { REPORTS_UNKNOWN, REPORTS_TAKEN, REPORTS_REFUSED } reports; /* by the last node */
-    bool listed; /* The last report has arrived. */
-    bool quiet;  /* The discovery of `own` is off. */
+    bool report_arrived; /* The last report has arrived. */
+    bool discovery_off;  /* of `own` */
     uint64_t pause_ms, ring_due_ms, search_due_ms;
-    uint64_t region; /* as in monitor_search_t */
-    size_t turn;     /* the next member that a search asks */
+    uint64_t region;    /* as in monitor_search_t */
+    size_t next_member; /* the one that a search asks next */
 };
 
 static bool s_needs_facts (const cluster_monitor_t *self)
 {
-    return self->plan.surveys || self->plan.judges;
+    return self->plan.needs_settings || self->plan.needs_readiness;
 }
 
 static bool s_is_refusal (const cw_client_t *client, cw_status_t status)
@@ -90,7 +90,7 @@ static cw_status_t s_ping (cluster_monitor_t *self, cw_client_t *client, bool re
     bool patient = s_needs_facts (self) && !self->plan.report.ended;
     cw_status_t status = s_ask (&answer, client, "ping", &request, patient ? 0 : BRIEF_MS);
     buffer_clear (&encoded);
-    self->listed = reports && status == CW_OK && !self->plan.report.ended;
+    self->report_arrived = reports && status == CW_OK && !self->plan.report.ended;
     if (status == CW_OK) {
         const ping_reply_t *pong = &answer.ping;
         self->reports = pong->gateways > 0 ? REPORTS_TAKEN : REPORTS_REFUSED;
@@ -109,7 +109,7 @@ static cw_status_t s_report (cluster_monitor_t *self, cw_client_t *client)
     gateway_status_t *report = &self->plan.report;
     if (self->unlisted && !report->adrift && timestamp_now_ms () >= report->damaged + DAMAGE_MS) {
         GIVE (gateway_status, report, ended, true);
-        return s_ping (self, client, self->listed);
+        return s_ping (self, client, self->report_arrived);
     }
     cw_status_t status = self->reports == REPORTS_TAKEN ? CW_OK : s_ping (self, client, false);
     if (self->reports == REPORTS_TAKEN)
@@ -123,7 +123,8 @@ static cw_client_t *s_reach (cluster_monitor_t *self, cw_status_t *status)
     cluster_facts_t *facts = &self->facts;
     cw_client_t *client = self->plan.borrows ? self->borrowed : self->own;
     if (!client) {
-        bool greets = self->plan.surveys && node_probe (&self->options, self->plan.token.spare);
+        bool greets =
+            self->plan.needs_settings && node_probe (&self->options, self->plan.token.spare);
         facts->reach = greets ? REACH_NODE : REACH_NONE;
         return NULL;
     }
@@ -144,7 +145,7 @@ static cw_client_t *s_reach (cluster_monitor_t *self, cw_status_t *status)
     }
     if (!s_is_refusal (client, *status))
         return client;
-    facts->refused = self->plan.lent;
+    facts->refused_token_id = self->plan.token_id;
     return NULL;
 }
 
@@ -170,7 +171,7 @@ static void s_survey (cluster_monitor_t *self, cw_client_t *client)
         self->facts.n = answer.ring.n;
         self->facts.r = answer.ring.r;
         self->facts.w = answer.ring.w;
-        self->facts.regions = answer.ring.region.size > 0 && s_spans_regions (client);
+        self->facts.multi_region = answer.ring.region.size > 0 && s_spans_regions (client);
         self->ring_due_ms = clock_now_ms () + RING_MS;
     }
     answer_clear (&answer);
@@ -272,7 +273,8 @@ static void s_ask_members (cluster_monitor_t *self, cw_client_t *client, monitor
     size_t left = HAS (status_reply, view, user) ? view->members.count : 0;
     while (left-- > 0 && search->count <= CLUSTER_MONITOR_SEARCH_COUNT &&
            clock_now_ms () < until_ms) {
-        const member_status_t *member = &view->members.items[self->turn++ % view->members.count];
+        const member_status_t *member =
+            &view->members.items[self->next_member++ % view->members.count];
         if (!member->reachable || hash_bytes (member->region) != self->region ||
             bytes_equal (member->name, view->node))
             continue;
@@ -311,16 +313,16 @@ static uint64_t s_round (cluster_monitor_t *self)
     uint64_t began_ms = clock_now_ms ();
     cw_status_t status = CW_NO_NODE;
     cw_client_t *client = s_reach (self, &status);
-    if (status == CW_OK && plan->surveys && began_ms >= self->ring_due_ms)
+    if (status == CW_OK && plan->needs_settings && began_ms >= self->ring_due_ms)
         s_survey (self, client);
     bool fails = status == CW_OK ? facts->partitions == 0 : facts->reach == REACH_NONE;
 
     answer_t answer = {0};
     bool adrift = self->unlisted && directory_facts (self->directory)->is_adrift;
-    if (status == CW_OK && (plan->judges || adrift))
+    if (status == CW_OK && (plan->needs_readiness || adrift))
         status = s_ask (&answer, client, "status", NULL, adrift ? BRIEF_MS : 0);
     readiness_state_t look =
-        plan->judges ? s_judge (self, client, status, &answer.status) : READINESS_UNKNOWN;
+        plan->needs_readiness ? s_judge (self, client, status, &answer.status) : READINESS_UNKNOWN;
     uint64_t now_ms = clock_now_ms ();
     bool doubts = readiness_conclude (&facts->readiness, look, began_ms, now_ms);
     pthread_mutex_lock (&self->lock);
@@ -334,13 +336,13 @@ static uint64_t s_round (cluster_monitor_t *self)
     }
     answer_clear (&answer);
     self->pause_ms = MIN (2 * self->pause_ms, s_needs_facts (self) ? ROUND_MS : REPORT_MS);
-    return now_ms + (doubts || (plan->surveys && fails) ? RETRY_MS : self->pause_ms);
+    return now_ms + (doubts || (plan->needs_settings && fails) ? RETRY_MS : self->pause_ms);
 }
 
 /*  Returns false if the monitor is to stop. */
 static bool s_take_plan (cluster_monitor_t *self)
 {
-    uint64_t lent = self->plan.lent;
+    uint64_t lent = self->plan.token_id;
     eventfd_read (self->wake, &(eventfd_t){0});
     pthread_mutex_lock (&self->lock);
     self->plan = self->locked.plan;
@@ -349,9 +351,10 @@ static bool s_take_plan (cluster_monitor_t *self)
     member_file_report (&self->file, &self->plan.report);
     if (self->plan.borrows || self->unlisted) /* So its silence is no fault. */
         GIVE (gateway_status, &self->plan.report, borrows, true);
-    if (self->plan.lent != lent) {
+    if (self->plan.token_id != lent) {
         cw_destroy (&self->borrowed);
-        self->borrowed = self->plan.lent ? connect_user (&self->options, &self->plan.token) : NULL;
+        self->borrowed =
+            self->plan.token_id ? connect_user (&self->options, &self->plan.token) : NULL;
     }
     return !stops;
 }
@@ -362,10 +365,10 @@ static void *s_run (void *argument)
     while (s_take_plan (self)) {
         bool spares_token = self->options.certificate && !self->unlisted && !s_needs_facts (self) &&
                             clock_now_ms () >= self->plan.busy_ms + IDLE_MS;
-        bool quiet = spares_token && self->listed && !self->plan.report.adrift;
-        if (quiet != self->quiet && options_discovers (&self->options))
+        bool quiet = spares_token && self->report_arrived && !self->plan.report.adrift;
+        if (quiet != self->discovery_off && options_discovers (&self->options))
             cw_set_discovery (self->own, !quiet);
-        self->quiet = quiet;
+        self->discovery_off = quiet;
         bool rests = spares_token && self->reports == REPORTS_REFUSED &&
                      self->facts.readiness.state == READINESS_UNKNOWN;
         uint64_t due_ms = rests ? clock_now_ms () + REPORT_MS : s_round (self);
@@ -375,7 +378,7 @@ static void *s_run (void *argument)
               (int) (MAX (due_ms, now_ms) - now_ms));
     }
     GIVE (gateway_status, &self->plan.report, ended, true);
-    if (self->listed && !self->plan.borrows)
+    if (self->report_arrived && !self->plan.borrows)
         s_ping (self, self->own, true);
     member_file_save (&self->file);
     return NULL;
@@ -394,9 +397,9 @@ static cluster_monitor_t *s_new (const options_t *options, directory_t *director
     self->news = eventfd (0, EFD_CLOEXEC | EFD_NONBLOCK);
     pthread_mutex_init (&self->lock, NULL);
     self->locked.plan = *plan;
-    self->locked.facts = self->facts =
-        (cluster_facts_t){.value_bytes = LIMIT_VALUE_BYTES,
-                          .readiness = {.options = options, .decides = plan->decides}};
+    self->locked.facts = self->facts = (cluster_facts_t){
+        .value_bytes = LIMIT_VALUE_BYTES,
+        .readiness = {.options = options, .needs_majority = plan->needs_majority}};
     self->pause_ms = RETRY_MS / 2;
     member_file_open (&self->file, &self->options, name);
     return self;
@@ -423,7 +426,8 @@ static bool s_start (cluster_monitor_t *self)
 cluster_monitor_t *cluster_monitor_new (const options_t *options, const monitor_plan_t *plan)
 {
     /* Brief time-outs must steer no client, so they get their own list of silent nodes. */
-    directory_t *directory = plan->surveys ? NULL : directory_new_beside (options->directory);
+    directory_t *directory =
+        plan->needs_settings ? NULL : directory_new_beside (options->directory);
     cluster_monitor_t *self = s_new (options, directory, options->command->name, plan);
     self->runs = s_start (self);
     if (!self->runs)

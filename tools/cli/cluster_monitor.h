@@ -23,17 +23,18 @@
 
 typedef struct cluster_monitor cluster_monitor_t;
 
-/*  With `surveys` or `judges`, a round begins each second, and a request has the service's
- *  time-out. Otherwise those times are 2 s and 1 s. */
+/*  With `needs_settings` or `needs_readiness`, a round begins each second, and a request has the
+ *  service's time-out. Otherwise those times are 2 s and 1 s. */
 typedef struct {
-    bool surveys;  /* Keep the cluster's settings. */
-    bool searches; /* Ask the members of the region in turn for their gateways; needs `judges`. */
-    bool decides;  /* as in readiness_t */
-    bool borrows;  /* The service has no credentials of its own. */
+    bool needs_settings; /* of the cluster */
+    bool
+        searches; /* Ask the members of the region in turn for their gateways; needs `needs_readiness`. */
+    bool needs_majority; /* as in readiness_t */
+    bool borrows;        /* The service has no credentials of its own. */
     /* These may change while the monitor runs. Of the report, only numbers may. */
-    bool judges;      /* Keep the readiness. */
-    uint64_t busy_ms; /* when the service last had a client, by clock_now_ms */
-    uint64_t lent;    /* a number that differs for each token; 0: none is lent */
+    bool needs_readiness;
+    uint64_t busy_ms;  /* when the service last had a client, by clock_now_ms */
+    uint64_t token_id; /* a number that differs for each lent token; 0: none is lent */
     credentials_t token;
     gateway_status_t report;
 } monitor_plan_t;
@@ -41,13 +42,14 @@ typedef struct {
 typedef enum { REACH_UNKNOWN, REACH_NONE, REACH_NODE } reach_t;
 
 typedef struct {
-    uint64_t value_bytes;         /* limits/value; LIMIT_VALUE_BYTES until a node has answered */
-    uint32_t partitions, n, r, w; /* 0 until then, and without `surveys` */
-    bool regions;                 /* More than one region has replicas. */
-    reach_t reach;                /* by the last ping */
+    uint64_t value_bytes; /* limits/value; LIMIT_VALUE_BYTES until a node has answered */
+    /* 0 until a node has answered, and without `needs_settings` */
+    uint32_t partitions, n, r, w;
+    bool multi_region; /* More than one region has replicas. */
+    reach_t reach;     /* by the last ping */
     ping_reply_t pong; /* with the `prefixes` of the own token, if any; the monitor owns them */
     char refusal[CALL_MESSAGE_CHARS]; /* why the nodes refuse the own credentials; else empty */
-    uint64_t refused;                 /* the last `lent` whose token they have refused */
+    uint64_t refused_token_id;        /* the last `token_id` whose token the nodes have refused */
     readiness_t readiness;
 } cluster_facts_t;
 

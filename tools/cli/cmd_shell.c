@@ -109,7 +109,7 @@ static command_exit_t s_quit (const char *line, command_exit_t result)
 static bool s_fits (const shell_line_t *words)
 {
     const command_t *command = options_find_command ((int) words->count - 1, words->items + 1);
-    if (!words->syntax || !command || command->max <= 2)
+    if (!words->syntax || !command || command->max_arguments <= 2)
         return true;
     command_say ("\"%s\" would be an argument of %s. Put a comment or another command on its own "
                  "line, or put quotes around the argument",

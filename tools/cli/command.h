@@ -17,7 +17,7 @@ typedef enum {
     COMMAND_LATE = 4     /* timed out, or the outcome of a write is unknown */
 } command_exit_t;
 
-/*  Values of `words`. */
+/*  Values of `completions`. */
 #define COMMAND_FILES ":files"
 #define COMMAND_FOLDERS ":folders"
 
@@ -28,15 +28,15 @@ typedef struct command {
     const char *help;        /* paragraphs, which --help wraps */
     const char *example;     /* lines that are indented by two spaces */
     const option_t *options; /* its own, or NULL */
-    const char *words;       /* completions of the first argument, separated by blanks; or NULL */
-    bool repeats;            /* `words` complete further arguments too */
-    size_t min;              /* minimum and maximum number of arguments */
-    size_t max;
-    bool json;    /* has a form for --json */
-    bool single;  /* acts on one node, so only one --node is allowed */
-    bool offline; /* does not use the client, and gets NULL for it */
-    bool local;   /* contacts no node at all */
-    /* Returns a usage error, or NULL. Optional; runs if there are `min` arguments. */
+    const char *completions; /* of the first argument, separated by blanks; or NULL */
+    bool completes_all;      /* `completions` apply to further arguments too. */
+    size_t min_arguments;
+    size_t max_arguments;
+    bool json;        /* has a form for --json */
+    bool single_node; /* acts on one node, so only one --node is allowed */
+    bool offline;     /* does not use the client, and gets NULL for it */
+    bool local;       /* contacts no node at all */
+    /* Returns a usage error, or NULL. Optional; runs if there are enough arguments. */
     const char *(*check) (const options_t *options);
     /* Returns true if the command prints its own JSON with these options. It may be NULL. */
     bool (*has_json) (const options_t *options);

@@ -30,7 +30,8 @@ static void s_print_options (const char *title, const option_t *row)
     printf ("\n%s:\n", title);
     for (; row->name; row++) {
         char *call = print_format ("  %s %s", row->name, row->value ? row->value : "");
-        char *help = print_format (row->preset ? "%s (default: %s)" : "%s", row->help, row->preset);
+        char *help = print_format (row->default_value ? "%s (default: %s)" : "%s", row->help,
+                                   row->default_value);
         s_wrap (help, printf ("%-*s ", HELP_OPTION_COLUMNS - 1, call));
         free (help);
         free (call);
@@ -94,8 +95,8 @@ void help_complete (int count, char *words[])
         } else if (options.word == marker)
             for (size_t i = 0; command_at (i); i++)
                 puts (command_at (i)->name);
-        else if (command && command->words && (options.count == 1 || command->repeats))
-            puts (command->words);
+        else if (command && command->completions && (options.count == 1 || command->completes_all))
+            puts (command->completions);
     }
     options_clear (&options);
 }

@@ -44,7 +44,7 @@ typedef struct {
  *  and then lies in `room`. */
 cw_bytes_t key_field (const options_t *options, cw_client_t *client, bytes_t key,
                       key_field_t *room);
-/*  The same for any text, or NULL. */
+/*  Works like key_field, for a field that `text` names. `text` may be NULL. */
 cw_bytes_t key_find_field (cw_client_t *client, bytes_t key, const char *text, key_field_t *room);
 
 /*  An argument names a key in two forms: with its escapes read, and as it is. */

@@ -51,7 +51,7 @@ void key_scan_send (key_scan_t *self)
         if (self->digests && self->r > 0)
             GIVE (request, &request, r, self->r);
         pipeline_start (self->pipeline, i * stride, &request);
-        self->flying[i] = part;
+        self->in_flight[i] = part;
     }
 }
 
@@ -87,7 +87,7 @@ static bool s_may_retry (const key_scan_t *self, status_t status)
         status == STATUS_UNAVAILABLE || status == STATUS_TIMEOUT || status == STATUS_OVERLOADED;
     /* The reachable nodes may still hold the partitions that were not requested yet. */
     bool fresh = status == STATUS_UNAVAILABLE && next && next->due_us == 0;
-    uint64_t patience_us = self->patience_us * (self->crowded ? 10 : 1);
+    uint64_t patience_us = self->patience_us * (self->overloaded ? 10 : 1);
     return self->patience_us > 0 && passes &&
            (fresh || clock_now_us () < self->page_us + patience_us);
 }
@@ -95,11 +95,11 @@ static bool s_may_retry (const key_scan_t *self, status_t status)
 bool key_scan_take (key_scan_t *self, const completion_t *completion, command_exit_t *result)
 {
     size_t stride = pipeline_places (self->pipeline) / self->width;
-    part_t *part = self->flying[completion->place / stride];
+    part_t *part = self->in_flight[completion->place / stride];
     if (!part || completion->place % stride != 0)
         return false;
-    self->flying[completion->place / stride] = NULL;
-    self->crowded |= completion->status == STATUS_OVERLOADED;
+    self->in_flight[completion->place / stride] = NULL;
+    self->overloaded |= completion->status == STATUS_OVERLOADED;
     if (completion->status == STATUS_OK)
         *result = s_take_page (self, part, completion->reply);
     else if (s_may_retry (self, completion->status)) {

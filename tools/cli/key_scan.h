@@ -43,10 +43,10 @@ typedef struct {
     bool stopped;    /* `visit` has returned false. */
     /* Internal: */
     bytes_t filter; /* the part of the prefix that the nodes apply; owned */
-    struct part *parts, *flying[KEY_SCAN_WIDTH_MAX];
+    struct part *parts, *in_flight[KEY_SCAN_WIDTH_MAX];
     STAILQ_HEAD (, part) waiting;
     uint64_t page_us; /* when the last page came */
-    bool crowded;     /* A node has answered `overloaded`. */
+    bool overloaded;  /* A node has answered `overloaded`. */
 } key_scan_t;
 
 void key_scan_begin (key_scan_t *self);

@@ -60,16 +60,17 @@ static command_exit_t s_unknown (const char *name)
 /*  Checks arguments and options. Prints why they do not fit. */
 static bool s_fits (const command_t *command, const options_t *options)
 {
-    const char *why =
-        command->check && options->count >= command->min ? command->check (options) : NULL;
+    const char *why = command->check && options->count >= command->min_arguments
+                          ? command->check (options)
+                          : NULL;
     if (why)
         command_say ("%s", why);
-    else if (options->count < command->min)
+    else if (options->count < command->min_arguments)
         command_say ("missing argument");
-    else if (options->count > command->max)
-        command_say ("unexpected argument \"%s\"%s", options->arguments[command->max],
-                     command->max ? "; put quotes around text with spaces" : "");
-    else if (command->single && strchr (options->endpoints, ' '))
+    else if (options->count > command->max_arguments)
+        command_say ("unexpected argument \"%s\"%s", options->arguments[command->max_arguments],
+                     command->max_arguments ? "; put quotes around text with spaces" : "");
+    else if (command->single_node && strchr (options->endpoints, ' '))
         command_say ("%s acts on one node; give exactly one --node", command->name);
     else
         return true;
@@ -82,7 +83,7 @@ static bool s_fits (const command_t *command, const options_t *options)
 static bool s_lacks_right (const command_t *command, const options_t *options)
 {
     const char *token = getenv ("CARTWHEEL_TOKEN");
-    if (!command->single || !token || !*token || options_given (options, "--node") ||
+    if (!command->single_node || !token || !*token || options_given (options, "--node") ||
         !strchr (options->endpoints, ' '))
         return false;
     request_t request = {0};

@@ -300,11 +300,11 @@ void member_file_save (member_file_t *self)
     char why[LIMIT_SENTENCE_BYTES], *text = s_format (self, &members);
     bool has = s_is_in_place (self, why) &&
                ((self->saved && strcmp (text, self->saved) == 0) || s_write (self, text, why));
-    if (!has && !self->fails)
+    if (!has && !self->failure_logged)
         command_say ("warning: %s; the members are not remembered, so the next start needs a given "
                      "node; correct that, or name another folder with --state",
                      why);
-    self->fails = !has;
+    self->failure_logged = !has;
     free (self->saved);
     self->saved = has ? memory_string (text) : NULL;
     free (text);

@@ -24,7 +24,7 @@
     {                                                                                     \
         "--state", "FOLDER",                                                              \
             "remember the members there, for the next start (default: $STATE_DIRECTORY)", \
-            .filled = true                                                                \
+            .non_empty = true                                                             \
     }
 
 /*  One thread at a time may use it. */
@@ -33,9 +33,9 @@ typedef struct {
     char *path;          /* NULL: nothing is remembered */
     folder_pin_t folder; /* of `path`; closed if it was missing at the start */
     char *instance;
-    int lock;    /* valid with `instance`; -1: none */
-    char *saved; /* what the file has, or NULL */
-    bool fails;  /* The log has said that the file cannot be written. */
+    int lock;            /* valid with `instance`; -1: none */
+    char *saved;         /* what the file has, or NULL */
+    bool failure_logged; /* The log has said that the file cannot be written. */
 } member_file_t;
 
 /*  Reads this instance's file into `options->directory`. Damage draws a warning.
@@ -50,7 +50,7 @@ void member_file_save (member_file_t *self);
 /*  Gives a service's report its `name`, `address`, `version` and `given`. The caller clears it. */
 void member_file_introduce (const options_t *options, const char *address,
                             gateway_status_t *report);
-/*  Sets `adrift` and `remembers` in that report. */
+/*  Sets `adrift` and `remembers` in a service's report. */
 void member_file_report (const member_file_t *self, gateway_status_t *report);
 
 /*  Returns the text in ASCII. If it is too long, it ends with dots. The caller clears it. */

@@ -86,7 +86,7 @@ node_sum_t node_view_sum (const status_reply_t *status, const member_status_t *l
         if (!node_view_includes (lead, member))
             continue;
         sum.shards++;
-        sum.reachable += member->reachable;
+        sum.reachable_shards += member->reachable;
         sum.slots += member->slots;
     }
     return sum;

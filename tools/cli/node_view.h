@@ -16,12 +16,12 @@ bytes_t node_view_name (const member_status_t *member);
 /*  Returns true if the member stands for its node: it is the first shard, or that one is gone and
  *  this is the first that is listed. */
 bool node_view_leads (const status_reply_t *status, const member_status_t *member);
-/*  Returns true if `member` is that one, or another shard of its node. */
+/*  Returns true if `member` is `lead`, or another shard of its node. */
 bool node_view_includes (const member_status_t *lead, const member_status_t *member);
 
 typedef struct {
     size_t shards;
-    size_t reachable; /* of those */
+    size_t reachable_shards;
     uint64_t slots;
 } node_sum_t;
 

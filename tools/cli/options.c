@@ -30,7 +30,7 @@ const option_t options_common[] = {
     {"--strict",
      .help = "count only a key's owners toward --r and --w, not nodes that stand in for them"},
     {"--quorum", "WHERE", "regions in which --r and --w must be met: local or each",
-     .preset = "local"},
+     .default_value = "local"},
     {"--certificate", "FILE", .help = "your certificate, for nodes with security/curve = yes"},
     {"--server-key", "FILE", .help = "public certificate of each --node, in the same order"},
     {"--json", .help = "print the result as JSON"},
@@ -88,7 +88,7 @@ static int s_check_value (const option_t *option, const char *value)
     if (option->max && (!*value || *end || number < option->min || number > option->max))
         command_say ("%s must be a whole number from %u to %u, not \"%s\"", option->name,
                      option->min, option->max, value);
-    else if (option->filled && !*value)
+    else if (option->non_empty && !*value)
         command_say ("%s must not be empty", option->name);
     else
         return 0;
@@ -277,7 +277,8 @@ const char *options_nth (const options_t *self, const char *name, size_t i)
 const char *options_text (const options_t *self, const char *name)
 {
     size_t count = options_given (self, name);
-    return count ? options_nth (self, name, count - 1) : s_find (self->command, name)->preset;
+    return count ? options_nth (self, name, count - 1)
+                 : s_find (self->command, name)->default_value;
 }
 
 unsigned options_number (const options_t *self, const char *name)

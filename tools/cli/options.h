@@ -18,14 +18,14 @@
 
 /*  One option. A row without a name ends a table. */
 typedef struct {
-    const char *name;   /* with its dashes */
-    const char *value;  /* its value's name in --help; NULL: it has none. FILE completes files */
-    const char *help;   /* one phrase, without line breaks */
-    const char *preset; /* the default value, or NULL */
-    unsigned min;       /* if `max` is set, the value is a whole number within these bounds */
+    const char *name;  /* with its dashes */
+    const char *value; /* its value's name in --help; NULL: it has none. FILE completes files */
+    const char *help;  /* one phrase, without line breaks */
+    const char *default_value; /* or NULL */
+    unsigned min; /* if `max` is set, the value is a whole number within these bounds */
     unsigned max;
-    bool filled; /* the value must not be empty */
-    bool once;   /* it selects something, so a second value is refused; else the last one counts */
+    bool non_empty; /* the value must not be empty */
+    bool once; /* it selects something, so a second value is refused; else the last one counts */
 } option_t;
 
 /*  A command that lists this option fails over to learned members. No other command does. */
@@ -55,7 +55,8 @@ typedef struct {
     cw_certificate_t *certificate; /* --certificate; owned; NULL: without CURVE */
     cw_certificate_t *server_keys; /* each --server-key, one for each node; owned */
     size_t server_keys_count;
-    bool one_key; /* These keys are from a token or the secret, so all nodes have the same. */
+    /* The `server_keys` are from a token or the secret, so all nodes have the same. */
+    bool one_key;
     /* While the secret changes, a node also listens on its client port plus this offset
      * (security/spare). Unless it is 0, connect_cluster tries both ports. */
     uint16_t spare;
@@ -86,13 +87,13 @@ bool options_discovers (const options_t *self);
 void options_clear (options_t *self);
 
 /*  These read an option by name. They assert that the command has such a row. */
-/*  How often it was given. */
+/*  Returns how often the option was given. */
 size_t options_given (const options_t *self, const char *name);
-/*  Its value at the i-th time, or NULL. */
+/*  Returns the option's value at the i-th time, or NULL. */
 const char *options_nth (const options_t *self, const char *name, size_t i);
-/*  Its last value; else its default, or NULL. */
+/*  Returns the option's last value; else its default, or NULL. */
 const char *options_text (const options_t *self, const char *name);
-/*  The same as a number; 0 for NULL. */
+/*  Returns the result of options_text as a number; 0 for NULL. */
 unsigned options_number (const options_t *self, const char *name);
 
 #endif

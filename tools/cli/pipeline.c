@@ -149,11 +149,11 @@ void pipeline_destroy (pipeline_t **self_p)
 }
 
 /*  The next node's next link. Some nodes may have one link more than others. */
-static size_t s_next_in_turn (pipeline_t *self)
+static size_t s_next_link (pipeline_t *self)
 {
-    size_t nodes = self->nodes_count, turn = self->started++, node = turn % nodes;
+    size_t nodes = self->nodes_count, sequence = self->started++, node = sequence % nodes;
     size_t links = (call_count_links (self->client) - node + nodes - 1) / nodes;
-    return node + turn / nodes % links * nodes;
+    return node + sequence / nodes % links * nodes;
 }
 
 void pipeline_start (pipeline_t *self, size_t number, const request_t *request)
@@ -166,7 +166,7 @@ void pipeline_start (pipeline_t *self, size_t number, const request_t *request)
     place->job.timeout_ms = self->patience_ms;
     place->job.pace = self->pace;
     place->job.stays = self->stays;
-    place->job.link = (uint32_t) (self->rotates ? s_next_in_turn (self) : number / self->depth);
+    place->job.link = (uint32_t) (self->rotates ? s_next_link (self) : number / self->depth);
     if (self->gathered)
         self->gathered[self->gathered_count++] = number;
     else

@@ -44,7 +44,7 @@ pipeline_t *pipeline_new (const options_t *options, size_t connections, size_t d
                           unsigned patience_ms);
 /*  Waits for the writes in flight, one try's time at most. */
 void pipeline_destroy (pipeline_t **self_p);
-/*  connections * depth. */
+/*  Returns the number of places: connections * depth. */
 size_t pipeline_places (const pipeline_t *self);
 /*  The number of given nodes. */
 size_t pipeline_nodes (const pipeline_t *self);

@@ -6,7 +6,7 @@
 
 #define QUANTITY_TTL "a time from 1 second to ten years, such as 1800, 30m, 12h or 7d"
 
-/*  Such a time in seconds; 0 if the text is NULL or invalid. */
+/*  Returns the time to live of the text in seconds; 0 if the text is NULL or invalid. */
 uint32_t quantity_ttl (const char *text);
 /*  The usage error of an invalid --ttl, or NULL. */
 const char *quantity_check_ttl (const options_t *options);

@@ -54,10 +54,10 @@ static bool s_has_quorum (const readiness_t *self, const status_reply_t *status,
                       s_count (status, region, s_is_listed, BY_MACHINE) >= n;
     node_view_by_t by = by_machine ? BY_MACHINE : BY_UNIT;
     bool starved = s_count (status, NULL, s_is_starved, BY_MEMBER) > 0;
-    r = MAX (self->options->r ? self->options->r : r, self->decides ? (n + 1) / 2 : 1);
-    w = MAX (self->options->w ? self->options->w : w, self->decides ? n / 2 + 1 : 1);
+    r = MAX (self->options->r ? self->options->r : r, self->needs_majority ? (n + 1) / 2 : 1);
+    w = MAX (self->options->w ? self->options->w : w, self->needs_majority ? n / 2 + 1 : 1);
     /* Without fallbacks, those members must also own a partition together. */
-    if ((self->decides || self->options->strict) && MIN (r, w) >= status->r && !starved &&
+    if ((self->needs_majority || self->options->strict) && MIN (r, w) >= status->r && !starved &&
         status->unreadable == status->partitions)
         return false;
     return s_count (status, region, s_reads, by) >= r ||

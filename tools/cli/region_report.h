@@ -41,7 +41,7 @@ json_t *region_report_merge (const json_t *view, const json_t *replies);
 
 /*  "; us lags 0.1 s", for the result of region_report_merge. The caller frees it. */
 char *region_report_lags (const json_t *regions);
-/*  Prints that result as a table. */
+/*  Prints the result of region_report_merge as a table. */
 void region_report_print (const json_t *regions);
 
 #endif

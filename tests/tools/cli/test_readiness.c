@@ -29,7 +29,8 @@ static bool s_serves (const char *text, options_t options, bool decides, uint64_
         member->disk_full = *text == 'f';
         member->fault = bytes_text (*text == 'c' ? "cpu" : "");
     }
-    return readiness_serves (&(readiness_t){.options = &options, .decides = decides}, &status);
+    return readiness_serves (&(readiness_t){.options = &options, .needs_majority = decides},
+                             &status);
 }
 
 Test (readiness, one_read_or_write_is_enough)

@@ -1,4 +1,4 @@
-/*  member_poll.c - see member_poll.h. `silent_ms` of a member is the time of its last failure. */
+/*  member_poll.c - see member_poll.h. A member's `silent_ms` is the time of its last failure. */
 #include "member_poll.h"
 
 #include <limits.h>

@@ -57,9 +57,9 @@ const command_t command_backup = {
             "the node took writes after the backup and other members have them, it sets the copy "
             "aside and fetches its data from those members.",
     .example = "  cartwheel --node tcp://127.0.0.1:7201 backup /var/backups/node2-monday\n",
-    .words = COMMAND_FILES,
-    .min = 1,
-    .max = 1,
-    .single = true,
+    .completions = COMMAND_FILES,
+    .min_arguments = 1,
+    .max_arguments = 1,
+    .single_node = true,
     .run = s_run,
 };

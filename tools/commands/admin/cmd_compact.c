@@ -103,7 +103,7 @@ const command_t command_compact = {
             "A node also compacts automatically when half of its data is deleted. A deleted key "
             "takes about 310 bytes until its expiry time or the time in delete/grace has passed.",
     .example = "  cartwheel --node tcp://127.0.0.1:7201 compact\n",
-    .single = true,
+    .single_node = true,
     .run = s_compact,
 };
 
@@ -116,6 +116,6 @@ const command_t command_scrub = {
             "store, and the command exits with 3. A node also scrubs after each start, and then "
             "weekly (the setting store/scrub).",
     .example = "  cartwheel --node tcp://127.0.0.1:7201 scrub\n",
-    .single = true,
+    .single_node = true,
     .run = s_scrub,
 };

@@ -77,8 +77,8 @@ const command_t command_join = {
             "cannot be undone, so first find your case in members.md.",
     .example = "  cartwheel --node tcp://127.0.0.1:7401 join tcp://127.0.0.1:7103\n",
     .options = s_options,
-    .max = 1,
+    .max_arguments = 1,
     .json = true,
-    .single = true,
+    .single_node = true,
     .run = s_run,
 };

@@ -86,8 +86,8 @@ const command_t command_keygen = {
             "current folder. It never overwrites a file. The guide security.md explains where to "
             "install them.",
     .example = "  cartwheel keygen node1\n",
-    .min = 1,
-    .max = 1,
+    .min_arguments = 1,
+    .max_arguments = 1,
     .json = true,
     .offline = true,
     .local = true,

@@ -176,6 +176,6 @@ const command_t command_leave = {
     .example = "  cartwheel --node tcp://127.0.0.1:7401 leave\n",
     .options = s_options,
     .json = true,
-    .single = true,
+    .single_node = true,
     .run = s_run,
 };

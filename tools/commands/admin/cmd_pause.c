@@ -86,10 +86,10 @@ const command_t command_pause = {
         "lost, but replicas stay out of date for longer. A replica whose rebuild is paused "
         "serves no reads.",
     .example = "  cartwheel --node tcp://127.0.0.1:7401 pause anti_entropy\n",
-    .words = "transfers hints anti_entropy all",
-    .min = 1,
-    .max = 1,
-    .single = true,
+    .completions = "transfers hints anti_entropy all",
+    .min_arguments = 1,
+    .max_arguments = 1,
+    .single_node = true,
     .run = s_pause,
 };
 
@@ -100,10 +100,10 @@ const command_t command_resume = {
     .help = "WORK is `transfers`, `hints`, `anti_entropy` or `all`, as for `cartwheel pause`. It "
             "is not an error if the work is not paused. Give exactly one --node.",
     .example = "  cartwheel --node tcp://127.0.0.1:7401 resume all\n",
-    .words = "transfers hints anti_entropy all",
-    .min = 1,
-    .max = 1,
-    .single = true,
+    .completions = "transfers hints anti_entropy all",
+    .min_arguments = 1,
+    .max_arguments = 1,
+    .single_node = true,
     .run = s_resume,
 };
 
@@ -116,8 +116,8 @@ const command_t command_rate = {
             "receives, and to the hints that it delivers. Give exactly one --node. `cartwheel "
             "status --json` shows the current `rate`.",
     .example = "  cartwheel --node tcp://127.0.0.1:7401 rate 8MB\n",
-    .min = 1,
-    .max = 1,
-    .single = true,
+    .min_arguments = 1,
+    .max_arguments = 1,
+    .single_node = true,
     .run = s_rate,
 };

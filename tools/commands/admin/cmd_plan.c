@@ -339,9 +339,9 @@ const command_t command_plan = {
     .example = "  cartwheel plan join node4 --zone rack-b --weight 2\n"
                "  cartwheel plan lose node1 node2\n",
     .options = s_options,
-    .words = "join leave lose cut replicas spread",
-    .min = 1,
-    .max = LIMIT_MEMBERS_COUNT + 1,
+    .completions = "join leave lose cut replicas spread",
+    .min_arguments = 1,
+    .max_arguments = LIMIT_MEMBERS_COUNT + 1,
     .json = true,
     .check = s_check,
     .run = s_run,

@@ -73,8 +73,8 @@ const command_t command_remove = {
             "--lose-data.",
     .example = "  cartwheel --node tcp://127.0.0.1:7101 remove node3\n",
     .options = s_options,
-    .min = 1,
-    .max = 1,
+    .min_arguments = 1,
+    .max_arguments = 1,
     .json = true,
     .run = s_run,
 };

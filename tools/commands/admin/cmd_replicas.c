@@ -117,7 +117,7 @@ const command_t command_replicas = {
         "cut off, or another operator's number has won.",
     .example = "  cartwheel replicas 3\n",
     .options = s_options,
-    .max = LIMIT_REGIONS,
+    .max_arguments = LIMIT_REGIONS,
     .json = true,
     .check = s_check,
     .run = s_run,

@@ -252,7 +252,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 
 static const option_t s_options[] = {
     {"--prefix", "PREFIX", .help = "allow only keys that begin with it; may be repeated",
-     .filled = true},
+     .non_empty = true},
     {"--database", "N", .help = "allow only this Redis database; prefixes are within it",
      .max = REDIS_LAYOUT_DATABASES_COUNT - 1, .once = true},
     {"--read-only", .help = "allow no writes"},
@@ -277,9 +277,9 @@ const command_t command_user = {
                "  cartwheel user rotate shop\n"
                "  cartwheel user remove shop --old\n",
     .options = s_options,
-    .words = "add rotate remove list",
-    .min = 1,
-    .max = 2,
+    .completions = "add rotate remove list",
+    .min_arguments = 1,
+    .max_arguments = 2,
     .json = true,
     .check = s_check,
     .run = s_run,

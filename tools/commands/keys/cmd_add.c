@@ -46,7 +46,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 }
 
 static const option_t s_options[] = {
-    {"--field", "NAME", "add to the counter in this field of the key", .filled = true,
+    {"--field", "NAME", "add to the counter in this field of the key", .non_empty = true,
      .once = true},
     {"--ttl", "TIME", .help = "expire the whole key after TIME: seconds, or 30m, 12h, 7d"},
     {KEY_DATABASE_OPTION},
@@ -65,8 +65,8 @@ const command_t command_add = {
                "  cartwheel add visits/14h --ttl 2h\n"
                "  cartwheel add sold --field 'book 4'\n",
     .options = s_options,
-    .min = 1,
-    .max = 2,
+    .min_arguments = 1,
+    .max_arguments = 2,
     .json = true,
     .check = quantity_check_ttl,
     .run = s_run,

@@ -124,10 +124,10 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 }
 
 static const option_t s_options[] = {
-    {"--field", "NAME", "delete only this field of the key", .filled = true, .once = true},
+    {"--field", "NAME", "delete only this field of the key", .non_empty = true, .once = true},
     {"--prefix", "PREFIX", .help = "delete all keys that begin with PREFIX; asks first",
      .once = true},
-    {"--undo", "FOLDER", "with --prefix, save the keys in this new folder first", .filled = true,
+    {"--undo", "FOLDER", "with --prefix, save the keys in this new folder first", .non_empty = true,
      .once = true},
     {"--yes", .help = "do not ask for confirmation"},
     {DECIDED_OPTION},
@@ -145,7 +145,7 @@ const command_t command_delete = {
                "  cartwheel delete cart --field milk\n"
                "  cartwheel delete --prefix cart/ --yes\n",
     .options = s_options,
-    .max = 1000,
+    .max_arguments = 1000,
     .check = s_check,
     .run = s_run,
 };

@@ -67,8 +67,8 @@ const command_t command_expire = {
             "if there is no such key.",
     .example = "  cartwheel expire cart 30m\n",
     .options = s_set_options,
-    .min = 2,
-    .max = 2,
+    .min_arguments = 2,
+    .max_arguments = 2,
     .check = s_check,
     .run = s_set,
 };
@@ -81,13 +81,13 @@ const command_t command_persist = {
             "such key.",
     .example = "  cartwheel persist cart\n",
     .options = s_set_options,
-    .min = 1,
-    .max = 1,
+    .min_arguments = 1,
+    .max_arguments = 1,
     .run = s_set,
 };
 
 static const option_t s_options[] = {
-    {"--field", "NAME", "print the time that this field has left", .filled = true, .once = true},
+    {"--field", "NAME", "print the time that this field has left", .non_empty = true, .once = true},
     {KEY_DATABASE_OPTION},
     {0},
 };
@@ -100,8 +100,8 @@ const command_t command_ttl = {
             "such key.",
     .example = "  cartwheel ttl cart\n",
     .options = s_options,
-    .min = 1,
-    .max = 1,
+    .min_arguments = 1,
+    .max_arguments = 1,
     .json = true,
     .run = s_show,
 };

@@ -277,7 +277,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 }
 
 static const option_t s_options[] = {
-    {"--field", "NAME", "print the value of this field", .filled = true, .once = true},
+    {"--field", "NAME", "print the value of this field", .non_empty = true, .once = true},
     {"--fields", .help = "print all fields, each as its name, a tab and its value"},
     {"--members", .help = "print the members of a set, one on each line"},
     {"--sum", .help = "add each count to a value that is a number, as Redis clients see it"},
@@ -303,8 +303,8 @@ const command_t command_get = {
                "  cartwheel get cart --fields\n"
                "  cartwheel get --raw photo > photo.jpg\n",
     .options = s_options,
-    .min = 1,
-    .max = 1000,
+    .min_arguments = 1,
+    .max_arguments = 1000,
     .json = true,
     .check = s_check,
     .run = s_run,

@@ -190,8 +190,8 @@ const command_t command_inspect = {
             "column ENDS shows when the first value expires, and KEY_ENDS when the whole key does.",
     .example = "  cartwheel inspect cart\n",
     .options = s_options,
-    .min = 1,
-    .max = 1,
+    .min_arguments = 1,
+    .max_arguments = 1,
     .json = true,
     .run = s_run,
 };

@@ -102,7 +102,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 }
 
 static const option_t s_options[] = {
-    {"--field", "NAME", "set only this field of the key; VALUE is then optional", .filled = true,
+    {"--field", "NAME", "set only this field of the key; VALUE is then optional", .non_empty = true,
      .once = true},
     {"--ttl", "TIME", .help = "expire the value after TIME: seconds, or 30m, 12h, 7d"},
     {"--keep-ttl", .help = "keep the time at which the key or the value expires"},
@@ -127,8 +127,8 @@ const command_t command_put = {
                "  cartwheel put session7 anna --ttl 30m\n"
                "  cartwheel put photo - < photo.jpg\n",
     .options = s_options,
-    .min = 1,
-    .max = 2,
+    .min_arguments = 1,
+    .max_arguments = 2,
     .json = true,
     .check = s_check,
     .run = s_run,

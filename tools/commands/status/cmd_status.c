@@ -41,11 +41,11 @@ static void s_print_members (const status_reply_t *status)
         if (!node_view_leads (status, member))
             continue;
         node_sum_t sum = node_view_sum (status, member);
-        bool whole = sum.reachable == sum.shards;
+        bool whole = sum.reachable_shards == sum.shards;
         table_add (&table, print_text (node_view_name (member), false));
-        bool down = sum.reachable == 0 && bytes_equal (member->state, bytes_text ("up"));
+        bool down = sum.reachable_shards == 0 && bytes_equal (member->state, bytes_text ("up"));
         table_add (&table, down ? memory_string ("down") : print_text (member->state, false));
-        table_add (&table, memory_string (whole ? "yes" : sum.reachable ? "partly" : "no"));
+        table_add (&table, memory_string (whole ? "yes" : sum.reachable_shards ? "partly" : "no"));
         table_add (&table, print_text (member->region, false));
         table_add (&table,
                    member->zone.size ? print_text (member->zone, false) : memory_string ("-"));
@@ -56,7 +56,7 @@ static void s_print_members (const status_reply_t *status)
                                                 : memory_string ("-"));
         table_add (&table, print_text (member->machine, false));
         table_add (&table, whole ? print_format ("%zu", sum.shards)
-                                 : print_format ("%zu/%zu", sum.reachable, sum.shards));
+                                 : print_format ("%zu/%zu", sum.reachable_shards, sum.shards));
     }
     if (!status->machines.spread && status->machines.crowded == 0)
         table_drop (&table, "MACHINE");

@@ -274,9 +274,9 @@ const command_t command_timeline = {
             "related events are combined into one line.",
     .example = "  cartwheel timeline --since 10m member peer log\n",
     .options = s_options,
-    .words = "stats member peer transfer handoff repair store log",
-    .repeats = true,
-    .max = 64,
+    .completions = "stats member peer transfer handoff repair store log",
+    .completes_all = true,
+    .max_arguments = 64,
     .json = true,
     .run = s_run,
 };

@@ -101,8 +101,8 @@ static void s_take (top_t *self, const status_reply_t *status)
                          .hit_percent = NAN};
         if (node->told)
             json_object_set_new (replies, node->name, print_json (callee->contact.answer.frame));
-        if (node->told && callee->before.frame.size > 0)
-            s_note_rates (node, &callee->before.stats);
+        if (node->told && callee->previous_answer.frame.size > 0)
+            s_note_rates (node, &callee->previous_answer.stats);
         node->state = member->reachable && !node->told ? memory_string ("silent")
                       : member->reachable              ? print_text (member->state, false)
                                                        : memory_string ("unreachable");

@@ -71,7 +71,7 @@ const command_t command_tour = {
             "compares all replicas. Then it cleans up. The exit status is 1 if a check fails. "
             "`cartwheel tour -- --help` lists the options.",
     .example = "  cartwheel tour\n",
-    .max = 12,
+    .max_arguments = 12,
     .offline = true,
     .local = true,
     .run = s_run,

@@ -30,7 +30,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 }
 
 static const option_t s_options[] = {
-    {"--listen", "ADDRESS:PORT", "address to serve on", .preset = "127.0.0.1:7190"},
+    {"--listen", "ADDRESS:PORT", "address to serve on", .default_value = "127.0.0.1:7190"},
     {"--token", "FILE",
      .help = "file with the password that clients must send as `Authorization: Bearer PASSWORD` "
              "(default: the password in $CARTWHEEL_HTTP_TOKEN)"},

@@ -12,12 +12,12 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 }
 
 static const option_t s_options[] = {
-    {"--listen", "ADDRESS:PORT", "address to serve on", .preset = "127.0.0.1:6379"},
+    {"--listen", "ADDRESS:PORT", "address to serve on", .default_value = "127.0.0.1:6379"},
     {"--password", "FILE",
      .help = "file with the password that clients must send with AUTH (default: the password in "
              "$CARTWHEEL_REDIS_PASSWORD)"},
     {"--user", "NAME", "accept the password with this name too, besides `default`; may be repeated",
-     .filled = true},
+     .non_empty = true},
     {"--short-password",
      .help = "accept a password of fewer than 16 characters, which is easier to guess"},
     LOGIN_TABLE_OPTION,
@@ -27,19 +27,19 @@ static const option_t s_options[] = {
      "safe; express, django, rails, php and opencart stand for their patterns, and NAME=GLOB "
      "gives one of them another; with opencart or a GLOB alone, no connection replaces a session "
      "after a failed read; may be repeated",
-     .filled = true},
+     .non_empty = true},
     {"--relaxed", "GLOB",
      "on keys that match, let all writes merge, and allow any MULTI; that is faster and "
      "needs no majority, but no command is atomic across gateways; may be repeated",
-     .filled = true},
+     .non_empty = true},
     {"--exact", "GLOB",
      "on keys that match, decide each command by a majority, even a read, and merge none; for "
      "stock and money; it wins over --relaxed and --sessions, and may be repeated",
-     .filled = true},
+     .non_empty = true},
     {"--lazy-renewal", "GLOB",
      "on keys that match, do not store a renewal that gains less than a hundredth of its time; "
      "such a key may expire that much earlier; for sessions, and never for locks; may be repeated",
-     .filled = true},
+     .non_empty = true},
     {"--no-merge",
      .help = "answer TRYAGAIN if a command cannot be decided by a majority, in place of merging"},
     {"--max-wait", "MS",
@@ -47,18 +47,19 @@ static const option_t s_options[] = {
      "writes a session; for servers that put all visitors on one connection",
      .min = 1, .max = 3600000},
     {"--slowlog", "MS", "keep commands that take this long for SLOWLOG", .min = 1, .max = 3600000,
-     .preset = "100"},
+     .default_value = "100"},
     {"--allow-flush", .help = "allow FLUSHDB and FLUSHALL, which delete keys in the whole cluster"},
     {"--metrics", "ADDRESS:PORT",
      .help = "serve /metrics for Prometheus, and /ready for load balancers, on this address"},
     {"--sentinel", "ADDRESS:PORT",
      .help = "answer on this address as a Sentinel that names this gateway as master, so that "
              "clients fail over between gateways"},
-    {"--sentinel-name", "NAME", "name of that master", .preset = "mymaster", .filled = true},
+    {"--sentinel-name", "NAME", "name of that master", .default_value = "mymaster",
+     .non_empty = true},
     {"--sentinel-group", "NAME",
      "name one master together with the other gateways of this group, list them as Sentinels and "
      "replicas, and publish each failover",
-     .filled = true},
+     .non_empty = true},
     {"--sentinel-announce", "HOST:PORT",
      .help = "address at which clients reach this gateway (default: that of --listen)"},
     TLS_PAIR_OPTIONS ("TLS"),

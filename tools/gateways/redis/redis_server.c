@@ -137,7 +137,7 @@ static void s_take_facts (redis_server_t *self)
 static const char *s_regions_news (redis_server_t *self)
 {
     bool known = self->regions;
-    self->regions = self->service.cluster.regions;
+    self->regions = self->service.cluster.multi_region;
     if (known || !self->regions)
         return "";
     if (self->service.options->quorum == CW_QUORUM_EACH)
@@ -390,12 +390,12 @@ static bool s_begin_monitor (redis_server_t *self, const options_t *options)
 {
     service_t *service = &self->service;
     /* A gateway of a group reports as its own user, even if all its clients have tokens. */
-    monitor_plan_t plan = {.surveys = true,
+    monitor_plan_t plan = {.needs_settings = true,
                            .searches = self->sentinel.group != NULL,
-                           .decides =
+                           .needs_majority =
                                service->no_merge && service->patterns.counts[PATTERNS_RELAXED] == 0,
                            .borrows = s_only_users (service) && !self->sentinel.group,
-                           .judges = s_needs_readiness (self)};
+                           .needs_readiness = s_needs_readiness (self)};
     connections_t *all = &self->connections;
     const sentinel_group_setup_t setup = {service, all->base,           all->tls,
                                           all,     connections_publish, connections_dismiss};

@@ -142,7 +142,7 @@ static bool s_may_yield (const action_t *child, const key_copy_t *key)
 static bool s_decides_removals (const action_t *child, const key_copy_t *key)
 {
     const job_t *job = (const job_t *) child;
-    bool regions = job->caller->service->cluster.regions || key->read->region.size > 0;
+    bool regions = job->caller->service->cluster.multi_region || key->read->region.size > 0;
     return !job->round->relaxed && (!regions || key->read->revision > 0);
 }
 

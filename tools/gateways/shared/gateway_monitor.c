@@ -86,13 +86,14 @@ void gateway_monitor_measure (gateway_monitor_t *self, gateway_counts_t counts,
 static void s_lend (gateway_monitor_t *self, monitor_plan_t *plan, uint64_t now_ms)
 {
     const cluster_facts_t *facts = self->facts;
-    if (plan->lent && (now_ms < self->lent_until_ms || facts->readiness.state == READINESS_UNREADY))
+    if (plan->token_id &&
+        (now_ms < self->lent_until_ms || facts->readiness.state == READINESS_UNREADY))
         return;
-    size_t first = self->slot + (plan->lent && plan->lent == facts->refused);
+    size_t first = self->slot + (plan->token_id && plan->token_id == facts->refused_token_id);
     const login_t *login = plan->borrows || facts->refusal[0]
                                ? login_table_in_use (self->logins, &self->attempts, first)
                                : NULL;
-    plan->lent = login ? login->serial : 0;
+    plan->token_id = login ? login->serial : 0;
     if (login) {
         plan->token = login->token;
         self->slot = login->slot;
@@ -104,11 +105,11 @@ void gateway_monitor_tend (gateway_monitor_t *self, bool judges, bool has_client
 {
     uint64_t now_ms = clock_now_ms ();
     monitor_plan_t *plan = cluster_monitor_lock (self->cluster);
-    bool had_token = plan->lent != 0;
+    bool had_token = plan->token_id != 0;
     if (self->logins)
         s_lend (self, plan, now_ms);
-    bool urgent = (judges && !plan->judges) || (plan->lent && !had_token);
-    plan->judges = judges;
+    bool urgent = (judges && !plan->needs_readiness) || (plan->token_id && !had_token);
+    plan->needs_readiness = judges;
     plan->busy_ms = has_clients ? now_ms : plan->busy_ms;
     cluster_monitor_unlock (self->cluster, urgent);
 }

@@ -88,7 +88,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 }
 
 static const option_t s_options[] = {
-    {"--listen", "ADDRESS:PORT", "address to serve on", .preset = "127.0.0.1:7180"},
+    {"--listen", "ADDRESS:PORT", "address to serve on", .default_value = "127.0.0.1:7180"},
     {"--token", "FILE", .help = "file with the password that the dashboard asks for"},
     {"--operate", .help = "let the dashboard write keys and change the members; requires --token "
                           "or $CARTWHEEL_HTTP_TOKEN"},

@@ -330,7 +330,7 @@ static bool s_step (const char *step)
     else if (!strcmp (step, "unsurveyed"))
         s_rig.service.cluster.n = 0;
     else if (!strcmp (step, "regions"))
-        s_rig.service.cluster.regions = true;
+        s_rig.service.cluster.multi_region = true;
     else if (!strcmp (step + 1, " leaves"))
         s_leave (&s_rig.clients[*step - 'a']);
     else

@@ -28,7 +28,7 @@ static size_t s_plan (const round_t *round, size_t max, method_t *method)
 {
     /* Until the survey has an answer, a plain read tells whether there are regions. */
     const cluster_facts_t *cluster = &round->rounds->service->cluster;
-    bool regions = cluster->regions || cluster->n == 0, runs = false;
+    bool regions = cluster->multi_region || cluster->n == 0, runs = false;
     size_t count = 0;
     *method = METHOD_MERGING;
     for (job_t *job = TAILQ_FIRST (&round->waiting); job && count < max;
@@ -81,7 +81,7 @@ bool ordering_wants_decision (const flight_t *flight)
     const cluster_facts_t *cluster = &flight->round->rounds->service->cluster;
     if (flight->method != METHOD_MAJORITY)
         return false;
-    bool regions = cluster->n > 0 ? cluster->regions : flight->read.region.size > 0;
+    bool regions = cluster->n > 0 ? cluster->multi_region : flight->read.region.size > 0;
     bool merges = regions && !flight->read.has_revision;
     /* Without regions, such a round has come before the survey. It is decided like later ones. */
     for (job_t *job = TAILQ_FIRST (&flight->taken); job; job = TAILQ_NEXT (job, waiting))
