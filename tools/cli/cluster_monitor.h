@@ -28,7 +28,9 @@ typedef struct cluster_monitor cluster_monitor_t;
 typedef struct {
     bool needs_settings; /* of the cluster */
     bool
-        searches; /* Ask the members of the region in turn for their gateways; needs `needs_readiness`. */
+        /* Ask the members of the region in turn for their gateways. Set it only with
+         * `needs_readiness`. */
+        searches;
     bool needs_majority; /* as in readiness_t */
     bool borrows;        /* The service has no credentials of its own. */
     /* These may change while the monitor runs. Of the report, only numbers may. */

@@ -73,9 +73,9 @@ static command_exit_t s_look (leaving_t *leaving, cw_client_t *client)
         if (!leaving->left && !leaving->stays &&
             transfer_progress_show (&leaving->progress,
                                     (reading_t){.slots = node_view_sum (&answer.status, own).slots,
-                                                .moving = answer.status.transfers.count,
+                                                .moving_slots = answer.status.transfers.count,
                                                 .keys = answer.status.keys,
-                                                .version = answer.status.version}))
+                                                .ring_version = answer.status.version}))
             s_complain (leaving, &answer.status);
     }
     answer_clear (&answer);

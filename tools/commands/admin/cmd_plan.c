@@ -21,14 +21,14 @@ typedef struct {
     bytes_t name;
     uint64_t now;
     uint64_t after;
-    bool is;       /* it is a member now */
-    bool would_be; /* it is a member after the change */
+    bool is_member;
+    bool would_be_member; /* after the change */
 } load_t;
 
 typedef struct {
     load_t *items;
     size_t count;
-    bool regions; /* then a member may rightly hold nothing */
+    bool has_regions; /* A member may then rightly hold nothing. */
 } loads_t;
 
 static load_t *s_load (loads_t *self, bytes_t name)
@@ -50,7 +50,7 @@ static void s_read_now (loads_t *self, const status_reply_t *condition)
             continue;
         load_t *load = s_load (self, node_view_name (fellow));
         load->now += fellow->slots;
-        load->is = true;
+        load->is_member = true;
     }
 }
 
@@ -80,7 +80,7 @@ static int s_read_after (loads_t *self, const status_reply_t *condition, msgpack
         load_t *load = s_load (
             self, s_node_of (condition, bytes_view (name->via.str.ptr, name->via.str.size)));
         load->after += slots->via.u64;
-        load->would_be = true;
+        load->would_be_member = true;
     }
     return 0;
 }
@@ -101,11 +101,12 @@ static void s_print_loads (const loads_t *loads)
     for (size_t i = 0; i < loads->count; i++) {
         const load_t *load = &loads->items[i];
         table_add (&table, print_text (load->name, false));
-        table_add (&table, load->is ? print_format ("%" PRIu64, load->now) : memory_string ("-"));
         table_add (&table,
-                   load->would_be ? print_format ("%" PRIu64, load->after) : memory_string ("-"));
+                   load->is_member ? print_format ("%" PRIu64, load->now) : memory_string ("-"));
+        table_add (&table, load->would_be_member ? print_format ("%" PRIu64, load->after)
+                                                 : memory_string ("-"));
         total += load->after;
-        nodes += load->would_be && (load->after > 0 || !loads->regions);
+        nodes += load->would_be_member && (load->after > 0 || !loads->has_regions);
         max = load->after > max ? load->after : max;
     }
     table_print (&table, stdout);
@@ -148,7 +149,7 @@ static void s_print_parts (const plan_reply_t *planned, const loads_t *loads, ui
     free (bytes);
     printf ("partitions at risk: %" PRIu64 " below r, %" PRIu64 " below w, %" PRIu64 " lost\n",
             planned->below_r, planned->below_w, planned->lost);
-    s_print_verdict (planned, loads->regions, partitions);
+    s_print_verdict (planned, loads->has_regions, partitions);
     s_print_loads (loads);
     if (planned->seconds > 0) {
         char *time = print_duration (planned->seconds);
@@ -166,7 +167,7 @@ static void s_print_parts (const plan_reply_t *planned, const loads_t *loads, ui
 
 static command_exit_t s_print (const plan_reply_t *planned, const status_reply_t *condition)
 {
-    loads_t loads = {.regions = condition->regions.count > 1};
+    loads_t loads = {.has_regions = condition->regions.count > 1};
     msgpack_unpacked unpacked;
     msgpack_unpacked_init (&unpacked);
     s_read_now (&loads, condition);

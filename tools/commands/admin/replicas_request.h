@@ -9,9 +9,10 @@
  *  regions. Returns NULL, or a usage error. Call request_clear in both cases. */
 const char *replicas_request_parse (request_t *self, const char *const *words, size_t count);
 
-/*  Likewise from the command's arguments, beginning at `first`, and from --deciding. */
+/*  Works like replicas_request_parse, on the command's arguments from `first` on, and on
+ *  --deciding. */
 const char *replicas_request_read (request_t *self, const options_t *options, size_t first);
-/*  Only its error. */
+/*  Returns only the usage error of replicas_request_read, or NULL. */
 const char *replicas_request_check (const options_t *options, size_t first);
 
 /*  Returns CW_OK if the request may be sent: as the op `replicas` if `acts`, else as `plan`.

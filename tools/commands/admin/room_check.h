@@ -18,7 +18,8 @@
 char *room_check_assess (const options_t *options, cw_client_t *client, const request_t *change,
                          size_t *unknown);
 
-/*  Returns true if that check passes or ROOM_CHECK_OPTION was given. Otherwise prints why. */
+/*  Returns true if room_check_assess has no objection, or ROOM_CHECK_OPTION was given.
+ *  Otherwise prints why. */
 bool room_check_passes (const options_t *options, cw_client_t *client, const request_t *change);
 
 #endif

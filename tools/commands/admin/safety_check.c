@@ -20,19 +20,20 @@
 
 typedef struct {
     const options_t *options;
-    bool leaves;       /* true: it hands over and leaves; false: it is dead and is removed */
-    char *name;        /* of the departing member */
-    bool own;          /* it is the node that the client is connected to */
-    bool known;        /* its name covers a member */
-    bool dead;         /* that node cannot reach it */
-    bool answers;      /* that node can reach it */
-    bool runs;         /* it can reach another member that the name covers */
-    bool silent;       /* a member does not reply, and the node has not noticed yet */
-    bool told;         /* it is already leaving */
-    char *down;        /* members that do not answer, "node2, node3" */
-    char *region;      /* the departing member's, if there are several; else NULL */
-    char *silence;     /* if that region is away and has replicas: since when; else NULL */
-    bool cut;          /* the node cannot reach it, but it answers this program */
+    bool leaves;            /* true: it hands over and leaves; false: it is dead and is removed */
+    char *name;             /* of the departing member */
+    bool is_connected_node; /* The client is connected to the departing member. */
+    bool known;             /* its name covers a member */
+    bool dead;              /* The connected node cannot reach the departing member. */
+    bool answers;           /* The connected node can reach the departing member. */
+    bool runs;              /* The connected node can reach another member that the name covers. */
+    bool silent;            /* a member does not reply, and the node has not noticed yet */
+    bool already_leaving;
+    char *down;    /* members that do not answer, "node2, node3" */
+    char *region;  /* the departing member's, if there are several; else NULL */
+    char *silence; /* if that region is away and has replicas: since when; else NULL */
+    /* The connected node cannot reach the departing member, but it answers this program. */
+    bool cut_off;
     size_t staying;    /* other members of its region that reply */
     uint64_t w;        /* the write quorum there */
     answer_t forecast; /* the worst reply to `plan`; may be empty */
@@ -75,8 +76,8 @@ static void s_note_region (safety_check_t *self, const status_reply_t *condition
     for (size_t i = 0; i < condition->members.count; i++) {
         const member_status_t *member = &condition->members.items[i];
         char *name = print_text (member->name, false);
-        self->cut |= node_view_is_named (condition, member, bytes_text (self->name)) &&
-                     json_object_get (replies, name) != NULL;
+        self->cut_off |= node_view_is_named (condition, member, bytes_text (self->name)) &&
+                         json_object_get (replies, name) != NULL;
         free (name);
     }
     json_decref (replies);
@@ -95,7 +96,7 @@ static void s_note (safety_check_t *self, const status_reply_t *view, const memb
     if (namesake) { /* if two members share the name, the dead one is removed */
         self->answers = fellow->reachable && !self->dead;
         self->dead |= !fellow->reachable;
-        self->told |= self->leaves && !stays;
+        self->already_leaving |= self->leaves && !stays;
     }
     self->staying += !it && stays && fellow->reachable && fellow->shard_of.size == 0 &&
                      (!region || bytes_equal (region->name, fellow->region));
@@ -164,7 +165,7 @@ static cw_status_t s_look (safety_check_t *self, cw_client_t *client, const char
     if (status != CW_OK)
         return status;
     self->name = name ? memory_string (name) : print_text (view->node, false);
-    self->own = bytes_equal (bytes_text (self->name), view->node);
+    self->is_connected_node = bytes_equal (bytes_text (self->name), view->node);
     self->down = memory_string ("");
     const region_status_t *region = s_region (self, view);
     for (size_t i = 0; i < view->members.count; i++)
@@ -193,7 +194,7 @@ static cw_status_t s_foresee (safety_check_t *self, cw_client_t *client, const c
 
 static harm_t s_judge (const safety_check_t *self)
 {
-    if (!self->forecast.frame.size || self->told)
+    if (!self->forecast.frame.size || self->already_leaving)
         return HARM_NONE;
     if (self->forecast.plan.lost)
         return HARM_LOSES;
@@ -205,7 +206,7 @@ static harm_t s_judge (const safety_check_t *self)
  *  be sent: the member could die in between. */
 static bool s_is_refused (const safety_check_t *self)
 {
-    return (self->answers || self->runs || self->cut) && !self->leaves;
+    return (self->answers || self->runs || self->cut_off) && !self->leaves;
 }
 
 /* ---- warnings and confirmation ---- */
@@ -272,9 +273,9 @@ static char *s_advice (const safety_check_t *self)
 
 static char *s_refusal (const safety_check_t *self)
 {
-    if (self->own)
+    if (self->is_connected_node)
         return print_format ("a node cannot remove itself; use `cartwheel leave`");
-    if (self->cut)
+    if (self->cut_off)
         return print_format ("%s is still running, and may have writes that only region %s has; "
                              "repair the link, or stop the node first",
                              self->name, self->region);
@@ -323,7 +324,7 @@ command_exit_t safety_check_confirm (const options_t *options, cw_client_t *clie
         if (!foretold)
             s_foretell (&self);
         foretold = true;
-        if (harm <= agreed && !self.cut && (self.leaves || !self.runs))
+        if (harm <= agreed && !self.cut_off && (self.leaves || !self.runs))
             break;
         result = s_ask_user (&self, harm);
         if (result != COMMAND_DONE)
@@ -341,10 +342,10 @@ cw_status_t safety_check_assess (const options_t *options, cw_client_t *client, 
     safety_check_t self = {.options = options, .leaves = !name};
     *risk = (risk_t){0};
     cw_status_t status = s_foresee (&self, client, name);
-    self.own = false; /* the user did not choose the connected node */
+    self.is_connected_node = false; /* the user did not choose the connected node */
     if (status == CW_OK && s_is_refused (&self))
         risk->refusal = s_refusal (&self);
-    else if (status == CW_OK && self.leaves && !self.told)
+    else if (status == CW_OK && self.leaves && !self.already_leaving)
         risk->refusal = room_check_assess (options, client, NULL, &(size_t){0});
     if (status == CW_OK && risk->refusal == NULL) {
         risk->harm = s_judge (&self);

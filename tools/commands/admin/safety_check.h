@@ -27,12 +27,12 @@ typedef struct {
     bool blind; /* the member's region is silent, so the forecast cannot count what is lost */
     cw_reply_t forecast; /* the worst reply to `plan`; may be empty */
     char *danger;        /* the harm as a sentence, or NULL */
-    char *advice;        /* how to avoid it, or NULL */
+    char *advice;        /* how to avoid the harm, or NULL */
     char *refusal;       /* why the order must not be sent, or NULL */
 } risk_t;
 
-/*  Runs the check without printing. `name` is as above. After a failure, cw_error has the cause.
- *  Always call safety_check_clear afterwards. */
+/*  Runs the check without printing. `name` is as for safety_check_confirm. After a failure,
+ *  cw_error has the cause. Always call safety_check_clear afterwards. */
 cw_status_t safety_check_assess (const options_t *options, cw_client_t *client, const char *name,
                                  risk_t *risk);
 void safety_check_clear (risk_t *risk);

@@ -21,7 +21,7 @@ static double s_now (void)
 void transfer_progress_begin (transfer_progress_t *self, const char *what)
 {
     double now_s = s_now ();
-    *self = (transfer_progress_t){.what = what,
+    *self = (transfer_progress_t){.title = what,
                                   .terminal = isatty (STDERR_FILENO) == 1,
                                   .began_s = now_s,
                                   .line_s = now_s,
@@ -52,25 +52,26 @@ void transfer_progress_say (transfer_progress_t *self, const char *line)
 static double s_rate (const transfer_progress_t *self, double seconds)
 {
     uint64_t keys = self->last.keys;
-    uint64_t moved = keys > self->first ? keys - self->first : self->first - keys;
+    uint64_t moved = keys > self->first_keys ? keys - self->first_keys : self->first_keys - keys;
     return seconds > 0 ? (double) moved / seconds : 0;
 }
 
 static void s_print (transfer_progress_t *self, double seconds)
 {
     uint64_t slots = self->last.slots;
-    uint64_t arrived = self->max - slots;
+    uint64_t arrived = self->max_slots - slots;
     char left[40] = "";
     if (arrived > 0 && slots > 0)
         snprintf (left, sizeof left, "about %.0f s left, ",
                   seconds * (double) slots / (double) arrived);
-    char *rest =
-        print_format ("%" PRIu64 " of %" PRIu64 " slots to go, %s%zu moving now, %.0f keys/s",
-                      slots, self->max, left, self->last.moving, s_rate (self, seconds));
+    char *rest = print_format (
+        "%" PRIu64 " of %" PRIu64 " slots to go, %s%zu moving now, %.0f keys/s", slots,
+        self->max_slots, left, self->last.moving_slots, s_rate (self, seconds));
     if (self->terminal)
-        print_bar (self->what, self->max ? (double) arrived / (double) self->max : 0, rest);
+        print_bar (self->title, self->max_slots ? (double) arrived / (double) self->max_slots : 0,
+                   rest);
     else
-        fprintf (stderr, "%s: %s\n", self->what, rest);
+        fprintf (stderr, "%s: %s\n", self->title, rest);
     free (rest);
     self->shown = self->terminal;
 }
@@ -79,14 +80,15 @@ bool transfer_progress_show (transfer_progress_t *self, reading_t reading)
 {
     double now_s = s_now ();
     const reading_t *last = &self->last;
-    if (!self->begun || reading.slots != last->slots || reading.moving != last->moving ||
-        reading.keys != last->keys || reading.version != last->version)
+    if (!self->begun || reading.slots != last->slots ||
+        reading.moving_slots != last->moving_slots || reading.keys != last->keys ||
+        reading.ring_version != last->ring_version)
         self->moved_s = now_s;
     if (!self->begun)
-        self->first = reading.keys;
+        self->first_keys = reading.keys;
     self->begun = true;
     self->last = reading;
-    self->max = reading.slots > self->max ? reading.slots : self->max;
+    self->max_slots = reading.slots > self->max_slots ? reading.slots : self->max_slots;
     bool still = now_s - self->moved_s >= STILL_S;
     if (still)
         self->moved_s = now_s + 5 * STILL_S;

@@ -13,26 +13,26 @@
 
 /*  One reading of the members that take part in the change. */
 typedef struct {
-    uint64_t slots;   /* left to move */
-    size_t moving;    /* how many of them are moving */
-    uint64_t keys;    /* on the nodes that gain or lose keys */
-    uint64_t version; /* of the ring */
+    uint64_t slots; /* left to move */
+    size_t moving_slots;
+    uint64_t keys; /* on the nodes that gain or lose keys */
+    uint64_t ring_version;
 } reading_t;
 
 typedef struct {
-    const char *what; /* the word before the bar */
+    const char *title; /* the word before the bar */
     bool terminal;
     bool shown; /* a bar is on the terminal */
     bool begun; /* there was a reading */
     reading_t last;
-    uint64_t max;   /* the highest number of slots left in any reading */
-    uint64_t first; /* keys in the first reading */
+    uint64_t max_slots;  /* the highest number of slots left in any reading */
+    uint64_t first_keys; /* keys in the first reading */
     double began_s;
     double line_s;  /* when the last line was printed */
     double moved_s; /* when something last changed */
 } transfer_progress_t;
 
-void transfer_progress_begin (transfer_progress_t *self, const char *what);
+void transfer_progress_begin (transfer_progress_t *self, const char *title);
 /*  Ends the bar. */
 void transfer_progress_end (transfer_progress_t *self);
 

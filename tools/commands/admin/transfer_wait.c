@@ -27,7 +27,7 @@ typedef struct {
     size_t members;
     uint64_t slots; /* of the connected node */
     reading_t reading;
-    bool over;
+    bool complete;
     bool unasked;      /* a reachable member was left out */
     char *missing;     /* names of members that do not answer, "node2, node3" */
     char *obstacle;    /* the first thing that the change waits for, or NULL */
@@ -63,12 +63,12 @@ static void s_add_steps (const request_t *wanted, outlook_t *outlook,
     outlook->holds |= holds;
     uint64_t steps =
         condition->steps + (vote_report_changes (condition) ? condition->unsettled : 0);
-    outlook->over = outlook->over && holds && steps == 0;
+    outlook->complete = outlook->complete && holds && steps == 0;
     if (holds && steps > outlook->reading.slots)
         outlook->reading.slots = steps;
     /* An unreachable region may have accepted a conflicting change of n. */
     for (size_t i = 0; i < condition->regions.count; i++)
-        outlook->over &= !region_report_is_away (&condition->regions.items[i]);
+        outlook->complete &= !region_report_is_away (&condition->regions.items[i]);
     for (size_t i = 0; i < condition->paused.count; i++)
         if (bytes_equal (condition->paused.items[i].name, bytes_text ("transfers")))
             s_obstruct (outlook, condition->node,
@@ -79,10 +79,10 @@ static void s_add (transfer_wait_t *self, outlook_t *outlook, const status_reply
 {
     if (self->wanted != NULL)
         s_add_steps (self->wanted, outlook, condition);
-    outlook->reading.moving += condition->transfers.count;
+    outlook->reading.moving_slots += condition->transfers.count;
     outlook->reading.keys += self->own ? 0 : condition->keys;
-    outlook->over = outlook->over && condition->ready && condition->transfers.count == 0 &&
-                    condition->version == outlook->reading.version;
+    outlook->complete = outlook->complete && condition->ready && condition->transfers.count == 0 &&
+                        condition->version == outlook->reading.ring_version;
 }
 
 /*  Adds the transfers that each other member reports, unless it is down or stays silent. */
@@ -97,8 +97,8 @@ static void s_ask_others (transfer_wait_t *self, const status_reply_t *view, out
             member->silent_ms = 0;
         else if (member->silent_ms > 0 && now_ms > member->silent_ms + SILENT_MS) {
             member->skipped = outlook->unasked = true;
-            outlook->reading.moving += view->members.items[i].rebuilding;
-            outlook->over &= view->members.items[i].rebuilding == 0;
+            outlook->reading.moving_slots += view->members.items[i].rebuilding;
+            outlook->complete &= view->members.items[i].rebuilding == 0;
         }
     }
     broadcast_run (&self->all, "status", BROADCAST_BRIEF_MS);
@@ -111,7 +111,7 @@ static void s_ask_others (transfer_wait_t *self, const status_reply_t *view, out
             s_add (self, outlook, own);
         } else if (!member->skipped) {
             member->silent_ms = member->silent_ms ? member->silent_ms : now_ms;
-            outlook->over = false;
+            outlook->complete = false;
         }
     }
 }
@@ -120,7 +120,8 @@ static void s_ask_others (transfer_wait_t *self, const status_reply_t *view, out
 static void s_add_moves (cw_client_t *client, outlook_t *outlook)
 {
     answer_t answer;
-    outlook->over &= answer_ask (&answer, client, "plan", NULL) == CW_OK && answer.plan.moves == 0;
+    outlook->complete &=
+        answer_ask (&answer, client, "plan", NULL) == CW_OK && answer.plan.moves == 0;
     outlook->reading.slots += answer.plan.moves;
     answer_clear (&answer);
 }
@@ -163,10 +164,10 @@ static command_exit_t s_look (transfer_wait_t *self, cw_client_t *client, outloo
     if (status != CW_OK)
         return self->wanted && status != CW_FORBIDDEN ? COMMAND_LATE
                                                       : command_fail (client, status);
-    outlook->reading.version = view->version;
+    outlook->reading.ring_version = view->version;
     outlook->members = node_view_count_nodes (view);
     outlook->replicas = view->replicas;
-    outlook->over = true;
+    outlook->complete = true;
     s_add (self, outlook, view);
     for (size_t i = 0; i < view->members.count; i++) {
         const member_status_t *fellow = &view->members.items[i];
@@ -181,7 +182,7 @@ static command_exit_t s_look (transfer_wait_t *self, cw_client_t *client, outloo
     }
     s_ask_others (self, view, outlook);
     /* Moves of a member that is down do not begin, and no command waits for them. */
-    if (self->planned || (outlook->over && outlook->unasked && outlook->missing[0] == 0))
+    if (self->planned || (outlook->complete && outlook->unasked && outlook->missing[0] == 0))
         s_add_moves (client, outlook);
     if (self->own) {
         outlook->reading.slots = s_lacking (view, outlook->slots);
@@ -206,7 +207,7 @@ static void s_explain (transfer_wait_t *self, const outlook_t *outlook)
         line =
             print_format ("the transfers are stalled, and %zu slots are waiting; check `cartwheel "
                           "status` and the log of each node, and whether transfers are paused",
-                          self->progress.last.moving);
+                          self->progress.last.moving_slots);
     transfer_progress_say (&self->progress, line);
     free (line);
 }
@@ -216,16 +217,16 @@ static command_exit_t s_follow (transfer_wait_t self, cw_client_t *client, const
 {
     transfer_progress_begin (&self.progress, what);
     command_exit_t result = COMMAND_DONE;
-    for (bool over = false; !over && result == COMMAND_DONE;) {
+    for (bool complete = false; !complete && result == COMMAND_DONE;) {
         outlook_t outlook = {.missing = memory_string ("")};
         result = s_look (&self, client, &outlook);
-        over = outlook.over;
+        complete = outlook.complete;
         *followed = (transfer_wait_result_t){.members = outlook.members,
                                              .slots = outlook.slots,
                                              .seconds = transfer_progress_seconds (&self.progress)};
-        if (result == COMMAND_DONE && !over) {
-            if (outlook.reading.slots < outlook.reading.moving)
-                outlook.reading.slots = outlook.reading.moving;
+        if (result == COMMAND_DONE && !complete) {
+            if (outlook.reading.slots < outlook.reading.moving_slots)
+                outlook.reading.slots = outlook.reading.moving_slots;
             if (transfer_progress_show (&self.progress, outlook.reading))
                 s_explain (&self, &outlook);
             nanosleep (&(struct timespec){.tv_nsec = LOOK_MS * 1000000L}, NULL);
@@ -262,7 +263,7 @@ command_exit_t transfer_wait_spread (const options_t *options, cw_client_t *clie
 static void s_show_steps (transfer_wait_t *self, outlook_t *outlook, char **said)
 {
     if (outlook->reading.slots == 0) /* slots move to their final owners */
-        outlook->reading.slots = outlook->reading.moving;
+        outlook->reading.slots = outlook->reading.moving_slots;
     if (outlook->members == 0)
         s_obstruct (outlook, bytes_text (self->all.options->endpoints), "where no member answers");
     else if (outlook->holds && transfer_progress_show (&self->progress, outlook->reading) &&
@@ -284,7 +285,7 @@ command_exit_t transfer_wait_replicas (const options_t *options, cw_client_t *cl
     char *said = NULL;
     outlook_t outlook = {0};
     bool lost = false, away = false, refused = false;
-    while (!outlook.over && !lost && !away && !refused) {
+    while (!outlook.complete && !lost && !away && !refused) {
         nanosleep (&(struct timespec){.tv_nsec = LOOK_MS * 1000000L}, NULL);
         outlook = (outlook_t){.missing = memory_string ("")};
         refused = s_look (&self, client, &outlook) == COMMAND_REFUSED;
@@ -293,7 +294,7 @@ command_exit_t transfer_wait_replicas (const options_t *options, cw_client_t *cl
         held_s = outlook.holds || outlook.members == 0 ? now_s : held_s;
         away = now_s - answered_s > AWAY_S;
         lost = now_s - held_s > SPREAD_S;
-        if (!outlook.over)
+        if (!outlook.complete)
             s_show_steps (&self, &outlook, &said);
         free (outlook.missing);
         free (outlook.obstacle);

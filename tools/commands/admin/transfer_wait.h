@@ -25,7 +25,7 @@ command_exit_t transfer_wait_rebuild (const options_t *options, cw_client_t *cli
                                       transfer_wait_result_t *followed);
 command_exit_t transfer_wait_join (const options_t *options, cw_client_t *client,
                                    transfer_wait_result_t *followed);
-/*  Likewise until each slot has the owner that the claim names. */
+/*  Watches the transfers until each slot has the owner that the claim names. */
 command_exit_t transfer_wait_spread (const options_t *options, cw_client_t *client);
 
 /*  Watches the change of n that `wanted` has begun, also across a restart of the connected node.

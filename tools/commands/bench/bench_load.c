@@ -71,8 +71,8 @@ bench_load_t *bench_load_new (const options_t *options, const bench_t *bench)
         self->free[i] = i;
     rng_seed (&self->rng, clock_now_us ());
     zipf_init (&self->zipf, bench->keys);
-    self->value = memory_new (bench->size + 1u, 1);
-    for (unsigned i = 0; i < bench->size; i++)
+    self->value = memory_new (bench->value_bytes + 1u, 1);
+    for (unsigned i = 0; i < bench->value_bytes; i++)
         self->value[i] = (uint8_t) rng_next (&self->rng);
     /* With the default slack of 50 us, an open loop would count late wake-ups as latency. */
     prctl (PR_SET_TIMERSLACK, 1, 0, 0, 0);
@@ -120,7 +120,7 @@ static void s_send (bench_load_t *self, size_t place)
         put_id[0] = rng_next (&self->rng);
         put_id[1] = rng_next (&self->rng);
         GIVE (request, &request, put_id, bytes_view (put_id, sizeof put_id));
-        size_t size = self->bench.size;
+        size_t size = self->bench.value_bytes;
         memcpy (self->value, put_id, size < sizeof put_id ? size : sizeof put_id);
         GIVE (request, &request, value, bytes_view (self->value, size));
         key->writing = true;
@@ -159,7 +159,8 @@ static bool s_filled (const bench_load_t *self, bytes_t reply)
     get_reply_t got;
     if (codec_decode (&get_reply_schema, reply, &got, NULL) != 0)
         return false;
-    bool filled = got.values.count == 1 && got.values.items[0].bytes.size == self->bench.size;
+    bool filled =
+        got.values.count == 1 && got.values.items[0].bytes.size == self->bench.value_bytes;
     codec_clear (&get_reply_schema, &got);
     return filled;
 }
@@ -235,7 +236,8 @@ static void s_begin (bench_load_t *self, uint64_t due_us)
     const bench_t *bench = &self->bench;
     size_t place = self->free[--self->free_count];
     task_t *task = &self->tasks[place];
-    task->kind = rng_below (&self->rng, 100) < bench->reads ? BENCH_LOAD_GET : BENCH_LOAD_PUT;
+    task->kind =
+        rng_below (&self->rng, 100) < bench->read_percent ? BENCH_LOAD_GET : BENCH_LOAD_PUT;
     task->key = bench->zipfian ? zipf_draw (&self->zipf, &self->rng)
                                : (unsigned) rng_below (&self->rng, bench->keys);
     /* There are more keys than places, so one is free. */

@@ -18,8 +18,8 @@ typedef struct {
     unsigned clients; /* connections */
     unsigned depth;   /* requests that each has in flight */
     unsigned seconds;
-    unsigned size;  /* of a value, in bytes */
-    unsigned reads; /* per cent */
+    unsigned value_bytes;
+    unsigned read_percent;
     unsigned keys;
     unsigned rate; /* requests a second, for an open loop; 0: closed loop */
     bool zipfian;  /* keys follow a Zipf distribution */

@@ -25,8 +25,8 @@ static char *s_describe (const bench_t *bench, const bench_load_result_t *result
         print_format ("%.0f s, %u client%s with %u open request%s each, %s; %u %% reads, %u %s "
                       "keys, values of %u bytes",
                       result->seconds, bench->clients, bench->clients == 1 ? "" : "s", bench->depth,
-                      bench->depth == 1 ? "" : "s", pace, bench->reads, bench->keys,
-                      bench->zipfian ? "unevenly used" : "evenly used", bench->size);
+                      bench->depth == 1 ? "" : "s", pace, bench->read_percent, bench->keys,
+                      bench->zipfian ? "unevenly used" : "evenly used", bench->value_bytes);
     free (pace);
     return text;
 }
@@ -112,11 +112,11 @@ static json_t *s_json_second (const bench_load_second_t *second)
 
 void bench_report_print_json (const bench_t *bench, const bench_load_result_t *result)
 {
-    json_t *document =
-        json_pack ("{s:i,s:i,s:i,s:i,s:i,s:i,s:s,s:f}", "clients", (int) bench->clients, "depth",
-                   (int) bench->depth, "size", (int) bench->size, "reads", (int) bench->reads,
-                   "keys", (int) bench->keys, "rate", (int) bench->rate, "distribution",
-                   bench->zipfian ? "zipfian" : "uniform", "seconds", result->seconds);
+    json_t *document = json_pack (
+        "{s:i,s:i,s:i,s:i,s:i,s:i,s:s,s:f}", "clients", (int) bench->clients, "depth",
+        (int) bench->depth, "size", (int) bench->value_bytes, "reads", (int) bench->read_percent,
+        "keys", (int) bench->keys, "rate", (int) bench->rate, "distribution",
+        bench->zipfian ? "zipfian" : "uniform", "seconds", result->seconds);
     for (int kind = 0; kind < BENCH_LOAD_KINDS; kind++)
         json_object_set_new (document, s_kinds[kind],
                              s_json_latency (&result->latency[kind], result->seconds));

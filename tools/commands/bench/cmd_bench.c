@@ -71,8 +71,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     const bench_t bench = {.clients = options_number (options, "--clients"),
                            .depth = options_number (options, "--depth"),
                            .seconds = options_number (options, "--seconds"),
-                           .size = options_number (options, "--size"),
-                           .reads = options_number (options, "--reads"),
+                           .value_bytes = options_number (options, "--size"),
+                           .read_percent = options_number (options, "--reads"),
                            .keys = options_number (options, "--keys"),
                            .rate = options_number (options, "--rate"),
                            .zipfian = options_given (options, "--zipfian")};

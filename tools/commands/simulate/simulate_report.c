@@ -51,7 +51,7 @@ bool simulate_report_is_good (const trial_t *trial)
 /* ---- the sentence ---- */
 
 /*  Writes a possible reason why nodes do not find each other. */
-static void s_write_stranger (const trial_t *trial, FILE *file)
+static void s_write_seed_advice (const trial_t *trial, FILE *file)
 {
     const scenario_t *plan = &trial->sim->plan;
     for (size_t i = 0; i < plan->nodes_count; i++)
@@ -95,7 +95,7 @@ static char *s_sentence (const trial_t *trial)
         return memory_string ("");
     if (!trial->founded && !strcmp (sim->checker, "ready")) {
         fputs ("These nodes do not become one cluster: ", file);
-        s_write_stranger (trial, file);
+        s_write_seed_advice (trial, file);
     } else if (sim->failed)
         fprintf (file,
                  "The simulation found a bug in Cartwheel (%s): %s. Please report it, with these "

@@ -5,7 +5,7 @@
  *  the next node. So `status` and `top` say it only if every member has answered that it has no
  *  hints. All releases report that number, so the rule holds during an upgrade too.
  *
- *  Likewise, only a node itself knows that shards of its node/shards have not joined yet.
+ *  Also, only a node itself knows that shards of its node/shards have not joined yet.
  */
 #ifndef CARTWHEEL_CATCH_UP_H
 #define CARTWHEEL_CATCH_UP_H

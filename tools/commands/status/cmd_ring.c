@@ -116,7 +116,7 @@ static void s_print_nodes (const tally_ring_t *tally)
     table_begin (&table, titles);
     double fullest = 0;
     uint64_t max = 0;
-    size_t holders = 0;
+    size_t staying_nodes = 0;
     const ring_node_t **sorted = s_sort (tally);
     for (size_t at = 0; sorted[at]; at++) {
         const ring_node_t *node = sorted[at];
@@ -124,7 +124,7 @@ static void s_print_nodes (const tally_ring_t *tally)
         double fair = s_fair (tally, i);
         if (fair > 0 && (double) tally->slots[i] / fair > fullest)
             fullest = (double) tally->slots[i] / fair;
-        holders += s_stays (node);
+        staying_nodes += s_stays (node);
         max = tally->slots[i] > max ? tally->slots[i] : max;
         table_add (&table, print_text (node->name, false));
         table_add (&table, node->zone.size ? print_text (node->zone, false) : memory_string ("-"));
@@ -139,7 +139,7 @@ static void s_print_nodes (const tally_ring_t *tally)
     free (sorted);
     table_print (&table, stdout);
     table_end (&table);
-    double mean = holders ? (double) tally->total / (double) holders : 0;
+    double mean = staying_nodes ? (double) tally->total / (double) staying_nodes : 0;
     printf ("\nbalance: max over mean %.2f; the fullest node has %.2f times its fair share\n",
             mean > 0 ? (double) max / mean : 0, fullest);
 }

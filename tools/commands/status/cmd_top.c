@@ -29,11 +29,11 @@ typedef struct {
     char *name;
     char *state;
     const contact_t *contact;
-    bool told;          /* it replied */
+    bool replied;
     stats_reply_t last; /* a view of the contact's answer */
     double gets;        /* per second */
     double puts;
-    double waits;       /* for the disk; NAN: not known */
+    double disk_waits;  /* per second; NAN: not known */
     double hit_percent; /* of the cache; NAN also if no page was needed */
 } node_t;
 
@@ -76,7 +76,7 @@ static void s_note_rates (node_t *node, const stats_reply_t *last)
         return;
     double hits = (double) (stats->cache_hits - last->cache_hits);
     double pages = hits + (double) (stats->cache_misses - last->cache_misses);
-    node->waits = (double) (stats->disk_waits - last->disk_waits) / seconds;
+    node->disk_waits = (double) (stats->disk_waits - last->disk_waits) / seconds;
     node->hit_percent = pages > 0 ? 100 * hits / pages : NAN;
 }
 
@@ -95,17 +95,17 @@ static void s_take (top_t *self, const status_reply_t *status)
         const callee_t *callee = self->all.members[i];
         *node = (node_t){print_text (member->name, false),
                          .contact = &callee->contact,
-                         .told = callee->answered,
+                         .replied = callee->answered,
                          .last = callee->contact.answer.stats,
-                         .waits = NAN,
+                         .disk_waits = NAN,
                          .hit_percent = NAN};
-        if (node->told)
+        if (node->replied)
             json_object_set_new (replies, node->name, print_json (callee->contact.answer.frame));
-        if (node->told && callee->previous_answer.frame.size > 0)
+        if (node->replied && callee->previous_answer.frame.size > 0)
             s_note_rates (node, &callee->previous_answer.stats);
-        node->state = member->reachable && !node->told ? memory_string ("silent")
-                      : member->reachable              ? print_text (member->state, false)
-                                                       : memory_string ("unreachable");
+        node->state = member->reachable && !node->replied ? memory_string ("silent")
+                      : member->reachable                 ? print_text (member->state, false)
+                                                          : memory_string ("unreachable");
     }
     s_clear_nodes (self->nodes, self->count);
     json_decref (self->ranking);
@@ -195,7 +195,7 @@ typedef struct {
     }
 RATE (gets)
 RATE (puts)
-RATE (waits)
+RATE (disk_waits)
 RATE (hit_percent)
 #define FIGURE(field)                                                                   \
     static double s_##field (const node_t *node)                                        \
@@ -239,7 +239,7 @@ static const column_t s_columns[] = {
     {2, 0, "CACHE", "cache_used", s_cache_used, UNIT_BYTES},
     {2, 0, "OF", "cache_size", s_cache_size, UNIT_BYTES},
     {2, 0, "HIT %", "hit_percent", s_hit_percent, UNIT_PERCENT},
-    {2, 'c', "WAITS/S", "waits", s_waits, UNIT_RATE},
+    {2, 'c', "WAITS/S", "waits", s_disk_waits, UNIT_RATE},
     {2, 0, "NOW", "disk_waiting", s_disk_waiting, UNIT_COUNT},
     {2, 0, "MS: P50", "disk_p50", s_disk_p50, UNIT_US},
     {2, 0, "P99", "disk_p99", s_disk_p99, UNIT_US},
@@ -250,7 +250,7 @@ static const column_t s_columns[] = {
 
 static double s_figure (const column_t *column, const node_t *node)
 {
-    return node->told ? column->figure (node) : NAN;
+    return node->replied ? column->figure (node) : NAN;
 }
 
 static char *s_cell (const column_t *column, const node_t *node)
@@ -392,7 +392,7 @@ static void s_draw (top_t *self, const screen_t *screen)
     fclose (file);
     uint64_t bad = 0;
     for (size_t i = 0; i < self->count && i < 63; i++)
-        bad |= (uint64_t) !self->nodes[i].told << (i + 1);
+        bad |= (uint64_t) !self->nodes[i].replied << (i + 1);
     screen_draw (screen, text, self->keys_only ? UINT_MAX : title, (unsigned) self->count + 2, bad);
     free (text);
 }

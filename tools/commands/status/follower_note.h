@@ -20,10 +20,11 @@ typedef struct {
     json_int_t stopped_ms;
 } row_kind_t;
 
-/*  Does the same for another kind of rows. */
+/*  Works like follower_note_merge, for another kind of rows. */
 json_t *follower_note_merge_rows (const json_t *view, const json_t *replies, row_kind_t kind);
 
-/*  Prints a line for each follower of that array, or one that says that there is none. */
+/*  Prints a line for each follower in the result of follower_note_merge, or one that says that
+ *  there is none. */
 void follower_note_print (FILE *out, const json_t *followers);
 
 #endif

@@ -19,7 +19,8 @@ json_t *gateway_note_merge_services (const json_t *view, const json_t *replies);
  *  If the running gateways differ in their patterns, it also sets `gateways_warning`. */
 void gateway_note_add (json_t *document, const json_t *replies);
 
-/*  Prints a line for each gateway of such a document, and the warning. */
+/*  Prints a line for each gateway that gateway_note_add has put into the document, and the
+ *  warning. */
 void gateway_note_print (FILE *out, const json_t *document);
 
 #endif

@@ -30,8 +30,8 @@ typedef struct {
     size_t reached;
     size_t joining;
     size_t leaving;
-    size_t missing;            /* members that cannot reach a member which this node reaches */
-    size_t near, near_reached; /* members in the node's region, if that has replicas; else all */
+    size_t missing;              /* members that cannot reach a member which this node reaches */
+    size_t local, local_reached; /* members in the node's region, if that has replicas; else all */
 } view_t;
 
 /* ---- members ---- */
@@ -177,8 +177,8 @@ static view_t s_view (const status_reply_t *status)
         view.leaving += s_is (member, "leaving");
     }
     const region_status_t *own = region_report_find (status, region_report_own (status));
-    view.near = own && own->n > 0 ? own->nodes : view.members;
-    view.near_reached = own && own->n > 0 ? own->reachable : view.reached;
+    view.local = own && own->n > 0 ? own->nodes : view.members;
+    view.local_reached = own && own->n > 0 ? own->reachable : view.reached;
     qsort (view.sorted, view.members, sizeof *view.sorted, s_by_name);
     return view;
 }
@@ -499,7 +499,7 @@ static health_t s_unready (FILE *out, const view_t *view, const char *node, cons
              "nodes reachable)",
              node, cluster, view->reached, view->members);
     s_note (out, view);
-    return self && (s_is (self, "joining") || s_is (self, "leaving")) ? HEALTH_PASSING
+    return self && (s_is (self, "joining") || s_is (self, "leaving")) ? HEALTH_JOINING_OR_LEAVING
                                                                       : HEALTH_NOT_READY;
 }
 
@@ -638,8 +638,8 @@ char *health_summary (const status_reply_t *status)
     if (!self || s_is (self, "left") || status->partitions == 0)
         return memory_string ("This node is not a member of a cluster.");
     view_t view = s_view (status);
-    char *trouble, *outlook = outlook_describe (status, view.near_reached < view.near,
-                                                view.near <= status->n && view.missing == 0);
+    char *trouble, *outlook = outlook_describe (status, view.local_reached < view.local,
+                                                view.local <= status->n && view.missing == 0);
     s_trouble (&view, &trouble);
     const char *calm = s_is_young (&view)  ? "The cluster has too few nodes. "
                        : !status->ready    ? "This node is starting. "

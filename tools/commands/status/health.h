@@ -14,8 +14,8 @@
 
 /*  Ordered by severity. */
 typedef enum {
-    HEALTH_LEFT,    /* the node has left the cluster on request */
-    HEALTH_PASSING, /* the node is joining or leaving; other members know more */
+    HEALTH_LEFT,               /* the node has left the cluster on request */
+    HEALTH_JOINING_OR_LEAVING, /* Other members know more. */
     HEALTH_FINE,
     HEALTH_CATCHING_UP, /* hints are to be delivered */
     HEALTH_MOVING,      /* slots are moving, or n changes */

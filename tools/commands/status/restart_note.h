@@ -12,7 +12,7 @@
 /*  Gives the document the array `restart_warnings`, if there are any. `view` is a reply to
  *  `status`, and `replies` maps names to further ones. Either may be NULL. */
 void restart_note_add (json_t *document, const json_t *view, const json_t *replies);
-/*  Prints a line for each warning of that document. */
+/*  Prints a line for each warning that restart_note_add has put into the document. */
 void restart_note_print (FILE *out, const json_t *document);
 
 #endif

@@ -49,9 +49,9 @@ bool stream_open (stream_t *self)
     zmtp_process (self->zmtp);
     if (!zmtp_ready (self->zmtp))
         return false;
-    if (self->number == zmtp_number (self->zmtp))
+    if (self->connection_number == zmtp_number (self->zmtp))
         return true;
-    self->number = zmtp_number (self->zmtp);
+    self->connection_number = zmtp_number (self->zmtp);
     if (self->topics_count == 0)
         zmtp_subscribe (self->zmtp, (bytes_t){0});
     for (size_t i = 0; i < self->topics_count; i++)

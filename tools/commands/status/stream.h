@@ -19,7 +19,7 @@ typedef struct {
     uint8_t key[CW_KEY_BYTES]; /* the node's, with CURVE */
     const char *const *topics; /* borrowed; with no topics, all events arrive */
     size_t topics_count;
-    uint64_t number; /* of the connection that has the subscriptions */
+    uint64_t connection_number; /* of the connection that has the subscriptions */
 } stream_t;
 
 /*  Derives the monitor endpoint from a client endpoint, `tcp://HOST:PORT`. `told` is the endpoint

@@ -12,7 +12,7 @@ typedef struct {
 /*  Creates tour->data, which must be empty if it exists, or a temporary folder. On failure, prints
  *  the error and returns -1. Always call data_folder_clear afterwards. */
 int data_folder_make (data_folder_t *self, const tour_t *tour);
-/*  Removes it if it is temporary. */
+/*  Removes the folder if it is temporary. */
 void data_folder_clear (data_folder_t *self);
 
 #endif

@@ -31,7 +31,7 @@ static void s_count (worker_t *self, uint64_t began_us)
     uint64_t crash_us = atomic_load (&self->load->crash_us);
     histogram_add (&self->latency, now_us - began_us);
     if (crash_us && now_us > crash_us && began_us < crash_us + LOAD_AFTER_S * 1000000ull)
-        histogram_add (&self->after, now_us - began_us);
+        histogram_add (&self->latency_after_kill, now_us - began_us);
 }
 
 static void *s_work (void *argument)
@@ -71,7 +71,7 @@ int load_begin (load_t *self, const tour_t *tour, const local_cluster_t *cluster
         worker->load = self;
         worker->endpoints = cluster->endpoints[i % CLUSTER_NODES];
         histogram_init (&worker->latency);
-        histogram_init (&worker->after);
+        histogram_init (&worker->latency_after_kill);
         worker->started = pthread_create (&worker->thread, NULL, s_work, worker) == 0;
         if (!worker->started)
             break;
@@ -83,7 +83,7 @@ int load_begin (load_t *self, const tour_t *tour, const local_cluster_t *cluster
     return -1;
 }
 
-bool load_over (load_t *self)
+bool load_is_done (load_t *self)
 {
     return atomic_load (&self->ended) == self->count;
 }
@@ -101,7 +101,7 @@ uint64_t load_end (load_t *self, bool stop, summary_t *summary)
             continue;
         pthread_join (worker->thread, NULL);
         histogram_merge (&summary->latency, &worker->latency);
-        histogram_merge (&summary->after, &worker->after);
+        histogram_merge (&summary->latency_after_kill, &worker->latency_after_kill);
         summary->repaired += worker->repaired;
         summary->traffic.resends += worker->traffic.resends;
         summary->traffic.failovers += worker->traffic.failovers;

@@ -27,10 +27,10 @@ typedef struct {
     const char *endpoints;
     cw_client_t *client;
     histogram_t latency;
-    histogram_t after; /* of requests in flight at the kill, or started soon after */
-    uint64_t repaired; /* records whose replicas did not agree at first */
-    uint64_t wrong;    /* records with a wrong result */
-    char sentence[LOAD_SENTENCE_BYTES]; /* describes the first of them */
+    histogram_t latency_after_kill; /* of requests in flight at the kill, or started soon after */
+    uint64_t repaired;              /* records whose replicas did not agree at first */
+    uint64_t wrong;                 /* records with a wrong result */
+    char sentence[LOAD_SENTENCE_BYTES]; /* describes the first wrong result */
     cw_traffic_t traffic;
 } worker_t;
 
@@ -56,7 +56,7 @@ struct load {
 int load_begin (load_t *self, const tour_t *tour, const local_cluster_t *cluster,
                 const package_index_t *records, load_task_t *task);
 /*  Whether all workers have ended. */
-bool load_over (load_t *self);
+bool load_is_done (load_t *self);
 
 /*  Records a wrong result and its cause. Only a worker's first one is printed. */
 void load_note_error (worker_t *self, const record_t *record, const char *format, ...)
@@ -65,7 +65,7 @@ void load_note_error (worker_t *self, const record_t *record, const char *format
 /*  The sums of all workers. */
 typedef struct {
     histogram_t latency;
-    histogram_t after;
+    histogram_t latency_after_kill;
     cw_traffic_t traffic;
     uint64_t repaired;
     uint64_t took_us;

@@ -45,14 +45,14 @@ static int s_find_places (places_t *places)
     name.sin_addr.s_addr = htonl (0x7f000000u | (64 + pid / 65024 % 128) << 16 |
                                   (pid / 254 % 256) << 8 | (1 + pid % 254));
     inet_ntop (AF_INET, &name.sin_addr, places->address, sizeof places->address);
-    int holders[CLUSTER_NODES * PORTS];
+    int sockets[CLUSTER_NODES * PORTS];
     int rc = 0;
     for (size_t i = 0; i < CLUSTER_NODES * PORTS; i++) {
         socklen_t size = sizeof name;
         name.sin_port = 0;
-        holders[i] = socket (AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-        if (holders[i] == -1 || bind (holders[i], (struct sockaddr *) &name, sizeof name) ||
-            getsockname (holders[i], (struct sockaddr *) &name, &size))
+        sockets[i] = socket (AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+        if (sockets[i] == -1 || bind (sockets[i], (struct sockaddr *) &name, sizeof name) ||
+            getsockname (sockets[i], (struct sockaddr *) &name, &size))
             rc = -1;
         places->ports[i / PORTS][i % PORTS] = ntohs (name.sin_port);
     }
@@ -60,8 +60,8 @@ static int s_find_places (places_t *places)
         tour_complain ("no free ports on the loopback address %s: %s", places->address,
                        strerror (errno));
     for (size_t i = 0; i < CLUSTER_NODES * PORTS; i++)
-        if (holders[i] != -1)
-            close (holders[i]);
+        if (sockets[i] != -1)
+            close (sockets[i]);
     return rc;
 }
 

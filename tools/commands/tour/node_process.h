@@ -27,16 +27,16 @@ typedef struct {
 
 /*  Starts the process; returns 0 or -1. Only for the main thread, whose exit kills the node. */
 int node_process_start (node_process_t *self, const char *program);
-/*  Whether it has exited unexpectedly. If so, prints an error and the end of its log. */
+/*  Whether the node has exited unexpectedly. If so, prints an error and the end of its log. */
 bool node_process_ended (node_process_t *self);
 /*  Sends SIGKILL, and waits for the exit. */
 void node_process_kill (node_process_t *self);
 /*  Sends SIGTERM, and waits. Returns 0 if it exits in time with status 0, else -1. */
 int node_process_stop (node_process_t *self, const tour_t *tour);
-/*  Asks for its view. Returns false, without a message, if it does not reply soon. */
+/*  Asks the node for its view. Returns false, without a message, if it does not reply soon. */
 bool node_process_view (const node_process_t *self, node_view_t *view);
 void node_process_show_log (const node_process_t *self);
-/*  Kills it if it runs, and frees its memory. */
+/*  Kills the node if it runs, and frees its memory. */
 void node_process_clear (node_process_t *self);
 
 #endif

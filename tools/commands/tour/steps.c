@@ -26,7 +26,7 @@ static int s_follow (const steps_t *self, load_t *load, const char *title, bool 
 {
     progress_bar_t progress;
     progress_bar_begin (&progress, title, load->records->count);
-    while (!load_over (load)) {
+    while (!load_is_done (load)) {
         size_t done = atomic_load (&load->done);
         progress_bar_show (&progress, done);
         if (crash && done >= load->records->count / 2) {
@@ -83,8 +83,8 @@ static int s_write_all (const steps_t *self)
     if (s_load (self, "loading", tasks_write, true, &summary))
         return -1;
     tour_report ("written", &summary.latency, self->records->bytes, summary.took_us);
-    if (summary.after.count)
-        tour_report_latency ("in the 5 s after the kill", &summary.after);
+    if (summary.latency_after_kill.count)
+        tour_report_latency ("in the 5 s after the kill", &summary.latency_after_kill);
     tour_tell ("  errors to a client: none; %" PRIu64
                " requests were sent again, with their put_id",
                summary.traffic.resends);

@@ -22,7 +22,7 @@ static const char *s_health_name (health_t health)
     case HEALTH_CATCHING_UP: return "catching_up";
     case HEALTH_MOVING: return "moving";
     case HEALTH_DEGRADED: return "degraded";
-    case HEALTH_PASSING:
+    case HEALTH_JOINING_OR_LEAVING:
     case HEALTH_NOT_READY: return "not_ready";
     case HEALTH_UNAVAILABLE: return "unavailable";
     }
