@@ -92,18 +92,18 @@ void assignment_forget (assignment_t *self)
     }
 }
 
-/*  Fills the cache of `who` for all holders, in one pass over the places. */
+/*  Fills the cache of `who` for all assignees, in one pass over the places. */
 static void s_look (assignment_t *self, uint32_t who)
 {
     size_t places = assignment_places (self);
     uint32_t *firsts = memory_new (self->count, sizeof *firsts);
-    for (uint32_t holder = 0; holder < self->count; holder++)
-        firsts[holder] = (uint32_t) places;
+    for (uint32_t assignee = 0; assignee < self->count; assignee++)
+        firsts[assignee] = (uint32_t) places;
     for (size_t place = 0; place < places; place++) {
-        uint32_t holder = self->owners[place];
-        if (holder != ASSIGNMENT_NOBODY && firsts[holder] == places &&
-            assignment_may (self, (uint32_t) (place / self->n), who, holder))
-            firsts[holder] = (uint32_t) place;
+        uint32_t assignee = self->owners[place];
+        if (assignee != ASSIGNMENT_NOBODY && firsts[assignee] == places &&
+            assignment_may (self, (uint32_t) (place / self->n), who, assignee))
+            firsts[assignee] = (uint32_t) place;
     }
     self->firsts[who] = firsts;
 }
@@ -124,20 +124,20 @@ void assignment_give (assignment_t *self, size_t place, uint32_t to)
         }
 }
 
-size_t assignment_next (const assignment_t *self, uint32_t who, uint32_t holder, size_t place)
+size_t assignment_next (const assignment_t *self, uint32_t who, uint32_t assignee, size_t place)
 {
     size_t places = assignment_places (self);
-    while (place < places && (self->owners[place] != holder ||
-                              !assignment_may (self, (uint32_t) (place / self->n), who, holder)))
+    while (place < places && (self->owners[place] != assignee ||
+                              !assignment_may (self, (uint32_t) (place / self->n), who, assignee)))
         place++;
     return place;
 }
 
-size_t assignment_first (assignment_t *self, uint32_t who, uint32_t holder)
+size_t assignment_first (assignment_t *self, uint32_t who, uint32_t assignee)
 {
     if (self->firsts[who] == NULL)
         s_look (self, who);
-    size_t first = assignment_next (self, who, holder, self->firsts[who][holder]);
-    self->firsts[who][holder] = (uint32_t) first;
+    size_t first = assignment_next (self, who, assignee, self->firsts[who][assignee]);
+    self->firsts[who][assignee] = (uint32_t) first;
     return first;
 }

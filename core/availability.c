@@ -9,21 +9,21 @@
 /*  The requests that a member can serve. */
 typedef struct {
     bool reads;     /* it is reachable */
-    bool writes;    /* and has room on its disk */
-    bool stands_in; /* and takes hints */
-    bool assists;   /* it answers reads as a fallback */
-    bool covered;   /* a member on its ring_machine stands in */
-    bool backed;    /* a member of its ring_unit stands in */
+    bool writes;    /* it is reachable, and has room on its disk */
+    bool stands_in; /* it takes writes and hints */
+    bool reads_as_fallback;
+    bool machine_stands_in; /* a member on its ring_machine stands in */
+    bool unit_stands_in;    /* a member of its ring_unit stands in */
 } ability_t;
 
 /*  The number of possible fallbacks. The shards of a node count once. */
 typedef struct {
     size_t reads;
     size_t writes;
-    size_t machines; /* of those for writes; 0 unless the cluster spreads its replicas */
+    size_t machines; /* of the fallbacks for writes; 0 unless the cluster spreads its replicas */
 } stand_ins_t;
 
-/*  Sets `covered`, and returns the number of such machines. */
+/*  Sets `machine_stands_in`, and returns the number of such machines. */
 static size_t s_cover (const ring_t *ring, ability_t *abilities)
 {
     size_t count, covered = 0;
@@ -32,31 +32,31 @@ static size_t s_cover (const ring_t *ring, ability_t *abilities)
     for (size_t i = 0; i < count; i++)
         machines[i] = ring_machine (ring, members[i].node);
     for (size_t i = 0; i < count; i++) {
-        if (machines[i] == 0 || !abilities[i].stands_in || abilities[i].covered)
+        if (machines[i] == 0 || !abilities[i].stands_in || abilities[i].machine_stands_in)
             continue;
         covered++;
         for (size_t k = 0; k < count; k++)
-            abilities[k].covered |= machines[k] == machines[i];
+            abilities[k].machine_stands_in |= machines[k] == machines[i];
     }
     free (machines);
     return covered;
 }
 
-/*  Sets `backed`, and counts the units that can be fallbacks. */
+/*  Sets `unit_stands_in`, and counts the units that can be fallbacks. */
 static stand_ins_t s_count_units (const ring_t *ring, ability_t *abilities)
 {
     size_t count;
     const member_t *members = ring_members (ring, &count);
     uint64_t *readers = memory_new (2 * count + 1, sizeof *readers), *writers = readers + count;
     for (size_t i = 0; i < count; i++) {
-        readers[i] = abilities[i].assists ? ring_unit (ring, members[i].node) : 0;
+        readers[i] = abilities[i].reads_as_fallback ? ring_unit (ring, members[i].node) : 0;
         writers[i] = abilities[i].stands_in ? readers[i] : 0;
     }
     for (size_t i = 0; i < count; i++) {
         uint64_t unit = ring_unit (ring, members[i].node);
-        abilities[i].backed = abilities[i].stands_in;
-        for (size_t k = 0; k < count && !abilities[i].backed; k++)
-            abilities[i].backed = writers[k] == unit;
+        abilities[i].unit_stands_in = abilities[i].stands_in;
+        for (size_t k = 0; k < count && !abilities[i].unit_stands_in; k++)
+            abilities[i].unit_stands_in = writers[k] == unit;
     }
     stand_ins_t stand_ins = {.reads = machines_count_ids (readers, count),
                              .writes = machines_count_ids (writers, count)};
@@ -78,10 +78,11 @@ static ability_t *s_abilities (const ring_t *ring, uint8_t refuses, availability
         ability->reads = members[i].state <= MEMBER_LEAVING && ring_reachable (ring, node) &&
                          (counts == NULL || counts (argument, node));
         ability->writes = ability->reads && !(lacks & REFUSES_WRITES);
-        ability->assists = ability->reads && members[i].state <= MEMBER_UP &&
-                           !machines_is_unchecked_shard (&members[i], lacks) &&
-                           region_id (members[i].region) == ring_local_region (ring, 0);
-        ability->stands_in = ability->writes && ability->assists && !(lacks & REFUSES_HINTS);
+        ability->reads_as_fallback = ability->reads && members[i].state <= MEMBER_UP &&
+                                     !machines_is_unchecked_shard (&members[i], lacks) &&
+                                     region_id (members[i].region) == ring_local_region (ring, 0);
+        ability->stands_in =
+            ability->writes && ability->reads_as_fallback && !(lacks & REFUSES_HINTS);
     }
     *stand_ins = s_count_units (ring, abilities);
     stand_ins->machines = s_cover (ring, abilities);
@@ -111,9 +112,9 @@ static void s_look (const ring_t *ring, uint32_t partition, const ability_t *abi
         readers |= (unsigned) (ability->reads && slot->phase == SLOT_READY) << i;
         owning += ability->writes;
         /* An owner is no fallback for its own partition. */
-        writers |= (unsigned) (ability->writes && !ability->backed) << i;
-        assistants |= (unsigned) ability->assists << i;
-        stand_ins.machines += ability->writes && !ability->covered;
+        writers |= (unsigned) (ability->writes && !ability->unit_stands_in) << i;
+        assistants |= (unsigned) ability->reads_as_fallback << i;
+        stand_ins.machines += ability->writes && !ability->machine_stands_in;
     }
     partition_view_t view = voters_view (ring, partition);
     coshards_t coshards = voters_coshards (&view);

@@ -13,14 +13,14 @@
 
 typedef struct {
     uint64_t unreadable; /* partitions with too few nodes for a read */
-    uint64_t unwritable; /* likewise for a write */
-    uint64_t sloppy;     /* unreadable ones in which an owner and fallbacks still find a value */
-    uint64_t ownerless;  /* writeable ones in which only fallbacks take the write */
+    uint64_t unwritable; /* partitions with too few nodes for a write */
+    uint64_t sloppy;     /* unreadable partitions in which an owner and fallbacks find a value */
+    uint64_t ownerless;  /* writeable partitions in which only fallbacks take the write */
     /* How many more nodes may fail, whichever they are, before a partition is unreadable. */
     uint64_t spare_reads;
-    uint64_t spare_writes; /* likewise */
+    uint64_t spare_writes; /* as spare_reads, for writes */
     uint64_t undecidable;  /* partitions without a quorum for conditional writes */
-    uint64_t spare_votes;  /* as spare_reads, for those */
+    uint64_t spare_votes;  /* as spare_reads, for conditional writes */
 } availability_t;
 
 /*  Returns true if a member that gossip reaches should count as available. */

@@ -21,16 +21,16 @@ outlook_t bootstrap_guard_outlook (const hello_t *hello)
 void bootstrap_guard_clear (bootstrap_guard_t *self)
 {
     for (size_t i = 0; i < self->count; i++)
-        bytes_clear (&self->witnesses[i]);
-    free (self->witnesses);
+        bytes_clear (&self->contacts[i]);
+    free (self->contacts);
     *self = (bootstrap_guard_t){0};
 }
 
-/*  The endpoint's index among the witnesses; `count` if it is none. */
+/*  The endpoint's index among the contacts; `count` if it is none. */
 static size_t s_find (const bootstrap_guard_t *self, bytes_t endpoint)
 {
     size_t i = 0;
-    while (i < self->count && !bytes_equal (self->witnesses[i], endpoint))
+    while (i < self->count && !bytes_equal (self->contacts[i], endpoint))
         i++;
     return i;
 }
@@ -40,8 +40,8 @@ static void s_add (bootstrap_guard_t *self, const settings_t *settings, bytes_t 
     if (bytes_equal (endpoint, bytes_text (settings->gossip)) ||
         s_find (self, endpoint) < self->count || self->count == LIMIT_MEMBERS_COUNT)
         return;
-    self->witnesses = memory_grow (self->witnesses, self->count, sizeof *self->witnesses);
-    self->witnesses[self->count++] = bytes_copy (endpoint.data, endpoint.size);
+    self->contacts = memory_grow (self->contacts, self->count, sizeof *self->contacts);
+    self->contacts[self->count++] = bytes_copy (endpoint.data, endpoint.size);
 }
 
 static void s_drop (bootstrap_guard_t *self, bytes_t endpoint)
@@ -49,8 +49,8 @@ static void s_drop (bootstrap_guard_t *self, bytes_t endpoint)
     size_t i = s_find (self, endpoint);
     if (i == self->count)
         return;
-    bytes_clear (&self->witnesses[i]);
-    self->witnesses[i] = self->witnesses[--self->count];
+    bytes_clear (&self->contacts[i]);
+    self->contacts[i] = self->contacts[--self->count];
 }
 
 bool bootstrap_guard_inherit (bootstrap_guard_t *self, const settings_t *settings,
@@ -114,6 +114,6 @@ size_t bootstrap_guard_choose (const bootstrap_guard_t *self, rng_t *rng, bytes_
     size_t count = self->count < BOOTSTRAP_GUARD_ASKED ? self->count : BOOTSTRAP_GUARD_ASKED;
     size_t first = count < self->count ? (size_t) rng_below (rng, self->count) : 0;
     for (size_t i = 0; i < count; i++)
-        some[i] = self->witnesses[(first + i) % self->count];
+        some[i] = self->contacts[(first + i) % self->count];
     return count;
 }

@@ -1,12 +1,12 @@
 /*  bootstrap_guard.h - keeps a node without a cluster from founding one while its cluster may
  *  exist.
  *
- *  A witness is the gossip endpoint of a member of a cluster with our name, or of a node that still
- *  checks whether its folder is the newest. The node asks each witness until it reports no cluster.
- *  A witness that is down stays one, because the cluster is on its disk.
+ *  A *contact* is the gossip endpoint of a member of a cluster with our name, or of a node that
+ *  still checks whether its folder is the newest. The node asks each contact until it reports no
+ *  cluster. A contact that is down stays one, because the cluster is on its disk.
  *
- *  A node that has witnesses but no cluster reports that, and other nodes wait while it does. Such
- *  a node is no witness itself. So nodes that only have each other's reports stop waiting, and
+ *  A node that has contacts but no cluster reports that, and other nodes wait while it does. Such
+ *  a node is no contact itself. So nodes that only have each other's reports stop waiting, and
  *  found a cluster. But a node with data of its cluster in a folder that was moved aside never
  *  founds one, and keeps the others from it: the new cluster would look healthy without that data.
  */
@@ -19,8 +19,8 @@
 
 /*  The relation of a hello's sender to a cluster. The numbers are on the wire. */
 typedef enum {
-    OUTLOOK_NONE = 1,   /* in no cluster, and without witnesses */
-    OUTLOOK_TOLD,       /* in no cluster, but it has witnesses, perhaps from a folder it lost */
+    OUTLOOK_NONE = 1,   /* in no cluster, and without contacts */
+    OUTLOOK_TOLD,       /* in no cluster, but it has contacts, perhaps from a folder it lost */
     OUTLOOK_UNSURE,     /* about to be in one: it checks its folder, or writes the first rows */
     OUTLOOK_MEMBER,     /* in a cluster, which `cluster` names */
     OUTLOOK_LEFT,       /* it has left that cluster, and still runs */
@@ -30,35 +30,36 @@ typedef enum {
 outlook_t bootstrap_guard_outlook (const hello_t *hello);
 
 typedef struct {
-    bytes_t *witnesses; /* owned, like each endpoint */
+    bytes_t *contacts; /* owned, like each endpoint */
     size_t count;
-    /* When a node without a cluster last reported that it has witnesses; 0: never. */
+    /* When a node without a cluster last reported that it has contacts; 0: never. */
     uint64_t told_us;
-    bool data_aside; /* set by the owner: this node has such data */
+    bool data_aside; /* set by the owner: a folder that was moved aside has data of the cluster */
 } bootstrap_guard_t;
 
 void bootstrap_guard_clear (bootstrap_guard_t *self);
 
 /*  For an empty folder that replaces a folder that was moved aside; `former` has the old rows. The
- *  former members become witnesses, or the seeds if no member is known. Returns whether this node
+ *  former members become contacts, or the seeds if no member is known. Returns whether this node
  *  is still a member by those rows. */
 bool bootstrap_guard_inherit (bootstrap_guard_t *self, const settings_t *settings,
                               const load_rows_reply_t *former);
 
-/*  Adds or drops the sender of the hello as a witness. */
+/*  Adds or drops the sender of the hello as a contact. */
 void bootstrap_guard_take (bootstrap_guard_t *self, const settings_t *settings,
                            const hello_t *hello, uint64_t now_us);
 /*  Handles a hello that may be meant for the previous node at this address. The sender does not
- *  become a witness. If the sender cannot name its cluster yet, this node delays founding one. */
+ *  become a contact. If the sender cannot name its cluster yet, this node delays founding one. */
 void bootstrap_guard_overhear (bootstrap_guard_t *self, const settings_t *settings,
                                const hello_t *hello, uint64_t now_us);
 
-/*  Whether this node has witnesses, or data that was moved aside. */
+/*  Whether this node has contacts, or data that was moved aside. */
 bool bootstrap_guard_knows_cluster (const bootstrap_guard_t *self);
-/*  Whether that and the reports of other nodes allow this node to found a cluster. */
+/*  Returns true if neither bootstrap_guard_knows_cluster nor another node's report keeps this node
+ *  from founding a cluster. */
 bool bootstrap_guard_permits (const bootstrap_guard_t *self, uint64_t now_us);
 
-/*  Chooses witnesses to ask; with many witnesses the choice is random. `some` has room for
+/*  Chooses contacts to ask; with many contacts the choice is random. `some` has room for
  *  BOOTSTRAP_GUARD_ASKED endpoints and borrows them. */
 #define BOOTSTRAP_GUARD_ASKED 16u
 size_t bootstrap_guard_choose (const bootstrap_guard_t *self, rng_t *rng, bytes_t *some);

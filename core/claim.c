@@ -44,9 +44,9 @@ static uint32_t s_nth (const claim_t *self, uint64_t seed, uint32_t i)
     uint32_t mask = self->partitions - 1;
     unsigned half = ((unsigned) __builtin_ctz (self->partitions) + 1) / 2;
     uint32_t x = i;
-    for (unsigned round = 0; round < 3; round++) {
-        x = (x + (uint32_t) (seed >> (16 * round))) & mask;
-        x = (x * ((uint32_t) (seed >> (20 * round)) | 1)) & mask;
+    for (unsigned k = 0; k < 3; k++) {
+        x = (x + (uint32_t) (seed >> (16 * k))) & mask;
+        x = (x * ((uint32_t) (seed >> (20 * k)) | 1)) & mask;
         x ^= x >> half;
     }
     return mask == 0 ? 0 : x;
@@ -54,24 +54,24 @@ static uint32_t s_nth (const claim_t *self, uint64_t seed, uint32_t i)
 
 /*  ---- surplus and need ---- */
 
-static int64_t s_surplus (const claim_t *self, uint32_t holder)
+static int64_t s_surplus (const claim_t *self, uint32_t assignee)
 {
-    return (int64_t) self->holders[holder].held - self->holders[holder].share;
+    return (int64_t) self->assignees[assignee].held - self->assignees[assignee].share;
 }
 
 static void s_give (claim_t *self, size_t place, uint32_t to)
 {
     if (self->assignment.owners[place] != NOBODY)
-        self->holders[self->assignment.owners[place]].held--;
+        self->assignees[self->assignment.owners[place]].held--;
     if (to != NOBODY)
-        self->holders[to].held++;
+        self->assignees[to].held++;
     assignment_give (&self->assignment, place, to);
 }
 
 /*  Whether `one` is further below its share than `other`, relative to the share. */
 static bool s_needier (const claim_t *self, uint32_t partition, uint32_t one, uint32_t other)
 {
-    const holder_t *a = &self->holders[one], *b = &self->holders[other];
+    const assignee_t *a = &self->assignees[one], *b = &self->assignees[other];
     int64_t left = s_surplus (self, one) * (b->share > 0 ? b->share : 1);
     int64_t right = s_surplus (self, other) * (a->share > 0 ? a->share : 1);
     if (left != right)
@@ -81,13 +81,14 @@ static bool s_needier (const claim_t *self, uint32_t partition, uint32_t one, ui
     return drawn != drawn_other ? drawn < drawn_other : a->node < b->node;
 }
 
-/*  The neediest holder that may take `gone`'s slot of the partition, or a vacant slot. NOBODY if
+/*  The neediest assignee that may take `gone`'s slot of the partition, or a vacant slot. NOBODY if
  *  there is none. */
 static uint32_t s_neediest (const claim_t *self, uint32_t partition, uint32_t gone)
 {
     uint32_t best = NOBODY;
     for (uint32_t who = 0; who < self->count; who++)
-        if (self->holders[who].here && assignment_may (&self->assignment, partition, who, gone) &&
+        if (self->assignees[who].present &&
+            assignment_may (&self->assignment, partition, who, gone) &&
             (best == NOBODY || s_needier (self, partition, who, best)))
             best = who;
     return best;
@@ -130,7 +131,7 @@ static bool s_spread_one (claim_t *self, uint32_t partition)
     int worst = -1;
     for (uint8_t slot = 0; slot < self->n; slot++) {
         if (row[slot] == NOBODY ||
-            assignment_in_zone (&self->assignment, partition, self->holders[row[slot]].zone) <=
+            assignment_in_zone (&self->assignment, partition, self->assignees[row[slot]].zone) <=
                 self->assignment.zone_max)
             continue;
         if (worst < 0 || s_surplus (self, row[slot]) > s_surplus (self, row[worst]))
@@ -173,7 +174,7 @@ static bool s_separate_by_two (claim_t *self, uint32_t partition)
         crowded |= assignment_crowds (&self->assignment, partition, row[slot]);
     for (uint8_t slot = 0; crowded && slot < self->n; slot++)
         for (uint32_t who = 0, gone = row[slot]; who < self->count; who++) {
-            if (!self->holders[who].here ||
+            if (!self->assignees[who].present ||
                 !assignment_may (&self->assignment, partition, who, gone))
                 continue;
             s_give (self, (size_t) partition * self->n + slot, who);
@@ -187,19 +188,19 @@ static bool s_separate_by_two (claim_t *self, uint32_t partition)
 static void s_spread (claim_t *self)
 {
     for (uint32_t partition = 0; partition < self->partitions; partition++) {
-        for (uint8_t rounds = 0; rounds < self->n && s_spread_one (self, partition); rounds++)
+        for (uint8_t moves = 0; moves < self->n && s_spread_one (self, partition); moves++)
             ;
-        for (uint8_t rounds = 0; rounds < self->n && self->spreads; rounds++)
+        for (uint8_t moves = 0; moves < self->n && self->spreads; moves++)
             if (!s_separate_one (self, partition) && !s_separate_by_two (self, partition))
                 break;
     }
 }
 
-/*  Lets `who` take slots from holders that are above their share. */
+/*  Lets `who` take slots from assignees that are above their share. */
 static bool s_take (claim_t *self, uint32_t who)
 {
     bool moved = false;
-    uint64_t seed = s_draw ('m', 0, self->holders[who].node);
+    uint64_t seed = s_draw ('m', 0, self->assignees[who].node);
     for (uint32_t i = 0; i < self->partitions && s_surplus (self, who) < 0; i++) {
         uint32_t partition = s_nth (self, seed, i);
         const uint32_t *row = assignment_row (&self->assignment, partition);
@@ -217,11 +218,11 @@ static bool s_take (claim_t *self, uint32_t who)
     return moved;
 }
 
-/*  Whether the chain from `holder` back to `start` already changes the partition. */
-static bool s_on_chain (const claim_t *self, uint32_t holder, uint32_t start, uint32_t partition)
+/*  Whether the chain from `assignee` back to `start` already changes the partition. */
+static bool s_on_chain (const claim_t *self, uint32_t assignee, uint32_t start, uint32_t partition)
 {
-    for (; holder != start; holder = self->hops[holder].to)
-        if (self->hops[holder].place / self->n == partition)
+    for (; assignee != start; assignee = self->hops[assignee].to)
+        if (self->hops[assignee].place / self->n == partition)
             return true;
     return false;
 }
@@ -237,27 +238,28 @@ static int s_by_place (const void *a, const void *b)
 static uint32_t s_reach (claim_t *self, uint32_t start, uint32_t who, size_t *queued)
 {
     size_t places = assignment_places (&self->assignment), count = 0;
-    for (uint32_t holder = 0; holder < self->count; holder++) {
-        if (holder == start || self->hops[holder].to != NOBODY || self->holders[holder].held == 0)
+    for (uint32_t assignee = 0; assignee < self->count; assignee++) {
+        if (assignee == start || self->hops[assignee].to != NOBODY ||
+            self->assignees[assignee].held == 0)
             continue;
-        size_t place = assignment_first (&self->assignment, who, holder);
+        size_t place = assignment_first (&self->assignment, who, assignee);
         while (place < places && s_on_chain (self, who, start, (uint32_t) (place / self->n)))
-            place = assignment_next (&self->assignment, who, holder, place + 1);
+            place = assignment_next (&self->assignment, who, assignee, place + 1);
         if (place < places)
-            self->givers[count++] = (giver_t){.place = place, .holder = holder};
+            self->givers[count++] = (giver_t){.place = place, .assignee = assignee};
     }
     qsort (self->givers, count, sizeof *self->givers, s_by_place);
     for (size_t i = 0; i < count; i++) {
-        uint32_t holder = self->givers[i].holder;
-        self->hops[holder] = (hop_t){.to = who, .place = self->givers[i].place};
-        if (s_surplus (self, holder) > 0)
-            return holder;
-        self->queue[(*queued)++] = holder;
+        uint32_t assignee = self->givers[i].assignee;
+        self->hops[assignee] = (hop_t){.to = who, .place = self->givers[i].place};
+        if (s_surplus (self, assignee) > 0)
+            return assignee;
+        self->queue[(*queued)++] = assignee;
     }
     return NOBODY;
 }
 
-/*  Moves one slot to `start` from a holder above its share, along the shortest chain. */
+/*  Moves one slot to `start` from an assignee above its share, along the shortest chain. */
 static bool s_chain (claim_t *self, uint32_t start)
 {
     size_t queued = 1;
@@ -283,7 +285,7 @@ static void s_shift (claim_t *self)
     for (unsigned pass = 0; moved && pass < PASSES; pass++) {
         moved = false;
         for (uint32_t who = (uint32_t) self->count; who-- > 0;) { /* the newest member needs most */
-            if (!self->holders[who].here || s_surplus (self, who) >= 0)
+            if (!self->assignees[who].present || s_surplus (self, who) >= 0)
                 continue;
             moved |= s_take (self, who);
             while (s_surplus (self, who) < 0 && s_chain (self, who))
@@ -297,7 +299,7 @@ static void s_use_machines (claim_t *self)
 {
     self->spreads = true;
     for (size_t i = 0; i < self->count; i++)
-        self->assignment.machines[i] = self->holders[i].machine;
+        self->assignment.machines[i] = self->assignees[i].machine;
 }
 
 /*  Folds the beginning of the spreading. Only crowded slots move: the shift may choose other givers
@@ -320,7 +322,7 @@ static void s_begin_spreading (claim_t *self)
 static void s_step (claim_t *self, uint32_t who, bool leaves)
 {
     size_t places = (size_t) self->partitions * self->n;
-    self->holders[who].here = !leaves;
+    self->assignees[who].present = !leaves;
     for (size_t place = 0; leaves && place < places; place++)
         if (self->assignment.owners[place] == who)
             s_give (self, place, NOBODY);
@@ -342,7 +344,7 @@ static int s_change_order (const void *a, const void *b)
     return one->leaves - other->leaves;
 }
 
-/*  Builds the log from the members, and the holders in the order of the log. */
+/*  Builds the log from the members, and the assignees in the order of the log. */
 static void s_log (claim_t *self, const member_list_t *members)
 {
     if (machines_spread_time (members) != 0)
@@ -364,17 +366,17 @@ static void s_log (claim_t *self, const member_list_t *members)
                               .row = i};
     }
     qsort (self->changes, self->changes_count, sizeof *self->changes, s_change_order);
-    uint32_t *holders = memory_new (members->count, sizeof *holders); /* of each row */
+    uint32_t *assignees = memory_new (members->count, sizeof *assignees); /* of each row */
     for (size_t i = 0; i < self->changes_count; i++) {
         member_change_t *change = &self->changes[i];
         const member_t *member = &members->items[change->row];
         if (change->node != 0 && !change->leaves) {
-            holders[change->row] = (uint32_t) self->count;
-            self->holders[self->count++] = (holder_t){.node = member->node, .member = member};
+            assignees[change->row] = (uint32_t) self->count;
+            self->assignees[self->count++] = (assignee_t){.node = member->node, .member = member};
         }
-        change->who = holders[change->row];
+        change->who = assignees[change->row];
     }
-    free (holders);
+    free (assignees);
 }
 
 /*  A weight from another node may be any value. An invalid weight counts as the smallest. */
@@ -389,20 +391,20 @@ static void s_weigh (claim_t *self)
 {
     double heaviest = 0;
     for (size_t i = 0; i < self->count; i++)
-        if (s_weight (self->holders[i].member) > heaviest)
-            heaviest = s_weight (self->holders[i].member);
+        if (s_weight (self->assignees[i].member) > heaviest)
+            heaviest = s_weight (self->assignees[i].member);
     for (size_t i = 0; i < self->count; i++) {
-        holder_t *holder = &self->holders[i];
-        double part = heaviest > 0 ? s_weight (holder->member) / heaviest : 1;
-        holder->units = part >= 1 ? UNITS : (uint64_t) (part * (double) UNITS);
-        if (holder->units == 0)
-            holder->units = 1;
+        assignee_t *assignee = &self->assignees[i];
+        double part = heaviest > 0 ? s_weight (assignee->member) / heaviest : 1;
+        assignee->units = part >= 1 ? UNITS : (uint64_t) (part * (double) UNITS);
+        if (assignee->units == 0)
+            assignee->units = 1;
     }
 }
 
 static int s_zone_order (const void *a, const void *b)
 {
-    const holder_t *const *one = a, *const *other = b;
+    const assignee_t *const *one = a, *const *other = b;
     int order = bytes_compare ((*one)->member->zone, (*other)->member->zone);
     return order != 0 ? order : (*one > *other) - (*one < *other);
 }
@@ -410,27 +412,27 @@ static int s_zone_order (const void *a, const void *b)
 /*  Numbers the zones in the order in which they first appear in the log. */
 static void s_number_zones (claim_t *self)
 {
-    holder_t **sorted = memory_new (self->count, sizeof (holder_t *));
+    assignee_t **sorted = memory_new (self->count, sizeof (assignee_t *));
     for (size_t i = 0; i < self->count; i++)
-        sorted[i] = &self->holders[i];
-    qsort (sorted, self->count, sizeof (holder_t *), s_zone_order);
-    for (size_t i = 0; i < self->count; i++) { /* the first holder of each zone */
+        sorted[i] = &self->assignees[i];
+    qsort (sorted, self->count, sizeof (assignee_t *), s_zone_order);
+    for (size_t i = 0; i < self->count; i++) { /* the first assignee of each zone */
         bool same = i > 0 && bytes_equal (sorted[i]->member->zone, sorted[i - 1]->member->zone);
-        sorted[i]->zone = same ? sorted[i - 1]->zone : (uint32_t) (sorted[i] - self->holders);
+        sorted[i]->zone = same ? sorted[i - 1]->zone : (uint32_t) (sorted[i] - self->assignees);
     }
     free (sorted);
-    for (uint32_t i = 0; i < self->count; i++) { /* then that holder's zone number */
-        uint32_t first = self->holders[i].zone;
-        self->holders[i].zone = first == i ? self->zones++ : self->holders[first].zone;
-        self->assignment.zones[i] = self->holders[i].zone;
+    for (uint32_t i = 0; i < self->count; i++) { /* then that assignee's zone number */
+        uint32_t first = self->assignees[i].zone;
+        self->assignees[i].zone = first == i ? self->zones++ : self->assignees[first].zone;
+        self->assignment.zones[i] = self->assignees[i].zone;
     }
     size_t *next = memory_new (self->zones + 1, sizeof *next); /* each zone's place in `by_zone` */
     for (size_t i = 0; i < self->count; i++)
-        next[self->holders[i].zone + 1]++;
+        next[self->assignees[i].zone + 1]++;
     for (uint32_t zone = 1; zone < self->zones; zone++)
         next[zone] += next[zone - 1];
     for (uint32_t i = 0; i < self->count; i++)
-        self->by_zone[next[self->holders[i].zone]++] = i;
+        self->by_zone[next[self->assignees[i].zone]++] = i;
     free (next);
 }
 
@@ -438,9 +440,9 @@ static void s_number_machines (claim_t *self)
 {
     uint64_t *ids = memory_new (self->count, sizeof *ids);
     for (uint32_t i = 0; i < self->count; i++) {
-        ids[i] = machines_id (self->holders[i].member);
-        while (ids[self->holders[i].machine] != ids[i])
-            self->holders[i].machine++;
+        ids[i] = machines_id (self->assignees[i].member);
+        while (ids[self->assignees[i].machine] != ids[i])
+            self->assignees[i].machine++;
     }
     free (ids);
 }
@@ -450,7 +452,7 @@ static void s_number_machines (claim_t *self)
 static void s_clear (claim_t *self)
 {
     free (self->changes);
-    free (self->holders);
+    free (self->assignees);
     free (self->by_zone);
     assignment_clear (&self->assignment);
     free (self->weights);
@@ -468,7 +470,7 @@ static claim_t s_read (const claim_t *before, const member_list_t *members)
     claim_t self = {.partitions = before->partitions,
                     .n = before->n,
                     .changes = memory_new (2 * count + 1, sizeof (member_change_t)),
-                    .holders = memory_new (count, sizeof (holder_t)),
+                    .assignees = memory_new (count, sizeof (assignee_t)),
                     .by_zone = memory_new (count, sizeof (uint32_t)),
                     .weights = memory_new (count, sizeof (uint64_t)),
                     .rooms = memory_new (count, sizeof (uint32_t)),
@@ -493,10 +495,10 @@ static bool s_continues (const claim_t *self, const claim_t *before)
         if (s_change_order (&self->changes[i], &before->changes[i]) != 0)
             return false;
     for (size_t i = 0; i < before->count; i++)
-        if (self->holders[i].node != before->holders[i].node ||
-            self->holders[i].units != before->holders[i].units ||
-            self->holders[i].zone != before->holders[i].zone ||
-            (before->spreads && self->holders[i].machine != before->holders[i].machine))
+        if (self->assignees[i].node != before->assignees[i].node ||
+            self->assignees[i].units != before->assignees[i].units ||
+            self->assignees[i].zone != before->assignees[i].zone ||
+            (before->spreads && self->assignees[i].machine != before->assignees[i].machine))
             return false;
     return true;
 }
@@ -510,8 +512,8 @@ static void s_take_over (claim_t *self, claim_t *before)
     if (before->spreads)
         s_use_machines (self);
     for (size_t i = 0; i < before->count; i++) {
-        self->holders[i].here = before->holders[i].here;
-        self->holders[i].held = before->holders[i].held;
+        self->assignees[i].present = before->assignees[i].present;
+        self->assignees[i].held = before->assignees[i].held;
     }
 }
 
@@ -548,6 +550,6 @@ void claim_follow (claim_t *self, const member_list_t *members, uint64_t *owners
     for (size_t place = 0; place < (size_t) self->partitions * self->n; place++)
         owners[place] = self->assignment.owners[place] == NOBODY
                             ? 0
-                            : self->holders[self->assignment.owners[place]].node;
+                            : self->assignees[self->assignment.owners[place]].node;
     aligned_slots_deal (self->partitions, self->n, members, owners);
 }

@@ -17,14 +17,14 @@ typedef struct {
     uint32_t zone;
     uint32_t machine;
     uint32_t members;
-    uint32_t first, last; /* of those, as holders */
+    uint32_t first, last; /* members of the group, as indexes of assignees */
     uint64_t units;
 } group_t;
 
 typedef struct {
     group_t *items; /* zone by zone, each in the order of their first members */
     uint32_t count;
-    uint32_t *next; /* of each holder: the next one in its group */
+    uint32_t *next; /* of each assignee: the next one in its group */
 } groups_t;
 
 static uint32_t s_min (uint32_t one, uint32_t other)
@@ -39,18 +39,18 @@ static groups_t s_group (const claim_t *self)
     group_t **latest = memory_new (self->count, sizeof (group_t *)); /* of each machine */
     for (size_t i = 0; i < self->count; i++) {
         uint32_t who = self->by_zone[i], machine = self->assignment.machines[who];
-        const holder_t *holder = &self->holders[who];
-        if (!holder->here)
+        const assignee_t *assignee = &self->assignees[who];
+        if (!assignee->present)
             continue;
         group_t *group = latest[machine];
-        if (group == NULL || group->zone != holder->zone) {
+        if (group == NULL || group->zone != assignee->zone) {
             group = latest[machine] = &groups.items[groups.count++];
-            *group = (group_t){.zone = holder->zone, .machine = machine, .first = who};
+            *group = (group_t){.zone = assignee->zone, .machine = machine, .first = who};
         } else
             groups.next[group->last] = who;
         group->last = who;
         group->members++;
-        group->units += holder->units;
+        group->units += assignee->units;
     }
     free (latest);
     return groups;
@@ -104,12 +104,12 @@ static void s_share_group (claim_t *self, const groups_t *groups, const group_t 
                            uint32_t total)
 {
     for (uint32_t i = 0, who = group->first; i < group->members; i++, who = groups->next[who]) {
-        self->weights[i] = self->holders[who].units;
+        self->weights[i] = self->assignees[who].units;
         self->rooms[i] = self->partitions;
     }
     apportion (self->weights, self->rooms, self->parts, group->members, total);
     for (uint32_t i = 0, who = group->first; i < group->members; i++, who = groups->next[who])
-        self->holders[who].share = self->parts[i];
+        self->assignees[who].share = self->parts[i];
 }
 
 /*  Divides `total` slots among the groups of the zone that begins at `first`. `totals` gets their
@@ -146,14 +146,14 @@ static uint32_t *s_share_zones (claim_t *self, const groups_t *groups, uint32_t 
 
 void claim_share (claim_t *self)
 {
-    uint32_t here = 0;
+    uint32_t present = 0;
     for (size_t i = 0; i < self->count; i++) {
-        here += self->holders[i].here;
-        self->holders[i].share = 0;
+        present += self->assignees[i].present;
+        self->assignees[i].share = 0;
     }
     groups_t groups = s_group (self);
-    s_limit (self, &groups, s_min (here, self->n));
-    uint32_t *of_zones = s_share_zones (self, &groups, s_min (here, self->n));
+    s_limit (self, &groups, s_min (present, self->n));
+    uint32_t *of_zones = s_share_zones (self, &groups, s_min (present, self->n));
     uint32_t *of_groups = memory_new (groups.count, sizeof *of_groups);
     for (uint32_t i = 0; i < groups.count;)
         i = s_share_zone (self, &groups, i, of_zones[groups.items[i].zone], of_groups);

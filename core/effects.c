@@ -16,7 +16,7 @@ static void s_effect_clear (effect_t *effect)
     bytes_clear (&effect->endpoint);
     bytes_clear (&effect->client);
     bytes_clear (&effect->frame);
-    bytes_clear (&effect->instead);
+    bytes_clear (&effect->substitute);
     if (effect->text != NULL)
         free (effect->text);
 }
@@ -90,13 +90,13 @@ void effects_send_here (effects_t *self, role_id_t role, message_t **message_p)
     effects_send (self, (address_t){.node = 0, .role = role}, message_p);
 }
 
-void effects_reply (effects_t *self, bytes_t client, bytes_t *frame, bytes_t *instead)
+void effects_reply (effects_t *self, bytes_t client, bytes_t *frame, bytes_t *substitute)
 {
     effect_t effect = {.kind = EFFECT_REPLY,
                        .client = bytes_copy (client.data, client.size),
                        .frame = bytes_take (frame),
-                       .instead = bytes_take (instead)};
-    *frame = *instead = bytes_view (NULL, 0);
+                       .substitute = bytes_take (substitute)};
+    *frame = *substitute = bytes_view (NULL, 0);
     s_append (self, effect);
 }
 

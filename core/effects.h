@@ -27,7 +27,7 @@ typedef struct {
     bytes_t client;
     bytes_t frame;
     /* REPLY: a small substitute if the client has no room for `frame`; may be empty */
-    bytes_t instead;
+    bytes_t substitute;
     level_t level;
     bool unpublished; /* LOG: see effects_log_private */
     bool back;        /* SEND: see effects_send_back */
@@ -58,8 +58,8 @@ void effects_send_endpoint (effects_t *self, bytes_t endpoint, message_t **messa
  *  advertises, and need not lead there. Takes the message. */
 void effects_send_back (effects_t *self, bytes_t endpoint, message_t **message_p);
 /*  Takes both frames and copies `client`. If the client reads too slowly to have room for `frame`,
- *  it gets `instead`. */
-void effects_reply (effects_t *self, bytes_t client, bytes_t *frame, bytes_t *instead);
+ *  it gets `substitute`. */
+void effects_reply (effects_t *self, bytes_t client, bytes_t *frame, bytes_t *substitute);
 /*  Publishes a record of the catalogue on the monitor stream. The caller keeps the record. */
 void effects_publish (effects_t *self, const char *topic, const schema_t *schema,
                       const void *event);

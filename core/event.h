@@ -21,17 +21,17 @@ typedef enum {
 
 typedef struct {
     event_kind_t kind;
-    uint64_t now_us;    /* since the machine started, never goes back (CLOCK_BOOTTIME) */
-    uint64_t wall_ms;   /* since 1970, may jump */
-    uint16_t wall_us;   /* the microseconds of `wall_ms`, 0 to 999 */
-    message_t *message; /* MESSAGE */
-    bytes_t client;     /* REQUEST, GARBAGE: the connection, for effects_reply */
-    bytes_t key;        /* REQUEST: the client's public key, in Z85; empty: without CURVE */
-    bytes_t frame;      /* REQUEST; shared where it is large */
-    bool crowded;       /* REQUEST: the client has too many unread replies; refuse it */
-    bool guessable;     /* REQUEST: another client could name this connection's routing id */
-    uint32_t asked;     /* REQUEST: the client's unanswered requests */
-    const char *text;   /* GARBAGE */
+    uint64_t now_us;         /* since the machine started, never goes back (CLOCK_BOOTTIME) */
+    uint64_t wall_ms;        /* since 1970, may jump */
+    uint16_t wall_us;        /* the microseconds of `wall_ms`, 0 to 999 */
+    message_t *message;      /* MESSAGE */
+    bytes_t client;          /* REQUEST, GARBAGE: the connection, for effects_reply */
+    bytes_t key;             /* REQUEST: the client's public key, in Z85; empty: without CURVE */
+    bytes_t frame;           /* REQUEST; shared where it is large */
+    bool has_unread_replies; /* REQUEST: the client has too many unread replies; refuse it */
+    bool has_guessable_id;   /* REQUEST: another client could name this connection's routing id */
+    uint32_t unanswered;     /* REQUEST: the client's unanswered requests */
+    const char *text;        /* GARBAGE */
 } event_t;
 
 #endif

@@ -17,18 +17,18 @@ uint64_t in_flight_request (in_flight_t *self)
     return self->request;
 }
 
-bool in_flight_has_room (in_flight_t *self, uint64_t owner, size_t bytes, uint64_t now_us)
+bool in_flight_has_room (in_flight_t *self, uint64_t task, size_t bytes, uint64_t now_us)
 {
-    if (self->first != 0 && self->first != owner)
+    if (self->first != 0 && self->first != task)
         return false;
     bool room = rate_limit_has_room (&self->rate_limit, bytes, now_us);
-    self->first = room ? 0 : owner;
+    self->first = room ? 0 : task;
     return room;
 }
 
-void in_flight_forget (in_flight_t *self, uint64_t owner)
+void in_flight_forget (in_flight_t *self, uint64_t task)
 {
-    if (self->first == owner)
+    if (self->first == task)
         self->first = 0;
 }
 
@@ -38,7 +38,7 @@ bool in_flight_may_fetch (const in_flight_t *self, uint64_t now_us)
            rate_limit_is_free (&self->rate_limit, now_us);
 }
 
-message_t *in_flight_enter (in_flight_t *self, uint64_t owner, in_flight_state_t *state,
+message_t *in_flight_enter (in_flight_t *self, uint64_t task, in_flight_state_t *state,
                             uint64_t now_us)
 {
     in_flight_entry_t *place;
@@ -48,11 +48,11 @@ message_t *in_flight_enter (in_flight_t *self, uint64_t owner, in_flight_state_t
         place = &self->places[request % IN_FLIGHT_PLACES];
     } while (place->request != 0);
     *place = (in_flight_entry_t){.request = request,
-                                 .owner = owner,
+                                 .task = task,
                                  .node = state->node,
                                  .hash = state->hash,
                                  .bytes = state->state.size,
-                                 .counts = state->counts};
+                                 .is_repair = state->is_repair};
     rate_limit_take (&self->rate_limit, place->bytes, now_us);
     place->due_us = rate_limit_due_us (&self->rate_limit, now_us);
     if (place->due_us < now_us + state->patience_us)
@@ -70,10 +70,10 @@ message_t *in_flight_enter (in_flight_t *self, uint64_t owner, in_flight_state_t
     return message;
 }
 
-void in_flight_send (in_flight_t *self, uint64_t owner, in_flight_state_t *state, uint64_t now_us,
+void in_flight_send (in_flight_t *self, uint64_t task, in_flight_state_t *state, uint64_t now_us,
                      effects_t *effects)
 {
-    message_t *message = in_flight_enter (self, owner, state, now_us);
+    message_t *message = in_flight_enter (self, task, state, now_us);
     effects_send (effects, (address_t){.node = state->node, .role = ROLE_REPLICA}, &message);
 }
 

@@ -18,12 +18,12 @@
 /*  A state on its way. */
 typedef struct {
     uint64_t request; /* 0: a free place */
-    uint64_t owner;   /* the caller's number of its comparison or hint */
+    uint64_t task;    /* the caller's number of its comparison or hint */
     uint64_t node;    /* the receiver; 0: this node */
     uint64_t hash;    /* of the state */
     uint64_t due_us;
     size_t bytes;
-    bool counts; /* it repairs a key */
+    bool is_repair; /* it counts as the repair of a key */
 } in_flight_entry_t;
 
 typedef struct {
@@ -45,8 +45,8 @@ uint64_t in_flight_request (in_flight_t *self);
 
 /*  Whether a state of `bytes` may go. If a large state has no room yet, smaller states of other
  *  comparisons have to wait too. A comparison that ends calls in_flight_forget. */
-bool in_flight_has_room (in_flight_t *self, uint64_t owner, size_t bytes, uint64_t now_us);
-void in_flight_forget (in_flight_t *self, uint64_t owner);
+bool in_flight_has_room (in_flight_t *self, uint64_t task, size_t bytes, uint64_t now_us);
+void in_flight_forget (in_flight_t *self, uint64_t task);
 /*  Whether more states may be fetched. */
 bool in_flight_may_fetch (const in_flight_t *self, uint64_t now_us);
 
@@ -57,17 +57,17 @@ typedef struct {
     bool hint; /* the receiver keeps it as a hint for the slot */
     stamp_t stamp;
     uint64_t hash; /* of the state: the acknowledgement must have it */
-    bool counts;
+    bool is_repair;
     uint64_t patience_us; /* The sender waits at least this long for the acknowledgement. */
     bytes_t key;          /* taken, like the state */
     bytes_t state;
 } in_flight_state_t;
 
-void in_flight_send (in_flight_t *self, uint64_t owner, in_flight_state_t *state, uint64_t now_us,
+void in_flight_send (in_flight_t *self, uint64_t task, in_flight_state_t *state, uint64_t now_us,
                      effects_t *effects);
 
 /*  Works as in_flight_send, but returns the message for the caller to send. */
-message_t *in_flight_enter (in_flight_t *self, uint64_t owner, in_flight_state_t *state,
+message_t *in_flight_enter (in_flight_t *self, uint64_t task, in_flight_state_t *state,
                             uint64_t now_us);
 
 /*  Returns the entry of a request, or NULL. */

@@ -26,7 +26,7 @@ quorum_rule_t quorum_rule_at (const settings_t *settings, uint8_t n);
 /*  The rule of one region. Without an open slot, its r and w are 0. */
 quorum_rule_t quorum_rule_in (const ring_t *ring, const settings_t *settings, uint32_t partition,
                               uint32_t region);
-/*  That of ring_local_region; r and w are at least 1. */
+/*  The rule of ring_local_region; r and w are at least 1. */
 quorum_rule_t quorum_rule (const ring_t *ring, const settings_t *settings, uint32_t partition);
 
 /*  The rule at rest for the fewest local open slots of any partition. Without a ring, the

@@ -10,7 +10,7 @@
 /*  Reads MAJOR.MINOR.PATCH, each below 1000, and ignores a suffix. 0 for NULL or another text. */
 uint32_t release_parse (const char *version);
 
-/*  Likewise for a version as `ping` and `status` report it. */
+/*  Works as release_parse for a version as `ping` and `status` report it. */
 uint32_t release_of_version (bytes_t version);
 
 /*  The number as MAJOR.MINOR.PATCH, owned by the caller. Empty for 0. */
@@ -18,7 +18,7 @@ bytes_t release_text (uint32_t release);
 
 /*  Returns true if the release is known, and before RELEASE_OLDEST. */
 bool release_is_old (uint32_t release);
-/*  Likewise for a version as `ping` and `status` report it. */
+/*  Works as release_is_old for a version as `ping` and `status` report it. */
 bool release_is_old_version (bytes_t version);
 
 /*  The release before RELEASE_OLDEST that reports these capabilities, or 0 for a later one. */

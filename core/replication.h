@@ -34,7 +34,8 @@ const factor_t *replication_deciding (const replication_t *self);
  *  Returns NULL, or why these members can never have that. The time stays. */
 const char *replication_change (replication_t *self, uint8_t n, const region_replicas_list_t *named,
                                 const member_list_t *members);
-/*  Likewise for the name of the deciding region. An empty name changes nothing. */
+/*  Works as replication_change for the name of the deciding region. An empty name changes
+ *  nothing. */
 const char *replication_choose (replication_t *self, bytes_t deciding);
 
 /*  Runs the claim for each region, over its members. Returns the owners, for the caller to free:

@@ -24,7 +24,7 @@ typedef struct {
     uint64_t node;
     size_t row;
     uint64_t machine; /* as ring_machine returns it */
-    uint64_t unit;    /* likewise ring_unit */
+    uint64_t unit;    /* as ring_unit returns it */
 } member_entry_t;
 
 struct ring {

@@ -99,11 +99,12 @@ bool ring_settled (const ring_t *self);
 /*  Whether each member has sent its whole table since this process started. Only then is a slot
  *  without a row known to be vacant. */
 bool ring_heard (const ring_t *self);
-/*  Likewise each member of this node's region. */
+/*  Works as ring_heard for the members of this node's region. */
 bool ring_heard_near (const ring_t *self);
 /*  Returns true if no member has checked this node's folder yet (gossip/join/incarnation.h). */
 bool ring_unconfirmed (const ring_t *self);
-/*  Returns true if so, and the partition has other owners, which may have newer data. */
+/*  Returns true if ring_unconfirmed holds, and the partition has other owners, which may have newer
+ *  data. */
 bool ring_may_be_older (const ring_t *self, uint32_t partition);
 
 /*  Whether the ring has a newer version of any slot than the list. A version that the list lacks
@@ -116,7 +117,7 @@ uint64_t ring_version (const ring_t *self);
 const identity_t *ring_identity (const ring_t *self);
 /*  The node that this snapshot was made on. */
 uint64_t ring_self (const ring_t *self);
-/*  Its region_id. */
+/*  The region_id of ring_self. */
 uint32_t ring_region (const ring_t *self);
 /*  Whether a member has ever named a region. */
 bool ring_has_regions (const ring_t *self);

@@ -44,7 +44,7 @@ typedef struct {
     bool (*busy) (const void *core);
     /* Before the step of a message: takes it if that step would wait for the disk. NULL: never. */
     void (*park) (void *core, message_t **message_p, uint64_t now_us);
-    /* The next such message that can be stepped now, which the caller owns. The caller asks until
+    /* The next parked message that can be stepped now, which the caller owns. The caller asks until
      * it gets NULL, whenever reads have ended (store_read_signal). It then steps EVENT_DRAINED, as
      * it does after `park`, even without a message. */
     message_t *(*unpark) (void *core, uint64_t now_us);

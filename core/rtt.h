@@ -17,7 +17,7 @@ typedef struct {
 void rtt_answer (rtt_t *self, uint64_t took_us);
 /*  An answer did not come in time. */
 void rtt_miss (rtt_t *self);
-/*  The time-out: the mean and a margin of 4 deviations, or of `min_us` if that is more. A far
+/*  The time-out: the mean and a margin of 4 deviations, or of `min_us` if that is more. A distant
  *  peer pauses as long as a near one. At most `max_us`, which also holds before any answer. */
 uint64_t rtt_timeout (const rtt_t *self, uint64_t min_us, uint64_t max_us);
 

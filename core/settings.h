@@ -57,14 +57,14 @@ typedef struct {
     uint64_t hints_bytes;
     uint32_t in_flight_count;
     uint64_t grace_s;
-    uint32_t idle_count;  /* 0: LIMIT_IDLE_COUNT; only tests set another value */
-    uint32_t large_bytes; /* 0: LIMIT_LARGE_STATE_BYTES; only tests set another value */
-    uint32_t kept_bytes;  /* 0: KEPT_STATES_MIN_BYTES of the coordinator; likewise */
-    uint32_t busy_count;  /* 0: ROW_COUNT of actors/coordinator/paxos/early_prepare.c; likewise */
-    uint32_t expire_ms;   /* 0: EXPIRY_PERIOD_MS of actors/replica/purge/expiry.h; likewise */
-    uint32_t
-        shares_count; /* 0: n + COUNTER_FOLD_SPARE_COUNT of core/key/counter_fold.h; likewise */
-    uint32_t summary_bytes; /* 0: the rest between rounds of the replica's summary.c; likewise */
+    /* Only tests set the members from `idle_count` to `summary_bytes`. */
+    uint32_t idle_count;    /* 0: LIMIT_IDLE_COUNT */
+    uint32_t large_bytes;   /* 0: LIMIT_LARGE_STATE_BYTES */
+    uint32_t kept_bytes;    /* 0: KEPT_STATES_MIN_BYTES of the coordinator */
+    uint32_t busy_count;    /* 0: ROW_COUNT of actors/coordinator/paxos/early_prepare.c */
+    uint32_t expire_ms;     /* 0: EXPIRY_PERIOD_MS of actors/replica/purge/expiry.h */
+    uint32_t shares_count;  /* 0: n + COUNTER_FOLD_SPARE_COUNT of core/key/counter_fold.h */
+    uint32_t summary_bytes; /* 0: the rest between rewrites of the replica's summary.c */
     uint32_t repair_s;
     uint32_t scrub_s;      /* store/scrub; 0: it is not repeated */
     uint64_t repair_bytes; /* repair/rate, a second; 0: no floor */

@@ -21,7 +21,7 @@ typedef enum {
     USER_TOKEN,
     USER_REMOVAL, /* of the token `key`; if that is empty, of all tokens of `user` */
     USER_STAGE,   /* this node's key_stage_t (secret_change_row); on its disk, and in no table */
-    USER_USE      /* the last use of the token `key`, in `serial`; likewise, and not signed */
+    USER_USE      /* the last use of the token `key`, in `serial`; only on disk, and not signed */
 } user_kind_t;
 typedef enum { USER_READ, USER_WRITE, USER_MONITOR, USER_OPERATOR, USER_ROLES } user_role_t;
 /*  How far a node has come with a secret. */

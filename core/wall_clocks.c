@@ -41,11 +41,11 @@ typedef struct {
     uint64_t node; /* as in machines_nodes */
     unsigned rank; /* 0: it is this member; 1: it is reachable; 2: its report may be old */
     const member_t *member;
-} witness_t;
+} reporter_t;
 
 static int s_by_node (const void *a, const void *b)
 {
-    const witness_t *one = a, *other = b;
+    const reporter_t *one = a, *other = b;
     if (one->node != other->node)
         return one->node < other->node ? -1 : 1;
     if (one->rank != other->rank)
@@ -53,40 +53,40 @@ static int s_by_node (const void *a, const void *b)
     return (one->member > other->member) - (one->member < other->member);
 }
 
-/*  Lists the witnesses node by node, the best of each first. The caller frees the list. */
-static witness_t *s_list_witnesses (const ring_t *ring, uint64_t now_us, size_t *count)
+/*  Lists the reporters node by node, the best of each first. The caller frees the list. */
+static reporter_t *s_list_reporters (const ring_t *ring, uint64_t now_us, size_t *count)
 {
     member_list_t members;
     members.items = (member_t *) ring_members (ring, &members.count);
     uint64_t *nodes = machines_nodes (&members);
-    witness_t *witnesses = memory_new (members.count + 1, sizeof *witnesses);
+    reporter_t *reporters = memory_new (members.count + 1, sizeof *reporters);
     *count = 0;
     for (size_t i = 0; i < members.count; i++) {
         const member_t *member = &members.items[i];
         unsigned rank = member->node == ring_self (ring) ? 0 : member->reachable ? 1 : 2;
         if (rank == 0 ||
             (member->state <= MEMBER_LEAVING && ring_wall_ms (ring, member->node, 0, now_us) != 0))
-            witnesses[(*count)++] = (witness_t){.node = nodes[i], .rank = rank, .member = member};
+            reporters[(*count)++] = (reporter_t){.node = nodes[i], .rank = rank, .member = member};
     }
     free (nodes);
-    qsort (witnesses, *count, sizeof *witnesses, s_by_node);
-    return witnesses;
+    qsort (reporters, *count, sizeof *reporters, s_by_node);
+    return reporters;
 }
 
 wall_clocks_t wall_clocks_read (const ring_t *ring, uint64_t now_us)
 {
     size_t count, known = 0;
-    witness_t *witnesses = s_list_witnesses (ring, now_us, &count);
+    reporter_t *reporters = s_list_reporters (ring, now_us, &count);
     uint64_t *times = memory_new (2 * count + 1, sizeof *times), *latest = times + count;
     for (size_t i = 0; i < count; i++) {
         /* The shards of a node have one clock, and this node's is no peer's. */
-        if (witnesses[i].rank == 0 || (i > 0 && witnesses[i].node == witnesses[i - 1].node))
+        if (reporters[i].rank == 0 || (i > 0 && reporters[i].node == reporters[i - 1].node))
             continue;
-        uint64_t its_ms = ring_wall_ms (ring, witnesses[i].member->node, 0, now_us);
+        uint64_t its_ms = ring_wall_ms (ring, reporters[i].member->node, 0, now_us);
         times[known] = its_ms;
-        latest[known++] = its_ms + s_delay_ms (ring, witnesses[i].member->node);
+        latest[known++] = its_ms + s_delay_ms (ring, reporters[i].member->node);
     }
-    free (witnesses);
+    free (reporters);
     qsort (times, known, sizeof *times, s_by_time);
     qsort (latest, known, sizeof *latest, s_by_time);
     wall_clocks_t self = {0};

@@ -503,7 +503,7 @@ static event_t s_open (sim_t *sim, node_t *self, letter_t *letter)
         return (event_t){.kind = EVENT_REQUEST,
                          .client = letter->client,
                          .key = sim_keys_of_client (letter->client),
-                         .asked = letter->asked,
+                         .unanswered = letter->asked,
                          .frame = letter->frame};
     }
     const char *why = "";

@@ -431,8 +431,8 @@ static void s_answer (antientropy_t *self, message_t *message, uint64_t node, re
 static void s_settled (antientropy_t *self, const in_flight_entry_t *ended, bool stored)
 {
     for (size_t i = 0; i < self->count; i++)
-        if (self->comparisons[i]->number == ended->owner)
-            comparison_settled (self->comparisons[i], stored, ended->counts);
+        if (self->comparisons[i]->number == ended->task)
+            comparison_settled (self->comparisons[i], stored, ended->is_repair);
 }
 
 static void s_replicated (antientropy_t *self, const message_t *message, uint64_t node)

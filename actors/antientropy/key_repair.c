@@ -118,7 +118,7 @@ static void s_pack (key_repair_t *self, repair_env_t *env, unsigned to, bytes_t 
     *parcel = (in_flight_state_t){.node = pair_replica (&self->pair, to).node,
                                   .slot = pair_slot (&self->pair, to).slot,
                                   .stamp = self->asked_stamps[to],
-                                  .counts = counts};
+                                  .is_repair = counts};
     parcel->key = bytes_take (key);
     parcel->state = bytes_take (state);
     env->in_flight->waiting += parcel->state.size;

@@ -358,11 +358,11 @@ static bool s_admit (coordinator_t *self, const request_t *request, operation_t 
     /* Requests that wait for another member's report count only against further such requests. */
     size_t in_progress =
         self->unanswered - (forward_is_needed (self, operation, request) ? 0 : self->forwarded);
-    if (!admission_admit (&self->admission, in_progress, event->asked, event->now_us)) {
+    if (!admission_admit (&self->admission, in_progress, event->unanswered, event->now_us)) {
         overload_note_full (self);
         return false;
     }
-    if (event->crowded) /* The client does not read its replies. */
+    if (event->has_unread_replies) /* The client does not read its replies. */
         return false;
     if (!memory_budget_admit (self, operation, event))
         return false;
@@ -378,7 +378,7 @@ static void s_refuse_busy (coordinator_t *self, const request_t *request, const 
                            effects_t *effects)
 {
     reply_refusal (self, event->client, request->id, effects, STATUS_OVERLOADED,
-                   event->crowded
+                   event->has_unread_replies
                        ? "this connection has unread replies, and the node is busy with %zu "
                          "requests of %llu MB; read the replies, and try again"
                        : "this node is busy with %zu requests of %llu MB; try again later, or "

@@ -134,7 +134,7 @@ step_t edits_take (coordinator_t *self, operation_t *operation, const request_t 
         operation->write.lasts_ms = s_lasts_ms (&changes);
         operation->write.edits = (uint32_t) changes.edits.count;
         for (size_t i = 0; i < changes.edits.count; i++)
-            operation->seen.fields |= changes.edits.items[i].field.size > 0;
+            operation->seen.has_fields |= changes.edits.items[i].field.size > 0;
     }
     free (changes.edits.items);
     return mistake != NULL ? STEP_DONE : STEP_CONTINUE;

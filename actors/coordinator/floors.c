@@ -91,7 +91,7 @@ uint64_t floors_written_expires (const operation_t *operation)
                                         : write->expires_ms;
     bool whole = write->several
                      ? write->whole
-                     : operation->field.size == 0 && (deletes || !operation->seen.fields);
+                     : operation->field.size == 0 && (deletes || !operation->seen.has_fields);
     uint64_t left_ms = whole ? SEEN_NOTHING_ALIVE : operation->seen.expires;
     return made_ms == 0 || left_ms == 0 ? 0 : made_ms > left_ms ? made_ms : left_ms;
 }

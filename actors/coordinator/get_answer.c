@@ -21,10 +21,11 @@ uint64_t get_answer_time_ms (const coordinator_t *self, const operation_t *opera
 seen_times_t get_seen (const object_t *object, bytes_t field, uint64_t time_ms)
 {
     seen_times_t seen = {.hlc = object_hlc (object),
-                         .fields = field.size > 0 || lifetime_has_fields (object, NULL, time_ms),
+                         .has_fields =
+                             field.size > 0 || lifetime_has_fields (object, NULL, time_ms),
                          .expires = floors_read_expires (object)};
     if (key_expiry_any (object)) {
-        seen.over = lifetime_is_void (object, time_ms);
+        seen.is_void = lifetime_is_void (object, time_ms);
         seen.lifetime = lifetime_view (object, time_ms);
     }
     return seen;
@@ -39,16 +40,17 @@ static void s_give_context (const operation_t *operation, const selection_t *sel
     seen_times_t seen = selection->kept != NULL
                             ? selection->kept->facts.seen
                             : get_seen (object, operation->field, view->wall_ms);
-    seen.fields |= operation->field.size > 0;
+    seen.has_fields |= operation->field.size > 0;
     seen.hidden = view->hidden;
     seen.ends = got->ends;
-    bool whole = !seen.fields || operation->get.fields || seen.over || operation->get.shorten > 0;
+    bool whole =
+        !seen.has_fields || operation->get.fields || seen.is_void || operation->get.shorten > 0;
     context_t shown = object->context;
     if (!whole)
         context_restrict (&object->context, operation->field, &shown);
     seen.overrules = operation->get.overrules;
     /* Without fields, or if the key is over, any write removes the shares of all fields. */
-    if (seen.fields && !seen.over && selection_exceeds_limit (selection))
+    if (seen.has_fields && !seen.is_void && selection_exceeds_limit (selection))
         GIVE (get_reply, got, narrow, true);
     seen.shares = whole && !got->narrow
                       ? selection_carry_all (selection)

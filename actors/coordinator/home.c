@@ -77,9 +77,9 @@ void home_describe (const operation_t *operation, mint_t *mint)
         mint->ticket = bytes_copy (operation->add.ticket.data, operation->add.ticket.size);
     }
     mint->field = bytes_copy (operation->field.data, operation->field.size);
-    mint->fields = operation->seen.fields;
+    mint->fields = operation->seen.has_fields;
     mint->several = operation->write.several;
-    mint->over = operation->seen.over;
+    mint->over = operation->seen.is_void;
     mint->key_ends = operation->seen.lifetime.ends_ms;
     mint->key_since = operation->seen.lifetime.since;
     if (operation->seen.shares.size > 0)

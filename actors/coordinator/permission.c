@@ -145,7 +145,7 @@ step_t permission_check (coordinator_t *self, op_t op, const request_t *request,
                                   CREDENTIALS_UNKNOWN);
     if (user != NULL && !HAS_ADMIN (request, gateway)) /* A report is no client's request. */
         s_note_use (self, user, event, effects);
-    if (known && event->guessable)
+    if (known && event->has_guessable_id)
         why = "with a token, set ZMQ_ROUTING_ID to 16 or more random bytes; otherwise another "
               "client could take this one's replies";
     else if (offered && lack == NULL)

@@ -20,7 +20,7 @@ static void s_give_context (const operation_t *operation, write_reply_t *written
         return;
     seen_times_t seen = {.hlc = operation->write.hlc,
                          .hidden = operation->seen.hidden,
-                         .fields = operation->seen.fields || operation->field.size > 0,
+                         .has_fields = operation->seen.has_fields || operation->field.size > 0,
                          .shares = operation->seen.shares,
                          .lifetime = operation->seen.lifetime,
                          .expires = floors_written_expires (operation)};
@@ -132,7 +132,8 @@ void put_answer_unminted (coordinator_t *self, operation_t *operation, status_t 
         return;
     }
     const char *text = "no owner of this key can accept the write; try again later";
-    bool fields = operation->field.size > 0 || (operation->write.several && operation->seen.fields);
+    bool fields =
+        operation->field.size > 0 || (operation->write.several && operation->seen.has_fields);
     if (status == STATUS_TOO_MANY_SIBLINGS && fields)
         text = "the field has too many siblings, or the key's values have reached 4 times "
                "limits/value: get the field and put a merged value with that context, or remove "

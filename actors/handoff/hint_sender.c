@@ -393,7 +393,7 @@ static unsigned s_count_failures (const hint_sender_t *self, const sent_hint_t *
 /*  Records the outcome of a sent hint, once all stops have answered or its time-out has passed. */
 static void s_settle (hint_sender_t *self, const in_flight_entry_t *ended, uint64_t now_us)
 {
-    sent_hint_t *sent = &self->sent[ended->owner];
+    sent_hint_t *sent = &self->sent[ended->task];
     size_t bytes = ended->bytes + RATE_LIMIT_STATE_BYTES;
     bool delivered = sent->stored == (1u << sent->route.count) - 1;
     /* If the relay has not answered, the stops behind it are not blamed. */
@@ -463,7 +463,7 @@ static void s_replicated (hint_sender_t *self, const event_t *event, effects_t *
     if (entry == NULL)
         return;
     uint64_t node = reply->node != 0 ? reply->node : event->message->from.node;
-    sent_hint_t *sent = &self->sent[entry->owner];
+    sent_hint_t *sent = &self->sent[entry->task];
     for (size_t i = 0; i < sent->route.count; i++) {
         const route_stop_t *stop = &sent->route.stops[i];
         if (stop->slot != reply->slot || stop->node != (node != 0 ? node : ring_self (self->ring)))

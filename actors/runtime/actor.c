@@ -102,7 +102,7 @@ static void s_reply (shell_t *self, effect_t *effect)
     client_socket_t *socket =
         self->clients && client_socket_is_spare (effect->client) ? self->spare : self->clients;
     if (socket)
-        client_socket_reply (socket, effect->client, &effect->frame, &effect->instead);
+        client_socket_reply (socket, effect->client, &effect->frame, &effect->substitute);
     else
         drop_counters_add (&self->drops, DROP_REPLIES, 1, "no client socket");
 }

@@ -168,8 +168,8 @@ static bytes_t s_delimited (client_socket_t *self)
 static bool s_is_backed_up (client_socket_t *self, event_t *event)
 {
     client_t *client = client_table_get (self->clients, s_view (&self->identity));
-    event->crowded = send_window_crowded (client->window);
-    event->asked = client->asked;
+    event->has_unread_replies = send_window_crowded (client->window);
+    event->unanswered = client->asked;
     if (!send_window_has_room (client->window, 0)) {
         drop_counters_add (self->drops, DROP_UNREAD, 1, NULL);
         return true;
@@ -241,7 +241,7 @@ client_socket_outcome_t client_socket_next (client_socket_t *self, event_t *even
         self->input.taken (zmq_msg_size (&self->body));
     event->kind = EVENT_REQUEST;
     event->key = s_key (self, &self->body); /* goes with the frame */
-    event->guessable = zmq_msg_size (&self->identity) < SOCKET_ID_BYTES;
+    event->has_guessable_id = zmq_msg_size (&self->identity) < SOCKET_ID_BYTES;
     bool numbered = (self->address[0] & NUMBER_BYTES) != 0;
     if (!numbered && bundle_is_bundle (s_view (&self->body)))
         s_open_bundle (self, event);

@@ -20,14 +20,15 @@
 
 typedef struct {
     const context_t *context; /* the versions that the write has read */
-    uint64_t read_hlc;        /* the newest of them, as that context records it */
+    uint64_t read_hlc;        /* of the newest version read, as `context` records it */
     uint64_t asked_ms;        /* when the coordinator took the request */
     uint64_t time_ms;         /* Expiry times are compared with this time. */
 } backdating_t;
 
 /*  Returns the hybrid clock for the versions that the write adds to `base`. */
 uint64_t backdating_hlc (const backdating_t *write, const object_t *base);
-/*  Returns that of its expiry version. It is `hlc`, or that of a later renewal in `context`. */
+/*  Returns the hybrid clock of the write's expiry version. It is `hlc`, or that of a later renewal
+ *  in `context`. */
 uint64_t backdating_expiry_hlc (uint64_t hlc, const context_t *context, const object_t *base);
 
 #endif

@@ -17,7 +17,7 @@
 typedef struct {
     edit_t edit;         /* borrows; the amount of an add becomes the sum of its share */
     size_t index;        /* in the changes */
-    bool met;            /* The actor's newest share for this increment was already found. */
+    bool share_found;    /* The actor's newest share for this increment was already found. */
     dot_t origin;        /* of the share that an add replaces */
     uint64_t present_ms; /* the last end of the values that a put finds; 0: there are none */
     bool overrules;      /* The put must keep increments hidden (counter_share_may_spare). */
@@ -140,7 +140,8 @@ static uint64_t s_expiry_hlc (const applying_t *self)
 /*  A put or a delete as a single write. Its dot only says whether it has a value. */
 static write_t s_write (const applying_t *self, const edit_t *edit)
 {
-    bool puts = edit->kind == EDIT_PUT, wins = self->changer->latest && edit->field.size == 0;
+    bool puts = edit->kind == EDIT_PUT,
+         wins = self->changer->last_write_wins && edit->field.size == 0;
     return (write_t){
         .context = self->changer->context,
         .value = bytes_lend (edit->value),
@@ -150,7 +151,7 @@ static write_t s_write (const applying_t *self, const edit_t *edit)
         .ends = edit->ends,
         .note = puts && self->changer->writer != NULL ? self->changer->writer->note : 0,
         .field = bytes_lend (edit->field),
-        .fields = true};
+        .saw_fields = true};
 }
 
 static bool s_replaces (const applying_t *self, const step_t *step, const sibling_t *sibling)
@@ -277,9 +278,9 @@ static void s_take_shares (applying_t *self, const object_t *local, sibling_list
         sibling_t *share = &siblings->items[i];
         bool own = share->dot.actor == actor && sibling_is (share, KINDS_COUNTED);
         step_t *add = own ? s_find (self, share->field, EDIT_ADD) : NULL;
-        if (add == NULL || add->met)
+        if (add == NULL || add->share_found)
             continue;
-        add->met = true;
+        add->share_found = true;
         if (dots->decided != NULL &&
             counter_share_was_overruled (field_index_narrow (&index, share->field), share,
                                          self->changer->context))

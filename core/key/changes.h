@@ -18,7 +18,7 @@ const edit_t *changes_repeated (const changes_t *self);
 /*  Whether there is an edit of this kind. */
 bool changes_has (const changes_t *self, edit_kind_t kind);
 
-/*  Whether one is a delete of the whole key. */
+/*  Whether an edit is a delete of the whole key. */
 bool changes_delete_key (const changes_t *self);
 
 /*  Whether the sibling is a live version that a write with this put_id has made. */
@@ -29,14 +29,14 @@ bool changes_are_in (const changes_t *self, const object_t *object, bytes_t put_
 /*  How a home carries changes out. */
 typedef struct {
     const context_t *context; /* the versions that the client has seen */
-    bytes_t shares;           /* that its context carries (counter_mark.h) */
+    bytes_t shares;           /* that `context` carries (counter_mark.h) */
     bytes_t put_id;           /* 16 bytes */
     uint64_t spared_hlc;      /* as in write_t */
-    bool spares;              /* likewise */
+    bool spares;              /* as in write_t */
     dot_source_t dots;
-    uint64_t hlc;               /* after all that client and state have seen, or by backdating.h */
-    uint64_t wall_ms;           /* values that have ended by then are not renewed */
-    bool latest;                /* the last write wins */
+    uint64_t hlc;     /* after all that client and state have seen, or by backdating.h */
+    uint64_t wall_ms; /* values that have ended by then are not renewed */
+    bool last_write_wins;
     uint64_t asked_ms;          /* when the coordinator took the request */
     const key_writer_t *writer; /* NULL: no version gets a note */
 } changer_t;

@@ -25,7 +25,8 @@ int context_compare_dots (dot_t a, dot_t b);
 
 /*  A dot as a put_id, by which one version refers to another; the caller owns it. */
 bytes_t context_dot_as_id (dot_t dot);
-/*  The reverse. The put_id of a client gives a dot of an unknown actor; an empty one gives 0. */
+/*  The reverse of context_dot_as_id. The put_id of a client gives a dot of an unknown actor; an
+ *  empty one gives 0. */
 dot_t context_id_as_dot (bytes_t put_id);
 
 /*  The position of a dot in a sorted list, or -1. */
@@ -63,10 +64,10 @@ void context_add (context_t *self, dot_t dot);
 /*  Removes a dot from the common part. If the vector reaches the dot, it becomes an exception. */
 void context_except (context_t *self, dot_t dot);
 
-/*  The same for each of these dots, with one allocation. */
+/*  Works as context_except for each of these dots, with one allocation. */
 void context_except_all (context_t *self, const dot_list_t *dots);
 
-/*  The same for a dot of that field, also from its scope. */
+/*  Works as context_except for a dot of that field, and removes it from the field's scope too. */
 void context_except_in (context_t *self, bytes_t field, dot_t dot);
 
 bool context_valid (const context_t *self);
@@ -90,10 +91,10 @@ typedef struct {
 typedef struct {
     uint64_t hlc;    /* the newest hybrid clock */
     uint64_t hidden; /* the latest expiry of values hidden from the client; ms since 1970 */
-    bool fields;     /* the key has fields */
-    bytes_t shares;  /* that were read (counter_mark.h); a view into the blob */
-    bool over;       /* lifetime_is_void held, so a write removes all that is covered. */
-    uint64_t ends;   /* of what a get with `times` has shown; 0: none */
+    bool has_fields;
+    bytes_t shares; /* that were read (counter_mark.h); a view into the blob */
+    bool is_void;   /* lifetime_is_void held, so a write removes all that is covered. */
+    uint64_t ends;  /* of what a get with `times` has shown; 0: none */
     lifetime_t lifetime;
     uint64_t expires; /* when all covered versions will have expired; 0: never, or not said */
     bool overrules;   /* The get had this field (coordinator/observed_remove.h). */

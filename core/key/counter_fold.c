@@ -20,7 +20,7 @@ typedef struct {
     uint64_t counter;    /* of the last new plan */
     uint64_t digest;
     bool changed;
-} folder_t;
+} folding_t;
 
 bool counter_fold_is_wanted (const object_t *object, size_t max)
 {
@@ -108,14 +108,14 @@ static int s_by_field (const void *a, const void *b)
 
 /*  Returns true if the sibling expires at another time than the counter's last share. A fold has
  *  one expiry time, so it leaves such shares to a purge. */
-static bool s_expires_apart (const folder_t *self, const sibling_t *sibling)
+static bool s_expires_apart (const folding_t *self, const sibling_t *sibling)
 {
     return !sibling_is (sibling, KIND_MARK) &&
            key_expiry_of (&self->ends, sibling) != self->expires_ms;
 }
 
 /*  Each delete makes a mark again, so its own dot and its copies do not count. */
-static void s_digest (folder_t *self, const object_t *count)
+static void s_digest (folding_t *self, const object_t *count)
 {
     for (size_t i = 0; i < count->siblings.count; i++) {
         const sibling_t *sibling = &count->siblings.items[i];
@@ -142,7 +142,7 @@ static bool s_add (const object_t *count, const sibling_t *share, int64_t *sum)
     return true;
 }
 
-static void s_plan (folder_t *self, const object_t *count)
+static void s_plan (folding_t *self, const object_t *count)
 {
     uint8_t value[(PARTS_COUNT + 1) * FOLD_BYTES];
     size_t parts = 0;
@@ -175,7 +175,7 @@ static void s_plan (folder_t *self, const object_t *count)
 
 /*  Turns the plan into a share, with the origin of an earlier fold or of the oldest part. Returns
  *  false if a write has removed something of a part, or the parts' expiry times differ. */
-static bool s_carry_out (const folder_t *self, object_t *count, sibling_t *plan)
+static bool s_carry_out (const folding_t *self, object_t *count, sibling_t *plan)
 {
     sibling_t *parts[PARTS_COUNT], *oldest = NULL;
     size_t found = 0;
@@ -204,7 +204,7 @@ static bool s_carry_out (const folder_t *self, object_t *count, sibling_t *plan)
 }
 
 /*  Moves those that stay to the result. */
-static void s_keep (folder_t *self, const object_t *count)
+static void s_keep (folding_t *self, const object_t *count)
 {
     const sibling_t *share = NULL;
     for (size_t i = 0; i < count->siblings.count; i++) {
@@ -221,7 +221,7 @@ static void s_keep (folder_t *self, const object_t *count)
 }
 
 /*  Rival plans may name the same share, so they all go. */
-static void s_advance (folder_t *self, object_t *count)
+static void s_advance (folding_t *self, object_t *count)
 {
     size_t plans = 0;
     self->expires_ms = 0;
@@ -262,7 +262,7 @@ static bool s_is_past (const object_t *object, const sibling_t *sibling, const h
 
 /*  Moves the siblings of past actors to `past`, and the others to the result. An overruled share
  *  of a past actor goes, because it would count again as part of a fold. */
-static void s_split (folder_t *self, const object_t *object, sibling_list_t *past)
+static void s_split (folding_t *self, const object_t *object, sibling_list_t *past)
 {
     field_index_t index = {.object = object};
     sibling_list_t *others = &self->result->siblings;
@@ -282,7 +282,7 @@ static void s_split (folder_t *self, const object_t *object, sibling_list_t *pas
 uint64_t counter_fold_advance (const object_t *object, const counter_fold_step_t *step,
                                object_t *result)
 {
-    folder_t self = {.step = step, .result = result};
+    folding_t self = {.step = step, .result = result};
     size_t all = object->siblings.count;
     *result = ballot_keep (object);
     if (all == 0 || object->proposal.size > 0 || context_reach (&object->context, step->actor) > 0)

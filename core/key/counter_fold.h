@@ -32,7 +32,7 @@ bool counter_fold_names (const sibling_t *fold, uint64_t actor);
 typedef struct {
     hash_list_t present; /* the owners' actors; all others but the newest decider are past */
     uint64_t actor;      /* of new plans; fresh, and the same on all owners */
-    uint64_t wall_ms;    /* their time, likewise */
+    uint64_t wall_ms;    /* the time of new plans; the same on all owners */
     uint64_t grace_ms;
 } counter_fold_step_t;
 

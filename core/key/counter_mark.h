@@ -32,11 +32,11 @@ sibling_t counter_mark_make (const read_share_t *read, dot_t dot, uint64_t hlc);
 
 /*  The marks that one write leaves. */
 typedef struct {
-    bytes_t carried;         /* from counter_mark_carry; malformed bytes carry nothing */
-    object_goes_fn *removes; /* whether the write removes such a share, ... */
-    const void *argument;    /* ... with this argument */
-    dot_source_t dots;       /* of the home */
-    uint64_t hlc;            /* later than all that the client and the state have seen */
+    bytes_t carried;          /* from counter_mark_carry; malformed bytes carry nothing */
+    object_drops_fn *removes; /* whether the write removes a carried share */
+    const void *argument;     /* of `removes` */
+    dot_source_t dots;        /* of the home */
+    uint64_t hlc;             /* later than all that the client and the state have seen */
 } marking_t;
 
 /*  Adds them to the write's result, which then borrows from `carried`. It drops the marks that a

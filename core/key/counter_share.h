@@ -56,8 +56,8 @@ bool counter_share_adds_to (const object_t *object, const sibling_t *value);
  *  count, because the key would outlive it with nothing to show. Nor does one that *spares* the
  *  increments: its put has removed those that its client had read, and means to leave the rest. */
 bool counter_share_is_overruled (const object_t *object, const sibling_t *share);
-/*  Likewise for the reader whose context is `read`. A value that it has missed may yet turn out to
- *  be the later twin of an older put. */
+/*  Works as counter_share_is_overruled for the reader whose context is `read`. A value that it has
+ *  missed may yet turn out to be the later twin of an older put. */
 bool counter_share_was_overruled (const object_t *object, const sibling_t *share,
                                   const context_t *read);
 /*  Returns true if this value would overrule a share, if it had no expiry time. */

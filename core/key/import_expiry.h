@@ -25,7 +25,7 @@ typedef struct {
 
 typedef struct {
     import_side_t present, filed;
-    object_t plain; /* their merge, as a replica makes it */
+    object_t plain; /* the merge of both sides, as a replica makes it */
     uint64_t wall_ms;
 } import_expiry_t;
 

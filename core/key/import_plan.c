@@ -167,17 +167,17 @@ static void s_plan_value (planner_t *self, sides_t *field, bytes_t value)
     uint64_t present_ms = s_end (&field->present, field->name, value, self->present_ms);
     uint64_t merged_ms = s_end (&field->merged, field->name, value, self->next_ms);
     uint64_t end_ms = s_end (&field->filed, field->name, value, self->filed_ms);
-    const object_t *holder = merged_ms > wall_ms    ? &field->merged
-                             : present_ms > wall_ms ? &field->present
-                                                    : NULL;
+    const object_t *surviving = merged_ms > wall_ms    ? &field->merged
+                                : present_ms > wall_ms ? &field->present
+                                                       : NULL;
     if (present_ms > wall_ms && (present_ms > end_ms || !self->versioned))
         end_ms = present_ms;
     end_ms = end_ms < self->next_ms ? end_ms : self->next_ms;
-    if (merged_ms < end_ms && (holder || self->rules.revive)) {
-        const sibling_t *extended = holder ? s_find_value (holder, value) : NULL;
+    if (merged_ms < end_ms && (surviving || self->rules.revive)) {
+        const sibling_t *extended = surviving ? s_find_value (surviving, value) : NULL;
         if (s_add_value (self, field, s_find_value (&field->filed, value), end_ms, extended))
             merged_ms = end_ms;
-    } else if (!holder)
+    } else if (!surviving)
         self->plan->newer = true;
     self->plan->gained += merged_ms > wall_ms && merged_ms > present_ms;
 }

@@ -23,7 +23,7 @@ void key_expiry_collect (const object_t *object, key_expiries_t *ends)
 
 uint64_t key_expiry_read (const sibling_t *end)
 {
-    return bytes_read_number (end->value.data, END_BYTES);
+    return bytes_read_number (end->value.data, EXPIRY_BYTES);
 }
 
 uint64_t key_expiry_of (const key_expiries_t *ends, const sibling_t *version)
@@ -143,11 +143,11 @@ bool key_expiry_is_over (const object_t *object, uint64_t wall_ms)
 
 sibling_t key_expiry_make (dot_t dot, uint64_t hlc, uint64_t ends_ms)
 {
-    uint8_t value[END_BYTES];
+    uint8_t value[EXPIRY_BYTES];
     bytes_write_number (value, ends_ms, sizeof value);
     return (sibling_t){.dot = dot,
                        .hlc = hlc,
-                       .flags = SIBLING_END | SIBLING_DELETED,
+                       .flags = SIBLING_EXPIRY | SIBLING_DELETED,
                        .value = bytes_copy (value, sizeof value)};
 }
 
@@ -160,7 +160,7 @@ void key_expiry_empty (sibling_t *version)
     version->ends = version->note = 0;
 }
 
-void key_expiry_drop (const object_t *object, object_goes_fn *goes, const void *argument,
+void key_expiry_drop (const object_t *object, object_drops_fn *drops, const void *argument,
                       object_t *result)
 {
     *result = ballot_keep (object);
@@ -168,7 +168,7 @@ void key_expiry_drop (const object_t *object, object_goes_fn *goes, const void *
     result->siblings.items = memory_new (object->siblings.count, sizeof (sibling_t));
     for (size_t i = 0; i < object->siblings.count; i++) {
         sibling_t sibling = object_lend (&object->siblings.items[i]);
-        bool gone = goes (&sibling, argument);
+        bool gone = drops (&sibling, argument);
         if (gone)
             key_expiry_empty (&sibling);
         if (!gone || sibling_is_latest (&sibling))

@@ -67,8 +67,8 @@ void key_expiry_empty (sibling_t *version);
  *  from the object.
  */
 
-/*  Removes the siblings for which `goes` returns true. Their twins stay. */
-void key_expiry_drop (const object_t *object, object_goes_fn *goes, const void *argument,
+/*  Removes the siblings for which `drops` returns true. Their twins stay. */
+void key_expiry_drop (const object_t *object, object_drops_fn *drops, const void *argument,
                       object_t *result);
 /*  Removes all versions that `context` covers, and joins that context into the result. */
 void key_expiry_remove (const object_t *object, const context_t *context, object_t *result);

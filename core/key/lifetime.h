@@ -54,7 +54,7 @@ bool lifetime_replaces (const key_writer_t *writer, const sibling_t *end);
 
 /*  Returns true if the sibling belongs to the lifetime before the last one. A write that sets an
  *  expiry time removes such siblings, so a key that is too busy for a purge holds about two
- *  lifetimes. This is an object_goes_fn, and `writer` is a key_writer_t. */
+ *  lifetimes. This is an object_drops_fn, and `writer` is a key_writer_t. */
 bool lifetime_is_outlived (const sibling_t *sibling, const void *writer);
 
 /*  If the write has removed an expiry version, copies its time into the notes of the older versions

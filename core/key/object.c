@@ -163,7 +163,7 @@ uint64_t object_hlc (const object_t *object)
     return newest;
 }
 
-#define FLAGS_OF_CHANGES (SIBLING_MARK | SIBLING_END | SIBLING_RENEWED | SIBLING_FOLD)
+#define FLAGS_OF_CHANGES (SIBLING_MARK | SIBLING_EXPIRY | SIBLING_RENEWED | SIBLING_FOLD)
 
 static bool s_has_flags (const object_t *object, unsigned flags)
 {
@@ -282,7 +282,7 @@ uint64_t object_write_ends (const write_t *write)
  *  fields. */
 static bool s_is_scoped (const write_t *write)
 {
-    return write->field.size > 0 || (write->fields && !(write->flags & SIBLING_DELETED));
+    return write->field.size > 0 || (write->saw_fields && !(write->flags & SIBLING_DELETED));
 }
 
 /*  Whether a put of a field has the sibling's value, and expires no earlier. */
@@ -333,14 +333,14 @@ static void s_drop_twins (sibling_t *gone, size_t dropped, sibling_list_t *kept)
     kept->count = count;
 }
 
-void object_keep (const object_t *local, object_goes_fn *goes, const void *argument,
+void object_keep (const object_t *local, object_drops_fn *drops, const void *argument,
                   sibling_list_t *kept)
 {
     kept->items = memory_resize (NULL, local->siblings.count + 1, sizeof *kept->items);
     sibling_list_t gone = {0};
     for (size_t i = 0; i < local->siblings.count; i++) {
         const sibling_t *sibling = &local->siblings.items[i];
-        if (!goes (sibling, argument))
+        if (!drops (sibling, argument))
             s_lend_to (sibling, &kept->items[kept->count++]);
         else if (sibling->put_id.size > 0 && !sibling_is (sibling, KINDS_COUNTED) &&
                  local->siblings.count > 1) {

@@ -124,10 +124,10 @@ typedef struct {
     dot_t dot;     /* fresh: never used before */
     uint64_t hlc;  /* later than all that the client and this state have seen, or by backdating.h */
     uint8_t flags; /* of the new sibling */
-    uint64_t ends; /* likewise: ms since 1970, or 0 */
-    uint64_t note; /* likewise (key_expiry.h) */
-    bytes_t field; /* likewise; empty: the key's own value */
-    bool fields;   /* the client has seen that the key has fields */
+    uint64_t ends; /* of the new sibling: ms since 1970, or 0 */
+    uint64_t note; /* of the new sibling (key_expiry.h) */
+    bytes_t field; /* of the new sibling; empty: the key's own value */
+    bool saw_fields; /* the client has seen that the key has fields */
     /* A put replaces unseen equal values only if they are older than this. 0 sets no limit. */
     uint64_t spared_hlc;
     bool spares; /* Its value overrules no increments (counter_share.h). */
@@ -144,12 +144,12 @@ typedef struct {
 } dot_source_t;
 
 /*  Whether a sibling is to be dropped. */
-typedef bool (object_goes_fn) (const sibling_t *sibling, const void *argument);
+typedef bool (object_drops_fn) (const sibling_t *sibling, const void *argument);
 /*  The argument is a write_t: whether it replaces the sibling, as object_mint describes. Every
  *  write replaces a damaged one. */
 bool object_is_replaced (const sibling_t *sibling, const void *argument);
 /*  Lends the siblings that stay to an empty list, with room for one more. Twins go together. */
-void object_keep (const object_t *local, object_goes_fn *goes, const void *argument,
+void object_keep (const object_t *local, object_drops_fn *drops, const void *argument,
                   sibling_list_t *kept);
 
 /*  Makes a new version under the write's dot, and returns whether anything changed. It drops:
@@ -169,7 +169,7 @@ bool object_mint (const object_t *local, const write_t *write, object_t *result,
  *  dot. The results are as for object_mint. */
 bool object_delete (const object_t *local, const context_t *context, object_t *result,
                     context_t *reply);
-/*  The same for one field. */
+/*  Works as object_delete for one field. */
 bool object_delete_field (const object_t *local, const context_t *context, bytes_t field,
                           object_t *result, context_t *reply);
 

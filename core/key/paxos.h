@@ -60,7 +60,8 @@ bytes_t paxos_confirm (ballot_t ballot, bytes_t value);
 /*  Returns the owned base for patches (messages/patch.h) of a state that is decoded as `seen`. It
  *  has only the data, so a patch fits each record with that data, whatever its ballots are. */
 bytes_t paxos_patch_base (bytes_t state, const object_t *seen);
-/*  Returns that data as a view, for object_data_encode. It is empty if the base is. */
+/*  Returns the data in a result of paxos_patch_base as a view, for object_data_encode. It is empty
+ *  if the base is. */
 static inline bytes_t paxos_found_data (bytes_t base)
 {
     return base.size > 0 ? bytes_view (base.data + 1, base.size - 1) : base;

@@ -10,7 +10,7 @@
 
 /*  Refuses blanks, NaN, and a number that would round to 0 or to infinity. */
 bool score_read (bytes_t text, double *score);
-/*  Takes those too, except NaN. It stops at a NUL, and an empty text is 0. */
+/*  Works as score_read, but refuses only NaN. It stops at a NUL, and an empty text is 0. */
 bool score_read_leniently (bytes_t text, double *score);
 /*  Returns the score of a field. A value that is no score counts as 0. */
 double score_sum (bytes_t value, int64_t count);

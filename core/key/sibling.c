@@ -14,13 +14,13 @@ static bool s_sound_form (const sibling_t *sibling)
                sibling->ends == 0;
     if (sibling->flags == (SIBLING_MARK | SIBLING_DELETED))
         return sibling->value.size == MARK_BYTES && sibling->ends == 0;
-    return sibling->flags == (SIBLING_END | SIBLING_DELETED) && sibling->value.size == END_BYTES &&
-           sibling->ends == 0 && sibling->field.size == 0;
+    return sibling->flags == (SIBLING_EXPIRY | SIBLING_DELETED) &&
+           sibling->value.size == EXPIRY_BYTES && sibling->ends == 0 && sibling->field.size == 0;
 }
 
 bool sibling_is_sound (const sibling_t *sibling)
 {
-    if (sibling->flags & (SIBLING_FOLD | SIBLING_MARK | SIBLING_END) && !s_sound_form (sibling))
+    if (sibling->flags & (SIBLING_FOLD | SIBLING_MARK | SIBLING_EXPIRY) && !s_sound_form (sibling))
         return false;
     if (sibling->flags & SIBLING_DAMAGED)
         return bytes_equal (sibling->put_id, bytes_text (s_damaged_id));

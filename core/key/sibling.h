@@ -82,7 +82,7 @@ typedef enum {
 #define SIBLING_DAMAGED 4u  /* KIND_DAMAGE */
 #define SIBLING_SHARE 8u    /* KIND_SHARE */
 #define SIBLING_MARK 16u    /* with DELETED: KIND_MARK */
-#define SIBLING_END 32u     /* with DELETED: KIND_EXPIRY */
+#define SIBLING_EXPIRY 32u  /* with DELETED: KIND_EXPIRY */
 #define SIBLING_RENEWED 64u /* a renewed value; with DELETED and a witness's dot: KIND_WITNESS */
 #define SIBLING_FOLD 128u   /* with SHARE: KIND_FOLD; with DELETED: KIND_FOLD_PLAN */
 
@@ -91,10 +91,10 @@ typedef enum {
 #define SIBLING_SPARES UINT64_MAX
 
 /*  The sizes of sibling_t.value. All numbers are big-endian. */
-#define SHARE_BYTES 8u /* a signed sum */
-#define MARK_BYTES 24u /* the share's sum, actor and counter */
-#define END_BYTES 8u   /* ms since 1970, or UINT64_MAX for never */
-#define FOLD_BYTES 16u /* of the sum and time, and of each dot after them */
+#define SHARE_BYTES 8u  /* a signed sum */
+#define MARK_BYTES 24u  /* the share's sum, actor and counter */
+#define EXPIRY_BYTES 8u /* ms since 1970, or UINT64_MAX for never */
+#define FOLD_BYTES 16u  /* of the sum and time, and of each dot after them */
 
 #define WITNESS_COUNTER_BITS 62u /* This bit is set only in the counter of a witness's dot. */
 
@@ -115,7 +115,7 @@ static inline sibling_kind_t sibling_kind (const sibling_t *sibling)
             return KIND_VALUE;
         return flags & SIBLING_FOLD ? KIND_FOLD : KIND_SHARE;
     }
-    if (flags & SIBLING_END)
+    if (flags & SIBLING_EXPIRY)
         return KIND_EXPIRY;
     if (flags & SIBLING_MARK)
         return KIND_MARK;

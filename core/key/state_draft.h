@@ -37,10 +37,10 @@ typedef struct {
     state_draft_limits_t limits;
     const object_t *base;
     sibling_list_t sorted; /* those of the base, by field */
-    bool *dropped;         /* for each of them */
+    bool *dropped;         /* for each sibling in `sorted` */
     sibling_list_t added;  /* owned */
     uint64_t wall_ms;
-    size_t fields;  /* that have not expired by then */
+    size_t fields;  /* that have not expired by `wall_ms` */
     uint64_t bytes; /* of all values */
     uint64_t salt;  /* changes the actor of the new versions, unless one is a share */
 } state_draft_t;

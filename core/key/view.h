@@ -26,10 +26,12 @@ typedef struct {
 /*  The values of a field in the order of their versions, and its count. They borrow from the
  *  object; the caller clears `field`. A key that has ended has none. */
 void view_field (const object_t *object, bytes_t name, reader_view_t *view, field_values_t *field);
-/*  Likewise from copies of the field's siblings, which it changes, into a zeroed `field`. */
+/*  Works as view_field, from copies of the field's siblings, which it changes, into a zeroed
+ *  `field`. */
 void view_group (sibling_list_t group, const key_expiries_t *ends, reader_view_t *view,
                  field_values_t *field);
-/*  Likewise all fields that have a value or a count, into an empty list, by their names. */
+/*  Works as view_field for all fields that have a value or a count. It fills an empty list, in the
+ *  order of their names. */
 void view_fields (const object_t *object, reader_view_t *view, field_values_list_t *fields);
 
 /*  Returns the values of a field for a reader that wants all of them, and no times. */
@@ -53,7 +55,7 @@ typedef struct {
     int64_t sum;             /* of a counter's increments */
     uint64_t own_ms, key_ms; /* expiry times: its own, and that from the key; UINT64_MAX: never */
     uint64_t hlc;            /* of its newest version */
-    dot_t dot;               /* likewise */
+    dot_t dot;               /* of its newest version */
 } view_item_t;
 
 typedef struct {

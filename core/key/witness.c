@@ -64,9 +64,9 @@ static bool s_has_any (const dot_list_t *dots)
 static void s_filter (object_t *object, bool sweeps)
 {
     sibling_list_t *siblings = &object->siblings;
-    bool *goes = memory_new (siblings->count, sizeof *goes);
+    bool *drops = memory_new (siblings->count, sizeof *drops);
     for (size_t i = 0; i < siblings->count; i++)
-        goes[i] = sweeps && sibling_is_witness_dot (siblings->items[i].dot);
+        drops[i] = sweeps && sibling_is_witness_dot (siblings->items[i].dot);
     for (size_t i = 0; i < siblings->count; i++) {
         const sibling_t *value = &siblings->items[i];
         if (value->put_id.size != LIMIT_PUT_ID_BYTES)
@@ -76,18 +76,18 @@ static void s_filter (object_t *object, bool sweeps)
             continue;
         const sibling_t *witness = object_at (object, dot);
         if (witness != NULL)
-            goes[witness - siblings->items] = false;
+            drops[witness - siblings->items] = false;
         else
-            goes[i] = witness_applies (value);
+            drops[i] = witness_applies (value);
     }
     size_t kept = 0;
     for (size_t i = 0; i < siblings->count; i++)
-        if (goes[i])
+        if (drops[i])
             codec_clear (&sibling_schema, &siblings->items[i]);
         else
             siblings->items[kept++] = siblings->items[i];
     siblings->count = kept;
-    free (goes);
+    free (drops);
 }
 
 static bool s_knows_any (const context_t *context)

@@ -90,7 +90,8 @@ static bool s_is_delete (const shop_write_t *write, const mint_t *mint)
     bool same = write->op == OP_DELETE &&
                 bytes_equal (mint->field, names_field ((uint8_t) __builtin_ctz (write->deletes))) &&
                 context_open (write->basis.context, hash_bytes (mint->key), &context, &seen) == 0 &&
-                seen.over == mint->over && codec_equal (&context_schema, &context, &mint->context);
+                seen.is_void == mint->over &&
+                codec_equal (&context_schema, &context, &mint->context);
     context_clear (&context);
     return same;
 }
@@ -168,7 +169,7 @@ static uint32_t s_outdated (const sim_t *sim, uint32_t number, const mint_t *min
     for (uint32_t i = 0; i < sim->shop[number].count; i++)
         writes |= (uint32_t) (sim->shop[number].writes[i].acked_us > 0) << i;
     for (size_t i = 0; i < object.siblings.count; i++)
-        if ((object.siblings.items[i].flags & SIBLING_END) &&
+        if ((object.siblings.items[i].flags & SIBLING_EXPIRY) &&
             !bytes_equal (object.siblings.items[i].put_id, mint->put_id))
             writes = 0;
     object_clear (&object);

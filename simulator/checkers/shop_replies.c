@@ -297,7 +297,7 @@ static uint32_t s_past (const shop_key_t *key, const call_t *attempt, bytes_t bl
     uint32_t past = 0;
     context_open (blob, hash_bytes (names_key (attempt->key, text, sizeof text)), &context, &seen);
     context_clear (&context);
-    for (unsigned i = 0; seen.over && i < key->count; i++)
+    for (unsigned i = 0; seen.is_void && i < key->count; i++)
         past |= (uint32_t) shop_history_precedes (&key->writes[i], attempt->sent_us) << i;
     return past;
 }

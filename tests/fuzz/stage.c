@@ -127,8 +127,8 @@ static void s_replied (stage_t *self, const effect_t *effect)
     s_must (codec_decode (&error_reply_schema, effect->frame, &head, NULL) == 0, "no reply");
     s_must (HAS (error_reply, &head, status), "a reply without a status");
     codec_clear (&error_reply_schema, &head);
-    s_must (effect->instead.size == 0 ||
-                codec_decode (&error_reply_schema, effect->instead, &head, NULL) == 0,
+    s_must (effect->substitute.size == 0 ||
+                codec_decode (&error_reply_schema, effect->substitute, &head, NULL) == 0,
             "no reply for one that reads too little");
     codec_clear (&error_reply_schema, &head);
     get_reply_t got;
@@ -325,7 +325,7 @@ static void s_request (stage_t *self)
         event.kind = EVENT_GARBAGE;
         event.text = "two frames are no request";
     }
-    event.crowded = choice == 9;
+    event.has_unread_replies = choice == 9;
     s_step (self, event);
     buffer_clear (&buffer);
     codec_clear (&request_schema, &request);

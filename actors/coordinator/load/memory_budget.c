@@ -34,7 +34,7 @@ bool memory_budget_admit (const coordinator_t *self, operation_t *operation, con
     operation->kept = event->frame.size;
     operation->expected = event->frame.size + s_expected (self, operation);
     uint64_t max = memory_share (self->memory_bytes, LIMIT_IN_FLIGHT_BYTES);
-    if (event->asked >= MANY_REQUESTS)
+    if (event->unanswered >= MANY_REQUESTS)
         max -= max / OTHERS_SHARE;
     return self->bytes == 0 || self->bytes + operation->expected <= max;
 }

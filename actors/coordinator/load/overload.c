@@ -195,7 +195,7 @@ bool overload_shed (coordinator_t *self, op_t op, const request_t *request, cons
     bool tight = overload_lasts (overload, event->now_us) && event->now_us < overload->tight_us;
     const shares_t *waits = tight ? &s_lasts : &s_begins;
     uint64_t limit_us =
-        percent_us * (event->asked >= MANY_REQUESTS_COUNT ? waits->wait_heavy : waits->wait);
+        percent_us * (event->unanswered >= MANY_REQUESTS_COUNT ? waits->wait_heavy : waits->wait);
     bool queue = s_detect_queue (self, op, request, percent_us, effects);
     /* The queues alone may be too long for a write. */
     if (queue && wait_us < limit_us && s_needs_flush (op) &&

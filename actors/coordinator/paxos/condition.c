@@ -51,7 +51,7 @@ static void s_choose_context (const coordinator_t *self, operation_t *operation,
         seen.shares = counter_mark_carry (base, NULL);
         codec_copy (&context_schema, &base->context, &operation->write.context);
     }
-    seen.fields |= operation->seen.fields;
+    seen.has_fields |= operation->seen.has_fields;
     bytes_clear (&operation->seen.shares);
     operation->seen = seen;
     if (operation->write.hlc < seen.hlc)

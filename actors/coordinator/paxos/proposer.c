@@ -226,7 +226,7 @@ static void s_commit (coordinator_t *self, operation_t *operation, const object_
     paxos->tag = revisions_find (value->revisions, paxos->write.id);
     if (!paxos->minted) { /* The context of a dry mint holds only under its ballot. */
         bytes_clear (&operation->seen.shares);
-        operation->seen = (seen_times_t){.fields = object_has_fields (value)};
+        operation->seen = (seen_times_t){.has_fields = object_has_fields (value)};
         operation->write.hlc = object_hlc (value);
         context_clear (&operation->write.context);
         changes_reply (value, &(context_t){0}, operation->write.put_id, &operation->write.context);

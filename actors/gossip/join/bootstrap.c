@@ -324,16 +324,16 @@ static void s_say_lonely (gossip_t *self, effects_t *effects)
                      "Only if none will ever return, move this node's data folder elsewhere, make "
                      "this node the first of its cluster/seeds, and restart it, to found a new "
                      "cluster",
-                     self->settings.cluster, HELLO_TEXT (guard->witnesses[0]),
+                     self->settings.cluster, HELLO_TEXT (guard->contacts[0]),
                      guard->count > 1 ? " ..." : "");
 }
 
 static void s_greet_seeds (gossip_t *self, effects_t *effects)
 {
-    bytes_t witnesses[BOOTSTRAP_GUARD_ASKED];
-    size_t count = bootstrap_guard_choose (&self->bootstrap.guard, &self->rng, witnesses);
+    bytes_t contacts[BOOTSTRAP_GUARD_ASKED];
+    size_t count = bootstrap_guard_choose (&self->bootstrap.guard, &self->rng, contacts);
     for (size_t i = 0; i < count; i++)
-        hello_greet (self, witnesses[i], effects);
+        hello_greet (self, contacts[i], effects);
     if (self->bootstrap.seed.size > 0)
         hello_greet (self, self->bootstrap.seed, effects);
     for (size_t i = 0; i < self->settings.seeds_count; i++)

@@ -152,14 +152,14 @@ static bool s_any (const sibling_t *sibling, const void *argument)
     return true;
 }
 
-/*  Removes the siblings for which `goes` returns true from the mint's local state. */
-static status_t s_remove (replica_t *self, minting_t *minting, object_goes_fn *goes,
+/*  Removes the siblings for which `drops` returns true from the mint's local state. */
+static status_t s_remove (replica_t *self, minting_t *minting, object_drops_fn *drops,
                           const void *argument)
 {
     const sibling_list_t *all = &minting->local.siblings;
     sibling_list_t gone = {0};
     for (size_t i = 0; i < all->count; i++)
-        if (goes (&all->items[i], argument)) {
+        if (drops (&all->items[i], argument)) {
             gone.items = memory_grow (gone.items, gone.count, sizeof *gone.items);
             gone.items[gone.count++] = all->items[i];
         }
@@ -168,7 +168,7 @@ static status_t s_remove (replica_t *self, minting_t *minting, object_goes_fn *g
     object_t left;
     bytes_t shares = counter_mark_carry (&(object_t){.siblings = gone}, NULL);
     free (gone.items);
-    key_expiry_drop (&minting->local, goes, argument, &left);
+    key_expiry_drop (&minting->local, drops, argument, &left);
     status_t status = s_go_on (self, minting, &left, &minting->local.context, shares);
     bytes_clear (&shares);
     return status;
@@ -374,7 +374,7 @@ status_t minting_change (replica_t *self, minting_t *minting, bool done, mint_re
                                     : s_only_renews (minting) ? s_renewal_hlc (mint)
                                                               : s_plain_hlc (self, minting, 0),
                              .wall_ms = s_time_ms (minting),
-                             .latest = latest,
+                             .last_write_wins = latest,
                              .asked_ms = mint->hlc >> 16,
                              .writer = minting->writer};
         if (!changes_apply (&minting->changes, &changer, &minting->local, &minting->result))
@@ -427,7 +427,7 @@ void minting_apply (replica_t *self, minting_t *minting, mint_reply_t *reply)
             .ends = mint->ends,
             .field = mint->field,
             .note = minting->writer != NULL && !mint->remove ? minting->writer->note : 0,
-            .fields = minting_has_fields (minting),
+            .saw_fields = minting_has_fields (minting),
             .spares = mint->spares && counter_share_may_spare (local, mint->field, &mint->context),
         };
         minting->changed = object_mint (local, &write, result, &reply->context);

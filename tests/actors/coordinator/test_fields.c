@@ -80,7 +80,7 @@ Test (fields, a_home_is_told_the_field_and_what_the_client_saw)
     s_adopt (&rig);
     dot_t reach = s_dots[0];
     context_t seen = {.vv = {&reach, 1}};
-    seen_times_t beside = {.fields = true};
+    seen_times_t beside = {.has_fields = true};
     bytes_t blob = context_seal (&seen, hash_bytes (bytes_text (KEY)), beside);
     request_t request = rig_about ("put");
     GIVE (request, &request, field, bytes_text ("milk"));

@@ -165,7 +165,7 @@ Test (memory_budget, a_crowded_client_is_refused)
     codec_encode (&request_schema, &request, &buffer);
     drive_step (&rig.drive, (event_t){.kind = EVENT_REQUEST,
                                       .client = bytes_text (CLIENT),
-                                      .crowded = true,
+                                      .has_unread_replies = true,
                                       .frame = buffer_view (&buffer)});
     rig_failure (&rig, "overloaded");
     buffer_clear (&buffer);
@@ -186,7 +186,7 @@ Test (memory_budget, who_has_much_in_progress_leaves_room_for_others)
     do
         drive_step (&rig.drive, (event_t){.kind = EVENT_REQUEST,
                                           .client = bytes_text (CLIENT),
-                                          .asked = asked,
+                                          .unanswered = asked,
                                           .frame = buffer_view (&buffer)});
     while (!rig_answered (&rig) && ++asked);
     rig_failure (&rig, "overloaded");
@@ -207,10 +207,10 @@ Test (memory_budget, a_large_reply_has_a_small_one_beside_it)
     uint64_t number;
     cr_assert (s_begin (&rig, &number));
     rig_found (&rig, 1, s_state (ONE, 100));
-    cr_assert_eq (drive_effect (&rig.drive, EFFECT_REPLY)->instead.size, 0);
+    cr_assert_eq (drive_effect (&rig.drive, EFFECT_REPLY)->substitute.size, 0);
     cr_assert (s_begin (&rig, &number));
     rig_found (&rig, 1, s_state (ONE, MB));
-    bytes_t instead = drive_effect (&rig.drive, EFFECT_REPLY)->instead;
+    bytes_t instead = drive_effect (&rig.drive, EFFECT_REPLY)->substitute;
     error_reply_t failure;
     cr_assert_eq (codec_decode (&error_reply_schema, instead, &failure, NULL), 0);
     cr_assert (bytes_equal (failure.status, bytes_text ("overloaded")));

@@ -93,7 +93,7 @@ Test (client_socket, each_request_of_a_bundle_counts_and_the_replies_share_one)
     bytes_t replies[3];
     for (size_t i = 0; i < 3; i++) {
         cr_assert (i == 0 || client_socket_next (rig.clients, &event) == CLIENT_SOCKET_EVENT);
-        cr_assert_eq (event.asked, i);
+        cr_assert_eq (event.unanswered, i);
         cr_assert_eq (client_socket_has_rest (rig.clients), i < 2);
         replies[i] = bytes_copy (event.frame.data, event.frame.size);
     }
@@ -123,7 +123,7 @@ Test (client_socket, a_req_socket_may_number_its_requests)
     zstr_send (client, "second");
     cr_assert_eq (s_next (&rig, &event), CLIENT_SOCKET_EVENT);
     cr_assert (bytes_equal (event.frame, bytes_text ("second")));
-    cr_assert_eq (event.asked, 1, "it is one client");
+    cr_assert_eq (event.unanswered, 1, "it is one client");
     bytes_t reply = bytes_copy ("one", 3);
     s_reply (&rig, late, &reply);
     reply = bytes_copy ("two", 3);
@@ -287,13 +287,13 @@ Test (client_socket, replies_to_a_client_that_does_not_read_are_bounded_in_bytes
     SEND (&rig, "", "body");
     event_t event;
     cr_assert_eq (s_next (&rig, &event), CLIENT_SOCKET_EVENT);
-    cr_assert_not (event.crowded);
+    cr_assert_not (event.has_unread_replies);
     bytes_t client = bytes_copy (event.client.data, event.client.size);
     /* Bytes in the kernel and in the client's queue do not count against the limit. */
     cr_assert_lt (s_drown (&rig, client, 0), LIMIT_CLIENT_BYTES / MB + 64);
     SEND (&rig, "", "another");
     cr_assert_eq (s_next (&rig, &event), CLIENT_SOCKET_EVENT);
-    cr_assert (event.crowded, "it is to be refused");
+    cr_assert (event.has_unread_replies, "it is to be refused");
     /* Refusals have room for a while, then its requests are dropped. */
     AWAIT (({
         s_drown (&rig, client, SMALL);
@@ -305,7 +305,7 @@ Test (client_socket, replies_to_a_client_that_does_not_read_are_bounded_in_bytes
     zmq_send (zsock_resolve (other), "", 0, ZMQ_SNDMORE);
     zmq_send (zsock_resolve (other), "fine", 4, 0);
     cr_assert_eq (s_next (&rig, &event), CLIENT_SOCKET_EVENT);
-    cr_assert_not (event.crowded);
+    cr_assert_not (event.has_unread_replies);
     uint64_t lost = rig.drops.count[DROP_REPLIES];
     bytes_t reply = bytes_own (memory_new (1, MB), MB);
     s_reply (&rig, event.client, &reply);
@@ -317,7 +317,7 @@ Test (client_socket, replies_to_a_client_that_does_not_read_are_bounded_in_bytes
         for (zmsg_t *message; (message = zmsg_recv (rig.client)); zmsg_destroy (&message))
             small += zframe_size (zmsg_last (message)) == SMALL;
         SEND (&rig, "", "another");
-        s_next (&rig, &event) == CLIENT_SOCKET_EVENT && !event.crowded && small > 1000;
+        s_next (&rig, &event) == CLIENT_SOCKET_EVENT && !event.has_unread_replies && small > 1000;
     }));
     bytes_clear (&client);
     zsock_destroy (&other);

@@ -56,7 +56,7 @@ static void s_change (history_t *self, const object_t *local, char *word, object
                          .dots = {self->actor, &self->counter, NULL},
                          .hlc = hlc_next (self->wall_ms, object_hlc (local)),
                          .wall_ms = self->wall_ms,
-                         .latest = self->latest,
+                         .last_write_wins = self->latest,
                          .asked_ms = self->wall_ms,
                          .writer = &writer};
     bool fits = changes_apply (&changes, &changer, local, &made);

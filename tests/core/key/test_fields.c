@@ -1,5 +1,5 @@
-/*  test_fields.c - a key's fields compared with explicit histories, on the real core/key/object.c and
- *  core/key/context.c.
+/*  test_fields.c - a key's fields compared with explicit histories, on the real core/key/object.c
+ *  and core/key/context.c.
  *
  *  Three owners hold one key. Clients put and delete single fields, the key's own value, and the
  *  whole key, with contexts from earlier reads. A state's oracle is `told`: all writes that have
@@ -201,7 +201,7 @@ static void s_write (world_t *world)
                          .value = bytes_view (&value, 1),
                          .dot = {.actor = world->actors[home], .counter = world->counter},
                          .field = s_name (field),
-                         .fields = world->mistake != OWN && client->fields};
+                         .saw_fields = world->mistake != OWN && client->fields};
         object_mint (&local, &write, &result, &reply);
     } else if (field > 0)
         object_delete_field (&local, &client->context, s_name (field), &result, &reply);

@@ -587,7 +587,7 @@ Test (object, what_fits_has_a_context_that_clients_can_carry)
         dots[i] = (dot_t){.actor = UINT64_MAX - count + i, .counter = UINT64_MAX};
     context_t reply = {.vv = {dots, count}, .ex = {dots, siblings}}, opened;
     bytes_t blob = context_seal (
-        &reply, 1, (seen_times_t){.hlc = UINT64_MAX, .hidden = UINT64_MAX, .fields = true});
+        &reply, 1, (seen_times_t){.hlc = UINT64_MAX, .hidden = UINT64_MAX, .has_fields = true});
     seen_times_t seen;
     cr_assert_leq (blob.size, LIMIT_CONTEXT_BYTES);
     cr_assert_eq (context_open (blob, 1, &opened, &seen), 0);
