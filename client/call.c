@@ -65,7 +65,7 @@ size_t call_add_link (cw_client_t *client, const char *endpoint, const uint8_t *
     link_init (&link, endpoint, client->own, key, client->health_table);
     for (size_t i = client->given; i < client->count; i++) {
         link_t *place = &client->links[i];
-        if (place->member.listed || place->in_ring || link_number (place) != 0)
+        if (place->member.listed || place->in_ring || link_connection_id (place) != 0)
             continue;
         link_clear (place);
         *place = link;
@@ -92,7 +92,7 @@ size_t call_count_links (const cw_client_t *client)
 
 uint64_t call_connection (const cw_client_t *client, size_t link)
 {
-    return link_number (&client->links[link]);
+    return link_connection_id (&client->links[link]);
 }
 
 const char *call_connection_failure (const cw_client_t *client)

@@ -12,7 +12,7 @@ typedef struct call {
     bool keyed;                        /* concerns request.key, so the key's homes are preferred */
     int timeout_ms;                    /* 0: the client's */
     struct replace *replace;           /* for dispatcher_call: as in dispatch_t */
-    absence_t *absence;                /* likewise: of a job with `before_write`; else NULL */
+    absence_t *absence;                /* out: makes it a job with `before_write`; else NULL */
     const schema_t *schema;            /* of the reply */
     bool (*check) (const void *reply); /* tests for required fields; may be NULL */
     void *reply;     /* out: points into `frame`; clear it after CW_OK and CW_NOT_FOUND */
@@ -59,7 +59,7 @@ void call_add_links (cw_client_t *client, size_t count);
 
 /*  Returns the number of links to the nodes of cw_new. */
 size_t call_count_links (const cw_client_t *client);
-/*  Returns the number of a link's connection, which differs for each socket, or 0 without one. */
+/*  Returns the id of a link's connection, which differs for each socket, or 0 without one. */
 uint64_t call_connection (const cw_client_t *client, size_t link);
 /*  Returns why the link that has come furthest could not connect, as the end of a sentence. The
  *  text may be empty. */
@@ -77,7 +77,7 @@ bool call_finds_nothing_at (const cw_client_t *client, const char *endpoint);
 /*  Sets the client's error, without a reason, and returns the status. */
 cw_status_t call_fail (cw_client_t *client, cw_status_t status, const char *format, ...)
     __attribute__ ((format (printf, 3, 4)));
-/*  These set and return the reason of that error. */
+/*  These set and return the reason of the client's error. */
 void call_set_reason (cw_client_t *client, reason_t reason);
 reason_t call_reason (const cw_client_t *client);
 

@@ -116,11 +116,11 @@ void cw_destroy (cw_client_t **self_p)
     cw_client_t *self = *self_p;
     if (!self)
         return;
-    direct_routing_destroy (&self->homes);
+    direct_routing_destroy (&self->routing);
     if (!self->service)
         directory_destroy (&self->directory);
     counter_free_tickets (self);
-    free (self->doubts);
+    free (self->doubtful_put_ids);
     for (size_t i = 0; i < self->count; i++)
         link_clear (&self->links[i]);
     free (self->links);
@@ -133,7 +133,7 @@ void cw_destroy (cw_client_t **self_p)
 
 static void s_forget_ring (cw_client_t *self)
 {
-    direct_routing_destroy (&self->homes);
+    direct_routing_destroy (&self->routing);
     while (self->count > self->given)
         link_clear (&self->links[--self->count]);
     self->members.version = self->members.count = 0;
@@ -154,7 +154,7 @@ void cw_set_direct (cw_client_t *self, bool direct)
         return;
     s_forget_ring (self);
     self->direct = direct;
-    self->homes = direct ? memory_new (1, sizeof *self->homes) : NULL;
+    self->routing = direct ? memory_new (1, sizeof *self->routing) : NULL;
 }
 
 void cw_set_quorum (cw_client_t *self, cw_quorum_t quorum)

@@ -18,8 +18,8 @@ typedef struct {
 typedef struct {
     uint64_t began_ms; /* 0: none goes on */
     uint64_t stepped_ms, waited_ms;
-    bool heard;  /* A node has named a cluster. */
-    bool doubts; /* The caller wants a check. */
+    bool heard;     /* A node has named a cluster. */
+    bool requested; /* by the caller of failover_tend_idle */
 } cluster_check_t;
 
 struct cw_client {
@@ -28,26 +28,26 @@ struct cw_client {
     link_t *links;           /* to the nodes of cw_new, then to members (failover.h, owners.h) */
     size_t count;            /* of all links */
     size_t given;            /* the first links, those of cw_new */
-    size_t spares;           /* The last of these lead to the spare ports of a token. */
+    size_t spares;           /* The last of the given links lead to the spare ports of a token. */
     struct tickets *tickets; /* for increments (counter.h); NULL: none */
-    uint64_t *doubts;        /* put_ids with an unknown outcome (dispatch.c); NULL: none */
-    size_t current;          /* the node of cw_new that replied last */
-    struct homes *homes;     /* the ring, for direct routing and owners.h; may be NULL */
-    bool direct;             /* Blocking calls are routed by the ring too. */
-    bool seeks_owners;       /* bulk requests may go to nodes that were not given */
+    uint64_t *doubtful_put_ids;     /* of writes with an unknown outcome (dispatch.c); NULL: none */
+    size_t current;                 /* the node of cw_new that replied last */
+    struct direct_routing *routing; /* the ring, for direct routing and owners.h; may be NULL */
+    bool direct;                    /* Blocking calls are routed by the ring too. */
+    bool seeks_owners;              /* bulk requests may go to nodes that were not given */
     contested_t contested[CONTESTED_COUNT]; /* by the low bits of the keys' hashes */
     uint64_t bulk_served;                   /* the number of bulk requests that have succeeded */
     struct {
         bool chosen;
-        unsigned calls;    /* that have waited for the nodes */
-        uint64_t since_ms; /* of the first */
-        size_t node;       /* its link */
-        uint64_t number;   /* of that link's connection, when it last was the current node */
-        uint64_t away_ms;  /* since when another node is current; 0: none is */
-        uint64_t left_ms;  /* when owners_leave_usual last chose a node */
-        uint64_t replies;  /* to bulk requests, since then */
-    } usual;               /* for owners.c */
-    bool greets;           /* A greeting precedes the first write, to give it `until`. */
+        unsigned calls;         /* that have waited for the nodes */
+        uint64_t since_ms;      /* when the first call began to wait */
+        size_t node;            /* its link */
+        uint64_t connection_id; /* of its link, when it last was the current node */
+        uint64_t away_ms;       /* since when another node is current; 0: none is */
+        uint64_t left_ms;       /* when owners_leave_usual last chose a node */
+        uint64_t replies;       /* to bulk requests, since `left_ms` */
+    } usual;                    /* for owners.c */
+    bool greets_before_write;   /* So even the first write gets `until`. */
     cw_quorum_t quorum;
     bool discovers; /* see failover.h */
     /* A gateway's client asks for the members before its first request, and may
@@ -59,14 +59,14 @@ struct cw_client {
     uint64_t expected, cluster;
     cluster_check_t check;
     health_table_t *health_table; /* borrowed from a service's directory; else NULL */
-    bool checks; /* It runs an event loop, and so checks unresponsive nodes for all. */
+    bool checks_health; /* It runs an event loop, and so checks unresponsive nodes for all. */
     struct {
         uint64_t version;         /* of the directory, when its members got their links */
-        size_t count;             /* of those */
+        size_t count;             /* of the members that have a link */
         bool needed;              /* All given nodes fail. */
         uint64_t search_until_ms; /* A call that the given nodes have refused needs them too. */
         uint64_t learn_ms;        /* when to ask for the members again */
-        uint64_t lonely_ms;       /* the last wait for that, while the node knew no other member */
+        uint64_t lonely_ms;       /* the last wait for `learn_ms`, while the node knew no member */
         uint64_t names_ms;        /* when to look up their names again */
         uint64_t looked_ms;       /* when the idle given links were last read */
     } members;                    /* for failover.c */
@@ -81,7 +81,7 @@ struct cw_client {
     cw_log_t *log; /* may be NULL */
     void *log_argument;
     char error[LIMIT_SENTENCE_BYTES + 512];
-    reason_t reason; /* of that error; void while the error is empty */
+    reason_t reason; /* of `error`; void while that is empty */
 };
 
 #endif

@@ -53,7 +53,7 @@ static void s_keep (cw_client_t *client, const link_t *link, bytes_t key, bytes_
     s_clear (kept);
     *kept = (kept_t){.key = bytes_copy (key.data, key.size),
                      .ticket = bytes_take (ticket),
-                     .source = link_number (link)};
+                     .source = link_connection_id (link)};
 }
 
 /*  Whether the request has no ticket, and must not be sent twice without one. A conditional
@@ -103,7 +103,7 @@ bool counter_drops_ticket (counter_t *self, const link_t *link)
     if (!self->is_cached)
         return false;
     self->is_cached = false;
-    if (self->source != 0 && self->source == link_number (link) &&
+    if (self->source != 0 && self->source == link_connection_id (link) &&
         !node_health_has_failed (&link->health) && !node_health_is_unresponsive (&link->health))
         return false;
     bytes_clear (&self->ticket);
@@ -111,7 +111,7 @@ bool counter_drops_ticket (counter_t *self, const link_t *link)
 }
 
 bool counter_take (counter_t *self, cw_client_t *client, size_t link, data_request_t *prepared,
-                   cw_status_t status, bytes_t ticket, bool doubtful)
+                   cw_status_t status, bytes_t ticket, bool in_doubt)
 {
     bool fetched = self->ticket.size == 0;
     if (!self->needed)
@@ -125,7 +125,7 @@ bool counter_take (counter_t *self, cw_client_t *client, size_t link, data_reque
             s_keep (client, &client->links[link], prepared->call.request.key, &self->ticket);
         return fetched;
     }
-    if (fetched || doubtful || status == CW_UNKNOWN)
+    if (fetched || in_doubt || status == CW_UNKNOWN)
         return false;
     bytes_clear (&self->ticket);
     prepared->call.is_void = false; /* The job goes on with a new ticket. */

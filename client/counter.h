@@ -23,7 +23,7 @@ typedef struct {
     bytes_t ticket; /* owned; empty: none */
     bool needed;
     bool is_cached;  /* It is from the cache, and counter_drops_ticket has yet to see it. */
-    uint64_t source; /* the connection that such a ticket came on */
+    uint64_t source; /* the connection that a cached ticket came on */
     bool refused;    /* a ticket of this job was refused */
 } counter_t;
 
@@ -34,10 +34,10 @@ void counter_prepare (counter_t *self, cw_client_t *client, data_request_t *prep
  *  not failed: the increment would end as `unknown`, or after a fork count once for two. Returns
  *  true if the ticket is dropped, and the request must be prepared again. */
 bool counter_drops_ticket (counter_t *self, const struct link *link);
-/*  Handles the reply to a request of counter_prepare. `doubtful` says that an earlier try may have
+/*  Handles the reply to a request of counter_prepare. `in_doubt` says that an earlier try may have
  *  been counted. Returns true if the job sends its next request at once, without blaming the node:
  *  after a ticket was fetched, or after the first `unavailable` for a ticket. */
 bool counter_take (counter_t *self, cw_client_t *client, size_t link, data_request_t *prepared,
-                   cw_status_t status, bytes_t ticket, bool doubtful);
+                   cw_status_t status, bytes_t ticket, bool in_doubt);
 
 #endif

@@ -37,7 +37,7 @@ bool data_exceeds (const request_t *request, uint64_t max, char message[CALL_MES
 /*  Whether the caller's struct has a member. The program may be older than this library. */
 #define DATA_HAS_MEMBER(with, member) \
     ((with) && (with)->size >= offsetof (__typeof__ (*(with)), member) + sizeof (with)->member)
-/*  That member, or else zero. */
+/*  Returns a member of the caller's struct, or zero if the struct lacks it. */
 #define DATA_MEMBER(with, member) \
     (DATA_HAS_MEMBER (with, member) ? (with)->member : (__typeof__ ((with)->member)){0})
 

@@ -10,7 +10,7 @@
  *
  *  A job also ends at its deadline, unless _extends pauses it. The *given* links are the caller's
  *  endpoints, and further links lead to learned members and to owners of keys. Only a write becomes
- *  `doubtful` by a try, and it stays so. A blocking call gets its link from _route, any other job
+ *  `in_doubt` by a try, and it stays so. A blocking call gets its link from _route, any other job
  *  from _choose. After a failed try, retry.h gives the step.
  */
 #include "dispatch.h"
@@ -51,12 +51,12 @@ bool dispatch_restores (const request_t *request)
  *  field does `changed` prove that no earlier try of a conditional write took effect. */
 static uint64_t *s_bucket (const dispatch_t *job, const cw_client_t *client)
 {
-    return client->doubts + (job->put_digest >> (64 - BUCKETS_BITS)) * WAYS_COUNT;
+    return client->doubtful_put_ids + (job->put_digest >> (64 - BUCKETS_BITS)) * WAYS_COUNT;
 }
 
 static bool s_was_in_doubt (const dispatch_t *job, const cw_client_t *client)
 {
-    for (size_t i = 0; client->doubts && i < WAYS_COUNT; i++)
+    for (size_t i = 0; client->doubtful_put_ids && i < WAYS_COUNT; i++)
         if (s_bucket (job, client)[i] == job->put_digest)
             return true;
     return false;
@@ -66,8 +66,9 @@ static void s_remember_doubt (const dispatch_t *job, cw_client_t *client)
 {
     if (job->put_digest == 0 || s_was_in_doubt (job, client))
         return;
-    if (!client->doubts)
-        client->doubts = memory_new (WAYS_COUNT << BUCKETS_BITS, sizeof *client->doubts);
+    if (!client->doubtful_put_ids)
+        client->doubtful_put_ids =
+            memory_new (WAYS_COUNT << BUCKETS_BITS, sizeof *client->doubtful_put_ids);
     uint64_t *bucket = s_bucket (job, client);
     memmove (bucket + 1, bucket, (WAYS_COUNT - 1) * sizeof *bucket);
     bucket[0] = job->put_digest;
@@ -82,7 +83,7 @@ static void s_take_put_id (dispatch_t *job, const cw_client_t *client, const req
     job->put_digest =
         (bytes_read_number (id, 8) * SPREAD + bytes_read_number (id + 8, 8)) * SPREAD | 1;
     job->conditional = HAS (request, request, if_unchanged);
-    job->doubtful |= request->again || (job->conditional && s_was_in_doubt (job, client));
+    job->in_doubt |= request->again || (job->conditional && s_was_in_doubt (job, client));
 }
 
 /*  Returns true if an earlier try stays in doubt after the last one. It does after `bad_request`,
@@ -125,7 +126,7 @@ static void s_note_served (const dispatch_t *job, cw_client_t *client, bytes_t r
     if (job->at_owner || (client->health_table && job->chose_current && job->link != current))
         client->current = current;
     /* A busy key is slow at any node. */
-    if (small && !(job->gathers && owners_has_rival (client, job->key, now_ms)))
+    if (small && !(job->prefers_first_owner && owners_has_rival (client, job->key, now_ms)))
         node_order_timed (client, job->link, job->class, (uint32_t) (now_ms - job->began_ms),
                           now_ms);
 }
@@ -139,7 +140,7 @@ static void s_take_absence (dispatch_t *job, cw_client_t *client, bytes_t reply)
     if (!job->got_absence || absence.level < job->absence.level)
         return;
     job->absence = absence;
-    if (job->blocks)
+    if (job->blocking)
         node_order_served (client, job->link, (bytes_t){0});
 }
 
@@ -148,7 +149,7 @@ bool dispatch_take_reply (dispatch_t *job, cw_client_t *client, cw_status_t stat
 {
     link_t *link = &client->links[job->link];
     if (job->key.size > 0)
-        link->keyed = link_number (link);
+        link->key_answered_on = link_connection_id (link);
     if (job->kind == TRY_LARGE)
         client->upload_pace = try_limits_next_pace (client->upload_pace, job->queued_bytes,
                                                     link->answered_us / 1000 - job->began_ms);
@@ -157,7 +158,7 @@ bool dispatch_take_reply (dispatch_t *job, cw_client_t *client, cw_status_t stat
     call_refusal_t refusal =
         s_is_success (status) ? (call_refusal_t){0} : call_read_refusal (reply);
     if (status != CW_OVERLOADED) /* That refusal says nothing about a majority. */
-        job->late = refusal.late;
+        job->lacked_time = refusal.late;
     if (s_is_success (status))
         s_note_served (job, client, head->region, reply.size);
     else if (status == CW_UNKNOWN && job->counter.needed && !job->write)
@@ -180,14 +181,14 @@ void dispatch_begin (dispatch_t *job, cw_client_t *client, size_t nodes, bool pe
         job->timeout_ms = (uint32_t) (MAX (job->replace->hot.deadline_ms, now_ms + 1) - now_ms);
     uint32_t timeout_ms = job->timeout_ms ? job->timeout_ms : (uint32_t) client->timeout_ms;
     memset (&job->absence, 0, sizeof *job - offsetof (dispatch_t, absence));
-    job->span_ms = persists ? MIN (timeout_ms, (uint32_t) client->timeout_ms) : timeout_ms;
+    job->try_timeout_ms = persists ? MIN (timeout_ms, (uint32_t) client->timeout_ms) : timeout_ms;
     job->link = job->given_link = (uint32_t) (job->link % client->given);
     job->deadline_ms = now_ms + job->timeout_ms - job->waited_ms;
     job->waited_ms = 0;
-    job->links = (uint32_t) client->given;
-    job->nodes = (uint32_t) nodes;
+    job->link_count = (uint32_t) client->given;
+    job->node_count = (uint32_t) nodes;
     job->persists = persists;
-    job->late = true;
+    job->lacked_time = true;
     job->status = CW_NO_NODE;
     client->traffic.requests++;
 }
@@ -215,7 +216,7 @@ bool dispatch_extends (dispatch_t *job, const cw_client_t *client, uint64_t now_
         return false;
     job->stalled = now_ms + DISPATCH_LEFT_MS >= job->deadline_ms &&
                    (job->answered || !s_are_all_down (client));
-    uint32_t extension_ms = job->doubtful && job->extension_ms ? job->extension_ms (job) : 0;
+    uint32_t extension_ms = job->in_doubt && job->extension_ms ? job->extension_ms (job) : 0;
     if (extension_ms == 0)
         return false;
     job->deadline_ms = now_ms + extension_ms;
@@ -237,7 +238,7 @@ static void s_classify_request (dispatch_t *job, const cw_client_t *client,
                  dispatch_restores (request);
     job->strict = request->strict || decided;
     job->quorum = MAX (request->r, request->w);
-    job->gathers = owners_gathers (client, request);
+    job->prefers_first_owner = owners_prefers_first (client, request);
     job->is_turn_step = HAS (request, request, holder);
     job->class = (job->write ? OUTLIER_WRITE : 0u) | (decided || each ? OUTLIER_WIDE : 0u);
     bool once = decided || job->is_turn_step || HAS (request, request, ticket);
@@ -272,13 +273,13 @@ request_t *dispatch_prepare (dispatch_t *job, cw_client_t *client, data_request_
 
 node_choice_t dispatch_choice (const dispatch_t *job, size_t first)
 {
-    return (node_choice_t){.links = job->links,
-                           .nodes = job->nodes,
+    return (node_choice_t){.link_count = job->link_count,
+                           .node_count = job->node_count,
                            .members_end = job->members_end,
                            .first = first,
                            .asked = job->asked,
-                           .connects = job->blocks,
-                           .spills = job->spill.goes_on};
+                           .connects = job->blocking,
+                           .spills = job->spill.active};
 }
 
 /*  Returns the best link from `first` on. A repeat prefers the node of the last try. */
@@ -286,7 +287,7 @@ static uint32_t s_choose_link (const dispatch_t *job, const cw_client_t *client,
                                uint64_t now_ms)
 {
     node_choice_t choice = dispatch_choice (job, first);
-    if (job->repeats)
+    if (job->repeats_at_node)
         choice.asked = ~node_order_bit (choice, job->link);
     if (job->hedged.id != 0)
         choice.asked |= node_order_bit (choice, job->hedged.link);
@@ -302,11 +303,11 @@ static uint32_t s_mean_ms (const dispatch_t *job, const cw_client_t *client)
 static void s_plan_try (dispatch_t *job, const cw_client_t *client, uint64_t now_ms)
 {
     const node_choice_t choice = dispatch_choice (job, 0);
-    bool unasked = !job->stays && node_order_has_other (client, choice, job->link, now_ms);
-    bool learned = !job->stays && job->members_end > 0;
+    bool unasked = !job->for_one_node && node_order_has_other (client, choice, job->link, now_ms);
+    bool learned = !job->for_one_node && job->members_end > 0;
     job->limits =
-        try_limits_of (job->span_ms, job->kind, job->written_bytes, s_mean_ms (job, client));
-    job->has_others = job->links > 1 || job->at_owner || learned;
+        try_limits_of (job->try_timeout_ms, job->kind, job->written_bytes, s_mean_ms (job, client));
+    job->has_others = job->link_count > 1 || job->at_owner || learned;
     job->may_hedge = job->kind == TRY_READ && unasked && job->hedged.id == 0 &&
                      job->status != CW_OVERLOADED && now_ms >= client->retry_budget.reduced_ms;
     job->is_probed = !job->may_hedge && job->key.size > 0 && (unasked || learned);
@@ -317,13 +318,13 @@ bool dispatch_leaves (const dispatch_t *job, const cw_client_t *client, bool wai
     const link_t *link = &client->links[job->link];
     node_choice_t choice = dispatch_choice (job, 0);
     bool fails = link_state (link, now_ms) >= NODE_UNRESPONSIVE;
-    if (waits && job->link >= job->links && !job->at_owner) /* a member that is not ready */
+    if (waits && job->link >= job->link_count && !job->at_owner) /* a member that is not ready */
         return fails || node_order_has_other (client, choice, job->link, now_ms);
-    if (!fails || (job->stays && !client->health_table))
+    if (!fails || (job->for_one_node && !client->health_table))
         return false;
     /* A library's health checks rest between its calls. So before it returns to a node that has
      * failed in this pass, this node gets a chance of its own. */
-    if (client->health_table || link->watch.unanswered_ms > job->began_ms)
+    if (client->health_table || link->watch.ping_missed_ms > job->began_ms)
         choice.asked = 0;
     choice.after_id = waits ? 0 : job->id;
     return node_order_has_other (client, choice, job->link, now_ms);
@@ -332,13 +333,14 @@ bool dispatch_leaves (const dispatch_t *job, const cw_client_t *client, bool wai
 void dispatch_hedge (dispatch_t *job, const cw_client_t *client)
 {
     assert (job->may_hedge && !job->write);
-    job->hedged = (dispatch_hedged_t){.id = job->id,
-                                      .number = link_number (&client->links[job->link]),
-                                      .sent_us = job->sent_us,
-                                      .until_ms = job->until_ms,
-                                      .link = job->link,
-                                      .at_owner = job->at_owner};
-    job->rerouted = true;
+    job->hedged =
+        (dispatch_hedged_t){.id = job->id,
+                            .connection_id = link_connection_id (&client->links[job->link]),
+                            .sent_us = job->sent_us,
+                            .until_ms = job->until_ms,
+                            .link = job->link,
+                            .at_owner = job->at_owner};
+    job->avoids_owners = true;
     if (job->status == CW_NO_NODE)
         job->status = CW_TIMEOUT;
 }
@@ -360,16 +362,17 @@ void dispatch_unhedge (dispatch_t *job, const cw_client_t *client, uint64_t now_
 void dispatch_choose (dispatch_t *job, cw_client_t *client, const request_t *request, bool spread,
                       size_t watched, size_t owners_end, uint64_t now_ms)
 {
-    assert (!job->blocks);
-    if (job->at_owner && job->repeats && direct_routing_open (client, job->link, now_ms) == 0)
+    assert (!job->blocking);
+    if (job->at_owner && job->repeats_at_node &&
+        direct_routing_open (client, job->link, now_ms) == 0)
         return;
     size_t first = job->asked || spread ? job->given_link : client->current;
     job->members_end = failover_suits (client, request) ? (uint32_t) watched : 0;
     job->given_link = s_choose_link (job, client, first, now_ms);
     job->chose_current = job->given_link == client->current;
-    job->link = job->rerouted ? job->given_link
-                              : (uint32_t) owners_choose (client, request, job->given_link,
-                                                          owners_end, now_ms);
+    job->link = job->avoids_owners ? job->given_link
+                                   : (uint32_t) owners_choose (client, request, job->given_link,
+                                                               owners_end, now_ms);
     job->at_owner = job->link != job->given_link;
     s_plan_try (job, client, now_ms);
 }
@@ -378,24 +381,24 @@ void dispatch_choose (dispatch_t *job, cw_client_t *client, const request_t *req
 static void s_route_first_try (dispatch_t *job, cw_client_t *client, const call_t *call,
                                uint64_t now_ms)
 {
-    job->blocks = true;
+    job->blocking = true;
     job->link = s_choose_link (job, client, client->current, now_ms);
     if (call->keyed && client->direct) {
         job->link = (uint32_t) direct_routing_first (client, call->request.key, job->write,
                                                      job->link, now_ms);
-        job->links = job->nodes = (uint32_t) client->count;
+        job->link_count = job->node_count = (uint32_t) client->count;
     }
     job->persists = job->counter.needed;
-    job->unchecked =
+    job->skips_cluster_check =
         !client->service && !client->expected && !failover_is_for_any_member (&call->request);
 }
 
 void dispatch_route (dispatch_t *job, cw_client_t *client, const call_t *call, uint64_t now_ms)
 {
     job->members_end = failover_suits (client, &call->request) ? (uint32_t) client->count : 0;
-    if (!job->blocks)
+    if (!job->blocking)
         s_route_first_try (job, client, call, now_ms);
-    else if (job->tries > 0 && !job->repeats)
+    else if (job->tries > 0 && !job->repeats_at_node)
         job->link = s_choose_link (job, client, job->link + 1, now_ms);
     if (direct_routing_open (client, job->link, now_ms))
         job->link = (uint32_t) (job->tries % client->given);
@@ -406,7 +409,8 @@ void dispatch_route (dispatch_t *job, cw_client_t *client, const call_t *call, u
 /*  Returns true if the try is a plain write that the job may give up for another node. */
 static bool s_expires_early (const dispatch_t *job)
 {
-    return job->plain && !job->stays && (job->nodes > 1 || job->at_owner || job->members_end > 0);
+    return job->plain && !job->for_one_node &&
+           (job->node_count > 1 || job->at_owner || job->members_end > 0);
 }
 
 static uint64_t s_upload_ms (const dispatch_t *job, const cw_client_t *client)
@@ -420,11 +424,12 @@ static uint64_t s_upload_ms (const dispatch_t *job, const cw_client_t *client)
  *  life. Returns true if the try has to wait for the answer. */
 static bool s_greet (const dispatch_t *job, cw_client_t *client, link_t *link, request_t *request)
 {
-    bool large_first = job->kind == TRY_LARGE && link->keyed != link_number (link);
-    bool needs_clock = job->write && (client->greets || large_first || dispatch_restores (request));
+    bool large_first = job->kind == TRY_LARGE && link->key_answered_on != link_connection_id (link);
+    bool needs_clock =
+        job->write && (client->greets_before_write || large_first || dispatch_restores (request));
     bool binds_long = s_expires_early (job) && s_upload_ms (job, client) > job->limits.silent_ms;
     bool is_quiet = link->watch.heard_ms + DISPATCH_HURRIED_MS < job->began_ms;
-    if (binds_long || (job->spill.goes_on && job->spill.greets && is_quiet))
+    if (binds_long || (job->spill.active && job->spill.needs_greeting && is_quiet))
         return greeting_await (link, job->began_ms);
     if (data_value_bytes (request) >= DATA_SAFE_BYTES)
         return greeting_await (link, 0);
@@ -464,21 +469,22 @@ static void s_limit_try (dispatch_t *job, const cw_client_t *client, request_t *
 {
     const link_t *link = &client->links[job->link];
     uint64_t resend_ms = job->limits.silent_ms;
-    job->until_ms = MIN (now_ms + job->span_ms, deadline_ms);
-    job->binds_ms = 0;
+    job->until_ms = MIN (now_ms + job->try_timeout_ms, deadline_ms);
+    job->kept_until_ms = 0;
     s_give_limits (request, job->write, link, now_ms, job->until_ms);
-    if (!job->plain || job->stays)
+    if (!job->plain || job->for_one_node)
         return;
     uint32_t mean_ms = s_mean_ms (job, client);
     if (job->kind == TRY_PLAIN && job->until_ms == deadline_ms &&
         deadline_ms > now_ms + 2 * resend_ms && mean_ms <= resend_ms)
         job->until_ms -= resend_ms;
-    uint64_t arrival_ms = now_ms + try_limits_of (job->span_ms, TRY_PLAIN, 0, mean_ms).hedge_ms;
+    uint64_t arrival_ms =
+        now_ms + try_limits_of (job->try_timeout_ms, TRY_PLAIN, 0, mean_ms).hedge_ms;
     arrival_ms += s_upload_ms (job, client);
-    job->binds_ms = s_expires_early (job) ? MIN (arrival_ms, job->until_ms) : job->until_ms;
+    job->kept_until_ms = s_expires_early (job) ? MIN (arrival_ms, job->until_ms) : job->until_ms;
     /* A `replace` has a lease, which is shorter still. The node computes it from `until`. */
     if (HAS (request, request, until) && !request->replace)
-        request->until = MIN (request->until, link_clock (link, job->binds_ms));
+        request->until = MIN (request->until, link_clock (link, job->kept_until_ms));
 }
 
 bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request,
@@ -492,7 +498,7 @@ bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request,
     uint8_t id[LINK_ID_BYTES];
     link_give_id (request, ++client->id, id);
     s_give_quorum (client, request);
-    if (HAS (request, request, put_id) && (job->doubtful || s_was_in_doubt (job, client)))
+    if (HAS (request, request, put_id) && (job->in_doubt || s_was_in_doubt (job, client)))
         GIVE (request, request, again, true);
     else if (HAS (request, request, put_id))
         OMIT (request, request, again);
@@ -515,7 +521,7 @@ bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request,
  *  than another one's absence. */
 static const link_t *s_link_to_report (const dispatch_t *job, const cw_client_t *client)
 {
-    const link_t *last = &client->links[job->link < job->links || job->sent ? job->link : 0];
+    const link_t *last = &client->links[job->link < job->link_count || job->sent ? job->link : 0];
     const link_t *furthest = link_furthest (client->links, client->given, last);
     return job->status == CW_NO_NODE && link_status (furthest).stage == ZMTP_ADMITTED ? last
                                                                                       : furthest;
@@ -525,7 +531,7 @@ static const link_t *s_link_to_report (const dispatch_t *job, const cw_client_t 
 static void s_explain (const dispatch_t *job, const link_t *link, bool doubt,
                        char message[CALL_MESSAGE_CHARS])
 {
-    bool advises = job->blocks;
+    bool advises = job->blocking;
     const char *failure = link_status (link).failure;
     const char *why = job->message ? job->message : "no answer came in time";
     char within[32] = "";
@@ -551,7 +557,7 @@ static void s_explain (const dispatch_t *job, const link_t *link, bool doubt,
     else
         snprintf (
             message, CALL_MESSAGE_CHARS, "no node could be reached at %s%s%s%s%s", link->endpoint,
-            job->nodes > 1 ? " or the other endpoints" : "", within, failure[0] ? ": " : "",
+            job->node_count > 1 ? " or the other endpoints" : "", within, failure[0] ? ": " : "",
             failure[0] || !advises
                 ? failure
                 : "; check that the node is running, and that this is its listen/client endpoint");
@@ -562,23 +568,23 @@ cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client,
 {
     link_t *link = &client->links[job->link];
     bool served = s_is_success (job->status);
-    bool doubt = job->doubtful && s_stays_in_doubt (job);
+    bool doubt = job->in_doubt && s_stays_in_doubt (job);
     message[0] = 0;
     if (served)
         job->reason = REASON_NONE;
     else
         s_explain (job, s_link_to_report (job, client), doubt, message);
-    if (!job->sent && !job->unchecked && (job->status == CW_NO_NODE || job->status == CW_TIMEOUT) &&
-        !doubt)
+    if (!job->sent && !job->skips_cluster_check &&
+        (job->status == CW_NO_NODE || job->status == CW_TIMEOUT) && !doubt)
         directory_explain (client->directory, message);
-    if (job->gathers && job->status == CW_CHANGED)
+    if (job->prefers_first_owner && job->status == CW_CHANGED)
         owners_note_rival (client, routing_table_digest (job->key), job->began_ms);
     /* No code runs between two blocking calls, so a due `status` or `ring` is sent now. */
-    if (job->blocks && served && !job->unchecked) {
+    if (job->blocking && served && !job->skips_cluster_check) {
         cluster_check_greet (client, link);
         failover_learn (client, link, job->began_ms);
     }
-    if (job->blocks && client->direct) {
+    if (job->blocking && client->direct) {
         if (served)
             direct_routing_served (client, job->link, job->write, link->answered_us - job->sent_us);
         direct_routing_ask (client, job->link, served ? link->answered_us / 1000 : clock_now_ms ());

@@ -26,15 +26,15 @@
 /*  A job's behaviour while the dispatcher's window (window.h) is full. */
 typedef enum {
     PACE_NONE,   /* It is sent all the same. */
-    PACE_SHEDS,  /* Likewise, as its caller has a window. It does not persist after `overloaded`. */
+    PACE_SHEDS,  /* It is sent, as its caller has a window. It ends after `overloaded`. */
     PACE_BEGUN,  /* It waits among the resends, and its time runs. */
     PACE_YIELDS, /* It waits behind them before its time begins. Delay shrinks the window too. */
 } dispatch_pace_t;
 
 /*  The earlier try of a hedged read. */
 typedef struct {
-    uint64_t id;     /* 0: none is awaited */
-    uint64_t number; /* of its connection */
+    uint64_t id; /* 0: none is awaited */
+    uint64_t connection_id;
     uint64_t sent_us, until_ms;
     uint32_t link;
     bool at_owner;
@@ -45,18 +45,18 @@ typedef struct {
 
 /*  The tries at learned members, after the given nodes have refused a job. */
 typedef struct {
-    bool is_allowed;   /* by the last refusal */
-    bool goes_on;      /* The next try is one of them. */
-    bool greets;       /* The member must have been heard just now, or answer a greeting. */
-    uint32_t count;    /* that were made */
-    uint64_t until_ms; /* the end of the wait for a member; 0: none has begun */
+    bool is_allowed;     /* by the last refusal */
+    bool active;         /* The next try is one of them. */
+    bool needs_greeting; /* The member must have been heard just now, or answer a greeting. */
+    uint32_t count;      /* that were made */
+    uint64_t until_ms;   /* the end of the wait for a member; 0: none has begun */
 } dispatch_spill_t;
 
 /*  A request from dispatcher_start until dispatcher_next returns it. Embed it in your struct. */
 typedef struct dispatch {
     /* Set by the caller: */
     uint32_t timeout_ms;  /* for all tries; 0 in a batch */
-    bool stays;           /* It is meant for one node, so it is neither hedged nor probed. */
+    bool for_one_node;    /* It is meant for one node, so it is neither hedged nor probed. */
     uint32_t link;        /* with `connections`, the one to prefer; later that of the last try */
     replace_t *replace;   /* makes a write read its context first; else NULL */
     dispatch_pace_t pace; /* A batch needs none. */
@@ -77,9 +77,9 @@ typedef struct dispatch {
     struct queue *place; /* the queue that it is in, while it is hedged */
     dispatch_hedged_t hedged;
     uint64_t deadline_ms;
-    uint32_t links, nodes; /* how many the job may use; link i leads to node i % nodes */
-    uint32_t members_end;  /* as in node_choice_t; 0: no learned member may serve the job */
-    uint32_t span_ms;      /* the most for one try: the time-out, or in a bulk job the client's */
+    uint32_t link_count, node_count; /* as in node_choice_t */
+    uint32_t members_end;    /* as in node_choice_t; 0: no learned member may serve the job */
+    uint32_t try_timeout_ms; /* the most for one try: the time-out, or in a bulk job the client's */
     try_kind_t kind;
     try_limits_t limits;
     unsigned class;      /* for outlier.h */
@@ -87,46 +87,47 @@ typedef struct dispatch {
     uint32_t given_link; /* chosen by node_order.h; the try may go to an owner instead */
     uint32_t tries;      /* Only dispatch_route counts them, so only in a blocking call. */
     uint64_t sent_us;
-    uint64_t id;       /* of the current try; until that is sent, the client's latest */
-    uint64_t began_ms; /* when it was sent, or began to wait for its connection */
-    uint64_t until_ms; /* when the try times out, or the job's pause ends */
-    uint64_t binds_ms; /* The try is not given up before this time. */
-    uint64_t asked;    /* a bit for each node that has failed in this pass */
+    uint64_t id;            /* of the current try; until that is sent, the client's latest */
+    uint64_t began_ms;      /* when it was sent, or began to wait for its connection */
+    uint64_t until_ms;      /* when the try times out, or the job's pause ends */
+    uint64_t kept_until_ms; /* The try is not given up before this time. */
+    uint64_t asked;         /* a bit for each node that has failed in this pass */
     dispatch_spill_t spill;
     char *message;   /* of the last refusal; owned */
-    reason_t reason; /* likewise */
+    reason_t reason; /* of the last refusal */
     counter_t counter;
-    uint64_t put_digest;    /* of the request's put_id; 0: it has none */
-    uint32_t bytes;         /* of the request, its expected reply, and the write after it */
-    uint32_t written_bytes; /* of the request's value, or its changes */
-    uint64_t queued_bytes;  /* of a large try, as in try_limits.h */
-    uint32_t refusals;      /* that came at once */
-    uint32_t slow_refusals; /* that took most of a try */
-    cw_status_t status;     /* of the last reply; CW_NO_NODE: no node was reached */
-    bool persists;          /* as in dispatcher_options_t */
-    bool unchecked;         /* It is about that node, whichever cluster the node is in. */
-    bool chose_current;     /* `given_link` was the client's current link when the try began. */
-    bool rerouted;          /* A try has failed, so later tries go to the given nodes. */
-    bytes_t key;            /* borrowed from the request */
-    bool gathers;           /* It is a gateway's decided request or turn (owners_gathers). */
-    bool is_turn_step;      /* The request is a step of a turn, which needs no disk. */
+    uint64_t put_digest;      /* of the request's put_id; 0: it has none */
+    uint32_t bytes;           /* of the request, its expected reply, and the write after it */
+    uint32_t written_bytes;   /* of the request's value, or its changes */
+    uint64_t queued_bytes;    /* of a large try, as in try_limits.h */
+    uint32_t refusals;        /* that came at once */
+    uint32_t slow_refusals;   /* that took most of a try */
+    cw_status_t status;       /* of the last reply; CW_NO_NODE: no node was reached */
+    bool persists;            /* as in dispatcher_options_t */
+    bool skips_cluster_check; /* It is about that node, whichever cluster the node is in. */
+    bool chose_current;       /* `given_link` was the client's current link when the try began. */
+    bool avoids_owners;       /* A try has failed, so later tries go to the given nodes. */
+    bytes_t key;              /* borrowed from the request */
+    bool
+        prefers_first_owner; /* It is a gateway's decided request or turn (owners_prefers_first). */
+    bool is_turn_step;       /* The request is a step of a turn, which needs no disk. */
     /* The job has failed for lack of time, and not of a majority. Either the last refusal has said
      * so, or none has come although most nodes answer pings. `overloaded` changes nothing here. */
-    bool late;
+    bool lacked_time;
     bool stalled;     /* The job has failed at its deadline, and its nodes may be alive. */
     bool answered;    /* A node has answered a try since the job's time began, or was extended. */
     bool has_others;  /* The job has other nodes than this try's. */
     bool may_hedge;   /* The try is a read, and a node is left to ask. */
     bool is_probed;   /* It is any other try with a key, and a node is left to ask. */
     bool at_owner;    /* owners.h has chosen the try's link. */
-    bool blocks;      /* It is the job of a blocking call, and dispatch_route has seen it. */
+    bool blocking;    /* It is the job of a blocking call, and dispatch_route has seen it. */
     bool strict;      /* Only owners count for the request. */
     bool write;       /* The present request is a write. */
     bool plain;       /* It is a write of any size that has no tag and no ticket. */
     bool conditional; /* It has a put_id and a tag. */
     bool sent;        /* A try of the present request has left this process. */
-    bool doubtful;    /* a try of this write has an unknown outcome */
-    bool repeats;     /* this try goes to the node of the last one, which knows the put_id */
+    bool in_doubt;    /* a try of this write has an unknown outcome */
+    bool repeats_at_node; /* this try goes to the node of the last one, which knows the put_id */
 } dispatch_t;
 
 /*  Begins the job's first request, or the next one of a replace. `nodes` is the number of distinct

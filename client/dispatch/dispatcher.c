@@ -33,7 +33,7 @@
 #include "window.h"
 
 #define BATCH_COUNT 256u        /* places (window.h) for the jobs of a batch */
-#define WINDOW_COUNT 4096u      /* the same for other jobs with a pace */
+#define WINDOW_COUNT 4096u      /* places for other jobs with a pace */
 #define ANSWER_BYTES (1u << 20) /* assumed size of a read's reply, at first */
 #define PAUSE_MS 20u            /* after all nodes have failed; doubles until a job succeeds */
 #define PAUSE_MS_MAX 320u
@@ -50,14 +50,14 @@ struct dispatcher {
     try_queue_t *try_queues; /* one for each watched link */
     size_t count, max_count;
     size_t owners_end; /* Bulk requests go to owners only below this link. */
-    bool blocks;
-    bool unchecked; /* as in the job of a blocking call */
+    bool blocking;
+    bool skips_cluster_check; /* as in the job of a blocking call */
     struct pollfd *items;
     queue_t waiting, ready, paused, ended, hedges;
     size_t pending;
     window_t window;
-    size_t tries;          /* jobs that are held or flying, ... */
-    uint64_t bytes;        /* ... and their bytes */
+    size_t tries;          /* jobs that are held or flying */
+    uint64_t bytes;        /* of the held and flying jobs */
     uint64_t answer_bytes; /* expected size of a read's reply, from recent ones */
     uint64_t batch_ms;     /* the deadline of a batch */
     uint64_t expiry_ms;    /* no try times out earlier */
@@ -74,7 +74,7 @@ struct dispatcher {
 
 static try_queue_t *s_try_queue (const dispatcher_t *self, const dispatch_t *job)
 {
-    return &self->try_queues[self->blocks ? 0 : job->link];
+    return &self->try_queues[self->blocking ? 0 : job->link];
 }
 
 static bool s_is_given (const dispatcher_t *self, const link_t *link)
@@ -85,13 +85,13 @@ static bool s_is_given (const dispatcher_t *self, const link_t *link)
 static bool s_may_carry (dispatcher_t *self, link_t *link, uint64_t now_ms)
 {
     cw_client_t *client = self->client;
-    if (link_number (link) == 0 || self->unchecked)
-        return link_number (link) != 0;
+    if (link_connection_id (link) == 0 || self->skips_cluster_check)
+        return link_connection_id (link) != 0;
     if (s_is_given (self, link))
         cluster_check_greet (client, link);
     failover_learn (client, link, now_ms);
     return cluster_check_admits (client, link) ||
-           (!s_is_given (self, link) && client->homes && direct_routing_admits (client, link));
+           (!s_is_given (self, link) && client->routing && direct_routing_admits (client, link));
 }
 
 /*  Returns true if the tries that wait for this link end at once. */
@@ -134,9 +134,9 @@ static void s_end_try (dispatcher_t *self, queue_t *from, queue_t *to, dispatch_
     try_queue_t *tries = s_try_queue (self, job);
     tries->flying_count -= from == &tries->flying;
     link_t *link = &self->client->links[job->link];
-    bool may_land = job->plain && job->doubtful && link_clock (link, 1) == 0; /* no `until` */
+    bool may_land = job->plain && job->in_doubt && link_clock (link, 1) == 0; /* no `until` */
     if (tries->flying_count == 0 && !may_land)
-        link->watch.binds_ms = 0;
+        link->watch.pinned_until_ms = 0;
     self->tries--;
     self->bytes -= job->bytes;
     s_move (from, to, job);
@@ -182,8 +182,9 @@ static void s_adapt_window (dispatcher_t *self, const dispatch_t *job, cw_status
     uint32_t usual_ms = job->limits.silent_ms + job->limits.upload_ms;
     const window_sample_t sample = {.began_ms = job->began_ms,
                                     .ended_ms = MAX (now_ms, job->began_ms),
-                                    .limit_ms = job->gathers ? job->span_ms
-                                                             : MIN (usual_ms, job->span_ms / 2),
+                                    .limit_ms = job->prefers_first_owner
+                                                    ? job->try_timeout_ms
+                                                    : MIN (usual_ms, job->try_timeout_ms / 2),
                                     .flying = window_places (self->tries, self->bytes),
                                     .bytes = job->bytes,
                                     .write = job->write};
@@ -219,9 +220,9 @@ static void s_unhedge (dispatcher_t *self, dispatch_t *job)
     TAILQ_REMOVE (&self->hedges, job, hedges);
     dispatch_unhedge (job, self->client, self->woke_ms);
     try_queue_t *tries = s_try_queue (self, job);
-    if (self->blocks) {
+    if (self->blocking) {
         self->links = &self->client->links[job->link];
-        tries->number = job->hedged.number;
+        tries->connection_id = job->hedged.connection_id;
     }
     dispatch_t *later = try_queue_find (tries, job->id);
     if (later)
@@ -253,7 +254,7 @@ static void s_fail_try (dispatcher_t *self, queue_t *from, dispatch_t *job, retr
                         uint64_t now_ms)
 {
     if (job->hedged.id != 0 && job->absence.level == ABSENCE_UNSAID &&
-        job->hedged.number == link_number (&self->client->links[job->hedged.link])) {
+        job->hedged.connection_id == link_connection_id (&self->client->links[job->hedged.link])) {
         s_unhedge (self, job);
         return;
     }
@@ -283,7 +284,7 @@ static uint64_t s_pin_ms (const dispatcher_t *self, const dispatch_t *job, const
     bool is_for_node = !self->client->service && !failover_is_for_any_member (request);
     if ((is_for_node && !only_asks) || (job->plain && !HAS (request, request, until)))
         return s_deadline (self, job);
-    return MAX (job->binds_ms, now_ms + job->queued_bytes / SLOW_BYTES_A_MS);
+    return MAX (job->kept_until_ms, now_ms + job->queued_bytes / SLOW_BYTES_A_MS);
 }
 
 /*  Sends the first held try of a link, whose request is given. Returns whether it has left the
@@ -293,7 +294,7 @@ static bool s_send (dispatcher_t *self, dispatch_t *job, request_t *request, uin
     uint64_t now_ms = now_us / 1000;
     link_t *link = &self->client->links[job->link];
     try_queue_t *tries = s_try_queue (self, job);
-    if (tries->number == 0 || tries->number != link_number (link) ||
+    if (tries->connection_id == 0 || tries->connection_id != link_connection_id (link) ||
         (link_pollfd (link).events & POLLOUT) || health_check_is_replacing (link) ||
         !s_may_carry (self, link, now_ms))
         return false;
@@ -307,7 +308,8 @@ static bool s_send (dispatcher_t *self, dispatch_t *job, request_t *request, uin
     if (link_submit (link, buffer_view (&self->buffer)))
         return false;
     health_check_take_handshake (self->client, link, now_ms);
-    link->watch.binds_ms = MAX (link->watch.binds_ms, s_pin_ms (self, job, request, now_ms));
+    link->watch.pinned_until_ms =
+        MAX (link->watch.pinned_until_ms, s_pin_ms (self, job, request, now_ms));
     self->client->traffic.resends += job->sent;
     job->sent = true;
     job->sent_us = now_us;
@@ -329,9 +331,9 @@ static bool s_tend_beside (dispatcher_t *self, size_t link, uint64_t now_ms)
     const dispatch_t *hedged = TAILQ_FIRST (&self->hedges);
     size_t index = (size_t) (self->links - self->client->links);
     failover_read (self->client, link, hedged ? hedged->hedged.link : SIZE_MAX, now_ms);
-    bool goes_on = failover_tend (self->client, SIZE_MAX, now_ms);
+    bool busy = failover_tend (self->client, SIZE_MAX, now_ms);
     self->links = &self->client->links[index];
-    return goes_on;
+    return busy;
 }
 
 /*  Begins a try of each ready job that the window has room for. */
@@ -340,7 +342,7 @@ static void s_dispatch (dispatcher_t *self)
     dispatch_t *job;
     while ((job = s_first_ready (self))) {
         uint64_t now_us = clock_now_us (), now_ms = now_us / 1000;
-        bool failed = self->blocks ? job->message != NULL : job->status != CW_NO_NODE;
+        bool failed = self->blocking ? job->message != NULL : job->status != CW_NO_NODE;
         uint64_t left_ms =
             failed && job->hedged.id == 0 ? MIN (DISPATCH_LEFT_MS, job->limits.silent_ms / 2) : 0;
         if (dispatch_withdraws (job) || now_ms + left_ms >= s_deadline (self, job)) {
@@ -350,12 +352,12 @@ static void s_dispatch (dispatcher_t *self)
         if (!s_has_room (self, job))
             return;
         request_t *request = s_prepare (self, job);
-        if (self->blocks) {
+        if (self->blocking) {
             if (s_tend_beside (self, SIZE_MAX, now_ms))
                 self->look_ms = MIN (self->look_ms, now_ms + CONNECT_LOOK_MS);
             dispatch_route (job, self->client, &self->prepared->call, now_ms);
             self->links = &self->client->links[job->link];
-            self->unchecked = job->unchecked;
+            self->skips_cluster_check = job->skips_cluster_check;
             try_queue_open (self->try_queues, self->links, now_us);
         } else
             dispatch_choose (job, self->client, request, self->options.connections > 0, self->count,
@@ -369,7 +371,7 @@ static void s_dispatch (dispatcher_t *self)
                         (job->write || job->counter.needed ? 0 : self->answer_bytes));
         job->id = self->client->id;
         job->began_ms = now_ms;
-        job->until_ms = now_ms + job->span_ms;
+        job->until_ms = now_ms + job->try_timeout_ms;
         self->tries++;
         self->bytes += job->bytes;
         queue_t *held = &s_try_queue (self, job)->held;
@@ -418,12 +420,12 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
     node_health_observe (&link->health, SEEN_LIFE, now_ms);
     if (head->clock > 0)
         link_set_clock (link, head->clock, job->began_ms, now_ms);
-    if (!self->blocks) /* In a blocking call, `prepared` still holds the request. */
+    if (!self->blocking) /* In a blocking call, `prepared` still holds the request. */
         s_prepare (self, job);
     cw_status_t status = call_read (&self->prepared->call, head, reply, self->message);
     s_adapt_window (self, job, status, now_ms);
     if (counter_take (&job->counter, self->client, job->link, self->prepared, status, head->ticket,
-                      job->doubtful)) {
+                      job->in_doubt)) {
         s_go_on (self, job);
         return false;
     }
@@ -450,7 +452,7 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
 static void s_receive (dispatcher_t *self, size_t index, dispatch_outcome_t *outcome)
 {
     link_t *link = &self->links[index];
-    const dispatch_t *hedged = self->blocks ? TAILQ_FIRST (&self->hedges) : NULL;
+    const dispatch_t *hedged = self->blocking ? TAILQ_FIRST (&self->hedges) : NULL;
     bytes_t reply;
     write_reply_t head; /* has all fields that replies share */
     int got = link_receive (link, &reply);
@@ -493,7 +495,7 @@ static void s_expire (dispatcher_t *self, try_queue_t *tries, queue_t *queue, bo
             self->expiry_ms = MIN (self->expiry_ms, MIN (expiry_ms, hedge_ms));
             continue;
         }
-        bool silent = tries->number != 0 && !lost;
+        bool silent = tries->connection_id != 0 && !lost;
         /* As many tries could break a batch's next connection too. */
         if (flying && (lost ? self->options.batch
                             : !dispatch_leaves (job, self->client, false, self->woke_ms)))
@@ -513,22 +515,22 @@ static void s_expire (dispatcher_t *self, try_queue_t *tries, queue_t *queue, bo
  *  closes no link to a member. */
 static void s_tend (dispatcher_t *self, try_queue_t *tries, link_t *link, bool searches)
 {
-    if (tries->number != link_number (link)) {
+    if (tries->connection_id != link_connection_id (link)) {
         s_expire (self, tries, &tries->flying, true);
-        if (self->blocks && link != self->links)
+        if (self->blocking && link != self->links)
             return; /* The call is back at its earlier try. */
     }
     bool given = s_is_given (self, link);
-    if (!given && !self->blocks && !searches && TAILQ_EMPTY (&tries->held) &&
+    if (!given && !self->blocking && !searches && TAILQ_EMPTY (&tries->held) &&
         tries->flying_count == 0)
         owners_tend (self->client, link, self->woke_ms);
-    bool wanted = self->blocks || (given && self->options.connections) ||
+    bool wanted = self->blocking || (given && self->options.connections) ||
                   !TAILQ_EMPTY (&tries->held) || link_pollfd (link).fd >= 0 ||
                   (given && self->client->gateway && self->client->members.learn_ms == 0);
-    tries->number = wanted && link_connected (link) ? link_number (link) : 0;
+    tries->connection_id = wanted && link_connected (link) ? link_connection_id (link) : 0;
     health_check_take_handshake (self->client, link, self->woke_ms);
     bool waits = wanted && !s_may_carry (self, link, self->woke_ms);
-    tries->unproven = waits && (!given || cluster_check_rejects (self->client, link));
+    tries->unverified = waits && (!given || cluster_check_rejects (self->client, link));
     if (waits && self->pending > 0)
         self->look_ms = MIN (self->look_ms, self->woke_ms + CONNECT_LOOK_MS);
     for (dispatch_t *job; (job = TAILQ_FIRST (&tries->held));) {
@@ -537,7 +539,7 @@ static void s_tend (dispatcher_t *self, try_queue_t *tries, link_t *link, bool s
             !s_send (self, job, s_prepare (self, job), now_us))
             break;
     }
-    if (tries->readable || tries->number != link_number (link))
+    if (tries->readable || tries->connection_id != link_connection_id (link))
         self->look_ms = 0;
 }
 
@@ -555,7 +557,7 @@ static void s_follow_ring (dispatcher_t *self)
 static void s_end_iteration (dispatcher_t *self)
 {
     cw_client_t *client = self->client;
-    bool busy = self->blocks
+    bool busy = self->blocking
                     ? s_tend_beside (self, (size_t) (self->links - client->links), self->woke_ms)
                     : failover_tend (client, self->max_count, self->woke_ms);
     bool due = self->woke_ms >= self->expiry_ms;
@@ -563,7 +565,7 @@ static void s_end_iteration (dispatcher_t *self)
                     self->woke_ms <= client->members.search_until_ms;
     self->look_ms = busy && self->pending > 0 ? self->woke_ms + CONNECT_LOOK_MS : UINT64_MAX;
     self->visited = SIZE_MAX;
-    if (!self->blocks)
+    if (!self->blocking)
         s_follow_ring (self);
     if (due)
         self->expiry_ms = UINT64_MAX;
@@ -700,7 +702,7 @@ void dispatcher_cork (dispatcher_t *self, bool corked)
 {
     for (size_t i = 0; i < self->count; i++) {
         link_cork (&self->links[i], corked);
-        if (self->try_queues[i].number != link_number (&self->links[i]))
+        if (self->try_queues[i].connection_id != link_connection_id (&self->links[i]))
             self->look_ms = 0;
     }
 }
@@ -743,7 +745,7 @@ static void s_init (dispatcher_t *self, cw_client_t *client, const dispatcher_op
     self->answer_bytes = ANSWER_BYTES;
     self->pause_ms = PAUSE_MS;
     self->expiry_ms = self->resume_ms = UINT64_MAX;
-    self->look_ms = options->connections || (client->gateway && !self->blocks) ? 0 : UINT64_MAX;
+    self->look_ms = options->connections || (client->gateway && !self->blocking) ? 0 : UINT64_MAX;
     buffer_init (&self->buffer, LIMIT_PEER_FRAME_BYTES);
     TAILQ_INIT (&self->waiting);
     TAILQ_INIT (&self->ready);
@@ -758,8 +760,8 @@ dispatcher_t *dispatcher_new (cw_client_t *client, const dispatcher_options_t *o
     dispatcher_t *self = memory_new (1, sizeof *self);
     s_init (self, client, options);
     call_add_links (client, options->connections);
-    client->checks = options->bulk;
-    if (client->checks && client->health_table)
+    client->checks_health = options->bulk;
+    if (client->checks_health && client->health_table)
         atomic_store (&client->health_table->is_checked, true);
     size_t max = (size_t) sysconf (_SC_OPEN_MAX) / 4;
     size_t members =
@@ -819,7 +821,7 @@ cw_status_t dispatcher_call (cw_client_t *client, call_t *call)
                          .try_queues = &tries,
                          .items = &(struct pollfd){.revents = POLLIN},
                          .count = 1,
-                         .blocks = true};
+                         .blocking = true};
     dispatch_t job = {.replace = call->replace, .before_write = call->absence != NULL};
     job.timeout_ms = (uint32_t) (call->timeout_ms > 0 ? call->timeout_ms : client->timeout_ms);
     dispatch_outcome_t outcome;

@@ -80,9 +80,9 @@ size_t dispatcher_max_items (const dispatcher_t *self);
 size_t dispatcher_poll (const dispatcher_t *self, struct pollfd *items);
 /*  When to call dispatcher_wake even without an event; UINT64_MAX: never. */
 uint64_t dispatcher_due_ms (const dispatcher_t *self);
-/*  Takes the `revents` of those items. */
+/*  Takes the `revents` of the items of dispatcher_poll. */
 void dispatcher_wake (dispatcher_t *self, const struct pollfd *items);
-/*  The three above, for a caller without other descriptors. Waits until `until_us` at most. */
+/*  Polls and wakes, for a caller without other descriptors. Waits until `until_us` at most. */
 void dispatcher_wait (dispatcher_t *self, uint64_t until_us);
 /*  Returns a job that has ended, or NULL if there is nothing to do until dispatcher_wake. */
 dispatch_t *dispatcher_next (dispatcher_t *self, dispatch_outcome_t *outcome);

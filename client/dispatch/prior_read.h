@@ -21,8 +21,8 @@
 
 typedef enum {
     PRIOR_FOR_PUT,     /* values that the read has missed may stay as siblings */
-    PRIOR_FOR_FIELDS,  /* the same for several changes, none of which deletes */
-    PRIOR_FOR_UPDATE,  /* the same for a value that is merged from those of the read */
+    PRIOR_FOR_FIELDS,  /* like a put, with several changes of which none deletes */
+    PRIOR_FOR_UPDATE,  /* like a put, of a value that is merged from those of the read */
     PRIOR_FOR_DELETE,  /* of a key or a field */
     PRIOR_FOR_REWRITE, /* any other write that deletes, or is computed from what the key has */
 } prior_purpose_t;

@@ -35,8 +35,8 @@ typedef struct replace {
     bool unread; /* No owner has answered, so the write leaves siblings */
     cw_status_t found;
     size_t siblings;
-    size_t read_bytes; /* of its reply, ... */
-    uint64_t read_ms;  /* ... and when that came */
+    size_t read_bytes; /* of the read's reply */
+    uint64_t read_ms;  /* when the read's reply came */
     bytes_t context;   /* The caller frees it after the job. */
     /* Internal: */
     cw_call_t get;

@@ -17,7 +17,7 @@ typedef enum {
     TRY_NOT_SENT,  /* No connection came in time, or it leads to a stranger. */
     TRY_BROKEN,    /* The connection has ended before the reply. */
     TRY_TIMED_OUT, /* The node is silent or cut off, or the try's time is over. */
-    TRY_DROPPED,   /* Likewise, but the node finishes probes, so it has lost only this request. */
+    TRY_DROPPED,   /* It has timed out, but the node finishes probes, so only this try is lost. */
     TRY_UNKNOWN,   /* A write has got `unknown`, and this try was no repeat. */
     TRY_ASK_ANOTHER,
     TRY_UNAVAILABLE,

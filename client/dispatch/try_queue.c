@@ -14,7 +14,7 @@
 void try_queue_open (try_queue_t *self, link_t *link, uint64_t now_us)
 {
     link_resume (link, now_us);
-    *self = (try_queue_t){.number = link_number (link)};
+    *self = (try_queue_t){.connection_id = link_connection_id (link)};
     link->probe.pending = link->ping.pending = false; /* Their answers may be long outdated. */
     TAILQ_INIT (&self->held);
     TAILQ_INIT (&self->flying);
@@ -42,7 +42,8 @@ static health_wait_t s_oldest_wait (const try_queue_t *self, const cw_client_t *
 {
     bool flying = !TAILQ_EMPTY (&self->flying);
     const dispatch_t *job = TAILQ_FIRST (flying ? &self->flying : &self->held);
-    if (!job || (!client->health_table && (job->stays || !(job->has_others || job->key.size > 0))))
+    if (!job ||
+        (!client->health_table && (job->for_one_node || !(job->has_others || job->key.size > 0))))
         return (health_wait_t){.began_ms = UINT64_MAX};
     return (health_wait_t){job->began_ms + (flying ? job->limits.upload_ms : 0),
                            job->limits.silent_ms};
@@ -66,7 +67,7 @@ void try_queue_take_reply (const try_queue_t *self, link_t *link, const dispatch
         link->watch.answered_id = MAX (link->watch.answered_id, job->id);
     if (job ? job == oldest && s_shows_work (head->status)
             : oldest && is_about_key && (int64_t) (link_read_id (head->id) - oldest->id) < 0)
-        link->watch.worked_ms = now_ms;
+        link->watch.progress_ms = now_ms;
 }
 
 /* ---- probes ---- */
@@ -74,15 +75,15 @@ void try_queue_take_reply (const try_queue_t *self, link_t *link, const dispatch
 /*  Returns since when a try has waited without a sign that its node works. */
 static uint64_t s_doubted_ms (const dispatch_t *job, const link_t *link)
 {
-    return MAX (job->began_ms, MAX (link->watch.worked_ms, link->watch.proven_ms));
+    return MAX (job->began_ms, MAX (link->watch.progress_ms, link->watch.probe_finished_ms));
 }
 
 /*  A probe tells nothing about a node that does not even answer its ping. */
 static bool s_may_be_frozen (const dispatch_t *job, const link_t *link)
 {
     return node_health_is_unresponsive (&link->health) ||
-           link->watch.unanswered_ms > job->began_ms ||
-           (link->watch.heard_ms <= job->began_ms && link->watch.verdict_ms > 0);
+           link->watch.ping_missed_ms > job->began_ms ||
+           (link->watch.heard_ms <= job->began_ms && link->watch.ping_deadline_ms > 0);
 }
 
 /*  Returns true if the node has said that it cannot finish the probed try. */
@@ -93,7 +94,7 @@ static bool s_take_probe (try_queue_t *self, link_t *link, uint64_t now_ms)
     if (link->probe.answer.data &&
         codec_decode (&error_reply_schema, link->probe.answer, &head, NULL) == 0) {
         if (s_shows_work (head.status) || absence_read (link->probe.answer).level > ABSENCE_UNREAD)
-            link->watch.proven_ms = now_ms;
+            link->watch.probe_finished_ms = now_ms;
         else
             refused = bytes_equal (head.status, bytes_text ("unavailable"));
         codec_clear (&error_reply_schema, &head);
@@ -110,7 +111,7 @@ static void s_send_probe (const dispatch_t *job, link_t *link, cw_client_t *clie
     uint8_t absent[LIMIT_KEY_BYTES] = {0};
     request_t request = {0};
     if (job->strict && job->kind != TRY_LARGE) {
-        uint32_t n = client->homes ? client->homes->route.n : 0;
+        uint32_t n = client->routing ? client->routing->route.n : 0;
         GIVE (request, &request, key, bytes_lend (job->key));
         GIVE (request, &request, strict, true);
         GIVE (request, &request, r, n > 0 ? n / 2 + 1 : 2);
@@ -156,8 +157,8 @@ static uint64_t s_compare (const try_queue_t *self, const link_t *link, size_t c
                                                       : TAILQ_LAST (&self->held, queue);
     health_wait_t wait = s_oldest_wait (self, client);
     bool fails = node_health_is_unresponsive (&link->health);
-    if (wait.began_ms == UINT64_MAX || link_number (link) == 0 ||
-        (!fails && link->watch.verdict_ms == 0))
+    if (wait.began_ms == UINT64_MAX || link_connection_id (link) == 0 ||
+        (!fails && link->watch.ping_deadline_ms == 0))
         return UINT64_MAX;
     wait.began_ms = MAX (wait.began_ms, link->watch.heard_ms);
     uint64_t due_ms = wait.began_ms + wait.silent_ms / 3;
@@ -190,7 +191,7 @@ uint64_t try_queue_hedge_ms (const dispatch_t *job, const cw_client_t *client)
     const link_watch_t *watch = &client->links[job->link].watch;
     if (!job->may_hedge)
         return UINT64_MAX;
-    uint64_t hedge_ms = MAX (job->began_ms, watch->worked_ms) + job->limits.hedge_ms;
+    uint64_t hedge_ms = MAX (job->began_ms, watch->progress_ms) + job->limits.hedge_ms;
     /* A quiet owner gets less time, because it only saves a hop. */
     uint64_t quiet_ms = MAX (job->began_ms, watch->heard_ms) + job->limits.silent_ms / 2;
     return job->at_owner ? MIN (hedge_ms, quiet_ms) : hedge_ms;
@@ -200,23 +201,24 @@ uint64_t try_queue_expiry_ms (const try_queue_t *self, const dispatch_t *job,
                               const cw_client_t *client, bool flying, uint64_t now_ms)
 {
     const link_t *link = &client->links[job->link];
-    uint64_t waits_ms = MAX (job->began_ms, link->watch.worked_ms);
-    bool waits = !flying && (self->number == 0 || self->unproven);
+    uint64_t waits_ms = MAX (job->began_ms, link->watch.progress_ms);
+    bool waits = !flying && (self->connection_id == 0 || self->unverified);
     if (dispatch_leaves (job, client, waits, now_ms) || (flying && job->id == self->refused_id))
-        return flying ? job->binds_ms : 0;
-    if (job->spill.goes_on && (job->spill.greets ? !flying : waits))
+        return flying ? job->kept_until_ms : 0;
+    if (job->spill.active && (job->spill.needs_greeting ? !flying : waits))
         return job->spill.until_ms;
-    bool has_given = job->link < job->links ? job->links > 1 : job->at_owner;
-    if (waits && (has_given || self->number == 0))
-        return job->began_ms + MIN (has_given && !job->repeats ? CONNECT_MS : CONNECT_AGAIN_MS,
-                                    job->limits.silent_ms);
+    bool has_given = job->link < job->link_count ? job->link_count > 1 : job->at_owner;
+    if (waits && (has_given || self->connection_id == 0))
+        return job->began_ms +
+               MIN (has_given && !job->repeats_at_node ? CONNECT_MS : CONNECT_AGAIN_MS,
+                    job->limits.silent_ms);
     /* A node is stuck, and not merely far away, only if it has answered a later request. */
-    bool is_near = link->watch.answered_id > job->id || link->measured_ms >= job->began_ms;
+    bool is_near = link->watch.answered_id > job->id || link->answered_greeting_ms >= job->began_ms;
     if (!flying) /* Behind flying tries, it shares their fate. */
         return waits_ms + (self->flying_count == 0 && (is_near || waits) ? job->limits.stuck_ms
-                                                                         : job->span_ms);
+                                                                         : job->try_timeout_ms);
     uint64_t expiry_ms = waits_ms + job->until_ms - job->began_ms;
     if (job->is_probed && is_near && !s_may_be_frozen (job, link))
         expiry_ms = MIN (expiry_ms, s_doubted_ms (job, link) + job->limits.stuck_ms);
-    return MAX (expiry_ms, job->binds_ms);
+    return MAX (expiry_ms, job->kept_until_ms);
 }

@@ -17,13 +17,13 @@ typedef struct {
     queue_t held;   /* tries that wait for the connection, its greeting, or room in its socket */
     queue_t flying; /* tries that were sent, in the order of their ids */
     size_t flying_count;
-    uint64_t number;     /* of their connection; 0: none */
-    uint64_t probed_ms;  /* when the last probe was sent */
-    uint64_t probed_id;  /* the try for which it was sent */
-    uint64_t refused_id; /* the last try whose probe was refused */
-    size_t reads;        /* messages that the dispatcher's present iteration may still read */
+    uint64_t connection_id; /* of the flying tries; 0: none */
+    uint64_t probed_ms;     /* when the last probe was sent */
+    uint64_t probed_id;     /* the try for which it was sent */
+    uint64_t refused_id;    /* the last try whose probe was refused */
+    size_t reads;           /* messages that the dispatcher's present iteration may still read */
     bool readable;
-    bool unproven; /* The link's node is a stranger, or a member that has yet to show that. */
+    bool unverified; /* The link's node is a stranger, or a member that has yet to show that. */
 } try_queue_t;
 
 /*  Initializes an empty queue, and checks whether the idle link has lost its connection. */

@@ -46,7 +46,7 @@ typedef enum {
     AFFINITY_STAYS,   /* The own cluster answers. */
     AFFINITY_ADOPTS,  /* `own` has changed: a starting service takes that of its given addresses. */
     AFFINITY_FOLLOWS, /* `own` has changed, because no member has answered. */
-    /* With the others, no node may serve. */
+    /* With the following verdicts, no node may serve. */
     AFFINITY_SILENT,  /* No node has answered. */
     AFFINITY_WAITS,   /* It follows at `follow_ms`, if the answers stay the same. */
     AFFINITY_REFUSES, /* An address is silent, and the others have a cluster of another name. */

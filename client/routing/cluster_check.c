@@ -24,13 +24,14 @@ static uint64_t s_own (const cw_client_t *client, const link_t *link)
 {
     uint64_t own =
         client->expected ? client->expected : directory_facts (client->directory)->digest;
-    return own ? own : link->name_cluster;
+    return own ? own : link->host_cluster;
 }
 
-static link_belonging_t s_belonging (const link_t *link)
+static link_membership_t s_membership (const link_t *link)
 {
-    uint64_t number = link_number (link);
-    return number != 0 && number == link->named.number ? link->named.belonging : LINK_UNASKED;
+    uint64_t number = link_connection_id (link);
+    return number != 0 && number == link->named.connection_id ? link->named.membership
+                                                              : LINK_UNASKED;
 }
 
 void cluster_check_expect (cw_client_t *client, bytes_t id)
@@ -54,7 +55,7 @@ bool cluster_check_met_stranger (const cw_client_t *client)
     for (size_t i = 0; client && client->expected && i < client->given; i++) {
         const link_t *link = &client->links[i];
         if (link->named.digest != 0 && link->named.refused != 0 &&
-            link->named.refused == link_number (link))
+            link->named.refused == link_connection_id (link))
             return true;
     }
     return false;
@@ -63,14 +64,14 @@ bool cluster_check_met_stranger (const cw_client_t *client)
 bool cluster_check_rejects (const cw_client_t *client, const link_t *link)
 {
     uint64_t own = s_own (client, link);
-    link_belonging_t belonging = s_belonging (link);
-    return own != 0 && (belonging == LINK_IN_NO_CLUSTER ||
-                        (belonging == LINK_IN_CLUSTER && link->named.digest != own));
+    link_membership_t membership = s_membership (link);
+    return own != 0 && (membership == LINK_IN_NO_CLUSTER ||
+                        (membership == LINK_IN_CLUSTER && link->named.digest != own));
 }
 
 bool cluster_check_is_ours (const cw_client_t *client, const link_t *link)
 {
-    return s_belonging (link) == LINK_IN_CLUSTER && link->named.digest == s_own (client, link);
+    return s_membership (link) == LINK_IN_CLUSTER && link->named.digest == s_own (client, link);
 }
 
 bool cluster_check_admits (const cw_client_t *client, const link_t *link)
@@ -82,7 +83,7 @@ bool cluster_check_admits (const cw_client_t *client, const link_t *link)
                !directory_facts (client->directory)->is_starting;
     if (own == 0 && directory_trusts_first (client))
         return true;
-    switch (s_belonging (link)) {
+    switch (s_membership (link)) {
     case LINK_UNASKED: return false;
     case LINK_UNTOLD: return true;
     case LINK_IN_NO_CLUSTER: /* A starting node holds a request back, and may then serve it. */
@@ -94,24 +95,25 @@ bool cluster_check_admits (const cw_client_t *client, const link_t *link)
 
 void cluster_check_greet (const cw_client_t *client, link_t *link)
 {
-    if (link_number (link) == 0 || cluster_check_is_ours (client, link))
+    if (link_connection_id (link) == 0 || cluster_check_is_ours (client, link))
         return;
     bool has_cluster = client->expected || directory_facts (client->directory)->digest != 0 ||
                        !directory_trusts_first (client);
     bool by_name =
         !has_cluster && !client->discovers && !client->direct && link_status (link).has_name;
-    if (by_name && s_belonging (link) != LINK_UNASKED &&
-        (link->name_cluster == 0 || channel_is_confirmed (zmtp_channel (link->zmtp))))
-        link->name_cluster = link->named.digest;
-    bool may_name = s_belonging (link) == LINK_UNASKED || s_belonging (link) == LINK_IN_NO_CLUSTER;
-    if (link_number (link) != 0 && (has_cluster || (by_name && may_name)))
+    if (by_name && s_membership (link) != LINK_UNASKED &&
+        (link->host_cluster == 0 || channel_is_confirmed (zmtp_channel (link->zmtp))))
+        link->host_cluster = link->named.digest;
+    bool may_name =
+        s_membership (link) == LINK_UNASKED || s_membership (link) == LINK_IN_NO_CLUSTER;
+    if (link_connection_id (link) != 0 && (has_cluster || (by_name && may_name)))
         greeting_send (link);
 }
 
 void cluster_check_refuse (const cw_client_t *client, link_t *link,
                            char message[CALL_MESSAGE_CHARS])
 {
-    if (link->named.belonging == LINK_IN_CLUSTER)
+    if (link->named.membership == LINK_IN_CLUSTER)
         snprintf (message, CALL_MESSAGE_CHARS,
                   "%s leads to another cluster (%s); check where that address leads from this "
                   "machine",
@@ -120,9 +122,9 @@ void cluster_check_refuse (const cw_client_t *client, link_t *link,
         snprintf (message, CALL_MESSAGE_CHARS,
                   "%s leads to a node that is starting, or in no cluster; see that node's log",
                   link->endpoint);
-    link->named.refused = link_number (link);
+    link->named.refused = link_connection_id (link);
     if (client->expected)
-        link->named.number = link->greeted = 0;
+        link->named.connection_id = link->greeting_sent_on = 0;
 }
 
 /* ---- a check ---- */
@@ -130,11 +132,11 @@ void cluster_check_refuse (const cw_client_t *client, link_t *link,
 void cluster_check_take_status (const cw_client_t *client, link_t *link,
                                 const status_reply_t *status)
 {
-    if (link->status.number != link_number (link))
+    if (link->status.connection_id != link_connection_id (link))
         return;
     greeting_note_cluster (link, status->cluster_id);
     link_report_t *report = &link->report;
-    *report = (link_report_t){.number = link->status.number,
+    *report = (link_report_t){.connection_id = link->status.connection_id,
                               .asked_ms = link->status.sent_ms,
                               .refused = !bytes_equal (status->status, bytes_text ("ok"))};
     bool has_left;
@@ -158,8 +160,8 @@ static bool s_ask (cw_client_t *client, link_t *link, affinity_cluster_t *answer
     if (!connected)
         return link_status (link).is_refused ||
                (link_status (link).stage == ZMTP_REFUSED && link_pollfd (link).fd < 0);
-    uint64_t number = link_number (link), began_ms = client->check.began_ms;
-    if (report->number == number && report->asked_ms >= began_ms && !report->refused) {
+    uint64_t number = link_connection_id (link), began_ms = client->check.began_ms;
+    if (report->connection_id == number && report->asked_ms >= began_ms && !report->refused) {
         if (cluster_check_rejects (client, link) &&
             !channel_is_confirmed (zmtp_channel (link->zmtp)))
             return false;
@@ -167,7 +169,7 @@ static bool s_ask (cw_client_t *client, link_t *link, affinity_cluster_t *answer
         memcpy (answer->name, report->name, sizeof answer->name);
         return true;
     }
-    if (link->status.number != number || link->status.sent_ms < began_ms ||
+    if (link->status.connection_id != number || link->status.sent_ms < began_ms ||
         (!link->status.pending && now_ms >= link->status.sent_ms + AGAIN_MS))
         discovery_send (client, link, &link->status, "status", NULL);
     return false;
@@ -177,7 +179,7 @@ static bool s_ask (cw_client_t *client, link_t *link, affinity_cluster_t *answer
 static bool s_is_member (const cw_client_t *client, size_t index)
 {
     return client->links[index].member.listed ||
-           (client->homes && (client->seeks_owners || client->direct) &&
+           (client->routing && (client->seeks_owners || client->direct) &&
             index < client->given + DIRECTORY_ENTRIES_COUNT);
 }
 
@@ -223,7 +225,7 @@ static bool s_finds_doubt (const cw_client_t *client, size_t count)
     if (client->expected || (own == 0 && directory_trusts_first (client)))
         return false;
     for (size_t i = 0; i < (starting ? count : client->given); i++)
-        if (s_belonging (&client->links[i]) == LINK_IN_CLUSTER &&
+        if (s_membership (&client->links[i]) == LINK_IN_CLUSTER &&
             (starting || client->links[i].named.digest != own))
             return true;
     return false;
@@ -231,7 +233,7 @@ static bool s_finds_doubt (const cw_client_t *client, size_t count)
 
 bool cluster_check_tend (cw_client_t *client, size_t count, uint64_t now_ms)
 {
-    if (client->check.began_ms == 0 && (client->check.doubts || s_finds_doubt (client, count)) &&
+    if (client->check.began_ms == 0 && (client->check.requested || s_finds_doubt (client, count)) &&
         now_ms >= directory_facts (client->directory)->check_ms)
         client->check = (cluster_check_t){.began_ms = now_ms};
     if (client->check.began_ms > 0) {

@@ -25,8 +25,8 @@ void cluster_check_expect (cw_client_t *client, bytes_t id);
 /*  Takes the id from a reply to the caller's own `status`, since a node can change its cluster and
  *  keep its connections. Returns CW_OK, or fails the call if the client expects another one. */
 cw_status_t cluster_check_take (cw_client_t *client, size_t link, bytes_t id);
-/*  Returns true if a node of such a client has named another cluster. One that names none may be a
- *  member that starts. */
+/*  Returns true if a node has named another cluster than that of cluster_check_expect. One that
+ *  names none may be a member that starts. */
 bool cluster_check_met_stranger (const cw_client_t *client);
 
 /*  Greets a given node if its connection has yet to name our cluster. */
@@ -41,7 +41,8 @@ bool cluster_check_tend (cw_client_t *client, size_t count, uint64_t now_ms);
 bool cluster_check_is_ours (const cw_client_t *client, const struct link *link);
 /*  Returns true if the link's connection may carry a request. */
 bool cluster_check_admits (const cw_client_t *client, const struct link *link);
-/*  Returns true if it leads to a stranger. While an answer is awaited, neither holds. */
+/*  Returns true if the link leads to a stranger. While an answer is awaited, a link is neither
+ *  admitted nor rejected. */
 bool cluster_check_rejects (const cw_client_t *client, const struct link *link);
 /*  Says why the link is rejected. A client that expects a cluster asks again in its next try. */
 void cluster_check_refuse (const cw_client_t *client, struct link *link,

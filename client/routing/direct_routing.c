@@ -69,8 +69,8 @@ int direct_routing_open (cw_client_t *client, size_t node, uint64_t now_ms)
 
 bool direct_routing_admits (const cw_client_t *client, link_t *link)
 {
-    uint64_t cluster = client->homes->route.cluster_id;
-    if (link_number (link) == 0)
+    uint64_t cluster = client->routing->route.cluster_id;
+    if (link_connection_id (link) == 0)
         return false;
     if (greeting_is_answered (link) && cluster != 0 && link->cluster == cluster &&
         !cluster_check_rejects (client, link))
@@ -129,7 +129,7 @@ static void s_relink (cw_client_t *client, routing_table_t *route)
  *  the client now belongs to that cluster. */
 static void s_consider (cw_client_t *client, routing_table_t *route, size_t fixed)
 {
-    direct_routing_t *self = client->homes;
+    direct_routing_t *self = client->routing;
     const routing_table_t *ours = &self->route;
     if (route->cluster_id != directory_facts (client->directory)->digest)
         return;
@@ -154,7 +154,7 @@ static void s_consider (cw_client_t *client, routing_table_t *route, size_t fixe
 
 void direct_routing_take (cw_client_t *client, size_t fixed)
 {
-    direct_routing_t *self = client->homes;
+    direct_routing_t *self = client->routing;
     if (!self || !self->asked || !client->links[self->asked_link].ring.answer.data)
         return;
     link_t *link = &client->links[self->asked_link];
@@ -167,7 +167,7 @@ void direct_routing_take (cw_client_t *client, size_t fixed)
     else if (directory_facts (client->directory)->digest == 0) {
         /* A client without discovery learns its cluster from its first ring. */
         directory_adopt (client, bytes_text (route.id), bytes_text (route.cluster));
-        if (link_number (link) == link->ring.number)
+        if (link_connection_id (link) == link->ring.connection_id)
             greeting_note_cluster (link, bytes_text (route.id));
     }
     if (route.partitions > 0)
@@ -180,13 +180,13 @@ void direct_routing_take (cw_client_t *client, size_t fixed)
 
 void direct_routing_doubt (cw_client_t *client)
 {
-    if (client->homes)
-        client->homes->doubted = true;
+    if (client->routing)
+        client->routing->doubted = true;
 }
 
 void direct_routing_ask (cw_client_t *client, size_t node, uint64_t now_ms)
 {
-    direct_routing_t *self = client->homes;
+    direct_routing_t *self = client->routing;
     if (!self || !node_order_is_local (client, node)) /* a ring has the homes of one region */
         return;
     if (self->asked && now_ms >= self->asked_ms + HOMES_TIMEOUT_MS) {
@@ -254,7 +254,7 @@ static bool s_is_ready (cw_client_t *client, size_t node)
 size_t direct_routing_first (cw_client_t *client, bytes_t key, bool write, size_t otherwise,
                              uint64_t now_ms)
 {
-    direct_routing_t *self = client->homes;
+    direct_routing_t *self = client->routing;
     if (self->asked)
         discovery_read (client, &client->links[self->asked_link]);
     direct_routing_take (client, client->given);

@@ -17,14 +17,14 @@
 #include "client/client.h"
 #include "routing_table.h"
 
-typedef struct homes {
+typedef struct direct_routing {
     routing_table_t route;
     bool asked;            /* a ring request is pending */
-    size_t asked_link;     /* the link that it was sent on */
+    size_t asked_link;     /* the link of the last ring request */
     uint64_t asked_ms;     /* time of the last ring request */
-    uint64_t due_ms;       /* time of the next one */
-    bool doubted;          /* a node has failed since the last one */
-    uint64_t early_due_ms; /* if so, the earlier time of the next one */
+    uint64_t due_ms;       /* time of the next ring request */
+    bool doubted;          /* A node has failed since the last ring request. */
+    uint64_t early_due_ms; /* replaces `due_ms` while `doubted` holds */
     unsigned doublings;    /* of the delay of a refresh after a failure */
     uint64_t confirmed_ms; /* when a node last confirmed this ring */
 } direct_routing_t;

@@ -69,7 +69,7 @@ void directory_destroy (directory_t **self_p)
 
 void directory_lend (directory_t *self, cw_client_t *client)
 {
-    client->greets = true;
+    client->greets_before_write = true;
     client->health_table = self ? &self->health_table : NULL;
     for (link_t *link = client->links; link < client->links + client->count; link++)
         node_health_share (&link->health, client->health_table, link->digest);

@@ -72,16 +72,16 @@ void directory_recall (directory_t *self, const directory_members_t *members);
 
 /*  Sets the log for strangers and changes of the cluster. Without one, each client uses its own. */
 void directory_set_log (directory_t *self, cw_log_t *log);
-/*  Returns the log that the client uses for such warnings, or NULL. */
+/*  Returns the log that the client uses for warnings about its cluster, or NULL. */
 cw_log_t *directory_log (const cw_client_t *client);
 
 /*  Returns false for a service with several given addresses, which begins with a cluster check. */
 bool directory_trusts_first (const cw_client_t *client);
-/*  Any other client takes the first cluster that a given node names. */
+/*  Takes the first cluster that a given node names, if directory_trusts_first holds. */
 void directory_adopt (const cw_client_t *client, bytes_t id, bytes_t name);
 
-/*  Applies the rule to a check that began at `began_ms`, and logs the outcome. If another client's
- *  check has ended since then, this one changes nothing. */
+/*  Applies affinity.h to a check that began at `began_ms`, and logs the outcome. If another
+ *  client's check has ended since then, this one changes nothing. */
 void directory_judge (const cw_client_t *client, affinity_answers_t answers, uint64_t began_ms,
                       uint64_t now_ms);
 /*  Returns the last verdict. If that keeps the client from nodes that answer, `why` gets the

@@ -16,7 +16,7 @@ int discovery_send (cw_client_t *client, link_t *link, link_discovery_t *query, 
     bytes_clear (&query->answer);
     query->sent_ms = clock_now_ms ();
     query->pending = link_connected (link) && link_ask (link, &request) == 0;
-    query->number = link_number (link);
+    query->connection_id = link_connection_id (link);
     return query->pending ? 0 : -1;
 }
 

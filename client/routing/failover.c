@@ -44,14 +44,14 @@ bool failover_suits (const cw_client_t *client, const request_t *request)
 
 void failover_learn (cw_client_t *client, link_t *link, uint64_t now_ms)
 {
-    uint64_t number = link_number (link);
+    uint64_t number = link_connection_id (link);
     bool given = link < client->links + client->given;
-    bool lost = client->gateway && link->status.pending && link->status.number != number;
+    bool lost = client->gateway && link->status.pending && link->status.connection_id != number;
     if (!s_is_on (client) || number == 0 || (!lost && now_ms < client->members.learn_ms))
         return;
     /* Only a gateway asks before a reply about a key has brought the node's clock. */
     if ((given || client->members.needed) && link_state (link, now_ms) < NODE_EJECTED &&
-        (client->gateway || link->timed == number)) {
+        (client->gateway || link->clock_known_on == number)) {
         client->members.learn_ms = now_ms + AGE_MS;
         discovery_send (client, link, &link->status, "status", NULL);
     }
@@ -92,7 +92,7 @@ static void s_take_status (cw_client_t *client, link_t *link, uint64_t now_ms)
 static bool s_make_room (cw_client_t *client, size_t limit)
 {
     for (size_t i = client->given; client->count >= limit && i < limit; i++)
-        if (!client->links[i].member.listed && link_number (&client->links[i]) == 0) {
+        if (!client->links[i].member.listed && link_connection_id (&client->links[i]) == 0) {
             client->links[i].in_ring = false;
             return true;
         }
@@ -120,7 +120,7 @@ static void s_list_members (cw_client_t *client, size_t limit)
         client->links[index].member.remote = entry->remote;
     }
     for (link_t *link = client->links + client->given; link < client->links + client->count; link++)
-        if (!link->member.listed && !link->in_ring && link->watch.binds_ms == 0) /* no try */
+        if (!link->member.listed && !link->in_ring && link->watch.pinned_until_ms == 0) /* no try */
             link_close (link);
     client->members.count = known.count;
     client->members.names_ms = 0;
@@ -134,7 +134,7 @@ typedef enum { MEMBER_SERVES, MEMBER_CONNECTS, MEMBER_FAILS } member_progress_t;
 static void s_forget_silence (link_t *link, uint64_t now_ms)
 {
     if (link->member.listed && now_ms > link->member.sought_ms + FORGET_MS &&
-        link_number (link) == 0)
+        link_connection_id (link) == 0)
         node_health_observe (&link->health, SEEN_LIFE, now_ms);
 }
 
@@ -159,7 +159,7 @@ static member_progress_t s_reach (cw_client_t *client, link_t *link, uint64_t no
     bool connected = link_connected (link);
     health_check_take_handshake (client, link, now_ms);
     if (connected &&
-        (link->status.number != link_number (link) ||
+        (link->status.connection_id != link_connection_id (link) ||
          (!named && now_ms >= link->status.sent_ms + AGAIN_MS && !link->status.pending)))
         discovery_send (client, link, &link->status, "status", NULL);
     if (named)
@@ -273,12 +273,13 @@ void failover_read (cw_client_t *client, size_t busy, size_t hedged, uint64_t no
         client->members.looked_ms = now_ms;
     for (size_t i = 0; i < client->count; i++) {
         link_t *link = &client->links[i];
-        if (i == busy || i == hedged || link_number (link) == 0)
+        if (i == busy || i == hedged || link_connection_id (link) == 0)
             continue;
-        bool awaits = (link->status.pending && link->status.number == link_number (link)) ||
-                      (link->ping.pending && link->ping.number == link_number (link)) ||
-                      greeting_is_pending (link) || link->replacement ||
-                      link_state (link, now_ms) >= NODE_EJECTED;
+        bool awaits =
+            (link->status.pending && link->status.connection_id == link_connection_id (link)) ||
+            (link->ping.pending && link->ping.connection_id == link_connection_id (link)) ||
+            greeting_is_pending (link) || link->replacement ||
+            link_state (link, now_ms) >= NODE_EJECTED;
         if ((awaits || client->check.began_ms > 0 || (looks && s_is_suspect (client, i))) &&
             discovery_read (client, link))
             health_check_take_message (client, link, now_ms);
@@ -288,7 +289,7 @@ void failover_read (cw_client_t *client, size_t busy, size_t hedged, uint64_t no
 void failover_tend_idle (cw_client_t *client, bool doubts)
 {
     uint64_t now_ms = clock_now_ms ();
-    client->check.doubts = doubts;
+    client->check.requested = doubts;
     failover_read (client, SIZE_MAX, SIZE_MAX, now_ms);
     failover_tend (client, SIZE_MAX, now_ms);
 }

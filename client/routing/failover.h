@@ -27,11 +27,11 @@ void failover_search (cw_client_t *client, uint64_t now_ms);
  *  It uses the first `limit` links. It may add links and move them all, but each keeps its index.
  *  The caller reads the links. Returns true if it wants another call within some ms. */
 bool failover_tend (cw_client_t *client, size_t limit, uint64_t now_ms);
-/*  Reads the links on which that work awaits an answer, for a client without an event loop. The
- *  links `busy` and `hedged` have tries, and are left out. SIZE_MAX is no link. */
+/*  Reads the links on which failover_tend awaits an answer, for a client without an event loop.
+ *  The links `busy` and `hedged` have tries, and are left out. SIZE_MAX is no link. */
 void failover_read (cw_client_t *client, size_t busy, size_t hedged, uint64_t now_ms);
-/*  Does both for a client that makes no calls. With `doubts`, a cluster check begins when it is
- *  due: the caller has met a stranger on a connection of its own. */
+/*  Calls failover_read and failover_tend for a client that makes no calls. With `doubts`, a cluster
+ *  check begins when it is due: the caller has met a stranger on a connection of its own. */
 void failover_tend_idle (cw_client_t *client, bool doubts);
 
 #endif

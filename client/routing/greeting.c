@@ -13,13 +13,14 @@
 
 bool greeting_is_answered (const link_t *link)
 {
-    return link->measured != 0 && link->measured == link_number (link);
+    return link->greeting_answered_on != 0 &&
+           link->greeting_answered_on == link_connection_id (link);
 }
 
 bool greeting_is_pending (const link_t *link)
 {
-    return link->greeted == link_number (link) &&
-           (!greeting_is_answered (link) || link->measured_ms < link->greeted_ms);
+    return link->greeting_sent_on == link_connection_id (link) &&
+           (!greeting_is_answered (link) || link->answered_greeting_ms < link->greeting_sent_ms);
 }
 
 bool greeting_precedes (const link_t *link, const request_t *request, bool needs_clock)
@@ -50,22 +51,22 @@ void greeting_note_cluster (link_t *link, bytes_t id)
 {
     if (id.size == 0)
         return;
-    link->named = (link_named_t){.number = link_number (link),
-                                 .belonging = LINK_IN_CLUSTER,
+    link->named = (link_named_t){.connection_id = link_connection_id (link),
+                                 .membership = LINK_IN_CLUSTER,
                                  .digest = routing_table_digest (id)};
     call_copy_text (link->named.id, sizeof link->named.id, id);
 }
 
 /*  A refusal takes back nothing that the node has said on this connection. */
-static void s_note_belonging (link_t *link, const ping_reply_t *pong)
+static void s_note_membership (link_t *link, const ping_reply_t *pong)
 {
-    uint64_t number = link_number (link);
+    uint64_t number = link_connection_id (link);
     if (pong->cluster_id.size > 0)
         greeting_note_cluster (link, pong->cluster_id);
     else if (pong->bundles > 0)
-        link->named = (link_named_t){.number = number, .belonging = LINK_IN_NO_CLUSTER};
-    else if (!link->provisional && link->named.number != number)
-        link->named = (link_named_t){.number = number, .belonging = LINK_UNTOLD};
+        link->named = (link_named_t){.connection_id = number, .membership = LINK_IN_NO_CLUSTER};
+    else if (!link->provisional && link->named.connection_id != number)
+        link->named = (link_named_t){.connection_id = number, .membership = LINK_UNTOLD};
 }
 
 bool greeting_take (link_t *link, bytes_t frame)
@@ -77,7 +78,7 @@ bool greeting_take (link_t *link, bytes_t frame)
     bool answers = id >= ID_PREFIX;
     bool refused = bytes_equal (pong.status, bytes_text ("overloaded"));
     if (answers && !(refused && greeting_is_answered (link))) {
-        link->measured = link_number (link);
+        link->greeting_answered_on = link_connection_id (link);
         link->value_bytes = HAS (ping_reply, &pong, value_limit) ? pong.value_limit : UINT64_MAX;
         link->bundle_count = pong.bundles;
         link->overrules = pong.overrules;
@@ -85,12 +86,13 @@ bool greeting_take (link_t *link, bytes_t frame)
         link->name = routing_table_digest (pong.node);
         link->cluster = routing_table_digest (pong.cluster_id);
         link->provisional = refused || (pong.bundles > 0 && link->cluster == 0);
-        s_note_belonging (link, &pong);
+        s_note_membership (link, &pong);
     }
     if (answers) {
-        link->measured_ms = link->greeted_ms - (uint32_t) (link->greeted_ms - id);
+        link->answered_greeting_ms =
+            link->greeting_sent_ms - (uint32_t) (link->greeting_sent_ms - id);
         if (pong.clock > 0)
-            link_set_clock (link, pong.clock, link->measured_ms, clock_now_ms ());
+            link_set_clock (link, pong.clock, link->answered_greeting_ms, clock_now_ms ());
     }
     codec_clear (&ping_reply_schema, &pong);
     return answers;
@@ -98,26 +100,26 @@ bool greeting_take (link_t *link, bytes_t frame)
 
 void greeting_send (link_t *link)
 {
-    bool named = link->named.number == link_number (link) && link->named.digest != 0;
+    bool named = link->named.connection_id == link_connection_id (link) && link->named.digest != 0;
     bool soon = greeting_is_answered (link) && link->provisional && !named;
-    if (link->greeted == link_number (link) &&
-        clock_now_ms () < link->greeted_ms + (soon ? SOON_MS : AGAIN_MS))
+    if (link->greeting_sent_on == link_connection_id (link) &&
+        clock_now_ms () < link->greeting_sent_ms + (soon ? SOON_MS : AGAIN_MS))
         return;
-    link->greeted = link_number (link);
-    link->greeted_ms = clock_now_ms ();
+    link->greeting_sent_on = link_connection_id (link);
+    link->greeting_sent_ms = clock_now_ms ();
     uint8_t id[LINK_ID_BYTES];
     request_t request = {0};
-    link_give_id (&request, ID_PREFIX | (uint32_t) link->greeted_ms, id);
+    link_give_id (&request, ID_PREFIX | (uint32_t) link->greeting_sent_ms, id);
     GIVE (request, &request, op, bytes_text ("ping"));
     link_ask (link, &request);
 }
 
 bool greeting_await (link_t *link, uint64_t since_ms)
 {
-    if (greeting_is_answered (link) && link->measured_ms >= since_ms)
+    if (greeting_is_answered (link) && link->answered_greeting_ms >= since_ms)
         return false;
-    if (link->greeted_ms < since_ms)
-        link->greeted = 0; /* That greeting is too old to delay this one. */
+    if (link->greeting_sent_ms < since_ms)
+        link->greeting_sent_on = 0; /* That greeting is too old to delay this one. */
     greeting_send (link);
     return true;
 }

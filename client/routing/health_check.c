@@ -47,10 +47,10 @@ static uint64_t s_node (const cw_client_t *client, size_t index)
     if (index >= client->spares && index < 2 * client->spares)
         index -= client->spares;
     const link_t *link = &client->links[index];
-    const direct_routing_t *homes = client->homes;
+    const direct_routing_t *homes = client->routing;
     for (size_t i = 0; homes && i < homes->route.nodes_count; i++)
         if (homes->route.nodes[i].link == index || homes->route.nodes[i].name == link->name)
-            return homes->route.nodes[i].whole;
+            return homes->route.nodes[i].unit;
     return link->digest;
 }
 
@@ -79,29 +79,29 @@ bool health_check_lacks_majority (const cw_client_t *client, size_t count)
 /*  Returns true if another client of the gateway notices the node's return. */
 static bool s_is_checked (const cw_client_t *client, const link_t *link)
 {
-    return client->health_table && !client->checks && link < client->links + client->given &&
+    return client->health_table && !client->checks_health && link < client->links + client->given &&
            atomic_load (&client->health_table->is_checked);
 }
 
 void health_check_take_silence (link_t *link, uint64_t now_ms)
 {
     node_health_observe (&link->health, SEEN_SILENCE, now_ms);
-    link->watch.verdict_ms = 0;
+    link->watch.ping_deadline_ms = 0;
 }
 
 static void s_hear (link_t *link, uint64_t now_ms)
 {
-    if (link->watch.unanswered_ms > 0) /* After a pause, the node gets new time for its tries. */
-        link->watch.worked_ms = now_ms;
+    if (link->watch.ping_missed_ms > 0) /* After a pause, the node gets new time for its tries. */
+        link->watch.progress_ms = now_ms;
     link->watch.heard_ms = now_ms;
-    link->watch.verdict_ms = link->watch.unanswered_ms = 0;
+    link->watch.ping_deadline_ms = link->watch.ping_missed_ms = 0;
 }
 
 void health_check_take_bytes (link_t *link, uint64_t now_ms)
 {
-    size_t unread = link_number (link) != 0 ? channel_unread (zmtp_channel (link->zmtp)) : 0;
+    size_t unread = link_connection_id (link) != 0 ? channel_unread (zmtp_channel (link->zmtp)) : 0;
     if (unread > 0 && unread != link->watch.unread) {
-        s_hear (link, link->watch.worked_ms = now_ms);
+        s_hear (link, link->watch.progress_ms = now_ms);
         node_health_observe (&link->health, SEEN_LIFE, now_ms);
     }
     link->watch.unread = unread;
@@ -109,8 +109,8 @@ void health_check_take_bytes (link_t *link, uint64_t now_ms)
 
 void health_check_take_message (cw_client_t *client, link_t *link, uint64_t now_ms)
 {
-    link->watch.number = link_number (link);
-    link->watch.renew_ms = link->watch.renewals = 0;
+    link->watch.connection_id = link_connection_id (link);
+    link->watch.next_replacement_ms = link->watch.replacements = 0;
     s_hear (link, now_ms);
     if (!s_is_checked (client, link))
         node_health_observe (&link->health, SEEN_LIFE, now_ms);
@@ -118,8 +118,8 @@ void health_check_take_message (cw_client_t *client, link_t *link, uint64_t now_
 
 void health_check_take_handshake (cw_client_t *client, link_t *link, uint64_t now_ms)
 {
-    uint64_t number = link_number (link);
-    if (number != 0 && number != link->watch.number)
+    uint64_t number = link_connection_id (link);
+    if (number != 0 && number != link->watch.connection_id)
         health_check_take_message (client, link, now_ms);
 }
 
@@ -131,7 +131,7 @@ static void s_take_pong (link_t *link)
     if (!link->ping.answer.data)
         return;
     bytes_clear (&link->ping.answer);
-    self->verdict_ms = 0;
+    self->ping_deadline_ms = 0;
     uint64_t took_ms = self->heard_ms - self->pinged_ms;
     if (took_ms < PING_MAX_MS && took_ms >= s_peak_ms (self, self->heard_ms)) {
         self->peak_ms = took_ms;
@@ -141,15 +141,15 @@ static void s_take_pong (link_t *link)
 
 static uint64_t s_quiet_ms (const link_t *link, health_wait_t wait)
 {
-    return MAX (wait.began_ms, MAX (link->watch.heard_ms, link->watch.unanswered_ms));
+    return MAX (wait.began_ms, MAX (link->watch.heard_ms, link->watch.ping_missed_ms));
 }
 
 uint64_t health_check_due_ms (const cw_client_t *client, const link_t *link, health_wait_t wait)
 {
-    if (link_number (link) == 0)
+    if (link_connection_id (link) == 0)
         return UINT64_MAX;
-    if (link->watch.verdict_ms > 0)
-        return link->watch.verdict_ms;
+    if (link->watch.ping_deadline_ms > 0)
+        return link->watch.ping_deadline_ms;
     if (wait.began_ms == UINT64_MAX)
         return UINT64_MAX;
     uint64_t quiet_ms = s_quiet_ms (link, wait);
@@ -162,22 +162,23 @@ bool health_check_watch (cw_client_t *client, link_t *link, health_wait_t wait, 
     s_take_pong (link);
     if (now_ms < health_check_due_ms (client, link, wait))
         return false;
-    if (self->verdict_ms == 0) {
+    if (self->ping_deadline_ms == 0) {
         self->pinged_ms = clock_now_ms ();
         self->unsent = channel_unsent (zmtp_channel (link->zmtp));
         /* The ping gets half of the limit at least, because this process may be late itself. */
         uint64_t limit_ms = s_limit_ms (client, link, wait, self->pinged_ms);
-        self->verdict_ms = MAX (s_quiet_ms (link, wait) + limit_ms, self->pinged_ms + limit_ms / 2);
+        self->ping_deadline_ms =
+            MAX (s_quiet_ms (link, wait) + limit_ms, self->pinged_ms + limit_ms / 2);
         discovery_send (client, link, &link->ping, "ping", NULL);
-        link->ping.pending &= self->unanswered_ms == 0; /* The end of a pause is not timed. */
+        link->ping.pending &= self->ping_missed_ms == 0; /* The end of a pause is not timed. */
         return false;
     }
     if (channel_unsent (zmtp_channel (link->zmtp)) + MOVED_BYTES <= self->unsent) {
-        s_hear (link, self->worked_ms = now_ms);
+        s_hear (link, self->progress_ms = now_ms);
         node_health_observe (&link->health, SEEN_LIFE, now_ms);
         return false;
     }
-    self->unanswered_ms = now_ms;
+    self->ping_missed_ms = now_ms;
     health_check_take_silence (link, now_ms);
     return true;
 }
@@ -190,7 +191,7 @@ uint64_t health_check_compare (cw_client_t *client, const link_t *quiet, size_t 
         s_take_pong (link);
         if (link == quiet || link->watch.answered_id > id ||
             link_state (link, now_ms) >= NODE_UNRESPONSIVE ||
-            (link >= client->links + client->given && link_number (link) == 0) ||
+            (link >= client->links + client->given && link_connection_id (link) == 0) ||
             link_status (link).stage == ZMTP_REFUSED)
             continue;
         if (link_connected (link))
@@ -226,8 +227,8 @@ bool health_check_is_replacing (const link_t *link)
 static bool s_is_stalled (const cw_client_t *client, const link_t *link, bool unresponsive,
                           uint64_t now_ms)
 {
-    if (link_number (link) != 0)
-        return unresponsive || link->watch.unanswered_ms > 0;
+    if (link_connection_id (link) != 0)
+        return unresponsive || link->watch.ping_missed_ms > 0;
     zmtp_stage_t stage = link_status (link).stage;
     bool shakes = link_pollfd (link).fd >= 0 && (stage == ZMTP_CONNECTED || stage == ZMTP_GREETED);
     return unresponsive && shakes && link < client->links + client->given &&
@@ -242,11 +243,12 @@ static void s_tend_replacement (cw_client_t *client, link_t *link, uint64_t now_
         discovery_read (client, link->replacement);
     }
     if (health_check_is_replacing (link)) {
-        if (now_ms >= self->binds_ms)
+        if (now_ms >= self->pinned_until_ms)
             link_replace (link);
-    } else if (now_ms >= self->renew_ms) {
-        self->renew_ms = now_ms + ((uint64_t) RENEW_MS << MIN (self->renewals, RENEW_DOUBLINGS));
-        link_open_replacement (link, ++self->renewals);
+    } else if (now_ms >= self->next_replacement_ms) {
+        self->next_replacement_ms =
+            now_ms + ((uint64_t) RENEW_MS << MIN (self->replacements, RENEW_DOUBLINGS));
+        link_open_replacement (link, ++self->replacements);
     }
 }
 
@@ -254,25 +256,26 @@ bool health_check_tend (cw_client_t *client, link_t *link, uint64_t now_ms)
 {
     link_watch_t *self = &link->watch;
     if (node_health_is_unresponsive (&link->health)) {
-        if (!s_is_checked (client, link) && (client->homes || link < client->links + client->given))
+        if (!s_is_checked (client, link) &&
+            (client->routing || link < client->links + client->given))
             health_check_connect (link, now_ms);
     }
     health_check_take_handshake (client, link, now_ms);
     bool unresponsive = node_health_is_unresponsive (&link->health) && !s_is_checked (client, link);
     if (!s_is_stalled (client, link, unresponsive, now_ms)) {
         link_drop_replacement (link);
-        if (link_number (link) == 0) /* The next handshake gets some time. */
-            self->renew_ms = MAX (self->renew_ms, now_ms + HANDSHAKE_MS);
+        if (link_connection_id (link) == 0) /* The next handshake gets some time. */
+            self->next_replacement_ms = MAX (self->next_replacement_ms, now_ms + HANDSHAKE_MS);
         return unresponsive && link_pollfd (link).fd >= 0;
     }
-    bool may_send = link_number (link) != 0 && !(link_pollfd (link).events & POLLOUT);
-    if (may_send && self->verdict_ms == 0 && now_ms >= self->pinged_ms + AGAIN_MS) {
+    bool may_send = link_connection_id (link) != 0 && !(link_pollfd (link).events & POLLOUT);
+    if (may_send && self->ping_deadline_ms == 0 && now_ms >= self->pinged_ms + AGAIN_MS) {
         self->pinged_ms = now_ms;
         discovery_send (client, link, &link->ping, "ping", NULL);
         link->ping.pending = false;
     }
     /* A member also counts as unresponsive if it refuses `status`. */
-    if (link < client->links + client->given || self->unanswered_ms > 0)
+    if (link < client->links + client->given || self->ping_missed_ms > 0)
         s_tend_replacement (client, link, now_ms);
     health_check_take_handshake (client, link, now_ms);
     return true;

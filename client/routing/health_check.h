@@ -23,7 +23,7 @@ void health_check_take_silence (link_t *link, uint64_t now_ms);
 /*  Records any message. It may have arrived long ago, between two blocking calls. So it ends a
  *  silence only if no other client checks the node. */
 void health_check_take_message (cw_client_t *client, link_t *link, uint64_t now_ms);
-/*  Does the same if the link has finished a handshake since the last message. */
+/*  Counts a handshake as a message, if the link has finished one since the last message. */
 void health_check_take_handshake (cw_client_t *client, link_t *link, uint64_t now_ms);
 /*  Call it when no whole message is left. Part of a large reply may have come, before any pong. */
 void health_check_take_bytes (link_t *link, uint64_t now_ms);

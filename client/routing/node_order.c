@@ -50,12 +50,13 @@ bool node_order_is_local (const cw_client_t *client, size_t node)
 bool node_order_is_unused_spare (const cw_client_t *client, size_t node)
 {
     return node >= client->spares && node < 2 * client->spares &&
-           link_number (&client->links[node]) == 0;
+           link_connection_id (&client->links[node]) == 0;
 }
 
 uint64_t node_order_bit (node_choice_t choice, size_t link)
 {
-    size_t node = link < choice.links ? link % choice.nodes : choice.nodes + link - choice.links;
+    size_t node = link < choice.link_count ? link % choice.node_count
+                                           : choice.node_count + link - choice.link_count;
     return UINT64_C (1) << (node % 64);
 }
 
@@ -71,7 +72,7 @@ static bool s_is_candidate (const cw_client_t *client, node_choice_t choice, siz
                             uint64_t now_ms)
 {
     const link_t *link = &client->links[index];
-    if (index < choice.links)
+    if (index < choice.link_count)
         return true;
     if (!link->member.listed || link_state (link, now_ms) >= NODE_UNRESPONSIVE)
         return false;
@@ -96,7 +97,7 @@ static rank_t s_rank (const cw_client_t *client, node_choice_t choice, size_t in
     const link_t *link = &client->links[index], *first = &client->links[choice.first];
     bool leaves_slow = outlier_is_slow (&first->health.outlier, now_ms);
     return (rank_t){.asked = (choice.asked & node_order_bit (choice, index)) != 0,
-                    .tier = (uint8_t) s_tier (link, index >= choice.links, now_ms),
+                    .tier = (uint8_t) s_tier (link, index >= choice.link_count, now_ms),
                     .failing = node_health_is_backing_off (&link->health, now_ms),
                     .remote = s_is_remote (client, index),
                     .slow = outlier_is_slow (&link->health.outlier, now_ms) ||
@@ -104,16 +105,16 @@ static rank_t s_rank (const cw_client_t *client, node_choice_t choice, size_t in
                     .failed = leaves_slow && node_health_has_failed (&link->health),
                     .no_home = client->direct && link->home != client->traffic.requests,
                     .not_given = index >= client->given,
-                    .unconnected = !choice.connects && link_number (link) == 0};
+                    .unconnected = !choice.connects && link_connection_id (link) == 0};
 }
 
 size_t node_order_choose (const cw_client_t *client, node_choice_t choice, uint64_t now_ms)
 {
     static const rank_t perfect;
-    size_t chosen = choice.first %= choice.links;
+    size_t chosen = choice.first %= choice.link_count;
     rank_t best = s_rank (client, choice, chosen, now_ms);
-    for (size_t i = 1; i < MAX (choice.links, choice.members_end); i++) {
-        size_t index = i < choice.links ? (choice.first + i) % choice.links : i;
+    for (size_t i = 1; i < MAX (choice.link_count, choice.members_end); i++) {
+        size_t index = i < choice.link_count ? (choice.first + i) % choice.link_count : i;
         if (memcmp (&best, &perfect, sizeof best) == 0)
             break;
         if (!s_is_candidate (client, choice, index, now_ms))
@@ -131,9 +132,9 @@ bool node_order_has_other (const cw_client_t *client, node_choice_t choice, size
                            uint64_t now_ms)
 {
     uint64_t passed = choice.asked | node_order_bit (choice, link);
-    for (size_t i = 0; i < MAX (choice.links, choice.members_end); i++)
+    for (size_t i = 0; i < MAX (choice.link_count, choice.members_end); i++)
         if (!(passed & node_order_bit (choice, i)) && s_is_candidate (client, choice, i, now_ms) &&
-            s_tier (&client->links[i], i >= choice.links, now_ms) <= TIER_EJECTED &&
+            s_tier (&client->links[i], i >= choice.link_count, now_ms) <= TIER_EJECTED &&
             (choice.after_id == 0 || client->links[i].watch.answered_id > choice.after_id))
             return true;
     return false;

@@ -15,13 +15,13 @@
 struct link;
 
 typedef struct {
-    size_t links, nodes; /* Link i of the first `links` leads to node i % nodes. */
-    size_t members_end;  /* The learned members below this link may serve the request. */
-    size_t first;        /* Among equal links, the next one from here is chosen. */
-    uint64_t asked;      /* has the bit of each node that the call has tried */
-    uint64_t after_id;   /* Unless it is 0, another node must have answered a later request. */
-    bool connects;       /* A link without a connection is as good as one with it. */
-    bool spills;         /* The given nodes have refused the call. */
+    size_t link_count, node_count; /* Link i below `link_count` leads to node i % node_count. */
+    size_t members_end;            /* The learned members below this link may serve the request. */
+    size_t first;                  /* Among equal links, the next one from here is chosen. */
+    uint64_t asked;                /* has the bit of each node that the call has tried */
+    uint64_t after_id; /* Unless it is 0, another node must have answered a later request. */
+    bool connects;     /* A link without a connection is as good as one with it. */
+    bool spills;       /* The given nodes have refused, so learned members may serve. */
 } node_choice_t;
 
 /*  Returns the bit in `asked` of the link's node. Beyond 64 nodes, those with one bit count as

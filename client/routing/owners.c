@@ -35,12 +35,12 @@ void owners_learn (cw_client_t *client, size_t link, uint64_t now_ms)
     link_t *used = &client->links[link];
     if (++client->bulk_served < LEARN_AFTER_COUNT)
         return;
-    used->bundling = used->measured;
+    used->bundles_on = used->greeting_answered_on;
     if (!greeting_is_answered (used) || used->provisional)
         greeting_send (used);
     else if (used->cluster != 0 && s_needs_ring (client)) {
-        if (!client->homes)
-            client->homes = memory_new (1, sizeof *client->homes);
+        if (!client->routing)
+            client->routing = memory_new (1, sizeof *client->routing);
         direct_routing_ask (client, link, now_ms);
     }
 }
@@ -85,7 +85,7 @@ static size_t s_nearest (const routing_table_t *route, const uint16_t *owners, s
     return 0;
 }
 
-bool owners_gathers (const cw_client_t *client, const request_t *request)
+bool owners_prefers_first (const cw_client_t *client, const request_t *request)
 {
     return client->service && (request->decided || HAS (request, request, if_unchanged) ||
                                HAS (request, request, holder));
@@ -113,7 +113,7 @@ bool owners_has_rival (const cw_client_t *client, bytes_t key, uint64_t now_ms)
 size_t owners_choose (cw_client_t *client, const request_t *request, size_t given, size_t watched,
                       uint64_t now_ms)
 {
-    const direct_routing_t *homes = client->homes;
+    const direct_routing_t *homes = client->routing;
     const link_t *usual = &client->links[given];
     if (!homes || !HAS (request, request, key))
         return given;
@@ -123,19 +123,19 @@ size_t owners_choose (cw_client_t *client, const request_t *request, size_t give
                    usual->cluster != homes->route.cluster_id))
         return given;
     uint64_t name = fails ? 0 : usual->name;
-    bool gathers =
-        owners_gathers (client, request) && owners_has_rival (client, request->key, now_ms);
+    bool prefers_first_owner =
+        owners_prefers_first (client, request) && owners_has_rival (client, request->key, now_ms);
     if (!client->seeks_owners && !client->direct) {
-        if (!gathers)
+        if (!prefers_first_owner)
             return given;
         watched = client->given;
     }
     uint16_t nodes[LIMIT_N];
     size_t count = routing_table_homes (&homes->route, request->key, nodes);
-    for (size_t i = 0; i < count && !gathers; i++)
+    for (size_t i = 0; i < count && !prefers_first_owner; i++)
         if (homes->route.nodes[nodes[i]].name == name)
             return given;
-    size_t first = gathers ? 0 : s_nearest (&homes->route, nodes, count, usual->name);
+    size_t first = prefers_first_owner ? 0 : s_nearest (&homes->route, nodes, count, usual->name);
     for (size_t i = 0; i < count; i++) {
         size_t node = nodes[(first + i) % count], link = homes->route.nodes[node].link;
         if (homes->route.nodes[node].name == name)
@@ -151,9 +151,10 @@ size_t owners_choose (cw_client_t *client, const request_t *request, size_t give
 
 void owners_tend (cw_client_t *client, link_t *link, uint64_t now_ms)
 {
-    if (!link->zmtp || !client->homes)
+    if (!link->zmtp || !client->routing)
         return;
-    bool foreign = greeting_is_answered (link) && link->cluster != client->homes->route.cluster_id;
+    bool foreign =
+        greeting_is_answered (link) && link->cluster != client->routing->route.cluster_id;
     bool failed = link_pollfd (link).fd < 0 &&
                   (now_ms > link->opened_ms + CONNECT_MS || link_status (link).is_refused);
     if (foreign || failed)
@@ -202,7 +203,7 @@ static bool s_greet_all (cw_client_t *client, uint64_t now_ms)
 
 static void s_pick (cw_client_t *client, uint64_t now_ms)
 {
-    const direct_routing_t *homes = client->homes;
+    const direct_routing_t *homes = client->routing;
     client->usual.chosen = true;
     uint64_t best = 0;
     for (size_t i = 0; i < client->given; i++) {
@@ -224,8 +225,8 @@ static void s_return (cw_client_t *client, uint64_t now_ms)
     if (client->usual.away_ms == 0)
         client->usual.away_ms = now_ms;
     /* A node that was left, but has kept its connection, may still be slow or cut off. */
-    if (now_ms < client->usual.away_ms + OUTLIER_SLOW_MS && link_number (link) != 0 &&
-        link_number (link) == client->usual.number)
+    if (now_ms < client->usual.away_ms + OUTLIER_SLOW_MS && link_connection_id (link) != 0 &&
+        link_connection_id (link) == client->usual.connection_id)
         return;
     if (s_is_ready (client, client->usual.node, now_ms))
         client->current = client->usual.node;
@@ -233,7 +234,7 @@ static void s_return (cw_client_t *client, uint64_t now_ms)
 
 void owners_choose_usual (cw_client_t *client, uint64_t now_ms)
 {
-    const direct_routing_t *homes = client->homes;
+    const direct_routing_t *homes = client->routing;
     client->usual.replies++;
     if (client->given < 2 || !homes || homes->route.partitions == 0)
         return;
@@ -244,7 +245,7 @@ void owners_choose_usual (cw_client_t *client, uint64_t now_ms)
     } else if (client->current != client->usual.node && (client->gateway || client->health_table))
         s_return (client, now_ms);
     if (client->current == client->usual.node) {
-        client->usual.number = link_number (&client->links[client->current]);
+        client->usual.connection_id = link_connection_id (&client->links[client->current]);
         client->usual.away_ms = 0;
     }
 }
@@ -273,7 +274,7 @@ void owners_leave_usual (cw_client_t *client, uint64_t now_ms)
     for (size_t i = 1; i < client->given; i++) {
         size_t node = (client->current + i) % client->given;
         const link_t *link = &client->links[node];
-        if (link->backlog_rate > best_rate && link_number (link) != 0 &&
+        if (link->backlog_rate > best_rate && link_connection_id (link) != 0 &&
             node_order_is_local (client, node) && link_state (link, now_ms) <= NODE_SLOW) {
             best = node;
             best_rate = link->backlog_rate;

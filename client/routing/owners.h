@@ -25,15 +25,15 @@ struct link;
 void owners_learn (cw_client_t *client, size_t link, uint64_t now_ms);
 
 /*  Returns true if the request goes to its key's first owner, once that key has a rival. */
-bool owners_gathers (const cw_client_t *client, const request_t *request);
+bool owners_prefers_first (const cw_client_t *client, const request_t *request);
 
 /*  Notes that a conditional write of the key with this hash was answered `changed`. */
 void owners_note_rival (cw_client_t *client, uint64_t hash, uint64_t now_ms);
 
-/*  Likewise for a step of a turn. The client then learns the ring at once. */
+/*  Notes that the key has a step of a turn. The client then learns the ring at once. */
 void owners_note_turn (cw_client_t *client, bytes_t key, uint64_t now_ms);
 
-/*  Returns true if one of those two was noted lately. */
+/*  Returns true if owners_note_rival or owners_note_turn has noted the key lately. */
 bool owners_has_rival (const cw_client_t *client, bytes_t key, uint64_t now_ms);
 
 /*  Returns the link for a request that would otherwise take the link `given`. Only the first

@@ -83,7 +83,7 @@ static routing_node_t s_node (const ring_node_t *node)
 {
     routing_node_t self = {.name = routing_table_digest (node->name),
                            .zone = routing_table_digest (node->zone)};
-    self.whole = node->shard_of.size > 0 ? routing_table_digest (node->shard_of) : self.name;
+    self.unit = node->shard_of.size > 0 ? routing_table_digest (node->shard_of) : self.name;
     bool has_bad_key = HAS (ring_node, node, key) && certificate_decode (node->key, self.key);
     if (!has_bad_key && !endpoint_split (node->client, &(bytes_t){0}, &(uint16_t){0}))
         self.endpoint = memory_text (node->client.data, node->client.size);

@@ -13,9 +13,9 @@ typedef struct {
     char *endpoint;                      /* NULL: it announced no usable one */
     uint8_t key[LIMIT_PUBLIC_KEY_BYTES]; /* with CURVE; else zeros */
     uint64_t name, zone;                 /* their routing_table_digest */
-    uint64_t whole; /* likewise, of the node that it is a shard of, or else its own */
-    bool is_home;   /* of any partition */
-    size_t link;    /* for direct_routing.c: an index into the client's links; SIZE_MAX: none */
+    uint64_t unit; /* the digest of the node that it is a shard of, or else `name` */
+    bool is_home;  /* of any partition */
+    size_t link;   /* for direct_routing.c: an index into the client's links; SIZE_MAX: none */
 } routing_node_t;
 
 typedef struct {

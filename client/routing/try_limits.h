@@ -39,7 +39,7 @@ try_limits_t try_limits_of (uint32_t timeout_ms, try_kind_t kind, uint32_t bytes
 /*  Returns the time to allow for the upload of a large write. `queued_bytes` are its own, and those
  *  of the unanswered writes before it on the connection. */
 uint64_t try_limits_upload_ms (const try_limits_t *self, uint64_t pace, uint64_t queued_bytes);
-/*  Returns the pace after such a write was answered in `took_ms`. */
+/*  Returns the pace after a large write was answered in `took_ms`. */
 uint64_t try_limits_next_pace (uint64_t pace, uint64_t queued_bytes, uint64_t took_ms);
 
 #endif

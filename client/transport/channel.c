@@ -50,17 +50,17 @@ struct channel {
     int fd;                               /* -1: none */
     bool connecting;
     bool blocks; /* recv can wait, for RECEIVE_MS */
-    uint64_t number;
-    uint64_t again_ms; /* earliest time of the next attempt */
+    uint64_t connection_id;
+    uint64_t next_attempt_ms;
     uint64_t until_ms; /* deadline of the current attempt, or of the wait for a fresh lookup */
     uint64_t pause_ms;
     uint64_t try_ms;
     size_t next; /* the address to try, modulo `addresses` */
     channel_status_t status;
     uint8_t *in; /* received bytes: in[begin .. end) */
-    size_t room, begin, end;
-    buffer_t out; /* unsent bytes, from `gone` on */
-    size_t gone;
+    size_t capacity, begin, end;
+    buffer_t out; /* unsent bytes, from `out_offset` on */
+    size_t out_offset;
     bool corked; /* the kernel has not been offered `out` yet */
 };
 
@@ -90,7 +90,7 @@ static int s_find_address (channel_t *self, struct sockaddr_storage *address, ui
         self->until_ms = now_ms + TRY_MS;
     }
     self->status.has_name = true;
-    if (self->number == 0 && now_ms < self->until_ms &&
+    if (self->connection_id == 0 && now_ms < self->until_ms &&
         resolver_is_renewing (process_resolver (), self->host))
         return -1;
     self->addresses = resolver_find (process_resolver (), self->host, self->next, self->address);
@@ -160,9 +160,9 @@ void channel_close (channel_t *self, const char *why)
     close (self->fd);
     self->fd = -1;
     self->connecting = false;
-    self->begin = self->end = self->gone = 0;
+    self->begin = self->end = self->out_offset = 0;
     buffer_trim (&self->out);
-    self->again_ms = clock_now_ms () + self->pause_ms;
+    self->next_attempt_ms = clock_now_ms () + self->pause_ms;
     if (self->pause_ms < PAUSE_MS_MAX)
         self->pause_ms *= 2;
 }
@@ -174,9 +174,9 @@ void channel_reset_backoff (channel_t *self)
     self->status.failure = "";
 }
 
-uint64_t channel_number (const channel_t *self)
+uint64_t channel_connection_id (const channel_t *self)
 {
-    return self->fd >= 0 && !self->connecting ? self->number : 0;
+    return self->fd >= 0 && !self->connecting ? self->connection_id : 0;
 }
 
 channel_status_t channel_status (const channel_t *self)
@@ -213,7 +213,7 @@ static void s_next_address (channel_t *self, int error)
                                                                        : s_explain (error));
     self->status.is_refused = error == ECONNREFUSED && self->addresses == 1;
     if (++self->next % self->addresses != 0) {
-        self->again_ms = 0;
+        self->next_attempt_ms = 0;
         return;
     }
     if (self->status.has_name)
@@ -240,7 +240,7 @@ static void s_established (channel_t *self)
 static void s_connect (channel_t *self, uint64_t now_ms)
 {
     struct sockaddr_storage address;
-    self->again_ms = now_ms + self->pause_ms;
+    self->next_attempt_ms = now_ms + self->pause_ms;
     if (s_find_address (self, &address, now_ms) != 0) {
         self->status.failure =
             resolver_lacks_thread (process_resolver (), self->host) ? s_no_thread : s_unresolved;
@@ -263,7 +263,7 @@ static void s_connect (channel_t *self, uint64_t now_ms)
     s_set (fd, IPPROTO_TCP, TCP_KEEPINTVL, PROBE_S);
     s_set (fd, IPPROTO_TCP, TCP_KEEPCNT, PROBES);
     self->fd = fd;
-    self->number = process_next_number ();
+    self->connection_id = process_next_number ();
     self->status.is_refused = false;
     self->until_ms = now_ms + self->try_ms;
     self->connecting = connect (fd, (const struct sockaddr *) &address, sizeof address) != 0;
@@ -290,18 +290,18 @@ static void s_check_connected (channel_t *self, uint64_t now_ms)
 
 void channel_flush (channel_t *self)
 {
-    while (self->fd >= 0 && !self->connecting && self->gone < self->out.size) {
-        ssize_t sent =
-            send (self->fd, self->out.data + self->gone, self->out.size - self->gone, SEND_FLAGS);
+    while (self->fd >= 0 && !self->connecting && self->out_offset < self->out.size) {
+        ssize_t sent = send (self->fd, self->out.data + self->out_offset,
+                             self->out.size - self->out_offset, SEND_FLAGS);
         if (sent >= 0)
-            self->gone += (size_t) sent;
+            self->out_offset += (size_t) sent;
         else if (errno == EAGAIN)
             return;
         else if (errno != EINTR)
             channel_close (self, s_explain (errno));
     }
     if (self->out.size > 0) {
-        self->gone = 0;
+        self->out_offset = 0;
         buffer_trim (&self->out);
     }
 }
@@ -311,7 +311,7 @@ bool channel_open (channel_t *self)
     if (self->fd >= 0 && !self->connecting)
         return true;
     uint64_t now_ms = clock_now_ms ();
-    if (self->fd < 0 && now_ms >= self->again_ms)
+    if (self->fd < 0 && now_ms >= self->next_attempt_ms)
         s_connect (self, now_ms);
     if (self->fd >= 0 && self->connecting)
         s_check_connected (self, now_ms);
@@ -320,7 +320,7 @@ bool channel_open (channel_t *self)
 
 struct pollfd channel_pollfd (const channel_t *self)
 {
-    bool writes = self->connecting || (self->gone < self->out.size && !self->corked);
+    bool writes = self->connecting || (self->out_offset < self->out.size && !self->corked);
     return (struct pollfd){.fd = self->fd, .events = (short) (POLLIN | (writes ? POLLOUT : 0))};
 }
 
@@ -376,29 +376,30 @@ static void s_make_room (channel_t *self, size_t wanted)
 {
     if (self->begin == self->end) {
         self->begin = self->end = 0;
-        if (self->room > BUFFER_KEPT_BYTES && wanted <= ROOM_BYTES) { /* it held one large frame */
+        if (self->capacity > BUFFER_KEPT_BYTES &&
+            wanted <= ROOM_BYTES) { /* it held one large frame */
             free (self->in);
             self->in = NULL;
-            self->room = 0;
+            self->capacity = 0;
         }
     }
     if (wanted < ROOM_BYTES)
         wanted = ROOM_BYTES;
-    if (self->begin + wanted <= self->room)
+    if (self->begin + wanted <= self->capacity)
         return;
     if (self->begin > 0)
         memmove (self->in, self->in + self->begin, self->end - self->begin);
     self->end -= self->begin;
     self->begin = 0;
-    if (wanted > self->room)
-        self->in = memory_resize (self->in, self->room = wanted, 1);
+    if (wanted > self->capacity)
+        self->in = memory_resize (self->in, self->capacity = wanted, 1);
 }
 
 /*  Reads once. A signal ends a wait early. */
 static void s_receive (channel_t *self, size_t wanted, int flags)
 {
     s_make_room (self, wanted);
-    ssize_t got = recv (self->fd, self->in + self->end, self->room - self->end, flags);
+    ssize_t got = recv (self->fd, self->in + self->end, self->capacity - self->end, flags);
     if (got > 0)
         self->end += (size_t) got;
     else if (got == 0 || (errno != EAGAIN && errno != EINTR))
@@ -414,13 +415,14 @@ bytes_t channel_peek (channel_t *self, size_t wanted)
 
 void channel_wait (channel_t *self, uint64_t max_ms)
 {
-    bool idle = channel_number (self) != 0 && self->out.size == 0 && self->begin == self->end;
+    bool idle =
+        channel_connection_id (self) != 0 && self->out.size == 0 && self->begin == self->end;
     if (idle && self->blocks && max_ms >= 2 * (uint64_t) RECEIVE_MS) {
         s_receive (self, 1, 0);
         return;
     }
     uint64_t now_ms = clock_now_ms ();
-    uint64_t until_ms = self->fd < 0       ? self->again_ms
+    uint64_t until_ms = self->fd < 0       ? self->next_attempt_ms
                         : self->connecting ? self->until_ms
                                            : now_ms + max_ms;
     uint64_t wait_ms = until_ms > now_ms ? until_ms - now_ms : 0;
@@ -439,7 +441,7 @@ size_t channel_unsent (const channel_t *self)
     int queued = 0;
     if (self->fd < 0 || ioctl (self->fd, TIOCOUTQ, &queued) != 0)
         return 0;
-    return (size_t) queued + self->out.size - self->gone;
+    return (size_t) queued + self->out.size - self->out_offset;
 }
 
 size_t channel_unread (const channel_t *self)

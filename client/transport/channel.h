@@ -35,8 +35,8 @@ bool channel_is_confirmed (channel_t *self);
 
 /*  Advances connecting. Returns whether the channel is connected. */
 bool channel_open (channel_t *self);
-/*  A number that differs for each connection of the process; 0 while there is none. */
-uint64_t channel_number (const channel_t *self);
+/*  Returns a number that differs for each connection of the process; 0 while there is none. */
+uint64_t channel_connection_id (const channel_t *self);
 /*  Closes the connection. `why` must outlive the channel; channel_status returns it. The pause
  *  before reconnecting grows until channel_reset_backoff reports a working connection. */
 void channel_close (channel_t *self, const char *why);

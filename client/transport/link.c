@@ -111,9 +111,9 @@ struct pollfd link_pollfd (const link_t *self)
     return self->zmtp ? zmtp_pollfd (self->zmtp) : (struct pollfd){.fd = -1};
 }
 
-uint64_t link_number (const link_t *self)
+uint64_t link_connection_id (const link_t *self)
 {
-    return self->zmtp ? zmtp_number (self->zmtp) : 0;
+    return self->zmtp ? zmtp_connection_id (self->zmtp) : 0;
 }
 
 bool link_connected (link_t *self)
@@ -157,20 +157,20 @@ static void s_send_bundle (link_t *self)
 {
     if (self->requests.count == 0)
         return;
-    if (self->requests_number == link_number (self))
+    if (self->requests_on == link_connection_id (self))
         zmtp_send (self->zmtp, bundle_message (&self->requests));
     bundle_reset (&self->requests);
 }
 
 int link_submit (link_t *self, bytes_t request)
 {
-    uint64_t number = link_number (self);
-    bool joins = self->corked && number != 0 && self->bundling == number &&
+    uint64_t number = link_connection_id (self);
+    bool joins = self->corked && number != 0 && self->bundles_on == number &&
                  self->bundle_count > 1 && request.size <= LIMIT_BUNDLED_BYTES;
-    if (!joins || self->requests_number != number || self->requests.count >= self->bundle_count ||
+    if (!joins || self->requests_on != number || self->requests.count >= self->bundle_count ||
         self->requests.buffer.size + request.size > BUNDLE_BYTES)
         s_send_bundle (self);
-    self->requests_number = number;
+    self->requests_on = number;
     return joins && bundle_add (&self->requests, request) ? 0 : zmtp_send (self->zmtp, request);
 }
 
@@ -184,14 +184,15 @@ void link_cork (link_t *self, bool corked)
 
 int link_receive (link_t *self, bytes_t *reply)
 {
-    if (self->replies_offset >= self->replies.size || self->replies_number != link_number (self)) {
+    if (self->replies_offset >= self->replies.size ||
+        self->replies_on != link_connection_id (self)) {
         bytes_clear (&self->replies);
         int got = self->zmtp ? zmtp_receive (self->zmtp, reply) : 0;
         if (got <= 0 || !bundle_is_bundle (*reply))
             return got;
         self->replies = bytes_copy (reply->data, reply->size);
         self->replies_offset = 0;
-        self->replies_number = link_number (self);
+        self->replies_on = link_connection_id (self);
     }
     *reply = bundle_next (self->replies, &self->replies_offset);
     return reply->size > 0 ? 1 : -1;
@@ -202,14 +203,17 @@ int link_receive (link_t *self, bytes_t *reply)
  *  try. So an earlier, smaller offset stays, as far as this reply allows it. */
 void link_set_clock (link_t *self, uint64_t clock_ms, uint64_t sent_ms, uint64_t now_ms)
 {
-    uint64_t ahead_ms = clock_ms - sent_ms; /* modulo 2^64 if our clock is ahead */
-    if (self->timed == link_number (self) && (int64_t) (ahead_ms - self->ahead_ms) > 0)
-        ahead_ms -= MIN (ahead_ms - self->ahead_ms, now_ms - sent_ms);
-    self->timed = link_number (self);
-    self->ahead_ms = ahead_ms;
+    uint64_t clock_lead_ms = clock_ms - sent_ms; /* modulo 2^64 if our clock is ahead */
+    if (self->clock_known_on == link_connection_id (self) &&
+        (int64_t) (clock_lead_ms - self->clock_lead_ms) > 0)
+        clock_lead_ms -= MIN (clock_lead_ms - self->clock_lead_ms, now_ms - sent_ms);
+    self->clock_known_on = link_connection_id (self);
+    self->clock_lead_ms = clock_lead_ms;
 }
 
 uint64_t link_clock (const link_t *self, uint64_t time_ms)
 {
-    return self->timed != 0 && self->timed == link_number (self) ? time_ms + self->ahead_ms : 0;
+    return self->clock_known_on != 0 && self->clock_known_on == link_connection_id (self)
+               ? time_ms + self->clock_lead_ms
+               : 0;
 }

@@ -2,6 +2,8 @@
  *
  *  Unlike a REQ socket, a link allows several requests at a time. Each reply repeats its request's
  *  id, which separates late replies from the expected one.
+ *
+ *  A member whose name ends in `_on` has the id of the connection on which that fact holds.
  */
 #ifndef CARTWHEEL_LINK_H
 #define CARTWHEEL_LINK_H
@@ -20,8 +22,8 @@
 typedef struct {
     bool pending;
     uint64_t id;
-    bytes_t answer;  /* its reply, until that is taken; owned */
-    uint64_t number; /* of the connection that has carried it */
+    bytes_t answer;         /* its reply, until that is taken; owned */
+    uint64_t connection_id; /* on which it was sent */
     uint64_t sent_ms;
 } link_discovery_t;
 
@@ -35,20 +37,20 @@ typedef struct {
 
 /*  A link's state in health_check.c and try_queue.c. */
 typedef struct {
-    uint64_t number;        /* of the connection on which the node was last heard */
-    uint64_t heard_ms;      /* when that was */
-    uint64_t pinged_ms;     /* when the last ping was sent */
-    uint64_t verdict_ms;    /* The node must be heard by then; 0: no ping is awaited. */
-    uint64_t unanswered_ms; /* when that time last passed; 0: the node was heard since */
-    uint64_t answered_id;   /* the latest of this client's requests that it has answered */
-    uint64_t worked_ms;     /* when it last finished its oldest try, or a large message moved on */
-    uint64_t proven_ms;     /* when it last finished a probe */
-    size_t unsent, unread;  /* bytes: before the last ping, and of an incomplete reply */
+    uint64_t connection_id;    /* on which the node was last heard */
+    uint64_t heard_ms;         /* when the node was last heard */
+    uint64_t pinged_ms;        /* when the last ping was sent */
+    uint64_t ping_deadline_ms; /* The node must be heard by then; 0: no ping is awaited. */
+    uint64_t ping_missed_ms; /* when a ping last missed its deadline; 0: the node was heard since */
+    uint64_t answered_id;    /* the latest of this client's requests that the node has answered */
+    uint64_t progress_ms;    /* when the oldest try last ended, or a large message moved on */
+    uint64_t probe_finished_ms;   /* when the node last finished a probe (try_queue.h) */
+    size_t unsent, unread;        /* bytes: before the last ping, and of an incomplete reply */
     uint64_t peak_ms, peak_at_ms; /* the longest of recent pings, which halves with its age */
     uint64_t dialed_ms;           /* when a health check last began to connect */
-    uint64_t binds_ms;            /* Until then, a write in flight may still arrive and begin. */
-    uint64_t renew_ms;            /* when the next replacement may be opened */
-    unsigned renewals;            /* replacements since the node was last heard */
+    uint64_t pinned_until_ms;     /* Until then, a write in flight may still arrive and begin. */
+    uint64_t next_replacement_ms; /* when the next replacement may be opened */
+    unsigned replacements;        /* replacements since the node was last heard */
 } link_watch_t;
 
 typedef enum {
@@ -56,12 +58,12 @@ typedef enum {
     LINK_IN_CLUSTER,
     LINK_IN_NO_CLUSTER,
     LINK_UNTOLD, /* The node is too old to tell, or refuses all requests. */
-} link_belonging_t;
+} link_membership_t;
 
 /*  The cluster that a node has named, for cluster_check.c. */
 typedef struct {
-    uint64_t number; /* of the connection for which this holds */
-    link_belonging_t belonging;
+    uint64_t connection_id; /* on which the node has named it */
+    link_membership_t membership;
     uint64_t digest;                    /* the routing_table_digest of the cluster's id */
     char id[sizeof "0123456789abcdef"]; /* for messages */
     uint64_t refused;                   /* the connection on which a try was refused since */
@@ -69,8 +71,8 @@ typedef struct {
 
 /*  A node's last reply to `status`, for cluster_check.c. */
 typedef struct {
-    uint64_t number, asked_ms; /* of that request */
-    bool refused;              /* The node is overloaded, or does not know the token. */
+    uint64_t connection_id, asked_ms; /* of the request */
+    bool refused;                     /* The node is overloaded, or does not know the token. */
     char id[LIMIT_NAME_BYTES + 1], name[LIMIT_NAME_BYTES + 1]; /* of its cluster */
 } link_report_t;
 
@@ -82,28 +84,28 @@ typedef struct link {
     zmtp_t *zmtp;                /* NULL: it is closed */
     struct link *replacement;    /* for a silent connection (health_check.h); else NULL */
     node_health_t health;
-    uint64_t keyed;       /* number of the connection that last answered a request about a key */
-    uint64_t answered_us; /* when the last expected reply arrived */
+    uint64_t key_answered_on;            /* The node has answered a request about a key. */
+    uint64_t answered_us;                /* when the last expected reply arrived */
     link_discovery_t status, ring, ping; /* of failover.c, direct_routing.c, health_check.c */
     link_discovery_t probe;              /* of try_queue.c */
-    /* Bundles. Each `_number` names the connection that its bundle belongs to. */
+    /* Bundles: */
     bool corked;
-    uint64_t bundling; /* the connection on which owners.h has enabled bundles */
-    bundle_t requests; /* collected, but not sent yet */
-    uint64_t requests_number;
+    uint64_t bundles_on; /* owners.h has enabled bundles. */
+    bundle_t requests;   /* collected, but not sent yet */
+    uint64_t requests_on;
     bytes_t replies; /* the last bundle that arrived; it is read up to `replies_offset` */
     size_t replies_offset;
-    uint64_t replies_number;
+    uint64_t replies_on;
     /* The node's clock, from the replies on one connection: */
-    uint64_t timed;                    /* number of that connection; 0: no reply had a clock */
-    uint64_t ahead_ms;                 /* its lead over this machine's clock */
+    uint64_t clock_known_on;           /* 0: no reply had a clock */
+    uint64_t clock_lead_ms;            /* over this machine's clock */
     char region[LIMIT_NAME_BYTES + 1]; /* from its replies; empty: none, or not known */
     /* For greeting.c: */
-    uint64_t greeted;       /* number of the connection that carried the last greeting */
-    uint64_t greeted_ms;    /* when it was sent */
-    uint64_t measured;      /* number of the connection on which the node answered one */
-    uint64_t measured_ms;   /* when that one was sent */
-    uint64_t value_bytes;   /* its limit on values */
+    uint64_t greeting_sent_on;
+    uint64_t greeting_sent_ms;
+    uint64_t greeting_answered_on;
+    uint64_t answered_greeting_ms; /* when the last answered greeting was sent */
+    uint64_t value_bytes;          /* the node's limit on values */
     uint32_t bundle_count;  /* the node's max number of requests in a bundle; 0: no bundles */
     bool overrules, ranks;  /* A get may have the fields of these names. */
     bool provisional;       /* The node was starting or overloaded, so its answer lacks facts. */
@@ -111,12 +113,12 @@ typedef struct link {
     /* For direct_routing.c: */
     bool in_ring;          /* The routing table names this link. */
     uint64_t home;         /* number of the last call whose key has this node as a home */
-    uint64_t wanted_ms;    /* time of that call */
+    uint64_t wanted_ms;    /* when a call last had this node as a home */
     uint64_t opened_ms;    /* when the link was opened, or last chosen for a bulk request */
     uint64_t took_us[2];   /* moving mean of read and write latency; 0: unknown */
-    uint64_t took_ms[2];   /* when each was updated */
+    uint64_t took_ms[2];   /* when each mean was updated */
     uint64_t backlog_rate; /* replies a second, while owners_leave_usual had chosen this link */
-    uint64_t name_cluster; /* without discovery, that of the cluster behind its host name; or 0 */
+    uint64_t host_cluster; /* without discovery, the digest of the cluster at its host name */
     link_member_t member;
     link_named_t named;
     link_report_t report;
@@ -152,8 +154,8 @@ void link_replace (link_t *self);
 
 /*  The descriptor and events for the caller's own poll. Call link_connected after the poll. */
 struct pollfd link_pollfd (const link_t *self);
-/*  The current connection's number; 0 while there is none. */
-uint64_t link_number (const link_t *self);
+/*  Returns a number that differs for each connection, or 0 while there is none. */
+uint64_t link_connection_id (const link_t *self);
 /*  Whether a connection is up now. */
 bool link_connected (link_t *self);
 /*  Finds out whether the node has closed the connection while the link was idle. */
@@ -165,7 +167,7 @@ void link_give_id (request_t *request, uint64_t number, uint8_t wire[LINK_ID_BYT
 uint64_t link_read_id (bytes_t id);
 /*  Encodes a small request, and sends it without waiting. Returns -1 if there is no connection. */
 int link_ask (link_t *self, const request_t *request);
-/*  The same for an encoded one. A corked link bundles small ones, if the node accepts bundles. */
+/*  Sends an encoded request. A corked link bundles small ones, if the node accepts bundles. */
 int link_submit (link_t *self, bytes_t request);
 /*  Sends the collected bundle, and then corks or uncorks the connection (channel_cork). */
 void link_cork (link_t *self, bool corked);

@@ -16,7 +16,7 @@ typedef enum {
     NODE_UP,
     NODE_SLOW,         /* It is a latency outlier (outlier.h). */
     NODE_BACKING_OFF,  /* A try has failed. That holds for 0.5 s, and doubles up to 16 s. */
-    NODE_EJECTED,      /* Likewise, but the node is unlikely to serve any request meanwhile. */
+    NODE_EJECTED,      /* It backs off, and is unlikely to serve any request meanwhile. */
     NODE_UNRESPONSIVE, /* A ping or a connection had no answer, and nothing has come since. */
     NODE_FOREIGN,      /* Its connection has named another cluster, or none. */
 } node_state_t;
@@ -24,7 +24,7 @@ typedef enum {
 typedef enum {
     SEEN_SUCCESS, /* ends the backoff, its doubling and a silence */
     SEEN_FAILURE, /* begins a backoff, unless one lasts */
-    SEEN_STALL,   /* likewise, and ejects the node until the backoff ends */
+    SEEN_STALL,   /* counts as a failure, and ejects the node until the backoff ends */
     SEEN_SILENCE,
     SEEN_LIFE, /* ends a silence */
     SEEN_STRANGER,

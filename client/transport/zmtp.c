@@ -43,19 +43,19 @@ struct zmtp {
     channel_t *channel;
     bytes_t metadata;
     size_t frame_bytes; /* maximum size of a frame */
-    bool subscribes;    /* it is a SUB */
+    bool is_sub;
     const cw_certificate_t *own;
     uint8_t node[CW_KEY_BYTES];
     curve_t curve;
-    uint64_t number;                 /* of the connection that `phase` is about */
+    uint64_t connection_id;          /* of the connection that `phase` is about */
     phase_t phase;                   /* the next step of the handshake */
     uint64_t began_ms;               /* of the handshake; 0: it has ended */
     uint64_t looked_ms;              /* when it was last advanced */
     zmtp_stage_t reached;            /* by the handshake that `failure` is about */
-    bool cautious;                   /* The client waits for the node's greeting. */
+    bool awaits_greeting;            /* The client sends its own greeting only after the node's. */
     bool delimited;                  /* the first frame of a message has arrived */
-    bool odd;                        /* the current message has an unexpected shape */
-    bool told;                       /* the cause of this connection's failure is recorded */
+    bool malformed;                  /* the current message has an unexpected shape */
+    bool failure_recorded;           /* `failure` is about this connection. */
     bool denied;                     /* The last handshake ended with 400: an unknown token. */
     bool other_key;                  /* `failure` is a close in place of the WELCOME. */
     uint8_t topic[ZMTP_TOPIC_BYTES]; /* of the last message */
@@ -84,7 +84,7 @@ zmtp_t *zmtp_new_sub (const char *endpoint, const cw_certificate_t *own, const u
     if (self) {
         self->metadata = bytes_view (s_sub, sizeof s_sub - 1);
         self->frame_bytes = (size_t) 2 * LIMIT_EVENT_BYTES;
-        self->subscribes = true;
+        self->is_sub = true;
     }
     return self;
 }
@@ -122,7 +122,7 @@ zmtp_status_t zmtp_status (const zmtp_t *self)
     status.is_denied = self->denied && channel_pollfd (self->channel).fd < 0;
     status.meets_other_key = self->other_key && self->failure[0];
     status.failure = self->failure;
-    if (zmtp_number (self) != 0)
+    if (zmtp_connection_id (self) != 0)
         status.stage = ZMTP_ADMITTED;
     else if (s_is_waiting (self)) {
         status.stage = self->phase == GREETING ? ZMTP_CONNECTED : ZMTP_GREETED;
@@ -140,7 +140,7 @@ static void s_note_failure (zmtp_t *self, zmtp_stage_t reached, const char *why)
     self->other_key = false;
     self->reached = reached;
     snprintf (self->failure, sizeof self->failure, "%s", why);
-    self->told = true;
+    self->failure_recorded = true;
 }
 
 static void s_hang_up (zmtp_t *self, zmtp_stage_t reached, const char *why)
@@ -248,11 +248,11 @@ static void s_greet (zmtp_t *self, size_t from)
 /*  Starts the handshake on a new connection. */
 static void s_begin (zmtp_t *self)
 {
-    self->number = channel_number (self->channel);
+    self->connection_id = channel_connection_id (self->channel);
     self->phase = GREETING;
     self->began_ms = clock_now_ms ();
-    self->delimited = self->odd = self->told = self->denied = false;
-    if (self->cautious)
+    self->delimited = self->malformed = self->failure_recorded = self->denied = false;
+    if (self->awaits_greeting)
         channel_write (self->channel, bytes_view (s_version, sizeof s_version), (bytes_t){0});
     else
         s_greet (self, 0);
@@ -278,7 +278,7 @@ static bool s_greeted (zmtp_t *self)
                                     "(security/curve = no); connect without them"
                                   : "it greets, but wants a token in CARTWHEEL_TOKEN, or a "
                                     "certificate (security/curve = yes)");
-    if (self->cautious)
+    if (self->awaits_greeting)
         s_greet (self, VERSION_BYTES);
     return fits;
 }
@@ -307,7 +307,7 @@ static void s_refused (zmtp_t *self, bytes_t command)
  *  connection, because a client that guessed the id would receive this client's replies. */
 static bytes_t s_name (const zmtp_t *self, uint8_t metadata[sizeof s_dealer + ROUTING_ID_BYTES])
 {
-    if (self->subscribes)
+    if (self->is_sub)
         return self->metadata;
     memcpy (metadata, s_dealer, sizeof s_dealer);
     metadata[sizeof s_dealer - 1] = ROUTING_ID_BYTES;
@@ -336,7 +336,7 @@ static void s_handshake_command (zmtp_t *self, bytes_t command)
         self->phase = OPEN;
         self->failure[0] = 0;
         self->began_ms = 0;
-        self->cautious = false;
+        self->awaits_greeting = false;
         channel_reset_backoff (self->channel);
     } else
         s_hang_up (self, ZMTP_GREETED, NO_NODE);
@@ -345,7 +345,7 @@ static void s_handshake_command (zmtp_t *self, bytes_t command)
 /*  Advances the handshake. */
 static void s_advance_handshake (zmtp_t *self)
 {
-    if (self->number != channel_number (self->channel))
+    if (self->connection_id != channel_connection_id (self->channel))
         s_begin (self);
     self->looked_ms = clock_now_ms ();
     if (self->phase == GREETING && !s_greeted (self))
@@ -366,12 +366,12 @@ static void s_guess_cause (zmtp_t *self)
 {
     if (self->phase == GREETING) {
         s_note_failure (self, ZMTP_CONNECTED,
-                        self->cautious
+                        self->awaits_greeting
                             ? "it accepts the connection, but closes it without a greeting; this "
                               "is the port of another program, or of a proxy without a node"
                             : "it closed the connection at once; check whether it wants a token or "
                               "a certificate");
-        self->cautious = true;
+        self->awaits_greeting = true;
     } else if (!self->own)
         s_note_failure (
             self, ZMTP_GREETED,
@@ -391,9 +391,9 @@ static void s_guess_cause (zmtp_t *self)
 /*  Ends a handshake whose connection is gone. This layer knows a more precise cause. */
 static void s_conclude (zmtp_t *self)
 {
-    if (self->began_ms == 0 || channel_number (self->channel) != 0)
+    if (self->began_ms == 0 || channel_connection_id (self->channel) != 0)
         return;
-    if (!self->told)
+    if (!self->failure_recorded)
         s_guess_cause (self);
     self->began_ms = 0;
     channel_close (self->channel, "");
@@ -401,14 +401,14 @@ static void s_conclude (zmtp_t *self)
 
 bool zmtp_ready (zmtp_t *self)
 {
-    if (zmtp_number (self) != 0)
+    if (zmtp_connection_id (self) != 0)
         return true;
     s_conclude (self);
     if (!channel_open (self->channel))
         return false;
     s_advance_handshake (self);
     s_conclude (self);
-    return zmtp_number (self) != 0;
+    return zmtp_connection_id (self) != 0;
 }
 
 void zmtp_process (zmtp_t *self)
@@ -423,17 +423,17 @@ void zmtp_resume (zmtp_t *self)
     channel_flush (self->channel);
     size_t size = channel_peek (self->channel, 1).size;
     s_conclude (self);
-    if (size == 0 || zmtp_number (self) == 0)
+    if (size == 0 || zmtp_connection_id (self) == 0)
         return;
     struct pollfd item = {.fd = zmtp_pollfd (self).fd, .events = POLLRDHUP};
     if (poll (&item, 1, 0) > 0)
         channel_close (self->channel, "the node closed the connection");
 }
 
-uint64_t zmtp_number (const zmtp_t *self)
+uint64_t zmtp_connection_id (const zmtp_t *self)
 {
-    uint64_t number = channel_number (self->channel);
-    return self->phase == OPEN && number == self->number ? number : 0;
+    uint64_t number = channel_connection_id (self->channel);
+    return self->phase == OPEN && number == self->connection_id ? number : 0;
 }
 
 struct pollfd zmtp_pollfd (const zmtp_t *self)
@@ -445,7 +445,7 @@ struct pollfd zmtp_pollfd (const zmtp_t *self)
 
 int zmtp_send (zmtp_t *self, bytes_t body)
 {
-    return zmtp_number (self) != 0 ? s_send (self, 0, !self->subscribes, body) : -1;
+    return zmtp_connection_id (self) != 0 ? s_send (self, 0, !self->is_sub, body) : -1;
 }
 
 /*  In ZMTP 3.0, a subscription is a message that begins with the byte 1. */
@@ -474,7 +474,7 @@ static void s_command (zmtp_t *self, bytes_t command)
 /*  Handles the first of a message's two frames. Returns whether it is valid. */
 static bool s_take_first (zmtp_t *self, bytes_t frame)
 {
-    if (frame.size > (self->subscribes ? ZMTP_TOPIC_BYTES : 0))
+    if (frame.size > (self->is_sub ? ZMTP_TOPIC_BYTES : 0))
         return false;
     if (frame.size > 0)
         memcpy (self->topic, frame.data, frame.size);
@@ -490,7 +490,7 @@ bytes_t zmtp_topic (const zmtp_t *self)
 int zmtp_receive (zmtp_t *self, bytes_t *body)
 {
     uint8_t flags;
-    while (zmtp_number (self) != 0 && s_next_frame (self, &flags, body)) {
+    while (zmtp_connection_id (self) != 0 && s_next_frame (self, &flags, body)) {
         if (self->own && curve_unseal (&self->curve, *body, &flags, body) != 0) {
             s_hang_up (self, ZMTP_GREETED, "a frame was damaged on its way");
             return 0;
@@ -499,15 +499,15 @@ int zmtp_receive (zmtp_t *self, bytes_t *body)
             s_command (self, *body);
             continue;
         }
-        bool first = !self->delimited && !self->odd;
+        bool first = !self->delimited && !self->malformed;
         if (flags & MORE) {
-            self->odd |= !first || !s_take_first (self, *body);
+            self->malformed |= !first || !s_take_first (self, *body);
             self->delimited = true;
             continue;
         }
-        bool odd = self->odd || first;
-        self->delimited = self->odd = false;
-        return odd ? -1 : 1;
+        bool malformed = self->malformed || first;
+        self->delimited = self->malformed = false;
+        return malformed ? -1 : 1;
     }
     return 0;
 }

@@ -41,7 +41,7 @@ typedef struct {
  *  node's public key. Otherwise both are NULL. Returns NULL with EINVAL unless the endpoint is
  *  tcp://HOST:PORT. */
 zmtp_t *zmtp_new (const char *endpoint, const cw_certificate_t *own, const uint8_t *node);
-/*  The same as a SUB. Frames are twice LIMIT_EVENT_BYTES at most. */
+/*  Works like zmtp_new, but makes a SUB. Frames are twice LIMIT_EVENT_BYTES at most. */
 zmtp_t *zmtp_new_sub (const char *endpoint, const cw_certificate_t *own, const uint8_t *node);
 void zmtp_destroy (zmtp_t **self_p);
 /*  Borrows the connection, to wait, cork or ask. After channel_wait, call zmtp_receive next. */
@@ -51,15 +51,15 @@ channel_t *zmtp_channel (const zmtp_t *self);
 bool zmtp_ready (zmtp_t *self);
 /*  Flushes queued bytes, and reads. */
 void zmtp_process (zmtp_t *self);
-/*  The same while no reply is awaited. Detects a closed connection, also behind unread messages. */
+/*  Processes a connection that was idle. Detects a close, also behind unread messages. */
 void zmtp_resume (zmtp_t *self);
-/*  The current connection's number; 0 while there is none. */
-uint64_t zmtp_number (const zmtp_t *self);
+/*  Returns channel_connection_id, or 0 while messages cannot be sent. */
+uint64_t zmtp_connection_id (const zmtp_t *self);
 zmtp_status_t zmtp_status (const zmtp_t *self);
 /*  The descriptor and events for the caller's own poll. Call zmtp_process after the poll. */
 struct pollfd zmtp_pollfd (const zmtp_t *self);
 
-/*  -1: there is no connection. */
+/*  Sends a message. Returns -1 if there is no connection. */
 int zmtp_send (zmtp_t *self, bytes_t body);
 /*  As a SUB: subscribes to topics with this prefix, for the current connection only. */
 int zmtp_subscribe (zmtp_t *self, bytes_t topic);

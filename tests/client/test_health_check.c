@@ -15,11 +15,11 @@ static bool s_lacks_majority (const char *letters, size_t spares)
     routing_node_t nodes[LINKS_COUNT];
     link_t links[LINKS_COUNT] = {0};
     direct_routing_t homes = {.route = {.nodes = nodes, .nodes_count = count - spares}};
-    cw_client_t client = {.links = links, .spares = spares, .homes = &homes};
+    cw_client_t client = {.links = links, .spares = spares, .routing = &homes};
     for (size_t i = 0; i < count; i++) {
         links[i].digest = i + 1;
         nodes[i] =
-            (routing_node_t){.name = i + 1, .whole = (uint64_t) tolower (letters[i]), .link = i};
+            (routing_node_t){.name = i + 1, .unit = (uint64_t) tolower (letters[i]), .link = i};
         if (isupper (letters[i]))
             health_check_take_silence (&links[i], 1);
     }

@@ -71,10 +71,10 @@ static void s_play (json_t *row)
     for (size_t i = 0; i < choice.members_end; i++) {
         const char *words = json_string_value (json_array_get (nodes, i));
         s_describe (&self.links[i], words);
-        choice.links += !self.links[i].member.listed;
+        choice.link_count += !self.links[i].member.listed;
         choice.asked |= (uint64_t) (strstr (words, "asked") != NULL) << i;
     }
-    self.client.given = choice.nodes = choice.links;
+    self.client.given = choice.node_count = choice.link_count;
     cr_expect_eq (node_order_choose (&self.client, choice, NOW_MS), (size_t) chosen, "%s", name);
 }
 

@@ -90,7 +90,7 @@ static void s_begin (layout_t layout)
     s_region_init (&s_regions[1], layout.remote);
     s_client = cw_new (list, PATIENCE_MS);
     s_client->gateway = true;
-    s_client->homes = memory_new (1, sizeof *s_client->homes);
+    s_client->routing = memory_new (1, sizeof *s_client->routing);
     for (size_t i = 0; i < NODES; i++) {
         unsigned remote = layout.remote >> i & 1;
         atomic_store (&s_servers[i]->ring, &s_regions[remote].reply);
@@ -173,7 +173,8 @@ Test (usual_node, a_gateway_returns_to_a_node_that_has_restarted)
     s_client->current = 0;
     link_close (&s_client->links[1]);
     cr_assert_eq (link_open (&s_client->links[1]), 0);
-    s_client->usual.number = UINT64_MAX; /* A link that is opened anew counts from the start. */
+    s_client->usual.connection_id =
+        UINT64_MAX; /* A link that is opened anew counts from the start. */
     for (uint64_t end_ms = clock_now_ms () + PATIENCE_MS; s_client->current != 1;) {
         cr_assert_lt (clock_now_ms (), end_ms);
         link_connected (&s_client->links[1]);

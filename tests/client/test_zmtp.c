@@ -85,7 +85,7 @@ static int s_next (rig_t *self, bytes_t *body)
     for (uint64_t until_ms = clock_now_ms () + PATIENCE_MS;
          clock_now_ms () < until_ms && got == 0;) {
         got = zmtp_receive (self->zmtp, body);
-        if (got == 0 && zmtp_number (self->zmtp) == 0)
+        if (got == 0 && zmtp_connection_id (self->zmtp) == 0)
             return 0;
         if (got == 0)
             channel_wait (zmtp_channel (self->zmtp), 100);
@@ -192,7 +192,7 @@ Test (zmtp, a_frame_beyond_all_limits_ends_the_connection_and_takes_no_memory)
     static const char frame[] = "\x02\x7f\xff\xff\xff\xff\xff\xff\xff";
     s_say (&self, frame, sizeof frame - 1);
     cr_expect_eq (s_next (&self, &body), 0);
-    cr_expect_eq (zmtp_number (self.zmtp), 0);
+    cr_expect_eq (zmtp_connection_id (self.zmtp), 0);
     cr_expect_not_null (strstr (zmtp_status (self.zmtp).failure, "too large"));
     s_close (&self);
 }
@@ -224,10 +224,10 @@ Test (zmtp, a_connection_that_broke_is_made_anew_and_has_another_number)
     rig_t self;
     s_open (&self);
     s_greet (&self);
-    uint64_t first = zmtp_number (self.zmtp);
+    uint64_t first = zmtp_connection_id (self.zmtp);
     cr_expect_neq (first, 0);
     shutdown (self.peer, SHUT_RDWR);
-    while (zmtp_number (self.zmtp) != 0) {
+    while (zmtp_connection_id (self.zmtp) != 0) {
         channel_wait (zmtp_channel (self.zmtp), 100);
         zmtp_process (self.zmtp);
     }
@@ -238,7 +238,7 @@ Test (zmtp, a_connection_that_broke_is_made_anew_and_has_another_number)
     close (self.peer);
     self.peer = accept (self.listener, NULL, NULL);
     s_greet (&self);
-    cr_expect_neq (zmtp_number (self.zmtp), first);
+    cr_expect_neq (zmtp_connection_id (self.zmtp), first);
     s_close (&self);
 }
 

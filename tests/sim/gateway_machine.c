@@ -96,14 +96,15 @@ bool zmtp_ready (zmtp_t *self)
     return gateway_link_open (s_link (self));
 }
 
-uint64_t zmtp_number (const zmtp_t *self)
+uint64_t zmtp_connection_id (const zmtp_t *self)
 {
     return gateway_link_number (s_view (self));
 }
 
 zmtp_status_t zmtp_status (const zmtp_t *self)
 {
-    return (zmtp_status_t){.stage = zmtp_number (self) != 0 ? ZMTP_ADMITTED : ZMTP_UNCONNECTED,
+    return (zmtp_status_t){.stage =
+                               zmtp_connection_id (self) != 0 ? ZMTP_ADMITTED : ZMTP_UNCONNECTED,
                            .failure = "",
                            .is_refused = gateway_link_is_refused (s_view (self))};
 }
@@ -119,7 +120,7 @@ struct pollfd zmtp_pollfd (const zmtp_t *self)
 
 int zmtp_send (zmtp_t *self, bytes_t body)
 {
-    if (zmtp_number (self) == 0)
+    if (zmtp_connection_id (self) == 0)
         return -1;
     gateway_link_send (s_link (self), body);
     return 0;

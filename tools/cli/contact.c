@@ -47,7 +47,7 @@ void contact_ask (contact_t *self, const char *op, const request_t *request, uin
     answer_clear (&self->answer);
     cluster_check_expect (self->client, bytes_text (self->cluster_id));
     self->call = answer_prepare (&self->answer, op, request);
-    self->job = (dispatch_t){.timeout_ms = timeout_ms, .stays = true};
+    self->job = (dispatch_t){.timeout_ms = timeout_ms, .for_one_node = true};
     self->asked_us = clock_now_us ();
     self->busy = true;
     dispatcher_start (self->dispatcher, &self->job);

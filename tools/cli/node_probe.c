@@ -27,8 +27,8 @@ static bytes_t s_exchange_greetings (channel_t *channel, uint64_t *greeted)
 {
     if (!channel_open (channel))
         return (bytes_t){0};
-    if (*greeted != channel_number (channel)) {
-        *greeted = channel_number (channel);
+    if (*greeted != channel_connection_id (channel)) {
+        *greeted = channel_connection_id (channel);
         channel_write (channel, bytes_view (s_greeting, GREETING_BYTES), (bytes_t){0});
     }
     return channel_peek (channel, GREETING_BYTES);

@@ -165,7 +165,7 @@ void pipeline_start (pipeline_t *self, size_t number, const request_t *request)
     place->began_us = clock_now_us ();
     place->job.timeout_ms = self->patience_ms;
     place->job.pace = self->pace;
-    place->job.stays = self->stays;
+    place->job.for_one_node = self->stays;
     place->job.link = (uint32_t) (self->rotates ? s_next_link (self) : number / self->depth);
     if (self->gathered)
         self->gathered[self->gathered_count++] = number;

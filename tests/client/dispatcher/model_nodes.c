@@ -17,7 +17,7 @@ typedef struct packet {
 
 struct zmtp {
     node_t *node;
-    uint64_t number, again_ms, hang_up_ms;
+    uint64_t connection_id, again_ms, hang_up_ms;
     packet_t *replies; /* by time */
     bytes_t lent;
 };
@@ -61,7 +61,7 @@ static void s_close (zmtp_t *self)
 {
     while (self->replies)
         s_pop (self);
-    self->number = self->hang_up_ms = 0;
+    self->connection_id = self->hang_up_ms = 0;
     self->again_ms = model.now_ms + 10;
 }
 
@@ -77,16 +77,16 @@ void zmtp_destroy (zmtp_t **self_p)
 
 bool zmtp_ready (zmtp_t *self)
 {
-    if (self->number == 0 && !self->node->dead && model.now_ms >= self->again_ms)
-        self->number = process_next_number ();
-    return self->number != 0;
+    if (self->connection_id == 0 && !self->node->dead && model.now_ms >= self->again_ms)
+        self->connection_id = process_next_number ();
+    return self->connection_id != 0;
 }
 
 uint64_t model_event_ms (const zmtp_t *self)
 {
     if (!self)
         return UINT64_MAX;
-    if (self->number != 0 && self->node->dead)
+    if (self->connection_id != 0 && self->node->dead)
         return 0;
     return MIN (self->replies ? self->replies->at_ms : UINT64_MAX,
                 self->hang_up_ms ? self->hang_up_ms : UINT64_MAX);
@@ -237,9 +237,9 @@ static void s_serve_probe (zmtp_t *self, const request_t *request)
 int zmtp_send (zmtp_t *self, bytes_t body)
 {
     request_t request;
-    if (self->number != 0 && self->number <= model.last_forgotten)
+    if (self->connection_id != 0 && self->connection_id <= model.last_forgotten)
         return 0;
-    if (self->number == 0 || codec_decode (&request_schema, body, &request, NULL))
+    if (self->connection_id == 0 || codec_decode (&request_schema, body, &request, NULL))
         cr_assert_fail ("seed %" PRIu64 ": a request is malformed, or has no connection",
                         model.seed);
     if (model.discovers && request.key.size == 0 && !self->node->frozen)
@@ -254,19 +254,19 @@ int zmtp_send (zmtp_t *self, bytes_t body)
     return 0;
 }
 
-uint64_t zmtp_number (const zmtp_t *self)
+uint64_t zmtp_connection_id (const zmtp_t *self)
 {
-    return self->number;
+    return self->connection_id;
 }
 
 struct pollfd zmtp_pollfd (const zmtp_t *self)
 {
-    return (struct pollfd){.fd = self->number ? 3 : -1, .events = POLLIN};
+    return (struct pollfd){.fd = self->connection_id ? 3 : -1, .events = POLLIN};
 }
 
 zmtp_status_t zmtp_status (const zmtp_t *self)
 {
-    return (zmtp_status_t){.stage = self->number ? ZMTP_ADMITTED : ZMTP_UNCONNECTED,
+    return (zmtp_status_t){.stage = self->connection_id ? ZMTP_ADMITTED : ZMTP_UNCONNECTED,
                            .failure = self->node->dead ? "it is dead" : ""};
 }
 

@@ -33,7 +33,7 @@ static void s_begin (uint64_t seed, const char *endpoints, dispatcher_options_t 
     model.now_ms = 1000;
     rng_seed (&model.rng, seed);
     model.client = cw_new (endpoints, TIMEOUT_MS);
-    model.client->greets = true;
+    model.client->greets_before_write = true;
     model.client->id = 0;
     options.prepare = s_prepare;
     model.dispatcher = dispatcher_new (model.client, &options);
@@ -235,7 +235,7 @@ Test (dispatcher, overloaded_does_not_say_whether_a_majority_is_missing)
         task_t *put = s_start (0, CW_PUT);
         s_run (UINT64_MAX);
         cr_expect_eq (put->call.status, CW_UNKNOWN);
-        cr_expect_eq (put->job.late, firsts[i] == SWALLOWS);
+        cr_expect_eq (put->job.lacked_time, firsts[i] == SWALLOWS);
         s_end ();
     }
 }
@@ -325,7 +325,7 @@ Test (dispatcher, a_forgotten_connection_gives_way_to_a_new_one)
     for (size_t i = 0; i < 3; i++) {
         s_begin (0, "a", s_users[0]);
         s_time (CW_ADD);
-        model.last_forgotten = link_number (model.client->links);
+        model.last_forgotten = link_connection_id (model.client->links);
         uint64_t took_ms = s_time (ops[i]);
         /* The node may begin the first try of a put for as long as its `until` says. */
         cr_expect_eq (took_ms < 600, ops[i] != CW_PUT, "%" PRIu64 " ms", took_ms);
@@ -338,12 +338,12 @@ Test (dispatcher, no_new_connection_takes_a_leave_or_a_write_without_a_deadline)
 {
     for (int leaves = 0; leaves < 2; leaves++) {
         s_begin (0, "a", s_users[0]);
-        model.client->greets = false;
+        model.client->greets_before_write = false;
         model.op = leaves ? "leave" : NULL;
         link_t *link = model.client->links;
         cr_assert (link_connected (link));
         health_check_take_handshake (model.client, link, model.now_ms);
-        model.last_forgotten = link_number (link);
+        model.last_forgotten = link_connection_id (link);
         health_check_take_silence (link, model.now_ms);
         const task_t *task = s_start (0, leaves ? CW_GET : CW_PUT);
         s_run (UINT64_MAX);

@@ -49,14 +49,14 @@ bool stream_open (stream_t *self)
     zmtp_process (self->zmtp);
     if (!zmtp_ready (self->zmtp))
         return false;
-    if (self->connection_number == zmtp_number (self->zmtp))
+    if (self->connection_number == zmtp_connection_id (self->zmtp))
         return true;
-    self->connection_number = zmtp_number (self->zmtp);
+    self->connection_number = zmtp_connection_id (self->zmtp);
     if (self->topics_count == 0)
         zmtp_subscribe (self->zmtp, (bytes_t){0});
     for (size_t i = 0; i < self->topics_count; i++)
         zmtp_subscribe (self->zmtp, bytes_text (self->topics[i]));
-    return zmtp_number (self->zmtp) != 0;
+    return zmtp_connection_id (self->zmtp) != 0;
 }
 
 struct pollfd stream_pollfd (const stream_t *self)

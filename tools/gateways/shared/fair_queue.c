@@ -214,16 +214,16 @@ void fair_queue_take (fair_queue_t *self, const fair_entry_t *entry, const dispa
                                     .limit_ms = timeout_ms / LATE_SHARE,
                                     .flying = self->places[kind],
                                     .bytes = entry->bytes,
-                                    .write = job->write || job->gathers};
+                                    .write = job->write || job->prefers_first_owner};
     bool served = job->status == CW_OK || job->status == CW_NOT_FOUND;
-    bool needs_time = job->gathers || window_places (1, entry->bytes) > 1;
+    bool needs_time = job->prefers_first_owner || window_places (1, entry->bytes) > 1;
     double size = window->size;
     if (job->status == CW_OVERLOADED)
         window_take (window, WINDOW_REFUSAL, &sample);
     else if (served && kind == FLOW_LARGE_READS)
         window_take (window, WINDOW_DELAY, &sample);
     else if (now_ms > began_ms + sample.limit_ms &&
-             (job->status == CW_TIMEOUT || job->doubtful || (served && !needs_time)))
+             (job->status == CW_TIMEOUT || job->in_doubt || (served && !needs_time)))
         window_take (window, WINDOW_TIMEOUT, &sample);
     else if (served && (job->write || kind == FLOW_SMALL)) /* A read proves no room for a write. */
         window_take (window, WINDOW_SUCCESS, &sample);

@@ -174,8 +174,8 @@ static void s_answer (order_t *order, const char *text)
     data_request_t decoded;
     data_request_init (&decoded, &order->call);
     decoded.call.request = *order->request;
-    order->job.late = !strncmp (text, "late ", 5);
-    text += order->job.late ? 5 : 0;
+    order->job.lacked_time = !strncmp (text, "late ", 5);
+    text += order->job.lacked_time ? 5 : 0;
     order->job.answered = strncmp (text, "silent ", 7) != 0;
     order->job.stalled = !order->job.answered || !strncmp (text, "slow ", 5);
     text = order->job.stalled ? strchr (text, ' ') + 1 : text;

@@ -207,7 +207,7 @@ static bool s_second_try_may_help (const flight_t *self)
 /*  Returns true if a request has failed for lack of time, although its key has a majority. */
 static bool s_is_late (const flight_t *self)
 {
-    return self->order.job.late;
+    return self->order.job.lacked_time;
 }
 
 /*  Ends a first try whose request has failed. */
@@ -377,7 +377,7 @@ static void s_on_write_reply (order_t *order)
     cw_status_t status = order->call.status;
     bool decided = s_is_decided_write (self);
     assert (order->call.op != CW_GET && !TAILQ_EMPTY (&self->taken));
-    service->figures.resent += !decided && order->job.doubtful;
+    service->figures.resent += !decided && order->job.in_doubt;
     if (status == CW_OK) {
         last_write_remember (self, &order->decoded->reply.written);
         readers_first_note_write (self);
@@ -391,7 +391,7 @@ static void s_on_write_reply (order_t *order)
         self->request = fast_path_make_check (round);
         s_send (self, CW_GET, s_on_check_reply);
     } else if (missed)
-        s_repeat_with_read (self, order->job.doubtful);
+        s_repeat_with_read (self, order->job.in_doubt);
     else if (status == CW_OK)
         flight_land (self);
     else if (status == CW_OVERLOADED && !self->request.again)
