@@ -27,10 +27,8 @@ typedef struct cluster_monitor cluster_monitor_t;
  *  service's time-out. Otherwise those times are 2 s and 1 s. */
 typedef struct {
     bool needs_settings; /* of the cluster */
-    bool
-        /* Ask the members of the region in turn for their gateways. Set it only with
-         * `needs_readiness`. */
-        searches;
+    /* Ask the members of the region in turn for their gateways. It requires `needs_readiness`. */
+    bool searches;
     bool needs_majority; /* as in readiness_t */
     bool borrows;        /* The service has no credentials of its own. */
     /* These may change while the monitor runs. Of the report, only numbers may. */
