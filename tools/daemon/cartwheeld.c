@@ -49,14 +49,14 @@ typedef struct {
     const char *listen; /* NULL: not given */
     join_hosts_t join;
     config_draft_t draft;
-    bool environment; /* it has settings */
+    bool has_environment; /* The environment has settings. */
     bool verbose;
     bool service;
     bool check;
     bool salvage;
     bool lose_data;
-    const char *verify;                 /* a folder; NULL: none */
-    const char *save;                   /* a file for what the node's folder holds; NULL: none */
+    const char *verify_folder;          /* NULL: none */
+    const char *export_file;            /* for what the node's folder holds; NULL: none */
     char wildcard[ENDPOINT_TEXT_BYTES]; /* `listen`, if it was given as `*` */
 } arguments_t;
 
@@ -147,14 +147,15 @@ static bool s_take_join (join_hosts_t *hosts)
 static const char *s_conflict (const arguments_t *arguments)
 {
     bool hosts = arguments->listen || arguments->join.count > 0;
-    if (arguments->salvage && (arguments->check || arguments->verify || arguments->save))
+    if (arguments->salvage &&
+        (arguments->check || arguments->verify_folder || arguments->export_file))
         return "--salvage cannot be combined with --check, --export or --verify";
-    if (arguments->verify && arguments->file)
+    if (arguments->verify_folder && arguments->file)
         return "--verify cannot be combined with --config";
     if (hosts && arguments->file)
         return "--listen and --join cannot be combined with --config; write `listen` and "
                "cluster/seeds into the file";
-    if (hosts && (arguments->salvage || arguments->verify || arguments->save))
+    if (hosts && (arguments->salvage || arguments->verify_folder || arguments->export_file))
         return "--listen and --join cannot be combined with --export, --salvage or --verify";
     if (arguments->draft.all_addresses && !arguments->listen)
         return "--all-addresses requires --listen";
@@ -222,8 +223,8 @@ static int s_arguments (int argc, char **argv, arguments_t *arguments)
         case 'u': arguments->service = true; break;
         case 'b': arguments->verbose = true; break;
         case 'C': arguments->check = true; break;
-        case 'v': arguments->verify = optarg; break;
-        case 'e': arguments->save = optarg; break;
+        case 'v': arguments->verify_folder = optarg; break;
+        case 'e': arguments->export_file = optarg; break;
         case 'S': arguments->salvage = true; break;
         case 'L': arguments->lose_data = true; break;
         case 'h': s_help (); return EXIT_DONE;
@@ -241,8 +242,8 @@ static int s_arguments (int argc, char **argv, arguments_t *arguments)
     else if (!arguments->check && folder_pin_lacks_proc ()) {
         fputs ("cartwheeld: " FOLDER_PIN_NO_PROC "\n", stderr);
         return EXIT_SETTINGS;
-    } else if (arguments->verify)
-        return shard_folders_verify (arguments->verify) ? EXIT_DONE : EXIT_FAILED;
+    } else if (arguments->verify_folder)
+        return shard_folders_verify (arguments->verify_folder) ? EXIT_DONE : EXIT_FAILED;
     else
         return -1;
     return EXIT_USAGE;
@@ -274,7 +275,7 @@ static config_t *s_load (const arguments_t *arguments)
 static int s_configure (arguments_t *arguments, int signals, config_t **config, char *why)
 {
     config_draft_t *draft = &arguments->draft;
-    bool starts = !arguments->check && !arguments->save && !arguments->salvage;
+    bool starts = !arguments->check && !arguments->export_file && !arguments->salvage;
     bool hosts = arguments->listen || arguments->join.count > 0;
     if (arguments->file)
         config_draft_open (draft, arguments->file, NULL);
@@ -321,7 +322,7 @@ static int s_configure (arguments_t *arguments, int signals, config_t **config, 
 /*  Prints what would end a start, now that the file itself is right. */
 static int s_check (const arguments_t *arguments, const config_t *config)
 {
-    if (arguments->verbose || arguments->environment || !arguments->file)
+    if (arguments->verbose || arguments->has_environment || !arguments->file)
         config_draft_list (&arguments->draft, config);
     buffer_t faults;
     buffer_init (&faults, MISTAKES_BYTES);
@@ -510,7 +511,7 @@ static int s_perform (arguments_t *arguments)
 {
     char why[LIMIT_SENTENCE_BYTES] = "";
     config_t *config = NULL;
-    bool offline = !arguments->check && (arguments->save || arguments->salvage);
+    bool offline = !arguments->check && (arguments->export_file || arguments->salvage);
     int signals = offline || arguments->check ? -1 : s_block_signals ();
     bool prepared = offline || s_prepare_sockets (why);
     int status = prepared ? s_configure (arguments, signals, &config, why) : EXIT_FAILED;
@@ -518,8 +519,8 @@ static int s_perform (arguments_t *arguments)
         log_print ("cartwheeld: %s\n", why);
     if (status < 0 && offline) /* Both report a missing folder in their own words. */
         (void) node_pin_folder (config, false, why);
-    if (status < 0 && offline && arguments->save)
-        status = s_save (config, arguments->save);
+    if (status < 0 && offline && arguments->export_file)
+        status = s_save (config, arguments->export_file);
     else if (status < 0 && offline)
         status = shard_folders_salvage (config) ? EXIT_DONE : EXIT_FAILED;
     else if (status < 0)
@@ -538,7 +539,7 @@ int main (int argc, char **argv)
     if (shard_link_own () >= 0)
         return s_serve_shard (shard_link_own ());
     arguments_t arguments = {0};
-    arguments.environment = config_draft_environment (&arguments.draft, environ);
+    arguments.has_environment = config_draft_environment (&arguments.draft, environ);
     int status = s_has_secret (argc, argv) ? EXIT_USAGE : s_arguments (argc, argv, &arguments);
     if (status < 0)
         status = s_perform (&arguments);

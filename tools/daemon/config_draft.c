@@ -20,7 +20,7 @@
 void config_draft_open (config_draft_t *self, const char *file, const char *initial)
 {
     self->file = memory_string (file);
-    (void) stat (file, &self->read);
+    (void) stat (file, &self->file_stat);
     if (config_file_text (file, &self->text) == 0 || !initial ||
         (errno != ENOENT && errno != ENOTDIR))
         return;
@@ -51,7 +51,7 @@ void config_draft_watch_store (config_draft_t *self, const char *folder)
     if (folder_path (folder, CONTROL_FILE_NAME, path) != 0)
         return;
     self->control_file = memory_string (path);
-    (void) stat (path, &self->store);
+    (void) stat (path, &self->control_stat);
 }
 
 static bool s_is_replaced (const char *path, const struct stat *before, char *why)
@@ -73,8 +73,8 @@ static bool s_is_replaced (const char *path, const struct stat *before, char *wh
 
 bool config_draft_is_outdated (const config_draft_t *self, char *why)
 {
-    return s_is_replaced (self->file, &self->read, why) ||
-           (self->control_file && s_is_replaced (self->control_file, &self->store, why));
+    return s_is_replaced (self->file, &self->file_stat, why) ||
+           (self->control_file && s_is_replaced (self->control_file, &self->control_stat, why));
 }
 
 /* ---- overrides ---- */

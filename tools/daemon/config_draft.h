@@ -15,13 +15,14 @@
 
 typedef struct {
     char *file;
-    bytes_t text;       /* empty if the file cannot be read, which config_draft_load reports */
-    struct stat read;   /* of the file, when its text was read */
-    char *control_file; /* of the data folder's store, after config_draft_watch_store */
-    struct stat store;  /* of that file then; zeroed, like `read`, if there was none */
+    bytes_t text;          /* empty if the file cannot be read, which config_draft_load reports */
+    struct stat file_stat; /* of the file, when its text was read */
+    char *control_file;    /* of the data folder's store, after config_draft_watch_store */
+    /* of `control_file` at that call; zeroed, like `file_stat`, if there was none */
+    struct stat control_stat;
     bool fresh;         /* the file does not exist yet */
     bool changed;       /* the text was edited */
-    bool borrowed;      /* edits hold for this start only */
+    bool temporary;     /* Edits hold for this start only. */
     bool all_addresses; /* --all-addresses is given */
     bool secure;        /* --secure */
     /* As in config_source_t. The first `edits` repeat edits, so that errors name their option. */
@@ -42,22 +43,24 @@ bool config_draft_is_outdated (const config_draft_t *self, char *why);
 
 /*  Adds "section/name=value", above all earlier ones. If `origin` is NULL, it is --set. */
 void config_draft_override (config_draft_t *self, const char *text, const char *origin);
-/*  Likewise for each CARTWHEELD_SECTION_NAME. Returns whether there is one. */
+/*  Adds an override for each variable CARTWHEELD_SECTION_NAME. Returns whether there is one. */
 bool config_draft_environment (config_draft_t *self, char *const *variables);
 /*  The value from --set or the environment, or NULL. `origin` may be NULL. */
 const char *config_draft_given (const config_draft_t *self, const char *name, const char **origin);
-/*  Whether there is such a value, and the text lacks it. */
+/*  Whether --set or the environment gives the name a value that the text lacks. */
 bool config_draft_differs (const config_draft_t *self, const char *name);
 
 /*  The number of the text's line with that name, and its value; or 0 and "". */
 unsigned config_draft_get (const config_draft_t *self, const char *name,
                            char value[CONFIG_DRAFT_VALUE_BYTES]);
-/*  Writes that line, or deletes it if `value` is NULL. `origin` is an option, or NULL. */
+/*  Writes the line with this name, or deletes it if `value` is NULL. `origin` is an option, or
+ *  NULL. */
 void config_draft_set (config_draft_t *self, const char *name, const char *value,
                        const char *origin);
 /*  Sets w to a majority of n, and r to the least number for which r + w > n. */
 void config_draft_majorities (config_draft_t *self, unsigned n);
-/*  Whether the text has this line, with its newline; and adds it at the top. */
+/*  The first tells whether the text has this line, with its newline. The second adds it at the
+ *  top. */
 bool config_draft_has_comment (const config_draft_t *self, const char *line);
 void config_draft_comment (config_draft_t *self, const char *line);
 

@@ -91,7 +91,7 @@ int default_config_open (config_draft_t *draft, bool hosts, char *why)
         return -1;
     }
     config_draft_open (draft, file, s_text);
-    draft->borrowed = data != NULL;
+    draft->temporary = data != NULL;
     return 0;
 }
 
@@ -138,7 +138,7 @@ void default_config_remember (config_draft_t *draft, const config_t *config, boo
     if (differs && (draft->fresh || s_is_new (config)))
         s_keep (draft, permanent);
     else if (config_draft_differs (draft, "cluster/n"))
-        draft->borrowed = true; /* the file's r and w belong to its own n */
+        draft->temporary = true; /* the file's r and w belong to its own n */
     if (config->curve && (hosts || !listen_option_is_local (config)))
         s_keep (draft, curve);
     s_keep (draft, (const char *const[]){"security/secret", NULL});
@@ -150,7 +150,7 @@ int default_config_save (const config_draft_t *draft, const config_t *config, ch
     certificate_t own;
     secrets_t secrets;
     char path[PATH_BYTES];
-    if (draft->borrowed || !(draft->fresh || draft->changed))
+    if (draft->temporary || !(draft->fresh || draft->changed))
         return 0;
     if (default_config_in_use (config, why) || config_find_secrets (config, &secrets, why) != 0 ||
         (config->curve && !config->secured && certificate_files_own (config, &own, why) != 0))

@@ -51,8 +51,8 @@ typedef struct {
     bytes_t page[PAGE_KEYS]; /* keys of the database; owned */
     size_t count;
     bool damaged;      /* a record of the current key is unreadable */
-    uint64_t missing;  /* number of such keys */
-    const char *wrong; /* the error that ended the export, unless it is the store's */
+    uint64_t missing;  /* the number of keys with an unreadable record */
+    const char *error; /* that ended the export, unless it is the store's */
 } export_t;
 
 /* ---- a key's state ---- */
@@ -110,7 +110,7 @@ static int s_merge (export_t *self, bytes_t *state, bytes_t other)
         bytes_clear (state);
         *state = merged;
     } else
-        self->wrong = "a key's record is damaged";
+        self->error = "a key's record is damaged";
     bytes_clear (&other);
     return sound ? 0 : -1;
 }
@@ -119,15 +119,16 @@ static int s_merge (export_t *self, bytes_t *state, bytes_t other)
 static int s_gather (export_t *self, const part_t *part, const place_t *place, bytes_t *state,
                      source_t *first)
 {
-    for (uint8_t turn = 0; turn <= LIMIT_N; turn++) {
-        uint8_t data[RECORD_HINT_KEY_BYTES], slot = (uint8_t) (turn == 0 ? LIMIT_N : turn - 1u);
-        bytes_t key = turn == 0
+    for (uint8_t position = 0; position <= LIMIT_N; position++) {
+        uint8_t data[RECORD_HINT_KEY_BYTES],
+            slot = (uint8_t) (position == 0 ? LIMIT_N : position - 1u);
+        bytes_t key = position == 0
                           ? record_key (data, place->partition, place->hash, place->key)
                           : record_hint_key (data, place->partition, slot, place->hash, place->key);
         bytes_t read;
         bool found;
-        if (s_read (self, part->store, turn == 0 ? STORE_DATA : STORE_HINTS, key, &read, &found) !=
-                0 ||
+        if (s_read (self, part->store, position == 0 ? STORE_DATA : STORE_HINTS, key, &read,
+                    &found) != 0 ||
             s_merge (self, state, read) != 0)
             return -1;
         if (found && !first->part)
@@ -143,12 +144,12 @@ static int s_write (export_t *self, bytes_t key, bytes_t state)
     if (state.size == 0)
         return 0;
     if (object_decode (state, &object) != 0) {
-        self->wrong = "a key's record is damaged";
+        self->error = "a key's record is damaged";
         return -1;
     }
     int result = archive_add (&self->archive, key, &object);
     if (result != 0)
-        self->wrong = strerror (errno);
+        self->error = strerror (errno);
     object_clear (&object);
     return result;
 }
@@ -197,7 +198,7 @@ static int s_key (export_t *self, const part_t *part, store_database_t database,
     source_t first = {0};
     bytes_t state = {0};
     if (s_place (database, key, &place, &slot) != 0) {
-        self->wrong = "a record has an invalid key";
+        self->error = "a record has an invalid key";
         return -1;
     }
     int result = 0;
@@ -297,7 +298,7 @@ static int s_export (export_t *self, const config_t *config, FILE *file, char *s
     if (result != 0)
         snprintf (sentence, LIMIT_SENTENCE_BYTES, "the export failed: %s",
                   *error        ? error
-                  : self->wrong ? self->wrong
+                  : self->error ? self->error
                                 : strerror (errno));
     return result;
 }

@@ -20,7 +20,7 @@ typedef struct connection {
     pthread_t thread;              /* the I/O thread that reads the connection */
     size_t missing;                /* bytes of its current large message that are still to come */
     size_t received;               /* bytes of that message that were read */
-    size_t granted;                /* bytes that its turn may read above the budget; 0: no turn */
+    size_t granted; /* bytes that it may read above the budget since it was resumed; 0: none */
     uint64_t progress_us;
     bool paused;
 } connection_t;
@@ -164,7 +164,7 @@ static void s_close_stalled (void)
 
 /*  Returns true if a paused connection may resume. Partial messages alone may fill the budget, so
  *  resumed ones may exceed it by a quarter. Otherwise none could complete. */
-static bool s_has_room_for_turn (void)
+static bool s_has_room_to_resume (void)
 {
     size_t held = s_all.granted + s_all.complete;
     return held < s_all.budget / 4 || held + s_all.partial < s_all.budget;
@@ -180,7 +180,7 @@ int input_budget_resume (bool *waiting)
     connection_t *next = TAILQ_FIRST (&s_all.paused);
     while (next && !pthread_equal (next->thread, pthread_self ()))
         next = TAILQ_NEXT (next, link);
-    bool resumes = next && s_has_room_for_turn ();
+    bool resumes = next && s_has_room_to_resume ();
     if (resumes) {
         s_unlink (next);
         s_link (next, false);

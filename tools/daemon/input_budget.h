@@ -6,7 +6,7 @@
  *  libzmq reads the body of a large message with calls of recv that ask for all its missing bytes.
  *  tools/daemon/syscall_shim.c reports those calls here. The bytes count until the coordinator has
  *  taken the message. Above the budget, connections in the middle of a large message are paused.
- *  They get their turns in order, a few at a time. Small requests and peers never wait.
+ *  They are resumed in order, a few at a time. Small requests and peers never wait.
  *
  *  While connections are paused, one that stalls in the middle of a message is closed.
  *
@@ -32,7 +32,7 @@ void input_budget_close (int file);
 /*  Returns true if a recv of `size` bytes is part of a client's large message. Only then are the
  *  next two functions called. */
 bool input_budget_counts (int file, size_t size);
-/*  Returns true if that recv may be made now. Otherwise the connection is paused. */
+/*  Returns true if a recv that counts may be made now. Otherwise the connection is paused. */
 bool input_budget_admits (int file, size_t size);
 void input_budget_received (int file, size_t bytes);
 

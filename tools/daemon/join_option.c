@@ -214,7 +214,7 @@ static int s_configure (joiner_t *self, char *why)
             self->host_name, self->config->data);
         return -1;
     }
-    if (member && !self->draft->fresh && !self->draft->borrowed)
+    if (member && !self->draft->fresh && !self->draft->temporary)
         return s_take_seeds (self, why);
     if (s_place (self, why) != 0)
         return -1;
@@ -298,7 +298,7 @@ int join_option_apply (const join_option_t *option, config_draft_t *draft, const
     for (size_t i = 0; i < option->hosts->count; i++) {
         s_choose_host (&self, i);
         s_write_comment (&self, comment);
-        joined = joined || (!draft->borrowed && config->settings.seeds_count > 0 &&
+        joined = joined || (!draft->temporary && config->settings.seeds_count > 0 &&
                             config_draft_has_comment (draft, comment));
     }
     if (joined && control_file_exists (config->data))

@@ -25,7 +25,7 @@ static void s_undo (const shard_backup_t *self)
     }
     if (accepted)
         folder_delete_files (self->pin.path);
-    if (self->made && folder_pin_check (&self->pin, NULL) == FOLDER_IN_PLACE)
+    if (self->created_folder && folder_pin_check (&self->pin, NULL) == FOLDER_IN_PLACE)
         (void) rmdir (self->folder);
 }
 
@@ -95,7 +95,7 @@ static void s_ask (shard_backup_t *self, const shard_view_t *view, unsigned shar
     if (!begins)
         return;
     snprintf (self->folder, sizeof self->folder, "%s", folder);
-    self->made = *folder == '/' && mkdir (folder, FOLDER_MODE) == 0;
+    self->created_folder = *folder == '/' && mkdir (folder, FOLDER_MODE) == 0;
     (void) folder_pin_open (&self->pin, folder);
     self->waiting = view->needed | 1;
     self->layout = view->layout;

@@ -20,10 +20,10 @@ typedef struct {
 /*  It begins as {0}. */
 typedef struct {
     char folder[LIMIT_PATH_BYTES + 1];
-    folder_pin_t pin; /* of that folder; closed if it cannot be created */
-    bool made;        /* that folder was not there before */
-    uint64_t askers;  /* the shards that wait for the result; 0: no backup runs */
-    uint64_t waiting; /* those that have yet to copy; the lowest is doing it */
+    folder_pin_t pin;    /* of `folder`; closed if it cannot be created */
+    bool created_folder; /* `folder` was not there before. */
+    uint64_t askers;     /* the shards that wait for the result; 0: no backup runs */
+    uint64_t waiting;    /* the shards that have yet to copy; the lowest is doing it */
     uint64_t copied;
     uint64_t layout;
     uint64_t bytes;

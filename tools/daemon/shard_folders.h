@@ -27,8 +27,8 @@ bool shard_folders_is_unused (const char *data, unsigned shard);
 /*  Deletes the folder of a further shard that has ended for good. Its stores that were moved aside
  *  go to the node's folder. Returns 0, or -1 with a sentence. */
 int shard_folders_discard (const char *data, unsigned shard, char *why);
-/*  Likewise, but it first moves the present store aside. `name` (`size` bytes) gets the name of
- *  the subfolder of `data` that has the store then. */
+/*  Works like shard_folders_discard, but first moves the present store aside. `name` (`size`
+ *  bytes) gets the name of the subfolder of `data` that has the store then. */
 int shard_folders_set_aside (const char *data, unsigned shard, char *name, size_t size, char *why);
 
 #endif

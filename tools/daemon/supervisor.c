@@ -22,7 +22,7 @@
 #include "shard_folders.h"
 #include "shard_process.h"
 
-#define TURN_MS 250
+#define TICK_MS 250
 #define PAUSE_MIN_US 250000u
 #define PAUSE_MAX_US 16000000u
 #define STEADY_US 10000000u /* A shard that has run so long begins with the least pause again. */
@@ -30,12 +30,13 @@
 #define LOCK_PAUSE_MS 20
 
 typedef struct {
-    pid_t pid;       /* 0: it does not run */
-    bool serves;     /* This process has opened its store and its ports. */
-    bool reported;   /* It has sent `report`. */
-    bool discards;   /* It was told to end, and its folder goes then. */
-    bool tried;      /* A process of this shard has served, or has ended. */
-    bool was_member; /* One has reported that, so --lose-data is used up. */
+    pid_t pid;     /* 0: it does not run */
+    bool serves;   /* This process has opened its store and its ports. */
+    bool reported; /* It has sent `report`. */
+    bool discards; /* It was told to end, and its folder goes then. */
+    bool tried;    /* A process of this shard has served, or has ended. */
+    /* A process of this shard has reported that it is a member, so --lose-data is used up. */
+    bool was_member;
     uint64_t started_us;
     uint64_t due_us;      /* the earliest time of the next start */
     uint64_t pause_us;    /* before the last start */
@@ -381,7 +382,7 @@ static void s_heed (supervisor_t *self, int signals)
 }
 
 /*  Does what is due, and waits for news. Returns false when the node has ended. */
-static bool s_turn (supervisor_t *self, int signals)
+static bool s_tick (supervisor_t *self, int signals)
 {
     struct pollfd items[1 + LIMIT_SHARDS_COUNT] = {{.fd = signals, .events = POLLIN}};
     size_t count = 1;
@@ -395,7 +396,7 @@ static bool s_turn (supervisor_t *self, int signals)
         s_tell_systemd (self);
     else if (count == 1)
         return false;
-    poll (items, count, TURN_MS);
+    poll (items, count, TICK_MS);
     self->now_us = host_now_us ();
     s_heed (self, signals); /* first, because a signal to the whole group ends the shards too */
     for (unsigned i = 0; i < LIMIT_SHARDS_COUNT; i++)
@@ -462,7 +463,7 @@ int supervisor_run (const config_t *node, int signals, const char *own_file)
         s_check_room (self);
         s_log (self, LEVEL_NOTICE, "running %u shards; node/shards = %u", s_sharers (self),
                node->settings.shards);
-        while (s_turn (self, signals))
+        while (s_tick (self, signals))
             ;
         close (folder);
     }
