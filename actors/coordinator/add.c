@@ -18,7 +18,7 @@ step_t add_open (coordinator_t *self, operation_t *operation, const request_t *r
     ticket_t ticket;
     operation->needs |= CAPABILITY_TYPES;
     operation->add.amount =
-        HAS (request, request, amount) && !operation->write.several ? request->amount : 1;
+        HAS (request, request, amount) && !operation->write.has_changes ? request->amount : 1;
     self->statistics.adds += operation->add.amount != 0;
     if (!HAS (request, request, ticket) || operation->add.amount == 0)
         return STEP_CONTINUE;
@@ -88,7 +88,7 @@ void add_note (operation_t *operation, const attempt_state_t *home, mint_reply_t
     reply->counts = (count_list_t){0};
     bytes_clear (&operation->add.next_ticket);
     ticket_t ticket;
-    if (operation_is_minted (operation) && quorum_is_far (&operation->quorum, home->slot) &&
+    if (operation_is_minted (operation) && quorum_is_remote (&operation->quorum, home->slot) &&
         counter_ticket_open (reply->ticket, operation->hash, &ticket) == 0) {
         ticket.nonce++; /* void, so that the client's next add gets a home in this region */
         operation->add.next_ticket = counter_ticket_seal (&ticket);

@@ -59,7 +59,7 @@ step_t attempts_open (coordinator_t *self, operation_t *operation, effects_t *ef
     size_t able = quorum_available (quorum, self->ring, operation->strict);
     if (able >= operation->need)
         return STEP_CONTINUE;
-    if (operation->each && quorum->parts_count > 0)
+    if (operation->each_region && quorum->parts_count > 0)
         return reply_failure (
             self, operation, effects, STATUS_UNAVAILABLE,
             "a region has too few owners that are reachable and ready, and the request "
@@ -134,7 +134,7 @@ void attempts_expect (coordinator_t *self, operation_t *operation, uint64_t byte
     for (size_t i = 0; i < operation->quorum.count; i++) {
         attempt_state_t *attempt = &operation->quorum.items[i];
         bool answered =
-            attempt->result != RESULT_PENDING || attempt->behind || attempt->digest != 0;
+            attempt->result != RESULT_PENDING || attempt->ring_differs || attempt->digest != 0;
         if (attempt->asked && !answered)
             cross_region_note (self, operation, attempt, bytes);
     }
@@ -161,7 +161,7 @@ static void s_begin_try (coordinator_t *self, operation_t *operation, attempt_st
     if (!attempt->asked)
         attempt->asked_us = now_us; /* `took` counts from the first try */
     attempt->asked = true;
-    attempt->behind = false;
+    attempt->ring_differs = false;
     attempt->edition = operation->edition;
     attempt->tries++;
     attempt->late = attempt->late || peer_health_suspects (&self->peer_health, attempt->node);
@@ -174,7 +174,7 @@ void attempts_ask_through (coordinator_t *self, operation_t *operation, attempt_
                            const message_t *message, uint64_t relay)
 {
     s_begin_try (self, operation, attempt, message, self->stepped_us);
-    attempt->carrier = (uint8_t) message->type;
+    attempt->sent_type = (uint8_t) message->type;
     attempt->relay = relay;
     attempt->carried_us = self->stepped_us;
     attempt->flushing = attempt->withheld = false;
@@ -227,7 +227,7 @@ void attempts_release (const coordinator_t *self, operation_t *operation)
 void attempts_ask (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
                    message_t **message_p, uint64_t now_us, effects_t *effects)
 {
-    bool same = (attempt->carrier == (*message_p)->type || attempt->flushing) &&
+    bool same = (attempt->sent_type == (*message_p)->type || attempt->flushing) &&
                 attempt->edition == operation->edition;
     if (same && s_withhold (self, operation, attempt, effects)) {
         s_begin_try (self, operation, attempt, *message_p, now_us);
@@ -381,7 +381,8 @@ static uint64_t s_queued_us (coordinator_t *self, const operation_t *operation,
                              const attempt_state_t *attempt, effects_t *effects)
 {
     if (!operation_writes (operation) || operation_proposes (operation) || attempt->relay != 0 ||
-        attempt->late || attempt->carried_us == 0 || self->used > self->settings.in_flight_count)
+        attempt->late || attempt->carried_us == 0 ||
+        self->operations_count > self->settings.in_flight_count)
         return 0;
     uint64_t until_us = pings_show_busy (self, attempt->node, attempt->carried_us);
     if (until_us <= self->stepped_us)
@@ -408,7 +409,7 @@ bool attempts_time_out (coordinator_t *self, const operation_t *operation, attem
     if (!attempt->asked || attempt->result != RESULT_PENDING || now_us < attempt->due_us)
         return false;
     /* the node answered: its rows may have been lost on their way to gossip */
-    if (attempt->behind) {
+    if (attempt->ring_differs) {
         fence_renew (attempt);
         return false;
     }

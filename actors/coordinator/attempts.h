@@ -77,7 +77,7 @@ void attempts_suspect (const coordinator_t *self, uint64_t node, effects_t *effe
  *  attempt is then late, and the miss counts against its node (peer_health.h). */
 bool attempts_time_out (coordinator_t *self, const operation_t *operation, attempt_state_t *attempt,
                         uint64_t now_us, effects_t *effects);
-/*  The same for all attempts of an operation. */
+/*  Calls attempts_time_out for all attempts of an operation. */
 void attempts_note_overdue (coordinator_t *self, operation_t *operation, uint64_t now_us,
                             effects_t *effects);
 

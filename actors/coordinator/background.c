@@ -7,7 +7,7 @@
 #include "actors/coordinator/load/paths.h"
 #include "reply.h"
 
-#define TURN_US 1000000u
+#define TICK_US 1000000u
 #define NEWS_US 1500000u   /* after the first ring, until peers have told of their clients */
 #define MANY_HINTS 100u    /* a second: anti-entropy waits for such a delivery */
 #define SLICE_REPAIRS 256u /* a second */
@@ -16,7 +16,7 @@ void background_init (coordinator_t *self, uint64_t now_us)
 {
     throttle_init (&self->throttle);
     self->allowance.slices = self->throttle.slices;
-    self->background_us = now_us + TURN_US;
+    self->background_us = now_us + TICK_US;
 }
 
 static void s_tell (const coordinator_t *self, effects_t *effects)
@@ -27,8 +27,8 @@ static void s_tell (const coordinator_t *self, effects_t *effects)
         message->allowance = self->allowance;
         message->allowance.rate = settings_share (&self->settings, self->settings.repair_bytes);
         message->allowance.backlog = self->paths.backlog_ticks > 0;
-        message->allowance.yields = !self->allowance.anti_entropy_paused && self->delivers;
-        message->allowance.anti_entropy_paused |= self->delivers;
+        message->allowance.yields = !self->allowance.anti_entropy_paused && self->delivers_backlog;
+        message->allowance.anti_entropy_paused |= self->delivers_backlog;
         effects_send_here (effects, roles[i], &message);
     }
 }
@@ -80,7 +80,7 @@ static bool s_has_foreground (const coordinator_t *self, uint64_t now_us)
 {
     if (self->ring == NULL || now_us < self->joined_us + NEWS_US)
         return true;
-    return self->unanswered > 0 || !self->stats_since ||
+    return self->unanswered > 0 || !self->has_new_stats ||
            self->store_stats.served != self->last_stats.served;
 }
 
@@ -89,7 +89,7 @@ static void s_next_second (coordinator_t *self, bool rests, effects_t *effects)
 {
     self->exchanges = self->progress.exchanges;
     self->last_stats = self->store_stats;
-    self->stats_since = false;
+    self->has_new_stats = false;
     if (rests && self->store_stats.hints == 0)
         return;
     message_t *message = message_new (MESSAGE_store_stats); /* of no operation */
@@ -100,16 +100,16 @@ void background_tick (coordinator_t *self, uint64_t now_us, effects_t *effects)
 {
     if (now_us < self->background_us)
         return;
-    self->background_us += TURN_US;
+    self->background_us += TICK_US;
     if (self->background_us <= now_us) /* the machine slept */
-        self->background_us = now_us + TURN_US;
+        self->background_us = now_us + TICK_US;
     bool idle = s_idle (self), loaded = self->throttle.arrived >= THROTTLE_LOAD_REQUESTS;
     if (s_has_foreground (self, now_us))
         throttle_arrived (&self->throttle);
-    self->allowance.slices = throttle_turn (&self->throttle, idle);
+    self->allowance.slices = throttle_tick (&self->throttle, idle);
     self->allowance.withheld = loaded ? throttle_withheld (&self->throttle, idle) : 0;
     /* Anti-entropy would find the keys of the hints, and send them a second time. */
-    self->delivers =
+    self->delivers_backlog =
         self->allowance.slices < LIMIT_SLICES_COUNT &&
         self->store_stats.hints_delivered >= self->last_stats.hints_delivered + MANY_HINTS;
     s_next_second (self, idle && !loaded, effects);
@@ -129,8 +129,8 @@ void background_progress (coordinator_t *self, message_t *message)
 void background_store_stats (coordinator_t *self, const store_stats_reply_t *stats, uint64_t now_us)
 {
     self->store_stats = *stats;
-    self->stats_came_us = now_us;
-    self->stats_since = true;
+    self->store_stats_us = now_us;
+    self->has_new_stats = true;
     lag_follow_hints (self);
 }
 
@@ -139,17 +139,17 @@ void background_store_stats (coordinator_t *self, const store_stats_reply_t *sta
 bool background_take_repair (coordinator_t *self, uint64_t node, uint64_t now_us)
 {
     uint64_t max = SLICE_REPAIRS * (uint64_t) self->allowance.slices; /* a second */
-    uint64_t more = (now_us - self->repairs_us) * max / 1000000;
-    if (more >= max || self->repairs + more > max) {
-        self->repairs = max;
-        self->repairs_us = now_us;
+    uint64_t more = (now_us - self->repair_budget_us) * max / 1000000;
+    if (more >= max || self->repair_budget + more > max) {
+        self->repair_budget = max;
+        self->repair_budget_us = now_us;
     } else if (more > 0) {
-        self->repairs += more;
-        self->repairs_us += more * 1000000 / max;
+        self->repair_budget += more;
+        self->repair_budget_us += more * 1000000 / max;
     }
-    if (self->repairs == 0)
+    if (self->repair_budget == 0)
         return false;
-    self->repairs--;
+    self->repair_budget--;
     peer_entry_t *peer = peer_health_entry (&self->peer_health, node);
     if (peer != NULL)
         peer->repaired++;

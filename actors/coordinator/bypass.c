@@ -14,9 +14,9 @@ static uint64_t s_relay (const coordinator_t *self, const quorum_t *quorum)
     uint64_t relay = 0, latest_us = 0;
     for (size_t i = 0; i < quorum->count; i++) {
         const attempt_state_t *other = &quorum->items[i];
-        if (!(QUORUM_RESULT (other->result) & QUORUM_GOOD) || quorum_is_far (quorum, other->slot) ||
-            other->bypassed || other->node == ring_self (self->ring) ||
-            other->asked_us + other->took_us < latest_us)
+        if (!(QUORUM_RESULT (other->result) & QUORUM_GOOD) ||
+            quorum_is_remote (quorum, other->slot) || other->bypassed ||
+            other->node == ring_self (self->ring) || other->asked_us + other->took_us < latest_us)
             continue;
         relay = other->node;
         latest_us = other->asked_us + other->took_us;
@@ -88,7 +88,7 @@ static uint32_t s_expected (const quorum_t *quorum, uint32_t *untried)
             continue;
         if ((QUORUM_RESULT (owner->result) & QUORUM_GOOD) || timely || owner->bypass_us != 0)
             expected |= (uint32_t) 1 << i;
-        else if (!owner->bypassed && !quorum_is_far (quorum, owner->slot))
+        else if (!owner->bypassed && !quorum_is_remote (quorum, owner->slot))
             *untried |= (uint32_t) 1 << i;
     }
     return expected;

@@ -44,12 +44,12 @@ static quorum_rule_t s_rule (const coordinator_t *self, const operation_t *opera
 static informant_t *s_informant (catch_up_t *search, uint64_t node, bool again)
 {
     for (size_t i = 0; i < search->count; i++)
-        if (search->informants[i].node == node && search->informants[i].again == again)
+        if (search->informants[i].node == node && search->informants[i].reread == again)
             return &search->informants[i];
     search->informants =
         memory_grow (search->informants, search->count, sizeof *search->informants);
     search->informants[search->count] =
-        (informant_t){.node = node, .again = again, .result = RESULT_PENDING};
+        (informant_t){.node = node, .reread = again, .result = RESULT_PENDING};
     return &search->informants[search->count++];
 }
 
@@ -61,8 +61,8 @@ static bool s_wants_one_owner (const coordinator_t *self, const operation_t *ope
 {
     if (operation->paxos != NULL)
         return false;
-    if (operation->op == OP_GET && operation->given > 0)
-        return operation->given == 1;
+    if (operation->op == OP_GET && operation->given_quorum > 0)
+        return operation->given_quorum == 1;
     quorum_rule_t rule = quorum_rule (self->ring, &self->settings, operation->partition);
     return rule.r == 1 && rule.n > 2;
 }
@@ -79,7 +79,7 @@ void catch_up_note (const coordinator_t *self, operation_t *operation, uint8_t s
         return;
     search->behind |= 1u << slot;
     if (holders->count == LIMIT_HOLDERS_COUNT)
-        search->unlisted |= 1u << slot;
+        search->too_many_holders |= 1u << slot;
     else
         for (size_t i = 0; i < holders->count; i++)
             s_informant (search, holders->items[i].node, false)->holds |= 1u << slot;
@@ -95,10 +95,10 @@ bool catch_up_take (coordinator_t *self, operation_t *operation, const read_repl
     if (informant == NULL || informant->result != RESULT_PENDING || operation->answered)
         return false;
     operation_wake (operation, self->stepped_us);
-    bool starved = operation->starved;
+    bool starved = operation->out_of_room;
     bool usable = (QUORUM_RESULT (reply->result) & QUORUM_READ) &&
                   memory_budget_request (self, operation, reply->state.size);
-    operation->starved = starved; /* No request is refused for an informant. */
+    operation->out_of_room = starved; /* No request is refused for an informant. */
     informant->result = usable ? RESULT_FOUND : RESULT_REFUSED;
     if (!usable)
         return true;
@@ -107,7 +107,7 @@ bool catch_up_take (coordinator_t *self, operation_t *operation, const read_repl
         memory_budget_drop (self, operation, &search->found);
         memory_budget_keep (self, operation, &search->found, &merged);
     }
-    if (informant->owns) {
+    if (informant->is_owner) {
         search->current |= (unsigned) (reply->holders.count == 0) << informant->slot;
         search->read |= 1u << informant->slot;
         catch_up_note (self, operation, informant->slot, &reply->holders);
@@ -139,17 +139,17 @@ static void s_send (coordinator_t *self, const operation_t *operation, informant
     if (informant->asked_us == 0) {
         informant->asked_us = self->stepped_us;
         informant->request = operation_id_at (operation, ++self->generation);
-        informant->owns =
+        informant->is_owner =
             own >= 0 &&
             (informant->holds == 0 || s_row (self, operation, (unsigned) own)->phase == SLOT_READY);
-        informant->slot = (uint8_t) (informant->owns ? own : __builtin_ctz (informant->holds));
+        informant->slot = (uint8_t) (informant->is_owner ? own : __builtin_ctz (informant->holds));
     }
     informant->sent_us = self->stepped_us;
     message_t *message = message_new (MESSAGE_read);
     message->read = (read_t){.request = informant->request,
                              .slot = informant->slot,
-                             .hint = !informant->owns,
-                             .whole = informant->owns || own < 0,
+                             .hint = !informant->is_owner,
+                             .whole = informant->is_owner || own < 0,
                              .bulk = operation->op == OP_GET && operation->get.whole,
                              .key = bytes_copy (operation->key.data, operation->key.size)};
     attempts_send (self, informant->node, &message, effects);
@@ -222,9 +222,9 @@ static informant_state_t s_read_holders (coordinator_t *self, operation_t *opera
                                          effects_t *effects)
 {
     const catch_up_t *search = operation->catch_up;
-    if (search->unlisted >> slot & 1)
+    if (search->too_many_holders >> slot & 1)
         return s_both (INFORMANT_FAILED,
-                       s_read_remote (self, operation, operation->quorum.far, effects));
+                       s_read_remote (self, operation, operation->quorum.remote, effects));
     informant_state_t all = INFORMANT_ANSWERED;
     for (size_t i = 0; i < search->count; i++) {
         if (!(search->informants[i].holds >> slot & 1))
@@ -260,7 +260,7 @@ static bool s_may_miss (const coordinator_t *self, const operation_t *operation,
         int slot = ring_slot_of (self->ring, operation->partition, holder->node);
         silent += slot < 0 || !(unread >> slot & 1);
     }
-    return silent >= region->rule.w || (search->unlisted & heard) != 0;
+    return silent >= region->rule.w || (search->too_many_holders & heard) != 0;
 }
 
 typedef enum { SEARCH_COMPLETE, SEARCH_AWAITED, SEARCH_INCOMPLETE } search_state_t;

@@ -55,7 +55,7 @@
 /*  The states of the actor:
  *
  *  starting  `ring` is NULL. Requests that need it wait (waiting.h).
- *  outside   `ring` is NULL, and `outside` is set: the folder has no cluster. Requests for keys are
+ *  outside   `ring` is NULL, and `no_cluster` says that the folder has none. Requests for keys are
  *            refused, or wait if the node is about to enter one.
  *  serving   `ring` is set. Requests for keys are served while the node is a member.
  *  stopping  New requests for keys are refused. The actor is busy until each client has its reply.
@@ -132,13 +132,13 @@ static bool coordinator_busy (const void *core)
 /*  Puts the operation into a free place and sets its id. False if the table is full. */
 static bool s_insert (coordinator_t *self, operation_t *operation)
 {
-    assert (operation->id == 0 && self->used <= self->capacity);
+    assert (operation->id == 0 && self->operations_count <= self->capacity);
     bool internal = operation->client.size == 0; /* It may take one place beyond the limit. */
     size_t max =
         (size_t) self->settings.in_flight_count * LINGER_SHARE + self->forwarded + internal;
-    if (self->used >= max || self->used >= (1u << LIMIT_PLACE_BITS))
+    if (self->operations_count >= max || self->operations_count >= (1u << LIMIT_PLACE_BITS))
         return false;
-    if (self->used == self->capacity) {
+    if (self->operations_count == self->capacity) {
         size_t capacity = self->capacity ? self->capacity * 2 : 64;
         self->table = memory_resize (self->table, capacity, sizeof (operation_t *));
         memset (self->table + self->capacity, 0,
@@ -150,7 +150,7 @@ static bool s_insert (coordinator_t *self, operation_t *operation)
         self->free_hint = (self->free_hint + 1) % self->capacity;
     self->table[self->free_hint] = operation;
     operation->id = ++self->generation << LIMIT_PLACE_BITS | self->free_hint;
-    self->used++;
+    self->operations_count++;
     return true;
 }
 
@@ -168,7 +168,7 @@ static operation_t *s_find (const coordinator_t *self, uint64_t id)
 static void s_remove (coordinator_t *self, operation_t *operation)
 {
     size_t place = operation->id & ((1u << LIMIT_PLACE_BITS) - 1);
-    assert (self->used > 0 && place < self->capacity);
+    assert (self->operations_count > 0 && place < self->capacity);
     assert (self->table[place] == operation && operation->answered);
     lag_close (self, operation);
     if (operation->key.size > 0 && operation->op != OP_TURN)
@@ -176,7 +176,7 @@ static void s_remove (coordinator_t *self, operation_t *operation)
     memory_budget_close (self, operation);
     operation_destroy (&self->spares, &self->table[place]);
     self->free_hint = place;
-    self->used--;
+    self->operations_count--;
 }
 
 /*  Makes sure that the actor gets a tick at `due_us` or earlier. */

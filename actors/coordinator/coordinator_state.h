@@ -24,7 +24,7 @@
 /*  The rows that were last sent to gossip. */
 typedef struct {
     uint32_t partition;
-    uint64_t sum; /* of their versions */
+    uint64_t version_sum;
     uint64_t at_us;
 } passed_t;
 
@@ -42,7 +42,7 @@ typedef struct {
     path_report_t report;  /* the last report sent to gossip */
     uint64_t unflushed;    /* the field of that name in the last store_stats */
     unsigned disk_ticks;   /* since the store made progress, or had nothing to do */
-    unsigned cpu_ticks;    /* those of them in which the store wanted a CPU, and not the disk */
+    unsigned cpu_ticks;    /* the `disk_ticks` in which the store wanted a CPU, and not the disk */
     bool replica_answered; /* It has sent store_stats since the last tick. */
     bool (*is_runnable) (role_id_t role); /* as in setup_t */
     unsigned agreed_ticks;  /* how long the peers' reports have agreed with `report` */
@@ -61,44 +61,44 @@ struct coordinator {
     operation_t **table; /* by the low bits of an operation's id; NULL: free */
     size_t capacity;
     operation_spares_t spares;
-    size_t used;    /* operations in the table */
+    size_t operations_count; /* in the table */
     uint64_t bytes; /* that the operations in the table hold or are to hold (memory_budget.h) */
-    uint64_t memory_bytes; /* as in setup_t */
-    uint64_t usual_bytes;  /* the recent average size of a state */
-    size_t giants;         /* operations that hold far more than others; one at most */
-    size_t unanswered;     /* client requests without a reply */
-    size_t forwarded;      /* those of them that wait for another member's report (forward.h) */
-    size_t free_hint;      /* where to look for a free place first */
-    uint64_t generation;   /* the high bits of the next id */
-    uint64_t next_due_us;  /* the earliest due_us in the table, or earlier */
-    uint64_t write_hlc;    /* of the last write, under last-write-wins */
-    uint64_t lag_us;       /* the delay of the current tick */
-    uint64_t publish_us;   /* when the next `stats` event is due */
-    uint64_t wall_ms;      /* of the present step: this node's clock, ... */
-    uint64_t time_ms;      /* ... and the cluster's time */
-    unsigned wall_us;      /* microseconds within the current millisecond */
-    wall_clocks_t clocks;  /* of the peers */
-    uint64_t stepped_us;   /* the same on the steady clock */
+    uint64_t memory_bytes;  /* as in setup_t */
+    uint64_t usual_bytes;   /* the recent average size of a state */
+    size_t oversized_count; /* operations that hold far more than others; one at most */
+    size_t unanswered;      /* client requests without a reply */
+    size_t forwarded;       /* `unanswered` ones that await another member's report (forward.h) */
+    size_t free_hint;       /* where to look for a free place first */
+    uint64_t generation;    /* the high bits of the next id */
+    uint64_t next_due_us;   /* the earliest due_us in the table, or earlier */
+    uint64_t write_hlc;     /* of the last write, under last-write-wins */
+    uint64_t lag_us;        /* the delay of the current tick */
+    uint64_t publish_us;    /* when the next `stats` event is due */
+    uint64_t wall_ms;       /* this node's wall clock in the present step */
+    uint64_t time_ms;       /* the cluster's time in the present step */
+    unsigned wall_us;       /* microseconds within the current millisecond */
+    wall_clocks_t clocks;   /* of the peers */
+    uint64_t stepped_us;    /* the time of the present step on the steady clock */
     uint64_t started_us;
     uint64_t joined_us; /* the time of the first ring: soon after the start, or after joining */
     statistics_t statistics;
-    uint64_t turned_us; /* the last statistics_turn */
+    uint64_t interval_ended_us; /* the last statistics_end_interval */
     host_stats_t host;
     store_stats_reply_t store_stats; /* the replica's latest */
-    uint64_t stats_came_us;          /* when it came; 0: there is none */
-    store_stats_reply_t last_stats;  /* as they were at the last background tick */
-    bool stats_since;                /* a newer one has arrived since */
+    uint64_t store_stats_us;         /* when `store_stats` came; 0: there is none */
+    store_stats_reply_t last_stats;  /* `store_stats` at the last background tick */
+    bool has_new_stats;              /* `store_stats` is newer than `last_stats`. */
     bool stopping;
-    bool outside;                        /* gossip has said that the folder has no cluster, ... */
-    bool enters;                         /* ... and that the node may be in one soon */
-    char obstacle[LIMIT_SENTENCE_BYTES]; /* what keeps it out; may be empty */
-    bool guarded;                        /* clients have certificates */
+    bool no_cluster;    /* Gossip has said that the folder has no cluster. */
+    bool may_join_soon; /* Gossip has said that the node may be in a cluster soon. */
+    char obstacle[LIMIT_SENTENCE_BYTES]; /* what keeps the node out of a cluster; may be empty */
+    bool has_certificates;               /* Clients have them. */
     allowed_keys_t allowed_keys;         /* the accepted ones */
     access_t access;                     /* the secret and the tokens */
     uint64_t former_us; /* when a client last asked that the new secret will shut out */
     uint64_t *note_us;  /* for each of access.tokens: from when on gossip hears of its use again */
-    char second_cluster[LIMIT_SENTENCE_BYTES]; /* gossip's last overlap_report, ... */
-    uint64_t second_cluster_us;                /* ... which holds until this time */
+    char second_cluster[LIMIT_SENTENCE_BYTES]; /* gossip's last overlap_report */
+    uint64_t second_cluster_until_us;          /* when `second_cluster` expires */
     peer_health_t peer_health;
     admission_t admission;
     overload_t overload;
@@ -107,18 +107,18 @@ struct coordinator {
     uint64_t late_voter; /* the owner that was last late in a vote, or refused it */
     uint64_t vote_us;    /* about the longest time of the recent votes that wait for a flush */
     read_group_t reads;
-    uint64_t repairs;    /* that the budget of read repair has left */
-    uint64_t repairs_us; /* when that was */
-    passed_t passed;
-    uint64_t unsent_us;       /* of the last write in `allowance.unsent`, ... */
-    uint64_t unsent_first_us; /* ... and of the first in a row */
+    uint64_t repair_budget;    /* the read repairs that are still allowed */
+    uint64_t repair_budget_us; /* when `repair_budget` was computed */
+    passed_t passed_rows;
+    uint64_t unsent_us;       /* the time of the last write in `allowance.unsent` */
+    uint64_t unsent_first_us; /* the time of the first unsent write in a row */
     uint64_t sole;         /* `hints_sole` when the hints for this region were last all delivered */
     throttle_t throttle;   /* computes the slices of background work from client latency */
-    allowance_t allowance; /* that, and which work is paused */
-    bool delivers;         /* many hints, while clients wait */
+    allowance_t allowance; /* the throttle's slices, and which work is paused */
+    bool delivers_backlog; /* Handoff delivers many hints while clients wait. */
     uint64_t background_us;     /* the next background tick */
     repair_progress_t progress; /* the latest report of anti-entropy */
-    uint64_t exchanges;         /* its count at the last background tick */
+    uint64_t exchanges;         /* `progress.exchanges` at the last background tick */
     paths_t paths;
     peer_status_t own_samples; /* has only the FIELDS_SAMPLES of this member */
     ring_survey_t survey;

@@ -45,7 +45,7 @@ void cross_region_note (coordinator_t *self, const operation_t *operation, attem
     if (peer == NULL)
         return;
     bool crosses =
-        attempt->carrier == MESSAGE_replicate && ring_is_distant (self->ring, attempt->node);
+        attempt->sent_type == MESSAGE_replicate && ring_is_distant (self->ring, attempt->node);
     if (large)
         peer->link.large = operation->id;
     attempt->queued = peer->link.large != 0;
@@ -74,18 +74,18 @@ static bool s_is_spare (const coordinator_t *self, const operation_t *operation,
     const quorum_t *quorum = &operation->quorum;
     return attempt->result == RESULT_PENDING && !attempt->minting &&
            (operation->answered || !quorum_counts (quorum, attempt->slot) ||
-            (attempt->hint && quorum_is_far (quorum, attempt->slot))) &&
+            (attempt->hint && quorum_is_remote (quorum, attempt->slot))) &&
            ring_is_distant (self->ring, attempt->node);
 }
 
 static bool s_was_sent (const attempt_state_t *attempt)
 {
-    return attempt->asked && attempt->carrier == MESSAGE_replicate && !attempt->behind;
+    return attempt->asked && attempt->sent_type == MESSAGE_replicate && !attempt->ring_differs;
 }
 
 static bool s_needs_room (const coordinator_t *self)
 {
-    return self->stopping || self->giants > 0 || memory_budget_is_half_full (self);
+    return self->stopping || self->oversized_count > 0 || memory_budget_is_half_full (self);
 }
 
 bool cross_region_is_behind (const coordinator_t *self, const operation_t *operation,
@@ -107,7 +107,7 @@ bool cross_region_give_up (coordinator_t *self, operation_t *operation, uint64_t
         attempt_state_t *attempt = &operation->quorum.items[i];
         if (!s_is_spare (self, operation, attempt))
             continue;
-        bool remote = quorum_is_far (&operation->quorum, attempt->slot);
+        bool remote = quorum_is_remote (&operation->quorum, attempt->slot);
         bool vain =
             s_was_sent (attempt)
                 ? attempt->due_us == UINT64_MAX || attempt->status != STATUS_OK
@@ -188,11 +188,11 @@ unsigned cross_region_outbox (const coordinator_t *self, const operation_t *oper
                               unsigned results)
 {
     unsigned slots = 0;
-    for (size_t i = 0; operation->quorum.far != 0 && i < operation->quorum.count; i++) {
+    for (size_t i = 0; operation->quorum.remote != 0 && i < operation->quorum.count; i++) {
         const attempt_state_t *attempt = &operation->quorum.items[i];
         if (attempt->hint && attempt->node == ring_self (self->ring) &&
             (QUORUM_RESULT (attempt->result) & results))
             slots |= ring_outbox_slots (self->ring, operation->partition, attempt->slot);
     }
-    return slots & operation->quorum.far;
+    return slots & operation->quorum.remote;
 }

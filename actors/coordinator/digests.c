@@ -8,7 +8,8 @@ static bool s_awaits_source (const quorum_t *quorum)
 {
     for (const attempt_state_t *other = quorum->items; other < quorum->items + quorum->count;
          other++)
-        if (other->source && other->result == RESULT_PENDING && !other->late && !other->behind)
+        if (other->source && other->result == RESULT_PENDING && !other->late &&
+            !other->ring_differs)
             return true;
     return false;
 }
@@ -69,8 +70,8 @@ static attempt_state_t *s_choose_source (const coordinator_t *self, operation_t 
     operation->get.expects_kept = false;
     for (size_t i = 0; i < operation->quorum.count; i++) {
         attempt_state_t *own = &operation->quorum.items[i];
-        if (own->node == ring_self (self->ring) && own->partial && !own->late && !own->behind &&
-            own->result == RESULT_PENDING)
+        if (own->node == ring_self (self->ring) && own->partial && !own->late &&
+            !own->ring_differs && own->result == RESULT_PENDING)
             return own;
     }
     return differing;

@@ -52,7 +52,7 @@ static edit_list_t s_edits (const operation_t *operation, const request_t *reque
     change_t only = {.op = request->op, .field = request->field, .value = request->value};
     if (HAS (request, request, amount))
         GIVE (change, &only, amount, request->amount);
-    bool single = operation->asked == OP_PUT || operation->asked == OP_ADD;
+    bool single = operation->client_op == OP_PUT || operation->client_op == OP_ADD;
     change_list_t changes = single ? (change_list_t){&only, 1} : request->changes;
     edit_list_t edits = {memory_new (changes.count, sizeof (edit_t)), changes.count};
     for (size_t i = 0; i < changes.count; i++) {
@@ -112,7 +112,7 @@ step_t edits_take (coordinator_t *self, operation_t *operation, const request_t 
                    effects_t *effects)
 {
     changes_t changes = {.edits = s_edits (operation, request, self->time_ms),
-                         .ends = s_end (operation->asked, request, self->time_ms),
+                         .ends = s_end (operation->client_op, request, self->time_ms),
                          .keep_ttl = request->keep_ttl};
     const char *mistake = s_mistake (&changes, request, self->time_ms);
     if (mistake != NULL)
@@ -126,8 +126,8 @@ step_t edits_take (coordinator_t *self, operation_t *operation, const request_t 
         operation->needs = CAPABILITY_TYPES | CAPABILITY_CHANGES;
         if (changes.edits.count > LIMIT_OLDER_CHANGES_COUNT)
             operation->needs |= CAPABILITY_LARGE_KEYS;
-        operation->write.adds = changes_has (&changes, EDIT_ADD);
-        if (operation->write.adds && operation->paxos != NULL)
+        operation->write.has_increment = changes_has (&changes, EDIT_ADD);
+        if (operation->write.has_increment && operation->paxos != NULL)
             operation->needs |= CAPABILITY_DECIDED_ADDS;
         operation->write.lookup.required = changes.edits.count == 0 || changes.keep_ttl;
         operation->write.whole = changes.ends > 0 || changes_delete_key (&changes);

@@ -48,7 +48,7 @@ static void s_relay (coordinator_t *self, operation_t *operation, const attempt_
 {
     relay_list_t *relays = &message->replicate.relays;
     unsigned slots = ring_outbox_slots (self->ring, operation->partition, attempt->slot) &
-                     operation->quorum.far & ~(1u << attempt->slot);
+                     operation->quorum.remote & ~(1u << attempt->slot);
     for (uint8_t slot = 0; slots >> slot != 0; slot++) {
         attempt_state_t *other =
             slots >> slot & 1 ? s_relayed (self, &operation->quorum, attempt, slot) : NULL;
@@ -70,7 +70,7 @@ static void s_send (coordinator_t *self, operation_t *operation, attempt_state_t
         fanout_message (self, operation, attempt->slot, attempt->node, attempt->hint, now_us);
     if (operation->write.patch.size > 0)
         attempts_use_patch (self, attempt, operation->write.patch, &message->replicate);
-    if (!attempt->asked && !attempt->hint && operation->quorum.far != 0)
+    if (!attempt->asked && !attempt->hint && operation->quorum.remote != 0)
         s_relay (self, operation, attempt, message, now_us);
     attempts_ask (self, operation, attempt, &message, now_us, effects);
 }
@@ -90,7 +90,7 @@ static attempt_state_t *s_here (coordinator_t *self, operation_t *operation, uin
 static void s_cover (coordinator_t *self, operation_t *operation, uint8_t slot, uint64_t now_us,
                      effects_t *effects)
 {
-    if (quorum_is_far (&operation->quorum, slot) &&
+    if (quorum_is_remote (&operation->quorum, slot) &&
         (quorum_has (&operation->quorum, slot, QUORUM_PENDING) ||
          (cross_region_outbox (self, operation, ~0u) >> slot & 1)))
         return;
@@ -116,7 +116,7 @@ static bool s_is_needed (const coordinator_t *self, const operation_t *operation
     if (attempt->hint)
         return !quorum_has (quorum, attempt->slot, QUORUM_STORED);
     return !fence_is_stored (operation, attempt->slot) ||
-           (!operation->answered && !quorum_is_far (quorum, attempt->slot) &&
+           (!operation->answered && !quorum_is_remote (quorum, attempt->slot) &&
             quorum_place (quorum, attempt->slot, ring_self (self->ring)) < quorum->count);
 }
 
@@ -150,9 +150,9 @@ static bool s_is_twin (const operation_t *operation, field_index_t *ours, const 
                        const sibling_t *sibling)
 {
     if (!changes_made (sibling, operation->write.put_id) ||
-        (!operation->write.several && !bytes_equal (sibling->field, operation->field)))
+        (!operation->write.has_changes && !bytes_equal (sibling->field, operation->field)))
         return false;
-    if (operation->write.repeats.wanted && !sibling_is (sibling, KIND_EXPIRY))
+    if (operation->write.repeats.wants_witnesses && !sibling_is (sibling, KIND_EXPIRY))
         return false; /* The twin is removed together with its witness. */
     const sibling_t *held = object_find_twin (field_index_narrow (ours, sibling->field), sibling);
     int order = held != NULL ? context_compare_dots (sibling->dot, held->dot) : 0;
@@ -230,7 +230,7 @@ bool fanout_take (coordinator_t *self, operation_t *operation, const message_t *
     if (!stored && reply->status == STATUS_NOT_FOUND)
         return s_drop_patch (self, operation, attempt);
     /* A replica that was asked to mint may acknowledge a twin, or a state without the witnesses. */
-    bool minter = attempt->minting || operation->write.repeats.added;
+    bool minter = attempt->minting || operation->write.repeats.added_witnesses;
     if (stored && minter && reply->hash != hash_bytes (operation->write.state)) {
         attempt->carried_us = now_us; /* The right state may still be queued. */
         return false;
@@ -270,7 +270,8 @@ void fanout_end (coordinator_t *self, operation_t *operation, uint64_t now_us, e
             (failed && pings_show_loaded (self, operation, owner,
                                           overload_lasts (&self->overload, self->stepped_us))))
             continue;
-        kept |= ring_outbox_slots (self->ring, operation->partition, slot) & operation->quorum.far;
+        kept |=
+            ring_outbox_slots (self->ring, operation->partition, slot) & operation->quorum.remote;
         message_t *message =
             fanout_message (self, operation, slot, own, owner->node != own, now_us);
         attempts_send (self, own, &message, effects);

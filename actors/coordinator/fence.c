@@ -25,9 +25,9 @@ static uint64_t s_owner (const coordinator_t *self, const operation_t *operation
 static uint8_t s_need (const operation_t *operation, quorum_rule_t rule)
 {
     if (operation->paxos != NULL && rule.n > 0)
-        return (uint8_t) (vote_rule_majority (rule.n, operation->given) + rule.opening);
-    if (operation->given > 0)
-        return (uint8_t) operation->given;
+        return (uint8_t) (vote_rule_majority (rule.n, operation->given_quorum) + rule.opening);
+    if (operation->given_quorum > 0)
+        return (uint8_t) operation->given_quorum;
     if (!operation_writes (operation))
         return rule.r;
     return (uint8_t) (rule.w + (operation->strict ? rule.opening : 0));
@@ -41,13 +41,13 @@ static void s_add_closing (const coordinator_t *self, operation_t *operation)
     for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++) {
         const slot_t *row = ring_slot (self->ring, operation->partition, slot);
         bool awaited = row->owner != 0 && row->phase == SLOT_READY &&
-                       (operation->each || ring_reachable (self->ring, row->owner));
+                       (operation->each_region || ring_reachable (self->ring, row->owner));
         if (row_stage (row) != STAGE_CLOSING || !(awaited || operation->strict) ||
-            (!operation->each && row->region != ring_region (self->ring)) ||
+            (!operation->each_region && row->region != ring_region (self->ring)) ||
             quorum_rule_in (self->ring, &self->settings, row->partition, row->region).slots != 0 ||
             quorum->parts_count == LIMIT_N)
             continue;
-        quorum->far |= 1u << slot;
+        quorum->remote |= 1u << slot;
         quorum->ignored &= ~(1u << slot);
         quorum->parts[quorum->parts_count++] =
             (quorum_part_t){.slots = (uint16_t) (1u << slot), .need = 1};
@@ -61,8 +61,9 @@ static void s_add_closing (const coordinator_t *self, operation_t *operation)
 static uint8_t s_need_remote (const operation_t *operation, quorum_rule_t rule)
 {
     if (rule.n > 0)
-        return operation->given > rule.n && !operation->paxos ? rule.n : s_need (operation, rule);
-    bool promises = operation->strict || (operation->each && operation_writes (operation));
+        return operation->given_quorum > rule.n && !operation->paxos ? rule.n
+                                                                     : s_need (operation, rule);
+    bool promises = operation->strict || (operation->each_region && operation_writes (operation));
     return promises && operation->op != OP_INSPECT ? rule.opening : 0;
 }
 
@@ -72,14 +73,14 @@ static void s_add_parts (const coordinator_t *self, operation_t *operation, uint
 {
     quorum_t *quorum = &operation->quorum;
     quorum->parts[quorum->parts_count++] = (quorum_part_t){.slots = local, .need = operation->need};
-    for (unsigned left = quorum->far; left != 0 && quorum->parts_count < LIMIT_N;) {
+    for (unsigned left = quorum->remote; left != 0 && quorum->parts_count < LIMIT_N;) {
         uint32_t region =
             ring_slot (self->ring, operation->partition, (uint8_t) __builtin_ctz (left))->region;
         quorum_rule_t rule =
             quorum_rule_in (self->ring, &self->settings, operation->partition, region);
         uint8_t need = s_need_remote (operation, rule);
         left &= ~(unsigned) rule.slots;
-        if (need == 0 || (!operation->each && region != ring_region (self->ring)))
+        if (need == 0 || (!operation->each_region && region != ring_region (self->ring)))
             continue;
         quorum->ignored &= ~(unsigned) rule.slots;
         quorum->first |= rule.n == 0 ? rule.slots : 0u;
@@ -103,22 +104,23 @@ void fence_need (const coordinator_t *self, operation_t *operation)
     for (uint8_t slot = ring_identity (self->ring)->n; slot-- > 0;)
         serving |= (unsigned) row_serves (&rows[slot]) << slot;
     operation->need = s_need (operation, rule);
-    operation->extra = writes && !operation->strict && operation->given == 0 ? rule.opening : 0;
-    quorum->far = serving & ~(unsigned) rule.slots;
+    operation->extra =
+        writes && !operation->strict && operation->given_quorum == 0 ? rule.opening : 0;
+    quorum->remote = serving & ~(unsigned) rule.slots;
     quorum->ignored =
-        ~(writes || operation->each || operation->op == OP_INSPECT ? serving : rule.slots);
+        ~(writes || operation->each_region || operation->op == OP_INSPECT ? serving : rule.slots);
     quorum->by_machine =
         writes && quorum_rule_counts_machines (self->ring, operation->partition, rule.slots);
     quorum->parts_count = quorum->first = 0;
-    if (quorum->far != 0 || ring_has_regions (self->ring))
+    if (quorum->remote != 0 || ring_has_regions (self->ring))
         s_add_parts (self, operation, rule.slots);
     if (writes && operation->phase == PHASE_LOOKUP && rule.r < operation->write.lookup.need) {
         /* The remaining owners may be too few for the old quorum, so the lookup begins again. */
         operation->write.lookup.answers = 0;
         memset (operation->write.lookup.digests, 0, sizeof operation->write.lookup.digests);
-        operation->write.lookup.again_us = 0;
+        operation->write.lookup.retry_us = 0;
     }
-    if (writes && (operation->write.lookup.need < rule.r || operation->write.lookup.again_us == 0))
+    if (writes && (operation->write.lookup.need < rule.r || operation->write.lookup.retry_us == 0))
         operation->write.lookup.need = rule.r;
     operation->stages = ring_stages (self->ring, operation->partition);
 }
@@ -163,7 +165,7 @@ void fence_renew (attempt_state_t *attempt)
                                  .unit = attempt->unit,
                                  .hint = attempt->hint,
                                  .unready = attempt->unready,
-                                 .setbacks = attempt->setbacks,
+                                 .ring_mismatches = attempt->ring_mismatches,
                                  .mints = attempt->mints,
                                  .result = RESULT_PENDING,
                                  .due_us = UINT64_MAX};
@@ -178,11 +180,11 @@ static void s_pass_on (coordinator_t *self, const slot_list_t *rows, uint64_t no
     uint64_t sum = 0;
     for (size_t i = 0; i < rows->count; i++)
         sum += rows->items[i].version;
-    passed_t *last = &self->passed;
-    if (last->partition == rows->items[0].partition && last->sum == sum &&
+    passed_t *last = &self->passed_rows;
+    if (last->partition == rows->items[0].partition && last->version_sum == sum &&
         now_us - last->at_us < PASS_ON_US)
         return;
-    *last = (passed_t){.partition = rows->items[0].partition, .sum = sum, .at_us = now_us};
+    *last = (passed_t){.partition = rows->items[0].partition, .version_sum = sum, .at_us = now_us};
     message_t *message = message_new (MESSAGE_rows);
     slot_list_t *slots = &message->rows.slots;
     slots->items = memory_new (rows->count, sizeof *slots->items);
@@ -212,13 +214,14 @@ static bool s_examine (const coordinator_t *self, const operation_t *operation,
 /*  Repeats the attempt when gossip has had time to make the two rings equal. */
 static void s_ask_later (operation_t *operation, attempt_state_t *attempt, uint64_t now_us)
 {
-    unsigned shift = attempt->setbacks < SETBACKS_MAX ? attempt->setbacks : SETBACKS_MAX;
+    unsigned shift =
+        attempt->ring_mismatches < SETBACKS_MAX ? attempt->ring_mismatches : SETBACKS_MAX;
     attempt->result = RESULT_PENDING;
-    attempt->behind = true;
+    attempt->ring_differs = true;
     attempt->minting = false;
     attempt->late = false; /* it answers, so no fallback is needed */
     attempt->tries = 0;
-    attempt->setbacks++;
+    attempt->ring_mismatches++;
     attempt->due_us = now_us + ((uint64_t) BEHIND_US << shift);
     operation_wake (operation, attempt->due_us);
 }
@@ -233,7 +236,7 @@ bool fence_take_refusal (coordinator_t *self, operation_t *operation, attempt_st
     if (!newer && attempt->edition == operation->edition)
         return true; /* it refused an earlier message: nothing is known about the last one */
     if (!newer) {
-        attempt->setbacks = 0;
+        attempt->ring_mismatches = 0;
         fence_renew (attempt);
         return true;
     }
@@ -275,7 +278,7 @@ void fence_expire (coordinator_t *self, operation_t *operation, attempt_state_t 
     memory_budget_drop (self, operation, &operation->states[place]);
     if (operation->op == OP_KEYS)
         codec_clear (&scan_reply_schema, &operation->pages[place]);
-    attempt->setbacks = 0;
+    attempt->ring_mismatches = 0;
     fence_renew (attempt);
     /* `keys` and `inspect` answer with a place for each slot. Other ops keep the node that was
      * asked, for `explain`. */
@@ -311,7 +314,7 @@ bool fence_is_stored (const operation_t *operation, uint8_t slot)
 {
     const quorum_t *quorum = &operation->quorum;
     bool needs_owner = !operation->answered &&
-                       (operation->strict || quorum_is_far (quorum, slot)) &&
+                       (operation->strict || quorum_is_remote (quorum, slot)) &&
                        quorum_counts (quorum, slot);
     return quorum_has (quorum, slot, needs_owner ? QUORUM_RESULT (RESULT_STORED) : QUORUM_STORED);
 }
@@ -346,7 +349,7 @@ static void s_change (coordinator_t *self, operation_t *operation, attempt_state
     }
     /* The result of a mint is still to be learned. If another node has minted, this one gets that
      * state too. */
-    attempt->setbacks = 0;
+    attempt->ring_mismatches = 0;
     if (operation_is_minted (operation))
         attempt->due_us = UINT64_MAX;
     if (operation_is_minted (operation) && fence_is_elsewhere (self, operation, attempt))
@@ -391,8 +394,8 @@ void fence_follow (coordinator_t *self, operation_t *operation, uint64_t now_us)
             continue;
         if (changed >> attempt->slot & 1)
             s_change (self, operation, attempt);
-        else if (attempt->behind) {
-            attempt->setbacks = 0;
+        else if (attempt->ring_differs) {
+            attempt->ring_mismatches = 0;
             fence_renew (attempt);
         }
     }

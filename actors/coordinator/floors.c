@@ -86,10 +86,10 @@ uint64_t floors_written_expires (const operation_t *operation)
     if (key_ms > 0 && key_ms < UINT64_MAX)
         return key_ms;
     bool deletes = operation->op == OP_DELETE;
-    uint64_t made_ms = deletes          ? SEEN_NOTHING_ALIVE
-                       : write->several ? write->lasts_ms
-                                        : write->expires_ms;
-    bool whole = write->several
+    uint64_t made_ms = deletes              ? SEEN_NOTHING_ALIVE
+                       : write->has_changes ? write->lasts_ms
+                                            : write->expires_ms;
+    bool whole = write->has_changes
                      ? write->whole
                      : operation->field.size == 0 && (deletes || !operation->seen.has_fields);
     uint64_t left_ms = whole ? SEEN_NOTHING_ALIVE : operation->seen.expires;

@@ -97,7 +97,7 @@ static bool s_ask_fallback (coordinator_t *self, operation_t *operation, uint64_
         return false;
     for (uint8_t slot = 0; slot < LIMIT_N; slot++) {
         const attempt_state_t *owner = quorum_slot (&operation->quorum, slot);
-        if (owner == NULL || quorum_is_far (&operation->quorum, slot))
+        if (owner == NULL || quorum_is_remote (&operation->quorum, slot))
             continue; /* Only a slot of this region has fallbacks. */
         if (attempts_counts_on (self, owner) || !quorum_lacks (&operation->quorum, slot))
             continue; /* The slot has an answer, or one is likely. */
@@ -261,7 +261,7 @@ bool get_take (coordinator_t *self, operation_t *operation, message_t *message, 
     }
     catch_up_note (self, operation, attempt->slot, &reply->holders);
     attempt->status = (status_t) reply->status;
-    attempt->beyond = reply->beyond;
+    attempt->includes_hints = reply->beyond;
     attempt->digest = 0;
     if (attempt->result == RESULT_FOUND)
         s_keep_found (self, operation, attempt, message);
@@ -376,9 +376,9 @@ static void s_ask_all (coordinator_t *self, operation_t *operation, uint64_t now
     s_ask_again (self, operation, now_us, effects);
     quorum_t *quorum = &operation->quorum;
     bool misses_floor = operation->get.stale && operation->get.has_floor;
-    if (!misses_floor || quorum_outstanding (quorum) > 0 || quorum->far == 0)
+    if (!misses_floor || quorum_outstanding (quorum) > 0 || quorum->remote == 0)
         return;
-    quorum->ignored &= ~quorum->far;
+    quorum->ignored &= ~quorum->remote;
     fence_add_owners (self, operation);
     s_ask_owners (self, operation, now_us, effects);
 }
@@ -453,7 +453,7 @@ static bool s_agree (const operation_t *operation)
         const attempt_state_t *attempt = &operation->quorum.items[i];
         if ((QUORUM_RESULT (attempt->result) & QUORUM_READ) == 0)
             continue;
-        if ((attempt->beyond && !attempt->hint) ||
+        if ((attempt->includes_hints && !attempt->hint) ||
             (first != NULL && !bytes_equal (*first, operation->states[i])))
             return false;
         first = &operation->states[i];
@@ -469,7 +469,7 @@ static bool s_needs_repair (const operation_t *operation, size_t place, bytes_t 
     bool answered = attempt->result == RESULT_FOUND || attempt->result == RESULT_ABSENT;
     if (attempt->hint || !answered)
         return false;
-    return attempt->beyond || !bytes_equal (operation->states[place], merged);
+    return attempt->includes_hints || !bytes_equal (operation->states[place], merged);
 }
 
 void get_repair (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)

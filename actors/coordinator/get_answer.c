@@ -127,7 +127,7 @@ static bool s_give_selection (const coordinator_t *self, const operation_t *oper
         GIVE (get_reply, got, ends, ends_ms);
         GIVE (get_reply, got, ttl_ms, ends_ms - view.wall_ms);
     }
-    if (operation->asked == OP_TTL)
+    if (operation->client_op == OP_TTL)
         return ends_ms > view.wall_ms;
     if (view.times || operation->get.whole)
         GIVE (get_reply, got, now, view.wall_ms);

@@ -10,7 +10,8 @@
  *  state (kept_states.h). `stale` is as in the reply. */
 void get_answer_send (coordinator_t *self, operation_t *operation, const object_t *object,
                       kept_state_t *kept, bool stale, uint64_t now_us, effects_t *effects);
-/*  The same for a decided get. Its reply is stale only if `object` misses its floor. */
+/*  Works like get_answer_send, for a decided get. Its reply is stale only if `object` misses its
+ *  floor. */
 void get_answer (coordinator_t *self, operation_t *operation, const object_t *object,
                  uint64_t now_us, effects_t *effects);
 

@@ -16,7 +16,7 @@ bool home_is_awaited (const operation_t *operation)
 {
     for (size_t i = 0; i < operation->quorum.count; i++) {
         const attempt_state_t *home = &operation->quorum.items[i];
-        if (home->result == RESULT_PENDING && (home->minting || home->behind))
+        if (home->result == RESULT_PENDING && (home->minting || home->ring_differs))
             return true;
     }
     return false;
@@ -24,7 +24,7 @@ bool home_is_awaited (const operation_t *operation)
 
 bool home_minted_nothing (const operation_t *operation)
 {
-    bool possible = operation_is_minted (operation) || operation->write.doubtful;
+    bool possible = operation_is_minted (operation) || operation->write.in_doubt;
     for (size_t i = 0; i < operation->quorum.count; i++)
         possible = possible || operation->quorum.items[i].minting;
     return !possible || operation->phase == PHASE_TICKET;
@@ -32,13 +32,13 @@ bool home_minted_nothing (const operation_t *operation)
 
 bool home_is_in_doubt (const operation_t *operation)
 {
-    return operation->write.doubtful && operation->phase != PHASE_TICKET;
+    return operation->write.in_doubt && operation->phase != PHASE_TICKET;
 }
 
 void home_note_doubt (operation_t *operation)
 {
     assert (operation_writes (operation) && operation->paxos == NULL);
-    operation->write.doubtful = true;
+    operation->write.in_doubt = true;
 }
 
 void home_settle_doubt (operation_t *operation, const attempt_state_t *home)
@@ -48,15 +48,15 @@ void home_settle_doubt (operation_t *operation, const attempt_state_t *home)
         if (&operation->quorum.items[i] != home && operation->quorum.items[i].mints > 0)
             return;
     if (home->status == STATUS_NOT_FOUND) /* Any earlier try has gone with the key. */
-        operation->write.doubtful = false;
+        operation->write.in_doubt = false;
     else if (home->status == STATUS_CHANGED) /* A home refuses `replace` in all copies of a mint. */
-        operation->write.doubtful &= operation->write.repeats.again;
+        operation->write.in_doubt &= operation->write.repeats.may_have_twin;
 }
 
 void home_forget_mints (operation_t *operation)
 {
     assert (operation->phase == PHASE_TICKET);
-    operation->write.doubtful = false;
+    operation->write.in_doubt = false;
     for (size_t i = 0; i < operation->quorum.count; i++)
         operation->quorum.items[i].mints = 0;
 }
@@ -71,14 +71,14 @@ void home_describe (const operation_t *operation, mint_t *mint)
     codec_copy (&context_schema, &operation->write.context, &mint->context);
     mint->hlc = operation->write.hlc;
     mint->ends = operation->write.expires_ms;
-    mint->add = operation->op == OP_ADD || operation->write.adds;
+    mint->add = operation->op == OP_ADD || operation->write.has_increment;
     if (operation->op == OP_ADD) {
         mint->amount = operation->add.amount;
         mint->ticket = bytes_copy (operation->add.ticket.data, operation->add.ticket.size);
     }
     mint->field = bytes_copy (operation->field.data, operation->field.size);
     mint->fields = operation->seen.has_fields;
-    mint->several = operation->write.several;
+    mint->several = operation->write.has_changes;
     mint->over = operation->seen.is_void;
     mint->key_ends = operation->seen.lifetime.ends_ms;
     mint->key_since = operation->seen.lifetime.since;
@@ -117,7 +117,7 @@ bool home_ask_next (coordinator_t *self, operation_t *operation, uint64_t now_us
     bool waiting = operation->strict || operation->op == OP_ADD;
     for (size_t i = 0; i < quorum->count; i++) {
         attempt_state_t *home = &quorum->items[i];
-        bool remote = quorum_is_far (quorum, home->slot) && home->node != operation->add.home;
+        bool remote = quorum_is_remote (quorum, home->slot) && home->node != operation->add.home;
         if (home->hint || home->result != RESULT_PENDING || remote ||
             !add_may_ask (self, operation, home))
             continue;
@@ -125,10 +125,10 @@ bool home_ask_next (coordinator_t *self, operation_t *operation, uint64_t now_us
             home_ask (self, operation, home, now_us, effects);
             return true;
         }
-        waiting = waiting || home->behind || (home->minting && !home->late);
+        waiting = waiting || home->ring_differs || (home->minting && !home->late);
     }
     for (uint8_t slot = 0; slot < LIMIT_N && !waiting; slot++) {
-        if (quorum_slot (quorum, slot) == NULL || quorum_is_far (quorum, slot) ||
+        if (quorum_slot (quorum, slot) == NULL || quorum_is_remote (quorum, slot) ||
             !quorum_lacks (quorum, slot))
             continue;
         attempt_state_t *fallback = quorum_add_fallback (quorum, self->ring, slot);
@@ -146,7 +146,7 @@ void home_retry (coordinator_t *self, operation_t *operation, uint64_t now_us, e
     size_t count = quorum->count;
     for (size_t i = 0; i < count; i++) {
         attempt_state_t *home = &quorum->items[i];
-        if (home->behind)
+        if (home->ring_differs)
             attempts_time_out (self, operation, home, now_us, effects);
         bool down = home->minting && home->result == RESULT_DOWN && home->due_us != UINT64_MAX;
         if (down)
@@ -160,7 +160,7 @@ void home_retry (coordinator_t *self, operation_t *operation, uint64_t now_us, e
         else
             home_ask (self, operation, home, now_us, effects);
         /* If the repeat was withheld, a refusal still speaks for the only copy. */
-        operation->write.doubtful |= next || home->carried_us == now_us;
+        operation->write.in_doubt |= next || home->carried_us == now_us;
     }
     if ((!next && home_is_awaited (operation)) || home_ask_next (self, operation, now_us, effects))
         return;

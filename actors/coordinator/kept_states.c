@@ -88,7 +88,7 @@ static bool s_serves (const operation_t *operation)
     const get_part_t *get = &operation->get;
     return operation->op == OP_GET && operation->paxos == NULL && !get->whole &&
            get->shorten == 0 &&
-           (get->only || operation->field.size > 0 || operation->asked == OP_TTL);
+           (get->only || operation->field.size > 0 || operation->client_op == OP_TTL);
 }
 
 static kept_state_t *s_find (const kept_states_t *self, const operation_t *operation)

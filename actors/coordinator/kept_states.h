@@ -73,7 +73,8 @@ bytes_t kept_states_find (const kept_states_t *self, const operation_t *operatio
  *  The result is valid until the next call that changes the table. */
 kept_state_t *kept_states_use (kept_states_t *self, const operation_t *operation, uint64_t now_us);
 /*  Takes any other answers, with their merge and its decoded `object`. Keeps their state if that
- *  may pay. Likewise returns an indexed state with the versions of `object`, or NULL.
+ *  may pay. Like kept_states_use, it returns an indexed state with the versions of `object`, or
+ *  NULL.
  *
  *  A key is *busy* for a second after a get has found its kept state. Its new states are indexed at
  *  once. Its index also serves states that differ only in their ballots, as during a vote. */

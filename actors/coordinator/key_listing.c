@@ -67,7 +67,7 @@ step_t key_listing_begin (coordinator_t *self, operation_t *operation, uint64_t 
 {
     if (attempts_open (self, operation, effects).done)
         return STEP_DONE;
-    bool all = operation->each || operation->quorum.parts_count > 0;
+    bool all = operation->each_region || operation->quorum.parts_count > 0;
     s_ask (self, operation, all ? LIMIT_N : operation->need, now_us, effects);
     return STEP_CONTINUE;
 }
@@ -215,7 +215,7 @@ step_t key_listing_reply (coordinator_t *self, operation_t *operation, message_t
         return STEP_CONTINUE;
     if (!found && fence_take_refusal (self, operation, attempt, reply->status, &reply->rows, now_us,
                                       effects)) {
-        if (!attempt->behind)
+        if (!attempt->ring_differs)
             s_ask (self, operation, 1, now_us, effects);
         return STEP_CONTINUE;
     }

@@ -54,7 +54,7 @@ bool lookup_is_quorum (const operation_t *operation)
 bool lookup_finds_nothing_to_renew (const operation_t *operation)
 {
     object_t found;
-    if ((operation->asked != OP_EXPIRE && operation->asked != OP_PERSIST) ||
+    if ((operation->client_op != OP_EXPIRE && operation->client_op != OP_PERSIST) ||
         !lookup_is_quorum (operation) || object_decode (operation->write.lookup.found, &found) != 0)
         return false;
     bool vain = key_expiry_last (&found, NULL) <= operation->write.lookup.done_ms &&
@@ -99,7 +99,7 @@ static uint8_t s_choose (coordinator_t *self, operation_t *operation, uint64_t n
     for (size_t i = 0, count = 0; i < quorum->count; i++) {
         const attempt_state_t *owner = &quorum->items[i];
         if (owner->result != RESULT_PENDING || owner->hint || owner->unready ||
-            quorum_is_far (quorum, owner->slot))
+            quorum_is_remote (quorum, owner->slot))
             continue;
         if (count++ == 0)
             source = owner->slot;
@@ -116,18 +116,18 @@ bool lookup_advance (coordinator_t *self, operation_t *operation, uint64_t now_u
 {
     lookup_t *lookup = &operation->write.lookup;
     bool enough = lookup_is_quorum (operation), awaited = false;
-    bool late = lookup->again_us > 0 && 2 * now_us >= operation->began_us + operation->deadline_us;
-    bool first = lookup->again_us == 0;
+    bool late = lookup->retry_us > 0 && 2 * now_us >= operation->began_us + operation->deadline_us;
+    bool first = lookup->retry_us == 0;
     uint8_t source = first ? s_choose (self, operation, now_us) : 0;
     bool asked = false;
     for (uint8_t slot = 0; slot < ring_identity (self->ring)->n && !enough; slot++) {
         const slot_t *row = ring_slot (self->ring, operation->partition, slot);
         if ((lookup->answers >> slot) & 1 || !row_serves (row) ||
-            quorum_is_far (&operation->quorum, slot) || row->phase != SLOT_READY ||
+            quorum_is_remote (&operation->quorum, slot) || row->phase != SLOT_READY ||
             !ring_reachable (self->ring, row->owner))
             continue;
         awaited = true;
-        uint64_t due_us = lookup->spared >> slot & 1 ? lookup->hedge_us : lookup->again_us;
+        uint64_t due_us = lookup->spared >> slot & 1 ? lookup->hedge_us : lookup->retry_us;
         if (now_us >= due_us || (lookup->digests[slot] != 0 && lookup->sources == 0))
             asked |= s_ask (self, operation, row,
                             first ? slot != source : (lookup->spared >> slot & 1), effects);
@@ -146,8 +146,8 @@ bool lookup_advance (coordinator_t *self, operation_t *operation, uint64_t now_u
             operation->seen.hidden > self->time_ms ? operation->seen.hidden : self->time_ms;
         return true;
     }
-    if (now_us >= lookup->again_us)
-        lookup->again_us = now_us + AGAIN_US;
-    operation_wake (operation, lookup->again_us);
+    if (now_us >= lookup->retry_us)
+        lookup->retry_us = now_us + AGAIN_US;
+    operation_wake (operation, lookup->retry_us);
     return false;
 }

@@ -3,8 +3,8 @@
 
 bool observed_remove_applies (const operation_t *operation)
 {
-    bool native =
-        operation->asked == OP_PUT || (operation->asked == OP_WRITE && !operation->seen.overrules &&
-                                       !operation->write.overwrite.wanted);
+    bool native = operation->client_op == OP_PUT ||
+                  (operation->client_op == OP_WRITE && !operation->seen.overrules &&
+                   !operation->write.overwrite.wanted);
     return native && operation->write.has_context;
 }

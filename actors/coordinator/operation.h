@@ -32,15 +32,15 @@ typedef struct {
     bool required;             /* The write begins with the lookup. */
     uint8_t need;              /* the largest r since the write began, because answers stay */
     uint16_t answers;          /* a bit for each slot */
-    uint16_t awaited;          /* These slots have an unanswered read, ... */
-    uint64_t asked_us;         /* ... from this time or earlier. */
-    uint64_t again_us;         /* when the other owners are asked again */
+    uint16_t awaited;          /* a bit for each slot with an unanswered read */
+    uint64_t asked_us;         /* The reads of `awaited` are from this time or earlier. */
+    uint64_t retry_us;         /* when the other owners are asked again */
     uint64_t done_ms;          /* the wall clock at its end; 0: it has not ended */
     bytes_t found;             /* the merged answers */
     uint64_t hash;             /* of `found`; 0: it is empty */
     uint16_t sources;          /* These slots were asked for their states, and have not answered. */
-    uint16_t spared;           /* These slots are not asked ... */
-    uint64_t hedge_us;         /* ... before this time. */
+    uint16_t spared;           /* These slots are not asked before `hedge_us`. */
+    uint64_t hedge_us;         /* when the `spared` slots are asked */
     uint64_t digests[LIMIT_N]; /* Each slot's answer waits for a state with this hash; 0: none. */
 } lookup_t;
 
@@ -51,17 +51,17 @@ typedef struct {
     uint64_t asked_us, sent_us; /* the first time and the last; 0: never */
     unsigned holds;             /* a bit for each slot whose owner has named it as a holder */
     result_t result;            /* PENDING, REFUSED, or FOUND for any answer */
-    uint8_t slot;               /* It was asked for this slot, ... */
-    bool owns;                  /* ... as its owner. */
-    bool again;                 /* It is in the quorum, and is read after the holders. */
+    uint8_t slot;               /* for which it was asked */
+    bool is_owner;              /* It was asked as the owner of `slot`. */
+    bool reread;                /* It is in the quorum, and is read after the holders. */
 } informant_t;
 
 /*  The search for what owners lack (catch_up.h). Sets have a bit for each slot. */
 typedef struct {
-    unsigned behind;   /* These owners have named holders, ... */
-    unsigned unlisted; /* ... and these too many to ask. */
-    unsigned read;     /* These owners have answered as informants, ... */
-    unsigned current;  /* ... and these have named no holder. */
+    unsigned behind;           /* These owners have named holders. */
+    unsigned too_many_holders; /* These owners have named more holders than can be asked. */
+    unsigned read;             /* These owners have answered as informants. */
+    unsigned current;  /* These owners have answered as informants, and have named no holder. */
     uint64_t until_us; /* 0: the search has not begun */
     uint64_t patience_us;
     bytes_t found;
@@ -73,9 +73,9 @@ typedef struct {
 typedef struct {
     uint64_t begun_ms; /* when the first mint was sent, by the cluster's time */
     uint64_t nonce;    /* of the process that got the last mint */
-    bool again;        /* The put may have two versions. */
-    bool wanted;       /* `again` is set, and all members support witnesses. */
-    bool added;        /* The state has witnesses that its home has not minted. */
+    bool may_have_twin;
+    bool wants_witnesses; /* `may_have_twin` is set, and all members support witnesses. */
+    bool added_witnesses; /* The state has witnesses that its home has not minted. */
 } repeats_t;
 
 /*  A write with `replace` (overwrite.h). */
@@ -139,9 +139,9 @@ typedef struct {
 
 /*  The part that only `turn` has (leases.h). */
 typedef struct {
-    uint64_t holder;
-    uint64_t keeper;   /* the node that is asked, ... */
-    uint64_t since_us; /* ... since then */
+    uint64_t lease_id;
+    uint64_t keeper;   /* the node that is asked */
+    uint64_t since_us; /* since when `keeper` is asked */
     uint8_t step;      /* a turn_step_t: that of the request, and then the keeper's answer */
 } turn_part_t;
 
@@ -166,21 +166,21 @@ typedef struct {
 /*  The part that all writes have. */
 typedef struct {
     bytes_t value;
-    bool several;        /* `value` is an encoded `changes` (edits.h). */
-    bool adds;           /* Those changes include an increment. */
-    bool whole;          /* They replace the whole key, or give it an expiry time. */
-    uint64_t lasts_ms;   /* when all that they make will have expired; 0: never */
+    bool has_changes;    /* `value` is an encoded `changes` (edits.h). */
+    bool has_increment;  /* Its changes include one. */
+    bool whole;          /* Its changes replace the whole key, or give it an expiry time. */
+    uint64_t lasts_ms;   /* when all that its changes make will have expired; 0: never */
     uint32_t edits;      /* the number of changes in `value` */
     bool has_context;    /* The request has one, even if that covers nothing. */
     bool own_id;         /* put_id was drawn here, so no other coordinator has this write. */
-    bool doubtful;       /* Some mint may have made a version. Only home.c uses this. */
+    bool in_doubt;       /* Some mint may have made a version. Only home.c uses this. */
     uint64_t expires_ms; /* the value's expiry time since 1970; 0: never */
     uint64_t hlc;        /* the newest time seen; under last-write-wins, the write's own */
     int64_t lead_ms;     /* the cluster's time minus this node's, when the write was dated */
     bytes_t put_id;
     context_t context; /* It is the request's until the mint, and then the reply's. */
     bytes_t state;     /* The home has minted it, and the other slots merge it. */
-    bytes_t patch;     /* Owners can make that state from it (patch_exchange.h); or empty. */
+    bytes_t patch;     /* Owners can make `state` from it (patch_exchange.h); or empty. */
     lookup_t lookup;
     repeats_t repeats;
     overwrite_t overwrite;
@@ -205,35 +205,36 @@ typedef struct {
     struct operation *next; /* in the bucket of key_queue.h */
     bool stale;             /* The key has changed while the write was queued. */
     bool proposed;          /* This operation has proposed its write under some ballot. */
-    bool minted;            /* It has done so under the current ballot. */
+    bool minted;            /* It has proposed its write under the current ballot. */
     bool confirms;          /* Its last proposal has travelled as data (paxos_confirm). */
     bool declined;          /* A peer has declined the first step of the short path. */
     bool at_peers;          /* Both peers have stored the commit in its last step. */
     unsigned defeats;       /* how often a higher ballot has won; each doubles the backoff */
-    ballot_t awaited;       /* A get waits until this promise of its first look is closed, ... */
-    uint64_t floor;         /* ... or a revision from this one on is committed; 0: no look yet. */
-    uint64_t asked_ms;      /* the cluster's time before that look */
+    /* A get waits until this promise of its first look is closed, or `floor` is met. */
+    ballot_t awaited;
+    uint64_t floor; /* A committed revision from this one on ends a get's wait; 0: no look yet. */
+    uint64_t first_look_ms; /* the cluster's time before the first look */
     ballot_t ballot;
     bool unrivalled;     /* The key's last ballot has made a revision, so no write was refused. */
     ballot_t previous;   /* The promise of `ballot` has found this one accepted. */
-    ballot_t rival;      /* The request waits for the commit of this ballot, ... */
-    uint64_t rival_us;   /* ... since then, or since its proposal showed. */
-    bool rival_proposes; /* That proposal has shown. */
-    uint64_t entered_us; /* when the current vote began */
-    unsigned spared;     /* The vote does not ask these slots (a bit each) ... */
-    uint64_t hedge_us;   /* ... before this time. */
-    uint64_t resume_us;  /* the end of a phase that is no ordinary vote */
-    bytes_t sent;        /* the state that the current vote sends to the owners */
-    bytes_t patch;       /* Owners can make that state from it; or empty. */
-    bytes_t found;       /* the base of patches (votes_note_found); or empty */
-    bytes_t value;       /* the last proposal */
-    revision_tag_t tag;  /* of the revision that the write has made */
+    ballot_t rival;      /* The request waits for the commit of this ballot. */
+    uint64_t rival_us;   /* when the wait for `rival` began, or its proposal showed */
+    bool rival_proposes; /* The proposal of `rival` has shown. */
+    uint64_t vote_began_us;
+    unsigned spared;    /* a bit for each slot that the vote does not ask before `hedge_us` */
+    uint64_t hedge_us;  /* when the `spared` slots are asked */
+    uint64_t resume_us; /* the end of a phase that is no ordinary vote */
+    bytes_t sent;       /* the state that the current vote sends to the owners */
+    bytes_t patch;      /* Owners can make `sent` from it; or empty. */
+    bytes_t found;      /* the base of patches (votes_note_found); or empty */
+    bytes_t value;      /* the last proposal */
+    revision_tag_t tag; /* of the revision that the write has made */
 } paxos_part_t;
 
 typedef struct operation {
-    uint64_t id; /* Messages about the operation carry it as `request`. */
-    op_t op;     /* This decides how it runs: each write is a put, a delete or an add. */
-    op_t asked;  /* The client sent this op, which decides the form of the reply. */
+    uint64_t id;    /* Messages about the operation carry it as `request`. */
+    op_t op;        /* This decides how it runs: each write is a put, a delete or an add. */
+    op_t client_op; /* The client sent this op, which decides the form of the reply. */
     operation_phase_t phase;
     bool answered;    /* The client has its reply. Late answers may still be useful. */
     bool late;        /* If it fails, the cause is no lost majority (stalls.h). */
@@ -260,11 +261,11 @@ typedef struct operation {
     uint64_t until_ms;    /* A write must not begin later. 0: there is no such limit. */
 
     /* Its quorum, under the ring in use (fence.h). */
-    bool strict;    /* Only owners count. */
-    bool each;      /* It needs a quorum in each region. */
-    uint8_t need;   /* r or w; with `each`, the sum over the regions */
-    uint8_t extra;  /* A sloppy write waits for this many more answers, while they are likely. */
-    uint32_t given; /* the request's r or w; 0: that of the quorum rule */
+    bool strict;      /* Only owners count. */
+    bool each_region; /* It needs a quorum in each region. */
+    uint8_t need;     /* r or w; with `each_region`, the sum over the regions */
+    uint8_t extra;    /* A sloppy write waits for this many more answers, while they are likely. */
+    uint32_t given_quorum;      /* the request's r or w; 0: that of the quorum rule */
     uint64_t versions[LIMIT_N]; /* of the partition's slots */
     uint32_t stages;            /* ring_stages of the partition */
     uint32_t edition;           /* It counts how often `versions` has changed. */
@@ -273,8 +274,8 @@ typedef struct operation {
     uint64_t kept;       /* bytes of the request, and of the states that it holds */
     uint64_t expected;   /* the estimate of `kept`, made before any state arrived */
     uint64_t bytes;      /* The budget is charged the larger of `kept` and `expected`. */
-    bool giant;          /* It holds far more than other operations. */
-    bool starved;        /* A state arrived for which there was no room. */
+    bool oversized;      /* It holds far more than other operations. */
+    bool out_of_room;    /* A state arrived for which there was no room. */
     uint64_t work_bytes; /* that overload.h counts for it */
     uint64_t key_bytes;  /* the largest state or value that it has seen (top_keys.h) */
     forward_part_t forward;

@@ -36,7 +36,7 @@ step_t operation_input_open_contexts (coordinator_t *self, const request_t *requ
 static void s_take_get (operation_t *operation, const request_t *request)
 {
     get_part_t *get = &operation->get;
-    bool ttl = operation->asked == OP_TTL;
+    bool ttl = operation->client_op == OP_TTL;
     get->has_floor = HAS (request, request, floor);
     get->awaits_owners = bytes_equal (request->wait_for, bytes_text ("owners"));
     get->shorten = request->shorten;
@@ -57,12 +57,12 @@ static void s_take_write (const coordinator_t *self, operation_t *operation,
     write_part_t *write = &operation->write;
     bool latest = self->settings.policy == POLICY_LAST_WRITE_WINS;
     write->has_context = request->context.size > 0;
-    write->several = edits_are_needed (operation->asked, request);
+    write->has_changes = edits_are_needed (operation->client_op, request);
     write->overwrite.wanted = request->replace;
-    write->repeats.again = request->again;
-    if (HAS (request, request, value) && !write->several)
+    write->repeats.may_have_twin = request->again;
+    if (HAS (request, request, value) && !write->has_changes)
         write->value = bytes_share_part (frame, request->value);
-    if (HAS (request, request, put_id) && (operation->op == OP_PUT || latest || write->several))
+    if (HAS (request, request, put_id) && (operation->op == OP_PUT || latest || write->has_changes))
         write->put_id = operation_keep (operation, request->put_id);
 }
 
@@ -71,15 +71,15 @@ operation_t *operation_input_read (coordinator_t *self, op_t asked, const reques
 {
     op_t op = asked == OP_TTL ? OP_GET : edits_op (asked, request);
     operation_t *operation = operation_new (&self->spares, op);
-    operation->asked = asked;
+    operation->client_op = asked;
     uint32_t timeout_ms =
         HAS (request, request, timeout) ? request->timeout : self->settings.timeout_ms;
     operation->client = operation_keep (operation, event->client);
     operation->reply_id = operation_keep (operation, request->id);
     /* Fallbacks hold no slots to list. */
     operation->strict = asked == OP_KEYS || (HAS (request, request, strict) && request->strict);
-    operation->given = HAS (request, request, w) ? request->w : request->r;
-    operation->each =
+    operation->given_quorum = HAS (request, request, w) ? request->w : request->r;
+    operation->each_region =
         HAS (request, request, quorum) && bytes_equal (request->quorum, bytes_text ("each"));
     operation->explain = HAS (request, request, explain) && request->explain;
     operation->began_us = event->now_us;

@@ -20,7 +20,7 @@ static size_t s_count (const coordinator_t *self, const operation_t *operation, 
     size_t count = 0;
     for (size_t i = 0; i < quorum->count; i++) {
         const attempt_state_t *owner = &quorum->items[i];
-        bool counts = !owner->hint && !owner->unready && !quorum_is_far (quorum, owner->slot) &&
+        bool counts = !owner->hint && !owner->unready && !quorum_is_remote (quorum, owner->slot) &&
                       ((operation->write.overwrite.covered >> owner->slot & 1) ||
                        (awaited && attempts_counts_on (self, owner)));
         for (size_t k = 0; k < count && counts; k++)
@@ -39,7 +39,7 @@ static bool s_reads_locally (const coordinator_t *self, const operation_t *opera
         if (stage == STAGE_OPENING || stage == STAGE_CLOSING)
             return false;
     }
-    return !(operation->each && ring_has_regions (self->ring));
+    return !(operation->each_region && ring_has_regions (self->ring));
 }
 
 bool overwrite_open (const coordinator_t *self, operation_t *operation)
@@ -48,7 +48,7 @@ bool overwrite_open (const coordinator_t *self, operation_t *operation)
     if (!overwrite->wanted)
         return true;
     size_t need = s_need (self, operation);
-    return operation->write.repeats.again ||
+    return operation->write.repeats.may_have_twin ||
            (s_reads_locally (self, operation) && operation->need >= need &&
             s_count (self, operation, true) >= need);
 }
@@ -76,14 +76,14 @@ void overwrite_describe (const coordinator_t *self, const operation_t *operation
                             ? now_us / 1000
                             : ring_stamp (self->ring, node, now_us, &age_ms).clock_ms;
     mint->lease_ms = left_ms > 0 ? clock_ms + age_ms + (uint64_t) left_ms : 1;
-    mint->insists = operation->write.repeats.again;
+    mint->insists = operation->write.repeats.may_have_twin;
 }
 
 void overwrite_note (operation_t *operation, const attempt_state_t *attempt, bool covered)
 {
     overwrite_t *overwrite = &operation->write.overwrite;
     if (!overwrite->wanted || attempt->hint || attempt->unready ||
-        quorum_is_far (&operation->quorum, attempt->slot))
+        quorum_is_remote (&operation->quorum, attempt->slot))
         return;
     overwrite->covered |= (uint16_t) (covered << attempt->slot);
     /* The home's own acknowledgement follows its `replaced`, and does not repeat it. */
@@ -93,7 +93,7 @@ void overwrite_note (operation_t *operation, const attempt_state_t *attempt, boo
 static bool s_may_confirm (const operation_t *operation)
 {
     const write_part_t *write = &operation->write;
-    return write->overwrite.wanted && !write->overwrite.doubted && !write->repeats.again &&
+    return write->overwrite.wanted && !write->overwrite.doubted && !write->repeats.may_have_twin &&
            operation->edition == 0;
 }
 
@@ -104,7 +104,7 @@ static uint64_t s_safe_us (const operation_t *operation)
 
 bool overwrite_is_early (const operation_t *operation, uint64_t now_us)
 {
-    return operation->write.overwrite.wanted && operation->write.repeats.again &&
+    return operation->write.overwrite.wanted && operation->write.repeats.may_have_twin &&
            now_us < s_safe_us (operation);
 }
 

@@ -17,7 +17,7 @@ typedef enum {
     RULE_OPERATE, /* only operators; so it is for an op without a row */
     RULE_ANYONE,
     RULE_READ,  /* tokens whose prefixes cover the request's key */
-    RULE_WRITE, /* likewise, unless they are read-only */
+    RULE_WRITE, /* as RULE_READ, but no read-only tokens */
     RULE_LIST,  /* tokens with access to any keys; a reply with keys must call permission_shows */
     RULE_MONITOR
 } permission_rule_t;
@@ -51,14 +51,14 @@ void permission_learn (coordinator_t *self, allowed_keys_t *allowed_keys)
 {
     codec_clear (&allowed_keys_schema, &self->allowed_keys);
     self->allowed_keys = *allowed_keys;
-    self->guarded = true;
+    self->has_certificates = true;
     *allowed_keys = (allowed_keys_t){.nodes = {0}};
 }
 
 static step_t s_check_certificate (coordinator_t *self, op_t op, const request_t *request,
                                    const event_t *event, effects_t *effects)
 {
-    if (!self->guarded || key_list_has (&self->allowed_keys.operators, event->key))
+    if (!self->has_certificates || key_list_has (&self->allowed_keys.operators, event->key))
         return STEP_CONTINUE;
     if (!key_list_has (&self->allowed_keys.clients, event->key))
         reply_refusal (self, event->client, request->id, effects, STATUS_FORBIDDEN,
@@ -135,10 +135,10 @@ step_t permission_check (coordinator_t *self, op_t op, const request_t *request,
     const user_row_t *user = *user_p = user_table_find (&self->access.tokens, event->key);
     bool known = user != NULL || bytes_equal (event->key, keyring->operator_key);
     bool offered = keyring->stage == KEYS_OFFERED;
-    bool certified =
-        offered && (self->guarded ? key_list_has (&self->allowed_keys.clients, event->key) ||
-                                        key_list_has (&self->allowed_keys.operators, event->key)
-                                  : event->key.size == 0);
+    bool certified = offered && (self->has_certificates
+                                     ? key_list_has (&self->allowed_keys.clients, event->key) ||
+                                           key_list_has (&self->allowed_keys.operators, event->key)
+                                     : event->key.size == 0);
     const char *why = NULL, *lack = user != NULL ? s_lack (user, s_rules[op], request->key) : NULL;
     if (!known && !certified)
         return reply_refusal_for (self, event->client, request->id, effects, REASON_UNKNOWN_TOKEN,
@@ -167,7 +167,7 @@ void permission_report (const coordinator_t *self, status_reply_t *status)
 {
     const keyring_t *keyring = &self->access.keyring;
     bool secret = keyring->stage != KEYS_NONE;
-    const char *security = secret ? "secret" : self->guarded ? "certificates" : "open";
+    const char *security = secret ? "secret" : self->has_certificates ? "certificates" : "open";
     GIVE (status_reply, status, security, bytes_text (security));
     if (secret)
         GIVE (status_reply, status, tokens, self->access.tokens.count);
@@ -187,12 +187,12 @@ void permission_report (const coordinator_t *self, status_reply_t *status)
 
 void permission_attach (operation_t *operation, const user_row_t *user, bytes_t key)
 {
-    permission_rule_t rule = s_rules[operation->asked];
+    permission_rule_t rule = s_rules[operation->client_op];
     if (rule == RULE_ANYONE)
         operation->asker = (user != NULL ? hash_bytes (user->name) : ~hash_bytes (key)) >> 1;
-    if (rule != RULE_LIST && rule != RULE_MONITOR && operation->asked != OP_PING)
+    if (rule != RULE_LIST && rule != RULE_MONITOR && operation->client_op != OP_PING)
         return;
-    bool needs_name = operation->asked == OP_SCRIPT || operation->asked == OP_PING;
+    bool needs_name = operation->client_op == OP_SCRIPT || operation->client_op == OP_PING;
     if (user == NULL || (user->role != USER_MONITOR && user->prefixes.count == 0 && !needs_name))
         return;
     operation->user = memory_new (1, sizeof *user);

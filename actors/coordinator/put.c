@@ -42,9 +42,9 @@
  *  REPLICATE  w acknowledgements           exists                is sent at the end
  *  SETTLE     the remaining slots          exists                is sent
  *
- *  `need` is w, and `answered` says that the client has its reply. A plain put has `asked` and `op`
- *  OP_PUT, and `paxos` NULL. The calls of add_, overwrite_ and repeats_ serve increments, `replace`
- *  and repeated puts.
+ *  `need` is w, and `answered` says that the client has its reply. A plain put has `client_op` and
+ *  `op` OP_PUT, and `paxos` NULL. The calls of add_, overwrite_ and repeats_ serve increments,
+ *  `replace` and repeated puts.
  *
  *  A plain put has no phase in brackets. A restore and a conditional write bring their state, and
  *  begin at REPLICATE. One event leads back: if the home of a ticket loses its slot, the write
@@ -80,7 +80,7 @@ static phase_fn s_lookup, s_ask_home, s_ask_counter_home, s_replicate, s_settle;
 /*  Returns true if the write adds a version. Under last-write-wins, a delete is a version too. */
 static bool s_makes_version (const coordinator_t *self, const operation_t *operation)
 {
-    if (operation->op == OP_PUT || operation->write.several)
+    if (operation->op == OP_PUT || operation->write.has_changes)
         return true;
     return operation->op == OP_DELETE && self->settings.policy == POLICY_LAST_WRITE_WINS;
 }
@@ -117,7 +117,7 @@ step_t put_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, 
         return STEP_DONE; /* Too few nodes are reachable. */
     if (add_find_home (self, operation, now_us, effects).done)
         return STEP_DONE; /* The write is an increment, and the home of its ticket is gone. */
-    if (operation->asked == OP_RESTORE)
+    if (operation->client_op == OP_RESTORE)
         return s_begin_restore (self, operation, now_us, effects);
     if (!overwrite_open (self, operation)) { /* The write has `replace`, which is not safe now. */
         put_answer_unminted (self, operation, STATUS_CHANGED, effects);
@@ -149,7 +149,7 @@ static void s_keep_minted (coordinator_t *self, operation_t *operation, const at
     write_part_t *write = &operation->write;
     /* The home sends no state if it has the only slot. If a second slot has opened since, its
      * rebuild will copy the write. So one acknowledgement suffices, unless the client gave a w. */
-    if (reply->state.size == 0 && operation->edition > 0 && operation->given == 0) {
+    if (reply->state.size == 0 && operation->edition > 0 && operation->given_quorum == 0) {
         operation->need = 1;
         operation->extra = 0;
     }
@@ -201,7 +201,7 @@ static minted_t s_judge_minted (const operation_t *operation, const mint_reply_t
         return MINTED_USABLE;
     if (!counts)
         return MINTED_SLOT_CHANGED;
-    return operation->write.repeats.wanted ? MINTED_NEEDS_STATE : MINTED_USABLE;
+    return operation->write.repeats.wants_witnesses ? MINTED_NEEDS_STATE : MINTED_USABLE;
 }
 
 /*  A home has minted. If its reply lacks a state that is needed, the mint is repeated, and finds
@@ -245,12 +245,12 @@ static step_t s_replicate (coordinator_t *self, operation_t *operation, uint64_t
 }
 
 /*  Returns the acknowledgements that count: those of owners and, unless the write is strict, those
- *  of fallbacks. If the write needs a quorum in `each` region, fallbacks alone are too few: only an
+ *  of fallbacks. If the write needs a quorum in each region, fallbacks alone are too few: only an
  *  owner refuses a coordinator that has not heard of a new region (fence.h). */
 static size_t s_acks (const coordinator_t *self, const operation_t *operation)
 {
     size_t acks = quorum_count (&operation->quorum, QUORUM_STORED, operation->strict);
-    bool unfenced = operation->each && ring_has_regions (self->ring) &&
+    bool unfenced = operation->each_region && ring_has_regions (self->ring) &&
                     quorum_count (&operation->quorum, QUORUM_STORED, true) == 0;
     return unfenced && acks >= operation->need ? operation->need - 1u : acks;
 }
@@ -314,7 +314,7 @@ step_t put_replicate (coordinator_t *self, operation_t *operation, uint64_t now_
                       effects_t *effects)
 {
     assert (operation_writes (operation));
-    assert (operation->paxos != NULL || operation->asked == OP_RESTORE);
+    assert (operation->paxos != NULL || operation->client_op == OP_RESTORE);
     s_enter (operation, PHASE_REPLICATE);
     return s_replicate (self, operation, now_us, effects);
 }
@@ -555,8 +555,8 @@ step_t put_reply (coordinator_t *self, operation_t *operation, message_t *messag
 
 /*  How far a write has come if its client has no reply at the deadline. */
 typedef enum {
-    DEADLINE_STORED,   /* It has w acknowledgements, and has only waited for more. */
-    DEADLINE_LEASED,   /* Likewise, but an earlier try may still replace the key (overwrite.h). */
+    DEADLINE_STORED, /* It has w acknowledgements, and has only waited for more. */
+    DEADLINE_LEASED, /* It has w too, but an earlier try may still replace the key (overwrite.h). */
     DEADLINE_IN_DOUBT, /* A version exists or may exist, with too few acknowledgements. */
     DEADLINE_UNREAD,   /* The lookup has not ended. */
     DEADLINE_UNMINTED, /* No home has made a version. */

@@ -16,7 +16,7 @@
 /*  Gives the reply the context that covers the new version. */
 static void s_give_context (const operation_t *operation, write_reply_t *written)
 {
-    if (operation->asked == OP_EXPIRE || operation->asked == OP_PERSIST)
+    if (operation->client_op == OP_EXPIRE || operation->client_op == OP_PERSIST)
         return;
     seen_times_t seen = {.hlc = operation->write.hlc,
                          .hidden = operation->seen.hidden,
@@ -39,7 +39,7 @@ static void s_give_increments (operation_t *operation, write_reply_t *written)
 /*  Gives the reply the outcome of a conditional write (paxos/proposer.h). */
 static void s_give_revision (coordinator_t *self, operation_t *operation, write_reply_t *written)
 {
-    if (operation->write.adds)
+    if (operation->write.has_increment)
         GIVE (write_reply, written, counts, add_read_counts (self, operation));
     REPLY_TAG (write_reply, written, operation->paxos->tag);
     if (key_queue_is_uncontested (&self->key_queue, operation, self->stepped_us))
@@ -50,7 +50,7 @@ void put_answer_ok (coordinator_t *self, operation_t *operation, size_t acks, ui
                     effects_t *effects)
 {
     throttle_note (&self->throttle, FOREGROUND_WRITE, now_us - operation->began_us);
-    if (operation->asked == OP_ADD) {
+    if (operation->client_op == OP_ADD) {
         add_answer (self, operation, acks, now_us, effects);
         return;
     }
@@ -133,7 +133,7 @@ void put_answer_unminted (coordinator_t *self, operation_t *operation, status_t 
     }
     const char *text = "no owner of this key can accept the write; try again later";
     bool fields =
-        operation->field.size > 0 || (operation->write.several && operation->seen.has_fields);
+        operation->field.size > 0 || (operation->write.has_changes && operation->seen.has_fields);
     if (status == STATUS_TOO_MANY_SIBLINGS && fields)
         text = "the field has too many siblings, or the key's values have reached 4 times "
                "limits/value: get the field and put a merged value with that context, or remove "
@@ -143,7 +143,8 @@ void put_answer_unminted (coordinator_t *self, operation_t *operation, status_t 
                "the context of that get";
     else if (status == STATUS_READ_ONLY)
         text = "the node's disk is full or failing: reads still work, but writes need free space";
-    else if (status == STATUS_TOO_LARGE && (operation->op == OP_ADD || operation->write.adds))
+    else if (status == STATUS_TOO_LARGE &&
+             (operation->op == OP_ADD || operation->write.has_increment))
         text = "the count is at its limit, or the key has no room for it; nothing was counted";
     else if (status == STATUS_TOO_LARGE)
         text = fields ? "the key has 10000 fields, or has reached its size "

@@ -13,13 +13,13 @@ void quorum_identify (attempt_state_t *attempt, const ring_t *ring)
     attempt->unit = ring_unit (ring, attempt->node);
 }
 
-void quorum_init (quorum_t *self, const ring_t *ring, uint32_t partition, uint64_t turn)
+void quorum_init (quorum_t *self, const ring_t *ring, uint32_t partition, uint64_t rotation)
 {
     self->partition = partition;
     self->count = 0;
     uint8_t n = ring_identity (ring)->n;
     int own = ring_slot_of (ring, partition, ring_self (ring));
-    uint8_t first = (uint8_t) (own >= 0 ? (unsigned) own : turn % n);
+    uint8_t first = (uint8_t) (own >= 0 ? (unsigned) own : rotation % n);
     for (uint8_t i = 0; i < n; i++) {
         const slot_t *row = ring_slot (ring, partition, (uint8_t) ((first + i) % n));
         if (row->owner == 0 || (self->ignored >> row->slot & 1))
@@ -67,9 +67,9 @@ void quorum_defer_coshards (quorum_t *self)
         }
 }
 
-bool quorum_is_far (const quorum_t *self, uint8_t slot)
+bool quorum_is_remote (const quorum_t *self, uint8_t slot)
 {
-    return self->far >> slot & 1;
+    return self->remote >> slot & 1;
 }
 
 bool quorum_is_first (const quorum_t *self, uint8_t slot)
@@ -79,7 +79,7 @@ bool quorum_is_first (const quorum_t *self, uint8_t slot)
 
 bool quorum_counts (const quorum_t *self, uint8_t slot)
 {
-    unsigned slots = ~(self->far | self->ignored);
+    unsigned slots = ~(self->remote | self->ignored);
     for (size_t i = 0; i < self->parts_count; i++)
         slots |= self->parts[i].slots;
     return slots >> slot & 1;
@@ -162,7 +162,7 @@ static size_t s_unused (const quorum_t *self, const ring_t *ring, uint8_t slot, 
     int best = -1;
     ring_members (ring, &members);
     uint64_t *nodes = memory_new (members, sizeof *nodes);
-    uint64_t machines[LIMIT_N]; /* of those, the ones that the request does not use */
+    uint64_t machines[LIMIT_N]; /* the fallbacks' machines that the request does not use */
     size_t count = ring_fallbacks (ring, self->partition, slot,
                                    ring_local_region (ring, self->partition), nodes, members);
     *first = 0;
@@ -194,7 +194,7 @@ attempt_state_t *quorum_add_fallback (quorum_t *self, const ring_t *ring, uint8_
 {
     uint64_t node;
     /* The last places are for hints at this node itself. */
-    if (quorum_is_far (self, slot) || self->count >= LIMIT_ATTEMPTS_COUNT - LIMIT_N)
+    if (quorum_is_remote (self, slot) || self->count >= LIMIT_ATTEMPTS_COUNT - LIMIT_N)
         return NULL;
     s_unused (self, ring, slot, &node);
     return node != 0 ? quorum_add_hint (self, ring, slot, node) : NULL;
@@ -225,7 +225,7 @@ static bool s_owns_first (const quorum_t *self, uint64_t unit)
 /*  Returns the id of what counts once: the attempt's machine, or its unit. */
 static uint64_t s_unit (const quorum_t *self, const attempt_state_t *attempt)
 {
-    bool by_machine = self->by_machine && !quorum_is_far (self, attempt->slot);
+    bool by_machine = self->by_machine && !quorum_is_remote (self, attempt->slot);
     return by_machine && attempt->machine != 0 ? attempt->machine : attempt->unit;
 }
 
@@ -236,7 +236,7 @@ static size_t s_distinct_in (const quorum_t *self, uint32_t set, unsigned among)
     unsigned slots = ~among;
     uint64_t nodes[LIMIT_N];
     size_t count = 0;
-    for (int hints = 0; hints < (among & self->far ? 1 : 2); hints++)
+    for (int hints = 0; hints < (among & self->remote ? 1 : 2); hints++)
         for (uint32_t left = set; left != 0; left &= left - 1) {
             const attempt_state_t *attempt = &self->items[__builtin_ctz (left)];
             set &= attempt->hint ? UINT32_MAX : ~(left & -left); /* The second pass has hints. */
@@ -260,7 +260,7 @@ size_t quorum_count_set (const quorum_t *self, uint32_t set)
         size_t count = s_distinct_in (self, set, self->parts[i].slots);
         sum += count < self->parts[i].need ? count : self->parts[i].need;
     }
-    return self->parts_count > 0 ? sum : s_distinct_in (self, set, ~(self->ignored | self->far));
+    return self->parts_count > 0 ? sum : s_distinct_in (self, set, ~(self->ignored | self->remote));
 }
 
 size_t quorum_count (const quorum_t *self, unsigned results, bool owners_only)
@@ -311,7 +311,7 @@ size_t quorum_available (const quorum_t *self, const ring_t *ring, bool owners_o
     size_t count = quorum_count (self, QUORUM_PENDING | QUORUM_GOOD, owners_only);
     size_t lacking = 0;
     for (uint8_t slot = 0; slot < ring_identity (ring)->n; slot++)
-        lacking += !quorum_is_far (self, slot) &&
+        lacking += !quorum_is_remote (self, slot) &&
                    row_server (ring_slot (ring, self->partition, slot)) != 0 &&
                    !quorum_has (self, slot, QUORUM_PENDING | QUORUM_GOOD);
     if (owners_only || lacking == 0)

@@ -25,27 +25,27 @@ typedef struct {
     uint8_t slot;
     bool hint; /* a fallback: its hint for the slot is meant, not the slot itself */
     bool asked;
-    bool minting;    /* was asked to mint, and has not answered */
-    bool unready;    /* an owner that takes writes and answers no reads (slot_phase_t) */
-    bool beyond;     /* its answer includes hints that its own record lacks */
-    bool behind;     /* Its ring differs, so it is asked again after a pause (fence.h). */
-    bool partial;    /* It got a patch, or may answer with a digest. */
-    bool source;     /* Digests wait for its state (digests.h). */
-    bool late;       /* it has timed out or is suspected, so a fallback may be asked */
-    bool queued;     /* Its last message is large, or is queued behind a large one. */
-    bool flushing;   /* It has the state otherwise than by a try, and will acknowledge it. */
-    bool withheld;   /* Its last try sent nothing, and ends when a ping shows a loss. */
-    bool bypassed;   /* It was asked through another node too (bypass.h). */
-    uint8_t carrier; /* the message_type_t of that message */
-    result_t result; /* PENDING until it answered; DOWN when it is not reachable */
-    status_t status; /* why it refused */
+    bool minting;        /* was asked to mint, and has not answered */
+    bool unready;        /* an owner that takes writes and answers no reads (slot_phase_t) */
+    bool includes_hints; /* its answer includes hints that its own record lacks */
+    bool ring_differs;   /* It is asked again after a pause (fence.h). */
+    bool partial;        /* It got a patch, or may answer with a digest. */
+    bool source;         /* Digests wait for its state (digests.h). */
+    bool late;           /* it has timed out or is suspected, so a fallback may be asked */
+    bool queued;         /* Its last message is large, or is queued behind a large one. */
+    bool flushing;       /* It has the state otherwise than by a try, and will acknowledge it. */
+    bool withheld;       /* Its last try sent nothing, and ends when a ping shows a loss. */
+    bool bypassed;       /* It was asked through another node too (bypass.h). */
+    uint8_t sent_type;   /* the message_type_t of its last message */
+    result_t result;     /* PENDING until it answered; DOWN when it is not reachable */
+    status_t status;     /* why it refused */
     unsigned tries;
-    unsigned setbacks; /* how often in a row its ring differed */
-    unsigned mints;    /* how often it was asked to mint */
-    uint32_t edition;  /* of the operation's versions, when it was last asked */
-    uint64_t asked_us; /* the first time */
-    uint64_t sent_us;  /* the last time */
-    uint64_t due_us;   /* the end of its time-out; UINT64_MAX: timed out, and not repeated */
+    unsigned ring_mismatches; /* how often in a row its ring differed */
+    unsigned mints;           /* how often it was asked to mint */
+    uint32_t edition;         /* of the operation's versions, when it was last asked */
+    uint64_t asked_us;        /* the first time */
+    uint64_t sent_us;         /* the last time */
+    uint64_t due_us;          /* the end of its time-out; UINT64_MAX: timed out, and not repeated */
     uint64_t took_us;
     uint64_t digest;     /* the hash of its state; 0: not known */
     uint64_t carried_us; /* since when its last message may be queued (pings.h), or 0 */
@@ -61,9 +61,9 @@ typedef struct {
 
 typedef struct {
     uint32_t partition;
-    unsigned ignored; /* a bit for each slot that is not asked: it does not serve, or is far */
-    unsigned far;     /* likewise for those that serve outside the local region */
-    unsigned first;   /* the needed slots of `far` that are opening as their region's first */
+    unsigned ignored; /* a bit for each slot that is not asked: it does not serve, or is remote */
+    unsigned remote;  /* a bit for each slot that serves outside the local region */
+    unsigned first;   /* the needed slots of `remote` that are opening as their region's first */
     bool by_machine;  /* Of the local attempts, those on one machine count once. */
     size_t count;
     size_t parts_count; /* 0: the local region alone counts */
@@ -71,11 +71,11 @@ typedef struct {
     quorum_part_t parts[LIMIT_N];
 } quorum_t;
 
-/*  Builds the preference list from the partition's filled slots that are not `ignored`. That, `far`
- *  and the parts are set before (fence_need). This node's slot is first; without one, `turn` picks
- *  the first, to spread the load. Slots of unreachable nodes are DOWN, and slots that are not READY
- *  are `unready`. */
-void quorum_init (quorum_t *self, const ring_t *ring, uint32_t partition, uint64_t turn);
+/*  Builds the preference list from the partition's filled slots that are not `ignored`. That set,
+ *  `remote` and the parts are set before (fence_need). This node's slot is first; without one,
+ *  `rotation` picks the first, to spread the load. Slots of unreachable nodes are DOWN, and slots
+ *  that are not READY are `unready`. */
+void quorum_init (quorum_t *self, const ring_t *ring, uint32_t partition, uint64_t rotation);
 /*  Sets the attempt's `machine` and `unit`, by which it counts. */
 void quorum_identify (attempt_state_t *attempt, const ring_t *ring);
 /*  Call it for each new ring. Those ids change when a shard joins or a node moves, and a node with
@@ -90,7 +90,7 @@ void quorum_defer_coshards (quorum_t *self);
 
 /*  These return true if the slot is remote, if it is in `first`, and if its owner's answer counts
  *  toward the quorum, respectively. */
-bool quorum_is_far (const quorum_t *self, uint8_t slot);
+bool quorum_is_remote (const quorum_t *self, uint8_t slot);
 bool quorum_is_first (const quorum_t *self, uint8_t slot);
 bool quorum_counts (const quorum_t *self, uint8_t slot);
 
@@ -103,7 +103,7 @@ size_t quorum_place (const quorum_t *self, uint8_t slot, uint64_t node);
 
 /*  Another attempt for a slot, PENDING and not asked. NULL when there are LIMIT_ATTEMPTS_COUNT. */
 attempt_state_t *quorum_add (quorum_t *self, uint8_t slot, uint64_t node, bool hint);
-/*  Likewise for a hint of a local slot. */
+/*  Works like quorum_add, for a hint of a local slot. */
 attempt_state_t *quorum_add_hint (quorum_t *self, const ring_t *ring, uint8_t slot, uint64_t node);
 /*  Adds an attempt for the slot at the next reachable, unused fallback. NULL if there is none. */
 attempt_state_t *quorum_add_fallback (quorum_t *self, const ring_t *ring, uint8_t slot);
@@ -117,7 +117,7 @@ attempt_state_t *quorum_add_fallback (quorum_t *self, const ring_t *ring, uint8_
 #define QUORUM_PENDING QUORUM_RESULT (RESULT_PENDING)
 size_t quorum_count (const quorum_t *self, unsigned results, bool owners_only);
 
-/*  Likewise for the attempts in `set`, which has a bit for each. */
+/*  Works like quorum_count, for the attempts in `set`, which has a bit for each. */
 size_t quorum_count_set (const quorum_t *self, uint32_t set);
 
 /*  Returns a bit for each slot whose owner has one of `results`. */

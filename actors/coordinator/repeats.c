@@ -14,19 +14,19 @@ void repeats_describe (const coordinator_t *self, operation_t *operation,
         return;
     if (repeats->begun_ms == 0)
         repeats->begun_ms = self->time_ms;
-    repeats->again |= doubt && (home->mints == 0 || mint->stamp.nonce != repeats->nonce);
+    repeats->may_have_twin |= doubt && (home->mints == 0 || mint->stamp.nonce != repeats->nonce);
     repeats->nonce = mint->stamp.nonce;
-    repeats->wanted |= repeats->again;
-    mint->state_wanted |= repeats->wanted;
+    repeats->wants_witnesses |= repeats->may_have_twin;
+    mint->state_wanted |= repeats->wants_witnesses;
     /* The time of a repeated put's first try is not known, so it gets the earliest time, 1. */
-    mint->begun_ms = repeats->wanted ? 1 : repeats->begun_ms;
+    mint->begun_ms = repeats->wants_witnesses ? 1 : repeats->begun_ms;
 }
 
 bool repeats_witness (coordinator_t *self, operation_t *operation)
 {
-    if (!operation->write.repeats.wanted)
+    if (!operation->write.repeats.wants_witnesses)
         return false;
-    const bytes_t *field = operation->write.several ? NULL : &operation->field;
+    const bytes_t *field = operation->write.has_changes ? NULL : &operation->field;
     context_t *reply = &operation->write.context;
     uint8_t id[LIMIT_PUT_ID_BYTES];
     bytes_t state;
@@ -39,7 +39,7 @@ bool repeats_witness (coordinator_t *self, operation_t *operation)
         return false;
     memory_budget_drop (self, operation, &operation->write.state);
     memory_budget_keep (self, operation, &operation->write.state, &state);
-    operation->write.repeats.added = true;
+    operation->write.repeats.added_witnesses = true;
     return true;
 }
 

@@ -210,7 +210,7 @@ attempt_list_t reply_explain (const coordinator_t *self, const operation_t *oper
 
 step_t reply_fail_if_starved (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
-    if (!operation->starved || operation->answered)
+    if (!operation->out_of_room || operation->answered)
         return STEP_CONTINUE;
     return reply_failure (
         self, operation, effects, STATUS_OVERLOADED,

@@ -14,12 +14,13 @@ step_t reply_failure (coordinator_t *self, operation_t *operation, effects_t *ef
                       status_t status, const char *format, ...)
     __attribute__ ((format (printf, 5, 6)));
 
-/*  The same for a request that never became an operation. `id` is RAW and may be empty. */
+/*  Works like reply_failure, for a request that never became an operation. `id` is RAW and may be
+ *  empty. */
 step_t reply_refusal (coordinator_t *self, bytes_t client, bytes_t id, effects_t *effects,
                       status_t status, const char *format, ...)
     __attribute__ ((format (printf, 6, 7)));
 
-/*  Like the two above, with a reason and its status. */
+/*  These work like reply_failure and reply_refusal, with a reason and its status. */
 step_t reply_failure_for (coordinator_t *self, operation_t *operation, effects_t *effects,
                           reason_t reason, const char *format, ...)
     __attribute__ ((format (printf, 5, 6)));
@@ -62,7 +63,7 @@ attempt_list_t reply_explain (const coordinator_t *self, const operation_t *oper
 
 /*  A member's name, borrowed from the ring. */
 bytes_t reply_node_name (const coordinator_t *self, uint64_t node);
-/*  If the operation is starved (memory_budget.h) and its client has no reply yet, sends
+/*  If the operation is `out_of_room` (memory_budget.h) and its client has no reply yet, sends
  *  `overloaded`, and ends it. */
 step_t reply_fail_if_starved (coordinator_t *self, operation_t *operation, effects_t *effects);
 

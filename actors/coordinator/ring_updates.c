@@ -83,7 +83,7 @@ void ring_updates_take (coordinator_t *self, const event_t *event, effects_t *ef
     } else if (self->ring != NULL) {
         look = s_take_peers (self, &message->peers, event->now_us);
         ring_apply_peers (self->ring, &message->peers, event->now_us);
-        self->throttle.elsewhere = message->peers.withheld;
+        self->throttle.withheld_elsewhere = message->peers.withheld;
         self->own_samples.probes = message->peers.probes;
         self->own_samples.late_probes = message->peers.late_probes;
         self->own_samples.late_ms = message->peers.late_ms;

@@ -35,7 +35,7 @@ static uint64_t s_next_hlc (coordinator_t *self)
 
 bool timestamps_is_needed (const operation_t *operation)
 {
-    return operation_writes (operation) && operation->asked != OP_RESTORE;
+    return operation_writes (operation) && operation->client_op != OP_RESTORE;
 }
 
 step_t timestamps_apply (coordinator_t *self, operation_t *operation, const request_t *request,
@@ -44,13 +44,13 @@ step_t timestamps_apply (coordinator_t *self, operation_t *operation, const requ
     bool latest = self->settings.policy == POLICY_LAST_WRITE_WINS &&
                   (operation->op == OP_PUT || operation->op == OP_DELETE);
     /* If `hlc` is 0, the home dates the write by its own clock. */
-    uint64_t hlc = operation->write.several || latest ? s_next_hlc (self) : 0;
+    uint64_t hlc = operation->write.has_changes || latest ? s_next_hlc (self) : 0;
     operation->write.hlc = hlc > operation->seen.hlc ? hlc : operation->seen.hlc;
     operation->write.lead_ms = s_lead_ms (self);
     if (HAS (request, request, ttl))
         operation->write.expires_ms = self->time_ms + request->ttl * (uint64_t) 1000;
-    return operation->write.several ? edits_take (self, operation, request, effects)
-                                    : STEP_CONTINUE;
+    return operation->write.has_changes ? edits_take (self, operation, request, effects)
+                                        : STEP_CONTINUE;
 }
 
 step_t timestamps_review (coordinator_t *self, operation_t *operation, effects_t *effects)
@@ -61,7 +61,7 @@ step_t timestamps_review (coordinator_t *self, operation_t *operation, effects_t
         operation->write.lead_ms == s_lead_ms (self))
         return STEP_CONTINUE;
     request_decode (operation->request, &request, why, sizeof why); /* it was checked before */
-    if (operation->write.several)
+    if (operation->write.has_changes)
         memory_budget_drop (self, operation, &operation->write.value);
     step_t step = timestamps_apply (self, operation, &request, effects);
     request_clear (&request);

@@ -41,7 +41,7 @@ static absence_level_t s_grade (const ring_t *ring, const operation_t *operation
         return ABSENCE_UNREAD;
     for (const attempt_state_t *owner = quorum->items; owner < quorum->items + quorum->count;
          owner++) {
-        if (owner->hint || quorum_is_far (quorum, owner->slot))
+        if (owner->hint || quorum_is_remote (quorum, owner->slot))
             continue;
         bool answered = QUORUM_RESULT (owner->result) & QUORUM_READ;
         /* An owner that is being rebuilt answers no read, but it takes the write. */
@@ -58,7 +58,7 @@ void unconfirmed_describe (const coordinator_t *self, const operation_t *operati
                            error_reply_t *refusal)
 {
     const quorum_t *quorum = &operation->quorum;
-    if (operation->asked != OP_GET || operation->strict || operation->paxos != NULL ||
+    if (operation->client_op != OP_GET || operation->strict || operation->paxos != NULL ||
         operation->late || quorum->count == 0 || self->ring == NULL)
         return;
     for (size_t i = 0; i < quorum->count; i++)

@@ -32,14 +32,14 @@ static bool s_is_member (const coordinator_t *self)
 /*  Whether gossip has yet to say if the folder is a member's. */
 static bool s_is_starting (const coordinator_t *self)
 {
-    return self->ring == NULL && !self->outside;
+    return self->ring == NULL && !self->no_cluster;
 }
 
 static bool s_awaits_ring (const coordinator_t *self, const operation_t *operation, uint64_t now_us)
 {
     if (operation->op == OP_STATUS)
         return s_is_starting (self) && now_us - operation->began_us < STATUS_US;
-    bool enters = self->ring == NULL && self->enters && operation->op != OP_JOIN;
+    bool enters = self->ring == NULL && self->may_join_soon && operation->op != OP_JOIN;
     return s_is_starting (self) || enters;
 }
 
@@ -136,14 +136,14 @@ static step_t s_check_node (coordinator_t *self, operation_t *operation, uint64_
 /*  Refuses a request whose own r or w exceeds n. */
 static step_t s_check_quorum (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
-    if (operation->given <= self->rule.n ||
-        (self->ring == NULL && operation->given <= LIMIT_REPLICAS))
+    if (operation->given_quorum <= self->rule.n ||
+        (self->ring == NULL && operation->given_quorum <= LIMIT_REPLICAS))
         return STEP_CONTINUE;
     quorum_rule_t rule = self->ring != NULL
                              ? quorum_rule (self->ring, &self->settings, operation->partition)
                              : self->rule;
     /* With n = 0, this node has not heard of an open slot yet. */
-    if (operation->given <= rule.n || rule.n == 0)
+    if (operation->given_quorum <= rule.n || rule.n == 0)
         return STEP_CONTINUE;
     return reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
                           "%s: the quorum cannot be larger than the number of replicas, n=%u",
@@ -177,8 +177,8 @@ step_t waiting_begin (coordinator_t *self, operation_t *operation, uint64_t now_
 
 void waiting_no_cluster (coordinator_t *self, const no_cluster_t *news)
 {
-    self->outside = true;
-    self->enters = news->enters;
+    self->no_cluster = true;
+    self->may_join_soon = news->enters;
     snprintf (self->obstacle, sizeof self->obstacle, "%.*s", (int) news->obstacle.size,
               news->obstacle.size > 0 ? (const char *) news->obstacle.data : "");
 }

@@ -59,7 +59,8 @@ void foundings_check_reports (sim_t *sim)
         overlaps |= s_overlaps (sim, node);
     for (const node_t *node = sim->nodes; node < end; node++) {
         const coordinator_t *coordinator = node->actors[ROLE_COORDINATOR].core;
-        if (node->up && overlaps != (sim->now_us + node->ahead_us < coordinator->second_cluster_us))
+        if (node->up &&
+            overlaps != (sim->now_us + node->ahead_us < coordinator->second_cluster_until_us))
             sim_fail (sim, "second-cluster", "node%zu %s", node->index + 1,
                       overlaps ? "does not report the second cluster"
                                : "reports a second cluster without a cause");

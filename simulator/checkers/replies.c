@@ -101,7 +101,7 @@ static void s_judge_start (sim_t *sim, uint32_t index)
     const coordinator_t *coordinator = sim->nodes[attempt->node].actors[ROLE_COORDINATOR].core;
     const ring_t *ring = coordinator->ring;
     bool soon = sim->now_us - attempt->sent_us < sim->plan.settings.timeout_ms * 1000ull / 2;
-    if (!ring && !coordinator->outside && attempt->usual && soon)
+    if (!ring && !coordinator->no_cluster && attempt->usual && soon)
         sim_fail (sim, "first-moment", "attempt %u, a %s, did not wait for the start of node%u",
                   index + 1, op_name (attempt->op), attempt->node + 1);
 }

@@ -25,7 +25,7 @@ static uint64_t s_next (const admission_t *self)
         uint64_t more = self->limit + self->limit / RISE_SHARE + 1;
         return more < self->max ? more : self->max;
     }
-    uint64_t fitting = self->reached * ADMISSION_TARGET_US / self->min_us;
+    uint64_t fitting = self->peak * ADMISSION_TARGET_US / self->min_us;
     uint64_t min = ADMISSION_MIN < self->max ? ADMISSION_MIN : self->max;
     return fitting > min ? fitting : min;
 }
@@ -46,12 +46,12 @@ bool admission_admit (admission_t *self, size_t in_progress, uint32_t own, uint6
 {
     if (now_us >= self->until_us) {
         self->limit = s_next (self);
-        self->reached = 0;
+        self->peak = 0;
         self->min_us = UINT64_MAX;
         self->until_us = now_us + INTERVAL_US;
     }
-    if (in_progress > self->reached)
-        self->reached = in_progress;
+    if (in_progress > self->peak)
+        self->peak = in_progress;
     if (in_progress == 0) /* the overload is over */
         self->overload_us = 0;
     bool allowed = in_progress < s_share (self, own, now_us);

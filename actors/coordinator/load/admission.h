@@ -24,8 +24,8 @@
 typedef struct {
     uint64_t max;         /* limits/in_flight */
     uint64_t limit;       /* under overload */
-    uint64_t reached;     /* the most requests in progress in this interval */
-    uint64_t min_us;      /* the shortest answer time in it; UINT64_MAX: no answer */
+    uint64_t peak;        /* the most requests in progress in this interval */
+    uint64_t min_us;      /* the shortest answer time in this interval; UINT64_MAX: no answer */
     uint64_t until_us;    /* the end of the interval */
     uint64_t overload_us; /* the end of overload, unless another request is refused */
 } admission_t;

@@ -14,7 +14,7 @@
 uint64_t hedge_begin (hedge_t *self)
 {
     self->owed -= self->owed > 0;
-    uint64_t usual_us = self->usual / SCALE;
+    uint64_t usual_us = self->percentile / SCALE;
     return usual_us < MIN_US ? MIN_US : usual_us;
 }
 
@@ -26,13 +26,13 @@ uint64_t hedge_begin_within (hedge_t *self, uint64_t timeout_us)
 
 void hedge_note (hedge_t *self, uint64_t took_us)
 {
-    if (self->usual < (uint64_t) MIN_US * SCALE / 2)
-        self->usual = (uint64_t) MIN_US * SCALE / 2; /* lower values change nothing */
-    uint64_t step = self->usual / STEP_SHARE;
-    if (took_us * SCALE <= self->usual)
-        self->usual -= step;
-    else if (self->usual < (uint64_t) MAX_US * SCALE)
-        self->usual += step * (READS - 1);
+    if (self->percentile < (uint64_t) MIN_US * SCALE / 2)
+        self->percentile = (uint64_t) MIN_US * SCALE / 2; /* lower values change nothing */
+    uint64_t step = self->percentile / STEP_SHARE;
+    if (took_us * SCALE <= self->percentile)
+        self->percentile -= step;
+    else if (self->percentile < (uint64_t) MAX_US * SCALE)
+        self->percentile += step * (READS - 1);
 }
 
 bool hedge_take (hedge_t *self)

@@ -9,7 +9,7 @@
 #define MANY_REQUESTS 8u     /* a client with so many requests in progress leaves ... */
 #define OTHERS_SHARE 4u      /* ... a fourth of the budget to others */
 
-static uint64_t s_giant_bytes (const coordinator_t *self)
+static uint64_t s_oversized_bytes (const coordinator_t *self)
 {
     return memory_share (self->memory_bytes, LIMIT_GATHERED_BYTES) / 4;
 }
@@ -43,12 +43,12 @@ bool memory_budget_admit (const coordinator_t *self, operation_t *operation, con
 static void s_charge (coordinator_t *self, operation_t *operation)
 {
     uint64_t bytes = operation->kept > operation->expected ? operation->kept : operation->expected;
-    bool giant = operation->kept > s_giant_bytes (self);
-    self->giants += giant;
-    self->giants -= operation->giant;
-    operation->giant = giant;
-    if (bytes > s_giant_bytes (self))
-        bytes = s_giant_bytes (self);
+    bool oversized = operation->kept > s_oversized_bytes (self);
+    self->oversized_count += oversized;
+    self->oversized_count -= operation->oversized;
+    operation->oversized = oversized;
+    if (bytes > s_oversized_bytes (self))
+        bytes = s_oversized_bytes (self);
     self->bytes += bytes - operation->bytes; /* the difference may be negative */
     operation->bytes = bytes;
 }
@@ -65,13 +65,13 @@ bool memory_budget_request (coordinator_t *self, operation_t *operation, uint64_
     self->usual_bytes += (usual + USUAL_SHARE - 1) / USUAL_SHARE;
     self->usual_bytes -= self->usual_bytes / USUAL_SHARE;
     uint64_t kept = operation->kept + bytes;
-    bool giant = kept > s_giant_bytes (self);
-    uint64_t charge = giant ? s_giant_bytes (self) : kept;
+    bool oversized = kept > s_oversized_bytes (self);
+    uint64_t charge = oversized ? s_oversized_bytes (self) : kept;
     uint64_t more = charge > operation->bytes ? charge - operation->bytes : 0;
-    bool only = !giant || operation->giant || self->giants == 0;
+    bool only = !oversized || operation->oversized || self->oversized_count == 0;
     if (only && self->bytes + more <= memory_share (self->memory_bytes, LIMIT_GATHERED_BYTES))
         return true;
-    operation->starved = true;
+    operation->out_of_room = true;
     return false;
 }
 
@@ -112,5 +112,5 @@ void memory_budget_drop (coordinator_t *self, operation_t *operation, bytes_t *p
 bool memory_budget_is_half_full (const coordinator_t *self)
 {
     return self->bytes > memory_share (self->memory_bytes, LIMIT_IN_FLIGHT_BYTES) / 2 ||
-           self->used > self->settings.in_flight_count / 2;
+           self->operations_count > self->settings.in_flight_count / 2;
 }

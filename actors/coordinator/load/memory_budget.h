@@ -21,8 +21,8 @@
 bool memory_budget_admit (const coordinator_t *self, operation_t *operation, const event_t *event);
 void memory_budget_open (coordinator_t *self, operation_t *operation);
 
-/*  Returns true if the operation may keep a state of this size, and otherwise sets `starved`. The
- *  size also goes into the average, and into `key_bytes`. */
+/*  Returns true if the operation may keep a state of this size, and otherwise sets `out_of_room`.
+ *  The size also goes into the average, and into `key_bytes`. */
 bool memory_budget_request (coordinator_t *self, operation_t *operation, uint64_t bytes);
 /*  Charges bytes that the operation holds until its end. */
 void memory_budget_add (coordinator_t *self, operation_t *operation, uint64_t bytes);

@@ -19,7 +19,7 @@
 /*  The limits, of which three are percentages of a request's time-out. */
 typedef struct {
     unsigned wait;         /* for the requests in progress */
-    unsigned wait_heavy;   /* likewise, if many of them are the client's own */
+    unsigned wait_heavy;   /* replaces `wait` if many of those requests are the client's own */
     unsigned delay;        /* in the queue of an owner */
     uint64_t delay_min_us; /* It exceeds what pings.h makes of a pause. */
 } shares_t;
@@ -192,7 +192,8 @@ bool overload_shed (coordinator_t *self, op_t op, const request_t *request, cons
         1000 *
         (uint64_t) (HAS (request, request, timeout) ? request->timeout : self->settings.timeout_ms);
     uint64_t percent_us = (timeout_us > TIMEOUT_MIN_US ? timeout_us : TIMEOUT_MIN_US) / 100;
-    bool tight = overload_lasts (overload, event->now_us) && event->now_us < overload->tight_us;
+    bool tight =
+        overload_lasts (overload, event->now_us) && event->now_us < overload->wait_limit_until_us;
     const shares_t *waits = tight ? &s_lasts : &s_begins;
     uint64_t limit_us =
         percent_us * (event->unanswered >= MANY_REQUESTS_COUNT ? waits->wait_heavy : waits->wait);
@@ -205,7 +206,7 @@ bool overload_shed (coordinator_t *self, op_t op, const request_t *request, cons
         return false;
     overload->until_us = event->now_us + LASTS_US;
     if (!tight)
-        overload->tight_us = event->now_us + TIGHT_US;
+        overload->wait_limit_until_us = event->now_us + TIGHT_US;
     overload->refused_us = event->now_us;
     return true;
 }

@@ -24,12 +24,12 @@ typedef enum { PEER_HEALTH_QUICK, PEER_HEALTH_FLUSH, PEER_HEALTH_KINDS } peer_he
 /*  This records whether requests reach a peer's store (paths.h). */
 typedef struct {
     uint64_t nonce;         /* of the process that gossip reaches; 0: none */
-    bool awaited;           /* That process has not answered yet. */
+    bool awaited;           /* The process of `nonce` has not answered yet. */
     unsigned silent_ticks;  /* since its last answer, while it is checked */
     unsigned lost_ticks;    /* how long this node has reported the peer as missed */
     unsigned dissent_ticks; /* how long the peer has missed a member that this node reaches */
     uint64_t pinged_us;     /* since when a timely answer to a ping is awaited; 0: none is */
-    uint64_t slow_us;       /* when that answer was last overdue; 0: never */
+    uint64_t slow_us;       /* when the answer to a ping was last overdue; 0: never */
 } path_t;
 
 typedef struct {
@@ -50,7 +50,7 @@ typedef struct {
 typedef struct {
     uint64_t sent_us;    /* the last ping */
     uint64_t open_us;    /* the ping that is under way; 0: none is */
-    uint64_t waited_us;  /* how long the replica has worked on earlier messages since then */
+    uint64_t waited_us;  /* how long the replica has worked on earlier messages since `open_us` */
     uint64_t delay_us;   /* `waited_us` of the last ping that was answered */
     uint64_t drained_us; /* All messages sent before this time have arrived or are lost. */
     uint64_t held;       /* This and the next four are from the last roots_reply. */
@@ -58,11 +58,11 @@ typedef struct {
     uint32_t flush_us;
     bool disk_bound;
     bool idle;
-    uint64_t heard_us;  /* the replica's last message */
-    uint64_t stored_us; /* its last acknowledgement of a write */
-    uint64_t asked_us;  /* the first ping since then; 0: none */
-    uint64_t woke_us;   /* the end of its last silence */
-    uint64_t mute_us;   /* when it was last given up as the keeper of turns (leases.h) */
+    uint64_t heard_us;         /* the replica's last message */
+    uint64_t stored_us;        /* its last acknowledgement of a write */
+    uint64_t asked_us;         /* the first ping since `stored_us`; 0: none */
+    uint64_t woke_us;          /* the end of its last silence */
+    uint64_t keeper_failed_us; /* when it was last given up as the keeper of turns (leases.h) */
 } pings_t;
 
 typedef struct {
@@ -71,7 +71,7 @@ typedef struct {
     rtt_t rtt[PEER_HEALTH_KINDS];
     /* The mean of its last few hundred acknowledgements. `rtt` follows a single group commit. */
     double flush_us;
-    unsigned flushes;      /* how many that mean covers */
+    unsigned flushes;      /* how many acknowledgements `flush_us` covers */
     unsigned misses;       /* time-outs in a row since the peer's last message */
     uint64_t missed_us;    /* when the last miss was counted */
     uint64_t suspected_us; /* when gossip was last asked to check */

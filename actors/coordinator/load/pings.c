@@ -158,9 +158,10 @@ shortage_t pings_blame (const coordinator_t *self, uint64_t node, bool write)
     if (pings->disk_bound || flushes || 2 * (uint64_t) pings->parked_us > delay_us)
         return SHORTAGE_DISK;
     /* If the replica waits for messages, they queue on their way, or for a processor. */
-    bool far = pings->idle && node != ring_self (self->ring) && !self->paths.report.starved &&
-               2 * pings_delay_us (self, ring_self (self->ring), false) < delay_us;
-    return far ? SHORTAGE_LINK : SHORTAGE_CPU;
+    bool link_bound = pings->idle && node != ring_self (self->ring) &&
+                      !self->paths.report.starved &&
+                      2 * pings_delay_us (self, ring_self (self->ring), false) < delay_us;
+    return link_bound ? SHORTAGE_LINK : SHORTAGE_CPU;
 }
 
 uint64_t pings_silence_us (const coordinator_t *self, uint64_t node)

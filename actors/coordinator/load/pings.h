@@ -26,7 +26,7 @@ void pings_hear (pings_t *self, uint64_t now_us);
 
 /*  Returns true if the node does not have a message of `request` from `sent_us` in any queue. */
 bool pings_show_gone (const coordinator_t *self, uint64_t node, uint64_t request, uint64_t sent_us);
-/*  Returns the same, and sends a ping if the result is false. */
+/*  Returns pings_show_gone, and sends a ping if the result is false. */
 bool pings_confirm_loss (coordinator_t *self, uint64_t node, uint64_t request, uint64_t sent_us,
                          effects_t *effects);
 
@@ -43,7 +43,7 @@ bool pings_show_loaded (const coordinator_t *self, const operation_t *operation,
 /*  Returns how long a message waits for the node's replica, apart from distance and the usual
  *  time of a flush. A write also waits for the bytes before it. It is 0 without recent pings. */
 uint64_t pings_delay_us (const coordinator_t *self, uint64_t node, bool write);
-/*  Returns the cause of that delay. */
+/*  Returns the cause of the delay that pings_delay_us returns. */
 shortage_t pings_blame (const coordinator_t *self, uint64_t node, bool write);
 
 /*  Returns how long the replica has sent nothing in spite of pings, or 0 if none is recent. */

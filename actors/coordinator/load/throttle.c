@@ -123,7 +123,9 @@ static bool s_judge (waits_t *waits, uint64_t threshold, bool disturbed)
 /*  The slices of a node without a load of its own: no more than the other nodes allow. */
 static uint32_t s_follow (const throttle_t *self)
 {
-    uint32_t max = self->elsewhere < LIMIT_SLICES_COUNT ? LIMIT_SLICES_COUNT - self->elsewhere : 1;
+    uint32_t max = self->withheld_elsewhere < LIMIT_SLICES_COUNT
+                       ? LIMIT_SLICES_COUNT - self->withheld_elsewhere
+                       : 1;
     return self->slices < max ? self->slices : max;
 }
 
@@ -133,7 +135,7 @@ uint8_t throttle_withheld (const throttle_t *self, bool idle)
     return measured ? (uint8_t) (LIMIT_SLICES_COUNT - self->slices) : 1;
 }
 
-uint32_t throttle_turn (throttle_t *self, bool idle)
+uint32_t throttle_tick (throttle_t *self, bool idle)
 {
     bool over = false, room = true, told = false;
     for (foreground_t kind = 0; kind < FOREGROUND_COUNT; kind++) {
@@ -143,13 +145,13 @@ uint32_t throttle_turn (throttle_t *self, bool idle)
         room = room && waits->last_us * 100 < threshold * ROOM_PERCENT;
         told = told || waits->last_us > 0 || s_count (waits->period) > 0;
     }
-    self->untold = told ? 0 : self->untold + 1;
-    bool clients = self->arrived > 0 || self->elsewhere > 0;
+    self->unmeasured_s = told ? 0 : self->unmeasured_s + 1;
+    bool clients = self->arrived > 0 || self->withheld_elsewhere > 0;
     if (idle)
         self->slices = FIRST_SLICES; /* the right number is unknown without background work */
     else if (self->arrived > 0 && over)
         self->slices = self->slices > 1 ? self->slices / 2 : 1;
-    else if (clients && room && self->untold % UNTOLD_SECONDS == 0 &&
+    else if (clients && room && self->unmeasured_s % UNTOLD_SECONDS == 0 &&
              self->slices < LIMIT_SLICES_COUNT)
         self->slices++;
     bool loaded = told && self->arrived >= THROTTLE_LOAD_REQUESTS;

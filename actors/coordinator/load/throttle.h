@@ -36,10 +36,10 @@ typedef struct {
 
 typedef struct {
     waits_t waits[FOREGROUND_COUNT];
-    uint32_t slices;   /* while clients wait: 1 .. LIMIT_SLICES_COUNT */
-    uint32_t untold;   /* seconds since a client's waiting time was last measured */
-    uint64_t arrived;  /* requests in this second */
-    uint8_t elsewhere; /* the most slices that another node withholds */
+    uint32_t slices;            /* while clients wait: 1 .. LIMIT_SLICES_COUNT */
+    uint32_t unmeasured_s;      /* seconds since a client's waiting time was last measured */
+    uint64_t arrived;           /* requests in this second */
+    uint8_t withheld_elsewhere; /* the most slices that another node withholds */
 } throttle_t;
 
 void throttle_init (throttle_t *self);
@@ -51,9 +51,9 @@ void throttle_note (throttle_t *self, foreground_t kind, uint64_t took_us);
 
 /*  A second is over. `idle`: there was no background work in it. Returns the slices for the next
  *  second. */
-uint32_t throttle_turn (throttle_t *self, bool idle);
+uint32_t throttle_tick (throttle_t *self, bool idle);
 
-/*  After a turn under load: the slices that other nodes should leave unused. That is at least 1,
+/*  After a tick under load: the slices that other nodes should leave unused. That is at least 1,
  *  which says only that clients wait. */
 uint8_t throttle_withheld (const throttle_t *self, bool idle);
 

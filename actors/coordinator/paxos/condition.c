@@ -28,7 +28,7 @@ paxos_verdict_t condition_judge (const coordinator_t *self, const operation_t *o
     paxos_write_t write = operation->paxos->write;
     revision_tag_t tag = {.revision = revisions_last (state->revisions)};
     bool follows = tag.revision == write.tag.revision;
-    if (follows && write.merges && operation->write.adds)
+    if (follows && write.merges && operation->write.has_increment)
         write.merges = paxos_includes_read (state, operation->paxos->context, operation->hash);
     /* A digest reads all versions, so it is left out where it cannot change the verdict. */
     if (follows && (!write.merges || s_has_expired (self, operation, state))) {

@@ -8,9 +8,9 @@ bool decided_get_restart_if_expired (const coordinator_t *self, operation_t *ope
                                      const object_t *object)
 {
     paxos_part_t *paxos = operation->paxos;
-    if (!key_expiry_falls_between (object, paxos->asked_ms, self->time_ms))
+    if (!key_expiry_falls_between (object, paxos->first_look_ms, self->time_ms))
         return false;
-    paxos->asked_ms = self->time_ms;
+    paxos->first_look_ms = self->time_ms;
     paxos->floor = 0;
     return true;
 }

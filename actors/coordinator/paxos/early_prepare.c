@@ -33,13 +33,13 @@ ballot_t early_prepare_note_chosen (early_prepare_t *self, const operation_t *op
     bool follows = entry->hash == operation->hash &&
                    ballot_compare (entry->chosen, operation->paxos->previous) == 0 &&
                    operation->began_us < entry->chosen_us + GAP_US;
-    unsigned row = follows ? entry->row + (entry->row < needed) : 1;
+    unsigned row = follows ? entry->streak + (entry->streak < needed) : 1;
     if (win.awaited)
         row = needed;
     *entry = (busy_key_t){.hash = operation->hash,
                           .chosen = ballot,
                           .chosen_us = win.now_us,
-                          .row = row,
+                          .streak = row,
                           .unused = row >= needed && s_is_recent (win.time_ms, ballot) &&
                                     ballot.id < UINT64_MAX};
     return entry->unused ? paxos_successor (ballot) : ballot;

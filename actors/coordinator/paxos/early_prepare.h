@@ -20,8 +20,8 @@ typedef struct {
     uint64_t hash; /* of the key */
     ballot_t chosen;
     uint64_t chosen_us;
-    unsigned row; /* So many writes have followed each other closely. */
-    bool unused;  /* The successor of `chosen` is saved, and has no proposal yet. */
+    unsigned streak; /* So many writes have followed each other closely. */
+    bool unused;     /* The successor of `chosen` is saved, and has no proposal yet. */
 } busy_key_t;
 
 /*  It begins zeroed. */

@@ -10,10 +10,10 @@
 #define KEY_BUCKETS_COUNT 256u
 typedef struct {
     operation_t *first;
-    uint64_t rival_hash; /* The key with this hash had two writers ... */
-    uint64_t rival_us;   /* ... at this time. */
-    uint64_t long_hash;  /* The key with this hash does not take the short path ... */
-    uint64_t long_us;    /* ... before this time. */
+    uint64_t rival_hash; /* of a key that had two writers at `rival_us` */
+    uint64_t rival_us;   /* when the key of `rival_hash` had two writers */
+    uint64_t long_hash;  /* of a key that does not take the short path before `long_us` */
+    uint64_t long_us;    /* when the key of `long_hash` may take the short path again */
 } key_bucket_t;
 
 typedef struct {

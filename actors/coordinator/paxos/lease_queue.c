@@ -22,8 +22,8 @@ static size_t s_find (const lease_queue_t *self, uint64_t hash, size_t index)
 static bool s_has_lapsed (const lease_place_t *place, uint64_t now_us)
 {
     if (place->granted_us == 0)
-        return now_us >= place->heard_us + LEASE_WAITER_US + place->way_us;
-    return now_us >= place->heard_us + LEASE_US + place->way_us ||
+        return now_us >= place->heard_us + LEASE_WAITER_US + place->distance_us;
+    return now_us >= place->heard_us + LEASE_US + place->distance_us ||
            now_us >= place->granted_us + LEASE_MAX_US;
 }
 
@@ -36,7 +36,7 @@ static lease_place_t *s_sift (lease_queue_t *self, turn_step_t step, const lease
     size_t kept = 0;
     for (size_t i = 0; i < self->count; i++) {
         const lease_place_t *place = &self->items[i];
-        bool asks = place->hash == asker->hash && place->holder == asker->holder;
+        bool asks = place->hash == asker->hash && place->lease_id == asker->lease_id;
         if (asks ? step == TURN_END : s_has_lapsed (place, now_us))
             continue;
         *length += place->hash == asker->hash;
@@ -51,11 +51,11 @@ static void s_ask_again (lease_place_t *own, const lease_place_t *asker, uint64_
 {
     bool repeats = own->node == asker->node && own->request == asker->request;
     if (own->granted_us > 0 && !repeats)
-        own->favoured_us = now_us + LEASE_US + asker->way_us;
+        own->favoured_us = now_us + LEASE_US + asker->distance_us;
     own->node = asker->node;
     own->request = asker->request;
     own->client = asker->client;
-    own->way_us = asker->way_us;
+    own->distance_us = asker->distance_us;
     own->heard_us = now_us;
 }
 
@@ -70,7 +70,8 @@ turn_step_t lease_queue_step (lease_queue_t *self, turn_step_t step, lease_place
         if (self->items == NULL)
             self->items = memory_new (LEASE_PLACES_COUNT, sizeof *self->items);
         own = &self->items[self->count++];
-        *own = (lease_place_t){.hash = asker->hash, .holder = asker->holder, .waited = length > 0};
+        *own =
+            (lease_place_t){.hash = asker->hash, .lease_id = asker->lease_id, .waited = length > 0};
     }
     if (step == TURN_ASK)
         s_ask_again (own, asker, now_us);

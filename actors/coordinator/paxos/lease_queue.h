@@ -1,8 +1,8 @@
 /*  lease_queue.h - the clients that wait for turns on the keys of one keeper (leases.h); pure.
  *
- *  A key's *line* has its places in the order of their arrival, and the first one has the turn. A
- *  place lapses unless it is heard of again. No timer is needed for that, because each waiter keeps
- *  asking. Keys are known by their hashes, so a collision costs only time.
+ *  A key's *line* has its places in the order of their arrival, and the first one, the *lessee*,
+ *  has the turn. A place lapses unless it is heard of again. No timer is needed for that, because
+ *  each waiter keeps asking. Keys are known by their hashes, so a collision costs only time.
  */
 #ifndef CARTWHEEL_LEASE_QUEUE_H
 #define CARTWHEEL_LEASE_QUEUE_H
@@ -10,7 +10,7 @@
 #include "messages/codec.h"
 #include "messages/limits.h"
 
-#define LEASE_US (LIMIT_TURN_MS * 1000ull) /* without a step of the holder */
+#define LEASE_US (LIMIT_TURN_MS * 1000ull) /* without a step of the lessee */
 #define LEASE_MAX_US 3000000u              /* in any case */
 #define LEASE_WAITER_US 1000000u           /* A waiter keeps its place for so long after an ask. */
 #define LEASE_KEY_PLACES_COUNT 256u        /* places for one key */
@@ -20,14 +20,14 @@
 typedef enum { TURN_ASK, TURN_KEEP, TURN_END, TURN_FREE, TURN_AWAITED, TURN_FULL } turn_step_t;
 
 typedef struct {
-    uint64_t hash, holder;
+    uint64_t hash, lease_id;
     uint64_t node, request; /* of the operation that has asked */
     uint64_t client;        /* a hash of its connection; 0: that is at another node */
-    uint64_t way_us;        /* The lease is longer by this time, for the distance. */
+    uint64_t distance_us;   /* The lease is longer by this time. */
     /* Internal: */
     uint64_t heard_us;
     uint64_t granted_us;  /* 0: it waits */
-    uint64_t favoured_us; /* Until then, the writes of other clients wait for that of the holder. */
+    uint64_t favoured_us; /* Until then, the writes of other clients wait for the lessee's. */
     bool waited;
 } lease_place_t;
 
@@ -48,7 +48,7 @@ turn_step_t lease_queue_step (lease_queue_t *self, turn_step_t step, lease_place
 /*  Returns true if the key's next turn goes to a client of this node. */
 bool lease_queue_is_awaited (const lease_queue_t *self, uint64_t hash);
 
-/*  Takes a conditional write of `client`, and returns true if it has to wait. A holder that asks
+/*  Takes a conditional write of `client`, and returns true if it has to wait. A lessee that asks
  *  again was defeated by a writer without a turn. Its next write then goes first, for a lease. */
 bool lease_queue_defer (lease_queue_t *self, uint64_t hash, uint64_t client, uint64_t now_us);
 

@@ -17,7 +17,7 @@ _Static_assert(3 * ASK_US < SILENCE_US && SILENCE_US < LEASE_WAITER_US,
 
 void leases_read (operation_t *operation, const request_t *request)
 {
-    operation->turn.holder = request->holder;
+    operation->turn.lease_id = request->holder;
     operation->turn.step = bytes_equal (request->step, bytes_text ("keep"))  ? TURN_KEEP
                            : bytes_equal (request->step, bytes_text ("end")) ? TURN_END
                                                                              : TURN_ASK;
@@ -56,11 +56,11 @@ static void s_deliver (coordinator_t *self, uint64_t keeper, uint64_t request, t
 static void s_serve (coordinator_t *self, const turn_t *turn, uint64_t client, effects_t *effects)
 {
     lease_place_t place = {.hash = turn->hash,
-                           .holder = turn->holder,
+                           .lease_id = turn->holder,
                            .node = turn->node,
                            .request = turn->request,
                            .client = client,
-                           .way_us = 2 * ring_distance_us (self->ring, turn->node)};
+                           .distance_us = 2 * ring_distance_us (self->ring, turn->node)};
     turn_step_t answer =
         lease_queue_step (&self->lease_queue, (turn_step_t) turn->step, &place, self->stepped_us);
     if (answer <= TURN_END)
@@ -109,8 +109,8 @@ static bool s_probe_keeper (coordinator_t *self, const turn_part_t *turn, uint64
     uint64_t since_us = turn->since_us > pings->heard_us ? turn->since_us : pings->heard_us;
     if (node == turn->keeper &&
         self->stepped_us >= since_us + SILENCE_US + ring_distance_us (self->ring, node))
-        pings->mute_us = self->stepped_us;
-    return pings->mute_us <= pings->heard_us;
+        pings->keeper_failed_us = self->stepped_us;
+    return pings->keeper_failed_us <= pings->heard_us;
 }
 
 /*  Returns the keeper, or 0. The key's hash rotates the owners as in routing_table_homes. */
@@ -137,7 +137,7 @@ static void s_pass_on (coordinator_t *self, const operation_t *operation, effect
     const turn_t turn = {.request = operation->id,
                          .node = ring_self (self->ring),
                          .hash = operation->hash,
-                         .holder = operation->turn.holder,
+                         .holder = operation->turn.lease_id,
                          .step = operation->turn.step};
     if (operation->turn.keeper == turn.node)
         s_serve (self, &turn, s_client (operation), effects);

@@ -25,7 +25,7 @@ step_t leases_advance (coordinator_t *self, operation_t *operation, effects_t *e
 /*  Takes a MESSAGE_turn from the replica here. */
 void leases_take (coordinator_t *self, const turn_t *turn, effects_t *effects);
 
-/*  Returns true if a conditional write has to let the holder's go first. It then gets a tick. */
+/*  Returns true if a conditional write has to let the lessee's go first. It then gets a tick. */
 bool leases_defer (coordinator_t *self, operation_t *write);
 
 #endif

@@ -48,8 +48,8 @@ void proposer_take (coordinator_t *self, operation_t *operation, const request_t
     if (!request->decided && !HAS (request, request, if_unchanged))
         return;
     paxos_part_t *paxos = operation->paxos = memory_new (1, sizeof *paxos);
-    operation->strict = operation->each = true;
-    paxos->asked_ms = self->time_ms;
+    operation->strict = operation->each_region = true;
+    paxos->first_look_ms = self->time_ms;
     if (request->decided)
         return;
     uint8_t drawn[LIMIT_PUT_ID_BYTES] = {0};
@@ -75,10 +75,10 @@ void proposer_take (coordinator_t *self, operation_t *operation, const request_t
 
 operation_t *proposer_new_recovery (coordinator_t *self, bytes_t key)
 {
-    if (self->stopping || self->used > self->settings.in_flight_count / 2)
+    if (self->stopping || self->operations_count > self->settings.in_flight_count / 2)
         return NULL;
     operation_t *operation = operation_new (&self->spares, OP_GET);
-    operation->asked = OP_GET;
+    operation->client_op = OP_GET;
     operation->key = operation_keep (operation, key);
     operation->hash = hash_bytes (key);
     operation->partition = ring_partition (self->settings.partitions, operation->hash);
@@ -142,7 +142,7 @@ static void s_begin_vote (coordinator_t *self, operation_t *operation, operation
     votes_begin (self, operation, &state);
     phases_enter (operation, phase);
     votes_spare (self, operation);
-    operation->paxos->entered_us = self->stepped_us;
+    operation->paxos->vote_began_us = self->stepped_us;
 }
 
 static void s_look (coordinator_t *self, operation_t *operation)
@@ -178,7 +178,7 @@ static void s_back_off (coordinator_t *self, operation_t *operation, uint64_t me
 static void s_yield (coordinator_t *self, operation_t *operation)
 {
     paxos_part_t *paxos = operation->paxos;
-    s_back_off (self, operation, (self->stepped_us - paxos->entered_us) << paxos->defeats);
+    s_back_off (self, operation, (self->stepped_us - paxos->vote_began_us) << paxos->defeats);
     paxos->defeats += paxos->defeats < BACKOFF_DOUBLINGS_MAX;
 }
 
@@ -213,7 +213,7 @@ static void s_dry_mint (coordinator_t *self, operation_t *operation, const objec
     message_t *message = condition_apply (self, operation, base, data);
     effects_send_here (effects, ROLE_REPLICA, &message);
     phases_enter (operation, PHASE_DRY_MINT);
-    operation->paxos->entered_us = self->stepped_us;
+    operation->paxos->vote_began_us = self->stepped_us;
     operation->paxos->resume_us = self->stepped_us + DRY_MINT_US;
 }
 
@@ -245,7 +245,7 @@ static void s_write_back (coordinator_t *self, operation_t *operation, bytes_t s
 {
     votes_begin_write_back (self, operation, &state);
     phases_enter (operation, PHASE_WRITE_BACK);
-    operation->paxos->entered_us = self->stepped_us;
+    operation->paxos->vote_began_us = self->stepped_us;
 }
 
 /* ---- the end of a vote; `seen` is the merge of its answers ---- */
@@ -332,7 +332,7 @@ static uint64_t s_flush_patience_us (const coordinator_t *self, ballot_t ballot)
 static void s_on_look (coordinator_t *self, operation_t *operation, const object_t *seen)
 {
     paxos_part_t *paxos = operation->paxos;
-    uint64_t now_us = self->stepped_us, round_trip_us = now_us - paxos->entered_us;
+    uint64_t now_us = self->stepped_us, round_trip_us = now_us - paxos->vote_began_us;
     bool reads = operation->op == OP_GET;
     uint64_t waited_us = s_follow_rival (paxos, seen, reads, now_us);
     uint64_t spent_us = reads ? now_us - operation->began_us : waited_us;
@@ -541,7 +541,7 @@ static bool s_check_dry_mint (coordinator_t *self, operation_t *operation, effec
 {
     operation->paxos->resume_us = self->stepped_us + DRY_MINT_US;
     return pings_confirm_loss (self, ring_self (self->ring), operation->id,
-                               operation->paxos->entered_us, effects);
+                               operation->paxos->vote_began_us, effects);
 }
 
 /*  Runs phases until one has to wait. */

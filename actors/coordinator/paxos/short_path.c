@@ -100,7 +100,7 @@ static short_path_outcome_t s_await (coordinator_t *self, operation_t *operation
     }
     peer_entry_t *peer = peer_health_find (&self->peer_health, node);
     if (peer != NULL)
-        peer_health_note_flush (peer, until_us - operation->paxos->entered_us);
+        peer_health_note_flush (peer, until_us - operation->paxos->vote_began_us);
     self->late_voter = node;
     return SHORT_PATH_LEFT;
 }
@@ -136,7 +136,7 @@ static void s_ask_home (coordinator_t *self, operation_t *operation, const objec
     dry->accepted_us = paxos->previous.us;
     dry->accepted_id = paxos->previous.id;
     dry->accept_until_us = until_us < operation->deadline_us ? until_us : operation->deadline_us;
-    paxos->entered_us = self->stepped_us;
+    paxos->vote_began_us = self->stepped_us;
     paxos->resume_us = dry->accept_until_us;
     paxos->proposed = paxos->write.doubtful = true;
     phases_enter (operation, PHASE_SHORT_ACCEPT);
@@ -177,7 +177,7 @@ static short_path_outcome_t s_advance_promise (coordinator_t *self, operation_t 
     attempt_state_t *peer = &operation->quorum.items[place];
     if (QUORUM_RESULT (peer->result) & QUORUM_READ)
         return s_on_promise (self, operation, operation->states[place], effects);
-    bool fails = peer->result != RESULT_PENDING || peer->behind;
+    bool fails = peer->result != RESULT_PENDING || peer->ring_differs;
     if (!fails && !peer->asked)
         votes_ask (self, operation, peer, self->stepped_us, effects);
     return fails ? s_leave (self, operation)
@@ -201,7 +201,7 @@ void short_path_take (coordinator_t *self, operation_t *operation, mint_reply_t 
         return;
     }
     peer_health_answer (&self->peer_health, ring_self (self->ring), PEER_HEALTH_FLUSH,
-                        self->stepped_us - paxos->entered_us);
+                        self->stepped_us - paxos->vote_began_us);
     if (fence_has_changed (self, operation))
         return;
     home_keep_context (operation, reply);
@@ -210,7 +210,7 @@ void short_path_take (coordinator_t *self, operation_t *operation, mint_reply_t 
     votes_begin (self, operation, &commit);
     paxos->minted = true;
     phases_enter (operation, PHASE_SHORT_DECIDE);
-    paxos->entered_us = self->stepped_us;
+    paxos->vote_began_us = self->stepped_us;
     s_home (self, operation)->result = RESULT_ABSENT; /* It has accepted, and shows no state. */
 }
 
@@ -230,7 +230,7 @@ static short_path_outcome_t s_advance_decision (coordinator_t *self, operation_t
 {
     for (size_t i = 0; short_path_stored (operation) != 0 && i < operation->quorum.count; i++) {
         const attempt_state_t *peer = &operation->quorum.items[i];
-        uint64_t until_us = operation->paxos->entered_us + s_patience_us (self, peer->node);
+        uint64_t until_us = operation->paxos->vote_began_us + s_patience_us (self, peer->node);
         if (peer->result == RESULT_PENDING &&
             s_await (self, operation, peer->node, until_us) == SHORT_PATH_AWAITED)
             return SHORT_PATH_AWAITED;
@@ -262,7 +262,7 @@ void short_path_commit (coordinator_t *self, operation_t *operation, unsigned st
         attempt_state_t *peer = &operation->quorum.items[i];
         if (stored >> peer->slot & 1) {
             peer->result = RESULT_STORED;
-            peer->took_us = self->stepped_us - operation->paxos->entered_us;
+            peer->took_us = self->stepped_us - operation->paxos->vote_began_us;
             count++;
         }
     }

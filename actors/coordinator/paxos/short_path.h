@@ -41,8 +41,8 @@ bool short_path_may_accept (const coordinator_t *self, const operation_t *operat
 
 /*  Returns the slots that have stored a chosen write as data, a bit each; 0 in an ordinary vote. */
 unsigned short_path_stored (const operation_t *operation);
-/*  Counts those slots in the new PHASE_REPLICATE. With both peers, it sends the home's commit, and
- *  sets `at_peers`: the operation is over with its reply. */
+/*  Counts the slots of short_path_stored in the new PHASE_REPLICATE. With both peers, it sends the
+ *  home's commit, and sets `at_peers`: the operation is over with its reply. */
 void short_path_commit (coordinator_t *self, operation_t *operation, unsigned stored,
                         effects_t *effects);
 

@@ -50,7 +50,7 @@ static uint64_t s_other_owner (const coordinator_t *self, uint32_t partition, ui
 static bool s_decides (const coordinator_t *self, const operation_t *operation, unsigned slots)
 {
     partition_view_t view = voters_view (self->ring, operation->partition);
-    vote_rule_t rule = vote_rule (&view, operation->given);
+    vote_rule_t rule = vote_rule (&view, operation->given_quorum);
     return vote_rule_decides (&rule, slots);
 }
 

@@ -64,13 +64,13 @@ void votes_begin (coordinator_t *self, operation_t *operation, bytes_t *state)
 void votes_begin_write_back (coordinator_t *self, operation_t *operation, bytes_t *state)
 {
     quorum_t *quorum = &operation->quorum;
-    unsigned holders = 0;
+    unsigned stored = 0;
     for (size_t i = 0; i < quorum->count; i++)
         if (quorum->items[i].result == RESULT_FOUND && bytes_equal (operation->states[i], *state))
-            holders |= 1u << quorum->items[i].slot;
+            stored |= 1u << quorum->items[i].slot;
     votes_begin (self, operation, state);
     for (size_t i = 0; i < quorum->count; i++)
-        if (holders >> quorum->items[i].slot & 1)
+        if (stored >> quorum->items[i].slot & 1)
             quorum->items[i].result = RESULT_FOUND;
 }
 
@@ -78,7 +78,7 @@ void votes_begin_write_back (coordinator_t *self, operation_t *operation, bytes_
 
 void votes_note_end (coordinator_t *self, const operation_t *operation)
 {
-    uint64_t took_us = self->stepped_us - operation->paxos->entered_us;
+    uint64_t took_us = self->stepped_us - operation->paxos->vote_began_us;
     if (operation->phase == PHASE_WRITE_BACK) /* It may have waited for no flush. */
         return;
     hedge_note (&self->vote_hedge, took_us);
@@ -101,7 +101,7 @@ uint64_t votes_patience_us (const coordinator_t *self)
 static vote_rule_t s_rule (const coordinator_t *self, const operation_t *operation)
 {
     partition_view_t view = voters_view (self->ring, operation->partition);
-    return vote_rule (&view, operation->given);
+    return vote_rule (&view, operation->given_quorum);
 }
 
 /*  Returns the slots whose owners have one of these results, without the spared ones. */
@@ -166,13 +166,13 @@ bool votes_show_stored (const coordinator_t *self, const operation_t *operation,
     uint64_t revision = revisions_last (seen->revisions);
     if (revision == 0 || (s_are_equal (operation) && catch_up_found (operation).size == 0))
         return true;
-    unsigned answered = s_slots (operation, QUORUM_READ), holders = 0;
+    unsigned answered = s_slots (operation, QUORUM_READ), stored = 0;
     for (size_t i = 0; i < operation->quorum.count; i++)
         if (s_last_revision (operation->states[i]) >= revision)
-            holders |= answered & 1u << operation->quorum.items[i].slot;
+            stored |= answered & 1u << operation->quorum.items[i].slot;
     vote_rule_t rule = s_rule (self, operation);
-    return vote_rule_decides (&rule, holders) &&
-           vote_rule_agreed (&rule, holders) == vote_rule_agreed (&rule, answered);
+    return vote_rule_decides (&rule, stored) &&
+           vote_rule_agreed (&rule, stored) == vote_rule_agreed (&rule, answered);
 }
 
 void votes_need_commit (const coordinator_t *self, operation_t *operation)

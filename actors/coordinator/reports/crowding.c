@@ -118,7 +118,7 @@ void crowding_note_missing (const ring_t *ring, const settings_t *settings,
         GIVE (machine_status, status, lacking_bytes, settings->lacking_bytes);
 }
 
-static int s_in_turn (const void *a, const void *b)
+static int s_by_rank (const void *a, const void *b)
 {
     const tenant_t *one = a, *other = b;
     if (one->rank != other->rank)
@@ -131,7 +131,7 @@ size_t *crowding_interleave (const ring_t *ring)
     size_t count;
     tenant_t *tenants = s_tenants (ring, &count);
     size_t *order = memory_new (count, sizeof *order);
-    qsort (tenants, count, sizeof *tenants, s_in_turn);
+    qsort (tenants, count, sizeof *tenants, s_by_rank);
     for (size_t i = 0; i < count; i++)
         order[i] = tenants[i].index;
     free (tenants);

@@ -25,7 +25,7 @@ typedef struct {
 typedef struct {
     listed_follower_t items[LIMIT_FOLLOWERS_COUNT];
     listed_follower_t gateways[LIMIT_GATEWAYS_COUNT];
-    gateway_status_t reports[LIMIT_GATEWAYS_COUNT]; /* of those gateways; owned */
+    gateway_status_t reports[LIMIT_GATEWAYS_COUNT]; /* one for each of `gateways`; owned */
 } follower_list_t;
 
 void follower_list_clear (follower_list_t *self);
@@ -38,8 +38,9 @@ void follower_list_note (follower_list_t *self, const request_t *request, uint64
 follower_status_list_t follower_list_report (const follower_list_t *self, uint64_t time_ms,
                                              uint64_t now_us);
 
-/*  These do the same for gateways. The first returns false if the encoded report is malformed.
- *  `user` replaces what the report says of that. The rows of the second own their texts. */
+/*  These note a gateway, and return the gateways' rows for `status`. The first returns false if the
+ *  encoded report is malformed. `user` replaces what the report says of that. The rows of the
+ *  second own their texts. */
 bool follower_list_note_gateway (follower_list_t *self, bytes_t report, uint64_t user,
                                  uint64_t now_us);
 gateway_status_list_t follower_list_report_gateways (const follower_list_t *self, uint64_t now_us);

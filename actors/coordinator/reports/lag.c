@@ -17,11 +17,11 @@ static unsigned s_lacking (const coordinator_t *self, const operation_t *operati
 {
     const quorum_t *quorum = &operation->quorum;
     unsigned slots = 0;
-    for (size_t i = 0; operation_is_minted (operation) && quorum->far != 0 && i < quorum->count;
+    for (size_t i = 0; operation_is_minted (operation) && quorum->remote != 0 && i < quorum->count;
          i++)
         if (!quorum_has (quorum, quorum->items[i].slot, QUORUM_STORED))
             slots |= 1u << quorum->items[i].slot;
-    return slots & quorum->far & ~cross_region_outbox (self, operation, QUORUM_STORED);
+    return slots & quorum->remote & ~cross_region_outbox (self, operation, QUORUM_STORED);
 }
 
 static void s_note_unsent (coordinator_t *self, uint64_t since_us)
@@ -97,8 +97,9 @@ static void s_measure (const coordinator_t *self, uint32_t region, unsigned bloc
     /* Anti-entropy has not seen the current ring, so its list of doubts may be incomplete. */
     if (self->progress.version != ring_version (self->ring))
         s_raise (status, 1);
-    if (self->stats_came_us != now_us) /* the replica has not answered */
-        s_since (status, self->stats_came_us > 0 ? self->stats_came_us : self->started_us, now_us);
+    if (self->store_stats_us != now_us) /* the replica has not answered */
+        s_since (status, self->store_stats_us > 0 ? self->store_stats_us : self->started_us,
+                 now_us);
     if (now_us < self->joined_us + START_US)
         s_since (status, self->joined_us, now_us);
     if (self->allowance.unsent > 0 && now_us < self->unsent_us + UNSENT_US)

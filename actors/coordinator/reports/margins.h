@@ -6,10 +6,12 @@
 
 #include "actors/coordinator/coordinator_state.h"
 
-/*  Walks the partitions for these fields, also in the `regions` that `survey` already has. */
+/*  Walks the partitions for votes and spare zones, also in the `regions` that `survey` already
+ *  has. */
 void margins_survey (const coordinator_t *self, service_survey_t *survey);
 
-/*  Copies them into `status`, and into the `regions` that it already has. */
+/*  Copies the results of margins_survey into `status`, and into the `regions` that it already
+ *  has. */
 void margins_report (const ring_t *ring, const service_survey_t *survey, status_reply_t *status);
 
 /*  Returns the entry of a member's region, or NULL. */

@@ -28,10 +28,10 @@ typedef struct {
     uint32_t id;
     quorum_rule_t rule;
     size_t members;          /* Further shards do not count. */
-    size_t serving;          /* those of them that are members already, and reachable */
-    bool silent;             /* none of them is reachable, but one of another such region is */
+    size_t serving;          /* `members` that are in the cluster already, and reachable */
+    bool silent;             /* No member is reachable, but one of another such region is. */
     uint64_t crowded;        /* partitions with two replicas in one named zone */
-    uint64_t on_one_machine; /* likewise */
+    uint64_t on_one_machine; /* partitions with two replicas on one machine */
 } plan_region_t;
 
 typedef struct {
@@ -64,7 +64,7 @@ static inline bool plan_remains (const plan_t *self, size_t index)
                                                   : self->outcomes[index] == OUTCOME_JOINS;
 }
 
-/*  Likewise, and the member is in that region. */
+/*  Returns true if plan_remains holds, and the member is in that region. */
 static inline bool plan_remains_in (const plan_t *self, size_t index, uint32_t region)
 {
     return plan_remains (self, index) && region_id (self->members.items[index].region) == region;

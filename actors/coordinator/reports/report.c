@@ -218,8 +218,8 @@ static member_status_list_t s_member_statuses (coordinator_t *self, uint8_t refu
     uint64_t median_ms = wall_clocks_median_ms (&self->clocks, self->wall_ms, self->stepped_us);
     member_status_list_t statuses = {.items = memory_new (count, sizeof (member_status_t))};
     size_t *order = ring ? crowding_interleave (ring) : NULL;
-    for (size_t turn = 0; turn < count; turn++) {
-        size_t i = order[turn];
+    for (size_t position = 0; position < count; position++) {
+        size_t i = order[position];
         bool own = members[i].node == ring_self (ring);
         if (members[i].state > MEMBER_LEAVING && !own)
             continue; /* a former member */
@@ -377,7 +377,7 @@ void report_take_overlap (coordinator_t *self, const event_t *event)
     bytes_t text = event->message->overlap_report.text;
     snprintf (self->second_cluster, sizeof self->second_cluster, "%.*s", (int) text.size,
               text.size > 0 ? (const char *) text.data : "");
-    self->second_cluster_us = event->now_us + OVERLAP_US;
+    self->second_cluster_until_us = event->now_us + OVERLAP_US;
 }
 
 static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_us,
@@ -416,7 +416,7 @@ static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_
     if (self->ring == NULL && self->obstacle[0] != '\0')
         GIVE (status_reply, &status, obstacle, bytes_text (self->obstacle));
     GIVE (status_reply, &status, second_cluster,
-          bytes_text (now_us < self->second_cluster_us ? self->second_cluster : ""));
+          bytes_text (now_us < self->second_cluster_until_us ? self->second_cluster : ""));
     permission_report (self, &status);
     if (self->settings.monitor[0])
         GIVE (status_reply, &status, monitor, bytes_text (self->settings.monitor));
@@ -531,10 +531,11 @@ step_t report_reply (coordinator_t *self, operation_t *operation, uint64_t now_u
     if (operation->client.size == 0 && operation->forward.from == 0) {
         operation->answered = true;
         uint64_t interval_us = self->settings.monitor_ms * (uint64_t) 1000;
-        if (now_us < self->turned_us + interval_us / 2) /* the last event was late, and is enough */
+        /* If the last event was late, it is enough. */
+        if (now_us < self->interval_ended_us + interval_us / 2)
             return STEP_DONE;
-        self->turned_us = now_us;
-        statistics_turn (&self->statistics);
+        self->interval_ended_us = now_us;
+        statistics_end_interval (&self->statistics);
         stats_t stats;
         s_gather (self, &stats);
         effects_publish (effects, "stats", &stats_schema, &stats);
@@ -548,7 +549,7 @@ step_t report_reply (coordinator_t *self, operation_t *operation, uint64_t now_u
 step_t report_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
                     effects_t *effects)
 {
-    if (self->stats_came_us > 0 && now_us < self->stats_came_us + STATS_AGE_US)
+    if (self->store_stats_us > 0 && now_us < self->store_stats_us + STATS_AGE_US)
         return report_reply (self, operation, now_us, effects);
     if (now_us < operation->deadline_us)
         return STEP_CONTINUE;

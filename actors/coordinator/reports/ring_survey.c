@@ -33,7 +33,7 @@ static bool s_slots_ready (const ring_t *ring)
 
 /*  Whether another region has a vacant slot. The ring is not settled then, perhaps until that
  *  region returns. */
-static bool s_far_is_vacant (const ring_t *ring)
+static bool s_remote_is_vacant (const ring_t *ring)
 {
     for (uint32_t partition = 0; partition < ring_identity (ring)->partitions; partition++)
         for (uint8_t slot = 0; slot < ring_identity (ring)->n; slot++) {
@@ -85,7 +85,7 @@ const slots_survey_t *ring_survey_slots (coordinator_t *self)
     size_t count;
     const member_t *members = ring_members (ring, &count);
     *survey = (slots_survey_t){.known = true,
-                               .ready = (ring_settled (ring) || s_far_is_vacant (ring)) &&
+                               .ready = (ring_settled (ring) || s_remote_is_vacant (ring)) &&
                                         s_slots_ready (ring),
                                .steps = replication_steps (ring),
                                .machines = crowding_survey (ring),

@@ -14,7 +14,7 @@ typedef struct coordinator coordinator_t;
 
 typedef struct {
     uint64_t slots;
-    uint64_t rebuilding; /* of these */
+    uint64_t rebuilding; /* the number of `slots` that are being rebuilt */
 } member_load_t;
 
 /*  A slot in whose transfer or rebuild this node has a part. */
@@ -47,8 +47,8 @@ typedef struct {
     region_survey_t *regions; /* of all members, if the cluster has regions */
     size_t regions_count;
     uint8_t votes_needed;     /* with regions, as in status_reply */
-    uint64_t unsettled;       /* likewise */
-    label_list_t spare_zones; /* likewise; without `items`, zones are not reported */
+    uint64_t unsettled;       /* as in status_reply */
+    label_list_t spare_zones; /* as in status_reply; without `items`, zones are not reported */
 } service_survey_t;
 
 /*  Zeroed: nothing is known. It owns its lists, and borrows names from the ring. */

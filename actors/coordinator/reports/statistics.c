@@ -26,7 +26,7 @@ static void s_accumulate (durations_t *durations, const histogram_t *latency)
     durations->sum_us += latency->sum_us;
 }
 
-void statistics_turn (statistics_t *self)
+void statistics_end_interval (statistics_t *self)
 {
     self->last = self->filling;
     s_accumulate (&self->get, &self->last.get);

@@ -47,7 +47,7 @@ typedef struct {
 void statistics_init (statistics_t *self);
 
 /*  An interval has ended: the histograms that were filled are now `last`. */
-void statistics_turn (statistics_t *self);
+void statistics_end_interval (statistics_t *self);
 
 /*  Fills the counters and latencies of `stats`. All fields count as given; the caller sets the
  *  gauges, which are 0 here. */

@@ -22,7 +22,7 @@ typedef struct {
     uint64_t weight;  /* in `busy`: samples, including inherited ones; in `large`: bytes */
     uint64_t samples; /* without inherited ones */
     uint64_t bytes;   /* the key's size at its last request */
-    uint64_t second;  /* of that request */
+    uint64_t second;  /* of the key's last request */
 } top_entry_t;
 
 /*  Zeroed: empty. */

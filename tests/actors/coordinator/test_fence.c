@@ -416,7 +416,7 @@ Test (fence, after_the_reply_it_goes_on)
     cr_assert_eq (put_spread (&rig), NODE (3));
     for (uint64_t node = 1; node <= 3; node++)
         rig_stored (&rig, node, STATUS_OK);
-    cr_assert_eq (((coordinator_t *) rig.drive.core)->used, 1, "nothing but the stats");
+    cr_assert_eq (((coordinator_t *) rig.drive.core)->operations_count, 1, "nothing but the stats");
     rig_close (&rig);
 }
 

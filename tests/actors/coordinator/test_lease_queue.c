@@ -16,9 +16,9 @@ static void s_clear (void)
 /*  Returns the holder that is told of its turn, or 0. A holder's client has its number. */
 static uint64_t s_step (turn_step_t step, uint64_t holder, uint64_t request)
 {
-    lease_place_t place = {.hash = KEY, .holder = holder, .request = request, .client = holder};
+    lease_place_t place = {.hash = KEY, .lease_id = holder, .request = request, .client = holder};
     turn_step_t answer = lease_queue_step (&s_lines, step, &place, s_now_us);
-    return answer == TURN_FREE || answer == TURN_AWAITED ? place.holder : 0;
+    return answer == TURN_FREE || answer == TURN_AWAITED ? place.lease_id : 0;
 }
 
 Test (lease_queue, turns_go_in_the_order_of_the_asks)
@@ -71,7 +71,7 @@ Test (lease_queue, a_line_and_all_lines_are_bounded)
 {
     for (uint64_t hash = 0; hash <= LEASE_PLACES_COUNT / LEASE_KEY_PLACES_COUNT; hash++)
         for (uint64_t holder = 0; holder <= LEASE_KEY_PLACES_COUNT; holder++) {
-            lease_place_t place = {.hash = hash, .holder = holder};
+            lease_place_t place = {.hash = hash, .lease_id = holder};
             bool full = holder == LEASE_KEY_PLACES_COUNT || s_lines.count == LEASE_PLACES_COUNT;
             cr_assert_eq (lease_queue_step (&s_lines, TURN_ASK, &place, 1) == TURN_FULL, full);
         }

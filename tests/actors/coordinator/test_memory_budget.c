@@ -118,14 +118,14 @@ Test (memory_budget, one_giant_goes_on_and_so_do_small_ones)
     /* A state with many siblings is larger than any value. Extra charged bytes stand for it. */
     operation_t *operation = s_operation (&rig, giant);
     memory_budget_add (rig.drive.core, operation, 300 * MB);
-    cr_assert_eq (s_core (&rig)->giants, 1);
+    cr_assert_eq (s_core (&rig)->oversized_count, 1);
     cr_assert_lt (s_core (&rig)->bytes, LIMIT_IN_FLIGHT_BYTES);
     cr_assert (memory_budget_request (rig.drive.core, operation, 300 * MB), "it goes on");
     operation_t *second = s_operation (&rig, other);
     cr_assert_not (memory_budget_request (rig.drive.core, second, 300 * MB),
                    "there is one at a time");
-    cr_assert (second->starved);
-    second->starved = false;
+    cr_assert (second->out_of_room);
+    second->out_of_room = false;
     cr_assert (s_begin (&rig, &small), "others begin");
     rig_absent (&rig, 1);
     rig_absent (&rig, 2);
@@ -133,7 +133,7 @@ Test (memory_budget, one_giant_goes_on_and_so_do_small_ones)
     rig.request = giant;
     rig_found (&rig, 2, s_state (OTHER, MB));
     cr_assert (rig_answered (&rig));
-    cr_assert_eq (s_core (&rig)->giants, 0);
+    cr_assert_eq (s_core (&rig)->oversized_count, 0);
     rig_close (&rig);
 }
 

@@ -102,7 +102,7 @@ Test (short_path, a_write_makes_five_writes_of_which_four_are_awaited)
     rig_t rig;
     s_open (&rig);
     const coordinator_t *coordinator = rig.drive.core;
-    size_t used = coordinator->used;
+    size_t used = coordinator->operations_count;
     bytes_t promise = s_promise (&rig);
     s_accept (&rig, STATUS_OK);
     cr_assert_eq (s_sent (&rig)->step, SHORT_DECIDE);
@@ -114,7 +114,7 @@ Test (short_path, a_write_makes_five_writes_of_which_four_are_awaited)
     cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_replicate), 1);
     cr_assert_eq (rig_asked (&rig, MESSAGE_replicate), NODE (1));
     s_expect_ok (&rig);
-    cr_assert_eq (coordinator->used, used);
+    cr_assert_eq (coordinator->operations_count, used);
     bytes_clear (&promise);
     rig_close (&rig);
 }

@@ -21,7 +21,7 @@ static uint32_t s_second (throttle_t *slices, foreground_t kind, size_t count, u
         throttle_arrived (slices);
         throttle_note (slices, kind, us);
     }
-    return throttle_turn (slices, idle);
+    return throttle_tick (slices, idle);
 }
 
 /*  Simulates seconds with work and fast clients, until there are `wanted` slices. */
@@ -38,9 +38,9 @@ Test (throttle, with_no_client_in_front_there_is_all)
     throttle_t *slices = s_slices ();
     uint32_t first = slices->slices;
     cr_assert_lt (first, LIMIT_SLICES_COUNT / 4, "nothing is known yet");
-    cr_assert_eq (throttle_turn (slices, false), LIMIT_SLICES_COUNT);
+    cr_assert_eq (throttle_tick (slices, false), LIMIT_SLICES_COUNT);
     cr_assert_eq (s_second (slices, FOREGROUND_READ, 100, 50000, false), first / 2, "at once");
-    cr_assert_eq (throttle_turn (slices, false), LIMIT_SLICES_COUNT, "at once too");
+    cr_assert_eq (throttle_tick (slices, false), LIMIT_SLICES_COUNT, "at once too");
     free (slices);
 }
 
@@ -48,7 +48,7 @@ Test (throttle, clients_without_an_answer_are_clients)
 {
     throttle_t *slices = s_grown (8);
     throttle_arrived (slices);
-    cr_assert_lt (throttle_turn (slices, false), 10);
+    cr_assert_lt (throttle_tick (slices, false), 10);
     free (slices);
 }
 
@@ -106,17 +106,17 @@ Test (throttle, after_a_good_period_they_come_back_one_by_one)
 Test (throttle, a_node_without_clients_yields_to_those_of_others)
 {
     throttle_t *slices = s_slices ();
-    slices->elsewhere = 1;
+    slices->withheld_elsewhere = 1;
     for (uint32_t second = 1; second <= 80; second++)
-        cr_assert_eq (throttle_turn (slices, false), 2 + second / 8);
-    slices->elsewhere = LIMIT_SLICES_COUNT - 3;
-    cr_assert_eq (throttle_turn (slices, false), 3);
-    slices->elsewhere = UINT8_MAX;
-    cr_assert_eq (throttle_turn (slices, false), 1, "whatever a peer says");
+        cr_assert_eq (throttle_tick (slices, false), 2 + second / 8);
+    slices->withheld_elsewhere = LIMIT_SLICES_COUNT - 3;
+    cr_assert_eq (throttle_tick (slices, false), 3);
+    slices->withheld_elsewhere = UINT8_MAX;
+    cr_assert_eq (throttle_tick (slices, false), 1, "whatever a peer says");
     cr_assert_eq (s_second (slices, FOREGROUND_READ, 1, 100, false), 1, "a health check");
     cr_assert_gt (s_second (slices, FOREGROUND_READ, 20, 100, false), 10, "its own load counts");
-    slices->elsewhere = 0;
-    cr_assert_eq (throttle_turn (slices, false), LIMIT_SLICES_COUNT);
+    slices->withheld_elsewhere = 0;
+    cr_assert_eq (throttle_tick (slices, false), LIMIT_SLICES_COUNT);
     free (slices);
 }
 
@@ -133,7 +133,7 @@ Test (throttle, a_node_that_nobody_asks_directly_is_slow_to_take_more)
     uint32_t first = slices->slices;
     for (uint32_t second = 1; second < 40; second++) {
         throttle_arrived (slices);
-        cr_assert_eq (throttle_turn (slices, false), first + second / 8, "second %u", second);
+        cr_assert_eq (throttle_tick (slices, false), first + second / 8, "second %u", second);
     }
     free (slices);
 }
