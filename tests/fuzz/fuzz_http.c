@@ -22,9 +22,9 @@ static void s_must (bool condition)
 /*  Checks and clears an input that was given so many parts. */
 static void s_conclude (input_t *input, size_t parts)
 {
-    if (input->wrong) {
-        s_must (bytes_printable (bytes_text (input->wrong)));
-        json_t *sentence = json_string (input->wrong);
+    if (input->refusal) {
+        s_must (bytes_printable (bytes_text (input->refusal)));
+        json_t *sentence = json_string (input->refusal);
         s_must (sentence);
         json_decref (sentence);
     } else {
@@ -61,7 +61,7 @@ static void s_check_encoded (bytes_t run)
     for (size_t i = 0; i < run.size; i++)
         snprintf (text + 3 * i, 4, i % 2 ? "%%%02x" : "%%%02X", run.data[i]);
     input_take_parameter (&input, bytes_text ("prefix"), bytes_text (text));
-    s_must (run.size > LIMIT_KEY_BYTES ? input.wrong != NULL
+    s_must (run.size > LIMIT_KEY_BYTES ? input.refusal != NULL
                                        : bytes_equal (input_bytes (&input, "prefix"), run));
     s_conclude (&input, 1);
     free (text);

@@ -46,8 +46,8 @@ static json_t *s_describe (const tagged_call_t *item, cw_client_t *client)
 {
     const cw_call_t *call = &item->call;
     const cw_result_t *result = &call->result;
-    if (item->input.wrong)
-        return exchange_describe_refusal ("bad_request", REASON_NONE, item->input.wrong);
+    if (item->input.refusal)
+        return exchange_describe_refusal ("bad_request", REASON_NONE, item->input.refusal);
     if (item->changed)
         return exchange_describe_refusal ("precondition_failed", REASON_NONE, TAG_CHANGED);
     if (call->status != CW_OK) {

@@ -30,7 +30,7 @@ int conditional_take_tag (exchange_t *self)
     if (!match || !strcmp (match, "*")) {
         if (match)
             self->replace.condition = REPLACE_PRESENT;
-        if (self->named || self->input.on == ON_PATCH)
+        if (self->has_idempotency_key || self->input.on == ON_PATCH)
             input_refuse (&self->input,
                           "with atomic=1, a PATCH or an Idempotency-Key needs an ETag in If-Match; "
                           "a GET with atomic=1 gives one, also for a missing key");
@@ -41,7 +41,8 @@ int conditional_take_tag (exchange_t *self)
     if (size > 2 && match[0] == '"' && match[size - 1] == '"')
         self->order.with.if_unchanged =
             decided_parse (bytes_view (match + 1, size - 2), &self->decided);
-    self->order.with.again = self->named; /* another gateway may have sent the first try */
+    self->order.with.again =
+        self->has_idempotency_key; /* another gateway may have sent the first try */
     self->replace.condition = REPLACE_SAME;
     if (self->order.with.if_unchanged.data)
         return 0;

@@ -16,7 +16,7 @@ void conditional_write (exchange_t *self);
 
 /*  Returns the ETag of the order's result. The caller frees it. */
 char *conditional_etag (const exchange_t *self);
-/*  Adds that ETag and the revision to the response. */
+/*  Adds the result's ETag and revision to the response. */
 void conditional_add_headers (exchange_t *self);
 
 #endif

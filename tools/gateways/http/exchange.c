@@ -24,8 +24,8 @@ void exchange_add_header (exchange_t *self, const char *name, const char *value)
 
 void exchange_suspend (exchange_t *self)
 {
-    self->asleep = true;
-    self->gateway->asleep++;
+    self->suspended = true;
+    self->gateway->suspended++;
     MHD_suspend_connection (self->connection);
 }
 
@@ -46,8 +46,8 @@ void exchange_respond (exchange_t *self, unsigned code, const char *type,
 void exchange_answer (exchange_t *self, unsigned code, const char *type, const void *data,
                       size_t size)
 {
-    self->held += size;
-    self->gateway->held += size;
+    self->held_bytes += size;
+    self->gateway->held_bytes += size;
     exchange_respond (
         self, code, type,
         MHD_create_response_from_buffer (size, (void *) data, MHD_RESPMEM_PERSISTENT));
@@ -55,10 +55,10 @@ void exchange_answer (exchange_t *self, unsigned code, const char *type, const v
 
 void exchange_resume (exchange_t *self)
 {
-    if (!self->asleep)
+    if (!self->suspended)
         return;
-    self->asleep = false;
-    self->gateway->asleep--;
+    self->suspended = false;
+    self->gateway->suspended--;
     MHD_resume_connection (self->connection);
 }
 
@@ -250,8 +250,8 @@ void exchange_take_input (exchange_t *self)
 
 bool exchange_is_refused (exchange_t *self)
 {
-    if (self->input.wrong && !self->code)
-        exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request", self->input.wrong);
+    if (self->input.refusal && !self->code)
+        exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request", self->input.refusal);
     return self->code;
 }
 

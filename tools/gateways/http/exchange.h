@@ -31,12 +31,12 @@ struct exchange {
     order_t order; /* must be the first member */
     struct gateway *gateway;
     struct MHD_Connection *connection;
-    int socket;                       /* of that connection */
+    int socket;                       /* of `connection` */
     void (*begin) (exchange_t *self); /* called when the request is complete */
     login_attempt_t attempt;
-    bool logs_in; /* The request is not routed yet, because its token is being checked. */
-    bool whole;
-    bool asleep;
+    bool logs_in;  /* The request is not routed yet, because its token is being checked. */
+    bool complete; /* All of the request has arrived. */
+    bool suspended;
     uint64_t began_us;
     uint64_t waited_ms;   /* for this server, before it began */
     uint64_t deadline_ms; /* its time-out, counted from its arrival; 0: it has not begun */
@@ -50,9 +50,9 @@ struct exchange {
     decided_tag_t decided; /* of If-Match, with `atomic` */
     bool atomic;
     bool http_1_0;
-    bool writes;   /* PUT or DELETE */
-    bool removes;  /* DELETE */
-    bool named;    /* it has an Idempotency-Key */
+    bool writes;  /* PUT or DELETE */
+    bool removes; /* DELETE */
+    bool has_idempotency_key;
     bool proceeds; /* the verdict of a worker thread on a write */
     listing_t listing;
     queue_entry_t queue_entry; /* of a /ready that waits */
@@ -60,10 +60,10 @@ struct exchange {
                                /* The response. */
     unsigned code;             /* 0: there is none yet */
     struct MHD_Response *response;
-    bytes_t shortened; /* the context for its ETag (seen.h); owned */
-    char *text;        /* owned; NULL: the value's bytes are in the order's result */
-    size_t held;       /* its share of the gateway's `held` */
-    size_t ignored;    /* bytes of the body discarded after a refusal */
+    bytes_t shortened;      /* the context for its ETag (seen.h); owned */
+    char *text;             /* owned; NULL: the value's bytes are in the order's result */
+    size_t held_bytes;      /* its share of the gateway's `held_bytes` */
+    size_t discarded_bytes; /* of the body, after a refusal */
 };
 
 /*  The server leaves the connection alone until exchange_resume. */
@@ -130,7 +130,8 @@ bool exchange_is_in_time (exchange_t *self);
 bool exchange_is_abandoned (const exchange_t *self);
 /*  The `why` of CW_OVERLOADED, for a request that is not begun. */
 #define EXCHANGE_LATE "the request has waited too long for this gateway"
-/*  Makes that the order's error. A worker thread may call this, and exchange_is_abandoned. */
+/*  Makes EXCHANGE_LATE the order's error. A worker thread may call this, and
+ *  exchange_is_abandoned. */
 void exchange_note_late (exchange_t *self);
 
 /*  Fills the order with the key, the options, the quorum and the time-out. */

@@ -201,7 +201,7 @@ static void s_admit (exchange_t *exchange, const char *path, const char *method)
 {
     gateway_t *self = exchange->gateway;
     http_server_admit (&self->http, exchange->connection);
-    if (self->held > LIMIT_HTTP_HELD_BYTES)
+    if (self->held_bytes > LIMIT_HTTP_HELD_BYTES)
         exchange_fail (exchange, CW_OVERLOADED, GATEWAY_BUSY);
     else
         s_route (exchange, path, method);
@@ -220,19 +220,19 @@ static enum MHD_Result s_take_body (exchange_t *self, const char *data, size_t s
 {
     gateway_t *gateway = self->gateway;
     if (self->code) {
-        self->ignored += size;
-        return self->ignored > GATEWAY_IGNORED_BYTES ? MHD_NO : MHD_YES;
+        self->discarded_bytes += size;
+        return self->discarded_bytes > GATEWAY_IGNORED_BYTES ? MHD_NO : MHD_YES;
     }
-    self->held += 2 * size; /* the request to the node is a second copy */
-    gateway->held += 2 * size;
-    if (gateway->held > LIMIT_HTTP_HELD_BYTES)
+    self->held_bytes += 2 * size; /* the request to the node is a second copy */
+    gateway->held_bytes += 2 * size;
+    if (gateway->held_bytes > LIMIT_HTTP_HELD_BYTES)
         exchange_fail (self, CW_OVERLOADED, GATEWAY_BUSY);
     else if (buffer_append (&self->body, data, size))
         s_refuse_body (self);
     if (self->code) {
         buffer_clear (&self->body);
-        gateway->held -= self->held;
-        self->held = 0;
+        gateway->held_bytes -= self->held_bytes;
+        self->held_bytes = 0;
     }
     return MHD_YES;
 }
@@ -240,7 +240,7 @@ static enum MHD_Result s_take_body (exchange_t *self, const char *data, size_t s
 /*  Gives a complete request to its handler. */
 static void s_begin (exchange_t *self)
 {
-    self->whole = true;
+    self->complete = true;
     uint64_t waited_ms = self->body.size ? http_server_waited_ms (self->connection) : 0;
     self->waited_ms = MAX (self->waited_ms, waited_ms);
     body_sum_verify (&self->input, buffer_view (&self->body));
@@ -269,7 +269,7 @@ static void s_count (const exchange_t *self)
 static enum MHD_Result s_send (exchange_t *self)
 {
     s_count (self);
-    if (self->gateway->ends)
+    if (self->gateway->stopping)
         exchange_add_header (self, MHD_HTTP_HEADER_CONNECTION, "close");
     if (!self->response)
         return MHD_NO;
@@ -311,7 +311,7 @@ enum MHD_Result gateway_handle (void *argument, struct MHD_Connection *connectio
         *upload_size = 0;
         return s_take_body (self, upload, size);
     }
-    if (!self->code && !self->whole)
+    if (!self->code && !self->complete)
         s_begin (self);
     if (self->code)
         return s_send (self);
@@ -332,7 +332,7 @@ void gateway_completed (void *argument, struct MHD_Connection *connection, void 
         MHD_destroy_response (self->response);
     login_hold (&self->order.login, NULL);
     gateway->exchanges--;
-    gateway->held -= self->held;
+    gateway->held_bytes -= self->held_bytes;
     cw_result_clear (&self->order.call.result);
     bytes_clear (&self->key);
     bytes_clear (&self->shortened);
@@ -439,14 +439,15 @@ void gateway_serve (gateway_t *self, int signals)
     items[MONITOR] =
         (struct pollfd){.fd = cluster_monitor_descriptor (self->monitor.cluster), .events = POLLIN};
     uint64_t until_ms = UINT64_MAX;
-    while (!self->ends || self->asleep || (s_has_clients (self) && clock_now_ms () < until_ms)) {
+    while (!self->stopping || self->suspended ||
+           (s_has_clients (self) && clock_now_ms () < until_ms)) {
         self->counts.rejected = self->http.rejected;
         gateway_monitor_measure (&self->monitor, self->counts, &self->latencies);
         gateway_monitor_tend (&self->monitor, self->checks.until_ms > 0, self->exchanges > 0);
         size_t count = STORE + gateway_poll (self, items + STORE);
         items[SIGNALS].revents = 0;
         long max_ms = multiplexer_wait_ms (self->multiplexer,
-                                           self->ends ? GATEWAY_END_LOOK_MS : GATEWAY_LOOK_MS);
+                                           self->stopping ? GATEWAY_END_LOOK_MS : GATEWAY_LOOK_MS);
         poll (items, count + watches_poll (&self->watches, items + count),
               (int) http_server_timeout_ms (&self->http, max_ms));
         multiplexer_cork (self->multiplexer, true);
@@ -454,15 +455,15 @@ void gateway_serve (gateway_t *self, int signals)
         if (items[MONITOR].revents)
             self->cluster = cluster_monitor_facts (self->monitor.cluster);
         health_checks_work (self);
-        watches_work (&self->watches, items + count, self->ends);
+        watches_work (&self->watches, items + count, self->stopping);
         http_server_run (&self->http);
         multiplexer_cork (self->multiplexer, false);
         if (!items[SIGNALS].revents || !interrupt_take (signals))
             continue;
-        until_ms = self->ends ? 0 : clock_now_ms () + GATEWAY_FINISH_MS;
-        if (!self->ends)
+        until_ms = self->stopping ? 0 : clock_now_ms () + GATEWAY_FINISH_MS;
+        if (!self->stopping)
             http_server_quiesce (&self->http);
-        self->ends = true;
+        self->stopping = true;
     }
 }
 

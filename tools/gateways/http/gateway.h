@@ -12,7 +12,7 @@
 #include "health_checks.h"
 #include "watches.h"
 
-/*  This message explains CW_OVERLOADED while `gateway_t.held` exceeds its limit. */
+/*  This message explains CW_OVERLOADED while `gateway_t.held_bytes` exceeds its limit. */
 #define GATEWAY_BUSY "the gateway is busy with too many large values"
 
 /*  One method of a path. If the path ends with a slash, a key follows it. */
@@ -34,16 +34,16 @@ typedef struct gateway {
     workers_t *slow_workers; /* for tasks that may take seconds, so that they block no others */
     multiplexer_t *multiplexer;
     gateway_monitor_t monitor; /* zero in `cartwheel web` */
-    cluster_facts_t cluster;   /* from that monitor */
+    cluster_facts_t cluster;   /* from `monitor` */
     request_t ping;            /* for GET /ping */
     health_checks_t checks;
     watches_t watches;
     gateway_counts_t counts;
     histogram_t latencies; /* since the last report */
     size_t exchanges;      /* requests in progress */
-    size_t asleep;         /* how many of them wait for the store */
-    size_t held;           /* bytes of values that they hold */
-    bool ends;             /* the server accepts no more connections */
+    size_t suspended;      /* the number of requests that wait for the store */
+    size_t held_bytes;     /* of the values that requests hold */
+    bool stopping;         /* the server accepts no more connections */
 } gateway_t;
 
 /*  Binds `listen`. Returns COMMAND_DONE, or prints the error and returns the exit status. Always
@@ -58,13 +58,13 @@ void gateway_end (gateway_t *self);
 
 /*  Creates the worker pools and the pipeline. On failure, prints the error and returns -1. */
 int gateway_connect (gateway_t *self, size_t threads);
-/*  Destroys them. No request may be suspended. */
+/*  Destroys the worker pools and the pipeline. No request may be suspended. */
 void gateway_disconnect (gateway_t *self);
 
 /*  Writes GATEWAY_POLL_COUNT poll items at most, and returns their number. */
 #define GATEWAY_POLL_COUNT (2 + MULTIPLEXER_POLL_COUNT)
 size_t gateway_poll (const gateway_t *self, struct pollfd *items);
-/*  Handles the store's replies, after a poll of these items. */
+/*  Handles the store's replies, after a poll of the items of gateway_poll. */
 void gateway_work (gateway_t *self, const struct pollfd *items);
 
 /*  The two callbacks of http_server_options_t. `argument` is the gateway. */

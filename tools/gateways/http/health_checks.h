@@ -12,7 +12,7 @@
 /*  A zeroed one has had no probe. */
 typedef struct {
     uint64_t until_ms;          /* of the looks; 0: none are needed */
-    login_t *login;             /* of the last probe; held until then */
+    login_t *login;             /* of the last probe; held until `until_ms` */
     connection_queue_t waiting; /* exchanges */
 } health_checks_t;
 

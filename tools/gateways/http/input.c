@@ -25,11 +25,11 @@ typedef enum { NUMBER, FLAG, BYTES, HEADER, BODY } kind_t;
 typedef struct {
     const char *name;
     kind_t kind;
-    unsigned on;        /* the requests that take it */
-    int64_t min, max;   /* of a number, or of the size in bytes */
-    unsigned idle;      /* the requests that ignore it, as it cannot change their result */
-    const char *only;   /* a header's allowed values, separated by spaces; NULL: any */
-    const char *advice; /* for a request that does not take the header */
+    unsigned on;                /* the requests that take it */
+    int64_t min, max;           /* of a number, or of the size in bytes */
+    unsigned ignored_on;        /* the requests that ignore it, as it cannot change their result */
+    const char *allowed_values; /* of a header, separated by spaces; NULL: any */
+    const char *advice;         /* for a request that does not take the header */
 } row_t;
 
 #define ON_KEY (ON_GET | ON_PUT | ON_DELETE | ON_ADD)
@@ -52,9 +52,9 @@ static const char s_no_override[] = "send the request with the method itself";
 static const row_t s_rows[] = {
     {"op", BYTES, ON_JSON, .max = INT64_MAX},
     {"key", BYTES, ON_CALL | ON_NAMED, .min = 1, .max = LIMIT_KEY_BYTES},
-    {"value", BYTES, ON_JSON_PUT, .max = INT64_MAX, .idle = ON_CALL_GET},
-    {"etag", BYTES, ON_CALL_PUT | ON_CALL_DELETE, .max = INT64_MAX, .idle = ON_CALL_GET},
-    {"id", BYTES, .idle = ON_CALL},
+    {"value", BYTES, ON_JSON_PUT, .max = INT64_MAX, .ignored_on = ON_CALL_GET},
+    {"etag", BYTES, ON_CALL_PUT | ON_CALL_DELETE, .max = INT64_MAX, .ignored_on = ON_CALL_GET},
+    {"id", BYTES, .ignored_on = ON_CALL},
     {"field", BYTES, ON_KEY | ON_TTL | ON_JSON, .min = 1, .max = LIMIT_FIELD_BYTES},
     {"fields", FLAG, ON_GET | ON_CALL_GET, .max = 1},
     {"times", FLAG, ON_GET | ON_CALL_GET, .max = 1},
@@ -67,17 +67,17 @@ static const row_t s_rows[] = {
     {"persist", FLAG, ON_PATCH, .max = 1},
     {"amount", NUMBER, ON_ANY_ADD, .min = -LIMIT_COUNT_MAX, .max = LIMIT_COUNT_MAX},
     {"r", NUMBER, ON_QUORUM | ON_TTL, .min = 1, .max = LIMIT_REPLICAS},
-    {"w", NUMBER, ON_QUORUM | ON_END, .min = 1, .max = LIMIT_REPLICAS, .idle = ON_READ},
+    {"w", NUMBER, ON_QUORUM | ON_END, .min = 1, .max = LIMIT_REPLICAS, .ignored_on = ON_READ},
     {"strict", FLAG, ON_QUORUM | ON_TTL | ON_END, .max = 1},
     {"quorum", BYTES, ON_QUORUM | ON_TTL | ON_END | ON_LIST, .max = INT64_MAX},
     {"timeout", NUMBER, ON_KEY | ON_TTL | ON_END, .min = 1, .max = 60000,
-     .idle = ON_LIST | ON_BULK},
+     .ignored_on = ON_LIST | ON_BULK},
     {"prefix", BYTES, ON_LIST | ON_WATCH | ON_PREFIXES, .max = LIMIT_KEY_BYTES},
     {"all", FLAG, ON_WATCH, .max = 1},
     {"ready", FLAG, ON_WATCH, .max = 1},
     {"after", BYTES, ON_LIST, .max = INT64_MAX},
     {"limit", NUMBER, ON_LIST, .min = 1, .max = LIMIT_HTTP_KEYS_COUNT},
-    {"_", BYTES, .idle = ON_ALL},
+    {"_", BYTES, .ignored_on = ON_ALL},
 
     {"If-Match", HEADER, ON_PUT | ON_DELETE | ON_PATCH,
      .advice = "it is for a PUT, PATCH or DELETE of /keys/KEY"},
@@ -87,8 +87,8 @@ static const row_t s_rows[] = {
     /* A read ignores these, as HTTP allows: its status 200 says that the answer is complete. */
     {"Range", HEADER, ON_READ, .advice = s_no_parts},
     {"If-Range", HEADER, ON_READ, .advice = s_no_parts},
-    {"Content-Encoding", HEADER, ON_ALL, .only = "identity utf-8 utf8"},
-    {"Transfer-Encoding", HEADER, ON_ALL, .only = "chunked"},
+    {"Content-Encoding", HEADER, ON_ALL, .allowed_values = "identity utf-8 utf8"},
+    {"Transfer-Encoding", HEADER, ON_ALL, .allowed_values = "chunked"},
     {"If-Unmodified-Since", HEADER, .advice = s_no_dates},
     {"Content-Range", HEADER, .advice = s_no_parts},
     {"Content-MD5", HEADER, .on = ON_ALL},
@@ -183,7 +183,7 @@ void input_clear (input_t *self)
     for (size_t i = 0; i < self->count; i++)
         bytes_clear (&self->values[i].bytes);
     free (self->values);
-    free (self->wrong);
+    free (self->refusal);
     *self = (input_t){0};
 }
 
@@ -198,10 +198,10 @@ static bytes_t s_copy (bytes_t text)
 /*  Takes ownership of the sentence. */
 static void s_refuse (input_t *self, char *sentence)
 {
-    if (self->wrong)
+    if (self->refusal)
         free (sentence);
     else
-        self->wrong = sentence;
+        self->refusal = sentence;
 }
 
 void input_refuse (input_t *self, const char *sentence)
@@ -233,7 +233,7 @@ static bool s_is_idle (const input_t *self, const row_t *row, bool off)
 {
     bool deletes = self->on & (ON_DELETE | ON_CALL_DELETE | ON_CHANGE_DELETE);
     return row && !(row->on & self->on) &&
-           ((row->idle & self->on) || (off && row->kind == FLAG && !deletes));
+           ((row->ignored_on & self->on) || (off && row->kind == FLAG && !deletes));
 }
 
 /*  Returns the named row. If the request does not take it, refuses the input and returns NULL. */
@@ -374,7 +374,7 @@ static bool s_is_harmless (const input_t *self, bytes_t name, bytes_t text)
 
 void input_take_parameter (input_t *self, bytes_t name, bytes_t text)
 {
-    if (self->wrong || (!name.size && !text.size)) /* the second is a spare `&` */
+    if (self->refusal || (!name.size && !text.size)) /* the second is a spare `&` */
         return;
     bytes_t decoded = s_copy (name);
     s_decode (self, &decoded, "the name of a parameter");
@@ -396,14 +396,15 @@ void input_take_header (input_t *self, const char *name, const char *text)
     const row_t *row = s_rows;
     while (row->name && (row->kind != HEADER || strcasecmp (row->name, name)))
         row++;
-    if (self->wrong || !row->name)
+    if (self->refusal || !row->name)
         return;
     if (!(row->on & self->on))
         s_refuse (self, print_format ("this request does not take the header %s: %s", row->name,
                                       row->advice));
-    else if (row->only && !s_is_among (bytes_text (text), row->only))
+    else if (row->allowed_values && !s_is_among (bytes_text (text), row->allowed_values))
         s_refuse (self, print_format ("the header %s must be `%.*s`; send the body uncompressed",
-                                      row->name, (int) strcspn (row->only, " "), row->only));
+                                      row->name, (int) strcspn (row->allowed_values, " "),
+                                      row->allowed_values));
     else
         s_keep (self, row, bytes_text (text));
 }
@@ -449,7 +450,7 @@ static cw_op_t s_take_object (input_t *self, json_t *call, unsigned kinds, const
         }
     if (!self->on)
         input_refuse (self, refusal);
-    for (void *at = json_object_iter (call); at && !self->wrong;
+    for (void *at = json_object_iter (call); at && !self->refusal;
          at = json_object_iter_next (call, at)) {
         const json_t *json = json_object_iter_value (at);
         bytes_t name = bytes_text (json_object_iter_key (at));

@@ -54,7 +54,7 @@ typedef struct {
     struct input_value *values; /* owned */
     size_t count;
     size_t ignored; /* parameters and members that have no effect */
-    char *wrong;    /* the reason of the first refusal, or NULL; owned */
+    char *refusal;  /* the reason of the first refusal, or NULL; owned */
 } input_t;
 
 /*  These check and keep one part of the request. After a refusal they do nothing. */
@@ -63,7 +63,7 @@ void input_take_parameter (input_t *self, bytes_t name, bytes_t text);
 void input_take_header (input_t *self, const char *name, const char *text);
 /*  All members of a bulk call. It sets `on` by the member `op`. A null counts as absent. */
 cw_op_t input_take_call (input_t *self, json_t *call);
-/*  The same for a change of a PATCH. */
+/*  Works like input_take_call, for a change of a PATCH. */
 cw_op_t input_take_change (input_t *self, json_t *change);
 
 /*  Refuses the request, unless it is refused already. */
@@ -79,7 +79,7 @@ bool input_has (const input_t *self, const char *name);
 int64_t input_number (const input_t *self, const char *name, int64_t absent);
 /*  A view that lives until input_clear, with a NUL behind it; empty if the value is absent. */
 bytes_t input_bytes (const input_t *self, const char *name);
-/*  The same as a string; NULL if the value is absent. */
+/*  Returns the result of input_bytes as a string; NULL if the value is absent. */
 const char *input_text (const input_t *self, const char *name);
 
 /*  Returns the text of Idempotency-Key or X-Idempotency-Key. It is empty if there is neither. */

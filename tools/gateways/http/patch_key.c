@@ -35,9 +35,10 @@ static bool s_read_changes (exchange_t *self)
                                           .field = with.field,
                                           .value = {value.data, value.size},
                                           .amount = with.amount};
-        if (input->wrong) {
+        if (input->refusal) {
             self->order.call.status = CW_BAD_REQUEST;
-            snprintf (self->order.why, sizeof self->order.why, "changes[%zu]: %s", i, input->wrong);
+            snprintf (self->order.why, sizeof self->order.why, "changes[%zu]: %s", i,
+                      input->refusal);
         }
     }
     json_decref (array);

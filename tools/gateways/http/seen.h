@@ -16,9 +16,9 @@ uint64_t seen_hash (cw_bytes_t key, cw_bytes_t context);
 
 /*  Whether seen_tag has left shares out of the write's context. */
 bool seen_lacks_shares (const cw_call_t *write);
-/*  Reads the key, and gives the write a context with those shares, which replaces `*owned`. Returns
- *  false if a count that the write removes has grown since: the sum that was read is then lost. If
- *  the read fails, the context stays. It blocks. */
+/*  Reads the key, and gives the write a context with the shares that seen_tag has left out, which
+ *  replaces `*owned`. Returns false if a count that the write removes has grown since: the sum
+ *  that was read is then lost. If the read fails, the context stays. It blocks. */
 bool seen_restore_shares (cw_client_t *client, cw_call_t *write, const cw_call_options_t *with,
                           bytes_t *owned);
 

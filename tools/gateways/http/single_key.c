@@ -123,7 +123,7 @@ static void s_add_count (exchange_t *self)
 static void s_got (order_t *order)
 {
     exchange_t *self = (exchange_t *) order;
-    if (self->gateway->held > LIMIT_HTTP_HELD_BYTES) {
+    if (self->gateway->held_bytes > LIMIT_HTTP_HELD_BYTES) {
         cw_result_clear (&order->call.result);
         exchange_fail (self, CW_OVERLOADED, GATEWAY_BUSY);
     } else if (order->call.result.stale)
@@ -174,7 +174,7 @@ static void s_start_judging (exchange_t *self);
  *  read the key as absent is a new one. */
 static bool s_is_late_resend (const exchange_t *self)
 {
-    return self->named && self->replace.context.size == 0 &&
+    return self->has_idempotency_key && self->replace.context.size == 0 &&
            reason_for (self->order.reason, (status_t) self->order.call.status) ==
                REASON_PUT_ID_USED;
 }
@@ -260,7 +260,7 @@ static void s_start_judging (exchange_t *self)
 static void s_name_write (exchange_t *self)
 {
     self->order.call.options.put_id = self->put_id;
-    if (!self->named) {
+    if (!self->has_idempotency_key) {
         cw_put_id (self->put_id);
         return;
     }
@@ -279,7 +279,8 @@ static void s_name_write (exchange_t *self)
 
 static void s_start_blind (exchange_t *self)
 {
-    if (self->named && !self->order.with.field.size) /* last-write-wins does not apply to fields */
+    if (self->has_idempotency_key &&
+        !self->order.with.field.size) /* last-write-wins does not apply to fields */
         s_start_judging (self);
     else
         s_start_write (self);
@@ -313,7 +314,7 @@ static int s_take_condition (exchange_t *self)
     if (none && (match || strcmp (none, "*")))
         input_refuse (&self->input,
                       "in a PUT, If-None-Match must be `*`, and cannot be used with If-Match");
-    self->named = input_idempotency_key (&self->input).size > 0;
+    self->has_idempotency_key = input_idempotency_key (&self->input).size > 0;
     if (exchange_is_refused (self))
         return -1;
     if (self->atomic)
@@ -356,7 +357,8 @@ static void s_begin_replace (exchange_t *self)
     replace->read.best_effort = !options->r && !options->strict;
     replace->hot.deadline_ms = clock_now_ms () + (uint64_t) options->timeout_ms;
     replace->hot.repeatable = replace->condition == REPLACE_ANY && !self->removes;
-    replace->holds = self->named && !self->removes && replace->condition != REPLACE_SAME;
+    replace->holds =
+        self->has_idempotency_key && !self->removes && replace->condition != REPLACE_SAME;
     replace->hash = self->tag.hash;
     replace->hash_of = seen_hash;
     replace->is_abandoned = s_is_abandoned;

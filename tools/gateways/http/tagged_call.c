@@ -25,7 +25,7 @@ static bool s_is_over (const tagged_call_t *item)
     bool replaces = item->call.op == CW_PUT || item->call.op == CW_DELETE;
     for (size_t i = 0; i < item->with.changes_count && !replaces; i++)
         replaces = item->with.changes[i].op != CW_ADD;
-    return !item->input.wrong && replaces && item->tag.kind != TAG_CONTEXT &&
+    return !item->input.refusal && replaces && item->tag.kind != TAG_CONTEXT &&
            !item->with.if_unchanged.data;
 }
 
@@ -42,7 +42,7 @@ static void s_carry_out (cw_client_t *client, tagged_call_t *items, size_t count
     size_t due = 0;
     for (tagged_call_t *item = items; item < items + count; item++) {
         replace_t *replace = s_is_over (item) ? &item->replace : NULL;
-        if (item->input.wrong || item->changed ||
+        if (item->input.refusal || item->changed ||
             phase != (replace ? replace->phase : REPLACE_HELD))
             continue;
         item->replace.holds = phase == REPLACE_READING;
@@ -68,7 +68,8 @@ void tagged_call_run (cw_client_t *client, tagged_call_t *items, size_t count)
 {
     for (tagged_call_t *item = items; item < items + count; item++) {
         item->call.options.context = (cw_bytes_t){item->tag.context.data, item->tag.context.size};
-        if (!item->input.wrong && item->tag.kind == TAG_CONTEXT && seen_lacks_shares (&item->call))
+        if (!item->input.refusal && item->tag.kind == TAG_CONTEXT &&
+            seen_lacks_shares (&item->call))
             item->changed =
                 !seen_restore_shares (client, &item->call, &item->with, &item->tag.context);
         item->replace =

@@ -20,7 +20,7 @@ typedef struct {
     tag_t tag;
     bool changed;    /* the tag is incomplete, and the key has changed since */
     char *why;       /* of the last request, if it failed; owned */
-    reason_t reason; /* likewise */
+    reason_t reason; /* of the last request, if it failed */
 } tagged_call_t;
 
 /*  Runs TAGGED_CALL_COUNT calls at most. */

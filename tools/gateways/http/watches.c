@@ -166,7 +166,7 @@ size_t watches_poll (const watches_t *self, struct pollfd *items)
 {
     for (size_t i = 0; i < self->count; i++) {
         const watch_t *watch = self->items[i];
-        bool waits = watch->exchange && watch->exchange->asleep;
+        bool waits = watch->exchange && watch->exchange->suspended;
         items[i] = (struct pollfd){.fd = waits ? watch->reader : -1, .events = POLLIN};
     }
     return self->count;

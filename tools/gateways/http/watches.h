@@ -23,7 +23,8 @@ void watches_begin (exchange_t *exchange);
 
 /*  Writes a poll item for each watch, and returns their number. */
 size_t watches_poll (const watches_t *self, struct pollfd *items);
-/*  Takes the results of that poll, before the server runs. With `stops`, all responses end. */
+/*  Takes the results of a poll of the items of watches_poll, before the server runs. With `stops`,
+ *  all responses end. */
 void watches_work (watches_t *self, const struct pollfd *items, bool stops);
 /*  Waits for the threads, after the server has stopped. */
 void watches_clear (watches_t *self);

@@ -37,7 +37,7 @@ static ssize_t s_read (void *argument, uint64_t position, char *buffer, size_t m
     (void) position;
     reader_t *reader = argument;
     if (!reader->text && !s_due (reader)) {
-        reader->asleep = true;
+        reader->suspended = true;
         MHD_suspend_connection (reader->connection);
         return 0;
     }
@@ -79,8 +79,8 @@ void feed_wake (feed_t *self, bool all)
 {
     for (size_t i = 0; i < LIMIT_WEB_STREAMS_COUNT; i++) {
         reader_t *reader = &self->readers[i];
-        if (reader->asleep && (all || s_due (reader))) {
-            reader->asleep = false;
+        if (reader->suspended && (all || s_due (reader))) {
+            reader->suspended = false;
             MHD_resume_connection (reader->connection);
         }
     }

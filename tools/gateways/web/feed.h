@@ -16,7 +16,7 @@ typedef struct feed feed_t;
 typedef struct {
     feed_t *feed;
     struct MHD_Connection *connection; /* NULL: this place is free */
-    bool asleep;
+    bool suspended;
     uint64_t woken_ms;
     uint64_t next; /* event to be sent */
     char *text;    /* what is being sent now, or NULL */

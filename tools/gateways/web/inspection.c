@@ -86,7 +86,7 @@ static void s_done (task_t *task)
 {
     exchange_t *exchange = (exchange_t *) task;
     ((proxy_t *) exchange->gateway)->inspections--;
-    exchange->gateway->asleep--;
+    exchange->gateway->suspended--;
     MHD_resume_connection (exchange->connection);
 }
 
@@ -100,7 +100,7 @@ exchange_t *inspection_begin (proxy_t *proxy, bytes_t key, struct MHD_Connection
                              .key = bytes_copy (key.data, key.size)};
     proxy->inspections++;
     proxy->gateway.exchanges++;
-    proxy->gateway.asleep++;
+    proxy->gateway.suspended++;
     MHD_suspend_connection (connection);
     workers_submit (proxy->gateway.workers, &exchange->order.task);
     return exchange;

@@ -13,9 +13,9 @@
 #include "tools/cli/region_report.h"
 #include "tools/commands/status/stream.h"
 
-#define REFUSED_MS 5000u      /* A shorter refusal may be the moment at which a secret changes. */
-#define POLLER_ROUND_MS 1000  /* between two requests for a node's status */
-#define POLLER_ANSWER_MS 3000 /* time-out of a request */
+#define REFUSED_MS 5000u        /* A shorter refusal may be the moment at which a secret changes. */
+#define POLLER_INTERVAL_MS 1000 /* between two requests for a node's status */
+#define POLLER_ANSWER_MS 3000   /* time-out of a request */
 /*  A plan of a large ring is costly. The next one waits this multiple of its duration, at most
  *  POLLER_PLAN_MS. */
 #define POLLER_PLAN_PAUSE 20
@@ -39,7 +39,7 @@ static target_t *s_meet (poller_t *self, const char *endpoint, const uint8_t *ke
         memcmp (target->contact.key.public_key, key, CW_KEY_BYTES) != 0) {
         contact_close (&target->contact); /* the node has another certificate now */
         contact_open (&target->contact, self->options, endpoint, key);
-        target->pinged = 0;
+        target->pong_connection = 0;
     }
     if (target || self->count == LIMIT_WEB_NODES_COUNT)
         return target;
@@ -49,7 +49,7 @@ static target_t *s_meet (poller_t *self, const char *endpoint, const uint8_t *ke
         free (target);
         return NULL;
     }
-    target->reads = target->writes = target->errors = target->waits = target->hit_percent = -1;
+    target->reads = target->writes = target->errors = target->disk_waits = target->hit_percent = -1;
     self->targets = memory_grow (self->targets, self->count, sizeof *self->targets);
     self->targets[self->count++] = target;
     return target;
@@ -356,7 +356,7 @@ static void s_take_stats (target_t *target, json_t *stats)
     double misses = s_rate (target->stats, stats, "cache_misses");
     target->hit_percent =
         hits < 0 || misses < 0 || hits + misses == 0 ? -1 : 100 * hits / (hits + misses);
-    target->waits = s_rate (target->stats, stats, "disk_waits");
+    target->disk_waits = s_rate (target->stats, stats, "disk_waits");
     json_decref (target->stats);
     target->stats = stats;
     if (target->reads >= 0)
@@ -371,7 +371,7 @@ static void s_take_plan (poller_t *self, const target_t *target)
 {
     const contact_t *contact = &target->contact;
     self->moves = contact->answer.plan.moves;
-    self->planned = s_number (target->status, "version");
+    self->plan_ring_version = s_number (target->status, "version");
     uint64_t pause_ms = POLLER_PLAN_PAUSE * (contact->answered_us - contact->asked_us) / 1000;
     self->plan_due_ms = clock_now_ms () + (pause_ms < POLLER_PLAN_MS ? pause_ms : POLLER_PLAN_MS);
 }
@@ -388,7 +388,8 @@ static void s_take (poller_t *self, target_t *target)
     else if (target->ask == ASK_PING) {
         json_decref (target->pong);
         target->pong = print_json (answer->frame);
-        target->pinged = call_connection (target->contact.client, target->contact.job.link);
+        target->pong_connection =
+            call_connection (target->contact.client, target->contact.job.link);
     } else {
         json_decref (self->ring);
         self->ring = print_json (answer->frame);
@@ -451,7 +452,7 @@ static bool s_ring_old (const poller_t *self, const target_t *target)
 static bool s_plan_old (const poller_t *self, const target_t *target)
 {
     json_int_t version = s_number (target->status, "version"); /* 0: it has no ring */
-    return target == poller_view_source (self) && version && version != self->planned &&
+    return target == poller_view_source (self) && version && version != self->plan_ring_version &&
            clock_now_ms () >= self->plan_due_ms;
 }
 
@@ -460,7 +461,8 @@ static bool s_is_known (const poller_t *self, target_t *target)
 {
     if (target->ask == ASK_PING)
         return target->pong &&
-               target->pinged == call_connection (target->contact.client, target->contact.job.link);
+               target->pong_connection ==
+                   call_connection (target->contact.client, target->contact.job.link);
     if (target->ask == ASK_RING)
         return !s_ring_old (self, target);
     return target->ask == ASK_PLAN && !s_plan_old (self, target);
@@ -473,7 +475,7 @@ static void s_next (poller_t *self, target_t *target)
     while (s_is_known (self, target));
     if (target->ask == ASK_NOTHING) {
         target->ask = ASK_STATUS;
-        target->due_ms = clock_now_ms () + POLLER_ROUND_MS;
+        target->due_ms = clock_now_ms () + POLLER_INTERVAL_MS;
     }
 }
 
@@ -527,7 +529,7 @@ static void s_work (poller_t *self, target_t *target)
         s_note_stranger (self, target);
         if (target->stranger || (contact->status == CW_OK && !s_may_show (self, target))) {
             target->ask = ASK_STATUS;
-            target->due_ms = clock_now_ms () + POLLER_ROUND_MS;
+            target->due_ms = clock_now_ms () + POLLER_INTERVAL_MS;
             return;
         }
         if (contact->status == CW_OK)
@@ -569,7 +571,7 @@ static void s_work_detour (poller_t *self, target_t *target)
     contact_ask_through (detour, self->options, target->name,
                          target->detour_stats ? "stats" : "status", POLLER_ANSWER_MS);
     contact_work (detour);
-    target->detour_ms = now_ms + POLLER_ROUND_MS;
+    target->detour_ms = now_ms + POLLER_INTERVAL_MS;
 }
 
 /*  Drops the nodes that no member lists, provided that some member responds. */
@@ -627,12 +629,12 @@ void poller_work (poller_t *self)
     if (!refuser || self->admitted_ms == 0)
         self->admitted_ms = now_ms;
     bool lasts = now_ms - self->admitted_ms >= REFUSED_MS;
-    if (refuser && lasts && !self->refused)
+    if (refuser && lasts && !self->refusal_logged)
         command_say ("%s refuses the credentials of this page: %s", refuser->contact.endpoint,
                      refuser->refusal);
-    self->refused = lasts;
+    self->refusal_logged = lasts;
     const target_t *source = poller_view_source (self);
-    if (now_ms > self->swept_ms + POLLER_ROUND_MS && source) {
+    if (now_ms > self->swept_ms + POLLER_INTERVAL_MS && source) {
         json_t *transfers = poller_transfers (self);
         rebalance_note (&self->progress, now_ms, self->moves, source->status, transfers);
         json_decref (transfers);

@@ -40,11 +40,11 @@ typedef struct {
     json_t *status; /* its last replies; NULL: none */
     json_t *stats;
     json_t *pong;
-    uint64_t pinged; /* the connection of that reply; a new process has a new one */
-    double reads;    /* per second; negative: unknown */
+    uint64_t pong_connection; /* the connection of `pong`; a new process has a new one */
+    double reads;             /* per second; negative: unknown */
     double writes;
     double errors;
-    double waits;       /* for the disk */
+    double disk_waits;  /* per second */
     double hit_percent; /* of the cache; negative also if no page was needed */
     history_t history;
 } target_t;
@@ -56,14 +56,14 @@ typedef struct {
     bool doubts; /* A given node has named a cluster that is not this one. */
     target_t **targets;
     size_t count;
-    json_t *ring;         /* the reply to `ring` of one of them; NULL: none yet */
-    uint64_t swept_ms;    /* when departed nodes were last dropped */
-    uint64_t moves;       /* slots that have yet to move, by the reply to an empty `plan` */
-    json_int_t planned;   /* the version of the ring of that reply */
-    uint64_t plan_due_ms; /* no plan is asked for earlier */
+    json_t *ring;                 /* the reply to `ring` of one target; NULL: none yet */
+    uint64_t swept_ms;            /* when departed nodes were last dropped */
+    uint64_t moves;               /* slots that have yet to move, by the reply to an empty `plan` */
+    json_int_t plan_ring_version; /* of the reply that gave `moves` */
+    uint64_t plan_due_ms;         /* no plan is asked for earlier */
     rebalance_t progress;
-    bool refused;                /* The log has said that a node refuses the dashboard. */
-    uint64_t admitted_ms;        /* the last time that no node refused it */
+    bool refusal_logged;         /* The log has said that a node refuses the dashboard. */
+    uint64_t admitted_ms;        /* the last time that no node refused the dashboard */
     const struct listener *page; /* the dashboard's, for its certificate's metric; or NULL */
 } poller_t;
 
@@ -82,7 +82,7 @@ json_t *poller_member (const json_t *view, const char *name);
 size_t poller_poll (const poller_t *self, struct pollfd *items);
 void poller_work (poller_t *self);
 
-/*  Whether it has answered within the last seconds. */
+/*  Whether the target has answered within the last seconds. */
 bool poller_answers (const target_t *target);
 /*  Whether to show this entry among those with its name. A node may be given by an endpoint other
  *  than the one that it announces. */
@@ -97,7 +97,7 @@ bool poller_misses (const poller_t *self, const target_t *other, const char *nam
 /*  Returns why the node refuses the dashboard's credentials, or NULL. A node that a member misses
  *  is down instead, because its own credentials may be the wrong ones. */
 const char *poller_refusal (const poller_t *self, const target_t *target);
-/*  Returns a node that refuses them, or NULL. */
+/*  Returns a node that refuses the dashboard's credentials, or NULL. */
 const target_t *poller_refuser (const poller_t *self);
 
 /*  The slots that move or are rebuilt, each once: a new array. */

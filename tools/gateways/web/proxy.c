@@ -40,7 +40,7 @@ static char *s_list_members (const poller_t *poller, cw_certificate_t *keys, siz
 bool proxy_connect (proxy_t *self)
 {
     bool same = strcmp (self->cluster_id, self->poller->cluster_id) == 0;
-    if (self->gateway.asleep)
+    if (self->gateway.suspended)
         return same;
     size_t count;
     cw_certificate_t keys[LIMIT_WEB_NODES_COUNT] = {0};
@@ -245,7 +245,7 @@ int proxy_begin (proxy_t *self, const options_t *options, proxy_access_t access,
 void proxy_end (proxy_t *self)
 {
     struct pollfd items[GATEWAY_POLL_COUNT];
-    while (self->gateway.asleep) {
+    while (self->gateway.suspended) {
         poll (items, gateway_poll (&self->gateway, items), PROXY_LOOK_MS);
         gateway_work (&self->gateway, items);
     }

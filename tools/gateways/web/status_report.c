@@ -167,7 +167,7 @@ static json_t *s_node (const poller_t *poller, const target_t *target, const jso
     json_object_set_new (node, "reads", s_rate (target->reads));
     json_object_set_new (node, "writes", s_rate (target->writes));
     json_object_set_new (node, "errors", s_rate (target->errors));
-    json_object_set_new (node, "waits", s_rate (target->waits));
+    json_object_set_new (node, "waits", s_rate (target->disk_waits));
     json_object_set_new (node, "hit_percent", s_rate (target->hit_percent));
     json_t *stats = json_copy (target->stats);
     json_object_del (stats, "top_keys"); /* This report needs no token, so it names no keys. */

@@ -13,13 +13,14 @@ typedef enum { HISTORY_MINUTES, HISTORY_HOUR, HISTORY_DAY, HISTORY_SPANS_COUNT }
 
 typedef enum {
     HISTORY_READS,  /* per second; a step has the mean */
-    HISTORY_WRITES, /* likewise */
-    HISTORY_CPU,    /* percent of one processor; likewise */
+    HISTORY_WRITES, /* per second; a step has the mean */
+    HISTORY_CPU,    /* percent of one processor; a step has the mean */
     HISTORY_ERRORS, /* replies; a step has the sum, so that a single one shows */
-    HISTORY_READ,   /* us, 99th percentile; from here on a step has the largest */
-    HISTORY_WRITE,  /* likewise */
-    HISTORY_HINTS,
-    HISTORY_MEMORY, /* bytes */
+    /* The code relies on the order: the series that keep the largest come last. */
+    HISTORY_READ,   /* us, 99th percentile; a step has the largest */
+    HISTORY_WRITE,  /* us, 99th percentile; a step has the largest */
+    HISTORY_HINTS,  /* A step has the largest. */
+    HISTORY_MEMORY, /* bytes; a step has the largest */
     HISTORY_COUNT
 } history_series_t;
 

@@ -31,7 +31,7 @@ Test (body_sum, refuses_unless_a_known_checksum_matches)
         input_t input = {.on = ON_PUT};
         input_take_header (&input, row->name, row->text);
         body_sum_verify (&input, bytes_text (BODY));
-        cr_expect_eq (!input.wrong, row->passes, "%s: %s", row->name, row->text);
+        cr_expect_eq (!input.refusal, row->passes, "%s: %s", row->name, row->text);
         input_clear (&input);
     }
 }

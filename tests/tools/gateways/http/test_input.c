@@ -12,8 +12,8 @@ static void s_note (input_t *input)
 {
     static const char *const texts[] = {"key", "value", "field", "prefix", "quorum", "If-Match"};
     static const char *const numbers[] = {"fields", "ttl", "amount", "r", "w", "timeout"};
-    if (input->wrong)
-        cases_note ("!%s", input->wrong);
+    if (input->refusal)
+        cases_note ("!%s", input->refusal);
     else {
         EACH_ROW (name, texts)
             if (input_has (input, *name))
@@ -98,7 +98,7 @@ static void s_call (const char *text)
     input_t input = {0};
     json_t *call = cases_load (text);
     cw_op_t op = input_take_call (&input, call);
-    if (!input.wrong)
+    if (!input.refusal)
         cases_note ("%s ", ops[op]);
     s_note (&input);
     json_decref (call);
