@@ -102,7 +102,7 @@ class Consistency(harness.Case):
                 contexts[step["told"]] = reply["context"]
 
     def test_what_two_clients_see(self):
-        for page in "develop/consistency.md", "develop/keys.md", "reference/edge-cases.md":
+        for page in "develop/consistency.md", "develop/keys.md", "internals/algorithms.md":
             traces = [text for _, text in blocks(page) if "→" in text]
             self.assertGreater(len(traces), 1)
             with open(os.path.join(DOCS, page), encoding="utf-8") as file:
