@@ -73,7 +73,7 @@
     F (BOOL, read_only, 0, 1)                                                                   \
     F (U64, hints_stored, 0, UINT64_MAX)    /* since the process started */                     \
     F (U64, hints_delivered, 0, UINT64_MAX) /* since the process started */                     \
-    F (U64, mark, 0, UINT64_MAX)            /* store_mark now: on disk for certain */           \
+    F (U64, mark, 0, UINT64_MAX)            /* store_watermark now: on disk for certain */      \
     F (U64, bytes, 0, UINT64_MAX)           /* of the records, about */                         \
     F (U64, served, 0, UINT64_MAX)          /* requests for clients, since the start */         \
     F (BOOL, hints_full, 0, 1)              /* limits/hints is reached */                       \
@@ -109,7 +109,7 @@
     R (identity, identity)                   \
     L (member, members, LIMIT_MEMBERS_COUNT) \
     L (slot, slots, LIMIT_SLOTS_COUNT)       \
-    F (U64, mark, 0, UINT64_MAX) /* store_mark, as it was when the store was opened */ \
+    F (U64, mark, 0, UINT64_MAX) /* store_watermark, as it was when the store was opened */ \
     F (BOOL, orphaned, 0, 1)     /* the store has records or hints, and no cluster */ \
     F (BOOL, outdated, 0, 1)     /* of a folder that was moved aside: it was an older copy */ \
     L (user_row, users, LIMIT_STORED_USER_ROWS_COUNT) \
@@ -147,7 +147,7 @@
     F (U32, release, 0, UINT32_MAX) /* of its last probe */     \
     F (U64, rtt_us, 0, UINT64_MAX)  /* of our probes; 0: none */ \
     FIELDS_MISSED (F) \
-    F (U64, mark, 0, UINT64_MAX) /* the highest store_mark that the process of `stamp` has told */ \
+    F (U64, mark, 0, UINT64_MAX) /* the highest store_watermark from the process of `stamp` */ \
     F (U64, awaited, 0, UINT64_MAX) /* a ring_range_bit wherever this node awaits its hints */ \
     F (U64, heard_us, 0, UINT64_MAX) /* when its last frame came to gossip here; 0: not known */ \
     FIELDS_SAMPLES (F)

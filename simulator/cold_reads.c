@@ -8,16 +8,16 @@
 
 void cold_reads_start (sim_t *sim, node_t *self)
 {
-    uint64_t ticket;
+    uint64_t read_id;
     while (memory_store_reads (self->store) > 0)
         memory_store_end_read (self->store, 0);
-    while (store_next_read (self->store, &ticket))
+    while (store_next_read (self->store, &read_id))
         continue;
     self->reads = 0;
     self->stuck_until_us = 0;
     self->parked.count = 0;
     rng_seed (&self->rng_reads, sim->plan.seed ^ self->life << 32 ^ self->index << 56);
-    memory_store_chill (self->store, sim->plan.cold_share, rng_next (&self->rng_reads));
+    memory_store_set_cold_share (self->store, sim->plan.cold_share, rng_next (&self->rng_reads));
 }
 
 /*  An ACTION_READ ends any read, so one waits long only if all later ones do. */

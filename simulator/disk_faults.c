@@ -359,7 +359,7 @@ static bool s_is_ahead (const sim_t *sim, const node_t *self)
         const gossip_t *other = sim->nodes[i].actors[ROLE_GOSSIP].core;
         if (&sim->nodes[i] != self &&
             (!other || failure_detector_mark (&other->detector, self->view.node, self->nonce) <=
-                           store_mark (self->copy)))
+                           store_watermark (self->copy)))
             return false;
     }
     return true;

@@ -67,7 +67,7 @@ int folder_replace (const char *folder, const char *name, const void *data, size
     return done && rename (fresh, path) == 0 ? folder_sync (folder) : -1;
 }
 
-int folder_write_mark (const char *folder, const char *name, const char *text, char *why)
+int folder_write_marker (const char *folder, const char *name, const char *text, char *why)
 {
     if (folder_replace (folder, name, text, strlen (text)) == 0)
         return 0;
@@ -78,7 +78,7 @@ int folder_write_mark (const char *folder, const char *name, const char *text, c
     return -1;
 }
 
-void folder_remove_mark (const char *folder, const char *name)
+void folder_remove_marker (const char *folder, const char *name)
 {
     char path[PATH_MAX];
     if (folder_path (folder, name, path) == 0 && unlink (path) == 0)

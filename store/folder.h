@@ -19,8 +19,8 @@
 #define FOLDER_SHARD "shard-"
 #define FOLDER_COPIED "copied" /* backup.h */
 
-/*  These files are not moved aside. In actors/runtime/, former_members.h describes the second, and
- *  secure_folder.h the third. */
+/*  These three files are not moved aside. In actors/runtime/, former_members.h describes
+ *  FOLDER_FORMER_MEMBERS, and secure_folder.h FOLDER_SECURED. */
 #define FOLDER_LOCK "lock"
 #define FOLDER_FORMER_MEMBERS "legacy"
 #define FOLDER_SECURED "secured"
@@ -36,9 +36,9 @@ int folder_replace (const char *folder, const char *name, const void *data, size
 
 /*  Replaces a file of the node's data folder by the text. On failure, returns -1 with cause and
  *  remedy in `why` (LIMIT_SENTENCE_BYTES). */
-int folder_write_mark (const char *folder, const char *name, const char *text, char *why);
-/*  Removes that file durably, if it can. */
-void folder_remove_mark (const char *folder, const char *name);
+int folder_write_marker (const char *folder, const char *name, const char *text, char *why);
+/*  Removes a file of folder_write_marker durably, if it can. */
+void folder_remove_marker (const char *folder, const char *name);
 
 /*  Locks the folder against other processes while the returned descriptor is open. On failure,
  *  returns -1 with cause and remedy in `why` (LIMIT_SENTENCE_BYTES). */
@@ -59,7 +59,8 @@ uint64_t folder_shards (const char *folder);
 /*  The bytes that an unprivileged process may still write on the folder's file system. INT64_MAX if
  *  it does not tell, so that a failed call does not look like a full disk. */
 uint64_t folder_free_bytes (const char *folder);
-/*  Likewise the part of one of so many stores, which may all fill it at once. 0 counts as 1. */
+/*  Returns the part of folder_free_bytes for one of so many stores, which may all fill it at once.
+ *  0 counts as 1. */
 uint64_t folder_free_share (const char *folder, unsigned sharers);
 
 /*  Whether the file system of `path`, which need not exist, has free space but no free inodes. The
@@ -73,10 +74,10 @@ const char *folder_strerror (const char *path, int error);
 int folder_sync_file (const char *folder, const char *name);
 /*  Syncs the names in a folder. Returns 0, or -1 with errno. */
 int folder_sync (const char *folder);
-/*  The same for the folder that contains `path`. */
+/*  Works as folder_sync for the folder that contains `path`. */
 int folder_sync_of (const char *path);
-/*  The same for a path that a user has chosen. It is no error if the file system cannot sync a
- *  folder, or if this user may not read that folder. */
+/*  Works as folder_sync_of for a path that a user has chosen. It is no error if the file system
+ *  cannot sync a folder, or if this user may not read that folder. */
 int folder_sync_name (const char *path);
 
 /*  Moves all files but those three into a new subfolder, and syncs both folders. `name` (`size`
@@ -90,12 +91,12 @@ int folder_aside (const char *folder, char *name, size_t size);
 int folder_move_up (const char *folder, const char *name);
 /*  Deletes a folder of files, if it exists. */
 void folder_delete (const char *folder);
-/*  Deletes only the files. */
+/*  Deletes the files of a folder, and keeps the folder. */
 void folder_delete_files (const char *folder);
 
 typedef struct {
     uint64_t bytes;       /* on disk, of the readable files in it, without those of other shards */
-    uint64_t aside_bytes; /* the part of that in stores that were moved aside */
+    uint64_t aside_bytes; /* the part of `bytes` in stores that were moved aside */
     size_t asides;        /* the number of such stores */
 } folder_usage_t;
 

@@ -44,7 +44,7 @@ folder_place_t folder_pin_check (const folder_pin_t *self, char *fate);
 
 /*  Replaces the path by the name in a sentence (LIMIT_SENTENCE_BYTES), and returns that. */
 char *folder_pin_reveal (const folder_pin_t *self, char *sentence);
-/*  The same for any path that stands in for a name. */
+/*  Works as folder_pin_reveal for any path that stands in for a name. */
 void folder_pin_replace (const char *path, const char *name, char *sentence);
 
 #endif

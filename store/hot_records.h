@@ -25,8 +25,8 @@ void hot_records_destroy (hot_records_t **self_p);
 
 /*  A client reads the key. Returns how often its copy was found, now included; 0: there is none. */
 uint64_t hot_records_find (hot_records_t *self, bytes_t key);
-/*  Whether that last call found this key. It answers so once. The value is lent until the next
- *  hot_records_find or hot_records_offer. */
+/*  Whether the last hot_records_find found this key. It answers so once. The value is lent until
+ *  the next hot_records_find or hot_records_offer. */
 bool hot_records_get (hot_records_t *self, bytes_t key, bytes_t *value);
 
 /*  After a miss: whether it belongs to the sample. If so, the caller offers the key's record. */

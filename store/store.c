@@ -69,14 +69,14 @@ int store_probe (store_t *self, store_database_t database, bytes_t key)
 int store_probe_put (store_t *self, store_database_t database, bytes_t key, size_t bytes)
 {
     assert (database < STORE_DATABASES && key.size > 0);
-    if (self->insists || !self->vtable->probe)
+    if (self->blocking || !self->vtable->probe)
         return STORE_OK;
     return self->vtable->probe (self, database, key, bytes);
 }
 
 int store_probe_hot (store_t *self, bytes_t key)
 {
-    if (!self->vtable->cache || self->insists)
+    if (!self->vtable->cache || self->blocking)
         return store_probe (self, STORE_DATA, key);
     if (!self->hot)
         self->hot = hot_records_new (store_cache (self).size_bytes);
@@ -134,14 +134,14 @@ int store_try_scan (store_t *self, store_database_t database, bytes_t first, byt
                     size_t prefix, store_visit_fn *visit, void *argument)
 {
     bool empty = end.size > 0 && bytes_compare (first, end) >= 0;
-    if (self->insists || !self->vtable->try_scan || empty)
+    if (self->blocking || !self->vtable->try_scan || empty)
         return store_scan (self, database, first, end, prefix, visit, argument);
     return self->vtable->try_scan (self, database, first, end, prefix, visit, argument);
 }
 
-void store_insist (store_t *self, bool insists)
+void store_set_blocking (store_t *self, bool blocking)
 {
-    self->insists = insists;
+    self->blocking = blocking;
 }
 
 size_t store_noted (const store_t *self)
@@ -149,10 +149,10 @@ size_t store_noted (const store_t *self)
     return self->noted;
 }
 
-void store_read_ahead (store_t *self, uint64_t ticket)
+void store_read_ahead (store_t *self, uint64_t read_id)
 {
     if (self->noted > 0)
-        self->vtable->read_ahead (self, &ticket);
+        self->vtable->read_ahead (self, &read_id);
     self->noted = 0;
 }
 
@@ -163,9 +163,9 @@ void store_forget_noted (store_t *self)
     self->noted = 0;
 }
 
-bool store_next_read (store_t *self, uint64_t *ticket)
+bool store_next_read (store_t *self, uint64_t *read_id)
 {
-    return self->vtable->next_read && self->vtable->next_read (self, ticket);
+    return self->vtable->next_read && self->vtable->next_read (self, read_id);
 }
 
 int store_read_signal (const store_t *self)
@@ -272,9 +272,9 @@ bool store_damaged (const store_t *self)
     return self->vtable->damaged && self->vtable->damaged (self);
 }
 
-uint64_t store_mark (const store_t *self)
+uint64_t store_watermark (const store_t *self)
 {
-    return self->vtable->mark (self);
+    return self->vtable->watermark (self);
 }
 
 int store_flush (store_t *self)

@@ -33,7 +33,7 @@ typedef enum {
 #define STORE_USER_PREFIX "user"
 /*  The highest promise of a purged key, as 8 bytes (actors/replica/write/acceptor.h). */
 #define STORE_PROMISE_KEY "promise"
-/*  For each other member, the nonce of its process and its store_mark, as 8 bytes each. */
+/*  For each other member, the nonce of its process and its store_watermark, as 8 bytes each. */
 #define STORE_MARKS_KEY "marks"
 /*  The last rows of STORE_MEMBERS begin so (actors/replica/merkle/summary.h). It is the range of
  *  cells, so that a salvage takes a lost page among them for no loss. */
@@ -54,7 +54,7 @@ typedef bool (store_visit_fn) (void *argument, bytes_t key, bytes_t value);
 typedef struct {
     store_database_t database;
     uint64_t live_bytes; /* of its keys and values, about */
-    uint64_t done_bytes; /* of those */
+    uint64_t done_bytes; /* of `live_bytes` */
     uint64_t pause_us;   /* the next slice should not come sooner after the start of the last */
     uint64_t took_us;    /* the duration of the last slice if it moved pages; otherwise 0 */
     bool ended;
@@ -98,12 +98,12 @@ typedef struct {
     int (*checkpoint) (store_t *self, bool force, bool *done);
     void (*destroy) (store_t **self_p);
     bool (*damaged) (const store_t *self); /* NULL: the engine detects no damage */
-    uint64_t (*mark) (const store_t *self);
-    status_t (*backup) (store_t *self, const char *folder, uint64_t *bytes,
-                        char *why);                   /* NULL: this engine has nothing on disk */
-    uint64_t (*reserve) (const store_t *self);        /* likewise */
-    uint64_t (*stalled_us) (void);                    /* likewise */
-    int (*scrub) (store_t *self, store_scrub_t *job); /* likewise, and so are the others */
+    uint64_t (*watermark) (const store_t *self);
+    /* Each function from here on is NULL in an engine that lacks the feature. */
+    status_t (*backup) (store_t *self, const char *folder, uint64_t *bytes, char *why);
+    uint64_t (*reserve) (const store_t *self);
+    uint64_t (*stalled_us) (void);
+    int (*scrub) (store_t *self, store_scrub_t *job);
     uint64_t (*spare) (store_t *self);
     int (*afford) (store_t *self, uint64_t bytes);
     uint64_t (*size) (store_t *self, store_database_t database);
@@ -112,8 +112,8 @@ typedef struct {
     int (*probe) (store_t *self, store_database_t database, bytes_t key, size_t put_bytes);
     int (*try_scan) (store_t *self, store_database_t database, bytes_t first, bytes_t end,
                      size_t prefix, store_visit_fn *visit, void *argument);
-    void (*read_ahead) (store_t *self, const uint64_t *ticket); /* NULL: only forgets */
-    bool (*next_read) (store_t *self, uint64_t *ticket);
+    void (*read_ahead) (store_t *self, const uint64_t *read_id); /* NULL: only forgets */
+    bool (*next_read) (store_t *self, uint64_t *read_id);
     int (*read_signal) (const store_t *self);
 } store_vtable_t;
 
@@ -123,7 +123,7 @@ struct store {
     _Atomic uint64_t written;  /* by the replica's thread alone */
     struct backup *backup;     /* the running backup, or NULL */
     _Atomic bool hurried;      /* store_hurry */
-    bool insists;              /* store_insist */
+    bool blocking;             /* store_set_blocking */
     bool extents;              /* store_allow_extents */
     bool packs;                /* store_allow_packing */
     size_t noted;              /* store_noted; the engine raises it */
@@ -146,7 +146,7 @@ int store_put (store_t *self, store_database_t database, bytes_t key, bytes_t va
  *  (extents.h). 0.5.0 cannot read that, so the folder's identity must already lock 0.5.0 out. */
 void store_allow_extents (store_t *self, bool allowed);
 #define STORE_EXTENTS_MIN_BYTES 2048u /* Only larger records get extents. */
-/*  Likewise for the short form of small records (packed.h), which 0.7.0 cannot read. */
+/*  If `allowed`, small records are stored in a short form (packed.h), which 0.7.0 cannot read. */
 void store_allow_packing (store_t *self, bool allowed);
 /*  Removes in the open batch; STORE_OK also when the key was absent. */
 int store_delete (store_t *self, store_database_t database, bytes_t key);
@@ -158,7 +158,7 @@ int store_scan (store_t *self, store_database_t database, bytes_t first, bytes_t
 int store_empty (store_t *self, store_database_t database, bytes_t first, bytes_t end, bool wait,
                  bool *empty);
 /*  Runs the next slice of a scrub. It does not wait for the read that it starts, except under
- *  store_insist. A damaged page that cannot be mended fails the store. */
+ *  store_set_blocking. A damaged page that cannot be mended fails the store. */
 int store_scrub (store_t *self, store_scrub_t *job);
 /*  Returns when a scrub of this folder last ended, in s since 1970, or 0 if none has. */
 uint64_t store_scrubbed (const store_t *self);
@@ -198,9 +198,9 @@ const char *store_error (const store_t *self);
  *  replaced. A failed or full disk is not damage. Any thread may call this. */
 bool store_damaged (const store_t *self);
 /*  The durable position of the content, over the life of the folder. The open sets it, and flushes
- *  and checkpoints raise it. No crash lowers it, so a folder with a lower mark than one seen
+ *  and checkpoints raise it. No crash lowers it, so a folder with a lower watermark than one seen
  *  earlier is an older copy. Any thread may call this. */
-uint64_t store_mark (const store_t *self);
+uint64_t store_watermark (const store_t *self);
 
 /*  Gives the time of the caller's steady clock, not 0. It dates the checkpoints that begin next. */
 void store_note_time (store_t *self, uint64_t now_us);
@@ -218,10 +218,11 @@ bool store_owes_checkpoint (const store_t *self);
 
 /*  STORE_OK if a get of the key needs no disk. A get right after it needs no second search. */
 int store_probe (store_t *self, store_database_t database, bytes_t key);
-/*  Likewise for a get, and a put of about so many bytes. That put may still wait, but rarely. */
+/*  Works as store_probe for a get, and a put of about so many bytes. That put may still wait, but
+ *  rarely. */
 int store_probe_put (store_t *self, store_database_t database, bytes_t key, size_t bytes);
-/*  Likewise for a client's get in STORE_DATA. A record that is probed so again and again stays in
- *  memory, whatever else is read (hot_records.h). */
+/*  Works as store_probe for a client's get in STORE_DATA. A record that is probed so again and
+ *  again stays in memory, whatever else is read (hot_records.h). */
 int store_probe_hot (store_t *self, bytes_t key);
 /*  Reads only a record's header, for a client's get. Returns STORE_ABSENT if the header is missing
  *  or malformed, and otherwise as store_probe_hot does. */
@@ -229,19 +230,21 @@ int store_try_header (store_t *self, bytes_t key, stored_t *header);
 /*  As store_scan. It visits the records before the missing page. */
 int store_try_scan (store_t *self, store_database_t database, bytes_t first, bytes_t end,
                     size_t prefix, store_visit_fn *visit, void *argument);
-/*  While this is set, those calls wait, and none returns STORE_COLD. */
-void store_insist (store_t *self, bool insists);
+/*  While `blocking` is set, the probes and tries above wait for the disk, and none returns
+ *  STORE_COLD. */
+void store_set_blocking (store_t *self, bool blocking);
 /*  The number of noted pages; not 0 after STORE_COLD. */
 size_t store_noted (const store_t *self);
-/*  Has them read, many at once, and forgets them. Does nothing if there are none. */
-void store_read_ahead (store_t *self, uint64_t ticket);
-/*  Only forgets them. */
+/*  Has the noted pages read, many at once, and forgets them. Does nothing if there are none.
+ *  store_next_read returns `read_id` when the read has ended. */
+void store_read_ahead (store_t *self, uint64_t read_id);
+/*  Forgets the noted pages without reading them. */
 void store_forget_noted (store_t *self);
-/*  The ticket of such a read that has ended, each once; false if there is none. Its pages are
- *  probably in memory. */
-bool store_next_read (store_t *self, uint64_t *ticket);
-/*  A descriptor that becomes readable when store_next_read, having returned false, has a ticket
- *  again; -1 if the engine has none. */
+/*  Returns the id of a store_read_ahead that has ended, each once; false if there is none. Its
+ *  pages are probably in memory. */
+bool store_next_read (store_t *self, uint64_t *read_id);
+/*  A descriptor that becomes readable when store_next_read, having returned false, has an id again;
+ *  -1 if the engine has none. */
 int store_read_signal (const store_t *self);
 
 /* ---- other threads ---- */
@@ -281,7 +284,7 @@ typedef struct store_options {
     bool overlay;              /* the folder is a shadow (overlay.h); a backup stays one */
     /* Unless NULL, called before a recovery that has changes to replay, and often during it. */
     void (*recovering) (const struct store_options *options, unsigned percent);
-    void *argument;          /* for that function */
+    void *argument;          /* for `recovering` */
     uint64_t recovery_bytes; /* out: of the log that it is called for */
     uint64_t recovery_us;    /* out: how long recovery took */
     bool damaged;            /* out: the open failed on damage (store_damaged) */

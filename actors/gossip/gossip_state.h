@@ -57,7 +57,7 @@ typedef struct {
     bool known;       /* the replica has answered one */
     bool data;        /* this node holds a record */
     uint8_t refuses;  /* what it has no room for: REFUSES_ bits of ring.h */
-    uint64_t mark;    /* store_mark */
+    uint64_t mark;    /* store_watermark */
     bytes_t marks;    /* of the other members, as the folder had them at the start; owned */
     uint64_t purged_promise_us; /* the highest of the replica here and of other members */
 } own_store_t;

@@ -67,13 +67,13 @@ static bool s_run_slices (replica_t *self, uint64_t wall_ms, effects_t *effects)
 {
     int rc = STORE_OK;
     bool cold = false;
-    store_insist (self->store, self->job_tries == PARKING_TRIES);
+    store_set_blocking (self->store, self->job_tries == PARKING_TRIES);
     for (size_t job = 0; job < JOBS_COUNT && rc != STORE_FAILED; job++)
         if (s_next_us (self, job) <= self->now_us) {
             rc = s_jobs[job].slice (self, wall_ms, effects);
             cold = cold || rc == STORE_COLD;
         }
-    store_insist (self->store, false);
+    store_set_blocking (self->store, false);
     self->job_tries = cold ? self->job_tries + 1 : 0;
     return rc != STORE_FAILED;
 }
@@ -87,7 +87,7 @@ void background_jobs_run (replica_t *self, const event_t *event, effects_t *effe
             return;
         }
         self->jobs_wait = store_noted (self->store) > 0;
-        store_read_ahead (self->store, TICKET_JOBS);
+        store_read_ahead (self->store, READ_ID_JOBS);
     }
     if (!self->jobs_wait)
         effects_wake (effects, s_first_us (self));

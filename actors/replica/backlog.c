@@ -41,7 +41,7 @@ task_t *backlog_next (backlog_t *self, bool listings_rest)
         task_t *task = &self->items[i];
         bool purges = task->message->type == MESSAGE_purge && !backlog_is_aged (task->message);
         bool rests = task->message->type == MESSAGE_scan && listings_rest;
-        if (task->ticket == 0 && !rests && !(purges && purge_waits) && !s_is_apart (task))
+        if (task->read_id == 0 && !rests && !(purges && purge_waits) && !s_is_apart (task))
             return task;
         purge_waits = purge_waits || purges;
     }
@@ -51,7 +51,7 @@ task_t *backlog_next (backlog_t *self, bool listings_rest)
 task_t *backlog_next_aged (backlog_t *self)
 {
     for (task_t *task = self->items; task < self->items + self->count; task++)
-        if (task->ticket == 0 && s_is_apart (task))
+        if (task->read_id == 0 && s_is_apart (task))
             return task;
     return NULL;
 }
@@ -73,14 +73,14 @@ void backlog_remove (backlog_t *self, task_t *task)
 
 uint64_t backlog_suspend (backlog_t *self, task_t *task)
 {
-    return task->ticket = TICKET_BACKLOG + self->tickets++;
+    return task->read_id = READ_ID_BACKLOG + self->read_ids++;
 }
 
-void backlog_resume (backlog_t *self, uint64_t ticket)
+void backlog_resume (backlog_t *self, uint64_t read_id)
 {
     for (size_t i = 0; i < self->count; i++)
-        if (self->items[i].ticket == ticket)
-            self->items[i].ticket = 0;
+        if (self->items[i].read_id == read_id)
+            self->items[i].read_id = 0;
 }
 
 void backlog_clear (backlog_t *self)

@@ -19,7 +19,7 @@ enum { BACKLOG_AGAIN = 6 };
 typedef struct {
     message_t *message; /* owned */
     uint64_t since_us;
-    uint64_t ticket;  /* of the read that it waits for; 0: none */
+    uint64_t read_id; /* of the read that it waits for; 0: none */
     unsigned tries;   /* that ended with STORE_COLD, in a row */
     message_t *reply; /* of a listing, a fetch or a purge: the part that is done; owned */
     uint32_t looked;  /* records of a listing or keys of a purge, so far */
@@ -31,8 +31,8 @@ typedef struct {
 typedef struct {
     task_t items[LIMIT_BACKLOG_COUNT]; /* the oldest first */
     size_t count;
-    size_t bytes;     /* of all of them */
-    uint64_t tickets; /* given so far */
+    size_t bytes;      /* of all of them */
+    uint64_t read_ids; /* given so far */
 } backlog_t;
 
 /*  Moves the message's content into the queue. If the queue is full, the result is false and the
@@ -51,10 +51,10 @@ task_t *backlog_next_aged (backlog_t *self);
 uint64_t backlog_wake_us (backlog_t *self, uint64_t listings_us, uint64_t now_us);
 void backlog_remove (backlog_t *self, task_t *task);
 
-/*  Lets the task wait for a read. Returns that read's ticket. */
+/*  Lets the task wait for a read. Returns that read's id. */
 uint64_t backlog_suspend (backlog_t *self, task_t *task);
 /*  That read has ended. */
-void backlog_resume (backlog_t *self, uint64_t ticket);
+void backlog_resume (backlog_t *self, uint64_t read_id);
 
 void backlog_clear (backlog_t *self);
 

@@ -44,8 +44,8 @@ int metadata_store_cluster (store_t *store, uint64_t *cluster);
 
 /*  For a store that was salvaged, before its node starts. Records may be missing, so the node's
  *  slots get the phase REBUILD. Its own row forgets the last process: that one has reported the
- *  store_mark of the old store, and the new one would seem an older copy. The rows are in the open
- *  batch. Returns as metadata_store_load. */
+ *  store_watermark of the old store, and the new one would seem an older copy. The rows are in the
+ *  open batch. Returns as metadata_store_load. */
 int metadata_store_salvaged (store_t *store);
 
 /*  Deletes the identity and all rows but those of users, in the open batch. */

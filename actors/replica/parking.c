@@ -23,7 +23,7 @@ typedef struct lane {
     struct lane *next;   /* in its bucket */
     struct lane *behind; /* in the queue of bulk lanes */
     bool bulk;
-    uint64_t ticket;
+    uint64_t read_id;
     parked_t *first;
     parked_t *last;
     unsigned tries; /* of the first message */
@@ -123,28 +123,28 @@ static void s_prefetch (const replica_t *self, const need_t *need, place_t place
 
 /* ---- lanes ---- */
 
-/*  The link to the lane with that ticket; if there is none, the end of its bucket. */
-static lane_t **s_link (const parking_t *self, uint64_t ticket)
+/*  The link to the lane with that read id; if there is none, the end of its bucket. */
+static lane_t **s_link (const parking_t *self, uint64_t read_id)
 {
-    lane_t **link = &self->buckets[ticket % BUCKETS_COUNT];
-    while (*link != NULL && (*link)->ticket != ticket)
+    lane_t **link = &self->buckets[read_id % BUCKETS_COUNT];
+    while (*link != NULL && (*link)->read_id != read_id)
         link = &(*link)->next;
     return link;
 }
 
-static lane_t *s_lane_new (parking_t *self, uint64_t ticket)
+static lane_t *s_lane_new (parking_t *self, uint64_t read_id)
 {
     if (self->buckets == NULL)
         self->buckets = memory_new (BUCKETS_COUNT, sizeof (lane_t *));
-    lane_t *lane = *s_link (self, ticket) = memory_new (1, sizeof *lane);
-    lane->ticket = ticket;
+    lane_t *lane = *s_link (self, read_id) = memory_new (1, sizeof *lane);
+    lane->read_id = read_id;
     self->lanes++;
     return lane;
 }
 
 static void s_lane_destroy (parking_t *self, lane_t *lane)
 {
-    *s_link (self, lane->ticket) = lane->next;
+    *s_link (self, lane->read_id) = lane->next;
     self->lanes--;
     free (lane);
 }
@@ -269,8 +269,8 @@ void parking_put (replica_t *replica, message_t **message_p)
     if (replica->ring == NULL || !s_need (*message_p, &need))
         return;
     place_t place = place_of (replica->settings.partitions, need.key);
-    uint64_t ticket = place.hash | TICKET_LANE;
-    lane_t *lane = self->lanes > 0 ? *s_link (self, ticket) : NULL;
+    uint64_t read_id = place.hash | READ_ID_LANE;
+    lane_t *lane = self->lanes > 0 ? *s_link (self, read_id) : NULL;
     s_prefetch (replica, &need, place);
     bool bulk = (*message_p)->type == MESSAGE_read && (*message_p)->read.bulk;
     bool queues = bulk && s_must_queue (replica);
@@ -285,13 +285,13 @@ void parking_put (replica_t *replica, message_t **message_p)
         return;
     }
     if (lane == NULL) {
-        lane = s_lane_new (self, ticket);
+        lane = s_lane_new (self, read_id);
         lane->bulk = bulk;
         self->bulk_lanes += bulk && !queues;
         if (queues)
             s_queue (self, lane);
         else
-            store_read_ahead (replica->store, ticket);
+            store_read_ahead (replica->store, read_id);
     }
     parked_t *parked = memory_new (1, sizeof *parked);
     *parked = (parked_t){.message = *message_p, .since_us = replica->now_us, .bytes = bytes};
@@ -302,9 +302,9 @@ void parking_put (replica_t *replica, message_t **message_p)
     self->bytes += bytes;
 }
 
-void parking_open (parking_t *self, uint64_t ticket)
+void parking_open (parking_t *self, uint64_t read_id)
 {
-    self->open = self->lanes > 0 ? *s_link (self, ticket) : NULL;
+    self->open = self->lanes > 0 ? *s_link (self, read_id) : NULL;
 }
 
 message_t *parking_next (replica_t *replica)
@@ -325,7 +325,7 @@ message_t *parking_next (replica_t *replica)
         if (s_leads_queue (self, lane))
             s_look_ahead (replica);
         self->open = NULL;
-        store_read_ahead (replica->store, lane->ticket);
+        store_read_ahead (replica->store, lane->read_id);
         return NULL;
     }
     self->waited++;

@@ -22,10 +22,10 @@
 /*  After so many misses in a row, work waits for the disk. Its pages do not stay in memory. */
 #define PARKING_TRIES 32u
 
-/*  The tickets of the replica's reads. Those of lanes have the top bit, and the backlog has the
+/*  The ids of the replica's reads. Those of lanes have the top bit, and the backlog has the
  *  rest. */
-enum { TICKET_NOBODY, TICKET_JOBS, TICKET_BACKLOG };
-#define TICKET_LANE (UINT64_C (1) << 63)
+enum { READ_ID_NOBODY, READ_ID_JOBS, READ_ID_BACKLOG };
+#define READ_ID_LANE (UINT64_C (1) << 63)
 
 struct replica;
 
@@ -43,7 +43,7 @@ typedef struct {
 
 /*  Zeroed: empty. */
 typedef struct {
-    struct lane **buckets; /* by the lanes' tickets; NULL until one is needed */
+    struct lane **buckets; /* by the lanes' read ids; NULL until one is needed */
     struct lane *open;     /* whose read has ended; or NULL */
     struct lane *queued;   /* the first bulk lane that waits for its turn; or NULL */
     struct lane *last_queued;
@@ -68,7 +68,7 @@ void parking_clear (parking_t *self);
 /*  Takes the message, unless it can be stepped now. */
 void parking_put (struct replica *replica, message_t **message_p);
 /*  The read of this lane has ended. Call parking_next until it returns NULL. */
-void parking_open (parking_t *self, uint64_t ticket);
+void parking_open (parking_t *self, uint64_t read_id);
 /*  The next message that can be stepped now, which the caller owns; or NULL. */
 message_t *parking_next (struct replica *replica);
 

@@ -72,7 +72,7 @@ static void *replica_create (const setup_t *setup)
     replica_t *self = memory_new (1, sizeof *self);
     self->settings = *setup->settings;
     self->store = setup->store;
-    self->found = store_mark (setup->store);
+    self->found = store_watermark (setup->store);
     self->volatile_store = setup->volatile_store;
     self->parking.cpu_wait_us = setup->cpu_wait_us;
     self->disk_free = UINT64_MAX;
@@ -149,7 +149,7 @@ static void s_store_stats (replica_t *self, const event_t *event, effects_t *eff
     disk_space_report (self, reply);
     reply->hints_stored = self->hints.stored;
     reply->hints_delivered = self->hints.delivered;
-    reply->mark = store_mark (self->store);
+    reply->mark = store_watermark (self->store);
     reply->unflushed = self->flush_asked > self->flushed ? self->flushed + 1 : 0;
     reply->near_limit = self->near_limit;
     reply->purged_promise_us = self->purged_promise_us;
@@ -453,20 +453,20 @@ static bool s_moves_data (message_type_t type)
  *  sleeps until a reader thread has that page. After PARKING_TRIES, the replica itself waits. */
 static bool s_run_task (replica_t *self, const event_t *event, task_t *task, effects_t *effects)
 {
-    assert (task->ticket == 0); /* It waits for no read. */
+    assert (task->read_id == 0); /* It waits for no read. */
     message_type_t type = task->message->type;
-    store_insist (self->store, task->tries == PARKING_TRIES);
+    store_set_blocking (self->store, task->tries == PARKING_TRIES);
     unflushed_mark_t mark = unflushed_begin (self, task->read, effects);
     int rc = s_background (self, event, task, effects);
     task->read = unflushed_end (self, mark, effects);
-    store_insist (self->store, false);
+    store_set_blocking (self->store, false);
     if (rc == STORE_FAILED)
         replica_halt (self, effects);
     task->tries = rc == STORE_COLD ? task->tries + 1 : 0;
     bool over = rc == STORE_OK || rc == STORE_FAILED;
     if (store_noted (self->store) > 0)
         store_read_ahead (self->store,
-                          over ? TICKET_NOBODY : backlog_suspend (&self->backlog, task));
+                          over ? READ_ID_NOBODY : backlog_suspend (&self->backlog, task));
     if (over && s_moves_data (type)) {
         self->background++;
         self->budget.worked = true;
@@ -616,25 +616,25 @@ static void replica_park (void *core, message_t **message_p, uint64_t now_us)
         parking_put (self, message_p);
 }
 
-/*  A reader thread has its page: wakes the work that waits under this ticket. */
-static void s_read_ended (replica_t *self, uint64_t ticket)
+/*  A reader thread has its page: wakes the work that waits under this read id. */
+static void s_read_ended (replica_t *self, uint64_t read_id)
 {
-    if (ticket & TICKET_LANE)
-        parking_open (&self->parking, ticket);
-    else if (ticket == TICKET_JOBS)
+    if (read_id & READ_ID_LANE)
+        parking_open (&self->parking, read_id);
+    else if (read_id == READ_ID_JOBS)
         self->jobs_wait = false;
-    else if (ticket != TICKET_NOBODY)
-        backlog_resume (&self->backlog, ticket);
+    else if (read_id != READ_ID_NOBODY)
+        backlog_resume (&self->backlog, read_id);
 }
 
 static message_t *replica_unpark (void *core, uint64_t now_us)
 {
     replica_t *self = core;
     message_t *message;
-    uint64_t ticket;
+    uint64_t read_id;
     self->now_us = now_us;
-    while ((message = parking_next (self)) == NULL && store_next_read (self->store, &ticket))
-        s_read_ended (self, ticket);
+    while ((message = parking_next (self)) == NULL && store_next_read (self->store, &read_id))
+        s_read_ended (self, read_id);
     return message;
 }
 

@@ -152,7 +152,7 @@ typedef struct {
 typedef struct replica {
     settings_t settings;
     store_t *store;
-    uint64_t found; /* store_mark as the store was opened */
+    uint64_t found; /* store_watermark as the store was opened */
     taken_t taken[REPLICA_TAKEN_BUCKETS * REPLICA_TAKEN_WAYS]; /* each bucket: the newest first */
     rng_t rng;
     uint64_t nonce;        /* of this process */

@@ -17,7 +17,7 @@ int copy_file_check (const char *folder, bool *copy, char *why)
 {
     bool marked = s_exists (folder, COPY_FILE);
     *copy = marked || s_exists (folder, FOLDER_COPIED);
-    return marked || !*copy ? 0 : folder_write_mark (folder, COPY_FILE, "", why);
+    return marked || !*copy ? 0 : folder_write_marker (folder, COPY_FILE, "", why);
 }
 
 int copy_file_spread (const char *folder, char *why)
@@ -26,7 +26,7 @@ int copy_file_spread (const char *folder, char *why)
     for (unsigned shard = 0; shards != 0; shard++, shards >>= 1) {
         char path[PATH_MAX];
         folder_of_shard (folder, shard, path);
-        if ((shards & 1) && folder_write_mark (path, COPY_FILE, "", why) != 0)
+        if ((shards & 1) && folder_write_marker (path, COPY_FILE, "", why) != 0)
             return -1;
     }
     return 0;
@@ -35,5 +35,5 @@ int copy_file_spread (const char *folder, char *why)
 void copy_file_remove (const char *folder)
 {
     /* If the file stays, the next start merges once more. */
-    folder_remove_mark (folder, COPY_FILE);
+    folder_remove_marker (folder, COPY_FILE);
 }

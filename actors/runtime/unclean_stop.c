@@ -47,12 +47,12 @@ int unclean_stop_begin (const char *folder, durability_t durability, bool *uncle
                strcmp (before.durability, s_unclean) == 0;
     snprintf (line, sizeof line, "%s %s\n", now.machine,
               *unclean ? s_unclean : s_word (durability));
-    return folder_write_mark (folder, BOOT_FILE, line, why);
+    return folder_write_marker (folder, BOOT_FILE, line, why);
 }
 
 void unclean_stop_end (const char *folder)
 {
     /* If the file reappears after a power cut, the next start counts as unclean. That only costs
      * work. */
-    folder_remove_mark (folder, BOOT_FILE);
+    folder_remove_marker (folder, BOOT_FILE);
 }

@@ -171,9 +171,10 @@ static int s_database_close (DB_ENV *env, const char *name, void *handle)
  *  for the copy. A failed check is repeated once, because a read may overlap a write. */
 static bool s_has_damaged_meta (const backup_source_t *source, size_t i)
 {
-    char said[LIMIT_SENTENCE_BYTES];
+    char db_message[LIMIT_SENTENCE_BYTES];
     for (int tries = 0; tries < 2; tries++)
-        if (recovery_check_meta (source->folder, source->databases[i], said) != DB_RUNRECOVERY)
+        if (recovery_check_meta (source->folder, source->databases[i], db_message) !=
+            DB_RUNRECOVERY)
             return false;
     return true;
 }
@@ -266,7 +267,7 @@ static void s_copy_log (struct backup *self)
     if (self->status != STATUS_OK)
         return;
     char text[64];
-    int size = snprintf (text, sizeof text, "%" PRIu64 "\n", lsn_to_mark (flushed.end));
+    int size = snprintf (text, sizeof text, "%" PRIu64 "\n", lsn_to_number (flushed.end));
     if (s_open (self, FOLDER_COPIED) == 0)
         s_write (self, text, (size_t) size, 0);
     s_close (self);
@@ -285,15 +286,15 @@ static void s_copy_log (struct backup *self)
     close (copy);
 }
 
-uint64_t backup_mark (const char *folder, bool forget)
+uint64_t backup_watermark (const char *folder, bool forget)
 {
     char path[PATH_MAX], text[32];
     if (folder_load (folder, FOLDER_COPIED, text, sizeof text) < 0)
         return 0;
     if (forget && folder_path (folder, FOLDER_COPIED, path) == 0 && unlink (path) == 0)
         io_error_note (folder_sync (folder) ? errno : 0);
-    uint64_t mark = strtoull (text, NULL, 10);
-    return mark > 0 ? mark : 1; /* an unreadable mark counts as the oldest */
+    uint64_t watermark = strtoull (text, NULL, 10);
+    return watermark > 0 ? watermark : 1; /* an unreadable watermark counts as the oldest */
 }
 
 /* ---- the folder ---- */

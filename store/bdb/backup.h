@@ -4,8 +4,8 @@
  *  No checkpoint may run meanwhile: recovery starts at the last one and brings each copied page up
  *  to date, as after a kill. The copy is an ordinary data folder.
  *
- *  A node detects an older copy of its folder by store_mark, the end of the log. Opening a copy
- *  makes its log longer, so the file `copied` records where the log ended at the backup.
+ *  A node detects an older copy of its folder by store_watermark, the end of the log. Opening a
+ *  copy makes its log longer, so the file `copied` records where the log ended at the backup.
  */
 #ifndef CARTWHEEL_BACKUP_H
 #define CARTWHEEL_BACKUP_H
@@ -26,8 +26,8 @@ typedef struct {
 status_t backup_make (const backup_source_t *source, const char *folder, uint64_t *bytes,
                       char *why);
 
-/*  The end of the log at the backup, in the form of store_mark; 0 if the folder is no backup.
+/*  The end of the log at the backup, in the form of store_watermark; 0 if the folder is no backup.
  *  `forget` removes that record, because a node starts to use the folder. */
-uint64_t backup_mark (const char *folder, bool forget);
+uint64_t backup_watermark (const char *folder, bool forget);
 
 #endif

@@ -39,10 +39,10 @@ bool backup_check_log (backup_check_t *self, uint32_t number, bytes_t log, contr
     size_t at = 0;
     for (size_t size; at < log.size && (size = log_record_size (log.data + at, log.size - at)) > 0;
          at += size) {
-        s_take_record (self, log.data + at, size, lsn_to_mark ((lsn_t){number, (uint32_t) at}));
+        s_take_record (self, log.data + at, size, lsn_to_number ((lsn_t){number, (uint32_t) at}));
         if (number == flushed.checkpoint.file && at == flushed.checkpoint.offset &&
             size >= CHECKPOINT_BYTES)
-            self->redo_at = lsn_to_mark (log_record_redo (log.data + at));
+            self->redo_at = lsn_to_number (log_record_redo (log.data + at));
     }
     if (number >= flushed.end.file)
         return number > flushed.end.file || at >= flushed.end.offset;

@@ -61,7 +61,7 @@ typedef struct {
     checkpoint_t pages;
     cache_meter_t meter;
     _Atomic uint64_t checkpointed; /* store_written at the start of the last checkpoint */
-    _Atomic uint64_t grown;        /* space.grown_bytes, likewise */
+    _Atomic uint64_t grown;        /* space.grown_bytes at the start of the last checkpoint */
     DB_ENV *env;
     DB *databases[STORE_DATABASES];
     btrees_t *trees; /* their content, and the open batch */
@@ -200,12 +200,12 @@ static store_cache_t s_cache (store_t *base)
     return self->meter.figures;
 }
 
-static uint64_t s_mark (const store_t *base)
+static uint64_t s_watermark (const store_t *base)
 {
-    return atomic_load (&((const bdb_t *) base)->watermark.mark);
+    return atomic_load (&((const bdb_t *) base)->watermark.position);
 }
 
-/* ---- likewise, without a wait for the disk ---- */
+/* ---- the replica's thread, without a wait for the disk ---- */
 
 static read_probe_t s_probes (const bdb_t *self, store_database_t database)
 {
@@ -250,17 +250,17 @@ static int s_scrub (store_t *base, store_scrub_t *job)
     return s_probed (self, "reading all pages", scrub_slice (&self->scrub, &source, job));
 }
 
-static void s_read_ahead (store_t *base, const uint64_t *ticket)
+static void s_read_ahead (store_t *base, const uint64_t *read_id)
 {
-    if (ticket)
-        readers_start (s_self (base)->readers, *ticket);
+    if (read_id)
+        readers_start (s_self (base)->readers, *read_id);
     else
         readers_forget (s_self (base)->readers);
 }
 
-static bool s_next_read (store_t *base, uint64_t *ticket)
+static bool s_next_read (store_t *base, uint64_t *read_id)
 {
-    return readers_next (s_self (base)->readers, ticket);
+    return readers_next (s_self (base)->readers, read_id);
 }
 
 static int s_read_signal (const store_t *base)
@@ -275,7 +275,7 @@ static int s_flush (store_t *base)
     bdb_t *self = s_self (base);
     if (!failure_enter (&self->failure))
         return STORE_FAILED;
-    uint64_t before = atomic_load (&self->watermark.mark);
+    uint64_t before = atomic_load (&self->watermark.position);
     int error = page_cache_watch_check (&self->watch); /* A backup may have copied such a page. */
     if (!error)
         error = self->env->log_flush (self->env, NULL);
@@ -284,7 +284,7 @@ static int s_flush (store_t *base)
                     ? watermark_note (&self->watermark)
                     : DIAGNOSIS_GONE;
     if (!error)
-        error = log_files_roll (self->env, before, atomic_load (&self->watermark.mark));
+        error = log_files_roll (self->env, before, atomic_load (&self->watermark.position));
     return error ? failure_set (&self->failure, "flushing the log", error) : STORE_OK;
 }
 
@@ -353,7 +353,7 @@ static status_t s_backup (store_t *base, const char *folder, uint64_t *bytes, ch
     status_t status = STATUS_INTERNAL;
     pthread_mutex_lock (&self->pages.claim);
     if (s_checkpoint_make (self, true, true) == STORE_OK) {
-        self->pages.frozen = true;
+        self->pages.claimed_by_backup = true;
         status = backup_make (&source, folder, bytes, why);
     } else
         snprintf (why, LIMIT_SENTENCE_BYTES, "%s", s_error (base));
@@ -454,7 +454,7 @@ static int s_compact (store_t *base, store_compaction_t *job)
 {
     bdb_t *self = s_self (base);
     const repack_source_t source = {
-        base,    &self->space, &self->pages, &self->trees, base->insists ? NULL : self->readers,
+        base,    &self->space, &self->pages, &self->trees, base->blocking ? NULL : self->readers,
         s_reopen};
     if (!failure_enter (&self->failure))
         return STORE_FAILED;
@@ -475,10 +475,10 @@ static int s_recover (bdb_t *self, store_options_t *options, lsn_t *end)
     if (!error && !options->overlay) /* overlay.c has dropped those of the original */
         error = page_cache_drop_databases (self->folder, false);
     if (!error)
-        error = environment_find_log_end (self->folder, end, self->failure.said);
+        error = environment_find_log_end (self->folder, end, self->failure.db_message);
     if (!error)
         error = recovery_check_folder (self->folder, self->watermark.file, environment_files,
-                                       STORE_DATABASES, *end, self->failure.said);
+                                       STORE_DATABASES, *end, self->failure.db_message);
     if (!error)
         error = environment_prepare (self->folder, *end);
     if (error)
@@ -518,11 +518,11 @@ static int s_open (bdb_t *self, store_options_t *options)
         error = checkpoint_open (&self->pages);
     if (!error)
         error = s_release_logs (self, false); /* recovery has made a checkpoint */
-    if (!error && end.file > 0)               /* the open's own records do not raise the mark */
-        atomic_store (&self->watermark.mark, lsn_to_mark (end));
-    uint64_t copied = error ? 0 : backup_mark (self->folder, !options->overlay);
-    if (copied > 0 && copied < atomic_load (&self->watermark.mark))
-        atomic_store (&self->watermark.mark, copied);
+    if (!error && end.file > 0) /* the open's own records do not raise the watermark */
+        atomic_store (&self->watermark.position, lsn_to_number (end));
+    uint64_t copied = error ? 0 : backup_watermark (self->folder, !options->overlay);
+    if (copied > 0 && copied < atomic_load (&self->watermark.position))
+        atomic_store (&self->watermark.position, copied);
     error = io_error_first () ? io_error_first () : error; /* Berkeley DB may name another one. */
     if (error)
         return error;
@@ -594,7 +594,7 @@ static const store_vtable_t s_vtable = {
     .sequence = s_sequence,
     .error = s_error,
     .damaged = s_damaged,
-    .mark = s_mark,
+    .watermark = s_watermark,
     .reserve = s_reserve,
     .stalled_us = vfs_synced_us,
     .spare = s_spare,
@@ -636,7 +636,7 @@ store_t *bdb_open (store_options_t *options, char *why)
     int error = s_open (self, options);
     if (error) {
         options->damaged =
-            diagnosis_explain (why, self->folder, "opening", error, self->failure.said);
+            diagnosis_explain (why, self->folder, "opening", error, self->failure.db_message);
         atomic_store (&self->failure.failed, true);
         s_close (self, NULL);
         return NULL;

@@ -19,7 +19,8 @@ typedef struct btrees btrees_t;
 /*  Borrows the environment and its STORE_DATABASES open databases. The caller destroys `*self_p`
  *  after an error too. */
 int btrees_open (btrees_t **self_p, DB_ENV *env, DB *const *databases);
-/*  Likewise for a copy of one database that has no environment, and so no transaction. */
+/*  Works as btrees_open for a copy of one database that has no environment, and so no
+ *  transaction. */
 int btrees_open_copy (btrees_t **self_p, DB *db, store_database_t database);
 /*  Call it before such a copy replaces its database: it may have the first stub. */
 int btrees_adopt (btrees_t *self, const btrees_t *copy);
@@ -28,7 +29,7 @@ void btrees_destroy (btrees_t **self_p);
 
 /*  Reads a key, so that a btrees_get right after it needs no search. It may fail at any page. */
 int btrees_probe (btrees_t *self, store_database_t database, bytes_t key, bool *present);
-/*  After that: slabs_probe. */
+/*  After btrees_probe: slabs_probe. */
 int btrees_probe_hole (btrees_t *self, store_database_t database, unsigned per_slab,
                        uint64_t *hole);
 /*  After btrees_probe: bases_probe, if a put of so many bytes would give the key its first base. */

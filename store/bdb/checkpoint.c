@@ -100,7 +100,7 @@ bool checkpoint_claim (checkpoint_t *self, bool wait)
 {
     const struct timespec pause = {.tv_nsec = PAUSE_US_MIN * 1000L};
     while (pthread_mutex_trylock (&self->claim) != 0) {
-        if (!wait || self->frozen)
+        if (!wait || self->claimed_by_backup)
             return false;
         nanosleep (&pause, NULL);
     }
@@ -109,7 +109,7 @@ bool checkpoint_claim (checkpoint_t *self, bool wait)
 
 void checkpoint_release (checkpoint_t *self)
 {
-    self->frozen = false;
+    self->claimed_by_backup = false;
     pthread_mutex_unlock (&self->claim);
 }
 

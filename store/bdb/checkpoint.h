@@ -25,16 +25,16 @@ typedef struct {
     const char *folder;       /* the environment's */
     const char *const *files; /* the databases in it */
     size_t count;
-    const _Atomic bool *hurried;  /* if set, a checkpoint makes no pauses */
-    uint64_t log_bytes;           /* between the starts of two checkpoints */
-    uint64_t began_us;            /* start of the last checkpoint */
-    uint64_t began_at;            /* the same moment, in bytes over the life of the log */
-    _Atomic uint64_t recovery_at; /* `began_at` of the last complete checkpoint */
-    _Atomic uint64_t attended_us; /* until then, a thread makes checkpoints */
-    uint64_t paced;               /* `written`, when checkpoint_stall last measured the log */
-    pthread_mutex_t claim;        /* checkpoint_claim; the caller initializes it */
-    _Atomic bool frozen;          /* the claim is a backup's, and may last for hours */
-    _Atomic bool wanted;          /* a page is whole only in memory: the next checkpoint is due */
+    const _Atomic bool *hurried;    /* if set, a checkpoint makes no pauses */
+    uint64_t log_bytes;             /* between the starts of two checkpoints */
+    uint64_t began_us;              /* start of the last checkpoint */
+    uint64_t began_at;              /* the same moment, in bytes over the life of the log */
+    _Atomic uint64_t recovery_at;   /* `began_at` of the last complete checkpoint */
+    _Atomic uint64_t attended_us;   /* until then, a thread makes checkpoints */
+    uint64_t paced;                 /* `written`, when checkpoint_stall last measured the log */
+    pthread_mutex_t claim;          /* checkpoint_claim; the caller initializes it */
+    _Atomic bool claimed_by_backup; /* the claim is a backup's, and may last for hours */
+    _Atomic bool wanted;            /* a page is whole only in memory: the next checkpoint is due */
 } checkpoint_t;
 
 /*  Takes the end of the log as the last checkpoint. Call it once after recovery, with the fields up

@@ -22,15 +22,16 @@ typedef struct {
     uint32_t offset;
 } lsn_t;
 
-/*  A position as one number, in the form of store_mark. Later positions have higher marks. */
-static inline uint64_t lsn_to_mark (lsn_t lsn)
+/*  A position as one number, in the form of store_watermark. Later positions have higher
+ *  numbers. */
+static inline uint64_t lsn_to_number (lsn_t lsn)
 {
     return (uint64_t) lsn.file << 32 | lsn.offset;
 }
 
-static inline lsn_t lsn_from_mark (uint64_t mark)
+static inline lsn_t lsn_from_number (uint64_t number)
 {
-    return (lsn_t){(uint32_t) (mark >> 32), (uint32_t) mark};
+    return (lsn_t){(uint32_t) (number >> 32), (uint32_t) number};
 }
 
 typedef struct {
@@ -46,7 +47,7 @@ int control_file_open (const char *folder);
 int control_file_create (const char *folder);
 /*  Returns false if the content is short or invalid. */
 bool control_file_read (int file, control_file_t *flushed);
-/*  The same for the folder's file, which may be absent. */
+/*  Works as control_file_read for the folder's file, which may be absent. */
 bool control_file_load (const char *folder, control_file_t *flushed);
 /*  Returns 0 or an errno. Not thread-safe. */
 int control_file_write (int file, control_file_t flushed);

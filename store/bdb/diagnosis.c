@@ -112,17 +112,17 @@ static const diagnosis_t s_other = {
 
 static const diagnosis_t s_unreadable = {0, NULL, "is damaged: it cannot be read", s_restore};
 
-static bool s_matches (const diagnosis_t *cause, int error, const char *said)
+static bool s_matches (const diagnosis_t *cause, int error, const char *db_message)
 {
     if (cause->error != 0 && cause->error == error)
         return true;
-    return cause->words && strstr (said, cause->words) != NULL;
+    return cause->words && strstr (db_message, cause->words) != NULL;
 }
 
 /*  Whether the message reports any failed system call. */
-static bool s_system_failed (const char *said)
+static bool s_system_failed (const char *db_message)
 {
-    for (const char *at = said; (at = strstr (at, "BDB")); at += strlen ("BDB")) {
+    for (const char *at = db_message; (at = strstr (at, "BDB")); at += strlen ("BDB")) {
         long number = strtol (at + strlen ("BDB"), NULL, 10);
         if (number >= SYSTEM_FIRST && number <= SYSTEM_LAST)
             return true;
@@ -130,7 +130,7 @@ static bool s_system_failed (const char *said)
     return false;
 }
 
-static const diagnosis_t *s_find (const char *doing, int error, const char *said)
+static const diagnosis_t *s_find (const char *doing, int error, const char *db_message)
 {
     /* Once the folder is locked, a missing file is damage. */
     bool locking = strcmp (doing, "locking") == 0;
@@ -139,15 +139,15 @@ static const diagnosis_t *s_find (const char *doing, int error, const char *said
     if (locking && error == ENOTDIR)
         return &s_file;
     for (size_t i = 0; i < sizeof s_causes / sizeof s_causes[0]; i++)
-        if (s_matches (&s_causes[i], error, said))
+        if (s_matches (&s_causes[i], error, db_message))
             return &s_causes[i];
-    return s_system_failed (said) ? &s_disk : NULL;
+    return s_system_failed (db_message) ? &s_disk : NULL;
 }
 
-static const diagnosis_t *s_find_damage (const char *doing, int error, const char *said)
+static const diagnosis_t *s_find_damage (const char *doing, int error, const char *db_message)
 {
     for (size_t i = 0; i < sizeof s_damages / sizeof s_damages[0]; i++)
-        if (s_matches (&s_damages[i], error, said))
+        if (s_matches (&s_damages[i], error, db_message))
             return &s_damages[i];
     /* Berkeley DB has no message for some corrupt pages and logs. */
     bool reads = strcmp (doing, "opening") == 0 || strncmp (doing, "reading", 7) == 0;
@@ -155,10 +155,10 @@ static const diagnosis_t *s_find_damage (const char *doing, int error, const cha
 }
 
 bool diagnosis_explain (char *sentence, const char *folder, const char *doing, int error,
-                        const char *said)
+                        const char *db_message)
 {
-    const diagnosis_t *cause = s_find (doing, error, said);
-    const diagnosis_t *damage = cause ? NULL : s_find_damage (doing, error, said);
+    const diagnosis_t *cause = s_find (doing, error, db_message);
+    const diagnosis_t *damage = cause ? NULL : s_find_damage (doing, error, db_message);
     if (!cause)
         cause = damage ? damage : &s_other;
     if (cause->error == ENOSPC && folder_lacks_inodes (folder))
@@ -167,7 +167,7 @@ bool diagnosis_explain (char *sentence, const char *folder, const char *doing, i
     error = error == DIAGNOSIS_CACHED ? EIO : error == DIAGNOSIS_THREADS ? EAGAIN : error;
     snprintf (sentence, LIMIT_SENTENCE_BYTES,
               "the folder `%.300s` %s; %s (error while %s: %s%s%.400s)", folder, cause->what,
-              cause->remedy, doing, db_strerror (error), said[0] ? "; " : "", said);
+              cause->remedy, doing, db_strerror (error), db_message[0] ? "; " : "", db_message);
     return damage != NULL;
 }
 

@@ -21,10 +21,10 @@
 #define DIAGNOSIS_THREADS (-1009)
 
 /*  Writes the message to `sentence` (LIMIT_SENTENCE_BYTES). `doing` is the activity, such as
- *  "opening". `error` is an errno or an error of Berkeley DB, and `said` is Berkeley DB's own
+ *  "opening". `error` is an errno or an error of Berkeley DB, and `db_message` is Berkeley DB's own
  *  message or "". Returns whether the store is damaged; a failed or full disk is not damage. */
 bool diagnosis_explain (char *sentence, const char *folder, const char *doing, int error,
-                        const char *said);
+                        const char *db_message);
 
 /*  For set_errcall: drops a message, which Berkeley DB would print to standard error. */
 void diagnosis_ignore (const DB_ENV *env, const char *prefix, const char *sentence);

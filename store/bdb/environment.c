@@ -49,10 +49,10 @@ static void s_keep_message (const DB_ENV *env, const char *prefix, const char *s
     snprintf (env->app_private, LIMIT_SENTENCE_BYTES, "%s", sentence);
 }
 
-static int s_read_log_end (DB_ENV *env, lsn_t *end, char *said)
+static int s_read_log_end (DB_ENV *env, lsn_t *end, char *db_message)
 {
     DB_LOG_STAT *log;
-    env->app_private = said;
+    env->app_private = db_message;
     env->set_errcall (env, s_keep_message);
     int error = settings_check_log (env);
     if (!error)
@@ -64,7 +64,7 @@ static int s_read_log_end (DB_ENV *env, lsn_t *end, char *said)
     return 0;
 }
 
-int environment_find_log_end (const char *folder, lsn_t *end, char *said)
+int environment_find_log_end (const char *folder, lsn_t *end, char *db_message)
 {
     DB_ENV *env;
     *end = (lsn_t){0, 0};
@@ -76,7 +76,7 @@ int environment_find_log_end (const char *folder, lsn_t *end, char *said)
     env->set_errcall (env, diagnosis_ignore); /* recovery reports the same errors */
     if (s_set (env) == 0 &&
         env->open (env, folder, DB_CREATE | DB_PRIVATE | DB_INIT_LOG, FILE_MODE) == 0)
-        error = s_read_log_end (env, end, said);
+        error = s_read_log_end (env, end, db_message);
     env->close (env, 0);
     return error;
 }

@@ -14,9 +14,9 @@
 extern const char *const environment_files[STORE_DATABASES];
 
 /*  Finds the end of the log, at which recovery will append. Its file is 0 if there is no log, or if
- *  that cannot be read: recovery reports why. `said` (LIMIT_SENTENCE_BYTES) gets the message of
- *  an error. */
-int environment_find_log_end (const char *folder, lsn_t *end, char *said);
+ *  that cannot be read: recovery reports why. `db_message` (LIMIT_SENTENCE_BYTES) gets the message
+ *  of an error. */
+int environment_find_log_end (const char *folder, lsn_t *end, char *db_message);
 
 /*  Cuts the log at that end, and syncs all files and their names. Berkeley DB takes all that it can
  *  read for durable, but a killed process leaves its writes in the kernel's cache. Recovery would

@@ -11,8 +11,8 @@
 void failure_note (failure_t *self, const char *sentence)
 {
     pthread_mutex_lock (&self->lock);
-    size_t used = sentence ? strlen (self->said) : 0;
-    snprintf (self->said + used, sizeof self->said - used, "%s%s", used ? "; " : "",
+    size_t used = sentence ? strlen (self->db_message) : 0;
+    snprintf (self->db_message + used, sizeof self->db_message - used, "%s%s", used ? "; " : "",
               sentence ? sentence : "");
     pthread_mutex_unlock (&self->lock);
 }
@@ -21,7 +21,8 @@ int failure_set (failure_t *self, const char *doing, int error)
 {
     pthread_mutex_lock (&self->lock);
     if (self->error[0] == '\0') {
-        self->damaged = diagnosis_explain (self->error, self->folder, doing, error, self->said);
+        self->damaged =
+            diagnosis_explain (self->error, self->folder, doing, error, self->db_message);
         folder_pin_reveal (self->pin, self->error);
     }
     if (error ==

@@ -11,13 +11,13 @@
 /*  The caller sets `folder` and `lock`, and zeroes the rest. */
 typedef struct {
     const char *folder;      /* borrowed */
-    const folder_pin_t *pin; /* likewise, or NULL (bdb_watch) */
+    const folder_pin_t *pin; /* borrowed, or NULL (bdb_watch) */
     io_error_t io_error;
     _Atomic bool failed;
-    _Atomic bool damaged;             /* the failure is damage (store_damaged) */
-    pthread_mutex_t lock;             /* guards the fields below, which any thread may write */
-    char said[LIMIT_SENTENCE_BYTES];  /* Berkeley DB's first messages */
-    char error[LIMIT_SENTENCE_BYTES]; /* written once, before `failed` is set */
+    _Atomic bool damaged;                  /* the failure is damage (store_damaged) */
+    pthread_mutex_t lock;                  /* guards the fields below, which any thread may write */
+    char db_message[LIMIT_SENTENCE_BYTES]; /* Berkeley DB's first messages */
+    char error[LIMIT_SENTENCE_BYTES];      /* written once, before `failed` is set */
 } failure_t;
 
 /*  Keeps a message for the diagnosis of a later failure. NULL forgets all messages. */

@@ -20,7 +20,7 @@
 #include "io_error.h"
 
 /* A file is nearly full if a few more flushes would fill it, within these bounds. */
-#define ROLL_TURNS 5u
+#define ROLL_FLUSHES 5u
 #define ROLL_BYTES_MIN (64u * 1024)
 #define ROLL_BYTES_MAX (2048u * 1024)
 
@@ -113,12 +113,12 @@ static int s_flush (DB_ENV *env, bool *idle)
     return error;
 }
 
-int log_files_roll (DB_ENV *env, uint64_t before, uint64_t mark)
+int log_files_roll (DB_ENV *env, uint64_t before, uint64_t position)
 {
-    uint32_t file = (uint32_t) (mark >> 32), offset = (uint32_t) mark;
+    uint32_t file = (uint32_t) (position >> 32), offset = (uint32_t) position;
     uint32_t logged = file == before >> 32 ? offset - (uint32_t) before : offset;
     uint32_t left = LOG_FILES_BYTES - offset;
-    if (left > ROLL_BYTES_MIN + ROLL_TURNS * logged || left > ROLL_BYTES_MAX)
+    if (left > ROLL_BYTES_MIN + ROLL_FLUSHES * logged || left > ROLL_BYTES_MAX)
         return 0;
     /* The flush at the end of a file blocks writers, so most of the padding is flushed earlier. */
     const uint32_t rests[] = {ROLL_BYTES_MIN + logged / 4, 0};

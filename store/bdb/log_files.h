@@ -32,9 +32,9 @@ uint32_t log_files_last (const char *folder);
 int log_files_settle (const char *folder, lsn_t end);
 
 /*  Starts the next file if the current one is nearly full. Call it after each flush, from a thread
- *  that may block. `before` and `mark` are the ends of the previous flush and of this one, in the
- *  form of store_mark. Returns 0 or an error. */
-int log_files_roll (DB_ENV *env, uint64_t before, uint64_t mark);
+ *  that may block. `before` and `position` are the ends of the previous flush and of this one, in
+ *  the form of store_watermark. Returns 0 or an error. */
+int log_files_roll (DB_ENV *env, uint64_t before, uint64_t position);
 
 /*  The bytes of all log files, and of those before the current one. Returns 0 or an error. */
 int log_files_measure (DB_ENV *env, const char *folder, uint64_t *bytes, uint64_t *older);

@@ -93,7 +93,7 @@ static int s_mirror (const overlay_t *self, const char *name)
     return error;
 }
 
-/*  Mirrors the databases, the logs, the control file and a backup's mark. */
+/*  Mirrors the databases, the logs, the control file and a backup's watermark. */
 static int s_mirror_all (const overlay_t *self)
 {
     DIR *entries = opendir (self->folder);
@@ -158,7 +158,7 @@ static int s_create (overlay_t *self, const char *tmp, char path[PATH_MAX])
     if (!mkdtemp (path))
         return errno;
     self->shadow = memory_string (path);
-    self->held = s_hold (path);
+    self->shadow_lock = s_hold (path);
     /* A page must not turn into an older one after the replay has passed it. A failing or read-only
      * disk is read even so: a page that stays in the cache does not change. */
     (void) page_cache_drop_databases (self->folder, true);
@@ -168,7 +168,7 @@ static int s_create (overlay_t *self, const char *tmp, char path[PATH_MAX])
 int overlay_open_inside (overlay_t *self, const char *folder, char *why)
 {
     char path[PATH_MAX];
-    *self = (overlay_t){.folder = folder, .lock = -1, .held = -1};
+    *self = (overlay_t){.folder = folder, .lock = -1, .shadow_lock = -1};
     int error = s_create (self, folder, path);
     if (error)
         snprintf (why, LIMIT_SENTENCE_BYTES, "its log cannot be copied to %.300s: %s", path,
@@ -180,7 +180,7 @@ int overlay_open (overlay_t *self, const char *folder, char *why)
 {
     const char *tmp = getenv ("TMPDIR");
     char path[PATH_MAX];
-    *self = (overlay_t){.folder = folder, .lock = -1, .held = -1};
+    *self = (overlay_t){.folder = folder, .lock = -1, .shadow_lock = -1};
     if (!s_lock (self, why))
         return -1;
     tmp = tmp && *tmp ? tmp : "/tmp";
@@ -199,12 +199,12 @@ void overlay_close (overlay_t *self)
 {
     if (self->shadow)
         folder_delete (self->shadow);
-    if (self->held >= 0)
-        close (self->held);
+    if (self->shadow_lock >= 0)
+        close (self->shadow_lock);
     if (self->lock >= 0)
         close (self->lock);
     free (self->shadow);
-    *self = (overlay_t){.lock = -1, .held = -1};
+    *self = (overlay_t){.lock = -1, .shadow_lock = -1};
 }
 
 void overlay_explain (const overlay_t *self, char *sentence)

@@ -12,7 +12,7 @@
 typedef struct {
     const char *folder; /* the original; borrowed */
     char *shadow;       /* where the store is opened; owned */
-    int held;           /* the shadow's lock; a later process removes an unlocked shadow */
+    int shadow_lock;    /* a later process removes an unlocked shadow */
     int lock;           /* the original's lock; -1: it has no lock file */
 } overlay_t;
 
@@ -20,7 +20,8 @@ typedef struct {
  *  returns -1 with a message in `why` (LIMIT_SENTENCE_BYTES). In both cases call overlay_close,
  *  after the store is closed. */
 int overlay_open (overlay_t *self, const char *folder, char *why);
-/*  The same for a caller that holds the folder's lock. The shadow is a subfolder of it. */
+/*  Works as overlay_open for a caller that holds the folder's lock. The shadow is a subfolder of
+ *  that folder. */
 int overlay_open_inside (overlay_t *self, const char *folder, char *why);
 void overlay_close (overlay_t *self);
 /*  Removes the shadows of killed processes from a folder, if they are at least so old. */

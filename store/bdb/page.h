@@ -22,7 +22,7 @@ typedef struct {
     uint32_t lsn[2]; /* file and offset of the last log record that changed the page */
     uint32_t number;
     uint32_t previous; /* leaves are chained in the order of their keys; 0: none */
-    uint32_t next;     /* likewise; or the rest of an overflow item */
+    uint32_t next;     /* the next leaf, or the rest of an overflow item; 0: none */
     uint16_t items;    /* of a leaf: a key, its value, the next key ... */
     uint16_t used;     /* of a leaf: where its items begin; of an overflow page: its bytes */
     uint8_t level;
@@ -51,7 +51,7 @@ bool page_is_blank (const uint8_t *page);
 
 /*  Decodes an item of a leaf, which may be damaged. False if the item is not within the page. */
 bool page_item (const uint8_t *page, size_t size, size_t index, page_item_t *item);
-/*  Likewise an item of an inner page: a child, and a view of the least key that it may have. The
+/*  Decodes an item of an inner page: a child, and a view of the least key that it may have. The
  *  first item's key means nothing. False also if the key overflows. */
 bool page_child (const uint8_t *page, size_t size, size_t index, bytes_t *min, uint32_t *child);
 /*  The room between a leaf's index and its items. */

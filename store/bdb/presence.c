@@ -39,8 +39,8 @@ bool presence_of_files (const char *folder, const watermark_t *watermark, DB *co
 
 bool presence_of_log (const char *folder, const watermark_t *watermark)
 {
-    uint32_t first = lsn_from_mark (watermark->checkpoint).file;
-    uint32_t last = lsn_from_mark (watermark->mark).file;
+    uint32_t first = lsn_from_number (watermark->checkpoint).file;
+    uint32_t last = lsn_from_number (watermark->position).file;
     for (uint32_t number = first > 0 ? first : 1; number <= last; number++) {
         char path[PATH_MAX];
         folder_path (folder, log_files_name (number).text, path);

@@ -43,7 +43,7 @@ static int s_probe_free_pages (const read_probe_t *self, size_t put_bytes)
 {
     size_t count = 1 + put_bytes / s_page_bytes (self);
     count = count < FREE_PAGES_MAX ? count : FREE_PAGES_MAX;
-    readers_probe (self->readers, (sequel_t){.free_pages = (uint32_t) count - 1});
+    readers_probe (self->readers, (read_ahead_t){.free_pages = (uint32_t) count - 1});
     int error = 0;
     for (uint32_t i = 0, number = 0; i <= count && !error && (i == 0 || number != 0); i++) {
         uint8_t *page;
@@ -62,7 +62,7 @@ static int s_probe_holes (const read_probe_t *self, unsigned per_slab)
     int result = 0;
     uint64_t hole = 0;
     for (unsigned i = 0; i < HOLES_AHEAD && (i == 0 || (result && hole != 0)); i++) {
-        readers_probe (self->readers, (sequel_t){0});
+        readers_probe (self->readers, (read_ahead_t){0});
         int error = s_end (self, btrees_probe_hole (self->trees, self->database, per_slab, &hole));
         if (error && error != READ_PROBE_COLD)
             return error;
@@ -79,10 +79,10 @@ int read_probe_key (const read_probe_t *self, bytes_t key, size_t put_bytes, boo
     size_t entry = key.size + (whole ? put_bytes : page_bytes / 32);
     bool present;
     readers_probe (self->readers,
-                   (sequel_t){.value = true, .room = put_bytes > 0 ? (uint32_t) entry : 0});
+                   (read_ahead_t){.value = true, .room = put_bytes > 0 ? (uint32_t) entry : 0});
     int error = s_end (self, btrees_probe (self->trees, self->database, key, &present));
     if (!error && extents && put_bytes > STORE_EXTENTS_MIN_BYTES) {
-        readers_probe (self->readers, (sequel_t){.room = (uint32_t) entry});
+        readers_probe (self->readers, (read_ahead_t){.room = (uint32_t) entry});
         error = s_end (self, btrees_probe_base (self->trees, self->database, put_bytes));
     }
     if (error || present || put_bytes == 0)
@@ -145,7 +145,7 @@ static int s_read_ahead (const read_probe_t *self, bytes_t from, bytes_t end)
 {
     ahead_t ahead = {.probes = self, .page_bytes = s_page_bytes (self), .from = from, .end = end};
     int error = self->db->fd (self->db, &ahead.file);
-    readers_probe (self->readers, (sequel_t){0});
+    readers_probe (self->readers, (read_ahead_t){0});
     for (uint32_t i = 0, number = PAGE_ROOT; i < LEVELS_MAX && number != 0 && !error; i++) {
         uint8_t *page;
         error = s_page_get (self, number, &page);
@@ -179,7 +179,7 @@ int read_probe_scan (const read_probe_t *self, bytes_t first, bytes_t end, size_
                      store_visit_fn *visit, void *argument)
 {
     scanning_t scanning = {.visit = visit, .argument = argument};
-    readers_probe (self->readers, (sequel_t){.value = prefix == 0});
+    readers_probe (self->readers, (read_ahead_t){.value = prefix == 0});
     int error = s_end (self, btrees_scan (self->trees, self->database, first, end, prefix,
                                           s_visit_one, &scanning));
     if (error != READ_PROBE_COLD)

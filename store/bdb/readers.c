@@ -24,13 +24,14 @@
 #define STACK_BYTES (256u << 10)
 #define NOTED_MAX 1024u  /* pages of a job */
 #define NARROW_PAGES 4u  /* a job with more is a scan's */
-#define WIDE_JOBS 4u     /* of those at once; half as many if the disk has a queue */
+#define WIDE_JOBS 4u     /* that run at once; half as many if the disk has a queue */
 #define WINDOW_US 20000u /* if a window takes longer, the disk has a queue: the next one is half */
-#define MARKS_COUNT 8192u
-#define MARK_US 500000u /* the kernel probably keeps a page for so long */
-/* The share of missing pages is a moving mean over about 16. Above the first mark, a look before
- * each question costs less than the reads that it spares this thread. Without looks, a page in
- * memory may go to a reader, so that must be rare. The odd period meets leaves and cells alike. */
+#define RECENT_PAGES_COUNT 8192u
+#define RECENT_US 500000u /* the kernel probably keeps a page for so long */
+/*  The share of missing pages is a moving mean over about 16. Above the first threshold, a look
+ *  before each question costs less than the reads that it spares this thread. Without looks, a page
+ *  in memory may go to a reader, so that must be rare. The odd period meets leaves and cells
+ *  alike. */
 #define MISSES_ALL 1024u
 #define MISSES_TO_LOOK (MISSES_ALL / 8)
 #define MISSES_TO_GUESS (MISSES_ALL * 3 / 4)
@@ -40,12 +41,12 @@ typedef struct {
     int file; /* a compaction may close it meanwhile; the read is then useless, and harmless */
     uint32_t size;
     uint32_t number;
-    sequel_t sequel;
+    read_ahead_t read_ahead;
 } wanted_t;
 
 typedef struct job {
     struct job *next;
-    uint64_t ticket;
+    uint64_t read_id;
     uint64_t noted_us;
     wanted_t *pages; /* owned */
     size_t count;
@@ -62,7 +63,7 @@ typedef struct {
     uint64_t page;     /* file and number */
     uint64_t until_us; /* 0: a reader reads it again */
     bool again;        /* it was gone once, so the next probe waits for it, and meets any error */
-} mark_t;
+} recent_page_t;
 
 typedef enum { ASK_KERNEL, ASK_READERS, ASK_NOBODY } asking_t;
 typedef enum { LOOKS_UNTRIED, LOOKS_WORK, LOOKS_FAIL } looks_t; /* by cachestat_has */
@@ -71,19 +72,19 @@ struct readers {
     int signal; /* an eventfd; readable while `done` has a job */
     asking_t asking;
     looks_t looks;
-    unsigned misses;  /* of MISSES_ALL pages that probes have wanted lately */
-    unsigned guesses; /* that a page is missing */
-    sequel_t sequel;  /* of the probe */
-    bool missed;      /* likewise */
-    bool trusting;    /* it is in a chain that a reader has followed */
+    unsigned misses;         /* of MISSES_ALL pages that probes have wanted lately */
+    unsigned guesses;        /* that a page is missing */
+    read_ahead_t read_ahead; /* of the probe */
+    bool missed;             /* the probe has missed a page */
+    bool trusting;           /* it is in a chain that a reader has followed */
     job_t noted;
-    unsigned under_way;        /* narrow jobs that were started and not collected */
-    jobs_t collected;          /* from `done` */
-    mark_t marks[MARKS_COUNT]; /* by a hash of the page */
+    unsigned under_way; /* narrow jobs that were started and not collected */
+    jobs_t collected;   /* from `done` */
+    recent_page_t recent_pages[RECENT_PAGES_COUNT]; /* by a hash of the page */
     pthread_t threads[THREADS_MAX];
     unsigned threads_count;
-    atomic_uint window; /* pages */
-    atomic_bool news;   /* `done` has a job */
+    atomic_uint window;   /* pages */
+    atomic_bool has_done; /* `done` has a job */
     atomic_bool ended;
     pthread_mutex_t lock; /* guards the fields below */
     pthread_cond_t work;
@@ -92,8 +93,8 @@ struct readers {
     jobs_t done;
     bool waking;        /* An idle thread is signalled, and has not run yet. */
     unsigned idle;      /* threads */
-    unsigned busy;      /* likewise */
-    unsigned busy_wide; /* of those, with a wide job */
+    unsigned busy;      /* threads */
+    unsigned busy_wide; /* busy threads with a wide job */
 };
 
 /*  Berkeley DB passes only a descriptor to vfs.c, so the thread identifies the probe. */
@@ -140,7 +141,7 @@ static off_t s_offset (const wanted_t *page)
 
 /* ---- a reader's thread ---- */
 
-/*  A page and its sequel. */
+/*  A page, and what is read after it. */
 typedef struct {
     wanted_t page; /* the next one to read */
     uint32_t first;
@@ -158,15 +159,15 @@ static chain_t s_chain (wanted_t page)
  *  pages of a value must also link back, and never to the first one. */
 static bool s_advance (chain_t *chain, const uint8_t *data)
 {
-    sequel_t *sequel = &chain->page.sequel;
+    read_ahead_t *read_ahead = &chain->page.read_ahead;
     page_header_t header = page_header (data);
     bool linked = chain->previous == 0 || header.previous == chain->previous;
-    if (header.type == PAGE_FREE && sequel->free_pages > 0)
-        sequel->free_pages--;
+    if (header.type == PAGE_FREE && read_ahead->free_pages > 0)
+        read_ahead->free_pages--;
     else if (header.type == PAGE_LEAF && chain->previous == 0 &&
-             page_free_bytes (data) < sequel->room)
-        *sequel = (sequel_t){0};
-    else if (header.type != PAGE_OVERFLOW || !sequel->value || !linked)
+             page_free_bytes (data) < read_ahead->room)
+        *read_ahead = (read_ahead_t){0};
+    else if (header.type != PAGE_OVERFLOW || !read_ahead->value || !linked)
         return false;
     chain->previous = chain->page.number;
     chain->page.number = header.next;
@@ -241,7 +242,8 @@ static void s_await (const readers_t *self, const wanted_t *pages, size_t count)
     uint8_t *map = mmap (NULL, bytes, PROT_NONE, MAP_SHARED, pages[0].file, 0);
     while (count-- > 0) { /* the last one probably arrives last */
         const wanted_t *page = &pages[count];
-        bool goes_on = page->sequel.value || page->sequel.free_pages > 0 || page->sequel.room > 0;
+        bool goes_on =
+            page->read_ahead.value || page->read_ahead.free_pages > 0 || page->read_ahead.room > 0;
         if (goes_on || map == MAP_FAILED || page->file != pages[0].file ||
             !s_has_arrived (page, map)) {
             chains[unfinished] = s_chain (*page);
@@ -280,7 +282,7 @@ static void s_report (readers_t *self, job_t *job)
 {
     const eventfd_t one = 1;
     s_push (&self->done, job);
-    if (!atomic_exchange (&self->news, true))
+    if (!atomic_exchange (&self->has_done, true))
         (void) !write (self->signal, &one, sizeof one);
 }
 
@@ -333,9 +335,9 @@ static uint64_t s_page_id (int file, uint32_t number)
     return (uint64_t) (file + 1) << 32 | number;
 }
 
-static mark_t *s_mark (readers_t *self, uint64_t page)
+static recent_page_t *s_recent_page (readers_t *self, uint64_t page)
 {
-    return &self->marks[(page * 0x9e3779b97f4a7c15u >> 32) % MARKS_COUNT];
+    return &self->recent_pages[(page * 0x9e3779b97f4a7c15u >> 32) % RECENT_PAGES_COUNT];
 }
 
 static void s_note (readers_t *self, wanted_t page)
@@ -364,18 +366,18 @@ void readers_forget (readers_t *self)
     self->noted = (job_t){0};
 }
 
-void readers_probe (readers_t *self, sequel_t sequel)
+void readers_probe (readers_t *self, read_ahead_t read_ahead)
 {
-    self->sequel = sequel;
+    self->read_ahead = read_ahead;
     self->missed = self->trusting = false;
     s_probing = self;
 }
 
 bool readers_follow_values (bool follows)
 {
-    bool before = s_probing && s_probing->sequel.value;
+    bool before = s_probing && s_probing->read_ahead.value;
     if (s_probing)
-        s_probing->sequel.value = follows;
+        s_probing->read_ahead.value = follows;
     return before;
 }
 
@@ -422,26 +424,26 @@ ssize_t readers_pread (int file, void *page, size_t size, off_t offset)
         return pread (file, page, size, offset);
     uint32_t number = (uint32_t) (offset / (off_t) size);
     uint64_t id = s_page_id (file, number);
-    mark_t *mark = s_mark (self, id);
-    bool marked = mark->page == id && steady_clock_us () < mark->until_us;
-    if (marked && (self->asking != ASK_KERNEL || mark->again)) {
+    recent_page_t *recent = s_recent_page (self, id);
+    bool is_recent = recent->page == id && steady_clock_us () < recent->until_us;
+    if (is_recent && (self->asking != ASK_KERNEL || recent->again)) {
         ssize_t got = pread (file, page, size, offset);
         self->trusting = got == (ssize_t) size && self->asking == ASK_READERS &&
-                         self->sequel.value && page_header (page).type == PAGE_OVERFLOW;
+                         self->read_ahead.value && page_header (page).type == PAGE_OVERFLOW;
         return got;
     }
     /* Once a job is needed anyway, its reader starts the other reads. */
-    bool asks = marked || (self->noted.count == 0 && self->under_way < THREADS_MAX);
-    if (marked && self->looks == LOOKS_WORK && self->misses > MISSES_TO_GUESS)
+    bool asks = is_recent || (self->noted.count == 0 && self->under_way < THREADS_MAX);
+    if (is_recent && self->looks == LOOKS_WORK && self->misses > MISSES_TO_GUESS)
         asks = cachestat_has (file, offset, size); /* The kernel may have dropped the page. */
     if (self->asking == ASK_KERNEL && asks &&
-        (marked ? s_ask_kernel : s_ask_sparingly) (self, file, page, size, offset))
+        (is_recent ? s_ask_kernel : s_ask_sparingly) (self, file, page, size, offset))
         return (ssize_t) size;
     if (self->asking == ASK_NOBODY)
         return pread (file, page, size, offset);
-    if (marked)
-        *mark = (mark_t){.page = id, .again = true};
-    s_note (self, (wanted_t){file, (uint32_t) size, number, self->sequel});
+    if (is_recent)
+        *recent = (recent_page_t){.page = id, .again = true};
+    s_note (self, (wanted_t){file, (uint32_t) size, number, self->read_ahead});
     self->missed = true;
     return -1;
 }
@@ -458,12 +460,12 @@ static void s_add_thread (readers_t *self)
     pthread_attr_destroy (&attributes);
 }
 
-void readers_start (readers_t *self, uint64_t ticket)
+void readers_start (readers_t *self, uint64_t read_id)
 {
     job_t *job = memory_new (1, sizeof *job);
     *job = self->noted;
     self->noted = (job_t){0};
-    job->ticket = ticket;
+    job->read_id = read_id;
     job->noted_us = steady_clock_us ();
     self->under_way += !s_is_wide (job);
     pthread_mutex_lock (&self->lock);
@@ -479,14 +481,14 @@ void readers_start (readers_t *self, uint64_t ticket)
     s_unlock_and_wake (self);
 }
 
-bool readers_next (readers_t *self, uint64_t *ticket)
+bool readers_next (readers_t *self, uint64_t *read_id)
 {
-    if (self->collected.count == 0 && self->news) {
+    if (self->collected.count == 0 && self->has_done) {
         eventfd_t count;
         pthread_mutex_lock (&self->lock);
         self->collected = self->done;
         self->done = (jobs_t){0};
-        self->news = false;
+        self->has_done = false;
         (void) !read (self->signal, &count, sizeof count);
         pthread_mutex_unlock (&self->lock);
     }
@@ -496,12 +498,12 @@ bool readers_next (readers_t *self, uint64_t *ticket)
     uint64_t now_us = steady_clock_us ();
     for (size_t i = 0; i < job->count && now_us - job->noted_us <= LIMIT_PARKED_MS * 1000ull; i++) {
         uint64_t id = s_page_id (job->pages[i].file, job->pages[i].number);
-        mark_t *mark = s_mark (self, id);
-        bool holds = mark->page == id && (mark->until_us == 0 || now_us < mark->until_us);
-        *mark = (mark_t){id, now_us + MARK_US, holds && mark->again};
+        recent_page_t *recent = s_recent_page (self, id);
+        bool holds = recent->page == id && (recent->until_us == 0 || now_us < recent->until_us);
+        *recent = (recent_page_t){id, now_us + RECENT_US, holds && recent->again};
     }
     self->under_way -= !s_is_wide (job);
-    *ticket = job->ticket;
+    *read_id = job->read_id;
     s_job_destroy (job);
     return true;
 }

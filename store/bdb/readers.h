@@ -2,7 +2,7 @@
  *
  *  During a probe, a read of a page that is not in memory fails, and the page is noted. The noted
  *  pages become a job. A reader brings them into the kernel's page cache, and reports the job's
- *  ticket. Readers never call Berkeley DB and hand over no bytes, so they need none of its locks,
+ *  id. Readers never call Berkeley DB and hand over no bytes, so they need none of its locks,
  *  and what they read may be outdated. A later probe meets any error.
  *
  *  A probe asks the kernel with RWF_NOWAIT, which also starts the read. While many pages are
@@ -29,7 +29,7 @@ typedef struct {
     bool value;          /* the rest of a value, behind an overflow page */
     uint32_t free_pages; /* so many, behind a free page */
     uint32_t room;       /* the next leaf, if this one has fewer free bytes: a split changes both */
-} sequel_t;
+} read_ahead_t;
 
 /*  NULL with errno if there is no file descriptor. */
 readers_t *readers_new (void);
@@ -37,8 +37,8 @@ readers_t *readers_new (void);
 void readers_destroy (readers_t **self_p);
 
 /*  Begins a probe in this thread. Its reads must change nothing, since each of them may fail. */
-void readers_probe (readers_t *self, sequel_t sequel);
-/*  Sets `value` in the sequel of this thread's probe, if there is one. Returns what it was. */
+void readers_probe (readers_t *self, read_ahead_t read_ahead);
+/*  Sets `value` in the read-ahead of this thread's probe, if there is one. Returns what it was. */
 bool readers_follow_values (bool follows);
 /*  Ends the probe. Returns whether a read has failed for a page that is not in memory. */
 bool readers_probed (readers_t *self);
@@ -53,8 +53,8 @@ void readers_note (readers_t *self, int file, uint32_t size, uint32_t number);
 /*  See store_noted, store_forget_noted, store_read_ahead, store_next_read and store_read_signal. */
 size_t readers_noted (const readers_t *self);
 void readers_forget (readers_t *self);
-void readers_start (readers_t *self, uint64_t ticket);
-bool readers_next (readers_t *self, uint64_t *ticket);
+void readers_start (readers_t *self, uint64_t read_id);
+bool readers_next (readers_t *self, uint64_t *read_id);
 int readers_signal (const readers_t *self);
 
 #endif

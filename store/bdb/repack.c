@@ -31,7 +31,7 @@
 #define WRITE_OUT_BYTES (4u << 20)
 #define WAIT_US 20000u       /* while a checkpoint or a backup has the files */
 #define CUT_BYTES (8u << 20) /* of the old file, in a slice */
-#define EVICT_PAGES 1024u    /* likewise */
+#define EVICT_PAGES 1024u    /* of the old file, in a slice */
 
 /* In place. */
 #define FILL_PERCENT 75u
@@ -101,7 +101,7 @@ static int s_walk_open (walk_t *walk, DB *db, bool entries)
 static int s_walk_step (walk_t *walk, uint32_t how)
 {
     if (walk->readers)
-        readers_probe (walk->readers, (sequel_t){0});
+        readers_probe (walk->readers, (read_ahead_t){0});
     int error = walk->cursor->get (walk->cursor, &walk->key, &walk->entry, how);
     return walk->readers && readers_probed (walk->readers) ? READ_PROBE_COLD : error;
 }

@@ -45,7 +45,7 @@ void repack_follow (repack_t *self, store_database_t database, bytes_t key, cons
 
 /*  Removes an unfinished copy. */
 void repack_destroy (repack_t **self_p);
-/*  The same after a crash. */
+/*  Removes an unfinished copy that a crash has left. */
 void repack_tidy (const char *folder);
 
 #endif

@@ -43,7 +43,7 @@ struct scrub {
     uint64_t offset;     /* of the next or running read */
     uint64_t settled_at; /* Changes before this log position were on disk when the read began. */
     bool reading;        /* `slice` has begun, and is not judged yet */
-    bool joins;          /* `thread` is to be joined */
+    bool must_join;      /* `thread` is to be joined */
     bool discarded;      /* the running read's result is to be ignored */
     pthread_t thread;
     slice_t slice;
@@ -105,9 +105,9 @@ static void s_start (scrub_t *self)
     pthread_attr_init (&attributes);
     pthread_attr_setstacksize (&attributes, STACK_BYTES);
     self->reading = true;
-    self->joins = pthread_create (&self->thread, &attributes, s_read, slice) == 0;
+    self->must_join = pthread_create (&self->thread, &attributes, s_read, slice) == 0;
     pthread_attr_destroy (&attributes);
-    if (!self->joins)
+    if (!self->must_join)
         s_read (slice);
 }
 
@@ -147,9 +147,9 @@ static int s_rewrite (const scrub_t *self, db_pgno_t number, found_t found, stor
 static int s_finish (scrub_t *self, store_scrub_t *job)
 {
     const slice_t *slice = &self->slice;
-    if (self->joins)
+    if (self->must_join)
         pthread_join (self->thread, NULL);
-    self->reading = self->joins = false;
+    self->reading = self->must_join = false;
     job->took_us = slice->took_us;
     if (self->discarded || !slice->opened)
         return 0;
@@ -205,7 +205,7 @@ int scrub_slice (scrub_t **self_p, const scrub_source_t *source, store_scrub_t *
     job->took_us = 0;
     if (job->bytes == 0)
         s_begin (self, source, job);
-    if (self->reading && !self->slice.done && !source->store->insists)
+    if (self->reading && !self->slice.done && !source->store->blocking)
         return 0;
     int error = self->reading ? s_finish (self, job) : 0;
     if (error)
@@ -228,7 +228,7 @@ void scrub_discard_read (scrub_t *self)
 void scrub_destroy (scrub_t **self_p)
 {
     scrub_t *self = *self_p;
-    if (self && self->joins)
+    if (self && self->must_join)
         pthread_join (self->thread, NULL);
     free (self);
     *self_p = NULL;

@@ -20,8 +20,8 @@ typedef struct {
     unsigned sharers;             /* as in store_options_t */
     DB *const *databases;         /* STORE_DATABASES of them */
     uint64_t peak_bytes;          /* the largest size of the databases that space_spare has seen */
-    uint64_t last_bytes;          /* their size at the last space_note_growth */
-    _Atomic uint64_t grown_bytes; /* the sum of its rises */
+    uint64_t last_bytes;          /* the size of the databases at the last space_note_growth */
+    _Atomic uint64_t grown_bytes; /* the sum of all rises of `last_bytes` */
 } space_t;
 
 /*  The size of a database's file, with the pages that are only in the cache. */

@@ -19,7 +19,7 @@
 
 typedef struct {
     unsigned count;    /* of cells; 0: the value is whole, and has no stub */
-    unsigned per_slab; /* their size class */
+    unsigned per_slab; /* the size class of the cells */
     size_t value_bytes;
     uint64_t cells[STUB_CELLS_MAX]; /* addresses */
 } stub_t;

@@ -24,9 +24,9 @@
 #include "read_probe.h"
 #include "store/steady_clock.h"
 
-/*  Marks a log file whose name is not synced yet. The mark is on the file, because these functions
+/*  Flags a log file whose name is not synced yet. The flag is on the file, because these functions
  *  have no state. */
-#define MARK S_ISVTX
+#define UNSYNCED_BIT S_ISVTX
 
 static _Thread_local unsigned s_pages_read;
 static _Thread_local uint64_t s_synced_us;
@@ -38,13 +38,13 @@ static bool s_is_log (const char *path)
 }
 
 /*  Defers the sync of a new log's name to the file's first sync. The replica creates logs, and must
- *  not wait for the disk. Returns false if the file system does not keep the mark. */
+ *  not wait for the disk. Returns false if the file system does not keep the flag. */
 static bool s_defer_name (int file)
 {
     struct stat status;
-    if (fstat (file, &status) || fchmod (file, (status.st_mode & 07777) | MARK))
+    if (fstat (file, &status) || fchmod (file, (status.st_mode & 07777) | UNSYNCED_BIT))
         return false;
-    return fstat (file, &status) == 0 && status.st_mode & MARK;
+    return fstat (file, &status) == 0 && status.st_mode & UNSYNCED_BIT;
 }
 
 static int s_create (const char *path, int flags, ...)
@@ -85,12 +85,12 @@ static int s_sync_name (int file)
     struct stat status;
     if (fstat (file, &status))
         return -1;
-    if (!(status.st_mode & MARK))
+    if (!(status.st_mode & UNSYNCED_BIT))
         return 0;
     char path[PATH_MAX];
     if (s_path_of (file, path) || folder_sync_of (path))
         return -1;
-    return fchmod (file, status.st_mode & 07777 & ~(mode_t) MARK);
+    return fchmod (file, status.st_mode & 07777 & ~(mode_t) UNSYNCED_BIT);
 }
 
 /* Each call below is made once, and not at all after the first error (io_error.h). All but s_write

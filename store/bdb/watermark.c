@@ -19,7 +19,7 @@
 
 #define NOTE_TAG "CWend "
 #define TAG_BYTES (sizeof NOTE_TAG - 1)
-#define NOTE_BYTES (TAG_BYTES + 16 + 1 + 16) /* the mark and its checksum, in hexadecimal */
+#define NOTE_BYTES (TAG_BYTES + 16 + 1 + 16) /* the position and its checksum, in hexadecimal */
 #define PIECE_BYTES (256u << 10)             /* of a search for notes */
 
 typedef struct {
@@ -42,11 +42,11 @@ void watermark_clear (watermark_t *self)
     pthread_mutex_destroy (&self->lock);
 }
 
-static void s_raise_mark (watermark_t *self, lsn_t end)
+static void s_raise_position (watermark_t *self, lsn_t end)
 {
-    uint64_t reached = lsn_to_mark (end);
-    if (atomic_load (&self->mark) < reached)
-        atomic_store (&self->mark, reached);
+    uint64_t reached = lsn_to_number (end);
+    if (atomic_load (&self->position) < reached)
+        atomic_store (&self->position, reached);
 }
 
 /*  The caller holds the lock. */
@@ -58,13 +58,13 @@ static int s_note (watermark_t *self)
         return error;
     const control_file_t flushed = {
         .end = {log->st_disk_file, log->st_disk_offset},
-        .checkpoint = lsn_from_mark (self->checkpoint),
+        .checkpoint = lsn_from_number (self->checkpoint),
         .salt = self->salt,
     };
     free (log);
     error = io_error_note (control_file_write (self->file, flushed));
     if (!error)
-        s_raise_mark (self, flushed.end);
+        s_raise_position (self, flushed.end);
     return error;
 }
 
@@ -83,7 +83,7 @@ int watermark_note_checkpoint (watermark_t *self)
     if (error)
         return error;
     pthread_mutex_lock (&self->lock);
-    self->checkpoint = lsn_to_mark ((lsn_t){stat->st_last_ckp.file, stat->st_last_ckp.offset});
+    self->checkpoint = lsn_to_number ((lsn_t){stat->st_last_ckp.file, stat->st_last_ckp.offset});
     error = s_note (self);
     pthread_mutex_unlock (&self->lock);
     free (stat);
@@ -93,21 +93,21 @@ int watermark_note_checkpoint (watermark_t *self)
 
 /* ---- notes in the log ---- */
 
-static note_t s_note_of (uint64_t mark, uint64_t salt)
+static note_t s_note_of (uint64_t position, uint64_t salt)
 {
     note_t note;
-    snprintf (note.text, sizeof note.text, NOTE_TAG "%016" PRIx64 " %016" PRIx64, mark,
-              XXH3_64bits_withSeed (&mark, sizeof mark, salt));
+    snprintf (note.text, sizeof note.text, NOTE_TAG "%016" PRIx64 " %016" PRIx64, position,
+              XXH3_64bits_withSeed (&position, sizeof position, salt));
     return note;
 }
 
 int watermark_log (watermark_t *self)
 {
-    uint64_t mark = atomic_load (&self->mark);
-    if (mark == self->logged)
+    uint64_t position = atomic_load (&self->position);
+    if (position == self->logged)
         return 0;
-    self->logged = mark;
-    return self->env->log_printf (self->env, NULL, "%s", s_note_of (mark, self->salt).text);
+    self->logged = position;
+    return self->env->log_printf (self->env, NULL, "%s", s_note_of (position, self->salt).text);
 }
 
 /*  Raises `flushed->end` by each true note in these bytes. */
@@ -117,10 +117,10 @@ static void s_search_piece (const char *at, const char *end, control_file_t *flu
            (size_t) (end - at) >= NOTE_BYTES) {
         note_t found = {0};
         memcpy (found.text, at++, NOTE_BYTES);
-        uint64_t mark = strtoull (found.text + TAG_BYTES, NULL, 16);
-        if (mark > lsn_to_mark (flushed->end) &&
-            strcmp (found.text, s_note_of (mark, flushed->salt).text) == 0)
-            flushed->end = lsn_from_mark (mark);
+        uint64_t position = strtoull (found.text + TAG_BYTES, NULL, 16);
+        if (position > lsn_to_number (flushed->end) &&
+            strcmp (found.text, s_note_of (position, flushed->salt).text) == 0)
+            flushed->end = lsn_from_number (position);
     }
 }
 

@@ -1,4 +1,5 @@
-/*  watermark.h - the durable end of the log, for store_mark, in the control file and in the log.
+/*  watermark.h - the durable end of the log, for store_watermark, in the control file and in the
+ *  log.
  *
  *  A power cut can leave the control file half a minute behind. So the next commit after a flush
  *  also logs a note of the durable end, which costs no flush of its own. A bad record before a
@@ -22,12 +23,12 @@
 
 typedef struct {
     DB_ENV *env;
-    int file;              /* the control file; -1: there is none yet */
-    uint64_t checkpoint;   /* position of the last one: file << 32 | offset */
-    _Atomic uint64_t mark; /* in the same form: the log before it is on disk */
-    uint64_t logged;       /* the mark of the last note */
-    uint64_t salt;         /* of this process */
-    pthread_mutex_t lock;  /* guards the control file and `checkpoint` */
+    int file;                  /* the control file; -1: there is none yet */
+    uint64_t checkpoint;       /* position of the last one: file << 32 | offset */
+    _Atomic uint64_t position; /* in the same form: the log before it is on disk */
+    uint64_t logged;           /* the position in the last note */
+    uint64_t salt;             /* of this process */
+    pthread_mutex_t lock;      /* guards the control file and `checkpoint` */
 } watermark_t;
 
 void watermark_init (watermark_t *self);
@@ -40,7 +41,7 @@ int watermark_note (watermark_t *self);
  *  removed. Returns 0 or an error. */
 int watermark_note_checkpoint (watermark_t *self);
 
-/*  Logs a note if the mark has risen since the last one. Only the thread that commits calls it.
+/*  Logs a note if the position has risen since the last one. Only the thread that commits calls it.
  *  Returns 0 or an error. */
 int watermark_log (watermark_t *self);
 

@@ -37,9 +37,9 @@ typedef struct {
     uint64_t sequence;   /* commits since open */
     bool fail_commit;    /* faults: the next one fails */
     atomic_bool failed;  /* until the next simulated kill */
-    unsigned cold_share; /* memory_store_chill */
+    unsigned cold_share; /* memory_store_set_cold_share */
     uint64_t cold_draw;
-    uint64_t *reads; /* their tickets; those that have ended come first */
+    uint64_t *reads; /* their ids; those that have ended come first */
     size_t reads_count;
     size_t reads_ended;
     size_t read_pages;    /* of the last one */
@@ -51,7 +51,7 @@ typedef struct {
     size_t committed;   /* changes before this one were committed */
     size_t flushing;    /* a running flush covers the changes before this one */
     uint64_t log_bytes; /* keys and values changed since the last checkpoint */
-    uint64_t mark;      /* changes flushed over the life of the durable image */
+    uint64_t watermark; /* changes flushed over the life of the durable image */
 } memory_store_t;
 
 static const store_vtable_t s_vtable;
@@ -176,22 +176,22 @@ static int s_probe (store_t *base, store_database_t database, bytes_t key, size_
     return s_is_cold (self, self->cold_share) ? STORE_COLD : STORE_OK;
 }
 
-static void s_read_ahead (store_t *base, const uint64_t *ticket)
+static void s_read_ahead (store_t *base, const uint64_t *read_id)
 {
     memory_store_t *self = s_self (base);
-    if (!ticket)
+    if (!read_id)
         return;
     self->reads = memory_resize (self->reads, self->reads_count + 1, sizeof *self->reads);
-    self->reads[self->reads_count++] = *ticket;
+    self->reads[self->reads_count++] = *read_id;
     self->read_pages = base->noted;
 }
 
-static bool s_next_read (store_t *base, uint64_t *ticket)
+static bool s_next_read (store_t *base, uint64_t *read_id)
 {
     memory_store_t *self = s_self (base);
     if (self->reads_ended == 0)
         return false;
-    *ticket = self->reads[--self->reads_ended];
+    *read_id = self->reads[--self->reads_ended];
     self->reads[self->reads_ended] = self->reads[--self->reads_count];
     return true;
 }
@@ -226,18 +226,18 @@ static const char *s_error (const store_t *base)
     return "the store in memory was told to fail: restart it";
 }
 
-/*  Drops the undo entries before `mark`, which are durable. The caller holds the lock. */
-static void s_settle (memory_store_t *self, size_t mark)
+/*  Drops the undo entries before `end`, which are durable. The caller holds the lock. */
+static void s_settle (memory_store_t *self, size_t end)
 {
-    for (size_t i = 0; i < mark; i++) {
+    for (size_t i = 0; i < end; i++) {
         bytes_clear (&self->changes[i].key);
         bytes_clear (&self->changes[i].former);
     }
-    for (size_t i = mark; i < self->count; i++)
-        self->changes[i - mark] = self->changes[i];
-    self->count -= mark;
-    self->committed -= mark;
-    self->flushing = self->flushing > mark ? self->flushing - mark : 0;
+    for (size_t i = end; i < self->count; i++)
+        self->changes[i - end] = self->changes[i];
+    self->count -= end;
+    self->committed -= end;
+    self->flushing = self->flushing > end ? self->flushing - end : 0;
 }
 
 /*  Makes all commits durable, or only those that the running flush covers. */
@@ -252,7 +252,7 @@ static int s_flush_to (memory_store_t *self, bool all)
         atomic_store (&self->failed, true);
     else {
         size_t settled = all ? self->committed : self->flushing;
-        self->mark += settled;
+        self->watermark += settled;
         s_settle (self, settled);
     }
     pthread_mutex_unlock (&self->lock);
@@ -275,19 +275,19 @@ static int s_checkpoint (store_t *base, bool force, bool *done)
     return *done ? s_flush (base) : STORE_OK;
 }
 
-static uint64_t s_mark (const store_t *base)
+static uint64_t s_watermark (const store_t *base)
 {
     memory_store_t *self = (memory_store_t *) base; /* for the lock alone */
     pthread_mutex_lock (&self->lock);
-    uint64_t mark = self->mark;
+    uint64_t watermark = self->watermark;
     pthread_mutex_unlock (&self->lock);
-    return mark;
+    return watermark;
 }
 
-/*  Undoes changes, newest first, until `mark` are left. Only the simulator's thread calls it. */
-static void s_take_back (memory_store_t *self, size_t mark)
+/*  Undoes changes, newest first, until `kept` are left. Only the simulator's thread calls it. */
+static void s_take_back (memory_store_t *self, size_t kept)
 {
-    while (self->count > mark) {
+    while (self->count > kept) {
         change_t *change = &self->changes[--self->count];
         bytes_t undone;
         if (change->existed)
@@ -297,14 +297,14 @@ static void s_take_back (memory_store_t *self, size_t mark)
         bytes_clear (&undone);
         bytes_clear (&change->key);
     }
-    self->committed = mark;
+    self->committed = kept;
 }
 
 static void s_clear (memory_store_t *self)
 {
     self->committed = self->count;
     s_settle (self, self->count);
-    self->mark = 0;
+    self->watermark = 0;
     for (int i = 0; i < STORE_DATABASES; i++)
         map_clear (&self->maps[i]);
 }
@@ -328,7 +328,7 @@ static const store_vtable_t s_vtable = {
     .commit = s_commit,
     .sequence = s_sequence,
     .error = s_error,
-    .mark = s_mark,
+    .watermark = s_watermark,
     .probe = s_probe,
     .try_scan = s_try_scan,
     .read_ahead = s_read_ahead,
@@ -385,7 +385,7 @@ void memory_store_wipe (store_t *base)
 /*  Fills the empty `self` with the durable image of `other`. */
 static void s_copy_durable (memory_store_t *self, const memory_store_t *other)
 {
-    self->mark = other->mark;
+    self->watermark = other->watermark;
     for (int i = 0; i < STORE_DATABASES; i++)
         map_copy (&self->maps[i], &other->maps[i]);
     for (size_t i = other->count; i-- > 0;) {
@@ -463,7 +463,7 @@ int memory_store_end_flush (store_t *base)
     return s_flush_to (s_self (base), false);
 }
 
-void memory_store_chill (store_t *base, unsigned share, uint64_t seed)
+void memory_store_set_cold_share (store_t *base, unsigned share, uint64_t seed)
 {
     s_self (base)->cold_share = share;
     s_self (base)->cold_draw = seed;
@@ -483,8 +483,8 @@ void memory_store_end_read (store_t *base, uint64_t draw)
 {
     memory_store_t *self = s_self (base);
     uint64_t *first = &self->reads[self->reads_ended];
-    uint64_t *drawn = first + draw % memory_store_reads (base), ticket = *drawn;
+    uint64_t *drawn = first + draw % memory_store_reads (base), read_id = *drawn;
     *drawn = *first;
-    *first = ticket;
+    *first = read_id;
     self->reads_ended++;
 }

@@ -25,7 +25,7 @@ size_t memory_store_damage (store_t *self, store_database_t database, bytes_t ke
 /*  The next `commit` (or `flush`) returns STORE_FAILED. */
 void memory_store_fail_commit (store_t *self);
 void memory_store_fail_flush (store_t *self);
-/*  Cancels those failures. */
+/*  Cancels memory_store_fail_commit and memory_store_fail_flush. */
 void memory_store_clear_faults (store_t *self);
 /*  A flush in two steps. Its end makes only those commits durable that preceded its start. */
 void memory_store_begin_flush (store_t *self);
@@ -34,12 +34,12 @@ int memory_store_end_flush (store_t *self);
 
 /*  From now on, `share` of 1,024 probes are cold. A scan is cold as often at its first record, and
  *  half as often at each further one. */
-void memory_store_chill (store_t *self, unsigned share, uint64_t seed);
+void memory_store_set_cold_share (store_t *self, unsigned share, uint64_t seed);
 /*  The number of reads under way (store_read_ahead). */
 size_t memory_store_reads (const store_t *self);
-/*  The pages of the one that began last. */
+/*  The pages of the read that began last. */
 size_t memory_store_read_pages (const store_t *self);
-/*  Ends one of them, chosen by `draw`. */
+/*  Ends one of the reads under way, chosen by `draw`. */
 void memory_store_end_read (store_t *self, uint64_t draw);
 
 #endif

@@ -28,10 +28,10 @@ static void s_walk (DB *db, store_visit_fn *visit, void *argument)
 
 void members_file_scan (const char *folder, store_visit_fn *visit, void *argument)
 {
-    char path[PATH_MAX], said[LIMIT_SENTENCE_BYTES];
+    char path[PATH_MAX], db_message[LIMIT_SENTENCE_BYTES];
     DB *db;
     if (snprintf (path, sizeof path, "%s/members.db", folder) >= (int) sizeof path ||
-        access (path, R_OK) != 0 || recovery_check_meta (folder, "members.db", said) != 0 ||
+        access (path, R_OK) != 0 || recovery_check_meta (folder, "members.db", db_message) != 0 ||
         db_create (&db, NULL, 0) != 0)
         return;
     vfs_install (false, false);

@@ -166,12 +166,12 @@ static uint64_t s_prepare_log (work_t *self, const control_file_t *flushed)
         return UINT64_MAX;
     log_file_t *log = memory_new (1, sizeof *log);
     lsn_t start = s_find_start (self, flushed->checkpoint, log);
-    uint64_t end = start.file == 0 ? 0 : lsn_to_mark (s_log_trim (self, start, log));
+    uint64_t end = start.file == 0 ? 0 : lsn_to_number (s_log_trim (self, start, log));
     free (log->data);
     free (log);
-    if (end <= lsn_to_mark (flushed->checkpoint))
+    if (end <= lsn_to_number (flushed->checkpoint))
         return 0;
-    if (end < lsn_to_mark (flushed->end))
+    if (end < lsn_to_number (flushed->end))
         self->result->consistent = end;
     return end;
 }
@@ -303,6 +303,6 @@ int replay_shadow (const char *shadow, uint64_t cache_bytes, replay_t *result)
     for (int i = 0; i < STORE_DATABASES && !known; i++)
         usable = usable && !result->new_meta[i]; /* its id is not known */
     if (!self.error && !(usable && s_recover (&self, cache_bytes)))
-        result->consistent = known ? lsn_to_mark (flushed.checkpoint) : 0;
+        result->consistent = known ? lsn_to_number (flushed.checkpoint) : 0;
     return self.error;
 }

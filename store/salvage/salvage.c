@@ -37,7 +37,7 @@ typedef struct {
     uint32_t page_bytes;
     tree_t trees[STORE_DATABASES];
     buffer_t value;         /* lent to the caller */
-    packed_room_t unpacked; /* likewise */
+    packed_room_t unpacked; /* lent to the caller */
     char error[LIMIT_SENTENCE_BYTES];
 } salvage_t;
 

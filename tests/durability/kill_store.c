@@ -96,7 +96,8 @@ static bytes_t s_session (uint8_t *data, uint64_t number)
     return result;
 }
 
-/*  Each of VISIT_SIZES has a key, and they take turns: each number is the next step of one of them. */
+/*  Each of VISIT_SIZES has a key, and they take turns: each number is the next step of one of
+ *  them. */
 static bytes_t s_visited_key (uint8_t *data, uint64_t number)
 {
     return s_key (data, ~(BALLAST_COUNT + number % VISIT_SIZES_COUNT));
@@ -199,7 +200,8 @@ static void s_churn (store_t *store, uint64_t number)
         s_die (store, "churn");
 }
 
-/*  Every other visit begins with a new key, and the others replace a record that may have a base. */
+/*  Every other visit begins with a new key, and the others replace a record that may have a
+ *  base. */
 static void s_visit (store_t *store, uint64_t number)
 {
     uint8_t data[16], value[VISIT_MAX_BYTES];
@@ -347,7 +349,7 @@ static void s_read (const char *folder, uint64_t acked)
 {
     store_t *store = s_open (folder, DURABILITY_BATCH, 1u << 20);
     uint64_t number = 0, all = 0;
-    store_insist (store, true);
+    store_set_blocking (store, true);
     for (store_scrub_t scrub = {0}; !scrub.ended;)
         s_scrub (store, &scrub);
     while (s_holds (store, number))

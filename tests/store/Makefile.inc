@@ -22,7 +22,6 @@ unit_tests += %D%/unit
 	%D%/test_log_ahead.c \
 	%D%/test_log_files.c \
 	%D%/test_map.c \
-	%D%/test_marks.c \
 	%D%/test_memory_store.c \
 	%D%/test_packed.c \
 	%D%/test_read_probe.c \
@@ -35,6 +34,7 @@ unit_tests += %D%/unit
 	%D%/test_settings_check.c \
 	%D%/test_slabs.c \
 	%D%/test_store.c \
+	%D%/test_store_watermark.c \
 	%D%/test_stub.c \
 	%D%/test_watermark.c \
 	%D%/visit.h

@@ -65,9 +65,9 @@ static inline int bdb_rig_compact (store_t *store, store_compaction_t *job)
 {
     int rc = store_compact (store, job);
     store_forget_noted (store);
-    store_insist (store, true);
+    store_set_blocking (store, true);
     rc = rc == STORE_COLD ? store_compact (store, job) : rc;
-    store_insist (store, false);
+    store_set_blocking (store, false);
     return rc;
 }
 

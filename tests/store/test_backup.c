@@ -90,10 +90,11 @@ CONCURRENT_TEST (backup, a_copy_under_writes_is_of_one_moment)
         pthread_join (thread, NULL);
         cr_assert_eq (run.status, STATUS_OK, "%s", run.why);
         cr_assert_gt (run.bytes, KEYS * 1000);
-        uint64_t mark = store_mark (store);
+        uint64_t watermark = store_watermark (store);
 
         store_t *copy = bdb_rig_open (run.folder);
-        cr_assert_leq (store_mark (copy), mark, "a copy is not newer than what was copied");
+        cr_assert_leq (store_watermark (copy), watermark,
+                       "a copy is not newer than what was copied");
         seen_t seen = {0};
         const bytes_t none = {0};
         cr_assert_eq (store_scan (copy, STORE_DATA, none, none, 0, s_see, &seen), STORE_OK, "%s",
@@ -123,12 +124,12 @@ Test (backup, who_only_looks_at_it_makes_it_no_newer)
     cr_assert_eq (store_put (store, STORE_DATA, bytes_text ("k"), bytes_text ("v")), STORE_OK);
     cr_assert_eq (store_commit (store), STORE_OK);
     cr_assert_eq (store_flush (store), STORE_OK);
-    uint64_t mark = store_mark (store);
+    uint64_t watermark = store_watermark (store);
     store_destroy (&store);
 
     store = bdb_rig_open (copy);
-    cr_assert_lt (store_mark (store), mark, "one write is enough");
-    cr_assert_eq (backup_mark (copy, false), 0, "a node lives in it now");
+    cr_assert_lt (store_watermark (store), watermark, "one write is enough");
+    cr_assert_eq (backup_watermark (copy, false), 0, "a node lives in it now");
     store_destroy (&store);
     folder_remove (folder);
     folder_remove (place);

@@ -331,7 +331,7 @@ static bool s_mount_small (const char *folder)
     return mount ("none", folder, "tmpfs", 0, "size=6m") == 0;
 }
 
-Test (bdb, a_full_disk_is_ignore_message_and_what_was_flushed_is_kept)
+Test (bdb, a_full_disk_is_reported_and_what_was_flushed_is_kept)
 {
     char folder[FOLDER_PATH_BYTES];
     folder_make (folder);

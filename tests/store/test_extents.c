@@ -171,7 +171,7 @@ static uint64_t s_logged (void)
 {
     cr_assert_eq (store_commit (s_store), STORE_OK);
     cr_assert_eq (store_checkpoint (s_store, true, &(bool){false}), STORE_OK);
-    return store_mark (s_store);
+    return store_watermark (s_store);
 }
 
 /*  The mean bytes that a change logs, with its share of new bases. */

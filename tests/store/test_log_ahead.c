@@ -132,7 +132,7 @@ Test (log_ahead, only_the_first_flush_of_a_stretch_writes_new_blocks, .timeout =
     cr_assert_leq (s_count_slow (1000), 5);
     s_reopen_and_read (s_count);
     cr_assert_leq (s_count_slow (100), 1, "after a restart");
-    while (store_mark (s_store) >> 32 == 1)
+    while (store_watermark (s_store) >> 32 == 1)
         cr_assert_eq (s_put (20000), STORE_OK);
     cr_assert_leq (s_count_slow (100), 2, "in the next file");
     s_reopen_and_read (s_count);

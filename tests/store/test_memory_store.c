@@ -249,27 +249,27 @@ Test (memory_store, a_hundred_thousand_changes_and_a_kill)
 Test (memory_store, the_mark_is_of_what_the_disk_holds)
 {
     store_t *store = s_layers (DURABILITY_PERIODIC);
-    uint64_t mark = store_mark (store);
-    cr_assert_gt (mark, 0);
+    uint64_t watermark = store_watermark (store);
+    cr_assert_gt (watermark, 0);
     memory_store_kill (store);
-    cr_assert_eq (store_mark (store), mark);
+    cr_assert_eq (store_watermark (store), watermark);
     store_t *backup = memory_store_backup (store);
-    cr_assert_eq (store_mark (backup), mark);
+    cr_assert_eq (store_watermark (backup), watermark);
     memory_store_begin_flush (store);
     cr_assert_eq (memory_store_end_flush (store), STORE_OK); /* of what a kill has left */
-    uint64_t later = store_mark (store);
-    cr_assert_gt (later, mark);
+    uint64_t later = store_watermark (store);
+    cr_assert_gt (later, watermark);
     memory_store_cut (store);
-    cr_assert_eq (store_mark (store), later);
+    cr_assert_eq (store_watermark (store), later);
     memory_store_fail_flush (store);
     s_put (store, "f", "never flushed");
     cr_assert_eq (store_commit (store), STORE_OK);
     cr_assert_eq (store_flush (store), STORE_FAILED);
-    cr_assert_eq (store_mark (store), later);
+    cr_assert_eq (store_watermark (store), later);
     memory_store_restore (store, backup);
-    cr_assert_eq (store_mark (store), mark);
+    cr_assert_eq (store_watermark (store), watermark);
     memory_store_wipe (store);
-    cr_assert_eq (store_mark (store), 0);
+    cr_assert_eq (store_watermark (store), 0);
     store_destroy (&backup);
     store_destroy (&store);
 }

@@ -259,7 +259,7 @@ static void s_run_model (uint32_t page_bytes)
         for (unsigned i = 0; i < 100 && round < 5; i++)
             s_step ();
     }
-    store_insist (s_store, true);
+    store_set_blocking (s_store, true);
     for (store_scrub_t scrub = {0}; !scrub.ended;)
         cr_assert (store_scrub (s_store, &scrub) == STORE_OK && scrub.mended == 0);
     char copy[FOLDER_PATH_BYTES];

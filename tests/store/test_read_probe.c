@@ -1,4 +1,5 @@
-/*  test_read_probe.c - reads that do not wait for the disk, on a model of the kernel's page cache. */
+/*  test_read_probe.c - reads that do not wait for the disk, on a model of the kernel's page
+ *  cache. */
 #include "bdb_rig.h"
 
 #include <db.h>
@@ -152,14 +153,14 @@ TestSuite (read_probe, .fini = s_close);
 /*  Has the noted pages read, and waits for that as the shell does. */
 static void s_await (void)
 {
-    uint64_t ticket, wanted = rng_next (&s_rng);
+    uint64_t read_id, wanted = rng_next (&s_rng);
     struct pollfd signal = {.fd = store_read_signal (s_store), .events = POLLIN};
     cr_assert_gt (store_noted (s_store), 0);
     store_read_ahead (s_store, wanted);
     cr_assert_eq (poll (&signal, 1, -1), 1);
-    cr_assert (store_next_read (s_store, &ticket));
-    cr_assert_eq (ticket, wanted);
-    cr_assert_not (store_next_read (s_store, &ticket));
+    cr_assert (store_next_read (s_store, &read_id));
+    cr_assert_eq (read_id, wanted);
+    cr_assert_not (store_next_read (s_store, &read_id));
     cr_assert_eq (poll (&signal, 1, 0), 0, "the shell would not sleep");
 }
 
@@ -288,7 +289,7 @@ static unsigned s_get_some_cold (unsigned cold)
         bool cached = rng_below (&s_rng, 4) >= cold;
         for (size_t page = 0; page < 4096; page++)
             s_cached[page] = cached;
-        s_now_s++; /* The marks of earlier reads end. */
+        s_now_s++; /* The readers forget their recent pages. */
         unsigned rounds = s_check ((uint32_t) rng_below (&s_rng, KEYS), 0);
         needless += cached ? rounds : 0;
     }
@@ -403,7 +404,7 @@ Test (read_probe, outdated_links_do_not_lead_a_reader_in_a_circle)
         snprintf (path, sizeof path, "%s/circle", s_folder);
         int file = open (path, O_RDONLY);
         readers_t *readers = readers_new ();
-        readers_probe (readers, (sequel_t){.value = true});
+        readers_probe (readers, (read_ahead_t){.value = true});
         cr_assert_eq (readers_pread (file, data, PAGE, PAGE), -1);
         cr_assert (readers_probed (readers));
         readers_start (readers, 1);

@@ -23,7 +23,7 @@ static void s_close (store_t **store_p)
 static int s_scrub (store_t *store)
 {
     store_scrub_t job = {.wall_ms = 7000};
-    store_insist (store, true);
+    store_set_blocking (store, true);
     while (!job.ended)
         if (store_scrub (store, &job) != STORE_OK)
             return -1;

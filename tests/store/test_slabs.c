@@ -148,10 +148,10 @@ Test (slabs, values_of_916_to_1950_bytes_take_at_most_1_4_times_their_size)
  *  without its leaf, and 4.1 with it. */
 Test (slabs, an_insert_writes_less_than_with_an_overflow_page)
 {
-    uint64_t mark = store_mark (s_store);
+    uint64_t watermark = store_watermark (s_store);
     s_fill (0, KEYS, 1, 1500);
     size_t pages = s_percent (1500);
-    cr_assert_lt (pages + (store_mark (s_store) - mark) * 100 / (KEYS * 1500), 400);
+    cr_assert_lt (pages + (store_watermark (s_store) - watermark) * 100 / (KEYS * 1500), 400);
 }
 
 Test (slabs, new_values_fill_the_holes_of_deleted_ones_after_a_restart)
@@ -243,7 +243,7 @@ static bool s_skip (void *argument, bytes_t key, bytes_t value)
 static bool s_start_fails (store_t *store)
 {
     bytes_t all = {0};
-    store_insist (store, true);
+    store_set_blocking (store, true);
     int result = store_scan (store, STORE_DATA, all, all, RECORD_HEADER_BYTES, s_skip, NULL);
     for (store_scrub_t job = {0}; result == STORE_OK && !job.ended;)
         result = store_scrub (store, &job);

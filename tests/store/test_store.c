@@ -128,24 +128,24 @@ static void s_expect_scan (rig_t *rig, const char *first, const char *end, size_
 
 CONTRACT (the_mark_rises_with_what_is_flushed)
 {
-    uint64_t mark = store_mark (rig->store);
+    uint64_t watermark = store_watermark (rig->store);
     for (int round = 0; round < 4; round++) {
         bool done = false;
         s_put (rig, STORE_DATA, "apple", round % 2 ? "red" : "green");
-        cr_assert_eq (store_mark (rig->store), mark);
+        cr_assert_eq (store_watermark (rig->store), watermark);
         cr_assert_eq (store_commit (rig->store), STORE_OK);
-        cr_assert_eq (store_mark (rig->store), mark, "it is not on disk");
+        cr_assert_eq (store_watermark (rig->store), watermark, "it is not on disk");
         if (round < 2)
             cr_assert_eq (store_flush (rig->store), STORE_OK);
         else
             cr_assert_eq (store_checkpoint (rig->store, true, &done), STORE_OK);
-        cr_assert_gt (store_mark (rig->store), mark);
-        mark = store_mark (rig->store);
+        cr_assert_gt (store_watermark (rig->store), watermark);
+        watermark = store_watermark (rig->store);
         cr_assert_eq (store_flush (rig->store), STORE_OK);
-        cr_assert_eq (store_mark (rig->store), mark, "nothing new");
+        cr_assert_eq (store_watermark (rig->store), watermark, "nothing new");
         s_rig_restart (rig);
-        cr_assert_geq (store_mark (rig->store), mark);
-        mark = store_mark (rig->store);
+        cr_assert_geq (store_watermark (rig->store), watermark);
+        watermark = store_watermark (rig->store);
         s_expect (rig, STORE_DATA, "apple", round % 2 ? "red" : "green");
     }
 }

@@ -40,7 +40,7 @@ typedef struct {
     uint64_t since_us; /* when the questions began */
     uint64_t next_us;  /* when to ask again */
     uint64_t former;   /* nonce of the folder's last process; 0: none */
-    uint64_t found;    /* store_mark, when this process opened the store */
+    uint64_t found;    /* store_watermark, when this process opened the store */
     bool older;        /* a member was told a higher mark by the folder's last process */
     bool elsewhere;    /* a member knows this node under another address */
     bool answered;     /* a member's row of this node has ended the questions */
@@ -58,13 +58,13 @@ void incarnation_renew (gossip_t *self);
 /*  Writes the new public key of this node's ports into its own row. */
 void incarnation_rekey (gossip_t *self, bytes_t public_key);
 /*  The table is filled from the folder: asks the other members what they know of this node. Then it
- *  serves, or has the folder put aside. `found` is store_mark, as it was when the store was
+ *  serves, or has the folder put aside. `found` is store_watermark, as it was when the store was
  *  opened.
  *
- *  A copy from the time of the folder's last process is found by store_mark: each process tells the
- *  other members how far its store has come on disk. The member that confirms the folder reports
- *  what it was told. If it was told nothing, the copy is not noticed. Members store these marks
- *  while they purge (replica/purge/aging.h).
+ *  A copy from the time of the folder's last process is found by store_watermark: each process
+ *  tells the other members how far its store has come on disk. The member that confirms the folder
+ *  reports what it was told. If it was told nothing, the copy is not noticed. Members store these
+ *  marks while they purge (replica/purge/aging.h).
  */
 void incarnation_look (gossip_t *self, uint64_t found, effects_t *effects);
 /*  Does what is due; `incarnation_wake` is when the next tick is due. */

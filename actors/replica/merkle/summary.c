@@ -220,10 +220,10 @@ int summary_verify (store_t *store, uint32_t partitions, uint32_t *wrong)
     int rc = s_read (&summary, &records);
     if (rc == STORE_OK && !records.counted)
         rc = STORE_ABSENT;
-    store_insist (store, true);
+    store_set_blocking (store, true);
     while (rc == STORE_OK && !records.walked)
         rc = census_walk (&records);
-    store_insist (store, false);
+    store_set_blocking (store, false);
     *wrong = records.recount.wrong;
     records_clear (&records);
     return rc;

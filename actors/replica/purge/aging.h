@@ -33,7 +33,7 @@ bool aging_key_is_quiet (const replica_t *self, place_t place);
 /*  Returns true if the clocks are steady and the last checkpoint is recent. It asks for the next
  *  checkpoint in time, unless the writes of clients bring one about. */
 bool aging_may_vouch (replica_t *self);
-/*  Stores the members' store marks now and then, in the open batch. After a restart, they still
+/*  Stores the members' watermarks now and then, in the open batch. After a restart, they still
  *  reveal a copy of a folder from before this purge (gossip/join/incarnation.h). STORE_OK or
  *  STORE_FAILED. */
 int aging_save_marks (replica_t *self);

@@ -31,9 +31,9 @@ static const parking_t *s_parking (void)
  *  taken. */
 static bool s_parks (message_t *message, bool cold)
 {
-    memory_store_chill (s_rig.store, cold ? ALL_COLD : 0, 0);
+    memory_store_set_cold_share (s_rig.store, cold ? ALL_COLD : 0, 0);
     replica_role.park (s_rig.drive.core, &message, s_rig.drive.now_us);
-    memory_store_chill (s_rig.store, 0, 0);
+    memory_store_set_cold_share (s_rig.store, 0, 0);
     bool parked = message == NULL;
     message_destroy (&message);
     return parked;
@@ -82,7 +82,7 @@ Test (parking, only_the_messages_of_a_cold_key_wait_and_in_their_order)
 Test (parking, pages_that_never_stay_in_memory_are_waited_for)
 {
     cr_assert (s_parks (rig_read (&s_rig, KEY), true));
-    memory_store_chill (s_rig.store, ALL_COLD, 0);
+    memory_store_set_cold_share (s_rig.store, ALL_COLD, 0);
     for (unsigned i = 1; i <= PARKING_TRIES; i++) {
         memory_store_end_read (s_rig.store, 0);
         cr_assert_eq (s_next (), i < PARKING_TRIES ? 0 : s_rig.request);
@@ -231,7 +231,7 @@ static size_t s_bulk_pages (bool cold_headers)
     if (!cold_headers) /* A memory store is cold as a whole, so a second one takes the probes. */
         s_rig.store = replica->store = memory_store_new (DURABILITY_NONE);
     s_park_export ();
-    memory_store_chill (s_rig.store, ALL_COLD, 0);
+    memory_store_set_cold_share (s_rig.store, ALL_COLD, 0);
     memory_store_end_read (s_rig.store, 0);
     cr_assert_eq (s_next (), 0);
     size_t pages = memory_store_read_pages (s_rig.store);
@@ -297,12 +297,12 @@ Test (parking, exports_and_clients_get_each_answer_in_the_order_of_its_key)
                 cr_assert_eq (places[request], answered[key]++);
         }
         queued += s_parking ()->queued != NULL;
-        memory_store_chill (s_rig.store, ALL_COLD / 3, rng_next (&rng));
+        memory_store_set_cold_share (s_rig.store, ALL_COLD / 3, rng_next (&rng));
         if (memory_store_reads (s_rig.store) > 0)
             memory_store_end_read (s_rig.store, rng_next (&rng));
         for (uint64_t next; (next = s_next ()) != 0;)
             cr_assert_eq (places[next], answered[keys[next]]++);
-        memory_store_chill (s_rig.store, 0, 0);
+        memory_store_set_cold_share (s_rig.store, 0, 0);
     }
     cr_assert_arr_eq (answered, sent, sizeof sent);
     cr_assert_eq (s_parking ()->lanes + s_parking ()->bulk_lanes, 0);
@@ -349,7 +349,7 @@ Test (parking, a_cold_listing_has_each_key_once_and_takes_many_turns)
     s_fill (1000);
     for (uint64_t seed = 1; seed <= 20; seed++) {
         bool seen[1000] = {false};
-        memory_store_chill (s_rig.store, seed == 1 ? 0 : seed == 2 ? ALL_COLD : 500, seed);
+        memory_store_set_cold_share (s_rig.store, seed == 1 ? 0 : seed == 2 ? ALL_COLD : 500, seed);
         s_ask_scan (2000);
         const scan_reply_t *reply = s_listed (0, &turns);
         cr_assert_geq (turns, 8);
@@ -377,7 +377,7 @@ Test (parking, a_listing_that_takes_long_gives_a_short_page)
 Test (parking, beside_clients_a_cold_listing_rests)
 {
     s_fill (1);
-    memory_store_chill (s_rig.store, ALL_COLD, 0);
+    memory_store_set_cold_share (s_rig.store, ALL_COLD, 0);
     rig_ask (&s_rig, rig_read (&s_rig, KEY));
     s_ask_scan (10);
     for (drive_tick (&s_rig.drive, 0); memory_store_reads (s_rig.store) > 0;) {
@@ -388,7 +388,7 @@ Test (parking, beside_clients_a_cold_listing_rests)
     cr_assert_eq (drive_sent_count (&s_rig.drive, MESSAGE_scan_reply), 0);
     uint64_t rest_us = s_rig.drive.effects.wake_us - s_rig.drive.now_us;
     cr_assert (rest_us > 0 && rest_us < 1000);
-    memory_store_chill (s_rig.store, 0, 0);
+    memory_store_set_cold_share (s_rig.store, 0, 0);
     drive_tick (&s_rig.drive, rest_us);
     cr_assert_eq (rig_only (&s_rig, MESSAGE_scan_reply)->scan_reply.keys.count, 1);
 }
@@ -396,7 +396,7 @@ Test (parking, beside_clients_a_cold_listing_rests)
 Test (parking, other_requests_pass_a_cold_one)
 {
     s_fill (1);
-    memory_store_chill (s_rig.store, ALL_COLD, 0);
+    memory_store_set_cold_share (s_rig.store, ALL_COLD, 0);
     s_ask_scan (10);
     drive_message (&s_rig.drive, PEER, ROLE_ANTIENTROPY, message_new (MESSAGE_roots));
     drive_tick (&s_rig.drive, 0);
@@ -414,9 +414,9 @@ Test (parking, but_no_purge_passes_another)
         cr_assert (backlog_put (&backlog, message, 0));
         message_destroy (&message);
     }
-    uint64_t ticket = backlog_suspend (&backlog, backlog_next (&backlog, false));
+    uint64_t read_id = backlog_suspend (&backlog, backlog_next (&backlog, false));
     cr_assert_eq (backlog_next (&backlog, false), &backlog.items[2]);
-    backlog_resume (&backlog, ticket);
+    backlog_resume (&backlog, read_id);
     cr_assert_eq (backlog_next (&backlog, false), &backlog.items[0]);
     backlog_clear (&backlog);
 }

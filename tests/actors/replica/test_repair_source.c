@@ -386,7 +386,7 @@ Test (repair_source, a_fetch_takes_several_turns_and_has_each_state_once)
         bytes_clear (&state);
     }
     for (unsigned share = 0; share <= 1024; share += 64) {
-        memory_store_chill (rig.store, share, share);
+        memory_store_set_cold_share (rig.store, share, share);
         drive_message (&rig.drive, PEER, ROLE_COORDINATOR,
                        s_fetch (&rig, s_ours (0), hashes, COUNT));
         cr_assert_geq (s_turns (&rig), 4);

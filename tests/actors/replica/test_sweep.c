@@ -257,12 +257,12 @@ Test (sweep, a_slice_asks_for_all_its_leaves_at_once_and_changes_nothing)
 {
     rig_t rig;
     sweep_task_t task = s_open_ended (&rig);
-    memory_store_chill (rig.store, 1024, 1);
+    memory_store_set_cold_share (rig.store, 1024, 1);
     sweep_t sweep = {.walking = true};
     cr_assert_eq (sweep_slice (&sweep, &s_replica (&rig)->records, &task), STORE_COLD);
     cr_assert (sweep.walking && store_noted (rig.store) == 32);
     store_forget_noted (rig.store);
-    memory_store_chill (rig.store, 40, 1);
+    memory_store_set_cold_share (rig.store, 40, 1);
     for (int i = 0; i < 200; i++) {
         drive_tick (&rig.drive, SECOND_US);
         s_end_reads (&rig);
@@ -290,13 +290,13 @@ Test (sweep, a_step_of_a_purge_waits_until_all_its_keys_are_in_memory)
             (purge_entry_t){.key = bytes_copy (place.key.data, place.key.size),
                             .idle = {memory_new (1, sizeof (dot_t)), 1}};
     }
-    memory_store_chill (rig.store, 512, 1);
+    memory_store_set_cold_share (rig.store, 512, 1);
     cr_assert_eq (tombstones_purge (replica, &(event_t){.message = message}, &rig.drive.effects),
                   STORE_COLD);
     cr_assert_gt (store_noted (rig.store), 10, "their reads overlap");
     cr_assert_eq (replica->flushes.count, 0);
     store_forget_noted (rig.store);
-    memory_store_chill (rig.store, 0, 1);
+    memory_store_set_cold_share (rig.store, 0, 1);
     cr_assert_eq (tombstones_purge (replica, &(event_t){.message = message}, &rig.drive.effects),
                   STORE_OK);
     cr_assert_eq (replica->flushes.count, 1);

@@ -1,4 +1,5 @@
-/*  test_marks.c - no crash lowers store_mark, and an older copy of a folder has a lower one. */
+/*  test_store_watermark.c - no crash lowers store_watermark, and an older copy of a folder has a
+ *  lower one. */
 #include "bdb_rig.h"
 
 #include <dirent.h>
@@ -39,7 +40,7 @@ static void s_copy (const char *from, const char *to)
     closedir (list);
 }
 
-Test (marks, a_folder_that_is_put_back_has_a_lower_one)
+Test (store_watermark, a_folder_that_is_put_back_has_a_lower_one)
 {
     for (int durability = DURABILITY_BATCH; durability <= DURABILITY_NONE; durability++) {
         char folder[FOLDER_PATH_BYTES], copy[FOLDER_PATH_BYTES];
@@ -47,18 +48,18 @@ Test (marks, a_folder_that_is_put_back_has_a_lower_one)
         folder_make (copy);
         store_t *store = s_open (folder, (durability_t) durability);
         bdb_rig_fill (store);
-        uint64_t told = store_mark (store);
+        uint64_t told = store_watermark (store);
         s_copy (folder, copy); /* while it is open */
         s_write (store, 1);
         cr_assert_eq (store_flush (store), STORE_OK);
-        uint64_t later = store_mark (store);
+        uint64_t later = store_watermark (store);
         cr_assert_gt (later, told);
         store_destroy (&store);
         folder_remove (folder);
 
         store = s_open (copy, (durability_t) durability);
-        cr_assert_geq (store_mark (store), told);
-        cr_assert_lt (store_mark (store), later, "one write is enough, and recovery is none");
+        cr_assert_geq (store_watermark (store), told);
+        cr_assert_lt (store_watermark (store), later, "one write is enough, and recovery is none");
         store_destroy (&store);
         folder_remove (copy);
     }
@@ -77,35 +78,35 @@ static uint64_t s_live (const char *folder, durability_t durability, int writes)
             s_write (store, i);
         if (writes % 3 == 0 ? store_checkpoint (store, true, &done) : store_flush (store))
             _exit (1);
-        uint64_t mark = store_mark (store);
-        if (write (way[1], &mark, sizeof mark) != sizeof mark)
+        uint64_t watermark = store_watermark (store);
+        if (write (way[1], &watermark, sizeof watermark) != sizeof watermark)
             _exit (1);
         for (int i = 0; i < 30; i++)
             s_write (store, i);
         raise (SIGKILL);
     }
-    uint64_t mark = 0;
+    uint64_t watermark = 0;
     int status;
-    cr_assert_eq (read (way[0], &mark, sizeof mark), sizeof mark);
+    cr_assert_eq (read (way[0], &watermark, sizeof watermark), sizeof watermark);
     cr_assert_eq (waitpid (child, &status, 0), child);
     cr_assert (WIFSIGNALED (status));
     close (way[0]);
     close (way[1]);
-    return mark;
+    return watermark;
 }
 
-Test (marks, what_was_ignore_message_is_there_after_a_kill)
+Test (store_watermark, what_was_reported_is_there_after_a_kill)
 {
     for (int durability = DURABILITY_BATCH; durability <= DURABILITY_NONE; durability++) {
         char folder[FOLDER_PATH_BYTES];
         uint64_t told = 0;
         folder_make (folder);
         for (int writes = 0; writes < 12; writes++) {
-            uint64_t mark = s_live (folder, (durability_t) durability, writes);
-            cr_assert_gt (mark, told, "%d writes", writes);
-            told = mark;
+            uint64_t watermark = s_live (folder, (durability_t) durability, writes);
+            cr_assert_gt (watermark, told, "%d writes", writes);
+            told = watermark;
             store_t *store = s_open (folder, (durability_t) durability);
-            cr_assert_geq (store_mark (store), told, "%d writes", writes);
+            cr_assert_geq (store_watermark (store), told, "%d writes", writes);
             store_destroy (&store);
         }
         folder_remove (folder);
