@@ -38,7 +38,7 @@ static size_t s_read (bytes_t text, const entry_layout_t *layout, const bytes_t 
                                ? NULL
                                : csv_reader_new (&lines, "input", layout, max_bytes);
     while (reader && csv_reader_next (reader, &row)) {
-        s_must (row.line > 0 && row.line <= lines.number && row.json.size <= max_bytes);
+        s_must (row.line > 0 && row.line <= lines.line_number && row.json.size <= max_bytes);
         if (row.error || row.too_long)
             continue;
         s_must (!json_text_check (row.json, &(size_t){0}) && json_text_is (row.json, '{'));

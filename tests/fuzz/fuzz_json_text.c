@@ -95,7 +95,8 @@ static void s_read_file (FILE *file, bytes_t text)
     bool readable = line_reader_open (&lines, file, NULL) == NULL;
     json_reader_init (&reader, &lines, RECORD_BYTES);
     while (readable && json_reader_next (&reader, &record)) {
-        s_must (record.line > 0 && record.line <= lines.number && record.json.size <= RECORD_BYTES);
+        s_must (record.line > 0 && record.line <= lines.line_number &&
+                record.json.size <= RECORD_BYTES);
         s_must (!array || (json_text_next (&items) && !record.error &&
                            (record.too_long || bytes_equal (record.json, items.value))));
         if (!record.error && !record.too_long && !json_text_check (record.json, &(size_t){0}))

@@ -53,12 +53,12 @@ typedef struct {
     import_rules_t rules;
     cluster_time_t time;
     key_selection_t selection;
-    uint64_t done;    /* keys */
-    uint64_t written; /* values */
-    uint64_t alone;   /* keys for which nothing was written */
-    uint64_t newer;   /* how many of those are newer in the cluster */
-    uint64_t deleted; /* keys that the file's tombstones deleted */
-    uint64_t refused; /* keys that are not restored, or not in full */
+    uint64_t done;      /* keys */
+    uint64_t written;   /* values */
+    uint64_t unchanged; /* keys for which nothing was written */
+    uint64_t newer;     /* the `unchanged` keys that are newer in the cluster */
+    uint64_t deleted;   /* keys that the file's tombstones deleted */
+    uint64_t refused;   /* keys that are not restored, or not in full */
 } import_t;
 
 /* ---- requests ---- */
@@ -129,7 +129,7 @@ static void s_note (import_t *self, const job_t *job)
     self->written += plan->gained;
     self->deleted += plan->deletes;
     self->refused += plan->losses_count > 0 || job->archived.lacks_expiry;
-    self->alone += alone;
+    self->unchanged += alone;
     self->newer += alone && plan->newer;
 }
 
@@ -321,7 +321,8 @@ static void s_tell (const import_t *self)
 {
     char *keys = print_count (self->done, "key"), *refused = print_count (self->refused, "key");
     char *values = print_count (self->written, "new value");
-    char *alone = print_count (self->alone, "key"), *deleted = print_count (self->deleted, "key");
+    char *alone = print_count (self->unchanged, "key"),
+         *deleted = print_count (self->deleted, "key");
     fprintf (stderr, "imported %s: %s, %s refused, %s left alone", keys, values, refused, alone);
     if (self->deleted)
         fprintf (stderr, ", %s deleted, as the file says", deleted);
@@ -358,7 +359,7 @@ static command_exit_t s_import_from (const options_t *options, cw_client_t *clie
                    .fields = options_given (options, "--fields"),
                    .json = options_given (options, "--json-value"),
                    .expiry = ttl ? ttl : options_text (options, "--expires-from"),
-                   .relative = ttl != NULL}};
+                   .expiry_is_ttl = ttl != NULL}};
     if (s_is_text (options))
         return text_import (options, &text, client, name, file);
     import_t *self = memory_new (1, sizeof *self);

@@ -261,9 +261,9 @@ Test (backup_folder, each_moment_reads_a_day_of_keys_that_come_and_go)
     cr_assert (stream && fputc (0, stream) == 0 && fclose (stream) == 0);
     backup_upkeep_t upkeep = {.keep_ms = KEEP_MS,
                               .thinning = {.path = s_path, .history = s_writer.history},
-                              .thinning_ms = UINT64_MAX};
+                              .thinning_due_ms = UINT64_MAX};
     for (int again = 0; again < 2; again++) { /* The scrub reads the days before, and tells once. */
-        upkeep.scrubbing_ms = 1;
+        upkeep.scrub_due_ms = 1;
         upkeep.running = false;
         upkeep.damaged = false;
         backup_upkeep_step (&upkeep, &s_writer, s_now_ms, 0);
@@ -309,7 +309,7 @@ Test (backup_folder, what_a_copy_has_deleted_is_not_shipped_again)
         s_write_round (true, false);
         s_thin (false);
         s_ship (copy, &sent);
-        thinning_t thinning = {copy, s_writer.history, KEEP_MS, s_now_ms, .shipped = true};
+        thinning_t thinning = {copy, s_writer.history, KEEP_MS, s_now_ms, .is_copy = true};
         cr_assert_eq (thinning_run (&thinning), 0, "%s", thinning.why);
     }
     s_end ();
@@ -409,7 +409,7 @@ static int s_count (void *argument, bytes_t key, bytes_t state, const object_t *
     return 0;
 }
 
-Test (backup_folder, a_wrong_byte_costs_one_block)
+Test (backup_folder, a_wrong_byte_costs_one_chunk)
 {
     s_begin ();
     for (uint32_t round = 0; round < 3; round++) {
@@ -431,7 +431,7 @@ Test (backup_folder, a_wrong_byte_costs_one_block)
             backup_file_t *end = backup_salvage_find (&folder, UINT64_MAX, report);
             cr_assert (end && backup_chain_read (&folder, end, s_count, &count) == 0);
             cr_assert_eq (json_array_size (json_object_get (report, "missing")), 1);
-            cr_assert (count >= 150 - 16 && count + folder.files[index].lost == 150);
+            cr_assert (count >= 150 - 16 && count + folder.files[index].lost_records == 150);
             cr_assert_eq (pwrite (fileno (file), &byte, 1, at), 1);
             backup_folder_close (&folder);
             json_decref (report);
@@ -507,8 +507,8 @@ Test (backup_folder, a_scrub_reads_the_sources_of_a_damaged_merge)
     backup_folder_close (&folder);
     backup_upkeep_t upkeep = {.keep_ms = KEEP_MS,
                               .thinning = {.path = s_path, .history = s_writer.history},
-                              .scrubbing_ms = 1,
-                              .thinning_ms = UINT64_MAX};
+                              .scrub_due_ms = 1,
+                              .thinning_due_ms = UINT64_MAX};
     backup_upkeep_step (&upkeep, &s_writer, s_now_ms, 0);
     cr_assert (upkeep.running && pthread_join (upkeep.thread, NULL) == 0);
     cr_assert (upkeep.damaged && upkeep.broken);

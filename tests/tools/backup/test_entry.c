@@ -2,7 +2,7 @@
 #include "tests/tools/cases.h"
 #include "tools/backup/text/entry.h"
 
-static void s_note_end (const char *of, entry_end_t end)
+static void s_note_end (const char *of, entry_expiry_t end)
 {
     if (end.expires_ms > 0)
         cases_note ("%suntil %" PRIu64 " ", of, end.expires_ms);
@@ -23,8 +23,8 @@ static void s_parse_with (const char *line, const entry_layout_t *layout)
             cases_note ("+%" PRId64 " ", entry->count);
         else
             cases_note ("=%.*s ", SHOWN (entry->value));
-        s_note_end ("", entry->end);
-        s_note_end ("key ", entry->key_end);
+        s_note_end ("", entry->expiry);
+        s_note_end ("key ", entry->key_expiry);
     }
     cases_note ("%s", error ? "bad" : "");
     free (error);
@@ -98,7 +98,7 @@ Test (entry, reads_a_files_own_members)
 Test (entry, ends_a_key_by_a_chosen_member)
 {
     static const entry_layout_t time = {.value = "v", .expiry = "end"},
-                                ttl = {.fields = true, .expiry = "end", .relative = true},
+                                ttl = {.fields = true, .expiry = "end", .expiry_is_ttl = true},
                                 plain = {.expiry = "ttl"};
     static const struct {
         const entry_layout_t *layout;
@@ -128,7 +128,7 @@ Test (entry, ends_a_key_by_a_chosen_member)
 
 Test (entry, expires_with_its_value_or_its_key)
 {
-    const entry_t own = {.end.expires_ms = 9000}, by_key = {.key_end.expires_ms = 9000};
+    const entry_t own = {.expiry.expires_ms = 9000}, by_key = {.key_expiry.expires_ms = 9000};
     cr_expect (!entry_has_expired (&own, 8000) && entry_has_expired (&own, 9000));
     cr_expect (!entry_has_expired (&by_key, 8000) && entry_has_expired (&by_key, 9000));
     cr_expect (entry_ttl_s (&own, 4000) == 5 && entry_ttl_s (&own, 8999) == 1);

@@ -15,14 +15,14 @@ Test (entry_spool, returns_values_before_counts_in_the_order_of_the_input)
                                            .value = bytes_text (row->value ? row->value : ""),
                                            .is_count = !row->value,
                                            .count = lines - row,
-                                           .key_end.ttl_s = 60});
+                                           .key_expiry.ttl_s = 60});
     cr_expect_eq (entry_spool_sort (spool), 2);
     size_t keys = 0;
     for (entries_t entries = {0}; entry_spool_next (spool, &entries); keys++) {
         for (const entry_t *one = entries.items; one < entries.items + entries.count; one++)
             cases_note ("%.*s=%.*s%" PRId64 " ", SHOWN (one->field), SHOWN (one->value),
                         one->count);
-        cases_note ("for %" PRIu32, entries.items[0].key_end.ttl_s);
+        cases_note ("for %" PRIu32, entries.items[0].key_expiry.ttl_s);
         if (bytes_equal (entries.items[0].key, bytes_text ("a")))
             cases_expect ("a", "=w-5 f=z-3 f=v-6 f=-2 f=-7 g=x0 for 60");
         else

@@ -9,9 +9,10 @@ static void s_read (bytes_t text, const char *encoding)
     line_reader_t lines;
     const char *error = line_reader_open (&lines, file, encoding);
     bytes_t piece;
-    for (uint64_t number = 0; !error && line_reader_next (&lines, &piece); number = lines.number) {
-        if (lines.number != number)
-            cases_note ("[%" PRIu64 "]", lines.number);
+    for (uint64_t number = 0; !error && line_reader_next (&lines, &piece);
+         number = lines.line_number) {
+        if (lines.line_number != number)
+            cases_note ("[%" PRIu64 "]", lines.line_number);
         cases_note ("%.*s", SHOWN (line_reader_trim (piece)));
     }
     cases_note ("%s", error ? "refused" : "");

@@ -14,7 +14,7 @@ static bool s_copy (move_table_t *table, const char *name, const char *value, ui
     redis_page_t page = {0};
     redis_key_t *key = redis_page_add (&page, 0, bytes_text (name));
     if (value)
-        redis_key_add (key, bytes_text (""), bytes_text (value))->key_end.expires_ms = ends_ms;
+        redis_key_add (key, bytes_text (""), bytes_text (value))->key_expiry.expires_ms = ends_ms;
     move_table_plan (table, key, exact, NOW_MS);
     bool due = key->due;
     if (due)
@@ -79,8 +79,8 @@ Test (move_table, a_refused_key_is_named_once_and_counts_until_it_goes)
     key->unserved = true;
     cr_assert_not (move_table_leave (&table, key));
     cr_assert (table.refused == 0 && table.unserved == 1);
-    move_table_begin_pass (&table);
-    move_table_end_pass (&table);
+    move_table_begin_full_scan (&table);
+    move_table_end_full_scan (&table);
     cr_assert_eq (table.unserved, 0);
     redis_page_clear (&page);
     move_table_clear (&table);

@@ -222,7 +222,7 @@ class Disasters(imports.Histories):
         self.follower.launch()
 
     def check_damage(self, node, moment, shown):
-        """An import from a damaged copy is exact, or refused. A salvage deletes nothing, and a wrong bit costs it one block."""
+        """An import from a damaged copy is exact, or refused. A salvage deletes nothing, and a wrong bit costs it one chunk."""
         folder = pathlib.Path(shutil.copytree(self.copy, self.follower.new_folder()))
         _, undated = self.harm(folder, self.random.random() < 0.3)
         words, before = ("--node", node.client_endpoint, "--timeout", "20000", "import", folder, "--at", moment), self.read(node)

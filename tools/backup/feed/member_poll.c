@@ -108,9 +108,9 @@ static cw_status_t s_ask_given_nodes (member_poll_t *self)
     cw_status_t status = answer_ask (&answer, self->client, "status", NULL);
     /* A node that starts refuses tokens for a while, so the poll goes on. */
     bool refused = status == CW_NO_NODE && call_was_turned_away (self->client, status);
-    if (refused && !self->refused)
+    if (refused && !self->refusal_logged)
         command_say ("%s; trying again", cw_error (self->client));
-    self->refused = refused;
+    self->refusal_logged = refused;
     if (status != CW_OK)
         return s_fail_as (self, status == CW_FORBIDDEN ? status : CW_OK, self->client);
     if (s_is_ours (self, &answer.status)) {
@@ -159,7 +159,7 @@ static void s_introduce (const member_poll_t *self, callee_t *member)
 static cw_status_t s_update_view (member_poll_t *self, uint32_t wait_ms)
 {
     answer_t *best = NULL;
-    self->viewed_ms = clock_now_ms ();
+    self->view_ms = clock_now_ms ();
     uint32_t took_ms = s_ask_status (self, false, wait_ms);
     s_ask_status (self, true,
                   wait_ms == WAIT_MS ? WAIT_MS : MIN (wait_ms, SILENT_MS + SILENT_TRIPS * took_ms));
@@ -180,7 +180,7 @@ static cw_status_t s_update_view (member_poll_t *self, uint32_t wait_ms)
     }
     if (!best)
         return wait_ms == WAIT_MS ? s_ask_given_nodes (self) : CW_OK;
-    self->refused = false;
+    self->refusal_logged = false;
     s_take_view (self, best);
     return CW_OK;
 }
@@ -293,7 +293,7 @@ static void s_connect (member_poll_t *self)
     }
     if (!self->pipeline || !bytes_equal (buffer_view (&list), bytes_text (readers->endpoints))) {
         pipeline_destroy (&self->pipeline);
-        cw_destroy (&self->asker);
+        cw_destroy (&self->members_client);
         free (readers->endpoints);
         readers->endpoints = count > 0 ? memory_text (list.data, list.size) : NULL;
         readers->server_keys_count = count;
@@ -305,7 +305,7 @@ static void s_connect (member_poll_t *self)
 
 static cw_status_t s_try (member_poll_t *self, tracker_t *tracker, bytes_t prefix, uint32_t wait_ms)
 {
-    bool stale = wait_ms == WAIT_MS || clock_now_ms () >= self->viewed_ms + VIEW_MS;
+    bool stale = wait_ms == WAIT_MS || clock_now_ms () >= self->view_ms + VIEW_MS;
     cw_status_t status = stale ? s_update_view (self, wait_ms) : CW_OK;
     if (status == CW_OK && !s_region_has_replicas (&self->view.status))
         return s_fail (self, CW_UNAVAILABLE,
@@ -337,9 +337,9 @@ cw_status_t member_poll_run (member_poll_t *self, tracker_t *tracker, bytes_t pr
 
 cw_client_t *member_poll_client (member_poll_t *self)
 {
-    if (!self->asker && self->pipeline)
-        self->asker = connect_cluster (&self->readers);
-    return self->asker;
+    if (!self->members_client && self->pipeline)
+        self->members_client = connect_cluster (&self->readers);
+    return self->members_client;
 }
 
 /*  Returns true if the client knows members, and no given node has answered. Dead given nodes can
@@ -408,7 +408,7 @@ void member_poll_close (member_poll_t *self)
     pipeline_destroy (&self->pipeline);
     broadcast_clear (&self->calls);
     answer_clear (&self->view);
-    cw_destroy (&self->asker);
+    cw_destroy (&self->members_client);
     cw_destroy (&self->client);
     free (self->readers.endpoints);
     free (self->readers.server_keys);

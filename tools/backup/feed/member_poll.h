@@ -19,7 +19,7 @@ typedef struct {
     cw_client_t *client; /* connected to the nodes of --node */
     char cluster_id[LIMIT_NAME_BYTES + 1];
     answer_t view; /* the status of the member that reaches the most others */
-    uint64_t viewed_ms;
+    uint64_t view_ms;
     unsigned w; /* the lowest write quorum that a member has reported */
     /* A backup sets this after member_poll_open, so that a token with prefixes fails each poll.
      * Nodes hide other keys from such a token, and a restore would delete them. */
@@ -29,10 +29,11 @@ typedef struct {
     broadcast_t calls;
     options_t readers;    /* the pipeline's options: the members to read from, and r */
     pipeline_t *pipeline; /* connected to members that have answered; NULL: there are none */
-    cw_client_t *asker;   /* likewise, once member_poll_client has opened it */
+    /* connected to members that have answered, once member_poll_client has opened it */
+    cw_client_t *members_client;
     char why[LIMIT_SENTENCE_BYTES]; /* the cause of a failure, or else of the last missed member */
     reason_t reason;                /* of a failure that a node has caused */
-    bool refused;                   /* The log has said that the nodes turn this client away. */
+    bool refusal_logged;            /* The log has said that the nodes turn this client away. */
     bool moved; /* A poll has failed because the service belongs to another cluster now. */
 } member_poll_t;
 

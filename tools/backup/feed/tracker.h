@@ -29,7 +29,7 @@ typedef struct {
      * the table lacks. */
     key_table_t named;
     bool present, was_present; /* in the cluster at this poll, and at the last one */
-    bool complete, lost;       /* This poll got its last page; a page with `missed`. */
+    bool complete, lost;       /* This poll got the last page; it got a page with `missed`. */
     bool missed;               /* in the window of the last poll */
     uint64_t missed_ms;        /* when its changes were last lost for good; 0: never */
 } tracked_member_t;
@@ -52,14 +52,14 @@ typedef struct {
     tracked_member_t *members;
     size_t members_count;
     uint64_t polled_ms; /* when the last poll began */
-    bool escaped;       /* A write may have escaped that poll. */
+    bool escaped;       /* A write may have escaped the last poll. */
     bool gap;
     bool passing;
     uint32_t pass; /* If this number changes, the listing has to begin anew. */
     uint64_t pass_ms;
     bytes_t excluded; /* These keys are never read (prefix_list.h). The caller may lend it. */
-    bytes_t
-        unmatched; /* The caller may lend that list again. It loses each prefix that a key has. */
+    /* The caller may lend a copy of `excluded`. It loses each prefix that a key has. */
+    bytes_t unmatched;
 } tracker_t;
 
 void tracker_clear (tracker_t *self);

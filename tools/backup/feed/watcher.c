@@ -74,7 +74,7 @@ static bool s_end_round (watcher_t *self)
 static bool s_is_admitted (watcher_t *self)
 {
     follower_t *follower = &self->follower;
-    if (!self->events || !follower->members.refused)
+    if (!self->events || !follower->members.refusal_logged)
         self->refused_ms = 0;
     else if (self->refused_ms == 0)
         self->refused_ms = clock_now_ms ();

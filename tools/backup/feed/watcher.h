@@ -23,7 +23,7 @@ typedef struct {
     bool events;
     bool all, marks;
     uint64_t escapes;    /* the last polls in a row that a write may have escaped */
-    bool complete;       /* The line that says so is printed. */
+    bool complete;       /* The line "complete" is printed. */
     uint64_t refused_ms; /* since when the nodes turn the watcher away; 0: they do not */
 } watcher_t;
 

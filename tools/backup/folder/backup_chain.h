@@ -20,8 +20,8 @@ uint64_t backup_chain_weigh (bytes_t key, bytes_t data);
  *  state at that moment: states are never merged. `visit` may be NULL. */
 int backup_chain_read (backup_folder_t *folder, backup_file_t *file, backup_visit_fn *visit,
                        void *argument);
-/*  Does the same, but only back to the file `first`. In the end, `visit_diff` gets the diffs that
- *  apply to states of earlier files. */
+/*  Works like backup_chain_read, but only back to the file `first`. In the end, `visit_diff` gets
+ *  the diffs that apply to states of earlier files. */
 int backup_chain_read_part (backup_folder_t *folder, backup_file_t *file,
                             const backup_file_t *first, backup_visit_fn *visit,
                             backup_record_fn *visit_diff, void *argument);

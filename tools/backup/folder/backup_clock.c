@@ -38,7 +38,7 @@ bool backup_clock_set (backup_clock_t *self, cw_client_t *client)
         self->time = time;
     int64_t skew_ms = (int64_t) (timestamp_now_ms () - backup_clock_min_ms (self));
     bool skewed = llabs (skew_ms) > BACKUP_FOLDER_SKEW_MS;
-    if (skewed && !self->skewed) {
+    if (skewed && !self->skew_logged) {
         char *skew = print_duration ((uint64_t) llabs (skew_ms) / 1000);
         command_say (
             "warning: this machine's clock is %s %s the cluster's, which dates the backup; "
@@ -46,6 +46,6 @@ bool backup_clock_set (backup_clock_t *self, cw_client_t *client)
             skew, skew_ms > 0 ? "ahead of" : "behind");
         free (skew);
     }
-    self->skewed = skewed;
+    self->skew_logged = skewed;
     return true;
 }

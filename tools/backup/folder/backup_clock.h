@@ -11,7 +11,7 @@
 /*  It is zeroed at first. */
 typedef struct {
     cluster_time_t time;
-    bool skewed; /* The log has said that this machine's clock is wrong. */
+    bool skew_logged; /* The log has said that this machine's clock is wrong. */
 } backup_clock_t;
 
 /*  Reads the cluster's time again, and warns if this machine's is far from it. Returns false if no

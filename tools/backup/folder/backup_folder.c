@@ -18,7 +18,7 @@
 char *backup_folder_path (const backup_folder_t *self, const backup_file_t *file)
 {
     char name[ROUND_FILE_NAME_BYTES];
-    round_file_name (name, file->old ? 0 : file->history, &file->rounds);
+    round_file_name (name, file->old_format ? 0 : file->history, &file->rounds);
     return print_format ("%s/%s", self->path, name);
 }
 
@@ -52,7 +52,7 @@ static void s_read_tail (backup_folder_t *self, backup_file_t *file)
     if (!stream)
         return;
     file->bytes = fstat (fileno (stream), &status) == 0 ? (uint64_t) status.st_size : 0;
-    file->damage = round_tail_read (&file->tail, stream, &file->rounds, file->old);
+    file->damage = round_tail_read (&file->tail, stream, &file->rounds, file->old_format);
     fclose (stream);
     if (file->damage) {
         round_tail_clear (&file->tail);
@@ -60,7 +60,7 @@ static void s_read_tail (backup_folder_t *self, backup_file_t *file)
     }
     file->rounds = file->tail.rounds;
     file->rounds.cluster_id = bytes_view (NULL, 0);
-    if (file->old) /* The upper half of other ids is a time, and never 0. */
+    if (file->old_format) /* The upper half of other ids is a time, and never 0. */
         file->history = (uint32_t) hash_bytes (file->tail.rounds.cluster_id) | 1;
 }
 
@@ -132,7 +132,7 @@ static int s_list (backup_folder_t *self)
     for (int i = 0; i < count; i++) {
         backup_file_t *file = &self->all[self->all_count];
         if (round_file_parse_name (entries[i]->d_name, &file->history, &file->rounds)) {
-            file->old = file->history == 0;
+            file->old_format = file->history == 0;
             s_read_tail (self, file);
             self->all_count++;
         }
@@ -244,10 +244,10 @@ void backup_folder_close (backup_folder_t *self)
 int backup_folder_fail_file (backup_folder_t *self, const backup_file_t *file)
 {
     char *path = backup_folder_path (self, file);
-    if (file->lost > 0)
+    if (file->lost_records > 0)
         snprintf (self->why, sizeof self->why,
                   "%.600s %s, and %" PRIu64 " of its %" PRIu64 " records cannot be read", path,
-                  file->damage, file->lost, file->tail.records);
+                  file->damage, file->lost_records, file->tail.records);
     else
         snprintf (self->why, sizeof self->why, "%.600s %s", path, file->damage);
     free (path);
@@ -386,7 +386,7 @@ static int s_scan (backup_folder_t *self, backup_file_t *file, FILE *stream,
     round_record_t record;
     uint64_t count = 0;
     int rc = 0;
-    round_input_open (&input, stream, &file->rounds, file->old);
+    round_input_open (&input, stream, &file->rounds, file->old_format);
     for (; rc == 0 && round_input_next (&input, &record); count++)
         if (self->stop && *self->stop)
             rc = 1;
@@ -394,7 +394,7 @@ static int s_scan (backup_folder_t *self, backup_file_t *file, FILE *stream,
             rc = visit (argument, record);
     if (rc == 0 && input.damage) {
         file->damage = file->damage ? file->damage : input.damage;
-        file->lost = count < file->tail.records ? file->tail.records - count : 0;
+        file->lost_records = count < file->tail.records ? file->tail.records - count : 0;
     }
     round_input_clear (&input);
     return rc;

@@ -26,12 +26,13 @@ typedef struct backup_file {
     round_tail_t tail; /* zeroed if it cannot be read */
     uint64_t history;
     uint64_t bytes;
-    bool old;           /* 0.6.0 wrote it. Its history then follows from its cluster's id. */
-    const char *damage; /* the words after the file's name in an error; NULL: no known damage */
-    uint64_t lost;      /* The damage has cost so many of the tail's `records`. */
-    bool chained;       /* A chain without known damage leads from a root to this file. */
-    bool complete;      /* That chain has a whole round. */
-    struct backup_file *parent; /* the widest file that precedes it in such a chain, or NULL */
+    bool old_format;       /* 0.6.0 wrote it. Its history then follows from its cluster's id. */
+    const char *damage;    /* the words after the file's name in an error; NULL: no known damage */
+    uint64_t lost_records; /* how many of the tail's `records` the damage has cost */
+    bool chained;          /* A chain without known damage leads from a root to this file. */
+    bool complete;         /* The chain to this file has a whole round. */
+    /* the widest file that precedes it in an intact chain, or NULL */
+    struct backup_file *parent;
 } backup_file_t;
 
 typedef struct {
@@ -47,9 +48,10 @@ typedef struct {
     size_t count;
     backup_file_t *tip; /* the last of `files` that has `chained` set, or NULL */
     char cluster_id[LIMIT_NAME_BYTES + 1];
-    bool broken;         /* The last failure was due to a damaged or missing file. */
-    bool salvages;       /* Reads skip damage (backup_salvage.h). */
-    key_table_t partial; /* They have visited these keys without some of their diffs or states. */
+    bool broken;   /* The last failure was due to a damaged or missing file. */
+    bool salvages; /* Reads skip damage (backup_salvage.h). */
+    /* A salvage has visited these keys without some of their diffs or states. */
+    key_table_t partial;
     uint64_t replayed_bytes; /* the backup_chain_weigh of all records of the last replay */
     char why[LIMIT_SENTENCE_BYTES];
 } backup_folder_t;

@@ -60,10 +60,10 @@ static bool s_scrub (backup_upkeep_t *self)
         if (rc < 0 && backup_folder_check (&folder) == 0) {
             /* A damaged file before a daily root stays until it expires, and is told once. */
             uint64_t told = file->rounds.id + file->rounds.first;
-            if (told != self->told)
+            if (told != self->logged_damage)
                 command_say ("warning: %s", folder_pin_reveal (self->pin, folder.why));
-            damaged = damaged || told != self->told;
-            self->told = told;
+            damaged = damaged || told != self->logged_damage;
+            self->logged_damage = told;
             folder.broken = false;
             rc = 0;
             file = folder.tip;
@@ -79,7 +79,7 @@ static bool s_scrub (backup_upkeep_t *self)
         thinning_delete_damaged (&folder);
     backup_folder_close (&folder);
     uint64_t pause_ms = MAX (SCRUB_PAUSES * (clock_now_ms () - began_ms), SCRUB_MIN_MS);
-    self->scrubbing_ms = clock_now_ms () + MIN (pause_ms, MIN (SCRUB_MAX_MS, self->keep_ms / 2));
+    self->scrub_due_ms = clock_now_ms () + MIN (pause_ms, MIN (SCRUB_MAX_MS, self->keep_ms / 2));
     return damaged;
 }
 
@@ -102,7 +102,7 @@ static void s_plan_thinning (backup_upkeep_t *self, const backup_writer_t *write
                                   .now_ms = now_ms,
                                   .stop = &self->stop,
                                   .weighed_ms = MAX (self->thinning.weighed_ms, 1)};
-    self->thinning_ms = clock_now_ms () + MIN (THINNING_MS, self->keep_ms / 2);
+    self->thinning_due_ms = clock_now_ms () + MIN (THINNING_MS, self->keep_ms / 2);
     self->written_bytes = writer->bytes;
 }
 
@@ -115,10 +115,10 @@ void backup_upkeep_step (backup_upkeep_t *self, const backup_writer_t *writer, u
     uint64_t chain_bytes = self->thinning.chain_bytes + writer->bytes - self->written_bytes;
     if (self->thinning.chain_bytes > 0)
         disk_reserve_adjust (writer->path, MIN (chain_bytes, copy_bytes));
-    if (self->scrubbing_ms == 0) /* The start has just read all files. */
-        self->scrubbing_ms = clock_now_ms () + MIN (SCRUB_MIN_MS, self->keep_ms / 2);
-    self->thins = clock_now_ms () >= self->thinning_ms;
-    self->scrubs = clock_now_ms () >= self->scrubbing_ms;
+    if (self->scrub_due_ms == 0) /* The start has just read all files. */
+        self->scrub_due_ms = clock_now_ms () + MIN (SCRUB_MIN_MS, self->keep_ms / 2);
+    self->thins = clock_now_ms () >= self->thinning_due_ms;
+    self->scrubs = clock_now_ms () >= self->scrub_due_ms;
     if (self->broken || (!self->thins && !self->scrubs))
         return;
     if (self->thins)
@@ -126,7 +126,7 @@ void backup_upkeep_step (backup_upkeep_t *self, const backup_writer_t *writer, u
     self->running = pthread_create (&self->thread, NULL, s_run, self) == 0;
     if (!self->running) {
         command_say ("old files were not thinned or checked: %s", THREAD_LIMIT_ERROR);
-        self->scrubbing_ms = self->thinning_ms = clock_now_ms () + THINNING_MS;
+        self->scrub_due_ms = self->thinning_due_ms = clock_now_ms () + THINNING_MS;
     }
 }
 
@@ -137,7 +137,7 @@ void backup_upkeep_stop (backup_upkeep_t *self)
         pthread_join (self->thread, NULL);
     self->running = false;
     self->stop = false;
-    self->thinning_ms = 0;
+    self->thinning_due_ms = 0;
 }
 
 bool backup_upkeep_make_room (backup_upkeep_t *self, const backup_writer_t *writer, uint64_t now_ms)

@@ -17,16 +17,16 @@ typedef struct {
     uint64_t keep_ms;
     const folder_pin_t *pin; /* the writer's, for messages; or NULL */
     atomic_bool broken;      /* The last round has no intact chain. The caller may reset this. */
-    atomic_bool damaged;     /* Any damage was found. The caller may reset this too. */
+    atomic_bool damaged;     /* Any damage was found. The caller may reset this. */
     atomic_bool stop;
     pthread_t thread;
     bool running;           /* The thread has yet to be joined, and owns the next five fields. */
     thinning_t thinning;    /* the last run */
     bool thins, scrubs;     /* what is due in this run */
-    uint64_t told;          /* identifies the last damaged file that the last round does not need */
-    uint64_t scrubbing_ms;  /* the steady time of the next scrub */
-    uint64_t thinning_ms;   /* the same for thinning */
-    uint64_t written_bytes; /* The writer had written so much when the last thinning began. */
+    uint64_t logged_damage; /* identifies the last damaged file that the last round does not need */
+    uint64_t scrub_due_ms;  /* by the steady clock */
+    uint64_t thinning_due_ms; /* by the steady clock */
+    uint64_t written_bytes;   /* The writer had written so much when the last thinning began. */
 } backup_upkeep_t;
 
 /*  Starts what is due, after a round. `now_ms` is the time since 1970 by which files age. A full

@@ -74,10 +74,10 @@ void backup_users_save (backup_users_t *self, cw_client_t *client, const folder_
     self->loaded = self->loaded || status == CW_OK;
     bool saved = status == CW_OK && users_file_save (&self->file, folder->path, cluster_id,
                                                      answer.user.object, now_ms, why) == 0;
-    if (!saved && !self->failing)
+    if (!saved && !self->failure_logged)
         command_say ("the users were not saved in this round: %s",
                      status == CW_OK ? folder_pin_reveal (folder, why) : cw_error (client));
-    self->failing = !saved;
+    self->failure_logged = !saved;
     answer_clear (&answer);
 }
 

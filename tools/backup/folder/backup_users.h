@@ -19,7 +19,7 @@ typedef struct {
     users_file_t file;
     bool loaded;
     uint64_t ask_ms; /* After a refusal, the next question waits for this time of a steady clock. */
-    bool failing;    /* The log has said that the users are not saved. */
+    bool failure_logged; /* The log has said that the users are not saved. */
 } backup_users_t;
 
 void backup_users_clear (backup_users_t *self);

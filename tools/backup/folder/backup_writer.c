@@ -21,7 +21,7 @@
 /*  Passes on the result of a function that has set errno and `why` if it failed. */
 static int s_note (backup_writer_t *self, int rc)
 {
-    self->full = rc != 0 && (errno == ENOSPC || errno == EDQUOT);
+    self->disk_full = rc != 0 && (errno == ENOSPC || errno == EDQUOT);
     folder_pin_reveal (&self->pin, self->why);
     return rc;
 }
@@ -138,7 +138,7 @@ int backup_writer_resume (backup_writer_t *self, backup_folder_t *folder, key_ta
     loading_t loading = {self, table};
     backup_writer_discard (self);
     *self->why = '\0';
-    self->full = self->copies = false;
+    self->disk_full = self->full_copy_due = false;
     self->history = folder->count > 0 ? folder->history : 0;
     self->rounds = (backup_rounds_t){0};
     if (folder->count == 0)
@@ -156,7 +156,7 @@ int backup_writer_resume (backup_writer_t *self, backup_folder_t *folder, key_ta
     self->rounds = (backup_rounds_t){.ended = folder->files[folder->count - 1].rounds.ended};
     for (size_t i = 0; i < folder->count; i++)
         self->rounds.last = MAX (self->rounds.last, folder->files[i].rounds.last);
-    self->copies = true;
+    self->full_copy_due = true;
     return rc;
 }
 
@@ -214,7 +214,7 @@ int backup_writer_commit (backup_writer_t *self)
             self->why, sizeof self->why,
             "the folder %.400s cannot be written: it %.400s; nothing was written to another folder",
             self->pin.name, fate);
-        self->full = false;
+        self->disk_full = false;
         return -1;
     }
     backup_rounds_t rounds = self->rounds;
@@ -233,11 +233,11 @@ int backup_writer_begin_round (backup_writer_t *self, uint64_t now_ms)
     if (self->history == 0) /* The time sorts the names of a folder's histories. */
         self->history = MAX (now_ms / 1000 & UINT32_MAX, 1) << 32 | randombytes_random ();
     rounds->last++;
-    rounds->first = self->copies ? 1 : rounds->last;
+    rounds->first = self->full_copy_due ? 1 : rounds->last;
     rounds->parent = rounds->id;
     rounds->began = now_ms;
     rounds->merged = 0;
-    self->copies = false;
+    self->full_copy_due = false;
     randombytes_buf (&rounds->id, sizeof rounds->id);
     return backup_writer_open (self);
 }

@@ -20,18 +20,18 @@ typedef struct {
 
     uint64_t history;       /* 0: The next round begins a new one. */
     backup_rounds_t rounds; /* of the open file, or else of the last one */
-    bool copies;            /* The next round begins a full copy. */
+    bool full_copy_due;     /* The next round begins a full copy. */
     /* A row has the size of a large key's last state as `digest`. It owns the outline (key_diff.h)
      * as `data`, unless all outlines together would be too large. */
     key_table_t outlines;
-    uint64_t outlines_bytes;          /* of the memory that they take */
-    uint64_t large_keys, large_bytes; /* of the rows that have a state */
+    uint64_t outlines_bytes;          /* the memory that `outlines` takes */
+    uint64_t large_keys, large_bytes; /* of the rows of `outlines` that have a state */
     uint64_t bytes;                   /* of the committed files */
     atomic_file_t output;
     round_output_t file;
     FILE *lock;
     folder_pin_t pin; /* of a locked folder; `path` is then the pin's */
-    bool full;        /* The last failure was a lack of room on the disk. */
+    bool disk_full;   /* The last failure was a lack of room on the disk. */
     char why[LIMIT_SENTENCE_BYTES];
 } backup_writer_t;
 
@@ -40,13 +40,13 @@ typedef struct {
 int backup_writer_lock (backup_writer_t *self);
 /*  Discards an open file, and the outlines. */
 void backup_writer_discard (backup_writer_t *self);
-/*  Does the same, and releases the lock. */
+/*  Calls backup_writer_discard, and releases the lock. */
 void backup_writer_clear (backup_writer_t *self);
 
 /*  Prepares to go on with the folder's selected history, and discards an open file. Fills an empty
  *  table with the digest and contents of each live key. If the history has excluded other keys, it
- *  sets `copies` instead. So it does if no intact chain leads to the last round, and then returns
- *  -1 with a sentence in the folder's `why`. */
+ *  sets `full_copy_due` instead. It also does so if no intact chain leads to the last round, and
+ *  then returns -1 with a sentence in the folder's `why`. */
 int backup_writer_resume (backup_writer_t *self, backup_folder_t *folder, key_table_t *table);
 
 /*  Opens the file of the next round. */

@@ -14,7 +14,7 @@ uint64_t disk_reserve_free_bytes (const char *folder);
 void disk_reserve_adjust (const char *folder, uint64_t bytes);
 /*  Frees the reserve, and returns its size. */
 uint64_t disk_reserve_release (const char *folder);
-/*  Takes back that size, or as much of it as the disk has. */
+/*  Takes back the size that disk_reserve_release has freed, or as much of it as the disk has. */
 void disk_reserve_restore (const char *folder, uint64_t bytes);
 
 #endif

@@ -108,7 +108,7 @@ command_exit_t follow_export_thin (const options_t *options)
                                .history = folder.history,
                                .keep_ms = s_keep_ms (options),
                                .now_ms = MIN (last->ended, timestamp_now_ms ()),
-                               .shipped = true};
+                               .is_copy = true};
         if (!last->undo && thinning_run (&thinning) != 0) {
             command_say ("old files were not thinned: %s", folder_pin_reveal (&pin, thinning.why));
             result = COMMAND_REFUSED;
@@ -276,7 +276,7 @@ static void s_load (follow_export_t *self, backup_folder_t *folder)
                      "--skip-damaged; check the disk",
                      folder_pin_reveal (&writer->pin, folder->why));
         self->damage_ms = timestamp_now_ms ();
-    } else if (writer->copies)
+    } else if (writer->full_copy_due)
         command_say ("--exclude has changed, so a new full copy begins");
     else if (folder->count == 0 && folder->histories > 0)
         command_say (
@@ -285,7 +285,7 @@ static void s_load (follow_export_t *self, backup_folder_t *folder)
             writer->pin.name);
     const backup_file_t *whole = backup_folder_before (folder, backup_clock_max_ms (&self->clock));
     self->complete_ms = whole ? whole->rounds.began : 0;
-    self->told_whole = self->told_whole && !writer->copies;
+    self->told_whole = self->told_whole && !writer->full_copy_due;
 }
 
 /*  Reads the folder into the tracker. If the backup cannot go on, prints why and returns false. */
@@ -330,7 +330,7 @@ static bool s_recover (follow_export_t *self)
     backup_writer_discard (writer);
     if (*writer->why)
         command_say ("%s", writer->why);
-    bool again = *writer->why ? writer->full && s_make_room (self)
+    bool again = *writer->why ? writer->disk_full && s_make_room (self)
                               : self->upkeep.broken && !self->follower.stopped;
     if (!again || self->follower.status != CW_OK)
         return false;

@@ -14,9 +14,9 @@
 
 #define ROUNDS_FORMAT "%012" PRIu64 "-%012" PRIu64
 
-/*  A block is a head, a body and the body's checksum. These are the offsets in the head. */
+/*  A chunk is a head, a body and the body's checksum. These are the offsets in the head. */
 enum { HEAD_KIND = 3, HEAD_SIZE = 4, HEAD_NUMBER = 8, HEAD_CHECK = 12, HEAD_BYTES = 16 };
-enum { BLOCK_RECORDS = 'r', BLOCK_TAIL = 't' };
+enum { CHUNK_RECORDS = 'r', CHUNK_TAIL = 't' };
 #define CHECK_BYTES 8u
 #define NUMBER_BYTES 4u
 
@@ -24,14 +24,14 @@ enum { BLOCK_RECORDS = 'r', BLOCK_TAIL = 't' };
 enum { RECORD_KEY_SIZE = 1, RECORD_DATA_SIZE = 3, RECORD_HEAD_BYTES = 7 };
 enum { RECORD_STATE, RECORD_DIFF };
 
-/*  Larger blocks compress better, and lose more. So blocks grow with their file: each may have one
+/*  Larger chunks compress better, and lose more. So chunks grow with their file: each may have one
  *  record for so many before it, within these bounds. */
-#define BLOCK_SHARE 32u
-#define BLOCK_MIN_RECORDS 16u
-#define BLOCK_MAX_RECORDS 256u
-#define BLOCK_FULL_BYTES 65536u /* A block ends with the record that reaches this size. */
-#define BLOCK_MAX_BYTES (LIMIT_STATE_BYTES + 2 * BLOCK_FULL_BYTES)
-#define SEARCH_BYTES 4096u /* A search for the next block reads so much at a time. */
+#define CHUNK_SHARE 32u
+#define CHUNK_MIN_RECORDS 16u
+#define CHUNK_MAX_RECORDS 256u
+#define CHUNK_FULL_BYTES 65536u /* A chunk ends with the record that reaches this size. */
+#define CHUNK_MAX_BYTES (LIMIT_STATE_BYTES + 2 * CHUNK_FULL_BYTES)
+#define SEARCH_BYTES 4096u /* A search for the next chunk reads so much at a time. */
 
 static const char s_damaged[] = "is damaged";
 static const char s_short[] = "is cut short or damaged";
@@ -73,7 +73,7 @@ bool round_file_parse_name (const char *name, uint64_t *history, backup_rounds_t
 
 /* ---- checksums ---- */
 
-/*  The seed keeps a block of another file from passing, also one that is part of a value. */
+/*  The seed keeps a chunk of another file from passing, also one that is part of a value. */
 static uint64_t s_seed (const backup_rounds_t *rounds)
 {
     return rounds->id + rounds->first;
@@ -90,12 +90,12 @@ static uint64_t s_hash_head (const uint8_t *head, uint64_t seed)
 void round_output_open (round_output_t *self, FILE *stream, const backup_rounds_t *rounds)
 {
     *self = (round_output_t){.stream = stream, .seed = s_seed (rounds)};
-    buffer_init (&self->block, BLOCK_MAX_BYTES);
+    buffer_init (&self->chunk, CHUNK_MAX_BYTES);
 }
 
 void round_output_clear (round_output_t *self)
 {
-    buffer_clear (&self->block);
+    buffer_clear (&self->chunk);
     ZSTD_freeCCtx (self->compressor);
     *self = (round_output_t){0};
 }
@@ -106,7 +106,7 @@ static int s_write (round_output_t *self, const void *data, size_t size)
     return fwrite (data, size, 1, self->stream) == 1 ? 0 : -1;
 }
 
-static int s_write_block (round_output_t *self, uint8_t kind, bytes_t body)
+static int s_write_chunk (round_output_t *self, uint8_t kind, bytes_t body)
 {
     uint8_t head[HEAD_BYTES] = ARCHIVE_ROUND_MARKER, check[CHECK_BYTES];
     head[HEAD_KIND] = kind;
@@ -122,22 +122,22 @@ static int s_write_block (round_output_t *self, uint8_t kind, bytes_t body)
 
 static int s_flush (round_output_t *self)
 {
-    if (self->block.size == 0)
+    if (self->chunk.size == 0)
         return 0;
     if (!self->compressor)
         self->compressor = ZSTD_createCCtx ();
-    size_t room = ZSTD_compressBound (self->block.size);
+    size_t room = ZSTD_compressBound (self->chunk.size);
     uint8_t *body = memory_resize (NULL, room, 1);
     size_t size = self->compressor
-                      ? ZSTD_compressCCtx (self->compressor, body, room, self->block.data,
-                                           self->block.size, ZSTD_CLEVEL_DEFAULT)
+                      ? ZSTD_compressCCtx (self->compressor, body, room, self->chunk.data,
+                                           self->chunk.size, ZSTD_CLEVEL_DEFAULT)
                       : 0;
     errno = ENOMEM; /* With this much room, zstd has no other failure. */
     int rc = size == 0 || ZSTD_isError (size)
                  ? -1
-                 : s_write_block (self, BLOCK_RECORDS, bytes_view (body, size));
+                 : s_write_chunk (self, CHUNK_RECORDS, bytes_view (body, size));
     free (body);
-    buffer_trim (&self->block);
+    buffer_trim (&self->chunk);
     self->flushed = self->records;
     return rc;
 }
@@ -147,16 +147,16 @@ int round_output_add (round_output_t *self, round_record_t record)
     uint8_t head[RECORD_HEAD_BYTES] = {record.is_diff ? RECORD_DIFF : RECORD_STATE};
     bytes_write_number (head + RECORD_KEY_SIZE, record.key.size, 2);
     bytes_write_number (head + RECORD_DATA_SIZE, record.data.size, NUMBER_BYTES);
-    if (record.data.size >= BLOCK_FULL_BYTES && s_flush (self) != 0)
+    if (record.data.size >= CHUNK_FULL_BYTES && s_flush (self) != 0)
         return -1; /* Damage to a large record shall not cost the small ones before it. */
-    if (buffer_append (&self->block, head, sizeof head) != 0 ||
-        buffer_append (&self->block, record.key.data, record.key.size) != 0 ||
-        buffer_append (&self->block, record.data.data, record.data.size) != 0) {
+    if (buffer_append (&self->chunk, head, sizeof head) != 0 ||
+        buffer_append (&self->chunk, record.key.data, record.key.size) != 0 ||
+        buffer_append (&self->chunk, record.data.data, record.data.size) != 0) {
         errno = EFBIG;
         return -1;
     }
-    uint64_t max = MIN (MAX (self->flushed / BLOCK_SHARE, BLOCK_MIN_RECORDS), BLOCK_MAX_RECORDS);
-    bool full = ++self->records - self->flushed >= max || self->block.size >= BLOCK_FULL_BYTES;
+    uint64_t max = MIN (MAX (self->flushed / CHUNK_SHARE, CHUNK_MIN_RECORDS), CHUNK_MAX_RECORDS);
+    bool full = ++self->records - self->flushed >= max || self->chunk.size >= CHUNK_FULL_BYTES;
     return full ? s_flush (self) : 0;
 }
 
@@ -166,24 +166,24 @@ int round_output_finish (round_output_t *self, const backup_rounds_t *rounds, by
     if (s_flush (self) != 0)
         return -1;
     bytes_write_number (size, excluded.size, NUMBER_BYTES);
-    buffer_append (&self->block, size, sizeof size);
-    buffer_append (&self->block, excluded.data, excluded.size);
+    buffer_append (&self->chunk, size, sizeof size);
+    buffer_append (&self->chunk, excluded.data, excluded.size);
     errno = EINVAL;
-    if (codec_encode (&backup_rounds_schema, rounds, &self->block) != 0 ||
-        s_write_block (self, BLOCK_TAIL, buffer_view (&self->block)) != 0)
+    if (codec_encode (&backup_rounds_schema, rounds, &self->chunk) != 0 ||
+        s_write_chunk (self, CHUNK_TAIL, buffer_view (&self->chunk)) != 0)
         return -1;
-    bytes_write_number (size, HEAD_BYTES + self->block.size + CHECK_BYTES, NUMBER_BYTES);
+    bytes_write_number (size, HEAD_BYTES + self->chunk.size + CHECK_BYTES, NUMBER_BYTES);
     return s_write (self, size, sizeof size);
 }
 
-/* ---- reading blocks ---- */
+/* ---- reading chunks ---- */
 
 typedef struct {
     uint8_t kind;
     uint32_t number;
     bytes_t body; /* owned; empty if it is damaged */
-    off_t end;    /* the offset behind the block */
-} block_t;
+    off_t end;    /* the offset behind the chunk */
+} chunk_t;
 
 static bool s_read_at (FILE *stream, void *data, size_t size, off_t offset)
 {
@@ -204,23 +204,23 @@ static off_t s_file_size (FILE *stream)
 }
 
 /*  Returns false if no intact head is at the offset. */
-static bool s_read_block (const round_input_t *self, off_t offset, block_t *block)
+static bool s_read_chunk (const round_input_t *self, off_t offset, chunk_t *chunk)
 {
     uint8_t head[HEAD_BYTES];
     if (!s_read_at (self->stream, head, sizeof head, offset))
         return false;
     uint64_t hash = s_hash_head (head, self->seed);
     size_t size = bytes_read_number (head + HEAD_SIZE, NUMBER_BYTES);
-    *block = (block_t){.kind = head[HEAD_KIND],
+    *chunk = (chunk_t){.kind = head[HEAD_KIND],
                        .number = (uint32_t) bytes_read_number (head + HEAD_NUMBER, NUMBER_BYTES),
                        .end = offset + (off_t) (HEAD_BYTES + size + CHECK_BYTES)};
     if (bytes_read_number (head + HEAD_CHECK, NUMBER_BYTES) != (uint32_t) hash ||
-        block->end > self->size)
+        chunk->end > self->size)
         return false;
     uint8_t *body = memory_resize (NULL, size + CHECK_BYTES, 1);
     if (size > 0 && s_read_at (self->stream, body, size + CHECK_BYTES, offset + HEAD_BYTES) &&
         bytes_read_number (body + size, CHECK_BYTES) == XXH3_64bits_withSeed (body, size, hash))
-        block->body = bytes_own (body, size);
+        chunk->body = bytes_own (body, size);
     else
         free (body);
     return true;
@@ -229,14 +229,14 @@ static bool s_read_block (const round_input_t *self, off_t offset, block_t *bloc
 /*  Returns the offset of the next marker behind `offset`, or the file's size. */
 static off_t s_search (const round_input_t *self, off_t offset)
 {
-    uint8_t chunk[SEARCH_BYTES];
+    uint8_t window[SEARCH_BYTES];
     for (offset++; offset + HEAD_BYTES <= self->size; offset += SEARCH_BYTES - HEAD_KIND) {
-        size_t size = (size_t) MIN ((off_t) sizeof chunk, self->size - offset);
-        const uint8_t *found = s_read_at (self->stream, chunk, size, offset)
-                                   ? memmem (chunk, size, ARCHIVE_ROUND_MARKER, HEAD_KIND)
+        size_t size = (size_t) MIN ((off_t) sizeof window, self->size - offset);
+        const uint8_t *found = s_read_at (self->stream, window, size, offset)
+                                   ? memmem (window, size, ARCHIVE_ROUND_MARKER, HEAD_KIND)
                                    : NULL;
         if (found)
-            return offset + (found - chunk);
+            return offset + (found - window);
     }
     return self->size;
 }
@@ -268,19 +268,19 @@ static const char *s_read_tail (round_tail_t *self, FILE *stream, const backup_r
 {
     const round_input_t input = {
         .stream = stream, .seed = s_seed (named), .size = s_file_size (stream)};
-    block_t block;
-    if (!s_read_block (&input, s_tail_offset (&input), &block))
+    chunk_t chunk;
+    if (!s_read_chunk (&input, s_tail_offset (&input), &chunk))
         return s_short;
-    self->bytes = block.body;
-    self->records = block.number;
-    if (block.body.size < NUMBER_BYTES || block.end + (off_t) NUMBER_BYTES != input.size)
+    self->bytes = chunk.body;
+    self->records = chunk.number;
+    if (chunk.body.size < NUMBER_BYTES || chunk.end + (off_t) NUMBER_BYTES != input.size)
         return s_damaged;
-    size_t size = bytes_read_number (block.body.data, NUMBER_BYTES);
-    if (block.kind != BLOCK_TAIL || size > block.body.size - NUMBER_BYTES)
+    size_t size = bytes_read_number (chunk.body.data, NUMBER_BYTES);
+    if (chunk.kind != CHUNK_TAIL || size > chunk.body.size - NUMBER_BYTES)
         return s_newer;
-    self->excluded = bytes_view (block.body.data + NUMBER_BYTES, size);
+    self->excluded = bytes_view (chunk.body.data + NUMBER_BYTES, size);
     bytes_t rounds =
-        bytes_view (block.body.data + NUMBER_BYTES + size, block.body.size - NUMBER_BYTES - size);
+        bytes_view (chunk.body.data + NUMBER_BYTES + size, chunk.body.size - NUMBER_BYTES - size);
     return prefix_list_is_valid (self->excluded) &&
                    codec_decode (&backup_rounds_schema, rounds, &self->rounds, NULL) == 0
                ? NULL
@@ -320,7 +320,7 @@ void round_input_open (round_input_t *self, FILE *stream, const backup_rounds_t 
 
 void round_input_clear (round_input_t *self)
 {
-    bytes_clear (&self->block);
+    bytes_clear (&self->chunk);
     ZSTD_freeDCtx (self->decompressor);
     archived_clear (&self->archived);
     archive_clear (&self->archive);
@@ -348,50 +348,50 @@ static void s_decompress (round_input_t *self, bytes_t body)
     unsigned long long size = ZSTD_getFrameContentSize (body.data, body.size);
     if (!self->decompressor)
         self->decompressor = ZSTD_createDCtx ();
-    if (self->decompressor && size > 0 && size <= BLOCK_MAX_BYTES) {
-        self->block = bytes_own (memory_resize (NULL, size, 1), size);
-        if (ZSTD_decompressDCtx (self->decompressor, self->block.data, size, body.data,
+    if (self->decompressor && size > 0 && size <= CHUNK_MAX_BYTES) {
+        self->chunk = bytes_own (memory_resize (NULL, size, 1), size);
+        if (ZSTD_decompressDCtx (self->decompressor, self->chunk.data, size, body.data,
                                  body.size) == size)
             return;
     }
-    bytes_clear (&self->block);
+    bytes_clear (&self->chunk);
     s_note (self, s_damaged);
 }
 
-/*  Takes the next block, or skips some damage. */
+/*  Takes the next chunk, or skips some damage. */
 static void s_advance (round_input_t *self)
 {
-    block_t block;
-    bytes_clear (&self->block);
+    chunk_t chunk;
+    bytes_clear (&self->chunk);
     self->position = 0;
-    if (!s_read_block (self, self->offset, &block)) {
+    if (!s_read_chunk (self, self->offset, &chunk)) {
         s_note (self, self->offset < self->size ? s_damaged : s_short);
         self->offset = s_search (self, self->offset);
         self->ended = self->offset == self->size;
         return;
     }
-    bool repeated = (int32_t) (block.number - self->number) < 0;
-    if (block.body.size == 0 || block.number != self->number)
+    bool repeated = (int32_t) (chunk.number - self->number) < 0;
+    if (chunk.body.size == 0 || chunk.number != self->number)
         s_note (self, s_damaged);
-    if (block.kind == BLOCK_TAIL) {
+    if (chunk.kind == CHUNK_TAIL) {
         self->ended = true;
         if (s_tail_offset (self) != self->offset)
             s_note (self, s_damaged);
-    } else if (block.kind != BLOCK_RECORDS)
+    } else if (chunk.kind != CHUNK_RECORDS)
         s_note (self, s_newer);
-    else if (block.body.size > 0 && !repeated) {
-        self->number = block.number;
-        s_decompress (self, block.body);
+    else if (chunk.body.size > 0 && !repeated) {
+        self->number = chunk.number;
+        s_decompress (self, chunk.body);
     }
-    self->offset = block.end;
-    bytes_clear (&block.body);
+    self->offset = chunk.end;
+    bytes_clear (&chunk.body);
 }
 
-/*  Returns false if the rest of the block is not understood. */
+/*  Returns false if the rest of the chunk is not understood. */
 static bool s_cut_record (round_input_t *self, round_record_t *record)
 {
-    const uint8_t *head = self->block.data + self->position;
-    size_t left = self->block.size - self->position;
+    const uint8_t *head = self->chunk.data + self->position;
+    size_t left = self->chunk.size - self->position;
     if (left < RECORD_HEAD_BYTES)
         return false;
     size_t key = bytes_read_number (head + RECORD_KEY_SIZE, 2);
@@ -411,7 +411,7 @@ bool round_input_next (round_input_t *self, round_record_t *record)
     if (self->archive.file)
         return s_next_old (self, record);
     for (; !self->ended; s_advance (self)) {
-        if (self->position == self->block.size)
+        if (self->position == self->chunk.size)
             continue;
         if (s_cut_record (self, record))
             return true;

@@ -1,7 +1,7 @@
 /*  round_file.h - one file of a continuous backup: its name, its records, and its tail.
  *
- *  The records lie in small blocks. Each block is compressed and checked alone, so damage costs
- *  only the blocks that it hits. The *tail* has the file's place in the backup. backup-formats.md
+ *  The records lie in small chunks. Each chunk is compressed and checked alone, so damage costs
+ *  only the chunks that it hits. The *tail* has the file's place in the backup. backup-formats.md
  *  has the bytes. Files of 0.6.0 are export files (archive.h), and are only read.
  *
  *  A name has the random id of the file's last round. So no other backup has a file of that name,
@@ -26,8 +26,8 @@ typedef struct {
 /*  Writes the name of a file, which has `first`, `last` and `id` of the rounds. */
 void round_file_name (char name[ROUND_FILE_NAME_BYTES], uint64_t history,
                       const backup_rounds_t *rounds);
-/*  Reads those back. A name of 0.6.0 gives 0 for `history` and `id`. Returns false for any other
- *  name, such as that of a temporary file of rsync. */
+/*  Reads the history and the rounds from a file's name. A name of 0.6.0 gives 0 for `history` and
+ *  `id`. Returns false for any other name, such as that of a temporary file of rsync. */
 bool round_file_parse_name (const char *name, uint64_t *history, backup_rounds_t *rounds);
 
 /* ---- writing; a function that fails returns -1 with errno ---- */
@@ -35,9 +35,9 @@ bool round_file_parse_name (const char *name, uint64_t *history, backup_rounds_t
 typedef struct {
     FILE *stream; /* borrowed */
     uint64_t seed;
-    uint64_t records, flushed; /* all so far, and those in earlier blocks */
+    uint64_t records, flushed; /* all so far, and those in earlier chunks */
     uint64_t bytes;            /* written so far */
-    buffer_t block;
+    buffer_t chunk;
     ZSTD_CCtx *compressor;
 } round_output_t;
 
@@ -65,10 +65,10 @@ void round_tail_clear (round_tail_t *self);
 typedef struct {
     FILE *stream; /* borrowed */
     uint64_t seed;
-    off_t offset, size; /* of the next block, and of the file */
-    uint32_t number;    /* of records before the next block, modulo 2^32 */
-    bytes_t block;      /* uncompressed; owned */
-    size_t position;    /* of the next record in it */
+    off_t offset, size; /* of the next chunk, and of the file */
+    uint32_t number;    /* of records before the next chunk, modulo 2^32 */
+    bytes_t chunk;      /* uncompressed; owned */
+    size_t position;    /* of the next record in `chunk` */
     ZSTD_DCtx *decompressor;
     archive_t archive; /* It has a file only for the format of 0.6.0. */
     archived_t archived;

@@ -136,7 +136,7 @@ static int s_merge_all (thinning_pass_t *self)
     if (expired && expired != oldest &&
         (thinning->urgent || oldest->rounds.ended + 2 * thinning->keep_ms <= thinning->now_ms)) {
         failed = s_merge (self, oldest, expired);
-        if (!self->writer.full || !thinning->urgent) /* Smaller merges may still make room. */
+        if (!self->writer.disk_full || !thinning->urgent) /* Smaller merges may still make room. */
             return failed;
     }
     for (backup_file_t *first, *last = self->folder.tip; last && rc == 0; last = first->parent) {
@@ -256,7 +256,7 @@ static int s_delete_all (thinning_pass_t *self)
 {
     thinning_t *thinning = self->thinning;
     size_t *sources = memory_new (self->folder.count, sizeof *sources);
-    uint64_t delay_ms = thinning->shipped ? 0 : s_delay_ms (thinning);
+    uint64_t delay_ms = thinning->is_copy ? 0 : s_delay_ms (thinning);
     int rc = 0;
     thinning->chain_bytes = 0;
     for (backup_file_t *file = self->folder.tip; file && rc == 0; file = file->parent) {
@@ -323,7 +323,7 @@ static int s_pass (thinning_pass_t *self)
             sizeof thinning->why);
     int result = rc >= 0                             ? 0
                  : backup_folder_check (folder) != 0 ? THINNING_BROKEN
-                 : self->writer.full                 ? THINNING_FULL
+                 : self->writer.disk_full            ? THINNING_FULL
                                                      : -1;
     backup_folder_close (folder);
     return result;
@@ -331,12 +331,12 @@ static int s_pass (thinning_pass_t *self)
 
 int thinning_run (thinning_t *self)
 {
-    if (self->shipped)
+    if (self->is_copy)
         self->now_ms -= MIN (self->now_ms, SHIPPED_DELAYS * s_delay_ms (self));
     for (uint64_t began_ms = clock_now_ms ();;) {
         thinning_pass_t pass = {.thinning = self, .began_ms = began_ms};
         int result = s_pass (&pass);
-        if (!(self->urgent || self->shipped) || !pass.merged)
+        if (!(self->urgent || self->is_copy) || !pass.merged)
             return result;
     }
 }

@@ -19,7 +19,7 @@ enum {
     THINNING_FULL = -3    /* The disk has no room for a merge. */
 };
 
-/*  The caller sets the fields up to `shipped`, and zeroes the others. */
+/*  The caller sets the fields up to `is_copy`, and zeroes the others. */
 typedef struct {
     const char *path;
     uint64_t history;
@@ -29,7 +29,7 @@ typedef struct {
     const atomic_bool *stop; /* Nothing is merged once it is true. It may be NULL. */
     /* No daily root was worth writing at this time. A run updates it. 0: it writes none. */
     uint64_t weighed_ms;
-    bool shipped; /* The folder is a copy, so it loses only what its follower has deleted by now. */
+    bool is_copy; /* The folder is a copy, so it loses only what its follower has deleted by now. */
 
     uint64_t deleted;     /* files */
     uint64_t chain_bytes; /* of the files that the last round needs */

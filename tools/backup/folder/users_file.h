@@ -33,7 +33,7 @@ int users_file_load (users_file_t *self, const char *folder, const char *cluster
  *  differs or its file is damaged, a new file replaces that one. */
 int users_file_save (users_file_t *self, const char *folder, const char *cluster_id, bytes_t rows,
                      uint64_t now_ms, char *why);
-/*  Reads all such files of the folder. Prints and counts those that are damaged. */
+/*  Reads all files of users in the folder. Prints and counts those that are damaged. */
 size_t users_file_verify (const char *folder);
 
 #endif

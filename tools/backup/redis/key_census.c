@@ -136,9 +136,9 @@ void key_census_cover (key_census_t *self, const redis_key_t *key)
     while ((row = s_next_covering (self, key->name, &size))) {
         key_proposal_t *proposal = row->data;
         proposal->covered++;
-        proposal->others += !meant;
+        proposal->covered_unnamed += !meant;
         proposal->equal += size == key->name.size;
-        proposal->twins += size == key->name.size && !meant;
+        proposal->equal_unnamed += size == key->name.size && !meant;
     }
 }
 
@@ -147,8 +147,8 @@ void key_census_cover (key_census_t *self, const redis_key_t *key)
 bool key_census_is_exact (const key_row_t *row)
 {
     const key_proposal_t *proposal = row->data;
-    return proposal->whole && !proposal->stem && proposal->others > proposal->twins &&
-           row->size < LIMIT_KEY_BYTES;
+    return proposal->whole && !proposal->stem &&
+           proposal->covered_unnamed > proposal->equal_unnamed && row->size < LIMIT_KEY_BYTES;
 }
 
 /*  A queue's prefix that has none of its keys yet is not worth the loss of other keys. */
@@ -156,8 +156,8 @@ static bool s_is_good (const key_census_t *self, const key_row_t *row)
 {
     const key_proposal_t *proposal = row->data;
     if (proposal->kind != KEY_PROPOSAL_SHARED)
-        return key_census_is_exact (row) || proposal->others == 0 ||
-               proposal->others < proposal->covered;
+        return key_census_is_exact (row) || proposal->covered_unnamed == 0 ||
+               proposal->covered_unnamed < proposal->covered;
     if (self->cautious) /* The others are then probably older keys of the same client. */
         return proposal->needed || proposal->covered < 2 * proposal->staying;
     return proposal->covered <= proposal->staying;

@@ -21,17 +21,17 @@ typedef enum { KEY_PROPOSAL_QUEUE, KEY_PROPOSAL_NAME, KEY_PROPOSAL_SHARED } key_
 
 typedef struct {
     key_proposal_kind_t kind;
-    bool certain;      /* of a queue; see queue_names.h */
-    bool whole;        /* It is a key's whole name, and longer names are other keys. */
-    bool stem;         /* Longer names may be the jobs of this list. */
-    bool needed;       /* A shared prefix has keys that have no proposal of their own. */
-    unsigned database; /* of the named key */
-    char *why;         /* that key stays; owned */
-    uint64_t staying;  /* the number of keys for which a shared prefix is meant */
-    uint64_t covered;  /* the number of keys that begin with it, ... */
-    uint64_t others;   /* ... and of those that no proposal names */
-    uint64_t equal;    /* the number of keys with this very name, ... */
-    uint64_t twins;    /* ... and of those that no proposal names */
+    bool certain;             /* of a queue; see queue_names.h */
+    bool whole;               /* It is a key's whole name, and longer names are other keys. */
+    bool stem;                /* Longer names may be the jobs of this list. */
+    bool needed;              /* A shared prefix has keys that have no proposal of their own. */
+    unsigned database;        /* of the named key */
+    char *why;                /* the reason that the named key stays; owned */
+    uint64_t staying;         /* the number of keys for which a shared prefix is meant */
+    uint64_t covered;         /* the number of keys that begin with the proposal */
+    uint64_t covered_unnamed; /* the number of `covered` keys that no proposal names */
+    uint64_t equal;           /* the number of keys with this very name */
+    uint64_t equal_unnamed;   /* the number of `equal` keys that no proposal names */
 } key_proposal_t;
 
 /*  A zeroed census is empty. */
@@ -58,7 +58,7 @@ void key_census_cover (key_census_t *self, const redis_key_t *key);
 
 /*  Returns true if the proposal in this row becomes an exclusion. */
 bool key_census_is_chosen (const key_census_t *self, const key_row_t *row);
-/*  Returns true if that exclusion is of the name alone, and not of a prefix. */
+/*  Returns true if the exclusion in this row is of the name alone, and not of a prefix. */
 bool key_census_is_exact (const key_row_t *row);
 /*  Returns the number of keys that must stay, but that no exclusion is known to cover. */
 uint64_t key_census_uncovered (const key_census_t *self);

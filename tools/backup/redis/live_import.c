@@ -6,8 +6,8 @@
 #include "redis_listener.h"
 #include "stray_writes.h"
 
-#define IDLE_MS 500u        /* at most, because Redis may close a connection that is idle */
-#define PASS_PAUSE_MS 1000u /* between two rounds, if each is a pass */
+#define IDLE_MS 500u             /* at most, because Redis may close a connection that is idle */
+#define FULL_SCAN_PAUSE_MS 1000u /* between two rounds, if each is a full scan */
 
 typedef struct {
     redis_move_t *move;
@@ -15,8 +15,8 @@ typedef struct {
     stray_writes_t strays;
     redis_page_t page;
     bool connected; /* Nothing has failed since the listener was opened. */
-    bool pass_due;
-    bool repeats; /* Each round is a pass, so only the first shows its progress. */
+    bool full_scan_due;
+    bool repeats; /* Each round is a full scan, so only the first shows its progress. */
     bool told_refusal;
     uint64_t refreshed_ms;
     redis_info_t info; /* at that time */
@@ -88,10 +88,10 @@ static bool s_delete_unseen (live_import_t *self)
     return true;
 }
 
-static bool s_pass (live_import_t *self)
+static bool s_full_scan (live_import_t *self)
 {
     redis_move_t *move = self->move;
-    move_table_begin_pass (&move->table);
+    move_table_begin_full_scan (&move->table);
     if (!self->repeats)
         redis_move_begin_progress (move, "importing");
     self->repeats = !self->listener.link;
@@ -103,7 +103,7 @@ static bool s_pass (live_import_t *self)
     redis_move_end_progress (move);
     if (!s_check_links (self) || !s_delete_unseen (self))
         return false;
-    move_table_end_pass (&move->table);
+    move_table_end_full_scan (&move->table);
     return true;
 }
 
@@ -137,7 +137,7 @@ static void s_listen (live_import_t *self)
                      refusal);
     self->told_refusal = refusal != NULL;
     if (refusal)
-        move->pause_ms = PASS_PAUSE_MS;
+        move->pause_ms = FULL_SCAN_PAUSE_MS;
     free (refusal);
 }
 
@@ -162,7 +162,7 @@ static void s_refresh (live_import_t *self)
         command_say ("warning: Redis has lost a replica; if that is the master now, and the "
                      "application has not switched yet, start the "
                      "import again with its address and --replace");
-    self->pass_due = self->pass_due || info->era != self->info.era;
+    self->full_scan_due = self->full_scan_due || info->epoch != self->info.epoch;
     self->info = *info;
     self->refreshed_ms = clock_now_ms ();
 }
@@ -174,18 +174,18 @@ static redis_round_t s_copy_changes (live_import_t *self)
     redis_listener_catch_up (&self->listener);
     key_table_t names = self->listener.names;
     self->listener.names = (key_table_t){0};
-    if (self->pass_due || self->listener.missed || move->last || names.count > 0 ||
+    if (self->full_scan_due || self->listener.missed || move->last || names.count > 0 ||
         clock_now_ms () >= self->refreshed_ms + IDLE_MS)
         s_refresh (self);
-    bool passes = self->pass_due || self->listener.missed;
-    self->pass_due = self->listener.missed = false;
-    bool whole = s_check_links (self) && (passes ? s_pass (self) : s_copy_named (self, &names));
+    bool scans = self->full_scan_due || self->listener.missed;
+    self->full_scan_due = self->listener.missed = false;
+    bool whole = s_check_links (self) && (scans ? s_full_scan (self) : s_copy_named (self, &names));
     key_table_clear (&names);
     if (!whole)
         return REDIS_ROUND_FAILED;
     move->backlog = self->listener.names.count;
-    /* A pass is long, so the cluster is in step only after the changes of that time. */
-    return passes && self->listener.link && !move->last ? REDIS_ROUND_BEHIND : REDIS_ROUND_WHOLE;
+    /* A full scan is long, so the cluster is in step only after the changes of that time. */
+    return scans && self->listener.link && !move->last ? REDIS_ROUND_BEHIND : REDIS_ROUND_WHOLE;
 }
 
 static redis_round_t s_round (void *argument)
@@ -198,14 +198,14 @@ static redis_round_t s_round (void *argument)
         outcome = REDIS_ROUND_FAILED;
     if (outcome == REDIS_ROUND_FAILED) {
         self->connected = false;
-        self->pass_due = true;
+        self->full_scan_due = true;
     }
     return outcome;
 }
 
 command_exit_t live_import_run (redis_move_t *move)
 {
-    live_import_t self = {.move = move, .strays.move = move, .pass_due = true};
+    live_import_t self = {.move = move, .strays.move = move, .full_scan_due = true};
     move->shows_backlog = options_given (&move->options, "--live") > 0;
     if (options_given (&move->options, "--live") && move->reads_replica)
         command_say ("warning: this Redis is a replica, and may lack the last writes at the "

@@ -1,10 +1,11 @@
 /*  live_import.h - `import --redis` with --live or --replace: keeps the cluster equal to a Redis.
  *
- *  A round takes the names of the keys that have changed, and copies those keys whole. A *pass*
- *  scans Redis, and deletes the copies that it has not met. It runs at the start, after a flush,
- *  and after a failure. If Redis names no changes, each round is a pass.
+ *  A round takes the names of the keys that have changed, and copies those keys whole. A
+ *  *full scan* reads all keys of Redis, and deletes the copies that it has not met. It runs at the
+ *  start, after a flush, and after a failure. If Redis names no changes, each round is a full scan.
  *
- *  The listener begins before the pass. So a key that changes after it was read is named again.
+ *  The listener begins before the full scan. So a key that changes after it was read is named
+ *  again.
  */
 #ifndef CARTWHEEL_LIVE_IMPORT_H
 #define CARTWHEEL_LIVE_IMPORT_H

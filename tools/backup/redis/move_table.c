@@ -61,7 +61,7 @@ void move_table_plan (move_table_t *self, redis_key_t *key, bool exact, uint64_t
     key_row_t *row = s_row (self, key);
     key->due = row && !key->changing && !s_is_current (row, key, exact, now_ms);
     if (row)
-        row->pass = self->pass;
+        row->pass = self->full_scan;
     if (row && key->due)
         s_set (self, row, true, UNKNOWN);
 }
@@ -74,18 +74,18 @@ void move_table_note (move_table_t *self, const redis_key_t *key)
     s_set (self, row, key->entries.count > 0,
            redis_key_has_field_expiry (key) ? UNKNOWN : redis_key_digest (key));
     row->time_ms = redis_key_expiry (key);
-    row->pass = self->pass;
+    row->pass = self->full_scan;
 }
 
 /* ---- changes in the target ---- */
 
-/*  Returns the row of a key that the pass has now seen, or NULL. */
+/*  Returns the row of a key that the full scan has now seen, or NULL. */
 static const key_row_t *s_see (move_table_t *self, const redis_key_t *key)
 {
     uint8_t room[LIMIT_KEY_BYTES];
     key_row_t *row = key_table_find (&self->copies, redis_key_stored (key, room));
     if (row)
-        row->pass = self->pass;
+        row->pass = self->full_scan;
     return row;
 }
 
@@ -158,7 +158,7 @@ static void s_set_left (move_table_t *self, key_row_t *row, left_t left)
     self->refused = self->refused - (row->digest == LEFT_REFUSED) + (left == LEFT_REFUSED);
     row->digest = left;
     row->flagged = left != LEFT_NOT;
-    row->pass = self->pass;
+    row->pass = self->full_scan;
 }
 
 bool move_table_leave (move_table_t *self, const redis_key_t *key)
@@ -177,18 +177,18 @@ bool move_table_leave (move_table_t *self, const redis_key_t *key)
     return is_new;
 }
 
-/* ---- passes ---- */
+/* ---- full scans ---- */
 
-void move_table_begin_pass (move_table_t *self)
+void move_table_begin_full_scan (move_table_t *self)
 {
-    self->pass++;
+    self->full_scan++;
 }
 
 size_t move_table_count_unseen (const move_table_t *self)
 {
     size_t position = 0, count = 0;
     for (const key_row_t *row; (row = key_table_next (&self->copies, &position));)
-        count += row->flagged && row->pass != self->pass;
+        count += row->flagged && row->pass != self->full_scan;
     return count;
 }
 
@@ -197,16 +197,16 @@ bool move_table_next_unseen (const move_table_t *self, size_t *position, redis_p
     redis_page_clear (page);
     for (const key_row_t *row;
          page->count < REDIS_PAGE_KEYS && (row = key_table_next (&self->copies, position));)
-        if (row->flagged && row->pass != self->pass)
+        if (row->flagged && row->pass != self->full_scan)
             redis_page_add_stored (page, key_table_key (row));
     return page->count > 0;
 }
 
-void move_table_end_pass (move_table_t *self)
+void move_table_end_full_scan (move_table_t *self)
 {
     size_t position = 0;
     for (key_row_t *row; (row = key_table_next (&self->left, &position));)
-        if (row->pass != self->pass)
+        if (row->pass != self->full_scan)
             s_set_left (self, row, LEFT_NOT);
 }
 

@@ -1,8 +1,8 @@
 /*  move_table.h - what a move between a Redis and the cluster knows of its target; pure.
  *
- *  The table has a hash of each key that was copied, so a second pass writes only what has changed.
- *  Only its keys are ever deleted. It also has the keys that stay behind, so that each is named and
- *  counted once.
+ *  The table has a hash of each key that was copied, so a second full scan writes only what has
+ *  changed. Only its keys are ever deleted. It also has the keys that stay behind, so that each is
+ *  named and counted once.
  */
 #ifndef CARTWHEEL_MOVE_TABLE_H
 #define CARTWHEEL_MOVE_TABLE_H
@@ -14,17 +14,17 @@
 typedef struct {
     key_table_t copies; /* by stored name; `flagged` if the target may have the key */
     key_table_t left;   /* by redis_key_label; `digest` says why the key stays behind */
-    uint32_t pass;
-    size_t count;    /* of the keys that the target may have */
-    size_t unserved; /* the number of keys that stay behind for their type, ... */
-    size_t refused;  /* ... and for another reason */
+    uint32_t full_scan; /* the number of the present one */
+    size_t count;       /* of the keys that the target may have */
+    size_t unserved;    /* the number of keys that stay behind for their type */
+    size_t refused;     /* the number of keys that stay behind for another reason */
 } move_table_t;
 
 /*  Why an export compares a key. */
 typedef enum {
-    MOVE_CAUSE_CHANGE, /* It has changed in the cluster. */
-    MOVE_CAUSE_PASS,   /* The cluster has it. */
-    MOVE_CAUSE_CHECK   /* It may have changed in Redis. */
+    MOVE_CAUSE_CHANGE,    /* It has changed in the cluster. */
+    MOVE_CAUSE_FULL_SCAN, /* The cluster has it. */
+    MOVE_CAUSE_CHECK      /* It may have changed in Redis. */
 } move_cause_t;
 
 /*  What an export knows of its Redis. */
@@ -68,15 +68,15 @@ void move_table_note (move_table_t *self, const redis_key_t *key);
  *  its type or an eviction. */
 bool move_table_leave (move_table_t *self, const redis_key_t *key);
 
-/*  Begins a pass. Each key of the source then has to be planned. */
-void move_table_begin_pass (move_table_t *self);
-/*  Returns the number of keys that the pass has not seen. */
+/*  Begins a full scan. Each key of the source then has to be planned. */
+void move_table_begin_full_scan (move_table_t *self);
+/*  Returns the number of keys that the full scan has not seen. */
 size_t move_table_count_unseen (const move_table_t *self);
-/*  Replaces the page with the next keys that the pass has not seen. The first position is 0.
+/*  Replaces the page with the next keys that the full scan has not seen. The first position is 0.
  *  Returns false if there are none. */
 bool move_table_next_unseen (const move_table_t *self, size_t *position, redis_page_t *page);
-/*  Forgets the keys that stayed behind, and that the pass has not seen. */
-void move_table_end_pass (move_table_t *self);
+/*  Forgets the keys that stayed behind, and that the full scan has not seen. */
+void move_table_end_full_scan (move_table_t *self);
 /*  Frees the rows of deleted keys, if there are many. Positions become invalid. */
 void move_table_trim (move_table_t *self);
 

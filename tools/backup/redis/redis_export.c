@@ -19,7 +19,7 @@ typedef struct {
     redis_page_t page; /* the keys that wait to be written */
     size_t page_bytes;
     bool connected;       /* Redis has not failed since the follower began. */
-    bool passing;         /* No round has been whole since then. */
+    bool in_full_scan;    /* No round has been whole since the follower began. */
     uint64_t reads;       /* the number of keys that the follower has reported */
     uint64_t advanced_ms; /* when a round last made progress */
 } redis_export_t;
@@ -44,7 +44,7 @@ static bool s_write_page (redis_export_t *self)
 {
     self->page_bytes = 0;
     return redis_mirror_write (&self->mirror, &self->page,
-                               self->passing ? MOVE_CAUSE_PASS : MOVE_CAUSE_CHANGE);
+                               self->in_full_scan ? MOVE_CAUSE_FULL_SCAN : MOVE_CAUSE_CHANGE);
 }
 
 /*  A failure of Redis does not stop the follower, so that its round ends with an idle pipeline. */
@@ -69,10 +69,10 @@ static bool s_connect (redis_export_t *self)
     redis_move_t *move = self->move;
     if (!redis_mirror_connect (&self->mirror))
         return false;
-    move_table_begin_pass (&move->table);
+    move_table_begin_full_scan (&move->table);
     tracker_clear (&self->follower.tracker);
     self->follower.pass = 0;
-    self->connected = self->passing = true;
+    self->connected = self->in_full_scan = true;
     self->advanced_ms = clock_now_ms ();
     redis_move_begin_progress (move, "exporting");
     move->progress.total = 0;
@@ -114,9 +114,9 @@ static redis_round_t s_copy_changes (redis_export_t *self)
         return s_judge_behind (self, self->reads + follower->scan.done > before);
     self->advanced_ms = clock_now_ms ();
     redis_move_end_progress (move);
-    if (self->passing && !redis_mirror_write_unseen (&self->mirror, MOVE_CAUSE_PASS))
+    if (self->in_full_scan && !redis_mirror_write_unseen (&self->mirror, MOVE_CAUSE_FULL_SCAN))
         return REDIS_ROUND_FAILED;
-    self->passing = false;
+    self->in_full_scan = false;
     return redis_mirror_check (&self->mirror) ? REDIS_ROUND_WHOLE : REDIS_ROUND_FAILED;
 }
 

@@ -8,7 +8,7 @@
 
 static const struct {
     const char *sign, *refusal;
-    bool passing;
+    bool transient;
 } s_refusals[] = {
     {"\ncluster_enabled:1",
      "is a node of a Redis Cluster; load the RDB file of each master into a single Redis, and "
@@ -44,14 +44,14 @@ redis_info_t redis_info_read (const char *text)
                          .may_evict = !strstr (text, "\nmaxmemory:0\r"),
                          .replicas = s_number (text, "\nconnected_slaves:"),
                          .evicted = s_number (text, "\nevicted_keys:"),
-                         .era = hash_bytes (bytes_view (run, strcspn (run, "\r\n"))) +
-                                s_number (text, "\ncmdstat_flushdb:calls=") +
-                                s_number (text, "\ncmdstat_flushall:calls=") +
-                                s_number (text, "\ncmdstat_swapdb:calls=")};
+                         .epoch = hash_bytes (bytes_view (run, strcspn (run, "\r\n"))) +
+                                  s_number (text, "\ncmdstat_flushdb:calls=") +
+                                  s_number (text, "\ncmdstat_flushall:calls=") +
+                                  s_number (text, "\ncmdstat_swapdb:calls=")};
     for (size_t i = 0; i < sizeof s_refusals / sizeof *s_refusals && !info.refusal; i++)
         if (strstr (text, s_refusals[i].sign)) {
             info.refusal = s_refusals[i].refusal;
-            info.passing = s_refusals[i].passing;
+            info.transient = s_refusals[i].transient;
         }
     return info;
 }

@@ -10,14 +10,14 @@
 
 typedef struct {
     const char *refusal; /* why no move can use the server, as words behind its address; or NULL */
-    bool passing;        /* That may change. */
+    bool transient;      /* The `refusal` may end. */
     bool is_replica;
     bool counts_memory;       /* Such a server has MEMORY USAGE, unless that is forbidden. */
     bool counts_field_expiry; /* Such a server has HPTTL, unless that is forbidden. */
     bool may_evict;           /* It does not say that it has no limit on its memory. */
     uint64_t replicas;
     uint64_t evicted; /* the number of keys since its start */
-    uint64_t era; /* changes with each restart, flush and SWAPDB, if the reply is to `INFO all` */
+    uint64_t epoch; /* changes with each restart, flush and SWAPDB, if the reply is to `INFO all` */
 } redis_info_t;
 
 redis_info_t redis_info_read (const char *text);

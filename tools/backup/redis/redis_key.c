@@ -102,7 +102,7 @@ void redis_key_add_tail (redis_key_t *self)
     bytes_t tail = redis_layout_tail (self->database, self->name);
     uint64_t ends_ms = redis_key_expiry (self);
     if (tail.size > 0 && self->entries.count > 0)
-        redis_key_add (self, bytes_text (REDIS_LAYOUT_TAIL_FIELD), tail)->key_end.expires_ms =
+        redis_key_add (self, bytes_text (REDIS_LAYOUT_TAIL_FIELD), tail)->key_expiry.expires_ms =
             ends_ms;
 }
 
@@ -150,8 +150,8 @@ static void s_take_item (redis_key_t *self, const key_copy_t *copy, const item_t
     bytes_clear (&value);
     const field_values_t *field = s_field (copy->read, item->plain ? item->name : name);
     if (field && field->times.items[0].ends < ends_ms)
-        entry->end.expires_ms = field->times.items[0].ends;
-    entry->key_end.expires_ms = ends_ms < UINT64_MAX ? ends_ms : 0;
+        entry->expiry.expires_ms = field->times.items[0].ends;
+    entry->key_expiry.expires_ms = ends_ms < UINT64_MAX ? ends_ms : 0;
 }
 
 void redis_key_take_state (redis_key_t *self, const whole_key_t *read)
@@ -177,7 +177,7 @@ void redis_key_take_state (redis_key_t *self, const whole_key_t *read)
     for (size_t i = 0; i < copy.count && !self->refusal; i++)
         s_take_item (self, &copy, &copy.items[i], ends_ms);
     redis_key_add_tail (self);
-    self->state = read->digest;
+    self->state_digest = read->digest;
     key_copy_clear (&copy);
     codec_clear (&get_reply_schema, &shown);
 }
@@ -186,13 +186,13 @@ void redis_key_take_state (redis_key_t *self, const whole_key_t *read)
 
 uint64_t redis_key_expiry (const redis_key_t *self)
 {
-    return self->entries.count > 0 ? self->entries.items[0].key_end.expires_ms : 0;
+    return self->entries.count > 0 ? self->entries.items[0].key_expiry.expires_ms : 0;
 }
 
 bool redis_key_has_field_expiry (const redis_key_t *self)
 {
     for (size_t i = 0; i < self->entries.count; i++)
-        if (self->entries.items[i].end.expires_ms > 0)
+        if (self->entries.items[i].expiry.expires_ms > 0)
             return true;
     return false;
 }
@@ -204,7 +204,7 @@ uint64_t redis_key_digest (const redis_key_t *self)
     for (size_t i = 0; i < self->entries.count; i++) {
         const entry_t *entry = &self->entries.items[i];
         const uint64_t words[] = {hash_bytes (entry->field), hash_bytes (entry->value),
-                                  entry->end.expires_ms > 0};
+                                  entry->expiry.expires_ms > 0};
         sum += hash_bytes (bytes_view (words, sizeof words));
     }
     return sum;
@@ -218,7 +218,7 @@ bool redis_key_same_time (uint64_t one_ms, uint64_t other_ms, uint64_t slack_ms,
 
 static uint64_t s_until_ms (const entry_t *entry)
 {
-    uint64_t own_ms = entry->end.expires_ms, key_ms = entry->key_end.expires_ms;
+    uint64_t own_ms = entry->expiry.expires_ms, key_ms = entry->key_expiry.expires_ms;
     return own_ms > 0 && (key_ms == 0 || own_ms < key_ms) ? own_ms : key_ms;
 }
 
@@ -227,7 +227,7 @@ static int s_by_field (const void *one, const void *other)
     return bytes_compare (((const entry_t *) one)->field, ((const entry_t *) other)->field);
 }
 
-void redis_key_remove_twins (redis_key_t *self)
+void redis_key_remove_duplicates (redis_key_t *self)
 {
     entry_t *items = self->entries.items;
     entries_t unique = {0};
@@ -255,7 +255,7 @@ const char *redis_key_compare (redis_key_t *redis, redis_key_t *cluster, uint64_
         const entry_t *one = &redis->entries.items[i], *other = &cluster->entries.items[i];
         if (!bytes_equal (one->field, other->field) || !bytes_equal (one->value, other->value))
             return values;
-        uint64_t slack_ms = REDIS_KEY_SLACK_MS + (one->end.expires_ms > 0 ? ROUNDING_MS : 0);
+        uint64_t slack_ms = REDIS_KEY_SLACK_MS + (one->expiry.expires_ms > 0 ? ROUNDING_MS : 0);
         timely =
             timely && redis_key_same_time (s_until_ms (one), s_until_ms (other), slack_ms, now_ms);
     }

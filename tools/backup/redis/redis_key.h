@@ -30,18 +30,19 @@ extern const char *const redis_kind_names[];
 /*  A key has `entries` or a `refusal`. With neither, it does not exist. It owns what it has. */
 typedef struct {
     unsigned database;
-    bytes_t name;      /* in Redis */
-    entries_t entries; /* under the names of tools/common/redis_layout.h, each with the key's end */
-    char *refusal;     /* why it cannot move */
-    bool unserved;     /* The refusal is for its type, which the gateway does not have. */
-    bool changing;     /* The refusal is for a change of its type while it was read. */
-    bool due;          /* It is to be written; without entries, it is to be deleted. */
-    bool evicted; /* The refusal is for its eviction from Redis, so it is counted but not named. */
-    bool known;   /* The cluster has the key, or its tombstone. */
-    redis_kind_t kind; /* if it is from Redis */
-    uint64_t bytes;    /* that it takes there, roughly; 0: unknown */
-    uint64_t parts;    /* the number of its fields or members there */
-    uint64_t state;    /* the digest of its versions, if it is from the cluster */
+    bytes_t name; /* in Redis */
+    /* under the names of tools/common/redis_layout.h, each with the key's expiry time */
+    entries_t entries;
+    char *refusal; /* why it cannot move */
+    bool unserved; /* The refusal is for its type, which the gateway does not have. */
+    bool changing; /* The refusal is for a change of its type while it was read. */
+    bool due;      /* It is to be written; without entries, it is to be deleted. */
+    bool evicted;  /* The refusal is for its eviction from Redis, so it is counted but not named. */
+    bool known;    /* The cluster has the key, or its tombstone. */
+    redis_kind_t kind;                    /* if it is from Redis */
+    uint64_t bytes;                       /* that it takes in Redis, roughly; 0: unknown */
+    uint64_t parts;                       /* the number of its fields or members in Redis */
+    uint64_t state_digest;                /* of its versions, if it is from the cluster */
     const struct redis_source_type *type; /* if Redis has it, and it can move */
 } redis_key_t;
 
@@ -52,9 +53,11 @@ typedef struct {
 
 /*  Appends a key with a copy of the name. The pointer is valid until the next call. */
 redis_key_t *redis_page_add (redis_page_t *self, unsigned database, bytes_t name);
-/*  Likewise for the name of a key in the cluster. Returns NULL if Redis has no such name. */
+/*  Works like redis_page_add, for the name of a key in the cluster. Returns NULL if Redis has no
+ *  such name. */
 redis_key_t *redis_page_add_stored (redis_page_t *self, bytes_t stored);
-/*  Likewise for a label. It appends nothing if the label has only a hash. */
+/*  Works like redis_page_add, for a redis_key_label. It appends nothing if the label has only a
+ *  hash. */
 void redis_page_add_label (redis_page_t *self, bytes_t label);
 /*  Orders the keys by database, so that Redis has to change it seldom. */
 void redis_page_sort (redis_page_t *self);
@@ -72,7 +75,7 @@ entry_t *redis_key_add (redis_key_t *self, bytes_t field, bytes_t value);
 /*  Appends the entry that keeps the tail of a long name, if the key has other entries. */
 void redis_key_add_tail (redis_key_t *self);
 /*  Sorts the entries, and keeps one of each field. */
-void redis_key_remove_twins (redis_key_t *self);
+void redis_key_remove_duplicates (redis_key_t *self);
 /*  Gives an empty key what the gateway shows of this state, or a refusal. Completes a long name. */
 void redis_key_take_state (redis_key_t *self, const whole_key_t *read);
 

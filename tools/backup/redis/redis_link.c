@@ -34,7 +34,7 @@ struct redis_link {
     unsigned database;
     const char *trouble; /* why the last transfer has failed */
     char *error;
-    bool passing;
+    bool transient;
 };
 
 /* ---- the URL ---- */
@@ -71,14 +71,14 @@ const char *redis_link_parse (const char *url, redis_link_options_t *options)
 
 /* ---- failures ---- */
 
-void redis_link_fail (redis_link_t *self, bool passing, char *error)
+void redis_link_fail (redis_link_t *self, bool transient, char *error)
 {
     if (self->error) {
         free (error);
         return;
     }
     self->error = error;
-    self->passing = passing;
+    self->transient = transient;
 }
 
 bytes_t redis_link_bytes (const redisReply *reply)
@@ -96,14 +96,14 @@ void redis_link_reject (redis_link_t *self, const char *command, const redisRepl
 {
     static const char *const codes[] = {"BUSY", "LOADING",  "MASTERDOWN", "MISCONF",
                                         "OOM",  "READONLY", "NOREPLICAS", "ERR max number"};
-    bool passing = false;
+    bool transient = false;
     for (size_t i = 0; i < sizeof codes / sizeof *codes; i++)
-        passing = passing || redis_link_is_error (reply, codes[i]);
+        transient = transient || redis_link_is_error (reply, codes[i]);
     char *text = print_text (redis_link_bytes (reply), false);
     if (redis_link_is_error (reply, "NOAUTH"))
         redis_link_fail (self, false, memory_string ("needs a password; give --password FILE"));
     else if (reply->type == REDIS_REPLY_ERROR)
-        redis_link_fail (self, passing, print_format ("refuses %s: %.300s", command, text));
+        redis_link_fail (self, transient, print_format ("refuses %s: %.300s", command, text));
     else
         redis_link_fail (self, false, print_format ("gives an unexpected reply to %s", command));
     free (text);
@@ -116,7 +116,7 @@ const char *redis_link_error (const redis_link_t *self)
 
 bool redis_link_may_recover (const redis_link_t *self)
 {
-    return self->passing;
+    return self->transient;
 }
 
 /* ---- bytes ---- */

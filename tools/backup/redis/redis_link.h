@@ -50,13 +50,13 @@ const redisReply *redis_link_poll (redis_link_t *self, const char *command);
 /*  Changes the database if necessary. No reply may be outstanding. */
 void redis_link_select (redis_link_t *self, unsigned database);
 
-/*  Fails with this text, which the link frees. `passing`: a later connection may succeed. */
-void redis_link_fail (redis_link_t *self, bool passing, char *error);
+/*  Fails with this text, which the link frees. `transient`: a later connection may succeed. */
+void redis_link_fail (redis_link_t *self, bool transient, char *error);
 /*  Fails because this reply is an error, or is not what the command should give. */
 void redis_link_reject (redis_link_t *self, const char *command, const redisReply *reply);
 /*  The first failure, as words that follow "Redis at ADDRESS"; or NULL. */
 const char *redis_link_error (const redis_link_t *self);
-/*  Whether that failure may pass, as a lost connection or a busy server does. */
+/*  Whether the link's failure may pass, as a lost connection or a busy server does. */
 bool redis_link_may_recover (const redis_link_t *self);
 
 /*  The text of a reply, as a view. It is empty for a number or an array. */

@@ -58,7 +58,7 @@ static void s_delete (run_t *run, job_t *job)
     s_send (run, job, "delete", &request);
 }
 
-/*  False if all of the key is written. Each write has the end, which may pass between two. */
+/*  False if all of the key is written. Each write has the expiry, which may pass between two. */
 static bool s_write (run_t *run, job_t *job)
 {
     const import_limits_t *limits = &run->loader->limits;

@@ -1,8 +1,8 @@
 /*  redis_loader.h - reads and replaces a page of Redis's keys in the cluster.
  *
- *  Each key is read, and then replaced as a whole, with its end. So a second write leaves the same
- *  data, also if a hash has lost fields or a key has another type by then. The loader of text files
- *  differs in that: it keeps the fields that its input does not name.
+ *  Each key is read, and then replaced as a whole, with its expiry time. So a second write leaves
+ *  the same data, also if a hash has lost fields or a key has another type by then. The loader of
+ *  text files differs in that: it keeps the fields that its input does not name.
  *
  *  No request is in flight between two pages, so none times out while Redis is slow.
  */

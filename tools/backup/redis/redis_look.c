@@ -33,7 +33,7 @@ static void s_print_proposal (const key_census_t *census, const key_row_t *row, 
     }
     bool exact = key_census_is_exact (row);
     uint64_t covered = exact ? proposal->equal : proposal->covered;
-    uint64_t others = exact ? proposal->twins : proposal->others;
+    uint64_t others = exact ? proposal->equal_unnamed : proposal->covered_unnamed;
     if (proposal->kind == KEY_PROPOSAL_SHARED)
         others = covered > proposal->staying ? covered - proposal->staying : 0;
     if (!key_census_is_chosen (census, row) || covered == 0)

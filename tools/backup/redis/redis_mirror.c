@@ -178,7 +178,7 @@ static bool s_refuse_doubtful (redis_mirror_t *self, key_census_t *census)
     redis_move_t *move = self->move;
     redis_page_t page = {0};
     size_t position = 0, count = 0;
-    move_table_begin_pass (&move->table);
+    move_table_begin_full_scan (&move->table);
     while (move_table_next_unseen (&move->table, &position, &page) &&
            s_read_cluster (self, &page) && redis_mirror_look (self))
         for (size_t i = 0; i < page.count; i++) {
@@ -228,9 +228,9 @@ bool redis_mirror_look (redis_mirror_t *self)
     if (!redis_move_refresh (self->move))
         return false;
     const redis_info_t *info = redis_source_info (self->move->source);
-    if (self->info.era != 0 && info->era != self->info.era)
+    if (self->info.epoch != 0 && info->epoch != self->info.epoch)
         self->scan_due = self->rules.emptied = true;
-    bool evicts = self->info.era != 0 && info->evicted > 0 && info->evicted != self->info.evicted;
+    bool evicts = self->info.epoch != 0 && info->evicted > 0 && info->evicted != self->info.evicted;
     if (evicts && !self->rules.evicting) {
         progress_bar_break (&self->move->progress);
         command_say ("warning: Redis evicts keys, and those of the export then count as refused; "
@@ -300,7 +300,7 @@ static bool s_scan_again (redis_mirror_t *self)
 {
     redis_move_t *move = self->move;
     redis_page_t page = {0};
-    move_table_begin_pass (&move->table);
+    move_table_begin_full_scan (&move->table);
     while (redis_source_next (move->source, &page) && s_inspect (self, &page))
         ;
     redis_page_clear (&page);
@@ -311,7 +311,7 @@ static bool s_scan_again (redis_mirror_t *self)
     if (!s_check_links (self) || !s_write_suspects (self) ||
         !redis_mirror_write_unseen (self, MOVE_CAUSE_CHECK))
         return false;
-    move_table_end_pass (&move->table);
+    move_table_end_full_scan (&move->table);
     self->scan_due = self->rules.emptied = false;
     return true;
 }
@@ -322,7 +322,7 @@ static bool s_confirm (redis_mirror_t *self, bool wrote)
     redis_info_t before = self->info;
     if (!redis_mirror_look (self))
         return false;
-    if (before.era == self->info.era &&
+    if (before.epoch == self->info.epoch &&
         (before.evicted == self->info.evicted || (self->listener.link && !wrote)))
         return true;
     return redis_move_fail (self->move, false,

@@ -37,9 +37,9 @@ bool redis_mirror_is_connected (const redis_mirror_t *self);
 bool redis_mirror_look (redis_mirror_t *self);
 /*  Brings these keys of the cluster to Redis, and clears the page. */
 bool redis_mirror_write (redis_mirror_t *self, redis_page_t *page, move_cause_t cause);
-/*  Does so for each key of the table that the pass has not seen. */
+/*  Works like redis_mirror_write, for each key of the table that the full scan has not seen. */
 bool redis_mirror_write_unseen (redis_mirror_t *self, move_cause_t cause);
-/*  Mends or names each key that has changed in Redis until now. It may begin a pass. */
+/*  Mends or names each key that has changed in Redis until now. It may begin a full scan. */
 bool redis_mirror_check (redis_mirror_t *self);
 
 #endif

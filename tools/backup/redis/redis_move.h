@@ -52,7 +52,7 @@ typedef struct {
     bool last;          /* The present round began after the signal, or the move is not live. */
     char *why;
     bool fatal;
-    command_exit_t status; /* with which that failure would end the command */
+    command_exit_t status; /* with which the failure in `why` would end the command */
     int signals;           /* a descriptor, or -1 */
     uint64_t signalled_ms;
 } redis_move_t;

@@ -209,7 +209,7 @@ static void s_read_pieces (redis_source_t *self, redis_key_t *key)
             return;
         s_take_parts (self, key, parts, &bytes);
         if (cursor == 0 || key->entries.count > LIMIT_FIELDS_COUNT)
-            redis_key_remove_twins (key);
+            redis_key_remove_duplicates (key);
         if (key->type)
             s_check_count (key, key->entries.count);
     } while (cursor != 0 && key->type);
@@ -295,7 +295,7 @@ static void s_read_contents (redis_source_t *self, redis_key_t *keys, size_t cou
 
 /* ---- the expiry of keys ---- */
 
-/*  The end is counted from now, so the clock of Redis does not matter. */
+/*  The expiry is counted from now, so the clock of Redis does not matter. */
 static void s_take_expiry (redis_source_t *self, redis_key_t *key)
 {
     const redisReply *reply = redis_link_receive (self->link, "PTTL", REDIS_REPLY_INTEGER);
@@ -304,7 +304,7 @@ static void s_take_expiry (redis_source_t *self, redis_key_t *key)
         s_drop (key, NULL);
     uint64_t ends_ms = left_ms > 0 ? cluster_time_ms (self->options->time) + (uint64_t) left_ms : 0;
     for (size_t i = 0; i < key->entries.count; i++)
-        key->entries.items[i].key_end.expires_ms = ends_ms;
+        key->entries.items[i].key_expiry.expires_ms = ends_ms;
 }
 
 /*  A reply that has waited makes its key expire late by as much, so a slow try is repeated. */
@@ -354,7 +354,7 @@ static void s_set_field_expiry (redis_source_t *self, redis_key_t *key, const re
         if (reply->element[i]->type != REDIS_REPLY_INTEGER)
             redis_link_reject (self->link, "HPTTL", reply);
         if (left_ms > 0)
-            entry->end.expires_ms = cluster_time_ms (time) + (uint64_t) left_ms;
+            entry->expiry.expires_ms = cluster_time_ms (time) + (uint64_t) left_ms;
         if (left_ms > 0 || left_ms == -1)
             entries_add (&live, entry);
         max_ms = left_ms > max_ms ? left_ms : max_ms;
@@ -497,7 +497,7 @@ static void s_read_info (redis_source_t *self, const char *command)
         return;
     self->info = redis_info_read (reply->str);
     if (self->info.refusal)
-        redis_link_fail (self->link, self->info.passing, memory_string (self->info.refusal));
+        redis_link_fail (self->link, self->info.transient, memory_string (self->info.refusal));
     s_take_keyspace (self, reply->str);
 }
 

@@ -43,7 +43,7 @@ uint64_t redis_source_total (const redis_source_t *self);
 /*  Replaces the page with the next one of the scan, which may be empty. Returns false at the end
  *  or after a failure. A key may come twice if Redis shrinks meanwhile. */
 bool redis_source_next (redis_source_t *self, redis_page_t *page);
-/*  The same, but the keys have only their names. */
+/*  Works like redis_source_next, but the keys have only their names. */
 bool redis_source_next_names (redis_source_t *self, redis_page_t *page);
 /*  Reads the keys that the page names. Returns false after a failure. */
 bool redis_source_read (redis_source_t *self, redis_page_t *page);

@@ -57,11 +57,11 @@ static size_t s_send_field_expiry (redis_target_t *self, const redis_key_t *key,
                                    const entry_t *entry)
 {
     bytes_t name;
-    if (entry->end.expires_ms == 0)
+    if (entry->expiry.expires_ms == 0)
         return 0;
     redis_layout_read_field (entry->field, &name);
     redis_link_begin (self->link, "HPEXPIRE", key->name, 4);
-    s_add_time_left (self, entry->end.expires_ms);
+    s_add_time_left (self, entry->expiry.expires_ms);
     redis_link_add (self->link, bytes_text ("FIELDS"));
     redis_link_add_number (self->link, 1);
     redis_link_add (self->link, name);
@@ -148,11 +148,11 @@ static void s_prolong (redis_target_t *self, redis_key_t *key)
 {
     for (size_t i = 0; i < key->entries.count; i++) {
         entry_t *entry = &key->entries.items[i];
-        if (entry->end.expires_ms == 0 ||
+        if (entry->expiry.expires_ms == 0 ||
             (self->expires_fields &&
              redis_layout_read_field (entry->field, &(bytes_t){0}) == REDIS_LAYOUT_HASH))
             continue;
-        entry->end.expires_ms = 0;
+        entry->expiry.expires_ms = 0;
         self->prolonged = true;
     }
 }

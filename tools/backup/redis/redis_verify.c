@@ -110,7 +110,7 @@ static bool s_suspect_listed (redis_verify_t *self)
 {
     redis_move_t *move = self->move;
     size_t position = 0;
-    move_table_begin_pass (&move->table);
+    move_table_begin_full_scan (&move->table);
     while (move_table_next_unseen (&move->table, &position, &self->cluster)) {
         redis_loader_read (&move->loader, &self->cluster);
         if (!redis_move_check_loader (move))
@@ -128,7 +128,7 @@ static void s_judge (redis_verify_t *self, size_t i, key_row_t *row)
 {
     const redis_key_t *key = &self->redis.keys[i];
     const char *difference = s_difference (self, i);
-    uint64_t digest = redis_key_digest (key) ^ self->cluster.keys[i].state;
+    uint64_t digest = redis_key_digest (key) ^ self->cluster.keys[i].state_digest;
     bool steady = row->digest == digest &&
                   redis_key_same_time (row->time_ms, redis_key_expiry (key), REDIS_KEY_SLACK_MS / 2,
                                        cluster_time_ms (self->move->redis.time));

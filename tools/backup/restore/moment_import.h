@@ -11,7 +11,7 @@
 
 /*  Returns true if the command line has --at or --verify. */
 bool moment_import_is_asked (const options_t *options);
-/*  Returns a usage error of those options, or NULL. */
+/*  Returns a usage error of --at, --verify and their options, or NULL. */
 const char *moment_import_check (const options_t *options);
 /*  Runs the import or the check. With --json, it also prints the command's JSON document. */
 command_exit_t moment_import_run (const options_t *options, cw_client_t *client);

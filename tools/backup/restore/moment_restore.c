@@ -244,7 +244,8 @@ command_exit_t moment_restore_compare (moment_import_t *self, cw_client_t *clien
 command_exit_t moment_restore_run (moment_import_t *self, cw_client_t *client)
 {
     bool dry = options_given (self->options, "--dry-run");
-    self->rollback.spares = self->folder.salvages; /* A lost record may have renewed a key. */
+    self->rollback.never_deletes =
+        self->folder.salvages; /* A lost record may have renewed a key. */
     s_warn_of_other_cluster (self);
     if (s_is_unsaved (self) && self->listed + self->rollback.counts.present > 0) {
         command_say ("the cluster has selected keys, so nothing was changed; add --merge to bring "

@@ -26,8 +26,8 @@ typedef struct {
     bool lists;             /* The cluster is listed, because it may have keys that `keys` lacks. */
     uint64_t listed;        /* keys */
     uint64_t newest_hlc;    /* of the selected keys in the moment */
-    rollback_t rollback;    /* With --output it stays zeroed, ... */
-    moment_export_t export; /* ... and this is used instead. */
+    rollback_t rollback;    /* With --output, it stays zeroed. */
+    moment_export_t export; /* With --output, it is used instead of `rollback`. */
     json_t *report;
 } moment_import_t;
 

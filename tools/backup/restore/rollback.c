@@ -234,7 +234,7 @@ static command_exit_t s_plan (rollback_t *self, rollback_key_t *item, const whol
     item->outcome = before == 0  ? &counts->created
                     : after == 0 ? &counts->deleted
                                  : &counts->replaced;
-    if (after == 0 && (self->merges || self->spares))
+    if (after == 0 && (self->merges || self->never_deletes))
         return COMMAND_DONE;
     command_exit_t result = COMMAND_DONE;
     if (self->merges ? before != after : self->surveyed_ms > 0)

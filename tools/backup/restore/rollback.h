@@ -41,7 +41,7 @@ typedef struct {
     uint32_t partitions;
     /* The caller may set these seven fields before rollback_begin. */
     bool merges, revives; /* Keys only gain what they lack, as in import_plan.h. */
-    bool spares;          /* No key is deleted, even if its state to restore has expired. */
+    bool never_deletes;   /* No key is deleted, even if its state to restore has expired. */
     bool was_empty;       /* A listing before the survey has found none of the keys. */
     uint64_t began_ms;    /* After a survey, writes from this time of the cluster on stay. */
     rollback_tell_fn *tell;
@@ -50,7 +50,7 @@ typedef struct {
     rollback_run_t run;
     state_spool_t survey;
     uint64_t surveyed_ms;  /* when the survey ended; 0: there was none */
-    uint64_t surveyed_hlc; /* the newest that it has read */
+    uint64_t surveyed_hlc; /* the newest that the survey has read */
     backup_writer_t undo;  /* It has the id of the cluster. Without a path, nothing is removed. */
     struct rollback_key *batch;
     size_t count, bytes; /* of the batch */

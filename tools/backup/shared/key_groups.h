@@ -15,12 +15,12 @@ typedef struct {
     unsigned database;
     bytes_t prefix; /* owned */
     uint64_t keys, bytes;
-    uint64_t lasting_bytes; /* Of those bytes, so many never expire. */
-    /* The others are for key_census.h. */
+    uint64_t lasting_bytes; /* the part of `bytes` that never expires */
+    /* The fields below are for key_census.h. */
     unsigned kinds;   /* a bit for each redis_kind_t */
-    uint64_t staying; /* the number of keys that must stay, ... */
-    uint64_t named;   /* ... and of those with a proposal */
-    bytes_t shared;   /* what their names begin with; owned */
+    uint64_t staying; /* the number of keys that must stay */
+    uint64_t named;   /* the number of `staying` keys that have a proposal */
+    bytes_t shared;   /* what the names of the `staying` keys begin with; owned */
 } key_group_t;
 
 void key_groups_clear (key_table_t *groups);

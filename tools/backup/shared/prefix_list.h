@@ -14,7 +14,8 @@
 
 /*  Returns a usage error of --exclude or --exclude-in, or NULL. */
 const char *prefix_list_check (const options_t *options);
-/*  Returns the prefixes of those options after that check. The caller owns them. */
+/*  Returns the prefixes of --exclude and --exclude-in, after prefix_list_check. The caller owns
+ *  them. */
 bytes_t prefix_list_read (const options_t *options);
 /*  Returns true if bytes from a file are such a list. */
 bool prefix_list_is_valid (bytes_t list);

@@ -200,19 +200,20 @@ static uint64_t s_find_header (csv_reader_t *self)
     uint64_t first = 1, found = 0;
     size_t line_at = 0;
     bool quoted = false, more = true;
-    while (!found && more && !row.overflowed && self->lines->number <= HEADER_LINES) {
+    while (!found && more && !row.overflowed && self->lines->line_number <= HEADER_LINES) {
         bytes_t piece = bytes_text ("");
         more = line_reader_next (self->lines, &piece);
-        first = row.size == 0 ? self->lines->number : first;
+        first = row.size == 0 ? self->lines->line_number : first;
         buffer_append (&row, piece.data, piece.size);
         for (size_t i = 0; i < piece.size; i++)
             quoted ^= piece.data[i] == '"';
-        if ((more && !self->lines->ended) || row.overflowed || self->lines->number > HEADER_LINES)
+        if ((more && !self->lines->line_ended) || row.overflowed ||
+            self->lines->line_number > HEADER_LINES)
             continue;
         if (line_at > 0 && !quoted && s_is_header (self, buffer_view (&row)))
             found = first;
         else if (s_is_header (self, bytes_view (row.data + line_at, row.size - line_at)))
-            found = self->lines->number;
+            found = self->lines->line_number;
         line_at = row.size = quoted ? row.size : 0;
     }
     self->header_too_long = row.overflowed;
@@ -417,7 +418,7 @@ static const char *s_read_row (csv_reader_t *self, bytes_t piece, bool *too_long
     bool valid = true;
     do {
         valid = valid && s_parse (self, piece);
-        self->complete = self->complete || (!valid && self->lines->ended);
+        self->complete = self->complete || (!valid && self->lines->line_ended);
         size += piece.size;
         buffer_append (&self->text, piece.data, piece.size);
         if (self->skipping)
@@ -448,7 +449,7 @@ static bool s_repeats_header (const csv_reader_t *self)
  *  join all rows between them into one cell. Returns an error if the row looks so, or NULL. */
 static const char *s_check_quotes (csv_reader_t *self, uint64_t line)
 {
-    uint64_t breaks = self->lines->number - line, delimiters = 0;
+    uint64_t breaks = self->lines->line_number - line, delimiters = 0;
     if (breaks == 0 || !strchr ("\t|", self->delimiter))
         return NULL;
     for (size_t i = 0; i < json_array_size (self->cells); i++) {
@@ -472,7 +473,7 @@ bool csv_reader_next (csv_reader_t *self, text_record_t *row)
         s_read_row (self, piece, &(bool){false});
     self->skipping = false;
     while (line_reader_next (self->lines, &piece)) {
-        *row = (text_record_t){.line = self->lines->number};
+        *row = (text_record_t){.line = self->lines->line_number};
         s_begin_row (self);
         buffer_trim (&self->object);
         buffer_trim (&self->text);

@@ -85,7 +85,7 @@ bool entry_layout_is_expiry (const entry_layout_t *layout, bytes_t name)
 
 const char *entry_layout_expiry_option (const entry_layout_t *layout)
 {
-    return layout->relative ? "--ttl-from" : "--expires-from";
+    return layout->expiry_is_ttl ? "--ttl-from" : "--expires-from";
 }
 
 char *entry_layout_advise (const entry_layout_t *layout, bytes_t name)
@@ -93,7 +93,7 @@ char *entry_layout_advise (const entry_layout_t *layout, bytes_t name)
     if (!entry_layout_is_own (layout) || entry_layout_is_expiry (layout, name))
         return NULL;
     for (size_t i = EXPIRES; i < MEMBERS; i++) {
-        const entry_layout_t advised = {.relative = i == TTL || i == KEY_TTL};
+        const entry_layout_t advised = {.expiry_is_ttl = i == TTL || i == KEY_TTL};
         if (s_is_named (name, s_members[i].name))
             return print_format (
                 "\"%.*s\" sets no expiry time; to let keys expire by it, use %s %s%s",
@@ -103,21 +103,21 @@ char *entry_layout_advise (const entry_layout_t *layout, bytes_t name)
     return NULL;
 }
 
-static bool s_has_passed (entry_end_t end, uint64_t now_ms)
+static bool s_has_passed (entry_expiry_t expiry, uint64_t now_ms)
 {
-    return end.expires_ms > 0 && end.expires_ms <= now_ms;
+    return expiry.expires_ms > 0 && expiry.expires_ms <= now_ms;
 }
 
 bool entry_has_expired (const entry_t *self, uint64_t now_ms)
 {
-    return s_has_passed (self->end, now_ms) || s_has_passed (self->key_end, now_ms);
+    return s_has_passed (self->expiry, now_ms) || s_has_passed (self->key_expiry, now_ms);
 }
 
 uint32_t entry_ttl_s (const entry_t *self, uint64_t now_ms)
 {
-    if (self->end.expires_ms == 0)
-        return self->end.ttl_s;
-    uint64_t end_ms = self->end.expires_ms;
+    if (self->expiry.expires_ms == 0)
+        return self->expiry.ttl_s;
+    uint64_t end_ms = self->expiry.expires_ms;
     uint64_t ttl_s = end_ms > now_ms ? (end_ms - now_ms + 999) / 1000 : 1;
     return ttl_s < LIMIT_TTL_S ? (uint32_t) ttl_s : LIMIT_TTL_S;
 }
@@ -374,21 +374,21 @@ static bool s_read_time (bytes_t json, uint64_t *time_ms)
     return valid;
 }
 
-static char *s_read_end (bytes_t json, const char *name, bool relative, uint64_t now_ms,
-                         entry_end_t *end)
+static char *s_read_expiry_value (bytes_t json, const char *name, bool relative, uint64_t now_ms,
+                                  entry_expiry_t *expiry)
 {
     int64_t seconds;
-    *end = (entry_end_t){0};
+    *expiry = (entry_expiry_t){0};
     if (relative) {
         if (!s_read_integer (json, -1, LIMIT_TTL_S, &seconds))
             return s_wrong (name, json, "whole seconds, at most ten years");
-        end->ttl_s = seconds > 0 ? (uint32_t) seconds : 0;
+        expiry->ttl_s = seconds > 0 ? (uint32_t) seconds : 0;
         return NULL;
     }
-    if (!s_read_time (json, &end->expires_ms))
+    if (!s_read_time (json, &expiry->expires_ms))
         return s_wrong (name, json,
                         "a time with its zone (2030-01-31T12:00:00Z) or seconds since 1970");
-    if (end->expires_ms / 1000 > now_ms / 1000 + LIMIT_TTL_S)
+    if (expiry->expires_ms / 1000 > now_ms / 1000 + LIMIT_TTL_S)
         return s_wrong (name, json, "within ten years");
     return NULL;
 }
@@ -399,15 +399,16 @@ static char *s_read_expiry (const members_t *members, bool of_key, entry_t *entr
     member_t relative = of_key ? KEY_TTL : TTL, absolute = of_key ? KEY_EXPIRES : EXPIRES;
     const char *ttl_name = s_members[relative].name, *name = s_members[absolute].name;
     bytes_t ttl = members->of[relative], expires = members->of[absolute];
-    entry_end_t *end = of_key ? &entry->key_end : &entry->end;
+    entry_expiry_t *expiry = of_key ? &entry->key_expiry : &entry->expiry;
     if (ttl.size > 0 && expires.size > 0)
         return s_both (ttl_name, name);
     if (ttl.size > 0)
-        return s_read_end (ttl, ttl_name, true, entry->read_ms, end);
-    return expires.size > 0 ? s_read_end (expires, name, false, entry->read_ms, end) : NULL;
+        return s_read_expiry_value (ttl, ttl_name, true, entry->read_ms, expiry);
+    return expires.size > 0 ? s_read_expiry_value (expires, name, false, entry->read_ms, expiry)
+                            : NULL;
 }
 
-/*  Reads the member that the layout names as the key's end. "NA" is R's missing value. */
+/*  Reads the member that the layout names as the key's expiry. "NA" is R's missing value. */
 static char *s_read_chosen_expiry (bytes_t object, const entry_layout_t *layout, entry_t *entry)
 {
     bytes_t json = {0};
@@ -421,10 +422,11 @@ static char *s_read_chosen_expiry (bytes_t object, const entry_layout_t *layout,
     if (json.size == 0 || json_text_is (json, 'n') || json_text_equals (json, "") ||
         json_text_equals (json, "NA"))
         return NULL;
-    entry_end_t *end = &entry->key_end;
-    if (end->ttl_s || end->expires_ms)
-        return s_both (s_members[end->ttl_s ? KEY_TTL : KEY_EXPIRES].name, layout->expiry);
-    return s_read_end (json, layout->expiry, layout->relative, entry->read_ms, end);
+    entry_expiry_t *expiry = &entry->key_expiry;
+    if (expiry->ttl_s || expiry->expires_ms)
+        return s_both (s_members[expiry->ttl_s ? KEY_TTL : KEY_EXPIRES].name, layout->expiry);
+    return s_read_expiry_value (json, layout->expiry, layout->expiry_is_ttl, entry->read_ms,
+                                expiry);
 }
 
 /* ---- objects ---- */
@@ -486,13 +488,13 @@ static char *s_add_content (entries_t *self, const members_t *members, entry_t e
         error = s_add_sibling (self, at.value, entry);
     if (error || count.size == 0)
         return error;
-    if (!valued && !nested && (entry.end.ttl_s || entry.end.expires_ms))
+    if (!valued && !nested && (entry.expiry.ttl_s || entry.expiry.expires_ms))
         return memory_string ("a count expires only with its key; use key_ttl or key_expires");
     if (!s_read_integer (count, -INT64_MAX, INT64_MAX, &entry.count))
         return s_wrong ("count", count,
                         "a whole number between -2^63 and 2^63, without separators");
     entry.is_count = true;
-    entry.end = (entry_end_t){0};
+    entry.expiry = (entry_expiry_t){0};
     return s_add (self, &entry);
 }
 
@@ -586,7 +588,7 @@ static char *s_add_line (entries_t *self, bytes_t object, const entry_layout_t *
     if (!error)
         error = s_add_object (self, &members, LEVEL_KEY, entry);
     if (s_is_exported (&members))
-        entry->end = (entry_end_t){0};
+        entry->expiry = (entry_expiry_t){0};
     return error ? error : s_add_fields (self, members.of[FIELDS], entry);
 }
 

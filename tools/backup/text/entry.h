@@ -14,7 +14,7 @@
 typedef struct {
     uint64_t expires_ms; /* since 1970 */
     uint32_t ttl_s;      /* from the moment of the write */
-} entry_end_t;
+} entry_expiry_t;
 
 /*  Whether an entry is written with others (entry_batch.h), and how far that is. */
 typedef enum { ENTRY_SINGLE, ENTRY_DUE, ENTRY_SENT, ENTRY_WRITTEN } entry_batch_t;
@@ -25,18 +25,18 @@ typedef struct {
     bytes_t value;
     bool is_count;
     int64_t count;
-    entry_end_t end; /* of the value */
-    entry_end_t key_end;
+    entry_expiry_t expiry; /* of the value */
+    entry_expiry_t key_expiry;
     uint64_t line;
-    uint64_t read_ms; /* when that line was parsed */
+    uint64_t read_ms; /* when `line` was parsed */
     size_t order;     /* among the entries of its key; the spool sets it */
     entry_batch_t batch;
     int64_t amount; /* that a batch adds to the count */
 } entry_t;
 
-/*  Whether its end or its key's has passed. */
+/*  Whether the expiry time of the entry or of its key has passed. */
 bool entry_has_expired (const entry_t *self, uint64_t now_ms);
-/*  The `ttl` for a put of it now; 0: none. */
+/*  The `ttl` for a put of the entry now; 0: none. */
 uint32_t entry_ttl_s (const entry_t *self, uint64_t now_ms);
 
 /*  Owns the bytes of its entries. */
@@ -56,9 +56,9 @@ typedef struct {
     const char *prefix; /* for each key, or NULL */
     const char *value;  /* the value's column, or NULL */
     bool fields;        /* each column but the key's is a field */
-    bool json;          /* those columns are one JSON object, which is the value */
-    const char *expiry; /* the column that ends the whole key, in any case; or NULL */
-    bool relative;      /* that column has a ttl, and not a time */
+    bool json;          /* The columns but the key's are one JSON object, which is the value */
+    const char *expiry; /* the column with the whole key's expiry, in any case; or NULL */
+    bool expiry_is_ttl; /* The column `expiry` has a ttl, and not a time. */
 } entry_layout_t;
 
 #define ENTRY_LAYOUT_HINT \

@@ -41,16 +41,16 @@ typedef struct {
     entries_t entries;
     size_t at;
     step_t step;
-    bool batching;             /* `target` is then the whole key */
-    const entry_t *ending;     /* the entry with the key's end, or NULL */
-    bool ended;                /* that end is written */
+    bool batching;               /* `target` is then the whole key */
+    const entry_t *expiry_entry; /* the entry with the key's expiry time, or NULL */
+    bool expiry_written;
     state_draft_parts_t parts; /* of a large count */
     size_t part;               /* the next one to be restored */
     target_t target;
     int64_t amount; /* of the add in flight */
     bool written;
-    bool
-        verify; /* a put has removed the count, and an owner that missed it brings its share back */
+    /* A put has removed the count, and an owner that missed it brings its share back. */
+    bool verify;
 } job_t;
 
 typedef struct {
@@ -98,7 +98,7 @@ static void s_note (loader_t *self, job_t *job, const entry_t *entry)
 /*  The entry that the job's request is about. */
 static const entry_t *s_entry (const job_t *job)
 {
-    return job->at < job->entries.count ? &job->entries.items[job->at] : job->ending;
+    return job->at < job->entries.count ? &job->entries.items[job->at] : job->expiry_entry;
 }
 
 /* ---- requests ---- */
@@ -174,16 +174,16 @@ static bool s_add (loader_t *self, job_t *job, const entry_t *entry)
     return true;
 }
 
-/*  Gives the request the key's end, if that is still to be written. Returns whether it did. */
-static bool s_give_end (job_t *job, request_t *request)
+/*  Gives the request the key's expiry, if that is still to be written. Returns whether it did. */
+static bool s_give_expiry (job_t *job, request_t *request)
 {
-    if (!job->ending || job->ended)
+    if (!job->expiry_entry || job->expiry_written)
         return false;
-    if (job->ending->key_end.ttl_s > 0)
-        GIVE (request, request, ttl, job->ending->key_end.ttl_s);
+    if (job->expiry_entry->key_expiry.ttl_s > 0)
+        GIVE (request, request, ttl, job->expiry_entry->key_expiry.ttl_s);
     else
-        GIVE (request, request, ends, job->ending->key_end.expires_ms);
-    job->ended = true;
+        GIVE (request, request, ends, job->expiry_entry->key_expiry.expires_ms);
+    job->expiry_written = true;
     return true;
 }
 
@@ -202,7 +202,7 @@ static bool s_batch (loader_t *self, job_t *job)
     job->batching = request.changes.count > 0;
     if (job->batching) {
         GIVE (request, &request, context, bytes_lend (job->target.context));
-        s_give_end (job, &request);
+        s_give_expiry (job, &request);
         s_send (self, job, STEP_WRITE, &request);
     } else
         s_clear_target (&job->target);
@@ -220,11 +220,11 @@ static bool s_next_key (loader_t *self, job_t *job)
         return false;
     const entry_t *first = job->entries.items, *last = first + job->entries.count - 1;
     for (const entry_t *entry = first; entry <= last; entry++)
-        if ((entry->key_end.ttl_s || entry->key_end.expires_ms) &&
+        if ((entry->key_expiry.ttl_s || entry->key_expiry.expires_ms) &&
             !entry_has_expired (entry, s_now_ms (self)) &&
-            (!job->ending || entry->order > job->ending->order))
-            job->ending = entry;
-    job->batching = job->ending || !bytes_equal (first->field, last->field);
+            (!job->expiry_entry || entry->order > job->expiry_entry->order))
+            job->expiry_entry = entry;
+    job->batching = job->expiry_entry || !bytes_equal (first->field, last->field);
     return true;
 }
 
@@ -244,7 +244,7 @@ static void s_continue (loader_t *self, job_t *job)
     for (;; s_next_entry (job)) {
         if (job->at == job->entries.count) {
             request_t request = {0};
-            if (job->written && s_give_end (job, &request)) {
+            if (job->written && s_give_expiry (job, &request)) {
                 s_send (self, job, STEP_EXPIRE, &request);
                 return;
             }
@@ -343,7 +343,7 @@ static command_exit_t s_take_batch (loader_t *self, job_t *job, const completion
         status == STATUS_BAD_REQUEST || status == STATUS_INTERNAL) {
         entry_batch_cancel (&job->entries);
         s_clear_target (&job->target);
-        job->batching = job->ended = false; /* a put may remove the end */
+        job->batching = job->expiry_written = false; /* a put may remove the expiry */
         return COMMAND_DONE;
     }
     if (status != STATUS_OK && status != STATUS_NOT_FOUND)

@@ -2,7 +2,8 @@
  *
  *  Each field is read first. Its values are put with the context of that read, so they replace the
  *  old values and not each other. A count gets the difference added. A second run therefore leaves
- *  the same data. Several fields of one key, and its end, are written at once (entry_batch.h).
+ *  the same data. Several fields of one key, and its expiry time, are written at once
+ *  (entry_batch.h).
  */
 #ifndef CARTWHEEL_ENTRY_LOADER_H
 #define CARTWHEEL_ENTRY_LOADER_H

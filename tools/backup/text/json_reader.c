@@ -84,28 +84,28 @@ static bool s_take_line (json_reader_t *self)
     s_advance (self, piece.size);
     if (self->open > 0)
         s_count_brackets (self, piece);
-    else if (self->lines->ended && !self->skipping && !self->text.overflowed) {
+    else if (self->lines->line_ended && !self->skipping && !self->text.overflowed) {
         bytes_t line = line_reader_trim (buffer_view (&self->text));
         if (line.data[0] == '{' && strchr ("{[,", line.data[line.size - 1]))
             s_count_brackets (self, line);
     }
-    if (self->lines->ended && self->quoted) { /* A JSON string cannot span lines. */
+    if (self->lines->line_ended && self->quoted) { /* A JSON string cannot span lines. */
         self->open = 0;
         self->quoted = self->escaped = false;
     }
-    return self->lines->ended && self->open == 0;
+    return self->lines->line_ended && self->open == 0;
 }
 
 /*  Moves text from the piece to the record. Whether the record has ended. */
 static bool s_take (json_reader_t *self)
 {
-    bool begins_line = self->lines->number > self->line;
+    bool begins_line = self->lines->line_number > self->line;
     if (self->open > 0 && begins_line && bytes_begin (self->piece, bytes_text ("{")) &&
         ((self->open == 1 && self->last != ':') || bytes_begin (self->piece, bytes_text ("{\"")))) {
         self->open = 0;
         return true;
     }
-    self->line = self->lines->number;
+    self->line = self->lines->line_number;
     if (self->depth == 0)
         return s_take_line (self);
     size_t size = s_measure_item (self);
@@ -142,7 +142,7 @@ bool json_reader_next (json_reader_t *self, text_record_t *record)
         if (record->line == 0 && !s_find_record (self))
             continue;
         if (record->line == 0)
-            *record = (text_record_t){.line = self->lines->number,
+            *record = (text_record_t){.line = self->lines->line_number,
                                       .item = self->depth > 0 ? self->items + 1 : 0};
         ended = s_take (self);
     }
@@ -150,7 +150,7 @@ bool json_reader_next (json_reader_t *self, text_record_t *record)
     record->too_long = self->text.overflowed;
     self->skipping = record->too_long && !ended;
     if (!ended && !record->too_long && self->depth > 0) {
-        record->line = record->line ? record->line : self->lines->number;
+        record->line = record->line ? record->line : self->lines->line_number;
         record->error = "the array is never closed; the file may be cut off";
         self->depth = 0;
     }

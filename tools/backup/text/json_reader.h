@@ -13,16 +13,16 @@
 
 typedef struct {
     line_reader_t *lines;
-    bytes_t piece;  /* what is left of the last one */
+    bytes_t piece;  /* what is left of the last piece from `lines` */
     uint64_t line;  /* number of the last line that gave text to a record */
     buffer_t text;  /* of the current record */
     bool skipping;  /* the current record is too long, and has been reported */
     bool has_lines; /* the file began with something else than an array */
     size_t depth;   /* of open brackets; 0: outside an array */
     size_t open;    /* unclosed brackets of an object that spans lines */
-    uint8_t last;   /* that object's last byte other than white space */
+    uint8_t last;   /* the last byte of an object that spans lines, other than white space */
     bool quoted;    /* inside a string */
-    bool escaped;   /* after a backslash in it */
+    bool escaped;   /* after a backslash in a string */
     uint64_t items; /* that have ended in the current array */
 } json_reader_t;
 

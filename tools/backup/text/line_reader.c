@@ -24,7 +24,7 @@ static bool s_begins (const line_reader_t *self, const char *mark)
 
 const char *line_reader_open (line_reader_t *self, FILE *file, const char *encoding)
 {
-    *self = (line_reader_t){.file = file, .unit_bytes = 1, .ended = true};
+    *self = (line_reader_t){.file = file, .unit_bytes = 1, .line_ended = true};
     s_read (self);
     if (s_begins (self, "PK\x03\x04") || s_begins (self, "\xd0\xcf\x11\xe0"))
         return "is a workbook or a ZIP archive; save the sheet as CSV";
@@ -82,14 +82,14 @@ bool line_reader_next (line_reader_t *self, bytes_t *piece)
         return false;
     const char *start = self->text + self->text_at, *at = start;
     const char *end = self->text + self->text_size;
-    self->number += self->ended && !(self->last == '\r' && *at == '\n');
+    self->line_number += self->line_ended && !(self->last_byte == '\r' && *at == '\n');
     do
-        self->last = *at++;
-    while (at < end && self->last != '\n' && (self->last != '\r' || *at == '\n'));
+        self->last_byte = *at++;
+    while (at < end && self->last_byte != '\n' && (self->last_byte != '\r' || *at == '\n'));
     *piece = bytes_view (start, (size_t) (at - start));
-    if (self->number == 1 && self->ended && bytes_begin (*piece, bytes_text (UTF8_BOM)))
+    if (self->line_number == 1 && self->line_ended && bytes_begin (*piece, bytes_text (UTF8_BOM)))
         *piece = bytes_view (piece->data + 3, piece->size - 3);
-    self->ended = self->last == '\n' || self->last == '\r';
+    self->line_ended = self->last_byte == '\n' || self->last_byte == '\r';
     self->text_at = (size_t) (at - self->text);
     return true;
 }

@@ -23,10 +23,10 @@ typedef struct {
     char text[LINE_READER_CHUNK_BYTES];
     size_t text_size;
     size_t text_at;
-    char last;       /* byte of the last piece */
-    bool ended;      /* that piece ended its line */
-    uint64_t number; /* of its line, from 1 */
-    int error;       /* the errno that ended the reading */
+    char last_byte;       /* of the last piece */
+    bool line_ended;      /* The last piece ended its line. */
+    uint64_t line_number; /* of the last piece, from 1 */
+    int error;            /* the errno that ended the reading */
 } line_reader_t;
 
 /*  A line, a row of CSV, or an item of an array, as a reader of that format returns it. */
@@ -35,7 +35,7 @@ typedef struct {
     uint64_t item;     /* its place in an array, from 1; else 0 */
     bytes_t json;      /* lent until the next record */
     const char *error; /* of a bad record; constant */
-    bool too_long;     /* it is bad too, and the reader has not looked for its end yet */
+    bool too_long;     /* The record is bad, and the reader has not looked for its end yet */
 } text_record_t;
 
 /*  `encoding` is a name of iconv, or NULL; a byte order mark overrides it. Returns NULL, or a

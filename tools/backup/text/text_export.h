@@ -15,9 +15,9 @@ typedef struct {
     FILE *file; /* the caller's */
     bool csv;
     bool raw;        /* a cell that a spreadsheet would run is written as it is */
-    bool terminal;   /* the file is one */
+    bool terminal;   /* `file` is a terminal. */
     uint64_t keys;   /* written so far */
-    uint64_t values; /* likewise; a count is one */
+    uint64_t values; /* written so far; a count is one value */
     bool prolonged;  /* A counter expires before its key, which text cannot express. */
 } text_export_t;
 

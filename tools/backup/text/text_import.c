@@ -47,7 +47,7 @@ static char *s_check_limits (const text_import_t *self, const entry_t *entry)
                              entry->value.size, self->limits.draft.value_bytes);
     const cluster_time_t *time = &self->limits.time;
     if ((*time->fast || *time->slow) &&
-        (entry->end.ttl_s || entry->end.expires_ms || entry->key_end.ttl_s))
+        (entry->expiry.ttl_s || entry->expiry.expires_ms || entry->key_expiry.ttl_s))
         return print_format (CLUSTER_TIME_WRONG, *time->fast ? time->fast : time->slow);
     return NULL;
 }
@@ -194,7 +194,7 @@ static bool s_read_csv (text_import_t *self)
     if (!reader)
         return false;
     text_record_t row;
-    while (csv_reader_next (reader, &row) && s_take (self, &row, self->lines.number))
+    while (csv_reader_next (reader, &row) && s_take (self, &row, self->lines.line_number))
         ;
     csv_reader_destroy (&reader);
     return true;
