@@ -29,7 +29,7 @@ typedef struct {
     hint_route_t route; /* Without stops, this entry is free. */
     unsigned awaited;   /* a bit for each stop that has not answered */
     unsigned stored;    /* a bit for each stop that has stored the state */
-    bool distant;       /* the first stop */
+    bool distant;       /* The first stop is distant. */
     bool alone;         /* No other state was in flight when it was sent. */
     uint64_t sent_us;
     hint_id_t id; /* owns its key */
@@ -46,28 +46,29 @@ typedef enum {
 struct hint_sender {
     unsigned destination;
     const char *name;
-    const ring_t *ring; /* borrowed for one call */
-    uint64_t walk_us;   /* when the next walk begins */
-    uint64_t rest_us;   /* the pause after a walk that delivered nothing of what it sent; grows */
-    uint64_t searches;  /* of this walk */
-    bool again;         /* something changed during this one */
-    bool paused;        /* by an operator */
-    uint64_t begun_us;  /* of this walk */
-    uint64_t moved_us;  /* its last delivery that counts for hint_sender_has_backlog; 0: none */
+    const ring_t *ring;   /* borrowed for one call */
+    uint64_t walk_us;     /* when the next walk begins */
+    uint64_t rest_us;     /* the pause after a walk that delivered nothing of what it sent; grows */
+    uint64_t searches;    /* of this walk */
+    bool walk_again;      /* Something changed during this walk. */
+    bool paused;          /* by an operator */
+    uint64_t begun_us;    /* of this walk */
+    uint64_t progress_us; /* its last delivery that counts for hint_sender_has_backlog; 0: none */
 
     walk_phase_t phase;
-    uint32_t first;     /* the partition at which the walk began */
-    bool wrapped;       /* The walk has passed the last partition, and goes from 0 to `first`. */
-    uint32_t resume;    /* where the next walk begins; 0: no hint of this one has failed */
-    uint32_t partition; /* where the walk is */
+    uint32_t first_partition; /* at which the walk began */
+    /* The walk has passed the last partition, and goes from 0 to `first_partition`. */
+    bool wrapped;
+    uint32_t resume_partition; /* where the next walk begins; 0: no hint of this one has failed */
+    uint32_t partition;        /* where the walk is */
     uint8_t slot;
-    bytes_t after;  /* the last key of that slot that was sent; owned */
-    uint64_t asked; /* the number of the pending page request */
-    uint64_t asked_us;
+    bytes_t after;         /* the last key of `slot` that was sent; owned */
+    uint64_t page_request; /* the number of the pending one */
+    uint64_t page_request_us;
     hint_route_t route;                    /* of the page */
     stamp_t stamps[LIMIT_REGION_REPLICAS]; /* of the stops, taken before the page's request */
     hint_page_reply_t page;                /* the hints to send */
-    size_t next;                           /* the index of the next one */
+    size_t next;                           /* the index of the next hint of `page` */
     receivers_t receivers;
 
     in_flight_t in_flight;
@@ -111,7 +112,7 @@ static void s_ask_page (hint_sender_t *self, walk_phase_t phase, effects_t *effe
     message_t *message = message_new (MESSAGE_hint_page);
     hint_page_t *page = &message->hint_page;
     self->searches += phase == WALK_SEARCH;
-    self->asked = page->request = in_flight_request (&self->in_flight);
+    self->page_request = page->request = in_flight_request (&self->in_flight);
     page->partition = self->partition;
     page->slot = self->slot;
     page->after = bytes_copy (self->after.data, self->after.size);
@@ -142,7 +143,7 @@ static void s_search_from (hint_sender_t *self, uint32_t partition, effects_t *e
 /*  Continues the walk at partition 0, or stops searching if it has covered all partitions. */
 static void s_wrap (hint_sender_t *self, effects_t *effects)
 {
-    if (self->first == 0 || self->wrapped)
+    if (self->first_partition == 0 || self->wrapped)
         self->phase = WALK_DRAIN;
     else
         s_search_from (self, 0, effects);
@@ -168,7 +169,7 @@ static void s_fetch (hint_sender_t *self, uint64_t now_us, effects_t *effects)
 {
     uint32_t age_ms;
     self->route = s_route (self);
-    self->asked_us = now_us;
+    self->page_request_us = now_us;
     for (size_t i = 0; i < self->route.count; i++)
         self->stamps[i] = ring_stamp (self->ring, self->route.stops[i].node, now_us, &age_ms);
     if (self->route.count > 0)
@@ -186,16 +187,16 @@ static void s_leave_page (hint_sender_t *self)
 
 static void s_begin (hint_sender_t *self, uint64_t now_us, effects_t *effects)
 {
-    self->again = false;
+    self->walk_again = false;
     self->begun_us = now_us;
     /* The link may have become slower since the last walk. */
     self->window = self->window / 2 + WINDOW_MIN_BYTES;
     routes_begin_walk (&self->receivers);
     self->searches = 0;
-    self->first = self->resume % LIMIT_PARTITIONS_COUNT;
-    self->resume = 0;
+    self->first_partition = self->resume_partition % LIMIT_PARTITIONS_COUNT;
+    self->resume_partition = 0;
     self->wrapped = false;
-    s_search_from (self, self->first, effects);
+    s_search_from (self, self->first_partition, effects);
 }
 
 static void s_publish (const hint_sender_t *self, const receiver_t *receiver, uint64_t wall_ms,
@@ -229,16 +230,16 @@ static void s_end (hint_sender_t *self, const event_t *event, effects_t *effects
     }
     if (!left || delivered)
         self->rest_us = SOON_US;
-    uint64_t usual_us = self->moved_us > 0 ? SOON_US : WALK_US;
+    uint64_t usual_us = self->progress_us > 0 ? SOON_US : WALK_US;
     uint64_t pause_us = left ? self->rest_us : usual_us + self->searches * SEARCH_PAUSE_US;
     if (pause_us > WALK_MAX_US)
         pause_us = WALK_MAX_US;
     if (left && !delivered)
         self->rest_us = 2 * pause_us;
     self->phase = WALK_NONE;
-    self->moved_us = 0;
+    self->progress_us = 0;
     self->walk_us = event->now_us + pause_us;
-    if (self->again)
+    if (self->walk_again)
         self->walk_us = event->now_us;
 }
 
@@ -324,7 +325,7 @@ static void s_pump (hint_sender_t *self, uint64_t now_us, effects_t *effects)
 {
     hint_list_t *hints = &self->page.hints;
     const hint_route_t route = s_route (self);
-    bool open = routes_equal (&route, &self->route) && now_us < self->asked_us + PAGE_US;
+    bool open = routes_equal (&route, &self->route) && now_us < self->page_request_us + PAGE_US;
     while (open && self->next < hints->count &&
            s_has_room (self, hints->items[self->next].state.size, now_us))
         s_send (self, &hints->items[self->next++], now_us, effects);
@@ -412,11 +413,11 @@ static void s_settle (hint_sender_t *self, const in_flight_entry_t *ended, uint6
     }
     s_adapt (self, sent, bytes, now_us - sent->sent_us);
     if (delivered && (sent->distant || ring_has_regions (self->ring)))
-        self->moved_us = now_us;
+        self->progress_us = now_us;
     if (delivered)
         s_drop (self, sent);
-    else if (self->resume == 0)
-        self->resume = sent->id.partition + 1;
+    else if (self->resume_partition == 0)
+        self->resume_partition = sent->id.partition + 1;
     bytes_clear (&sent->id.key);
     sent->route.count = 0;
 }
@@ -433,10 +434,11 @@ static void s_expire (hint_sender_t *self, uint64_t now_us)
 static void s_page_reply (hint_sender_t *self, const event_t *event, effects_t *effects)
 {
     hint_page_reply_t *reply = &event->message->hint_page_reply;
-    if ((self->phase != WALK_SEARCH && self->phase != WALK_FETCH) || reply->request != self->asked)
+    if ((self->phase != WALK_SEARCH && self->phase != WALK_FETCH) ||
+        reply->request != self->page_request)
         return;
     if (reply->hints.count == 0 ||
-        (self->wrapped && reply->hints.items[0].id.partition >= self->first)) {
+        (self->wrapped && reply->hints.items[0].id.partition >= self->first_partition)) {
         s_wrap (self, effects);
         return;
     }
@@ -494,7 +496,7 @@ static void s_allowance (hint_sender_t *self, const allowance_t *allowance)
         s_leave_page (self);
     codec_clear (&hint_page_reply_schema, &self->page);
     self->phase = WALK_DRAIN;
-    self->again = true;
+    self->walk_again = true;
 }
 
 void hint_sender_take (hint_sender_t *self, const ring_t *ring, const event_t *event,
@@ -513,14 +515,14 @@ void hint_sender_take (hint_sender_t *self, const ring_t *ring, const event_t *e
 
 void hint_sender_hurry (hint_sender_t *self, uint64_t now_us)
 {
-    self->again = true;
+    self->walk_again = true;
     self->rest_us = SOON_US;
     self->walk_us = now_us;
 }
 
 bool hint_sender_has_backlog (const hint_sender_t *self, uint64_t now_us)
 {
-    bool moves = self->moved_us > 0 && now_us < self->moved_us + LOST_MAX_US;
+    bool moves = self->progress_us > 0 && now_us < self->progress_us + LOST_MAX_US;
     bool first_try =
         self->destination > 0 && self->in_flight.rate_limit.states > 0 && self->rest_us == SOON_US;
     return now_us > self->begun_us + BACKLOG_US && (moves || first_try);

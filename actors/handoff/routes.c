@@ -115,7 +115,7 @@ static fitness_t s_fitness (const ring_t *ring, receivers_t *receivers, uint64_t
 }
 
 /*  Returns the route to all owners of a remote region. The fittest owner comes first, as the relay.
- *  Equally fit owners take turns, by partition and by walk. */
+ *  Equally fit owners alternate, by partition and by walk. */
 static hint_route_t s_to_region (const ring_t *ring, receivers_t *receivers, slot_id_t id)
 {
     hint_route_t route = {0};
