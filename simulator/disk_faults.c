@@ -358,8 +358,8 @@ static bool s_is_ahead (const sim_t *sim, const node_t *self)
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         const gossip_t *other = sim->nodes[i].actors[ROLE_GOSSIP].core;
         if (&sim->nodes[i] != self &&
-            (!other || failure_detector_mark (&other->detector, self->view.node, self->nonce) <=
-                           store_watermark (self->copy)))
+            (!other || failure_detector_watermark (&other->detector, self->view.node,
+                                                   self->nonce) <= store_watermark (self->copy)))
             return false;
     }
     return true;

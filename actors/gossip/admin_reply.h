@@ -7,7 +7,7 @@
 
 /*  Replies to the request of that number. */
 void admin_reply (uint64_t request, status_t status, const char *sentence, effects_t *effects);
-/*  The same, with a reason and its status. */
+/*  Works like admin_reply, with a reason and its status. */
 void admin_reply_for (uint64_t request, reason_t reason, const char *sentence, effects_t *effects);
 /*  Replies to the `join` that an operator waits for, if there is one. */
 void admin_reply_join (gossip_t *self, status_t status, const char *sentence, effects_t *effects);

@@ -145,14 +145,14 @@ void admin_request_stay (gossip_t *self, effects_t *effects)
 {
     const entry_t *own = cluster_state_find (&self->table, self->node);
     if (own->newest.state != MEMBER_LEAVING || s_stays_another (self)) {
-        self->admin.deserted_us = 0;
+        self->admin.all_leaving_us = 0;
         return;
     }
-    if (self->admin.deserted_us == 0)
-        self->admin.deserted_us = self->now_us;
-    if (self->now_us - self->admin.deserted_us < s_later (self, &own->newest) * STAY_US)
+    if (self->admin.all_leaving_us == 0)
+        self->admin.all_leaving_us = self->now_us;
+    if (self->now_us - self->admin.all_leaving_us < s_later (self, &own->newest) * STAY_US)
         return;
-    gossip_turn (self, MEMBER_UP);
+    gossip_set_state (self, MEMBER_UP);
     effects_log (effects, LEVEL_WARNING,
                  "every member was told to leave: this one stays, to keep the data; it can leave "
                  "when another member is up");
@@ -166,11 +166,11 @@ static const char *s_begin_leave (gossip_t *self, const member_t *own, effects_t
     if (self->settings.sharers > 0 && self->settings.shard > 0)
         return "this is a further shard: ask the node's first shard to leave, or lower node/shards";
     if (!s_stays_another (self))
-        return self->used & CAPABILITY_REGIONS
+        return self->used_capabilities & CAPABILITY_REGIONS
                    ? "the last member of a region with replicas cannot leave: run `cartwheel "
                      "replicas REGION=0` first"
                    : "the last member cannot leave: stop the node instead";
-    gossip_turn (self, MEMBER_LEAVING);
+    gossip_set_state (self, MEMBER_LEAVING);
     effects_log (effects, LEVEL_NOTICE,
                  "leaving the cluster: its slots go to the other members; stop this node when "
                  "status says that it has left");
@@ -202,7 +202,7 @@ static bool s_owes_data (const gossip_t *self)
 
 static bool s_is_too_late (const gossip_t *self, const member_t *own)
 {
-    return own->state >= MEMBER_LEFT || self->drain.on || s_owes_data (self);
+    return own->state >= MEMBER_LEFT || self->drain.draining || s_owes_data (self);
 }
 
 /*  Calls a leave off. Returns NULL, or why that is not possible. */
@@ -213,7 +213,7 @@ static const char *s_cancel_leave (gossip_t *self, const member_t *own, effects_
     if (s_is_too_late (self, own))
         return "it is too late to call the leave off; when this node has left, it may join again "
                "after you move its data folder aside";
-    gossip_turn (self, MEMBER_UP);
+    gossip_set_state (self, MEMBER_UP);
     effects_log (effects, LEVEL_NOTICE,
                  "the leave is called off: this node stays, and gets its slots back");
     return NULL;
@@ -226,10 +226,10 @@ void admin_request_steer (gossip_t *self, effects_t *effects)
     const member_t *own = &cluster_state_find (&self->table, self->node)->newest;
     const char *reason = shard_duty_why_leave (self);
     if (reason != NULL && own->state <= MEMBER_UP && s_stays_another (self)) {
-        gossip_turn (self, MEMBER_LEAVING);
+        gossip_set_state (self, MEMBER_LEAVING);
         effects_log (effects, LEVEL_NOTICE, "this shard hands over its slots, because %s", reason);
     } else if (reason == NULL && own->state > MEMBER_UP && !s_is_too_late (self, own)) {
-        gossip_turn (self, MEMBER_UP);
+        gossip_set_state (self, MEMBER_UP);
         effects_log (effects, LEVEL_NOTICE,
                      "this shard stays, because its node stays, and node/shards includes it");
     }

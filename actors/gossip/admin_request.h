@@ -14,8 +14,8 @@ typedef struct {
     bool joined;      /* this process joined because of a `join` */
     bool leave_waits; /* a `leave` waits until it is recorded */
     uint64_t leave_request;
-    uint64_t leave_version; /* the version of this node's row that records the leave */
-    uint64_t deserted_us;   /* since when all members leave; 0: one stays */
+    uint64_t leave_version;  /* the version of this node's row that records the leave */
+    uint64_t all_leaving_us; /* since when all members leave; 0: one stays */
 } pending_admin_t;
 
 /*  A request came from the coordinator here. */
@@ -27,7 +27,7 @@ void admin_request_follow (gossip_t *self, effects_t *effects);
 /*  Each second: begins or calls off the leave of a further shard, as shard_duty.h wants it. */
 void admin_request_steer (gossip_t *self, effects_t *effects);
 /*  Each second: if all members leave, none could take their data, so one of them stays. It is the
- *  last one that was told to leave, by the order in all rows. If that one does not turn up again in
+ *  last one that was told to leave, by the order in all rows. If that one is not UP again in
  *  time, the one before it stays. */
 void admin_request_stay (gossip_t *self, effects_t *effects);
 

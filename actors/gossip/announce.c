@@ -19,7 +19,7 @@ static const role_id_t s_listeners[] = {ROLE_COORDINATOR, ROLE_REPLICA, ROLE_HAN
 
 static bool s_heard_near (const gossip_t *self)
 {
-    bool heard = self->used & CAPABILITY_REGIONS;
+    bool heard = self->used_capabilities & CAPABILITY_REGIONS;
     for (size_t i = 0; heard && self->detector.unheard > 0 && i < self->detector.count; i++) {
         const watched_peer_t *peer = &self->detector.items[i];
         const member_t *row = peer->heard ? NULL : cluster_state_member (&self->table, peer->node);
@@ -30,14 +30,14 @@ static bool s_heard_near (const gossip_t *self)
 
 bool announce_is_late (const gossip_t *self)
 {
-    return self->announce.ring_late || self->announce.heard_near != s_heard_near (self) ||
+    return self->announce.ring_due || self->announce.heard_near != s_heard_near (self) ||
            self->announce.heard != failure_detector_heard (&self->detector);
 }
 
 void announce_ring (gossip_t *self, effects_t *effects)
 {
     self->announce.sequence++;
-    self->announce.ring_late = false;
+    self->announce.ring_due = false;
     self->announce.heard = failure_detector_heard (&self->detector);
     self->announce.heard_near = s_heard_near (self);
     memset (self->announce.seen, 0, sizeof self->announce.seen);
@@ -100,7 +100,7 @@ void announce_seen (gossip_t *self, role_id_t role, uint64_t sequence)
 void announce_peers (gossip_t *self, effects_t *effects)
 {
     const failure_detector_t *detector = &self->detector;
-    self->announce.peers_late = false;
+    self->announce.peers_due = false;
     uint64_t next_us = self->now_us + detector->count / MOMENT_PEERS * 1000;
     if (next_us > self->announce.peers_us)
         self->announce.peers_us = next_us;
@@ -128,12 +128,12 @@ void announce_peers (gossip_t *self, effects_t *effects)
                                 .capabilities = peer->capabilities,
                                 .release = peer->release,
                                 .rtt_us = peer->distance_us,
-                                .mark = peer->mark,
+                                .mark = peer->store_watermark,
                                 .awaited = hint_news_awaited (self, peer),
                                 .wall_ms = peer_clock_wall_ms (peer, self->now_us)};
         }
         message->peers.at_us = self->now_us;
-        if (self->drain.on && (self->used & CAPABILITY_BRIEF))
+        if (self->drain.draining && (self->used_capabilities & CAPABILITY_BRIEF))
             message->peers.cutoff_ms = self->drain.cutoff_ms;
         message->peers.purged_promise_us = self->store.purged_promise_us;
         message->peers.returning = self->announce.returning;
@@ -144,7 +144,7 @@ void announce_peers (gossip_t *self, effects_t *effects)
 
 void announce_peers_late (gossip_t *self, effects_t *effects)
 {
-    if (self->announce.peers_late && self->now_us >= self->announce.peers_us)
+    if (self->announce.peers_due && self->now_us >= self->announce.peers_us)
         announce_peers (self, effects);
 }
 
@@ -157,7 +157,7 @@ void announce_changes (gossip_t *self, effects_t *effects)
         const member_t *member = cluster_state_member (&self->table, peer->node);
         if (member == NULL)
             continue;
-        self->announce.peers_late = true;
+        self->announce.peers_due = true;
         peer_event_t event = {0};
         GIVE (peer_event, &event, node, bytes_text (self->settings.name));
         GIVE (peer_event, &event, time, self->wall_ms);

@@ -9,12 +9,12 @@ typedef struct gossip gossip_t;
 
 typedef struct {
     uint64_t sequence;     /* of the newest snapshot; 0: nothing is in effect yet */
-    bool heard;            /* as in that snapshot */
-    bool seen[ROLE_COUNT]; /* which actors have it */
-    uint64_t ring_us;      /* when it was last sent */
-    bool ring_late;        /* a new one is due */
-    bool peers_late;       /* the actors have to get `peers`, ... */
-    uint64_t peers_us;     /* ... from this time on */
+    bool heard;            /* as in the newest snapshot */
+    bool seen[ROLE_COUNT]; /* which actors have the newest snapshot */
+    uint64_t ring_us;      /* when a snapshot was last sent */
+    bool ring_due;         /* A new snapshot has to be sent. */
+    bool peers_due;        /* The actors have to get `peers`. */
+    uint64_t peers_us;     /* the earliest time for the next `peers` */
     bool heard_near;       /* as in the last snapshot */
     bool returning;        /* for the next `peers` */
 } announce_t;

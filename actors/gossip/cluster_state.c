@@ -268,7 +268,7 @@ static void s_rule (cluster_state_t *self, const exclusion_t **first)
             rulings[count++] = (ruling_t){.victim = row->node, .item = &row->exclusions.items[k]};
     }
     removal_conflicts_judge (rulings, count);
-    self->last = (exclusion_t){0};
+    self->last_exclusion = (exclusion_t){0};
     for (size_t i = 0; i < count; i++) {
         size_t place = s_index (self, rulings[i].victim);
         /* Of two removals of one member on the same base, only the first shows that both are known
@@ -277,7 +277,7 @@ static void s_rule (cluster_state_t *self, const exclusion_t **first)
             (first[place] != NULL && first[place]->after_time == rulings[i].item->after_time &&
              first[place]->after_author == rulings[i].item->after_author))
             continue;
-        self->last =
+        self->last_exclusion =
             (exclusion_t){.time = rulings[i].item->time, .author = rulings[i].item->author};
         if (first[place] == NULL)
             first[place] = rulings[i].item;
@@ -313,8 +313,8 @@ void cluster_state_exclude (cluster_state_t *self, uint64_t node, uint64_t autho
     cluster_state_judge (self);
     exclusion_t exclusion = {.time = cluster_state_time (self) + 1,
                              .author = author,
-                             .after_time = self->last.time,
-                             .after_author = self->last.author,
+                             .after_time = self->last_exclusion.time,
+                             .after_author = self->last_exclusion.author,
                              .side = *side};
     const exclusion_list_t one = {.items = &exclusion, .count = 1};
     if (cluster_state_find (self, node) == NULL || exclusion.time >= ROW_VERSION_MAX)

@@ -22,21 +22,21 @@ typedef struct {
 } entry_t;
 
 typedef struct {
-    identity_t identity;    /* owned */
-    bool identity_queued;   /* it is queued for cluster_state_flush */
-    entry_t *members;       /* sorted by node */
-    size_t members_count;   /* at most LIMIT_MEMBERS_COUNT */
-    slot_t *slots;          /* in effect: partition * n + slot; version 0: no row */
-    slot_t *newest;         /* likewise, the newest known */
-    bool *queued;           /* likewise, whether `newest` is queued */
-    size_t queued_count;    /* number of members and slots that are queued */
-    bool unjudged;          /* there are exclusions that cluster_state_judge has not handled yet */
-    uint64_t horizon;       /* members that went until this time are forgotten (horizon.h) */
-    uint64_t *forgotten;    /* members whose rows are still on disk, ... */
-    size_t forgotten_count; /* ... until cluster_state_flush */
-    exclusion_t last;       /* the base of the next one: its time and author; 0: none */
+    identity_t identity;  /* owned */
+    bool identity_queued; /* it is queued for cluster_state_flush */
+    entry_t *members;     /* sorted by node */
+    size_t members_count; /* at most LIMIT_MEMBERS_COUNT */
+    slot_t *slots;        /* in effect: partition * n + slot; version 0: no row */
+    slot_t *newest;       /* the newest known row of each of `slots` */
+    bool *queued;         /* for each of `slots`, whether its `newest` is queued */
+    size_t queued_count;  /* number of members and slots that are queued */
+    bool unjudged;        /* there are exclusions that cluster_state_judge has not handled yet */
+    uint64_t horizon;     /* members that went until this time are forgotten (horizon.h) */
+    uint64_t *forgotten;  /* dropped members whose rows stay on disk until cluster_state_flush */
+    size_t forgotten_count;
+    exclusion_t last_exclusion; /* the base of the next one: its time and author; 0: none */
     uint64_t groups[LIMIT_GROUPS_COUNT]; /* hashes of the slots in effect */
-    bool stale[LIMIT_GROUPS_COUNT];      /* the hash is out of date */
+    bool stale[LIMIT_GROUPS_COUNT];      /* for each of `groups`, whether its hash is out of date */
 } cluster_state_t;
 
 /*  Creates the empty table of a cluster. It copies the identity, which is queued for the disk. The

@@ -57,7 +57,7 @@ static void *gossip_create (const setup_t *setup)
     self->rng = setup->rng;
     self->nonce = setup->nonce;
     self->release = release_parse (setup->version);
-    self->used = gossip_region (self).size > 0 ? CAPABILITY_REGIONS : 0;
+    self->used_capabilities = gossip_region (self).size > 0 ? CAPABILITY_REGIONS : 0;
     self->doubt.unclean = setup->unclean;
     self->doubt.copy = setup->copy;
     if (setup->former != NULL)
@@ -65,7 +65,7 @@ static void *gossip_create (const setup_t *setup)
             bootstrap_guard_inherit (&self->bootstrap.guard, &self->settings, setup->former);
     self->bootstrap.guard.data_aside = self->bootstrap.returns && setup->data_aside;
     if (setup->former != NULL && self->bootstrap.returns && setup->former->identity.node != 0)
-        self->bootstrap.former = setup->former->identity.cluster;
+        self->bootstrap.former_cluster = setup->former->identity.cluster;
     if (setup->former != NULL && setup->former->identity.cluster != 0)
         self->bootstrap.former_node = setup->former->identity.node;
     self->bootstrap.salvaged = setup->former != NULL && setup->former->identity.node_name.size > 0;
@@ -88,7 +88,7 @@ static void gossip_destroy (void **core_p)
     bootstrap_clear (self);
     user_sync_clear (self);
     last_use_clear (self);
-    bytes_clear (&self->store.marks);
+    bytes_clear (&self->store.peer_watermarks);
     bytes_clear (&self->public_key);
     free (self);
     *core_p = NULL;
@@ -105,7 +105,7 @@ static void s_ask_for_rows (effects_t *effects)
 /*  Whether rows or empty moves wait, and no `persist_rows` is in flight. */
 static bool s_has_work_to_flush (const gossip_t *self)
 {
-    return self->phase == GOSSIP_SERVING && self->persist.flight == NULL &&
+    return self->phase == GOSSIP_SERVING && self->persist.in_flight == NULL &&
            (cluster_state_waits (&self->table) || self->persist.empty_moves.count > 0 ||
             self->users.unsaved.count > 0);
 }
@@ -127,9 +127,9 @@ static void s_flush (gossip_t *self, effects_t *effects)
 static void s_take_stats (gossip_t *self, const store_stats_reply_t *reply, effects_t *effects)
 {
     bool data = reply->keys + reply->tombstones + reply->hints > 0;
-    self->placement.replan |= data != self->store.data;
-    self->store.data = data;
-    self->store.mark = reply->mark;
+    self->placement.replan |= data != self->store.has_data;
+    self->store.has_data = data;
+    self->store.store_watermark = reply->mark;
     if (reply->purged_promise_us > self->store.purged_promise_us)
         self->store.purged_promise_us = reply->purged_promise_us;
     self->placement.replan |= reply->disk_low && !(self->store.refuses & REFUSES_COPIES);
@@ -216,11 +216,11 @@ static void s_take_effect (gossip_t *self, const persist_rows_t *persist, const 
 
 static void s_persisted (gossip_t *self, const persist_rows_reply_t *reply, effects_t *effects)
 {
-    if (self->persist.flight == NULL ||
-        reply->request != self->persist.flight->persist_rows.request)
+    if (self->persist.in_flight == NULL ||
+        reply->request != self->persist.in_flight->persist_rows.request)
         return;
-    message_t *flight = self->persist.flight;
-    self->persist.flight = NULL;
+    message_t *flight = self->persist.in_flight;
+    self->persist.in_flight = NULL;
     if (self->phase == GOSSIP_SERVING)
         s_take_effect (self, &flight->persist_rows, &reply->empty_moves, effects);
     else if (self->phase == GOSSIP_DISSOLVING)
@@ -254,7 +254,7 @@ static void s_from_peer (gossip_t *self, const message_t *message, effects_t *ef
     uint64_t node = message->from.node;
     bool stale = failure_detector_stale (&self->detector, node, self->now_us);
     bool known = s_from_member (self, message);
-    self->announce.peers_late |=
+    self->announce.peers_due |=
         stale && !failure_detector_stale (&self->detector, node, self->now_us);
     if (message->type == MESSAGE_digest)
         row_merge_digest (self, message, effects);
@@ -341,7 +341,7 @@ static void s_message (gossip_t *self, const message_t *message, effects_t *effe
         self->backpressure.slices =
             rate_limit_floor (message->allowance.slices, message->allowance.rate);
         replication_factor_unsent (self, message->allowance.unsent);
-        self->backpressure.own = message->allowance.withheld;
+        self->backpressure.withheld_here = message->allowance.withheld;
         transfers_pause (self, message->allowance.transfers_paused, effects);
         break;
     case MESSAGE_greet: s_greeted (self, message, effects); break;
@@ -470,9 +470,10 @@ static uint64_t s_wake (const gossip_t *self)
                                user_admin_wake (self),
                                stop_notice_wake (self),
                                spread_wake (self),
-                               self->persist.flight == NULL ? self->placement.due_us : UINT64_MAX,
+                               self->persist.in_flight == NULL ? self->placement.due_us
+                                                               : UINT64_MAX,
                                s_has_work_to_flush (self) ? self->persist.next_us : UINT64_MAX,
-                               self->announce.peers_late ? self->announce.peers_us : UINT64_MAX,
+                               self->announce.peers_due ? self->announce.peers_us : UINT64_MAX,
                                failure_detector_wake (&self->detector)};
     uint64_t wake_us = UINT64_MAX;
     for (size_t i = 0; i < sizeof timers / sizeof *timers; i++)

@@ -17,12 +17,12 @@ uint64_t gossip_cluster (const gossip_t *self)
 
 bool gossip_data (const gossip_t *self)
 {
-    return self->store.data || failure_detector_data (&self->detector);
+    return self->store.has_data || failure_detector_data (&self->detector);
 }
 
 bool gossip_own_data (const gossip_t *self)
 {
-    return self->store.data || !self->store.known;
+    return self->store.has_data || !self->store.known;
 }
 
 bool gossip_has_left (const gossip_t *self)
@@ -33,7 +33,7 @@ bool gossip_has_left (const gossip_t *self)
 
 uint64_t gossip_capabilities (const gossip_t *self)
 {
-    return CAPABILITIES_SAY (CAPABILITIES_KNOWN, self->used);
+    return CAPABILITIES_SAY (CAPABILITIES_KNOWN, self->used_capabilities);
 }
 
 bytes_t gossip_region (const gossip_t *self)
@@ -108,7 +108,7 @@ void gossip_halt (gossip_t *self, effects_t *effects, const char *sentence)
     effects_halt (effects, "%s", sentence);
 }
 
-void gossip_turn (gossip_t *self, member_state_t state)
+void gossip_set_state (gossip_t *self, member_state_t state)
 {
     const entry_t *own = cluster_state_find (&self->table, self->node);
     member_t row;
@@ -138,11 +138,11 @@ void gossip_ask_stats (gossip_t *self, effects_t *effects)
 
 void gossip_persist (gossip_t *self, message_t **persist_p, effects_t *effects)
 {
-    assert (self->persist.flight == NULL);
-    self->persist.flight = *persist_p;
+    assert (self->persist.in_flight == NULL);
+    self->persist.in_flight = *persist_p;
     *persist_p = NULL;
-    self->persist.flight->persist_rows.request = ++self->request;
-    message_t *copy = message_copy (self->persist.flight);
+    self->persist.in_flight->persist_rows.request = ++self->request;
+    message_t *copy = message_copy (self->persist.in_flight);
     effects_send_here (effects, ROLE_REPLICA, &copy);
 }
 

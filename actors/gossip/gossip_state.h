@@ -44,7 +44,7 @@ typedef enum {
 
 /*  The way of rows to the disk: one `persist_rows` at a time. */
 typedef struct {
-    message_t *flight;       /* the one that is not answered yet, or NULL */
+    message_t *in_flight;    /* the one that is not answered yet, or NULL */
     uint64_t next_us;        /* when the next one may go */
     slot_list_t empty_moves; /* slots that it gives away */
     bool resumed;            /* the rows came from the folder, and are no news to others */
@@ -55,10 +55,10 @@ typedef struct {
 typedef struct {
     uint64_t request; /* the newest `store_stats` */
     bool known;       /* the replica has answered one */
-    bool data;        /* this node holds a record */
+    bool has_data;    /* This node holds a record. */
     uint8_t refuses;  /* what it has no room for: REFUSES_ bits of ring.h */
-    uint64_t mark;    /* store_watermark */
-    bytes_t marks;    /* of the other members, as the folder had them at the start; owned */
+    uint64_t store_watermark;
+    bytes_t peer_watermarks;    /* as the folder had them at the start; owned */
     uint64_t purged_promise_us; /* the highest of the replica here and of other members */
 } own_store_t;
 
@@ -67,7 +67,7 @@ struct gossip {
     rng_t rng;
     uint64_t nonce;
     uint64_t sender_nonce; /* of the message that this step handles; or 0 */
-    const greet_t *greet;  /* that message, while join_greet answers it; else NULL */
+    const greet_t *greet;  /* the message of this step, while join_greet answers it; else NULL */
     bytes_t public_key;    /* this node's; empty without CURVE */
     uint64_t now_us;       /* of this step */
     uint64_t wall_ms;
@@ -76,13 +76,13 @@ struct gossip {
     gossip_phase_t phase;
     uint64_t node; /* this node's id; 0: not known yet */
     uint64_t boots;
-    uint32_t release;   /* of this program (core/release.h) */
-    uint32_t used;      /* capabilities in use, by this node's data or by the cluster */
-    uint64_t beat_us;   /* when the work of each second is due */
-    uint64_t late_us;   /* when a step last came late */
-    uint64_t wake_us;   /* when the last step wanted the next tick; UINT64_MAX: never */
-    uint64_t digest_us; /* this node begins no exchange of digests before (push.c) */
-    uint64_t request;   /* the newest number of a request to the replica */
+    uint32_t release;           /* of this program (core/release.h) */
+    uint32_t used_capabilities; /* by this node's data or by the cluster */
+    uint64_t beat_us;           /* when the work of each second is due */
+    uint64_t late_us;           /* when a step last came late */
+    uint64_t wake_us;           /* when the last step wanted the next tick; UINT64_MAX: never */
+    uint64_t digest_us;         /* this node begins no exchange of digests before (push.c) */
+    uint64_t request;           /* the newest number of a request to the replica */
     /* When a line about a node whose endpoint has this hash was last logged; 0: never. */
     uint64_t complained_us[GOSSIP_COMPLAINTS];
     persist_t persist;
@@ -154,7 +154,7 @@ void gossip_send (const gossip_t *self, uint64_t node, bytes_t endpoint, message
 /*  Ends the node, with a sentence that says why. */
 void gossip_halt (gossip_t *self, effects_t *effects, const char *sentence);
 /*  Gives this node's own row its next state. The row waits for the next `persist_rows`. */
-void gossip_turn (gossip_t *self, member_state_t state);
+void gossip_set_state (gossip_t *self, member_state_t state);
 /*  The table is filled: this node is a member as soon as the next `persist_rows` is answered. */
 void gossip_serve (gossip_t *self);
 

@@ -46,7 +46,8 @@ static bool s_number_differs (const settings_t *settings, const hello_t *hello, 
 bool hello_differs (const gossip_t *self, const hello_t *hello, char *why)
 {
     const settings_t *settings = &self->settings;
-    bool any_n = (self->used | CAPABILITIES_USED (hello->capabilities)) & CAPABILITY_REPLICAS;
+    bool any_n =
+        (self->used_capabilities | CAPABILITIES_USED (hello->capabilities)) & CAPABILITY_REPLICAS;
     if (s_number_differs (settings, hello, "the protocol's version", GOSSIP_PROTOCOL,
                           hello->protocol, why))
         return true;
@@ -111,7 +112,7 @@ void hello_hear_promise (gossip_t *self, const message_t *message)
         failure_detector_find (&self->detector, hello->node) == NULL)
         return;
     self->store.purged_promise_us = hello->purged_promise_us;
-    self->announce.peers_late = true;
+    self->announce.peers_due = true;
 }
 
 void hello_fill (const gossip_t *self, hello_t *hello)
@@ -182,11 +183,11 @@ void hello_greet_hosts (const gossip_t *self, effects_t *effects)
     }
 }
 
-/*  The highest store mark that the row's process has told this process, or an earlier one. */
-static uint64_t s_mark (const gossip_t *self, const member_t *row)
+/*  The highest watermark that the row's process has told this process, or an earlier one. */
+static uint64_t s_watermark (const gossip_t *self, const member_t *row)
 {
-    uint64_t mark = failure_detector_mark (&self->detector, row->node, row->nonce);
-    bytes_t saved = self->store.marks;
+    uint64_t mark = failure_detector_watermark (&self->detector, row->node, row->nonce);
+    bytes_t saved = self->store.peer_watermarks;
     for (size_t at = 0; mark == 0 && row->nonce != 0 && at + 16 <= saved.size; at += 16)
         if (bytes_read_number (saved.data + at, 8) == row->nonce)
             mark = bytes_read_number (saved.data + at + 8, 8);
@@ -236,7 +237,7 @@ void hello_answer (const gossip_t *self, const hello_t *hello, effects_t *effect
     if (entry != NULL && !stale) {
         greeting->you.items = memory_new (1, sizeof (member_t));
         codec_copy (&member_schema, &entry->newest, &greeting->you.items[greeting->you.count++]);
-        greeting->mark = s_mark (self, &entry->newest);
+        greeting->mark = s_watermark (self, &entry->newest);
         cluster_state_excluded (&self->table, LIMIT_EXCLUDED_COUNT, &greeting->excluded);
         if (shard_duty_is_sibling (self, &entry->newest))
             greeting->via = s_other_node (self);

@@ -34,7 +34,7 @@ static void s_spare (const member_t *row, bool needed, uint64_t *horizon)
 }
 
 /*  Marks the members that a slot names. */
-static void s_mark (const cluster_state_t *table, const slot_t *slots, bool *needed)
+static void s_note_needed (const cluster_state_t *table, const slot_t *slots, bool *needed)
 {
     for (size_t i = 0; i < (size_t) table->identity.partitions * table->identity.n; i++) {
         const uint64_t named[] = {slots[i].owner, slots[i].pending};
@@ -64,8 +64,8 @@ static uint64_t s_raise (const cluster_state_t *table)
     if (count > 1)
         qsort (times, count, sizeof *times, s_order);
     uint64_t horizon = count > 0 ? times[count / 2] : 0, before;
-    s_mark (table, table->slots, needed);
-    s_mark (table, table->newest, needed);
+    s_note_needed (table, table->slots, needed);
+    s_note_needed (table, table->newest, needed);
     do {
         before = horizon;
         for (size_t i = 0; i < table->members_count; i++)
@@ -81,7 +81,7 @@ void horizon_tick (gossip_t *self)
     cluster_state_t *table = &self->table;
     const entry_t *own = cluster_state_find (table, self->node);
     uint64_t horizon = s_highest (table);
-    bool agreed = horizon != 0 && self->persist.flight == NULL && !cluster_state_waits (table) &&
+    bool agreed = horizon != 0 && self->persist.in_flight == NULL && !cluster_state_waits (table) &&
                   failure_detector_all_reachable (&self->detector) &&
                   failure_detector_heard (&self->detector);
     if (agreed && table->members_count >= CROWDED) {

@@ -13,7 +13,7 @@
 #define PUSHES 3
 #define ODDS 10               /* one second in so many has these extra greetings */
 #define ANYWHERE_S 30u        /* one second in so many, any member may get news */
-#define LAG_TURNS 6u          /* a lagging node greets a down member once in so many seconds */
+#define LAG_PERIOD_S 6u       /* a lagging node greets a down member once in so many seconds */
 #define MEMBERS_MAX 1024u     /* rows in a message: within LIMIT_GOSSIP_FRAME_BYTES */
 #define ROW_PAUSE_US 250u     /* for each slot row that a digest called for, ... */
 #define PAUSE_MAX_US 6000000u /* ... up to this */
@@ -27,15 +27,15 @@ typedef struct {
     bytes_t endpoint;
     effects_t *effects;
     message_t *message; /* NULL: no row yet */
-} parcel_t;
+} row_batch_t;
 
-static void s_dispatch (parcel_t *self)
+static void s_dispatch (row_batch_t *self)
 {
     if (self->message != NULL)
         gossip_send (self->gossip, self->node, self->endpoint, &self->message, self->effects);
 }
 
-static rows_t *s_open (parcel_t *self)
+static rows_t *s_open (row_batch_t *self)
 {
     if (self->message == NULL)
         self->message = message_new (MESSAGE_rows);
@@ -47,7 +47,7 @@ static size_t s_min (size_t one, size_t other)
     return one < other ? one : other;
 }
 
-static void s_put_member (parcel_t *self, const member_t *row)
+static void s_put_member (row_batch_t *self, const member_t *row)
 {
     member_list_t *list = &s_open (self)->members;
     if (list->items == NULL)
@@ -58,7 +58,7 @@ static void s_put_member (parcel_t *self, const member_t *row)
         s_dispatch (self);
 }
 
-static void s_put_partition (parcel_t *self, uint32_t partition)
+static void s_put_partition (row_batch_t *self, uint32_t partition)
 {
     const cluster_state_t *table = &self->gossip->table;
     uint8_t n = table->identity.n;
@@ -183,7 +183,7 @@ static void s_greet_down (gossip_t *self, size_t max, effects_t *effects)
 {
     bool *marked = memory_new (self->detector.count, sizeof *marked);
     for (size_t i = 0; i < self->detector.count; i++)
-        marked[i] = probe_budget_tardy (&self->detector.items[i], self->now_us);
+        marked[i] = probe_budget_answered_late (&self->detector.items[i], self->now_us);
     for (size_t greeted = 0; greeted < max; greeted++) {
         const watched_peer_t *peer = s_pick (self, WHO_DOWN, marked);
         if (peer == NULL)
@@ -219,9 +219,9 @@ void push_beat (gossip_t *self, effects_t *effects)
     bool pauses = self->now_us < self->digest_us;
     size_t greetings = PUSHES;
     if (lags) { /* a greeting causes three messages, and takes the place of three digests */
-        uint64_t turn = self->now_us / GOSSIP_SECOND_US % LAG_TURNS;
-        greetings = turn == 0;
-        pauses |= turn < 3 && s_pick (self, WHO_DOWN, NULL) != NULL;
+        uint64_t second = self->now_us / GOSSIP_SECOND_US % LAG_PERIOD_S;
+        greetings = second == 0;
+        pauses |= second < 3 && s_pick (self, WHO_DOWN, NULL) != NULL;
     }
     if (peer != NULL && peer->heard && !pauses)
         push_digest (self, peer->node, bytes_view (NULL, 0), false, effects);
@@ -303,21 +303,21 @@ static bool s_overdrawn (const gossip_t *self)
 }
 
 /*  Packs the slots of each group that differs, unless overdrawn. Returns whether any did. */
-static bool s_put_groups (parcel_t *parcel, const digest_t *digest)
+static bool s_put_groups (row_batch_t *batch, const digest_t *digest)
 {
-    cluster_state_t *table = &parcel->gossip->table;
+    cluster_state_t *table = &batch->gossip->table;
     bool differs[LIMIT_GROUPS_COUNT];
     bool any = false;
     for (size_t i = 0; i < digest->groups.count; i++) {
         differs[i] = cluster_state_group_hash (table, i) != digest->groups.items[i].hash;
         any = any || differs[i];
     }
-    if (s_overdrawn (parcel->gossip))
+    if (s_overdrawn (batch->gossip))
         return any;
     for (uint32_t partition = 0; any && partition < table->identity.partitions; partition++)
         if (differs[cluster_state_group (table, partition)]) {
-            s_put_partition (parcel, partition);
-            s_pause_digests (parcel->gossip, table->identity.n);
+            s_put_partition (batch, partition);
+            s_pause_digests (batch->gossip, table->identity.n);
         }
     return any;
 }
@@ -325,22 +325,22 @@ static bool s_put_groups (parcel_t *parcel, const digest_t *digest)
 void push_missing (gossip_t *self, const message_t *message, effects_t *effects)
 {
     const digest_t *digest = &message->digest;
-    parcel_t parcel = {.gossip = self,
-                       .node = message->from.node,
-                       .endpoint = digest->hello.gossip,
-                       .effects = effects};
+    row_batch_t batch = {.gossip = self,
+                         .node = message->from.node,
+                         .endpoint = digest->hello.gossip,
+                         .effects = effects};
     bool lacking = s_lacking (self, digest), differs = lacking;
     for (size_t i = 0; i < self->table.members_count; i++) {
         const member_t *row = &self->table.members[i].now;
         if (row->node == 0 || !s_wanted (digest, message->origin.nonce, row))
             continue;
-        s_put_member (&parcel, row);
+        s_put_member (&batch, row);
         differs = true;
     }
     bool overdrawn = s_overdrawn (self);
-    bool groups = s_put_groups (&parcel, digest);
+    bool groups = s_put_groups (&batch, digest);
     differs |= groups;
-    s_dispatch (&parcel);
+    s_dispatch (&batch);
     if (!lacking && !groups &&
         failure_detector_recent (&self->detector, message->from.node, &message->origin))
         failure_detector_listen (&self->detector, message->from.node,
@@ -355,16 +355,16 @@ void push_missing (gossip_t *self, const message_t *message, effects_t *effects)
 static void s_push_to (gossip_t *self, uint64_t node, const member_list_t *members,
                        const bool *partitions, effects_t *effects)
 {
-    parcel_t parcel = {.gossip = self, .node = node, .effects = effects};
+    row_batch_t batch = {.gossip = self, .node = node, .effects = effects};
     for (size_t i = 0; i < members->count; i++) {
         const member_t *row = cluster_state_member (&self->table, members->items[i].node);
         if (row != NULL)
-            s_put_member (&parcel, row);
+            s_put_member (&batch, row);
     }
     for (uint32_t partition = 0; partition < self->table.identity.partitions; partition++)
         if (partitions[partition])
-            s_put_partition (&parcel, partition);
-    s_dispatch (&parcel);
+            s_put_partition (&batch, partition);
+    s_dispatch (&batch);
 }
 
 static int s_by_node (const void *a, const void *b)
@@ -378,15 +378,15 @@ static int s_by_node (const void *a, const void *b)
 void push_partitions (gossip_t *self, push_t *pushes, size_t count, effects_t *effects)
 {
     qsort (pushes, count, sizeof *pushes, s_by_node);
-    parcel_t parcel = {.gossip = self, .effects = effects};
+    row_batch_t batch = {.gossip = self, .effects = effects};
     for (size_t i = 0; i < count; i++) {
-        if (pushes[i].node != parcel.node)
-            s_dispatch (&parcel);
-        parcel.node = pushes[i].node;
+        if (pushes[i].node != batch.node)
+            s_dispatch (&batch);
+        batch.node = pushes[i].node;
         if (i == 0 || s_by_node (&pushes[i - 1], &pushes[i]) != 0)
-            s_put_partition (&parcel, pushes[i].partition);
+            s_put_partition (&batch, pushes[i].partition);
     }
-    s_dispatch (&parcel);
+    s_dispatch (&batch);
 }
 
 void push_changes (gossip_t *self, const member_list_t *members, const slot_list_t *slots,

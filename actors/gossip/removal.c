@@ -172,7 +172,7 @@ void removal_give_up (gossip_t *self, placement_t *plan, effects_t *effects)
     size_t before = plan->assigned.count;
     size_t count =
         placement_give_up (plan, &self->table, self->placement.target, self->node, partitions);
-    if (plan->assigned.count > before && self->persist.flight == NULL &&
+    if (plan->assigned.count > before && self->persist.in_flight == NULL &&
         self->now_us >= self->placement.quiet_us &&
         cluster_state_takes_slot (&self->table, &plan->assigned.items[before]))
         s_name (partitions, count, effects);

@@ -16,8 +16,8 @@ static void s_note (gossip_t *self)
 {
     removal_drain_t *drain = &self->drain;
     uint64_t compared_ms = 2000ull * self->settings.repair_s;
-    bool late = self->now_us - drain->noted_us > LATE_US; /* the process had stopped */
-    drain->noted_us = self->now_us;
+    bool late = self->now_us - drain->checked_us > LATE_US; /* the process had stopped */
+    drain->checked_us = self->now_us;
     bool calm = !late && gossip_cluster (self) != 0 && self->placement.settled &&
                 self->detector.count > 0 && failure_detector_all_reachable (&self->detector);
     if (!calm)
@@ -66,7 +66,7 @@ bool removal_drain_begin (gossip_t *self, effects_t *effects)
     if (own == NULL || own->state != MEMBER_REMOVED)
         return false;
     const member_t *host = s_host (self);
-    if (drain->on || !self->store.data || host == NULL)
+    if (drain->draining || !self->store.has_data || host == NULL)
         return false;
     if (drain->whole_us == 0 ||
         self->now_us - drain->whole_us >= 1000000ull * self->settings.grace_s / 2) {
@@ -83,7 +83,7 @@ bool removal_drain_begin (gossip_t *self, effects_t *effects)
     bootstrap_forget (self);
     self->node = rng_id (&self->rng);
     announce_none (self, effects);
-    drain->on = true;
+    drain->draining = true;
     self->settings.weight = MIN_WEIGHT;
     drain->until_us = self->now_us + PATIENCE_US;
     /* the folder says that the node is removed, until a member admits it */
@@ -95,7 +95,7 @@ bool removal_drain_begin (gossip_t *self, effects_t *effects)
 
 bool removal_drain_declines (gossip_t *self, const welcome_t *welcome)
 {
-    if (!self->drain.on || welcome->identity.node == self->node)
+    if (!self->drain.draining || welcome->identity.node == self->node)
         return false;
     bytes_clear (&self->bootstrap.target);
     self->bootstrap.refused_us = self->now_us + GOSSIP_SECOND_US;
@@ -105,15 +105,15 @@ bool removal_drain_declines (gossip_t *self, const welcome_t *welcome)
 void removal_drain_enter (gossip_t *self)
 {
     const entry_t *own = cluster_state_find (&self->table, self->node);
-    if (!self->drain.on || own == NULL)
+    if (!self->drain.draining || own == NULL)
         return;
-    gossip_turn (self, MEMBER_LEAVING);
+    gossip_set_state (self, MEMBER_LEAVING);
     self->drain.until_us = 0;
 }
 
 bool removal_drain_refused (gossip_t *self, effects_t *effects)
 {
-    if (!self->drain.on)
+    if (!self->drain.draining)
         return false;
     removal_halt (self, "no member has taken over its data: " REMOVAL_LAST_COPY, effects);
     return true;
@@ -122,7 +122,7 @@ bool removal_drain_refused (gossip_t *self, effects_t *effects)
 void removal_drain_beat (gossip_t *self, effects_t *effects)
 {
     removal_drain_t *drain = &self->drain;
-    if (!drain->on) {
+    if (!drain->draining) {
         s_note (self);
         return;
     }

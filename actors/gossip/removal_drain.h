@@ -21,11 +21,11 @@ typedef struct gossip gossip_t;
 
 /*  A node that is removed while it runs. */
 typedef struct {
-    uint64_t noted_us;   /* when it last checked */
+    uint64_t checked_us;
     uint64_t reached_us; /* since when it reaches all members; 0: it does not */
     uint64_t cutoff_ms;  /* All earlier versions had been compared by then. */
     uint64_t whole_us;   /* when it had last reached all members for long enough; 0: never */
-    bool on;             /* it was removed, and hands over its data */
+    bool draining;       /* It was removed, and hands over its data. */
     uint64_t until_us;   /* when it ends; 0: not yet */
 } removal_drain_t;
 

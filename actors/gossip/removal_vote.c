@@ -98,8 +98,8 @@ static const member_t *s_named (const gossip_t *self, bytes_t name, uint64_t sin
 /*  Lists all members in reach, which have to answer. */
 static void s_call (gossip_t *self, removal_t *removal)
 {
-    removal->called = true;
-    removal->series = ++self->vote.series;
+    removal->has_asked = true;
+    removal->round_id = ++self->vote.last_round_id;
     removal->next_us = self->now_us;
     removal->asked = memory_new (self->detector.count, sizeof *removal->asked);
     for (size_t i = 0; i < self->detector.count; i++) {
@@ -115,12 +115,12 @@ static void s_question (gossip_t *self, removal_t *removal, effects_t *effects)
     uint64_t pause_us = removal->rounds < 5 ? SOON_US << removal->rounds : OFTEN_US;
     removal->rounds++;
     removal->next_us = self->now_us + pause_us;
-    if (!removal->called)
+    if (!removal->has_asked)
         probe_ask (self, removal->node, effects);
     for (size_t i = 0; i < removal->asked_count; i++) {
         message_t *confirm_down = message_new (MESSAGE_confirm_down);
         confirm_down->confirm_down.node = removal->node;
-        confirm_down->confirm_down.series = removal->series;
+        confirm_down->confirm_down.series = removal->round_id;
         gossip_send (self, removal->asked[i], bytes_view (NULL, 0), &confirm_down, effects);
     }
 }
@@ -131,13 +131,13 @@ static void s_yield (gossip_t *self, uint64_t node, uint64_t asker)
 {
     for (size_t i = 0; i < self->vote.count; i++) {
         removal_t *removal = &self->vote.removals[i];
-        if (!removal->called || removal->entered || removal->node == node ||
+        if (!removal->has_asked || removal->entered || removal->node == node ||
             s_precedes (self->node, asker))
             continue;
         free (removal->asked);
         removal->asked = NULL;
         removal->asked_count = 0;
-        removal->called = false;
+        removal->has_asked = false;
     }
 }
 
@@ -174,7 +174,7 @@ static void s_end (gossip_t *self, size_t place, status_t status, const char *wh
 /*  Whether the removal would lose data, and the request forbids that. */
 static bool s_spares (const gossip_t *self, const removal_t *removal, uint32_t lost, char *why)
 {
-    if (!removal->replicated || lost == 0)
+    if (!removal->protects_last_copy || lost == 0)
         return false;
     snprintf (why, LIMIT_SENTENCE_BYTES,
               "%.*s has the last replica of %u partition%s, counting the other removals; start the "
@@ -196,7 +196,7 @@ static bool s_heard (gossip_t *self, size_t place, const message_t *message, eff
     while (i < removal->asked_count && removal->asked[i] != message->from.node)
         i++;
     if (i == removal->asked_count || removal->node != confirm_down->node || witness == NULL ||
-        member == NULL || (confirm_down->series != 0 && confirm_down->series != removal->series))
+        member == NULL || (confirm_down->series != 0 && confirm_down->series != removal->round_id))
         return false;
     if (!confirm_down->reachable) {
         if (s_spares (self, removal, confirm_down->lost, why)) {
@@ -281,7 +281,7 @@ static status_t s_decide (gossip_t *self, removal_t *removal, char *why)
                   HELLO_TEXT (row->name));
         return late ? STATUS_UNAVAILABLE : STATUS_OK;
     }
-    if (row->state < MEMBER_LEFT && !removal->called)
+    if (row->state < MEMBER_LEFT && !removal->has_asked)
         s_call (self, removal);
     if (row->state < MEMBER_LEFT && removal->asked_count > 0)
         return late ? s_blame (self, removal, row->name, why) : STATUS_OK;
@@ -358,7 +358,7 @@ void removal_vote_ask (gossip_t *self, const admin_t *admin, effects_t *effects)
                                                           .since_us = self->now_us,
                                                           .until_us = self->now_us + patience_us,
                                                           .next_us = self->now_us,
-                                                          .replicated = admin->replicated};
+                                                          .protects_last_copy = admin->replicated};
     removal_vote_tick (self, effects);
     removal_vote_tell (self, effects);
 }

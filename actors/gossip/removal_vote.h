@@ -24,21 +24,21 @@ typedef struct {
     uint64_t node;
     uint64_t *asked; /* members that have not confirmed yet that they do not reach it; owned */
     size_t asked_count;
-    uint64_t doubter;  /* a member that reached it a while ago; 0: none */
-    uint64_t since_us; /* when the request came */
-    uint64_t until_us; /* when it is refused */
-    uint64_t next_us;  /* when to ask again */
-    unsigned rounds;   /* rounds of questions so far */
-    uint64_t series;   /* number of the newest round: answers to earlier ones do not count */
-    bool called;       /* `asked` is filled */
-    bool replicated;   /* refuse if it has the last replica of a partition */
-    bool entered;      /* the removal is written, and waits for the disk */
+    uint64_t doubter;        /* a member that reached it a while ago; 0: none */
+    uint64_t since_us;       /* when the request came */
+    uint64_t until_us;       /* when it is refused */
+    uint64_t next_us;        /* when to ask again */
+    unsigned rounds;         /* rounds of questions so far */
+    uint64_t round_id;       /* of the newest round: answers to earlier ones do not count */
+    bool has_asked;          /* `asked` is filled */
+    bool protects_last_copy; /* refuse if it has the last replica of a partition */
+    bool entered;            /* the removal is written, and waits for the disk */
 } removal_t;
 
 typedef struct {
     removal_t removals[REMOVAL_VOTE_REQUESTS];
     size_t count;
-    uint64_t series; /* of the newest questions about a removal */
+    uint64_t last_round_id; /* of the questions about any removal */
 } removal_vote_t;
 
 /*  An operator's request. The reply comes when the removal is on disk, or refused. */

@@ -35,7 +35,7 @@ bool shard_duty_vouches (const gossip_t *self, const member_t *row);
 const member_t *shard_duty_first (const gossip_t *self, bytes_t name);
 /*  Returns why this further shard has to leave, or NULL if it has to stay. */
 const char *shard_duty_why_leave (const gossip_t *self);
-/*  Returns true if this is a first shard that must not turn to LEFT yet. */
+/*  Returns true if this is a first shard that must not become LEFT yet. */
 bool shard_duty_waits (const gossip_t *self);
 
 /*  Call each second. */

@@ -21,7 +21,7 @@ static bool s_awaits (const failure_detector_t *detector, uint64_t since_us)
 
 void stop_notice_begin (gossip_t *self)
 {
-    if ((self->used & CAPABILITY_TYPES) && s_awaits (&self->detector, UINT64_MAX))
+    if ((self->used_capabilities & CAPABILITY_TYPES) && s_awaits (&self->detector, UINT64_MAX))
         self->stop = (stop_notice_t){STOP_NOTICE_HELD, self->now_us};
 }
 

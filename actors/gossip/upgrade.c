@@ -10,19 +10,19 @@
 
 void upgrade_use (gossip_t *self, uint32_t capabilities)
 {
-    if ((capabilities & ~self->used) == 0)
+    if ((capabilities & ~self->used_capabilities) == 0)
         return;
-    self->used |= capabilities;
-    cluster_state_use (&self->table, self->used);
+    self->used_capabilities |= capabilities;
+    cluster_state_use (&self->table, self->used_capabilities);
 }
 
 bool upgrade_hear (gossip_t *self, const heartbeat_t *beat)
 {
     uint64_t capabilities = beat->capabilities;
     if (failure_detector_know (&self->detector, beat, self->now_us))
-        self->announce.peers_late = true;
+        self->announce.peers_due = true;
     upgrade_use (self, CAPABILITIES_USED (capabilities) & CAPABILITIES_KNOWN);
-    return CAPABILITIES_LACKING (capabilities, self->used) == 0;
+    return CAPABILITIES_LACKING (capabilities, self->used_capabilities) == 0;
 }
 
 /*  A member that is not known to have these capabilities. NULL: there is none. The row of a member
@@ -56,9 +56,9 @@ void upgrade_adopt (gossip_t *self, uint32_t wanted)
 bool upgrade_refuse (gossip_t *self, const hello_t *hello, effects_t *effects)
 {
     char why[LIMIT_SENTENCE_BYTES];
-    uint32_t used = CAPABILITIES_USED (hello->capabilities) & ~self->used;
+    uint32_t used = CAPABILITIES_USED (hello->capabilities) & ~self->used_capabilities;
     const member_t *older = used != 0 ? s_lacking (self, used, 0) : NULL;
-    if (CAPABILITIES_LACKING (hello->capabilities, self->used) != 0)
+    if (CAPABILITIES_LACKING (hello->capabilities, self->used_capabilities) != 0)
         snprintf (why, sizeof why,
                   "this cluster has data that the release of %.*s does not support: upgrade it",
                   HELLO_TEXT (hello->name));

@@ -5,27 +5,28 @@
 
 void backpressure_hear (backpressure_t *self, uint8_t withheld)
 {
-    if (withheld > self->heard[0])
-        self->heard[0] = withheld;
+    if (withheld > self->withheld_by_peers[0])
+        self->withheld_by_peers[0] = withheld;
 }
 
 void backpressure_beat (backpressure_t *self)
 {
-    memmove (self->heard + 1, self->heard, sizeof self->heard - 1);
-    self->heard[0] = 0;
+    memmove (self->withheld_by_peers + 1, self->withheld_by_peers,
+             sizeof self->withheld_by_peers - 1);
+    self->withheld_by_peers[0] = 0;
 }
 
 uint8_t backpressure_max (const backpressure_t *self)
 {
     uint8_t max = 0;
     for (unsigned i = 0; i < BACKPRESSURE_SECONDS; i++)
-        max = self->heard[i] > max ? self->heard[i] : max;
+        max = self->withheld_by_peers[i] > max ? self->withheld_by_peers[i] : max;
     return max;
 }
 
 bool backpressure_is_on (const backpressure_t *self)
 {
-    return self->own > 0 || backpressure_max (self) > 0;
+    return self->withheld_here > 0 || backpressure_max (self) > 0;
 }
 
 size_t backpressure_window (const backpressure_t *self, size_t max)

@@ -16,9 +16,10 @@
 
 /*  Zeroed: no client waits. */
 typedef struct {
-    uint32_t slices;                     /* that transfers have here */
-    uint8_t own;                         /* slices that this node withholds */
-    uint8_t heard[BACKPRESSURE_SECONDS]; /* the most that a peer did, the present second first */
+    uint32_t slices;       /* that transfers have here */
+    uint8_t withheld_here; /* slices */
+    /* the maximum of each second, the present one first */
+    uint8_t withheld_by_peers[BACKPRESSURE_SECONDS];
 } backpressure_t;
 
 void backpressure_hear (backpressure_t *self, uint8_t withheld);

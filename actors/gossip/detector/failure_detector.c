@@ -19,7 +19,7 @@
 void failure_detector_init (failure_detector_t *self)
 {
     memset (self, 0, sizeof *self);
-    self->strain = 1;
+    self->timeout_factor = 1;
 }
 
 void failure_detector_clear (failure_detector_t *self)
@@ -33,7 +33,7 @@ void failure_detector_clear (failure_detector_t *self)
 
 static uint64_t s_silent_us (const failure_detector_t *self, const watched_peer_t *peer)
 {
-    return peer->since_us + (uint64_t) PROBE_BUDGET_SILENCE_US * self->strain;
+    return peer->since_us + (uint64_t) PROBE_BUDGET_SILENCE_US * self->timeout_factor;
 }
 
 /*  Whether silence can find the peer down: it is up, or its state is not known yet. */
@@ -82,8 +82,8 @@ static void s_count (failure_detector_t *self)
     self->changes = self->first_change = self->unreported = self->with_data = self->unheard = 0;
     for (size_t i = 0; i < self->count; i++) {
         self->changes += self->items[i].changed;
-        self->unreported += !self->items[i].reported;
-        self->with_data += self->items[i].data;
+        self->unreported += !self->items[i].data_reported;
+        self->with_data += self->items[i].has_data;
         self->unheard += !self->items[i].heard;
     }
 }
@@ -158,11 +158,11 @@ bool failure_detector_set_data (failure_detector_t *self, uint64_t node, bool da
     if (peer == NULL)
         return false;
     bool some = failure_detector_data (self), empty = failure_detector_empty (self);
-    self->unreported -= !peer->reported;
+    self->unreported -= !peer->data_reported;
     self->with_data += data;
-    self->with_data -= peer->data;
-    peer->reported = true;
-    peer->data = data;
+    self->with_data -= peer->has_data;
+    peer->data_reported = true;
+    peer->has_data = data;
     return some != failure_detector_data (self) || empty != failure_detector_empty (self);
 }
 
@@ -173,7 +173,7 @@ bool failure_detector_refuse (failure_detector_t *self, const heartbeat_t *beat)
         return false;
     bool changed = peer->refuses != beat->refuses;
     peer->refuses = beat->refuses & (uint8_t) ~REFUSES_ADDS;
-    peer->stopping = beat->refuses & REFUSES_ADDS ? beat->nonce : peer->stopping;
+    peer->stopping_nonce = beat->refuses & REFUSES_ADDS ? beat->nonce : peer->stopping_nonce;
     peer->missed = beat->missed;
     peer->missed_count = beat->missed_count;
     peer->starved = beat->starved;
@@ -184,7 +184,7 @@ bool failure_detector_refuse (failure_detector_t *self, const heartbeat_t *beat)
 
 bool failure_detector_stops (const watched_peer_t *peer)
 {
-    return peer->stopping != 0 && peer->stopping == peer->stamp.nonce;
+    return peer->stopping_nonce != 0 && peer->stopping_nonce == peer->stamp.nonce;
 }
 
 bool failure_detector_know (failure_detector_t *self, const heartbeat_t *beat, uint64_t now_us)
@@ -243,7 +243,7 @@ void failure_detector_unhear (failure_detector_t *self)
     self->unheard = self->count;
 }
 
-static void s_turn (failure_detector_t *self, watched_peer_t *peer, bool reachable)
+static void s_set_reachable (failure_detector_t *self, watched_peer_t *peer, bool reachable)
 {
     if (peer->reachable != reachable) {
         size_t index = (size_t) (peer - self->items);
@@ -280,15 +280,15 @@ bool failure_detector_stale (const failure_detector_t *self, uint64_t node, uint
 static void s_sign (failure_detector_t *self, watched_peer_t *peer, stamp_t sign, uint64_t now_us)
 {
     if (sign.nonce != peer->stamp.nonce)
-        peer->wanted = true;
+        peer->wants_probe = true;
     else if (sign.clock_ms > peer->stamp.clock_ms) {
         /* If the stamp seems to be from the future, only an answer can tell its age. */
         uint64_t possible_ms = (now_us - peer->stamp_us + PRECISION_US) / 1000;
-        peer->wanted |= !peer->reachable || sign.clock_ms - peer->stamp.clock_ms > possible_ms;
+        peer->wants_probe |= !peer->reachable || sign.clock_ms - peer->stamp.clock_ms > possible_ms;
         s_restamp (peer, sign.clock_ms, now_us);
-        bool slow =
-            peer->delay_us > PROBE_BUDGET_TIMELY_US && now_us - peer->owed_us < peer->delay_us;
-        bool owes = peer->vague || (peer->probed_us > peer->newest_us && !slow) ||
+        bool slow = peer->delay_us > PROBE_BUDGET_TIMELY_US &&
+                    now_us - peer->unanswered_us < peer->delay_us;
+        bool owes = peer->stamp_uncertain || (peer->probed_us > peer->newest_us && !slow) ||
                     probe_budget_unanswered (self, now_us);
         if (peer->reachable && !owes && peer->since_us < peer->stamp_us)
             peer->since_us = peer->stamp_us;
@@ -320,9 +320,9 @@ void failure_detector_date (failure_detector_t *self, uint64_t node, stamp_t sai
 static void s_hasten (failure_detector_t *self, watched_peer_t *peer, uint64_t nonce,
                       uint64_t now_us)
 {
-    if (nonce != peer->stranger)
+    if (nonce != peer->other_nonce)
         peer->tries = 0;
-    peer->stranger = nonce;
+    peer->other_nonce = nonce;
     if (peer->tries >= 2 * PROBE_BUDGET_TRIES || peer->probe_us <= now_us ||
         now_us - peer->probed_us < (uint64_t) TIMEOUT_MIN_US << peer->tries / 2)
         return;
@@ -339,8 +339,8 @@ bool failure_detector_hear (failure_detector_t *self, uint64_t node, const origi
         return false;
     peer->heard_us = now_us;
     if (failure_detector_large (self)) {
-        if (origin->nonce != peer->stamp.nonce && origin->nonce != peer->stranger) {
-            peer->stranger = origin->nonce;
+        if (origin->nonce != peer->stamp.nonce && origin->nonce != peer->other_nonce) {
+            peer->other_nonce = origin->nonce;
             peer->tries = 0;
             peer->probe_us = peer->probed_us + TIMEOUT_MIN_US;
         }
@@ -377,7 +377,7 @@ bool failure_detector_answer (failure_detector_t *self, uint64_t node, const ori
             peer->stamp = (stamp_t){.nonce = origin->nonce, .clock_ms = origin->clock_ms};
             peer->first_ms = origin->clock_ms;
             peer->rtt = (rtt_t){0};
-            peer->mark = 0;
+            peer->store_watermark = 0;
         }
         if (fresh || peer->stamp_us < sent_us) /* this also takes out the drift of the clocks */
             peer->stamp_us = sent_us;
@@ -392,11 +392,11 @@ bool failure_detector_answer (failure_detector_t *self, uint64_t node, const ori
         if (sent_us > peer->newest_us)
             peer->newest_us = sent_us;
         peer->since_us = now_us;
-        peer->tries = peer->owed = 0;
-        peer->owed_us = peer->probed_us;
-        peer->wanted = false;
-        peer->vague = (fresh || peer->vague) && now_us - sent_us > PRECISION_US;
-        s_turn (self, peer, true);
+        peer->tries = peer->unanswered = 0;
+        peer->unanswered_us = peer->probed_us;
+        peer->wants_probe = false;
+        peer->stamp_uncertain = (fresh || peer->stamp_uncertain) && now_us - sent_us > PRECISION_US;
+        s_set_reachable (self, peer, true);
         s_appoint (self, peer);
         if (peer->hurried)
             failure_detector_hurry (self, peer, now_us);
@@ -433,14 +433,14 @@ uint64_t failure_detector_sent_us (const failure_detector_t *self, uint64_t node
 void failure_detector_raise (failure_detector_t *self, uint64_t node, uint64_t nonce, uint64_t mark)
 {
     watched_peer_t *peer = s_find (self, node);
-    if (peer != NULL && peer->stamp.nonce == nonce && peer->mark < mark)
-        peer->mark = mark;
+    if (peer != NULL && peer->stamp.nonce == nonce && peer->store_watermark < mark)
+        peer->store_watermark = mark;
 }
 
-uint64_t failure_detector_mark (const failure_detector_t *self, uint64_t node, uint64_t nonce)
+uint64_t failure_detector_watermark (const failure_detector_t *self, uint64_t node, uint64_t nonce)
 {
     const watched_peer_t *peer = s_find (self, node);
-    return peer != NULL && peer->stamp.nonce == nonce ? peer->mark : 0;
+    return peer != NULL && peer->stamp.nonce == nonce ? peer->store_watermark : 0;
 }
 
 /* ---- probes ---- */
@@ -448,9 +448,9 @@ uint64_t failure_detector_mark (const failure_detector_t *self, uint64_t node, u
 void failure_detector_hurry (failure_detector_t *self, watched_peer_t *peer, uint64_t now_us)
 {
     peer->hurried = true;
-    if (!peer->reachable || peer->owed > 0)
+    if (!peer->reachable || peer->unanswered > 0)
         return;
-    peer->wanted = true;
+    peer->wants_probe = true;
     peer->probe_us = now_us;
     s_appoint (self, peer);
 }
@@ -475,9 +475,9 @@ static void s_probe (const failure_detector_t *self, watched_peer_t *peer, uint6
 {
     failure_detector_send (self, peer, now_us, said, effects);
     peer->hurried = false;
-    if (peer->owed++ == 0)
-        peer->owed_us = now_us;
-    peer->sent_us[peer->sent++ % FAILURE_DETECTOR_PROBES] = peer->probed_us = now_us;
+    if (peer->unanswered++ == 0)
+        peer->unanswered_us = now_us;
+    peer->sent_us[peer->probes_sent++ % FAILURE_DETECTOR_PROBES] = peer->probed_us = now_us;
 }
 
 /*  A new peer, or one that answered a moment ago, is probed more often: the connection may not be
@@ -490,7 +490,7 @@ static uint64_t s_interval (const watched_peer_t *peer, uint64_t now_us)
 
 static uint64_t s_timeout (const failure_detector_t *self, const watched_peer_t *peer)
 {
-    return self->strain * rtt_timeout (&peer->rtt, TIMEOUT_MIN_US, TIMEOUT_MAX_US);
+    return self->timeout_factor * rtt_timeout (&peer->rtt, TIMEOUT_MIN_US, TIMEOUT_MAX_US);
 }
 
 void failure_detector_ask (failure_detector_t *self, uint64_t node, uint64_t now_us,
@@ -523,8 +523,8 @@ static void s_try (failure_detector_t *self, watched_peer_t *peer, uint64_t now_
     s_probe (self, peer, now_us, said, effects);
     peer->probe_us = now_us + probe_budget_pause_us (self, peer);
     peer->tries++;
-    self->vain++;
-    peer->wanted = peer->wanted && peer->tries < PROBE_BUDGET_TRIES;
+    self->probes_since_timely++;
+    peer->wants_probe = peer->wants_probe && peer->tries < PROBE_BUDGET_TRIES;
     if (s_awaited (peer) && peer->tries > PROBE_BUDGET_TRIES && silent_us < peer->probe_us)
         peer->probe_us = silent_us;
 }
@@ -554,7 +554,7 @@ static void s_demand (failure_detector_t *self, watched_peer_t *peer, uint64_t n
 {
     if (s_awaited (peer) && probe_budget_exhausted (self, peer, now_us) &&
         now_us >= s_silent_us (self, peer)) {
-        s_turn (self, peer, false);
+        s_set_reachable (self, peer, false);
         return;
     }
     if (probe_budget_spend (self, peer, now_us))
@@ -571,7 +571,7 @@ static void s_visit (failure_detector_t *self, watched_peer_t *peer, uint64_t no
         rtt_miss (&peer->rtt);
         peer->suspect_us = now_us + s_timeout (self, peer);
         if (peer->rtt.misses >= MISSES)
-            s_turn (self, peer, false);
+            s_set_reachable (self, peer, false);
         else
             s_probe (self, peer, now_us, said, effects);
     }
@@ -579,7 +579,7 @@ static void s_visit (failure_detector_t *self, watched_peer_t *peer, uint64_t no
         if (now_us >= s_demand_us (self, peer))
             s_demand (self, peer, now_us, said, effects);
         if (now_us >= probe_budget_deadline_us (self, peer))
-            s_turn (self, peer, false);
+            s_set_reachable (self, peer, false);
         s_appoint (self, peer);
         return;
     }
@@ -588,7 +588,7 @@ static void s_visit (failure_detector_t *self, watched_peer_t *peer, uint64_t no
         peer->probe_us = now_us + s_interval (peer, now_us);
     }
     if (s_awaited (peer) && now_us >= s_silent_us (self, peer))
-        s_turn (self, peer, false);
+        s_set_reachable (self, peer, false);
     s_appoint (self, peer);
 }
 
@@ -608,12 +608,13 @@ uint64_t failure_detector_wake (const failure_detector_t *self)
 
 void failure_detector_late (failure_detector_t *self, uint64_t late_us, uint64_t now_us)
 {
-    if (self->strain < STRAIN_MAX)
-        self->strain *= 2;
+    if (self->timeout_factor < STRAIN_MAX)
+        self->timeout_factor *= 2;
     for (size_t i = 0; i < self->count; i++) {
         watched_peer_t *peer = &self->items[i];
         peer->since_us += late_us < now_us - peer->since_us ? late_us : now_us - peer->since_us;
-        peer->owed_us += late_us < now_us - peer->owed_us ? late_us : now_us - peer->owed_us;
+        peer->unanswered_us +=
+            late_us < now_us - peer->unanswered_us ? late_us : now_us - peer->unanswered_us;
         if (peer->suspect_us != 0)
             peer->suspect_us += late_us;
     }
@@ -622,9 +623,9 @@ void failure_detector_late (failure_detector_t *self, uint64_t late_us, uint64_t
 
 void failure_detector_punctual (failure_detector_t *self)
 {
-    if (self->strain == 1)
+    if (self->timeout_factor == 1)
         return;
-    self->strain /= 2;
+    self->timeout_factor /= 2;
     s_appoint_all (self);
 }
 

@@ -28,8 +28,8 @@
 typedef struct {
     uint64_t held, held_early; /* here for the peer, as in FIELDS_HINTED */
     uint64_t offered, awaited; /* at the peer for this node: all, and those that count */
-    stamp_t said;              /* the time of its last word */
-    bool returning;            /* as in that word */
+    stamp_t said;              /* the time of the peer's last word about its hints */
+    bool returning;            /* as in the peer's last word */
     bool unheard;              /* It has answered no probe since this node's return. */
     uint64_t noticed_us;       /* Until then, its word may lack the last writes. */
     uint64_t return_ends_us;   /* Until then, its new hints are awaited too. */
@@ -40,68 +40,68 @@ typedef struct {
     stamp_t stamp;     /* of its newest process; nonce 0: no answer yet */
     uint64_t stamp_us; /* when the stamp was made, by our clock */
     uint64_t heard_us; /* when its last frame came; a stamp may be newer, if it was relayed */
-    uint64_t first_ms; /* the clock of that process when it first answered this one */
+    uint64_t first_ms; /* the clock of its newest process when that first answered this one */
     uint64_t sent_us[FAILURE_DETECTOR_PROBES]; /* when outstanding probes were sent; 0: none */
     uint64_t newest_us;                        /* when the newest answered probe was sent */
-    unsigned sent;                             /* number of probes so far */
-    uint64_t probed_us;                        /* when the last probe was sent */
-    uint64_t probe_us;                         /* when the next probe is due */
-    uint64_t since_us;                         /* of the last answer, or of the first probe */
+    unsigned probes_sent;
+    uint64_t probed_us;  /* when the last probe was sent */
+    uint64_t probe_us;   /* when the next probe is due */
+    uint64_t since_us;   /* of the last answer, or of the first probe */
     uint64_t suspect_us; /* when the present probe counts as lost; 0: it is no suspect */
     bool reachable;
     bool settled; /* it has answered, or was found down */
     /* `reachable` changed, and failure_detector_change has not returned the peer yet */
     bool changed;
-    bool reported;         /* it reported whether it holds a record, ... */
-    bool data;             /* ... and it does, or may */
-    bool heard;            /* it sent a digest of its table, which had no row that ours lacks */
-    uint64_t shown_us;     /* when the newest such digest was sent; 0: never */
-    uint8_t refuses;       /* which data it has no space for: REFUSES_ bits of ring.h */
-    uint64_t capabilities; /* what it knows and uses (core/capabilities.h) */
-    uint32_t release;      /* of its program (core/release.h); 0: not known */
-    uint64_t wall_ms;      /* its wall clock, ... */
-    uint64_t wall_us;      /* ... at this time of ours; 0: not known */
-    uint64_t mark;         /* the highest store mark that the process of `stamp` reported */
-    uint64_t stopping;     /* the nonce of its last process that reported REFUSES_ADDS; 0: none */
-    uint64_t missed;       /* the last member that stopped serving it (FIELDS_MISSED) */
+    bool data_reported;       /* It has reported whether it holds a record. */
+    bool has_data;            /* It holds a record, or may. */
+    bool heard;               /* it sent a digest of its table, which had no row that ours lacks */
+    uint64_t shown_us;        /* when the newest such digest was sent; 0: never */
+    uint8_t refuses;          /* which data it has no space for: REFUSES_ bits of ring.h */
+    uint64_t capabilities;    /* what it knows and uses (core/capabilities.h) */
+    uint32_t release;         /* of its program (core/release.h); 0: not known */
+    uint64_t wall_ms;         /* its wall clock at `wall_us` */
+    uint64_t wall_us;         /* when it had `wall_ms`, by our clock; 0: not known */
+    uint64_t store_watermark; /* the highest that the process of `stamp` reported */
+    uint64_t stopping_nonce;  /* of its last process that reported REFUSES_ADDS; 0: none */
+    uint64_t missed;          /* the last member that stopped serving it (FIELDS_MISSED) */
     uint32_t missed_count;
     bool starved;
     uint8_t shortage;
     latency_report_t latency;
     rtt_t rtt;
-    uint64_t distance_us; /* the shorter of its last two round trips: one pause does not count */
-    uint64_t stranger;    /* the nonce in the last frame that was not from the process of `stamp` */
-    unsigned tries;       /* probes on demand, or brought forward, since its last answer */
-    uint64_t tardy_us;    /* when its last late answer came; 0: never */
-    bool hurried;         /* It has yet to get the probe of failure_detector_hurry. */
+    uint64_t distance_us;    /* the shorter of its last two round trips: one pause does not count */
+    uint64_t other_nonce;    /* in the last frame that was not from the process of `stamp` */
+    unsigned tries;          /* probes on demand, or brought forward, since its last answer */
+    uint64_t late_answer_us; /* when the last one came; 0: never */
+    bool hurried;            /* It has yet to get the probe of failure_detector_hurry. */
     peer_hints_t hints;
     /* These matter in a large cluster only. */
-    stamp_t said;       /* when it reported `data`, `refuses`, `capabilities` and `wall_ms` */
-    uint64_t delay_us;  /* of its last answer; if that was late, it owes the next one as late */
-    unsigned owed;      /* probes of any kind since its last answer, ... */
-    uint64_t owed_us;   /* ... and when the first of them was sent, or else the last probe */
-    uint64_t slowed_us; /* when the first of its late answers in a row came; 0: it is timely */
-    bool vague;         /* all answers of its process were late: `stamp_us` may be too early */
-    bool wanted;        /* there is a reason for a probe, other than silence */
+    stamp_t said;        /* when it reported `has_data`, `refuses`, `capabilities` and `wall_ms` */
+    uint64_t delay_us;   /* of its last answer; if that was late, it owes the next one as late */
+    unsigned unanswered; /* probes of any kind since its last answer */
+    uint64_t unanswered_us; /* when the first unanswered probe was sent, or else the last probe */
+    uint64_t slowed_us;     /* when the first of its late answers in a row came; 0: it is timely */
+    bool stamp_uncertain;   /* all answers of its process were late: `stamp_us` may be too early */
+    bool wants_probe;       /* there is a reason for a probe, other than silence */
 } watched_peer_t;
 
 typedef struct {
     watched_peer_t *items; /* sorted by node */
     size_t count;
-    unsigned strain;     /* factor of our time-outs: 1 .. 8 */
-    timers_t timers;     /* when each peer is due: for a probe, or to be found down */
-    size_t changes;      /* number of peers that are `changed`, ... */
-    size_t first_change; /* ... and the lowest index that one of them can have */
-    size_t unreported;   /* number of peers that are not `reported`, */
-    size_t with_data;    /* that have `data`, */
-    size_t unheard;      /* that are not `heard` */
-    uint64_t budget_us;  /* when the budget of probes is full again */
-    uint64_t timely_us;  /* when the last timely answer of any peer came, ... */
-    uint64_t tardy_us;   /* ... and the last late one; 0: never */
-    uint64_t delay_us;   /* of the last answer */
-    unsigned vain;       /* probes on demand since the last timely answer */
-    unsigned unanswered; /* calls of failure_detector_ask since the last answer */
-    bool uncounted;      /* The replica may have any hints: it has not reported them yet. */
+    unsigned timeout_factor;      /* 1 .. 8 */
+    timers_t timers;              /* when each peer is due: for a probe, or to be found down */
+    size_t changes;               /* number of peers that are `changed` */
+    size_t first_change;          /* the lowest index that a `changed` peer can have */
+    size_t unreported;            /* number of peers without `data_reported` */
+    size_t with_data;             /* number of peers with `has_data` */
+    size_t unheard;               /* number of peers that are not `heard` */
+    uint64_t budget_us;           /* when the budget of probes is full again */
+    uint64_t timely_answer_us;    /* when the last one of any peer came */
+    uint64_t late_answer_us;      /* when the last one of any peer came; 0: never */
+    uint64_t delay_us;            /* of the last answer */
+    unsigned probes_since_timely; /* probes on demand since the last timely answer */
+    unsigned unanswered;          /* calls of failure_detector_ask since the last answer */
+    bool hints_uncounted; /* The replica may have any hints: it has not reported them yet. */
 } failure_detector_t;
 
 void failure_detector_init (failure_detector_t *self);
@@ -119,8 +119,8 @@ bool failure_detector_reachable (const failure_detector_t *self, uint64_t node);
  *  none. */
 bool failure_detector_data (const failure_detector_t *self);
 bool failure_detector_empty (const failure_detector_t *self);
-/*  A member reports whether it holds a record. Returns whether one of the two answers above
- *  changed. */
+/*  A member reports whether it holds a record. Returns whether that changes the result of
+ *  failure_detector_data or failure_detector_empty. */
 bool failure_detector_set_data (failure_detector_t *self, uint64_t node, bool data);
 /*  Records a member's REFUSES_ bits, and which members do not serve it. Returns true if the bits
  *  changed. */
@@ -163,15 +163,15 @@ bool failure_detector_answer (failure_detector_t *self, uint64_t node, const ori
  *  frame may have been in flight since before this process began. */
 bool failure_detector_recent (const failure_detector_t *self, uint64_t node,
                               const origin_t *origin);
-/*  Returns the latest time of this node at which such a recent frame can have been sent. The frame
- *  may have been under way for long, and its process may have ended since. */
+/*  Returns the latest time of this node at which a frame that is failure_detector_recent can have
+ *  been sent. The frame may have been under way for long, and its process may have ended since. */
 uint64_t failure_detector_sent_us (const failure_detector_t *self, uint64_t node,
                                    const origin_t *origin, uint64_t now_us);
-/*  This process of the node reports its store mark. */
+/*  This process of the node reports its watermark. */
 void failure_detector_raise (failure_detector_t *self, uint64_t node, uint64_t nonce,
                              uint64_t mark);
-/*  The highest store mark that this process of the node reported; 0: none is known. */
-uint64_t failure_detector_mark (const failure_detector_t *self, uint64_t node, uint64_t nonce);
+/*  The highest watermark that this process of the node reported; 0: none is known. */
+uint64_t failure_detector_watermark (const failure_detector_t *self, uint64_t node, uint64_t nonce);
 /*  Sends a probe whose answer the detector does not await. */
 void failure_detector_send (const failure_detector_t *self, const watched_peer_t *peer,
                             uint64_t now_us, const probe_t *said, effects_t *effects);
@@ -183,9 +183,9 @@ void failure_detector_hurry (failure_detector_t *self, watched_peer_t *peer, uin
 /*  Returns true while this node's return lasts for the peer (hint_news.h). */
 bool failure_detector_returns (const watched_peer_t *peer, uint64_t now_us);
 /*  Fills in the FIELDS_HINT_NEWS of a probe or a probe_reply for the peer. */
-#define FAILURE_DETECTOR_TELL(self, peer, now_us, body)                                \
-    ((body)->hinted = (self)->uncounted ? UINT64_MAX : (peer)->hints.held,             \
-     (body)->hinted_early = (self)->uncounted ? UINT64_MAX : (peer)->hints.held_early, \
+#define FAILURE_DETECTOR_TELL(self, peer, now_us, body)                                      \
+    ((body)->hinted = (self)->hints_uncounted ? UINT64_MAX : (peer)->hints.held,             \
+     (body)->hinted_early = (self)->hints_uncounted ? UINT64_MAX : (peer)->hints.held_early, \
      (body)->returning = failure_detector_returns (peer, now_us))
 /*  A request of this node to the peer timed out. `said` is what a probe reports about this node. */
 void failure_detector_suspect (failure_detector_t *self, uint64_t node, uint64_t now_us,

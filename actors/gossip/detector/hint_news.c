@@ -17,7 +17,7 @@ static void s_hold (gossip_t *self, watched_peer_t *peer, hinted_owner_t now)
 {
     peer_hints_t *hints = &peer->hints;
     bool gains = (now.hinted & ~hints->held) != 0;
-    bool ends = (now.hinted == 0 && (hints->held != 0 || self->detector.uncounted)) ||
+    bool ends = (now.hinted == 0 && (hints->held != 0 || self->detector.hints_uncounted)) ||
                 (now.hinted_early == 0 && hints->held_early != 0);
     hints->held = now.hinted;
     hints->held_early = now.hinted_early;
@@ -35,7 +35,7 @@ void hint_news_take_report (gossip_t *self, const hint_report_t *report)
         bool named = next < owners->count && owners->items[next].node == peer->node;
         s_hold (self, peer, named ? owners->items[next] : (hinted_owner_t){0});
     }
-    self->detector.uncounted = false;
+    self->detector.hints_uncounted = false;
 }
 
 void hint_news_take_stats (gossip_t *self, const store_stats_reply_t *stats)
@@ -43,7 +43,7 @@ void hint_news_take_stats (gossip_t *self, const store_stats_reply_t *stats)
     if ((stats->hinted_0 | stats->hinted_1 | stats->hinted_2) == 0)
         hint_news_take_report (self, &(hint_report_t){0});
     else if (!self->store.known)
-        self->detector.uncounted = true;
+        self->detector.hints_uncounted = true;
 }
 
 /* ---- hints that this node awaits ---- */
@@ -55,7 +55,7 @@ static void s_return_nearby (gossip_t *self)
         watched_peer_t *peer = &self->detector.items[i];
         if (!s_is_near (self, peer->node))
             continue;
-        self->announce.peers_late |= peer->hints.awaited != peer->hints.offered;
+        self->announce.peers_due |= peer->hints.awaited != peer->hints.offered;
         peer->hints.awaited = peer->hints.offered;
         peer->hints.return_ends_us = self->now_us + RETURN_US;
     }
@@ -64,7 +64,7 @@ static void s_return_nearby (gossip_t *self)
 void hint_news_note_answer (gossip_t *self, const watched_peer_t *peer, uint64_t sent_us)
 {
     bool lost = !peer->reachable || self->now_us > sent_us + ABSENT_US ||
-                (peer->owed > 1 && self->now_us > peer->owed_us + ABSENT_US);
+                (peer->unanswered > 1 && self->now_us > peer->unanswered_us + ABSENT_US);
     /* Many peers may answer together, and one pass over them all is enough. */
     bool renewed = peer->hints.return_ends_us + GOSSIP_SECOND_US > self->now_us + RETURN_US;
     if (peer->settled && lost && !renewed && s_is_near (self, peer->node))
@@ -80,7 +80,7 @@ void hint_news_return (gossip_t *self, bool paused)
         peer->hints.unheard |=
             !paused || (peer->reachable && !failure_detector_large (&self->detector));
     }
-    self->announce.peers_late |= paused;
+    self->announce.peers_due |= paused;
 }
 
 uint64_t hint_news_awaited (const gossip_t *self, const watched_peer_t *peer)
@@ -117,7 +117,7 @@ void hint_news_hear (gossip_t *self, const message_t *message)
         hints->awaited &= answers ? reply->hinted_early : probe->hinted_early;
     hints->returning = answers ? reply->returning : probe->returning;
     self->announce.returning |= hints->returning;
-    self->announce.peers_late |= hint_news_awaited (self, peer) != before;
+    self->announce.peers_due |= hint_news_awaited (self, peer) != before;
 }
 
 void hint_news_beat (gossip_t *self)

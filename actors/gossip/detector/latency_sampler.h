@@ -23,7 +23,7 @@ typedef struct {
     uint16_t probes, late_probes, late_ms;
 } latency_report_t;
 
-/*  Initializes those fields from any record that has them. */
+/*  Initializes the fields of a latency_report_t from any record that has them. */
 #define LATENCY_REPORT_OF(from) \
     .probes = (from)->probes, .late_probes = (from)->late_probes, .late_ms = (from)->late_ms
 
@@ -39,7 +39,7 @@ typedef struct {
     size_t taken;                                    /* samples so far */
     uint64_t due_us;   /* the next sample, or the end of the wait for `asked`; 0: not set */
     uint64_t asked;    /* the member that owes an answer; 0: none */
-    uint64_t sent_us;  /* of that probe */
+    uint64_t sent_us;  /* of the probe to `asked` */
     uint64_t alert_us; /* Samples are frequent until then. */
     latency_report_t report;
 } latency_sampler_t;

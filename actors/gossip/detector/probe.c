@@ -21,7 +21,7 @@ static probe_t s_said (const gossip_t *self)
 {
     uint8_t stops = self->stop.phase >= STOP_NOTICE_SENT ? REFUSES_ADDS : 0;
     return (probe_t){.data = gossip_own_data (self),
-                     .mark = self->store.mark,
+                     .mark = self->store.store_watermark,
                      .refuses = self->store.refuses | self->paths.refuses | stops,
                      .missed = self->paths.missed,
                      .missed_count = self->paths.missed_count,
@@ -78,8 +78,8 @@ static heartbeat_list_t s_heartbeats (const failure_detector_t *detector)
             list.items[list.count++] = (heartbeat_t){.node = peer->node,
                                                      .nonce = peer->said.nonce,
                                                      .clock_ms = peer->said.clock_ms,
-                                                     .data = peer->data,
-                                                     .mark = peer->mark,
+                                                     .data = peer->has_data,
+                                                     .mark = peer->store_watermark,
                                                      .refuses = peer->refuses,
                                                      .missed = peer->missed,
                                                      .missed_count = peer->missed_count,
@@ -101,7 +101,7 @@ static size_t s_ask_some (gossip_t *self, size_t max, bool up, const probe_t *sa
     size_t count = 0;
     for (size_t i = 0; i < self->detector.count; i++) {
         const watched_peer_t *peer = &self->detector.items[i];
-        bool fits = up || (peer->settled && !probe_budget_tardy (peer, self->now_us));
+        bool fits = up || (peer->settled && !probe_budget_answered_late (peer, self->now_us));
         if (peer->reachable == up && fits)
             nodes[count++] = peer->node;
     }
@@ -140,14 +140,14 @@ static bool s_note (gossip_t *self, const heartbeat_t *beat)
     if (!upgrade_hear (self, beat))
         return false;
     const watched_peer_t *peer = failure_detector_find (&self->detector, beat->node);
-    bool first = peer != NULL && !peer->reported;
+    bool first = peer != NULL && !peer->data_reported;
     self->placement.replan |= failure_detector_set_data (&self->detector, beat->node, beat->data);
     /* In a large cluster, s_note_relayed passes only newer heartbeats. */
     bool overtaken = peer != NULL && beat->nonce == peer->stamp.nonce &&
                      beat->clock_ms + OVERTAKEN_MS < peer->stamp.clock_ms &&
                      !failure_detector_large (&self->detector);
     bool changed = !overtaken && failure_detector_refuse (&self->detector, beat);
-    self->announce.peers_late |= changed;
+    self->announce.peers_due |= changed;
     /* A large cluster has too many reports for a plan each. It gets one each second. */
     self->placement.replan |=
         (changed || first) && self->placement.withheld && !failure_detector_large (&self->detector);
@@ -169,7 +169,7 @@ static void s_note_relayed (gossip_t *self, const heartbeat_list_t *list)
         bool stale = failure_detector_stale (detector, beat->node, self->now_us);
         if (failure_detector_relayed (detector, beat->node, said, self->now_us))
             s_note (self, beat);
-        self->announce.peers_late |=
+        self->announce.peers_due |=
             stale && !failure_detector_stale (detector, beat->node, self->now_us);
     }
 }
@@ -212,7 +212,7 @@ void probe_take (gossip_t *self, const message_t *message, effects_t *effects)
                                          .capabilities = said.capabilities,
                                          .release = said.release,
                                          .wall_ms = said.wall_ms,
-                                         .withheld = self->backpressure.own};
+                                         .withheld = self->backpressure.withheld_here};
     reply->probe_reply.overlaps = second_cluster_tell (self);
     hint_news_hear (self, message);
     const watched_peer_t *peer = failure_detector_find (&self->detector, message->from.node);
@@ -252,7 +252,7 @@ void probe_answered (gossip_t *self, const message_t *message, effects_t *effect
         hint_news_note_answer (self, peer, reply->sent_us);
     if (failure_detector_answer (&self->detector, node, &message->origin, reply->sent_us,
                                  self->now_us)) {
-        self->announce.peers_late = true; /* the peer refuses messages with its old stamp */
+        self->announce.peers_due = true; /* the peer refuses messages with its old stamp */
         /* The peer's slot rows count from here on. The first such peers are asked at once. */
         if (self->table.identity.adopted && self->detector.unheard == self->detector.count)
             push_digest (self, node, bytes_view (NULL, 0), false, effects);

@@ -20,11 +20,11 @@ void probe_budget_answered (failure_detector_t *self, watched_peer_t *peer, uint
     self->delay_us = delay_us;
     self->unanswered = 0;
     if (delay_us <= PROBE_BUDGET_TIMELY_US) {
-        self->timely_us = now_us;
-        self->vain = 0;
+        self->timely_answer_us = now_us;
+        self->probes_since_timely = 0;
         peer->slowed_us = 0;
     } else {
-        self->tardy_us = peer->tardy_us = now_us;
+        self->late_answer_us = peer->late_answer_us = now_us;
         if (peer->slowed_us == 0)
             peer->slowed_us = now_us;
     }
@@ -32,33 +32,35 @@ void probe_budget_answered (failure_detector_t *self, watched_peer_t *peer, uint
 
 bool probe_budget_lags (const failure_detector_t *self, uint64_t now_us)
 {
-    return self->tardy_us > self->timely_us && now_us - self->timely_us >= LAG_US &&
-           now_us - self->tardy_us < PROBE_BUDGET_SILENCE_US;
+    return self->late_answer_us > self->timely_answer_us &&
+           now_us - self->timely_answer_us >= LAG_US &&
+           now_us - self->late_answer_us < PROBE_BUDGET_SILENCE_US;
 }
 
 bool probe_budget_unanswered (const failure_detector_t *self, uint64_t now_us)
 {
-    return self->unanswered > PROBE_BUDGET_TRIES && self->tardy_us <= self->timely_us &&
-           now_us - self->timely_us >= DOUBT_US;
+    return self->unanswered > PROBE_BUDGET_TRIES &&
+           self->late_answer_us <= self->timely_answer_us &&
+           now_us - self->timely_answer_us >= DOUBT_US;
 }
 
 bool probe_budget_rations (const failure_detector_t *self, uint64_t now_us)
 {
-    bool unanswered =
-        self->vain >= VAIN_MAX && now_us - self->timely_us >= PROBE_BUDGET_SILENCE_US + LAG_US;
+    bool unanswered = self->probes_since_timely >= VAIN_MAX &&
+                      now_us - self->timely_answer_us >= PROBE_BUDGET_SILENCE_US + LAG_US;
     return unanswered || probe_budget_lags (self, now_us);
 }
 
-bool probe_budget_tardy (const watched_peer_t *peer, uint64_t now_us)
+bool probe_budget_answered_late (const watched_peer_t *peer, uint64_t now_us)
 {
-    return peer->tardy_us != 0 && now_us - peer->tardy_us < PROBE_BUDGET_SILENCE_US;
+    return peer->late_answer_us != 0 && now_us - peer->late_answer_us < PROBE_BUDGET_SILENCE_US;
 }
 
 /* ---- probes on demand ---- */
 
 static uint64_t s_doubt_us (const failure_detector_t *self, const watched_peer_t *peer)
 {
-    return peer->since_us + (uint64_t) DOUBT_US * self->strain;
+    return peer->since_us + (uint64_t) DOUBT_US * self->timeout_factor;
 }
 
 /*  From when on the delay of answers does not explain the peer's silence. */
@@ -69,7 +71,7 @@ static uint64_t s_missing_us (const failure_detector_t *self, const watched_peer
 
 uint64_t probe_budget_reason_us (const failure_detector_t *self, const watched_peer_t *peer)
 {
-    if (peer->wanted || !peer->settled)
+    if (peer->wants_probe || !peer->settled)
         return 0;
     if (!peer->reachable)
         return UINT64_MAX;
@@ -89,14 +91,15 @@ bool probe_budget_exhausted (const failure_detector_t *self, const watched_peer_
 
 uint64_t probe_budget_deadline_us (const failure_detector_t *self, const watched_peer_t *peer)
 {
-    if (!peer->reachable || peer->owed < PROBE_BUDGET_TRIES)
+    if (!peer->reachable || peer->unanswered < PROBE_BUDGET_TRIES)
         return UINT64_MAX;
     if (peer->slowed_us != 0 && peer->newest_us > peer->slowed_us)
         return UINT64_MAX;
-    uint64_t deadline_us = peer->owed_us + (uint64_t) OWED_MAX_US * self->strain;
+    uint64_t deadline_us = peer->unanswered_us + (uint64_t) OWED_MAX_US * self->timeout_factor;
     /* If the probes were far apart, the one that completes the tries needs time for its answer. */
     uint64_t answer_us = peer->probed_us + probe_budget_pause_us (self, peer);
-    return peer->owed == PROBE_BUDGET_TRIES && answer_us > deadline_us ? answer_us : deadline_us;
+    return peer->unanswered == PROBE_BUDGET_TRIES && answer_us > deadline_us ? answer_us
+                                                                             : deadline_us;
 }
 
 /*  The budget holds all tries for each peer. */
@@ -115,9 +118,9 @@ static bool s_take (failure_detector_t *self, uint64_t now_us)
 bool probe_budget_spend (failure_detector_t *self, const watched_peer_t *peer, uint64_t now_us)
 {
     if (!probe_budget_rations (self, now_us))
-        return !peer->reachable || peer->wanted || s_take (self, now_us);
-    bool unknown = peer->stranger != 0 && peer->stranger != peer->stamp.nonce;
-    if (!peer->settled || (peer->wanted && unknown && peer->tries == 0))
+        return !peer->reachable || peer->wants_probe || s_take (self, now_us);
+    bool unknown = peer->other_nonce != 0 && peer->other_nonce != peer->stamp.nonce;
+    if (!peer->settled || (peer->wants_probe && unknown && peer->tries == 0))
         return true;
     return peer->reachable && probe_budget_lags (self, now_us) &&
            now_us >= s_missing_us (self, peer) && s_take (self, now_us);
@@ -138,7 +141,7 @@ uint64_t probe_budget_pause_us (const failure_detector_t *self, const watched_pe
     unsigned doublings = peer->tries / 2;
     if (doublings > PROBE_BUDGET_TRIES)
         doublings = PROBE_BUDGET_TRIES;
-    uint64_t pause_us = ((uint64_t) PROBE_BUDGET_SOON_US << doublings) * self->strain;
+    uint64_t pause_us = ((uint64_t) PROBE_BUDGET_SOON_US << doublings) * self->timeout_factor;
     if (pause_us < peer->rtt.mean_us)
         pause_us = peer->rtt.mean_us;
     return pause_us < PROBE_BUDGET_PAUSE_MAX_US ? pause_us : PROBE_BUDGET_PAUSE_MAX_US;

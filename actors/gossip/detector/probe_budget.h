@@ -19,8 +19,8 @@
 #include "failure_detector.h"
 
 #define PROBE_BUDGET_TRIES 4u            /* before a silent peer is down */
-#define PROBE_BUDGET_SILENCE_US 5000000u /* likewise */
-#define PROBE_BUDGET_SOON_US 250000u     /* the first pause between them */
+#define PROBE_BUDGET_SILENCE_US 5000000u /* before a silent peer is down */
+#define PROBE_BUDGET_SOON_US 250000u     /* the first pause between two tries */
 #define PROBE_BUDGET_PAUSE_MAX_US 4000000u
 #define PROBE_BUDGET_TIMELY_US 250000u
 
@@ -34,7 +34,7 @@ bool probe_budget_unanswered (const failure_detector_t *self, uint64_t now_us);
 /*  Whether probes on demand have to take the place of exchanges. */
 bool probe_budget_rations (const failure_detector_t *self, uint64_t now_us);
 /*  Whether a late answer of the peer came within 5 s. It runs, even if it counts as down. */
-bool probe_budget_tardy (const watched_peer_t *peer, uint64_t now_us);
+bool probe_budget_answered_late (const watched_peer_t *peer, uint64_t now_us);
 
 /*  From when on there is a reason to probe the peer; UINT64_MAX: there is none. */
 uint64_t probe_budget_reason_us (const failure_detector_t *self, const watched_peer_t *peer);
@@ -48,7 +48,7 @@ bool probe_budget_exhausted (const failure_detector_t *self, const watched_peer_
 uint64_t probe_budget_deadline_us (const failure_detector_t *self, const watched_peer_t *peer);
 /*  Takes a probe for the peer from the budget. False: it has to wait. */
 bool probe_budget_spend (failure_detector_t *self, const watched_peer_t *peer, uint64_t now_us);
-/*  Until when it has to wait. */
+/*  Returns until when the peer has to wait if probe_budget_spend refuses it. */
 uint64_t probe_budget_retry_us (const failure_detector_t *self, const watched_peer_t *peer,
                                 uint64_t now_us);
 /*  The pause after a probe doubles with every second try. A slow peer or node makes it longer. */

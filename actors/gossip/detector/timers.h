@@ -22,7 +22,7 @@ void timers_clear (timers_t *self);
 void timers_set (timers_t *self, size_t timer, uint64_t due_us);
 /*  When the first timer is due; UINT64_MAX: none is. */
 uint64_t timers_due (const timers_t *self);
-/*  The number of that timer. There must be one. */
+/*  The number of the timer that is due first. There must be one. */
 size_t timers_first (const timers_t *self);
 
 #endif

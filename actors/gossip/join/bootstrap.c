@@ -34,7 +34,7 @@ void bootstrap_clear (gossip_t *self)
 void bootstrap_forget (gossip_t *self)
 {
     cluster_state_clear (&self->table);
-    message_destroy (&self->persist.flight);
+    message_destroy (&self->persist.in_flight);
     free (self->persist.empty_moves.items);
     free (self->placement.target);
     self->persist.empty_moves = (slot_list_t){0};
@@ -52,8 +52,8 @@ void bootstrap_forget (gossip_t *self)
     removal_vote_clear (self);
     second_cluster_clear (self);
     self->persist.in_effect = self->persist.resumed = false;
-    self->placement.settled = self->placement.lost = self->doubt.turns_again = false;
-    self->announce.heard = self->announce.ring_late = self->announce.peers_late = false;
+    self->placement.settled = self->placement.lost = self->doubt.rebuild_if_move_fails = false;
+    self->announce.heard = self->announce.ring_due = self->announce.peers_due = false;
 }
 
 /* ---- founding ---- */
@@ -135,7 +135,7 @@ static void s_found (gossip_t *self, effects_t *effects)
         .partitions = self->settings.partitions,
         .n = self->settings.n,
         .policy = (uint8_t) self->settings.policy,
-        .used = self->used & CAPABILITY_REGIONS,
+        .used = self->used_capabilities & CAPABILITY_REGIONS,
         .first_region = region_id (gossip_region (self)),
         .region = gossip_region (self),
         .boots = self->boots,
@@ -158,7 +158,7 @@ static void s_found (gossip_t *self, effects_t *effects)
 /*  Writes this node's id to disk, before any other node gets it. */
 static void s_identify (gossip_t *self, effects_t *effects)
 {
-    if (self->bootstrap.identified || self->persist.flight != NULL)
+    if (self->bootstrap.identified || self->persist.in_flight != NULL)
         return;
     const identity_t identity = {
         .node = self->node, .node_name = bytes_text (self->settings.name), .boots = self->boots};
@@ -200,7 +200,7 @@ static void s_seek (gossip_t *self, gossip_phase_t phase, effects_t *effects)
 {
     self->phase = phase;
     self->bootstrap.since_us = self->bootstrap.next_us = self->bootstrap.heard_us = self->now_us;
-    self->bootstrap.asked = 0;
+    self->bootstrap.unanswered = 0;
     self->bootstrap.refused = false;
     bootstrap_announce (self, effects);
     s_identify (self, effects);
@@ -227,7 +227,7 @@ void bootstrap_seek (gossip_t *self, bytes_t seed, effects_t *effects)
 {
     bytes_clear (&self->bootstrap.seed);
     self->bootstrap.seed = bytes_copy (seed.data, seed.size);
-    self->bootstrap.refused_us = self->bootstrap.former = 0;
+    self->bootstrap.refused_us = self->bootstrap.former_cluster = 0;
     bytes_clear (&self->bootstrap.target);
     s_seek (self, GOSSIP_JOINING, effects);
 }
@@ -238,7 +238,7 @@ static void s_resume (gossip_t *self, const load_rows_reply_t *loaded, effects_t
 {
     identity_t identity = loaded->identity;
     identity.boots = self->boots;
-    self->used = identity.used;
+    self->used_capabilities = identity.used;
     self->persist.resumed = true;
     cluster_state_init (&self->table, &identity);
     for (size_t i = 0; i < loaded->members.count; i++)
@@ -251,7 +251,7 @@ static void s_resume (gossip_t *self, const load_rows_reply_t *loaded, effects_t
         return;
     incarnation_renew (self);
     if (self->doubt.unclean)
-        slot_phase_turn (self, SLOT_DOUBT);
+        slot_phase_set_all (self, SLOT_DOUBT);
     if (self->doubt.copy)
         slot_phase_copy (self);
     incarnation_look (self, loaded->mark, effects);
@@ -272,13 +272,13 @@ void bootstrap_loaded (gossip_t *self, const load_rows_reply_t *loaded, effects_
     self->node = known ? identity->node : rng_id (&self->rng);
     self->boots = known ? identity->boots + 1 : 1;
     self->bootstrap.salvaged &= loaded->orphaned;
-    self->store.marks = bytes_copy (loaded->marks.data, loaded->marks.size);
+    self->store.peer_watermarks = bytes_copy (loaded->marks.data, loaded->marks.size);
     user_sync_loaded (self, &loaded->users);
     last_use_loaded (self, &loaded->users);
     gossip_ask_stats (self, effects); /* so that the other roles have an answer at once */
     if (known && identity->cluster != 0) {
         bootstrap_guard_clear (&self->bootstrap.guard); /* the folder knows more */
-        self->bootstrap.former = 0;
+        self->bootstrap.former_cluster = 0;
         self->bootstrap.returns = false;
         s_resume (self, loaded, effects);
     } else
@@ -369,7 +369,7 @@ void bootstrap_ask (gossip_t *self, bytes_t endpoint, effects_t *effects)
 static void s_join (gossip_t *self, effects_t *effects)
 {
     bootstrap_t *bootstrap = &self->bootstrap;
-    if (bootstrap->target.size > 0 && bootstrap->asked >= ASKS) {
+    if (bootstrap->target.size > 0 && bootstrap->unanswered >= ASKS) {
         if (bootstrap->declined_us == 0 && self->now_us - bootstrap->since_us >= LONELY_US &&
             s_may_explain (self))
             effects_log (effects, LEVEL_WARNING,
@@ -377,13 +377,13 @@ static void s_join (gossip_t *self, effects_t *effects)
                          "check that advertise/gossip (%s) leads from there to this node",
                          HELLO_TEXT (bootstrap->target), self->settings.gossip);
         bytes_clear (&bootstrap->target);
-        bootstrap->asked = 0;
+        bootstrap->unanswered = 0;
     }
     if (bootstrap->target.size == 0)
         s_greet_seeds (self, effects);
     else if (bootstrap->identified) {
         bootstrap_ask (self, bootstrap->target, effects);
-        bootstrap->asked++;
+        bootstrap->unanswered++;
         bootstrap->next_us = self->now_us + GOSSIP_SECOND_US;
     } else
         bootstrap->next_us = self->now_us + GREET_US;
@@ -463,7 +463,7 @@ void bootstrap_hear (gossip_t *self, const hello_t *hello, effects_t *effects)
     self->phase = GOSSIP_JOINING;
     bootstrap->target = bytes_copy (hello->gossip.data, hello->gossip.size);
     bootstrap->cluster = hello->cluster;
-    bootstrap->asked = 0;
+    bootstrap->unanswered = 0;
     bootstrap->next_us = self->now_us;
     bootstrap_tick (self, effects);
 }
@@ -486,7 +486,7 @@ static void s_pass_on (const gossip_t *self, const hello_t *hello, effects_t *ef
 
 void bootstrap_dissolve (gossip_t *self, const hello_t *hello, effects_t *effects)
 {
-    if (self->persist.flight != NULL || !self->store.known)
+    if (self->persist.in_flight != NULL || !self->store.known)
         return;
     effects_log (effects, LEVEL_NOTICE,
                  "%.*s (%.*s) is in another cluster of the same name; this node's cluster has no "
@@ -507,7 +507,7 @@ void bootstrap_dissolved (gossip_t *self, bool dissolved, effects_t *effects)
 {
     if (!dissolved) {
         self->phase = GOSSIP_SERVING;
-        self->store.data = true;
+        self->store.has_data = true;
         bytes_clear (&self->bootstrap.target);
         return;
     }

@@ -29,22 +29,22 @@ typedef struct {
     uint64_t refused_us;     /* no member of that cluster is asked before */
     bytes_t target;          /* gossip endpoint of the member that it asks to join; empty: none */
     uint64_t cluster;        /* of the target, or of the last one */
-    unsigned asked;          /* requests without an answer */
+    unsigned unanswered;     /* requests to join */
     bytes_t seed;            /* where an operator's `join` sent it; empty: nowhere */
     bootstrap_guard_t guard; /* nodes that told it of a cluster */
     seed_poll_t poll;        /* what its seeds have said */
     bool refused;            /* a node has refused the present attempt */
     bool own_seeds[LIMIT_SEEDS_COUNT]; /* a greeting to that seed has come back to this process */
-    bool returns;         /* its folder was put aside: to the other nodes it is a member */
-    uint64_t former;      /* the cluster of that folder; 0: unknown, or any will do */
-    uint64_t former_node; /* that folder's member; 0: unknown */
-    bool salvaged;        /* it has records of that folder, and no cluster yet (salvaged.h) */
-    bool outdated;        /* those records are only the recent versions of an older copy */
-    bool from_old;        /* a refused release has served last on its folder (old_release.h) */
-    uint64_t inquired;    /* the cluster that got the last inquiry (strangers.h) */
-    uint64_t inquire_us;  /* the earliest time for the next inquiry */
-    uint64_t explain_us;  /* likewise for the next line about why it waits */
-    uint64_t declined_us; /* since when it declines welcomes (last_copy.h); 0: it does not */
+    bool returns;            /* its folder was put aside: to the other nodes it is a member */
+    uint64_t former_cluster; /* of the folder that was put aside; 0: unknown, or any will do */
+    uint64_t former_node;    /* the member of the folder that was put aside; 0: unknown */
+    bool salvaged;         /* It has records of a former folder, and no cluster yet (salvaged.h). */
+    bool outdated;         /* The salvaged records are only the recent versions of an older copy. */
+    bool from_old_release; /* a refused release has served last on its folder (old_release.h) */
+    uint64_t inquired;     /* the cluster that got the last inquiry (strangers.h) */
+    uint64_t inquire_us;   /* the earliest time for the next inquiry */
+    uint64_t explain_us;   /* the earliest time for the next line about why it waits */
+    uint64_t declined_us;  /* since when it declines welcomes (last_copy.h); 0: it does not */
 } bootstrap_t;
 
 /*  Returns true if this node may found a cluster: it is the first seed or has no seeds, and

@@ -49,7 +49,7 @@ void incarnation_renew (gossip_t *self)
     if (stored == NULL)
         return;
     member_t own;
-    self->incarnation.former = stored->newest.nonce;
+    self->incarnation.former_nonce = stored->newest.nonce;
     codec_copy (&member_schema, &stored->newest, &own);
     bytes_t former = bytes_copy (own.gossip.data, own.gossip.size);
     bool changed = s_renew (&own.client, bytes_text (self->settings.client));
@@ -69,7 +69,7 @@ void incarnation_renew (gossip_t *self)
     own.weight = self->settings.weight;
     own.boots = self->boots;
     own.nonce = self->nonce;
-    self->bootstrap.from_old = release_of_old (own.capabilities) != 0;
+    self->bootstrap.from_old_release = release_of_old (own.capabilities) != 0;
     own.capabilities = CAPABILITIES_KNOWN;
     own.forgets = own.forgets > HORIZON_NONE ? own.forgets : HORIZON_NONE;
     own.version += changed;
@@ -103,14 +103,14 @@ static void s_amend (gossip_t *self, effects_t *effects)
             "so this data folder lacks its writes; fetching all data from the other nodes again",
             (unsigned long long) boots, (unsigned long long) self->boots);
         self->boots = boots + 1;
-    } else if (self->incarnation.older)
+    } else if (self->incarnation.is_older_copy)
         effects_log (effects, LEVEL_ERROR,
                      "the data folder is an older copy, and lacks the node's latest writes; "
                      "fetching all data from the other nodes again");
     else
         return;
     cluster_state_set_identity (&self->table, self->boots, true);
-    slot_phase_turn (self, SLOT_REBUILD);
+    slot_phase_set_all (self, SLOT_REBUILD);
     failure_detector_unhear (&self->detector);
 }
 
@@ -275,7 +275,7 @@ static void s_conclude (gossip_t *self, effects_t *effects)
 {
     incarnation_t *incarnation = &self->incarnation;
     bool outdated = incarnation->boots >= self->boots;
-    bool old = outdated || incarnation->older;
+    bool old = outdated || incarnation->is_older_copy;
     if (old && incarnation->elsewhere && !self->settings.lose_data) {
         s_stay_out (self, incarnation->rival, effects);
         return;
@@ -289,8 +289,8 @@ static void s_conclude (gossip_t *self, effects_t *effects)
         s_reclaim (self);
     }
     const incarnation_t kept = {.origin = incarnation->origin,
-                                .former = incarnation->former,
-                                .found = incarnation->found,
+                                .former_nonce = incarnation->former_nonce,
+                                .opening_watermark = incarnation->opening_watermark,
                                 .weak = incarnation->weak,
                                 .unconfirmed = !incarnation->answered && s_has_peers (self)};
     incarnation->weak.senders = NULL;
@@ -321,7 +321,7 @@ static void s_date_unconfirmed (gossip_t *self)
 void incarnation_look (gossip_t *self, uint64_t found, effects_t *effects)
 {
     incarnation_t *incarnation = &self->incarnation;
-    incarnation->found = found;
+    incarnation->opening_watermark = found;
     s_date_unconfirmed (self);
     self->phase = GOSSIP_LOOKING;
     incarnation->since_us = self->now_us;
@@ -427,13 +427,14 @@ static bool s_is_behind (const gossip_t *self, const greeting_t *greeting)
     if (sender != NULL && shard_duty_is_sibling (self, &sender->newest))
         return false;
     uint64_t nonce = greeting->you.items[0].nonce;
-    return nonce != 0 && nonce == incarnation->former && greeting->mark > incarnation->found;
+    return nonce != 0 && nonce == incarnation->former_nonce &&
+           greeting->mark > incarnation->opening_watermark;
 }
 
 static void s_compare (gossip_t *self, const greeting_t *greeting)
 {
     incarnation_t *incarnation = &self->incarnation;
-    incarnation->older |= s_is_behind (self, greeting);
+    incarnation->is_older_copy |= s_is_behind (self, greeting);
     incarnation->elsewhere |= !gossip_is_own (self, greeting->you.items[0].gossip);
     /* A sender at an unknown address may run on a copied folder too, so its answer is no check. */
     if (gossip_had_endpoint (self, greeting->hello.gossip))
@@ -496,7 +497,7 @@ static bool s_shows_older (const gossip_t *self, const greeting_t *greeting)
 {
     const member_t *row = &greeting->you.items[0];
     uint64_t unconfirmed = self->table.identity.unconfirmed;
-    bool later = row->nonce != self->nonce && row->nonce != self->incarnation.former &&
+    bool later = row->nonce != self->nonce && row->nonce != self->incarnation.former_nonce &&
                  row->boots >= (unconfirmed > 0 ? unconfirmed : self->boots);
     return later || s_is_behind (self, greeting);
 }

@@ -32,19 +32,19 @@ typedef struct {
 
 /*  Other processes of this node. */
 typedef struct {
-    uint64_t boots;    /* most starts that another process had, by its row; 0: none is known */
-    uint64_t version;  /* of the newest row of this node that another process wrote */
-    bytes_t rival;     /* gossip endpoint of another process; empty: it had this one's */
-    uint64_t rival_us; /* when that process counts as ended */
-    uint64_t until_us; /* LOOKING: when the node stops waiting for members */
-    uint64_t since_us; /* when the questions began */
-    uint64_t next_us;  /* when to ask again */
-    uint64_t former;   /* nonce of the folder's last process; 0: none */
-    uint64_t found;    /* store_watermark, when this process opened the store */
-    bool older;        /* a member was told a higher mark by the folder's last process */
-    bool elsewhere;    /* a member knows this node under another address */
-    bool answered;     /* a member's row of this node has ended the questions */
-    bool unconfirmed;  /* the node serves, and no answer has confirmed it yet */
+    uint64_t boots;        /* most starts that another process had, by its row; 0: none is known */
+    uint64_t version;      /* of the newest row of this node that another process wrote */
+    bytes_t rival;         /* gossip endpoint of another process; empty: it had this one's */
+    uint64_t rival_us;     /* when that process counts as ended */
+    uint64_t until_us;     /* LOOKING: when the node stops waiting for members */
+    uint64_t since_us;     /* when the questions began */
+    uint64_t next_us;      /* when to ask again */
+    uint64_t former_nonce; /* of the folder's last process; 0: none */
+    uint64_t opening_watermark; /* store_watermark, when this process opened the store */
+    bool is_older_copy; /* A member was told a higher watermark by the folder's last process. */
+    bool elsewhere;     /* a member knows this node under another address */
+    bool answered;      /* a member's row of this node has ended the questions */
+    bool unconfirmed;   /* the node serves, and no answer has confirmed it yet */
     weak_answers_t weak;
     /* The hash of the address from which the folder has moved, until a member has checked it. */
     uint64_t origin;

@@ -325,7 +325,7 @@ static void s_ask_back (gossip_t *self, const message_t *message, effects_t *eff
 }
 
 /*  A member that was forgotten comes back with its old table. It learns that it was removed. */
-static void s_turn_away (const gossip_t *self, const ask_join_t *ask, effects_t *effects)
+static void s_refuse_forgotten (const gossip_t *self, const ask_join_t *ask, effects_t *effects)
 {
     message_t *message = message_new (MESSAGE_greeting);
     greeting_t *greeting = &message->greeting;
@@ -401,7 +401,7 @@ static void s_decide (gossip_t *self, const message_t *message, effects_t *effec
     else if (salvaged_is_flagged (ask))
         salvaged_refuse (self, &ask->hello, effects);
     else if (member && horizon_hides (self, ask->member.joined))
-        s_turn_away (self, ask, effects);
+        s_refuse_forgotten (self, ask, effects);
     else if (self->table.members_count == LIMIT_MEMBERS_COUNT)
         hello_refuse (self, &ask->hello, false,
                       "the cluster's table of members is full: former members are dropped from it "

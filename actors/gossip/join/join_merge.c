@@ -195,7 +195,7 @@ bool join_merge_refused (gossip_t *self, const refusal_t *refusal, effects_t *ef
     return true;
 }
 
-void join_merge_turn (gossip_t *self, effects_t *effects)
+void join_merge_switch (gossip_t *self, effects_t *effects)
 {
     effects_log (effects, LEVEL_NOTICE,
                  "leaving this cluster for the other one, with this node's data");

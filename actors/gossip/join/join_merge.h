@@ -45,7 +45,7 @@ bool join_merge_refused (gossip_t *self, const refusal_t *refusal, effects_t *ef
 /*  Whether the node waits for a welcome of the cluster bootstrap.cluster. */
 bool join_merge_waits (const gossip_t *self);
 /*  The node is admitted: it forgets its own cluster. */
-void join_merge_turn (gossip_t *self, effects_t *effects);
+void join_merge_switch (gossip_t *self, effects_t *effects);
 
 void join_merge_clear (gossip_t *self);
 

@@ -120,13 +120,13 @@ void join_reply_welcome (gossip_t *self, const message_t *message, effects_t *ef
         return;
     }
     if ((self->phase != GOSSIP_JOINING && !merges) || self->bootstrap.target.size == 0 ||
-        self->persist.flight != NULL || !s_welcome_valid (self, welcome) ||
+        self->persist.in_flight != NULL || !s_welcome_valid (self, welcome) ||
         removal_drain_declines (self, welcome) ||
         salvaged_halt_if_replaced (self, welcome, effects) ||
         last_copy_defer_welcome (self, welcome, effects))
         return;
     if (merges)
-        join_merge_turn (self, effects);
+        join_merge_switch (self, effects);
     identity_t identity = welcome->identity;
     identity.region = gossip_region (self);
     identity.adopted = identity.node != self->node;
@@ -134,8 +134,9 @@ void join_reply_welcome (gossip_t *self, const message_t *message, effects_t *ef
     if (identity.adopted)
         s_adopt (self, welcome, effects);
     identity.boots = self->boots;
-    self->used |= identity.used; /* a node from another cluster brings its data along */
-    identity.used = self->used;
+    /* a node from another cluster brings its data along */
+    self->used_capabilities |= identity.used;
+    identity.used = self->used_capabilities;
     cluster_state_init (&self->table, &identity);
     for (size_t i = 0; i < welcome->members.count; i++)
         cluster_state_offer_member (&self->table, &welcome->members.items[i]);
@@ -145,7 +146,7 @@ void join_reply_welcome (gossip_t *self, const message_t *message, effects_t *ef
     incarnation_clear (self);
     bootstrap_guard_clear (&self->bootstrap.guard);
     self->bootstrap.returns = self->bootstrap.salvaged = false;
-    self->bootstrap.former = 0;
+    self->bootstrap.former_cluster = 0;
     effects_log (effects, LEVEL_NOTICE, "joining cluster %s through %.*s", self->settings.cluster,
                  HELLO_TEXT (self->bootstrap.target));
     gossip_serve (self);

@@ -13,7 +13,7 @@ static void s_refuse (gossip_t *self, const message_t *message, const hello_t *s
 {
     uint32_t release = release_of_old (sender->capabilities);
     const watched_peer_t *peer = failure_detector_find (&self->detector, sender->node);
-    self->announce.peers_late |= peer != NULL && peer->release != release;
+    self->announce.peers_due |= peer != NULL && peer->release != release;
     failure_detector_set_release (&self->detector, sender->node, release);
     bytes_t version = release_text (release);
     release_explain (sender->name, version, why);
@@ -37,7 +37,7 @@ static void s_meet (gossip_t *self, const message_t *message, const hello_t *hel
     if (bootstrap_seeks (self) && told) {
         self->bootstrap.refused = self->phase == GOSSIP_JOINING;
         admin_reply_join (self, STATUS_UNAVAILABLE, why, effects);
-    } else if (self->phase == GOSSIP_LOOKING && self->bootstrap.from_old) {
+    } else if (self->phase == GOSSIP_LOOKING && self->bootstrap.from_old_release) {
         const entry_t *entry = cluster_state_find (&self->table, hello->node);
         if (entry != NULL && entry->newest.state <= MEMBER_LEAVING)
             gossip_halt (self, effects, why);

@@ -22,9 +22,9 @@ typedef enum {
 } seed_answer_t;
 
 typedef struct {
-    seed_answer_t answer;  /* the last one, ... */
-    uint64_t node;         /* ... its sender, ... */
-    uint64_t answered_us;  /* ... and its time */
+    seed_answer_t answer;  /* the last one */
+    uint64_t node;         /* the sender of `answer` */
+    uint64_t answered_us;  /* the time of `answer` */
     uint64_t connected_us; /* when a greeting last found a connection; 0: never */
 } polled_seed_t;
 

@@ -34,8 +34,8 @@ static bool s_seeker_told (const gossip_t *self, const hello_t *hello, const mes
     const bootstrap_t *bootstrap = &self->bootstrap;
     if (hello->cluster != 0 && hello->cluster == bootstrap->cluster)
         return true;
-    if (hello->cluster != 0 && bootstrap->former != 0) {
-        if (hello->cluster == bootstrap->former)
+    if (hello->cluster != 0 && bootstrap->former_cluster != 0) {
+        if (hello->cluster == bootstrap->former_cluster)
             return true;
         if (bootstrap_guard_knows_cluster (&bootstrap->guard))
             return false;
@@ -82,11 +82,12 @@ static bool s_is_alone (const gossip_t *self)
 static bool s_is_free (const gossip_t *self)
 {
     const bootstrap_t *bootstrap = &self->bootstrap;
-    if (self->drain.on)
+    if (self->drain.draining)
         return false;
     if (gossip_cluster (self) != 0)
         return s_is_alone (self) && !gossip_data (self);
-    return bootstrap_seeks (self) && bootstrap->target.size == 0 && bootstrap->former == 0 &&
+    return bootstrap_seeks (self) && bootstrap->target.size == 0 &&
+           bootstrap->former_cluster == 0 &&
            (bootstrap_entitled (self) || self->now_us - bootstrap->since_us >= SEEDS_FIRST_US);
 }
 

@@ -22,7 +22,7 @@ typedef struct gossip gossip_t;
 
 typedef struct {
     uint64_t left_us;    /* until when the rows of a member that left are awaited */
-    uint64_t removed_us; /* likewise, those of a removed member */
+    uint64_t removed_us; /* until when the rows of a removed member are awaited */
 } departure_t;
 
 /*  These rows have taken effect; `first`: with them the whole table of this process. Begins the

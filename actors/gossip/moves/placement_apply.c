@@ -51,7 +51,7 @@ static void s_come_up (gossip_t *self, const placement_t *plan)
     const entry_t *own = cluster_state_find (&self->table, self->node);
     if (own == NULL || own->newest.state != MEMBER_JOINING || !plan->whole || plan->coming > 0)
         return;
-    gossip_turn (self, MEMBER_UP);
+    gossip_set_state (self, MEMBER_UP);
 }
 
 /*  Has the plan made again at this time, at the latest. */
@@ -82,7 +82,7 @@ static bool s_is_unchecked (const gossip_t *self, uint64_t node)
     const member_t *member = cluster_state_member (&self->table, node);
     return peer != NULL && member != NULL && member->state == MEMBER_JOINING &&
            (peer->reachable || !peer->settled || member->shard > 0) &&
-           (!peer->reported || (peer->refuses & REFUSES_UNCHECKED));
+           (!peer->data_reported || (peer->refuses & REFUSES_UNCHECKED));
 }
 
 static bool s_is_beside (const gossip_t *self, uint64_t node, const member_t *shard)
@@ -132,7 +132,7 @@ static void s_withhold (gossip_t *self, slot_list_t *rows, bool urgent)
 
 void placement_apply (gossip_t *self, effects_t *effects)
 {
-    bool due = self->now_us >= self->placement.due_us && self->persist.flight == NULL;
+    bool due = self->now_us >= self->placement.due_us && self->persist.in_flight == NULL;
     if (gossip_cluster (self) == 0 || (!self->placement.replan && !due))
         return;
     if (self->placement.target == NULL)
@@ -142,7 +142,7 @@ void placement_apply (gossip_t *self, effects_t *effects)
     placement_make (&plan, &self->table, self->placement.target, self->node, !gossip_data (self),
                     placement_apply_leaves (self), s_founding (self) ? SLOT_READY : SLOT_REBUILD);
     bool settled = plan.vacant + plan.misplaced == 0 && !self->spread.holds;
-    self->announce.ring_late |= settled != self->placement.settled;
+    self->announce.ring_due |= settled != self->placement.settled;
     self->placement.settled = settled;
     s_come_up (self, &plan);
     removal_give_up (self, &plan, effects);
@@ -161,7 +161,7 @@ void placement_apply (gossip_t *self, effects_t *effects)
     for (size_t i = 0; i < plan.surplus.count && (self->store.refuses & REFUSES_COPIES); i++)
         cluster_state_offer_slot (&self->table, &plan.surplus.items[i]);
     if (plan.assigned.count + plan.empty_moves.count + plan.vacated.count + plan.steps.count > 0) {
-        if (self->now_us < s_quiet_us (self) || self->persist.flight != NULL)
+        if (self->now_us < s_quiet_us (self) || self->persist.in_flight != NULL)
             s_plan_by (self, s_quiet_us (self));
         else {
             for (size_t i = 0; i < plan.assigned.count; i++)

@@ -47,7 +47,7 @@ static size_t s_count_members (const cluster_state_t *table, uint32_t region, me
 static bool s_lacks_members (const gossip_t *self, const admin_t *admin,
                              const replication_t *wanted, char *why)
 {
-    bool all = admin->n > 0, regions = (self->used & CAPABILITY_REGIONS) || !all;
+    bool all = admin->n > 0, regions = (self->used_capabilities & CAPABILITY_REGIONS) || !all;
     for (size_t i = 0; i < (all ? wanted->count : admin->regions.count); i++) {
         bytes_t name = all ? bytes_text ("") : admin->regions.items[i].name;
         uint32_t region = all ? wanted->regions[i].region : region_id (name);

@@ -11,8 +11,8 @@ typedef struct gossip gossip_t;
 typedef struct {
     uint64_t time; /* of a request that waits until it is recorded; 0: none */
     uint64_t request;
-    uint64_t unsent;    /* the count that this node's row has made known, ... */
-    uint64_t unsent_us; /* ... and when the next one may follow */
+    uint64_t unsent;    /* the count that this node's row has made known */
+    uint64_t unsent_us; /* when the row may make the next count known */
 } replication_factor_t;
 
 /*  Refuses the request, or writes the factor into this node's row. The reply waits for the disk. */
@@ -26,8 +26,8 @@ void replication_factor_follow (gossip_t *self, effects_t *effects);
  *  waits. */
 bool replication_factor_step (gossip_t *self, const slot_list_t *steps);
 
-/*  The coordinator's count of writes that a far region may never get. If it has risen, this node's
- *  row gets a new version, upon which its replicas are compared (antientropy/schedule.h). */
+/*  The coordinator's count of writes that a remote region may never get. If it has risen, this
+ *  node's row gets a new version, upon which its replicas are compared (antientropy/schedule.h). */
 void replication_factor_unsent (gossip_t *self, uint64_t unsent);
 
 #endif

@@ -110,7 +110,7 @@ slot_t slot_phase_row (const gossip_t *self, const slot_t *row)
     return row_slot_valid (&self->table.identity, &taken) ? taken : *known;
 }
 
-void slot_phase_turn (gossip_t *self, slot_phase_t phase)
+void slot_phase_set_all (gossip_t *self, slot_phase_t phase)
 {
     const identity_t *identity = &self->table.identity;
     for (uint32_t partition = 0; partition < identity->partitions; partition++)
@@ -121,7 +121,7 @@ void slot_phase_turn (gossip_t *self, slot_phase_t phase)
                 continue;
             if (transfers_gives (self,
                                  id)) { /* the empty move has the next version, and may fail */
-                self->doubt.turns_again = true;
+                self->doubt.rebuild_if_move_fails = true;
                 continue;
             }
             /* REBUILD is stronger than DOUBT, so it stays. */
@@ -193,7 +193,7 @@ void slot_phase_beat (gossip_t *self, effects_t *effects)
 {
     const identity_t *identity = &self->table.identity;
     if (!self->doubt.copy || !failure_detector_heard (&self->detector) ||
-        self->persist.flight != NULL || cluster_state_waits (&self->table))
+        self->persist.in_flight != NULL || cluster_state_waits (&self->table))
         return;
     for (uint32_t partition = 0; partition < identity->partitions; partition++)
         for (uint8_t slot = 0; slot < identity->n; slot++) {
@@ -233,8 +233,8 @@ void slot_phase_doubt (gossip_t *self, const slot_damaged_t *doubt, effects_t *e
 
 void slot_phase_given (gossip_t *self, bool all)
 {
-    self->store.data |= !all; /* the replica keeps slots that are not empty */
-    if (self->doubt.turns_again && !all)
-        slot_phase_turn (self, SLOT_REBUILD);
-    self->doubt.turns_again = false;
+    self->store.has_data |= !all; /* the replica keeps slots that are not empty */
+    if (self->doubt.rebuild_if_move_fails && !all)
+        slot_phase_set_all (self, SLOT_REBUILD);
+    self->doubt.rebuild_if_move_fails = false;
 }

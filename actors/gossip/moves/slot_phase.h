@@ -12,16 +12,16 @@
 typedef struct gossip gossip_t;
 
 typedef struct {
-    bool unclean;     /* some writes of the folder's last process may be missing */
-    bool copy;        /* as in setup_t */
-    bool turns_again; /* own slots are in doubt, should their empty move fail */
+    bool unclean;               /* some writes of the folder's last process may be missing */
+    bool copy;                  /* as in setup_t */
+    bool rebuild_if_move_fails; /* own slots are in doubt, should their empty move fail */
 } slot_doubt_t;
 
 /*  The row to enter in place of a slot's row that came. If that row names this node as owner, and
  *  this node has not written it, the result is a slot to be rebuilt. */
 slot_t slot_phase_row (const gossip_t *self, const slot_t *row);
 /*  All own slots get this phase under a new version. */
-void slot_phase_turn (gossip_t *self, slot_phase_t phase);
+void slot_phase_set_all (gossip_t *self, slot_phase_t phase);
 /*  The folder is a backup: each own slot that has other owners becomes `copied` (core/ring.h). */
 void slot_phase_copy (gossip_t *self);
 /*  Each second: tells the runtime when such a folder has merged, and knows all its slots. */

@@ -19,10 +19,11 @@ typedef struct {
     bool waits; /* an operator's request waits until it is recorded */
     uint64_t request;
     bool wanted; /* by the members, if the cluster is empty */
-    /* It seems so, but reports are up to 2 s old. So all members are probed once more. */
-    uint64_t probe_us; /* at this time; 0: it does not seem so */
+    /* The cluster may seem empty, but reports are up to 2 s old. So all members are probed once
+     * more. */
+    uint64_t probe_us; /* when that probe is due; 0: the cluster does not seem empty */
     bool probed;
-    bool holds;         /* Their answers are awaited, so the slots do not count as settled. */
+    bool holds; /* The members' answers are awaited, so the slots do not count as settled. */
     uint64_t displaced; /* the member whose endpoint this process has taken (relocation.h), or 0 */
 } spread_t;
 

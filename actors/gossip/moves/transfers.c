@@ -60,8 +60,8 @@ static bool s_lists (const slot_list_t *slots, slot_id_t id)
 bool transfers_gives (const gossip_t *self, slot_id_t id)
 {
     return s_lists (&self->persist.empty_moves, id) ||
-           (self->persist.flight != NULL &&
-            s_lists (&self->persist.flight->persist_rows.empty_moves, id));
+           (self->persist.in_flight != NULL &&
+            s_lists (&self->persist.in_flight->persist_rows.empty_moves, id));
 }
 
 /*  The row in effect of a slot, if it has that version, and neither a newer row nor an empty move
@@ -451,8 +451,8 @@ void transfers_persisted (gossip_t *self, const slot_list_t *rows, const slot_t 
         if (row->pending != 0)
             s_publish (self, row, other, "dual", effects);
         else if (!s_may_hold (self, self->node) && !self->transfers.wanted) {
-            self->transfers.haste = HASTY_STATS;
-            self->transfers.haste_us = self->now_us + HASTE_US;
+            self->transfers.extra_stats = HASTY_STATS;
+            self->transfers.extra_stats_us = self->now_us + HASTE_US;
         }
         pushes[count++] = (push_t){.node = other, .partition = row->partition};
     }
@@ -481,9 +481,9 @@ static void s_look_at (gossip_t *self, const slot_t *row, effects_t *effects)
 static void s_look_at_all (gossip_t *self, effects_t *effects)
 {
     const identity_t *identity = &self->table.identity;
-    if (self->transfers.still == self->announce.sequence && self->announce.sequence != 0)
+    if (self->transfers.still_sequence == self->announce.sequence && self->announce.sequence != 0)
         return;
-    self->transfers.still = self->announce.sequence;
+    self->transfers.still_sequence = self->announce.sequence;
     self->transfers.owned = 0;
     for (uint32_t partition = 0; partition < identity->partitions; partition++)
         for (uint8_t slot = 0; slot < identity->n; slot++) {
@@ -491,7 +491,7 @@ static void s_look_at_all (gossip_t *self, effects_t *effects)
             self->transfers.owned += row->owner == self->node;
             if (row->pending == 0)
                 continue;
-            self->transfers.still = 0;
+            self->transfers.still_sequence = 0;
             s_look_at (self, row, effects);
         }
 }
@@ -544,14 +544,15 @@ void transfers_store_stats (gossip_t *self, uint64_t bytes)
     const entry_t *own =
         gossip_cluster (self) != 0 ? cluster_state_find (&self->table, self->node) : NULL;
     bool leaves = own != NULL && own->newest.state == MEMBER_LEAVING;
-    if (!leaves || self->store.data || s_holds_slots (self)) {
-        self->transfers.bare = 0;
+    if (!leaves || self->store.has_data || s_holds_slots (self)) {
+        self->transfers.empty_stats = 0;
         return;
     }
-    if (self->transfers.bare++ == 0)
+    if (self->transfers.empty_stats++ == 0)
         failure_detector_unhear (&self->detector);
-    else if (self->transfers.bare >= BARE_STATS && s_handed_on (self) && !shard_duty_waits (self))
-        gossip_turn (self, MEMBER_LEFT);
+    else if (self->transfers.empty_stats >= BARE_STATS && s_handed_on (self) &&
+             !shard_duty_waits (self))
+        gossip_set_state (self, MEMBER_LEFT);
 }
 
 /*  Sends a digest to a member that stays, so that it shows its table. */
@@ -569,17 +570,17 @@ static void s_ask_heir (gossip_t *self, effects_t *effects)
 uint64_t transfers_wake (const gossip_t *self)
 {
     bool hastens =
-        self->transfers.haste > 0 && gossip_cluster (self) != 0 && !gossip_has_left (self);
-    return hastens ? self->transfers.haste_us : UINT64_MAX;
+        self->transfers.extra_stats > 0 && gossip_cluster (self) != 0 && !gossip_has_left (self);
+    return hastens ? self->transfers.extra_stats_us : UINT64_MAX;
 }
 
 void transfers_tick (gossip_t *self, effects_t *effects)
 {
     if (self->now_us < transfers_wake (self))
         return;
-    self->transfers.haste--;
-    self->transfers.haste_us = self->now_us + HASTE_US;
-    if (self->transfers.bare > 0 && !s_handed_on (self))
+    self->transfers.extra_stats--;
+    self->transfers.extra_stats_us = self->now_us + HASTE_US;
+    if (self->transfers.empty_stats > 0 && !s_handed_on (self))
         s_ask_heir (self, effects);
     gossip_ask_stats (self, effects);
 }

@@ -57,15 +57,15 @@ typedef struct {
     size_t promises_count;
     merged_t *merged; /* owned */
     size_t merged_count;
-    uint64_t bytes;    /* of this node's records, by the last store_stats */
-    size_t owned;      /* this node's slots, at the last beat */
-    uint64_t still;    /* the sequence of a ring in which no slot moves; 0: none is known */
-    unsigned bare;     /* store_stats in a row without a record, after the last slot went */
-    unsigned haste;    /* extra store_stats that are still to come, ... */
-    uint64_t haste_us; /* ... and when the next one is due */
-    bool wanted;       /* the last plan had moves that did not begin */
-    bool paused;       /* by an operator: no own slot moves */
-    uint64_t offer_us; /* when offers may be made again */
+    uint64_t bytes;          /* of this node's records, by the last store_stats */
+    size_t owned;            /* this node's slots, at the last beat */
+    uint64_t still_sequence; /* of a ring in which no slot moves; 0: none is known */
+    unsigned empty_stats;    /* store_stats in a row without a record, after the last slot went */
+    unsigned extra_stats;    /* store_stats that are still to be asked for ahead of time */
+    uint64_t extra_stats_us; /* when the next of `extra_stats` is due */
+    bool wanted;             /* the last plan had moves that did not begin */
+    bool paused;             /* by an operator: no own slot moves */
+    uint64_t offer_us;       /* when offers may be made again */
 } transfers_t;
 
 void transfers_clear (transfers_t *self);

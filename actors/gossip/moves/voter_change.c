@@ -84,7 +84,7 @@ static bool s_follow (gossip_t *self, const partition_view_t *view, const replic
 
 bool voter_change_follow (gossip_t *self)
 {
-    if (!(self->used & CAPABILITY_REGIONS) || gossip_has_left (self))
+    if (!(self->used_capabilities & CAPABILITY_REGIONS) || gossip_has_left (self))
         return true;
     const replication_t wanted = cluster_state_replication (&self->table);
     member_list_t members = cluster_state_members (&self->table);

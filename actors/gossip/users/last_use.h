@@ -26,8 +26,8 @@ typedef struct {
     size_t count;
     bool fresh;              /* a time has changed since the last news were sent */
     uint64_t tell_us;        /* when the next news may be sent */
-    uint64_t question;       /* the number of the newest one */
-    node_id_list_t answered; /* the members that have answered it */
+    uint64_t question;       /* the number of the newest question */
+    node_id_list_t answered; /* the members that have answered `question` */
 } last_use_t;
 
 void last_use_clear (gossip_t *self);

@@ -2,7 +2,8 @@
  *
  *  A change is answered when it is on the disks of this node and of each reachable member. Before
  *  the operator's time-out, the wait for members ends, and the reply names those that are missing.
- *  Each request may be repeated. A list waits likewise for the members' times of last use.
+ *  Each request may be repeated. A list has the same limit on its wait for the members' times of
+ *  last use.
  */
 #ifndef CARTWHEEL_USER_ADMIN_H
 #define CARTWHEEL_USER_ADMIN_H

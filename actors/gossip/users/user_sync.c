@@ -36,7 +36,7 @@ static void s_merge (user_sync_t *users, const user_row_t *row, bool stored)
 {
     if (!user_table_merge (&users->table, row))
         return;
-    users->late = true;
+    users->access_due = true;
     if (!stored)
         user_rows_append (&users->unsaved, row);
 }
@@ -100,7 +100,7 @@ static void s_review (gossip_t *self)
 {
     user_table_t before = self->users.table;
     self->users.table = (user_table_t){.revoked = before.revoked};
-    self->users.late = true;
+    self->users.access_due = true;
     s_merge_all (self, &before.rows, true);
     user_table_clear (&before);
 }
@@ -257,7 +257,7 @@ static void s_announce (user_sync_t *users, effects_t *effects)
         codec_copy (&access_schema, &access, &message->access);
         effects_send_here (effects, roles[i], &message);
     }
-    users->late = users->table.revoked = false;
+    users->access_due = users->table.revoked = false;
 }
 
 static void s_confirm (gossip_t *self, effects_t *effects)
@@ -267,7 +267,7 @@ static void s_confirm (gossip_t *self, effects_t *effects)
         users->confirm_us = self->now_us + USER_SYNC_ALONE_US;
     if (self->now_us < users->confirm_us && users->agreed.count < self->detector.count)
         return;
-    users->confirmed = users->late = true;
+    users->confirmed = users->access_due = true;
     if (users->agreed.count == 0 && self->detector.count > 0 && users->table.tokens > 0)
         effects_log (effects, LEVEL_WARNING,
                      "no member has confirmed the list of users; a user that was removed meanwhile "
@@ -280,7 +280,7 @@ void user_sync_tick (gossip_t *self, bool urgent, effects_t *effects)
         s_confirm (self, effects);
     if (s_is_on (self) && self->now_us >= self->users.ask_us)
         s_ask (self, urgent || !self->users.confirmed, effects);
-    if (self->users.late)
+    if (self->users.access_due)
         s_announce (&self->users, effects);
 }
 

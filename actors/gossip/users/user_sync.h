@@ -28,7 +28,7 @@ typedef struct {
     user_row_list_t foreign;
     bool confirmed;
     bool switched;       /* a change of the secret has switched this node's ports */
-    bool late;           /* the actors have yet to get the last change */
+    bool access_due;     /* the actors have yet to get the last change */
     uint64_t confirm_us; /* when the wait for confirmation ends; 0: it has not begun */
     uint64_t ask_us;     /* when the next digest is sent */
     uint64_t pause_us;   /* the current pause between two digests */

@@ -39,7 +39,7 @@ Test (backpressure, a_slice_is_a_slot_only_while_clients_wait)
     cr_assert_eq (backpressure_window (&pressure, 8), 8);
     backpressure_hear (&pressure, 1);
     cr_assert_eq (backpressure_window (&pressure, 8), 2);
-    pressure = (backpressure_t){.slices = 30, .own = 34};
+    pressure = (backpressure_t){.slices = 30, .withheld_here = 34};
     cr_assert_eq (backpressure_window (&pressure, 8), 8);
     pressure.slices = 0; /* before the first allowance */
     cr_assert_eq (backpressure_window (&pressure, 8), 1);

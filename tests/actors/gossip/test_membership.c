@@ -182,7 +182,7 @@ Test (membership, the_process_that_answered_last_is_the_present_one)
     mesh.cut[0][1] = true;
     mesh_run (&mesh, 1100 * MS);
     const watched_peer_t *peer = &((gossip_t *) mesh.nodes[0].drive.core)->detector.items[0];
-    uint64_t unanswered = peer->sent_us[(peer->sent - 1) % FAILURE_DETECTOR_PROBES];
+    uint64_t unanswered = peer->sent_us[(peer->probes_sent - 1) % FAILURE_DETECTOR_PROBES];
     cr_assert_neq (unanswered, 0);
     mesh.cut[0][1] = false;
     mesh_run (&mesh, 1100 * MS);

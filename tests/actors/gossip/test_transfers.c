@@ -224,14 +224,14 @@ Test (transfers, what_is_being_given_away_is_not_offered)
     mesh_start (&mesh, JOINER);
     const gossip_t *giver = mesh.nodes[GIVER].drive.core;
     mesh.nodes[GIVER].flush_us = 8 * SECOND;
-    while (giver->persist.flight == NULL ||
-           giver->persist.flight->persist_rows.empty_moves.count == 0)
+    while (giver->persist.in_flight == NULL ||
+           giver->persist.in_flight->persist_rows.empty_moves.count == 0)
         mesh_run (&mesh, 10 * MS);
-    const slot_t empty_move = giver->persist.flight->persist_rows.empty_moves.items[0];
+    const slot_t empty_move = giver->persist.in_flight->persist_rows.empty_moves.items[0];
     mesh_fill (&mesh, 1, 0);
     mesh_run (&mesh, 7 * SECOND);
     cr_assert (gossip_data (giver));
-    cr_assert_not_null (giver->persist.flight);
+    cr_assert_not_null (giver->persist.in_flight);
     cr_assert_eq (
         cluster_state_newest_slot (&giver->table, empty_move.partition, empty_move.slot)->version,
         empty_move.version - 1, "the next version is the empty move's");
@@ -253,13 +253,13 @@ Test (transfers, what_is_being_given_away_is_to_be_rebuilt_only_where_it_stays)
         mesh.nodes[GIVER].flush_us = SECOND / 2;
         for (uint32_t p = 0; p < RIG_PARTITIONS; p++)
             mesh.nodes[GIVER].full[p] = stays; /* since the last store_stats */
-        while (giver->persist.flight == NULL ||
-               giver->persist.flight->persist_rows.empty_moves.count == 0)
+        while (giver->persist.in_flight == NULL ||
+               giver->persist.in_flight->persist_rows.empty_moves.count == 0)
             mesh_run (&mesh, 10 * MS);
-        const slot_t empty_move = giver->persist.flight->persist_rows.empty_moves.items[0];
+        const slot_t empty_move = giver->persist.in_flight->persist_rows.empty_moves.items[0];
         const slot_t *newest =
             cluster_state_newest_slot (&giver->table, empty_move.partition, empty_move.slot);
-        slot_phase_turn (giver, SLOT_REBUILD);
+        slot_phase_set_all (giver, SLOT_REBUILD);
         cr_assert_eq (newest->version, empty_move.version - 1, "one version would have two owners");
         mesh_run (&mesh, SECOND);
         cr_assert_eq (newest->owner, stays ? giver->node : empty_move.owner);
