@@ -1,6 +1,6 @@
 /*  bottleneck.h - a link of limited bandwidth, with a bounded queue for each connection.
  *
- *  The connections take turns, a segment each, as those of TCP share a link. So a full queue of
+ *  The connections alternate, a segment each, as those of TCP share a link. So a full queue of
  *  states slows the heartbeats down, and does not stop them. The bounds are those of
  *  actors/runtime/: a full queue loses the new frame, and the last frame may pass the bound.
  */

@@ -11,7 +11,7 @@
 void cold_reads_start (sim_t *sim, node_t *self);
 /*  Queues an ACTION_READ for each read that the replica has begun. */
 void cold_reads_watch (sim_t *sim, node_t *self);
-/*  Ends one of them. The caller wakes the replica. */
+/*  Ends one of the replica's reads. The caller wakes the replica. */
 void cold_reads_end (node_t *self);
 
 /*  The role's `park` and `unpark` (core/role.h), between their checkers. The first returns whether

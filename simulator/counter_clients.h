@@ -21,7 +21,7 @@ typedef struct {
     bool unnoticed;     /* A node with such a disk may answer reads without the increment. */
     bool forfeit;       /* `lost` has reached w: it may be gone (checkers/lost_disks.h) */
     uint64_t acked_us;  /* when a node first answered `ok`; 0: never */
-    uint64_t strict_us; /* likewise, for a strict add */
+    uint64_t strict_us; /* when a node first answered `ok` to a strict add; 0: never */
     locality_t scope;   /* of the first answer */
     locality_t strict_scope;
 } added_once_t;

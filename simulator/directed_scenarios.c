@@ -31,7 +31,7 @@ bool directed_homecoming (scenario_t *self)
     self->mean_us[FAULT_WIPE] = scenario_magnitude (&rng, 2000000, 20000000);
     self->length_us[FAULT_WIPE] = scenario_magnitude (&rng, 5000, 2500000);
     self->mean_us[FAULT_DAMAGE] = self->mean_us[FAULT_FULL_DISK] = 0;
-    self->reckless = self->lone = false;
+    self->reckless = self->founds_alone = false;
     self->seeding = rng_below (&rng, 2) ? SEEDING_SAME : SEEDING_ITSELF;
     self->settings.durability = DURABILITY_BATCH;
     self->rest_us = (uint32_t) (60000000u * 32 / self->ops_count * self->clients_count);
@@ -112,7 +112,7 @@ bool directed_sluggish (scenario_t *self)
     if (scenario_expels (self))
         return false;
     scenario_drop_faults (self);
-    self->sluggish_us = (uint32_t) scenario_between (&rng, 500000, 6000000);
+    self->slow_disk_us = (uint32_t) scenario_between (&rng, 500000, 6000000);
     self->on[FAULT_SLOW_DISK] = true;
     self->on[FAULT_KILL] = rng_below (&rng, 2) == 0;
     if (self->on[FAULT_KILL]) {
@@ -147,7 +147,7 @@ bool directed_counts (scenario_t *self)
     if (self->lasting || self->purges || scenario_expels (self))
         return false;
     self->counts = true;
-    self->reckless = self->lone = self->reads_off = false;
+    self->reckless = self->founds_alone = self->reads_off = false;
     self->on[FAULT_DAMAGE] = false;
     if (self->nodes_count < 3)
         self->nodes_count = self->first_count = 3;
@@ -213,7 +213,7 @@ bool directed_shop (scenario_t *self)
         self->reconfigs_count = 0;
         self->nodes_count = self->first_count;
     }
-    self->reckless = self->lone = self->reads_off = self->on[FAULT_DAMAGE] = false;
+    self->reckless = self->founds_alone = self->reads_off = self->on[FAULT_DAMAGE] = false;
     for (; self->first_count < 3; self->first_count++)
         self->nodes_count++;
     self->keys_count = 40;
@@ -282,7 +282,7 @@ bool directed_salvage (scenario_t *self)
         self->reckless = !self->counts && !self->shop && rng_below (&rng, 2);
     }
     self->salvages = true;
-    self->lone = false;
+    self->founds_alone = false;
     return true;
 }
 

@@ -45,11 +45,11 @@ static bool s_is_heard (const sim_t *sim)
  *  because all other nodes hold a record. */
 static bool s_may_found (const sim_t *sim, const node_t *self)
 {
-    for (size_t i = 0; sim->plan.lone && i < sim->plan.nodes_count; i++)
+    for (size_t i = 0; sim->plan.founds_alone && i < sim->plan.nodes_count; i++)
         if (&sim->nodes[i] != self &&
             inventory_count (&sim->nodes[i], STORE_DATA, (bytes_t){0}, (bytes_t){0}) == 0)
             return false;
-    return sim->plan.lone;
+    return sim->plan.founds_alone;
 }
 
 static void s_add_seed (node_t *self, const node_t *seed)
@@ -170,7 +170,7 @@ static void s_empty (sim_t *sim, node_t *self, unsigned how, uint64_t cutoff_ms)
         memory_store_wipe (self->store);
     lost_disks_count (sim, self, &before, how);
     ownership_forget (sim, self);
-    self->restored = self->unclean = self->marked = false;
+    self->restored = self->unclean = self->has_copy_file = false;
     self->miscounted &= self->copy != NULL;
     codec_clear (&load_rows_reply_schema, &self->former);
 }
@@ -279,7 +279,7 @@ static void s_salvage (sim_t *sim, node_t *self)
         ownership_forget (sim, self);
     store_commit (self->store);
     store_flush (self->store);
-    self->restored = self->unclean = self->marked = false;
+    self->restored = self->unclean = self->has_copy_file = false;
 }
 
 static void s_strike_wipe (sim_t *sim, node_t *self)
@@ -401,7 +401,7 @@ void disk_faults_restore (sim_t *sim, node_t *self)
     lost_disks_count (sim, self, &before, LOSS_UNNOTICED);
     ownership_forget (sim, self);
     self->restored = true;
-    self->marked = self->copy_is_backup;
+    self->has_copy_file = self->copy_is_backup;
     self->alone_us = 0;
 }
 
@@ -415,7 +415,7 @@ static void s_strike_restore (sim_t *sim, node_t *self)
         (heard && s_any_restored (sim)))
         return;
     if (!self->copy) {
-        if (!self->lost && !self->unclean && !self->restored && !self->marked)
+        if (!self->lost && !self->unclean && !self->restored && !self->has_copy_file)
             s_take_copy (sim, self, !sim->plan.unnoticed && rng_below (&sim->rng_faults, 2));
         return;
     }

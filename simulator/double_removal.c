@@ -7,7 +7,7 @@
 #include "sim_node.h"
 #include "simulator/checkers/slot_table.h"
 
-#define ROUNDS 20u /* in which one of the two has to be removed */
+#define SENDINGS_MAX 20u /* of the commands, within which one of the two has to be removed */
 
 bool double_removal_begin (sim_t *sim)
 {
@@ -42,7 +42,7 @@ void double_removal_send_commands (sim_t *sim)
                                      .replicated = true};
         random_clients_send (sim, &spec, i == 0 ? first : other);
     }
-    sim->operator.double_removal.rounds++;
+    sim->operator.double_removal.sendings++;
 }
 
 bool double_removal_is_over (sim_t *sim)
@@ -55,7 +55,7 @@ bool double_removal_is_over (sim_t *sim)
         sim_fail (sim, "last-replica",
                   "node%zu and node%zu were removed at once, and held both replicas of a partition",
                   state->victims[0]->index + 1, state->victims[1]->index + 1);
-    else if (removed == 0 && state->rounds > ROUNDS)
+    else if (removed == 0 && state->sendings > SENDINGS_MAX)
         sim_fail (sim, "last-replica", "neither node%zu nor node%zu can be removed",
                   state->victims[0]->index + 1, state->victims[1]->index + 1);
     if (removed != 1)

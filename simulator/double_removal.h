@@ -14,7 +14,7 @@
 bool double_removal_begin (sim_t *sim);
 /*  Each operator asks a member. */
 void double_removal_send_commands (sim_t *sim);
-/*  Whether one is removed, and the other one runs. */
+/*  Whether one victim is removed, and the other one runs. */
 bool double_removal_is_over (sim_t *sim);
 
 #endif

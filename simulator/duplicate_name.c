@@ -93,14 +93,14 @@ static void s_meet (sim_t *sim)
         if (s_one (sim, which)->view.cluster != sim->observed.cluster)
             return;
     s_cut (sim, 0);
-    sim->operator.duplicate_name.met = true;
+    sim->operator.duplicate_name.reconnected = true;
 }
 
 bool duplicate_name_is_over (sim_t *sim)
 {
     duplicate_name_t *state = &sim->operator.duplicate_name;
     node_t *dead = s_dead (sim);
-    if (!state->met)
+    if (!state->reconnected)
         s_meet (sim);
     if (!dead)
         return false;
@@ -124,7 +124,7 @@ bool duplicate_name_is_over (sim_t *sim)
 
 void duplicate_name_halted (sim_t *sim, node_t *node)
 {
-    if (sim->plan.duplicate_name && (sim->operator.duplicate_name.met || sim->healed) &&
+    if (sim->plan.duplicate_name && (sim->operator.duplicate_name.reconnected || sim->healed) &&
         !s_dead (sim) && (node == s_one (sim, 0) || node == s_one (sim, 1)))
         node->standing = STANDING_DEAD;
 }

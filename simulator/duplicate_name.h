@@ -13,7 +13,7 @@
 void duplicate_name_begin (sim_t *sim);
 /*  Asks a member to remove the node that has halted. */
 void duplicate_name_send_commands (sim_t *sim);
-/*  Whether that node is removed. */
+/*  Whether the node that has halted is removed. */
 bool duplicate_name_is_over (sim_t *sim);
 
 /*  Call when a node halts. One of the two may halt after the sides have met. */

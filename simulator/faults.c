@@ -64,7 +64,8 @@ void faults_cut_region (sim_t *sim, const node_t *node, uint64_t until_us)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         for (size_t k = 0; k < sim->plan.nodes_count; k++)
-            if (network_is_far (node, &sim->nodes[i]) != network_is_far (node, &sim->nodes[k]))
+            if (network_is_remote (node, &sim->nodes[i]) !=
+                network_is_remote (node, &sim->nodes[k]))
                 sim->links[i][k].dead_until_us = until_us;
 }
 

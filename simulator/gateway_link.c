@@ -99,8 +99,8 @@ static uint64_t s_travel_us (gateway_link_t *self)
 {
     sim_t *sim = self->gateway->sim;
     uint64_t travel_us = scenario_between (&sim->rng_network, 10, 300) + s_cut_us (self);
-    if (network_is_far (self->gateway->site, self->node))
-        travel_us += sim->plan.far_delay_us;
+    if (network_is_remote (self->gateway->site, self->node))
+        travel_us += sim->plan.remote_delay_us;
     if (!sim->healed && scenario_chance (&sim->rng_network, sim->plan.rate[FAULT_LOSS]))
         travel_us += NETWORK_RETRANSMIT_US;
     travel_us += sick_node_delay_us (sim, self->node);

@@ -34,7 +34,7 @@ bool gateway_link_receive (gateway_link_t *self, bytes_t *reply);
 /*  Returns the requests that the gateway's links have sent to the node since the last call. */
 unsigned gateway_link_take_count (sim_gateway_t *gateway, const struct node *node);
 
-/*  Returns true if the connection, as a node names it, is one of these. */
+/*  Returns true if the connection, as a node names it, belongs to a gateway. */
 bool gateway_link_has (bytes_t connection);
 /*  Carries a coordinator's reply to such a connection. */
 void gateway_link_answer (sim_t *sim, bytes_t connection, bytes_t frame);

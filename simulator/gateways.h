@@ -12,7 +12,8 @@
  *  `options` must outlive them. No other gateways may run. Without a listener, use gateways_ask. */
 void gateways_start (sim_t *sim, uint32_t count, const char *options,
                      gateway_listener_fn *listener);
-/*  The same, but `given` has a bit for each given node of each gateway: up to three. */
+/*  Works as gateways_start, but `given` has a bit for each given node of each gateway: up to
+ *  three. */
 void gateways_start_given (sim_t *sim, uint32_t count, const uint32_t *given, const char *options,
                            gateway_listener_fn *listener);
 /*  Kills all gateways, if any run. */

@@ -104,8 +104,8 @@ typedef struct {
     uint32_t key;
     uint8_t field;       /* the field that a get reads */
     bool fields;         /* the get reads all fields */
-    bool times;          /* it asks for them */
-    bool newest;         /* likewise */
+    bool times;          /* the get asks for the values' times */
+    bool newest;         /* the get asks only for the newest value */
     uint32_t shop_write; /* its number in shop_key_t, plus one; 0: none */
     uint32_t change;     /* or NO_CHANGE */
     uint32_t add;        /* its number in counter_clients_t, plus one; 0: none */
@@ -152,7 +152,7 @@ typedef struct {
     uint32_t attempts_capacity;
     knowledge_t *knowledge; /* KNOWLEDGE_COUNT a key */
     uint32_t keys_count;
-    const knowledge_t *learnt; /* the newest of these; NULL: none yet */
+    const knowledge_t *learnt; /* the newest item of `knowledge`; NULL: none yet */
     uint64_t *touched; /* The events that a write may have replaced; history_touch computes them. */
 } history_t;
 

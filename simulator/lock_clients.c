@@ -30,8 +30,8 @@ typedef struct {
 } lock_call_t;
 
 typedef struct {
-    uint64_t turn; /* An action of an earlier turn is ignored. */
-    bool busy;     /* `call` is its present request. */
+    uint64_t generation; /* An action of an earlier generation is ignored. */
+    bool busy;           /* `call` is its present request. */
     size_t call;
     bytes_t context; /* of the last reply that has succeeded; owned */
 } lock_client_t;
@@ -57,8 +57,8 @@ static use_t s_use (const sim_t *sim, unsigned key)
 
 static void s_wake (sim_t *sim, unsigned client, uint64_t delay_us)
 {
-    uint64_t turn = ++sim->lock_clients->items[client].turn;
-    sim_after (sim, delay_us, (action_t){.kind = ACTION_LOCK, .who = client, .life = turn});
+    uint64_t generation = ++sim->lock_clients->items[client].generation;
+    sim_after (sim, delay_us, (action_t){.kind = ACTION_LOCK, .who = client, .life = generation});
 }
 
 /* ---- requests ---- */
@@ -212,10 +212,10 @@ static bool s_succeeded (const lock_call_t *call)
     return call->status == STATUS_OK || (call->status == STATUS_NOT_FOUND && call->tries == 0);
 }
 
-void lock_clients_act (sim_t *sim, uint32_t client, uint64_t turn)
+void lock_clients_act (sim_t *sim, uint32_t client, uint64_t generation)
 {
     lock_clients_t *self = sim->lock_clients;
-    if (self->items[client].turn != turn || sim->clients_left == 0)
+    if (self->items[client].generation != generation || sim->clients_left == 0)
         return;
     if (!self->items[client].busy) {
         s_read (sim, client, self->key, CALL_DECIDED);

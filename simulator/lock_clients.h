@@ -15,7 +15,7 @@ void lock_clients_start (sim_t *sim);
 void lock_clients_clear (sim_t *sim);
 
 /*  Handles an ACTION_LOCK. */
-void lock_clients_act (sim_t *sim, uint32_t client, uint64_t turn);
+void lock_clients_act (sim_t *sim, uint32_t client, uint64_t generation);
 
 /*  Returns true if the connection belongs to one of these clients. */
 bool lock_clients_have (bytes_t connection);

@@ -13,7 +13,7 @@ void machine_faults_share (sim_t *sim, const node_t *node);
 /*  Cuts the link from the machine of one member to that of another until `until_us`. The shards of
  *  a node still reach each other. */
 void machine_faults_cut (sim_t *sim, size_t from, size_t to, uint64_t until_us);
-/*  Likewise all links of the member's machine, in both directions. */
+/*  Cuts all links of the member's machine until `until_us`, in both directions. */
 void machine_faults_isolate (sim_t *sim, size_t member, uint64_t until_us);
 
 #endif

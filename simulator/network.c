@@ -101,7 +101,7 @@ void network_keep (sim_t *sim, const node_t *to, letter_t **letter_p)
     *letter_p = NULL;
 }
 
-bool network_is_far (const node_t *one, const node_t *other)
+bool network_is_remote (const node_t *one, const node_t *other)
 {
     return one->site != other->site || strcmp (one->settings.region, other->settings.region) != 0;
 }
@@ -133,7 +133,8 @@ static void s_dispatch (sim_t *sim, node_t *from, node_t *to, const letter_t *se
     uint64_t delay =
         scenario_between (&sim->rng_network, sim->plan.link_delay_us,
                           (uint64_t) sim->plan.link_delay_us + sim->plan.link_jitter_us);
-    uint64_t at = sim->now_us + delay + (network_is_far (from, to) ? sim->plan.far_delay_us : 0);
+    uint64_t at =
+        sim->now_us + delay + (network_is_remote (from, to) ? sim->plan.remote_delay_us : 0);
     if (from->first != to->first) {
         at += sick_node_delay_us (sim, from);
         at += sick_node_delay_us (sim, to);

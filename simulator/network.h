@@ -33,7 +33,7 @@ bool network_admits (sim_t *sim, actor_t *actor, const letter_t *letter);
 void network_keep (sim_t *sim, const node_t *to, letter_t **letter_p);
 
 /*  Returns true if the nodes are in different regions, or only one is in a distant zone. */
-bool network_is_far (const node_t *one, const node_t *other);
+bool network_is_remote (const node_t *one, const node_t *other);
 
 /*  Returns the wire that carries the frames between these nodes. */
 wire_t *network_wire (sim_t *sim, const node_t *from, const node_t *to);
@@ -42,7 +42,7 @@ void network_segment_sent (sim_t *sim, uint32_t wire);
 
 /*  Lets the held frames arrive now, in their order. */
 void network_release (sim_t *sim);
-/*  Likewise, but the frames for other nodes are lost. */
+/*  Lets the held frames for this node arrive now. Those for other nodes are lost. */
 void network_release_to (sim_t *sim, const node_t *node);
 
 /*  Sends a copy of the message. */

@@ -43,7 +43,7 @@ static void s_schedule (sim_t *sim, uint32_t reconfig, uint64_t delay_us)
     sim_after (sim, delay_us,
                (action_t){.kind = ACTION_RECONFIG,
                           .who = reconfig,
-                          .life = ++sim->operator.commands[reconfig].turn});
+                          .life = ++sim->operator.commands[reconfig].generation});
 }
 
 void operator_start (sim_t *sim)
@@ -311,10 +311,10 @@ static void s_waver (sim_t *sim, uint32_t reconfig)
     s_schedule (sim, reconfig, scenario_wait (&sim->operator.rng, AGAIN_US / 4));
 }
 
-void operator_act (sim_t *sim, uint32_t reconfig, uint64_t turn)
+void operator_act (sim_t *sim, uint32_t reconfig, uint64_t generation)
 {
     operator_command_t *command = &sim->operator.commands[reconfig];
-    if (command->turn != turn || command->done)
+    if (command->generation != generation || command->done)
         return;
     if (command->kind == RECONFIG_REPLICAS && sim->plan.regions_count > 0) {
         uint64_t delay_us = region_operator_act (sim, command);

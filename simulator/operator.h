@@ -17,8 +17,8 @@ void operator_clear (sim_t *sim);
 
 /*  Call when the load begins: schedules the reconfigurations. */
 void operator_start (sim_t *sim);
-/*  Continues a reconfiguration. An action with an outdated `turn` is ignored. */
-void operator_act (sim_t *sim, uint32_t reconfig, uint64_t turn);
+/*  Continues a reconfiguration. An action with an outdated `generation` is ignored. */
+void operator_act (sim_t *sim, uint32_t reconfig, uint64_t generation);
 /*  Takes the reply to a command. The operator reads outcomes from the nodes' disks; the reply
  *  matters only if no member knows the node that is to be removed. */
 void operator_receive (sim_t *sim, uint32_t attempt, status_t status);

@@ -26,17 +26,17 @@ typedef enum {
     ACTION_WAKE,     /* role `what` of node `who` takes a batch from its mailbox */
     ACTION_TICK,     /* the timer of role `what` of node `who` fires */
     ACTION_FLUSHED,  /* the flush of node `who` ends */
-    ACTION_READ,     /* one of its reads ends */
+    ACTION_READ,     /* a read of node `who` ends */
     ACTION_BEAT,     /* the monitor of node `who` reports on the machine */
     ACTION_RESTART,  /* node `who` starts again */
-    ACTION_CLIENT,   /* client `who` continues, if its turn is still `life` */
-    ACTION_LOCK,     /* likewise for a client of lock_clients.h */
-    ACTION_REDIS,    /* likewise for a client of redis_clients.h */
+    ACTION_CLIENT,   /* client `who` continues, if its generation is still `life` */
+    ACTION_LOCK,     /* as ACTION_CLIENT, for lock_clients.h */
+    ACTION_REDIS,    /* as ACTION_CLIENT, for redis_clients.h */
     ACTION_GATEWAY,  /* gateway `who` has an event, if its process is `life` */
     ACTION_REPLY,    /* `letter` reaches its client */
     ACTION_DEADLINE, /* attempt `life` must have been answered */
     ACTION_PROOF,    /* the second process of a node must have ended */
-    ACTION_RECONFIG, /* the operator continues command `who`, if its turn is still `life` */
+    ACTION_RECONFIG, /* the operator continues command `who`, if its generation is still `life` */
     ACTION_WIPE,     /* node `who` loses its disk */
     ACTION_STUTTER,  /* the next pause of node `who` may be due (sick_node.h) */
     ACTION_FAULT     /* fault `what` strikes */

@@ -287,13 +287,14 @@ void random_clients_ask (sim_t *sim, uint32_t client, const request_spec_t *spec
     client_t *self = &sim->clients[client];
     self->attempt = random_clients_send (sim, spec, node);
     self->state = CLIENT_WAITING;
-    self->turn++;
+    self->generation++;
     uint64_t wait = sim->history.attempts[self->attempt].due_us + rng_below (&self->rng, 200000);
     if (scenario_chance (&self->rng, sim->plan.rate[FAULT_IMPATIENT])) {
         wait = 1 + rng_below (&self->rng, wait / (1u << rng_below (&self->rng, 10)) + 1);
         sim->score.faults[FAULT_IMPATIENT]++;
     }
-    sim_after (sim, wait, (action_t){.kind = ACTION_CLIENT, .who = client, .life = self->turn});
+    sim_after (sim, wait,
+               (action_t){.kind = ACTION_CLIENT, .who = client, .life = self->generation});
 }
 
 static uint8_t s_quorum (const sim_t *sim, client_t *self, uint8_t usual)
@@ -303,8 +304,8 @@ static uint8_t s_quorum (const sim_t *sim, client_t *self, uint8_t usual)
     uint32_t nodes = membership_nodes (sim);
     uint32_t max = sim->plan.settings.n < nodes ? sim->plan.settings.n : nodes;
     bool read = usual == 0; /* a removed node may not know that yet, and must not answer alone */
-    bool alone =
-        sim->plan.lone || scenario_merges (&sim->plan) || (read && scenario_expels (&sim->plan));
+    bool alone = sim->plan.founds_alone || scenario_merges (&sim->plan) ||
+                 (read && scenario_expels (&sim->plan));
     uint8_t min = alone ? 2 : 1;
     uint8_t drawn = rng_below (&self->rng, 3) ? usual : (uint8_t) (1 + rng_below (&self->rng, max));
     return drawn > 0 && drawn < min ? min : drawn;
@@ -423,7 +424,7 @@ bool random_clients_take_op (sim_t *sim, uint32_t client)
 {
     if (sim->ops_left == 0) {
         sim->clients[client].state = CLIENT_DONE;
-        sim->clients[client].turn++;
+        sim->clients[client].generation++;
         sim->clients_left--;
         return false;
     }
@@ -461,10 +462,10 @@ void random_clients_rest (sim_t *sim, uint32_t client)
 {
     client_t *self = &sim->clients[client];
     self->state = CLIENT_IDLE;
-    self->turn++;
+    self->generation++;
     bool rests = sim->plan.rest_us > 0 && rng_below (&self->rng, 32) == 0;
     sim_after (sim, scenario_wait (&self->rng, rests ? sim->plan.rest_us : sim->plan.mean_think_us),
-               (action_t){.kind = ACTION_CLIENT, .who = client, .life = self->turn});
+               (action_t){.kind = ACTION_CLIENT, .who = client, .life = self->generation});
 }
 
 /*  Repeats the write if that is safe, mostly at the same node. Otherwise gives up. */

@@ -14,8 +14,8 @@ typedef struct {
     uint32_t key;
     uint8_t field;   /* that a get reads; 0: the key's own value */
     bool fields;     /* the get reads all fields */
-    bool times;      /* it asks for them */
-    bool newest;     /* likewise */
+    bool times;      /* the get asks for the values' times */
+    bool newest;     /* the get asks only for the newest value */
     uint32_t change; /* of put and delete */
     uint8_t r;       /* 0: the default */
     bool strict;
@@ -26,15 +26,15 @@ typedef struct {
     bytes_t after;            /* of keys */
     uint32_t limit;           /* of keys; 0: the default */
     const char *seed;         /* of join */
-    bool merge;               /* likewise: from a cluster that holds data */
+    bool merge;               /* of join: even from a cluster that holds data */
     const char *member;       /* of remove: its name */
-    bool replicated;          /* likewise: refuse if data would be lost */
+    bool replicated;          /* of remove: refuse if data would be lost */
     uint8_t n;                /* of replicas */
     const char *work;         /* of background */
-    bool pause;               /* likewise; false: resume the work */
+    bool pause;               /* of background; false: resume the work */
     uint32_t add;             /* its number in counter_clients_t, plus one; 0: none */
-    int64_t amount;           /* likewise */
-    bytes_t ticket;           /* likewise */
+    int64_t amount;           /* of add */
+    bytes_t ticket;           /* of add */
     uint32_t shop_write;      /* its number in shop_key_t, plus one; 0: none */
     const request_t *rest;    /* the fields of such a write, or the `only` of a get */
     int mistake;              /* mistake_t of random_clients.c; 0: none */

@@ -21,7 +21,7 @@
 #define REPLY_MAX_US 60000000u /* after the faults */
 
 typedef struct {
-    uint64_t turn; /* An action or a node's reply of an earlier turn is ignored. */
+    uint64_t generation; /* An action or a node's reply of an earlier generation is ignored. */
     unsigned key, left;
     redis_command_t *command; /* It waits for the reply to this one; NULL: it does not. */
 } redis_client_t;
@@ -56,9 +56,10 @@ static bool s_is_native (const redis_command_t *command)
 
 static void s_wake (sim_t *sim, redis_client_t *client, uint64_t delay_us)
 {
-    sim_after (
-        sim, delay_us,
-        (action_t){.kind = ACTION_REDIS, .who = s_index (sim, client), .life = ++client->turn});
+    sim_after (sim, delay_us,
+               (action_t){.kind = ACTION_REDIS,
+                          .who = s_index (sim, client),
+                          .life = ++client->generation});
 }
 
 /*  Ends the client's command. The next one follows soon, or later after a failure. */
@@ -111,7 +112,8 @@ static void s_ask_node (sim_t *sim, redis_client_t *client, op_t op)
     }
     s_wake (sim, client, node->up ? node->settings.timeout_ms * 1000ull + SIM_SLACK_US : 1000);
     letter_t *letter = side_requests_letter (
-        &request, client->turn * REDIS_CLIENTS_COUNT + s_index (sim, client), CONNECTION_BYTES);
+        &request, client->generation * REDIS_CLIENTS_COUNT + s_index (sim, client),
+        CONNECTION_BYTES);
     sim_after (sim, scenario_between (&sim->redis_clients->rng, 10, 300),
                (action_t){.kind = ACTION_ARRIVE, .who = (uint32_t) node->index, .letter = letter});
 }
@@ -128,7 +130,7 @@ void redis_clients_answer (sim_t *sim, bytes_t connection, bytes_t frame)
     redis_command_t *command = client->command;
     status_t status = replies_status (frame);
     get_reply_t got; /* The reply to an add is decoded like that of a get. */
-    if (client->turn != number / REDIS_CLIENTS_COUNT || command == NULL)
+    if (client->generation != number / REDIS_CLIENTS_COUNT || command == NULL)
         return;
     if (status == STATUS_COUNT || status == STATUS_BAD_REQUEST ||
         codec_decode (&get_reply_schema, frame, &got, NULL) != 0) {
@@ -296,10 +298,10 @@ static void s_rest (sim_t *sim, redis_client_t *client)
     s_wake (sim, client, self->burst_us - sim->now_us + scenario_magnitude (&self->rng, 10, 5000));
 }
 
-void redis_clients_act (sim_t *sim, uint32_t number, uint64_t turn)
+void redis_clients_act (sim_t *sim, uint32_t number, uint64_t generation)
 {
     redis_client_t *client = &sim->redis_clients->items[number];
-    if (client->turn != turn)
+    if (client->generation != generation)
         return;
     client->command = NULL; /* A node has not answered in time, if there is one. */
     if (sim->clients_left == 0)
@@ -325,7 +327,7 @@ void redis_clients_start (sim_t *sim)
     redis_clients_t *self = sim->redis_clients = memory_new (1, sizeof *self);
     sim->redis = memory_new (1, sizeof *sim->redis);
     rng_seed (&self->rng, sim->plan.seed ^ 0x7265646973);
-    for (size_t i = 0; sim->plan.skewed && i < sim->plan.nodes_count; i++)
+    for (size_t i = 0; sim->plan.clocks_differ && i < sim->plan.nodes_count; i++)
         clocks_set (&sim->nodes[i], ((int64_t) (sim->nodes[i].first % 3) - 1) * REDIS_SKEW_MS);
     size_t choice = sim->plan.seed / 2 % (sizeof options / sizeof *options);
     size_t skipped = sim->plan.regions_count > 0 ? 0 : strlen (options[0]);

@@ -20,7 +20,7 @@ void redis_clients_start (sim_t *sim);
 void redis_clients_clear (sim_t *sim);
 
 /*  Handles an ACTION_REDIS. */
-void redis_clients_act (sim_t *sim, uint32_t number, uint64_t turn);
+void redis_clients_act (sim_t *sim, uint32_t number, uint64_t generation);
 
 /*  Returns true if the connection is one on which these clients ask a node directly. */
 bool redis_clients_have (bytes_t connection);

@@ -113,8 +113,8 @@ static void s_seesaw (sim_t *sim)
     sim_regions_t *self = &sim->regions;
     if (self->away == NULL) {
         self->away = &sim->nodes[rng_below (rng, sim->plan.regions_count)];
-        self->turn_us = sim->now_us + scenario_between (rng, SEESAW_US, 2 * SEESAW_US);
-        faults_cut_region (sim, self->away, self->turn_us + STEP_US);
+        self->seesaw_us = sim->now_us + scenario_between (rng, SEESAW_US, 2 * SEESAW_US);
+        faults_cut_region (sim, self->away, self->seesaw_us + STEP_US);
         return;
     }
     if (sim->plan.plot == PLOT_RESIZE)
@@ -122,7 +122,7 @@ static void s_seesaw (sim_t *sim)
     else
         s_ask (sim, 0, NULL);
     self->away = NULL;
-    self->turn_us = sim->now_us + scenario_between (rng, 2 * STEP_US, 2 * SEESAW_US);
+    self->seesaw_us = sim->now_us + scenario_between (rng, 2 * STEP_US, 2 * SEESAW_US);
 }
 
 /* ---- a disk is replaced ---- */
@@ -249,7 +249,7 @@ uint64_t region_operator_act (sim_t *sim, operator_command_t *command)
         s_ask_lags (sim);
     if (sim->healed && !command->begun) /* Lags seldom reach 0 before the load has stopped. */
         return lags_are_open (sim) ? STEP_US : 0;
-    if (sim->plan.seesaws && sim->now_us >= sim->regions.turn_us)
+    if (sim->plan.seesaws && sim->now_us >= sim->regions.seesaw_us)
         s_seesaw (sim);
     if (sim->plan.seesaws)
         return STEP_US;

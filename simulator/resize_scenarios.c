@@ -97,7 +97,7 @@ void resize_scenarios_regions (scenario_t *self, plot_t plot)
     uint32_t joining = self->nodes_count - self->first_count;
     self->first_count = 2u * self->regions_count + (uint32_t) rng_below (&rng, 4);
     self->nodes_count = self->first_count + joining;
-    self->far_delay_us = (uint32_t) scenario_between (&rng, 30000, 100000);
+    self->remote_delay_us = (uint32_t) scenario_between (&rng, 30000, 100000);
     self->link_delay_us = self->link_delay_us / 4 + 1;
     self->link_jitter_us /= 4;
     self->settings.n = LIMIT_N;

@@ -217,7 +217,7 @@ static void s_check_local (sim_t *sim, const node_t *east, const node_t *west)
     scene_reach (sim, scene_has_hint (east), "an outbox waits after a cut");
     uint64_t began_us = sim->now_us;
     scene_ask (sim, west, OP_GET, (request_t){0});
-    sim_measure (sim, "local", sim->now_us - began_us < 2 * (uint64_t) sim->plan.far_delay_us,
+    sim_measure (sim, "local", sim->now_us - began_us < 2 * (uint64_t) sim->plan.remote_delay_us,
                  "a get waits for the link after a cut");
     s_hold_repair (sim, false);
 }

@@ -81,7 +81,7 @@ static void s_act (sim_t *self, action_t *action)
     case ACTION_RESTART: s_on_node (self, action); break;
     case ACTION_SEGMENT: network_segment_sent (self, action->who); break;
     case ACTION_CLIENT:
-        if (self->clients[action->who].turn == action->life)
+        if (self->clients[action->who].generation == action->life)
             random_clients_act (self, action->who);
         break;
     case ACTION_REPLY: random_clients_receive (self, action->letter); break;

@@ -193,7 +193,7 @@ static void s_draw_lone (scenario_t *self)
     bool may = self->on[FAULT_WIPE] && !self->reckless && self->settings.r > 1 &&
                self->settings.w > 1 &&
                (self->settings.durability == DURABILITY_BATCH || !self->on[FAULT_POWER]);
-    self->lone = rng_below (&rng, 2) && may;
+    self->founds_alone = rng_below (&rng, 2) && may;
 }
 
 /*  The operator's commands and their times. One in three has the same time as the previous one. */
@@ -234,8 +234,8 @@ static void s_draw_reconfigs (scenario_t *self)
     rng_seed (&rng, self->seed ^ 0x736869667473);
     self->first_count = self->nodes_count;
     bool calm = scenario_calm (self);
-    if (rng_below (&rng, RECONFIG_EVERY) || self->lasting || self->lone || self->on[FAULT_CLONE] ||
-        self->on[FAULT_RESTORE])
+    if (rng_below (&rng, RECONFIG_EVERY) || self->lasting || self->founds_alone ||
+        self->on[FAULT_CLONE] || self->on[FAULT_RESTORE])
         return;
     s_draw_commands (self, &rng);
     if (self->reconfigs_count == 0)

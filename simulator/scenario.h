@@ -84,12 +84,12 @@ typedef enum { SEEDINGS (SEEDING) SEEDING_COUNT } seeding_t;
 #undef SEEDING
 
 /*  The events in a cluster with regions (region_operator.h). */
-#define PLOTS(PLOT)                                                                           \
-    PLOT (FAULTS, faults)   /* those of the seed, and cuts between regions */                 \
-    PLOT (RESIZE, resize)   /* likewise, and regions get and give up replicas all the time */ \
-    PLOT (LOSS, loss)       /* likewise, and one region is destroyed */                       \
-    PLOT (CUTS, cuts)       /* only cuts, or nothing */                                       \
-    PLOT (REPLACE, replace) /* only one disk is lost, mostly while its region is cut off */   \
+#define PLOTS(PLOT)                                                                         \
+    PLOT (FAULTS, faults)   /* those of the seed, and cuts between regions */               \
+    PLOT (RESIZE, resize)   /* FAULTS, and regions get and give up replicas all the time */ \
+    PLOT (LOSS, loss)       /* FAULTS, and one region is destroyed */                       \
+    PLOT (CUTS, cuts)       /* only cuts, or nothing */                                     \
+    PLOT (REPLACE, replace) /* only one disk is lost, mostly while its region is cut off */ \
     PLOT (BACKLOG, backlog) /* only the outage of checkers/backlogs.h */
 
 #define PLOT(upper, lower) PLOT_##upper,
@@ -113,13 +113,13 @@ typedef struct {
     uint32_t machines_count;       /* machine_story.h; 0: each node fails alone, with its shards */
     bool sharded;                  /* The further nodes of a machine are shards of its first. */
     uint32_t shards_count;         /* The last so many of `first_count` are from shard_draw.h. */
-    uint8_t shard_of[PLAN_SHARDS]; /* for each of those, the index of its first shard */
+    uint8_t shard_of[PLAN_SHARDS]; /* for each further shard, the index of its first shard */
     seeding_t seeding;
     uint32_t start_us; /* the nodes start within this time */
     uint32_t early_us; /* timed faults strike for this long before the cluster is complete */
     uint32_t split_us; /* the nodes start in a partition of this length */
     bool reckless;     /* disks are lost also while others are being rebuilt */
-    bool lone;         /* an isolated wiped node founds a cluster */
+    bool founds_alone; /* an isolated wiped node founds a cluster */
     /* The power fails, a founder loses its disk, and the machines boot at different times. */
     bool homecoming;
     bool blackout;    /* with `counts`: all nodes are killed just before the first add */
@@ -135,12 +135,12 @@ typedef struct {
     bool two_clusters;   /* two_clusters.h */
     bool any_order;      /* any_order.h */
     /* The longest commit or flush on disks that are always slow; 0: they are not. */
-    uint32_t sluggish_us;
+    uint32_t slow_disk_us;
     uint32_t service_us;     /* a replica's time for one message; 0: none (service_times.h) */
     uint32_t cpu_bytes;      /* A replica stores so many bytes a second; 0: they take no time. */
-    uint32_t disk_bytes;     /* likewise for its flushes */
-    uint32_t uplink_bytes;   /* likewise for a connection from a gateway to a node */
-    uint32_t downlink_bytes; /* likewise for its replies */
+    uint32_t disk_bytes;     /* bytes a second that a replica flushes; 0: no limit */
+    uint32_t uplink_bytes;   /* bytes a second from a gateway to a node; 0: no limit */
+    uint32_t downlink_bytes; /* bytes a second from a node to a gateway; 0: no limit */
     bool neighbours;         /* neighbours.h, which then plays in place of scarcity.h */
     bool scarcity;           /* scarcity.h */
     bool burst;              /* burst.h */
@@ -150,19 +150,19 @@ typedef struct {
     uint32_t rest_us;        /* a client's pause after one operation in 32; 0: none */
     bool restless;           /* with `purges`: a few keys change all the time */
     bool short_lived;        /* with `purges`: the grace is a day, so only expired keys go */
-    bool purges;        /* a long run with deletes and pauses, in which tombstones are purged */
-    bool expires;       /* clients put values with a ttl */
-    bool counts;        /* clients only add to counts (counter_clients.h) */
-    bool fields;        /* clients read and write fields */
-    bool shop;          /* clients keep sessions, carts and counts (shop_clients.h) */
-    bool resets;        /* with `shop`: they only race for counts that do not end */
-    bool folds;         /* they keep a few counts, for long enough that shares are folded */
-    bool tokens;        /* user_operator.h */
-    bool blind;         /* the clients of the shop also write with `replace` */
-    bool secrets;       /* with `tokens`: secret_operator.h */
-    bool locks;         /* further clients make conditional writes (lock_clients.h) */
-    bool redis;         /* further clients use Redis gateways (redis_clients.h) */
-    bool skewed;        /* with `redis`: the clocks differ by some ms */
+    bool purges;  /* a long run with deletes and pauses, in which tombstones are purged */
+    bool expires; /* clients put values with a ttl */
+    bool counts;  /* clients only add to counts (counter_clients.h) */
+    bool fields;  /* clients read and write fields */
+    bool shop;    /* clients keep sessions, carts and counts (shop_clients.h) */
+    bool resets;  /* with `shop`: they only race for counts that do not end */
+    bool folds;   /* with `shop`: they keep a few counts, for long enough that shares are folded */
+    bool tokens;  /* user_operator.h */
+    bool blind;   /* the clients of the shop also write with `replace` */
+    bool secrets; /* with `tokens`: secret_operator.h */
+    bool locks;   /* further clients make conditional writes (lock_clients.h) */
+    bool redis;   /* further clients use Redis gateways (redis_clients.h) */
+    bool clocks_differ; /* with `redis`: the clocks differ by some ms */
     uint32_t deletes;   /* of 100 operations on keys, at most */
     uint32_t stall_us;  /* the longest pause of a single thread; 0: only whole processes pause */
     uint32_t linger_us; /* the longest delay of a doubled frame; 0: the default */
@@ -172,10 +172,10 @@ typedef struct {
     uint32_t ops_count; /* client operations in all */
     bool ops_given;     /* The caller has set `ops_count`, so no story may change it. */
     uint32_t mean_think_us;
-    uint32_t value_bytes;    /* the usual size of a value */
-    uint32_t link_delay_us;  /* the least delay of a frame between two nodes */
-    uint32_t link_jitter_us; /* the most that is added to it */
-    uint32_t far_delay_us;   /* added, each way, if the nodes are in different regions */
+    uint32_t value_bytes;     /* the usual size of a value */
+    uint32_t link_delay_us;   /* the least delay of a frame between two nodes */
+    uint32_t link_jitter_us;  /* the most that is added to it */
+    uint32_t remote_delay_us; /* added, each way, if the nodes are in different regions */
     /* With SLOW_LINK, these are bytes a second: from a node to its region, and between regions. */
     uint32_t link_bytes;
     uint32_t remote_bytes;
@@ -206,7 +206,7 @@ typedef struct {
     bool on[FAULT_COUNT]; /* whether this seed has the fault at all */
     /* LOSS, DUPLICATE, REORDER, IMPATIENT, GARBAGE, STEP: per million */
     uint32_t rate[FAULT_COUNT];
-    uint64_t mean_us[FAULT_COUNT];   /* the others: mean time between two of them */
+    uint64_t mean_us[FAULT_COUNT];   /* of a timed fault: the mean time between two */
     uint64_t length_us[FAULT_COUNT]; /* how long one lasts, at most */
     settings_t settings;             /* the part that all nodes share */
 } scenario_t;

@@ -33,7 +33,7 @@ void scenario_drop_faults (scenario_t *self)
     memset (self->mean_us, 0, sizeof self->mean_us);
     self->early_us = self->split_us = self->stall_us = self->linger_us = 0;
     self->mailbox_count = 100000;
-    self->lasting = self->lone = self->purges = self->restless = self->short_lived = false;
+    self->lasting = self->founds_alone = self->purges = self->restless = self->short_lived = false;
     self->reckless = self->reads_off = false;
     self->settings.grace_s = 86400;
     self->rest_us = (uint32_t) (PLAN_LOAD_US * 32ull / self->ops_count * self->clients_count);
@@ -48,7 +48,7 @@ uint64_t scenario_load_us (const scenario_t *self)
 void scenario_pace (scenario_t *self)
 {
     uint64_t load_us = scenario_load_us (self);
-    self->lone = self->reckless = self->lasting = self->on[FAULT_CLONE] = false;
+    self->founds_alone = self->reckless = self->lasting = self->on[FAULT_CLONE] = false;
     self->early_us = self->split_us = 0;
     self->start_us = self->start_us / 10 + 1;
     if (self->settings.partitions > PLAN_PARTITIONS)

@@ -45,15 +45,15 @@ void scenario_print (const scenario_t *self)
         : self->expires ? ", expiry"
                         : "",
         self->salvages ? ", salvages" : "", self->cold_share > 0 ? ", cold" : "",
-        self->lone              ? ", lone"
-        : self->homecoming      ? ", homecoming"
-        : self->lost_giver      ? ", lost-giver"
-        : self->split_brain     ? ", split-brain"
-        : self->duplicate_name  ? ", duplicate-name"
-        : self->double_removal  ? ", double-removal"
-        : self->wrong_folders   ? ", wrong-folders"
-        : self->sluggish_us > 0 ? ", sluggish disks"
-                                : "",
+        self->founds_alone       ? ", lone"
+        : self->homecoming       ? ", homecoming"
+        : self->lost_giver       ? ", lost-giver"
+        : self->split_brain      ? ", split-brain"
+        : self->duplicate_name   ? ", duplicate-name"
+        : self->double_removal   ? ", double-removal"
+        : self->wrong_folders    ? ", wrong-folders"
+        : self->slow_disk_us > 0 ? ", sluggish disks"
+                                 : "",
         self->split_us / 1e6, self->early_us / 1e6);
     for (int i = 0; i < FAULT_COUNT; i++)
         if (self->on[i] && self->rate[i])
@@ -71,7 +71,7 @@ void scenario_print (const scenario_t *self)
         printf ("; n begins at %u, and is at least %u%s", self->first_n, self->min_n,
                 self->gaps ? ", gaps" : "");
     if (self->regions_count > 0)
-        printf ("; %u regions, %u ms apart: %s", self->regions_count, self->far_delay_us / 1000,
+        printf ("; %u regions, %u ms apart: %s", self->regions_count, self->remote_delay_us / 1000,
                 plots[self->plot]);
     s_print_founders (self);
     for (size_t i = 0; i < self->reconfigs_count; i++)

@@ -284,7 +284,7 @@ bool scene_plan_regions (scenario_t *plan, uint8_t regions, uint32_t nodes, uint
     plan->regions_count = regions;
     plan->first_n = n;
     plan->min_n = plan->settings.r = plan->settings.w = 1;
-    plan->far_delay_us = 30000;
+    plan->remote_delay_us = 30000;
     plan->seeding = SEEDING_FIRST;
     return true;
 }

@@ -24,9 +24,9 @@ void service_times_charge (sim_t *sim, node_t *node, role_id_t role, size_t coun
         busy_us += s_bytes_us (node, &node->batch_written, sim->plan.cpu_bytes);
     if (role != ROLE_REPLICA)
         busy_us /= LIGHTER;
-    else if (sim->plan.sluggish_us > 0 && !sim->healed && committed &&
+    else if (sim->plan.slow_disk_us > 0 && !sim->healed && committed &&
              rng_below (&sim->rng_nodes, BLOCKS_ONE_IN) == 0)
-        busy_us += rng_below (&sim->rng_nodes, sim->plan.sluggish_us / 4);
+        busy_us += rng_below (&sim->rng_nodes, sim->plan.slow_disk_us / 4);
     if (busy_us > 0)
         node->actors[role].stalled_until_us = sim->now_us + busy_us;
 }

@@ -82,7 +82,7 @@ static bool s_all_ready (sim_t *sim, bool peace)
 
 void settle_await_cluster (sim_t *sim)
 {
-    uint64_t max_us = COMPLETE_US + (uint64_t) COMMITS * sim->plan.sluggish_us;
+    uint64_t max_us = COMPLETE_US + (uint64_t) COMMITS * sim->plan.slow_disk_us;
     uint64_t until_us = sim->now_us + max_us;
     while (!sim->failed && !(membership_complete (sim) && s_all_ready (sim, false))) {
         if (sim->now_us > until_us) {

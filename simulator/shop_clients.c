@@ -245,7 +245,7 @@ static void s_try (sim_t *sim, uint32_t client)
     if (self->write->replace && self->write->sent == 1 && sim->plan.on[FAULT_IMPATIENT] &&
         s_one_in (&own->rng, 2))
         sim_after (sim, scenario_magnitude (&own->rng, 100, 5000),
-                   (action_t){.kind = ACTION_CLIENT, .who = client, .life = own->turn});
+                   (action_t){.kind = ACTION_CLIENT, .who = client, .life = own->generation});
 }
 
 /*  Enters the draft into the history, and sends it. NULL: it has no context. */

@@ -111,7 +111,7 @@ void shop_history_learn (shop_key_t *key, const shop_basis_t *basis);
 
 /*  Whether a request that was sent at `sent_us` reads all strict writes acknowledged before. */
 bool shop_history_is_sure (const shop_key_t *key, bool strict, uint64_t sent_us);
-/*  Whether the write is one of those. */
+/*  Whether the write is strict, not forfeit, and was acknowledged before `sent_us`. */
 bool shop_history_precedes (const shop_write_t *write, uint64_t sent_us);
 
 /*  Returns true if a clock has been wrong since the key's first write. */

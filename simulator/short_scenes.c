@@ -260,7 +260,7 @@ bool short_scenes_one_peer (scenario_t *plan)
 
 /* ---- power cuts before a flush ---- */
 
-/*  Returns true if a get of one owner shows the value. Repair has a turn meanwhile. */
+/*  Returns true if a get of one owner shows the value. Repair runs meanwhile. */
 static bool s_is_shown (sim_t *sim, const node_t *node, const char *value)
 {
     request_t get = {0};

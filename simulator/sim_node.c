@@ -30,7 +30,7 @@
 #include "simulator/checkers/one_machine.h"
 #include "simulator/checkers/ownership.h"
 #include "simulator/checkers/summaries.h"
-#include "simulator/checkers/far_links.h"
+#include "simulator/checkers/remote_links.h"
 #include "simulator/checkers/linearizable.h"
 #include "simulator/checkers/needless_repeats.h"
 #include "simulator/checkers/old_peers.h"
@@ -119,7 +119,7 @@ static void s_check_sent (sim_t *sim, node_t *self, role_id_t from, const node_t
     ownership_said (sim, self, from, to, message);
     stages_sent (sim, self, message);
     early_states_sent (sim, self, message);
-    far_links_sent (sim, self, to, message);
+    remote_links_sent (sim, self, to, message);
     needless_repeats_sent (sim, self, to, message);
     old_peers_sent (sim, self, effect->message);
     if (from == ROLE_REPLICA)
@@ -195,7 +195,7 @@ static void s_carry_out (sim_t *sim, node_t *self, role_id_t role, effect_t *eff
     case EFFECT_LOG:
         trace_log (&sim->trace, sim->now_us, self->index, role, effect->level, effect->text);
         break;
-    case EFFECT_MERGED: self->marked = false; break;
+    case EFFECT_MERGED: self->has_copy_file = false; break;
     case EFFECT_ASIDE: sim->observers->put_aside (sim, self, effect); break;
     case EFFECT_HALT:
         trace_say (&sim->trace, sim->now_us, "node%zu %-11s halts: %s", self->index + 1,
@@ -260,8 +260,8 @@ static void s_watch_rest (sim_t *sim, node_t *self, role_id_t role, const event_
         return;
     bool idle = event->kind == EVENT_TICK && sim->effects.count == 0 &&
                 sim->effects.wake_us <= event->now_us;
-    actor->restless = idle ? actor->restless + 1 : 0;
-    if (actor->restless == RESTLESS_STEPS)
+    actor->idle_ticks = idle ? actor->idle_ticks + 1 : 0;
+    if (actor->idle_ticks == RESTLESS_STEPS)
         sim_fail (sim, "rest", "node%zu's %s has woken %u times in a row to do nothing",
                   self->index + 1, role_name (role), RESTLESS_STEPS);
 }
@@ -372,7 +372,7 @@ void sim_node_start (sim_t *sim, node_t *self)
                          .former = &self->former,
                          .data_aside = true,
                          .unclean = self->unclean,
-                         .copy = self->marked};
+                         .copy = self->has_copy_file};
         rng_seed (&setup.rng, rng_next (&sim->rng_nodes));
         self->actors[role->id] = (actor_t){.role = role,
                                            .core = role->create (&setup),

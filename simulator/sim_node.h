@@ -20,7 +20,7 @@ void sim_node_start (sim_t *sim, node_t *self);
 /*  Ends the process at once. `fault`: KILL, POWER or BROKEN_DISK. It starts again after a while. */
 void sim_node_kill (sim_t *sim, node_t *self, fault_t fault);
 
-/*  The same, without a restart. */
+/*  Works as sim_node_kill, without a restart. */
 void sim_node_fall (sim_t *sim, node_t *self, fault_t fault);
 
 /*  Ends the process without a restart, and leaves the store as the process saw it. */

@@ -57,7 +57,7 @@ typedef struct {
     uint64_t stalled_until_us; /* only this thread is paused until then */
     uint64_t tick_us;          /* the deadline of its timer; UINT64_MAX: none */
     uint64_t alarm_us;         /* when its ACTION_TICK is due; UINT64_MAX: none is queued */
-    uint32_t restless;         /* steps in a row that did nothing and requested a tick at once */
+    uint32_t idle_ticks;       /* steps in a row that did nothing and requested a tick at once */
     uint64_t cluster;          /* this and `node`: from its last snapshot; 0 before the first */
     uint64_t node;
     route_t routes[SIM_ROUTES];
@@ -126,8 +126,8 @@ typedef struct {
 /*  The slots of a partition that an actor has asked, as bits (checkers/stages.h). */
 typedef struct {
     uint32_t stages; /* row_stages */
-    unsigned slots;  /* under these */
-    unsigned before; /* under earlier ones */
+    unsigned slots;  /* asked under `stages` */
+    unsigned before; /* asked under earlier stages */
 } asked_t;
 
 /*  One of a node's last mints (checkers/repeated_mints.h). */
@@ -142,8 +142,8 @@ typedef struct {
 /*  What is wrong with a node (sick_node.h). Zeroed: nothing. */
 typedef struct {
     uint32_t loss;      /* of a million packets, in each direction */
-    uint32_t pause_us;  /* It stands still for so long ... */
-    uint32_t period_us; /* ... in each such time. */
+    uint32_t pause_us;  /* how long it stands still in each period */
+    uint32_t period_us; /* from the start of one pause to the next */
 } sickness_t;
 
 struct node {
@@ -185,7 +185,7 @@ struct node {
     store_t *copy;            /* of its folder, owned; NULL: none */
     uint64_t copy_life;       /* of the process that had it open last */
     bool copy_is_backup;      /* it was taken from the running node */
-    bool marked;              /* its folder has the file COPY */
+    bool has_copy_file;       /* its folder has the file COPY */
     load_rows_reply_t former; /* the rows of a folder that was moved aside */
     bool lost;                /* it lost its disk since all slots were last ready */
     bool restored;            /* it runs on a restored copy, and has not noticed yet */
@@ -200,19 +200,19 @@ struct node {
     node_t *stale_target;
     bool answers_by_name; /* It never answers over a greeting's connection, like 0.9.0. */
     uint64_t lost_us;
-    uint64_t alone_us; /* since when its folder is unconfirmed; 0: it is confirmed */
-    bool asked;        /* a request for the roots of its trees is open */
-    unsigned disputes; /* replies with roots that differed from its store */
+    uint64_t alone_us;        /* since when its folder is unconfirmed; 0: it is confirmed */
+    bool asked;               /* a request for the roots of its trees is open */
+    unsigned differing_roots; /* replies with roots that differed from its store */
     bool flushing;
     bool flush_again;
     uint64_t flush_us;         /* the length of the last flush */
     uint64_t flush_written;    /* store_written at the start of the last flush */
-    uint64_t batch_written;    /* likewise at the end of the last batch */
+    uint64_t batch_written;    /* store_written at the end of the last batch */
     uint64_t flush_sequence;   /* commits that the running flush covers */
     uint64_t sent[ROLE_COUNT]; /* messages to other nodes, by the role that sent them */
     rng_t rng_reads;           /* cold_reads.h */
     size_t reads;              /* that have an ACTION_READ */
-    uint64_t stuck_until_us;   /* no new one ends before */
+    uint64_t stuck_until_us;   /* no new read ends before this time */
     parked_messages_t parked;
     early_states_t early;
     sent_mint_t mints[SENT_MINTS_COUNT];
@@ -240,10 +240,10 @@ typedef enum { CLIENT_IDLE, CLIENT_WAITING, CLIENT_DONE } client_state_t;
 typedef struct {
     rng_t rng;
     client_state_t state;
-    uint64_t turn;    /* counts timers: an older timer is ignored */
-    uint32_t attempt; /* the attempt whose reply it waits for */
-    uint32_t tries;   /* of the present operation */
-    uint32_t home;    /* the node that it prefers */
+    uint64_t generation; /* counts timers: an older timer is ignored */
+    uint32_t attempt;    /* the attempt whose reply it waits for */
+    uint32_t tries;      /* of the present operation */
+    uint32_t home;       /* the node that it prefers */
 } client_t;
 
 /*  One version of a slot's row (checkers/slot_rows.h). */
@@ -270,8 +270,8 @@ typedef struct {
     bool founded;              /* the cluster is complete, and the load begins */
     uint64_t cluster;          /* its id */
     row_history_t *slots;      /* partition * n + slot */
-    slot_t *first;             /* likewise: the table when the cluster was founded */
-    slot_t *now;               /* likewise: the newest rows that are on their writers' disks */
+    slot_t *first;             /* as `slots`: the table when the cluster was founded */
+    slot_t *now;               /* as `slots`: the newest rows that are on their writers' disks */
     uint64_t nodes[SIM_NODES]; /* by node: its id, also while it is in a cluster of its own */
 } observed_t;
 
@@ -300,9 +300,9 @@ typedef struct {
 /*  A command of the operator: operator.h. */
 typedef struct {
     reconfig_kind_t kind;
-    size_t node;      /* the node that joins, leaves or is removed */
-    uint32_t attempt; /* the request that it waits for */
-    uint64_t turn;    /* counts its actions: only the last one is valid */
+    size_t node;         /* the node that joins, leaves or is removed */
+    uint32_t attempt;    /* the request that it waits for */
+    uint64_t generation; /* counts its actions: only the last one is valid */
     bool begun;
     bool done;
 } operator_command_t;
@@ -310,21 +310,21 @@ typedef struct {
 /*  The state of split_brain.h. */
 typedef struct {
     unsigned side;       /* the nodes of one side, as bits */
-    unsigned victims;    /* the nodes that the other side's operator removes, likewise */
+    unsigned victims;    /* the nodes that the other side's operator removes, as bits */
     uint64_t from_us[2]; /* when the removals begin, by the victims' side */
-    bool met;            /* the sides reach each other again */
-    bool over;           /* and agree */
+    bool reconnected;    /* the sides reach each other again */
+    bool agreed;         /* the sides agree again */
 } split_brain_t;
 
 /*  Whether the sides have parted, and do not agree yet. */
 static inline bool split_brain_lasts (const split_brain_t *self)
 {
-    return self->side != 0 && !self->over;
+    return self->side != 0 && !self->agreed;
 }
 
 /*  The state of duplicate_name.h. */
 typedef struct {
-    bool met;          /* both are members, and the sides reach each other again */
+    bool reconnected;  /* both are members, and the sides reach each other again */
     uint64_t ended_us; /* when one of them was found dead; 0: not yet */
 } duplicate_name_t;
 
@@ -333,7 +333,7 @@ typedef struct {
 /*  The state of double_removal.h. */
 typedef struct {
     node_t *victims[DOUBLE_REMOVAL_COUNT];
-    unsigned rounds; /* of commands */
+    unsigned sendings; /* how often the operators have sent their commands */
 } double_removal_t;
 
 typedef struct {
@@ -355,13 +355,14 @@ typedef struct {
     uint64_t written_us;                /* the last acknowledged write */
     uint64_t filled_us[LIMIT_REGIONS];  /* by region: since when it has all replicas, or 0 */
     unsigned lost;                      /* regions, as bits */
-    uint64_t turn_us;                   /* with `seesaws`: when the next cut or request is due */
-    const node_t *away; /* a node of the region that is cut off until then, or NULL */
+    uint64_t seesaw_us;                 /* with `seesaws`: when the next cut or request is due */
+    const node_t *away; /* a node of the region that is cut off until `seesaw_us`, or NULL */
     uint64_t cleared_us[PLAN_PARTITIONS][SIM_NODES]; /* when a purge last asked that node */
     uint32_t writes;
     uint32_t crossings; /* states that their coordinators sent to other regions */
-    uint32_t unfit;     /* patches among them whose base was not there; the whole state follows */
-    uint32_t states;    /* states that any actor sent to other regions */
+    /* The crossings that were patches whose base was missing; the whole state follows. */
+    uint32_t patches_without_base;
+    uint32_t states; /* states that any actor sent to other regions */
 } sim_regions_t;
 
 /*  A record that cannot be read. */
@@ -378,9 +379,9 @@ typedef struct {
     uint64_t faults[FAULT_COUNT];
     uint64_t statuses[STATUS_COUNT];
     uint64_t messages; /* between nodes */
-    uint64_t refused;  /* of those: refused by their header */
-    uint64_t delayed;  /* of those: over a second in a queue */
-    uint64_t dropped;  /* of those: lost to a full queue */
+    uint64_t refused;  /* messages refused by their header */
+    uint64_t delayed;  /* messages that were over a second in a queue */
+    uint64_t dropped;  /* messages lost to a full queue */
     uint64_t hints;    /* on disks when the faults ended */
     uint64_t twins;    /* puts that coordinators had minted in two places */
     uint64_t actions;
@@ -399,7 +400,7 @@ typedef struct {
     uint64_t uncleans;                  /* starts after a machine stopped with unflushed writes */
     uint64_t rebuilds;                  /* phases of slots that were not `ready` */
     uint64_t purges;                    /* tombstones purged, over all replicas */
-    uint64_t compactions;               /* contexts compacted, likewise */
+    uint64_t compactions;               /* contexts compacted, over all replicas */
     uint64_t forfeits;                  /* acknowledged writes that were on too many lost disks */
     uint64_t reconfigs[RECONFIG_COUNT]; /* changes of the membership */
     uint64_t moves;                     /* slots that another node took over with their content */
@@ -456,18 +457,18 @@ struct sim {
     history_t history;
     client_t *clients;   /* plan.clients_count, and then the client of settle.h */
     struct users *users; /* in place of random_clients.h; NULL: none */
-    struct counter_clients *counter_clients;       /* likewise, if plan.counts */
-    struct shop_clients *shop_clients;             /* likewise, if plan.shop */
-    struct shop_key *shop;                         /* their history, by key; NULL: none */
-    struct lock_clients *lock_clients;             /* beside any of those, if plan.locks */
-    struct lock_history *locks;                    /* their history; NULL: none */
-    struct redis_clients *redis_clients;           /* likewise, if plan.redis */
-    struct redis_history *redis;                   /* their history; NULL: none */
-    struct redis_burst *redis_burst;               /* while redis_burst.h plays; else NULL */
-    struct last_owner *last_owner;                 /* while that scene plays */
-    struct busy_key *busy_key;                     /* likewise */
-    struct waiting_sessions *waiting_sessions;     /* likewise */
-    struct gateways *gateways;                     /* while one of those has any; else NULL */
+    struct counter_clients *counter_clients;   /* in place of random_clients.h, if plan.counts */
+    struct shop_clients *shop_clients;         /* in place of random_clients.h, if plan.shop */
+    struct shop_key *shop;                     /* the history of shop_clients, by key; NULL: none */
+    struct lock_clients *lock_clients;         /* beside the other clients, if plan.locks */
+    struct lock_history *locks;                /* the history of lock_clients; NULL: none */
+    struct redis_clients *redis_clients;       /* beside the other clients, if plan.redis */
+    struct redis_history *redis;               /* the history of redis_clients; NULL: none */
+    struct redis_burst *redis_burst;           /* while redis_burst.h plays; else NULL */
+    struct last_owner *last_owner;             /* while that scene plays */
+    struct busy_key *busy_key;                 /* while that scene plays */
+    struct waiting_sessions *waiting_sessions; /* while that scene plays */
+    struct gateways *gateways;                 /* while a story runs gateways; else NULL */
     const struct gateway_program *gateway_program; /* The caller sets it for such plans. */
     uint64_t gateway_serial;                       /* numbers their processes and connections */
     struct scene *scene;                           /* while scene.h plays; else NULL */
@@ -475,8 +476,8 @@ struct sim {
     struct neighbours *neighbours;                 /* while neighbours.h plays; else NULL */
     struct scarcity *scarcity;                     /* while scarcity.h plays; else NULL */
     struct burst *burst;                           /* while burst.h plays; else NULL */
-    struct sent_set *sent;                         /* likewise (checkers/needless_repeats.h) */
-    struct turn_clients *turn_clients;             /* while turn_clients.h plays; else NULL */
+    struct sent_set *sent;             /* while burst.h plays (checkers/needless_repeats.h) */
+    struct turn_clients *turn_clients; /* while turn_clients.h plays; else NULL */
     uint64_t max_load; /* After so many actions the clients begin no operation; 0: no bound. */
     uint32_t ops_left;
     uint32_t clients_left;
@@ -485,7 +486,7 @@ struct sim {
     bool faults_paused;      /* timed faults are off until the cluster is complete */
     uint64_t changed_us;     /* when a node or a link last failed, or a node started */
     uint64_t full_us;        /* when a replica last ran with a full disk */
-    uint64_t broken_us;      /* likewise, with a broken one */
+    uint64_t broken_us;      /* when a replica last ran with a broken disk */
     uint64_t misled_us;      /* when a node last served a request with a time that was ahead */
     uint64_t wrong_clock_us; /* when an actor last ran with a wrong clock */
     /* By partition * n + slot: the least version which shows that the slot's loss was noticed. */

@@ -92,7 +92,7 @@ bool slow_scene_direct (scenario_t *plan)
     case 3: scene_plan_regions (plan, 2, 6, 3, s_play); break;
     default: plan->distant_zone = true; plan->zones_count = 3;
     }
-    plan->far_delay_us = 80000;
+    plan->remote_delay_us = 80000;
     plan->link_delay_us = plan->link_jitter_us = 1000;
     plan->settings.samples_latency = true;
     for (unsigned i = 0; i < 4 && plan->seed / 5 % 2 == 1; i++)

@@ -86,7 +86,7 @@ void split_brain_send_commands (sim_t *sim)
     split_brain_t *split_brain = &sim->operator.split_brain;
     request_spec_t spec = {
         .client = sim->plan.clients_count + 1, .op = OP_REMOVE, .change = NO_CHANGE};
-    for (size_t i = 0; i < sim->plan.first_count && !split_brain->met; i++) {
+    for (size_t i = 0; i < sim->plan.first_count && !split_brain->reconnected; i++) {
         const node_t *to;
         if (!s_is_open (sim, i) || sim->now_us < split_brain->from_us[s_side (sim, i)])
             continue;
@@ -113,17 +113,17 @@ static void s_check_sides (sim_t *sim)
 bool split_brain_is_over (sim_t *sim)
 {
     split_brain_t *split_brain = &sim->operator.split_brain;
-    if (!split_brain->met) {
+    if (!split_brain->reconnected) {
         for (size_t i = 0; i < sim->plan.first_count && !sim->healed; i++)
             if (s_is_open (sim, i))
                 return false;
         s_cut (sim, 0);
-        split_brain->met = true;
+        split_brain->reconnected = true;
         return false;
     }
     if (!membership_complete (sim))
         return false;
-    split_brain->over = true;
+    split_brain->agreed = true;
     slot_rows_agree (sim, membership_first (sim)->view.slots);
     lost_disks_reunite (sim);
     s_check_sides (sim);
@@ -132,7 +132,7 @@ bool split_brain_is_over (sim_t *sim)
 
 void split_brain_halted (sim_t *sim, node_t *node)
 {
-    if (sim->plan.split_brain && (sim->operator.split_brain.met || sim->healed))
+    if (sim->plan.split_brain && (sim->operator.split_brain.reconnected || sim->healed))
         node->standing = STANDING_REMOVED;
 }
 

@@ -37,7 +37,7 @@
 #include "vote_scenes.h"
 #include "waiting_sessions.h"
 
-#define STRIDE 23u /* Consecutive seeds are this many turns apart in the table. */
+#define STRIDE 23u /* Consecutive seeds are this many places apart in the table. */
 
 static bool s_plain (scenario_t *plan)
 {
@@ -133,8 +133,8 @@ static bool s_region_replace (scenario_t *plan)
 /*  Folders are put back to copies from before a purge, and their nodes start cut off. */
 static bool s_older_copy (scenario_t *plan)
 {
-    if (plan->on[FAULT_CLONE] || plan->lone || plan->first_count < 2 || plan->first_count > 4 ||
-        plan->settings.n < 2 || !s_draw_clients (plan, 8) || !plan->purges)
+    if (plan->on[FAULT_CLONE] || plan->founds_alone || plan->first_count < 2 ||
+        plan->first_count > 4 || plan->settings.n < 2 || !s_draw_clients (plan, 8) || !plan->purges)
         return false;
     scenario_set_fault (plan, FAULT_RESTORE, plan->folds ? 200000000 : 25000000, 1000000);
     scenario_set_fault (plan, FAULT_PARTITION, 1000000000, 1000000);
@@ -232,7 +232,7 @@ static bool s_mix (scenario_t *plan)
                                      FAULT_CLOCK,  FAULT_KILL,    FAULT_PARTITION};
     rng_t rng;
     rng_seed (&rng, plan->seed ^ 0x6d6978);
-    if (plan->on[FAULT_CLONE] || plan->lasting || plan->lone || plan->first_count < 3 ||
+    if (plan->on[FAULT_CLONE] || plan->lasting || plan->founds_alone || plan->first_count < 3 ||
         plan->settings.n < 2 || !s_draw_clients (plan, 6))
         return false;
     uint64_t slower = plan->folds ? 40 : plan->purges ? 10 : 1;
@@ -303,7 +303,7 @@ static bool s_redis (scenario_t *plan)
     const story_t *story = s_choose (plan->seed, true);
     if (plan->seed % 2 == 0) {
         directed_fields (plan);
-        plan->skewed = plan->on[FAULT_REORDER] = true;
+        plan->clocks_differ = plan->on[FAULT_REORDER] = true;
         plan->rate[FAULT_REORDER] = 20000;
         plan->rate[FAULT_LOSS] /= 5;
         plan->mean_think_us = 20000 * plan->clients_count;
@@ -351,8 +351,8 @@ static bool s_leases (scenario_t *plan)
 /*  Most conditional writes can take the short path, and power cuts are frequent. */
 static bool s_short_path (scenario_t *plan)
 {
-    if (plan->settings.n != 3 || plan->first_count < 3 || plan->first_count > 4 || plan->lone ||
-        plan->lasting)
+    if (plan->settings.n != 3 || plan->first_count < 3 || plan->first_count > 4 ||
+        plan->founds_alone || plan->lasting)
         return false;
     plan->locks = true;
     plan->settings.durability = DURABILITY_BATCH;
@@ -365,7 +365,7 @@ static bool s_short_path (scenario_t *plan)
 static bool s_lost_ballots (scenario_t *plan)
 {
     if (plan->settings.n != 3 || plan->first_count < 3 || plan->first_count > 4 || plan->purges ||
-        plan->lone || plan->lasting || plan->on[FAULT_CLONE] || !s_draw_clients (plan, 16))
+        plan->founds_alone || plan->lasting || plan->on[FAULT_CLONE] || !s_draw_clients (plan, 16))
         return false;
     plan->locks = true;
     s_vary_ballots (plan);
@@ -588,30 +588,30 @@ const story_t *stories_of_overload (size_t index)
     return index < sizeof names / sizeof *names ? stories_find (names[index]) : NULL;
 }
 
-static unsigned s_turns (size_t index, bool hosts)
+static unsigned s_seeds (size_t index, bool hosts)
 {
     unsigned weight = s_stories[index].weight;
     return hosts ? weight : weight > 0 ? 2 * weight : 1;
 }
 
-/*  Returns the sum of the turns or the next prime, so each story meets each trait of scenario.c. */
+/*  Returns the sum of s_seeds or the next prime, so each story meets each trait of scenario.c. */
 static unsigned s_period (bool hosts)
 {
     unsigned period = 0;
     for (size_t i = 0; stories_at (i); i++)
-        period += s_turns (i, hosts);
+        period += s_seeds (i, hosts);
     for (unsigned divisor = 2; divisor < period; divisor++)
         if (period % divisor == 0)
             period++, divisor = 1;
     return period;
 }
 
-/*  The first story also gets the turns that are left over. */
+/*  The first story also gets the places that are left over. */
 static const story_t *s_choose (uint64_t seed, bool hosts)
 {
-    uint64_t turn = seed % s_period (hosts) * STRIDE % s_period (hosts);
-    for (size_t i = 0; stories_at (i); turn -= s_turns (i++, hosts))
-        if (turn < s_turns (i, hosts))
+    uint64_t place = seed % s_period (hosts) * STRIDE % s_period (hosts);
+    for (size_t i = 0; stories_at (i); place -= s_seeds (i++, hosts))
+        if (place < s_seeds (i, hosts))
             return &s_stories[i];
     return s_stories;
 }

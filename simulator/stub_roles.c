@@ -26,9 +26,9 @@ static void s_begin_flush (sim_t *sim, node_t *self)
         length += rng_below (&sim->rng_nodes, sim->plan.length_us[FAULT_SLOW_DISK]);
         sim->score.faults[FAULT_SLOW_DISK]++;
     }
-    if (sim->plan.sluggish_us > 0 && !sim->healed)
+    if (sim->plan.slow_disk_us > 0 && !sim->healed)
         length +=
-            scenario_between (&sim->rng_nodes, sim->plan.sluggish_us / 4, sim->plan.sluggish_us);
+            scenario_between (&sim->rng_nodes, sim->plan.slow_disk_us / 4, sim->plan.slow_disk_us);
     if (self->hung_until_us > sim->now_us)
         length += self->hung_until_us - sim->now_us;
     self->flushing = true;

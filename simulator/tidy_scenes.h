@@ -11,7 +11,7 @@
  *  must not return (`false-siblings`). */
 bool tidy_scenes_late_frame (scenario_t *plan);
 
-/*  Likewise, but the copy is in a proposal whose commit is lost. */
+/*  As tidy_scenes_late_frame, but the copy is in a proposal whose commit is lost. */
 bool tidy_scenes_proposal (scenario_t *plan);
 
 /*  An owner misses a delete that leaves the context as it is, and no client reads the key until its

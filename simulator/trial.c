@@ -76,7 +76,7 @@ static void s_plan (scenario_t *plan, const trial_order_t *order, bool regions)
                          .value_bytes = TRIAL_VALUE_BYTES,
                          .link_delay_us = TRIAL_LINK_MIN_US,
                          .link_jitter_us = TRIAL_LINK_MAX_US - TRIAL_LINK_MIN_US,
-                         .far_delay_us = TRIAL_FAR_US,
+                         .remote_delay_us = TRIAL_REMOTE_US,
                          .flush_us = TRIAL_FLUSH_MAX_US,
                          .mailbox_count = 100000,
                          .batch_count = 64,
@@ -247,14 +247,15 @@ static void s_begin (trial_t *self, const trouble_t *trouble)
         break;
     case TROUBLE_REGION_LOST:
         for (size_t i = 0; i < sim->plan.nodes_count; i++)
-            if (!network_is_far (node, &sim->nodes[i]))
+            if (!network_is_remote (node, &sim->nodes[i]))
                 s_lose (self, &sim->nodes[i]);
         s_say (self, "region %s is lost: its machines lose power", node->settings.region);
         break;
     case TROUBLE_REGION_CUT:
         for (size_t i = 0; i < sim->plan.nodes_count; i++)
             for (size_t k = 0; k < sim->plan.nodes_count; k++)
-                if (!network_is_far (node, &sim->nodes[i]) && network_is_far (node, &sim->nodes[k]))
+                if (!network_is_remote (node, &sim->nodes[i]) &&
+                    network_is_remote (node, &sim->nodes[k]))
                     s_cut (sim, i, k, until_us);
         s_say (self, "region %s is cut off, but clients still reach it", node->settings.region);
         break;
@@ -280,7 +281,7 @@ static void s_end (trial_t *self, const trouble_t *trouble)
     case TROUBLE_STILL: s_say (self, "%s runs again", name); break;
     case TROUBLE_REGION_LOST:
         for (uint32_t i = 0; i < sim->plan.nodes_count; i++)
-            if (!network_is_far (node, &sim->nodes[i]))
+            if (!network_is_remote (node, &sim->nodes[i]))
                 sim_after (sim, 1, (action_t){.kind = ACTION_RESTART, .who = i});
         s_say (self, "region %s is back", node->settings.region);
         break;

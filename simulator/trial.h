@@ -17,7 +17,7 @@
 #define TRIAL_REQUESTS 6000u /* approximately, for any duration */
 #define TRIAL_LINK_MIN_US 100u
 #define TRIAL_LINK_MAX_US 300u
-#define TRIAL_FAR_US 40000u /* between regions, each way */
+#define TRIAL_REMOTE_US 40000u /* between regions, each way */
 #define TRIAL_FLUSH_MAX_US 2000u
 #define TRIAL_TROUBLES 32u
 #define TRIAL_PARTITIONS 1024u /* at most: more take longer and show nothing new */
@@ -71,7 +71,7 @@ typedef struct {
     uint64_t lost;     /* acknowledged writes that are on no disk any more */
     uint64_t began_us; /* when the load began */
     size_t begun;      /* troubles, as bits */
-    size_t ended;      /* likewise */
+    size_t ended;      /* troubles, as bits */
     bool noticed;      /* each node has detected the current faults */
     bool well;         /* the cluster has recovered */
     uint8_t replicas;  /* as in the order */

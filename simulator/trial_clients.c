@@ -48,9 +48,10 @@ bool trial_clients_are_served (status_t status)
 /*  Wakes the client after the delay, and cancels its earlier timer. */
 static void s_wait (sim_t *sim, uint32_t client, uint64_t delay_us)
 {
-    sim_after (
-        sim, delay_us,
-        (action_t){.kind = ACTION_CLIENT, .who = client, .life = ++sim->clients[client].turn});
+    sim_after (sim, delay_us,
+               (action_t){.kind = ACTION_CLIENT,
+                          .who = client,
+                          .life = ++sim->clients[client].generation});
 }
 
 /*  Sends the request to the client's usual node, or to the next one that runs. */

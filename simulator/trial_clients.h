@@ -17,7 +17,7 @@ typedef struct {
     uint64_t count;
     uint64_t outcomes[STATUS_COUNT]; /* STATUS_NO_NODE: no node was running, or none replied */
     uint64_t conflicts;              /* reads that showed more than one value */
-    histogram_t latency;             /* of all of them, in virtual time */
+    histogram_t latency;             /* of all operations, in virtual time */
 } experience_t;
 
 typedef struct operation operation_t;

@@ -18,7 +18,7 @@
 #define KEEP_US (80 * MS_US)
 #define DEATH_US (600 * MS_US)
 #define LOSS_US (40 * MS_US)
-#define LOSSES_APART_US (400 * MS_US) /* So a holder loses no two renewals in a row. */
+#define LOSSES_APART_US (400 * MS_US) /* So a gateway loses no two renewals in a row. */
 #define FREEZE_US (2000 * MS_US)
 #define ASK_MS 4000u
 #define DEATHS_ONE_IN 12u
@@ -29,7 +29,7 @@ typedef struct {
     activity_t activity;
     uint8_t serial; /* of the request whose reply it awaits */
     size_t node;
-    uint64_t holder;
+    uint64_t lease_id;
     bool holds;
     uint64_t due_us; /* the end of its rest, or the next renewal */
     uint64_t number; /* that it has read */
@@ -38,7 +38,7 @@ typedef struct {
 typedef struct turn_clients {
     rng_t rng;
     gateway_t items[GATEWAYS_COUNT];
-    uint64_t holders;
+    uint64_t lease_ids;
     uint8_t sold[1u << 16]; /* by number */
     bool rough;             /* Nodes freeze, and the first gateway takes no turns. */
     bool ends;
@@ -83,7 +83,7 @@ static void s_step (sim_t *sim, gateway_t *gateway, const char *step)
 {
     request_t request = {0};
     GIVE (request, &request, op, bytes_text ("turn"));
-    GIVE (request, &request, holder, gateway->holder);
+    GIVE (request, &request, holder, gateway->lease_id);
     GIVE (request, &request, step, bytes_text (step));
     GIVE (request, &request, timeout, ASK_MS);
     s_send (sim, gateway, &request, gateway->activity == ASKS);
@@ -118,7 +118,7 @@ static void s_begin (sim_t *sim, gateway_t *gateway)
     do
         gateway->node = rng_below (&self->rng, sim->plan.nodes_count);
     while (sim->nodes[gateway->node].paused_until_us > sim->now_us);
-    gateway->holder = ++self->holders;
+    gateway->lease_id = ++self->lease_ids;
     gateway->holds = false;
     gateway->activity = ASKS;
     if (self->rough && gateway == self->items)
@@ -142,11 +142,11 @@ static void s_take_turn (sim_t *sim, gateway_t *gateway, bytes_t frame)
     turn_reply_t reply = {0};
     if (codec_decode (&turn_reply_schema, frame, &reply, NULL) != 0 || !reply.granted)
         sim_fail (sim, "turn-comes", "node%zu gives holder %" PRIu64 " no turn", gateway->node + 1,
-                  gateway->holder);
+                  gateway->lease_id);
     for (size_t i = 0; i < GATEWAYS_COUNT && reply.granted && !self->rough; i++)
         if (self->items[i].holds)
             sim_fail (sim, "one-turn", "holder %" PRIu64 " gets the turn of holder %" PRIu64,
-                      gateway->holder, self->items[i].holder);
+                      gateway->lease_id, self->items[i].lease_id);
     gateway->holds = reply.granted;
     gateway->due_us = sim->now_us + KEEP_US;
     if (rng_below (&self->rng, DEATHS_ONE_IN) == 0)
@@ -168,7 +168,7 @@ void turn_clients_answer (sim_t *sim, bytes_t connection, bytes_t frame)
         return;
     status_t status = replies_status (frame);
     get_reply_t got;
-    trace_bytes (&sim->trace, sim->now_us, frame, "holder %" PRIu64 " gets %s", gateway->holder,
+    trace_bytes (&sim->trace, sim->now_us, frame, "holder %" PRIu64 " gets %s", gateway->lease_id,
                  status_name (status));
     if (gateway->activity == ASKS)
         s_take_turn (sim, gateway, frame);

@@ -11,7 +11,8 @@
  *  twin`). */
 bool twin_scenes_hint (scenario_t *plan);
 
-/*  Likewise, but only one of two fields is deleted. The other must stay (`lost-write`). */
+/*  As twin_scenes_hint, but only one of two fields is deleted. The other must stay
+ *  (`lost-write`). */
 bool twin_scenes_fields (scenario_t *plan);
 
 /*  A resend is late, while its field is deleted and put again with the same value. The later put

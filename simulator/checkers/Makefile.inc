@@ -11,7 +11,6 @@ libsimulator_a_SOURCES += \
 	%D%/due_times.c %D%/due_times.h \
 	%D%/early_states.c %D%/early_states.h \
 	%D%/excuses.c %D%/excuses.h \
-	%D%/far_links.c %D%/far_links.h \
 	%D%/fences.c %D%/fences.h \
 	%D%/foundings.c %D%/foundings.h \
 	%D%/hint_deletion.c %D%/hint_deletion.h \
@@ -33,6 +32,7 @@ libsimulator_a_SOURCES += \
 	%D%/parked_messages.c %D%/parked_messages.h \
 	%D%/read_quorum.c %D%/read_quorum.h \
 	%D%/region_loss.c %D%/region_loss.h \
+	%D%/remote_links.c %D%/remote_links.h \
 	%D%/repeated_mints.c %D%/repeated_mints.h \
 	%D%/replica_reads.c %D%/replica_reads.h \
 	%D%/replies.c %D%/replies.h \

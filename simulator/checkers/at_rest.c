@@ -25,12 +25,12 @@
 #include "simulator/redis_clients.h"
 #include "simulator/names.h"
 #include "linearizable.h"
-#include "far_links.h"
+#include "remote_links.h"
 #include "twins.h"
 #include "deliveries.h"
 
 #define SETTLE_US 6000000 /* longer than the longest time-out and delay together */
-#define ROUNDS 2
+#define READ_PASSES 2
 #define LISTED_MS 60000u   /* from the last read of a key to its listing, at most */
 #define ENDS_SOON SIZE_MAX /* in place of a number of values: the key may be listed or not */
 
@@ -188,7 +188,7 @@ void at_rest_check (sim_t *sim)
         settle_pause (sim);
     settle_await_peace (sim);
     disk_faults_check (sim);
-    far_links_check (sim);
+    remote_links_check (sim);
     deliveries_check (sim);
     if (sim->plan.locks)
         lock_clients_finish (sim);
@@ -213,7 +213,7 @@ void at_rest_check (sim_t *sim)
         stores_await_purged (sim);
     if (!sim->failed)
         merkle_trees_check (sim);
-    for (int i = 0; i < ROUNDS && !sim->failed; i++) {
+    for (int i = 0; i < READ_PASSES && !sim->failed; i++) {
         s_read_all (sim, live);
         sim_pass (sim, sim->now_us + 3000000, false);
         if (sim->plan.on[FAULT_DAMAGE]) /* the reads have found the damage */

@@ -94,7 +94,7 @@ static bool s_passed_on (const sim_t *sim, const node_t *self, const node_t *own
                          const hint_id_t *id, bytes_t state)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
-        bool relays = network_is_far (self, owner) && !network_is_far (&sim->nodes[i], owner);
+        bool relays = network_is_remote (self, owner) && !network_is_remote (&sim->nodes[i], owner);
         if (relays && s_is_lost (sim, &sim->nodes[i]))
             return true;
         if ((relays || self->standing >= STANDING_LEAVING) && &sim->nodes[i] != self &&

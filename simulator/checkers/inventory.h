@@ -8,7 +8,7 @@
 /*  The content of a node's store. */
 typedef struct {
     uint64_t *puts;   /* the puts whose values are there, as a set of events */
-    uint64_t *owned;  /* likewise without hints: a strict read sees only these */
+    uint64_t *owned;  /* `puts` without those in hints: a strict read sees only these */
     size_t damaged;   /* unreadable records, which are in neither set */
     uint64_t *states; /* by key: a hash of all its records; 0: none */
     uint64_t *adds;   /* by key: the OR of its records' counts, whose digits name the adds */

@@ -15,13 +15,13 @@ bool membership_has (const node_t *node);
 uint32_t membership_count (const sim_t *sim);
 /*  Here and in membership_near, the shards of a node count once. */
 uint32_t membership_nodes (const sim_t *sim);
-/*  Those in the node's region. */
+/*  The number of members in the node's region. */
 uint32_t membership_near (const sim_t *sim, const node_t *node);
 /*  The node's region_id. */
 uint32_t membership_region (const node_t *node);
-/*  A random one of them. */
+/*  A random node among those that membership_count counts. */
 node_t *membership_draw (sim_t *sim, rng_t *rng);
-/*  The first of them. */
+/*  The first node among those that membership_count counts. */
 const node_t *membership_first (const sim_t *sim);
 
 /*  Whether the slot has no owner, or its owner has left or was removed. */

@@ -80,7 +80,7 @@ void merkle_trees_judge (sim_t *sim, node_t *self, const roots_reply_t *reply)
                       self->index + 1, ids[i].slot, ids[i].partition);
         else if (root->hash == merkle_hash (&recount.merkle, ids[i].partition, 0, 0))
             continue;
-        else if (++self->disputes < DISPUTES_MAX) { /* a purge may have intervened */
+        else if (++self->differing_roots < DISPUTES_MAX) { /* a purge may have intervened */
             s_ask (sim, self);
             break;
         } else
@@ -94,7 +94,7 @@ void merkle_trees_judge (sim_t *sim, node_t *self, const roots_reply_t *reply)
 void merkle_trees_check (sim_t *sim)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
-        sim->nodes[i].disputes = 0;
+        sim->nodes[i].differing_roots = 0;
         s_ask (sim, &sim->nodes[i]);
     }
     sim_pass (sim, sim->now_us + ANSWER_US, false);

@@ -87,7 +87,7 @@ static void s_check_owned (sim_t *sim, const node_t *self)
 /*  Whether the node has founded a cluster of its own, in a run that allows that. */
 static bool s_is_apart (const sim_t *sim, const node_view_t *view)
 {
-    return sim->plan.lone && view->cluster != sim->observed.cluster;
+    return sim->plan.founds_alone && view->cluster != sim->observed.cluster;
 }
 
 /*  Checks a row of a node's table after the cluster is complete. An older row is only late. */
@@ -153,7 +153,7 @@ static void s_take_snapshot (sim_t *sim, node_t *self, const snapshot_t *snapsho
     view->node = snapshot->identity.node;
     view->settled = snapshot->settled;
     sim->score.apart += !same && sim->observed.founded && s_is_apart (sim, view);
-    if (sim->observed.founded && !sim->plan.lone && !sim->plan.own &&
+    if (sim->observed.founded && !sim->plan.founds_alone && !sim->plan.own &&
         !scenario_reconfigures (&sim->plan) && view->cluster != sim->observed.cluster)
         sim_fail (sim, "two-clusters", "node%zu is in a second cluster of the name",
                   self->index + 1);
@@ -183,29 +183,29 @@ static void s_take_snapshot (sim_t *sim, node_t *self, const snapshot_t *snapsho
 static bool s_go_by (const sim_t *sim, node_view_t *view, const slot_t *row)
 {
     slot_t *place = &view->slots[slot_table_place (sim, row)];
-    bool turned = place->owner == view->node && place->phase != SLOT_READY &&
-                  row->owner == view->node && row->phase == SLOT_READY;
-    turned |= place->stage != row->stage;
+    bool changed = place->owner == view->node && place->phase != SLOT_READY &&
+                   row->owner == view->node && row->phase == SLOT_READY;
+    changed |= place->stage != row->stage;
     *place = *row;
-    return turned;
+    return changed;
 }
 
 /*  The replica applies rows as soon as it takes them. */
 static void s_obey (sim_t *sim, node_t *self, const slot_list_t *rows)
 {
     node_view_t *view = &self->view;
-    bool *turned = memory_new (sim->plan.settings.partitions, sizeof *turned), any = false;
+    bool *changed = memory_new (sim->plan.settings.partitions, sizeof *changed), any = false;
     for (size_t i = 0; i < rows->count; i++) {
         const slot_t *row = &rows->items[i];
         if (view->cluster != 0 && slot_table_fit (sim, row) &&
             slot_table_newer (row, &view->slots[slot_table_place (sim, row)]) &&
             s_go_by (sim, view, row))
-            any = turned[row->partition] = true;
+            any = changed[row->partition] = true;
     }
     s_check_owned (sim, self);
     if (any)
-        read_quorum_check (sim, self, turned);
-    free (turned);
+        read_quorum_check (sim, self, changed);
+    free (changed);
 }
 
 /* ---- what was persisted ---- */

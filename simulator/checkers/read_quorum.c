@@ -24,7 +24,7 @@ static uint32_t s_partition_of (const sim_t *sim, const past_write_t *change)
     return slot_table_partition (sim, change->key);
 }
 
-/* ---- writes whose only copy may be with the other holder of a reclaimed slot ---- */
+/* ---- writes whose only copy may be with the other owner of a reclaimed slot ---- */
 
 static bool s_may_strand (const sim_t *sim, const past_write_t *write)
 {

@@ -18,7 +18,7 @@
 #include "simulator/names.h"
 #include "wrong_clock.h"
 #include "excuses.h"
-#include "far_links.h"
+#include "remote_links.h"
 #include "lags.h"
 #include "membership.h"
 #include "one_machine.h"
@@ -518,7 +518,7 @@ void replies_check (sim_t *sim, uint32_t index, bytes_t frame)
     if (sim->failed || attempt->expects != STATUS_OK)
         return;
     s_judge_available (sim, index, status);
-    far_links_answered (sim, index, status);
+    remote_links_answered (sim, index, status);
     read_quorum_watch (sim);
     if (attempt->op == OP_GET || attempt->op == OP_TTL)
         s_judge_get (sim, index, status, frame);

@@ -116,7 +116,7 @@ static const char *const s_faults[EXPIRY_EXPLAINS] = {[EXPIRY_WRONG_CLOCK] = "lo
                                                       [EXPIRY_EARLIER] = "hidden-by-earlier-end"};
 
 /*  Judges one expiry time. The item was written at `written_ms` or later, which is 0 if unknown. */
-static expiry_verdict_t s_weigh (const shop_end_t *expiry, bool skewed, uint64_t written_ms)
+static expiry_verdict_t s_weigh (const shop_end_t *expiry, bool clocks_differ, uint64_t written_ms)
 {
     if (!expiry->lapsed)
         return EXPIRY_UNRELATED;
@@ -124,7 +124,7 @@ static expiry_verdict_t s_weigh (const shop_end_t *expiry, bool skewed, uint64_t
         return EXPIRY_EARLIER;
     if (expiry->passed || expiry->holds)
         return EXPIRY_EXPLAINS;
-    return skewed ? EXPIRY_WRONG_CLOCK : EXPIRY_RENEWED;
+    return clocks_differ ? EXPIRY_WRONG_CLOCK : EXPIRY_RENEWED;
 }
 
 /*  Returns the best verdict of all expiry times on the missing item of write `number`. */
@@ -132,8 +132,8 @@ static expiry_verdict_t s_weigh_expiries (const sim_t *sim, const shop_key_t *ke
                                           unsigned field)
 {
     const shop_write_t *write = &key->writes[number];
-    bool skewed = shop_history_is_skewed (sim, key);
-    uint64_t written_ms = skewed ? 0 : sim->wall_ms + write->sent_us / 1000;
+    bool clocks_differ = shop_history_is_skewed (sim, key);
+    uint64_t written_ms = clocks_differ ? 0 : sim->wall_ms + write->sent_us / 1000;
     expiry_verdict_t best = EXPIRY_UNRELATED;
     bool inherited = false;
     for (unsigned i = 0; i < key->count; i++) {
@@ -141,9 +141,9 @@ static expiry_verdict_t s_weigh_expiries (const sim_t *sim, const shop_key_t *ke
         bool past = (write->basis.past >> i & 1) && other->mints == 1;
         bool applies = (write->puts >> field & 1) && (i == number || write->keep_ttl);
         expiry_verdict_t of_key =
-            past ? EXPIRY_UNRELATED : s_weigh (&other->key_end, skewed, written_ms);
+            past ? EXPIRY_UNRELATED : s_weigh (&other->key_end, clocks_differ, written_ms);
         expiry_verdict_t of_value =
-            applies ? s_weigh (&other->value_end, skewed, 0) : EXPIRY_UNRELATED;
+            applies ? s_weigh (&other->value_end, clocks_differ, 0) : EXPIRY_UNRELATED;
         best = of_key > best ? of_key : best;
         best = of_value > best ? of_value : best;
         inherited |= write->inherits_expiry && i < number && other->key_end.last_ms > written_ms &&

@@ -35,7 +35,8 @@ void slot_rows_sent (sim_t *sim, const node_t *self, const message_t *message);
 
 /*  Records the table of the complete cluster, with which the load begins. */
 void slot_rows_found (sim_t *sim, const slot_t *table);
-/*  The same after a split brain. Rows that are newer than the agreed table count as lost. */
+/*  Works as slot_rows_found after a split brain. Rows that are newer than the agreed table count as
+ *  lost. */
 void slot_rows_agree (sim_t *sim, const slot_t *table);
 /*  The newest version of a slot that any node other than this one was told to persist. */
 uint64_t slot_rows_newest (const sim_t *sim, const node_t *self, uint32_t partition, uint32_t slot);

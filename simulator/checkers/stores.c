@@ -19,7 +19,7 @@
 
 /*  A key can need three passes of 45 s, if its context shrinks and a neighbour goes before it. */
 #define PURGED_US 240000000u
-#define EXCHANGE_US 60000000u /* to repair all differences that one round finds */
+#define EXCHANGE_US 60000000u /* to repair all differences that one comparison finds */
 
 /*  One node's copy of one key. */
 typedef struct {
@@ -284,7 +284,7 @@ static bool s_holds (const sim_t *sim, store_t *disk, int slot, const past_write
 typedef struct {
     unsigned own[SIM_NODES];
     unsigned hints[SIM_NODES];
-} holders_t;
+} stored_slots_t;
 
 /*  The slot, as a bit, for which the node holds the partition's data. That is its own slot, or a
  *  vacant one whose data it still has to hand over. A removed node serves its former slot until it
@@ -305,30 +305,31 @@ static unsigned s_stands_for (sim_t *sim, uint32_t partition, const node_t *node
     return unaware ? (1u << sim->plan.settings.n) - 1 : vacant;
 }
 
-static void s_find_holders (sim_t *sim, const past_write_t *change, holders_t *holders)
+static void s_find_stored_slots (sim_t *sim, const past_write_t *change, stored_slots_t *stored)
 {
     uint32_t partition = slot_table_partition (sim, change->key);
-    memset (holders, 0, sizeof *holders);
+    memset (stored, 0, sizeof *stored);
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         store_t *disk = memory_store_backup (sim->nodes[i].store);
         if (s_holds (sim, disk, INVENTORY_OWN, change))
-            holders->own[i] = s_stands_for (sim, partition, &sim->nodes[i]);
+            stored->own[i] = s_stands_for (sim, partition, &sim->nodes[i]);
         for (int slot = 0; slot < (int) sim->plan.settings.n; slot++)
-            holders->hints[i] |= (unsigned) s_holds (sim, disk, slot, change) << slot;
+            stored->hints[i] |= (unsigned) s_holds (sim, disk, slot, change) << slot;
         store_destroy (&disk);
     }
 }
 
 /*  The most nodes from `node` on that can each be matched with a distinct slot outside `taken`. */
-static uint32_t s_match (const sim_t *sim, const holders_t *holders, size_t node, unsigned taken)
+static uint32_t s_match (const sim_t *sim, const stored_slots_t *stored, size_t node,
+                         unsigned taken)
 {
     if (node == sim->plan.nodes_count)
         return 0;
-    uint32_t best = s_match (sim, holders, node + 1, taken);
-    unsigned free = (holders->own[node] | holders->hints[node]) & ~taken;
+    uint32_t best = s_match (sim, stored, node + 1, taken);
+    unsigned free = (stored->own[node] | stored->hints[node]) & ~taken;
     for (unsigned s = 0; s < sim->plan.settings.n; s++)
         if (free >> s & 1) {
-            uint32_t count = 1 + s_match (sim, holders, node + 1, taken | 1u << s);
+            uint32_t count = 1 + s_match (sim, stored, node + 1, taken | 1u << s);
             best = count > best ? count : best;
         }
     return best;
@@ -337,23 +338,22 @@ static uint32_t s_match (const sim_t *sim, const holders_t *holders, size_t node
 void stores_check_durable (sim_t *sim, uint32_t index)
 {
     const past_write_t *change = &sim->history.changes[index];
-    holders_t holders;
+    stored_slots_t stored;
     uint32_t owners = 0, copies = 0, holding = 0;
     history_touch (&sim->history);
     if (sim->plan.settings.durability != DURABILITY_BATCH || change->remove ||
         set_has (sim->history.touched, index) || ttl_is_gone (sim, change))
         return;
-    s_find_holders (sim, change, &holders);
+    s_find_stored_slots (sim, change, &stored);
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
-        owners += holders.own[i] != 0;
-        holding |= (uint32_t) ((holders.own[i] | holders.hints[i]) != 0) << i;
-        copies +=
-            (uint32_t) (holders.own[i] != 0) + (uint32_t) __builtin_popcount (holders.hints[i]);
+        owners += stored.own[i] != 0;
+        holding |= (uint32_t) ((stored.own[i] | stored.hints[i]) != 0) << i;
+        copies += (uint32_t) (stored.own[i] != 0) + (uint32_t) __builtin_popcount (stored.hints[i]);
     }
     /* Nodes that acknowledged the put and then lost their disks count too. */
     owners += change->lost;
     copies += change->lost;
-    uint32_t counted = change->strict ? owners : change->lost + s_match (sim, &holders, 0, 0);
+    uint32_t counted = change->strict ? owners : change->lost + s_match (sim, &stored, 0, 0);
     if (counted < change->w && copies >= change->w)
         sim_fail (sim, "no-double-count",
                   "put %u of key-%u was answered ok with w=%u%s; disks have %u copies of it, and "

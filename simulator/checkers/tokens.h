@@ -40,7 +40,7 @@ typedef struct token_history {
         bool started_new;  /* The node had the new secret when it started. */
         bool confirmed;
         uint64_t served; /* the changes whose tokens it serves, as bits */
-        uint64_t listed; /* likewise, those whose users it knows */
+        uint64_t listed; /* the changes whose users it knows, as bits */
         uint64_t started_us;
     } nodes[SIM_NODES];
 } token_history_t;

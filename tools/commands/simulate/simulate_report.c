@@ -187,7 +187,7 @@ static void s_print_notes (const trial_t *trial)
             TRIAL_LINK_MIN_US / 1e3, TRIAL_LINK_MAX_US / 1e3, TRIAL_FLUSH_MAX_US / 1e3);
     if (trial->regions)
         printf ("assumed: a round trip of %.0f ms between regions, and the quorum `local`\n",
-                2 * TRIAL_FAR_US / 1e3);
+                2 * TRIAL_REMOTE_US / 1e3);
 }
 
 void simulate_report_print (const trial_t *trial)

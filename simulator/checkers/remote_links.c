@@ -1,5 +1,5 @@
-/*  far_links.c - see far_links.h. */
-#include "far_links.h"
+/*  remote_links.c - see remote_links.h. */
+#include "remote_links.h"
 
 #include "actors/coordinator/coordinator_state.h"
 #include "backlogs.h"
@@ -30,7 +30,7 @@ static void s_note_mint (sim_t *sim, const node_t *self, const node_t *to, const
         sim->history.changes[put].measures = true;
 }
 
-void far_links_sent (sim_t *sim, const node_t *self, const node_t *to, const message_t *message)
+void remote_links_sent (sim_t *sim, const node_t *self, const node_t *to, const message_t *message)
 {
     if (sim->plan.regions_count > 0 && message->type == MESSAGE_purge)
         s_check_purge (sim, self, to, &message->purge);
@@ -43,15 +43,15 @@ void far_links_sent (sim_t *sim, const node_t *self, const node_t *to, const mes
     sim->regions.crossings += message->type == MESSAGE_replicate &&
                               message->replicate.versions.count > 0 &&
                               !names_is_aside (message->replicate.key);
-    sim->regions.unfit += message->type == MESSAGE_replicate_reply &&
-                          message->replicate_reply.status == STATUS_NOT_FOUND;
+    sim->regions.patches_without_base += message->type == MESSAGE_replicate_reply &&
+                                         message->replicate_reply.status == STATUS_NOT_FOUND;
     if (sim->plan.plot == PLOT_REPLACE && message->type == MESSAGE_branches &&
         message->branches.rows.count > 0)
         sim_fail (sim, "near-rebuild", "node%zu rebuilds partition %u from node%zu, which is far",
                   self->index + 1, message->branches.id.partition, to->index + 1);
 }
 
-void far_links_answered (sim_t *sim, uint32_t index, status_t status)
+void remote_links_answered (sim_t *sim, uint32_t index, status_t status)
 {
     const call_t *attempt = &sim->history.attempts[index];
     bool writes = history_is_write (attempt->op);
@@ -70,16 +70,17 @@ void far_links_answered (sim_t *sim, uint32_t index, status_t status)
     if (status != STATUS_OK && status != STATUS_NOT_FOUND && status != STATUS_TOO_MANY_SIBLINGS)
         sim_fail (sim, "available", "attempt %u, a local %s, was answered %s", index + 1,
                   op_name (attempt->op), status_name (status));
-    sim_measure (sim, "local", took_us < 2ull * sim->plan.far_delay_us || measures,
+    sim_measure (sim, "local", took_us < 2ull * sim->plan.remote_delay_us || measures,
                  "attempt %u, a local %s, took %.3f s", index + 1, op_name (attempt->op),
                  (double) took_us / 1e6);
 }
 
-void far_links_check (sim_t *sim)
+void remote_links_check (sim_t *sim)
 {
     uint32_t min = sim->regions.writes * (sim->plan.regions_count - 1u);
     if (sim->plan.plot == PLOT_CUTS && scenario_calm (&sim->plan))
         sim_measure (
-            sim, "crosses-once", 10 * sim->regions.crossings <= 13 * min + 10 * sim->regions.unfit,
+            sim, "crosses-once",
+            10 * sim->regions.crossings <= 13 * min + 10 * sim->regions.patches_without_base,
             "%u states crossed the links, and %u were needed", sim->regions.crossings, min);
 }
