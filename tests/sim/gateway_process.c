@@ -288,7 +288,7 @@ static void s_start (sim_gateway_t *gateway, const char *endpoints)
     for (size_t slot = 0; slot < GATEWAY_TOKENS_COUNT; slot++) {
         login_t *login = &self->logins[slot];
         *login =
-            (login_t){&self->options, .slot = slot, .serial = 1, .user = slot > 0, .holders = 1};
+            (login_t){&self->options, .slot = slot, .serial = 1, .user = slot > 0, .references = 1};
     }
     service->options = &self->options;
     key_patterns_init (&service->patterns, &self->options);

@@ -18,50 +18,53 @@
 #include "tools/gateways/redis/sentinel/subscriptions.h"
 #include "tools/gateways/shared/listener.h"
 
-#define INPUT_BYTES 65536u       /* read ahead of the parser */
-#define STALL_MS_BYTES 16384u    /* more of that for each ms of a stall */
-#define RUNNING_BYTES (4u << 20) /* of requests; then no further one is read while a job runs */
-#define FIRST_WINDOW_COUNT 16u
-#define STRANGER_S 60               /* of silence before AUTH */
-#define STRANGERS_BYTES (16u << 20) /* max buffers of all connections before AUTH */
-#define LOGIN_BYTES 2048u           /* Past that limit, one that holds more than this is closed. */
-#define FREE_BYTES 4096u            /* Requests up to this size need no turn (connection.h). */
-#define TURNS_COUNT 16u
-#define TURN_MS 1000u       /* A turn ends after this silence, unless the store is at work. */
-#define TURN_MS_BYTES 16u   /* So many bytes of input prolong a turn by 1 ms. */
-#define PIPELINE_BYTES 512u /* So much input behind an open command makes a pipeline too. */
+#define INPUT_BYTES 65536u    /* max input that is read ahead of the parser */
+#define STALL_MS_BYTES 16384u /* Each ms in which a client takes no reply adds this to the max. */
+/*  While a connection's jobs hold so many bytes of requests, no further command is parsed. */
+#define RUNNING_BYTES (4u << 20)
+#define FIRST_WINDOW_COUNT 16u /* jobs that a new connection may run at once */
+#define AUTH_TIMEOUT_S 60      /* max silence before AUTH */
+/*  If the buffers of all connections before AUTH exceed BEFORE_AUTH_BYTES, each of those
+ *  connections that holds more than AUTH_REQUEST_BYTES is closed. */
+#define BEFORE_AUTH_BYTES (16u << 20)
+#define AUTH_REQUEST_BYTES 2048u
+#define SMALL_REQUEST_BYTES 4096u /* Requests up to this size need no read permit (connection.h). */
+#define PERMITS_COUNT 16u
+#define PERMIT_MS 1000u     /* A permit ends after this silence, unless the nodes are at work. */
+#define PERMIT_MS_BYTES 16u /* So many bytes of input prolong a permit by 1 ms. */
+#define PIPELINE_BYTES 512u /* So much input behind a running command counts as a pipeline. */
 #define STANDSTILL_MIN_MS (2 * CONNECTION_TICK_MS)
 #define LINGER_S 5
-#define EVICTION_LOG_MS 1000u /* min time between two such lines in the log */
+#define EVICTION_LOG_MS 1000u /* min time between two log lines about evictions */
 
 typedef struct connection {
     caller_t caller; /* must be the first member */
     connections_t *connections;
     LIST_ENTRY (connection) link;
-    queue_entry_t queue_entry;
-    uint64_t turn_ms;           /* when its turn ends; 0: it has had a reply */
+    queue_entry_t queue_entry;  /* in one of the three queues of `connections`, or in none */
+    uint64_t permit_until_ms;   /* 0: a reply has ended its read permit */
     struct bufferevent *socket; /* NULL: it is closed, and replies are dropped */
-    struct event *reader;       /* reads directly, bypassing `socket`; see s_throttle */
+    struct event *reader;       /* reads directly, bypassing `socket`; see s_update_reading */
     struct evbuffer *input, *replies;
     resp_parser_t parser;
-    job_t *next;        /* waits to be started */
-    size_t count;       /* of caller.jobs */
-    size_t held_bytes;  /* of its buffers, as counted in `sum` */
-    uint64_t *sum;      /* `stranger_bytes` before AUTH, then `figures.held_bytes` */
-    uint64_t behind_ms; /* since when it has had input that is not parsed; 0: it has none */
+    job_t *next_job;            /* It is parsed, and waits to be started. */
+    size_t job_count;           /* the length of caller.jobs */
+    size_t held_bytes;          /* in its buffers, as counted in `held_total` */
+    uint64_t *held_total;       /* `before_auth_bytes` before AUTH, then `figures.held_bytes` */
+    uint64_t unparsed_since_ms; /* 0: all its input is parsed */
     uint64_t opened_ms;
-    uint64_t dismissed_ms; /* by connections_dismiss; 0: it was not */
-    uint64_t active_ms;    /* of its last input or reply, or else of its start */
-    bool answered;         /* It has had a reply. */
-    bool more;             /* The last read may have left input in the socket. */
-    bool silent;           /* the client has sent its last byte */
-    bool talks;            /* some of its input was discarded */
-    uint64_t until_ms;     /* if not 0, all is sent, and input is discarded until then */
+    uint64_t dismissed_ms; /* when connections_dismiss has asked it to end; 0: never */
+    uint64_t active_ms;    /* the time of its last input or reply, or else of its start */
+    bool has_replied;
+    bool has_unread_input; /* The last read has left input in the socket. */
+    bool input_ended;
+    bool discarded_input;
+    uint64_t linger_until_ms; /* If it is not 0, all is sent, and input is discarded until then. */
 } connection_t;
 
 static void s_close_socket (connection_t *self)
 {
-    if (self->caller.stranger)
+    if (self->caller.before_auth)
         queue_entry_move (&self->queue_entry, NULL);
     if (self->socket) {
         event_free (self->reader);
@@ -69,12 +72,12 @@ static void s_close_socket (connection_t *self)
     }
     self->socket = NULL;
     self->caller.socket = -1;
-    self->silent = true;
+    self->input_ended = true;
 }
 
-static void s_end (connection_t *self, bool abandon)
+static void s_close (connection_t *self, bool abandon)
 {
-    self->caller.quits = true;
+    self->caller.close_after_reply = true;
     if (abandon)
         s_close_socket (self);
     caller_wake (&self->caller);
@@ -85,37 +88,39 @@ static void s_drain (struct evbuffer *buffer)
     evbuffer_drain (buffer, evbuffer_get_length (buffer));
 }
 
+/*  Counts the bytes in the connection's buffers toward the gateway's limits on memory. */
 static void s_account (connection_t *self)
 {
     caller_t *caller = &self->caller;
     caller->unsent_bytes = evbuffer_get_length (self->replies);
     if (self->socket)
         caller->unsent_bytes += evbuffer_get_length (bufferevent_get_output (self->socket));
-    *self->sum -= self->held_bytes;
-    if (!caller->stranger)
-        self->sum = &caller->service->figures.held_bytes;
+    *self->held_total -= self->held_bytes;
+    if (!caller->before_auth)
+        self->held_total = &caller->service->figures.held_bytes;
     self->held_bytes = caller->unsent_bytes + evbuffer_get_length (self->input) +
                        self->parser.line.size + self->parser.words.size;
-    *self->sum += self->held_bytes;
+    *self->held_total += self->held_bytes;
 }
 
 /* ---- commands ---- */
 
-/*  Returns true if no further command should be read. A stop or a dismissal waits longer for one
- *  after a connect, and in the middle of a command or a transaction. */
-static bool s_has_had_its_time (const connection_t *self)
+/*  Returns true if no further command should be read, because the gateway stops or has dismissed
+ *  the connection (connections_dismiss). A client gets a grace period for its next command. That is
+ *  longer after a connect, and in the middle of a command or a transaction. */
+static bool s_is_due_to_close (const connection_t *self)
 {
     const caller_t *caller = &self->caller;
-    uint64_t ends_ms = caller->service->ends_ms, now_ms = self->connections->pass_ms;
+    uint64_t stop_ms = caller->service->stopping_since_ms, now_ms = self->connections->pass_ms;
     if (self->dismissed_ms > 0 && !caller->is_peer)
-        ends_ms = self->dismissed_ms;
-    if (ends_ms == 0 || caller->asks_sentinel)
-        return ends_ms > 0 || (caller->leaves_ms > 0 && now_ms >= caller->leaves_ms);
-    bool waits = self->count > 0 || evbuffer_get_length (self->input) > 0;
+        stop_ms = self->dismissed_ms;
+    if (stop_ms == 0 || caller->on_sentinel_port)
+        return stop_ms > 0 || (caller->close_at_ms > 0 && now_ms >= caller->close_at_ms);
+    bool waits = self->job_count > 0 || evbuffer_get_length (self->input) > 0;
     if (caller->multi || caller->watched.tagged || resp_parser_is_midway (&self->parser) ||
-        (!self->answered && self->count == 0))
+        (!self->has_replied && self->job_count == 0))
         return !waits && now_ms >= self->active_ms + LISTENER_DUE_MS;
-    return now_ms >= (waits ? ends_ms : MIN (ends_ms, self->active_ms)) + LISTENER_GRACE_MS;
+    return now_ms >= (waits ? stop_ms : MIN (stop_ms, self->active_ms)) + LISTENER_GRACE_MS;
 }
 
 /*  The next command's job, or NULL if it is incomplete. */
@@ -123,13 +128,13 @@ static job_t *s_parse (connection_t *self)
 {
     caller_t *caller = &self->caller;
     words_t words = {0};
-    if (self->parser.stranger && !caller->stranger && self->socket)
+    if (self->parser.before_auth && !caller->before_auth && self->socket)
         bufferevent_set_timeouts (self->socket, NULL, NULL);
-    self->parser.stranger = caller->stranger;
+    self->parser.before_auth = caller->before_auth;
     while (words.count == 0 && !self->parser.error) {
         struct evbuffer_iovec part;
         if (evbuffer_get_length (self->input) == 0) {
-            caller->quits = self->silent;
+            caller->close_after_reply = self->input_ended;
             return NULL;
         }
         evbuffer_peek (self->input, -1, NULL, &part, 1);
@@ -139,11 +144,11 @@ static job_t *s_parse (connection_t *self)
     }
     job_t *job = words.count > 0 ? intake_take (caller, words) : intake_new_reply (caller);
     job->began_us = clock_now_us ();
-    job->arrived_ms = self->behind_ms;
+    job->arrived_ms = self->unparsed_since_ms;
     if (self->parser.error) {
         resp_error (&job->action.reply, "ERR Protocol error: %s", self->parser.error);
         caller->service->figures.malformed++;
-        caller->quits = true;
+        caller->close_after_reply = true;
     }
     return job;
 }
@@ -153,18 +158,19 @@ static bool s_has_too_many_replies (const caller_t *caller)
     return caller_is_over (caller, caller->unsent_bytes + caller->reply_bytes);
 }
 
+/*  Returns true if the connection may parse a further command. */
 static bool s_has_room (const connection_t *self)
 {
     const caller_t *caller = &self->caller;
-    if (caller->quits || s_has_too_many_replies (caller) ||
-        (caller->stranger && caller->unsent_bytes > INPUT_BYTES))
+    if (caller->close_after_reply || s_has_too_many_replies (caller) ||
+        (caller->before_auth && caller->unsent_bytes > INPUT_BYTES))
         return false;
-    return self->count == 0 ||
-           (!TAILQ_FIRST (&caller->jobs)->exclusive && self->count < caller->window &&
+    return self->job_count == 0 ||
+           (!TAILQ_FIRST (&caller->jobs)->exclusive && self->job_count < caller->window &&
             caller->request_bytes < RUNNING_BYTES);
 }
 
-/*  Takes a finished job, or starts one. Returns whether it could. */
+/*  Queues the reply of the oldest job, or starts the next job. Returns whether it could. */
 static bool s_step (connection_t *self)
 {
     caller_t *caller = &self->caller;
@@ -179,26 +185,26 @@ static bool s_step (connection_t *self)
         slow_log_count (&caller->service->slow_log, took_us);
         histogram_add (&caller->service->latencies, took_us);
         TAILQ_REMOVE (&caller->jobs, job, sibling);
-        self->count--;
+        self->job_count--;
         job_destroy (&job);
-        self->turn_ms = 0;
-        self->answered = true;
+        self->permit_until_ms = 0;
+        self->has_replied = true;
         self->active_ms = self->connections->pass_ms;
         s_account (self);
         return true;
     }
-    caller->quits |= !self->next && s_has_had_its_time (self);
-    if (!self->next && s_has_room (self) && caller_has_time (caller))
-        self->next = s_parse (self);
-    if (!self->next || (self->next->exclusive && job) || caller->script_reads > 0)
+    caller->close_after_reply |= !self->next_job && s_is_due_to_close (self);
+    if (!self->next_job && s_has_room (self) && caller_has_time (caller))
+        self->next_job = s_parse (self);
+    if (!self->next_job || (self->next_job->exclusive && job) || caller->script_reads > 0)
         return false;
-    TAILQ_INSERT_TAIL (&caller->jobs, self->next, sibling);
-    self->count++;
-    caller->pipelines |= self->count >= JOB_PIPELINE_COUNT;
+    TAILQ_INSERT_TAIL (&caller->jobs, self->next_job, sibling);
+    self->job_count++;
+    caller->pipelines |= self->job_count >= JOB_PIPELINE_COUNT;
     uint64_t began_us = clock_now_us ();
-    rounds_start_job (self->next);
+    rounds_start_job (self->next_job);
     caller_spend (caller, began_us);
-    self->next = NULL;
+    self->next_job = NULL;
     return true;
 }
 
@@ -229,9 +235,9 @@ static void s_flush (connection_t *self)
 }
 
 /*  Returns true if the commands wait until the client reads. */
-static bool s_awaits_reader (const caller_t *caller)
+static bool s_is_blocked_on_output (const caller_t *caller)
 {
-    return !caller->stranger && caller->unsent_bytes > 0 && s_has_too_many_replies (caller);
+    return !caller->before_auth && caller->unsent_bytes > 0 && s_has_too_many_replies (caller);
 }
 
 /*  A client whose commands wait, and which takes no reply, has *stalled*. It may be one that sends
@@ -242,26 +248,29 @@ static bool s_has_room_for_input (const connection_t *self)
 {
     size_t bytes = evbuffer_get_length (self->input);
     struct tcp_info info = {0};
-    if (bytes >= INPUT_BYTES && s_awaits_reader (&self->caller))
+    if (bytes >= INPUT_BYTES && s_is_blocked_on_output (&self->caller))
         getsockopt (self->caller.socket, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){sizeof info});
     return bytes < INPUT_BYTES + (uint64_t) info.tcpi_last_data_sent * STALL_MS_BYTES;
 }
 
-static void s_throttle (connection_t *self)
+/*  Starts or stops reading from the socket, and queues the connection if it needs a read permit. */
+static void s_update_reading (connection_t *self)
 {
     connections_t *all = self->connections;
     const caller_t *caller = &self->caller;
-    bool reads = !self->silent && s_has_room_for_input (self);
-    bool large = self->held_bytes - caller->unsent_bytes + caller->request_bytes > FREE_BYTES;
-    if (!caller->stranger && !(large && self->queue_entry.queue == &all->served))
-        queue_entry_move (&self->queue_entry,
-                          reads && large && service_is_tight (all->service) ? &all->waiting : NULL);
-    reads = reads && self->queue_entry.queue != &all->waiting;
+    bool reads = !self->input_ended && s_has_room_for_input (self);
+    bool large =
+        self->held_bytes - caller->unsent_bytes + caller->request_bytes > SMALL_REQUEST_BYTES;
+    if (!caller->before_auth && !(large && self->queue_entry.queue == &all->with_permit))
+        queue_entry_move (&self->queue_entry, reads && large && service_is_tight (all->service)
+                                                  ? &all->awaiting_permit
+                                                  : NULL);
+    reads = reads && self->queue_entry.queue != &all->awaiting_permit;
     if (!self->socket)
         return;
     /* A bufferevent needs two system calls for each read, so it is used only for TLS or
      * time-outs. */
-    bool direct = reads && !all->tls && !caller->stranger && self->until_ms == 0;
+    bool direct = reads && !all->tls && !caller->before_auth && self->linger_until_ms == 0;
     if (direct)
         event_add (self->reader, NULL);
     else
@@ -275,15 +284,16 @@ static void s_throttle (connection_t *self)
  *  Returns whether to wait for the client's end. */
 static bool s_linger (connection_t *self)
 {
-    if (self->until_ms == 0 && self->socket) {
+    if (self->linger_until_ms == 0 && self->socket) {
         if (self->connections->tls)
             SSL_shutdown (bufferevent_openssl_get_ssl (self->socket));
         shutdown (bufferevent_getfd (self->socket), SHUT_WR);
         bufferevent_set_timeouts (self->socket, &(struct timeval){.tv_sec = LINGER_S}, NULL);
-        self->until_ms = clock_now_ms () + LINGER_S * 1000;
+        self->linger_until_ms = clock_now_ms () + LINGER_S * 1000;
     }
-    return !self->silent && (self->talks || self->caller.service->ends_ms == 0) &&
-           clock_now_ms () < self->until_ms;
+    return !self->input_ended &&
+           (self->discarded_input || self->caller.service->stopping_since_ms == 0) &&
+           clock_now_ms () < self->linger_until_ms;
 }
 
 static void s_destroy (connection_t *self)
@@ -302,7 +312,8 @@ static void s_destroy (connection_t *self)
     free (self);
 }
 
-/*  Input is as old as this pass, unless the gateway has stood still. Then the kernel is asked. */
+/*  Returns when the input has arrived: in this pass of the event loop, unless the process has just
+ *  stood still (connection.h). Then the kernel is asked. */
 static uint64_t s_arrival_ms (const connection_t *self)
 {
     const service_t *service = self->caller.service;
@@ -318,22 +329,22 @@ static void s_note_backlog (connection_t *self)
 {
     caller_t *caller = &self->caller;
     size_t bytes = evbuffer_get_length (self->input);
-    caller->pipelines |= self->count > 0 && bytes >= PIPELINE_BYTES;
-    if (bytes > 0 || self->more)
+    caller->pipelines |= self->job_count > 0 && bytes >= PIPELINE_BYTES;
+    if (bytes > 0 || self->has_unread_input)
         return;
-    self->behind_ms = 0;
-    if (self->count == 0)
+    self->unparsed_since_ms = 0;
+    if (self->job_count == 0)
         caller->begun = caller->pipelines = false;
 }
 
-/*  Returns whether the connection goes on. */
+/*  Does all that is due on a woken connection. Returns false if it is to be destroyed. */
 static bool s_work (connection_t *self)
 {
     caller_t *caller = &self->caller;
     if (evbuffer_get_length (self->input) > 0)
         self->active_ms = self->connections->pass_ms;
-    if (self->behind_ms == 0 && evbuffer_get_length (self->input) > 0)
-        self->behind_ms = s_arrival_ms (self);
+    if (self->unparsed_since_ms == 0 && evbuffer_get_length (self->input) > 0)
+        self->unparsed_since_ms = s_arrival_ms (self);
     for (;;) {
         s_account (self);
         while (s_step (self))
@@ -342,13 +353,13 @@ static bool s_work (connection_t *self)
             break;
         s_flush (self);
     }
-    if (caller->stranger && self->socket && self->held_bytes > LOGIN_BYTES &&
-        *self->sum > STRANGERS_BYTES) {
+    if (caller->before_auth && self->socket && self->held_bytes > AUTH_REQUEST_BYTES &&
+        *self->held_total > BEFORE_AUTH_BYTES) {
         caller->service->figures.evicted++;
-        s_end (self, true);
+        s_close (self, true);
     }
-    if (caller->quits) {
-        self->talks |= evbuffer_get_length (self->input) > 0;
+    if (caller->close_after_reply) {
+        self->discarded_input |= evbuffer_get_length (self->input) > 0;
         s_drain (self->input);
         resp_parser_clear (&self->parser);
         job_destroy (&caller->multi);
@@ -356,16 +367,17 @@ static bool s_work (connection_t *self)
     s_account (self);
     s_note_backlog (self);
     rounds_resume (caller);
-    return !caller->quits || self->count > 0 || self->next || caller->unsent_bytes > 0 ||
-           s_linger (self);
+    return !caller->close_after_reply || self->job_count > 0 || self->next_job ||
+           caller->unsent_bytes > 0 || s_linger (self);
 }
 
 static void s_note_input (connection_t *self, size_t bytes)
 {
-    self->more = bytes >= FREE_BYTES && recv (self->caller.socket, &(char){0}, 1, MSG_PEEK) > 0;
-    if (self->turn_ms > 0) {
-        uint64_t now_ms = clock_now_ms (), from_ms = MAX (self->turn_ms, now_ms);
-        self->turn_ms = MIN (from_ms + bytes / TURN_MS_BYTES, now_ms + TURN_MS);
+    self->has_unread_input =
+        bytes >= SMALL_REQUEST_BYTES && recv (self->caller.socket, &(char){0}, 1, MSG_PEEK) > 0;
+    if (self->permit_until_ms > 0) {
+        uint64_t now_ms = clock_now_ms (), from_ms = MAX (self->permit_until_ms, now_ms);
+        self->permit_until_ms = MIN (from_ms + bytes / PERMIT_MS_BYTES, now_ms + PERMIT_MS);
     }
     caller_wake (&self->caller);
 }
@@ -381,10 +393,10 @@ static void s_on_readable (evutil_socket_t socket, short what, void *argument)
 {
     (void) what;
     connection_t *self = argument;
-    uint8_t data[FREE_BYTES];
+    uint8_t data[SMALL_REQUEST_BYTES];
     ssize_t size = recv (socket, data, sizeof data, 0);
     if (size == 0)
-        self->silent = true;
+        self->input_ended = true;
     else if (size < 0 ? errno != EAGAIN && errno != EINTR
                       : evbuffer_add (self->input, data, (size_t) size) != 0)
         s_close_socket (self);
@@ -403,12 +415,12 @@ static void s_on_event (struct bufferevent *socket, short what, void *argument)
     connection_t *self = argument;
     s_on_read (socket, self);
     if (what == (BEV_EVENT_EOF | BEV_EVENT_READING) && !self->connections->tls)
-        self->silent = true;
+        self->input_ended = true;
     else if (what != BEV_EVENT_CONNECTED)
         s_close_socket (self);
 }
 
-static struct bufferevent *s_wrap (const connections_t *self, int socket)
+static struct bufferevent *s_new_bufferevent (const connections_t *self, int socket)
 {
     setsockopt (socket, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof (int));
     listener_keep_alive (socket);
@@ -418,17 +430,17 @@ static struct bufferevent *s_wrap (const connections_t *self, int socket)
                                            BUFFEREVENT_SSL_ACCEPTING, BEV_OPT_CLOSE_ON_FREE);
 }
 
-void connections_accept (connections_t *self, int socket, bool asks_sentinel)
+void connections_accept (connections_t *self, int socket, bool on_sentinel_port)
 {
     static const char full[] = "-ERR max number of clients reached\r\n";
     service_t *service = self->service;
     bool room = service->figures.connections < self->max;
-    if (!room && self->strangers.count > 0) {
+    if (!room && self->before_auth.count > 0) {
         service->figures.rejected++;
-        s_end (TAILQ_FIRST (&self->strangers.all)->connection, true);
+        s_close (TAILQ_FIRST (&self->before_auth.all)->connection, true);
         room = true;
     }
-    struct bufferevent *wrapped = room ? s_wrap (self, socket) : NULL;
+    struct bufferevent *wrapped = room ? s_new_bufferevent (self, socket) : NULL;
     if (!wrapped) {
         service->figures.rejected++;
         send (socket, full, self->tls ? 0 : sizeof full - 1, MSG_NOSIGNAL);
@@ -439,13 +451,13 @@ void connections_accept (connections_t *self, int socket, bool asks_sentinel)
     *connection = (connection_t){.caller = {.service = service,
                                             .id = ++service->figures.accepted,
                                             .socket = socket,
-                                            .asks_sentinel = asks_sentinel,
-                                            .stranger = service->guarded,
+                                            .on_sentinel_port = on_sentinel_port,
+                                            .before_auth = service->requires_auth,
                                             .window = FIRST_WINDOW_COUNT},
                                  .connections = self,
                                  .opened_ms = clock_now_ms (),
                                  .active_ms = clock_now_ms (),
-                                 .sum = &self->stranger_bytes,
+                                 .held_total = &self->before_auth_bytes,
                                  .socket = wrapped,
                                  .input = evbuffer_new (),
                                  .replies = evbuffer_new ()};
@@ -457,14 +469,14 @@ void connections_accept (connections_t *self, int socket, bool asks_sentinel)
     resp_parser_init (&connection->parser);
     LIST_INSERT_HEAD (&self->all, connection, link);
     service->figures.connections++;
-    const struct timeval patience = {.tv_sec = STRANGER_S};
-    if (service->guarded) {
-        bufferevent_set_timeouts (wrapped, asks_sentinel ? NULL : &patience, &patience);
-        queue_entry_move (&connection->queue_entry, &self->strangers);
+    const struct timeval timeout = {.tv_sec = AUTH_TIMEOUT_S};
+    if (service->requires_auth) {
+        bufferevent_set_timeouts (wrapped, on_sentinel_port ? NULL : &timeout, &timeout);
+        queue_entry_move (&connection->queue_entry, &self->before_auth);
     }
     bufferevent_set_max_single_write (wrapped, LIMIT_REDIS_UNREAD_BYTES);
     bufferevent_setcb (wrapped, s_on_read, s_on_written, s_on_event, connection);
-    s_throttle (connection);
+    s_update_reading (connection);
 }
 
 /* ---- all connections ---- */
@@ -489,7 +501,7 @@ static bool s_evict (connections_t *self)
     connection_t *largest = NULL;
     size_t max = 0, sum = 0;
     for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link)) {
-        if ((!one->socket && one->caller.quits) || one->caller.stranger)
+        if ((!one->socket && one->caller.close_after_reply) || one->caller.before_auth)
             continue;
         size_t bytes = one->held_bytes + one->caller.request_bytes + one->caller.reply_bytes;
         sum += bytes;
@@ -502,29 +514,28 @@ static bool s_evict (connections_t *self)
         return false;
     self->service->figures.evicted++;
     s_log_eviction (self, largest, max);
-    s_end (largest, true);
+    s_close (largest, true);
     return true;
 }
 
-/*  A turn ends with a reply, or when its client stalls. Turns of a fixed time would leave all
- *  requests half read. */
-static void s_pass_turns (connections_t *self)
+/*  A read permit ends with a reply, or when its client stops sending. Permits of a fixed time would
+ *  leave all requests half read. */
+static void s_grant_permits (connections_t *self)
 {
     uint64_t now_ms = clock_now_ms ();
-    for (queue_entry_t *queue_entry = TAILQ_FIRST (&self->served.all), *next; queue_entry;
+    for (queue_entry_t *queue_entry = TAILQ_FIRST (&self->with_permit.all), *next; queue_entry;
          queue_entry = next) {
         connection_t *one = queue_entry->connection;
         next = TAILQ_NEXT (queue_entry, link);
-        bool stores = one->count > 0 && one->caller.unsent_bytes == 0;
-        if (one->turn_ms == 0 || (now_ms >= one->turn_ms && !stores))
-            queue_entry_move (&one->queue_entry,
-                              NULL); /* The connection queues again when it sends more. */
+        bool awaits_nodes = one->job_count > 0 && one->caller.unsent_bytes == 0;
+        if (one->permit_until_ms == 0 || (now_ms >= one->permit_until_ms && !awaits_nodes))
+            queue_entry_move (&one->queue_entry, NULL); /* More input queues it again. */
     }
-    while (self->waiting.count > 0 && self->served.count < TURNS_COUNT) {
-        connection_t *one = TAILQ_FIRST (&self->waiting.all)->connection;
-        one->turn_ms = now_ms + TURN_MS;
-        queue_entry_move (&one->queue_entry, &self->served);
-        s_throttle (one);
+    while (self->awaiting_permit.count > 0 && self->with_permit.count < PERMITS_COUNT) {
+        connection_t *one = TAILQ_FIRST (&self->awaiting_permit.all)->connection;
+        one->permit_until_ms = now_ms + PERMIT_MS;
+        queue_entry_move (&one->queue_entry, &self->with_permit);
+        s_update_reading (one);
     }
 }
 
@@ -536,7 +547,8 @@ static void s_serve_woken (connections_t *self)
         STAILQ_REMOVE_HEAD (&service->woken, woken);
         caller->is_woken = false;
         if (goes_on)
-            s_throttle ((connection_t *) caller); /* with TLS, this may read and wake it again */
+            s_update_reading (
+                (connection_t *) caller); /* with TLS, this may read and wake it again */
         else
             s_destroy ((connection_t *) caller);
     }
@@ -548,19 +560,19 @@ void connections_work (connections_t *self)
         s_serve_woken (self);
         while (self->service->figures.held_bytes > LIMIT_REDIS_HELD_BYTES && s_evict (self))
             ;
-        if (self->waiting.count > 0)
-            s_pass_turns (self);
+        if (self->awaiting_permit.count > 0)
+            s_grant_permits (self);
     } while (!STAILQ_EMPTY (&self->service->woken));
 }
 
 void connections_begin_pass (connections_t *self)
 {
     service_t *service = self->service;
-    connection_t *one = service->overdrawn ? LIST_FIRST (&self->all) : NULL;
+    connection_t *one = service->slice_exhausted ? LIST_FIRST (&self->all) : NULL;
     for (; one; one = LIST_NEXT (one, link))
         if (!caller_has_time (&one->caller))
             caller_wake (&one->caller);
-    service->overdrawn = false;
+    service->slice_exhausted = false;
     service->pass++;
     uint64_t now_ms = clock_now_ms (), timeout_ms = (uint64_t) service->options->timeout_ms;
     if (now_ms >
@@ -572,7 +584,7 @@ void connections_begin_pass (connections_t *self)
 void connections_tend (connections_t *self)
 {
     for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link))
-        if (s_has_had_its_time (one) || s_awaits_reader (&one->caller))
+        if (s_is_due_to_close (one) || s_is_blocked_on_output (&one->caller))
             caller_wake (&one->caller);
 }
 
@@ -580,29 +592,30 @@ void connections_send_away (connections_t *self)
 {
     uint64_t now_ms = clock_now_ms ();
     for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link))
-        if (one->caller.asks_sentinel || now_ms >= one->opened_ms + LISTENER_GRACE_MS)
-            s_end (one, one->caller.asks_sentinel);
+        if (one->caller.on_sentinel_port || now_ms >= one->opened_ms + LISTENER_GRACE_MS)
+            s_close (one, one->caller.on_sentinel_port);
 }
 
 void connections_dismiss (connections_t *self)
 {
     for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link))
-        if (!one->caller.asks_sentinel && one->dismissed_ms == 0 && self->service->ends_ms == 0)
+        if (!one->caller.on_sentinel_port && one->dismissed_ms == 0 &&
+            self->service->stopping_since_ms == 0)
             one->dismissed_ms = clock_now_ms ();
 }
 
 void connections_publish (connections_t *self, const char *channel, const char *text)
 {
     for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link)) {
-        if (one->caller.channels == 0 || one->caller.quits)
+        if (one->caller.channels == 0 || one->caller.close_after_reply)
             continue;
-        resp_t messages = {.buffer.maximum = LIMIT_REDIS_REPLY_BYTES, .resp3 = one->caller.three};
+        resp_t messages = {.buffer.maximum = LIMIT_REDIS_REPLY_BYTES, .resp3 = one->caller.resp3};
         subscriptions_write (&one->caller, channel, text, &messages);
         /* A subscriber that does not read loses its connection, and so learns of the gap. */
         if (one->caller.unsent_bytes > INPUT_BYTES ||
             (messages.buffer.size > 0 &&
              evbuffer_add (one->replies, messages.buffer.data, messages.buffer.size)))
-            s_end (one, true);
+            s_close (one, true);
         buffer_clear (&messages.buffer);
         caller_wake (&one->caller);
     }
@@ -611,5 +624,5 @@ void connections_publish (connections_t *self, const char *channel, const char *
 void connections_close (connections_t *self)
 {
     for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link))
-        s_end (one, true);
+        s_close (one, true);
 }

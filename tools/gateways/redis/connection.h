@@ -3,12 +3,13 @@
  *  The callbacks of libevent only wake a connection. connections_work then does all that is due, so
  *  the replies of one pass share a system call.
  *
- *  While memory is short, a large request is read only in its connection's *turn*. So a few
- *  requests complete and free their memory, and the others wait in their sockets. Connections that
- *  have not logged in are counted apart, and are the first to lose their places.
+ *  While memory is short, a large request is read only if its connection has a *read permit*. So a
+ *  few requests complete and free their memory, and the others wait in their sockets. Connections
+ *  that have not logged in are counted apart, and are the first to lose their places.
  *
- *  The gateway has *stood still* if a pass begins a time-out after the last one. With --sentinel,
- *  JOB_FAILOVER_MS is enough, so the loop must never sleep that long.
+ *  A *pass* is one iteration of the event loop. The gateway has *stood still*, as a paused process
+ *  does, if a pass begins a time-out after the last one. With --sentinel, JOB_FAILOVER_MS is
+ *  enough, so the loop must never sleep that long.
  */
 #ifndef CARTWHEEL_CONNECTION_H
 #define CARTWHEEL_CONNECTION_H
@@ -27,21 +28,20 @@ typedef struct connections {
     SSL_CTX *tls; /* NULL: none */
     size_t max;   /* connections */
     LIST_HEAD (, connection) all;
-    connection_queue_t strangers; /* open, and not logged in */
-    connection_queue_t waiting,
-        served;               /* connections that wait for a turn, and those that have one */
-    uint64_t stranger_bytes;  /* in the buffers of all `strangers` */
-    uint64_t pass_ms;         /* when this pass of the event loop began */
-    uint64_t eviction_log_ms; /* No eviction is logged before this time. */
+    connection_queue_t before_auth; /* open, and not logged in */
+    connection_queue_t awaiting_permit, with_permit;
+    uint64_t before_auth_bytes; /* in the buffers of all connections in `before_auth` */
+    uint64_t pass_ms;           /* when this pass of the event loop began */
+    uint64_t eviction_log_ms;   /* No eviction is logged before this time. */
 } connections_t;
 
 /*  Consumes the socket. */
-void connections_accept (connections_t *self, int socket, bool asks_sentinel);
-/*  Gives each connection a new slice (job.h), and wakes those that have used up their last one. */
+void connections_accept (connections_t *self, int socket, bool on_sentinel_port);
+/*  Gives each connection a new time slice (job.h), and wakes those that have used up their last one. */
 void connections_begin_pass (connections_t *self);
 /*  Serves the connections that were woken. */
 void connections_work (connections_t *self);
-/*  Ends the connections that have had their time: by `leaves_ms`, after a dismissal, or as the
+/*  Ends the connections that are due to close: by `close_at_ms`, after a dismissal, or as the
  *  gateway stops. Reads more from clients that have stalled. Call it at each tick. */
 void connections_tend (connections_t *self);
 /*  Closes the connections of the Sentinel's port at once, and the others when their replies are

@@ -236,7 +236,7 @@ static bool s_find_verb (job_t *job)
                                            on_connection, on_keyspace};
     const caller_t *caller = job->caller;
     action_t *action = &job->action;
-    if (caller->asks_sentinel)
+    if (caller->on_sentinel_port)
         return s_find_verb_of_sentinel (action);
     const verb_t *verb = verb_find_for_data (action->words[0]);
     for (size_t i = 0; !verb && i < sizeof tables / sizeof *tables; i++)
@@ -244,7 +244,7 @@ static bool s_find_verb (job_t *job)
     if (!verb && caller->service->group && action->count == 4 &&
         resp_is (action->words[0], "sentinel"))
         verb = verb_find (sentinel_group_questions, action->words[1]);
-    if (caller->stranger && !(verb && verb->open))
+    if (caller->before_auth && !(verb && verb->open))
         return resp_error (&action->reply, "NOAUTH Authentication required.");
     bool subcommand = verb && verb->subcommands && action->count > 1;
     action->verb = subcommand ? verb_find (verb->subcommands, action->words[1]) : verb;

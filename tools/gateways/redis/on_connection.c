@@ -56,7 +56,7 @@ static bool s_ping (job_t *self)
 
 static bool s_quit (job_t *self)
 {
-    self->caller->quits = true;
+    self->caller->close_after_reply = true;
     return s_ok (self);
 }
 
@@ -126,7 +126,7 @@ static const login_attempt_t *s_try_token (job_t *self, bytes_t token)
 static bool s_admit (caller_t *caller, login_t *login)
 {
     login_hold (&caller->login, login);
-    caller->stranger = false;
+    caller->before_auth = false;
     return true;
 }
 
@@ -148,7 +148,7 @@ static bool s_log_in (job_t *self, bytes_t user, bytes_t given)
     if (s_shares_password (service->options, user) &&
         (password
              ? given.size == strlen (password) && !sodium_memcmp (given.data, password, given.size)
-             : !service->guarded))
+             : !service->requires_auth))
         return s_admit (self->caller, NULL);
     const login_attempt_t *attempt = service->logins ? s_try_token (self, given) : NULL;
     if (attempt && attempt->verdict == LOGIN_LATER)
@@ -165,7 +165,7 @@ static bool s_auth (job_t *self)
     const action_t *action = &self->action;
     if (action->count > 3)
         return s_fail (self, RESP_SYNTAX);
-    if (action->count == 2 && !self->caller->service->guarded) /* clients know these words */
+    if (action->count == 2 && !self->caller->service->requires_auth) /* clients know these words */
         return s_fail (self, "ERR AUTH <password> called without any password configured for the "
                              "default user. Are you sure your configuration is correct?");
     bytes_t user = action->count == 3 ? action->words[1] : bytes_text ("default");
@@ -206,25 +206,25 @@ static bool s_take_hello_options (job_t *self)
 static bool s_hello (job_t *self)
 {
     resp_t *reply = &self->action.reply;
-    int64_t version = self->caller->three ? 3 : 2;
+    int64_t version = self->caller->resp3 ? 3 : 2;
     if (self->action.count > 1 && !resp_read_integer (self->action.words[1], &version))
         return s_fail (self, "ERR Protocol version is not an integer or out of range");
     if (version != 2 && version != 3)
         return s_fail (self, "NOPROTO unsupported protocol version");
     if (self->action.count > 2 && !s_take_hello_options (self))
         return !s_waits (self);
-    if (self->caller->stranger && !self->caller->asks_sentinel)
+    if (self->caller->before_auth && !self->caller->on_sentinel_port)
         return s_fail (self, "NOAUTH send AUTH first, or HELLO 3 AUTH default PASSWORD");
-    reply->resp3 = self->caller->three = version == 3;
+    reply->resp3 = self->caller->resp3 = version == 3;
     resp_map (reply, 7);
     resp_texts (reply,
                 (const char *[]){"server", "redis", "version", REDIS_VERSION, "proto", NULL});
     resp_integer (reply, version);
     resp_text (reply, "id");
     resp_integer (reply, (int64_t) self->caller->id);
-    const char *mode = self->caller->asks_sentinel ? "sentinel" : "standalone";
+    const char *mode = self->caller->on_sentinel_port ? "sentinel" : "standalone";
     endpoint_t master;
-    bool follows = !self->caller->asks_sentinel &&
+    bool follows = !self->caller->on_sentinel_port &&
                    sentinel_role (self->caller->service, &master) != SENTINEL_MASTER;
     resp_texts (reply, (const char *[]){"mode", mode, "role", follows ? "replica" : "master",
                                         "modules", NULL});

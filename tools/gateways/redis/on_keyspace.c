@@ -204,7 +204,7 @@ static bool s_advance (job_t *self)
         if (child->action.reply.buffer.size > 0)
             s_show (self, child->action.words[1]);
     job_drop_children (self);
-    uint64_t ends_ms = self->caller->service->ends_ms;
+    uint64_t ends_ms = self->caller->service->stopping_since_ms;
     if (ends_ms > 0 && clock_now_ms () > ends_ms + FINISH_MS)
         job_fail (self, OUTCOME_AGAIN, "the gateway is stopping");
     bool good = self->outcome == OUTCOME_GOOD && !self->action.reply.buffer.overflowed;

@@ -62,14 +62,14 @@ static void s_on_accept (struct evconnlistener *acceptor, int socket, struct soc
 {
     (void) address, (void) size;
     redis_server_t *self = argument;
-    bool asks_sentinel = false;
+    bool on_sentinel_port = false;
     for (size_t i = (size_t) PORT_SENTINEL * LISTENER_SOCKETS_COUNT; i < ACCEPTORS_COUNT; i++)
-        asks_sentinel |= acceptor == self->acceptors[i];
+        on_sentinel_port |= acceptor == self->acceptors[i];
     uint64_t rejected = self->service.figures.rejected;
-    if (asks_sentinel && self->away)
+    if (on_sentinel_port && self->away)
         close (socket);
     else
-        connections_accept (&self->connections, socket, asks_sentinel);
+        connections_accept (&self->connections, socket, on_sentinel_port);
     if (self->service.figures.rejected > rejected)
         listener_log_full (&self->listener, self->connections.max);
 }
@@ -101,10 +101,10 @@ static void s_on_signal (int signals, short what, void *argument)
     if (!interrupt_take (signals))
         return;
     s_stop_accepting (self);
-    if (self->service.ends_ms > 0)
+    if (self->service.stopping_since_ms > 0)
         connections_close (&self->connections);
     else
-        self->service.ends_ms = clock_now_ms ();
+        self->service.stopping_since_ms = clock_now_ms ();
     event_add (self->events[ON_TICK], &(struct timeval){.tv_usec = END_LOOK_MS * 1000});
 }
 
@@ -154,11 +154,11 @@ static void s_report_refusal (redis_server_t *self)
         command_say ("%s", refusal);
     /* Only the nodes can tell that the cluster is secure. */
     if (cluster->refusal[0] && cluster->partitions == 0 && self->service.group &&
-        !self->service.options->certificate && self->service.ends_ms == 0) {
+        !self->service.options->certificate && self->service.stopping_since_ms == 0) {
         command_say (SENTINEL_NEEDS_CREDENTIALS);
         self->result = COMMAND_USAGE;
         s_stop_accepting (self);
-        self->service.ends_ms = clock_now_ms ();
+        self->service.stopping_since_ms = clock_now_ms ();
     }
     self->refused = refusal[0] || (self->refused && cluster->reach != REACH_NODE);
 }
@@ -223,7 +223,7 @@ static void s_on_tick (int descriptor, short what, void *argument)
         if (self->acceptors[i])
             evconnlistener_enable (self->acceptors[i]);
     s_step_down (self);
-    uint64_t ends_ms = self->service.ends_ms;
+    uint64_t ends_ms = self->service.stopping_since_ms;
     if (ends_ms > 0 && clock_now_ms () >= ends_ms + FINISH_MS)
         connections_close (&self->connections);
     else
@@ -289,11 +289,11 @@ static void s_serve (redis_server_t *self, int signals)
     if (self->metrics.daemon)
         events[ON_METRICS] =
             s_watch (self, http_server_descriptor (&self->metrics), EV_READ, s_on_tick, self);
-    while (service->ends_ms == 0 || service->figures.connections > 0 || service->turn_steps > 0 ||
-           service->renewals > 0) {
+    while (service->stopping_since_ms == 0 || service->figures.connections > 0 ||
+           service->turn_steps > 0 || service->renewals > 0) {
         s_watch_nodes (self);
         long wait_ms = service->sentinel ? JOB_FAILOVER_MS / 2 : CONNECTION_TICK_MS;
-        wait_ms = rounds_wait_ms (service->rounds, service->overdrawn ? 0 : wait_ms);
+        wait_ms = rounds_wait_ms (service->rounds, service->slice_exhausted ? 0 : wait_ms);
         wait_ms = multiplexer_wait_ms (self->multiplexer, wait_ms);
         if (wait_ms < CONNECTION_TICK_MS)
             event_add (events[ON_DUE], &(struct timeval){.tv_usec = wait_ms * 1000});
@@ -430,7 +430,7 @@ static command_exit_t s_begin (redis_server_t *self, const options_t *options)
     service->no_merge = options_given (options, "--no-merge");
     if (!s_begin_monitor (self, options))
         return COMMAND_REFUSED;
-    service->guarded = service->password || options_given (options, "--users");
+    service->requires_auth = service->password || options_given (options, "--users");
     self->multiplexer = multiplexer_new (options, s_only_users (service));
     multiplexer_set_wording (self->multiplexer, store_error_reword);
     service->multiplexer = self->multiplexer;

@@ -16,7 +16,7 @@ extern const secret_t auth_token; /* the password of `http` and `web`, whose opt
  *  machines can reach `listener`, which may be NULL. Prints any error, and returns -1 then. */
 int auth_read_secret (const secret_t *secret, const char *file, const listener_t *listener,
                       char **text);
-/*  The same for the password of a Redis gateway. */
+/*  Reads the password of a Redis gateway, as auth_read_secret does. */
 int auth_read_password (const char *file, bool may_be_short, const listener_t *listener,
                         char **text);
 

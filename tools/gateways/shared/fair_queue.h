@@ -23,7 +23,7 @@
 
 typedef enum { FLOW_SMALL, FLOW_LARGE_READS, FLOW_LARGE_WRITES, FLOW_KINDS_COUNT } flow_kind_t;
 
-/*  A request, or a round of them. It waits, is in flight, or neither. */
+/*  A request, or a batch of them. It waits, is in flight, or neither. */
 typedef struct fair_entry {
     /* Set by the caller: */
     void *owner;
@@ -36,10 +36,10 @@ typedef struct fair_entry {
     bool patient;
     bool urgent; /* It goes to the head of its flow. */
     /* Set by the queue: */
-    uint64_t bytes;       /* that it is expected to send or to read, whichever is more */
+    uint64_t bytes;       /* the expected size of its request or reply, whichever is more */
     struct flow *flow;    /* valid while it waits or is in flight, and until fair_queue_next */
-    size_t backlog;       /* of that flow, when it was added */
-    bool follows_refusal; /* That flow had just refused a request. */
+    size_t backlog;       /* of its flow, when the entry was added */
+    bool follows_refusal; /* Its flow had just refused a request. */
     TAILQ_ENTRY (fair_entry) link;
 } fair_entry_t;
 

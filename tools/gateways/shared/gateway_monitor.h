@@ -24,7 +24,7 @@ typedef struct {
     size_t slot; /* of the last login that has lent its token */
 } gateway_monitor_t;
 
-/*  Since the gateway's start. Only a Redis gateway has the last three. */
+/*  Since the gateway's start. Only a Redis gateway has `overloaded`, `refused` and `merged`. */
 typedef struct {
     uint64_t requests, errors, rejected, overloaded, refused, merged;
 } gateway_counts_t;

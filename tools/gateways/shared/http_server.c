@@ -79,12 +79,12 @@ bool http_server_has_password (struct MHD_Connection *connection, const char *pa
  *  before its handshake, and holds them until it ends. */
 typedef struct http_credentials {
     gnutls_certificate_credentials_t pair;
-    size_t holders;
+    size_t references;
 } credentials_t;
 
 static void s_release (credentials_t *credentials)
 {
-    if (!credentials || --credentials->holders > 0)
+    if (!credentials || --credentials->references > 0)
         return;
     gnutls_certificate_free_credentials (credentials->pair);
     free (credentials);
@@ -114,7 +114,7 @@ static credentials_t *s_hold (credentials_t *credentials, struct MHD_Connection 
     gnutls_credentials_set (
         MHD_get_connection_info (connection, MHD_CONNECTION_INFO_GNUTLS_SESSION)->tls_session,
         GNUTLS_CRD_CERTIFICATE, credentials->pair);
-    credentials->holders++;
+    credentials->references++;
     return credentials;
 }
 
@@ -174,7 +174,7 @@ static size_t s_count_admitted (const http_server_t *self)
 
 static size_t s_count_all (const http_server_t *self)
 {
-    return s_count_admitted (self) + self->strangers.count + self->closing.count;
+    return s_count_admitted (self) + self->before_auth.count + self->closing.count;
 }
 
 static void s_on_connection (void *argument, struct MHD_Connection *connection, void **context,
@@ -188,8 +188,8 @@ static void s_on_connection (void *argument, struct MHD_Connection *connection, 
             MHD_get_connection_info (connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
         guest->credentials = self->credentials ? s_hold (self->credentials, connection) : NULL;
         listener_keep_alive (guest->socket);
-        s_move (guest, &self->strangers);
-        if (s_count_admitted (self) + self->strangers.count > self->options.connections) {
+        s_move (guest, &self->before_auth);
+        if (s_count_admitted (self) + self->before_auth.count > self->options.connections) {
             self->rejected++;
             listener_log_full (&self->listener, self->options.connections);
         }
@@ -240,7 +240,7 @@ static bool s_has_recent (const connection_queue_t *list, uint64_t age_ms)
 
 bool http_server_expects_request (const http_server_t *self)
 {
-    return s_has_recent (&self->strangers, LISTENER_DUE_MS) ||
+    return s_has_recent (&self->before_auth, LISTENER_DUE_MS) ||
            s_has_recent (&self->idle, LISTENER_GRACE_MS);
 }
 
@@ -303,7 +303,7 @@ void http_server_run (http_server_t *self)
         MHD_run (self->daemon);
     if (self->ipv6.open && self->ipv6.socket >= 0)
         s_accept_ipv6 (self);
-    s_make_room (self, &self->strangers, s_count_admitted (self));
+    s_make_room (self, &self->before_auth, s_count_admitted (self));
     s_make_room (self, &self->idle, self->busy.count);
 }
 

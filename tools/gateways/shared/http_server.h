@@ -40,8 +40,9 @@ typedef struct {
     uint64_t rejected; /* connections that have met the limit */
     unsigned hurried;  /* polls in a row without a wait */
     http_server_options_t options;
-    connection_queue_t strangers; /* connections on which no request has passed the access checks */
-    connection_queue_t busy, idle; /* the others, during a request and between requests */
+    connection_queue_t
+        before_auth; /* connections on which no request has passed the access checks */
+    connection_queue_t busy, idle; /* admitted connections, during a request and between requests */
     connection_queue_t closing;
     bool freed; /* a connection has left the full server */
 } http_server_t;
@@ -74,7 +75,7 @@ bool http_server_expects_request (const http_server_t *self);
 /*  Returns how long the connection's last bytes have waited for this server, mostly in the kernel.
  *  The time behind an earlier request of the connection does not count. */
 uint64_t http_server_waited_ms (struct MHD_Connection *connection);
-/*  Notes that such an earlier request has ended. */
+/*  Notes that a request of the connection has ended, for http_server_waited_ms. */
 void http_server_note_served (struct MHD_Connection *connection);
 /*  Returns the connection's socket, for http_server_has_lost. */
 int http_server_socket (struct MHD_Connection *connection);
@@ -92,7 +93,7 @@ bool http_server_is_other_origin (const char *origin, const char *host);
 
 /*  Returns what the request has after `Authorization: Bearer`, or "". */
 const char *http_server_bearer (struct MHD_Connection *connection);
-/*  Compares that with the password, in constant time. */
+/*  Compares the request's bearer token with the password, in constant time. */
 bool http_server_has_password (struct MHD_Connection *connection, const char *password);
 
 #endif

@@ -34,8 +34,8 @@ typedef struct listener {
 } listener_t;
 
 /*  A server that stops accepts no more connections, but its clients cannot know that yet. So it
- *  still serves a connection for the first time, and awaits a request that is due for the
- *  second. */
+ *  still serves a connection for LISTENER_GRACE_MS, and awaits a request that is due for
+ *  LISTENER_DUE_MS. */
 #define LISTENER_GRACE_MS 500u
 #define LISTENER_DUE_MS 2000u
 
@@ -44,7 +44,7 @@ typedef struct listener {
 /*  Resolves the option's value `listen`, which is ADDRESS:PORT like `example`. */
 command_exit_t listener_resolve (listener_t *self, const char *option, const char *listen,
                                  const char *example);
-/*  The same for --listen. If the process has inherited a socket, its address counts instead. */
+/*  Resolves --listen. If the process has inherited a socket, its address counts instead. */
 command_exit_t listener_resolve_main (listener_t *self, const char *listen, const char *example,
                                       const options_t *options);
 /*  Gives the caller the listening sockets, which do not block; one that is absent is -1. */

@@ -6,9 +6,9 @@
 void login_hold (login_t **place, login_t *login)
 {
     if (*place)
-        (*place)->holders--;
+        (*place)->references--;
     if (login)
-        login->holders++;
+        login->references++;
     *place = login;
 }
 

@@ -14,14 +14,14 @@ typedef struct login {
     size_t slot;       /* below LOGINS_COUNT */
     uint64_t serial;   /* differs for each token that has had the slot; from 1 */
     uint64_t user;     /* a hash of its user's name; of the token, if no node has told that */
-    size_t holders;    /* reference count; the slot can be reused only at 0 */
+    size_t references; /* The slot can be reused only at 0. */
     bool proven;       /* A node has accepted the token, and none has refused it since. */
-    ping_reply_t pong; /* that has proved it, with its `prefixes`; owned */
+    ping_reply_t pong; /* the reply that has proved the token, with its `prefixes`; owned */
     cw_client_t *idle[LOGIN_IDLE_COUNT];
     size_t idle_count;
 } login_t;
 
-/*  Makes `*place` a holder of this login instead of its former one. Either may be NULL. */
+/*  Makes `*place` a reference to this login instead of its former one. Either may be NULL. */
 void login_hold (login_t **place, login_t *login);
 /*  Returns true unless the `prefixes` in a token's reply to `ping` exclude this stored key. */
 bool login_allows (const ping_reply_t *pong, bytes_t key);

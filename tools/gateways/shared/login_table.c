@@ -21,7 +21,7 @@ typedef struct entry {
     uint8_t digest[crypto_generichash_BYTES]; /* of the token's text */
     uint64_t tried;                           /* the number of its last attempt */
     login_verdict_t verdict;                  /* of the check */
-    answer_t answer;                          /* likewise */
+    answer_t answer;                          /* of the check */
     SLIST_HEAD (, login_attempt) attempts;    /* attempts that wait for the check */
     STAILQ_ENTRY (entry) queued;
 } entry_t;
@@ -145,7 +145,7 @@ static entry_t *s_find (login_table_t *self, bytes_t text, login_verdict_t *verd
     for (entry_t *entry = self->entries; entry < self->entries + LOGINS_COUNT; entry++) {
         if (memcmp (entry->digest, digest, sizeof digest) == 0)
             return entry;
-        if (entry->login.holders == 0 && SLIST_EMPTY (&entry->attempts) &&
+        if (entry->login.references == 0 && SLIST_EMPTY (&entry->attempts) &&
             (!vacant || s_rank (entry) < s_rank (vacant)))
             vacant = entry;
     }
@@ -171,7 +171,7 @@ login_t *login_table_in_use (login_table_t *self, uint64_t *mark, size_t first)
     *mark = self->attempts;
     for (size_t i = 0; i < LOGINS_COUNT; i++) {
         entry_t *entry = &self->entries[(first + i) % LOGINS_COUNT];
-        if (entry->login.proven && (entry->login.holders > 0 || entry->tried > former))
+        if (entry->login.proven && (entry->login.references > 0 || entry->tried > former))
             return &entry->login;
     }
     return NULL;

@@ -2,7 +2,7 @@
  *
  *  The gateway connects to its own nodes with a token's keys, so it needs no credential, and the
  *  nodes enforce all rights. A token's addresses and ports are ignored, because anyone can make one
- *  up. A ping proves a token. Unproven ones take 16 slots and one worker at most, so strangers can
+ *  up. A ping proves a token. Unproven ones take 16 slots and one worker at most, so attackers can
  *  delay new logins, but cannot disturb clients that have logged in.
  */
 #ifndef CARTWHEEL_LOGIN_TABLE_H
@@ -36,7 +36,7 @@ login_table_t *login_table_new (const options_t *options, workers_t *workers);
 /*  Destroy the workers first, because a running check uses its login. */
 void login_table_destroy (login_table_t **self_p);
 
-/*  Returns a proven login that has a holder, or that was tried since the last call with this
+/*  Returns a proven login that has a reference, or that was tried since the last call with this
  *  `mark`, which is 0 at first. The search begins at the slot `first`. Returns NULL if there is
  *  none. */
 login_t *login_table_in_use (login_table_t *self, uint64_t *mark, size_t first);

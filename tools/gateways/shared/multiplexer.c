@@ -30,7 +30,7 @@ typedef struct {
     dispatcher_t *dispatcher; /* NULL: it was not needed yet */
     const login_t *login;
     uint64_t serial;     /* of the login */
-    uint64_t used_ms;    /* when that last had a holder */
+    uint64_t used_ms;    /* when the login last had a reference */
     uint64_t number;     /* differs for each client */
     size_t first, count; /* of its items in the last poll */
 } path_t;
@@ -220,7 +220,7 @@ static void s_close_if_unused (path_t *path)
     if (!path->dispatcher || !path->login)
         return;
     uint64_t now_ms = clock_now_ms ();
-    if (path->login->serial == path->serial && path->login->holders > 0)
+    if (path->login->serial == path->serial && path->login->references > 0)
         path->used_ms = now_ms;
     else if (now_ms >= path->used_ms + LINGER_MS)
         s_close (path);

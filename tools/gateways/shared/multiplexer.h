@@ -28,20 +28,20 @@ typedef struct order {
     const request_t *request;
     login_t *login;       /* held by the caller; NULL: use the gateway's own credentials */
     replace_t *replace;   /* as in dispatch_t; a get ignores it */
-    dispatch_pace_t pace; /* see above */
+    dispatch_pace_t pace; /* For PACE_SHEDS, see the top of this file. */
     uint64_t read_bytes;  /* the expected size of a get's reply; an order with a pace needs none */
     bool before_write;    /* as in dispatch_t */
-    bool may_merge;       /* likewise */
+    bool may_merge;       /* as in dispatch_t */
     bool raw;             /* `request` has any op, and its reply is not decoded. */
     void (*done) (struct order *self);
     bool (*is_withdrawn) (const struct order *self); /* as in dispatch_t */
-    uint32_t (*extension_ms) (struct order *self);   /* likewise */
+    uint32_t (*extension_ms) (struct order *self);   /* as in dispatch_t */
     /* Set before `done` is called: */
     char why[512]; /* the error message; empty after CW_OK */
     reason_t reason;
     /* With `request`, in place of call.result: as in dispatch_outcome_t. */
     data_request_t *decoded;
-    bytes_t reply; /* likewise */
+    bytes_t reply; /* with `request`; as in dispatch_outcome_t */
     /* Set by multiplexer_start: */
     dispatch_t job;
     fair_entry_t entry;

@@ -133,7 +133,7 @@ static void s_start_tasks (workers_t *self)
 void workers_submit (workers_t *self, task_t *task)
 {
     if (task->login)
-        task->login->holders++;
+        task->login->references++;
     task->entry = (fair_entry_t){.owner = task, .user = task->login ? task->login->user : 0};
     fair_queue_add (&self->queue, &task->entry);
     s_start_tasks (self);

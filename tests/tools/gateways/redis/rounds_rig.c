@@ -268,7 +268,7 @@ static void s_say (int *client, const char *commands)
         connections_accept (&s_rig.connections, pair[0], false);
         *client = pair[1];
     }
-    cr_assert (dprintf (*client, "%s\n", commands) > 0 || s_rig.service.ends_ms > 0);
+    cr_assert (dprintf (*client, "%s\n", commands) > 0 || s_rig.service.stopping_since_ms > 0);
 }
 
 static void s_crowd (bool serves)
@@ -326,7 +326,7 @@ static bool s_step (const char *step)
     else if (!strcmp (step, "loaded"))
         s_rig.service.rounds->due.places[FLOW_LARGE_WRITES] = UINT32_MAX;
     else if (!strcmp (step, "stops"))
-        s_rig.service.ends_ms = s_rig.now_us / 1000;
+        s_rig.service.stopping_since_ms = s_rig.now_us / 1000;
     else if (!strcmp (step, "unsurveyed"))
         s_rig.service.cluster.n = 0;
     else if (!strcmp (step, "regions"))

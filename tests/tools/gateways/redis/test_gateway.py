@@ -290,7 +290,7 @@ class Connections(Base):
             self.assertLess(self.gateway.figure("used_memory"), 200 * MIB)
             self.assertEqual(set(replies), {("+", b"OK")})
 
-    def test_strangers_cost_no_client(self):
+    def test_connections_before_auth_cost_no_client(self):
         def confine():
             harness._follow_parent()
             resource.setrlimit(resource.RLIMIT_NOFILE, (600, 600))  # 300 places

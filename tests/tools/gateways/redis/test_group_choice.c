@@ -79,7 +79,7 @@ static bool s_is_listed (const world_t *self, const gateway_t *gateway)
 
 static void s_search (world_t *self, gateway_t *own)
 {
-    group_result_t result = {.own = own->has_nodes && !own->revoked, .turns = 1};
+    group_result_t result = {.own = own->has_nodes && !own->revoked, .searches_per_cycle = 1};
     own->had_answer |= result.own;
     bool answered = own->has_nodes && own->had_answer;
     for (size_t i = 0; answered && i < self->count; i++)

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """test_replies.py - random commands go to `cartwheel redis` and to redis-server 7.0, and the replies are equal.
 
-Two clients take turns, each through its own gateway. SEED repeats a run; REPLIES_SECONDS tries further seeds for so long.
+Two clients alternate, each through its own gateway. SEED repeats a run; REPLIES_SECONDS tries further seeds for so long.
 """
 import os
 import random

@@ -5,11 +5,11 @@
 #include "tools/gateways/redis/jobs/resp_parser.h"
 
 /*  Notes each word in brackets, a semicolon after each command, and `!` before an error. */
-static void s_parse (const char *input, size_t step, bool stranger)
+static void s_parse (const char *input, size_t step, bool before_auth)
 {
     resp_parser_t parser;
     resp_parser_init (&parser);
-    parser.stranger = stranger;
+    parser.before_auth = before_auth;
     while (*input && !parser.error) {
         words_t words;
         input += resp_parser_feed (&parser, bytes_view (input, MIN (step, strlen (input))), &words);

@@ -48,7 +48,7 @@ class Scripts(Base):
         self.fails("^NOPERM .*first declared", ["EVAL", "redis.call('SET', KEYS[1], 1) redis.call('SET', KEYS[2], 1)", 2, "one", "two"])
         self.assertEqual(wire("EXISTS", "one", "two"), 0)
 
-    def test_connections_take_turns(self):
+    def test_connections_alternate(self):
         """Another client's GET ends before a pipeline of slow scripts does, with or without keys."""
         wire = self.serve()
         other = self.gateway.connect()

@@ -127,8 +127,8 @@ class Group(ClusterCase):
 
         def join(token, *options):
             return self.join(cluster[0], *options, env=environment(CARTWHEEL_TOKEN=token, CARTWHEEL_REDIS_PASSWORD=PASSWORD * (not options)))
-        stranger = join(mallory)
-        self.agree(stranger)
+        outsider = join(mallory)
+        self.agree(outsider)
         group = join(shop), join(shop, "--users")
         self.agree(*group)
 
@@ -139,7 +139,7 @@ class Group(ClusterCase):
         other.op("ping", gateway=harness.pack({"name": "forged", "address": "a", "group": "shop", "user": user}))
         rows = own.op("status")["gateways"]
         self.assertEqual(([row["user"] == user for row in rows].count(True), len(rows)), (2, 4))
-        self.agree(stranger)
+        self.agree(outsider)
 
         listen, sentinel = ("%s:%d" % harness.host_port(one) for one in harness.free_endpoints(2))
         for more in ["--users"], []:

@@ -8,7 +8,7 @@
 Test (reply_sizes, an_unknown_key_is_as_large_as_its_family)
 {
     static const struct {
-        const char *page, *relative, *stranger;
+        const char *page, *relative, *unrelated;
     } cases[] = {
         {"page:1", "page:home", "cart:1"},
         {":1:page:7", ":2:page:8", ":1:cart:7"},
@@ -19,7 +19,7 @@ Test (reply_sizes, an_unknown_key_is_as_large_as_its_family)
         reply_sizes_t sizes = {0};
         reply_sizes_note (&sizes, ID (row->page), PAGE_BYTES);
         cr_expect_eq (reply_sizes_guess (&sizes, ID (row->relative)), PAGE_BYTES, "%s", row->page);
-        cr_expect_eq (reply_sizes_guess (&sizes, ID (row->stranger)), 0, "%s", row->page);
+        cr_expect_eq (reply_sizes_guess (&sizes, ID (row->unrelated)), 0, "%s", row->page);
         cr_expect_eq (reply_sizes_guess (&sizes, reply_sizes_id (1, bytes_text (row->page))), 0);
     }
 }

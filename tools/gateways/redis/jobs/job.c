@@ -32,7 +32,7 @@ uint64_t caller_spend (caller_t *self, uint64_t began_us)
     uint64_t took_us = clock_now_us () - began_us;
     self->spent_us = took_us + (self->pass == self->service->pass ? self->spent_us : 0);
     self->pass = self->service->pass;
-    self->service->overdrawn |= !caller_has_time (self);
+    self->service->slice_exhausted |= !caller_has_time (self);
     return took_us;
 }
 
@@ -85,7 +85,7 @@ static void s_account (job_t *self)
 job_t *job_new (caller_t *caller, const verb_t *verb, words_t words)
 {
     job_t *self = memory_resize (NULL, 1, sizeof *self);
-    *self = (job_t){.action = {verb, words.items, words.count, .reply.resp3 = caller->three},
+    *self = (job_t){.action = {verb, words.items, words.count, .reply.resp3 = caller->resp3},
                     .caller = caller,
                     .root = self,
                     .words = words};
@@ -143,7 +143,7 @@ void job_destroy (job_t **self_p)
 void job_begin (job_t *self)
 {
     self->database = self->caller->database;
-    self->action.reply.resp3 = self->caller->three;
+    self->action.reply.resp3 = self->caller->resp3;
     self->action.value_bytes = self->caller->service->cluster.value_bytes;
     if (self->parent)
         self->parent->running++;

@@ -39,7 +39,7 @@ typedef struct {
     key_patterns_t patterns;
     char *password;        /* owned; NULL: none is required */
     login_table_t *logins; /* with --users; else NULL */
-    bool guarded;          /* Clients must log in, with the password or a token. */
+    bool requires_auth;    /* by the password or a token */
     bool no_merge;         /* A command fails in place of its second try (ordering.h). */
     unsigned max_wait_ms;  /* --max-wait, or 0 */
     unsigned port;
@@ -49,13 +49,13 @@ typedef struct {
     struct sentinel_group *group;    /* with --sentinel-group; else NULL */
     uint64_t began_ms;
     uint64_t woke_ms; /* the end of the last time that the gateway stood still (connection.h) */
-    uint64_t ends_ms; /* since when the gateway accepts no connections; 0: it does */
-    cluster_facts_t cluster; /* Its readiness is known only with --sentinel or --metrics. */
-    job_list_t pings;        /* PING, ROLE and SENTINEL wait here for the first facts */
+    uint64_t stopping_since_ms; /* 0: the gateway still accepts connections */
+    cluster_facts_t cluster;    /* Its readiness is known only with --sentinel or --metrics. */
+    job_list_t pings;           /* PING, ROLE and SENTINEL wait here for the first facts */
     workers_t *workers;
-    size_t listings;     /* that the workers have */
-    size_t renewals;     /* of scripts, that are under way (shared_scripts.h) */
-    uint64_t renewal_ms; /* The next one begins no earlier. */
+    size_t listings;     /* walks over all keys that are under way */
+    size_t renewals;     /* renewals of scripts under way (shared_scripts.h) */
+    uint64_t renewal_ms; /* The next renewal of a script begins no earlier. */
     size_t turn_steps;   /* requests of round_turn.h that are under way */
     struct rounds *rounds;
     struct multiplexer *multiplexer;             /* NULL: scripts are not shared */
@@ -67,7 +67,7 @@ typedef struct {
     slow_log_t slow_log;
     STAILQ_HEAD (, caller) woken; /* connections that have something to do */
     uint64_t pass;                /* counts the passes of the event loop */
-    bool overdrawn;               /* A connection has used up its slice in this pass. */
+    bool slice_exhausted;         /* A connection has used up its slice in this pass. */
     struct redis_figures {
         uint64_t connections, accepted, rejected, evicted, malformed, wrong_passwords;
         uint64_t commands, command_us, refused, rounds, writes, conflicts, unavailable, unknown;
@@ -85,29 +85,29 @@ typedef struct caller {
     login_t *login; /* held; NULL: the connection uses the gateway's own credentials */
     bytes_t name;   /* owned */
     unsigned database;
-    bool three;                         /* it speaks RESP3 */
-    bool stranger;                      /* it has yet to give the password */
-    bool asks_sentinel;                 /* It has come to the port of --sentinel. */
-    struct subscription *subscriptions; /* there; owned (subscriptions.h) */
-    size_t channels;                    /* their number */
-    uint64_t leaves_ms;                 /* when it is closed for that; 0: never */
+    bool resp3;
+    bool before_auth;
+    bool on_sentinel_port;
+    struct subscription *subscriptions; /* on the Sentinel's port; owned */
+    size_t channels;                    /* the number of its subscriptions */
+    uint64_t close_at_ms;               /* when a subscriber is closed; 0: never */
     bool is_peer;                       /* It is another gateway of the Sentinel group. */
-    bool counts_keys; /* It has asked for the number of databases, so a bare INFO counts. */
-    bool quits;       /* no further command is read */
-    job_list_t jobs;  /* that have started, in the order of their replies */
-    job_t *multi;     /* collects the commands between MULTI and EXEC */
+    bool counts_keys;       /* It has asked for the number of databases, so a bare INFO counts. */
+    bool close_after_reply; /* No further command is read. */
+    job_list_t jobs;        /* that have started, in the order of their replies */
+    job_t *multi;           /* collects the commands between MULTI and EXEC */
     watched_key_t watched;
     session_guard_t guard;
     size_t script_reads, script_writes; /* open requests of shared_scripts.h */
     size_t request_bytes, reply_bytes;  /* that its jobs hold */
     size_t unsent_bytes;
-    size_t window;    /* how many jobs, or children of one, should run at once */
-    bool passed_over; /* a round has left one of its jobs waiting */
-    bool begun;       /* Since it was last idle, a round has begun for it. */
-    bool pipelines;   /* Since then, it has sent many commands without waiting for replies. */
+    size_t window;        /* how many jobs, or children of one, should run at once */
+    bool has_skipped_job; /* a round has left one of its jobs waiting */
+    bool begun;           /* Since it was last idle, a round has begun for it. */
+    bool pipelines;       /* Since it was last idle, it has sent many commands at once. */
     struct round *floors[LIMIT_REDIS_FLOORS_COUNT]; /* the keys of its last writes */
-    size_t floors_count;                            /* of all its writes */
-    uint64_t pass, spent_us; /* the time that its commands have taken in that pass */
+    size_t floors_count;                            /* counts all its writes */
+    uint64_t pass, spent_us; /* Its commands have taken `spent_us` in the pass `pass`. */
     uint64_t held_back; /* the last search for readers that has met a write of it (ordering.h) */
     bool is_woken;
     STAILQ_ENTRY (caller) woken;
@@ -151,7 +151,7 @@ struct job {
     size_t running; /* children */
     TAILQ_ENTRY (job) sibling;
 
-    size_t step; /* these three are for `advance` */
+    size_t step; /* `step`, `sum` and `state` are for `advance`. */
     int64_t sum;
     void *state;         /* freed with the job */
     bytes_t script;      /* the Lua source of an EVAL; owned */
@@ -215,7 +215,7 @@ bool service_has_node (const service_t *self, bool for_user);
 /*  Returns whether the gateway serves. The clients of its password need its own credentials, so no
  *  user's token makes up for those. A blind gateway goes by service_has_node. */
 readiness_state_t service_readiness (const service_t *self);
-/*  Returns why it does not. */
+/*  Returns why the gateway does not serve. */
 const char *service_explain (const service_t *self);
 /*  Returns true if the connections hold so much memory that they must be slowed. */
 bool service_is_tight (const service_t *self);

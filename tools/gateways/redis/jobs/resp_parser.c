@@ -11,7 +11,7 @@
 
 #define SIZE_BYTES 4u
 #define LINE_BYTES 65536u
-#define STRANGER_BYTES 16384u
+#define BEFORE_AUTH_BYTES 16384u
 #define KEPT_BYTES 4096u /* of each buffer, between commands */
 #define MIN_BYTES 6u     /* of a word in an array */
 #define TLS_HANDSHAKE 0x16
@@ -108,7 +108,7 @@ static const char *s_take_inline (resp_parser_t *self, bytes_t line)
 static const char *s_check_size (const resp_parser_t *self)
 {
     size_t min = self->bytes + self->missing * MIN_BYTES;
-    if (self->stranger && min > STRANGER_BYTES)
+    if (self->before_auth && min > BEFORE_AUTH_BYTES)
         return "a request before AUTH has at most 16 KiB";
     return min > LIMIT_REDIS_REQUEST_BYTES ? "a request has at most 32 MiB" : NULL;
 }

@@ -17,12 +17,12 @@ typedef struct {
 } words_t;
 
 typedef struct {
-    bool stranger;     /* set by the caller: only small requests are taken, as before AUTH */
+    bool before_auth;  /* Set by the caller. Only small requests are taken then. */
     const char *error; /* why the input is malformed; nothing more is taken then */
     /* Internal: */
     buffer_t line;  /* an incomplete line */
     buffer_t words; /* each after its size */
-    size_t count;   /* of those */
+    size_t count;   /* the number of words that have begun */
     size_t missing; /* words of the array that have not begun */
     size_t left;    /* bytes of the present word, with its CRLF */
     size_t bytes;   /* of the request, as far as they are announced */

@@ -21,7 +21,7 @@ bool flight_may_run (const job_t *job)
     bool over = caller_is_over (caller, caller->unsent_bytes + (first ? 0 : caller->reply_bytes));
     /* The oldest command on one key always runs, so that its round can end. */
     over = over || (!caller_has_time (caller) && (!first || job->root->exclusive));
-    caller->passed_over |= over;
+    caller->has_skipped_job |= over;
     return !over;
 }
 

@@ -155,13 +155,13 @@ uint64_t lanes_max_wait_ms (const round_t *round)
     return round->patient ? MAX (PATIENT_MS, timeout_ms) : timeout_ms;
 }
 
-/*  Returns how much longer a patient command may wait. A pipeline's wait for its turn has no bound,
+/*  Returns how much longer a patient command may wait. A pipeline's wait in the queue has no bound,
  *  nor has a wait for the client's reads. A gateway that sends its clients away does not keep them
  *  waiting for its nodes. */
 static uint64_t s_left_ms (const job_t *root, const round_t *round, uint64_t now_ms)
 {
     const service_t *service = root->caller->service;
-    if (!root->stalled && (root->caller->pipelines || root->batch || root->caller->passed_over))
+    if (!root->stalled && (root->caller->pipelines || root->batch || root->caller->has_skipped_job))
         return UINT64_MAX;
     if (root->stalled && service->sentinel && service_readiness (service) == READINESS_UNREADY)
         return 0;
@@ -183,7 +183,7 @@ static bool s_exceeds_max_wait (const job_t *root, uint64_t now_ms)
            now_ms > root->arrived_ms + max_wait_ms;
 }
 
-/*  Returns true if a command has waited too long for its key's turn. `stands`: the key has waited
+/*  Returns true if a command has waited too long for its key's next round. `stands`: the key has waited
  *  that long too. */
 static bool s_is_excess (const job_t *root, const round_t *round, bool stands, uint64_t now_ms)
 {

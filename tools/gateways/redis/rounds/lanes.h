@@ -32,7 +32,7 @@ void lanes_join (job_t *job);
 void lanes_leave (job_t *job);
 /*  Removes and returns the next key that may have a round, or NULL. It may have lost its jobs. */
 round_t *lanes_next (rounds_t *rounds);
-/*  Refuses the commands that have waited too long for their turn. */
+/*  Refuses the commands that have waited too long in their queue. */
 void lanes_tend (rounds_t *rounds);
 
 /*  Fails a job that waits for no round, if it must not get one. Returns whether it did. */

@@ -220,9 +220,9 @@ static bool s_resume (job_list_t *jobs, size_t max)
 
 void rounds_resume (caller_t *caller)
 {
-    if (caller->passed_over && caller_has_time (caller) &&
+    if (caller->has_skipped_job && caller_has_time (caller) &&
         !caller_is_over (caller, caller->unsent_bytes))
-        caller->passed_over = !s_resume (&caller->jobs, caller->window);
+        caller->has_skipped_job = !s_resume (&caller->jobs, caller->window);
 }
 
 rounds_t *rounds_new (service_t *service, multiplexer_t *multiplexer)

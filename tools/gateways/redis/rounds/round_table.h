@@ -91,7 +91,7 @@ struct rounds {
     size_t flights;
     size_t floor_bytes;
     unsigned pause;                  /* So many further rounds of SETs read first. */
-    uint64_t seed;                   /* of the table, since strangers may choose keys */
+    uint64_t seed;                   /* of the table, since attackers may choose keys */
     uint8_t put_id[CW_PUT_ID_BYTES]; /* random; its second half counts */
     /* Until these times, a partition counts as lacking a majority for plain or decided reads. */
     uint64_t outages[2][OUTAGES_COUNT];

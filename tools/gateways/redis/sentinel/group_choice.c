@@ -73,5 +73,5 @@ bool group_choice_keeps (group_standing_t *member, bool listed, group_result_t s
         member->misses = 0;
     else if (search.own || search.found > 0)
         member->misses++;
-    return member->misses < GROUP_CHOICE_MISSES_COUNT + search.turns;
+    return member->misses < GROUP_CHOICE_MISSES_COUNT + search.searches_per_cycle;
 }

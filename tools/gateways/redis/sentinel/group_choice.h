@@ -59,9 +59,9 @@ typedef struct {
 
 /*  The end of a search. */
 typedef struct {
-    bool own;     /* A node has answered the gateway's own credentials. */
-    size_t found; /* gateways of the group */
-    size_t turns; /* So many searches ask each node once. */
+    bool own;                  /* A node has answered the gateway's own credentials. */
+    size_t found;              /* gateways of the group */
+    size_t searches_per_cycle; /* A cycle of searches asks each node once. */
 } group_result_t;
 
 /*  Brings the claim and the master up to date. */

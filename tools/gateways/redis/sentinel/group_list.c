@@ -34,9 +34,10 @@ void group_list_read (group_list_t *self, const monitor_search_t *search)
 {
     const status_reply_t *view = &search->answers[0].status;
     size_t members = search->count > 0 && HAS (status_reply, view, user) ? view->members.count : 0;
-    self->result = (group_result_t){.own = members > 0 && !search->borrowed,
-                                    .turns = (members + CLUSTER_MONITOR_SEARCH_COUNT - 1) /
-                                             CLUSTER_MONITOR_SEARCH_COUNT};
+    self->result =
+        (group_result_t){.own = members > 0 && !search->borrowed,
+                         .searches_per_cycle = (members + CLUSTER_MONITOR_SEARCH_COUNT - 1) /
+                                               CLUSTER_MONITOR_SEARCH_COUNT};
     if (self->result.own) {
         self->has_user = true;
         self->user = view->user;

@@ -109,7 +109,7 @@ static void s_review (void *argument)
     const group_view_t view = {.now_ms = clock_now_ms (),
                                .wall_ms = timestamp_now_ms (),
                                .searched = self->searched,
-                               .ready = service->ends_ms == 0 &&
+                               .ready = service->stopping_since_ms == 0 &&
                                         service_readiness (service) == READINESS_READY,
                                .refused = service->logins && service->cluster.refusal[0],
                                .members = members,

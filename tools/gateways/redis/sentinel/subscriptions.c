@@ -55,7 +55,7 @@ static bool s_subscribe (job_t *self)
     action_t *action = &self->action;
     /* A subscription by pattern always stays, because node-redis hangs if it ends. */
     if (action->verb->variant == CHANNEL && !caller->service->group)
-        caller->leaves_ms = clock_now_ms () + SUBSCRIPTION_MS;
+        caller->close_at_ms = clock_now_ms () + SUBSCRIPTION_MS;
     for (const bytes_t *name = action->words + 1; name < action->words + action->count; name++) {
         bool known = s_find (self, name) != NULL;
         if (!known && (caller->channels == SUBSCRIPTIONS_COUNT || name->size > NAME_BYTES))
@@ -86,7 +86,7 @@ static void s_end (job_t *self, const bytes_t *name)
 
 static bool s_unsubscribe (job_t *self)
 {
-    self->caller->leaves_ms = 0;
+    self->caller->close_at_ms = 0;
     for (size_t i = 1; i < self->action.count; i++)
         s_end (self, &self->action.words[i]);
     for (bool more = self->action.count == 1; more; more = s_find (self, NULL) != NULL)
