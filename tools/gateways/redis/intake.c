@@ -202,7 +202,7 @@ static job_t *s_end_multi (caller_t *caller, job_t *job, bool executes)
         resp_null_array (reply);
     else {
         collected->exclusive |= multi->several;
-        collected->batch = multi->several && multi->keys >= JOB_BATCH_COUNT;
+        collected->many_keys = multi->several && multi->keys >= JOB_MANY_KEYS_COUNT;
         if (multi->guarded)
             watched_key_guard (&caller->watched, collected, s_uses_unwatched_keys (multi, caller));
         job_destroy (&job);
@@ -324,7 +324,7 @@ job_t *intake_take (caller_t *caller, words_t words)
         return job;
     }
     job->exclusive = !action_key (action, 0) || action_key (action, 1) || verb->takes_tag;
-    job->batch = action_key (action, JOB_BATCH_COUNT - 1) != NULL;
+    job->many_keys = action_key (action, JOB_MANY_KEYS_COUNT - 1) != NULL;
     job->conditional = s_is_conditional (caller, action);
     if (verb->arrive)
         verb->arrive (job);

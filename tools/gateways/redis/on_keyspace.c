@@ -214,7 +214,7 @@ static bool s_advance (job_t *self)
         return false;
     scan_page_clear (&walk->page);
     if (good && walk->page.cursor != 0 && self->action.verb->variant != SCAN) {
-        self->root->batch = true; /* So no limit on the wait of one key ends a long walk. */
+        self->root->many_keys = true; /* So no limit on the wait of one key ends a long walk. */
         return s_next_page (self, walk);
     }
     if (!good && self->action.verb->flushes && caller_has_left (self->caller))

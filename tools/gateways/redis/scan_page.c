@@ -34,7 +34,7 @@ typedef struct {
 typedef struct {
     ask_t asks[AHEAD_COUNT];
     size_t count, taken;
-} batch_t;
+} prefetch_t;
 
 /* ---- asking ahead ---- */
 
@@ -44,23 +44,23 @@ static void s_prepare (void *argument, dispatch_t *job, data_request_t *prepared
     prepared->call = (call_t){.request = ((ask_t *) job)->request};
 }
 
-static void s_clear_batch (batch_t *batch)
+static void s_clear_prefetch (prefetch_t *prefetch)
 {
-    while (batch->count > 0)
-        bytes_clear (&batch->asks[--batch->count].reply);
-    batch->taken = 0;
+    while (prefetch->count > 0)
+        bytes_clear (&prefetch->asks[--prefetch->count].reply);
+    prefetch->taken = 0;
 }
 
 /*  Waits for the first pages of so many partitions, from the pager's on. */
-static void s_ask_ahead (batch_t *batch, cw_client_t *client, key_pager_t pager, size_t count)
+static void s_ask_ahead (prefetch_t *prefetch, cw_client_t *client, key_pager_t pager, size_t count)
 {
     dispatcher_t *dispatcher =
         dispatcher_new (client, &(dispatcher_options_t){.prepare = s_prepare});
     uint64_t now_ms = clock_now_ms (), timeout_ms = call_deadline_ms (client, 0) - now_ms;
-    s_clear_batch (batch);
+    s_clear_prefetch (prefetch);
     dispatcher_cork (dispatcher, true);
-    for (; batch->count < count; pager.partition++) {
-        ask_t *ask = &batch->asks[batch->count++];
+    for (; prefetch->count < count; pager.partition++) {
+        ask_t *ask = &prefetch->asks[prefetch->count++];
         *ask =
             (ask_t){.job.timeout_ms = (uint32_t) timeout_ms, .request = key_pager_request (&pager)};
         dispatcher_start (dispatcher, &ask->job);
@@ -80,12 +80,13 @@ static void s_ask_ahead (batch_t *batch, cw_client_t *client, key_pager_t pager,
     dispatcher_destroy (&dispatcher);
 }
 
-/*  Works like key_pager_next, but takes a partition's first page from the batch if that has it. */
-static cw_status_t s_next (batch_t *batch, cw_client_t *client, key_pager_t *pager, cw_page_t *page)
+/*  Works like key_pager_next, but takes a partition's first page from the prefetched ones. */
+static cw_status_t s_next (prefetch_t *prefetch, cw_client_t *client, key_pager_t *pager,
+                           cw_page_t *page)
 {
-    if (batch->taken == batch->count || pager->after.size > 0)
+    if (prefetch->taken == prefetch->count || pager->after.size > 0)
         return key_pager_next (pager, client, page);
-    const ask_t *ask = &batch->asks[batch->taken++];
+    const ask_t *ask = &prefetch->asks[prefetch->taken++];
     cw_page_clear (page);
     if (ask->status != CW_OK)
         return call_fail (client, ask->status, "%.*s", (int) ask->reply.size,
@@ -187,8 +188,8 @@ static uint64_t s_until_ms (const scan_page_t *self, uint64_t began_ms)
     return began_ms + (self->width > 1 ? SMALL_PAGE_MS : PAGE_MS);
 }
 
-/*  Takes a page that has begun, and has used up its batch. Returns false if it ends here. */
-static bool s_go_on (scan_page_t *self, cw_client_t *client, batch_t *batch,
+/*  Takes a page that has begun, and has used up its prefetch. Returns false if it ends here. */
+static bool s_go_on (scan_page_t *self, cw_client_t *client, prefetch_t *prefetch,
                      const key_pager_t *pager, uint64_t began_ms)
 {
     uint32_t first =
@@ -201,7 +202,7 @@ static bool s_go_on (scan_page_t *self, cw_client_t *client, batch_t *batch,
     if (self->status != CW_OK || clock_now_ms () >= s_until_ms (self, began_ms))
         return false;
     if (needed > 1 && self->width > 1)
-        s_ask_ahead (batch, client, *pager, MIN (needed, self->width));
+        s_ask_ahead (prefetch, client, *pager, MIN (needed, self->width));
     return true;
 }
 
@@ -211,7 +212,7 @@ static void s_walk (scan_page_t *self, cw_client_t *client)
     bytes_t prefix = redis_layout_prefix (room, self->database, pattern_prefix (self->pattern));
     uint64_t width = SCAN_PAGE_CURSORS_COUNT / self->partitions, first = self->cursor;
     uint64_t began_ms = clock_now_ms ();
-    batch_t batch = {0};
+    prefetch_t prefetch = {0};
     key_pager_t pager = {prefix, first << DROPPED_BITS, .partition = (uint32_t) (first / width)};
     cw_page_t listed = {0};
     pattern_t pattern;
@@ -219,10 +220,10 @@ static void s_walk (scan_page_t *self, cw_client_t *client)
     while (self->cursor < SCAN_PAGE_CURSORS_COUNT) {
         pager.limit =
             listed.next.size ? ASKED_COUNT : (unsigned) MIN (self->wanted + 1, ASKED_COUNT);
-        if (self->cursor != first && batch.taken == batch.count &&
-            !s_go_on (self, client, &batch, &pager, began_ms))
+        if (self->cursor != first && prefetch.taken == prefetch.count &&
+            !s_go_on (self, client, &prefetch, &pager, began_ms))
             break;
-        self->status = s_next (&batch, client, &pager, &listed);
+        self->status = s_next (&prefetch, client, &pager, &listed);
         if (self->status != CW_OK ||
             s_take (self, client, &pattern, &listed, s_until_ms (self, began_ms)))
             break;
@@ -232,7 +233,7 @@ static void s_walk (scan_page_t *self, cw_client_t *client)
     pattern_clear (&pattern);
     bytes_clear (&pager.after);
     cw_page_clear (&listed);
-    s_clear_batch (&batch);
+    s_clear_prefetch (&prefetch);
     while (s_ends_at (self, self->cursor)) /* the next page has it */
         bytes_clear (&self->keys[--self->count]);
     if (self->cursor >= SCAN_PAGE_CURSORS_COUNT)

@@ -71,13 +71,13 @@ class Tapped(ClusterCase):
     def spread(self, wire):
         """Waits until the gateway has used each node. A rival makes it send keys to their first owners."""
         rival = RedisGateway(self, [self.taps[0].node], "--no-discovery").connect()
-        batch = [("INCR", "warm%d" % number) for number in range(40)]
+        pipeline = [("INCR", "warm%d" % number) for number in range(40)]
         self.watch(None)
 
         def has_spread():
-            rival.socket.sendall(b"".join(map(encode, batch)))
-            wire.pipeline(batch)
-            for _ in batch:
+            rival.socket.sendall(b"".join(map(encode, pipeline)))
+            wire.pipeline(pipeline)
+            for _ in pipeline:
                 rival.receive()
             return all(tap.count(b"warm") for tap in self.taps)
         wait_for(has_spread, "requests at all nodes", SECONDS)

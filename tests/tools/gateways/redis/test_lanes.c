@@ -51,7 +51,7 @@ Test (lanes, what_has_begun_and_pipelines_only_wait)
 #define FOUR_KEYS(keys) keys keys keys keys
 #define BEYOND "a> MULTI\nEXISTS" FOUR_KEYS (KEYS_64) " j\nEXEC | -> get k | a< +OK +QUEUED | "
 
-Test (lanes, a_batch_waits_as_a_pipeline_does)
+Test (lanes, a_command_with_many_keys_waits_as_a_pipeline_does)
 {
     static const rounds_case_t cases[] = {
         {"in that lane, and beyond the patience for a single command",

@@ -14,10 +14,10 @@ def commands(lines, key="k"):
 
 def together(wires, scripts, key):
     """Sends each wire its commands at the same moment. Returns the last reply of each."""
-    batches = [commands(script, key) for script in scripts]
-    for wire, batch in zip(wires, batches):
-        wire.socket.sendall(b"".join(map(encode, batch)))
-    return tuple([plain(wire.receive()) for _ in batch][-1] for wire, batch in zip(wires, batches))
+    pipelines = [commands(script, key) for script in scripts]
+    for wire, pipeline in zip(wires, pipelines):
+        wire.socket.sendall(b"".join(map(encode, pipeline)))
+    return tuple([plain(wire.receive()) for _ in pipeline][-1] for wire, pipeline in zip(wires, pipelines))
 
 
 def shown(request):

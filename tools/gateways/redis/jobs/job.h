@@ -25,8 +25,8 @@
 
 #define REDIS_VERSION "7.0.0" /* that INFO and HELLO name */
 
-#define JOB_PIPELINE_COUNT 16u /* So many open commands make a pipeline (lanes.h). */
-#define JOB_BATCH_COUNT 64u    /* So many keys make a command or a MULTI a batch (lanes.h). */
+#define JOB_PIPELINE_COUNT 16u  /* So many open commands make a pipeline (lanes.h). */
+#define JOB_MANY_KEYS_COUNT 64u /* With so many keys, a command counts as a pipeline. */
 /*  With --sentinel, a client may have gone to another gateway after so short a wait (lanes.h). */
 #define JOB_FAILOVER_MS 100u
 
@@ -131,7 +131,7 @@ struct job {
     waits_t waits;        /* of a root job */
     dropped_t dropped;    /* of a root job */
     bool begun;           /* A round has begun for this root job. */
-    bool batch;           /* This root job names many keys, so it yields as a pipeline does. */
+    bool many_keys;       /* This root job yields as a pipeline does. */
     uint64_t judged_pass; /* the last pass in which lanes.h has looked for this root's client */
     bool exclusive;       /* no other job of its connection runs beside it */
     bool conditional; /* This root job has a condition or an exact key: it is decided or fails. */

@@ -28,7 +28,7 @@ lane_t lanes_lane (const round_t *round)
 
 static bool s_is_bulk (const job_t *job)
 {
-    return job->caller->pipelines || job->root->batch ||
+    return job->caller->pipelines || job->root->many_keys ||
            (job->parent && job->parent->running >= JOB_PIPELINE_COUNT && job->root->begun);
 }
 
@@ -144,7 +144,7 @@ static bool s_is_unwanted (const job_t *root, const flow_t *flow, uint64_t now_m
         return false;
     bool late =
         root->stalled ||
-        (!caller->pipelines && !root->batch &&
+        (!caller->pipelines && !root->many_keys &&
          now_ms > root->began_us / 1000 + s_patience_ms (caller->service->rounds, flow, now_ms));
     return caller->socket < 0 || (late && caller_has_left (caller));
 }
@@ -161,7 +161,8 @@ uint64_t lanes_max_wait_ms (const round_t *round)
 static uint64_t s_left_ms (const job_t *root, const round_t *round, uint64_t now_ms)
 {
     const service_t *service = root->caller->service;
-    if (!root->stalled && (root->caller->pipelines || root->batch || root->caller->has_skipped_job))
+    if (!root->stalled &&
+        (root->caller->pipelines || root->many_keys || root->caller->has_skipped_job))
         return UINT64_MAX;
     if (root->stalled && service->sentinel && service_readiness (service) == READINESS_UNREADY)
         return 0;
@@ -191,7 +192,7 @@ static bool s_is_excess (const job_t *root, const round_t *round, bool stands, u
     const service_t *service = caller->service;
     flow_t *flow = round->entry.flow;
     bool shed = root->shed_ms > 0;
-    if (caller->pipelines || root->batch)
+    if (caller->pipelines || root->many_keys)
         return shed && now_ms > root->shed_ms + MAX (SHED_TIMEOUTS * s_timeout_ms (service),
                                                      lanes_max_wait_ms (round));
     if (round->patient || (!shed && (!stands || caller->begun)) ||

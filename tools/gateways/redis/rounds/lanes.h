@@ -9,7 +9,7 @@
  *    wait for the whole time-out, unless refusals have begun.
  *  - A pipeline is not refused, nor any connection for which a round has begun since it was idle.
  *    Only --max-wait bounds their waits.
- *  - A *batch* is a command or a MULTI with many keys. It shares the lane and rules of pipelines.
+ *  - A command or a MULTI with many keys shares the lane and the rules of pipelines.
  *  - A command on a key of --sessions is *patient*, since a refusal may log a visitor out. It waits
  *    while its client does, for 30 s at most.
  */

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""test_batches.py - a MULTI or a command with many keys lets the commands and pipelines of other connections pass.
+"""test_many_keys.py - a MULTI or a command with many keys lets the commands and pipelines of other connections pass.
 
 The test counts requests at the node, and measures no time.
 """
@@ -10,14 +10,14 @@ from cluster import ClusterCase
 from real_redis import SECONDS, encode, plain
 from redis_gateway import TappedGateway
 
-KEYS = ["batch:%d" % number for number in range(900)]
+KEYS = ["many:%d" % number for number in range(900)]
 
 
-class Batches(ClusterCase):
+class ManyKeys(ClusterCase):
     shape = None
 
     def run_beside(self, tap, commands):
-        """Returns the batch's last reply, and how many of its keys have reached the node before the last key of the others."""
+        """Returns the long command's last reply, and how many of its keys have reached the node before the last key of the others."""
         def seen():
             return [request["key"] for request in tap.requests]
 
@@ -41,7 +41,7 @@ class Batches(ClusterCase):
                     tap.pass_on()
         return plain(replies.result()[-1]), before
 
-    def test_others_do_not_wait_for_the_whole_batch(self):
+    def test_others_do_not_wait_for_the_whole_command(self):
         cluster = self.new_cluster(1, partitions=4, engine="memory").start()
         for options, commands, reply in (((), [["SET", key, "v"] for key in KEYS], [b"OK"] * len(KEYS)),
                                          (("--max-wait", "30000"), [["MGET", *KEYS]], [[b"v"] * len(KEYS)]),
