@@ -11,7 +11,7 @@
 #include "tools/cli/shell_line.h"
 #include "tools/gateways/redis/connection.h"
 #include "tools/gateways/redis/intake.h"
-#include "tools/gateways/redis/rounds/rounds.h"
+#include "tools/gateways/redis/batches/batcher.h"
 
 #define LOOK_MS 500
 #define SURVEY_MS 10000u
@@ -206,7 +206,7 @@ static void s_serve (process_t *self, redis_connection_t *connection)
         job->began_us = clock_now_us ();
         job->arrived_ms = connection->arrived_ms;
         TAILQ_INSERT_TAIL (&caller->jobs, job, sibling);
-        rounds_start_job (job);
+        batcher_start_job (job);
     }
     if (job == NULL || !job->done)
         return;
@@ -248,12 +248,12 @@ static long s_pass (sim_gateway_t *gateway)
             STAILQ_REMOVE_HEAD (&service->woken, woken);
             caller->is_woken = false;
         }
-        rounds_send (service->rounds);
+        batcher_send (service->batcher);
     } while (!STAILQ_EMPTY (&service->woken));
     multiplexer_cork (service->multiplexer, false);
     s_tell_writes (self);
     long wait_ms =
-        multiplexer_wait_ms (service->multiplexer, rounds_wait_ms (service->rounds, LOOK_MS));
+        multiplexer_wait_ms (service->multiplexer, batcher_wait_ms (service->batcher, LOOK_MS));
     gateway_machine_enter (NULL);
     return wait_ms;
 }
@@ -299,7 +299,7 @@ static void s_start (sim_gateway_t *gateway, const char *endpoints)
     STAILQ_INIT (&service->woken);
     TAILQ_INIT (&service->pings);
     service->multiplexer = multiplexer_new (&self->options, false);
-    service->rounds = rounds_new (service, service->multiplexer);
+    service->batcher = batcher_new (service, service->multiplexer);
     gateway_machine_enter (NULL);
 }
 
@@ -317,10 +317,10 @@ static void s_stop (sim_gateway_t *gateway)
     gateway_machine_enter (gateway);
     for (size_t i = 0; i < self->clients_count; i++) {
         if (self->clients[i] != NULL)
-            rounds_forget (&self->clients[i]->caller);
+            batcher_forget (&self->clients[i]->caller);
         free (self->clients[i]);
     }
-    rounds_destroy (&service->rounds);
+    batcher_destroy (&service->batcher);
     multiplexer_destroy (&service->multiplexer);
     slow_log_clear (&service->slow_log);
     key_patterns_clear (&service->patterns);

@@ -1,6 +1,6 @@
 /*  gateway_process.h - the code of `cartwheel redis` as a process of the simulator.
  *
- *  The parser, the commands, the lanes, the rounds, the multiplexer and the C client's dispatcher
+ *  The parser, the commands, the lanes, the batches, the multiplexer and the C client's dispatcher
  *  are the product's, and run on gateway_machine.h. This module stands for the rest: the sockets of
  *  clients, the event loop, and the monitor's thread. A client sends one command at a time.
  *  The process also gives the multiplexer the calls of the HTTP gateway (simulator/gateways.h).

@@ -19,8 +19,8 @@ libtools_a_SOURCES += \
 tools_libraries += $(CJSON_LIBS) $(BITOP_LIBS) $(LUA_LIBS)
 EXTRA_DIST += %D%/README.md
 
+include %D%/batches/Makefile.inc
 include %D%/commands/Makefile.inc
 include %D%/jobs/Makefile.inc
 include %D%/lua/Makefile.inc
-include %D%/rounds/Makefile.inc
 include %D%/sentinel/Makefile.inc

@@ -14,7 +14,7 @@
 #include "intake.h"
 #include "messages/memory.h"
 #include "tools/cli/command.h"
-#include "tools/gateways/redis/rounds/rounds.h"
+#include "tools/gateways/redis/batches/batcher.h"
 #include "tools/gateways/redis/sentinel/subscriptions.h"
 #include "tools/gateways/shared/listener.h"
 
@@ -202,7 +202,7 @@ static bool s_step (connection_t *self)
     self->job_count++;
     caller->pipelines |= self->job_count >= JOB_PIPELINE_COUNT;
     uint64_t began_us = clock_now_us ();
-    rounds_start_job (self->next_job);
+    batcher_start_job (self->next_job);
     caller_spend (caller, began_us);
     self->next_job = NULL;
     return true;
@@ -300,7 +300,7 @@ static void s_destroy (connection_t *self)
 {
     s_close_socket (self);
     queue_entry_move (&self->queue_entry, NULL);
-    rounds_forget (&self->caller);
+    batcher_forget (&self->caller);
     login_hold (&self->caller.login, NULL);
     bytes_clear (&self->caller.name);
     watched_key_clear (&self->caller.watched);
@@ -366,7 +366,7 @@ static bool s_work (connection_t *self)
     }
     s_account (self);
     s_note_backlog (self);
-    rounds_resume (caller);
+    batcher_resume (caller);
     return !caller->close_after_reply || self->job_count > 0 || self->next_job ||
            caller->unsent_bytes > 0 || s_linger (self);
 }

@@ -3,7 +3,7 @@
 
 #include "messages/memory.h"
 #include "tools/gateways/redis/jobs/refusal.h"
-#include "tools/gateways/redis/rounds/rounds.h"
+#include "tools/gateways/redis/batches/batcher.h"
 #include "tools/gateways/redis/sentinel/sentinel.h"
 #include "tools/gateways/redis/sentinel/sentinel_group.h"
 
@@ -42,7 +42,7 @@ typedef struct {
     job_t *latest;       /* that has started */
 } multi_t;
 
-/*  Starts all commands together, so that each key has one round. A stepwise one runs alone. */
+/*  Starts all commands together, so that each key has one batch. A stepwise one runs alone. */
 static bool s_execute (job_t *self)
 {
     multi_t *multi = self->state;
@@ -50,7 +50,7 @@ static bool s_execute (job_t *self)
         multi->latest ? TAILQ_NEXT (multi->latest, sibling) : TAILQ_FIRST (&self->children);
     if (next && self->outcome == OUTCOME_GOOD) {
         do {
-            rounds_start_job (multi->latest = next);
+            batcher_start_job (multi->latest = next);
             next = TAILQ_NEXT (next, sibling);
         } while (next && self->outcome == OUTCOME_GOOD && !next->action.verb->stepwise &&
                  !multi->latest->action.verb->stepwise);

@@ -17,7 +17,7 @@
 #include "tools/cli/command.h"
 #include "tools/common/redis_layout.h"
 #include "messages/memory.h"
-#include "tools/gateways/redis/rounds/rounds.h"
+#include "tools/gateways/redis/batches/batcher.h"
 #include "scan_page.h"
 
 #define FINISH_MS 5000u     /* for a walk, once the gateway stops */
@@ -122,7 +122,7 @@ static int64_t s_written_ms (const job_t *job, const key_copy_t *key)
     uint8_t room[LIMIT_KEY_BYTES];
     context_t context = {0};
     seen_times_t seen;
-    if (key->changes > 0) /* An earlier command of this round has written. */
+    if (key->changes > 0) /* An earlier command of this batch has written. */
         return key->now_ms;
     bytes_t stored = redis_layout_key (room, job->database, job->action.words[1]);
     bool opened = context_open (key->read->context, hash_bytes (stored), &context, &seen) == 0;
@@ -167,8 +167,8 @@ static void s_visit (job_t *self, const walk_t *walk, bytes_t stored)
     bool flushes = self->action.verb->variant >= FLUSHDB;
     bytes_t arguments[2] = {[1] = walk->type ? *walk->type : (bytes_t){0}};
     redis_layout_read_key (stored, &self->caller->database, &arguments[0]);
-    if (flushes || walk->type || rounds_know (self, arguments[0]))
-        rounds_start_job (
+    if (flushes || walk->type || batcher_knows (self, arguments[0]))
+        batcher_start_job (
             job_new_child (self, flushes ? &deleting : &probing, arguments, walk->type ? 2 : 1));
     else
         s_show (self, arguments[0]);

@@ -3,7 +3,7 @@
 
 #include "client/clock.h"
 #include "messages/memory.h"
-#include "tools/gateways/redis/rounds/rounds.h"
+#include "tools/gateways/redis/batches/batcher.h"
 #include "shared_scripts.h"
 #include "tools/gateways/redis/lua/script.h"
 
@@ -36,7 +36,7 @@ static cached_script_t *s_load (job_t *self, bytes_t source, bool again)
     return script;
 }
 
-/*  A refusal stays in the job's state, so that a repeated round spends no time on that script. */
+/*  A refusal stays in the job's state, so that a repeated batch spends no time on that script. */
 static void s_run (action_t *action, key_copy_t *key)
 {
     job_t *self = (job_t *) action;
@@ -57,8 +57,8 @@ static bool s_check_key_count (action_t *action)
            resp_error (&action->reply, "ERR Number of keys can't be greater than number of args");
 }
 
-/*  Gives the job a reference to the source, because the cache may drop it before the round. A
- *  script without a key needs no round, and runs at once. */
+/*  Gives the job a reference to the source, because the cache may drop it before the batch. A
+ *  script without a key needs no batch, and runs at once. */
 static bool s_start (job_t *self)
 {
     action_t *action = &self->action;
@@ -93,12 +93,12 @@ static bool s_load_only (job_t *self)
     return true;
 }
 
-/*  Refuses the jobs below `parent` that wait for a round. An EXEC starts them in one pass, so none
+/*  Refuses the jobs below `parent` that wait for a batch. An EXEC starts them in one pass, so none
  *  of them has run. */
 static void s_withdraw (job_t *parent, const char *why)
 {
     for (job_t *job = TAILQ_FIRST (&parent->children); job; job = TAILQ_NEXT (job, sibling))
-        if (job->round)
+        if (job->queue)
             job_fail (job, OUTCOME_REFUSED, why);
         else
             s_withdraw (job, why);

@@ -4,7 +4,7 @@
 #include "core/bytes_map.h"
 #include "messages/memory.h"
 #include "renaming.h"
-#include "tools/gateways/redis/rounds/rounds.h"
+#include "tools/gateways/redis/batches/batcher.h"
 
 #define MEMBERS_COUNT 1000000u /* in all sets of one SUNION, SINTER or SDIFF */
 
@@ -57,7 +57,7 @@ static bool s_start_children (job_t *self, const verb_t *part, size_t arguments)
     size_t room = self->parent ? SIZE_MAX : self->caller->window;
     for (const bytes_t *key; room-- > 0 && (key = action_key (&self->action, self->step));
          self->step++)
-        rounds_start_job (job_new_child (self, part, key, arguments));
+        batcher_start_job (job_new_child (self, part, key, arguments));
     return !TAILQ_EMPTY (&self->children);
 }
 

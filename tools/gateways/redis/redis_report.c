@@ -53,7 +53,7 @@ static const figure_t s_figures[] = {
      "Writes that were not decided, and were sent again because a try got no answer."},
     {AT (spared), "stats", "spared_renewals", "spared_renewals_total",
      "Renewals that --lazy-renewal has answered from a read."},
-    {AT (rounds), "stats", "rounds", "rounds_total", "Reads of a key for its waiting commands."},
+    {AT (batches), "stats", "rounds", "rounds_total", "Reads of a key for its waiting commands."},
     {AT (writes), "stats", "round_writes", "writes_total", "Writes that those rounds sent."},
     {AT (conflicts), "stats", "round_conflicts", "conflicts_total",
      "Decided writes that another writer has defeated."},

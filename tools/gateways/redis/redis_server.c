@@ -12,7 +12,7 @@
 #include "messages/memory.h"
 #include "redis_report.h"
 #include "store_error.h"
-#include "tools/gateways/redis/rounds/rounds.h"
+#include "tools/gateways/redis/batches/batcher.h"
 #include "tools/gateways/redis/sentinel/sentinel.h"
 #include "tools/gateways/redis/sentinel/sentinel_group.h"
 #include "tools/cli/interrupt.h"
@@ -21,7 +21,7 @@
 #include "tools/gateways/shared/gateway_monitor.h"
 
 #define END_LOOK_MS 50   /* between two ticks while the gateway stops */
-#define FACTS_MS 500     /* the wait for the monitor's first round */
+#define FACTS_MS 500     /* the wait for the monitor's first batch */
 #define FINISH_MS 10000u /* for slow clients at shutdown */
 
 /*  An item of the multiplexer's poll, as libevent knows it. */
@@ -293,7 +293,7 @@ static void s_serve (redis_server_t *self, int signals)
            service->turn_steps > 0 || service->renewals > 0) {
         s_watch_nodes (self);
         long wait_ms = service->sentinel ? JOB_FAILOVER_MS / 2 : CONNECTION_TICK_MS;
-        wait_ms = rounds_wait_ms (service->rounds, service->slice_exhausted ? 0 : wait_ms);
+        wait_ms = batcher_wait_ms (service->batcher, service->slice_exhausted ? 0 : wait_ms);
         wait_ms = multiplexer_wait_ms (self->multiplexer, wait_ms);
         if (wait_ms < CONNECTION_TICK_MS)
             event_add (events[ON_DUE], &(struct timeval){.tv_usec = wait_ms * 1000});
@@ -301,9 +301,9 @@ static void s_serve (redis_server_t *self, int signals)
         connections_begin_pass (&self->connections);
         multiplexer_cork (self->multiplexer, true);
         multiplexer_work (self->multiplexer, self->items);
-        do { /* A round without a read may end at once. */
+        do { /* A batch without a read may end at once. */
             connections_work (&self->connections);
-            rounds_send (service->rounds);
+            batcher_send (service->batcher);
         } while (!STAILQ_EMPTY (&service->woken));
         multiplexer_cork (self->multiplexer, false);
         if (service->figures.merged > service->merges.logged)
@@ -434,7 +434,7 @@ static command_exit_t s_begin (redis_server_t *self, const options_t *options)
     self->multiplexer = multiplexer_new (options, s_only_users (service));
     multiplexer_set_wording (self->multiplexer, store_error_reword);
     service->multiplexer = self->multiplexer;
-    service->rounds = rounds_new (service, self->multiplexer);
+    service->batcher = batcher_new (service, self->multiplexer);
     service->max_wait_ms = options_number (options, "--max-wait");
     service->slow_log.min_us = 1000 * (uint64_t) options_number (options, "--slowlog");
     /* Commands may have waited in an inherited socket, as they do while a gateway stands still. */
@@ -464,7 +464,7 @@ static void s_end (redis_server_t *self)
     SSL_CTX_free (self->connections.tls);
     http_server_end (&self->metrics);
     cluster_monitor_destroy (&self->monitor.cluster);
-    rounds_destroy (&self->service.rounds);
+    batcher_destroy (&self->service.batcher);
     multiplexer_destroy (&self->multiplexer);
     workers_destroy (&self->service.workers);
     sentinel_group_destroy (&self->service.group);

@@ -6,8 +6,8 @@
 #include "messages/memory.h"
 #include "tools/gateways/redis/jobs/refusal.h"
 #include "rename_plan.h"
-#include "tools/gateways/redis/rounds/round_table.h"
-#include "tools/gateways/redis/rounds/rounds.h"
+#include "tools/gateways/redis/batches/job_queue.h"
+#include "tools/gateways/redis/batches/batcher.h"
 
 #define KEYS_COUNT 2u
 
@@ -143,7 +143,7 @@ static bool s_decides_removals (const action_t *child, const key_copy_t *key)
 {
     const job_t *job = (const job_t *) child;
     bool regions = job->caller->service->cluster.multi_region || key->read->region.size > 0;
-    return !job->round->relaxed && (!regions || key->read->revision > 0);
+    return !job->queue->relaxed && (!regions || key->read->revision > 0);
 }
 
 static void s_reserve (action_t *self, key_copy_t *key)
@@ -248,9 +248,9 @@ static void s_start_turn (job_t *job, renaming_t *self)
 {
     const side_t *side = s_ordered (self, self->turns == KEYS_COUNT);
     bool touches = self->changes > 1 && side == s_side (self);
-    rounds_keep_turn (job, side->name);
+    batcher_keep_turn (job, side->name);
     self->child = s_new_child (job, touches ? &s_touching : &s_reserving, side, NULL);
-    rounds_start_job (self->child);
+    batcher_start_job (self->child);
 }
 
 static void s_end_turn (job_t *job, renaming_t *self)
@@ -275,7 +275,7 @@ static void s_start_step (job_t *job, renaming_t *self)
                           : step == RENAME_UNDO      ? self->target.reader
                                                      : self->source.reader;
     self->child = s_new_child (job, verb, s_side (self), reader);
-    rounds_start_job (self->child);
+    batcher_start_job (self->child);
 }
 
 static rename_outcome_t s_judge_step (const renaming_t *self)
@@ -330,7 +330,7 @@ static void s_begin (job_t *job)
         job->conditional = job->watches = true;
     const side_t *lower = s_ordered (self, true);
     if (lower != s_side (self))
-        rounds_start_job (s_new_child (job, &s_reserving, lower, NULL));
+        batcher_start_job (s_new_child (job, &s_reserving, lower, NULL));
 }
 
 static void s_reply (action_t *action, bool found)
@@ -355,8 +355,8 @@ static void s_conclude (job_t *job, const renaming_t *self)
         job_fail (job, OUTCOME_UNKNOWN,
                   "the key was not renamed, but the new name may have a copy");
     s_reply (&job->action, outcome == RENAME_DONE);
-    rounds_release (job, self->source.name);
-    rounds_release (job, self->target.name);
+    batcher_release (job, self->source.name);
+    batcher_release (job, self->target.name);
 }
 
 bool renaming_advance (job_t *job)

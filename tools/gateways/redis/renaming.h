@@ -1,4 +1,4 @@
-/*  renaming.h - RENAME. Each step of rename_plan.h is a child job in a round of its own.
+/*  renaming.h - RENAME. Each step of rename_plan.h is a child job in a batch of its own.
  *
  *  The steps are decided, and compare tags as an EXEC does after WATCH. If both keys are relaxed,
  *  they compare nothing, and a failure is not undone.

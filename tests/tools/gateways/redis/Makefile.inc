@@ -2,8 +2,9 @@
 
 unit_tests += %D%/unit
 %C%_unit_SOURCES = \
+	%D%/batcher_rig.c %D%/batcher_rig.h \
 	%D%/redis_rig.c %D%/redis_rig.h \
-	%D%/rounds_rig.c %D%/rounds_rig.h \
+	%D%/test_batcher.c \
 	%D%/test_concurrency_limit.c \
 	%D%/test_connection.c \
 	%D%/test_doubtful_read.c \
@@ -11,6 +12,7 @@ unit_tests += %D%/unit
 	%D%/test_group_choice.c \
 	%D%/test_group_list.c \
 	%D%/test_key_copy.c \
+	%D%/test_key_turn.c \
 	%D%/test_lanes.c \
 	%D%/test_lazy_renewal.c \
 	%D%/test_on_expiry.c \
@@ -25,8 +27,6 @@ unit_tests += %D%/unit
 	%D%/test_rename_plan.c \
 	%D%/test_renaming.c \
 	%D%/test_resp_parser.c \
-	%D%/test_round_turn.c \
-	%D%/test_rounds.c \
 	%D%/test_sandbox.c \
 	%D%/test_script.c \
 	%D%/test_script_cache.c \

@@ -29,7 +29,7 @@
 
 typedef struct {
     const char *key;
-    const char *commands; /* inline commands of one round, with a LF between them */
+    const char *commands; /* inline commands of one batch, with a LF between them */
     const char *replies;
     const char *write;
 } redis_case_t;

@@ -1,6 +1,6 @@
 /*  test_concurrency_limit.c - a gateway with an endless backlog before one queue, in virtual time. */
 #include "tests/tools/cases.h"
-#include "tools/gateways/redis/rounds/concurrency_limit.h"
+#include "tools/gateways/redis/batches/concurrency_limit.h"
 
 #define RUN_MS 20000u
 #define OPEN_COUNT 4096u

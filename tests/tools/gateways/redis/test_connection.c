@@ -1,11 +1,11 @@
 /*  test_connection.c - for how long a gateway that stops serves a connection. */
-#include "rounds_rig.h"
+#include "batcher_rig.h"
 
 #define ECHO "a> ECHO 1 | a< $1 1 | "
 
 Test (connection, a_stop_lets_a_client_finish)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"the next command", ECHO "stops | +400 | a> ECHO 2 | a< $1 2"},
         {"but no later one", ECHO "stops | +400 | " ECHO "+200 | a> ECHO 3"},
         {"nor one after a long silence", ECHO "+600 | stops | a> ECHO 2"},
@@ -15,5 +15,5 @@ Test (connection, a_stop_lets_a_client_finish)
         {"but not a forgotten one", "a> MULTI | a< +OK | stops | +2100 | a> EXEC"},
         {"half a command", ECHO "a> *2\r\n$4\r\nECHO\r | stops | +1500 | a> $1\r\n2\r | a< $1 2"},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }

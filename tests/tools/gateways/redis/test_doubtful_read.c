@@ -1,5 +1,5 @@
 /*  test_doubtful_read.c - the commands on a key for which too few owners answer. */
-#include "rounds_rig.h"
+#include "batcher_rig.h"
 
 /*  The first try fails, and the second one has this outcome. */
 #define READ(outcome) " | -> get k... | <- unavailable | -> get k sloppy | <- " outcome " | "
@@ -11,7 +11,7 @@
 
 Test (doubtful_read, an_owner_suffices_for_a_write_that_creates)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"HSET",
          "a> HSET k f v" READ ("doubtful") "-> write k put ... sloppy | <- ok | a< :1 | merged 1"},
         {"INCR", "a> INCR k" READ ("doubtful") "-> write k add 1 sloppy | <- ok | a< :1"},
@@ -25,12 +25,12 @@ Test (doubtful_read, an_owner_suffices_for_a_write_that_creates)
              "doubtful") "-> write k add 1 sloppy | <- ok | -> get k sloppy | a< :1 | <- =1 | -> "
                          "write k delete sloppy | <- ok | a< :1"},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
 Test (doubtful_read, a_plain_set_needs_no_owner)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"SET",
          "a> SET k v" READ ("no_owner") "-> write k delete, put v persist sloppy | <- ok | a< +OK"},
         {"over a hash in hints",
@@ -41,23 +41,23 @@ Test (doubtful_read, a_plain_set_needs_no_owner)
         {"INCR", "a> INCR k" READ ("no_owner") AGAIN},
         {"GET", "a> GET k" READ ("no_owner") AGAIN},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
 Test (doubtful_read, a_read_needs_a_likely_absence)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"likely", "a> GET k" READ ("likely") "a< $-1 | merged 1"},
         {"doubtful", "a> GET k" READ ("doubtful") AGAIN " | merged 0"},
         {"before a write in a MULTI", MULTI ("GET k\nSET k v") "<- doubtful | " AGAIN},
         {"after a write that fails", MULTI ("INCRBY k x\nGET k") "<- doubtful | " AGAIN},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
 Test (doubtful_read, deletes_and_renewals_need_r_owners)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"DEL", "a> DEL k" READ ("likely") AGAIN},
         {"HDEL", "a> HDEL k f" READ ("likely") AGAIN},
         {"EXPIREAT", "a> EXPIREAT k 99999999999" READ ("likely") AGAIN},
@@ -65,19 +65,19 @@ Test (doubtful_read, deletes_and_renewals_need_r_owners)
         {"PERSIST", "a> PERSIST k" READ ("likely") AGAIN},
         {"KEEPTTL", "a> SET k v KEEPTTL" READ ("likely") AGAIN},
         {"a time in the past", "a> SET k v PXAT 1" READ ("likely") AGAIN},
-        {"in a round with reads",
+        {"in a batch with reads",
          "a> GET k\nDEL k\nEXISTS k" READ ("likely") "a< $-1 -TRYAGAIN ... :0 | merged 2"},
         {"a MULTI that deletes first", MULTI ("DEL k\nHSET k f v") "<- likely | " AGAIN},
         {"or last", MULTI ("HSET k f v\nHDEL k g") "<- likely | " AGAIN},
         {"or by an expiry time", MULTI ("HSET k f v\nEXPIRE k 0") "<- likely | " AGAIN},
         {"a MULTI that renews first", MULTI ("EXPIRE k 9\nHSET k f v") "<- likely | " AGAIN},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
 Test (doubtful_read, a_likely_absence_serves_each_command_on_a_relaxed_key)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"SET NX",
          RELAXED ("SET k v NX",
                   "likely") "-> write k delete, put v persist sloppy | <- ok | a< +OK | merged 0"},
@@ -92,12 +92,12 @@ Test (doubtful_read, a_likely_absence_serves_each_command_on_a_relaxed_key)
         {"a doubtful RENAME", RELAXED ("RENAME k s", "doubtful") AGAIN},
         {"no owner", RELAXED ("SETNX k v", "no_owner") AGAIN},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
 Test (doubtful_read, options_and_conditions_keep_their_rules)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"--strict",
          "--strict | a> SET k v | -> get k | <- unavailable | -> get k | <- likely | " AGAIN},
         {"--r", "--r 2 | a> SET k v" READ ("likely") AGAIN},
@@ -106,12 +106,12 @@ Test (doubtful_read, options_and_conditions_keep_their_rules)
         {"--exact", "--relaxed k --exact k | a> DEL k | -> get k decided | <- likely | " AGAIN},
         {"a node of 0.8.0", "a> SET k v" READ ("unavailable") AGAIN},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
 Test (doubtful_read, a_write_that_needs_fewer_nodes_than_a_read_asks_one)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"a write",
          "--w 1 | a> INCR k" READ (
              "unavailable") "-> get k sloppy | <- =5 | -> write k add 1 sloppy | <- ok | a< :6"},
@@ -121,5 +121,5 @@ Test (doubtful_read, a_write_that_needs_fewer_nodes_than_a_read_asks_one)
                             " | <- ok | a< :1"},
         {"a read alone", "--w 1 | a> GET k" READ ("unavailable") AGAIN},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }

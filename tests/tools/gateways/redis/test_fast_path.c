@@ -1,15 +1,15 @@
-/*  test_fast_path.c - how much of its key a round reads. */
+/*  test_fast_path.c - how much of its key a batch reads. */
 #include "tests/tools/cases.h"
-#include "tools/gateways/redis/rounds/fast_path.h"
+#include "tools/gateways/redis/batches/fast_path.h"
 
 /*  The commands have a semicolon between them. The key is relaxed, n is 3, and r and w are 2. */
 static void s_choose_with (const char *text, const options_t *options)
 {
     static service_t service = {.cluster = {.n = 3, .r = 2, .w = 2}};
-    static rounds_t rounds = {.service = &service};
+    static batcher_t batcher = {.service = &service};
     service.options = options;
-    round_t round = {.rounds = &rounds, .key = bytes_text ("k"), .relaxed = true};
-    TAILQ_INIT (&round.waiting);
+    job_queue_t queue = {.batcher = &batcher, .key = bytes_text ("k"), .relaxed = true};
+    TAILQ_INIT (&queue.waiting);
     job_t jobs[4];
     bytes_t words[16], *word = words;
     size_t count = 0;
@@ -20,16 +20,16 @@ static void s_choose_with (const char *text, const options_t *options)
              text += word++->size, text += *text == ' ', job->action.count++)
             *word = bytes_view (text, strcspn (text, " ;"));
         job->action.verb = verb_find_for_data (job->action.words[0]);
-        TAILQ_INSERT_TAIL (&round.waiting, job, waiting);
+        TAILQ_INSERT_TAIL (&queue.waiting, job, waiting);
     }
     request_t get = {0};
-    fast_path_t fast_path = fast_path_choose (&round, count, METHOD_MERGING);
+    fast_path_t fast_path = fast_path_choose (&queue, count, METHOD_MERGING);
     if (fast_path != FAST_PATH_NONE)
         cases_note ("%s", fast_path == FAST_PATH_REPLACE ? "replace" : "expire");
-    else if (fast_path_narrow (&round, count, &get))
+    else if (fast_path_narrow (&queue, count, &get))
         cases_note ("head");
     else
-        cases_note ("%s", fast_path_needs_times (&round, count) ? "all" : "all but times");
+        cases_note ("%s", fast_path_needs_times (&queue, count) ? "all" : "all but times");
     for (size_t i = 0; i < get.only.count; i++)
         cases_note (" %.*s", SHOWN (get.only.items[i].bytes));
     for (size_t i = 0; i < get.ranks.count; i++)

@@ -408,7 +408,7 @@ class Connections(Base):
         self.node.pause()
         try:
             wire.socket.sendall(b"SET last 1\n")
-            wait_for(lambda: self.gateway.figure("rounds"), "the round", SECONDS)
+            wait_for(lambda: self.gateway.figure("rounds"), "the batch", SECONDS)
             self.gateway.process.terminate()
         finally:
             self.node.resume()

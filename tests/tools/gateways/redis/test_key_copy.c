@@ -1,7 +1,7 @@
 /*  test_key_copy.c - the one write that stores what several commands have done to a key. */
 #include "redis_rig.h"
 
-Test (key_copy, a_round_is_one_write)
+Test (key_copy, a_batch_is_one_write)
 {
     static const redis_case_t cases[] = {
         {"", "SET k 10\nINCR k", "+OK :11", "delete, put 10, add 1 persist"},

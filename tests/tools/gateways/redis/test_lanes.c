@@ -1,5 +1,5 @@
-/*  test_lanes.c - which commands wait, and which are refused or dropped (rounds_rig.h). */
-#include "rounds_rig.h"
+/*  test_lanes.c - which commands wait, and which are refused or dropped (batcher_rig.h). */
+#include "batcher_rig.h"
 
 #define FOUR(command) command "\n" command "\n" command "\n" command
 #define PIPELINE(command) "a> " FOUR (FOUR (command)) " | "
@@ -7,7 +7,7 @@
 
 Test (lanes, excess_is_refused_after_a_second)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"another node is tried first",
          "busy | a> INCR k | +290 | moved 0 | +30 | moved 1 | +670 | +30 | a" OVERLOADED},
         {"further commands wait briefly, for a second",
@@ -24,13 +24,13 @@ Test (lanes, excess_is_refused_after_a_second)
         {"a silence behind large values is no pause",
          "stuck | loaded | a> GET k | +990 | +30 | a" OVERLOADED},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
 Test (lanes, what_has_begun_and_pipelines_only_wait)
 {
-    static const rounds_case_t cases[] = {
-        {"a defeated round",
+    static const batcher_case_t cases[] = {
+        {"a defeated batch",
          "a> DEL k | -> get k decided | <- tag 7 =5 | -> write k delete if 7 merge | busy | "
          "<- changed | +2000 | -> turn k ask | <- ok | -> get k decided | <- tag 8 none | "
          "a< :0"},
@@ -44,7 +44,7 @@ Test (lanes, what_has_begun_and_pipelines_only_wait)
          "--max-wait 200 | a> GET k\nPING\nGET j | -> get k | +300 | <- none | a< $-1 +PONG "
          "-TRYAGAIN the cluster is overloaded... | a> GET j | -> get j | <- none | a< $-1"},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
 #define KEYS_64 FOUR_KEYS (FOUR_KEYS (FOUR_KEYS (" k")))
@@ -53,7 +53,7 @@ Test (lanes, what_has_begun_and_pipelines_only_wait)
 
 Test (lanes, a_command_with_many_keys_waits_as_a_pipeline_does)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"in that lane, and beyond the patience for a single command",
          "busy | a> MULTI\nEXISTS" KEYS_64
          " j\nEXEC | -> get k | -> get j | a< +OK +QUEUED | <- none | <- overloaded | +2000 | -> "
@@ -65,7 +65,7 @@ Test (lanes, a_command_with_many_keys_waits_as_a_pipeline_does)
         {"--max-wait refuses it with the first ones",
          "--max-wait 200 | " BEYOND "+201 | <- overloaded | a" OVERLOADED},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
 #define GETS "> " FOUR (FOUR ("GET k")) " | "
@@ -78,17 +78,17 @@ Test (lanes, a_command_with_many_keys_waits_as_a_pipeline_does)
 
 Test (lanes, a_long_multi_on_one_key_is_refused_between_two_pipelines)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"with its deferred jobs",
          "--max-wait 200 | b" GETS "-> get k | " ON_ONE_KEY "c" GETS "stuck | " FULL_LANE
          "<- overloaded | +600 | a" OVERLOADED " | b< -TRYAGAIN ... | c< -TRYAGAIN ..."},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
-Test (lanes, a_round_that_the_nodes_shed_rests_and_does_not_merge)
+Test (lanes, a_batch_that_the_nodes_shed_rests_and_does_not_merge)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"a write", "a> DEL k | -> get k decided | <- tag 7 =5 | -> write k delete if 7 merge | "
                     "<- overloaded | +19 | +1 | -> get k decided | <- tag 7 =5 | "
                     "-> write k delete if 7 merge | <- ok | a< :1 | merged 0"},
@@ -99,17 +99,17 @@ Test (lanes, a_round_that_the_nodes_shed_rests_and_does_not_merge)
          PIPELINE ("GET k") "-> get k | <- overloaded | +9000 | -> get k | <- overloaded | "
                             "+22000 | -> get k | <- overloaded | a" OVERLOADED},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
 Test (lanes, an_abandoned_write_is_not_begun)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"after a late read", "a> SET k v | -> get k | a leaves | +3001 | <- none"},
         {"as a second try", "a> SET k v | -> get k | a leaves | +3001 | <- timeout"},
         {"as a resend", "a> SET k v | -> get k | <- none | -> write k ... | a leaves | +3001 | "
                         "<- unknown"},
-        {"the rest of its round runs again",
+        {"the rest of its batch runs again",
          "a> INCR k | -> get k decided | b> INCR k | <- tag 7 | -> write k ... | <- changed | "
          "-> turn k ask | <- ok | -> get k decided | a leaves | +3001 | <- tag 8 | -> turn k ask | "
          "<- ok | -> get k decided | <- tag 8 | "
@@ -121,14 +121,14 @@ Test (lanes, an_abandoned_write_is_not_begun)
         {"but not after the gateway has stood still",
          PIPELINE ("SET k v") "-> get k | a leaves | sleeps 3001 | <- none"},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
 #define SENTINEL "--sentinel 127.0.0.1:1 | "
 
 Test (lanes, with_a_sentinel_a_short_wait_abandons_a_write)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"after a pause", SENTINEL "a> SET k v | -> get k | a leaves | sleeps 200 | <- none"},
         {"after a slow read", SENTINEL "a> SET k v | -> get k | a leaves | +200 | <- none"},
         {"in a pipeline", SENTINEL PIPELINE ("SET k v") "-> get k | a leaves | +200 | <- none"},
@@ -139,7 +139,7 @@ Test (lanes, with_a_sentinel_a_short_wait_abandons_a_write)
         {"unless the pause outlasts the time-out",
          SENTINEL "a> SET k v | -> get k | sleeps 3100 | <- none | a< -TRYAGAIN ..."},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
 #define SESSIONS "--sessions php=[jko]* | "
@@ -151,7 +151,7 @@ Test (lanes, with_a_sentinel_a_short_wait_abandons_a_write)
 
 Test (lanes, a_session_waits_for_slow_or_silent_nodes)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"a read", SESSIONS "a> GET k | -> get k sloppy | " THRICE (SILENT_READ) "<- =v | a< $1 v"},
         {"for 30 s", SESSIONS "a> GET k | -> get k sloppy | " THRICE (
                          THRICE (SILENT_READ)) "+2100 | "
@@ -183,12 +183,12 @@ Test (lanes, a_session_waits_for_slow_or_silent_nodes)
         {"other keys keep their time-out",
          SESSIONS "a> GET x | -> get x | +3000 | <- late silent timeout | a< -TRYAGAIN ..."},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
 Test (lanes, a_session_waits_in_an_overload)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"in the queue",
          SESSIONS "busy | a> GET k | +5000 | +1100 | -> get k sloppy | <- none | a< $-1"},
         {"after refusals of the nodes",
@@ -201,12 +201,12 @@ Test (lanes, a_session_waits_in_an_overload)
         {"other keys do not wait behind it",
          SESSIONS "busy | a> GET x | -> get x | <- none | a< $-1"},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
 Test (lanes, a_session_does_not_wait_without_its_client)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"a stalled read", SESSIONS "a> GET k | -> get k sloppy | a leaves | " SILENT_3_S "+9000"},
         {"a queued read", SESSIONS "busy | a> GET k | a leaves | +9000"},
         {"a dropped read guards no key against the writes behind it",
@@ -233,5 +233,5 @@ Test (lanes, a_session_does_not_wait_without_its_client)
          "c< $-1 | a leaves | +3000 | <- slow unknown | -> get k sloppy | <- none | "
          "-> write k ... | <- ok | b< +OK"},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }

@@ -43,7 +43,7 @@ Test (on_ranks, removals)
     REDIS_RIG_RUN (cases);
 }
 
-Test (on_ranks, the_order_follows_the_changes_of_a_round)
+Test (on_ranks, the_order_follows_the_changes_of_a_batch)
 {
     static const redis_case_t cases[] = {
         {"^a=1 ^b=2", "zrank k a\nzincrby k 5 a\nzadd k 3 c 0 d 4 e\nzrem k b\nzrange k 0 -1",

@@ -108,7 +108,7 @@ class Requests(ClusterCase):
         self.assertNotIn("-", [kind for kind, _ in tap.wire.receive()[1]], lines)
         return counts
 
-    def test_a_round_reads_about_as_many_members_as_it_shows(self):
+    def test_a_batch_reads_about_as_many_members_as_it_shows(self):
         RedisGateway(self, self.cluster.nodes).connect().pipeline(FILL)
         tap = TappedGateway(self, self.cluster[0], "--relaxed", "*")
         for lines, most in (("ZREVRANGE 0 9", 10), ("ZRANGE 0 9 REV", 10), ("ZRANGE -10 -1", 10), ("ZREVRANGE 150 159", 10),

@@ -1,5 +1,5 @@
 /*  test_readers_first.c - when the readers of a large key pass its writers. */
-#include "rounds_rig.h"
+#include "batcher_rig.h"
 
 #define WRITES(others) "-> get k decided | <- tag 7 f=1 *" #others " | -> write k ... | "
 /*  The write takes 40 ms. A writer comes meanwhile, and then a reader. */
@@ -10,7 +10,7 @@
 
 Test (readers_first, pass_for_as_long_as_the_write_took)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"the key rests once", PASSES "<- f=2 | c< $1 2 | +2 | +1 | " WRITES (999) "<- ok | b< :0"},
         {"no writer starves", PASSES
          "+39 | d> HGET k f | <- f=2 | -> get k | c< $1 2 | +1 | c> HGET k f | <- f=2 | "
@@ -22,7 +22,7 @@ Test (readers_first, pass_for_as_long_as_the_write_took)
         {"--max-wait", "--max-wait 80 | " BUSY (999) SHARES},
         {"--timeout", "--timeout 160 | " BUSY (999) SHARES},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
 #define HOLDS                                                                                    \
@@ -32,12 +32,12 @@ Test (readers_first, pass_for_as_long_as_the_write_took)
 
 Test (readers_first, keep_the_turn)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"for their time", LINGERS "+29 | +1 | -> turn k end | <- ok"},
         {"until only writers wait",
          LINGERS "b> HSET k f 3 | +2 | -> turn k end | -> turn k ask | <- ok | <- ok | " WRITES (
              999) "<- ok | b< :0"},
         {"no readers", HOLDS "<- ok | -> turn k end | a< :0 | <- ok"},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }

@@ -1,5 +1,5 @@
-/*  test_renaming.c - the requests of a RENAME, and its replies (rounds_rig.h). */
-#include "rounds_rig.h"
+/*  test_renaming.c - the requests of a RENAME, and its replies (batcher_rig.h). */
+#include "batcher_rig.h"
 
 #define READ                                                                 \
     "a> RENAME s d | -> get d decided | <- tag 1 =old | -> get s decided | " \
@@ -20,7 +20,7 @@
 
 Test (renaming, removes_the_source_only_if_the_target_has_its_state)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"no rival", REMOVE "<- ok | a< +OK"},
         {"the lower key is held first",
          "a> RENAME d s | -> get d decided | <- tag 1 | -> get s decided | <- tag 2 | "
@@ -40,12 +40,12 @@ Test (renaming, removes_the_source_only_if_the_target_has_its_state)
          "-> write s delete, put 5 persist sloppy | <- ok | -> get d sloppy | <- =6 | "
          "-> write d delete sloppy | <- ok | a< +OK"},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
 Test (renaming, tryagain_means_that_nothing_has_changed)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"no majority", "a> RENAME d s | -> get d decided | <- unavailable | a< -TRYAGAIN ..."},
         {"none for the copy", COPY "<- unavailable | a< -TRYAGAIN ..."},
         {"none for the removal", REMOVE "<- unavailable | " UNDO "<- ok | a< -TRYAGAIN ..."},
@@ -57,12 +57,12 @@ Test (renaming, tryagain_means_that_nothing_has_changed)
         {"it was written since",
          REMOVE "<- unavailable | -> get d decided | <- tag 100 =7 | a< -UNKNOWN ..."},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
 Test (renaming, gets_a_busy_key_from_writers_without_turns)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"a plain write stays",
          BUSY "<- tag 3.1 =7 | -> write s delete if 3 merge | <- ok | " ENDS ("+OK")},
         {"a renewal is copied",
@@ -73,7 +73,7 @@ Test (renaming, gets_a_busy_key_from_writers_without_turns)
               "-> write s persist if 4 merge | <- ok | -> get s decided | <- tag 5 | " UNDO
               "<- ok | " ENDS ("-ERR no such key")},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
 /*  The source has changed once, and the job has copied `key` again. Its removal reads. */
@@ -89,7 +89,7 @@ Test (renaming, gets_a_busy_key_from_writers_without_turns)
 
 Test (renaming, yields_to_no_removal_and_no_renewal)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"a new member stays", SET_AGAIN "<- tag 3.1 #a #b #c | " YIELDS},
         {"so do a put and an increment", HASH_AGAIN "<- tag 3.1 a=7 b=2+1 | " YIELDS},
         {"and a string with an expiry time", BUSY "<- tag 3.1 =6 ~7 @9000 | " YIELDS},
@@ -107,7 +107,7 @@ Test (renaming, yields_to_no_removal_and_no_renewal)
          "regions | " COPIED_AGAIN ("0", "#a", "put #a") "<- tag 0.1 #a | " REPEATS},
         {"a revision rules that out", "regions | " SET_AGAIN "<- tag 3.1 #a #b #c | " YIELDS},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
 /*  The target is busy, and gets `c` between its read and the copy. */
@@ -124,7 +124,7 @@ Test (renaming, yields_to_no_removal_and_no_renewal)
 
 Test (renaming, a_failure_keeps_the_plain_writes_to_the_target_or_is_unknown)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"the source goes", OVER_PLAIN "<- ok | -> get s decided | <- tag 3 | " PUTS_BACK
                                        "<- ok | " ENDS ("-ERR no such key")},
         {"it has no majority", OVER_PLAIN "<- ok | -> get s decided | <- unavailable | " PUTS_BACK
@@ -138,5 +138,5 @@ Test (renaming, a_failure_keeps_the_plain_writes_to_the_target_or_is_unknown)
         {"it is not undone", MERGED "<- unavailable | " NO_UNDO},
         {"nor if the source goes", MERGED "<- tag 3 | " NO_UNDO},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }

@@ -1,5 +1,5 @@
 /*  test_session_guard.c - which writes a failed read of a session holds back, and how long. */
-#include "rounds_rig.h"
+#include "batcher_rig.h"
 #include "tools/gateways/redis/jobs/job.h"
 #include "tests/tools/command_line.h"
 
@@ -14,7 +14,7 @@
 
 Test (session_guard, any_failed_read_guards_its_keys)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"GET", GUARDED WRITE ("SET k v")},
         {"EXISTS", SESSIONS FAILS ("EXISTS k") WRITE ("SET k v")},
         {"GETEX", SESSIONS FAILS ("GETEX k EX 9") WRITE ("SET k v")},
@@ -49,12 +49,12 @@ Test (session_guard, any_failed_read_guards_its_keys)
          SESSIONS "a> SET k v | -> write k ... | <- no_node | a< -TRYAGAIN ... | a> SET k v | -> "
                   "get k... | <- none | -> write k ... | <- ok | a< +OK"},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
 Test (session_guard, is_only_for_opencart_and_patterns_without_a_name)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"opencart",
          "--sessions opencart | " FAILS ("GET k.session.1") WRITE ("SET k.session.1 v")},
         {"with another prefix", "--sessions opencart=k* | " FAILS ("GET k") WRITE ("SET k v")},
@@ -65,12 +65,12 @@ Test (session_guard, is_only_for_opencart_and_patterns_without_a_name)
         {"rails", "--sessions rails=k* | " FAILS ("GET k") STORES ("a")},
         {"php", "--sessions php=k* --sessions j* | " FAILS ("GET k") STORES ("a")},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
 Test (session_guard, holds_back_only_what_replaces_the_key)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"SETEX", GUARDED WRITE ("SETEX k 9 nx")},
         {"SET XX", GUARDED WRITE ("SET k nx XX")},
         {"GETSET", GUARDED WRITE ("GETSET k v")},
@@ -101,12 +101,12 @@ Test (session_guard, holds_back_only_what_replaces_the_key)
         {"another key", GUARDED "a> SET k2 v | -> write k2 ... | <- ok | a< +OK"},
         {"another connection", GUARDED STORES ("b")},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
 Test (session_guard, ends_with_a_read_or_after_a_minute)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"a read", GUARDED "a> GET k | -> get k... | <- none | a< $-1 | " STORES ("a")},
         {"one in a script",
          GUARDED "a> " READER " | -> get k... | <- none | a< $-1 | " STORES ("a")},
@@ -121,7 +121,7 @@ Test (session_guard, ends_with_a_read_or_after_a_minute)
          GUARDED "+59999 | a> MULTI\nGET k\nSET k v\nEXEC | a< +OK +QUEUED +QUEUED " HELD
                  " | +1 | " STORES ("a")},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
 Test (session_guard, keeps_only_the_latest_keys)

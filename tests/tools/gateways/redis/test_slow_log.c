@@ -1,11 +1,11 @@
-/*  test_slow_log.c - what SLOWLOG tells of a command (rounds_rig.h). */
-#include "rounds_rig.h"
+/*  test_slow_log.c - what SLOWLOG tells of a command (batcher_rig.h). */
+#include "batcher_rig.h"
 
 #define SLOW_GET "a> GET k | -> get k | +100 | <- none | a< $-1 | "
 
 Test (slow_log, an_entry_has_the_keys_and_the_waits_but_no_value)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"a read, a defeat and a write",
          "a> HSET k f secret | -> get k decided | +30 | <- tag 7 | -> write ... | +40 | "
          "<- changed | -> turn k ask | <- ok | "
@@ -29,5 +29,5 @@ Test (slow_log, an_entry_has_the_keys_and_the_waits_but_no_value)
         {"a reset", SLOW_GET SLOW_GET "a> SLOWLOG LEN\nSLOWLOG GET 0\nSLOWLOG RESET\nSLOWLOG LEN | "
                                       "a< :2 *0 +OK :0"},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }

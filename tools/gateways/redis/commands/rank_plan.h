@@ -1,6 +1,6 @@
-/*  rank_plan.h - the spans of ranks that the commands of a round ask a node for; pure.
+/*  rank_plan.h - the spans of ranks that the commands of a batch ask a node for; pure.
  *
- *  The node picks from the stored members, but a command runs after the earlier ones of its round.
+ *  The node picks from the stored members, but a command runs after the earlier ones of its batch.
  *  Each member that those move or remove shifts a range by one rank at most. So a span gets a
  *  margin of their number. The plan is only a forecast: ranking.h notices a member that is missing.
  */

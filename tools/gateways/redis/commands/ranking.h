@@ -1,12 +1,12 @@
 /*  ranking.h - the members of a sorted set in the order of their scores; pure.
  *
- *  The gateway sorts its copy once for all commands of a round: the copy keeps the ranking, and the
+ *  The gateway sorts its copy once for all commands of a batch: the copy keeps the ranking, and the
  *  changes below keep it in order. Any other change of the copy drops it.
  *
  *  The read may have left members out, and given the ranks of the others. Those *landmarks* tell
  *  how many omitted members lie between each two of them. No command changes an omitted member, so
- *  that holds for the whole round. If a function needs to look into such a gap, it sets the copy's
- *  `lacking`, and the round reads the whole key.
+ *  that holds for the whole batch. If a function needs to look into such a gap, it sets the copy's
+ *  `lacking`, and the batch reads the whole key.
  */
 #ifndef CARTWHEEL_RANKING_H
 #define CARTWHEEL_RANKING_H

@@ -68,7 +68,7 @@ typedef enum {
     VERB_CONDITIONAL, /* It fails, unless its key matches a --relaxed. */
 } verb_class_t;
 
-/*  This decides how a command's round writes. A renewal only sets the expiry time. A plain SET
+/*  This decides how a command's batch writes. A renewal only sets the expiry time. A plain SET
  *  replaces the whole key, whatever the key has. Every other write is a change. */
 typedef enum { ACTION_READ, ACTION_RENEWAL, ACTION_SET, ACTION_CHANGE } action_class_t;
 
@@ -93,7 +93,7 @@ typedef struct verb {
     void (*plan) (action_t *self, rank_plan_t *plan); /* if it uses or changes a set's order */
     fast_path_t fast_path;
     void (*arrive) (struct job *job);  /* runs when the command is read, also in a MULTI */
-    bool (*prepare) (struct job *job); /* runs before the round; false: the reply is complete */
+    bool (*prepare) (struct job *job); /* runs before the batch; false: the reply is complete */
     bool (*advance) (struct job *job); /* in place of `run`: see job.h */
     bool stepwise;                     /* In an EXEC it runs alone, after the earlier commands. */
     const struct verb *on_one_key;     /* This row takes its place if all its keys are equal. */

@@ -1,6 +1,6 @@
 /*  job.h - a command from its arrival to its reply, and the state that commands see.
  *
- *  A job with verb.run waits for a round of its key. Any other has verb.advance, which may start
+ *  A job with verb.run waits for a batch of its key. Any other has verb.advance, which may start
  *  child jobs: MGET starts one for each key, EXEC one for each command. `advance` is called at the
  *  start, and again whenever no child runs. It returns whether the reply is complete.
  */
@@ -56,8 +56,8 @@ typedef struct {
     size_t listings;     /* walks over all keys that are under way */
     size_t renewals;     /* renewals of scripts under way (shared_scripts.h) */
     uint64_t renewal_ms; /* The next renewal of a script begins no earlier. */
-    size_t turn_steps;   /* requests of round_turn.h that are under way */
-    struct rounds *rounds;
+    size_t turn_steps;   /* requests of key_turn.h that are under way */
+    struct batcher *batcher;
     struct multiplexer *multiplexer;             /* NULL: scripts are not shared */
     struct key_count *key_count;                 /* owned; NULL until INFO needs it */
     uint64_t keys[REDIS_LAYOUT_DATABASES_COUNT]; /* keys in each database, as last counted */
@@ -70,7 +70,7 @@ typedef struct {
     bool slice_exhausted;         /* A connection has used up its slice in this pass. */
     struct redis_figures {
         uint64_t connections, accepted, rejected, evicted, malformed, wrong_passwords;
-        uint64_t commands, command_us, refused, rounds, writes, conflicts, unavailable, unknown;
+        uint64_t commands, command_us, refused, batches, writes, conflicts, unavailable, unknown;
         uint64_t merged, resent, overloaded, abandoned, turns, spared, held_bytes;
         uint64_t guesses; /* always 0; INFO and the metrics keep its names */
     } figures;
@@ -102,11 +102,11 @@ typedef struct caller {
     size_t request_bytes, reply_bytes;  /* that its jobs hold */
     size_t unsent_bytes;
     size_t window;        /* how many jobs, or children of one, should run at once */
-    bool has_skipped_job; /* a round has left one of its jobs waiting */
-    bool begun;           /* Since it was last idle, a round has begun for it. */
+    bool has_skipped_job; /* a batch has left one of its jobs waiting */
+    bool begun;           /* Since it was last idle, a batch has begun for it. */
     bool pipelines;       /* Since it was last idle, it has sent many commands at once. */
-    struct round *floors[LIMIT_REDIS_FLOORS_COUNT]; /* the keys of its last writes */
-    size_t floors_count;                            /* counts all its writes */
+    struct job_queue *floors[LIMIT_REDIS_FLOORS_COUNT]; /* the keys of its last writes */
+    size_t floors_count;                                /* counts all its writes */
     uint64_t pass, spent_us; /* Its commands have taken `spent_us` in the pass `pass`. */
     uint64_t held_back; /* the last search for readers that has met a write of it (ordering.h) */
     bool is_woken;
@@ -130,7 +130,7 @@ struct job {
     bool stalled;         /* This root job has outlasted the time-out of a request (lanes.h). */
     waits_t waits;        /* of a root job */
     dropped_t dropped;    /* of a root job */
-    bool begun;           /* A round has begun for this root job. */
+    bool begun;           /* A batch has begun for this root job. */
     bool many_keys;       /* This root job yields as a pipeline does. */
     uint64_t judged_pass; /* the last pass in which lanes.h has looked for this root's client */
     bool exclusive;       /* no other job of its connection runs beside it */
@@ -155,11 +155,11 @@ struct job {
     int64_t sum;
     void *state;         /* freed with the job */
     bytes_t script;      /* the Lua source of an EVAL; owned */
-    cpu_meter_t scripts; /* of a root: the CPU time of its scripts outside of rounds */
+    cpu_meter_t scripts; /* of a root: the CPU time of its scripts outside of batches */
 
-    struct round *round; /* for which it waits */
+    struct job_queue *queue; /* for which it waits */
     TAILQ_ENTRY (job) waiting;
-    size_t admitted;    /* of a root: its jobs that wait for a round, and are not deferred */
+    size_t admitted;    /* of a root: its jobs that wait for a batch, and are not deferred */
     job_list_t backlog; /* of a root: its deferred jobs */
     bool deferred;      /* It does not make its key due yet (lanes.h). */
     TAILQ_ENTRY (job) behind;
@@ -169,7 +169,7 @@ struct job {
     bool missed;                  /* A write without a read (fast_path.h) was not enough for it. */
     bool stored;                  /* An earlier write for this job may have been stored. */
     bool spared;                  /* It is a renewal that stores nothing (lazy_renewal.h). */
-    bool holds;                   /* it reserves its key for its parent, until rounds_release */
+    bool holds;                   /* it reserves its key for its parent, until batcher_release */
     uint8_t tag[LIMIT_TAG_BYTES]; /* If it holds its key, this is the tag of its decided write. */
 
     /* Internal: */
@@ -187,9 +187,9 @@ void job_adopt (job_t *parent, job_t *child);
 void job_drop_children (job_t *self);
 void job_destroy (job_t **self_p);
 
-/*  For rounds_start_job: the job takes its connection's present database and protocol. */
+/*  For batcher_start_job: the job takes its connection's present database and protocol. */
 void job_begin (job_t *self);
-/*  Notes what a job with verb.run needs of its round. `before` waits just before it, or is NULL. */
+/*  Notes what a job with verb.run needs of its batch. `before` waits just before it, or is NULL. */
 void job_classify (job_t *self, const job_t *before);
 void job_advance (job_t *self);
 /*  Makes the job wait in the list until job_resume_all advances it. Call it inside `advance`. */

@@ -1,5 +1,5 @@
 /*  watched_key.h - WATCH and UNWATCH. A connection keeps the tag of one key, and a child
- *  of its EXEC compares that. The round's conditional write then keeps other gateways out.
+ *  of its EXEC compares that. The batch's conditional write then keeps other gateways out.
  */
 #ifndef CARTWHEEL_WATCHED_KEY_H
 #define CARTWHEEL_WATCHED_KEY_H

@@ -8,7 +8,7 @@
 #include "script_cache.h"
 
 #define DEPTH_MAX 100u         /* A reply has at most so many levels. */
-#define KEPT_BYTES (64u << 20) /* The scripts of one round write at most so much. */
+#define KEPT_BYTES (64u << 20) /* The scripts of one batch write at most so much. */
 
 typedef struct {
     action_t *action;

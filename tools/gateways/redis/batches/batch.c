@@ -1,31 +1,31 @@
-/*  flight.c - see flight.h. */
-#include "flight.h"
+/*  batch.c - see batch.h. */
+#include "batch.h"
 
 #include <stdlib.h>
 #include <sys/param.h>
 
 #include "lanes.h"
 #include "lazy_renewal.h"
-#include "round_turn.h"
+#include "key_turn.h"
 
-#define RUN_MS 10u       /* After this time, a round takes no further command or EXEC. */
-#define UNIT_CPU_MS 250u /* a round that computes longer is refused, as it holds up all clients */
-#define SHORT_COUNT 16u  /* A round with fewer jobs and no script is not timed. */
+#define RUN_MS 10u       /* After this time, a batch takes no further command or EXEC. */
+#define UNIT_CPU_MS 250u /* a batch that computes longer is refused, as it holds up all clients */
+#define SHORT_COUNT 16u  /* A batch with fewer jobs and no script is not timed. */
 
-bool flight_may_run (const job_t *job)
+bool batch_may_run (const job_t *job)
 {
     caller_t *caller = job->caller;
-    if (job->round->holder || job->holds)
-        return !job->round->holder || job->round->holder == job->parent;
+    if (job->queue->holder || job->holds)
+        return !job->queue->holder || job->queue->holder == job->parent;
     bool first = job->root == TAILQ_FIRST (&caller->jobs);
     bool over = caller_is_over (caller, caller->unsent_bytes + (first ? 0 : caller->reply_bytes));
-    /* The oldest command on one key always runs, so that its round can end. */
+    /* The oldest command on one key always runs, so that its batch can end. */
     over = over || (!caller_has_time (caller) && (!first || job->root->exclusive));
     caller->has_skipped_job |= over;
     return !over;
 }
 
-/*  Returns true if the round has used UNIT_CPU_MS since the first call with `starts`. */
+/*  Returns true if the batch has used UNIT_CPU_MS since the first call with `starts`. */
 static bool s_is_overlong (cpu_meter_t *meter, bool starts)
 {
     if (meter->read_us > 0)
@@ -35,25 +35,25 @@ static bool s_is_overlong (cpu_meter_t *meter, bool starts)
     return cpu_meter_exceeds (meter, UNIT_CPU_MS);
 }
 
-bool flight_take (flight_t *self, key_copy_t *copy)
+bool batch_take_jobs (batch_t *self, key_copy_t *copy)
 {
-    round_t *round = self->round;
+    job_queue_t *queue = self->queue;
     const job_t *root = NULL;
     size_t units = 0, reply_bytes = 0;
     uint64_t until_ms = self->early > 1 && copy ? clock_now_ms () + RUN_MS : UINT64_MAX;
     cpu_meter_t meter = {0};
     bool runs = false;
-    job_t *next = TAILQ_FIRST (&round->waiting);
+    job_t *next = TAILQ_FIRST (&queue->waiting);
     for (size_t i = 0; i < self->early; i++) {
         job_t *job = next;
         next = TAILQ_NEXT (job, waiting);
         if (job->root != root) {
-            if (units == round->units || caller_is_over (job->caller, reply_bytes) ||
+            if (units == queue->units || caller_is_over (job->caller, reply_bytes) ||
                 (units > 0 && (job->holds || clock_now_ms () > until_ms)) ||
                 (copy && copy->changes > 0 && job->action.verb->takes_tag))
                 break;
             root = job->root;
-            runs = flight_may_run (job);
+            runs = batch_may_run (job);
             units += runs;
             /* A read that was sent before this unit may have failed while it waited. */
             if (!root->exclusive)
@@ -61,10 +61,10 @@ bool flight_take (flight_t *self, key_copy_t *copy)
         }
         if (!runs)
             continue;
-        TAILQ_REMOVE (&round->waiting, job, waiting);
+        TAILQ_REMOVE (&queue->waiting, job, waiting);
         TAILQ_INSERT_TAIL (&self->taken, job, waiting);
         if (job->holds)
-            round->holder = job->parent;
+            queue->holder = job->parent;
         if (copy && job != root &&
             s_is_overlong (&meter, i + 1 >= SHORT_COUNT || job->script.size > 0))
             copy = NULL;
@@ -76,7 +76,7 @@ bool flight_take (flight_t *self, key_copy_t *copy)
     return copy != NULL;
 }
 
-size_t flight_put_back (flight_t *self)
+size_t batch_put_back (batch_t *self)
 {
     size_t units = 0;
     const job_t *root = NULL;
@@ -85,22 +85,22 @@ size_t flight_put_back (flight_t *self)
         job_forget_run (job);
         job->root->aborted = false;
         TAILQ_REMOVE (&self->taken, job, waiting);
-        TAILQ_INSERT_HEAD (&self->round->waiting, job, waiting);
+        TAILQ_INSERT_HEAD (&self->queue->waiting, job, waiting);
     }
     return units;
 }
 
-bool flight_has_several_units (const flight_t *self)
+bool batch_has_several_units (const batch_t *self)
 {
     return TAILQ_FIRST (&self->taken)->root != TAILQ_LAST (&self->taken, job_list)->root;
 }
 
-void flight_finish (flight_t *self, const job_t *root)
+void batch_finish_jobs (batch_t *self, const job_t *root)
 {
     for (job_t *job; (job = TAILQ_FIRST (&self->taken)) && job->root != root;) {
         TAILQ_REMOVE (&self->taken, job, waiting);
         job->root->merged |=
-            (self->method == METHOD_MERGING || job->second) && !job->round->relaxed;
+            (self->method == METHOD_MERGING || job->second) && !job->queue->relaxed;
         job->root->catching_up |= self->catching_up;
         lanes_leave (job);
         self->early--;
@@ -108,9 +108,9 @@ void flight_finish (flight_t *self, const job_t *root)
     }
 }
 
-void flight_note_wait (const flight_t *self)
+void batch_note_wait (const batch_t *self)
 {
-    const job_list_t *jobs = TAILQ_EMPTY (&self->taken) ? &self->round->waiting : &self->taken;
+    const job_list_t *jobs = TAILQ_EMPTY (&self->taken) ? &self->queue->waiting : &self->taken;
     wait_t wait = self->order.call.op == CW_GET ? WAIT_READ : WAIT_WRITE;
     uint64_t now_us = clock_now_us ();
     const job_t *root = NULL;
@@ -126,64 +126,64 @@ void flight_note_wait (const flight_t *self)
     }
 }
 
-void flight_note_catching_up (flight_t *self)
+void batch_note_catching_up (batch_t *self)
 {
     const data_request_t *data = self->order.decoded;
     bool reads = self->order.call.op == CW_GET;
-    if (!data || self->round->relaxed ||
+    if (!data || self->queue->relaxed ||
         !(reads ? data->reply.got.catching_up : data->reply.written.catching_up))
         return;
     self->catching_up = true;
-    fallback_log_explain (&self->round->rounds->service->merges,
+    fallback_log_explain (&self->queue->batcher->service->merges,
                           "a key's owners are catching up, and the nodes with their hints do not "
                           "answer");
 }
 
-void flight_clear_request (flight_t *self)
+void batch_clear_request (batch_t *self)
 {
     if (self->request.changes.count > 0 || HAS (request, &self->request, only))
         codec_clear (&request_schema, &self->request);
     self->request = (request_t){0};
 }
 
-void flight_clear_read (flight_t *self)
+void batch_clear_read (batch_t *self)
 {
     key_copy_clear (&self->copy);
     codec_clear (&get_reply_schema, &self->read);
     bytes_clear (&self->frame);
 }
 
-void flight_land (flight_t *self)
+void batch_end (batch_t *self)
 {
-    round_t *round = self->round;
-    flight_clear_request (self);
-    flight_clear_read (self);
+    job_queue_t *queue = self->queue;
+    batch_clear_request (self);
+    batch_clear_read (self);
     if (!TAILQ_EMPTY (&self->taken)) {
-        round->repeats = 0;
-        round->defeated_ms = self->passes ? round->defeated_ms : 0;
-        round->folds = round->unreadable = false;
-        round->units = MIN (2 * round->units, UNITS_COUNT);
+        queue->repeats = 0;
+        queue->defeated_ms = self->passes ? queue->defeated_ms : 0;
+        queue->folds = queue->unreadable = false;
+        queue->units = MIN (2 * queue->units, UNITS_COUNT);
     }
-    round_turn_land (round);
-    flight_finish (self, NULL);
-    fair_queue_close (&round->rounds->due, &round->entry);
+    key_turn_note_batch_end (queue);
+    batch_finish_jobs (self, NULL);
+    fair_queue_close (&queue->batcher->due, &queue->entry);
     free (self);
-    round->rounds->flights--;
-    round->flight_us = 0;
-    round->busy = false;
-    round_tend (round);
+    queue->batcher->batches_under_way--;
+    queue->batch_oldest_us = 0;
+    queue->busy = false;
+    job_queue_tend (queue);
 }
 
-void flight_fail (flight_t *self, outcome_t outcome, const char *why)
+void batch_fail (batch_t *self, outcome_t outcome, const char *why)
 {
     if (TAILQ_EMPTY (&self->taken))
-        flight_take (self, NULL);
+        batch_take_jobs (self, NULL);
     for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting)) {
         if (outcome == OUTCOME_UNKNOWN && !job->changed)
-            job_fail (job, OUTCOME_AGAIN, FLIGHT_NO_ANSWER);
+            job_fail (job, OUTCOME_AGAIN, BATCH_NO_ANSWER);
         else
             job_fail (job, outcome, why);
         job_forget_run (job);
     }
-    flight_land (self);
+    batch_end (self);
 }

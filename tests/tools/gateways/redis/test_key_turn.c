@@ -1,5 +1,5 @@
-/*  test_round_turn.c - when a key asks for its turn, and each way in which that ends. */
-#include "rounds_rig.h"
+/*  test_key_turn.c - when a key asks for its turn, and each way in which that ends. */
+#include "batcher_rig.h"
 
 #define READ "-> get k decided | "
 #define WRITE READ "<- tag 7 =5 | -> write k add 1 if 7 merge | "
@@ -9,9 +9,9 @@
 #define HOLDS ASKS "<- granted | "
 #define ENDS "-> turn k end | "
 
-Test (round_turn, only_the_writers_of_a_key_with_rivals_ask)
+Test (key_turn, only_the_writers_of_a_key_with_rivals_ask)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"no rival", "a> INCR k | " WRITE "<- ok | a< :6 | a> INCR k | " WRITE "<- ok | a< :6"},
         {"a defeat", "a> INCR k | " WRITE "<- changed | -> turn k ask | <- granted | " WRITE
                      "<- ok | " ENDS "a< :6 | <- ok"},
@@ -30,12 +30,12 @@ Test (round_turn, only_the_writers_of_a_key_with_rivals_ask)
          RIVAL "a> GET k | -> get k | <- unavailable | -> get k sloppy | <- =5 | a< $1 5 | "
                "a> DEL k | -> get k sloppy | <- none | a< :0"},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
-Test (round_turn, a_turn_ends_with_its_round)
+Test (key_turn, a_turn_ends_with_its_batch)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"a write, for all that have come meanwhile",
          ASKS "b> INCR k | <- waited | " READ "<- tag 7 =5 | -> write k add 2 if 7 merge | "
               "<- ok | " ENDS "a< :6 | b< :7 | <- ok"},
@@ -51,7 +51,7 @@ Test (round_turn, a_turn_ends_with_its_round)
         {"later commands ask anew",
          HOLDS WRITE "b> DEL k | <- ok | " ENDS "-> turn k ask | a< :6 | <- ok | <- ok | " READ
                      "<- tag 8 none | b< :0"},
-        {"a slow round renews it",
+        {"a slow batch renews it",
          HOLDS WRITE "+80 | -> turn k keep | <-2 ok | +80 | -> turn k keep | <-2 ok | <- ok | " ENDS
                      "a< :6 | <- ok | +500"},
         {"a defeated holder keeps it", HOLDS WRITE
@@ -63,12 +63,12 @@ Test (round_turn, a_turn_ends_with_its_round)
          "a> INCR k | " WRITE "<- changed | -> turn k ask | +3000 | <- waited | " WRITE
          "<- changed | -> turn k ask again | <- granted | " WRITE "<- ok | " ENDS "a< :6 | <- ok"},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
-Test (round_turn, a_collision_makes_gaps_for_writers_without_turns)
+Test (key_turn, a_collision_makes_gaps_for_writers_without_turns)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"the turn is held idle",
          ASKS "+460 | <- granted | +30 | +10 | " WRITE "<- ok | " ENDS "a< :6 | <- ok"},
         {"not before the gap", ASKS "+440 | <- granted | " WRITE "<- ok | " ENDS "a< :6 | <- ok"},
@@ -78,23 +78,23 @@ Test (round_turn, a_collision_makes_gaps_for_writers_without_turns)
          HOLDS WRITE "<- changed | -> turn k ask again | +460 | <- granted | " WRITE "<- ok | " ENDS
                      "a< :6 | <- ok"},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
-Test (round_turn, a_round_runs_without_a_turn_if_it_gets_none)
+Test (key_turn, a_batch_runs_without_a_turn_if_it_gets_none)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"it is not granted", ASKS "<- ok | " WRITE "+500 | <- ok | a< :6"},
         {"a time-out", ASKS "+6000 | <- timeout | " WRITE "<- ok | a< :6 | merged 0"},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
 #define SERVED "<- ok | " WRITE "<- ok | a< :6"
 
-Test (round_turn, readers_pass_the_writers_that_wait)
+Test (key_turn, readers_pass_the_writers_that_wait)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"a read", ASKS "b> GET k | -> get k | <-2 =5 | b< $1 5 | " SERVED},
         {"WATCH", ASKS "b> WATCH k | " READ "<-2 tag 7 =5 | b< +OK | " SERVED},
         {"but not its own connection's", ASKS "a> GET k | " SERVED " $1 6"},
@@ -102,5 +102,5 @@ Test (round_turn, readers_pass_the_writers_that_wait)
          ASKS "b> GET k | -> get k | <- granted | <- =5 | " READ
               "b< $1 5 | <- tag 7 =5 | -> write k ... | <- ok | " ENDS "a< :6 | <- ok"},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }

@@ -20,9 +20,9 @@
 
 /* ---- the lanes ---- */
 
-lane_t lanes_lane (const round_t *round)
+lane_t lanes_lane (const job_queue_t *queue)
 {
-    const flow_t *flow = round->entry.flow;
+    const flow_t *flow = queue->entry.flow;
     return flow->bulk ? LANE_BULK : flow->kind == FLOW_SMALL ? LANE_SINGLE : LANE_LARGE;
 }
 
@@ -32,45 +32,45 @@ static bool s_is_bulk (const job_t *job)
            (job->parent && job->parent->running >= JOB_PIPELINE_COUNT && job->root->begun);
 }
 
-static void s_remove (round_t *round)
+static void s_remove (job_queue_t *queue)
 {
-    fair_queue_remove (&round->entry);
-    round->due = false;
+    fair_queue_remove (&queue->entry);
+    queue->due = false;
 }
 
-void lanes_add (round_t *round)
+void lanes_add (job_queue_t *queue)
 {
-    const job_t *job = TAILQ_FIRST (&round->waiting);
+    const job_t *job = TAILQ_FIRST (&queue->waiting);
     const char *verb = job->action.verb->name ? job->action.verb->name : "";
-    uint64_t user = round->login ? round->login->user : 0;
+    uint64_t user = queue->login ? queue->login->user : 0;
     bool dropped = job->root->dropped != DROPPED_NOT; /* Its refusal waits for no other key. */
-    round->entry = (fair_entry_t){
-        .owner = round,
+    queue->entry = (fair_entry_t){
+        .owner = queue,
         .user = user,
-        .read = reply_sizes_id (user + hash_bytes (bytes_text (verb)), round->key),
+        .read = reply_sizes_id (user + hash_bytes (bytes_text (verb)), queue->key),
         .came_ms = dropped ? job->root->arrived_ms : clock_now_ms (),
         .writes = !action_only_reads (&job->action),
-        .patient = round->patient,
-        .bulk = s_is_bulk (job) && s_is_bulk (TAILQ_LAST (&round->waiting, job_list)),
-        .urgent = dropped || round->turn.phase > TURN_ASKED}; /* Other gateways wait for a turn. */
+        .patient = queue->patient,
+        .bulk = s_is_bulk (job) && s_is_bulk (TAILQ_LAST (&queue->waiting, job_list)),
+        .urgent = dropped || queue->turn.phase > TURN_ASKED}; /* Other gateways wait for a turn. */
     for (size_t i = 0; i < job->action.count; i++)
-        round->entry.sent_bytes += job->action.words[i].size;
-    round->due = true;
-    fair_queue_add (&round->rounds->due, &round->entry);
+        queue->entry.sent_bytes += job->action.words[i].size;
+    queue->due = true;
+    fair_queue_add (&queue->batcher->due, &queue->entry);
 }
 
 static void s_admit (job_t *job)
 {
-    round_t *round = job->round;
+    job_queue_t *queue = job->queue;
     job->deferred = false;
     job->root->admitted++;
     /* s_sift may have taken all jobs from the key, and is about to refuse this one. */
-    if (round->due && round->entry.bulk && !s_is_bulk (job) && !TAILQ_EMPTY (&round->waiting))
-        s_remove (round);
-    else if (round->busy)
+    if (queue->due && queue->entry.bulk && !s_is_bulk (job) && !TAILQ_EMPTY (&queue->waiting))
+        s_remove (queue);
+    else if (queue->busy)
         return;
-    round->busy = true;
-    lanes_add (round);
+    queue->busy = true;
+    lanes_add (queue);
 }
 
 void lanes_join (job_t *job)
@@ -85,7 +85,7 @@ void lanes_join (job_t *job)
 void lanes_leave (job_t *job)
 {
     job_t *root = job->root, *next;
-    job->round = NULL;
+    job->queue = NULL;
     if (job->deferred)
         TAILQ_REMOVE (&root->backlog, job, behind);
     else
@@ -105,13 +105,13 @@ static uint64_t s_timeout_ms (const service_t *service)
 }
 
 /*  Returns how long a single command may wait. */
-static uint64_t s_patience_ms (const rounds_t *rounds, const flow_t *flow, uint64_t now_ms)
+static uint64_t s_patience_ms (const batcher_t *batcher, const flow_t *flow, uint64_t now_ms)
 {
-    uint64_t unit_ms = rounds->concurrency_limit.unit_ms,
-             timeout_ms = s_timeout_ms (rounds->service);
+    uint64_t unit_ms = batcher->concurrency_limit.unit_ms,
+             timeout_ms = s_timeout_ms (batcher->service);
     if (now_ms < flow->overloaded_ms && !flow->patient)
         return unit_ms;
-    return now_ms < rounds->lenient_ms ? timeout_ms : MIN (PATIENCE_UNITS * unit_ms, timeout_ms);
+    return now_ms < batcher->lenient_ms ? timeout_ms : MIN (PATIENCE_UNITS * unit_ms, timeout_ms);
 }
 
 static bool s_is_abandoned (const job_t *root, uint64_t now_ms)
@@ -145,20 +145,20 @@ static bool s_is_unwanted (const job_t *root, const flow_t *flow, uint64_t now_m
     bool late =
         root->stalled ||
         (!caller->pipelines && !root->many_keys &&
-         now_ms > root->began_us / 1000 + s_patience_ms (caller->service->rounds, flow, now_ms));
+         now_ms > root->began_us / 1000 + s_patience_ms (caller->service->batcher, flow, now_ms));
     return caller->socket < 0 || (late && caller_has_left (caller));
 }
 
-uint64_t lanes_max_wait_ms (const round_t *round)
+uint64_t lanes_max_wait_ms (const job_queue_t *queue)
 {
-    uint64_t timeout_ms = s_timeout_ms (round->rounds->service);
-    return round->patient ? MAX (PATIENT_MS, timeout_ms) : timeout_ms;
+    uint64_t timeout_ms = s_timeout_ms (queue->batcher->service);
+    return queue->patient ? MAX (PATIENT_MS, timeout_ms) : timeout_ms;
 }
 
 /*  Returns how much longer a patient command may wait. A pipeline's wait in the queue has no bound,
  *  nor has a wait for the client's reads. A gateway that sends its clients away does not keep them
  *  waiting for its nodes. */
-static uint64_t s_left_ms (const job_t *root, const round_t *round, uint64_t now_ms)
+static uint64_t s_left_ms (const job_t *root, const job_queue_t *queue, uint64_t now_ms)
 {
     const service_t *service = root->caller->service;
     if (!root->stalled &&
@@ -166,15 +166,15 @@ static uint64_t s_left_ms (const job_t *root, const round_t *round, uint64_t now
         return UINT64_MAX;
     if (root->stalled && service->sentinel && service_readiness (service) == READINESS_UNREADY)
         return 0;
-    uint64_t until_ms = root->began_us / 1000 + lanes_max_wait_ms (round);
+    uint64_t until_ms = root->began_us / 1000 + lanes_max_wait_ms (queue);
     return until_ms > now_ms ? until_ms - now_ms : 0;
 }
 
 uint32_t lanes_timeout_ms (const job_t *job)
 {
-    const round_t *round = job->round;
-    uint64_t left_ms = round->patient ? s_left_ms (job->root, round, clock_now_ms ()) : UINT64_MAX;
-    return (uint32_t) MIN (left_ms, s_timeout_ms (round->rounds->service));
+    const job_queue_t *queue = job->queue;
+    uint64_t left_ms = queue->patient ? s_left_ms (job->root, queue, clock_now_ms ()) : UINT64_MAX;
+    return (uint32_t) MIN (left_ms, s_timeout_ms (queue->batcher->service));
 }
 
 static bool s_exceeds_max_wait (const job_t *root, uint64_t now_ms)
@@ -184,29 +184,29 @@ static bool s_exceeds_max_wait (const job_t *root, uint64_t now_ms)
            now_ms > root->arrived_ms + max_wait_ms;
 }
 
-/*  Returns true if a command has waited too long for its key's next round. `stands`: the key has waited
+/*  Returns true if a command has waited too long for its key's next batch. `stands`: the key has waited
  *  that long too. */
-static bool s_is_excess (const job_t *root, const round_t *round, bool stands, uint64_t now_ms)
+static bool s_is_excess (const job_t *root, const job_queue_t *queue, bool stands, uint64_t now_ms)
 {
     const caller_t *caller = root->caller;
     const service_t *service = caller->service;
-    flow_t *flow = round->entry.flow;
+    flow_t *flow = queue->entry.flow;
     bool shed = root->shed_ms > 0;
     if (caller->pipelines || root->many_keys)
         return shed && now_ms > root->shed_ms + MAX (SHED_TIMEOUTS * s_timeout_ms (service),
-                                                     lanes_max_wait_ms (round));
-    if (round->patient || (!shed && (!stands || caller->begun)) ||
-        now_ms <= root->began_us / 1000 + s_patience_ms (service->rounds, flow, now_ms))
+                                                     lanes_max_wait_ms (queue));
+    if (queue->patient || (!shed && (!stands || caller->begun)) ||
+        now_ms <= root->began_us / 1000 + s_patience_ms (service->batcher, flow, now_ms))
         return false;
     if (shed)
         fair_queue_note_overload (flow, now_ms);
-    fair_queue_note_refusal (&round->entry, now_ms);
+    fair_queue_note_refusal (&queue->entry, now_ms);
     return true;
 }
 
-/*  Returns why a command must not get a round of this key. `round` is NULL if it waits for no key
+/*  Returns why a command must not get a batch of this key. `queue` is NULL if it waits for no key
  *  yet. */
-static dropped_t s_find_verdict (job_t *root, const round_t *round, bool patient, bool stands,
+static dropped_t s_find_verdict (job_t *root, const job_queue_t *queue, bool patient, bool stands,
                                  uint64_t now_ms)
 {
     /* The look for the client is a system call, so the keys of a root share one in each pass. */
@@ -214,7 +214,7 @@ static dropped_t s_find_verdict (job_t *root, const round_t *round, bool patient
     bool looks = root->judged_pass != pass;
     root->judged_pass = pass;
     if (looks && (s_is_abandoned (root, now_ms) ||
-                  (round && patient && s_is_unwanted (root, round->entry.flow, now_ms))))
+                  (queue && patient && s_is_unwanted (root, queue->entry.flow, now_ms))))
         return DROPPED_ABANDONED;
     if (s_exceeds_max_wait (root, now_ms)) {
         if (!patient || action_only_reads (&root->action))
@@ -222,19 +222,19 @@ static dropped_t s_find_verdict (job_t *root, const round_t *round, bool patient
         if (looks && caller_has_left (root->caller)) /* Only that ends a session's write. */
             return DROPPED_ABANDONED;
     }
-    if (round && patient && s_left_ms (root, round, now_ms) == 0)
+    if (queue && patient && s_left_ms (root, queue, now_ms) == 0)
         return root->stalled ? DROPPED_STALLED : DROPPED_EXCESS;
-    return round && s_is_excess (root, round, stands, now_ms) ? DROPPED_EXCESS : DROPPED_NOT;
+    return queue && s_is_excess (root, queue, stands, now_ms) ? DROPPED_EXCESS : DROPPED_NOT;
 }
 
 /*  The verdict stays with the root, so that no other key of its command is begun. */
-static void s_judge (job_t *root, const round_t *round, bool stands, uint64_t now_ms)
+static void s_judge (job_t *root, const job_queue_t *queue, bool stands, uint64_t now_ms)
 {
     if (root->dropped != DROPPED_NOT)
         return;
-    root->dropped = s_find_verdict (root, round, round->patient, stands, now_ms);
-    if (root->dropped == DROPPED_ABANDONED && round->patient)
-        fair_queue_note_overload (round->entry.flow, now_ms);
+    root->dropped = s_find_verdict (root, queue, queue->patient, stands, now_ms);
+    if (root->dropped == DROPPED_ABANDONED && queue->patient)
+        fair_queue_note_overload (queue->entry.flow, now_ms);
 }
 
 static void s_drop (job_t *job)
@@ -244,7 +244,7 @@ static void s_drop (job_t *job)
         [DROPPED_STALLED] = "the nodes have not answered in time; see `cartwheel status`",
         [DROPPED_ABANDONED] =
             "the command has waited too long, and its client may have sent it elsewhere"};
-    if (job->round)
+    if (job->queue)
         lanes_leave (job);
     job_fail (job, OUTCOME_AGAIN, reasons[job->root->dropped]);
     job_finish (job);
@@ -265,16 +265,16 @@ bool lanes_refuses (job_t *job)
 }
 
 /*  Fails the jobs that must not run. Their parents may start others, so that comes last. */
-static void s_sift (round_t *round, bool stands, uint64_t now_ms)
+static void s_sift (job_queue_t *queue, bool stands, uint64_t now_ms)
 {
     job_list_t dropped = TAILQ_HEAD_INITIALIZER (dropped);
-    for (job_t *job = TAILQ_FIRST (&round->waiting), *next; job; job = next) {
+    for (job_t *job = TAILQ_FIRST (&queue->waiting), *next; job; job = next) {
         next = TAILQ_NEXT (job, waiting);
         const job_t *before = TAILQ_PREV (job, job_list, waiting);
         if (!before || before->root != job->root) /* A unit has one verdict. */
-            s_judge (job->root, round, stands, now_ms);
+            s_judge (job->root, queue, stands, now_ms);
         if (job->root->dropped != DROPPED_NOT) {
-            TAILQ_REMOVE (&round->waiting, job, waiting);
+            TAILQ_REMOVE (&queue->waiting, job, waiting);
             TAILQ_INSERT_TAIL (&dropped, job, waiting);
         }
     }
@@ -284,72 +284,74 @@ static void s_sift (round_t *round, bool stands, uint64_t now_ms)
     }
 }
 
-/*  Patient writes may stay in doubt for long, so they leave half of the rounds to others. */
-static bool s_has_room_for_patient_write (const rounds_t *rounds)
+/*  Patient writes may stay in doubt for long, so they leave half of the batches to others. */
+static bool s_has_room_for_patient_write (const batcher_t *batcher)
 {
     size_t places = 0;
-    for (flow_t *flow = TAILQ_FIRST (&rounds->due.flows); flow; flow = TAILQ_NEXT (flow, link))
+    for (flow_t *flow = TAILQ_FIRST (&batcher->due.flows); flow; flow = TAILQ_NEXT (flow, link))
         places += flow->patient_writes ? flow->places : 0;
     return places < LIMIT_REDIS_BATCHES_COUNT / 2;
 }
 
 static bool s_admits (fair_entry_t *entry, uint64_t now_ms)
 {
-    round_t *round = entry->owner;
-    if (entry->flow->patient_writes && !s_has_room_for_patient_write (round->rounds))
+    job_queue_t *queue = entry->owner;
+    if (entry->flow->patient_writes && !s_has_room_for_patient_write (queue->batcher))
         return false;
-    return concurrency_limit_admits (&round->rounds->concurrency_limit, lanes_lane (round), now_ms);
+    return concurrency_limit_admits (&queue->batcher->concurrency_limit, lanes_lane (queue),
+                                     now_ms);
 }
 
-static round_t *s_round (const fair_entry_t *entry)
+static job_queue_t *s_queue (const fair_entry_t *entry)
 {
     return entry ? entry->owner : NULL;
 }
 
-round_t *lanes_next (rounds_t *rounds)
+job_queue_t *lanes_next (batcher_t *batcher)
 {
     uint64_t now_ms = clock_now_ms ();
-    round_t *round = s_round (fair_queue_next (&rounds->due, s_admits, now_ms));
-    if (round) {
-        s_remove (round);
-        s_sift (round, false, now_ms);
+    job_queue_t *queue = s_queue (fair_queue_next (&batcher->due, s_admits, now_ms));
+    if (queue) {
+        s_remove (queue);
+        s_sift (queue, false, now_ms);
     }
-    return round;
+    return queue;
 }
 
 /*  Judges the keys that have waited long. Patient ones stay, so only a sweep looks at them all. */
-static void s_tend_flow (rounds_t *rounds, const flow_t *flow, bool sweeps, uint64_t now_ms)
+static void s_tend_flow (batcher_t *batcher, const flow_t *flow, bool sweeps, uint64_t now_ms)
 {
-    uint64_t max_wait_ms = flow->patient_writes ? 0 : rounds->service->max_wait_ms;
+    uint64_t max_wait_ms = flow->patient_writes ? 0 : batcher->service->max_wait_ms;
     bool rests = flow->patient ? !sweeps : flow->bulk;
-    uint64_t patience_ms = rests ? UINT32_MAX : s_patience_ms (rounds, flow, now_ms);
+    uint64_t patience_ms = rests ? UINT32_MAX : s_patience_ms (batcher, flow, now_ms);
     uint64_t wait_ms = max_wait_ms > 0 ? MIN (max_wait_ms, patience_ms) : patience_ms;
-    round_t *round = s_round (TAILQ_FIRST (&flow->waiting));
-    if (round && (now_ms < flow->overloaded_ms ||
-                  now_ms > round->entry.came_ms + MOVE_UNITS * rounds->concurrency_limit.unit_ms))
-        multiplexer_move (rounds->multiplexer, round->login);
-    for (round_t *next; round && now_ms > round->entry.came_ms + wait_ms; round = next) {
-        s_sift (round, now_ms > round->entry.came_ms + patience_ms, now_ms);
-        next = round->entry.flow == flow ? s_round (TAILQ_NEXT (&round->entry, link)) : NULL;
-        if (TAILQ_EMPTY (&round->waiting)) {
-            s_remove (round);
-            TAILQ_INSERT_TAIL (&rounds->resting, round, resting); /* round_table_wake frees it. */
+    job_queue_t *queue = s_queue (TAILQ_FIRST (&flow->waiting));
+    if (queue && (now_ms < flow->overloaded_ms ||
+                  now_ms > queue->entry.came_ms + MOVE_UNITS * batcher->concurrency_limit.unit_ms))
+        multiplexer_move (batcher->multiplexer, queue->login);
+    for (job_queue_t *next; queue && now_ms > queue->entry.came_ms + wait_ms; queue = next) {
+        s_sift (queue, now_ms > queue->entry.came_ms + patience_ms, now_ms);
+        next = queue->entry.flow == flow ? s_queue (TAILQ_NEXT (&queue->entry, link)) : NULL;
+        if (TAILQ_EMPTY (&queue->waiting)) {
+            s_remove (queue);
+            TAILQ_INSERT_TAIL (&batcher->resting, queue,
+                               resting); /* job_queue_wake_all frees it. */
         }
     }
 }
 
-void lanes_tend (rounds_t *rounds)
+void lanes_tend (batcher_t *batcher)
 {
-    uint64_t now_ms = clock_now_ms (), unit_ms = rounds->concurrency_limit.unit_ms;
+    uint64_t now_ms = clock_now_ms (), unit_ms = batcher->concurrency_limit.unit_ms;
     /* A window that is full of large values explains a silence, so that is no pause. */
-    if (rounds->flights > 0 && now_ms > rounds->heard_ms + PAUSE_UNITS * unit_ms &&
-        fair_queue_has_room (&rounds->due, FLOW_LARGE_WRITES))
-        rounds->lenient_ms = now_ms + CATCH_UP_UNITS * unit_ms;
-    bool sweeps = now_ms >= rounds->swept_ms + SWEEP_MS;
+    if (batcher->batches_under_way > 0 && now_ms > batcher->heard_ms + PAUSE_UNITS * unit_ms &&
+        fair_queue_has_room (&batcher->due, FLOW_LARGE_WRITES))
+        batcher->lenient_ms = now_ms + CATCH_UP_UNITS * unit_ms;
+    bool sweeps = now_ms >= batcher->swept_ms + SWEEP_MS;
     if (sweeps)
-        rounds->swept_ms = now_ms;
-    for (flow_t *flow = TAILQ_FIRST (&rounds->due.flows); flow; flow = TAILQ_NEXT (flow, link))
-        s_tend_flow (rounds, flow, sweeps, now_ms);
+        batcher->swept_ms = now_ms;
+    for (flow_t *flow = TAILQ_FIRST (&batcher->due.flows); flow; flow = TAILQ_NEXT (flow, link))
+        s_tend_flow (batcher, flow, sweeps, now_ms);
 }
 
 /* ---- requests that fail ---- */
@@ -366,7 +368,7 @@ static bool s_has_stalled (const job_t *root, const dispatch_t *request, uint64_
 bool lanes_note_stall (job_t *job, size_t count, const dispatch_t *request)
 {
     uint64_t now_ms = clock_now_ms ();
-    if (!job->round->patient || !s_has_stalled (job->root, request, now_ms))
+    if (!job->queue->patient || !s_has_stalled (job->root, request, now_ms))
         return false;
     for (; job && count-- > 0; job = TAILQ_NEXT (job, waiting)) {
         job->root->stalled = true;
@@ -376,20 +378,20 @@ bool lanes_note_stall (job_t *job, size_t count, const dispatch_t *request)
     return true;
 }
 
-void lanes_rest (round_t *round)
+void lanes_rest (job_queue_t *queue)
 {
-    round->resume_ms = clock_now_ms () + round->rounds->concurrency_limit.unit_ms;
+    queue->resume_ms = clock_now_ms () + queue->batcher->concurrency_limit.unit_ms;
 }
 
-void lanes_note_shed (round_t *round, size_t count)
+void lanes_note_shed (job_queue_t *queue, size_t count)
 {
-    rounds_t *rounds = round->rounds;
+    batcher_t *batcher = queue->batcher;
     uint64_t now_ms = clock_now_ms (), rest_ms = REST_MIN_MS;
-    for (job_t *job = TAILQ_FIRST (&round->waiting); count-- > 0; job = TAILQ_NEXT (job, waiting)) {
+    for (job_t *job = TAILQ_FIRST (&queue->waiting); count-- > 0; job = TAILQ_NEXT (job, waiting)) {
         if (job->root->shed_ms == 0)
             job->root->shed_ms = now_ms;
         rest_ms = MAX (rest_ms, now_ms - job->root->shed_ms);
     }
-    round->resume_ms = now_ms + MIN (rest_ms, REST_MAX_UNITS * rounds->concurrency_limit.unit_ms);
-    concurrency_limit_shrink (&rounds->concurrency_limit, lanes_lane (round));
+    queue->resume_ms = now_ms + MIN (rest_ms, REST_MAX_UNITS * batcher->concurrency_limit.unit_ms);
+    concurrency_limit_shrink (&batcher->concurrency_limit, lanes_lane (queue));
 }

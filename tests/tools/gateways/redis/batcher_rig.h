@@ -1,6 +1,6 @@
-/*  rounds_rig.h - runs a gateway's connections and rounds on a scripted multiplexer and clock. */
-#ifndef CARTWHEEL_ROUNDS_RIG_H
-#define CARTWHEEL_ROUNDS_RIG_H
+/*  batcher_rig.h - runs a gateway's connections and batches on a scripted multiplexer and clock. */
+#ifndef CARTWHEEL_BATCHER_RIG_H
+#define CARTWHEEL_BATCHER_RIG_H
 
 #include "redis_rig.h"
 
@@ -44,9 +44,9 @@
  */
 typedef struct {
     const char *name, *story;
-} rounds_case_t;
+} batcher_case_t;
 
-void rounds_rig_run (const rounds_case_t *cases, size_t count);
-#define ROUNDS_RIG_RUN(table) rounds_rig_run (table, COUNT_OF (table))
+void batcher_rig_run (const batcher_case_t *cases, size_t count);
+#define BATCHER_RIG_RUN(table) batcher_rig_run (table, COUNT_OF (table))
 
 #endif

@@ -1,4 +1,4 @@
-/*  lanes.h - the keys that are due for a round, and the commands that have waited too long.
+/*  lanes.h - the keys that are due for a batch, and the commands that have waited too long.
  *
  *  A key waits in the gateway's fair_queue.h, with concurrency_limit.h as a further window. With
  *  the default time-out:
@@ -7,7 +7,7 @@
  *  - After 1 s a command is refused. While its flow is overloaded, it waits only 100 ms.
  *  - Half a second without any answer is a *pause* of the cluster, and no overload. Commands then
  *    wait for the whole time-out, unless refusals have begun.
- *  - A pipeline is not refused, nor any connection for which a round has begun since it was idle.
+ *  - A pipeline is not refused, nor any connection for which a batch has begun since it was idle.
  *    Only --max-wait bounds their waits.
  *  - A command or a MULTI with many keys shares the lane and the rules of pipelines.
  *  - A command on a key of --sessions is *patient*, since a refusal may log a visitor out. It waits
@@ -16,12 +16,12 @@
 #ifndef CARTWHEEL_LANES_H
 #define CARTWHEEL_LANES_H
 
-#include "round_table.h"
+#include "job_queue.h"
 
 /*  Returns the lane of a key that is due or under way. */
-lane_t lanes_lane (const round_t *round);
+lane_t lanes_lane (const job_queue_t *queue);
 /*  Makes a key due. It has waiting jobs, and is in no list. */
-void lanes_add (round_t *round);
+void lanes_add (job_queue_t *queue);
 /*  Takes a job that has joined its key, and makes the key due. A single command takes the key out
  *  of the bulk lane.
  *
@@ -30,12 +30,12 @@ void lanes_add (round_t *round);
 void lanes_join (job_t *job);
 /*  Takes a job that is about to end, and admits the next deferred one. */
 void lanes_leave (job_t *job);
-/*  Removes and returns the next key that may have a round, or NULL. It may have lost its jobs. */
-round_t *lanes_next (rounds_t *rounds);
+/*  Removes and returns the next key that may have a batch, or NULL. It may have lost its jobs. */
+job_queue_t *lanes_next (batcher_t *batcher);
 /*  Refuses the commands that have waited too long in their queue. */
-void lanes_tend (rounds_t *rounds);
+void lanes_tend (batcher_t *batcher);
 
-/*  Fails a job that waits for no round, if it must not get one. Returns whether it did. */
+/*  Fails a job that waits for no batch, if it must not get one. Returns whether it did. */
 bool lanes_refuses (job_t *job);
 /*  A write is *abandoned* if it has waited beyond the time-out, and its client has gone. It is
  *  dropped, as that client may have written again through another gateway. The time that a write
@@ -46,10 +46,10 @@ bool lanes_refuses (job_t *job);
  *  has lasted for the time-out, a write is abandoned even if its client keeps the connection. */
 bool lanes_is_abandoned (const job_t *job);
 /*  Takes a key whose first `count` jobs the nodes have refused as overloaded. It rests a while. */
-void lanes_note_shed (round_t *round, size_t count);
+void lanes_note_shed (job_queue_t *queue, size_t count);
 
 /*  Returns the longest time that a job of this key may wait for the nodes. */
-uint64_t lanes_max_wait_ms (const round_t *round);
+uint64_t lanes_max_wait_ms (const job_queue_t *queue);
 /*  Returns the time-out for a request whose oldest job is this one; 0: its wait is over. */
 uint32_t lanes_timeout_ms (const job_t *job);
 /*  A request *stalls* if it fails only because the nodes are slow or silent. Patient jobs then
@@ -60,6 +60,6 @@ uint32_t lanes_timeout_ms (const job_t *job);
  *  first `count` jobs from this one on. */
 bool lanes_note_stall (job_t *job, size_t count, const dispatch_t *request);
 /*  Lets a key rest before it repeats such a request. */
-void lanes_rest (round_t *round);
+void lanes_rest (job_queue_t *queue);
 
 #endif

@@ -1,7 +1,7 @@
 /*  lazy_renewal.h - answers a slight renewal from a read, on the keys of --lazy-renewal.
  *
  *  A *lazy* job is an EXPIRE, PEXPIRE or GETEX on its own, with a relative time and no condition.
- *  Its round reads the whole key, in place of the write of fast_path.h. The renewal is *slight* if
+ *  Its batch reads the whole key, in place of the write of fast_path.h. The renewal is *slight* if
  *  it moves the expiry time later by less than a hundredth of its argument. It is then *spared*: it
  *  gets its usual reply, and stores nothing.
  *
@@ -12,13 +12,13 @@
 #ifndef CARTWHEEL_LAZY_RENEWAL_H
 #define CARTWHEEL_LAZY_RENEWAL_H
 
-#include "flight.h"
+#include "batch.h"
 
-/*  Returns true if a flight that begins has a lazy job. */
-bool lazy_renewal_is_wanted (const flight_t *flight);
-/*  Returns true if the job, which runs next on the flight's copy, is spared. */
-bool lazy_renewal_spares (const flight_t *flight, const job_t *job);
-/*  Takes a lazy flight on a relaxed key whose read has failed. Its jobs are no longer lazy. */
-void lazy_renewal_give_up (flight_t *flight);
+/*  Returns true if a batch that begins has a lazy job. */
+bool lazy_renewal_is_wanted (const batch_t *batch);
+/*  Returns true if the job, which runs next on the batch's copy, is spared. */
+bool lazy_renewal_spares (const batch_t *batch, const job_t *job);
+/*  Takes a lazy batch on a relaxed key whose read has failed. Its jobs are no longer lazy. */
+void lazy_renewal_give_up (batch_t *batch);
 
 #endif

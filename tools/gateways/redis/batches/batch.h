@@ -1,21 +1,23 @@
-/*  flight.h - a round that is under way, and what becomes of its jobs. It neither reads nor writes.
+/*  batch.h - the jobs that share one read and one write of a key, and what becomes of them.
+ *  batcher.c sends the requests.
  *
- *  The jobs of one root that follow each other are a *unit*. No round splits a unit.
+ *  The jobs of one root that follow each other are a *unit*: one command, or what one MULTI does
+ *  to the key. No batch splits a unit.
  */
-#ifndef CARTWHEEL_FLIGHT_H
-#define CARTWHEEL_FLIGHT_H
+#ifndef CARTWHEEL_BATCH_H
+#define CARTWHEEL_BATCH_H
 
-#include "round_table.h"
+#include "job_queue.h"
 
-#define FLIGHT_NO_ANSWER "an earlier write of this key got no answer"
+#define BATCH_NO_ANSWER "an earlier write of this key got no answer"
 
 typedef struct {
     order_t order;
     void (*done) (order_t *order); /* takes the outcome of that order */
     concurrency_limit_request_t first;
-    round_t *round;
+    job_queue_t *queue;
     request_t request;
-    size_t early; /* how many jobs belong to the round; all came before its read */
+    size_t early; /* how many jobs belong to the batch; all came before its read */
     method_t method;
     uint64_t began_ms, read_ms;
     uint64_t sent_us; /* of the present request */
@@ -33,29 +35,29 @@ typedef struct {
     key_copy_t copy;
     job_list_t taken; /* the jobs that have run */
     uint8_t put_id[CW_PUT_ID_BYTES];
-} flight_t;
+} batch_t;
 
 /*  A client that does not read gets only the reply that it needs next. */
-bool flight_may_run (const job_t *job);
-/*  Takes the jobs for this round, and runs them unless `copy` is NULL. Once a job is passed over,
+bool batch_may_run (const job_t *job);
+/*  Takes the jobs for this batch, and runs them unless `copy` is NULL. Once a job is passed over,
  *  so are the later ones of its connection, because the sums of replies only grow here. Returns
  *  whether all taken jobs have run. */
-bool flight_take (flight_t *self, key_copy_t *copy);
+bool batch_take_jobs (batch_t *self, key_copy_t *copy);
 /*  Lets the taken jobs wait again, before all others. Returns the number of their units. */
-size_t flight_put_back (flight_t *self);
-bool flight_has_several_units (const flight_t *self);
+size_t batch_put_back (batch_t *self);
+bool batch_has_several_units (const batch_t *self);
 /*  Finishes the taken jobs up to the unit of `root`; NULL: all. */
-void flight_finish (flight_t *self, const job_t *root);
+void batch_finish_jobs (batch_t *self, const job_t *root);
 /*  Tells the jobs how long they have waited for the request that has just ended (slow_log.h). */
-void flight_note_wait (const flight_t *self);
+void batch_note_wait (const batch_t *self);
 /*  Notes if the request that has just ended rests on owners that are catching up. The jobs then
  *  count as merged, but keep their method. */
-void flight_note_catching_up (flight_t *self);
-void flight_clear_request (flight_t *self);
-void flight_clear_read (flight_t *self);
-/*  Finishes the taken jobs, frees the flight, and makes the key due if jobs wait. */
-void flight_land (flight_t *self);
-/*  Fails the taken jobs, or the next ones if none was taken, and lands. */
-void flight_fail (flight_t *self, outcome_t outcome, const char *why);
+void batch_note_catching_up (batch_t *self);
+void batch_clear_request (batch_t *self);
+void batch_clear_read (batch_t *self);
+/*  Finishes the taken jobs, frees the batch, and makes the key due if jobs wait. */
+void batch_end (batch_t *self);
+/*  Fails the taken jobs, or the next ones if none was taken, and ends the batch. */
+void batch_fail (batch_t *self, outcome_t outcome, const char *why);
 
 #endif

@@ -6,7 +6,7 @@
 #include "messages/memory.h"
 #include "ordering.h"
 
-/*  A missed `replace` costs further requests, so this many rounds read first after it. */
+/*  A missed `replace` costs further requests, so this many batches read first after it. */
 #define PAUSE_COUNT 8u
 /*  With a shorter time-out, `replace` is not used. Its resend must fit into one try, which has only
  *  a quarter of the time-out. */
@@ -15,10 +15,10 @@
 #define SHARES_COUNT 64u  /* of other fields; so many in a context cost less than a second read */
 #define FLOOR_BYTES 2048u /* A larger floor is kept without its shares. */
 
-/*  The longest keys have a field for their tail (redis_layout.h), which a round has to see. */
-static bool s_may_have_tail (const round_t *round)
+/*  The longest keys have a field for their tail (redis_layout.h), which a batch has to see. */
+static bool s_may_have_tail (const job_queue_t *queue)
 {
-    return round->key.size == LIMIT_KEY_BYTES;
+    return queue->key.size == LIMIT_KEY_BYTES;
 }
 
 /* ---- no read ---- */
@@ -42,41 +42,41 @@ static fast_path_t s_of (const job_t *job)
                : FAST_PATH_NONE;
 }
 
-static bool s_may_replace (rounds_t *rounds)
+static bool s_may_replace (batcher_t *batcher)
 {
-    const options_t *options = rounds->service->options;
-    const cluster_facts_t *cluster = &rounds->service->cluster;
+    const options_t *options = batcher->service->options;
+    const cluster_facts_t *cluster = &batcher->service->cluster;
     uint32_t w = options->w ? options->w : cluster->w;
-    if (rounds->pause > 0) {
-        rounds->pause--;
+    if (batcher->pause > 0) {
+        batcher->pause--;
         return false;
     }
     return 2 * w > cluster->n && w >= cluster->r && options->timeout_ms >= TIMEOUT_MIN_MS;
 }
 
-fast_path_t fast_path_choose (round_t *round, size_t count, method_t method)
+fast_path_t fast_path_choose (job_queue_t *queue, size_t count, method_t method)
 {
-    const service_t *service = round->rounds->service;
+    const service_t *service = queue->batcher->service;
     const options_t *options = service->options;
-    const job_t *job = TAILQ_FIRST (&round->waiting);
+    const job_t *job = TAILQ_FIRST (&queue->waiting);
     fast_path_t fast_path = s_of (job);
     while (fast_path != FAST_PATH_NONE && --count > 0)
         if (s_of (job = TAILQ_NEXT (job, waiting)) != fast_path)
             return FAST_PATH_NONE;
     /* For a fast path the node consults cluster/r local owners. Any other quorum needs a real
      * read. */
-    if (round->holder || round->wait_for || s_may_have_tail (round) || service->cluster.n == 0 ||
+    if (queue->holder || queue->wait_for || s_may_have_tail (queue) || service->cluster.n == 0 ||
         ordering_r (service, method) != service->cluster.r || options->quorum == CW_QUORUM_EACH)
         return FAST_PATH_NONE;
     if (fast_path != FAST_PATH_REPLACE)
         return fast_path;
     /* A SET deletes the key with the floor as its context, so that must have all shares. */
     bool blind =
-        method == METHOD_MERGING && ((round->relaxed && !round->narrow) || round->unreadable);
-    return blind && s_may_replace (round->rounds) ? fast_path : FAST_PATH_NONE;
+        method == METHOD_MERGING && ((queue->relaxed && !queue->narrow) || queue->unreadable);
+    return blind && s_may_replace (queue->batcher) ? fast_path : FAST_PATH_NONE;
 }
 
-bool fast_path_has_missed (round_t *round, fast_path_t fast_path, const order_t *order)
+bool fast_path_has_missed (job_queue_t *queue, fast_path_t fast_path, const order_t *order)
 {
     cw_status_t status = order->call.status;
     if (fast_path == FAST_PATH_NONE ||
@@ -84,21 +84,21 @@ bool fast_path_has_missed (round_t *round, fast_path_t fast_path, const order_t 
          (fast_path == FAST_PATH_EXPIRE || order->decoded->reply.written.replaced)))
         return false;
     if (fast_path == FAST_PATH_REPLACE)
-        round->rounds->pause = PAUSE_COUNT;
+        queue->batcher->pause = PAUSE_COUNT;
     /* Only a read tells that the key is likely absent (doubtful_read.h). */
-    if (fast_path == FAST_PATH_EXPIRE && round->relaxed && status == CW_UNAVAILABLE)
+    if (fast_path == FAST_PATH_EXPIRE && queue->relaxed && status == CW_UNAVAILABLE)
         return true;
     /* After a read, the jobs may need no write, or one that is within the limits. */
     return status == CW_OK || status == CW_CHANGED || status == CW_NOT_FOUND ||
            job_outcome (status, true) == OUTCOME_REFUSED;
 }
 
-request_t fast_path_make_check (const round_t *round)
+request_t fast_path_make_check (const job_queue_t *queue)
 {
     request_t get = {0};
     GIVE (request, &get, op, bytes_text ("get"));
     GIVE (request, &get, only, (key_name_list_t){0});
-    GIVE (request, &get, floor, bytes_lend (round->floor));
+    GIVE (request, &get, floor, bytes_lend (queue->floor));
     return get;
 }
 
@@ -132,9 +132,9 @@ static void s_add_names (const action_t *action, key_name_list_t *names)
     }
 }
 
-bool fast_path_needs_times (const round_t *round, size_t count)
+bool fast_path_needs_times (const job_queue_t *queue, size_t count)
 {
-    for (const job_t *job = TAILQ_FIRST (&round->waiting); count-- > 0;
+    for (const job_t *job = TAILQ_FIRST (&queue->waiting); count-- > 0;
          job = TAILQ_NEXT (job, waiting))
         if (job->action.verb->needs != NEEDS_ITEMS &&
             !(job->action.verb->plan && job->action.verb->class == VERB_READS))
@@ -162,9 +162,9 @@ static bool s_give_ranks (const job_t *job, size_t count, request_t *get)
     return narrow;
 }
 
-bool fast_path_narrow (const round_t *round, size_t count, request_t *get)
+bool fast_path_narrow (const job_queue_t *queue, size_t count, request_t *get)
 {
-    const job_t *first = TAILQ_FIRST (&round->waiting), *job = first;
+    const job_t *first = TAILQ_FIRST (&queue->waiting), *job = first;
     size_t words = 0;
     bool limits = true;
     for (size_t i = 0; i < count; i++, job = TAILQ_NEXT (job, waiting)) {
@@ -175,7 +175,7 @@ bool fast_path_narrow (const round_t *round, size_t count, request_t *get)
         if (needs == NEEDS_ALL || needs == NEEDS_ITEMS || words > NAMES_COUNT)
             return false;
     }
-    if (s_may_have_tail (round) || !s_give_ranks (first, count, get))
+    if (s_may_have_tail (queue) || !s_give_ranks (first, count, get))
         return false;
     key_name_list_t names = {0};
     for (job = first; count-- > 0; job = TAILQ_NEXT (job, waiting))
@@ -187,11 +187,11 @@ bool fast_path_narrow (const round_t *round, size_t count, request_t *get)
     return true;
 }
 
-void fast_path_keep_floor (round_t *round, bytes_t context, bool narrow)
+void fast_path_keep_floor (job_queue_t *queue, bytes_t context, bool narrow)
 {
     bytes_t floor = {0};
     if (context.size > FLOOR_BYTES) {
-        uint64_t key_hash = hash_bytes (round->key);
+        uint64_t key_hash = hash_bytes (queue->key);
         context_t opened;
         seen_times_t seen;
         if (context_open (context, key_hash, &opened, &seen) == 0 && seen.shares.size > 0) {
@@ -200,15 +200,15 @@ void fast_path_keep_floor (round_t *round, bytes_t context, bool narrow)
         }
         context_clear (&opened);
     }
-    round->narrow = narrow || floor.size > 0;
-    round_set_floor (round, floor.size > 0 ? floor : bytes_copy (context.data, context.size));
+    queue->narrow = narrow || floor.size > 0;
+    job_queue_set_floor (queue, floor.size > 0 ? floor : bytes_copy (context.data, context.size));
 }
 
-bool fast_path_hides_members (const round_t *round, size_t count, const key_copy_t *copy)
+bool fast_path_hides_members (const job_queue_t *queue, size_t count, const key_copy_t *copy)
 {
     if (copy->type != KEY_HASH || copy->omitted == 0)
         return false;
-    for (const job_t *job = TAILQ_FIRST (&round->waiting); count-- > 0;
+    for (const job_t *job = TAILQ_FIRST (&queue->waiting); count-- > 0;
          job = TAILQ_NEXT (job, waiting))
         if (job->action.verb->type == KEY_SET)
             return true;

@@ -1,7 +1,7 @@
-/*  rounds_rig.c - see rounds_rig.h. The linker leads the gateway's calls to the `__wrap_`
+/*  batcher_rig.c - see batcher_rig.h. The linker leads the gateway's calls to the `__wrap_`
  *  functions.
  */
-#include "rounds_rig.h"
+#include "batcher_rig.h"
 
 #include <signal.h>
 #include <sys/socket.h>
@@ -11,8 +11,8 @@
 #include "messages/memory.h"
 #include "tests/tools/command_line.h"
 #include "tools/gateways/redis/connection.h"
-#include "tools/gateways/redis/rounds/round_table.h"
-#include "tools/gateways/redis/rounds/rounds.h"
+#include "tools/gateways/redis/batches/job_queue.h"
+#include "tools/gateways/redis/batches/batcher.h"
 #include "tools/gateways/redis/sentinel/sentinel.h"
 
 #define NAMED_COUNT 26u /* clients; the story does not show what the others do */
@@ -238,19 +238,19 @@ static void s_pass (void)
     connections_tend (&s_rig.connections);
     do {
         connections_work (&s_rig.connections);
-        rounds_send (s_rig.service.rounds);
+        batcher_send (s_rig.service.batcher);
     } while (!STAILQ_EMPTY (&s_rig.service.woken));
     for (size_t i = 0; i < NAMED_COUNT; i++)
         s_note_replies (i);
 }
 
-/*  The loop sleeps for as long as the rounds allow. */
+/*  The loop sleeps for as long as the batches allow. */
 static void s_wait (long left_ms)
 {
     while (left_ms > 0) {
         long max_ms =
             s_rig.serves ? SERVICE_MS - (long) (s_rig.now_us / 1000 % SERVICE_MS) : TICK_MS;
-        long wait_ms = rounds_wait_ms (s_rig.service.rounds, left_ms < max_ms ? left_ms : max_ms);
+        long wait_ms = batcher_wait_ms (s_rig.service.batcher, left_ms < max_ms ? left_ms : max_ms);
         wait_ms += wait_ms == 0;
         s_rig.now_us += 1000 * (uint64_t) wait_ms;
         left_ms -= wait_ms;
@@ -324,7 +324,7 @@ static bool s_step (const char *step)
     else if (!strcmp (step, "busy") || !strcmp (step, "stuck"))
         s_crowd (*step == 'b');
     else if (!strcmp (step, "loaded"))
-        s_rig.service.rounds->due.places[FLOW_LARGE_WRITES] = UINT32_MAX;
+        s_rig.service.batcher->due.places[FLOW_LARGE_WRITES] = UINT32_MAX;
     else if (!strcmp (step, "stops"))
         s_rig.service.stopping_since_ms = s_rig.now_us / 1000;
     else if (!strcmp (step, "unsurveyed"))
@@ -356,7 +356,7 @@ static void s_begin (const options_t *options)
     service->cluster = (cluster_facts_t){
         LIMIT_VALUE_BYTES, .partitions = 64, .n = 3, .r = 2, .w = 2, .reach = REACH_NODE};
     STAILQ_INIT (&service->woken);
-    service->rounds = rounds_new (service, NULL);
+    service->batcher = batcher_new (service, NULL);
 }
 
 static void s_end (void)
@@ -372,7 +372,7 @@ static void s_end (void)
         s_wait (TICK_MS);
     }
     cases_outcome ()[0] = '\0';
-    rounds_destroy (&s_rig.service.rounds);
+    batcher_destroy (&s_rig.service.batcher);
     script_cache_clear (&s_rig.service.scripts);
     slow_log_clear (&s_rig.service.slow_log);
     key_patterns_clear (&s_rig.service.patterns);
@@ -380,9 +380,9 @@ static void s_end (void)
     s_rig.now_us = 0;
 }
 
-void rounds_rig_run (const rounds_case_t *cases, size_t count)
+void batcher_rig_run (const batcher_case_t *cases, size_t count)
 {
-    for (const rounds_case_t *row = cases; row < cases + count; row++) {
+    for (const batcher_case_t *row = cases; row < cases + count; row++) {
         char step[STEP_BYTES];
         command_line_t line;
         int size = *row->story == '-' ? (int) strcspn (row->story, "|") : 0;

@@ -29,14 +29,14 @@ static int64_t s_time_ms (const job_t *job)
     return time * 1000 / per_second;
 }
 
-bool lazy_renewal_is_wanted (const flight_t *flight)
+bool lazy_renewal_is_wanted (const batch_t *batch)
 {
-    const round_t *round = flight->round;
-    if (!round->lazy || round->rounds->service->cluster.n == 0 ||
-        (flight->method == METHOD_MERGING && !round->relaxed))
+    const job_queue_t *queue = batch->queue;
+    if (!queue->lazy || queue->batcher->service->cluster.n == 0 ||
+        (batch->method == METHOD_MERGING && !queue->relaxed))
         return false;
-    const job_t *job = TAILQ_FIRST (&round->waiting);
-    for (size_t i = 0; i < flight->early; i++, job = TAILQ_NEXT (job, waiting))
+    const job_t *job = TAILQ_FIRST (&queue->waiting);
+    for (size_t i = 0; i < batch->early; i++, job = TAILQ_NEXT (job, waiting))
         if (s_time_ms (job) > 0)
             return true;
     return false;
@@ -63,21 +63,21 @@ static bool s_has_one_end (const get_reply_t *read, bytes_t key)
     return own;
 }
 
-bool lazy_renewal_spares (const flight_t *flight, const job_t *job)
+bool lazy_renewal_spares (const batch_t *batch, const job_t *job)
 {
-    const key_copy_t *copy = &flight->copy;
-    if (!flight->lazy || flight->read.stale || flight->read.catching_up || copy->changes > 0 ||
+    const key_copy_t *copy = &batch->copy;
+    if (!batch->lazy || batch->read.stale || batch->read.catching_up || copy->changes > 0 ||
         copy->expiry_ms == KEY_COPY_NEVER ||
         (s_is_getex (&job->action) && copy->type != KEY_STRING))
         return false;
     int64_t time_ms = s_time_ms (job), gain_ms = time_ms - (copy->expiry_ms - copy->now_ms);
     return gain_ms >= 0 && gain_ms < time_ms / SLIGHT_ONE_IN &&
-           s_has_one_end (&flight->read, flight->round->key);
+           s_has_one_end (&batch->read, batch->queue->key);
 }
 
-void lazy_renewal_give_up (flight_t *flight)
+void lazy_renewal_give_up (batch_t *batch)
 {
-    job_t *job = TAILQ_FIRST (&flight->round->waiting);
-    for (size_t i = 0; i < flight->early; i++, job = TAILQ_NEXT (job, waiting))
+    job_t *job = TAILQ_FIRST (&batch->queue->waiting);
+    for (size_t i = 0; i < batch->early; i++, job = TAILQ_NEXT (job, waiting))
         job->second = true;
 }

@@ -16,33 +16,32 @@ static uint64_t s_budget_ms (const service_t *service)
     return service->max_wait_ms > 0 ? MIN (budget_ms, service->max_wait_ms / 2) : budget_ms;
 }
 
-void readers_first_note_write (const flight_t *flight)
+void readers_first_note_write (const batch_t *batch)
 {
-    round_t *round = flight->round;
-    bool wanted = round->readers.have_come && !round->exact && !round->holder &&
-                  flight->copy.count + flight->copy.omitted >= LARGE_COUNT;
-    round->readers = (round_readers_t){0};
+    job_queue_t *queue = batch->queue;
+    bool wanted = queue->readers.have_come && !queue->exact && !queue->holder &&
+                  batch->copy.count + batch->copy.omitted >= LARGE_COUNT;
+    queue->readers = (key_readers_t){0};
     if (!wanted)
         return;
     uint64_t now_ms = clock_now_ms ();
     uint64_t latest_ms =
-        TAILQ_FIRST (&flight->taken)->root->arrived_ms + s_budget_ms (round->rounds->service);
-    round->readers.until_ms =
-        MIN (now_ms + MIN (now_ms - flight->began_ms, TIME_MAX_MS), latest_ms);
+        TAILQ_FIRST (&batch->taken)->root->arrived_ms + s_budget_ms (queue->batcher->service);
+    queue->readers.until_ms = MIN (now_ms + MIN (now_ms - batch->began_ms, TIME_MAX_MS), latest_ms);
 }
 
-size_t readers_first_plan (round_t *round, method_t *method)
+size_t readers_first_plan (job_queue_t *queue, method_t *method)
 {
-    round_readers_t *readers = &round->readers;
+    key_readers_t *readers = &queue->readers;
     uint64_t now_ms = readers->until_ms > 0 ? clock_now_ms () : 0;
     bool open = now_ms < readers->until_ms;
-    size_t reads = open ? ordering_plan_reads (round, method) : 0;
+    size_t reads = open ? ordering_plan_reads (queue, method) : 0;
     bool rests = open && readers->have_run;
     readers->have_run = reads > 0;
     if (reads > 0)
         return reads;
-    if (rests) /* The last round's readers have only just got their replies. */
-        round->resume_ms =
-            MAX (round->resume_ms, now_ms + 1 + (readers->until_ms - now_ms) / REST_ONE_IN);
-    return ordering_plan (round, method);
+    if (rests) /* The last batch's readers have only just got their replies. */
+        queue->resume_ms =
+            MAX (queue->resume_ms, now_ms + 1 + (readers->until_ms - now_ms) / REST_ONE_IN);
+    return ordering_plan (queue, method);
 }

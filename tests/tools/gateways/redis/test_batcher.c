@@ -1,5 +1,5 @@
-/*  test_rounds.c - the requests of rounds, and what follows each answer (rounds_rig.h). */
-#include "rounds_rig.h"
+/*  test_batcher.c - the requests of batches, and what follows each answer (batcher_rig.h). */
+#include "batcher_rig.h"
 
 #define INCR_K "a> INCR k | -> get k decided | <- tag 7 =5 | -> write k add 1 if 7 merge | "
 #define HSET_K "a> HSET k f v | -> get k decided | <- tag 7 | -> write k put f v if 7 merge | "
@@ -8,9 +8,9 @@
 #define DEFEAT "<- changed | -> turn k ask | <- ok | " /* It gets no turn. */
 #define SET_K "a> SET k v | -> get k | <- none | -> write k delete, put v persist | "
 
-Test (rounds, a_write_that_depends_on_its_read_is_decided)
+Test (batcher, a_write_that_depends_on_its_read_is_decided)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"an increment", INCR_K "<- ok | a< :6 | merged 0"},
         {"a field", HSET_K "<- ok | a< :1"},
         {"a condition", SETNX_K "<- ok | a< :1"},
@@ -29,16 +29,16 @@ Test (rounds, a_write_that_depends_on_its_read_is_decided)
         {"an expiry time in the past needs a second read",
          "a> EXPIREAT k 1 | -> get k | <- =5 | -> get k decided | <- tag 7 =5 | "
          "-> write k delete if 7 merge | <- ok | a< :1"},
-        {"commands that wait share a round",
+        {"commands that wait share a batch",
          INCR_K "b> INCR k | c> SET k 1 | <- ok | -> get k decided | a< :6 | <- tag 8 =5+1 | "
                 "-> write k delete, put 1 persist if 8 merge | <- ok | b< :7 | c< +OK"},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
-Test (rounds, other_commands_need_no_decision)
+Test (batcher, other_commands_need_no_decision)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"a read", "a> GET k | -> get k | <- =5 | a< $1 5"},
         {"a SET", SET_K "<- ok | a< +OK"},
         {"a renewal", "a> EXPIRE k 9 | -> expire k for 9000 | <- ok | a< :1"},
@@ -55,14 +55,14 @@ Test (rounds, other_commands_need_no_decision)
         {"before the survey, a delete that finds nothing is decided too",
          "unsurveyed | a> DEL k | -> get k | <- none | -> get k decided | <- tag 7 none | a< :0"},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
 #define EXACT "--relaxed * --exact k | regions | "
 
-Test (rounds, each_command_on_an_exact_key_is_decided)
+Test (batcher, each_command_on_an_exact_key_is_decided)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"a read", EXACT "a> GET k | -> get k decided | <- tag 7 =5 | a< $1 5"},
         {"a SET", EXACT "a> SET k v | -> get k decided | <- tag 7 | "
                         "-> write k delete, put v persist if 7 merge | <- ok | a< +OK"},
@@ -82,12 +82,12 @@ Test (rounds, each_command_on_an_exact_key_is_decided)
                                  "<- unknown | a< -UNKNOWN ..."},
         {"other keys are as before", EXACT "a> GET j | -> get j sloppy | <- none | a< $-1"},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
-Test (rounds, a_defeated_round_runs_again)
+Test (batcher, a_defeated_batch_runs_again)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"on the new state",
          INCR_K DEFEAT "-> get k decided | <- tag 8 =5+1 | "
                        "-> write k add 1 if 8 merge | <- ok | a< :7 | merged 0"},
@@ -99,12 +99,12 @@ Test (rounds, a_defeated_round_runs_again)
          SETNX_K "+3000 | <- changed | a< -TRYAGAIN other writers kept changing the key..."},
         {"so does an increment", INCR_K "+3000 | <- changed | a< -TRYAGAIN other writers..."},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
-Test (rounds, a_key_that_expires_under_a_round_is_read_again)
+Test (batcher, a_key_that_expires_under_a_batch_is_read_again)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"a lock is extended",
          "a> EVAL \"return redis.call('get', KEYS[1]) and redis.call('pexpire', KEYS[1], 900) or "
          "0\" "
@@ -120,12 +120,12 @@ Test (rounds, a_key_that_expires_under_a_round_is_read_again)
                     "-> get k decided | "
                     "<- tag 7 none | a< :0 | merged 0"},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
-Test (rounds, a_late_answer_serves_only_earlier_commands)
+Test (batcher, a_late_answer_serves_only_earlier_commands)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"a read", "a> GET k | -> get k | +2900 | b> GET k | <- =5 | -> get k | a< $1 5 | <- =6 | "
                    "b< $1 6"},
         {"a write is not sent again", INCR_K "+2900 | <- ok | a< :6"},
@@ -135,12 +135,12 @@ Test (rounds, a_late_answer_serves_only_earlier_commands)
          "a> GET k\nINCR k | -> get k decided | <- tag 7 =5 | -> write k add 1 if 7 merge | "
          "a< $1 5 | <- ok | a< :6"},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
-Test (rounds, without_a_majority_only_conditions_fail)
+Test (batcher, without_a_majority_only_conditions_fail)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"a condition", "a> SETNX k v | -> get k decided | <- unavailable | a< -TRYAGAIN ..."},
         {"an increment merges, and for a second at once",
          "a> INCR k | -> get k decided | <- timeout | -> get k sloppy | <- =5 | "
@@ -153,12 +153,12 @@ Test (rounds, without_a_majority_only_conditions_fail)
          "a> GET k | -> get k | <- timeout | -> get k sloppy | <- timeout | a< -TRYAGAIN ..."},
         {"--no-merge", "--no-merge | a> GET k | -> get k | <- unavailable | a< -TRYAGAIN ..."},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
-Test (rounds, lateness_merges_nothing)
+Test (batcher, lateness_merges_nothing)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"a decided read",
          "a> INCR k | -> get k decided | <- late timeout | a< -TRYAGAIN ... | " INCR_K
          "<- ok | a< :6"},
@@ -168,21 +168,21 @@ Test (rounds, lateness_merges_nothing)
         {"a SET",
          SET_K "<- late unknown | a< -ERR the outcome is unknown... | " INCR_K "<- ok | a< :6"},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }
 
-Test (rounds, a_lost_connection_repeats_no_effect)
+Test (batcher, a_lost_connection_repeats_no_effect)
 {
-    static const rounds_case_t cases[] = {
+    static const batcher_case_t cases[] = {
         {"nothing was sent", INCR_K "<- no_node | a< -TRYAGAIN (no_node)"},
         {"an increment", INCR_K "<- unknown | a< -ERR the outcome is unknown: (unknown)"},
         {"a condition", SETNX_K "<- unknown | a< -UNKNOWN the outcome is unknown: (unknown)"},
         {"a field", HSET_K "<- unknown | a< -ERR the outcome is unknown: (unknown) | merged 0"},
-        {"a claim, and another that its round has answered with 0",
+        {"a claim, and another that its batch has answered with 0",
          "a> ZREM k job\nZREM k job | -> get k decided | <- tag 7 ^job=1 ^next=2 | "
          "-> write k delete ^job if 7 merge | <- unknown | -> get k decided | "
          "a< -ERR the outcome is unknown: (unknown) | <- tag 9 ^next=2 | a< :0 | merged 0"},
-        {"a SET in a decided round",
+        {"a SET in a decided batch",
          "a> SET k 1\nINCR k | -> get k decided | <- tag 7 | -> write k ... if 7 merge | "
          "<- unknown | a< -ERR the outcome is unknown... -ERR the outcome is unknown..."},
         {"a SET is sent again as it was", SET_K
@@ -193,5 +193,5 @@ Test (rounds, a_lost_connection_repeats_no_effect)
         {"a client's commands outlast it", "a> INCR k | -> get k decided | a leaves | "
                                            "<- tag 7 =5 | -> write k add 1 if 7 merge | <- ok"},
     };
-    ROUNDS_RIG_RUN (cases);
+    BATCHER_RIG_RUN (cases);
 }

@@ -1,11 +1,11 @@
-/*  concurrency_limit.h - limits the rounds that wait in the nodes' queues; pure.
+/*  concurrency_limit.h - limits the batches that wait in the nodes' queues; pure.
  *
  *  Only in the gateway can a command be refused at no cost and with a certain outcome. So excess
- *  must wait there. A round counts against a *window* until its first request is answered. That
+ *  must wait there. A batch counts against a *window* until its first request is answered. That
  *  request is usually a read, which waits in the nodes' queues but for no flush.
  *
  *  An answer is *late* if it took much longer than the shortest one of its kind, which stands for
- *  the distance. Late answers shrink the window. Others widen it while rounds wait for it. A
+ *  the distance. Late answers shrink the window. Others widen it while batches wait for it. A
  *  request that is stuck, as in a network partition, says nothing of load, and soon stops counting.
  *
  *  Pipelines have a window of their own, whose answers are late sooner. So they yield to other
@@ -28,7 +28,7 @@ typedef enum {
     CONCURRENCY_LIMIT_KINDS_COUNT
 } concurrency_limit_kind_t;
 
-/*  The first request of a round. */
+/*  The first request of a batch. */
 typedef struct concurrency_limit_request {
     lane_t lane;
     concurrency_limit_kind_t kind;
@@ -53,7 +53,7 @@ typedef struct {
 } concurrency_limit_t;
 
 void concurrency_limit_init (concurrency_limit_t *self, uint64_t timeout_ms);
-/*  Returns true if a round of this lane may begin. */
+/*  Returns true if a batch of this lane may begin. */
 bool concurrency_limit_admits (concurrency_limit_t *self, lane_t lane, uint64_t now_ms);
 /*  Counts a request whose `lane` and `kind` are set. */
 void concurrency_limit_open (concurrency_limit_t *self, concurrency_limit_request_t *request,

@@ -1,19 +1,19 @@
-/*  rounds.c - the state machine of a round: it reads a key, runs the waiting jobs on a copy, and
- *  writes the difference. A round under way is a *flight* (flight.h), and *lands* when it ends.
+/*  batcher.c - the state machine of a batch: it reads a key, runs the key's waiting jobs on a copy,
+ *  and writes the difference in one request. The jobs come from the key's queue (job_queue.h).
  *
- *  A round_t is a key's entry, and outlasts its rounds. A plain round goes from rounds_send through
- *  s_launch, s_read and s_run to s_write. Its key is `busy`, and it awaits exactly one reply:
+ *  A plain batch goes from batcher_send through s_start_batch, s_read and s_run to s_write. Its
+ *  queue is `busy`, and it awaits exactly one reply:
  *
  *      state     request  reply goes to     what holds
  *      reading   a get    s_on_read_reply   No job has run: `taken` is empty.
  *      writing   a write  s_on_write_reply  The jobs in `taken` have run, and their replies wait.
  *      checking  a get    s_on_check_reply  The same, and a write without a read is stored.
  *
- *  A flight may read several times, and a fast path (fast_path.h) not at all. Only a decided round
- *  writes with a condition. Each handler ends by sending the next request or by landing, which
- *  frees the flight. Jobs that were *put back* run again in the key's next round.
+ *  A batch may read several times, and on a fast path (fast_path.h) not at all. Only a *decided*
+ *  batch writes by compare-and-swap (ordering.h). Each handler sends the next request, or calls
+ *  batch_end, which frees the batch. Jobs that were *put back* run again in the key's next batch.
  */
-#include "rounds.h"
+#include "batcher.h"
 
 #include <assert.h>
 #include <czmq.h>
@@ -27,7 +27,7 @@
 #include "messages/memory.h"
 #include "ordering.h"
 #include "readers_first.h"
-#include "round_turn.h"
+#include "key_turn.h"
 #include "fast_path.h"
 
 #define REPEATS_COUNT 8u /* after REFUSAL_OVERTAKEN; only the time-out limits defeats */
@@ -35,27 +35,27 @@
 
 /* ---- requests ---- */
 
-/*  Accounts for any request that has ended, and calls the handler of the flight's state. */
+/*  Accounts for any request that has ended, and calls the handler of the batch's state. */
 static void s_answered (order_t *order)
 {
-    flight_t *self = (flight_t *) order;
-    rounds_t *rounds = self->round->rounds;
+    batch_t *self = (batch_t *) order;
+    batcher_t *batcher = self->queue->batcher;
     cw_status_t status = order->call.status;
     bool served = order->decoded || status == CW_CHANGED;
     uint64_t now_ms = clock_now_ms ();
-    concurrency_limit_close (&rounds->concurrency_limit, &self->first, served, now_ms);
+    concurrency_limit_close (&batcher->concurrency_limit, &self->first, served, now_ms);
     if (served || status == CW_OVERLOADED)
-        rounds->heard_ms = now_ms;
-    flight_note_wait (self);
-    if (self->round->entry.flow->kind != FLOW_SMALL) /* Small ones go by the limit alone. */
-        fair_queue_take (&rounds->due, &self->round->entry, &order->job, self->sent_us / 1000,
+        batcher->heard_ms = now_ms;
+    batch_note_wait (self);
+    if (self->queue->entry.flow->kind != FLOW_SMALL) /* Small ones go by the limit alone. */
+        fair_queue_take (&batcher->due, &self->queue->entry, &order->job, self->sent_us / 1000,
                          now_ms);
-    flight_note_catching_up (self);
+    batch_note_catching_up (self);
     self->done (order);
 }
 
 /*  Returns true if the write has a change of a client that has given up (lanes.h). */
-static bool s_is_abandoned (const flight_t *self)
+static bool s_is_abandoned (const batch_t *self)
 {
     for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
         if (job->changed && lanes_is_abandoned (job))
@@ -65,17 +65,17 @@ static bool s_is_abandoned (const flight_t *self)
 
 static bool s_is_withdrawn (const order_t *order)
 {
-    return order->call.op != CW_GET && s_is_abandoned ((const flight_t *) order);
+    return order->call.op != CW_GET && s_is_abandoned ((const batch_t *) order);
 }
 
-/*  Returns the flight's oldest job. */
-static job_t *s_first_job (const flight_t *self)
+/*  Returns the batch's oldest job. */
+static job_t *s_first_job (const batch_t *self)
 {
-    return TAILQ_FIRST (TAILQ_EMPTY (&self->taken) ? &self->round->waiting : &self->taken);
+    return TAILQ_FIRST (TAILQ_EMPTY (&self->taken) ? &self->queue->waiting : &self->taken);
 }
 
 /*  Returns true if the failed request has stalled, and its jobs are patient (lanes.h). */
-static bool s_note_stall (const flight_t *self)
+static bool s_note_stall (const batch_t *self)
 {
     return lanes_note_stall (s_first_job (self), self->early, &self->order.job);
 }
@@ -83,29 +83,29 @@ static bool s_note_stall (const flight_t *self)
 /*  A write in doubt cannot run again, so the dispatcher resends it while its clients wait. */
 static uint32_t s_extension_ms (order_t *order)
 {
-    const flight_t *self = (const flight_t *) order;
+    const batch_t *self = (const batch_t *) order;
     return s_note_stall (self) && !s_is_abandoned (self) ? lanes_timeout_ms (s_first_job (self))
                                                          : 0;
 }
 
 /*  Returns true if the present request is a decided write, that is, a compare-and-swap. */
-static bool s_is_decided_write (const flight_t *self)
+static bool s_is_decided_write (const batch_t *self)
 {
     return HAS (request, &self->request, if_unchanged);
 }
 
-/*  Sends `request` with the quorum of the flight's method. `done` gets the outcome. */
-static void s_send (flight_t *self, cw_op_t op, void (*done) (order_t *))
+/*  Sends `request` with the quorum of the batch's method. `done` gets the outcome. */
+static void s_send (batch_t *self, cw_op_t op, void (*done) (order_t *))
 {
-    rounds_t *rounds = self->round->rounds;
+    batcher_t *batcher = self->queue->batcher;
     int timeout_ms = MAX ((int) lanes_timeout_ms (s_first_job (self)),
-                          MIN (rounds->service->options->timeout_ms, LAST_TRY_MS));
-    GIVE (request, &self->request, key, self->round->key);
+                          MIN (batcher->service->options->timeout_ms, LAST_TRY_MS));
+    GIVE (request, &self->request, key, self->queue->key);
     if (op == CW_GET)
         ordering_describe_read (self, &self->request);
     else
         ordering_describe_write (self, &self->request);
-    assert (self->round->busy && rounds->flights > 0);
+    assert (self->queue->busy && batcher->batches_under_way > 0);
     assert (op == CW_GET || !TAILQ_EMPTY (&self->taken));
     assert (!s_is_decided_write (self) || self->method == METHOD_DECIDED);
     self->order.call =
@@ -113,91 +113,91 @@ static void s_send (flight_t *self, cw_op_t op, void (*done) (order_t *))
     self->order.request = &self->request;
     self->order.before_write = op == CW_GET && doubtful_read_is_allowed (self);
     self->order.may_merge = ordering_may_merge (self);
-    if (!self->done) { /* Only a flight's first request counts for the limit. */
-        self->first.lane = lanes_lane (self->round);
+    if (!self->done) { /* Only a batch's first request counts for the limit. */
+        self->first.lane = lanes_lane (self->queue);
         self->first.kind = op != CW_GET            ? CONCURRENCY_LIMIT_WRITE
                            : self->request.decided ? CONCURRENCY_LIMIT_DECIDED_READ
                                                    : CONCURRENCY_LIMIT_READ;
-        concurrency_limit_open (&rounds->concurrency_limit, &self->first, self->began_ms);
+        concurrency_limit_open (&batcher->concurrency_limit, &self->first, self->began_ms);
     }
     self->done = done;
     self->order.done = s_answered;
     self->order.is_withdrawn = s_is_withdrawn;
     self->order.extension_ms = s_extension_ms;
-    self->order.login = self->round->login;
+    self->order.login = self->queue->login;
     self->order.read_bytes =
-        op == CW_GET && !self->round->entry.writes ? self->round->entry.bytes : 0;
+        op == CW_GET && !self->queue->entry.writes ? self->queue->entry.bytes : 0;
     self->sent_us = clock_now_us ();
-    multiplexer_start (rounds->multiplexer, &self->order);
+    multiplexer_start (batcher->multiplexer, &self->order);
 }
 
 /* ---- the outcome of a write ---- */
 
 /*  The nodes are overloaded, and have stored nothing. The jobs wait again, and do not merge. */
-static void s_on_overload (flight_t *self)
+static void s_on_overload (batch_t *self)
 {
-    flight_put_back (self);
-    lanes_note_shed (self->round, self->early);
-    flight_land (self);
+    batch_put_back (self);
+    lanes_note_shed (self->queue, self->early);
+    batch_end (self);
 }
 
 /*  The request has stalled, and has stored nothing. The jobs wait again. */
-static void s_on_stall (flight_t *self)
+static void s_on_stall (batch_t *self)
 {
-    flight_put_back (self);
-    lanes_rest (self->round);
-    flight_land (self);
+    batch_put_back (self);
+    lanes_rest (self->queue);
+    batch_end (self);
 }
 
 /*  A *defeat*: another writer came between the read and a decided write. Until the time-out, the
- *  jobs run again in a new flight, which reads anew. See REFUSAL_OVERTAKEN for other writes. */
-static void s_on_defeat (flight_t *self)
+ *  jobs run again in a new batch, which reads anew. See REFUSAL_OVERTAKEN for other writes. */
+static void s_on_defeat (batch_t *self)
 {
-    round_t *round = self->round;
-    service_t *service = round->rounds->service;
+    job_queue_t *queue = self->queue;
+    service_t *service = queue->batcher->service;
     service->figures.conflicts++;
-    round_turn_note_collision (round, self->read.now - self->read_ms);
+    key_turn_note_collision (queue, self->read.now - self->read_ms);
     /* The wait for a turn does not count against the time for the tries in it. */
-    if (round_turn_note_defeat (round) || round->defeated_ms == 0)
-        round->defeated_ms = self->began_ms;
-    if (clock_now_ms () >= round->defeated_ms + (uint64_t) service->options->timeout_ms) {
+    if (key_turn_note_defeat (queue) || queue->defeated_ms == 0)
+        queue->defeated_ms = self->began_ms;
+    if (clock_now_ms () >= queue->defeated_ms + (uint64_t) service->options->timeout_ms) {
         ordering_give_way (self, OUTCOME_AGAIN, false,
                            "other writers kept changing the key until the time-out");
         return;
     }
-    flight_put_back (self);
-    flight_land (self);
+    batch_put_back (self);
+    batch_end (self);
 }
 
-/*  The write was not enough, or may not have been. Its jobs get a round that reads first. */
-static void s_repeat_with_read (flight_t *self, bool stored)
+/*  The write was not enough, or may not have been. Its jobs get a batch that reads first. */
+static void s_repeat_with_read (batch_t *self, bool stored)
 {
     for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting)) {
         job->missed = true;
         job->stored |= stored && job->changed;
     }
-    flight_put_back (self);
-    flight_land (self);
+    batch_put_back (self);
+    batch_end (self);
 }
 
 /*  Takes the get that tells whether a write without a read has replaced all that the key had. */
 static void s_on_check_reply (order_t *order)
 {
-    assert (((flight_t *) order)->fast_path != FAST_PATH_NONE);
+    assert (((batch_t *) order)->fast_path != FAST_PATH_NONE);
     bool covered = order->decoded && order->decoded->reply.got.covered;
     data_conclude (order->decoded, NULL, NULL);
     if (covered)
-        flight_land ((flight_t *) order);
+        batch_end ((batch_t *) order);
     else
-        s_repeat_with_read ((flight_t *) order, true);
+        s_repeat_with_read ((batch_t *) order, true);
 }
 
 static void s_on_write_reply (order_t *order);
-static void s_read (flight_t *self);
+static void s_read (batch_t *self);
 
 /*  Returns true if the failed request was a first try, and a second try may succeed. A *try* here
  *  is a choice of quorums (ordering.h), and not one sending as in dispatch.h. */
-static bool s_second_try_may_help (const flight_t *self)
+static bool s_second_try_may_help (const batch_t *self)
 {
     cw_status_t status = self->order.call.status;
     bool first = self->method != METHOD_MERGING || (self->lazy && self->order.call.op == CW_GET);
@@ -205,31 +205,31 @@ static bool s_second_try_may_help (const flight_t *self)
 }
 
 /*  Returns true if a request has failed for lack of time, although its key has a majority. */
-static bool s_is_late (const flight_t *self)
+static bool s_is_late (const batch_t *self)
 {
     return self->order.job.lacked_time;
 }
 
 /*  Ends a first try whose request has failed. */
-static void s_fail_first_try (flight_t *self)
+static void s_fail_first_try (batch_t *self)
 {
     cw_status_t status = self->order.call.status;
     bool reads = self->order.call.op == CW_GET;
     /* A decided write also gets these statuses on a busy key. */
     if ((status == CW_UNAVAILABLE || status == CW_TIMEOUT) && !s_is_late (self) &&
         !s_is_decided_write (self))
-        ordering_note_outage (self->round,
+        ordering_note_outage (self->queue,
                               self->request.decided ? METHOD_DECIDED : METHOD_MAJORITY);
     if (self->method == METHOD_MERGING) {
         lazy_renewal_give_up (self);
-        flight_land (self);
+        batch_end (self);
         return;
     }
-    self->round->unreadable = reads && job_outcome (status, false) == OUTCOME_REFUSED;
+    self->queue->unreadable = reads && job_outcome (status, false) == OUTCOME_REFUSED;
     ordering_give_way (self, job_outcome (status, !reads), !s_is_late (self), self->order.why);
 }
 
-static bool s_has_increment (const flight_t *self)
+static bool s_has_increment (const batch_t *self)
 {
     for (size_t i = 0; i < self->copy.count; i++)
         if (self->copy.items[i].added)
@@ -239,7 +239,7 @@ static bool s_has_increment (const flight_t *self)
 
 /*  Returns true if a write of unknown outcome can be sent again with the quorum of a second try. A
  *  decided one cannot: without its condition, it could undo the writes that have come since. */
-static bool s_may_resend (const flight_t *self)
+static bool s_may_resend (const batch_t *self)
 {
     return !s_is_decided_write (self) && self->request.strict && !s_has_increment (self) &&
            ordering_may_merge (self) && !s_is_late (self) && !s_is_abandoned (self);
@@ -247,12 +247,12 @@ static bool s_may_resend (const flight_t *self)
 
 /*  Gives a write of unknown outcome its second try. Its jobs keep their replies, because a new read
  *  may show their own write. Its versions are twins of the first try's, so deletes remove both. */
-static void s_resend (flight_t *self)
+static void s_resend (batch_t *self)
 {
     request_t *write = &self->request;
     for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
         job->stored |= job->changed;
-    ordering_note_outage (self->round, METHOD_MAJORITY);
+    ordering_note_outage (self->queue, METHOD_MAJORITY);
     /* s_send gives the write the quorum of a second try. */
     write->has &= ~(CODEC_BIT (request, w) | CODEC_BIT (request, strict));
     write->strict = false;
@@ -265,7 +265,7 @@ static void s_resend (flight_t *self)
 /*  Returns true if a write in doubt has lost one of its clients, and the jobs of the others may run
  *  again. A plain SET may: it replaces what its earlier try has stored. A read before it may not,
  *  because it could see that try. */
-static bool s_has_survivors (const flight_t *self)
+static bool s_has_survivors (const batch_t *self)
 {
     bool has_read = false;
     for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting)) {
@@ -293,21 +293,21 @@ typedef enum {
 } write_refusal_t;
 
 /*  The first reason that applies counts. */
-static write_refusal_t s_classify_refusal (const flight_t *self, cw_status_t status)
+static write_refusal_t s_classify_refusal (const batch_t *self, cw_status_t status)
 {
     outcome_t outcome = job_outcome (status, true);
     bool decided = s_is_decided_write (self);
-    bool may_repeat = self->round->repeats < REPEATS_COUNT;
+    bool may_repeat = self->queue->repeats < REPEATS_COUNT;
     if (decided && (status == CW_CHANGED || status == CW_NOT_FOUND))
         return REFUSAL_DEFEAT;
-    if (outcome == OUTCOME_REFUSED && flight_has_several_units (self))
+    if (outcome == OUTCOME_REFUSED && batch_has_several_units (self))
         return REFUSAL_OF_BATCH;
     if (status == CW_NOT_FOUND)
         return may_repeat ? REFUSAL_OVERTAKEN : REFUSAL_DISAGREEMENT;
-    /* A decided round is too dear to repeat on a full key, if a second try can. */
+    /* A decided batch is too dear to repeat on a full key, if a second try can. */
     if (status == CW_TOO_MANY_SIBLINGS && !(decided && ordering_may_merge (self)))
         return may_repeat ? REFUSAL_OVERTAKEN : REFUSAL_KEY_FULL;
-    if (status == CW_TOO_LARGE && !self->round->folds && s_has_increment (self))
+    if (status == CW_TOO_LARGE && !self->queue->folds && s_has_increment (self))
         return REFUSAL_COUNTER_LIMIT;
     if (outcome == OUTCOME_AGAIN && s_note_stall (self))
         return REFUSAL_STALL;
@@ -321,59 +321,59 @@ static write_refusal_t s_classify_refusal (const flight_t *self, cw_status_t sta
     return decided || outcome == OUTCOME_AGAIN ? REFUSAL_OF_FIRST_TRY : REFUSAL_FINAL;
 }
 
-/*  Lands, and lets the jobs run again in the key's next round. */
-static void s_repeat (flight_t *self)
+/*  Ends the batch, and lets the jobs run again in the key's next batch. */
+static void s_repeat (batch_t *self)
 {
-    flight_put_back (self);
-    flight_land (self);
+    batch_put_back (self);
+    batch_end (self);
 }
 
-/*  Repeats the round with half of its units, so that in the end only the one at fault fails. */
-static void s_halve_round (flight_t *self)
+/*  Repeats the batch with half of its units, so that in the end only the one at fault fails. */
+static void s_halve_batch (batch_t *self)
 {
-    self->round->units = flight_put_back (self) / 2;
-    assert (self->round->units > 0);
-    flight_land (self);
+    self->queue->units = batch_put_back (self) / 2;
+    assert (self->queue->units > 0);
+    batch_end (self);
 }
 
 /*  Handles a write that has failed, or whose outcome is unknown. */
-static void s_on_refusal (flight_t *self, cw_status_t status)
+static void s_on_refusal (batch_t *self, cw_status_t status)
 {
     outcome_t outcome = job_outcome (status, true);
     assert (status != CW_OK);
     switch (s_classify_refusal (self, status)) {
     case REFUSAL_DEFEAT: s_on_defeat (self); break;
-    case REFUSAL_OF_BATCH: s_halve_round (self); break;
+    case REFUSAL_OF_BATCH: s_halve_batch (self); break;
     case REFUSAL_OVERTAKEN:
-        self->round->repeats++;
+        self->queue->repeats++;
         s_repeat (self);
         break;
     case REFUSAL_COUNTER_LIMIT:
-        self->round->folds = true; /* The next write moves the counter into the value. */
+        self->queue->folds = true; /* The next write moves the counter into the value. */
         s_repeat (self);
         break;
     case REFUSAL_KEY_FULL:
-        flight_fail (self, outcome,
-                     "the key is full: its values have 4 times limits/value, or other writers have "
-                     "reached limits/siblings");
+        batch_fail (self, outcome,
+                    "the key is full: its values have 4 times limits/value, or other writers have "
+                    "reached limits/siblings");
         break;
     case REFUSAL_DISAGREEMENT:
-        flight_fail (self, outcome, "the owners of this key do not agree yet");
+        batch_fail (self, outcome, "the owners of this key do not agree yet");
         break;
     case REFUSAL_STALL: s_on_stall (self); break;
     case REFUSAL_ABANDONED: s_repeat_with_read (self, true); break;
     case REFUSAL_IN_DOUBT: s_resend (self); break;
     case REFUSAL_OF_FIRST_TRY: s_fail_first_try (self); break;
-    case REFUSAL_FINAL: flight_fail (self, outcome, self->order.why); break;
+    case REFUSAL_FINAL: batch_fail (self, outcome, self->order.why); break;
     }
 }
 
 /*  Takes the outcome of a write, also if no reply has come. */
 static void s_on_write_reply (order_t *order)
 {
-    flight_t *self = (flight_t *) order;
-    round_t *round = self->round;
-    service_t *service = round->rounds->service;
+    batch_t *self = (batch_t *) order;
+    job_queue_t *queue = self->queue;
+    service_t *service = queue->batcher->service;
     cw_status_t status = order->call.status;
     bool decided = s_is_decided_write (self);
     assert (order->call.op != CW_GET && !TAILQ_EMPTY (&self->taken));
@@ -383,17 +383,17 @@ static void s_on_write_reply (order_t *order)
         readers_first_note_write (self);
     }
     if (status == CW_OK && decided && !order->decoded->reply.written.uncontested)
-        round_turn_note_collision (round, self->read.now - self->read_ms);
-    bool missed = fast_path_has_missed (round, self->fast_path, order);
+        key_turn_note_collision (queue, self->read.now - self->read_ms);
+    bool missed = fast_path_has_missed (queue, self->fast_path, order);
     data_conclude (order->decoded, NULL, NULL);
     if (missed && status == CW_OK) {
-        flight_clear_request (self);
-        self->request = fast_path_make_check (round);
+        batch_clear_request (self);
+        self->request = fast_path_make_check (queue);
         s_send (self, CW_GET, s_on_check_reply);
     } else if (missed)
         s_repeat_with_read (self, order->job.in_doubt);
     else if (status == CW_OK)
-        flight_land (self);
+        batch_end (self);
     else if (status == CW_OVERLOADED && !self->request.again)
         s_on_overload (self);
     else
@@ -404,7 +404,7 @@ static void s_on_write_reply (order_t *order)
 
 /*  Returns true if plain writes since the read may stay beside a decided write. The commands all
  *  arrived before the read, so those writes are concurrent with them. Only a WATCH must notice. */
-static bool s_ignores_plain_writes (const flight_t *self)
+static bool s_ignores_plain_writes (const batch_t *self)
 {
     for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
         if (job->root->watches)
@@ -413,7 +413,7 @@ static bool s_ignores_plain_writes (const flight_t *self)
 }
 
 /*  Frees the reply to the read, of which the write needs only the tag and the context. */
-static void s_shrink_frame (flight_t *self)
+static void s_shrink_frame (batch_t *self)
 {
     bytes_t *tag = &self->request.if_unchanged, *context = &self->request.context;
     buffer_t kept;
@@ -426,24 +426,24 @@ static void s_shrink_frame (flight_t *self)
     *tag = bytes_view (self->frame.data, tag->size);
 }
 
-/*  Writes what the jobs have changed in the copy, or lands if that is nothing. */
-static void s_write (flight_t *self)
+/*  Writes what the jobs have changed in the copy, or ends the batch if that is nothing. */
+static void s_write (batch_t *self)
 {
-    rounds_t *rounds = self->round->rounds;
-    if (s_is_abandoned (self)) { /* The next round drops that job, even in this pass. */
+    batcher_t *batcher = self->queue->batcher;
+    if (s_is_abandoned (self)) { /* The next batch drops that job, even in this pass. */
         for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
             job->root->judged_pass = 0;
-        flight_put_back (self);
+        batch_put_back (self);
     }
     const job_t *writer = TAILQ_FIRST (&self->taken);
     while (writer && !writer->changed)
         writer = TAILQ_NEXT (writer, waiting);
-    flight_clear_request (self);
+    batch_clear_request (self);
     if (writer)
         self->copy.tail = redis_layout_tail (writer->database, *action_key (&writer->action, 0));
-    int max_wait_ms = (int) lanes_max_wait_ms (self->round);
+    int max_wait_ms = (int) lanes_max_wait_ms (self->queue);
     if (!writer || !key_copy_write (&self->copy, max_wait_ms, &self->request)) {
-        flight_land (self);
+        batch_end (self);
         return;
     }
     bool conditional = s_is_decided_write (self);
@@ -455,14 +455,14 @@ static void s_write (flight_t *self)
     }
     if (self->frame.size >= BYTES_SHARED_MIN && (conditional || self->request.context.size > 0))
         s_shrink_frame (self);
-    flight_finish (self, writer->root); /* Earlier replies do not depend on the write. */
+    batch_finish_jobs (self, writer->root); /* Earlier replies do not depend on the write. */
     /* Each write gets a new put_id, whose second half is a counter. */
-    bytes_write_number (rounds->put_id + 8, bytes_read_number (rounds->put_id + 8, 8) + 1, 8);
-    memcpy (self->put_id, rounds->put_id, sizeof self->put_id);
+    bytes_write_number (batcher->put_id + 8, bytes_read_number (batcher->put_id + 8, 8) + 1, 8);
+    memcpy (self->put_id, batcher->put_id, sizeof self->put_id);
     GIVE (request, &self->request, put_id, bytes_view (self->put_id, sizeof self->put_id));
     if (self->fast_path == FAST_PATH_REPLACE)
         GIVE (request, &self->request, replace, true);
-    rounds->service->figures.writes++;
+    batcher->service->figures.writes++;
     s_send (self, self->request.changes.count > 0 || conditional ? CW_WRITE : CW_EXPIRE,
             s_on_write_reply);
 }
@@ -471,17 +471,17 @@ static void s_write (flight_t *self)
 
 /*  Returns the cluster's time from the read. This machine's clock is the last resort, because a
  *  fast clock would put an expiry time in the past, and so delete the key. */
-static int64_t s_now_ms (const flight_t *self)
+static int64_t s_now_ms (const batch_t *self)
 {
     return self->read.now > 0 && self->read.now < INT64_MAX / 2 ? (int64_t) self->read.now
                                                                 : zclock_time ();
 }
 
 /*  Reads the key again with `decided`, and lets the jobs run again. */
-static void s_read_decided (flight_t *self)
+static void s_read_decided (batch_t *self)
 {
-    flight_put_back (self);
-    flight_clear_read (self);
+    batch_put_back (self);
+    batch_clear_read (self);
     self->method = METHOD_DECIDED;
     self->detailed = false;
     ordering_recall (self);
@@ -489,47 +489,47 @@ static void s_read_decided (flight_t *self)
 }
 
 /*  Reads the whole key, and lets the jobs run again. */
-static void s_read_whole_key (flight_t *self)
+static void s_read_whole_key (batch_t *self)
 {
-    flight_put_back (self);
-    flight_clear_read (self);
+    batch_put_back (self);
+    batch_clear_read (self);
     self->wide = true;
     self->detailed = false;
     s_read (self);
 }
 
 /*  Reads the key's whole state beside the present read, and lets the jobs run again. */
-static void s_read_details (flight_t *self)
+static void s_read_details (batch_t *self)
 {
     assert (!self->detailed);
-    flight_put_back (self);
+    batch_put_back (self);
     key_copy_clear (&self->copy);
     self->detailed = true;
     s_read (self);
 }
 
 /*  Returns true if the read may have left out items or times. */
-static bool s_is_partial (const flight_t *self)
+static bool s_is_partial (const batch_t *self)
 {
     return !self->wide && (HAS (request, &self->request, only) || !self->request.times);
 }
 
 /*  Returns true if a partial read does not even tell the key's type. */
-static bool s_hides_type (const flight_t *self)
+static bool s_hides_type (const batch_t *self)
 {
     if (!s_is_partial (self) || self->detailed)
         return false;
     return key_copy_needs_details (&self->copy) ||
-           fast_path_hides_members (self->round, self->early, &self->copy);
+           fast_path_hides_members (self->queue, self->early, &self->copy);
 }
 
-/*  Takes a read that lacks an earlier write. Returns true if the flight has landed for that. */
-static bool s_refuse_stale (flight_t *self)
+/*  Takes a read that lacks an earlier write. Returns true if the batch has ended for that. */
+static bool s_refuse_stale (batch_t *self)
 {
-    const job_t *first = TAILQ_FIRST (&self->round->waiting);
+    const job_t *first = TAILQ_FIRST (&self->queue->waiting);
     /* The read may lack the job's own earlier write, which would then stay as a sibling. */
     if (first && first->stored)
-        flight_fail (self, OUTCOME_AGAIN, "the nodes that stored an earlier try do not answer");
+        batch_fail (self, OUTCOME_AGAIN, "the nodes that stored an earlier try do not answer");
     else if (self->method == METHOD_DECIDED && ordering_may_merge (self))
         ordering_give_way (self, OUTCOME_AGAIN, true,
                            "an earlier write has not reached the key's owners");
@@ -547,7 +547,7 @@ typedef enum {
     RUN_IN_DOUBT,        /* Too few owners have answered for what the jobs did. */
 } run_result_t;
 
-static run_result_t s_classify_run (const flight_t *self, bool finished)
+static run_result_t s_classify_run (const batch_t *self, bool finished)
 {
     if (self->copy.needs_omitted && s_is_partial (self))
         return RUN_NEEDS_WHOLE_KEY;
@@ -562,17 +562,17 @@ static run_result_t s_classify_run (const flight_t *self, bool finished)
     return RUN_GOOD;
 }
 
-/*  Fails the unit if it is alone, and otherwise halves the round. */
-static void s_fail_one_unit (flight_t *self, outcome_t outcome, const char *why)
+/*  Fails the unit if it is alone, and otherwise halves the batch. */
+static void s_fail_one_unit (batch_t *self, outcome_t outcome, const char *why)
 {
-    if (flight_has_several_units (self))
-        s_halve_round (self);
+    if (batch_has_several_units (self))
+        s_halve_batch (self);
     else
-        flight_fail (self, outcome, why);
+        batch_fail (self, outcome, why);
 }
 
 /*  Makes the copy from the read, and runs the jobs on it. */
-static void s_run (flight_t *self)
+static void s_run (batch_t *self)
 {
     assert (TAILQ_EMPTY (&self->taken));
     key_copy_init (&self->copy, &self->read, self->details, s_now_ms (self));
@@ -584,8 +584,8 @@ static void s_run (flight_t *self)
         return;
     if (self->read.stale && s_refuse_stale (self))
         return;
-    self->copy.folds = self->round->folds;
-    bool finished = flight_take (self, &self->copy);
+    self->copy.folds = self->queue->folds;
+    bool finished = batch_take_jobs (self, &self->copy);
     switch (s_classify_run (self, finished)) {
     case RUN_GOOD:
         ordering_condition (self);
@@ -610,11 +610,11 @@ static void s_run (flight_t *self)
 /*  Takes the outcome of a read, also if no reply has come. */
 static void s_on_read_reply (order_t *order)
 {
-    flight_t *self = (flight_t *) order;
+    batch_t *self = (batch_t *) order;
     data_request_t *got = order->decoded;
     assert (order->call.op == CW_GET && TAILQ_EMPTY (&self->taken));
     if (got)
-        reply_sizes_note (&self->round->rounds->due.sizes, self->round->entry.read,
+        reply_sizes_note (&self->queue->batcher->due.sizes, self->queue->entry.read,
                           got->call.frame.size);
     if (got && self->detailed) {
         bytes_t state = got->reply.got.object;
@@ -638,141 +638,141 @@ static void s_on_read_reply (order_t *order)
     else if (s_second_try_may_help (self))
         s_fail_first_try (self);
     else
-        flight_fail (self, job_outcome (order->call.status, false), order->why);
+        batch_fail (self, job_outcome (order->call.status, false), order->why);
 }
 
 /*  Asks for as little of the key as the jobs need, unless `wide` or `detailed` is set. */
-static void s_read (flight_t *self)
+static void s_read (batch_t *self)
 {
-    const round_t *round = self->round;
+    const job_queue_t *queue = self->queue;
     request_t *request = &self->request;
     assert (TAILQ_EMPTY (&self->taken)); /* No job runs before its read. */
-    flight_clear_request (self);
+    batch_clear_request (self);
     GIVE (request, request, op, bytes_text ("get"));
-    if (self->detailed || self->wide || !fast_path_narrow (round, self->early, request))
+    if (self->detailed || self->wide || !fast_path_narrow (queue, self->early, request))
         GIVE (request, request, fields, true);
     self->order.whole = self->detailed;
     if (!self->detailed) {
-        if (self->wide || fast_path_needs_times (round, self->early))
+        if (self->wide || fast_path_needs_times (queue, self->early))
             GIVE (request, request, times, true);
         GIVE (request, request, newest, true);
         GIVE (request, request, overrules, true);
     }
     if (self->method == METHOD_DECIDED && !self->detailed)
         GIVE (request, request, decided, true);
-    if (round->floor.size > 0 && (!request->decided || round->merged))
-        GIVE (request, request, floor, bytes_lend (round->floor));
-    if (round->wait_for && !request->decided)
-        GIVE (request, request, wait_for, bytes_text (round->wait_for));
+    if (queue->floor.size > 0 && (!request->decided || queue->merged))
+        GIVE (request, request, floor, bytes_lend (queue->floor));
+    if (queue->wait_for && !request->decided)
+        GIVE (request, request, wait_for, bytes_text (queue->wait_for));
     s_send (self, CW_GET, s_on_read_reply);
 }
 
-/* ---- the start of a round ---- */
+/* ---- the start of a batch ---- */
 
 /*  Reads the key. On a fast path, the jobs run at once on a copy that presumes a string. */
-static void s_begin (flight_t *self)
+static void s_begin (batch_t *self)
 {
-    if (self->round->floor_until_ms > 0 && self->round->floor_until_ms <= self->began_ms)
-        round_set_floor (self->round, (bytes_t){0});
+    if (self->queue->floor_until_ms > 0 && self->queue->floor_until_ms <= self->began_ms)
+        job_queue_set_floor (self->queue, (bytes_t){0});
     ordering_recall (self);
     self->wide = self->lazy = lazy_renewal_is_wanted (self) &&
-                              !ordering_has_outage (self->round, METHOD_MAJORITY, self->began_ms);
+                              !ordering_has_outage (self->queue, METHOD_MAJORITY, self->began_ms);
     if (!self->lazy)
-        self->fast_path = fast_path_choose (self->round, self->early, self->method);
+        self->fast_path = fast_path_choose (self->queue, self->early, self->method);
     if (self->fast_path == FAST_PATH_NONE) {
         s_read (self);
         return;
     }
     self->read.has_value = true;
-    self->read.context = bytes_lend (self->round->floor);
+    self->read.context = bytes_lend (self->queue->floor);
     s_run (self);
 }
 
-/*  Makes a flight for the key's first `early` jobs. Later jobs wait for the next round,
+/*  Makes a batch for the key's first `early` jobs. Later jobs wait for the next batch,
  *  since this read could be older than their commands. */
-static void s_launch (round_t *round, size_t early, method_t method)
+static void s_start_batch (job_queue_t *queue, size_t early, method_t method)
 {
-    rounds_t *rounds = round->rounds;
-    assert (early > 0 && round->turn.phase != TURN_RUNS); /* A turn serves one round. */
-    job_t *job = TAILQ_FIRST (&round->waiting);
-    round->flight_us = job->root->began_us;
+    batcher_t *batcher = queue->batcher;
+    assert (early > 0 && queue->turn.phase != TURN_RUNS); /* A turn serves one batch. */
+    job_t *job = TAILQ_FIRST (&queue->waiting);
+    queue->batch_oldest_us = job->root->began_us;
     for (size_t i = 0; i < early; i++, job = TAILQ_NEXT (job, waiting))
         job->root->begun = job->caller->begun = true;
-    flight_t *flight = memory_new (1, sizeof *flight);
-    flight->round = round;
-    flight->early = early;
-    flight->method = method;
-    flight->passes = round->turn.phase == TURN_ASKED;
-    if (round->turn.phase > TURN_ASKED)
-        round->turn.phase = TURN_RUNS;
-    flight->began_ms = clock_now_ms ();
-    fair_queue_open (&rounds->due, &round->entry);
-    TAILQ_INIT (&flight->taken);
-    if (rounds->flights++ == 0)
-        rounds->heard_ms = flight->began_ms;
-    rounds->service->figures.rounds++;
-    s_begin (flight);
+    batch_t *batch = memory_new (1, sizeof *batch);
+    batch->queue = queue;
+    batch->early = early;
+    batch->method = method;
+    batch->passes = queue->turn.phase == TURN_ASKED;
+    if (queue->turn.phase > TURN_ASKED)
+        queue->turn.phase = TURN_RUNS;
+    batch->began_ms = clock_now_ms ();
+    fair_queue_open (&batcher->due, &queue->entry);
+    TAILQ_INIT (&batch->taken);
+    if (batcher->batches_under_way++ == 0)
+        batcher->heard_ms = batch->began_ms;
+    batcher->service->figures.batches++;
+    s_begin (batch);
 }
 
 /*  Takes the plan of ordering_plan, and returns how many jobs may run now. If the key has rivals,
- *  this asks for the key's turn (round_turn.h), and only reads run until the answer comes. */
-static size_t s_plan_turn (round_t *round, size_t early, method_t *method)
+ *  this asks for the key's turn (key_turn.h), and only reads run until the answer comes. */
+static size_t s_plan_turn (job_queue_t *queue, size_t early, method_t *method)
 {
-    if (round->keeps_turn && round->turn.phase != TURN_ANSWERED) {
-        round_turn_ask (round);
+    if (queue->keeps_turn && queue->turn.phase != TURN_ANSWERED) {
+        key_turn_ask (queue);
         return 0;
     }
-    bool waits = round->turn.phase == TURN_ASKED ||
-                 (round->turn.phase != TURN_ANSWERED && round_turn_is_wanted (round));
-    if (!waits || !ordering_expects_decision (round, early, *method))
+    bool waits = queue->turn.phase == TURN_ASKED ||
+                 (queue->turn.phase != TURN_ANSWERED && key_turn_is_wanted (queue));
+    if (!waits || !ordering_expects_decision (queue, early, *method))
         return early;
-    round_turn_ask (round);
-    return ordering_plan_reads (round, method);
+    key_turn_ask (queue);
+    return ordering_plan_reads (queue, method);
 }
 
-/*  Each login has its own rounds, so a patient write could undo another login's later logout.
+/*  Each login has its own queues, so a session's waiting write could undo another login's later logout.
  *  Lowers `count` to prevent that. If no job is left that may run, the key rests, and the result is
  *  false. */
-static bool s_keep_order (round_t *round, size_t *count)
+static bool s_keep_order (job_queue_t *queue, size_t *count)
 {
-    if (!round->patient || round->holder)
+    if (!queue->patient || queue->holder)
         return true;
-    *count = round_count_earliest (round, *count);
-    const job_t *job = TAILQ_FIRST (&round->waiting);
+    *count = job_queue_count_earliest (queue, *count);
+    const job_t *job = TAILQ_FIRST (&queue->waiting);
     for (size_t i = 0; i < *count; i++, job = TAILQ_NEXT (job, waiting))
-        if (flight_may_run (job))
+        if (batch_may_run (job))
             return true;
-    lanes_rest (round);
-    TAILQ_INSERT_TAIL (&round->rounds->resting, round, resting);
+    lanes_rest (queue);
+    TAILQ_INSERT_TAIL (&queue->batcher->resting, queue, resting);
     return false;
 }
 
-void rounds_send (rounds_t *self)
+void batcher_send (batcher_t *self)
 {
-    round_t *round;
-    round_table_wake (self);
-    while (self->flights < LIMIT_REDIS_BATCHES_COUNT && (round = lanes_next (self))) {
+    job_queue_t *queue;
+    job_queue_wake_all (self);
+    while (self->batches_under_way < LIMIT_REDIS_BATCHES_COUNT && (queue = lanes_next (self))) {
         method_t method;
-        size_t early = readers_first_plan (round, &method);
-        round->busy = early > 0;
-        if (TAILQ_EMPTY (&round->waiting)) {
-            round_tend (round);
+        size_t early = readers_first_plan (queue, &method);
+        queue->busy = early > 0;
+        if (TAILQ_EMPTY (&queue->waiting)) {
+            job_queue_tend (queue);
             continue;
         }
-        if (!round->busy || round_rests (round) || !s_keep_order (round, &early))
+        if (!queue->busy || job_queue_rests (queue) || !s_keep_order (queue, &early))
             continue;
-        if (!round->readers.have_run) /* The writers go on, so the readers' time is over. */
-            round->readers.until_ms = 0;
-        early = s_plan_turn (round, early, &method);
-        round->busy = early > 0;
-        if (round->busy)
-            s_launch (round, early, method);
+        if (!queue->readers.have_run) /* The writers go on, so the readers' time is over. */
+            queue->readers.until_ms = 0;
+        early = s_plan_turn (queue, early, &method);
+        queue->busy = early > 0;
+        if (queue->busy)
+            s_start_batch (queue, early, method);
     }
     lanes_tend (self);
-    round_turn_tend (self);
+    key_turn_tend (self);
 }
 
-long rounds_wait_ms (const rounds_t *self, long max_ms)
+long batcher_wait_ms (const batcher_t *self, long max_ms)
 {
-    return round_turn_wait_ms (self, round_table_wait_ms (self, max_ms));
+    return key_turn_wait_ms (self, job_queue_wait_ms (self, max_ms));
 }

@@ -6,26 +6,26 @@
 
 /* ---- the read ---- */
 
-bool doubtful_read_is_allowed (const flight_t *flight)
+bool doubtful_read_is_allowed (const batch_t *batch)
 {
-    const options_t *options = flight->round->rounds->service->options;
-    return flight->method == METHOD_MERGING && !flight->detailed && !flight->lazy &&
+    const options_t *options = batch->queue->batcher->service->options;
+    return batch->method == METHOD_MERGING && !batch->detailed && !batch->lazy &&
            !options->strict && options->r <= 1;
 }
 
-bool doubtful_read_take_refusal (flight_t *flight)
+bool doubtful_read_take_refusal (batch_t *batch)
 {
-    const order_t *order = &flight->order;
+    const order_t *order = &batch->order;
     absence_t absence = order->job.absence;
-    if (!doubtful_read_is_allowed (flight) || absence.level < ABSENCE_NO_OWNER ||
+    if (!doubtful_read_is_allowed (batch) || absence.level < ABSENCE_NO_OWNER ||
         (order->call.status != CW_UNAVAILABLE && order->call.status != CW_TIMEOUT))
         return false;
-    bool trusted = flight->round->relaxed && absence.level == ABSENCE_LIKELY;
-    flight->absence = trusted ? ABSENCE_UNSAID : absence.level;
-    flight->read =
+    bool trusted = batch->queue->relaxed && absence.level == ABSENCE_LIKELY;
+    batch->absence = trusted ? ABSENCE_UNSAID : absence.level;
+    batch->read =
         (get_reply_t){.now = absence.now_ms,
                       .no_owner = absence.level == ABSENCE_NO_OWNER,
-                      .stale = flight->round->floor.size > 0 && absence.level != ABSENCE_LIKELY};
+                      .stale = batch->queue->floor.size > 0 && absence.level != ABSENCE_LIKELY};
     return true;
 }
 
@@ -34,36 +34,36 @@ static bool s_creates (const job_t *job)
     return action_class (&job->action) == ACTION_SET || job->action.verb->creates;
 }
 
-bool doubtful_read_lower (flight_t *flight)
+bool doubtful_read_lower (batch_t *batch)
 {
-    const service_t *service = flight->round->rounds->service;
+    const service_t *service = batch->queue->batcher->service;
     uint32_t w = service->options->w > 0 ? service->options->w : service->cluster.w;
-    if (!doubtful_read_is_allowed (flight) || flight->lowered ||
-        flight->order.call.status != CW_UNAVAILABLE || w >= ordering_r (service, METHOD_MERGING))
+    if (!doubtful_read_is_allowed (batch) || batch->lowered ||
+        batch->order.call.status != CW_UNAVAILABLE || w >= ordering_r (service, METHOD_MERGING))
         return false;
-    const job_t *job = TAILQ_FIRST (&flight->round->waiting);
-    for (size_t i = 0; i < flight->early; i++, job = TAILQ_NEXT (job, waiting))
-        flight->lowered |= s_creates (job);
-    return flight->lowered;
+    const job_t *job = TAILQ_FIRST (&batch->queue->waiting);
+    for (size_t i = 0; i < batch->early; i++, job = TAILQ_NEXT (job, waiting))
+        batch->lowered |= s_creates (job);
+    return batch->lowered;
 }
 
-void doubtful_read_take_reply (flight_t *flight)
+void doubtful_read_take_reply (batch_t *batch)
 {
-    flight->absence = flight->lowered ? ABSENCE_DOUBTFUL : ABSENCE_UNSAID;
-    if (flight->lowered && bytes_equal (flight->read.status, bytes_text ("not_found")))
-        bytes_clear (&flight->read.context);
+    batch->absence = batch->lowered ? ABSENCE_DOUBTFUL : ABSENCE_UNSAID;
+    if (batch->lowered && bytes_equal (batch->read.status, bytes_text ("not_found")))
+        bytes_clear (&batch->read.context);
 }
 
 /* ---- the jobs ---- */
 
-static bool s_lacks_owner (const flight_t *flight)
+static bool s_lacks_owner (const batch_t *batch)
 {
-    return prior_read_lacks_owner (&flight->read, flight->round->floor.size > 0);
+    return prior_read_lacks_owner (&batch->read, batch->queue->floor.size > 0);
 }
 
-static const char *s_explain (const flight_t *flight)
+static const char *s_explain (const batch_t *batch)
 {
-    return s_lacks_owner (flight) ? PRIOR_READ_NO_OWNER : PRIOR_READ_DOUBT;
+    return s_lacks_owner (batch) ? PRIOR_READ_NO_OWNER : PRIOR_READ_DOUBT;
 }
 
 /*  `follows` says that an earlier command of its MULTI has written the key. */
@@ -97,18 +97,18 @@ static unit_t s_judge (absence_level_t level, const job_t *job, size_t max)
     return unit;
 }
 
-bool doubtful_read_admit (flight_t *flight)
+bool doubtful_read_admit (batch_t *batch)
 {
-    job_list_t *waiting = &flight->round->waiting;
-    if (s_lacks_owner (flight) && flight->copy.type != KEY_STRING)
-        flight->absence = ABSENCE_NO_OWNER;
-    if (flight->absence == ABSENCE_UNSAID)
+    job_list_t *waiting = &batch->queue->waiting;
+    if (s_lacks_owner (batch) && batch->copy.type != KEY_STRING)
+        batch->absence = ABSENCE_NO_OWNER;
+    if (batch->absence == ABSENCE_UNSAID)
         return true;
     size_t judged = 0, admitted = 0;
     bool ends = false;
-    for (job_t *job = TAILQ_FIRST (waiting), *next; judged < flight->early && !ends;) {
-        unit_t unit = s_judge (flight->absence, job, flight->early - judged);
-        ends = unit.served && unit.writes && flight_may_run (job);
+    for (job_t *job = TAILQ_FIRST (waiting), *next; judged < batch->early && !ends;) {
+        unit_t unit = s_judge (batch->absence, job, batch->early - judged);
+        ends = unit.served && unit.writes && batch_may_run (job);
         judged += unit.count;
         admitted += unit.served ? unit.count : 0;
         for (size_t i = 0; i < unit.count; i++, job = next) {
@@ -116,33 +116,33 @@ bool doubtful_read_admit (flight_t *flight)
             if (unit.served)
                 continue;
             TAILQ_REMOVE (waiting, job, waiting);
-            TAILQ_INSERT_TAIL (&flight->taken, job, waiting);
-            job_fail (job, OUTCOME_AGAIN, s_explain (flight));
+            TAILQ_INSERT_TAIL (&batch->taken, job, waiting);
+            job_fail (job, OUTCOME_AGAIN, s_explain (batch));
         }
     }
-    flight->early = judged;
+    batch->early = judged;
     if (admitted == 0)
-        flight_land (flight);
+        batch_end (batch);
     else
-        flight_finish (flight, NULL);
+        batch_finish_jobs (batch, NULL);
     return admitted > 0;
 }
 
-const char *doubtful_read_check (const flight_t *flight)
+const char *doubtful_read_check (const batch_t *batch)
 {
-    const key_copy_t *copy = &flight->copy;
+    const key_copy_t *copy = &batch->copy;
     bool string = copy->type == KEY_STRING, follows = false;
-    if (copy->changes > 0 && !string && s_lacks_owner (flight))
+    if (copy->changes > 0 && !string && s_lacks_owner (batch))
         return PRIOR_READ_NO_OWNER;
-    if (flight->absence == ABSENCE_UNSAID)
+    if (batch->absence == ABSENCE_UNSAID)
         return NULL;
     /* An expiry time in the past has deleted the key. */
     if (copy->changes > 0 && copy->wiped && !string)
         return PRIOR_READ_DOUBT;
     /* A write that has replied with an error has left the rest of its MULTI without a key. */
-    for (const job_t *job = TAILQ_FIRST (&flight->taken); job; job = TAILQ_NEXT (job, waiting)) {
-        if (!s_serves (flight->absence, job, follows))
-            return s_explain (flight);
+    for (const job_t *job = TAILQ_FIRST (&batch->taken); job; job = TAILQ_NEXT (job, waiting)) {
+        if (!s_serves (batch->absence, job, follows))
+            return s_explain (batch);
         follows |= job->changed;
     }
     return NULL;

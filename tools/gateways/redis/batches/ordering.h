@@ -1,0 +1,58 @@
+/*  ordering.h - the rule that makes a key's writes take effect one after another, through any
+ *  number of gateways. It chooses how each batch reads and writes, and sends no requests.
+ *
+ *  A batch first asks a majority of the key's owners. Each write whose outcome depends on its read
+ *  is *decided*: it is stored only if no other decided write came in between. Plain SETs and
+ *  renewals need no decision, since a decided write yields to what it has not read.
+ *
+ *  If that first try fails, conditional commands fail too. So do all others if it was only late or
+ *  defeated. Otherwise they get a *second try* with the quorums of the options, in which writes
+ *  merge. Relaxed keys have only that try. Each command on an exact key counts as conditional,
+ *  even a read.
+ *
+ *  With regions and the quorum `local`, an unconditional write is decided only if the key has a
+ *  revision, or if its MULTI has read the key.
+ */
+#ifndef CARTWHEEL_ORDERING_H
+#define CARTWHEEL_ORDERING_H
+
+#include "batch.h"
+
+/*  Chooses the method of the key's next batch. Returns how many of the waiting jobs belong to that
+ *  batch, or 0 if none may run. */
+size_t ordering_plan (const job_queue_t *queue, method_t *method);
+
+/*  Returns true if one of the first `count` jobs may need a decided write, and can get one. */
+bool ordering_expects_decision (const job_queue_t *queue, size_t count, method_t method);
+/*  Like ordering_plan, for a key whose writers wait. It moves the reads to the front that follow no
+ *  write of their own connection. */
+size_t ordering_plan_reads (job_queue_t *queue, method_t *method);
+
+/*  Takes a batch whose jobs have run on a plain read. Returns true if they must run again on a
+ *  decided one. */
+bool ordering_wants_decision (const batch_t *batch);
+/*  Takes a batch whose jobs have run. If they need it, makes the copy's write conditional. */
+void ordering_condition (batch_t *batch);
+
+/*  These give a request its `strict`, and its `r` or `w`. */
+void ordering_describe_read (const batch_t *batch, request_t *get);
+void ordering_describe_write (const batch_t *batch, request_t *write);
+/*  Returns how many replicas answer a read of this method. */
+uint32_t ordering_r (const service_t *service, method_t method);
+
+/*  Returns true if the batch is a first try, and none of its jobs must fail with it. */
+bool ordering_may_merge (const batch_t *batch);
+/*  Turns the batch into a second try, for the reason `why`. */
+void ordering_merge (batch_t *batch, const char *why);
+/*  Does so if the batch may merge, and its partition has lacked a majority in the last second. */
+void ordering_recall (batch_t *batch);
+/*  Remembers for a second that the key's partition has no majority for this method. */
+void ordering_note_outage (const job_queue_t *queue, method_t method);
+bool ordering_has_outage (const job_queue_t *queue, method_t method, uint64_t now_ms);
+
+/*  Ends a first try that has failed, and its batch. Its jobs fail, or wait for their second try if
+ *  `merges` allows one. With OUTCOME_UNKNOWN, all that have written fail, since they must not take
+ *  effect twice. The others get another first try. */
+void ordering_give_way (batch_t *batch, outcome_t outcome, bool merges, const char *why);
+
+#endif
