@@ -37,7 +37,8 @@ typedef struct connections {
 
 /*  Consumes the socket. */
 void connections_accept (connections_t *self, int socket, bool on_sentinel_port);
-/*  Gives each connection a new time slice (job.h), and wakes those that have used up their last one. */
+/*  Gives each connection a new time slice (job.h), and wakes those that have used up their last
+ *  one. */
 void connections_begin_pass (connections_t *self);
 /*  Serves the connections that were woken. */
 void connections_work (connections_t *self);

@@ -218,7 +218,7 @@ static job_t *s_new_child (job_t *job, const verb_t *verb, const side_t *side, c
         side->name, bytes_view (side->tag, self->decided ? sizeof side->tag : 0),
         reader ? buffer_view (&reader->action.reply.buffer) : (bytes_t){0}};
     job_t *child = job_new_child (job, verb, arguments, 3);
-    child->holds = true;
+    child->reserves_key = true;
     return child;
 }
 

@@ -3,8 +3,8 @@
  *  The steps are decided, and compare tags as an EXEC does after WATCH. If both keys are relaxed,
  *  they compare nothing, and a failure is not undone.
  *
- *  The job holds both keys against this gateway's other jobs. It takes the lower one first, so that
- *  no two wait for each other. If another writer changes a key, that key is *busy*:
+ *  The job reserves both keys against this gateway's other jobs. It takes the lower one first, so
+ *  that no two wait for each other. If another writer changes a key, that key is *busy*:
  *
  *  - The job takes the turns of both keys, in the same order, and keeps them to its end.
  *  - A gateway that knows no rival takes no turns. So from the second change on, the job also

@@ -34,7 +34,8 @@ typedef struct {
     size_t others_sent, others_answered;
     bool serves, moved;
     uint64_t now_us;
-    uint64_t holders[UINT8_MAX + 1]; /* of the last ask for a turn, by the first byte of its key */
+    uint64_t
+        lease_ids[UINT8_MAX + 1]; /* of the last ask for a turn, by the first byte of its key */
 } rig_t;
 
 static rig_t s_rig;
@@ -57,11 +58,11 @@ void __wrap_multiplexer_start (multiplexer_t *self, order_t *order)
     s_rig.open[s_rig.open_count++] = order;
     if (HAS (request, request, step)) {
         bool asks = bytes_equal (request->step, bytes_text ("ask"));
-        uint64_t *holder = &s_rig.holders[request->key.data[0]];
-        cr_assert (asks || request->holder == *holder);
+        uint64_t *lease_id = &s_rig.lease_ids[request->key.data[0]];
+        cr_assert (asks || request->holder == *lease_id);
         cases_note ("-> turn %.*s %.*s%s\n", SHOWN (request->key), SHOWN (request->step),
-                    asks && request->holder == *holder ? " again" : "");
-        *holder = request->holder;
+                    asks && request->holder == *lease_id ? " again" : "");
+        *lease_id = request->holder;
         return;
     }
     cases_note ("-> %.*s %.*s%s", SHOWN (request->op), SHOWN (request->key),

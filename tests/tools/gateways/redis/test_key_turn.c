@@ -54,7 +54,7 @@ Test (key_turn, a_turn_ends_with_its_batch)
         {"a slow batch renews it",
          HOLDS WRITE "+80 | -> turn k keep | <-2 ok | +80 | -> turn k keep | <-2 ok | <- ok | " ENDS
                      "a< :6 | <- ok | +500"},
-        {"a defeated holder keeps it", HOLDS WRITE
+        {"a defeated batch keeps it", HOLDS WRITE
          "<- changed | -> turn k ask again | <- granted | " WRITE "<- ok | " ENDS "a< :6 | <- ok"},
         {"until the time-out",
          HOLDS WRITE "<- changed | -> turn k ask again | sleeps 3000 | <- granted | " WRITE

@@ -15,8 +15,8 @@
 bool batch_may_run (const job_t *job)
 {
     caller_t *caller = job->caller;
-    if (job->queue->holder || job->holds)
-        return !job->queue->holder || job->queue->holder == job->parent;
+    if (job->queue->reserved_by || job->reserves_key)
+        return !job->queue->reserved_by || job->queue->reserved_by == job->parent;
     bool first = job->root == TAILQ_FIRST (&caller->jobs);
     bool over = caller_is_over (caller, caller->unsent_bytes + (first ? 0 : caller->reply_bytes));
     /* The oldest command on one key always runs, so that its batch can end. */
@@ -40,16 +40,16 @@ bool batch_take_jobs (batch_t *self, key_copy_t *copy)
     job_queue_t *queue = self->queue;
     const job_t *root = NULL;
     size_t units = 0, reply_bytes = 0;
-    uint64_t until_ms = self->early > 1 && copy ? clock_now_ms () + RUN_MS : UINT64_MAX;
+    uint64_t until_ms = self->job_count > 1 && copy ? clock_now_ms () + RUN_MS : UINT64_MAX;
     cpu_meter_t meter = {0};
     bool runs = false;
     job_t *next = TAILQ_FIRST (&queue->waiting);
-    for (size_t i = 0; i < self->early; i++) {
+    for (size_t i = 0; i < self->job_count; i++) {
         job_t *job = next;
         next = TAILQ_NEXT (job, waiting);
         if (job->root != root) {
-            if (units == queue->units || caller_is_over (job->caller, reply_bytes) ||
-                (units > 0 && (job->holds || clock_now_ms () > until_ms)) ||
+            if (units == queue->max_units || caller_is_over (job->caller, reply_bytes) ||
+                (units > 0 && (job->reserves_key || clock_now_ms () > until_ms)) ||
                 (copy && copy->changes > 0 && job->action.verb->takes_tag))
                 break;
             root = job->root;
@@ -63,8 +63,8 @@ bool batch_take_jobs (batch_t *self, key_copy_t *copy)
             continue;
         TAILQ_REMOVE (&queue->waiting, job, waiting);
         TAILQ_INSERT_TAIL (&self->taken, job, waiting);
-        if (job->holds)
-            queue->holder = job->parent;
+        if (job->reserves_key)
+            queue->reserved_by = job->parent;
         if (copy && job != root &&
             s_is_overlong (&meter, i + 1 >= SHORT_COUNT || job->script.size > 0))
             copy = NULL;
@@ -100,10 +100,10 @@ void batch_finish_jobs (batch_t *self, const job_t *root)
     for (job_t *job; (job = TAILQ_FIRST (&self->taken)) && job->root != root;) {
         TAILQ_REMOVE (&self->taken, job, waiting);
         job->root->merged |=
-            (self->method == METHOD_MERGING || job->second) && !job->queue->relaxed;
+            (self->method == METHOD_MERGING || job->second_try) && !job->queue->relaxed;
         job->root->catching_up |= self->catching_up;
         lanes_leave (job);
-        self->early--;
+        self->job_count--;
         job_finish (job);
     }
 }
@@ -114,7 +114,7 @@ void batch_note_wait (const batch_t *self)
     wait_t wait = self->order.call.op == CW_GET ? WAIT_READ : WAIT_WRITE;
     uint64_t now_us = clock_now_us ();
     const job_t *root = NULL;
-    size_t left = self->early;
+    size_t left = self->job_count;
     for (job_t *job = TAILQ_FIRST (jobs); job && left > 0;
          job = TAILQ_NEXT (job, waiting), left--) {
         if (job->root == root)
@@ -160,9 +160,9 @@ void batch_end (batch_t *self)
     batch_clear_read (self);
     if (!TAILQ_EMPTY (&self->taken)) {
         queue->repeats = 0;
-        queue->defeated_ms = self->passes ? queue->defeated_ms : 0;
-        queue->folds = queue->unreadable = false;
-        queue->units = MIN (2 * queue->units, UNITS_COUNT);
+        queue->defeated_ms = self->bypasses_turn ? queue->defeated_ms : 0;
+        queue->folds_counter = queue->unreadable = false;
+        queue->max_units = MIN (2 * queue->max_units, UNITS_COUNT);
     }
     key_turn_note_batch_end (queue);
     batch_finish_jobs (self, NULL);

@@ -12,26 +12,26 @@
 #define BATCH_NO_ANSWER "an earlier write of this key got no answer"
 
 typedef struct {
-    order_t order;
-    void (*done) (order_t *order); /* takes the outcome of that order */
-    concurrency_limit_request_t first;
+    order_t order;                     /* the present request to the nodes */
+    void (*on_reply) (order_t *order); /* takes the outcome of that request */
+    concurrency_limit_request_t first_request;
     job_queue_t *queue;
     request_t request;
-    size_t early; /* how many jobs belong to the batch; all came before its read */
+    size_t job_count; /* the jobs that belong to the batch; all came before its read */
     method_t method;
     uint64_t began_ms, read_ms;
     uint64_t sent_us; /* of the present request */
-    bytes_t frame;
+    bytes_t frame;    /* the bytes into which `read` points */
     get_reply_t read;
     absence_level_t absence; /* How far `read` is trusted without its quorum; 0: fully. */
-    bool lowered;            /* The read asks only one node (doubtful_read.h). */
+    bool reads_one_node;     /* See doubtful_read.h. */
     key_details_t details;
-    bool detailed;
-    bool catching_up; /* The reply to one of its requests has said so. */
-    bool passes;      /* It has begun while the key waited for its turn. */
+    bool reads_details; /* A second read fetches the key's whole state, for `details`. */
+    bool catching_up;   /* A reply has said that the key's owners are catching up. */
+    bool bypasses_turn; /* It has begun while the key waited for its turn. */
     fast_path_t fast_path;
-    bool wide; /* Read the whole key, as a narrow read was refused or not enough. */
-    bool lazy; /* Its read may spare renewals (lazy_renewal.h). */
+    bool reads_whole_key;    /* A narrow read was refused, or is not enough. */
+    bool may_spare_renewals; /* See lazy_renewal.h. */
     key_copy_t copy;
     job_list_t taken; /* the jobs that have run */
     uint8_t put_id[CW_PUT_ID_BYTES];

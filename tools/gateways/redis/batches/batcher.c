@@ -30,20 +30,20 @@
 #include "key_turn.h"
 #include "fast_path.h"
 
-#define REPEATS_COUNT 8u /* after REFUSAL_OVERTAKEN; only the time-out limits defeats */
+#define REPEATS_COUNT 8u /* max repeats of a batch after REFUSAL_OVERTAKEN */
 #define LAST_TRY_MS 500  /* A request gets so much time even if a job's wait is nearly over. */
 
 /* ---- requests ---- */
 
 /*  Accounts for any request that has ended, and calls the handler of the batch's state. */
-static void s_answered (order_t *order)
+static void s_on_reply (order_t *order)
 {
     batch_t *self = (batch_t *) order;
     batcher_t *batcher = self->queue->batcher;
     cw_status_t status = order->call.status;
     bool served = order->decoded || status == CW_CHANGED;
     uint64_t now_ms = clock_now_ms ();
-    concurrency_limit_close (&batcher->concurrency_limit, &self->first, served, now_ms);
+    concurrency_limit_close (&batcher->concurrency_limit, &self->first_request, served, now_ms);
     if (served || status == CW_OVERLOADED)
         batcher->heard_ms = now_ms;
     batch_note_wait (self);
@@ -51,7 +51,7 @@ static void s_answered (order_t *order)
         fair_queue_take (&batcher->due, &self->queue->entry, &order->job, self->sent_us / 1000,
                          now_ms);
     batch_note_catching_up (self);
-    self->done (order);
+    self->on_reply (order);
 }
 
 /*  Returns true if the write has a change of a client that has given up (lanes.h). */
@@ -74,13 +74,15 @@ static job_t *s_first_job (const batch_t *self)
     return TAILQ_FIRST (TAILQ_EMPTY (&self->taken) ? &self->queue->waiting : &self->taken);
 }
 
-/*  Returns true if the failed request has stalled, and its jobs are patient (lanes.h). */
+/*  Returns true if the request has failed only because the nodes are slow or silent, and its jobs
+ *  wait on for that, as those of sessions do. It notes that *stall* in the jobs (lanes.h). */
 static bool s_note_stall (const batch_t *self)
 {
-    return lanes_note_stall (s_first_job (self), self->early, &self->order.job);
+    return lanes_note_stall (s_first_job (self), self->job_count, &self->order.job);
 }
 
-/*  A write in doubt cannot run again, so the dispatcher resends it while its clients wait. */
+/*  A write of unknown outcome cannot run again, so the dispatcher resends it while its clients
+ *  wait. */
 static uint32_t s_extension_ms (order_t *order)
 {
     const batch_t *self = (const batch_t *) order;
@@ -113,15 +115,15 @@ static void s_send (batch_t *self, cw_op_t op, void (*done) (order_t *))
     self->order.request = &self->request;
     self->order.before_write = op == CW_GET && doubtful_read_is_allowed (self);
     self->order.may_merge = ordering_may_merge (self);
-    if (!self->done) { /* Only a batch's first request counts for the limit. */
-        self->first.lane = lanes_lane (self->queue);
-        self->first.kind = op != CW_GET            ? CONCURRENCY_LIMIT_WRITE
-                           : self->request.decided ? CONCURRENCY_LIMIT_DECIDED_READ
-                                                   : CONCURRENCY_LIMIT_READ;
-        concurrency_limit_open (&batcher->concurrency_limit, &self->first, self->began_ms);
+    if (!self->on_reply) { /* Only a batch's first request counts for the limit. */
+        self->first_request.lane = lanes_lane (self->queue);
+        self->first_request.kind = op != CW_GET            ? CONCURRENCY_LIMIT_WRITE
+                                   : self->request.decided ? CONCURRENCY_LIMIT_DECIDED_READ
+                                                           : CONCURRENCY_LIMIT_READ;
+        concurrency_limit_open (&batcher->concurrency_limit, &self->first_request, self->began_ms);
     }
-    self->done = done;
-    self->order.done = s_answered;
+    self->on_reply = done;
+    self->order.done = s_on_reply;
     self->order.is_withdrawn = s_is_withdrawn;
     self->order.extension_ms = s_extension_ms;
     self->order.login = self->queue->login;
@@ -137,7 +139,7 @@ static void s_send (batch_t *self, cw_op_t op, void (*done) (order_t *))
 static void s_on_overload (batch_t *self)
 {
     batch_put_back (self);
-    lanes_note_shed (self->queue, self->early);
+    lanes_note_shed (self->queue, self->job_count);
     batch_end (self);
 }
 
@@ -149,8 +151,9 @@ static void s_on_stall (batch_t *self)
     batch_end (self);
 }
 
-/*  A *defeat*: another writer came between the read and a decided write. Until the time-out, the
- *  jobs run again in a new batch, which reads anew. See REFUSAL_OVERTAKEN for other writes. */
+/*  A *defeat* is a failed compare-and-swap: another writer came between the read and the write.
+ *  Until the time-out, the jobs run again in a new batch, which reads anew. See REFUSAL_OVERTAKEN
+ *  for other writes. */
 static void s_on_defeat (batch_t *self)
 {
     job_queue_t *queue = self->queue;
@@ -161,8 +164,8 @@ static void s_on_defeat (batch_t *self)
     if (key_turn_note_defeat (queue) || queue->defeated_ms == 0)
         queue->defeated_ms = self->began_ms;
     if (clock_now_ms () >= queue->defeated_ms + (uint64_t) service->options->timeout_ms) {
-        ordering_give_way (self, OUTCOME_AGAIN, false,
-                           "other writers kept changing the key until the time-out");
+        ordering_end_first_try (self, OUTCOME_AGAIN, false,
+                                "other writers kept changing the key until the time-out");
         return;
     }
     batch_put_back (self);
@@ -173,8 +176,8 @@ static void s_on_defeat (batch_t *self)
 static void s_repeat_with_read (batch_t *self, bool stored)
 {
     for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting)) {
-        job->missed = true;
-        job->stored |= stored && job->changed;
+        job->needs_read = true;
+        job->maybe_stored |= stored && job->changed;
     }
     batch_put_back (self);
     batch_end (self);
@@ -200,7 +203,8 @@ static void s_read (batch_t *self);
 static bool s_second_try_may_help (const batch_t *self)
 {
     cw_status_t status = self->order.call.status;
-    bool first = self->method != METHOD_MERGING || (self->lazy && self->order.call.op == CW_GET);
+    bool first = self->method != METHOD_MERGING ||
+                 (self->may_spare_renewals && self->order.call.op == CW_GET);
     return first && status != CW_NO_NODE && status != CW_FORBIDDEN;
 }
 
@@ -226,7 +230,7 @@ static void s_fail_first_try (batch_t *self)
         return;
     }
     self->queue->unreadable = reads && job_outcome (status, false) == OUTCOME_REFUSED;
-    ordering_give_way (self, job_outcome (status, !reads), !s_is_late (self), self->order.why);
+    ordering_end_first_try (self, job_outcome (status, !reads), !s_is_late (self), self->order.why);
 }
 
 static bool s_has_increment (const batch_t *self)
@@ -251,7 +255,7 @@ static void s_resend (batch_t *self)
 {
     request_t *write = &self->request;
     for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
-        job->stored |= job->changed;
+        job->maybe_stored |= job->changed;
     ordering_note_outage (self->queue, METHOD_MAJORITY);
     /* s_send gives the write the quorum of a second try. */
     write->has &= ~(CODEC_BIT (request, w) | CODEC_BIT (request, strict));
@@ -262,10 +266,10 @@ static void s_resend (batch_t *self)
     s_send (self, self->order.call.op, s_on_write_reply);
 }
 
-/*  Returns true if a write in doubt has lost one of its clients, and the jobs of the others may run
- *  again. A plain SET may: it replaces what its earlier try has stored. A read before it may not,
- *  because it could see that try. */
-static bool s_has_survivors (const batch_t *self)
+/*  Returns true if a write of unknown outcome has lost one of its clients, and the jobs of the
+ *  others may run again. A plain SET may: it replaces what its earlier try has stored. A read
+ *  before it may not, because it could see that try. */
+static bool s_others_may_rerun (const batch_t *self)
 {
     bool has_read = false;
     for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting)) {
@@ -280,13 +284,13 @@ static bool s_has_survivors (const batch_t *self)
 /*  Why a write was not stored, or may not have been. */
 typedef enum {
     REFUSAL_DEFEAT,        /* Another writer came between the read and the decided write. */
-    REFUSAL_OF_BATCH,      /* One of several units is over a limit, or is forbidden. */
+    REFUSAL_OF_ONE_UNIT,   /* One of several units (batch.h) is over a limit, or is forbidden. */
     REFUSAL_OVERTAKEN,     /* Other writers have removed or filled the key since the read. */
     REFUSAL_COUNTER_LIMIT, /* One node's share of a counter may be at its limit. */
     REFUSAL_KEY_FULL,      /* The key is still full after all repeats. */
     REFUSAL_DISAGREEMENT,  /* The write still misses the key that its read finds. */
-    REFUSAL_STALL,         /* The nodes are slow or silent, and the jobs are patient. */
-    REFUSAL_ABANDONED,     /* The same, but the outcome is unknown, and a client has left. */
+    REFUSAL_STALL,         /* The nodes are slow or silent, and the key is a session. */
+    REFUSAL_ABANDONED,     /* A stall with an unknown outcome, and a client has left. */
     REFUSAL_IN_DOUBT,      /* The outcome is unknown, and a resend does no harm. */
     REFUSAL_OF_FIRST_TRY,  /* ordering.h says which jobs get another try. */
     REFUSAL_FINAL,
@@ -301,17 +305,17 @@ static write_refusal_t s_classify_refusal (const batch_t *self, cw_status_t stat
     if (decided && (status == CW_CHANGED || status == CW_NOT_FOUND))
         return REFUSAL_DEFEAT;
     if (outcome == OUTCOME_REFUSED && batch_has_several_units (self))
-        return REFUSAL_OF_BATCH;
+        return REFUSAL_OF_ONE_UNIT;
     if (status == CW_NOT_FOUND)
         return may_repeat ? REFUSAL_OVERTAKEN : REFUSAL_DISAGREEMENT;
-    /* A decided batch is too dear to repeat on a full key, if a second try can. */
+    /* On a full key, a second try costs less than repeats of a decided batch. */
     if (status == CW_TOO_MANY_SIBLINGS && !(decided && ordering_may_merge (self)))
         return may_repeat ? REFUSAL_OVERTAKEN : REFUSAL_KEY_FULL;
-    if (status == CW_TOO_LARGE && !self->queue->folds && s_has_increment (self))
+    if (status == CW_TOO_LARGE && !self->queue->folds_counter && s_has_increment (self))
         return REFUSAL_COUNTER_LIMIT;
     if (outcome == OUTCOME_AGAIN && s_note_stall (self))
         return REFUSAL_STALL;
-    if (outcome == OUTCOME_UNKNOWN && s_note_stall (self) && s_has_survivors (self))
+    if (outcome == OUTCOME_UNKNOWN && s_note_stall (self) && s_others_may_rerun (self))
         return REFUSAL_ABANDONED;
     if (!s_second_try_may_help (self))
         return REFUSAL_FINAL;
@@ -331,8 +335,8 @@ static void s_repeat (batch_t *self)
 /*  Repeats the batch with half of its units, so that in the end only the one at fault fails. */
 static void s_halve_batch (batch_t *self)
 {
-    self->queue->units = batch_put_back (self) / 2;
-    assert (self->queue->units > 0);
+    self->queue->max_units = batch_put_back (self) / 2;
+    assert (self->queue->max_units > 0);
     batch_end (self);
 }
 
@@ -343,13 +347,13 @@ static void s_on_refusal (batch_t *self, cw_status_t status)
     assert (status != CW_OK);
     switch (s_classify_refusal (self, status)) {
     case REFUSAL_DEFEAT: s_on_defeat (self); break;
-    case REFUSAL_OF_BATCH: s_halve_batch (self); break;
+    case REFUSAL_OF_ONE_UNIT: s_halve_batch (self); break;
     case REFUSAL_OVERTAKEN:
         self->queue->repeats++;
         s_repeat (self);
         break;
     case REFUSAL_COUNTER_LIMIT:
-        self->queue->folds = true; /* The next write moves the counter into the value. */
+        self->queue->folds_counter = true; /* The next write moves the counter into the value. */
         s_repeat (self);
         break;
     case REFUSAL_KEY_FULL:
@@ -432,7 +436,7 @@ static void s_write (batch_t *self)
     batcher_t *batcher = self->queue->batcher;
     if (s_is_abandoned (self)) { /* The next batch drops that job, even in this pass. */
         for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
-            job->root->judged_pass = 0;
+            job->root->client_checked_pass = 0;
         batch_put_back (self);
     }
     const job_t *writer = TAILQ_FIRST (&self->taken);
@@ -483,8 +487,8 @@ static void s_read_decided (batch_t *self)
     batch_put_back (self);
     batch_clear_read (self);
     self->method = METHOD_DECIDED;
-    self->detailed = false;
-    ordering_recall (self);
+    self->reads_details = false;
+    ordering_recall_outage (self);
     s_read (self);
 }
 
@@ -493,46 +497,46 @@ static void s_read_whole_key (batch_t *self)
 {
     batch_put_back (self);
     batch_clear_read (self);
-    self->wide = true;
-    self->detailed = false;
+    self->reads_whole_key = true;
+    self->reads_details = false;
     s_read (self);
 }
 
 /*  Reads the key's whole state beside the present read, and lets the jobs run again. */
 static void s_read_details (batch_t *self)
 {
-    assert (!self->detailed);
+    assert (!self->reads_details);
     batch_put_back (self);
     key_copy_clear (&self->copy);
-    self->detailed = true;
+    self->reads_details = true;
     s_read (self);
 }
 
 /*  Returns true if the read may have left out items or times. */
 static bool s_is_partial (const batch_t *self)
 {
-    return !self->wide && (HAS (request, &self->request, only) || !self->request.times);
+    return !self->reads_whole_key && (HAS (request, &self->request, only) || !self->request.times);
 }
 
 /*  Returns true if a partial read does not even tell the key's type. */
 static bool s_hides_type (const batch_t *self)
 {
-    if (!s_is_partial (self) || self->detailed)
+    if (!s_is_partial (self) || self->reads_details)
         return false;
     return key_copy_needs_details (&self->copy) ||
-           fast_path_hides_members (self->queue, self->early, &self->copy);
+           fast_path_hides_members (self->queue, self->job_count, &self->copy);
 }
 
 /*  Takes a read that lacks an earlier write. Returns true if the batch has ended for that. */
-static bool s_refuse_stale (batch_t *self)
+static bool s_refuse_stale_read (batch_t *self)
 {
     const job_t *first = TAILQ_FIRST (&self->queue->waiting);
     /* The read may lack the job's own earlier write, which would then stay as a sibling. */
-    if (first && first->stored)
+    if (first && first->maybe_stored)
         batch_fail (self, OUTCOME_AGAIN, "the nodes that stored an earlier try do not answer");
     else if (self->method == METHOD_DECIDED && ordering_may_merge (self))
-        ordering_give_way (self, OUTCOME_AGAIN, true,
-                           "an earlier write has not reached the key's owners");
+        ordering_end_first_try (self, OUTCOME_AGAIN, true,
+                                "an earlier write has not reached the key's owners");
     else
         return false;
     return true;
@@ -582,14 +586,14 @@ static void s_run (batch_t *self)
     }
     if (!doubtful_read_admit (self))
         return;
-    if (self->read.stale && s_refuse_stale (self))
+    if (self->read.stale && s_refuse_stale_read (self))
         return;
-    self->copy.folds = self->queue->folds;
+    self->copy.folds = self->queue->folds_counter;
     bool finished = batch_take_jobs (self, &self->copy);
     switch (s_classify_run (self, finished)) {
     case RUN_GOOD:
         ordering_condition (self);
-        if (!self->detailed && key_copy_needs_details (&self->copy))
+        if (!self->reads_details && key_copy_needs_details (&self->copy))
             s_read_details (self);
         else
             s_write (self);
@@ -616,7 +620,7 @@ static void s_on_read_reply (order_t *order)
     if (got)
         reply_sizes_note (&self->queue->batcher->due.sizes, self->queue->entry.read,
                           got->call.frame.size);
-    if (got && self->detailed) {
+    if (got && self->reads_details) {
         bytes_t state = got->reply.got.object;
         self->details = key_copy_details (state, s_now_ms (self));
         self->details.expiry_ms = key_copy_find_own_expiries (&self->read, state, s_now_ms (self));
@@ -633,7 +637,7 @@ static void s_on_read_reply (order_t *order)
         s_read (self);
     else if (order->call.status == CW_OVERLOADED)
         s_on_overload (self);
-    else if (s_note_stall (self) && !(self->lazy && s_second_try_may_help (self)))
+    else if (s_note_stall (self) && !(self->may_spare_renewals && s_second_try_may_help (self)))
         s_on_stall (self);
     else if (s_second_try_may_help (self))
         s_fail_first_try (self);
@@ -641,7 +645,8 @@ static void s_on_read_reply (order_t *order)
         batch_fail (self, job_outcome (order->call.status, false), order->why);
 }
 
-/*  Asks for as little of the key as the jobs need, unless `wide` or `detailed` is set. */
+/*  Asks for as little of the key as the jobs need, unless `reads_whole_key` or `reads_details` is
+ *  set. */
 static void s_read (batch_t *self)
 {
     const job_queue_t *queue = self->queue;
@@ -649,18 +654,19 @@ static void s_read (batch_t *self)
     assert (TAILQ_EMPTY (&self->taken)); /* No job runs before its read. */
     batch_clear_request (self);
     GIVE (request, request, op, bytes_text ("get"));
-    if (self->detailed || self->wide || !fast_path_narrow (queue, self->early, request))
+    if (self->reads_details || self->reads_whole_key ||
+        !fast_path_narrow (queue, self->job_count, request))
         GIVE (request, request, fields, true);
-    self->order.whole = self->detailed;
-    if (!self->detailed) {
-        if (self->wide || fast_path_needs_times (queue, self->early))
+    self->order.whole = self->reads_details;
+    if (!self->reads_details) {
+        if (self->reads_whole_key || fast_path_needs_times (queue, self->job_count))
             GIVE (request, request, times, true);
         GIVE (request, request, newest, true);
         GIVE (request, request, overrules, true);
     }
-    if (self->method == METHOD_DECIDED && !self->detailed)
+    if (self->method == METHOD_DECIDED && !self->reads_details)
         GIVE (request, request, decided, true);
-    if (queue->floor.size > 0 && (!request->decided || queue->merged))
+    if (queue->floor.size > 0 && (!request->decided || queue->last_write_merged))
         GIVE (request, request, floor, bytes_lend (queue->floor));
     if (queue->wait_for && !request->decided)
         GIVE (request, request, wait_for, bytes_text (queue->wait_for));
@@ -674,11 +680,12 @@ static void s_begin (batch_t *self)
 {
     if (self->queue->floor_until_ms > 0 && self->queue->floor_until_ms <= self->began_ms)
         job_queue_set_floor (self->queue, (bytes_t){0});
-    ordering_recall (self);
-    self->wide = self->lazy = lazy_renewal_is_wanted (self) &&
-                              !ordering_has_outage (self->queue, METHOD_MAJORITY, self->began_ms);
-    if (!self->lazy)
-        self->fast_path = fast_path_choose (self->queue, self->early, self->method);
+    ordering_recall_outage (self);
+    self->reads_whole_key = self->may_spare_renewals =
+        lazy_renewal_is_wanted (self) &&
+        !ordering_has_outage (self->queue, METHOD_MAJORITY, self->began_ms);
+    if (!self->may_spare_renewals)
+        self->fast_path = fast_path_choose (self->queue, self->job_count, self->method);
     if (self->fast_path == FAST_PATH_NONE) {
         s_read (self);
         return;
@@ -688,21 +695,21 @@ static void s_begin (batch_t *self)
     s_run (self);
 }
 
-/*  Makes a batch for the key's first `early` jobs. Later jobs wait for the next batch,
+/*  Makes a batch for the key's first `job_count` jobs. Later jobs wait for the next batch,
  *  since this read could be older than their commands. */
-static void s_start_batch (job_queue_t *queue, size_t early, method_t method)
+static void s_start_batch (job_queue_t *queue, size_t job_count, method_t method)
 {
     batcher_t *batcher = queue->batcher;
-    assert (early > 0 && queue->turn.phase != TURN_RUNS); /* A turn serves one batch. */
+    assert (job_count > 0 && queue->turn.phase != TURN_RUNS); /* A turn serves one batch. */
     job_t *job = TAILQ_FIRST (&queue->waiting);
     queue->batch_oldest_us = job->root->began_us;
-    for (size_t i = 0; i < early; i++, job = TAILQ_NEXT (job, waiting))
+    for (size_t i = 0; i < job_count; i++, job = TAILQ_NEXT (job, waiting))
         job->root->begun = job->caller->begun = true;
     batch_t *batch = memory_new (1, sizeof *batch);
     batch->queue = queue;
-    batch->early = early;
+    batch->job_count = job_count;
     batch->method = method;
-    batch->passes = queue->turn.phase == TURN_ASKED;
+    batch->bypasses_turn = queue->turn.phase == TURN_ASKED;
     if (queue->turn.phase > TURN_ASKED)
         queue->turn.phase = TURN_RUNS;
     batch->began_ms = clock_now_ms ();
@@ -714,9 +721,10 @@ static void s_start_batch (job_queue_t *queue, size_t early, method_t method)
     s_begin (batch);
 }
 
-/*  Takes the plan of ordering_plan, and returns how many jobs may run now. If the key has rivals,
- *  this asks for the key's turn (key_turn.h), and only reads run until the answer comes. */
-static size_t s_plan_turn (job_queue_t *queue, size_t early, method_t *method)
+/*  Takes the plan of ordering_plan, and returns how many jobs may run now. If other gateways write
+ *  the key too, this asks for its lease, the *turn* (key_turn.h). Only reads run until the
+ *  answer. */
+static size_t s_plan_with_turn (job_queue_t *queue, size_t job_count, method_t *method)
 {
     if (queue->keeps_turn && queue->turn.phase != TURN_ANSWERED) {
         key_turn_ask (queue);
@@ -724,18 +732,18 @@ static size_t s_plan_turn (job_queue_t *queue, size_t early, method_t *method)
     }
     bool waits = queue->turn.phase == TURN_ASKED ||
                  (queue->turn.phase != TURN_ANSWERED && key_turn_is_wanted (queue));
-    if (!waits || !ordering_expects_decision (queue, early, *method))
-        return early;
+    if (!waits || !ordering_expects_decision (queue, job_count, *method))
+        return job_count;
     key_turn_ask (queue);
     return ordering_plan_reads (queue, method);
 }
 
-/*  Each login has its own queues, so a session's waiting write could undo another login's later logout.
- *  Lowers `count` to prevent that. If no job is left that may run, the key rests, and the result is
- *  false. */
-static bool s_keep_order (job_queue_t *queue, size_t *count)
+/*  Each login has its own queues, so a session's waiting write could undo another login's later
+ *  logout. Lowers `count` to prevent that. If no job is left that may run, the key backs off, and
+ *  the result is false. */
+static bool s_keep_order_across_logins (job_queue_t *queue, size_t *count)
 {
-    if (!queue->patient || queue->holder)
+    if (!queue->is_session || queue->reserved_by)
         return true;
     *count = job_queue_count_earliest (queue, *count);
     const job_t *job = TAILQ_FIRST (&queue->waiting);
@@ -753,20 +761,21 @@ void batcher_send (batcher_t *self)
     job_queue_wake_all (self);
     while (self->batches_under_way < LIMIT_REDIS_BATCHES_COUNT && (queue = lanes_next (self))) {
         method_t method;
-        size_t early = readers_first_plan (queue, &method);
-        queue->busy = early > 0;
+        size_t job_count = readers_first_plan (queue, &method);
+        queue->busy = job_count > 0;
         if (TAILQ_EMPTY (&queue->waiting)) {
             job_queue_tend (queue);
             continue;
         }
-        if (!queue->busy || job_queue_rests (queue) || !s_keep_order (queue, &early))
+        if (!queue->busy || job_queue_rests (queue) ||
+            !s_keep_order_across_logins (queue, &job_count))
             continue;
         if (!queue->readers.have_run) /* The writers go on, so the readers' time is over. */
             queue->readers.until_ms = 0;
-        early = s_plan_turn (queue, early, &method);
-        queue->busy = early > 0;
+        job_count = s_plan_with_turn (queue, job_count, &method);
+        queue->busy = job_count > 0;
         if (queue->busy)
-            s_start_batch (queue, early, method);
+            s_start_batch (queue, job_count, method);
     }
     lanes_tend (self);
     key_turn_tend (self);

@@ -25,9 +25,10 @@ void batcher_send (batcher_t *self);
 /*  Returns the time until batcher_send is due, and `max_ms` at most. */
 long batcher_wait_ms (const batcher_t *self, long max_ms);
 
-/*  The job holds the key. Its next batch waits for the key's turn, and it keeps that turn. */
+/*  The job has reserved the key. Its next batch waits for the key's turn, and it keeps that
+ *  turn. */
 void batcher_keep_turn (job_t *job, bytes_t key);
-/*  Frees a key that a child of this job holds, if one does. */
+/*  Frees a key that a child of this job has reserved, if one has. */
 void batcher_release (job_t *job, bytes_t key);
 /*  Goes on with jobs that had to wait until the client reads, or for its next slice. */
 void batcher_resume (caller_t *caller);

@@ -9,7 +9,7 @@
 bool doubtful_read_is_allowed (const batch_t *batch)
 {
     const options_t *options = batch->queue->batcher->service->options;
-    return batch->method == METHOD_MERGING && !batch->detailed && !batch->lazy &&
+    return batch->method == METHOD_MERGING && !batch->reads_details && !batch->may_spare_renewals &&
            !options->strict && options->r <= 1;
 }
 
@@ -38,19 +38,19 @@ bool doubtful_read_lower (batch_t *batch)
 {
     const service_t *service = batch->queue->batcher->service;
     uint32_t w = service->options->w > 0 ? service->options->w : service->cluster.w;
-    if (!doubtful_read_is_allowed (batch) || batch->lowered ||
+    if (!doubtful_read_is_allowed (batch) || batch->reads_one_node ||
         batch->order.call.status != CW_UNAVAILABLE || w >= ordering_r (service, METHOD_MERGING))
         return false;
     const job_t *job = TAILQ_FIRST (&batch->queue->waiting);
-    for (size_t i = 0; i < batch->early; i++, job = TAILQ_NEXT (job, waiting))
-        batch->lowered |= s_creates (job);
-    return batch->lowered;
+    for (size_t i = 0; i < batch->job_count; i++, job = TAILQ_NEXT (job, waiting))
+        batch->reads_one_node |= s_creates (job);
+    return batch->reads_one_node;
 }
 
 void doubtful_read_take_reply (batch_t *batch)
 {
-    batch->absence = batch->lowered ? ABSENCE_DOUBTFUL : ABSENCE_UNSAID;
-    if (batch->lowered && bytes_equal (batch->read.status, bytes_text ("not_found")))
+    batch->absence = batch->reads_one_node ? ABSENCE_DOUBTFUL : ABSENCE_UNSAID;
+    if (batch->reads_one_node && bytes_equal (batch->read.status, bytes_text ("not_found")))
         bytes_clear (&batch->read.context);
 }
 
@@ -106,8 +106,8 @@ bool doubtful_read_admit (batch_t *batch)
         return true;
     size_t judged = 0, admitted = 0;
     bool ends = false;
-    for (job_t *job = TAILQ_FIRST (waiting), *next; judged < batch->early && !ends;) {
-        unit_t unit = s_judge (batch->absence, job, batch->early - judged);
+    for (job_t *job = TAILQ_FIRST (waiting), *next; judged < batch->job_count && !ends;) {
+        unit_t unit = s_judge (batch->absence, job, batch->job_count - judged);
         ends = unit.served && unit.writes && batch_may_run (job);
         judged += unit.count;
         admitted += unit.served ? unit.count : 0;
@@ -120,7 +120,7 @@ bool doubtful_read_admit (batch_t *batch)
             job_fail (job, OUTCOME_AGAIN, s_explain (batch));
         }
     }
-    batch->early = judged;
+    batch->job_count = judged;
     if (admitted == 0)
         batch_end (batch);
     else

@@ -22,8 +22,8 @@ bool doubtful_read_is_allowed (const batch_t *batch);
 
 /*  Takes a read that has failed. Returns true if the batch goes on with an empty `read`. */
 bool doubtful_read_take_refusal (batch_t *batch);
-/*  Otherwise this returns true if the read is to be repeated with r = 1, because fewer nodes than
- *  it has needed would take a waiting write. */
+/*  Takes a failed read that doubtful_read_take_refusal has declined. Returns true if it is to be
+ *  repeated with r = 1, because fewer nodes than it has needed would take a waiting write. */
 bool doubtful_read_lower (batch_t *batch);
 /*  Takes a read that has succeeded. */
 void doubtful_read_take_reply (batch_t *batch);

@@ -37,7 +37,8 @@ static fast_path_t s_of (const job_t *job)
     else
         plain = plain || action->verb->arity > 0;
     plain = plain && job->outcome != OUTCOME_REFUSED;
-    return plain && !job->missed && !job->ordered && !job->holds && !job->root->conditional
+    return plain && !job->needs_read && !job->depends_on_read && !job->reserves_key &&
+                   !job->root->conditional
                ? action->verb->fast_path
                : FAST_PATH_NONE;
 }
@@ -47,8 +48,8 @@ static bool s_may_replace (batcher_t *batcher)
     const options_t *options = batcher->service->options;
     const cluster_facts_t *cluster = &batcher->service->cluster;
     uint32_t w = options->w ? options->w : cluster->w;
-    if (batcher->pause > 0) {
-        batcher->pause--;
+    if (batcher->reads_before_replace > 0) {
+        batcher->reads_before_replace--;
         return false;
     }
     return 2 * w > cluster->n && w >= cluster->r && options->timeout_ms >= TIMEOUT_MIN_MS;
@@ -65,14 +66,15 @@ fast_path_t fast_path_choose (job_queue_t *queue, size_t count, method_t method)
             return FAST_PATH_NONE;
     /* For a fast path the node consults cluster/r local owners. Any other quorum needs a real
      * read. */
-    if (queue->holder || queue->wait_for || s_may_have_tail (queue) || service->cluster.n == 0 ||
-        ordering_r (service, method) != service->cluster.r || options->quorum == CW_QUORUM_EACH)
+    if (queue->reserved_by || queue->wait_for || s_may_have_tail (queue) ||
+        service->cluster.n == 0 || ordering_r (service, method) != service->cluster.r ||
+        options->quorum == CW_QUORUM_EACH)
         return FAST_PATH_NONE;
     if (fast_path != FAST_PATH_REPLACE)
         return fast_path;
     /* A SET deletes the key with the floor as its context, so that must have all shares. */
-    bool blind =
-        method == METHOD_MERGING && ((queue->relaxed && !queue->narrow) || queue->unreadable);
+    bool blind = method == METHOD_MERGING &&
+                 ((queue->relaxed && !queue->floor_is_narrow) || queue->unreadable);
     return blind && s_may_replace (queue->batcher) ? fast_path : FAST_PATH_NONE;
 }
 
@@ -84,7 +86,7 @@ bool fast_path_has_missed (job_queue_t *queue, fast_path_t fast_path, const orde
          (fast_path == FAST_PATH_EXPIRE || order->decoded->reply.written.replaced)))
         return false;
     if (fast_path == FAST_PATH_REPLACE)
-        queue->batcher->pause = PAUSE_COUNT;
+        queue->batcher->reads_before_replace = PAUSE_COUNT;
     /* Only a read tells that the key is likely absent (doubtful_read.h). */
     if (fast_path == FAST_PATH_EXPIRE && queue->relaxed && status == CW_UNAVAILABLE)
         return true;
@@ -200,7 +202,7 @@ void fast_path_keep_floor (job_queue_t *queue, bytes_t context, bool narrow)
         }
         context_clear (&opened);
     }
-    queue->narrow = narrow || floor.size > 0;
+    queue->floor_is_narrow = narrow || floor.size > 0;
     job_queue_set_floor (queue, floor.size > 0 ? floor : bytes_copy (context.data, context.size));
 }
 

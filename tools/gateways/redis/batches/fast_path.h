@@ -18,7 +18,7 @@
 
 /*  Returns the kind of write that serves these jobs without a read, or FAST_PATH_NONE. */
 fast_path_t fast_path_choose (job_queue_t *queue, size_t count, method_t method);
-/*  Takes the outcome of that write. Returns true if its jobs have to run again. */
+/*  Takes the outcome of a write without a read. Returns true if its jobs have to run again. */
 bool fast_path_has_missed (job_queue_t *queue, fast_path_t fast_path, const order_t *order);
 /*  Returns a get to send after a `replace` was stored without `replaced`. If the reply has
  *  `covered`, the write has missed nothing, and is not repeated. A repeat would not be a twin of
@@ -33,8 +33,8 @@ bool fast_path_narrow (const job_queue_t *queue, size_t count, request_t *get);
 /*  Makes the context of a write the key's floor. `narrow`: that of its read was narrow. Each get
  *  carries the floor and needs no shares, so a large floor loses them. */
 void fast_path_keep_floor (job_queue_t *queue, bytes_t context, bool narrow);
-/*  Returns true if a command of a set has met a hash, of which that get has left fields out. Only
- *  the whole key tells whether it is a native client's set. */
+/*  Returns true if a command of a set has met a hash, of which a narrow get has left fields out.
+ *  Only the whole key tells whether it is a native client's set. */
 bool fast_path_hides_members (const job_queue_t *queue, size_t count, const key_copy_t *copy);
 
 #endif

@@ -37,10 +37,10 @@ static job_queue_t *s_open (const job_t *job, bytes_t name)
     queue = memory_resize (NULL, 1, sizeof *queue + key.size);
     *queue =
         (job_queue_t){.batcher = self,
-                      .units = UNITS_COUNT,
+                      .max_units = UNITS_COUNT,
                       .exact = key_patterns_match (&self->service->patterns, PATTERNS_EXACT, &name),
                       .lazy = key_patterns_match (&self->service->patterns, PATTERNS_LAZY, &name),
-                      .patient = key_patterns_is_session (&self->service->patterns, &name),
+                      .is_session = key_patterns_is_session (&self->service->patterns, &name),
                       .relaxed = key_patterns_relax (&self->service->patterns, &name)};
     queue->key = bytes_view (memcpy (queue + 1, key.data, key.size), key.size);
     login_hold (&queue->login, job->caller->login);
@@ -64,7 +64,7 @@ void job_queue_tend (job_queue_t *queue)
     queue->busy = !TAILQ_EMPTY (&queue->waiting);
     if (queue->busy)
         lanes_add (queue);
-    else if (queue->users == 0 && !queue->holder) {
+    else if (queue->references == 0 && !queue->reserved_by) {
         job_queue_set_floor (queue, (bytes_t){0});
         LIST_REMOVE (queue, bucket);
         login_hold (&queue->login, NULL);
@@ -82,9 +82,9 @@ void job_queue_use (job_queue_t **place, job_queue_t *queue)
 {
     job_queue_t *former = *place;
     *place = queue;
-    if (queue && queue->users++ == 0)
+    if (queue && queue->references++ == 0)
         queue->batcher->floor_bytes += sizeof *queue + queue->key.size;
-    if (former && --former->users == 0) {
+    if (former && --former->references == 0) {
         former->batcher->floor_bytes -= sizeof *former + former->key.size;
         job_queue_tend (former);
     }
@@ -192,15 +192,15 @@ void batcher_start_job (job_t *job)
 void batcher_keep_turn (job_t *job, bytes_t key)
 {
     job_queue_t *queue = s_open (job, key);
-    assert (queue->holder == job);
+    assert (queue->reserved_by == job);
     queue->keeps_turn = true;
 }
 
 void batcher_release (job_t *job, bytes_t key)
 {
     job_queue_t *queue = s_open (job, key);
-    if (queue->holder == job) {
-        queue->holder = NULL;
+    if (queue->reserved_by == job) {
+        queue->reserved_by = NULL;
         queue->keeps_turn = false;
     }
     job_queue_tend (queue);
@@ -236,7 +236,7 @@ batcher_t *batcher_new (service_t *service, multiplexer_t *multiplexer)
     TAILQ_INIT (&self->resting);
     cw_put_id (self->put_id);
     self->seed = bytes_read_number (self->put_id, 8);
-    self->holder = bytes_read_number (self->put_id + 8, 8);
+    self->last_lease_id = bytes_read_number (self->put_id + 8, 8);
     cw_put_id (self->put_id);
     return self;
 }

@@ -27,10 +27,10 @@ typedef struct {
         TURN_RUNS,
         TURN_DEFEATED, /* The next batch asks again. */
     } phase;
-    uint64_t holder;  /* the turn's name */
+    uint64_t lease_id;
     uint64_t keep_ms; /* when it is renewed; 0: it was not granted */
     unsigned defeats;
-    struct job_queue *user; /* It keeps the key in the table, by job_queue_use. */
+    struct job_queue *reference; /* It keeps the key in the table, by job_queue_use. */
     LIST_ENTRY (job_queue) link;
 } key_turn_t;
 
@@ -48,38 +48,39 @@ typedef struct job_queue {
     TAILQ_ENTRY (job_queue) resting;
     fair_entry_t entry;
     job_list_t waiting;
-    bool busy;           /* it is due, or under way */
-    bool due;            /* Its entry waits. */
-    const job_t *holder; /* only the children of this job run */
-    size_t units;        /* the most for the next batch; fewer after a refusal */
-    unsigned repeats;
+    bool busy;                /* The key is due, rests, or has a batch under way. */
+    bool due;                 /* `entry` waits in the fair queue. */
+    const job_t *reserved_by; /* Only the children of this job run. */
+    size_t max_units;         /* of the next batch (batch.h); fewer after a refusal */
+    unsigned repeats;         /* batches in a row that other writers have overtaken */
     key_readers_t readers;
     key_turn_t turn;
-    bool keeps_turn;          /* The holder does, from one of its batches to the next. */
-    bool folds;               /* one node's share of a count may be at its limit */
+    bool keeps_turn;          /* `reserved_by` keeps the turn from one batch to the next. */
+    bool folds_counter;       /* One node's share of a counter may be at its limit. */
     bool relaxed;             /* A pattern of --relaxed matches the key. */
-    bool exact;               /* One of --exact does. */
-    bool lazy;                /* One of --lazy-renewal does. */
-    bool patient;             /* One of --sessions does (lanes.h). */
+    bool exact;               /* A pattern of --exact matches the key. */
+    bool lazy;                /* A pattern of --lazy-renewal matches the key. */
+    bool is_session;          /* Its jobs are patient (lanes.h). */
     bool unreadable;          /* A read was refused, so only a SET without a read can succeed. */
-    bool merged;              /* The last write may be missing at a majority. */
-    bool narrow;              /* The floor may lack shares (fast_path.h). */
+    bool last_write_merged;   /* That write may be missing at a majority. */
+    bool floor_is_narrow;     /* It may lack shares (fast_path.h). */
     uint64_t defeated_ms;     /* since when its writes have got `changed`; 0: they have not */
     uint64_t batch_oldest_us; /* when the oldest command of its batch came; 0: it has no batch */
     uint64_t resume_ms;       /* when the key's rest ends */
     bytes_t floor;            /* the context of the last write; owned */
-    uint64_t floor_until_ms;  /* when a purge may have made it useless; 0: it says so itself */
-    const char *wait_for; /* `wait_for` of later gets if r owners may lack that write, or NULL */
-    size_t users;         /* places in the `floors` of callers */
-    bytes_t key;          /* as stored; it follows the struct */
+    uint64_t floor_until_ms;  /* when a purge may make the floor useless; 0: it says so itself */
+    const char
+        *wait_for;     /* `wait_for` of later gets if r owners may lack the last write, or NULL */
+    size_t references; /* by job_queue_use */
+    bytes_t key;       /* as stored; it follows the struct */
 } job_queue_t;
 
 /*  What key_turn.h knows of a key's other writers. It outlasts the key's queue, as connections
  *  may be short. */
 typedef struct {
     uint64_t hash;
-    uint64_t until_ms; /* So long, the key asks for turns, ... */
-    uint64_t gaps_ms;  /* ... and leaves gaps. */
+    uint64_t until_ms; /* Until then, the key asks for turns. */
+    uint64_t gaps_ms;  /* Until then, the key leaves gaps. */
 } rival_t;
 
 struct batcher {
@@ -93,16 +94,16 @@ struct batcher {
     uint64_t swept_ms;   /* when lanes.h last judged all patient commands */
     size_t batches_under_way;
     size_t floor_bytes;
-    unsigned pause;                  /* So many further batches of SETs read first. */
+    unsigned reads_before_replace;   /* So many further batches of SETs read first. */
     uint64_t seed;                   /* of the table, since attackers may choose keys */
     uint8_t put_id[CW_PUT_ID_BYTES]; /* random; its second half counts */
     /* Until these times, a partition counts as lacking a majority for plain or decided reads. */
     uint64_t outages[2][OUTAGES_COUNT];
-    uint64_t outage_ms; /* the latest of them */
+    uint64_t outage_ms; /* the latest time in `outages` */
     rival_t rivals[RIVALS_COUNT];
-    uint64_t rival_ms;             /* the latest of their times */
+    uint64_t rival_ms;             /* the latest time in `rivals` */
     uint64_t lead_ms;              /* the cluster's time minus that of clock_now_ms, modulo 2^64 */
-    uint64_t holder;               /* the name of the last turn; it begins at random */
+    uint64_t last_lease_id;        /* It begins at random. */
     uint64_t searches;             /* for readers that may pass */
     LIST_HEAD (, job_queue) turns; /* the keys that have asked */
     LIST_HEAD (, job_queue) buckets[BUCKETS_COUNT];
@@ -112,17 +113,17 @@ struct batcher {
 void job_queue_set_floor (job_queue_t *queue, bytes_t context);
 /*  Makes the key due if it has jobs, or frees it if nothing needs it. */
 void job_queue_tend (job_queue_t *queue);
-/*  Points a place in a caller's floors to another key, or to none. */
+/*  Points a reference, such as a place in a caller's floors, to another queue or to none. */
 void job_queue_use (job_queue_t **place, job_queue_t *queue);
 uint64_t job_queue_hash (const job_queue_t *queue);
 /*  Returns how many of the key's first `count` jobs pass no command that has waited long for the
  *  same key under another login. */
 size_t job_queue_count_earliest (const job_queue_t *queue, size_t count);
-/*  Returns whether the key must pause. If so, it will be due again. */
+/*  Returns whether the key *rests*: it backs off until `resume_ms`. If so, it will be due again. */
 bool job_queue_rests (job_queue_t *queue);
 /*  Makes the keys due whose pause is over. */
 void job_queue_wake_all (batcher_t *self);
-/*  Returns the time until that or a lane is due, and `max_ms` at most. */
+/*  Returns the time until a pause ends or a lane is due, and `max_ms` at most. */
 long job_queue_wait_ms (const batcher_t *self, long max_ms);
 
 #endif

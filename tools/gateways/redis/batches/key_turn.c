@@ -78,7 +78,7 @@ static void s_send (job_queue_t *queue, const char *word, int timeouts, void (*d
     job_queue_use (&step->queue, queue);
     GIVE (request, &step->request, op, bytes_text ("turn"));
     GIVE (request, &step->request, key, bytes_lend (queue->key));
-    GIVE (request, &step->request, holder, queue->turn.holder);
+    GIVE (request, &step->request, holder, queue->turn.lease_id);
     GIVE (request, &step->request, step, bytes_text (word));
     step->order.call.options.timeout_ms = timeouts * service->options->timeout_ms;
     step->order.request = &step->request;
@@ -89,7 +89,7 @@ static void s_send (job_queue_t *queue, const char *word, int timeouts, void (*d
     multiplexer_start (queue->batcher->multiplexer, &step->order);
 }
 
-static void s_answered (order_t *order)
+static void s_on_reply (order_t *order)
 {
     job_queue_t *queue = ((step_t *) order)->queue;
     turn_reply_t reply = {0};
@@ -114,7 +114,7 @@ static void s_give_back (job_queue_t *queue)
     queue->batcher->service->turn_steps -= queue->turn.phase == TURN_LINGERS;
     queue->turn.phase = TURN_NONE;
     LIST_REMOVE (queue, turn.link);
-    job_queue_use (&queue->turn.user, NULL);
+    job_queue_use (&queue->turn.reference, NULL);
 }
 
 void key_turn_ask (job_queue_t *queue)
@@ -123,13 +123,13 @@ void key_turn_ask (job_queue_t *queue)
     if (queue->turn.phase == TURN_LINGERS)
         s_give_back (queue);
     if (queue->turn.phase == TURN_NONE) {
-        queue->turn = (key_turn_t){.holder = ++batcher->holder};
-        job_queue_use (&queue->turn.user, queue);
+        queue->turn = (key_turn_t){.lease_id = ++batcher->last_lease_id};
+        job_queue_use (&queue->turn.reference, queue);
         LIST_INSERT_HEAD (&batcher->turns, queue, turn.link);
     } else if (queue->turn.phase != TURN_DEFEATED)
         return;
     queue->turn.phase = TURN_ASKED;
-    s_send (queue, "ask", ASK_TIMEOUTS, s_answered);
+    s_send (queue, "ask", ASK_TIMEOUTS, s_on_reply);
 }
 
 /* ---- the end of a turn ---- */

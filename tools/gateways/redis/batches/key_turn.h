@@ -4,8 +4,8 @@
  *  Only a key with *rivals* asks. It has them for ten seconds after a defeat, a wait for a turn, or
  *  a write that was not `uncontested`. Whatever the answer is, a batch follows, for all commands
  *  that have come meanwhile. The gateway renews the turn while that batch lasts, and then gives it
- *  back. After a defeat it asks again under the same name, and so keeps the turn. A RENAME may keep
- *  it over several batches, and so may the readers of a large key (readers_first.h).
+ *  back. After a defeat it asks again under the same lease id, and so keeps the turn. A RENAME may
+ *  keep it over several batches, and so may the readers of a large key (readers_first.h).
  *
  *  Native clients take no turns, and would always be defeated. So for two seconds after a
  *  collision, the key has *gaps*: a gateway whose turn comes in the last tenth of a half second
@@ -30,7 +30,7 @@ void key_turn_note_batch_end (job_queue_t *queue);
 
 /*  Renews the turns that are due, and gives back those for which no batch has begun. */
 void key_turn_tend (batcher_t *batcher);
-/*  Returns the time until that is due, and `max_ms` at most. */
+/*  Returns the time until key_turn_tend is due, and `max_ms` at most. */
 long key_turn_wait_ms (const batcher_t *batcher, long max_ms);
 
 #endif

@@ -50,7 +50,7 @@ void lanes_add (job_queue_t *queue)
         .read = reply_sizes_id (user + hash_bytes (bytes_text (verb)), queue->key),
         .came_ms = dropped ? job->root->arrived_ms : clock_now_ms (),
         .writes = !action_only_reads (&job->action),
-        .patient = queue->patient,
+        .patient = queue->is_session,
         .bulk = s_is_bulk (job) && s_is_bulk (TAILQ_LAST (&queue->waiting, job_list)),
         .urgent = dropped || queue->turn.phase > TURN_ASKED}; /* Other gateways wait for a turn. */
     for (size_t i = 0; i < job->action.count; i++)
@@ -64,7 +64,7 @@ static void s_admit (job_t *job)
     job_queue_t *queue = job->queue;
     job->deferred = false;
     job->root->admitted++;
-    /* s_sift may have taken all jobs from the key, and is about to refuse this one. */
+    /* s_drop_refused may have taken all jobs from the key, and is about to refuse this one. */
     if (queue->due && queue->entry.bulk && !s_is_bulk (job) && !TAILQ_EMPTY (&queue->waiting))
         s_remove (queue);
     else if (queue->busy)
@@ -77,7 +77,7 @@ void lanes_join (job_t *job)
 {
     job->deferred = job->root->admitted >= LIMIT_REDIS_WINDOW_COUNT;
     if (job->deferred)
-        TAILQ_INSERT_TAIL (&job->root->backlog, job, behind);
+        TAILQ_INSERT_TAIL (&job->root->backlog, job, backlog_link);
     else
         s_admit (job);
 }
@@ -87,12 +87,12 @@ void lanes_leave (job_t *job)
     job_t *root = job->root, *next;
     job->queue = NULL;
     if (job->deferred)
-        TAILQ_REMOVE (&root->backlog, job, behind);
+        TAILQ_REMOVE (&root->backlog, job, backlog_link);
     else
         root->admitted--;
     while ((root->admitted < LIMIT_REDIS_WINDOW_COUNT || root->dropped != DROPPED_NOT) &&
            (next = TAILQ_FIRST (&root->backlog))) {
-        TAILQ_REMOVE (&root->backlog, next, behind);
+        TAILQ_REMOVE (&root->backlog, next, backlog_link);
         s_admit (next);
     }
 }
@@ -152,7 +152,7 @@ static bool s_is_unwanted (const job_t *root, const flow_t *flow, uint64_t now_m
 uint64_t lanes_max_wait_ms (const job_queue_t *queue)
 {
     uint64_t timeout_ms = s_timeout_ms (queue->batcher->service);
-    return queue->patient ? MAX (PATIENT_MS, timeout_ms) : timeout_ms;
+    return queue->is_session ? MAX (PATIENT_MS, timeout_ms) : timeout_ms;
 }
 
 /*  Returns how much longer a patient command may wait. A pipeline's wait in the queue has no bound,
@@ -173,7 +173,8 @@ static uint64_t s_left_ms (const job_t *root, const job_queue_t *queue, uint64_t
 uint32_t lanes_timeout_ms (const job_t *job)
 {
     const job_queue_t *queue = job->queue;
-    uint64_t left_ms = queue->patient ? s_left_ms (job->root, queue, clock_now_ms ()) : UINT64_MAX;
+    uint64_t left_ms =
+        queue->is_session ? s_left_ms (job->root, queue, clock_now_ms ()) : UINT64_MAX;
     return (uint32_t) MIN (left_ms, s_timeout_ms (queue->batcher->service));
 }
 
@@ -184,8 +185,8 @@ static bool s_exceeds_max_wait (const job_t *root, uint64_t now_ms)
            now_ms > root->arrived_ms + max_wait_ms;
 }
 
-/*  Returns true if a command has waited too long for its key's next batch. `stands`: the key has waited
- *  that long too. */
+/*  Returns true if a command has waited too long for its key's next batch. `stands`: the key has
+ *  waited that long too. */
 static bool s_is_excess (const job_t *root, const job_queue_t *queue, bool stands, uint64_t now_ms)
 {
     const caller_t *caller = root->caller;
@@ -195,7 +196,7 @@ static bool s_is_excess (const job_t *root, const job_queue_t *queue, bool stand
     if (caller->pipelines || root->many_keys)
         return shed && now_ms > root->shed_ms + MAX (SHED_TIMEOUTS * s_timeout_ms (service),
                                                      lanes_max_wait_ms (queue));
-    if (queue->patient || (!shed && (!stands || caller->begun)) ||
+    if (queue->is_session || (!shed && (!stands || caller->begun)) ||
         now_ms <= root->began_us / 1000 + s_patience_ms (service->batcher, flow, now_ms))
         return false;
     if (shed)
@@ -211,8 +212,8 @@ static dropped_t s_find_verdict (job_t *root, const job_queue_t *queue, bool pat
 {
     /* The look for the client is a system call, so the keys of a root share one in each pass. */
     uint64_t pass = root->caller->service->pass;
-    bool looks = root->judged_pass != pass;
-    root->judged_pass = pass;
+    bool looks = root->client_checked_pass != pass;
+    root->client_checked_pass = pass;
     if (looks && (s_is_abandoned (root, now_ms) ||
                   (queue && patient && s_is_unwanted (root, queue->entry.flow, now_ms))))
         return DROPPED_ABANDONED;
@@ -232,8 +233,8 @@ static void s_judge (job_t *root, const job_queue_t *queue, bool stands, uint64_
 {
     if (root->dropped != DROPPED_NOT)
         return;
-    root->dropped = s_find_verdict (root, queue, queue->patient, stands, now_ms);
-    if (root->dropped == DROPPED_ABANDONED && queue->patient)
+    root->dropped = s_find_verdict (root, queue, queue->is_session, stands, now_ms);
+    if (root->dropped == DROPPED_ABANDONED && queue->is_session)
         fair_queue_note_overload (queue->entry.flow, now_ms);
 }
 
@@ -265,7 +266,7 @@ bool lanes_refuses (job_t *job)
 }
 
 /*  Fails the jobs that must not run. Their parents may start others, so that comes last. */
-static void s_sift (job_queue_t *queue, bool stands, uint64_t now_ms)
+static void s_drop_refused (job_queue_t *queue, bool stands, uint64_t now_ms)
 {
     job_list_t dropped = TAILQ_HEAD_INITIALIZER (dropped);
     for (job_t *job = TAILQ_FIRST (&queue->waiting), *next; job; job = next) {
@@ -313,7 +314,7 @@ job_queue_t *lanes_next (batcher_t *batcher)
     job_queue_t *queue = s_queue (fair_queue_next (&batcher->due, s_admits, now_ms));
     if (queue) {
         s_remove (queue);
-        s_sift (queue, false, now_ms);
+        s_drop_refused (queue, false, now_ms);
     }
     return queue;
 }
@@ -330,7 +331,7 @@ static void s_tend_flow (batcher_t *batcher, const flow_t *flow, bool sweeps, ui
                   now_ms > queue->entry.came_ms + MOVE_UNITS * batcher->concurrency_limit.unit_ms))
         multiplexer_move (batcher->multiplexer, queue->login);
     for (job_queue_t *next; queue && now_ms > queue->entry.came_ms + wait_ms; queue = next) {
-        s_sift (queue, now_ms > queue->entry.came_ms + patience_ms, now_ms);
+        s_drop_refused (queue, now_ms > queue->entry.came_ms + patience_ms, now_ms);
         next = queue->entry.flow == flow ? s_queue (TAILQ_NEXT (&queue->entry, link)) : NULL;
         if (TAILQ_EMPTY (&queue->waiting)) {
             s_remove (queue);
@@ -368,7 +369,7 @@ static bool s_has_stalled (const job_t *root, const dispatch_t *request, uint64_
 bool lanes_note_stall (job_t *job, size_t count, const dispatch_t *request)
 {
     uint64_t now_ms = clock_now_ms ();
-    if (!job->queue->patient || !s_has_stalled (job->root, request, now_ms))
+    if (!job->queue->is_session || !s_has_stalled (job->root, request, now_ms))
         return false;
     for (; job && count-- > 0; job = TAILQ_NEXT (job, waiting)) {
         job->root->stalled = true;

@@ -59,7 +59,7 @@ uint32_t lanes_timeout_ms (const job_t *job);
  *  Returns true if the request has stalled, and the job is patient. It then notes the stall in the
  *  first `count` jobs from this one on. */
 bool lanes_note_stall (job_t *job, size_t count, const dispatch_t *request);
-/*  Lets a key rest before it repeats such a request. */
+/*  Lets a key rest before it repeats a request that has stalled. */
 void lanes_rest (job_queue_t *queue);
 
 #endif

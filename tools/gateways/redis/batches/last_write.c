@@ -23,7 +23,7 @@ void last_write_remember (batch_t *batch, const write_reply_t *written)
     uint32_t r = ordering_r (service, batch->method);
     bool fits = queue->batcher->floor_bytes < LIMIT_REDIS_FLOORS_BYTES;
     queue->wait_for = r + written->acks <= service->cluster.n ? s_wait_for (&batch->request) : NULL;
-    queue->merged = batch->method == METHOD_MERGING;
+    queue->last_write_merged = batch->method == METHOD_MERGING;
     if (written->context.size > 0)
         fast_path_keep_floor (queue, written->context, batch->read.narrow);
     else if (batch->copy.expiry_ms == KEY_COPY_NEVER)
@@ -37,6 +37,6 @@ void last_write_remember (batch_t *batch, const write_reply_t *written)
                 &job->caller->floors[job->caller->floors_count++ % LIMIT_REDIS_FLOORS_COUNT],
                 fits ? queue : NULL);
     job_t *first = TAILQ_FIRST (&batch->taken);
-    if (first->holds && written->tag.size == sizeof first->tag)
+    if (first->reserves_key && written->tag.size == sizeof first->tag)
         memcpy (first->tag, written->tag.data, sizeof first->tag);
 }

@@ -16,7 +16,7 @@ static bool s_is_getex (const action_t *action)
 static int64_t s_time_ms (const job_t *job)
 {
     const action_t *action = &job->action;
-    if (job->parent || job->conditional || job->second || job->missed || job->stored)
+    if (job->parent || job->conditional || job->second_try || job->needs_read || job->maybe_stored)
         return 0;
     int64_t time, per_second = 0;
     if (action->verb->fast_path == FAST_PATH_EXPIRE && action->count == 3)
@@ -36,7 +36,7 @@ bool lazy_renewal_is_wanted (const batch_t *batch)
         (batch->method == METHOD_MERGING && !queue->relaxed))
         return false;
     const job_t *job = TAILQ_FIRST (&queue->waiting);
-    for (size_t i = 0; i < batch->early; i++, job = TAILQ_NEXT (job, waiting))
+    for (size_t i = 0; i < batch->job_count; i++, job = TAILQ_NEXT (job, waiting))
         if (s_time_ms (job) > 0)
             return true;
     return false;
@@ -66,8 +66,8 @@ static bool s_has_one_end (const get_reply_t *read, bytes_t key)
 bool lazy_renewal_spares (const batch_t *batch, const job_t *job)
 {
     const key_copy_t *copy = &batch->copy;
-    if (!batch->lazy || batch->read.stale || batch->read.catching_up || copy->changes > 0 ||
-        copy->expiry_ms == KEY_COPY_NEVER ||
+    if (!batch->may_spare_renewals || batch->read.stale || batch->read.catching_up ||
+        copy->changes > 0 || copy->expiry_ms == KEY_COPY_NEVER ||
         (s_is_getex (&job->action) && copy->type != KEY_STRING))
         return false;
     int64_t time_ms = s_time_ms (job), gain_ms = time_ms - (copy->expiry_ms - copy->now_ms);
@@ -78,6 +78,6 @@ bool lazy_renewal_spares (const batch_t *batch, const job_t *job)
 void lazy_renewal_give_up (batch_t *batch)
 {
     job_t *job = TAILQ_FIRST (&batch->queue->waiting);
-    for (size_t i = 0; i < batch->early; i++, job = TAILQ_NEXT (job, waiting))
-        job->second = true;
+    for (size_t i = 0; i < batch->job_count; i++, job = TAILQ_NEXT (job, waiting))
+        job->second_try = true;
 }

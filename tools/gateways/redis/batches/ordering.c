@@ -17,7 +17,7 @@ static bool s_is_decided (const job_t *job, bool regions)
     const job_queue_t *queue = job->queue;
     if (job->root->conditional)
         return true;
-    if (queue->relaxed || job->second || !job->ordered)
+    if (queue->relaxed || job->second_try || !job->depends_on_read)
         return false;
     return !regions || job->follows_read ||
            queue->batcher->service->options->quorum == CW_QUORUM_EACH;
@@ -33,7 +33,7 @@ static size_t s_plan (const job_queue_t *queue, size_t max, method_t *method)
     *method = METHOD_MERGING;
     for (job_t *job = TAILQ_FIRST (&queue->waiting); job && count < max;
          job = TAILQ_NEXT (job, waiting)) {
-        bool merges = !job->root->conditional && (queue->relaxed || job->second);
+        bool merges = !job->root->conditional && (queue->relaxed || job->second_try);
         if (runs && merges != (*method == METHOD_MERGING))
             break;
         if (!merges)
@@ -135,8 +135,8 @@ uint32_t ordering_r (const service_t *service, method_t method)
 void ordering_describe_read (const batch_t *batch, request_t *get)
 {
     const service_t *service = batch->queue->batcher->service;
-    method_t method = batch->lazy ? METHOD_MAJORITY : batch->method;
-    uint32_t r = batch->lowered ? 1 : s_r (service, method);
+    method_t method = batch->may_spare_renewals ? METHOD_MAJORITY : batch->method;
+    uint32_t r = batch->reads_one_node ? 1 : s_r (service, method);
     if (r > 0)
         GIVE (request, get, r, r);
     if (service->options->strict || method != METHOD_MERGING)
@@ -152,7 +152,7 @@ void ordering_describe_write (const batch_t *batch, request_t *write)
     for (job_t *job = TAILQ_FIRST (&batch->taken); job; job = TAILQ_NEXT (job, waiting)) {
         conditional |= job->root->conditional;
         /* A write that stays in its region merges anyway, and so does one of a relaxed key. */
-        if (!decided && (job->queue->relaxed || (job->changed && job->ordered)))
+        if (!decided && (job->queue->relaxed || (job->changed && job->depends_on_read)))
             method = METHOD_MERGING;
     }
     uint32_t majority = cluster->n > 0 ? cluster->n / 2 + 1 : 0;
@@ -170,7 +170,7 @@ void ordering_describe_write (const batch_t *batch, request_t *write)
 
 bool ordering_may_merge (const batch_t *batch)
 {
-    size_t count = batch->early;
+    size_t count = batch->job_count;
     if (batch->method == METHOD_MERGING || batch->queue->batcher->service->no_merge)
         return false;
     for (job_t *job = TAILQ_FIRST (&batch->taken); job; job = TAILQ_NEXT (job, waiting), count--)
@@ -220,22 +220,22 @@ bool ordering_expects_decision (const job_queue_t *queue, size_t count, method_t
     return false;
 }
 
-void ordering_recall (batch_t *batch)
+void ordering_recall_outage (batch_t *batch)
 {
     if (ordering_has_outage (batch->queue, batch->method, batch->began_ms) &&
         ordering_may_merge (batch))
         batch->method = METHOD_MERGING;
 }
 
-void ordering_give_way (batch_t *batch, outcome_t outcome, bool merges, const char *why)
+void ordering_end_first_try (batch_t *batch, outcome_t outcome, bool merges, const char *why)
 {
     job_queue_t *queue = batch->queue;
     service_t *service = queue->batcher->service;
     bool doubt = outcome == OUTCOME_UNKNOWN;
     /* Only the jobs of a write share its doubt or its refusal. */
-    size_t count = outcome == OUTCOME_AGAIN || TAILQ_EMPTY (&batch->taken) ? batch->early : 0;
+    size_t count = outcome == OUTCOME_AGAIN || TAILQ_EMPTY (&batch->taken) ? batch->job_count : 0;
     for (job_t *job = TAILQ_FIRST (&batch->taken); job; job = TAILQ_NEXT (job, waiting)) {
-        job->stored |= doubt && job->changed;
+        job->maybe_stored |= doubt && job->changed;
         job->root->in_doubt |= doubt && job->changed;
         count += outcome != OUTCOME_AGAIN;
     }
@@ -245,14 +245,14 @@ void ordering_give_way (batch_t *batch, outcome_t outcome, bool merges, const ch
         bool goes_on = (merges || doubt) && !service->no_merge && !job->root->conditional &&
                        !job->root->in_doubt;
         /* The doubt about another job's write is no sign of a lost majority. */
-        job->second = goes_on && !doubt;
-        if (job->second && !queue->relaxed)
+        job->second_try = goes_on && !doubt;
+        if (job->second_try && !queue->relaxed)
             fallback_log_explain (&service->merges, why);
         if (goes_on)
             continue;
         TAILQ_REMOVE (&queue->waiting, job, waiting);
         TAILQ_INSERT_TAIL (&batch->taken, job, waiting);
-        if (doubt && !job->stored)
+        if (doubt && !job->maybe_stored)
             job_fail (job, OUTCOME_AGAIN, BATCH_NO_ANSWER);
         else
             job_fail (job, outcome, why);

@@ -44,8 +44,9 @@ uint32_t ordering_r (const service_t *service, method_t method);
 bool ordering_may_merge (const batch_t *batch);
 /*  Turns the batch into a second try, for the reason `why`. */
 void ordering_merge (batch_t *batch, const char *why);
-/*  Does so if the batch may merge, and its partition has lacked a majority in the last second. */
-void ordering_recall (batch_t *batch);
+/*  Turns the batch into a second try if it may merge, and its partition has lacked a majority in
+ *  the last second. */
+void ordering_recall_outage (batch_t *batch);
 /*  Remembers for a second that the key's partition has no majority for this method. */
 void ordering_note_outage (const job_queue_t *queue, method_t method);
 bool ordering_has_outage (const job_queue_t *queue, method_t method, uint64_t now_ms);
@@ -53,6 +54,6 @@ bool ordering_has_outage (const job_queue_t *queue, method_t method, uint64_t no
 /*  Ends a first try that has failed, and its batch. Its jobs fail, or wait for their second try if
  *  `merges` allows one. With OUTCOME_UNKNOWN, all that have written fail, since they must not take
  *  effect twice. The others get another first try. */
-void ordering_give_way (batch_t *batch, outcome_t outcome, bool merges, const char *why);
+void ordering_end_first_try (batch_t *batch, outcome_t outcome, bool merges, const char *why);
 
 #endif

@@ -19,7 +19,7 @@ static uint64_t s_budget_ms (const service_t *service)
 void readers_first_note_write (const batch_t *batch)
 {
     job_queue_t *queue = batch->queue;
-    bool wanted = queue->readers.have_come && !queue->exact && !queue->holder &&
+    bool wanted = queue->readers.have_come && !queue->exact && !queue->reserved_by &&
                   batch->copy.count + batch->copy.omitted >= LARGE_COUNT;
     queue->readers = (key_readers_t){0};
     if (!wanted)

@@ -77,7 +77,7 @@ static void s_account (job_t *self)
 {
     size_t more = self->action.reply.buffer.size - self->reply_bytes;
     self->reply_bytes += more;
-    self->root->family_bytes += more;
+    self->root->all_reply_bytes += more;
     self->caller->reply_bytes += more;
     self->caller->service->figures.held_bytes += (uint64_t) (ssize_t) more;
 }
@@ -156,9 +156,9 @@ void job_classify (job_t *self, const job_t *before)
         action_class_t earlier = action_class (&before->action);
         self->follows_read = before->follows_read || earlier == ACTION_READ;
         /* The reply of the earlier command shows what this SET replaces. */
-        self->ordered = class == ACTION_SET && earlier != ACTION_SET;
+        self->depends_on_read = class == ACTION_SET && earlier != ACTION_SET;
     }
-    self->ordered |= class == ACTION_CHANGE;
+    self->depends_on_read |= class == ACTION_CHANGE;
 }
 
 void job_advance (job_t *self)
@@ -204,7 +204,7 @@ void job_run (job_t *self, key_copy_t *key)
     uint64_t began_us = clock_now_us ();
     self->action.reply.buffer.maximum =
         LIMIT_REDIS_REPLY_BYTES -
-        MIN (self->root->family_bytes, LIMIT_REDIS_REPLY_BYTES - SMALL_BYTES);
+        MIN (self->root->all_reply_bytes, LIMIT_REDIS_REPLY_BYTES - SMALL_BYTES);
     key->keeps_expiry = self->spared;
     if (self->root->action.stopped)
         job_hold_back (self);
@@ -215,7 +215,8 @@ void job_run (job_t *self, key_copy_t *key)
     if (self->action.stopped)
         job_hold_back (self);
     self->changed = key->changes != changes;
-    self->ordered |= self->changed && key->type == KEY_NONE; /* Its expiry time has passed. */
+    self->depends_on_read |=
+        self->changed && key->type == KEY_NONE; /* Its expiry time has passed. */
     s_account (self);
     size_t fitting = MIN (1 + WINDOW_BYTES / (1 + self->reply_bytes), LIMIT_REDIS_WINDOW_COUNT);
     uint64_t took_us = caller_spend (self->caller, began_us);
@@ -230,13 +231,14 @@ void job_fail (job_t *self, outcome_t outcome, const char *why)
     if (outcome <= self->outcome)
         return;
     free (self->why);
-    self->outcome = self->stored ? OUTCOME_UNKNOWN : outcome;
+    self->outcome = self->maybe_stored ? OUTCOME_UNKNOWN : outcome;
     self->why = memory_string (why);
 }
 
 void job_hold_back (job_t *self)
 {
-    self->root->held |= self->outcome == OUTCOME_GOOD && self->root->outcome == OUTCOME_GOOD;
+    self->root->failed_by_guard |=
+        self->outcome == OUTCOME_GOOD && self->root->outcome == OUTCOME_GOOD;
     job_fail (self, OUTCOME_AGAIN,
               "the last read of this session has failed, so this write could wipe it; read the key "
               "again");

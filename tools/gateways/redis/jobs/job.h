@@ -124,23 +124,24 @@ struct job {
     caller_t *caller;
     unsigned database;
     uint64_t began_us;
-    uint64_t arrived_ms;  /* This root job did not reach the machine earlier. */
-    uint64_t shed_ms;     /* when the nodes first refused this root job as overloaded, or 0 */
-    uint64_t silence_ms;  /* when its request last ended without any node's answer, or 0 */
-    bool stalled;         /* This root job has outlasted the time-out of a request (lanes.h). */
-    waits_t waits;        /* of a root job */
-    dropped_t dropped;    /* of a root job */
-    bool begun;           /* A batch has begun for this root job. */
-    bool many_keys;       /* This root job yields as a pipeline does. */
-    uint64_t judged_pass; /* the last pass in which lanes.h has looked for this root's client */
-    bool exclusive;       /* no other job of its connection runs beside it */
+    uint64_t arrived_ms; /* This root job did not reach the machine earlier. */
+    uint64_t shed_ms;    /* when the nodes first refused this root job as overloaded, or 0 */
+    uint64_t silence_ms; /* when its request last ended without any node's answer, or 0 */
+    bool stalled;        /* This root job has outlasted the time-out of a request (lanes.h). */
+    waits_t waits;       /* of a root job */
+    dropped_t dropped;   /* of a root job */
+    bool begun;          /* A batch has begun for this root job. */
+    bool many_keys;      /* This root job yields as a pipeline does. */
+    uint64_t
+        client_checked_pass; /* the last pass in which lanes.h has looked for this root's client */
+    bool exclusive;          /* no other job of its connection runs beside it */
     bool conditional; /* This root job has a condition or an exact key: it is decided or fails. */
     bool in_doubt;    /* A write of this root job has an unknown outcome. */
     bool merged;      /* This root job has had a second try (ordering.h). */
     bool catching_up; /* Its reply rests on owners that are catching up. */
     bool watches;     /* Plain writes defeat it too: an EXEC after a WATCH, or a RENAME. */
     bool aborted;     /* In an EXEC: its watched key has changed, so its commands do not run. */
-    bool held;        /* The session guard is why this root job has failed. */
+    bool failed_by_guard; /* of a root job (session_guard.h) */
     bool done;
     bool changed;      /* it or a child has written */
     outcome_t outcome; /* the gravest of it and its children */
@@ -162,20 +163,21 @@ struct job {
     size_t admitted;    /* of a root: its jobs that wait for a batch, and are not deferred */
     job_list_t backlog; /* of a root: its deferred jobs */
     bool deferred;      /* It does not make its key due yet (lanes.h). */
-    TAILQ_ENTRY (job) behind;
-    bool ordered;                 /* Its write depends on its read (ordering.h). */
-    bool follows_read;            /* An earlier command of its MULTI only reads the key. */
-    bool second;                  /* It waits for its second try. */
-    bool missed;                  /* A write without a read (fast_path.h) was not enough for it. */
-    bool stored;                  /* An earlier write for this job may have been stored. */
-    bool spared;                  /* It is a renewal that stores nothing (lazy_renewal.h). */
-    bool holds;                   /* it reserves its key for its parent, until batcher_release */
-    uint8_t tag[LIMIT_TAG_BYTES]; /* If it holds its key, this is the tag of its decided write. */
+    TAILQ_ENTRY (job) backlog_link;
+    bool depends_on_read; /* It is about its write (ordering.h). */
+    bool follows_read;    /* An earlier command of its MULTI only reads the key. */
+    bool second_try;
+    bool needs_read;   /* A write without a read (fast_path.h) was not enough for it. */
+    bool maybe_stored; /* An earlier write for this job may have been stored. */
+    bool spared;       /* It is a renewal that stores nothing (lazy_renewal.h). */
+    bool reserves_key; /* for its parent, until batcher_release */
+    uint8_t
+        tag[LIMIT_TAG_BYTES]; /* If it reserves its key, this is the tag of its decided write. */
 
     /* Internal: */
     words_t words;
     size_t reply_bytes;
-    size_t family_bytes; /* of a root: all replies below it */
+    size_t all_reply_bytes; /* of a root: all replies below it */
 };
 
 /*  Consumes the words. The verb may be set later. */

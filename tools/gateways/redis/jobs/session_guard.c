@@ -100,7 +100,7 @@ static void s_note_read (const job_t *job, unsigned database)
     const bytes_t *key;
     for (size_t i = 0; (key = action_key (&job->action, i)); i++) {
         const guarded_key_t *old = s_guard (self, database, *key);
-        if (old && job->root->held)
+        if (old && job->root->failed_by_guard)
             continue; /* Otherwise a MULTI that reads first would never pass. */
         uint64_t retry = old && s_holds (job, database, *key) ? 0 : s_retry_id (&job->action);
         s_remove (self, s_find (self, s_hash (database, *key)));
