@@ -352,7 +352,7 @@ static void s_play_old_mark (sim_t *sim)
         replica_t *replica = node->actors[ROLE_REPLICA].core;
         stored_t record;
         bool marked = records_load (&replica->records, place, &record) == STORE_OK &&
-                      records_mark (&replica->records, place, &record, true) == STORE_OK &&
+                      records_set_stable (&replica->records, place, &record, true) == STORE_OK &&
                       summary_tend (&replica->summary, replica->disk_free) == STORE_OK &&
                       store_commit (node->store) == STORE_OK &&
                       store_flush (node->store) == STORE_OK;

@@ -37,7 +37,7 @@ static const struct {
     {audit_due_us, audit_walk, ACCOUNT_SCRUB},          /* counts the keys, and checks all pages */
     {s_summary_due_us, s_summary_walk, ACCOUNT_NONE},   /* writes the first summary */
     {s_hints_due_us, s_hints_walk, ACCOUNT_HINTS},      /* counts hints, and finds the oldest */
-    {tombstones_due_us, tombstones_walk, ACCOUNT_NONE}, /* removes old marks and wrong dates */
+    {tombstones_due_us, tombstones_walk, ACCOUNT_NONE}, /* removes old flags and wrong dates */
     {expiry_due_us, expiry_walk, ACCOUNT_NONE},         /* removes expired values */
     {overdue_due_us, overdue_walk, ACCOUNT_NONE},       /* finds records that stay too long */
     {compaction_due_us, compaction_walk, ACCOUNT_COMPACTION}, /* compacts the files */

@@ -3,7 +3,7 @@
  *
  *  Anti-entropy, rebuild and handoff send bursts of requests that may take a millisecond each. In
  *  the order of arrival they would delay reads by tens of milliseconds. budget.h says how many
- *  of them the replica takes in a turn.
+ *  of them the replica takes in one iteration of its loop.
  *
  *  A request that needs the disk keeps its place, and later ones pass it. Only purges in steps keep
  *  their order, since a late step could undo a newer one.
@@ -13,18 +13,18 @@
 
 #include "messages/message.h"
 
-/*  A handler's result, beside those of the store: the request needs another turn. */
+/*  A handler's result, beside those of the store: the request has to be continued. */
 enum { BACKLOG_AGAIN = 6 };
 
 typedef struct {
     message_t *message; /* owned */
     uint64_t since_us;
-    uint64_t read_id; /* of the read that it waits for; 0: none */
-    unsigned tries;   /* that ended with STORE_COLD, in a row */
-    message_t *reply; /* of a listing, a fetch or a purge: the part that is done; owned */
-    uint32_t looked;  /* records of a listing or keys of a purge, so far */
-    size_t bytes;     /* of the keys and states of a fetch, so far */
-    uint64_t read;    /* the result of unflushed_end */
+    uint64_t read_id;  /* of the read that it waits for; 0: none */
+    unsigned tries;    /* that ended with STORE_COLD, in a row */
+    message_t *reply;  /* of a listing, a fetch or a purge: the part that is done; owned */
+    uint32_t examined; /* records of a listing or keys of a purge, so far */
+    size_t bytes;      /* of the keys and states of a fetch, so far */
+    uint64_t read;     /* the result of unflushed_end */
 } task_t;
 
 /*  Zeroed: empty. */
@@ -53,7 +53,7 @@ void backlog_remove (backlog_t *self, task_t *task);
 
 /*  Lets the task wait for a read. Returns that read's id. */
 uint64_t backlog_suspend (backlog_t *self, task_t *task);
-/*  That read has ended. */
+/*  Call it when the read with this id has ended. */
 void backlog_resume (backlog_t *self, uint64_t read_id);
 
 void backlog_clear (backlog_t *self);

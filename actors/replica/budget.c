@@ -53,7 +53,7 @@ uint64_t budget_purge_slices (const budget_t *self)
     return 1 + self->overtakers * PURGE_KEYS_PER_OVERTAKER / BUDGET_PURGE_KEYS;
 }
 
-uint64_t budget_end_turn (budget_t *self)
+uint64_t budget_end_iteration (budget_t *self)
 {
     uint64_t slices = 1 + self->overtakers / OVERTAKERS_PER_SLICE;
     self->overtakers = 0;

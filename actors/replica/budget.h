@@ -5,7 +5,7 @@
  *  a scrub rests for seconds, and a listing that waited with it would time out.
  *
  *  Requests of repair and handoff have no account, because their senders pace them
- *  (coordinator/load/throttle.h). They are only limited for each turn.
+ *  (coordinator/load/throttle.h). They are only limited for each iteration of the loop.
  */
 #ifndef CARTWHEEL_REPLICA_BUDGET_H
 #define CARTWHEEL_REPLICA_BUDGET_H
@@ -28,7 +28,7 @@
 #define BUDGET_EXPORT_BYTES (96u << 10)
 
 typedef enum {
-    ACCOUNT_NONE, /* The job has short slices, and may run one in each turn. */
+    ACCOUNT_NONE, /* The job has short slices, and may run one in each iteration. */
     ACCOUNT_LISTING,
     ACCOUNT_SCRUB,
     ACCOUNT_COMPACTION,
@@ -40,7 +40,7 @@ typedef enum {
 typedef struct {
     uint64_t ready_us[ACCOUNT_COUNT]; /* The account's jobs rest until then. */
     uint64_t client_us;  /* the last request of a client, except listings and exports */
-    uint64_t overtakers; /* This many messages have overtaken the backlog in this turn. */
+    uint64_t overtakers; /* This many messages have overtaken the backlog in this iteration. */
     bool worked;         /* Some request for data was handled since the scrub's last slice. */
 } budget_t;
 
@@ -48,11 +48,11 @@ typedef struct {
 bool budget_has_clients (const budget_t *self, uint64_t now_us);
 /*  Charges a slice that began at `now_us` to an account, and sets that account's `ready_us`. */
 void budget_spend (budget_t *self, account_t account, uint64_t cost_us, uint64_t now_us);
-/*  Returns how many slices this turn has earned for purges. They grow with the requests of
- *  the turn, so that no rate of writes outruns them. */
+/*  Returns how many slices this iteration has earned for purges. They grow with the requests of
+ *  the iteration, so that no rate of writes outruns them. */
 uint64_t budget_purge_slices (const budget_t *self);
-/*  Ends a turn, and returns how many slices of the backlog may run now. A long turn earns more
- *  than one, because background requests would otherwise time out under load. */
-uint64_t budget_end_turn (budget_t *self);
+/*  Ends an iteration, and returns how many slices of the backlog may run now. A long iteration
+ *  earns more than one, because background requests would otherwise time out under load. */
+uint64_t budget_end_iteration (budget_t *self);
 
 #endif

@@ -8,7 +8,7 @@
 
 static bool s_told (const damaged_t *item, uint64_t now_us)
 {
-    return item->told_us != 0 && now_us - item->told_us < TELL_US;
+    return item->reported_us != 0 && now_us - item->reported_us < TELL_US;
 }
 
 size_t damage_find (const damage_t *self, place_t place)
@@ -46,7 +46,7 @@ bool damage_note (damage_t *self, place_t place, uint64_t version, uint64_t now_
     for (size_t i = 0; i < self->count; i++)
         if (self->items[i].partition == place.partition && s_told (&self->items[i], now_us))
             return false;
-    item->told_us = now_us;
+    item->reported_us = now_us;
     return true;
 }
 

@@ -16,9 +16,9 @@
 typedef struct {
     uint32_t partition;
     uint64_t hash;
-    bytes_t key;      /* owned */
-    uint64_t version; /* of the slot, when it was found */
-    uint64_t told_us; /* when gossip was told of its partition */
+    bytes_t key;          /* owned */
+    uint64_t version;     /* of the slot, when it was found */
+    uint64_t reported_us; /* when gossip was told of its partition */
 } damaged_t;
 
 /*  Zeroed: none. */

@@ -43,13 +43,14 @@ static void s_set_read_only (replica_t *self, bool full, uint64_t wall_ms, effec
     self->read_only = full;
     const char *estimated = s_left (self) < self->disk_free ? "recent writes may leave " : "";
     char text[LIMIT_SENTENCE_BYTES];
-    if (full && self->aside > 0)
+    if (full && self->aside_bytes > 0)
         snprintf (text, sizeof text,
                   "the disk is nearly full (%s%llu MB free): writes are refused until %llu MB are "
                   "free; the folders aside-* in the data folder take %llu MB: move them to another "
                   "disk, since they may have the only copy of some writes",
                   estimated, (unsigned long long) (parts * s_left (self) >> 20),
-                  (unsigned long long) resume >> 20, (unsigned long long) (self->aside >> 20));
+                  (unsigned long long) resume >> 20,
+                  (unsigned long long) (self->aside_bytes >> 20));
     else if (full)
         snprintf (
             text, sizeof text,
@@ -76,7 +77,7 @@ void disk_space_measured (replica_t *self, const host_stats_t *host, uint64_t wa
 {
     self->disk_free = host->disk_free;
     self->disk_written = store_written (self->store);
-    self->aside = host->aside;
+    self->aside_bytes = host->aside;
     uint64_t min = store_reserve (self->store);
     if (!self->read_only || host->disk_free < min + LIMIT_DISK_STEADY_BYTES)
         self->short_us = self->now_us;
@@ -166,9 +167,9 @@ void disk_space_report (const replica_t *self, store_stats_reply_t *stats)
 void disk_space_count_hints (replica_t *self, uint64_t wall_ms, effects_t *effects)
 {
     bool full = hints_full (&self->hints);
-    if (full == self->hints_told)
+    if (full == self->hints_full_logged)
         return;
-    self->hints_told = full;
+    self->hints_full_logged = full;
     char text[LIMIT_SENTENCE_BYTES];
     if (full)
         snprintf (

@@ -30,19 +30,19 @@ void flush_queue_note (flush_queue_t *self, uint64_t written, uint64_t took_us)
 {
     if (written <= self->flushed)
         return;
-    self->carried += written - self->flushed;
+    self->carried_bytes += written - self->flushed;
     self->carried_us += took_us;
     self->flushed = written;
     if (!self->stalled) {
-        s_learn (self, self->carried, 1 + self->carried_us);
-        self->carried = self->carried_us = 0;
+        s_learn (self, self->carried_bytes, 1 + self->carried_us);
+        self->carried_bytes = self->carried_us = 0;
     }
     self->stalled = false;
 }
 
 void flush_queue_stall (flush_queue_t *self)
 {
-    self->stalled = self->carried == 0;
+    self->stalled = self->carried_bytes == 0;
 }
 
 uint64_t flush_queue_delay_us (const flush_queue_t *self, uint64_t written)

@@ -15,10 +15,10 @@
 
 /*  It begins zeroed. Each `written` is a value of store_written. */
 typedef struct {
-    uint64_t flushed;    /* `written` that is on disk */
-    uint64_t carried;    /* The next flush counts together with one of so many bytes, ... */
-    uint64_t carried_us; /* ... which took so long. */
-    bool stalled;        /* flush_queue_stall was called since the last flush. */
+    uint64_t flushed;       /* `written` that is on disk */
+    uint64_t carried_bytes; /* The next flush counts together with one of so many bytes. */
+    uint64_t carried_us;    /* the time of the flush of `carried_bytes` */
+    bool stalled;           /* flush_queue_stall was called since the last flush. */
     /* At index i, the time of the last flush of under 2^(i + 1) bytes; 0: there was none. */
     uint64_t took_us[FLUSH_QUEUE_SIZES_COUNT];
     double

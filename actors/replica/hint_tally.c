@@ -10,7 +10,7 @@
 
 void hint_tally_clear (hint_tally_t *self)
 {
-    self->due |= self->count > 0;
+    self->report_due |= self->count > 0;
     free (self->slots);
     self->slots = NULL;
     self->count = 0;
@@ -36,7 +36,7 @@ static bool s_is_early (const hint_tally_t *self, uint64_t seen_ms)
 void hint_tally_add (hint_tally_t *self, slot_id_t id, uint64_t seen_ms)
 {
     slot_hints_t *slot = s_slot (self, id);
-    self->due |= slot->all++ == 0;
+    self->report_due |= slot->all++ == 0;
     slot->early += s_is_early (self, seen_ms);
 }
 
@@ -44,10 +44,10 @@ void hint_tally_remove (hint_tally_t *self, slot_id_t id, uint64_t seen_ms)
 {
     slot_hints_t *slot = s_slot (self, id);
     slot->all -= slot->all > 0; /* A damaged key may name another slot. */
-    self->due |= slot->all == 0;
+    self->report_due |= slot->all == 0;
     /* If the clock was set back, an early hint may seem to be later. */
     if (slot->early > slot->all || (slot->early > 0 && s_is_early (self, seen_ms)))
-        self->due |= --slot->early == 0;
+        self->report_due |= --slot->early == 0;
 }
 
 void hint_tally_note_return (hint_tally_t *self, uint64_t wall_ms)
@@ -55,7 +55,7 @@ void hint_tally_note_return (hint_tally_t *self, uint64_t wall_ms)
     self->return_ms = wall_ms;
     for (size_t i = 0; i < self->count; i++)
         self->slots[i].early = self->slots[i].all;
-    self->due |= self->count > 0;
+    self->report_due |= self->count > 0;
 }
 
 /*  Enters the hints of a slot in `owners`, which has an item for each member. */
@@ -85,13 +85,13 @@ static int s_by_owner (const void *a, const void *b)
 
 void hint_tally_report (hint_tally_t *self, const ring_t *ring, uint64_t now_us, effects_t *effects)
 {
-    if (!self->due)
+    if (!self->report_due)
         return;
     if (now_us < self->next_us) {
         effects_wake (effects, self->next_us);
         return;
     }
-    self->due = false;
+    self->report_due = false;
     self->next_us = now_us + PAUSE_US + self->count;
     message_t *message = message_new (MESSAGE_hint_report);
     hinted_owner_list_t *owners = &message->hint_report.owners;

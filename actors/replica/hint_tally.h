@@ -21,8 +21,8 @@ typedef struct {
     slot_hints_t *slots; /* at partition * LIMIT_N + slot */
     size_t count;        /* of `slots`, which grows on demand */
     uint64_t return_ms;  /* on the wall clock; 0: all hints are early */
-    bool due;            /* Gossip needs a report, ... */
-    uint64_t next_us;    /* ... but not before this time. */
+    bool report_due;
+    uint64_t next_us; /* Gossip gets no report before this time. */
 } hint_tally_t;
 
 /*  Forgets all hints, and frees the counts. */

@@ -97,7 +97,7 @@ static bool s_walk_one (void *argument, bytes_t key, bytes_t value)
 
 uint64_t hints_due_us (const hints_t *self)
 {
-    return !self->counted || self->walking || self->stale ? 0 : UINT64_MAX;
+    return !self->counted || self->walking || self->oldest_gone ? 0 : UINT64_MAX;
 }
 
 int hints_walk (hints_t *self, budget_t *budget, uint64_t now_us)
@@ -105,7 +105,7 @@ int hints_walk (hints_t *self, budget_t *budget, uint64_t now_us)
     if (!self->walking) {
         bytes_clear (&self->cursor);
         self->walking = true;
-        self->stale = false;
+        self->oldest_gone = false;
         self->found_ms = UINT64_MAX;
         self->walked_us = now_us;
     }
@@ -376,9 +376,9 @@ static int s_delete (hints_t *self, bytes_t key, const stored_t *record)
         hint_tally_remove (&self->tally, s_slot (key), record->seen_ms);
     }
     if (record->seen_ms <= self->oldest_ms || (self->walking && record->seen_ms <= self->found_ms))
-        self->stale = true;
+        self->oldest_gone = true;
     if (self->counted && self->count == 0) {
-        self->stale = false;
+        self->oldest_gone = false;
         self->oldest_ms = UINT64_MAX;
         hint_tally_clear (&self->tally);
     }

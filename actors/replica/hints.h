@@ -50,14 +50,14 @@ typedef struct {
     uint64_t block_ms[LIMIT_REGIONS]; /* when each of those numbers last rose from 0 */
     bool refused;                     /* a hint was refused, and little room was freed since */
     uint64_t refusals;                /* writes that were not kept, since the process started */
-    uint64_t stored;                  /* hints that were made since then */
-    uint64_t delivered;               /* hints delivered since then */
+    uint64_t stored;                  /* hints that were made since the process started */
+    uint64_t delivered;               /* hints that were delivered since the process started */
     uint64_t sole;        /* This rises when a hint is lost, or may be the only copy of a write. */
     bytes_t cursor;       /* the last record that the census has passed */
-    bool counted;         /* it has passed all */
+    bool counted;         /* The census has passed all records. */
     bool walking;         /* a walk that looks for the oldest is under way, from `cursor` */
-    bool stale;           /* the oldest has gone */
-    uint64_t found_ms;    /* the oldest that this walk has seen */
+    bool oldest_gone;     /* The oldest hint has gone. */
+    uint64_t found_ms;    /* the oldest hint that the running walk has seen */
     uint64_t walked_us;   /* when the last walk began */
     hint_actor_t *actors; /* buckets, in each the newest first; NULL until one is needed */
     uint32_t brand;       /* of new actors (minter.h) */

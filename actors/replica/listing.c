@@ -9,7 +9,7 @@ static bool s_may_list (replica_t *self, const task_t *task, scan_reply_t *reply
 {
     const scan_t *scan = &task->message->scan;
     uint64_t version = replica_version (self, scan->partition, scan->slot, false);
-    bool same = task->looked == 0 || version == reply->version;
+    bool same = task->examined == 0 || version == reply->version;
     reply->version = version;
     return !replica_fenced (self, scan->partition, &scan->versions, &reply->rows) && same &&
            scan->partition < self->settings.partitions &&
@@ -21,8 +21,8 @@ static bool s_may_list (replica_t *self, const task_t *task, scan_reply_t *reply
 static int s_list (replica_t *self, task_t *task, scan_reply_t *reply)
 {
     const scan_t *scan = &task->message->scan;
-    uint32_t left = LIMIT_SCAN_RECORDS - task->looked;
-    listing_t listing = {.after = task->looked > 0 ? reply->next : scan->after,
+    uint32_t left = LIMIT_SCAN_RECORDS - task->examined;
+    listing_t listing = {.after = task->examined > 0 ? reply->next : scan->after,
                          .prefix = scan->prefix,
                          .start = scan->start,
                          .wall_ms = scan->wall_ms,
@@ -33,17 +33,17 @@ static int s_list (replica_t *self, task_t *task, scan_reply_t *reply)
     int rc = records_list (&self->records, scan->partition, &listing);
     budget_spend (&self->budget, ACCOUNT_LISTING, store_noted (self->store) * BUDGET_PAGE_US,
                   self->now_us);
-    if (rc == STORE_FAILED || (rc == STORE_COLD && listing.looked == 0)) {
+    if (rc == STORE_FAILED || (rc == STORE_COLD && listing.examined == 0)) {
         bytes_clear (&listing.next);
         return rc;
     }
     bool ended = rc == STORE_OK && !listing.more;
-    if (ended || listing.looked > 0) {
+    if (ended || listing.examined > 0) {
         bytes_clear (&reply->next);
         reply->next = listing.next;
     }
-    task->looked += listing.looked;
-    if (ended || reply->keys.count == scan->limit || task->looked == LIMIT_SCAN_RECORDS ||
+    task->examined += listing.examined;
+    if (ended || reply->keys.count == scan->limit || task->examined == LIMIT_SCAN_RECORDS ||
         self->now_us >= task->since_us + PAGE_US)
         return STORE_OK;
     return BACKLOG_AGAIN;

@@ -19,7 +19,7 @@ bool merged_read_is_due (const replica_t *self, bool hint);
 int merged_read_merge (replica_t *self, place_t place, uint8_t slot, bool hint, bytes_t own,
                        bytes_t *all);
 
-/*  Does so with the answer to a get. STORE_OK or STORE_FAILED. */
+/*  Applies merged_read_merge to the answer to a get. STORE_OK or STORE_FAILED. */
 int merged_read_answer (replica_t *self, place_t place, const read_t *read, read_reply_t *reply);
 
 #endif

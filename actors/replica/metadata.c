@@ -13,11 +13,11 @@ void metadata_load (replica_t *self, const message_t *message, effects_t *effect
 {
     message_t *reply = message_new (MESSAGE_load_rows_reply);
     int rc = metadata_store_load (self->store, &reply->load_rows_reply);
-    reply->load_rows_reply.mark = self->found;
+    reply->load_rows_reply.mark = self->opening_watermark;
     if (rc == STORE_OK)
         rc = metadata_store_load_promise (self->store, &self->purged_promise_us);
     if (rc == STORE_OK)
-        rc = metadata_store_load_marks (self->store, &reply->load_rows_reply.marks);
+        rc = metadata_store_load_watermarks (self->store, &reply->load_rows_reply.marks);
     if (rc == STORE_OK)
         rc = metadata_store_find_orphans (self->store, &reply->load_rows_reply);
     if (rc == STORE_OK) {

@@ -154,20 +154,20 @@ int metadata_store_save_promise (store_t *store, uint64_t promise_us)
                       bytes_view (value, sizeof value));
 }
 
-int metadata_store_load_marks (store_t *store, bytes_t *marks)
+int metadata_store_load_watermarks (store_t *store, bytes_t *watermarks)
 {
     bytes_t value;
     int rc = store_get (store, STORE_MEMBERS, bytes_text (STORE_MARKS_KEY), &value);
     if (rc == STORE_OK && value.size <= 16 * LIMIT_MEMBERS_COUNT)
-        *marks = bytes_copy (value.data, value.size);
+        *watermarks = bytes_copy (value.data, value.size);
     return rc == STORE_FAILED ? rc : STORE_OK;
 }
 
-int metadata_store_save_marks (store_t *store, const ring_t *ring)
+int metadata_store_save_watermarks (store_t *store, const ring_t *ring)
 {
     size_t count;
     const member_t *members = ring_members (ring, &count);
-    uint8_t *marks = memory_new (count + 1, 16), *end = marks;
+    uint8_t *watermarks = memory_new (count + 1, 16), *end = watermarks;
     for (size_t i = 0; i < count; i++) {
         const peer_status_t *peer = ring_peer (ring, members[i].node);
         if (peer->mark == 0)
@@ -177,8 +177,8 @@ int metadata_store_save_marks (store_t *store, const ring_t *ring)
         end += 16;
     }
     int rc = store_put (store, STORE_MEMBERS, bytes_text (STORE_MARKS_KEY),
-                        bytes_view (marks, (size_t) (end - marks)));
-    free (marks);
+                        bytes_view (watermarks, (size_t) (end - watermarks)));
+    free (watermarks);
     return rc;
 }
 

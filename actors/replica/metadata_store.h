@@ -30,10 +30,10 @@ int metadata_store_users (store_t *store, user_row_list_t *users);
 int metadata_store_load_promise (store_t *store, uint64_t *promise_us);
 int metadata_store_save_promise (store_t *store, uint64_t promise_us);
 
-/*  Read and write the row STORE_MARKS_KEY. The caller owns `marks`, which is empty without that
- *  row. They return STORE_OK or STORE_FAILED. */
-int metadata_store_load_marks (store_t *store, bytes_t *marks);
-int metadata_store_save_marks (store_t *store, const ring_t *ring);
+/*  Read and write the row STORE_MARKS_KEY. The caller owns `watermarks`, which is empty without
+ *  that row. They return STORE_OK or STORE_FAILED. */
+int metadata_store_load_watermarks (store_t *store, bytes_t *watermarks);
+int metadata_store_save_watermarks (store_t *store, const ring_t *ring);
 
 /*  Writes the rows in the open batch. */
 int metadata_store_persist (store_t *store, const persist_rows_t *rows);

@@ -27,8 +27,8 @@ bool older_copy_would_lose (const ring_t *ring, uint32_t partition, const object
 
 /*  The versions that stay. */
 typedef struct {
-    uint64_t cutoff_ms; /* They are not older than this, since 1970, ... */
-    uint32_t brand;     /* ... and have this brand, unless it is 0. */
+    uint64_t cutoff_ms; /* No version that stays is older than this, since 1970. */
+    uint32_t brand;     /* Each version that stays has this brand, unless it is 0. */
 } older_copy_rule_t;
 
 /*  Returns the brand of all versions that the store has got since its first unconfirmed start. It
@@ -39,8 +39,8 @@ uint32_t older_copy_brand (store_t *store);
 /*  Returns an encoded record or hint with only the versions that stay. The result is a view into
  *  `buffer`, or `record` itself if that is damaged or has no other version. */
 bytes_t older_copy_prune (bytes_t record, bool hint, older_copy_rule_t rule, buffer_t *buffer);
-/*  Does the same for an encoded state, unless `cutoff_ms` is 0. The caller owns the result. A
- *  removed node hands its records over in that form (gossip/removal_drain.h). */
+/*  Works like older_copy_prune for an encoded state, unless `cutoff_ms` is 0. The caller owns the
+ *  result. A removed node hands its records over in that form (gossip/removal_drain.h). */
 bytes_t older_copy_recent (bytes_t state, uint64_t cutoff_ms);
 
 #endif

@@ -215,7 +215,7 @@ void parking_clear (parking_t *self)
 
 /* ---- messages ---- */
 
-/*  Whether a new bulk lane waits for its turn. */
+/*  Whether a new bulk lane has to wait in the queue. */
 static bool s_must_queue (const replica_t *replica)
 {
     const parking_t *self = &replica->parking;
@@ -345,8 +345,8 @@ void parking_visit (const parking_t *self, parking_visit_fn *visit, void *argume
 
 static void s_tell_losses (parking_t *self, effects_t *effects)
 {
-    unsigned long long count = self->lost - self->told;
-    self->told = self->lost;
+    unsigned long long count = self->lost - self->logged;
+    self->logged = self->lost;
     if (self->cause == PARKING_STARVED)
         effects_log (effects, LEVEL_WARNING,
                      "the store lacks CPU time for reads, and %llu requests were dropped: stop "
@@ -387,13 +387,13 @@ static void s_sweep (replica_t *replica, effects_t *effects)
     self->swept.lost = self->lost;
     if (self->lost > before.lost)
         self->cause = s_find_cause (&before, &self->swept);
-    if (self->lost > self->told && replica_may_complain (replica))
+    if (self->lost > self->logged && replica_may_complain (replica))
         s_tell_losses (self, effects);
 }
 
 static bool s_needs_sweeps (const parking_t *self)
 {
-    return self->count > 0 || self->lost > self->told;
+    return self->count > 0 || self->lost > self->logged;
 }
 
 void parking_sweep (replica_t *replica, effects_t *effects)
@@ -406,9 +406,9 @@ void parking_sweep (replica_t *replica, effects_t *effects)
         effects_wake (effects, self->swept.at_us + SWEEP_US);
 }
 
-void parking_stats (parking_t *self, bool turn, store_stats_reply_t *reply)
+void parking_stats (parking_t *self, bool interval_ended, store_stats_reply_t *reply)
 {
-    if (turn) {
+    if (interval_ended) {
         self->p50_us = histogram_percentile (&self->waits, 50);
         self->p99_us = histogram_percentile (&self->waits, 99);
         self->p999_us = histogram_percentile (&self->waits, 99.9);

@@ -45,14 +45,14 @@ typedef struct {
 typedef struct {
     struct lane **buckets; /* by the lanes' read ids; NULL until one is needed */
     struct lane *open;     /* whose read has ended; or NULL */
-    struct lane *queued;   /* the first bulk lane that waits for its turn; or NULL */
+    struct lane *queued;   /* the first bulk lane that waits to begin its read; or NULL */
     struct lane *last_queued;
     size_t lanes;
-    size_t bulk_lanes;                /* of those, with a read for a bulk message */
+    size_t bulk_lanes;                /* the `lanes` that have a read for a bulk message */
     size_t count;                     /* of messages that wait now */
-    size_t bytes;                     /* of those */
+    size_t bytes;                     /* of the messages that wait now */
     histogram_t waits;                /* that have ended in this monitor/interval */
-    uint64_t p50_us, p99_us, p999_us; /* of those in the last one */
+    uint64_t p50_us, p99_us, p999_us; /* of the waits in the last monitor/interval */
     parking_sweep_t swept;
     parking_cause_t cause;          /* of the losses that the last sweeps have judged */
     uint64_t (*cpu_wait_us) (void); /* as in setup_t */
@@ -60,7 +60,7 @@ typedef struct {
     uint64_t waited; /* messages that were parked, and then stepped */
     uint64_t forced; /* steps that waited for the disk after PARKING_TRIES */
     uint64_t lost;
-    uint64_t told; /* of those, in the log */
+    uint64_t logged; /* the `lost` messages that the log has reported */
 } parking_t;
 
 void parking_clear (parking_t *self);
@@ -79,7 +79,7 @@ void parking_visit (const parking_t *self, parking_visit_fn *visit, void *argume
 /*  Drops overdue messages, logs losses, and sets the timer. */
 void parking_sweep (struct replica *replica, effects_t *effects);
 
-/*  Fills in the figures of the waits. `turn`: a monitor/interval has ended. */
-void parking_stats (parking_t *self, bool turn, store_stats_reply_t *reply);
+/*  Fills in the figures of the waits. `interval_ended`: a monitor/interval has ended. */
+void parking_stats (parking_t *self, bool interval_ended, store_stats_reply_t *reply);
 
 #endif

@@ -49,8 +49,8 @@ typedef struct {
     const message_t *ping;
     uint64_t held;
     uint64_t now_us;
-    uint64_t waits_us; /* the sum over the messages that clients wait for, ... */
-    uint64_t count;    /* ... and their number */
+    uint64_t waits_us; /* the sum over the messages that clients wait for */
+    uint64_t count;    /* of the messages in `waits_us` */
 } parked_search_t;
 
 static void s_note_parked (void *argument, const message_t *message, uint64_t since_us)

@@ -17,11 +17,11 @@ typedef struct {
     uint64_t pinged_us;
     uint64_t until_us;   /* Batches are timed until then. */
     uint64_t began_us;   /* of the last step, if it was part of a batch; else 0 */
-    bool committed;      /* That step has committed writes. */
+    bool committed;      /* The last step has committed writes. */
     bool open;           /* A batch has begun. */
-    uint64_t since_us;   /* In the time since then, ... */
-    uint64_t busy_us;    /* ... batches have taken this long, ... */
-    uint64_t commits_us; /* ... and their commits this long. */
+    uint64_t since_us;   /* when the measurement of `busy_us` and `commits_us` began */
+    uint64_t busy_us;    /* the time of all batches since `since_us` */
+    uint64_t commits_us; /* the time of their commits since `since_us` */
     uint64_t stalled_us; /* A step that has waited for the disk's queue counts until then. */
     uint64_t stalls_us;  /* store_stalled_us at the last step */
 } work_times_t;

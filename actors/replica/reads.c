@@ -52,8 +52,8 @@ static void s_tell (replica_t *self, place_t place, uint8_t slot, effects_t *eff
     effects_send_here (effects, ROLE_GOSSIP, &doubt);
 }
 
-/*  Deletes an unreadable record. If no other node is sure to have a copy, a mark of the loss
- *  replaces it. STORE_OK or STORE_FAILED. */
+/*  Deletes an unreadable record. If no other node is sure to have a copy, a placeholder for the
+ *  loss replaces it. STORE_OK or STORE_FAILED. */
 static int s_give_up (replica_t *self, place_t place)
 {
     minter_forget (&self->minter, place.partition, &self->rng);

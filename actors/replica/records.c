@@ -242,7 +242,7 @@ static int s_rewrite (records_t *self, place_t place, const stored_t *record,
     return rc;
 }
 
-int records_mark (records_t *self, place_t place, const stored_t *before, bool stable)
+int records_set_stable (records_t *self, place_t place, const stored_t *before, bool stable)
 {
     stored_t record = *before;
     record.flags = (uint8_t) ((before->flags & ~RECORD_STABLE) | (stable ? RECORD_STABLE : 0));
@@ -442,12 +442,12 @@ static bool s_list_one (void *argument, bytes_t key, bytes_t value)
         return true;
     if (name.size > LIMIT_KEY_BYTES) /* damaged: no request finds it */
         return true;
-    if (listing->keys->count == listing->limit || listing->looked == listing->max ||
+    if (listing->keys->count == listing->limit || listing->examined == listing->max ||
         lister->unclear_bytes >= LISTED_BYTES) {
         listing->more = true;
         return false;
     }
-    listing->looked++;
+    listing->examined++;
     lister->last.size = 0;
     buffer_append (&lister->last, name.data, name.size);
     if (!bytes_begin (name, listing->prefix))
@@ -511,7 +511,7 @@ static int s_clarify (records_t *self, const lister_t *lister, size_t first)
             bytes_clear (&keys[i].bytes);
     listing->keys->count = kept;
     if (rc != STORE_OK)
-        listing->looked = 0;
+        listing->examined = 0;
     return rc;
 }
 
@@ -632,7 +632,7 @@ int records_list (records_t *self, uint32_t partition, listing_t *listing)
     free (lister.unclear);
     if (listing->digests != NULL)
         listing->digests->count = listing->keys->count;
-    if (listing->looked > 0 && (listing->more || rc == STORE_COLD))
+    if (listing->examined > 0 && (listing->more || rc == STORE_COLD))
         listing->next = buffer_take (&lister.last);
     buffer_clear (&lister.last);
     return rc;

@@ -50,7 +50,7 @@ typedef struct {
     DELTA_COUNTS_FIELDS; /* of all partitions */
     bool counted;        /* the census covers all records */
     bytes_t cursor;      /* the last record that its walk has passed */
-    bool walked;         /* it has passed all */
+    bool walked;         /* The walk has passed all records. */
     census_check_t recount;
     deltas_t *journal;   /* gets each change of the census; NULL: there is no summary */
     buffer_t buffer;     /* the record being written */
@@ -58,7 +58,7 @@ typedef struct {
     due_t due;           /* of the records that it covers */
     census_t *census;    /* by partition; owned */
     size_t idle_max;     /* a context with more unneeded entries is WIDE */
-    size_t shares_max;   /* so is a count with more shares (core/key/counter_fold.h) */
+    size_t shares_max;   /* a count with more shares is WIDE (core/key/counter_fold.h) */
     uint64_t brief_ms;   /* `delete/grace`; 0: no tombstone becomes brief */
     uint64_t slowest_ms; /* the present time on the slowest clock; 0: unknown */
     uint64_t *purged;    /* hashes of the last deleted tombstones; NULL: none. Owned */
@@ -112,14 +112,16 @@ int records_set_damaged (records_t *self, place_t place, dot_t dot);
  *  Sets `deleted` to their number; `done`: none is left. STORE_OK or STORE_FAILED. */
 int records_discard (records_t *self, uint32_t partition, uint32_t limit, uint32_t *deleted,
                      bool *done);
-/*  Sets or clears the STABLE mark of an intact record, in the open batch. Returns as
+/*  Sets or clears the STABLE flag of an intact record, in the open batch. Returns as
  *  records_save. */
-int records_mark (records_t *self, place_t place, const stored_t *before, bool stable);
-/*  Likewise sets the time at which the record was first seen. A tombstone is then not brief. */
+int records_set_stable (records_t *self, place_t place, const stored_t *before, bool stable);
+/*  Sets the time at which an intact record was first seen. A tombstone is then not brief. Returns
+ *  as records_save. */
 int records_date (records_t *self, place_t place, const stored_t *before, uint64_t seen_ms);
-/*  Likewise dates a brief tombstone by the present time. It stays brief. */
+/*  Dates a brief tombstone by the present time. It stays brief. Returns as records_save. */
 int records_defer (records_t *self, place_t place, const stored_t *before);
-/*  Likewise dates an expiring key anew, if clocks that were ahead have postponed it. */
+/*  Dates an expiring key anew, if clocks that were ahead have postponed it. Returns as
+ *  records_save. */
 int records_date_expiry (records_t *self, place_t place, const stored_t *before);
 /*  Deletes an intact tombstone, or drops a live record's unneeded context entries, in the open
  *  batch. STORE_OK or STORE_FAILED. */
@@ -136,7 +138,8 @@ int records_try_visit (records_t *self, uint64_t first_hash, uint64_t last_hash,
 /*  STORE_OK if the key can be read and written without the disk; else STORE_COLD or
  *  STORE_FAILED. */
 int records_probe (records_t *self, place_t place);
-/*  Likewise for the first `count` records of a partition, or for fewer if they are large. */
+/*  Works like records_probe, for the first `count` records of a partition, or for fewer if they are
+ *  large. */
 int records_probe_first (records_t *self, uint32_t partition, uint32_t count);
 
 /*  A slice of the live keys of a partition, by (hash, key). The caller sets the first eight fields,
@@ -149,8 +152,8 @@ typedef struct {
     uint32_t limit;        /* of `keys` */
     uint32_t max;          /* records to read */
     key_name_list_t *keys; /* gets those with the prefix; empty, or filled by the slices before */
-    hash_list_t *digests;  /* likewise gets their digests, unless it is NULL */
-    uint32_t looked;       /* records that were read */
+    hash_list_t *digests;  /* gets the digests of `keys`, unless it is NULL */
+    uint32_t examined;     /* records that were read */
     bool more;             /* a limit has ended it */
     bytes_t next; /* the last key read, owned; empty if none was, or at the partition's end */
 } listing_t;

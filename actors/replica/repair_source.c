@@ -14,7 +14,7 @@
 
 #define COPIES_MAX (LIMIT_COPIES_COUNT * 4u) /* in one answer: keys may share a hash */
 #define AHEAD_PAGES 32u                      /* that a cold request notes */
-#define SLICE_HASHES 16u   /* of a fetch, in one turn: a client's request may wait behind it */
+#define SLICE_HASHES 16u   /* of a fetch, in one slice: a client's request may wait behind it */
 #define HELD_BYTES 262144u /* an answer with more is sent, and does not wait for the disk */
 
 /*  Whether the slot's tree can be served. This node's anti-entropy may also read incoming slots and
@@ -115,7 +115,7 @@ void repair_source_branches (replica_t *self, const message_t *message, effects_
 /*  A walk over leaves. */
 typedef struct {
     leaf_entry_list_t *entries;
-    uint32_t looked;
+    uint32_t examined;
     bool full;
     bool damaged; /* a header is damaged; `bad` is the first such record */
     place_t bad;  /* its key owned */
@@ -125,7 +125,7 @@ static bool s_list_one (void *argument, place_t place, const stored_t *header)
 {
     leaf_walk_t *walk = argument;
     leaf_entry_list_t *entries = walk->entries;
-    walk->looked++;
+    walk->examined++;
     if (header == NULL) { /* left out, so that the comparison sends it */
         if (!walk->damaged) {
             walk->bad = place;
@@ -164,7 +164,7 @@ static int s_list (replica_t *self, const leaves_t *leaves, leaves_reply_t *repl
     leaf_walk_t walk = {.entries = &reply->entries};
     int rc = STORE_OK;
     while (rc != STORE_FAILED && reply->covered < leaves->leaves.count && !walk.full &&
-           (reply->covered == 0 || walk.looked < LIMIT_LEAVES_RECORDS) &&
+           (reply->covered == 0 || walk.examined < LIMIT_LEAVES_RECORDS) &&
            (rc != STORE_COLD || store_noted (self->store) < AHEAD_PAGES)) {
         size_t before = reply->entries.count;
         int visited = s_visit_leaf (self, leaves, reply->covered, &walk);
@@ -212,7 +212,7 @@ int repair_source_leaves (replica_t *self, const message_t *message, effects_t *
 typedef struct {
     bytes_t *keys;
     size_t count;
-    size_t bytes; /* of them and their states */
+    size_t bytes; /* of the keys and their states */
     bool full;
 } finding_t;
 

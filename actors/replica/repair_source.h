@@ -15,7 +15,8 @@ void repair_source_roots (replica_t *self, const message_t *message, effects_t *
 void repair_source_branches (replica_t *self, const message_t *message, effects_t *effects);
 /*  Returns STORE_OK, or STORE_COLD or STORE_FAILED without an answer. */
 int repair_source_leaves (replica_t *self, const message_t *message, effects_t *effects);
-/*  Likewise, or BACKLOG_AGAIN: it copies a few states in each turn, and the task keeps them. */
+/*  Returns like repair_source_leaves, or BACKLOG_AGAIN: it copies a few states in each call, and
+ *  the task keeps them. */
 int repair_source_fetch (replica_t *self, task_t *task, effects_t *effects);
 
 #endif

@@ -72,7 +72,7 @@ static void *replica_create (const setup_t *setup)
     replica_t *self = memory_new (1, sizeof *self);
     self->settings = *setup->settings;
     self->store = setup->store;
-    self->found = store_watermark (setup->store);
+    self->opening_watermark = store_watermark (setup->store);
     self->volatile_store = setup->volatile_store;
     self->parking.cpu_wait_us = setup->cpu_wait_us;
     self->disk_free = UINT64_MAX;
@@ -163,10 +163,10 @@ static void s_store_stats (replica_t *self, const event_t *event, effects_t *eff
     reply->cache_used = cache.used_bytes;
     parking_stats (&self->parking, event->message->store_stats.turn, reply);
     disk_space_count_hints (self, event->wall_ms, effects);
-    reply->hints_full = self->hints_told;
+    reply->hints_full = self->hints_full_logged;
     reply->hints_refused = self->hints.refusals;
     /* The last report may be lost, or slots may have moved since. */
-    self->hints.tally.due |=
+    self->hints.tally.report_due |=
         event->message->from.role == ROLE_GOSSIP && (self->hints.count > 0 || !self->hints.counted);
     effects_send (effects, event->message->from, &message);
 }
@@ -449,16 +449,16 @@ static bool s_moves_data (message_type_t type)
     return type == MESSAGE_replicate || type == MESSAGE_fetch || type == MESSAGE_discard;
 }
 
-/*  Gives a task a turn, and returns whether the task is over. If it needs a page from the disk, it
- *  sleeps until a reader thread has that page. After PARKING_TRIES, the replica itself waits. */
+/*  Runs a slice of a task, and returns whether the task is over. If it needs a page from the disk,
+ *  it sleeps until a reader thread has that page. After PARKING_TRIES, the replica itself waits. */
 static bool s_run_task (replica_t *self, const event_t *event, task_t *task, effects_t *effects)
 {
     assert (task->read_id == 0); /* It waits for no read. */
     message_type_t type = task->message->type;
     store_set_blocking (self->store, task->tries == PARKING_TRIES);
-    unflushed_mark_t mark = unflushed_begin (self, task->read, effects);
+    unflushed_lengths_t lengths = unflushed_begin (self, task->read, effects);
     int rc = s_background (self, event, task, effects);
-    task->read = unflushed_end (self, mark, effects);
+    task->read = unflushed_end (self, lengths, effects);
     store_set_blocking (self->store, false);
     if (rc == STORE_FAILED)
         replica_halt (self, effects);
@@ -490,8 +490,8 @@ static void s_catch_up (replica_t *self, const event_t *event, effects_t *effect
     }
 }
 
-/*  Ends a turn with the background work that it has earned (budget.h): purges first. */
-static void s_end_turn (replica_t *self, const event_t *event, effects_t *effects)
+/*  Ends an iteration with the background work that it has earned (budget.h): purges first. */
+static void s_end_iteration (replica_t *self, const event_t *event, effects_t *effects)
 {
     for (uint64_t slices = budget_purge_slices (&self->budget); slices > 0; slices--) {
         task_t *task = self->halted ? NULL : backlog_next_aged (&self->backlog);
@@ -500,7 +500,7 @@ static void s_end_turn (replica_t *self, const event_t *event, effects_t *effect
         if (s_run_task (self, event, task, effects))
             backlog_remove (&self->backlog, task);
     }
-    for (uint64_t slices = budget_end_turn (&self->budget); slices > 0; slices--)
+    for (uint64_t slices = budget_end_iteration (&self->budget); slices > 0; slices--)
         s_catch_up (self, event, effects);
 }
 
@@ -567,12 +567,12 @@ static void s_note_overtaker (replica_t *self, const message_t *message, bool se
 static void s_take_urgent (replica_t *self, const event_t *event, effects_t *effects)
 {
     s_note_overtaker (self, event->message, s_count_served (self, event->message));
-    unflushed_mark_t mark = unflushed_begin (self, 0, effects);
+    unflushed_lengths_t lengths = unflushed_begin (self, 0, effects);
     s_handle_urgent (self, event, effects);
-    unflushed_end (self, mark, effects);
+    unflushed_end (self, lengths, effects);
 }
 
-/*  Queues the message. If the backlog is full, it gets one turn now, which waits for the disk. */
+/*  Queues the message. If the backlog is full, it runs once now, which waits for the disk. */
 static void s_take_background (replica_t *self, const event_t *event, effects_t *effects)
 {
     message_t *message = event->message;
@@ -602,10 +602,10 @@ static void s_take (replica_t *self, const event_t *event, effects_t *effects)
 /*  Repeats the writes that the next owner of a moving slot has not answered. */
 static void s_repeat_forwards (replica_t *self, effects_t *effects)
 {
-    unflushed_mark_t mark = unflushed_begin (self, 0, effects);
+    unflushed_lengths_t lengths = unflushed_begin (self, 0, effects);
     if (dual_writes_tick (self, effects) != STORE_OK)
         replica_halt (self, effects);
-    unflushed_end (self, mark, effects);
+    unflushed_end (self, lengths, effects);
 }
 
 static void replica_park (void *core, message_t **message_p, uint64_t now_us)
@@ -680,7 +680,7 @@ static void replica_step (void *core, const event_t *event, effects_t *effects)
     case EVENT_MESSAGE: s_take (self, event, effects); break;
     case EVENT_DRAINED: s_drained (self, event->now_us, effects); break;
     case EVENT_TICK:
-        s_end_turn (self, event, effects);
+        s_end_iteration (self, event, effects);
         s_repeat_forwards (self, effects);
         break;
     default: break;

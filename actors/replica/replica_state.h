@@ -30,14 +30,14 @@ typedef struct {
     uint8_t slot;
     bool hint;
     uint8_t status; /* its outcome; a refused mint stays refused */
-} taken_t;
+} recent_mint_t;
 
 /*  The state of purges (tombstones.h). */
 typedef struct {
     stamp_t *prepared; /* by partition: the newest PREPARE, by its sender's clock. Owned */
-    sweep_t search;    /* for those that are old enough */
-    due_kind_t sought; /* by it: DUE_KEYS, and then DUE_AGED */
-    sweep_t marks;     /* the removal of marks */
+    sweep_t search;    /* for the tombstones that are old enough */
+    due_kind_t sought; /* by `search`: DUE_KEYS, and then DUE_AGED */
+    sweep_t fixups;    /* the removal of STABLE flags and wrong dates */
 } tombstones_t;
 
 /*  The state of aging.h. */
@@ -45,11 +45,12 @@ typedef struct {
     uint64_t peers_ms, peers_us; /* the slowest clock of the others, and when; 0: one is unknown */
     uint64_t wall_ms;            /* of the present event */
     uint64_t wall_offset_ms, slowest_offset_ms;
-    uint64_t jumped_us;    /* the last jump of this node's clock, or of the slowest one */
-    uint64_t marked_us;    /* the last time that aging_save_marks has stored them; 0: never */
-    uint64_t *moved_us;    /* by partition: when a copy was last in flight; NULL: never. Owned */
-    uint64_t *left_us;     /* likewise, but only of aging_records_left */
-    uint32_t *key_moved_s; /* likewise by the hash of a key, and only of aging_hint_moved */
+    uint64_t jumped_us;           /* the last jump of this node's clock, or of the slowest one */
+    uint64_t watermarks_saved_us; /* the last aging_save_watermarks that stored them; 0: never */
+    uint64_t *moved_us; /* by partition: when a copy was last in flight; NULL: never. Owned */
+    uint64_t *left_us;  /* as `moved_us`, but only of aging_records_left */
+    /* as `moved_us`, but by the hash of a key, and only of aging_hint_moved */
+    uint32_t *key_moved_s;
 } aging_t;
 
 /*  A step of a purge for one key. */
@@ -91,7 +92,7 @@ typedef struct {
     uint64_t until_ms;          /* wall clock: values that end by then are removed */
     uint64_t look_us;           /* the next search for ended values */
     sweep_t sweep;              /* their removal */
-    uint64_t walked_us, served; /* its last turn, and the replica's `served` then */
+    uint64_t walked_us, served; /* its last slice, and the replica's `served` then */
     uint64_t removed;           /* values, since the process started */
     uint64_t awaited;           /* a member that is away, and keeps ended values here; 0: none */
 } expiry_t;
@@ -102,24 +103,24 @@ typedef struct {
 } overdue_wait_t;
 
 typedef struct {
-    uint64_t at_us; /* 0: there is no mark */
+    uint64_t at_us; /* 0: there is no sample */
     uint64_t bytes;
-} overdue_mark_t;
+} overdue_sample_t;
 
 /*  The state of overdue.h. */
 typedef struct {
-    bool passing;           /* A pass is under way. It began ... */
-    uint64_t now_s;         /* ... at this time of the wall clock, ... */
-    bool blocked;           /* ... while a member blocked all purges. */
-    uint32_t row;           /* its position: a partition and a kind, ... */
-    uint32_t leaf;          /* ... and the next leaf there */
+    bool running;           /* A pass is under way. */
+    uint64_t now_s;         /* the wall clock when the pass began */
+    bool blocked;           /* A member blocked all purges when the pass began. */
+    uint32_t row;           /* the position of the pass: a partition and a kind */
+    uint32_t leaf;          /* the next leaf of `row` */
     overdue_wait_t longest; /* so far */
     uint64_t rest_us;       /* that its reads add to the time until the next pass */
 
-    uint64_t passed_us;      /* the end of the last pass; 0: there was none */
-    overdue_wait_t found;    /* by that pass */
-    overdue_mark_t low;      /* the records' bytes at the last progress */
-    overdue_mark_t marks[2]; /* the files' size, the older mark first */
+    uint64_t passed_us;          /* the end of the last pass; 0: there was none */
+    overdue_wait_t found;        /* by the last pass */
+    overdue_sample_t low;        /* the records' bytes at the last progress */
+    overdue_sample_t samples[2]; /* the files' size, the older sample first */
 } overdue_t;
 
 /*  The state of compaction.h. The arrays are for STORE_DATA and STORE_HINTS. */
@@ -142,18 +143,19 @@ typedef struct {
     bool asked;     /* a scrub was requested since the process started */
     bool requested; /* an operator has requested the running scrub */
     store_scrub_t scrub;
-    uint64_t due_us;  /* of the next slice, or of the next scrub */
-    uint64_t told_us; /* the last line about the census; 0: there was none */
+    uint64_t due_us;    /* of the next slice, or of the next scrub */
+    uint64_t logged_us; /* the last line about the census; 0: there was none */
 } audit_t;
 
-#define REPLICA_TAKEN_BUCKETS 4093u /* a prime, so that each nth request uses all of them */
-#define REPLICA_TAKEN_WAYS 8u
+#define RECENT_MINTS_BUCKETS 4093u /* a prime, so that each nth request uses all of them */
+#define RECENT_MINTS_WAYS 8u
 
 typedef struct replica {
     settings_t settings;
     store_t *store;
-    uint64_t found; /* store_watermark as the store was opened */
-    taken_t taken[REPLICA_TAKEN_BUCKETS * REPLICA_TAKEN_WAYS]; /* each bucket: the newest first */
+    uint64_t opening_watermark; /* store_watermark as the store was opened */
+    /* In each bucket, the newest is first. */
+    recent_mint_t recent_mints[RECENT_MINTS_BUCKETS * RECENT_MINTS_WAYS];
     rng_t rng;
     uint64_t nonce;        /* of this process */
     wall_clocks_t clocks;  /* of the peers */
@@ -181,24 +183,24 @@ typedef struct replica {
     flush_queue_t flush_queue;
     budget_t budget;
     bool jobs_wait;      /* The jobs of background_jobs.h wait for a read. */
-    unsigned job_tries;  /* This many of their turns in a row have ended with STORE_COLD. */
+    unsigned job_tries;  /* This many of the jobs' slices in a row have ended with STORE_COLD. */
     backlog_t backlog;   /* of background requests */
     uint64_t served;     /* messages of coordinators, which clients wait for */
     uint64_t background; /* requests of background work that move or delete data */
     forwards_t forwards; /* of slots that are on their way to another node */
     minter_t minter;
     script_store_t scripts;
-    tickets_t tickets;     /* of adds */
-    uint64_t near_limit;   /* writes that key_limits_warn has counted */
-    uint64_t near_due_us;  /* key_limits_warn logs nothing before this time. */
-    bool read_only;        /* the disk is nearly full */
-    bool hints_told;       /* the log says that limits/hints is reached */
-    uint64_t disk_free;    /* bytes at the last measurement; UINT64_MAX: none yet */
-    uint64_t disk_written; /* store_written at that time */
-    uint64_t aside;        /* bytes that were moved aside, likewise */
-    uint64_t short_us;     /* the last measurement that found little more than the reserve */
-    uint64_t spare_until;  /* store_written at which the last store_spare is used up */
-    bool volatile_store;   /* as in setup_t */
+    tickets_t tickets;      /* of adds */
+    uint64_t near_limit;    /* writes that key_limits_warn has counted */
+    uint64_t near_due_us;   /* key_limits_warn logs nothing before this time. */
+    bool read_only;         /* the disk is nearly full */
+    bool hints_full_logged; /* the log says that limits/hints is reached */
+    uint64_t disk_free;     /* bytes at the last measurement; UINT64_MAX: none yet */
+    uint64_t disk_written;  /* store_written at the last measurement */
+    uint64_t aside_bytes;   /* that were moved aside, at the last measurement */
+    uint64_t short_us;      /* the last measurement that found little more than the reserve */
+    uint64_t spare_until;   /* store_written at which the last store_spare is used up */
+    bool volatile_store;    /* as in setup_t */
     bool halted;
     uint64_t now_us;        /* of the current event */
     uint64_t started_us;    /* of the first one */
@@ -206,9 +208,10 @@ typedef struct replica {
     commit_queue_t commits; /* replies that leave at the next commit */
     commit_queue_t
         acks; /* that leave once their commit is as durable as promised; sequences rise */
-    commit_queue_t flushes;  /* likewise replies that wait for the flush in every durability */
+    /* replies that wait for the flush in every durability; sequences rise */
+    commit_queue_t flushes;
     uint64_t flush_asked;    /* the newest sequence that the syncer was asked for */
-    uint64_t flush_asked_us; /* when */
+    uint64_t flush_asked_us; /* when the syncer was asked for `flush_asked` */
     uint64_t flushed;        /* the newest sequence that is on disk */
     uint64_t flush_told_us;  /* the last sync message; 0: it was answered */
     bool rows_open;          /* rows of slots are in the open batch */

@@ -13,9 +13,9 @@ static size_t s_weight (bytes_t source)
 }
 
 /*  Takes a script out of the store. The caller owns its source. */
-static shelved_script_t s_take (script_store_t *self, size_t at)
+static stored_script_t s_take (script_store_t *self, size_t at)
 {
-    shelved_script_t script = self->scripts[at];
+    stored_script_t script = self->scripts[at];
     memmove (self->scripts + at, self->scripts + at + 1, (--self->count - at) * sizeof script);
     self->weight -= s_weight (script.source);
     for (size_t i = 0; i < self->count; i++)
@@ -26,12 +26,12 @@ static shelved_script_t s_take (script_store_t *self, size_t at)
 
 static void s_drop (script_store_t *self, size_t at)
 {
-    shelved_script_t script = s_take (self, at);
+    stored_script_t script = s_take (self, at);
     bytes_clear (&script.source);
 }
 
 /*  Consumes the source, and drops other scripts until the store is within its limit. */
-static void s_add (script_store_t *self, shelved_script_t script)
+static void s_add (script_store_t *self, stored_script_t script)
 {
     if (self->scripts == NULL)
         self->scripts = memory_new (LIMIT_SCRIPTS_COUNT + 1, sizeof script);
@@ -55,7 +55,7 @@ static size_t s_find (const script_store_t *self, const shelve_t *ask)
 {
     size_t found = self->count;
     for (size_t i = 0; i < self->count; i++) {
-        const shelved_script_t *script = &self->scripts[i];
+        const stored_script_t *script = &self->scripts[i];
         if (bytes_equal (ask->digest, bytes_view (script->digest, sizeof script->digest)) &&
             (found == self->count || script->user == ask->user))
             found = i;
@@ -65,7 +65,7 @@ static size_t s_find (const script_store_t *self, const shelve_t *ask)
 
 static void s_load (script_store_t *self, const shelve_t *ask)
 {
-    shelved_script_t script = {.user = ask->user};
+    stored_script_t script = {.user = ask->user};
     if (ask->digest.size != sizeof script.digest)
         return;
     size_t at = s_find (self, ask);
@@ -82,7 +82,7 @@ static void s_get (script_store_t *self, const shelve_t *ask, shelve_reply_t *re
     reply->found = at < self->count;
     if (!reply->found)
         return;
-    shelved_script_t script = s_take (self, at);
+    stored_script_t script = s_take (self, at);
     reply->source = bytes_copy (script.source.data, script.source.size);
     s_add (self, script);
 }

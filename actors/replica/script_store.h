@@ -15,11 +15,11 @@ typedef struct {
     uint8_t digest[LIMIT_SCRIPT_DIGEST_BYTES];
     bytes_t source; /* owned */
     size_t held;    /* the weight of all scripts of that user */
-} shelved_script_t;
+} stored_script_t;
 
 /*  A zeroed store is empty. The script that was used last comes last. */
 typedef struct {
-    shelved_script_t *scripts;
+    stored_script_t *scripts;
     size_t count;
     size_t weight; /* in bytes; a small script counts as its share of LIMIT_SCRIPTS_BYTES */
 } script_store_t;

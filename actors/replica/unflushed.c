@@ -85,10 +85,10 @@ void unflushed_note_read (unflushed_t *self, uint64_t hash)
         self->read = sequence;
 }
 
-unflushed_mark_t unflushed_begin (replica_t *replica, uint64_t read, const effects_t *effects)
+unflushed_lengths_t unflushed_begin (replica_t *replica, uint64_t read, const effects_t *effects)
 {
     replica->records.unflushed.read = read;
-    return (unflushed_mark_t){effects->count, replica->commits.count, replica->acks.count};
+    return (unflushed_lengths_t){effects->count, replica->commits.count, replica->acks.count};
 }
 
 static void s_hold (replica_t *replica, address_t to, message_t **message_p)
@@ -109,12 +109,12 @@ static void s_hold_queued (replica_t *replica, commit_queue_t *queue, size_t kep
     queue->count = kept;
 }
 
-uint64_t unflushed_end (replica_t *replica, unflushed_mark_t mark, effects_t *effects)
+uint64_t unflushed_end (replica_t *replica, unflushed_lengths_t lengths, effects_t *effects)
 {
     uint64_t read = replica->records.unflushed.read;
     if (read <= replica->flushed)
         return 0;
-    size_t kept = mark.effects;
+    size_t kept = lengths.effects;
     for (size_t i = kept; i < effects->count; i++) {
         effect_t *effect = &effects->items[i];
         /* Gossip and the monitor get no states, and must hear of a fault at once. */
@@ -125,7 +125,7 @@ uint64_t unflushed_end (replica_t *replica, unflushed_mark_t mark, effects_t *ef
             effects->items[kept++] = *effect;
     }
     effects->count = kept;
-    s_hold_queued (replica, &replica->commits, mark.commits);
-    s_hold_queued (replica, &replica->acks, mark.acks);
+    s_hold_queued (replica, &replica->commits, lengths.commits);
+    s_hold_queued (replica, &replica->acks, lengths.acks);
     return read;
 }

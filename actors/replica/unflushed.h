@@ -22,7 +22,7 @@ struct replica;
 /*  Zeroed: there is no such write. */
 typedef struct {
     struct unflushed_key *keys;    /* by their hashes; owned; NULL until one is needed */
-    struct unflushed_key *revised; /* likewise, the keys with a new revision */
+    struct unflushed_key *revised; /* as `keys`, for the keys with a new revision */
     uint64_t newest;               /* the commit of the last such write; 0: it is on disk */
     uint64_t since_us;             /* No flush has ended since then. */
     uint64_t read;                 /* The keys that the present work has read await this commit. */
@@ -31,7 +31,7 @@ typedef struct {
 /*  The lengths of the replica's lists of messages before a piece of work. */
 typedef struct {
     size_t effects, commits, acks;
-} unflushed_mark_t;
+} unflushed_lengths_t;
 
 void unflushed_clear (unflushed_t *self);
 
@@ -52,7 +52,8 @@ void unflushed_note_read (unflushed_t *self, uint64_t hash);
 /*  Call around each piece of work that may send what it reads. Work that takes several steps passes
  *  the result of the last unflushed_end as `read`, and other work 0. If the disk has flushed
  *  nothing for LIMIT_PARKED_MS, the messages are lost. */
-unflushed_mark_t unflushed_begin (struct replica *replica, uint64_t read, const effects_t *effects);
-uint64_t unflushed_end (struct replica *replica, unflushed_mark_t mark, effects_t *effects);
+unflushed_lengths_t unflushed_begin (struct replica *replica, uint64_t read,
+                                     const effects_t *effects);
+uint64_t unflushed_end (struct replica *replica, unflushed_lengths_t lengths, effects_t *effects);
 
 #endif

@@ -80,9 +80,10 @@ static bool s_was_made (const node_t *self, const message_t *message)
 {
     const replica_t *replica = self->actors[ROLE_REPLICA].core;
     for (size_t i = 0;
-         message->type == MESSAGE_mint && i < REPLICA_TAKEN_BUCKETS * REPLICA_TAKEN_WAYS; i++)
-        if (replica->taken[i].request == message->mint.request &&
-            replica->taken[i].node == message->from.node && replica->taken[i].status == STATUS_OK)
+         message->type == MESSAGE_mint && i < RECENT_MINTS_BUCKETS * RECENT_MINTS_WAYS; i++)
+        if (replica->recent_mints[i].request == message->mint.request &&
+            replica->recent_mints[i].node == message->from.node &&
+            replica->recent_mints[i].status == STATUS_OK)
             return true;
     return false;
 }

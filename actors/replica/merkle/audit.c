@@ -31,7 +31,7 @@ uint64_t audit_due_us (const replica_t *self)
 static int s_count (replica_t *self, effects_t *effects)
 {
     const records_t *records = &self->records;
-    uint64_t *told_us = &self->audit.told_us;
+    uint64_t *told_us = &self->audit.logged_us;
     int rc = census_walk (&self->records);
     if (records->counted && *told_us != 0)
         effects_log (effects, LEVEL_NOTICE, "counted %llu keys in %llu s",

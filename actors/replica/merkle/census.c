@@ -187,7 +187,7 @@ static void s_check_one (records_t *self, const delta_t *delta)
         lowering.due[kind] = delta->due[kind];
         census_enter (self, lowering);
         /* A summary of 0.7.0 lacks the reversed dates. */
-        recount->late |= kind != DUE_MARKS || delta->stable > 0;
+        recount->late |= kind != DUE_FIXUPS || delta->stable > 0;
     }
 }
 

@@ -34,7 +34,7 @@ void census_vacate (records_t *self, uint32_t partition);
 /*  Applies a delta, and adds it to the journal. After damage it may take out more than was counted,
  *  and is then cut. */
 void census_enter (records_t *self, delta_t delta);
-/*  Only applies it. */
+/*  Applies a delta, and does not add it to the journal. */
 void census_apply (records_t *self, const delta_t *delta);
 /*  Whether the partition has no records. */
 bool census_is_empty (const records_t *self, uint32_t partition);

@@ -20,7 +20,7 @@
             uint64_t tombstones;                                               \
             uint64_t ending; /* records with a value that ends (expiry.h) */   \
             uint64_t wide;   /* records that are WIDE */                       \
-            uint64_t stable; /* marked records of both kinds (tombstones.h) */ \
+            uint64_t stable; /* STABLE records of both kinds (tombstones.h) */ \
         };                                                                     \
         uint64_t counts[DELTA_COUNTS];                                         \
     }

@@ -42,9 +42,9 @@ uint32_t due_reversed (uint64_t wall_ms)
 uint32_t due_time_of (due_kind_t kind, const stored_t *header)
 {
     bool brief = header->live == 0 && (header->flags & RECORD_KEY_ENDS);
-    if (kind == DUE_MARKS && (header->flags & RECORD_STABLE))
+    if (kind == DUE_FIXUPS && (header->flags & RECORD_STABLE))
         return DUE_AT_ONCE;
-    if (kind == DUE_MARKS)
+    if (kind == DUE_FIXUPS)
         return brief || header->postponed ? due_reversed (header->seen_ms) : DUE_NEVER;
     if (brief)
         return kind == DUE_KEYS ? due_time (header->seen_ms) : DUE_NEVER;

@@ -13,10 +13,10 @@
 #include "store/record.h"
 
 typedef enum {
-    DUE_ENDS,  /* the first end of a value */
-    DUE_AGED,  /* when a tombstone or a WIDE record was first seen; without the grace period */
-    DUE_MARKS, /* DUE_AT_ONCE if a record is STABLE; else due_reversed of a dead key's date */
-    DUE_KEYS,  /* since when an expired key or a brief tombstone is dead */
+    DUE_ENDS,   /* the first end of a value */
+    DUE_AGED,   /* when a tombstone or a WIDE record was first seen; without the grace period */
+    DUE_FIXUPS, /* DUE_AT_ONCE if a record is STABLE; else due_reversed of a dead key's date */
+    DUE_KEYS,   /* since when an expired key or a brief tombstone is dead */
     DUE_KINDS
 } due_kind_t;
 
@@ -27,8 +27,8 @@ typedef enum {
 /*  The times of one kind in one partition. */
 typedef struct {
     uint32_t *times; /* by leaf; NULL: all are DUE_NEVER. Owned */
-    uint32_t min;    /* no time is earlier, ... */
-    uint32_t max;    /* ... and none is later */
+    uint32_t min;    /* no time is earlier */
+    uint32_t max;    /* no time is later */
 } due_row_t;
 
 /*  The leaf that is being visited. */
@@ -65,7 +65,8 @@ uint32_t due_time (uint64_t wall_ms);
 uint32_t due_reversed (uint64_t wall_ms);
 /*  The time to which a write of this record lowers its leaf; DUE_NEVER: it is of another kind. */
 uint32_t due_time_of (due_kind_t kind, const stored_t *header);
-/*  The same for a header from the disk, where each expiring key may be a postponed one. */
+/*  Works like due_time_of, for a header from the disk, where each expiring key may be a postponed
+ *  one. */
 uint32_t due_time_of_stored (due_kind_t kind, const stored_t *header);
 /*  The earlier of two times; DUE_NEVER is the latest. */
 uint32_t due_earlier (uint32_t one, uint32_t other);
@@ -84,7 +85,7 @@ void due_raise (due_t *self, due_kind_t kind, uint32_t partition, uint32_t leaf,
 
 /*  A partition's `leaves` times, as a view until the next change; NULL: all are DUE_NEVER. */
 const uint32_t *due_read (const due_t *self, due_kind_t kind, uint32_t partition);
-/*  Replaces them by a copy of `times`, which may be NULL. */
+/*  Replaces a partition's times by a copy of `times`, which may be NULL. */
 void due_put (due_t *self, due_kind_t kind, uint32_t partition, const uint32_t *times);
 
 /*  No time in the partition is earlier than this one. */

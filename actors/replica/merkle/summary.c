@@ -7,8 +7,8 @@
 #include "census.h"
 
 #define SUMMARY_FORMAT 2u
-#define REST_BYTES (256u << 10)       /* so that a small store does not make round after round */
-#define FIRST_SLICE_BYTES (64u << 10) /* of the first round, in one batch */
+#define REST_BYTES (256u << 10)       /* so that a small store does not rewrite all the time */
+#define FIRST_SLICE_BYTES (64u << 10) /* of the first rewrite, in one batch */
 #define ROW_BYTES 48                  /* that a row takes beside its deltas */
 #define PADDED_BYTES 448u             /* of a row that later commits fill up */
 #define FULL_BYTES (PADDED_BYTES - 48u)
@@ -60,7 +60,7 @@ static int s_put_head (const summary_t *self)
     head[0] = SUMMARY_FORMAT;
     bytes_write_number (head + AT_PARTITIONS, self->records->merkle.partitions, 4);
     bytes_write_number (head + AT_FIRST, self->first, NUMBER_BYTES);
-    bytes_write_number (head + AT_MEMBERS, self->members, 8);
+    bytes_write_number (head + AT_MEMBERS, self->members_hash, 8);
     return s_put (self, HEAD, row, sizeof row);
 }
 
@@ -114,18 +114,19 @@ static bool s_hash_row (void *argument, bytes_t key, bytes_t value)
 
 static int s_hash_members (summary_t *self)
 {
-    self->members = 0;
+    self->members_hash = 0;
     return store_scan (self->records->store, STORE_MEMBERS, bytes_view (NULL, 0),
-                       bytes_text (STORE_SUMMARY_PREFIX), 0, s_hash_row, &self->members);
+                       bytes_text (STORE_SUMMARY_PREFIX), 0, s_hash_row, &self->members_hash);
 }
 
 int summary_follow_members (summary_t *self)
 {
     if (self->records == NULL)
         return STORE_OK;
-    uint64_t before = self->members;
+    uint64_t before = self->members_hash;
     int rc = s_hash_members (self);
-    return rc == STORE_OK && self->first != 0 && self->members != before ? s_put_head (self) : rc;
+    return rc == STORE_OK && self->first != 0 && self->members_hash != before ? s_put_head (self)
+                                                                              : rc;
 }
 
 /* ---- reading ---- */
@@ -134,11 +135,11 @@ static void s_read_head (summary_t *self, bytes_t head)
 {
     if (head.size == HEAD_BYTES && head.data[0] == SUMMARY_FORMAT &&
         bytes_read_number (head.data + AT_PARTITIONS, 4) == self->records->merkle.partitions &&
-        bytes_read_number (head.data + AT_MEMBERS, 8) == self->members)
+        bytes_read_number (head.data + AT_MEMBERS, 8) == self->members_hash)
         self->first = bytes_read_number (head.data + AT_FIRST, NUMBER_BYTES);
 }
 
-/*  Applies a row, and notes how far a round has come. False if it is malformed. */
+/*  Applies a row, and notes how far a rewrite has come. False if it is malformed. */
 static bool s_replay (summary_t *self, uint64_t number, bytes_t deltas)
 {
     const merkle_t *merkle = &self->records->merkle;
@@ -151,7 +152,7 @@ static bool s_replay (summary_t *self, uint64_t number, bytes_t deltas)
             continue;
         self->partition = delta.partition + delta.emptied;
         if (delta.partition == 0 || self->partition == merkle->partitions)
-            self->round = self->partition == merkle->partitions ? 0 : number;
+            self->rewrite_row = self->partition == merkle->partitions ? 0 : number;
     }
     return true;
 }
@@ -185,7 +186,7 @@ static int s_read (summary_t *self, records_t *records)
                          bytes_view (NULL, 0), 0, s_read_row, self);
     records->counted = rc == STORE_OK && self->first >= self->oldest && self->first < self->next;
     if (!records->counted) {
-        self->first = self->round = 0;
+        self->first = self->rewrite_row = 0;
         census_apply (records, &(delta_t){.emptied = records->merkle.partitions});
     }
     return rc;
@@ -229,7 +230,7 @@ int summary_verify (store_t *store, uint32_t partitions, uint32_t *wrong)
     return rc;
 }
 
-/* ---- rounds ---- */
+/* ---- rewrites ---- */
 
 /*  Logs the next partition, with the empty ones before it. */
 static void s_log_partition (summary_t *self)
@@ -250,12 +251,12 @@ static void s_log_partition (summary_t *self)
         2 * (int64_t) (s_row_bytes (self) - before) + (look < self->rest ? look : self->rest);
 }
 
-/*  Goes on with the round, or begins one, as far as the credit allows. */
-static int s_go_round (summary_t *self)
+/*  Goes on with the rewrite, or begins one, as far as the credit allows. */
+static int s_advance_rewrite (summary_t *self)
 {
     uint32_t partitions = self->records->merkle.partitions;
-    if (self->round == 0) {
-        self->round = self->next;
+    if (self->rewrite_row == 0) {
+        self->rewrite_row = self->next;
         self->partition = 0;
         self->records->journal = &self->row;
     }
@@ -263,8 +264,8 @@ static int s_go_round (summary_t *self)
         s_log_partition (self);
     if (self->partition < partitions)
         return STORE_OK;
-    self->first = self->round;
-    self->round = 0;
+    self->first = self->rewrite_row;
+    self->rewrite_row = 0;
     self->credit = -(int64_t) self->rest - (int64_t) s_row_bytes (self);
     return s_put_head (self);
 }
@@ -273,7 +274,7 @@ static int s_go_round (summary_t *self)
  *  freed, which would flush the log. */
 static int s_trim (summary_t *self)
 {
-    uint64_t kept = self->first != 0 ? self->first : self->round;
+    uint64_t kept = self->first != 0 ? self->first : self->rewrite_row;
     unsigned max = kept - self->oldest > self->next - kept ? TRIMMED_MAX : 1;
     int rc = STORE_OK;
     for (unsigned i = 0; i < max && self->oldest < kept && rc == STORE_OK; i++)
@@ -283,7 +284,7 @@ static int s_trim (summary_t *self)
 
 static int s_give_up (summary_t *self)
 {
-    self->first = self->round = 0;
+    self->first = self->rewrite_row = 0;
     self->records->journal = NULL;
     self->next += !s_is_new_row (self);
     s_begin_row (self);
@@ -308,7 +309,7 @@ int summary_tend (summary_t *self, uint64_t disk_free)
         self->credit = 2 * FIRST_SLICE_BYTES;
     else if (s_row_bytes (self) == 0)
         return STORE_OK;
-    int rc = self->credit > 0 ? s_go_round (self) : STORE_OK;
+    int rc = self->credit > 0 ? s_advance_rewrite (self) : STORE_OK;
     return rc == STORE_OK && s_is_new_row (self) ? s_trim (self) : rc;
 }
 

@@ -1,10 +1,10 @@
 /*  summary.h - the census (census.h) on disk, so that a start does not read the records.
  *
  *  It is a log of deltas (delta.h). Each commit that changes the census appends to it, in the
- *  same transaction, so no crash separates the two. A *round* goes through the partitions, and logs
- *  each one as emptied and filled anew. It writes about as many bytes as the changes do. When it
- *  ends, the log before it is obsolete, and each new row deletes an old one. A start reads at most
- *  two rounds.
+ *  same transaction, so no crash separates the two. A *rewrite* goes through the partitions, and
+ *  logs each one as emptied and filled anew. It writes about as many bytes as the changes do. When
+ *  it ends, the log before it is obsolete, and each new row deletes an old one. A start reads at
+ *  most two rewrites.
  *
  *  The head row names the first row that counts. Without it there is no summary.
  *
@@ -20,17 +20,17 @@
 /*  Rows are numbered from 1. */
 typedef struct {
     records_t *records;
-    deltas_t row;       /* the last one */
-    size_t committed;   /* its bytes before those of the open batch */
-    uint64_t oldest;    /* the first row on disk */
-    uint64_t first;     /* the first that counts; 0: there is no head */
-    uint64_t next;      /* the number of `row` */
-    uint64_t round;     /* the row in which the running round began; 0: none runs */
-    uint32_t partition; /* the next of that round */
-    int64_t credit;     /* bytes that rounds may write */
-    uint32_t rest;      /* bytes of changes between two rounds */
-    uint64_t members;   /* their hash in the head */
-    bool paused;        /* the disk is too full */
+    deltas_t row;          /* the last one */
+    size_t committed;      /* its bytes before those of the open batch */
+    uint64_t oldest;       /* the first row on disk */
+    uint64_t first;        /* the first row that counts; 0: there is no head */
+    uint64_t next;         /* the number of `row` */
+    uint64_t rewrite_row;  /* in which the running rewrite began; 0: none runs */
+    uint32_t partition;    /* the next one of the running rewrite */
+    int64_t credit;        /* bytes that rewrites may write */
+    uint32_t rest;         /* bytes of changes between two rewrites */
+    uint64_t members_hash; /* as in the head */
+    bool paused;           /* the disk is too full */
 } summary_t;
 
 /*  Reads the summary into fresh `records`, which are then `counted`. They stay fresh if there is no
@@ -40,14 +40,14 @@ int summary_open (summary_t *self, records_t *records, uint32_t rest_bytes);
 /*  May be called on a zeroed summary. */
 void summary_close (summary_t *self);
 
-/*  Call it before the end of each batch: it goes on with the round, and deletes obsolete rows. On a
- *  nearly full disk it gives the summary up, since deletes need the space. STORE_OK or
+/*  Call it before the end of each batch: it goes on with the rewrite, and deletes obsolete rows. On
+ *  a nearly full disk it gives the summary up, since deletes need the space. STORE_OK or
  *  STORE_FAILED. */
 int summary_tend (summary_t *self, uint64_t disk_free);
 /*  Call it between the steps of a batch: it ends a long row. A row of over 1 KB would take a whole
  *  page, and a start would read twice as much. STORE_OK or STORE_FAILED. */
 int summary_split (summary_t *self, uint64_t disk_free);
-/*  Whether the first round waits for summary_tend. Later ones advance only with writes. */
+/*  Whether the first rewrite waits for summary_tend. Later ones advance only with writes. */
 bool summary_due (const summary_t *self);
 /*  Call it in the batch that changes the identity or a member. STORE_OK or STORE_FAILED. */
 int summary_follow_members (summary_t *self);

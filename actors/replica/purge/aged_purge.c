@@ -98,7 +98,7 @@ static int s_take_steps (replica_t *self, task_t *task, size_t end, uint64_t wal
     const purge_t *purge = &task->message->purge;
     int slot = ring_slot_of (self->ring, purge->partition, ring_self (self->ring));
     bool cold = false;
-    for (size_t i = task->looked; i < (cold ? purge->entries.count : end); i++) {
+    for (size_t i = task->examined; i < (cold ? purge->entries.count : end); i++) {
         const purge_entry_t *entry = &purge->entries.items[i];
         purge_task_t step = {.purge = purge,
                              .entry = entry,
@@ -108,7 +108,7 @@ static int s_take_steps (replica_t *self, task_t *task, size_t end, uint64_t wal
         cold = (valid && s_is_cold (self, purge, step.place)) || cold;
         if (cold)
             continue;
-        uint8_t *verdict = &task->reply->purge_reply.held.data[task->looked++];
+        uint8_t *verdict = &task->reply->purge_reply.held.data[task->examined++];
         if (valid && s_take_step (self, &step, slot, verdict, effects) != STORE_OK)
             return STORE_FAILED;
     }
@@ -159,12 +159,12 @@ int aged_purge_slice (replica_t *self, task_t *task, uint64_t wall_ms, effects_t
     if (!s_may (self, purge))
         return s_answer (self, task, RESULT_REFUSED, effects);
     if (acceptor_note_purged (self, purge->promise_us) != STORE_OK ||
-        aging_save_marks (self) != STORE_OK)
+        aging_save_watermarks (self) != STORE_OK)
         return STORE_FAILED;
     if (count == 0 && !s_has_nothing (self, purge->partition))
         return s_answer (self, task, RESULT_FOUND, effects);
-    bool whole = task->tries == PARKING_TRIES || count - task->looked <= BUDGET_PURGE_KEYS;
-    int rc = s_take_steps (self, task, whole ? count : task->looked + BUDGET_PURGE_KEYS, wall_ms,
+    bool whole = task->tries == PARKING_TRIES || count - task->examined <= BUDGET_PURGE_KEYS;
+    int rc = s_take_steps (self, task, whole ? count : task->examined + BUDGET_PURGE_KEYS, wall_ms,
                            effects);
     if (rc != STORE_OK)
         return rc;

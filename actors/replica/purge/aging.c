@@ -95,15 +95,16 @@ bool aging_may_vouch (replica_t *self)
            self->now_us - self->aging.jumped_us >= WAIT_US;
 }
 
-int aging_save_marks (replica_t *self)
+int aging_save_watermarks (replica_t *self)
 {
     aging_t *aging = &self->aging;
     if (!(ring_identity (self->ring)->used & CAPABILITY_BRIEF) ||
-        (aging->marked_us != 0 && self->now_us - aging->marked_us < WAIT_US / 2))
+        (aging->watermarks_saved_us != 0 &&
+         self->now_us - aging->watermarks_saved_us < WAIT_US / 2))
         return STORE_OK;
-    aging->marked_us = self->now_us;
+    aging->watermarks_saved_us = self->now_us;
     self->rows_open = true;
-    return metadata_store_save_marks (self->store, self->ring);
+    return metadata_store_save_watermarks (self->store, self->ring);
 }
 
 bool aging_is_old (const replica_t *self, const stored_t *header, uint64_t wall_ms)

@@ -36,7 +36,7 @@ bool aging_may_vouch (replica_t *self);
 /*  Stores the members' watermarks now and then, in the open batch. After a restart, they still
  *  reveal a copy of a folder from before this purge (gossip/join/incarnation.h). STORE_OK or
  *  STORE_FAILED. */
-int aging_save_marks (replica_t *self);
+int aging_save_watermarks (replica_t *self);
 /*  Returns true if this node has had the record's state for LIMIT_PURGE_AGE_MS. The record is a
  *  tombstone, is WIDE, or has expired. */
 bool aging_is_old (const replica_t *self, const stored_t *header, uint64_t wall_ms);

@@ -154,8 +154,8 @@ static void s_note_awaited (replica_t *self, uint64_t wall_ms, effects_t *effect
     self->expiry.awaited = away != NULL ? away->node : 0;
 }
 
-/*  Begins to sweep the next partition that is due. They take turns, since one may be due again
- *  before the last is reached. False: there is none. */
+/*  Begins to sweep the next partition that is due. The order is round-robin, since one may be due
+ *  again before the last is reached. False: there is none. */
 static bool s_begin (replica_t *self)
 {
     expiry_t *expiry = &self->expiry;
@@ -183,7 +183,7 @@ int expiry_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
             return STORE_OK;
         }
     }
-    /* Each request since the last turn may have stored a value that ends. */
+    /* Each request since the last slice may have stored a value that ends. */
     uint64_t slices = 1 + 2 * (self->served - expiry->served) / ENDED_COUNT;
     int rc = STORE_OK;
     expiry->served = self->served;

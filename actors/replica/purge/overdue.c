@@ -10,7 +10,7 @@
 #define LEAF_REST_US 200u           /* and so much longer for each leaf that a pass has read */
 #define SLICE_COUNT 256u            /* leaves and records that a slice reads */
 #define LEAF_COUNT 8192u            /* records that are read of one leaf */
-#define MARK_US (300 * SECOND_US)   /* between two marks of the files' size */
+#define SAMPLE_US (300 * SECOND_US) /* between two samples of the files' size */
 #define GROWTH_US (60 * SECOND_US)  /* A shorter time says too little about their growth. */
 #define FORECAST_S (30 * 86400.0)   /* A disk that lasts longer is not reported. */
 
@@ -146,7 +146,7 @@ static int s_read_leaf (replica_t *self, uint32_t partition, due_kind_t kind, ui
 static void s_end_pass (replica_t *self)
 {
     overdue_t *overdue = &self->overdue;
-    overdue->passing = false;
+    overdue->running = false;
     overdue->passed_us = self->now_us;
     overdue->found = overdue->longest;
 }
@@ -155,7 +155,7 @@ static void s_begin_pass (replica_t *self, uint64_t wall_ms)
 {
     overdue_t *overdue = &self->overdue;
     uint64_t last_us = overdue->passed_us > 0 ? overdue->passed_us : self->started_us;
-    if (overdue->passing || self->now_us < last_us + overdue->rest_us + SOON_US)
+    if (overdue->running || self->now_us < last_us + overdue->rest_us + SOON_US)
         return;
     overdue->blocked = s_find_blocker (self, wall_ms).member != 0;
     if (!overdue->blocked && overdue->found.waited_s == 0 && self->now_us < last_us + SELDOM_US)
@@ -164,14 +164,14 @@ static void s_begin_pass (replica_t *self, uint64_t wall_ms)
     overdue->longest = (overdue_wait_t){0};
     overdue->row = overdue->leaf = 0;
     overdue->rest_us = 0;
-    overdue->passing = true;
+    overdue->running = true;
     if (!s_seek (self))
         s_end_pass (self);
 }
 
 uint64_t overdue_due_us (const replica_t *self)
 {
-    return self->overdue.passing && self->ring != NULL ? 0 : UINT64_MAX;
+    return self->overdue.running && self->ring != NULL ? 0 : UINT64_MAX;
 }
 
 int overdue_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
@@ -201,17 +201,17 @@ int overdue_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
 
 /* ---- the report ---- */
 
-uint64_t overdue_forecast_s (overdue_mark_t *marks, overdue_mark_t now, uint64_t room)
+uint64_t overdue_forecast_s (overdue_sample_t *samples, overdue_sample_t now, uint64_t room)
 {
-    if (marks[1].at_us == 0 || now.at_us - marks[1].at_us >= MARK_US) {
-        marks[0] = marks[1].at_us == 0 ? now : marks[1];
-        marks[1] = now;
+    if (samples[1].at_us == 0 || now.at_us - samples[1].at_us >= SAMPLE_US) {
+        samples[0] = samples[1].at_us == 0 ? now : samples[1];
+        samples[1] = now;
     }
-    uint64_t passed_us = now.at_us - marks[0].at_us;
-    if (passed_us < GROWTH_US || now.bytes <= marks[0].bytes || room == 0)
+    uint64_t passed_us = now.at_us - samples[0].at_us;
+    if (passed_us < GROWTH_US || now.bytes <= samples[0].bytes || room == 0)
         return 0;
     double lasts_s =
-        (double) room * (double) passed_us / (double) (now.bytes - marks[0].bytes) / 1e6;
+        (double) room * (double) passed_us / (double) (now.bytes - samples[0].bytes) / 1e6;
     return lasts_s < FORECAST_S ? (uint64_t) lasts_s + 1 : 0;
 }
 
@@ -219,7 +219,7 @@ static uint64_t s_disk_lasts_s (replica_t *self)
 {
     uint64_t bytes = store_size (self->store, STORE_DATA) + store_size (self->store, STORE_HINTS);
     uint64_t reserve = store_reserve (self->store);
-    return overdue_forecast_s (self->overdue.marks, (overdue_mark_t){self->now_us, bytes},
+    return overdue_forecast_s (self->overdue.samples, (overdue_sample_t){self->now_us, bytes},
                                self->disk_free > reserve ? self->disk_free - reserve : 0);
 }
 
@@ -227,9 +227,9 @@ static uint64_t s_disk_lasts_s (replica_t *self)
  *  Progress is a new low of the records' bytes. Under steady writes, that becomes rare. */
 static uint64_t s_stalled_s (replica_t *self, bool blocked)
 {
-    overdue_mark_t *low = &self->overdue.low;
+    overdue_sample_t *low = &self->overdue.low;
     if (blocked || low->at_us == 0 || self->records.bytes < low->bytes)
-        *low = (overdue_mark_t){self->now_us, self->records.bytes};
+        *low = (overdue_sample_t){self->now_us, self->records.bytes};
     return (self->now_us - low->at_us) / SECOND_US;
 }
 
@@ -241,7 +241,7 @@ void overdue_report (replica_t *self, uint64_t wall_ms, store_stats_reply_t *sta
     s_begin_pass (self, wall_ms);
     uint64_t waited_s = overdue->found.waited_s;
     if (waited_s == 0) {
-        overdue->low = overdue->marks[1] = (overdue_mark_t){0};
+        overdue->low = overdue->samples[1] = (overdue_sample_t){0};
         return;
     }
     finding_t finding = s_find_cause (self, wall_ms);

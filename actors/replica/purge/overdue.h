@@ -22,8 +22,8 @@ void overdue_report (replica_t *self, uint64_t wall_ms, store_stats_reply_t *sta
 
 /*  Returns the seconds until `room` bytes are used, if the files go on growing as in the last five
  *  to ten minutes. Returns 0 if that is unknown or far away. `now` has their size, and goes into
- *  the two `marks`. */
-uint64_t overdue_forecast_s (overdue_mark_t *marks, overdue_mark_t now, uint64_t room);
+ *  the two `samples`. */
+uint64_t overdue_forecast_s (overdue_sample_t *samples, overdue_sample_t now, uint64_t room);
 
 /*  These two run a pass as a job (background_jobs.h). */
 uint64_t overdue_due_us (const replica_t *self);

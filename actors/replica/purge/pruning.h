@@ -8,9 +8,9 @@
  *
  *  The owner of the first slot notes in memory which entries of a wide context no sibling needs. It
  *  proposes those that are unchanged after `delete/grace`. At PREPARE, each owner confirms that it
- *  covers them and has no such sibling; that stays true, so no mark is needed. At REMOVE, each
- *  owner drops them. For a while it also drops them from other owners' states and clients' older
- *  contexts. An entry that returns later is harmless, and is removed again.
+ *  covers them and has no such sibling; that stays true, so the record needs no flag. At REMOVE,
+ *  each owner drops them. For a while it also drops them from other owners' states and clients'
+ *  older contexts. An entry that returns later is harmless, and is removed again.
  */
 #ifndef CARTWHEEL_PRUNING_H
 #define CARTWHEEL_PRUNING_H
@@ -30,8 +30,8 @@ typedef struct {
  *  empty. */
 typedef struct {
     entries_t *idle;    /* at the owner of the first slot; NULL: none. Owned */
-    entries_t *dropped; /* likewise, at every owner */
-    size_t dots;        /* in both */
+    entries_t *dropped; /* at every owner; NULL: none. Owned */
+    size_t dots;        /* in both tables */
 } pruning_t;
 
 void pruning_clear (pruning_t *self);

@@ -209,14 +209,14 @@ static int s_search (search_t *search, uint32_t partition, bytes_t after)
                          .argument = search};
     if (reply->entries.items == NULL)
         reply->entries.items = memory_new (LIMIT_PURGE_COUNT, sizeof *reply->entries.items);
-    uint64_t looked = sweep->looked;
+    uint64_t looked = sweep->examined;
     int rc = sweep_slice (sweep, &self->records, &task);
     if (ends && !sweep->walking && s_may_find (search, DUE_AGED, partition)) {
         sweep_begin (sweep, partition);
         self->tombstones.sought = DUE_AGED;
     }
     uint32_t next = sweep->walking ? partition : s_next (search, partition + 1);
-    reply->looked += (uint32_t) (sweep->looked - looked);
+    reply->looked += (uint32_t) (sweep->examined - looked);
     reply->partition = partition;
     reply->ended = next == self->records.merkle.partitions;
     reply->next = reply->ended ? 0 : next;
@@ -285,7 +285,7 @@ int purge_search_slice (replica_t *self, task_t *task, uint64_t wall_ms, effects
     int rc = s_slice (self, query, reply, wall_ms, effects);
     if (rc != STORE_OK)
         return rc;
-    bool goes_on = task->tries < PARKING_TRIES; /* else this may be its only turn */
+    bool goes_on = task->tries < PARKING_TRIES; /* else this may be its only run */
     if (goes_on && s_has_room (reply))
         return BACKLOG_AGAIN;
     goes_on = goes_on && !reply->ended && query->more > 0 && reply->next <= query->until;

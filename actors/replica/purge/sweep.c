@@ -31,7 +31,7 @@ typedef struct {
     found_t *found;
     size_t found_count;
     size_t bytes; /* of their states */
-    uint32_t looked;
+    uint32_t examined;
     buffer_t last; /* the key that was looked at last */
     uint64_t last_hash;
     bool cold; /* a page is not in memory */
@@ -49,12 +49,12 @@ void sweep_end (sweep_t *self)
 {
     bytes_clear (&self->after.key);
     self->after.hash = 0;
-    self->walking = self->within = false;
+    self->walking = self->leaf_open = false;
 }
 
 static bool s_is_full (const slice_t *slice)
 {
-    return slice->looked == LOOKED_COUNT || slice->found_count == slice->task->max ||
+    return slice->examined == LOOKED_COUNT || slice->found_count == slice->task->max ||
            slice->bytes >= FOUND_BYTES;
 }
 
@@ -68,7 +68,7 @@ static bool s_look (void *argument, place_t place, const stored_t *header)
         seen->whole = false;
         return false;
     }
-    slice->looked++;
+    slice->examined++;
     slice->last_hash = place.hash;
     slice->last.size = 0;
     buffer_append (&slice->last, place.key.data, place.key.size);
@@ -129,7 +129,7 @@ static int s_work (sweep_t *self, const slice_t *slice, due_t *due)
         const leaf_seen_t *seen = &slice->seen[i];
         if (slice->after.key.size == 0 || seen->leaf != slice->first) {
             due_begin (due, task->kind, self->partition, seen->leaf);
-            self->within = true;
+            self->leaf_open = true;
         }
         due_lower (due, task->kind, self->partition, seen->leaf, seen->time);
         for (; next < seen->end; next++) {
@@ -138,20 +138,20 @@ static int s_work (sweep_t *self, const slice_t *slice, due_t *due)
             if (rc != STORE_OK)
                 return rc;
         }
-        if (seen->whole && self->within)
+        if (seen->whole && self->leaf_open)
             due_end (due, task->kind);
-        self->within = self->within && !seen->whole;
+        self->leaf_open = self->leaf_open && !seen->whole;
     }
     return STORE_OK;
 }
 
 static void s_advance (sweep_t *self, slice_t *slice, due_t *due, bool goes_on)
 {
-    self->looked += slice->looked;
+    self->examined += slice->examined;
     if (!goes_on) {
         sweep_end (self);
         due_settle (due, slice->task->kind, self->partition);
-    } else if (slice->looked > 0) {
+    } else if (slice->examined > 0) {
         bytes_clear (&self->after.key);
         self->after.key = buffer_take (&slice->last);
         self->after.hash = slice->last_hash;

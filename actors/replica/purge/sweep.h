@@ -2,7 +2,7 @@
  *
  *  A sweep reads only the leaves that are due (due.h), and raises the time of each leaf that it has
  *  read to its end. A slice changes nothing until all its leaves and due records are in memory.
- *  Expiry, the search for old tombstones and the removal of marks are such sweeps.
+ *  Expiry, the search for old tombstones and the removal of STABLE flags are such sweeps.
  */
 #ifndef CARTWHEEL_REPLICA_SWEEP_H
 #define CARTWHEEL_REPLICA_SWEEP_H
@@ -11,11 +11,11 @@
 
 /*  Where a sweep is. Zeroed: none is under way. */
 typedef struct {
-    bool walking;       /* it goes on ... */
-    uint32_t partition; /* ... in this partition ... */
-    place_t after;      /* ... behind this record. The key is owned; empty: at the beginning */
-    bool within;        /* the visit of that record's leaf is open (due_begin) */
-    uint64_t looked;    /* at so many records, in all sweeps */
+    bool walking;       /* The sweep is under way. */
+    uint32_t partition; /* in which it goes on */
+    place_t after;  /* It goes on behind this record. The key is owned; empty: at the beginning */
+    bool leaf_open; /* The visit of the leaf of `after` is open (due_begin). */
+    uint64_t examined; /* records, in all sweeps */
 } sweep_t;
 
 /*  Handles a record that is due; `header` has no object. If it leaves the record as it is, and

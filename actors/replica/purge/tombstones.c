@@ -9,7 +9,7 @@
 #include "folding.h"
 #include "actors/replica/reads.h"
 
-#define UNMARKED_COUNT 32u /* records in a slice */
+#define FIXUPS_COUNT 32u /* records in a slice */
 
 /* ---- the steps ---- */
 
@@ -199,14 +199,14 @@ int tombstones_purge (replica_t *self, const event_t *event, effects_t *effects)
     return STORE_OK;
 }
 
-/* ---- marks of older releases, and dates of wrong clocks ---- */
+/* ---- STABLE flags of older releases, and dates of wrong clocks ---- */
 
 bool tombstones_hidden (const replica_t *self, uint32_t partition)
 {
     return self->records.census[partition].stable > 0 && !ring_calm (self->ring, partition);
 }
 
-/*  Selects marks, and dead keys whose date is more than the grace ahead. This node's clock
+/*  Selects STABLE records, and dead keys whose date is more than the grace ahead. This node's clock
  *  may be the wrong one, so the cluster's time must be known, and agree. */
 static due_span_t s_span (const replica_t *self)
 {
@@ -218,7 +218,7 @@ static due_span_t s_span (const replica_t *self)
                         .beyond = UINT32_MAX};
 }
 
-static int s_unmark (void *argument, place_t place, const stored_t *header)
+static int s_fix_up (void *argument, place_t place, const stored_t *header)
 {
     replica_t *self = argument;
     records_t *records = &self->records;
@@ -227,7 +227,7 @@ static int s_unmark (void *argument, place_t place, const stored_t *header)
     if (rc != STORE_OK) /* the next purge reports a damaged record */
         return rc == STORE_FAILED ? STORE_FAILED : STORE_OK;
     if (header->flags & RECORD_STABLE)
-        rc = records_mark (records, place, &record, false);
+        rc = records_set_stable (records, place, &record, false);
     else if (header->live > 0)
         rc = records_date_expiry (records, place, &record);
     else
@@ -236,18 +236,18 @@ static int s_unmark (void *argument, place_t place, const stored_t *header)
 }
 
 /*  The next slice of the partition that is being swept. */
-static int s_unmark_some (replica_t *self)
+static int s_fix_up_some (replica_t *self)
 {
-    sweep_t *sweep = &self->tombstones.marks;
-    sweep_task_t task = {.kind = DUE_MARKS,
+    sweep_t *sweep = &self->tombstones.fixups;
+    sweep_task_t task = {.kind = DUE_FIXUPS,
                          .span = s_span (self),
-                         .max = UNMARKED_COUNT,
-                         .work = s_unmark,
+                         .max = FIXUPS_COUNT,
+                         .work = s_fix_up,
                          .argument = self};
     int rc = sweep_slice (sweep, &self->records, &task);
     if (sweep->walking || rc != STORE_OK)
         return rc;
-    delta_t left = {.partition = sweep->partition}; /* marks of records that cannot be read */
+    delta_t left = {.partition = sweep->partition}; /* flags of records that cannot be read */
     left.stable = 0 - self->records.census[sweep->partition].stable;
     census_enter (&self->records, left);
     return rc;
@@ -256,10 +256,10 @@ static int s_unmark_some (replica_t *self)
 uint64_t tombstones_due_us (const replica_t *self)
 {
     const records_t *records = &self->records;
-    uint32_t min = records->due.min[DUE_MARKS];
+    uint32_t min = records->due.min[DUE_FIXUPS];
     bool finds = self->ring != NULL && records->counted &&
                  (records->stable > 0 || (min != DUE_NEVER && due_is (min, s_span (self))));
-    return finds || self->tombstones.marks.walking ? 0 : UINT64_MAX;
+    return finds || self->tombstones.fixups.walking ? 0 : UINT64_MAX;
 }
 
 int tombstones_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
@@ -268,21 +268,21 @@ int tombstones_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
     tombstones_t *purges = &self->tombstones;
     uint32_t partitions = self->records.merkle.partitions;
     due_span_t span = s_span (self);
-    for (uint32_t i = 1; i <= partitions && !purges->marks.walking; i++) { /* they take turns */
-        uint32_t partition = (purges->marks.partition + i) % partitions;
+    for (uint32_t i = 1; i <= partitions && !purges->fixups.walking; i++) { /* round-robin */
+        uint32_t partition = (purges->fixups.partition + i) % partitions;
         if (self->records.census[partition].stable > 0 ||
-            due_any (&self->records.due, DUE_MARKS, partition, span))
-            sweep_begin (&purges->marks, partition);
+            due_any (&self->records.due, DUE_FIXUPS, partition, span))
+            sweep_begin (&purges->fixups, partition);
     }
-    if (!purges->marks.walking)
-        due_gather (&self->records.due, DUE_MARKS);
-    return purges->marks.walking ? s_unmark_some (self) : STORE_OK;
+    if (!purges->fixups.walking)
+        due_gather (&self->records.due, DUE_FIXUPS);
+    return purges->fixups.walking ? s_fix_up_some (self) : STORE_OK;
 }
 
 void tombstones_clear (tombstones_t *self)
 {
     sweep_end (&self->search);
-    sweep_end (&self->marks);
+    sweep_end (&self->fixups);
     free (self->prepared);
     *self = (tombstones_t){0};
 }

@@ -7,9 +7,9 @@
  *  changes the record. Each answer waits for a flush, in every durability: a deleted hint that
  *  returns after a crash would restore what the context covered.
  *
- *  Releases before 0.8.0 could purge tombstones in these steps too, and *marked* them STABLE
- *  meanwhile. This node objects to such a purge. It removes the marks that its folder has, because
- *  a marked record is in no Merkle tree.
+ *  Releases before 0.8.0 could purge tombstones in these steps too, and flagged them STABLE
+ *  meanwhile. This node objects to such a purge. It removes the flags that its folder has, because
+ *  a STABLE record is in no Merkle tree.
  */
 #ifndef CARTWHEEL_TOMBSTONES_H
 #define CARTWHEEL_TOMBSTONES_H
@@ -31,9 +31,10 @@ int tombstones_has_no_copy (replica_t *self, place_t place, int slot, bool *clea
 /*  Whether the partition's tree omits STABLE tombstones that a rebuild or a move must see. */
 bool tombstones_hidden (const replica_t *self, uint32_t partition);
 
-/*  These two run the removal of the marks and wrong dates as a job (background_jobs.h). If a brief
- *  tombstone is dated more than `delete/grace` ahead, the clocks were wrong. It becomes an ordinary
- *  one, whose grace begins anew. A key that was postponed so far gets its expiry time back. */
+/*  These two run the *fix-ups*, which remove STABLE flags and wrong dates, as a job
+ *  (background_jobs.h). If a brief tombstone is dated more than `delete/grace` ahead, the clocks
+ *  were wrong. It becomes an ordinary one, whose grace begins anew. A key that was postponed so far
+ *  gets its expiry time back. */
 uint64_t tombstones_due_us (const replica_t *self);
 int tombstones_walk (replica_t *self, uint64_t wall_ms, effects_t *effects);
 

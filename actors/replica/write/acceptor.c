@@ -149,7 +149,7 @@ void acceptor_note_mint (replica_t *self, const minting_t *minting)
 {
     /* A plain write makes no revision, but it may have read one in another state of the key. */
     if (!minting->mint->hint && minting->result.revisions.size > 0 &&
-        (minting->beyond || minting->mint->found.size > 0))
+        (minting->has_more || minting->mint->found.size > 0))
         unflushed_add_revision (self, minting->place.hash);
 }
 

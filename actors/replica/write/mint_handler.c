@@ -66,8 +66,8 @@ static status_t s_gather (replica_t *self, minting_t *minting, effects_t *effect
         return STATUS_INTERNAL;
     }
     object_clear (&minting->local);
-    minting->beyond = all.size > 0;
-    if (minting->beyond) {
+    minting->has_more = all.size > 0;
+    if (minting->has_more) {
         bytes_clear (&minting->whole);
         minting->whole = all;
     }
@@ -99,8 +99,8 @@ typedef struct {
     bool replaces;       /* `own` is in use, and must be cleared. */
     mint_t own;          /* the request with this node's context, for a write with `replace` */
     key_writer_t writer; /* for a key with an expiry time */
-    mint_t renamed;      /* the request with another put_id, ... */
-    uint8_t put_id[LIMIT_PUT_ID_BYTES]; /* ... which is this one */
+    mint_t renamed;      /* the request with another put_id */
+    uint8_t put_id[LIMIT_PUT_ID_BYTES]; /* of `renamed` */
 } adaptation_t;
 
 /*  If the client's context covers a witness of the put_id, moves on to the next put_id
@@ -220,7 +220,7 @@ static status_t s_store_mint (replica_t *self, const message_t *message, minting
     acceptor_note_mint (self, minting);
     bytes_t base = patch_exchange_base (self, minting);
     status_t status = STATUS_OK;
-    if (minting->changed || minting->beyond)
+    if (minting->changed || minting->has_more)
         status = writes_save (self, minting->place, mint->slot, mint->hint, &minting->result,
                               &(encoding_t){0}, &minting->record, minting->wall_ms,
                               wanted ? &state : NULL, effects);
@@ -255,7 +255,7 @@ static bool s_is_done (const replica_t *self, const minting_t *minting)
     const mint_t *mint = minting->mint;
     if (mint->several)
         return changes_are_in (&minting->changes, &minting->local, mint->put_id);
-    return minting->again &&
+    return minting->repeated &&
            object_find_put (&minting->local, mint->field, mint->put_id, minting_flags (self, mint));
 }
 
@@ -279,7 +279,7 @@ static status_t s_put_or_delete (replica_t *self, const message_t *message, mint
     mint_reply_t *reply = &(*reply_p)->mint_reply;
     bool done = s_is_done (self, minting);
     /* A repeated mint whose version was already replaced must not make it again. */
-    if (minting->again && !done && s_makes_version (self, minting))
+    if (minting->repeated && !done && s_makes_version (self, minting))
         return STATUS_UNAVAILABLE;
     if (!s_accepts_time (self, minting, effects))
         return STATUS_UNAVAILABLE;
@@ -365,7 +365,7 @@ static status_t s_mint (replica_t *self, const event_t *event, place_t place, bo
                          .wall_ms = event->wall_ms,
                          .time_ms = writes_time_ms (self, event),
                          .hlc = mint->hlc,
-                         .again = again};
+                         .repeated = again};
     status_t status = s_admit (self, mint, place);
     if (status == STATUS_OK)
         status = minting_check (&minting);
@@ -392,12 +392,12 @@ typedef enum {
     MINT_REPEATED_LATE,  /* An earlier copy was carried out, and this one is too old. */
     MINT_REFUSED_BEFORE, /* An earlier copy was refused. */
     MINT_LATE,           /* It is too old, or was meant for a former process. */
-    MINT_LATE_INCREMENT  /* Likewise, and it has a counter's ticket. */
+    MINT_LATE_INCREMENT  /* As MINT_LATE, and it has a counter's ticket. */
 } mint_verdict_t;
 
 /*  `taken` is the outcome of an earlier copy of the message, or NULL. */
 static mint_verdict_t s_judge_mint (const replica_t *self, const message_t *message,
-                                    const taken_t *taken)
+                                    const recent_mint_t *taken)
 {
     const mint_t *mint = &message->mint;
     if (taken != NULL && taken->status != STATUS_OK)
@@ -438,7 +438,7 @@ void mint_handler_take (replica_t *self, const event_t *event, effects_t *effect
         replica_answer (self, message->from, &reply, &reply->mint_reply.rows, effects);
         return;
     }
-    const taken_t *taken = recent_mints_find (self, message);
+    const recent_mint_t *taken = recent_mints_find (self, message);
     switch (s_judge_mint (self, message, taken)) {
     case MINT_NEW: {
         status_t status = s_mint (self, event, place, false, &reply, effects);

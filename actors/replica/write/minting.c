@@ -115,7 +115,7 @@ status_t minting_rebase (minting_t *minting, bytes_t state)
     object_clear (&minting->local);
     bytes_clear (&minting->whole);
     minting->whole = state;
-    minting->beyond = true;
+    minting->has_more = true;
     return object_decode (state, &minting->local) == 0 ? STATUS_OK : STATUS_INTERNAL;
 }
 
@@ -180,7 +180,7 @@ static bool s_is_first_write (const minting_t *minting)
 {
     const mint_t *mint = minting->mint;
     bool fetches_ticket = mint->add && mint->ticket.size == 0 && minting->actor == 0;
-    return !minting->again && !s_only_renews (minting) && !fetches_ticket;
+    return !minting->repeated && !s_only_renews (minting) && !fetches_ticket;
 }
 
 bool minting_has_fields (const minting_t *minting)
@@ -266,7 +266,7 @@ status_t minting_begin (replica_t *self, minting_t *minting, key_writer_t *write
             s_view (minting, writer); /* As after a delete, the client's expiry time applies. */
     }
     key_expiry_collect (local, &writer->ends);
-    if (status == STATUS_OK && !minting->again && minting->changes.ends > 0) {
+    if (status == STATUS_OK && !minting->repeated && minting->changes.ends > 0) {
         status = s_remove (self, minting, lifetime_is_outlived, writer);
         key_expiry_collect (local, &writer->ends);
     }
@@ -303,7 +303,7 @@ static void s_describe (minting_t *minting, mint_reply_t *reply)
 bool minting_reuses_id (const minting_t *minting)
 {
     const mint_t *mint = minting->mint;
-    bool first = !minting->again && (mint->add || mint->begun_ms > 1);
+    bool first = !minting->repeated && (mint->add || mint->begun_ms > 1);
     return first && minting->changed && witness_drops (&minting->result, mint->put_id);
 }
 

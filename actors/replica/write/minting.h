@@ -17,10 +17,10 @@ typedef struct {
     uint64_t hlc;               /* New versions get a later hybrid clock; a dry mint's get this. */
     const key_writer_t *writer; /* NULL: the write has nothing to do with lifetimes */
     changes_t changes;          /* of a mint with `several`; owned */
-    bool again;                 /* it was taken before */
+    bool repeated;              /* The mint was taken before. */
     stored_t record;            /* what is stored for the slot */
     bytes_t whole;              /* that merged with the rest (merged_read.h); owned, or empty */
-    bool beyond;                /* `whole` has more than the slot's record */
+    bool has_more;              /* `whole` has more than the slot's record */
     object_t local;             /* the object in it */
     object_t result;
     bool changed;

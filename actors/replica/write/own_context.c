@@ -26,7 +26,7 @@ status_t own_context_take (const replica_t *self, minting_t *minting, mint_t *co
 {
     const mint_t *mint = minting->mint;
     const object_t *local = &minting->local;
-    if (mint->lease_ms == 0 || !mint->several || minting->again ||
+    if (mint->lease_ms == 0 || !mint->several || minting->repeated ||
         changes_are_in (&minting->changes, local, mint->put_id))
         return STATUS_OK;
     if (!s_is_allowed (self, minting))

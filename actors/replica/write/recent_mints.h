@@ -7,7 +7,7 @@
 #include "actors/replica/replica_state.h"
 
 /*  Returns the earlier outcome of this mint, or NULL. */
-const taken_t *recent_mints_find (replica_t *self, const message_t *message);
+const recent_mint_t *recent_mints_find (replica_t *self, const message_t *message);
 /*  Keeps the outcome, in place of the oldest one of its bucket. */
 void recent_mints_note (replica_t *self, const message_t *message, status_t status);
 

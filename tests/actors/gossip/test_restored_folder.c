@@ -1,9 +1,9 @@
 /*  test_restored_folder.c - a folder is restored from a copy of the time of its last process. The
- *  store marks that this process reported reveal that, and cause no false alarm.
+ *  watermarks that this process reported reveal that, and cause no false alarm.
  */
 #include "incarnation_rig.h"
 
-/*  Raises the node's store mark, and waits until all members know it. */
+/*  Raises the node's watermark, and waits until all members know it. */
 static void s_write (mesh_t *mesh, size_t node, uint64_t more)
 {
     mesh->nodes[node].folder.mark += more;

@@ -28,11 +28,11 @@ Test (due, a_record_lowers_the_times_of_its_kinds)
     s_note (&due, &(stored_t){.seen_ms = 7000});
     cr_assert_eq (due_read (&due, DUE_AGED, 1)[LEAF], 6);
     cr_assert_null (due_read (&due, DUE_AGED, 0));
-    cr_assert (due_read (&due, DUE_ENDS, 1) == NULL && due_read (&due, DUE_MARKS, 1) == NULL);
+    cr_assert (due_read (&due, DUE_ENDS, 1) == NULL && due_read (&due, DUE_FIXUPS, 1) == NULL);
     s_note (&due, &(stored_t){.live = 1, .flags = RECORD_ENDS, .seen_ms = UINT64_MAX});
     cr_assert_eq (due_read (&due, DUE_ENDS, 1)[LEAF], UINT32_MAX);
     s_note (&due, &(stored_t){.flags = RECORD_STABLE, .seen_ms = 0});
-    cr_assert_eq (due_read (&due, DUE_MARKS, 1)[LEAF], DUE_AT_ONCE);
+    cr_assert_eq (due_read (&due, DUE_FIXUPS, 1)[LEAF], DUE_AT_ONCE);
     cr_assert_eq (due_read (&due, DUE_AGED, 1)[LEAF], DUE_AT_ONCE);
     due_clear (&due);
 }

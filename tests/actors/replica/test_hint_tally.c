@@ -31,7 +31,7 @@ Test (hint_tally, only_the_first_and_the_last_hint_of_a_slot_are_news)
     cr_assert_eq (s_report (&tally).node, 2);
     hint_tally_add (&tally, FIRST, 11);
     hint_tally_remove (&tally, FIRST, 10);
-    cr_assert_not (tally.due);
+    cr_assert_not (tally.report_due);
     hint_tally_remove (&tally, FIRST, 11);
     cr_assert_eq (s_report (&tally).node, 0);
     hint_tally_clear (&tally);

@@ -65,7 +65,7 @@ static store_stats_reply_t s_after (scene_t *scene, uint64_t seconds)
         drive_tick (drive, 0);
         rig_ask (&scene->rig, message_new (MESSAGE_store_stats));
         stats = rig_only (&scene->rig, MESSAGE_store_stats_reply)->store_stats_reply;
-        while (s_replica (scene)->overdue.passing)
+        while (s_replica (scene)->overdue.running)
             drive_tick (drive, 0);
     }
     return stats;
@@ -236,11 +236,12 @@ Test (overdue, a_clock_that_is_ahead_here_makes_nothing_overdue)
 }
 
 /*  Lets the files grow for 700 s, and returns how long a disk with so much room then lasts. */
-static uint64_t s_grow (overdue_mark_t *marks, overdue_mark_t *now, uint64_t rate, uint64_t room)
+static uint64_t s_grow (overdue_sample_t *marks, overdue_sample_t *now, uint64_t rate,
+                        uint64_t room)
 {
     uint64_t lasts_s = 0;
     for (unsigned i = 0; i < 700; i++) {
-        *now = (overdue_mark_t){now->at_us + 1000000, now->bytes + rate};
+        *now = (overdue_sample_t){now->at_us + 1000000, now->bytes + rate};
         lasts_s = overdue_forecast_s (marks, *now, room);
     }
     return lasts_s;
@@ -249,9 +250,9 @@ static uint64_t s_grow (overdue_mark_t *marks, overdue_mark_t *now, uint64_t rat
 Test (overdue, the_forecast_follows_the_recent_growth_of_the_files)
 {
     const uint64_t room = HOUR_S * 1000000ull;
-    overdue_mark_t marks[2] = {{0}}, now = {.at_us = 1, .bytes = room};
+    overdue_sample_t marks[2] = {{0}}, now = {.at_us = 1, .bytes = room};
     cr_expect_eq (overdue_forecast_s (marks, now, room), 0);
-    now = (overdue_mark_t){1000000, 2 * room};
+    now = (overdue_sample_t){1000000, 2 * room};
     cr_expect_eq (overdue_forecast_s (marks, now, room), 0, "a second says too little");
     cr_expect_eq (s_grow (marks, &now, 0, room), 0);
     cr_expect_eq (s_grow (marks, &now, 1000000, room), HOUR_S + 1);

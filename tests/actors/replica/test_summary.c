@@ -65,7 +65,7 @@ static void s_change (void)
     bool exists = records_load (&s_records, place, &before) == STORE_OK;
     object.siblings.count = how > 5;
     int rc = exists && how == 0   ? records_drop (&s_records, place)
-             : exists && how == 1 ? records_mark (&s_records, place, &before, true)
+             : exists && how == 1 ? records_set_stable (&s_records, place, &before, true)
              : exists && how == 2
                  ? records_purge (&s_records, place, &before)
                  : records_save (&s_records, place, &object, &before, 1 + actor % 100000, NULL);

@@ -99,12 +99,12 @@ Test (sweep, expiry_reads_the_leaves_of_ended_values_once)
     const expiry_t *expiry = &s_replica (&rig)->expiry;
     s_pass (&rig, HOUR_MS);
     s_walk (&rig);
-    uint64_t looked = expiry->sweep.looked;
+    uint64_t looked = expiry->sweep.examined;
     cr_assert_eq (expiry->removed, 2000);
     cr_assert_lt (looked, 2400);
     s_pass (&rig, HOUR_MS);
     s_walk (&rig);
-    cr_assert_eq (expiry->sweep.looked, looked);
+    cr_assert_eq (expiry->sweep.examined, looked);
     rig_close (&rig);
 }
 
@@ -118,15 +118,15 @@ Test (sweep, the_search_reads_the_leaves_of_old_tombstones)
     }
     const sweep_t *search = &s_replica (&rig)->tombstones.search;
     cr_assert_eq (s_search (&rig, 1), 0, "its purge is under way");
-    cr_assert_eq (search->looked, 0);
+    cr_assert_eq (search->examined, 0);
     cr_assert_eq (s_search (&rig, 0), 200);
-    cr_assert_lt (search->looked, 500);
+    cr_assert_lt (search->examined, 500);
     for (unsigned i = 0; i < 200; i++)
         cr_assert_eq (records_drop (&s_replica (&rig)->records, s_place (&rig, i)), STORE_OK);
     cr_assert_eq (s_search (&rig, 0), 0);
-    uint64_t looked = search->looked;
+    uint64_t looked = search->examined;
     cr_assert_eq (s_search (&rig, 0), 0);
-    cr_assert_eq (search->looked, looked, "the times were raised");
+    cr_assert_eq (search->examined, looked, "the times were raised");
     s_replica (&rig)->settings.grace_s = 1;
     rig.drive.wall_ms += LIMIT_PURGE_AGE_MS;
     cr_assert_eq (s_search (&rig, 0), 3800, "a shorter grace period holds at once");
@@ -142,10 +142,10 @@ Test (sweep, only_the_leaves_with_marks_are_read_to_remove_them)
         stored_t record;
         s_write (&rig, s_place (&rig, i), UINT64_MAX);
         if (i < 200 && records_load (records, s_place (&rig, i), &record) == STORE_OK)
-            records_mark (records, s_place (&rig, i), &record, true);
+            records_set_stable (records, s_place (&rig, i), &record, true);
     }
     s_walk (&rig);
-    cr_assert_lt (s_replica (&rig)->tombstones.marks.looked, 300);
+    cr_assert_lt (s_replica (&rig)->tombstones.fixups.examined, 300);
     for (unsigned i = 0; i < 200; i++) {
         stored_t record;
         cr_assert_eq (records_load (records, s_place (&rig, i), &record), STORE_OK);
@@ -163,10 +163,10 @@ Test (sweep, the_removal_of_marks_ends_even_if_records_follow_the_last_one)
     for (unsigned i = 0; i < 900; i++)
         s_write (&rig, s_crowded (&rig, 0, i), UINT64_MAX);
     cr_assert_eq (records_load (&replica->records, s_crowded (&rig, 0, 0), &record), STORE_OK);
-    records_mark (&replica->records, s_crowded (&rig, 0, 0), &record, true);
+    records_set_stable (&replica->records, s_crowded (&rig, 0, 0), &record, true);
     s_walk (&rig);
     cr_assert_eq (replica->records.stable, 0);
-    cr_assert_not (replica->tombstones.marks.walking);
+    cr_assert_not (replica->tombstones.fixups.walking);
     rig_close (&rig);
 }
 
@@ -185,10 +185,10 @@ Test (sweep, a_write_behind_the_visit_of_a_large_leaf_is_not_forgotten)
     cr_assert (expiry->sweep.walking);
     s_write (&rig, s_crowded (&rig, 0, 0), start_ms + 2 * HOUR_MS);
     s_walk (&rig);
-    cr_assert (expiry->removed == 100 && expiry->sweep.looked == 900);
+    cr_assert (expiry->removed == 100 && expiry->sweep.examined == 900);
     s_pass (&rig, 2 * HOUR_MS);
     s_walk (&rig);
-    cr_assert (expiry->removed == 101 && expiry->sweep.looked == 1800);
+    cr_assert (expiry->removed == 101 && expiry->sweep.examined == 1800);
     s_pass (&rig, 7 * HOUR_MS);
     s_walk (&rig);
     cr_assert_eq (expiry->removed, 900);
@@ -268,7 +268,7 @@ Test (sweep, a_slice_asks_for_all_its_leaves_at_once_and_changes_nothing)
         s_end_reads (&rig);
     }
     cr_assert_eq (s_replica (&rig)->expiry.removed, 100);
-    cr_assert_eq (s_replica (&rig)->expiry.sweep.looked, 100);
+    cr_assert_eq (s_replica (&rig)->expiry.sweep.examined, 100);
     rig_close (&rig);
 }
 

@@ -1,4 +1,5 @@
-/*  test_tombstones.c - the replica finds tombstones, refuses unsafe steps, and removes old marks. */
+/*  test_tombstones.c - the replica finds tombstones, refuses unsafe steps, and removes old
+ *  marks. */
 #include "purge_rig.h"
 
 #include "core/hash.h"
@@ -99,7 +100,7 @@ static uint64_t s_store_marked (rig_t *rig)
     records_t *records = &s_replica (rig)->records;
     place_t place = place_of (rig->settings.partitions, bytes_text (KEY));
     cr_assert_eq (records_load (records, place, &record), STORE_OK);
-    cr_assert_eq (records_mark (records, place, &record, true), STORE_OK);
+    cr_assert_eq (records_set_stable (records, place, &record, true), STORE_OK);
     cr_assert_eq (s_root (rig), 0, "it is in no tree");
     return hash;
 }
