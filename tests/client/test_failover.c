@@ -55,6 +55,32 @@ Test (failover, the_log_names_who_failed_and_why)
     server_destroy (&good);
 }
 
+/*  Makes a server send the reply that STEP_LATE has held back. */
+static void s_release (void *server, const char *sentence)
+{
+    (void) sentence;
+    cw_client_t *other = cw_new (((server_t *) server)->endpoint, TIMEOUT_MS);
+    s_get (other);
+    cw_destroy (&other);
+}
+
+Test (failover, a_blocking_read_returns_to_its_first_try_if_the_hedge_is_refused)
+{
+    server_t *late = server_new (STEPS (STEP_LATE, STEP_OK));
+    server_t *refusing = server_new (STEPS (STEP_UNAVAILABLE));
+    cw_client_t *client = s_client_of (late->endpoint, refusing->endpoint, "");
+    late->value_limit = refusing->value_limit = 1000; /* Both answer pings. */
+    cw_set_log (client, s_release, late);
+    cw_result_t result = {0};
+    cr_assert_eq (cw_get (client, "key", 3, NULL, &result), CW_OK);
+    cr_expect_arr_eq (result.values[0].data, "v1", 2);
+    cr_expect_eq (client->traffic.resends, 1);
+    cw_result_clear (&result);
+    cw_destroy (&client);
+    server_destroy (&late);
+    server_destroy (&refusing);
+}
+
 Test (failover, a_port_that_accepts_needs_no_node_started)
 {
     server_t *busy = server_new (STEPS (STEP_OVERLOADED, STEP_OVERLOADED));

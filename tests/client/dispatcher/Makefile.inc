@@ -3,4 +3,5 @@
 unit_tests += %D%/unit
 %C%_unit_SOURCES = \
 	%D%/model_nodes.c %D%/model_nodes.h \
-	%D%/test_dispatcher.c
+	%D%/test_dispatcher.c \
+	%D%/test_failed_tries.c

@@ -267,7 +267,8 @@ struct pollfd zmtp_pollfd (const zmtp_t *self)
 zmtp_status_t zmtp_status (const zmtp_t *self)
 {
     return (zmtp_status_t){.stage = self->connection_id ? ZMTP_ADMITTED : ZMTP_UNCONNECTED,
-                           .failure = self->node->dead ? "it is dead" : ""};
+                           .failure = self->node->dead ? "it is dead" : "",
+                           .is_denied = self->node->denies};
 }
 
 void zmtp_process (zmtp_t *self)

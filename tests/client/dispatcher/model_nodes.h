@@ -23,6 +23,7 @@ typedef enum {
 
 typedef struct {
     bool dead;
+    bool denies;      /* Its links say that it has refused the token. */
     bool frozen;      /* It keeps its connections, and answers nothing. */
     uint64_t work_ms; /* for each request but pings and probes */
     uint64_t lag_ms;  /* of each reply on its way, also of a pong */
@@ -50,6 +51,7 @@ typedef struct {
     bool discovers;                  /* The nodes name their cluster and its members. */
     bool may_merge;                  /* of new jobs */
     const char *op;                  /* replaces the requests of all jobs, unless it is NULL */
+    unsigned extensions;             /* that jobs in doubt may still get */
     rng_t rng;
     node_t nodes[NODES];
     const node_t *last;   /* that was asked */

@@ -45,6 +45,15 @@ static void s_end (void)
     cw_destroy (&model.client);
 }
 
+static uint32_t s_extension_ms (dispatch_t *job)
+{
+    (void) job;
+    if (model.extensions == 0)
+        return 0;
+    model.extensions--;
+    return TIMEOUT_MS;
+}
+
 static task_t *s_start (size_t number, cw_op_t op)
 {
     task_t *task = &model.tasks[number];
@@ -53,6 +62,7 @@ static task_t *s_start (size_t number, cw_op_t op)
     task->job =
         (dispatch_t){.timeout_ms = TIMEOUT_MS, .link = (uint32_t) number, .pace = model.pace};
     task->job.may_merge = model.may_merge;
+    task->job.extension_ms = model.extensions > 0 ? s_extension_ms : NULL;
     dispatcher_start (model.dispatcher, &task->job);
     return task;
 }
@@ -249,6 +259,21 @@ Test (dispatcher, a_write_in_doubt_at_one_node_twice_goes_to_the_other)
     cr_expect_eq (put->call.status, CW_OK);
     cr_expect (model.nodes[0].asked == 2 && model.nodes[1].asked == 1);
     s_end ();
+}
+
+Test (dispatcher, only_a_write_in_doubt_gets_more_time)
+{
+    for (unsigned i = 0; i < 3; i++) {
+        s_begin (0, "a", s_users[0]);
+        model.extensions = i == 2 ? 2 : 1;
+        model.nodes[0] =
+            (node_t){.acts = {SWALLOWS, SERVES}, .change_ms = model.now_ms + 2 * TIMEOUT_MS};
+        task_t *task = s_start (0, i == 0 ? CW_GET : CW_PUT);
+        s_run (UINT64_MAX);
+        cr_expect_eq (task->call.status, i == 0 ? CW_TIMEOUT : i == 1 ? CW_UNKNOWN : CW_OK);
+        cr_expect (task->job.stalled && model.extensions == (i == 0), "case %u", i);
+        s_end ();
+    }
 }
 
 Test (dispatcher, a_late_reply_is_counted_and_dropped)
@@ -467,6 +492,17 @@ Test (dispatcher, after_a_stop_only_writes_in_flight_are_awaited)
     cr_expect (get->ends == 1 && put->ends == 0);
     s_run (UINT64_MAX);
     cr_expect (put->call.status == CW_UNKNOWN && model.nodes[0].asked == 2);
+    s_end ();
+}
+
+Test (dispatcher, after_a_stop_a_write_that_waits_for_its_connection_ends_at_once)
+{
+    s_begin (0, "a", s_users[1]);
+    model.nodes[0].dead = true;
+    task_t *put = s_start (0, CW_PUT);
+    dispatcher_stop (model.dispatcher);
+    s_run (model.now_ms + 1);
+    cr_expect (put->ends == 1 && put->call.status == CW_NO_NODE);
     s_end ();
 }
 
