@@ -33,20 +33,20 @@
 #define CLIENTS_COUNT (4 * LIMIT_DRAIN_MESSAGES)
 #define FLUSH_US 500u /* between two flushes while clients are read */
 
-/*  In a long turn, as with reads from a slow disk, bundles are sent at this interval. */
+/*  In a long iteration, as with reads from a slow disk, bundles are sent at this interval. */
 #define BUNDLE_US 1000u
-#define WORK_US 250u /* of turns without a wait, before a rest ... */
+#define WORK_US 250u /* of iterations without a wait, before a rest ... */
 #define REST_US 20   /* ... of this length */
 
-/*  If the timer of an idle role is FAR_US away or more, it is rounded up to a multiple of
+/*  If the timer of an idle role is LONG_WAIT_US away or more, it is rounded up to a multiple of
  *  COMMON_US. A sleeping processor then wakes once for all threads. */
-#define FAR_US 100000u
+#define LONG_WAIT_US 100000u
 #define COMMON_US 50000u
 
 struct actor {
     thread_t *thread;
     const actor_options_t *options; /* while it starts */
-    char *why;                      /* likewise: gets the reason for a failure */
+    char *why;                      /* gets the reason for a failure, while it starts */
 };
 
 /*  The state of the thread. */
@@ -61,7 +61,7 @@ typedef struct {
     transport_t *transport;
     resolver_t *resolver;     /* or NULL */
     client_socket_t *clients; /* NULL but for the coordinator */
-    client_socket_t *spare;   /* likewise, and only during a change of the secret */
+    client_socket_t *spare;   /* NULL but for the coordinator during a change of the secret */
     listen_t listen;          /* of `clients` */
     uint64_t value_bytes;
     int read_signal; /* of the store; -1 but for the replica */
@@ -71,14 +71,14 @@ typedef struct {
     uint64_t effects_lost; /* of effects.lost, how many are counted */
     uint64_t now_us;       /* when the last wait ended, or the last step began */
     uint64_t wake_us;      /* the time of the role's next tick */
-    uint64_t rest_us;      /* when turns without a wait are interrupted; 0: there are none */
+    uint64_t rest_us;      /* when iterations without a wait are interrupted; 0: there are none */
     uint64_t stop_timeout_us;
-    uint64_t stop_us;  /* the end of the stop time-out; UINT64_MAX: not stopping */
-    uint64_t asked_us; /* the time of the last client request */
-    uint64_t shut_us;  /* while stopping: clients are read until this time at most */
-    char *halted;      /* the sentence, once the role has halted */
-    char aside[32];    /* the frame ACTOR_ASIDE, if the node must restart with an empty store */
-    bool replied;      /* something was sent to a client since the last wait */
+    uint64_t stop_us;         /* the end of the stop time-out; UINT64_MAX: not stopping */
+    uint64_t last_request_us; /* of a client */
+    uint64_t shut_us;         /* while stopping: clients are read until this time at most */
+    char *halt_reason;        /* the sentence, once the role has halted */
+    char aside[32]; /* the frame ACTOR_ASIDE, if the node must restart with an empty store */
+    bool replied;   /* something was sent to a client since the last wait */
     bool killed;
 } shell_t;
 
@@ -125,8 +125,8 @@ static void s_rekey (shell_t *self, const keyring_t *keyring)
         self->clients = client_socket_new (self->listen, self->value_bytes, &self->drops, why);
         bound = self->clients != NULL;
     }
-    if (!bound && !self->halted)
-        self->halted = memory_string (why);
+    if (!bound && !self->halt_reason)
+        self->halt_reason = memory_string (why);
     self->replied = true;
     if (keyring->stage == KEYS_FINISHED)
         client_socket_destroy (&self->spare);
@@ -209,7 +209,7 @@ static void s_send (shell_t *self, effect_t *effect)
 static void s_carry_out (shell_t *self)
 {
     effects_t *effects = &self->effects;
-    for (size_t i = 0; i < effects->count && !self->halted; i++) {
+    for (size_t i = 0; i < effects->count && !self->halt_reason; i++) {
         effect_t *effect = &effects->items[i];
         switch (effect->kind) {
         case EFFECT_SEND: s_send (self, effect); break;
@@ -230,7 +230,7 @@ static void s_carry_out (shell_t *self)
                 snprintf (self->aside, sizeof self->aside, ACTOR_ASIDE "%" PRIu64,
                           effect->cutoff_ms);
             s_log (self, LEVEL_ERROR, effect->text);
-            self->halted = memory_string (effect->text);
+            self->halt_reason = memory_string (effect->text);
             break;
         }
     }
@@ -243,7 +243,7 @@ static void s_carry_out (shell_t *self)
 static void s_step (shell_t *self, event_t *event)
 {
     event->now_us = self->now_us = host_now_us ();
-    if (self->halted)
+    if (self->halt_reason)
         return;
     uint64_t wall_us = host_wall_us ();
     event->wall_ms = wall_us / 1000;
@@ -327,7 +327,7 @@ static size_t s_drain_clients (shell_t *self, client_socket_t *socket, zmq_polli
         if (outcome == CLIENT_SOCKET_EVENT) {
             s_step (self, &event);
             bytes_clear (&event.frame);
-            self->asked_us = event.now_us;
+            self->last_request_us = event.now_us;
             requests++;
         } else
             self->now_us = host_now_us ();
@@ -383,12 +383,12 @@ static int64_t s_timeout (const shell_t *self)
     if (until_us == UINT64_MAX)
         return -1;
     uint64_t now_us = host_now_us ();
-    uint64_t quiet_us = self->asked_us + QUIET_US;
+    uint64_t quiet_us = self->last_request_us + QUIET_US;
     if (self->clients && s_stopping (self) && quiet_us > now_us && quiet_us < until_us)
         until_us = quiet_us;
     if (until_us <= now_us)
         return 0;
-    if (until_us - now_us >= FAR_US && !s_busy (self))
+    if (until_us - now_us >= LONG_WAIT_US && !s_busy (self))
         return (int64_t) ((until_us / COMMON_US + 1) * COMMON_US - now_us);
     return (int64_t) ((until_us - now_us + 999) / 1000 * 1000);
 }
@@ -432,7 +432,7 @@ static void s_count_limits (shell_t *self)
         drop_counters_add (&self->drops, DROP_SHUT, connection_limit_news (peers), "peers");
 }
 
-static void s_turn (shell_t *self)
+static void s_iterate (shell_t *self)
 {
     size_t count;
     zmq_pollitem_t *items = transport_items (self->transport, &count);
@@ -471,12 +471,13 @@ static void s_turn (shell_t *self)
 
 static bool s_done (const shell_t *self)
 {
-    if (self->killed || self->halted)
+    if (self->killed || self->halt_reason)
         return true;
     if (!s_stopping (self))
         return false;
     uint64_t now_us = host_now_us ();
-    bool quiet = !self->clients || now_us >= self->asked_us + QUIET_US || now_us >= self->shut_us;
+    bool quiet =
+        !self->clients || now_us >= self->last_request_us + QUIET_US || now_us >= self->shut_us;
     return (!s_busy (self) && quiet) || now_us >= self->stop_us;
 }
 
@@ -485,7 +486,7 @@ static void s_report_halt (shell_t *self)
 {
     transport_flush (self->transport);
     const char *kind = self->role->id == ROLE_GOSSIP ? ACTOR_UNFIT : NULL;
-    zstr_sendx (self->main, self->halted, *self->aside ? self->aside : kind, NULL);
+    zstr_sendx (self->main, self->halt_reason, *self->aside ? self->aside : kind, NULL);
     while (!self->killed && !s_stopping (self))
         s_read_pipe (self);
 }
@@ -538,9 +539,9 @@ static int s_shell_init (shell_t *self, const actor_options_t *options, zsock_t 
         s_step_message (self, message_copy (options->access));
     s_step_kind (self, EVENT_DRAINED);
     transport_flush (self->transport);
-    if (!self->halted)
+    if (!self->halt_reason)
         return 0;
-    snprintf (why, LIMIT_SENTENCE_BYTES, "%s", self->halted);
+    snprintf (why, LIMIT_SENTENCE_BYTES, "%s", self->halt_reason);
     return -1;
 }
 
@@ -554,7 +555,7 @@ static void s_shell_clear (shell_t *self)
     client_socket_destroy (&self->spare);
     transport_destroy (&self->transport);
     socket_close (&self->main);
-    free (self->halted);
+    free (self->halt_reason);
 }
 
 static void s_thread (zsock_t *pipe, void *argument)
@@ -568,8 +569,8 @@ static void s_thread (zsock_t *pipe, void *argument)
     zsock_signal (pipe, status == 0 ? 0 : 1);
     if (status == 0) {
         while (!s_done (&self))
-            s_turn (&self);
-        if (self.halted)
+            s_iterate (&self);
+        if (self.halt_reason)
             s_report_halt (&self);
     }
     s_shell_clear (&self);

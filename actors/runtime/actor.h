@@ -1,10 +1,10 @@
 /*  actor.h - the shell that runs each role: a ZeroMQ thread around role.step.
  *
- *  A turn waits for a socket or for the role's timer. It steps the messages that arrived, and
- *  carries out the effects of each step. A socket gives LIMIT_DRAIN_MESSAGES at most; clients are
- *  read for 2 ms if that gives more. The turn then steps EVENT_DRAINED and sends the queued
- *  messages. The loop uses poll.h, because a turn ends with a commit and zloop has only single
- *  events.
+ *  An iteration of its loop waits for a socket or for the role's timer. It steps the messages that
+ *  arrived, and carries out the effects of each step. A socket gives LIMIT_DRAIN_MESSAGES at most;
+ *  clients are read for 2 ms if that gives more. The iteration then steps EVENT_DRAINED and sends
+ *  the queued messages. The loop uses poll.h, because an iteration ends with a commit and zloop has
+ *  only single events.
  *
  *  After $TERM on the pipe, the role gets EVENT_STOP and runs until it is idle or its stop time-out
  *  ends. If the node has failed, $KILL comes first and stops the role at once. A role that halts
@@ -33,14 +33,14 @@ typedef struct {
     const setup_t *setup; /* for role.create; lent until actor_new returns */
     const prefix_t *prefix;
     const log_t *log;     /* must outlive the actor */
-    const char *folder;   /* the data folder; likewise */
+    const char *folder;   /* the data folder; must outlive the actor */
     listen_t clients;     /* the ROUTER for clients; without an endpoint there is none */
-    listen_t peers;       /* the ROUTER for other nodes; likewise */
+    listen_t peers;       /* the ROUTER for other nodes; without an endpoint there is none */
     const curve_t *curve; /* NULL: connections are in the clear */
     resolver_t *resolver; /* of host names; must outlive the actor */
     const message_t
         *allowed_keys;        /* the accepted certificates, or NULL; lent until actor_new returns */
-    const message_t *access;  /* the keys of the secret, or NULL; likewise */
+    const message_t *access;  /* the keys of the secret, or NULL; lent until actor_new returns */
     bool eager;               /* see transport.h */
     uint32_t stop_timeout_ms; /* counted from EVENT_STOP */
     scheduling_mode_t scheduling; /* of the process; only the actor with clients applies it */

@@ -33,14 +33,15 @@ struct client_socket {
     client_table_t *clients;
     connection_limit_t *limit;
     input_hooks_t input;
-    bool guarded;                                       /* with CURVE */
-    zmq_msg_t identity;                                 /* of the current message */
-    uint8_t address[1 + NUMBER_BYTES + IDENTITY_BYTES]; /* likewise: where its reply goes */
-    uint8_t flag;                                       /* SPARE_FLAG, or 0 */
+    bool has_curve;
+    zmq_msg_t identity; /* of the current message */
+    /* where the reply to the current message goes */
+    uint8_t address[1 + NUMBER_BYTES + IDENTITY_BYTES];
+    uint8_t flag; /* SPARE_FLAG, or 0 */
     zmq_msg_t body;
-    event_t bundled; /* if the body is a bundle: what its requests have in common, ... */
-    size_t offset;   /* ... where the next one begins, ... */
-    size_t left;     /* ... and how many are left */
+    event_t bundled; /* what the requests of a bundle in `body` have in common */
+    size_t offset;   /* where the bundle's next request begins */
+    size_t left;     /* how many of the bundle's requests are left */
     replies_t replies[BUNDLES_COUNT];
     size_t replies_count;
 };
@@ -54,7 +55,7 @@ client_socket_t *client_socket_new (listen_t listen, uint64_t value_bytes, drop_
     self->drops = drops;
     self->flag = streq (listen.setting, ZAP_SPARE) ? SPARE_FLAG : 0;
     self->input = listen.limits ? listen.limits->input : (input_hooks_t){0};
-    self->guarded = listen.curve != NULL;
+    self->has_curve = listen.curve != NULL;
     self->clients = client_table_new (socket_share (listen, LIMIT_REPLIES_BYTES));
     uint64_t min = value_bytes + 1024 * 1024;
     socket_limit (self->socket, listen.curve, 2 * value_bytes > min ? 2 * value_bytes : min,
@@ -137,7 +138,7 @@ static bytes_t s_view (zmq_msg_t *frame)
 /*  The public key of the client's connection, from the ZAP handler; empty without CURVE. */
 static bytes_t s_key (const client_socket_t *self, zmq_msg_t *frame)
 {
-    const char *key = self->guarded ? zmq_msg_gets (frame, "User-Id") : NULL;
+    const char *key = self->has_curve ? zmq_msg_gets (frame, "User-Id") : NULL;
     return key ? bytes_text (key) : bytes_view (NULL, 0);
 }
 
@@ -169,12 +170,12 @@ static bool s_is_backed_up (client_socket_t *self, event_t *event)
 {
     client_t *client = client_table_get (self->clients, s_view (&self->identity));
     event->has_unread_replies = send_window_crowded (client->window);
-    event->unanswered = client->asked;
+    event->unanswered = client->unanswered;
     if (!send_window_has_room (client->window, 0)) {
         drop_counters_add (self->drops, DROP_UNREAD, 1, NULL);
         return true;
     }
-    client->asked++;
+    client->unanswered++;
     return false;
 }
 
@@ -309,7 +310,7 @@ void client_socket_reply (client_socket_t *self, bytes_t client, bytes_t *frame,
     bytes_t identity = bytes_view (client.data + 1 + number, client.size - 1 - number);
     client_t *known = client_table_get (self->clients, identity);
     send_window_t *window = known->window;
-    known->asked -= known->asked > 0;
+    known->unanswered -= known->unanswered > 0;
     bytes_t *fitting =
         send_window_has_room (window, frame->size) || instead->size == 0 ? frame : instead;
     bool sent = send_window_has_room (window, fitting->size);

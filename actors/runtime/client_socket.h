@@ -28,7 +28,8 @@ typedef struct client_socket client_socket_t;
  *  socket cannot be bound, the result is NULL, with the sentence in `why`. */
 client_socket_t *client_socket_new (listen_t listen, uint64_t value_bytes, drop_counters_t *drops,
                                     char *why);
-/*  Opens the spare port that belongs to `listen`, with the new secret's keys. It fails likewise. */
+/*  Opens the spare port that belongs to `listen`, with the new secret's keys. It fails like
+ *  client_socket_new. */
 client_socket_t *client_socket_new_spare (listen_t listen, const keyring_t *keyring,
                                           uint64_t value_bytes, drop_counters_t *drops, char *why);
 /*  Returns true if the client with this reply address is connected to the spare port. */

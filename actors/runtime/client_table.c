@@ -70,7 +70,7 @@ static void s_renew (client_table_t *self)
         while (self->chains[i]) {
             entry_t *entry = self->chains[i];
             self->chains[i] = entry->next;
-            if (entry->client.asked == 0 && send_window_held (entry->client.window) == 0) {
+            if (entry->client.unanswered == 0 && send_window_held (entry->client.window) == 0) {
                 s_entry_destroy (entry);
                 continue;
             }

@@ -12,7 +12,7 @@
 
 typedef struct {
     send_window_t *window; /* of replies that have not left yet */
-    uint32_t asked;        /* requests that are not answered */
+    uint32_t unanswered;   /* requests */
 } client_t;
 
 typedef struct clients client_table_t;

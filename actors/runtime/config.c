@@ -321,7 +321,7 @@ static void s_fill (loader_t *self)
     char why[LIMIT_SENTENCE_BYTES];
     for (size_t row = 0; row < config_table_rows (); row++) {
         given_t *given = &self->given[row];
-        const char *initial = config_table_row (row)->initial;
+        const char *initial = config_table_row (row)->default_text;
         if (given->set.override)
             s_read_value (self, row, given->set, strchr (given->set.override, '=') + 1);
         else if (!given->line && !given->attempted && initial) {

@@ -1,7 +1,7 @@
 /*  config.h - the configuration of one node: read, checked as a whole, and kept as plain values.
  *
  *  docs/man/cartwheel.cfg.5 explains each name; config_table.c has a row for each. All errors of a
- *  file are reported at once, so one round of edits fixes them. zpl.c reads the lines, because
+ *  file are reported at once, so one edit fixes them. zpl.c reads the lines, because
  *  CZMQ's zconfig keeps no line numbers and stops at the first syntax error. Both read the same
  *  values.
  *

@@ -17,8 +17,8 @@ typedef enum {
     VALUE_ADVERTISE, /* char [LIMIT_ENDPOINT_BYTES + 1], a name or an address */
     VALUE_SEEDS,     /* char [LIMIT_SEEDS_COUNT][LIMIT_ENDPOINT_BYTES + 1] */
     VALUE_NUMBER,    /* an unsigned integer of 1 to 8 bytes */
-    VALUE_SIZE,      /* likewise, in bytes; written with KB, MB, GB */
-    VALUE_WEIGHT,    /* double; least and most are hundredths */
+    VALUE_SIZE,      /* as VALUE_NUMBER, in bytes; written with KB, MB, GB */
+    VALUE_WEIGHT,    /* double; `min` and `max` are hundredths */
     VALUE_CHOICE     /* a bool or an enum: the number of the word in `choices` */
 } value_kind_t;
 
@@ -27,12 +27,12 @@ typedef struct {
     const char *name;
     value_kind_t kind;
     bool required;
-    bool doubling;       /* only powers of two */
-    bool automatic;      /* a size may be `auto`, which is stored as 0 */
-    const char *initial; /* the default as in the file; "" also allows no value; NULL: none */
-    const char *choices; /* words with a space between them */
-    const char *unit;    /* behind a number, or NULL */
-    const char *example; /* of an endpoint, and of a required value */
+    bool power_of_two;
+    bool allows_auto;         /* a size may be `auto`, which is stored as 0 */
+    const char *default_text; /* the default as in the file; "" also allows no value; NULL: none */
+    const char *choices;      /* words with a space between them */
+    const char *unit;         /* behind a number, or NULL */
+    const char *example;      /* of an endpoint, and of a required value */
     uint64_t min;
     uint64_t max;
     size_t offset; /* in config_t */

@@ -46,7 +46,7 @@ static void s_right_choice (const config_table_row_t *row, char *right)
 /*  "what would be right" alone, into `right` of LIMIT_SENTENCE_BYTES; returned. */
 static char *s_right (const config_table_row_t *row, char *right)
 {
-    const char *what = row->doubling ? "a power of two" : NULL;
+    const char *what = row->power_of_two ? "a power of two" : NULL;
     char min[SIZE_BYTES], max[SIZE_BYTES];
     switch (row->kind) {
     case VALUE_TEXT:
@@ -79,7 +79,7 @@ static char *s_right (const config_table_row_t *row, char *right)
         snprintf (right, LIMIT_SENTENCE_BYTES,
                   "%s from %s to %s, in bytes or with KB, MB or GB directly after the number%s",
                   what ? what : "a size", s_print_size (row->min, min),
-                  s_print_size (row->max, max), row->automatic ? "; or auto" : "");
+                  s_print_size (row->max, max), row->allows_auto ? "; or auto" : "");
         break;
     case VALUE_WEIGHT:
         snprintf (right, LIMIT_SENTENCE_BYTES, "a number from %llu.%02llu to %llu.%02llu",
@@ -206,7 +206,7 @@ static wrong_t s_read_number (const config_table_row_t *row, void *field, const 
     const char *unit = value + digits;
     bool sized = row->kind == VALUE_SIZE;
     unsigned shift = sized ? s_unit_shift (unit) : 0;
-    if (row->automatic && strcmp (value, "auto") == 0) {
+    if (row->allows_auto && strcmp (value, "auto") == 0) {
         s_store (field, row->size, 0);
         return NULL;
     }
@@ -223,7 +223,7 @@ static wrong_t s_read_number (const config_table_row_t *row, void *field, const 
     number <<= shift;
     if (number < row->min)
         return "is too small";
-    if (row->doubling && (number & (number - 1)) != 0)
+    if (row->power_of_two && (number & (number - 1)) != 0)
         return "is not a power of two";
     s_store (field, row->size, number);
     return NULL;
@@ -278,7 +278,7 @@ bool config_value_read (config_t *config, const config_table_row_t *row, const c
     void *field = (char *) config + row->offset;
     const char *shown = value;
     wrong_t wrong = NULL;
-    if (value[0] == '\0' && !(row->initial && row->initial[0] == '\0')) {
+    if (value[0] == '\0' && !(row->default_text && row->default_text[0] == '\0')) {
         snprintf (why, LIMIT_SENTENCE_BYTES, "the value is empty; write %s", s_right (row, right));
         return false;
     }

@@ -29,10 +29,10 @@ struct connection_limit {
     void *watch;                        /* libzmq's notices of connections */
     failed_handshakes_t *handshakes;    /* NULL: without CURVE */
     atomic_int listener;                /* the kernel's socket, ZeroMQ's; -1: not bound yet */
-    int further[LIMIT_ADDRESSES_COUNT]; /* likewise, of other addresses and listen/local */
+    int further[LIMIT_ADDRESSES_COUNT]; /* as `listener`, of other addresses and listen/local */
     atomic_size_t further_count;
     rlim_t max;     /* descriptors that this process may have */
-    rlim_t reserve; /* of those, the number that must stay free */
+    rlim_t reserve; /* descriptors that must stay free */
     int held[QUEUE_MAX + HELD_MORE];
     size_t held_count;
     connection_limit_kind_t kind;
@@ -271,6 +271,6 @@ bool connection_limits_are_watched (connection_limits_t *all)
 unsigned connection_limit_news (connection_limit_t *self)
 {
     if (atomic_load_explicit (&self->news, memory_order_relaxed) == 0)
-        return 0; /* Each turn asks, and an exchange is slow. */
+        return 0; /* Each iteration asks, and an exchange is slow. */
     return atomic_exchange_explicit (&self->news, 0, memory_order_relaxed);
 }

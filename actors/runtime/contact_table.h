@@ -16,8 +16,8 @@ typedef struct {
     peer_socket_t *dealers[ROLE_COUNT]; /* to there, not owned; NULL until needed */
     bytes_t routes[ROLE_COUNT];         /* routing id, at our ROUTER, of the role's newest frame */
     send_window_t *windows[ROLE_COUNT]; /* what is out to there; NULL until needed */
-    bundle_t bundle;                    /* frames that wait for the end of the turn, ... */
-    role_id_t bundled_for;              /* ... all for this role */
+    bundle_t bundle;                    /* frames that wait for the end of the iteration */
+    role_id_t bundled_for;              /* the role that gets all frames of `bundle` */
 } contact_t;
 
 /*  Zeroed: none. */

@@ -25,7 +25,7 @@
     DROP (FRAMES, "malformed messages were refused at the ports for other nodes")                  \
     DROP (VERSION, "messages were refused from a node with an incompatible version of Cartwheel; " \
                    "upgrade the older node")                                                       \
-    DROP (STRANGERS, "messages were refused from a node that is not a member")                     \
+    DROP (NON_MEMBER, "messages were refused from a node that is not a member")                    \
     DROP (FOREIGN, "messages were refused from a node of another cluster")                         \
     DROP (MISDIRECTED, "messages were refused, because this port does not take their type")        \
     DROP (UNDELIMITED, "client messages were dropped, because they lack the empty first frame")    \
@@ -39,10 +39,10 @@ typedef enum { DROP_COUNTERS (DROP) DROP_COUNT } drop_t;
 
 typedef struct {
     uint64_t count[DROP_COUNT];   /* since the start; only rises */
-    uint64_t told[DROP_COUNT];    /* of those, already in a line */
+    uint64_t logged[DROP_COUNT];  /* the part of `count` that is already in a line */
     uint64_t next_us[DROP_COUNT]; /* no line before this time */
     char detail[DROP_COUNT][128];
-    bool news; /* a line may be due, at once or later */
+    bool line_pending; /* A line may be due, at once or later. */
 } drop_counters_t;
 
 /*  Adds `count`. `detail` is a text about the last drop, or NULL. */

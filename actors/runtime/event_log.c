@@ -29,7 +29,7 @@ static const char s_magic[4] = {'C', 'W', 'e', 'v'};
 struct event_log {
     char *folder;
     int file;      /* `new`; -1: it is not open */
-    uint64_t size; /* of that */
+    uint64_t size; /* of `file` */
 };
 
 /* ---- writing ---- */

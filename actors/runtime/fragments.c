@@ -7,7 +7,7 @@
 #include "messages/memory.h"
 #include "socket.h"
 
-#define MARK 0xc1u
+#define MAGIC 0xc1u
 #define AT_NUMBER 1u
 #define AT_OFFSET 9u
 #define AT_TOTAL 17u
@@ -29,7 +29,7 @@ int fragments_send (send_window_t *window, void *handle, bytes_t route, bytes_t 
     if (frame->size <= fragment_bytes)
         return frame->owner ? send_window_send_own (window, handle, frame)
                             : send_window_send (window, handle, *frame);
-    uint8_t head[FRAGMENTS_HEAD_BYTES] = {MARK};
+    uint8_t head[FRAGMENTS_HEAD_BYTES] = {MAGIC};
     bytes_write_number (head + AT_NUMBER, number, 8);
     bytes_write_number (head + AT_TOTAL, frame->size, 8);
     for (size_t offset = 0; offset < frame->size; offset += fragment_bytes) {
@@ -91,7 +91,7 @@ void fragments_destroy (fragments_t **self_p)
 
 bool fragments_is_fragment (bytes_t message)
 {
-    return message.size > 0 && message.data[0] == MARK;
+    return message.size > 0 && message.data[0] == MAGIC;
 }
 
 bytes_t fragments_beginning (bytes_t fragment)

@@ -96,7 +96,7 @@ static uint64_t s_values_bytes (const message_t *message)
 
 typedef struct {
     size_t count;    /* messages that were added */
-    size_t taken;    /* of them, from the front, no longer the batch's */
+    size_t taken;    /* messages at the front that are no longer the batch's */
     size_t capacity; /* of items */
     uint64_t bytes;  /* of all of them; under way until the batch is freed */
     load_t *load;

@@ -1,8 +1,8 @@
 /*  mailbox.h - between two roles of a node: a batch of messages as pointers in one inproc frame.
  *
- *  A turn's messages to one role go out together, because waking a thread (20 us) costs far more
- *  than a message (0.23 us). A frame owns its messages, and frees them if its socket is closed.
- *  The queue from one role to another is bounded in bytes and in frames. Control messages
+ *  An iteration's messages to one role go out together, because waking a thread (20 us) costs far
+ *  more than a message (0.23 us). A frame owns its messages, and frees them if its socket is
+ *  closed. The queue from one role to another is bounded in bytes and in frames. Control messages
  *  (control.h) pass both bounds. An inbox is a PULL socket that binds, an outbox a PUSH socket.
  */
 #ifndef CARTWHEEL_MAILBOX_H

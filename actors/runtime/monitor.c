@@ -31,7 +31,7 @@
 #define STATS_US 300000000u /* from one `stats` in the event log to the next */
 /*  `stats` needs coordinator and replica, so its arrival shows that both are alive. A slow disk may
  *  delay it. */
-#define SILENCE_TURNS 3u
+#define SILENCE_INTERVALS 3u
 #define SILENCE_US 10000000u
 #define LINGER_MS 200 /* so that subscribers get the last lines of a node that stops */
 
@@ -41,14 +41,14 @@ typedef struct {
     char *folder;
     event_log_t *event_log;
     uint64_t stats_us;      /* when the next `stats` goes there */
-    bool unkept;            /* a failure of the event log was reported */
+    bool event_log_failed;  /* A failure of the event log was reported. */
     uint64_t last_stats_us; /* when the last `stats` came */
     uint64_t silence_us;    /* after so long without `stats`, the watchdog is not notified */
     bool watched;
     uint64_t interval_us;
     uint64_t due_us;
     uint64_t free_bytes;    /* of the disk, as last sent to the replica */
-    uint64_t aside;         /* bytes that were moved aside, likewise */
+    uint64_t aside_bytes;   /* that were moved aside, as last sent to the replica */
     uint64_t disk_check_us; /* the next check of the disk alone; UINT64_MAX: there is much room */
     connection_limit_t *limit; /* of the socket */
     uint64_t measured_us;      /* the time of the last measurement */
@@ -73,7 +73,7 @@ static void *monitor_create (const setup_t *setup)
     self->folder = memory_string (more->folder);
     self->event_log = event_log_new (more->folder);
     uint64_t interval_ms = setup->settings->monitor_ms;
-    self->silence_us = SILENCE_TURNS * interval_ms * 1000 + SILENCE_US;
+    self->silence_us = SILENCE_INTERVALS * interval_ms * 1000 + SILENCE_US;
     self->sharers = setup->settings->sharers;
     self->disk_parts = disk_space_parts (setup->settings);
     self->watched = systemd_watches ();
@@ -149,9 +149,10 @@ static void s_keep (monitor_t *self, const publish_t *notice, uint64_t now_us, e
             return;
         self->stats_us = now_us + STATS_US;
     }
-    if (event_log_add (self->event_log, notice->topic, notice->event) == 0 || self->unkept)
+    if (event_log_add (self->event_log, notice->topic, notice->event) == 0 ||
+        self->event_log_failed)
         return;
-    self->unkept = true;
+    self->event_log_failed = true;
     effects_log (effects, LEVEL_WARNING,
                  "events cannot be kept in %.512s/timeline: %s; check the disk, or `cartwheel "
                  "timeline` will not show them",
@@ -265,14 +266,14 @@ static void s_measure (monitor_t *self, uint64_t now_us, effects_t *effects)
     host.disk_free /= self->disk_parts;
     s_tell (ROLE_REPLICA, &host, effects);
     self->free_bytes = host.disk_free;
-    self->aside = host.aside;
+    self->aside_bytes = host.aside;
 }
 
 /*  Between two measurements: tells the replica if the free space has changed. */
 static void s_check_disk (monitor_t *self, effects_t *effects)
 {
     const host_stats_t host = {.disk_free = folder_free_share (self->folder, self->disk_parts),
-                               .aside = self->aside};
+                               .aside = self->aside_bytes};
     if (host.disk_free != self->free_bytes)
         s_tell (ROLE_REPLICA, &host, effects);
     self->free_bytes = host.disk_free;

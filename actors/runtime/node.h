@@ -27,7 +27,7 @@ node_t *node_new (const config_t *config, const char *version, char *why);
 typedef enum {
     NODE_RUNS,
     NODE_FAILED, /* to be destroyed: it cannot go on */
-    NODE_UNFIT,  /* likewise, and no restart helps: its folder or its cluster refuses it */
+    NODE_UNFIT,  /* as NODE_FAILED, and no restart helps: its folder or cluster refuses it */
     NODE_ASIDE   /* to be renewed: its store is damaged, or an older copy */
 } node_state_t;
 

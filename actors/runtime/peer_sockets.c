@@ -18,12 +18,12 @@ _Static_assert(LIMIT_IDLE_REQUESTS_US > LIMIT_TIMEOUT_MS * 1000,
 #define WAIT_US 1000000u          /* for the first connection */
 #define WAIT_BYTES (1024u * 1024) /* of the one frame that waits by default */
 #define IDLE_US 60000000u
-#define LOOK_US 5000u        /* until a name without an address is looked up again */
-#define LOOK_US_MAX 1000000u /* that pause doubles each time, up to this */
-#define FOLLOW_US 10000000u  /* between two checks whether a name's address has changed */
-#define REST_US 1000000u     /* the pause after all keys have failed */
-#define RENEW_US 5000000u    /* a socket without a connection is replaced after this time */
-#define TURN_US 1000000u     /* the same in the first pass, if the name has several addresses */
+#define LOOK_US 5000u               /* until a name without an address is looked up again */
+#define LOOK_US_MAX 1000000u        /* that pause doubles each time, up to this */
+#define FOLLOW_US 10000000u         /* between two checks whether a name's address has changed */
+#define REST_US 1000000u            /* the pause after all keys have failed */
+#define RENEW_US 5000000u           /* a socket without a connection is replaced after this time */
+#define ADDRESS_TIMEOUT_US 1000000u /* RENEW_US of the first pass over several addresses */
 #define TRIED_EVENTS                                                        \
     (ZMQ_EVENT_HANDSHAKE_SUCCEEDED | ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL | \
      ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL | ZMQ_EVENT_HANDSHAKE_FAILED_AUTH)
@@ -39,18 +39,18 @@ struct peer_socket {
     endpoint_t place; /* the same, parsed */
     /* The host name's address in use; empty: none is known. */
     char address[RESOLVER_ADDRESS_BYTES];
-    size_t turn;           /* which of its addresses that is */
-    uint64_t news;         /* resolver_generation at the last look-up of the name */
-    uint64_t follow_us;    /* the time of the next look-up */
-    bytes_t key;           /* with CURVE, of the node there, as far as it is known */
-    const curve_t *curve;  /* the keys with which this node connects */
-    void *socket;          /* NULL: all keys have failed, or no address is known */
-    void *watch;           /* tells how the handshake went, while keys are tried; else NULL */
-    size_t tried;          /* keys that were wrong, `key` among them if there is one */
-    uint64_t renew_us;     /* the earliest time to replace the socket, or to try the keys again */
-    bool worked;           /* a frame found a connection since the socket was opened */
-    send_window_t *window; /* what is out to it */
-    uint64_t number;       /* of the last frame */
+    size_t address_index;   /* which of the name's addresses `address` is */
+    uint64_t resolver_news; /* at the last look-up of the name */
+    uint64_t follow_us;     /* the time of the next look-up */
+    bytes_t key;            /* with CURVE, of the node there, as far as it is known */
+    const curve_t *curve;   /* the keys with which this node connects */
+    void *socket;           /* NULL: all keys have failed, or no address is known */
+    void *watch;            /* tells how the handshake went, while keys are tried; else NULL */
+    size_t tried;           /* keys that were wrong, `key` among them if there is one */
+    uint64_t renew_us;      /* the earliest time to replace the socket, or to try the keys again */
+    bool worked;            /* a frame found a connection since the socket was opened */
+    send_window_t *window;  /* what is out to it */
+    uint64_t number;        /* of the last frame */
     bool kept;
     bool was_connected;
     bool used;          /* something was sent since peer_sockets_note_used */
@@ -163,12 +163,13 @@ static bool s_locate (peer_socket_t *self, char target[ENDPOINT_TEXT_BYTES])
     size_t count = 1;
     if (place->kind == HOST_NAME) {
         resolver_t *resolver = self->dealers->options.resolver;
-        self->news = resolver_generation (resolver);
-        count = resolver_find (resolver, host, self->turn, self->address);
+        self->resolver_news = resolver_generation (resolver);
+        count = resolver_find (resolver, host, self->address_index, self->address);
         host = self->address;
     }
     endpoint_write (target, bytes_text (host), place->port);
-    uint64_t timeout_us = count > 1 ? TURN_US * (1 + self->turn / count) : RENEW_US;
+    uint64_t timeout_us =
+        count > 1 ? ADDRESS_TIMEOUT_US * (1 + self->address_index / count) : RENEW_US;
     self->renew_us = host_now_us () + (timeout_us < RENEW_US ? timeout_us : RENEW_US);
     return count > 0;
 }
@@ -204,7 +205,7 @@ static void s_connect (peer_socket_t *self, bytes_t key)
     socket_draw_id (socket);
     if (self->curve)
         socket_expect (socket, self->curve, key.data, key.size);
-    if (options->seeks || self->dealers->next)
+    if (options->tries_keys || self->dealers->next)
         self->watch = socket_watch (socket, self->curve, TRIED_EVENTS);
     if (zmq_connect (zsock_resolve (socket), target) != 0)
         s_disconnect (self);
@@ -217,17 +218,17 @@ static bytes_t s_candidate (const peer_socket_t *self)
 {
     const public_key_list_t *keys = &self->dealers->keys;
     size_t known = self->key.size > 0;
-    size_t turn = self->dealers->next ? self->tried / 2 : self->tried;
+    size_t index = self->dealers->next ? self->tried / 2 : self->tried;
     if (self->curve && self->curve->shared)
         return bytes_view (self->curve->public_key,
-                           turn <= keys->count ? LIMIT_PUBLIC_KEY_BYTES : 0);
-    if (turn < known)
+                           index <= keys->count ? LIMIT_PUBLIC_KEY_BYTES : 0);
+    if (index < known)
         return bytes_lend (self->key);
-    return turn - known < keys->count ? bytes_lend (keys->items[turn - known].key)
-                                      : bytes_view (NULL, 0);
+    return index - known < keys->count ? bytes_lend (keys->items[index - known].key)
+                                       : bytes_view (NULL, 0);
 }
 
-/*  During a change of the secret, the new keys and the former ones take turns. */
+/*  During a change of the secret, the new keys and the former ones alternate. */
 static void s_try (peer_socket_t *self)
 {
     const curve_t *next = self->dealers->next;
@@ -271,7 +272,7 @@ static void s_renew (peer_socket_t *self)
 {
     if (host_now_us () < self->renew_us || (self->socket && !s_is_stranded (self)))
         return;
-    self->turn += !self->worked;
+    self->address_index += !self->worked;
     if (self->place.kind == HOST_NAME)
         resolver_doubt (self->dealers->options.resolver, self->place.host);
     s_reopen (self);
@@ -282,9 +283,9 @@ static void s_follow (peer_socket_t *self)
 {
     resolver_t *resolver = self->dealers->options.resolver;
     uint64_t news = resolver_generation (resolver), now_us = host_now_us ();
-    if (news == self->news && now_us < self->follow_us)
+    if (news == self->resolver_news && now_us < self->follow_us)
         return;
-    self->news = news;
+    self->resolver_news = news;
     self->follow_us = now_us + FOLLOW_US;
     if (!resolver_knows (resolver, self->place.host, self->address) && self->socket)
         s_reopen (self);
@@ -360,7 +361,7 @@ void peer_sockets_rekey (peer_sockets_t *self, const curve_t *curve, bool both)
 
 static peer_socket_t *s_find (const peer_sockets_t *self, bytes_t endpoint, bytes_t key)
 {
-    bool exact = self->options.curve && !self->options.curve->shared && !self->options.seeks;
+    bool exact = self->options.curve && !self->options.curve->shared && !self->options.tries_keys;
     for (size_t i = 0; i < self->count; i++)
         if (bytes_equal (self->items[i]->endpoint, endpoint) &&
             (!exact || bytes_equal (self->items[i]->key, key)))
@@ -409,7 +410,7 @@ static peer_socket_t *s_open (peer_sockets_t *self, bytes_t endpoint, bytes_t ke
     self->pause_us = LOOK_US;
     s_try (dealer);
     bool waits = place.kind == HOST_NAME && (!dealer->curve || s_candidate (dealer).size > 0);
-    if (dealer->socket || self->options.seeks || waits)
+    if (dealer->socket || self->options.tries_keys || waits)
         return dealer;
     s_close (self, self->count - 1);
     return NULL;

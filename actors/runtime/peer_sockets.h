@@ -30,7 +30,7 @@ typedef struct {
     send_window_t *whole;   /* of all peers; must outlive the sockets */
     const curve_t *curve;   /* NULL: in the clear */
     resolver_t *resolver;   /* must outlive the sockets; NULL: host names cannot be reached */
-    bool seeks;             /* with CURVE: tries keys */
+    bool tries_keys;        /* with CURVE */
 } peer_sockets_options_t;
 
 peer_sockets_t *peer_sockets_new (peer_sockets_options_t options);

@@ -59,9 +59,9 @@ void recovery_report_step (const store_options_t *options, unsigned percent)
               "this node is replaying its log after a crash, and serves afterwards: %u %% of %.1f "
               "MB are done",
               percent, (double) options->recovery_bytes / (1u << 20));
-    if (first || now_us - self->told_us >= LINE_US) {
+    if (first || now_us - self->logged_us >= LINE_US) {
         log_write (self->log, "main", LEVEL_NOTICE, text);
-        self->told_us = now_us;
+        self->logged_us = now_us;
     }
     if (now_us - self->began_us >= SILENT_US)
         s_answer (self, text);

@@ -16,7 +16,7 @@ typedef struct {
     listen_t listen;
     uint64_t value_bytes; /* limits/value */
     uint64_t began_us;
-    uint64_t told_us;        /* the last line */
+    uint64_t logged_us;      /* the last line */
     uint64_t looked_us;      /* the last look for requests */
     bool listened;           /* it has tried to open `socket` */
     client_socket_t *socket; /* or NULL */

@@ -20,10 +20,10 @@ typedef struct {
     store_database_t database;
     older_copy_rule_t rule;
     rng_t rng;
-    buffer_t marked;    /* a damaged or pruned record */
+    buffer_t rewritten; /* a damaged or pruned record */
     uint64_t committed; /* store_written at the last commit */
-    uint64_t told_us;
-    const char *wrong; /* the error that ended the copy, unless it is a store's */
+    uint64_t logged_us;
+    const char *error; /* that ended the copy, unless it is a store's */
 } writer_t;
 
 static bool s_stop_is_pending (void)
@@ -36,9 +36,9 @@ static bool s_stop_is_pending (void)
 static void s_tell_progress (writer_t *self)
 {
     char text[LIMIT_SENTENCE_BYTES];
-    if (host_now_us () - self->told_us < PROGRESS_US)
+    if (host_now_us () - self->logged_us < PROGRESS_US)
         return;
-    self->told_us = host_now_us ();
+    self->logged_us = host_now_us ();
     snprintf (text, sizeof text, "the salvage has copied %" PRIu64 " records, %" PRIu64 " MB",
               self->copy->whole, self->committed >> 20);
     log_write (self->copy->log, "main", LEVEL_NOTICE, text);
@@ -50,19 +50,20 @@ static bool s_commit (writer_t *self, bool last)
     bool done;
     self->committed = store_written (self->to);
     if (s_stop_is_pending ())
-        self->wrong = "a signal stopped it";
+        self->error = "a signal stopped it";
     s_tell_progress (self);
-    return !self->wrong && store_commit (self->to) == STORE_OK &&
+    return !self->error && store_commit (self->to) == STORE_OK &&
            store_checkpoint (self->to, last, &done) == STORE_OK;
 }
 
-/*  Checks a record or hint, and marks it if it is damaged. False if it cannot be placed. */
+/*  Checks a record or hint, and gives a damaged one a wrong checksum. False if it cannot be
+ *  placed. */
 static bool s_check (writer_t *self, bytes_t key, bytes_t *value)
 {
     stored_t record;
     if (!record_key_valid (key, self->database == STORE_HINTS,
                            self->copy->config->settings.partitions)) {
-        self->wrong = "its keys do not fit cluster/partitions";
+        self->error = "its keys do not fit cluster/partitions";
         return false;
     }
     if (record_decode (*value, &record, NULL) == 0) {
@@ -72,10 +73,10 @@ static bool s_check (writer_t *self, bytes_t key, bytes_t *value)
     self->copy->damaged++;
     record = (stored_t){.live = 1, .hash = rng_next (&self->rng), .object = *value};
     record.object.size = value->size < LIMIT_VALUE_BYTES ? value->size : LIMIT_VALUE_BYTES;
-    buffer_trim (&self->marked);
-    record_encode (&record, &self->marked);
-    self->marked.data[RECORD_HEADER_BYTES - 1] ^= 1; /* of its checksum */
-    *value = buffer_view (&self->marked);
+    buffer_trim (&self->rewritten);
+    record_encode (&record, &self->rewritten);
+    self->rewritten.data[RECORD_HEADER_BYTES - 1] ^= 1; /* of its checksum */
+    *value = buffer_view (&self->rewritten);
     return true;
 }
 
@@ -84,7 +85,8 @@ static bool s_visit (void *argument, bytes_t key, bytes_t value)
     writer_t *self = argument;
     bool record = self->database == STORE_DATA || self->database == STORE_HINTS;
     if (record && self->copy->cutoff_ms > 0)
-        value = older_copy_prune (value, self->database == STORE_HINTS, self->rule, &self->marked);
+        value =
+            older_copy_prune (value, self->database == STORE_HINTS, self->rule, &self->rewritten);
     if ((record && !s_check (self, key, &value)) ||
         store_put (self->to, self->database, key, value) != STORE_OK)
         return false;
@@ -96,7 +98,7 @@ static bool s_copy (writer_t *self, store_database_t database)
     const bytes_t all = {0};
     self->database = database;
     return store_scan (self->copy->from, database, all, all, 0, s_visit, self) == STORE_OK &&
-           !self->wrong && !*store_error (self->to);
+           !self->error && !*store_error (self->to);
 }
 
 static bool s_copy_users (const writer_t *self)
@@ -115,7 +117,7 @@ int salvage_copy (salvage_copy_t *self, const char *folder, char *why)
                                .cache_bytes = self->config->cache_bytes,
                                .page_bytes = self->config->page_bytes,
                                .locked = true};
-    writer_t writer = {.copy = self, .to = bdb_open (&options, why), .told_us = host_now_us ()};
+    writer_t writer = {.copy = self, .to = bdb_open (&options, why), .logged_us = host_now_us ()};
     if (!writer.to)
         return -1;
     store_hurry (writer.to);
@@ -124,7 +126,7 @@ int salvage_copy (salvage_copy_t *self, const char *folder, char *why)
     store_allow_packing (writer.to,
                          self->rows && self->from->packs); /* as the copied identity says */
     writer.rng = host_rng ();
-    buffer_init (&writer.marked, SIZE_MAX);
+    buffer_init (&writer.rewritten, SIZE_MAX);
     bool done = !self->records || (s_copy (&writer, STORE_DATA) && s_copy (&writer, STORE_HINTS));
     if (done && self->rows)
         done = s_copy (&writer, STORE_SLOTS) && s_copy (&writer, STORE_MEMBERS) &&
@@ -134,9 +136,9 @@ int salvage_copy (salvage_copy_t *self, const char *folder, char *why)
     done = done && s_commit (&writer, true);
     if (!done)
         snprintf (why, LIMIT_SENTENCE_BYTES, "%s",
-                  writer.wrong               ? writer.wrong
+                  writer.error               ? writer.error
                   : *store_error (writer.to) ? store_error (writer.to)
                                              : store_error (self->from));
-    buffer_clear (&writer.marked);
+    buffer_clear (&writer.rewritten);
     return bdb_close (&writer.to, done ? why : NULL) == 0 && done ? 0 : -1;
 }

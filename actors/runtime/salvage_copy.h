@@ -20,8 +20,8 @@ typedef struct {
     bool users;         /* without `rows`: copy those of users */
     bool records;       /* copy records and hints */
     uint64_t cutoff_ms; /* leave out older versions (actors/replica/older_copy.h); 0: none */
-    uint64_t whole;     /* out: records and hints */
-    uint64_t damaged;   /* out: likewise */
+    uint64_t whole;     /* out: the number of whole records and hints */
+    uint64_t damaged;   /* out: the number of damaged records and hints */
 } salvage_copy_t;
 
 /*  Makes the new store in `folder`, which is empty, and closes it. Gives up if SIGTERM or SIGINT is

@@ -24,7 +24,7 @@ typedef enum { SCHEDULING_NORMAL, SCHEDULING_BATCH, SCHEDULING_AUTO } scheduling
 typedef struct {
     bool adapts;
     bool batch;         /* this module has set SCHED_BATCH */
-    size_t writes;      /* conditional writes in this turn */
+    size_t writes;      /* conditional writes in this iteration of the loop */
     size_t queued;      /* requests that waited behind another one in this window */
     uint64_t window_us; /* the end of the window */
     uint64_t hold_us;   /* the end of SCHED_BATCH */
@@ -34,10 +34,11 @@ typedef struct {
 void scheduling_init (scheduling_t *self, scheduling_mode_t mode);
 /*  Takes back what scheduling_note has set. */
 void scheduling_clear (scheduling_t *self);
-/*  Notes a conditional write that gets its proposal in this turn. It makes three round trips, so it
- *  counts as two more requests if it waits behind another one. */
+/*  Notes a conditional write that gets its proposal in this iteration. It makes three round trips,
+ *  so it counts as two more requests if it waits behind another one. */
 void scheduling_note_write (scheduling_t *self);
-/*  Notes the number of client requests in a turn, 0 too. It may set the policy of all threads. */
+/*  Notes the number of client requests in an iteration, 0 too. It may set the policy of all
+ *  threads. */
 void scheduling_note (scheduling_t *self, size_t requests, uint64_t now_us);
 
 #endif

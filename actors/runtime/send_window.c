@@ -24,9 +24,9 @@ struct send_window {
 typedef struct {
     send_window_t *window;
     uint64_t counted;
-    bytes_t own;    /* the frame, when it was given to us, ... */
-    uint8_t copy[]; /* ... else it is here */
-} parcel_t;
+    bytes_t own;    /* the frame, if it was given to us */
+    uint8_t copy[]; /* the frame, if `own` is empty */
+} sent_frame_t;
 
 /* ---- life ---- */
 
@@ -106,31 +106,31 @@ bool send_window_crowded (const send_window_t *self)
 static void s_free (void *data, void *hint)
 {
     (void) data;
-    parcel_t *parcel = hint;
-    TSAN_TAKE (parcel);
-    send_window_t *window = parcel->window;
-    s_discount (window, parcel->counted);
-    bytes_clear (&parcel->own);
-    free (parcel);
+    sent_frame_t *sent = hint;
+    TSAN_TAKE (sent);
+    send_window_t *window = sent->window;
+    s_discount (window, sent->counted);
+    bytes_clear (&sent->own);
+    free (sent);
     s_leave (window);
 }
 
-static parcel_t *s_parcel (send_window_t *self, size_t size, size_t copied)
+static sent_frame_t *s_parcel (send_window_t *self, size_t size, size_t copied)
 {
-    parcel_t *parcel = memory_resize (NULL, sizeof *parcel + copied, 1);
-    parcel->window = self;
-    parcel->counted = size + OVERHEAD_BYTES;
-    parcel->own = bytes_view (NULL, 0);
+    sent_frame_t *sent = memory_resize (NULL, sizeof *sent + copied, 1);
+    sent->window = self;
+    sent->counted = size + OVERHEAD_BYTES;
+    sent->own = bytes_view (NULL, 0);
     atomic_fetch_add_explicit (&self->users, 1, memory_order_relaxed);
-    s_count (self, parcel->counted);
-    return parcel;
+    s_count (self, sent->counted);
+    return sent;
 }
 
-static int s_send (void *handle, parcel_t *parcel, void *data, size_t size)
+static int s_send (void *handle, sent_frame_t *sent, void *data, size_t size)
 {
     zmq_msg_t frame;
-    TSAN_GIVE (parcel);
-    zmq_msg_init_data (&frame, data, size, s_free, parcel);
+    TSAN_GIVE (sent);
+    zmq_msg_init_data (&frame, data, size, s_free, sent);
     return socket_send_frame (handle, &frame, false);
 }
 
@@ -142,18 +142,18 @@ int send_window_send (send_window_t *self, void *handle, bytes_t frame)
 int send_window_send_joined (send_window_t *self, void *handle, bytes_t head, bytes_t tail)
 {
     size_t size = head.size + tail.size;
-    parcel_t *parcel = s_parcel (self, size, size);
+    sent_frame_t *sent = s_parcel (self, size, size);
     if (head.size > 0)
-        memcpy (parcel->copy, head.data, head.size);
+        memcpy (sent->copy, head.data, head.size);
     if (tail.size > 0)
-        memcpy (parcel->copy + head.size, tail.data, tail.size);
-    return s_send (handle, parcel, parcel->copy, size);
+        memcpy (sent->copy + head.size, tail.data, tail.size);
+    return s_send (handle, sent, sent->copy, size);
 }
 
 int send_window_send_own (send_window_t *self, void *handle, bytes_t *frame)
 {
-    parcel_t *parcel = s_parcel (self, frame->size, 0);
-    parcel->own = bytes_take (frame);
+    sent_frame_t *sent = s_parcel (self, frame->size, 0);
+    sent->own = bytes_take (frame);
     bytes_clear (frame);
-    return s_send (handle, parcel, parcel->own.data, parcel->own.size);
+    return s_send (handle, sent, sent->own.data, sent->own.size);
 }

@@ -25,7 +25,7 @@ void send_window_destroy (send_window_t **self_p);
 uint64_t send_window_held (const send_window_t *self);
 
 /*  Whether a frame of this size may be sent. The last frame may pass the bound, so a frame of any
- *  size has its turn. A small frame has a little more room, so a refusal can be sent where an
+ *  size can be sent. A small frame has a little more room, so a refusal can be sent where an
  *  answer cannot. */
 bool send_window_has_room (const send_window_t *self, size_t size);
 /*  Whether so many bytes are out that no large answer should be begun for this connection. */
@@ -34,9 +34,9 @@ bool send_window_crowded (const send_window_t *self);
 /*  Sends a copy of a frame without waiting, and counts it until it has left. The caller asks first
  *  whether there is room. 0, or -1 with errno as of socket_send. */
 int send_window_send (send_window_t *self, void *handle, bytes_t frame);
-/*  The same without a copy. The frame is taken in every case. */
+/*  Works like send_window_send, without a copy. The frame is taken in every case. */
 int send_window_send_own (send_window_t *self, void *handle, bytes_t *frame);
-/*  The same with a copy of two runs of bytes, as one frame. */
+/*  Works like send_window_send, with a copy of two runs of bytes, as one frame. */
 int send_window_send_joined (send_window_t *self, void *handle, bytes_t head, bytes_t tail);
 
 #endif

@@ -12,7 +12,7 @@
 typedef struct {
     uint64_t now_us;
     uint64_t process_us;    /* of CPU time */
-    uint64_t threads_us[2]; /* likewise, of replica and coordinator */
+    uint64_t threads_us[2]; /* CPU time of replica and coordinator */
     host_limits_cores_t cores;
 } shard_sample_t;
 

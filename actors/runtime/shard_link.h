@@ -21,7 +21,7 @@ typedef enum {
     SHARD_COPIED,     /* `status`, `bytes` and `text` are the result of SHARD_COPY */
     /* from the supervisor, for the checkpointer: */
     SHARD_COPY,      /* it is to copy its own store to the folder `text` */
-    SHARD_BACKUP_END /* likewise the result of SHARD_BACKUP_ASK */
+    SHARD_BACKUP_END /* `status`, `bytes` and `text` are the result of SHARD_BACKUP_ASK */
 } shard_note_kind_t;
 
 typedef struct {

@@ -40,10 +40,10 @@ typedef struct {
  *  (store/file_limit.h). Without one the process aborts, because the roles need each other. */
 void *socket_new (int type);
 
-/*  The same for a socket to other processes. All are plain libzmq sockets, which CZMQ's setters
- *  take too. Each needs socket_close, or the process waits for it at its exit. */
+/*  Works like socket_new, for a socket to other processes. All are plain libzmq sockets, which
+ *  CZMQ's setters take too. Each needs socket_close, or the process waits for it at its exit. */
 void *socket_open (const curve_t *curve, int type);
-/*  Likewise, but NULL at once if no file descriptor is free. */
+/*  Works like socket_open, but returns NULL at once if no file descriptor is free. */
 void *socket_try (const curve_t *curve, int type);
 void socket_close (void **self_p);
 
@@ -89,7 +89,7 @@ void socket_skip (void *handle);
  *  there is no such connection. */
 int socket_send (void *handle, const void *data, size_t size, bool more);
 
-/*  The same with a frame of ZeroMQ's, which is taken in every case. */
+/*  Works like socket_send, with a frame of ZeroMQ's, which is taken in every case. */
 int socket_send_frame (void *handle, zmq_msg_t *frame, bool more);
 
 #endif

@@ -98,8 +98,8 @@ typedef struct {
     int link;             /* to the supervisor; -1: there is none */
     bytes_t folder;       /* of the last backup; empty: there was none */
     bool awaited;         /* the supervisor is making it */
-    uint64_t request;     /* the newest one for it, ... */
-    uint64_t deadline_us; /* ... and when its client stops waiting */
+    uint64_t request;     /* the newest one for the backup */
+    uint64_t deadline_us; /* when the client of `request` stops waiting */
     uint64_t began_us;
     delegated_reply_t reply; /* the backup's result */
     uint64_t ended_us;       /* its end */

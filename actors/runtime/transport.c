@@ -21,7 +21,7 @@ struct transport {
     connection_limit_t *limit;      /* of the ROUTER */
     peer_sockets_t *dealers;
     uint64_t cluster; /* ours; 0 before the first snapshot */
-    uint64_t node;    /* likewise */
+    uint64_t node;    /* our id; 0 before the first snapshot */
     contact_table_t contacts;
     bool bundled;           /* a contact's bundle may have frames */
     buffer_t buffer;        /* a frame on its way out */
@@ -36,9 +36,9 @@ struct transport {
     bool rebound;          /* `items` still has a ROUTER that was closed */
     size_t item_count;
     size_t first_dealer; /* the item of the first of `dealers` */
-    size_t first_watch;  /* likewise, of the first watch */
+    size_t first_watch;  /* the item of the first watch */
     size_t cursor;       /* the item that is being drained */
-    size_t taken;        /* from it, this turn */
+    size_t taken;        /* messages from the item at `cursor`, in this iteration */
     struct {
         bytes_t message;
         bytes_t route;
@@ -83,7 +83,7 @@ transport_t *transport_new (const transport_options_t *options, char *why)
         .whole = self->whole,
         .curve = options->curve,
         .resolver = options->resolver,
-        .seeks = options->curve && options->role == ROLE_GOSSIP,
+        .tries_keys = options->curve && options->role == ROLE_GOSSIP,
     });
     if (options->peers.endpoint && *options->peers.endpoint &&
         s_open_router (self, options, why) != 0)
@@ -388,7 +388,7 @@ static drop_t s_refusal (const transport_t *self, const head_t *head)
         return DROP_COUNT; /* gossip checks its senders itself */
     if (head->origin.cluster != self->cluster)
         return DROP_FOREIGN;
-    return contact_table_find (&self->contacts, head->from.node) ? DROP_COUNT : DROP_STRANGERS;
+    return contact_table_find (&self->contacts, head->from.node) ? DROP_COUNT : DROP_NON_MEMBER;
 }
 
 /*  Whether a frame that begins with these bytes may come in; if not, it is counted. */

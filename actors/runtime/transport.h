@@ -1,6 +1,6 @@
 /*  transport.h - carries the messages of an actor to and from (node, actor).
  *
- *      to an actor of this node      a batch of pointers over inproc, one frame a turn (mailbox.h)
+ *      to an actor of this node      a batch of pointers over inproc, in one frame (mailbox.h)
  *      to replica or gossip there    a DEALER, to the ROUTER that this actor binds (peer_sockets.h)
  *      to any other actor there      our ROUTER, to the connection of that actor's newest frame
  *      to gossip at an endpoint      the DEALER that a member with this endpoint has
@@ -60,9 +60,9 @@ int transport_rekey (transport_t *self, const keyring_t *keyring, char *why);
 /*  Takes the message, and makes this actor its sender. It leaves with the next transport_flush at
  *  the latest. Messages to one address keep their order. */
 void transport_send (transport_t *self, address_t to, message_t **message_p);
-/*  The same, to the gossip at an endpoint, whichever node that is. */
+/*  Works like transport_send, to the gossip at an endpoint, whichever node that is. */
 void transport_send_endpoint (transport_t *self, bytes_t endpoint, message_t **message_p);
-/*  The same, over the connection of the last `greet`. */
+/*  Works like transport_send, over the connection of the last `greet`. */
 void transport_send_back (transport_t *self, message_t **message_p);
 /*  Sends all that waits; only that for other nodes. */
 void transport_flush (transport_t *self);

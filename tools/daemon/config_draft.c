@@ -279,7 +279,7 @@ void config_draft_list (const config_draft_t *self, const config_t *config)
         snprintf (name, sizeof name, "%s/%s", row->section, row->name);
         unsigned line = config_draft_get (self, name, written);
         const char *origin = "default", *given = s_last (self, 0, name, &origin);
-        const char *value = given ? given : line ? written : row->initial;
+        const char *value = given ? given : line ? written : row->default_text;
         const void *field = (const char *) config + row->offset;
         /* The loader derives these values. */
         if (row->kind == VALUE_PATH || row->kind == VALUE_ADVERTISE)

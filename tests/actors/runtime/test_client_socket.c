@@ -77,7 +77,7 @@ Test (client_socket, a_request_is_one_frame_behind_an_empty_one)
     zstr_free (&empty);
     zstr_free (&answer);
     cr_assert_eq (client_socket_next (rig.clients, &event), CLIENT_SOCKET_EMPTY);
-    cr_assert_eq (rig.drops.news, false);
+    cr_assert_eq (rig.drops.line_pending, false);
     s_clear (&rig);
 }
 

@@ -209,7 +209,7 @@ Test (config, node_cfg_has_every_setting_at_its_default)
             cr_assert_lt (row, config_table_rows ());
             seen[row] = true;
             known++;
-            const char *initial = config_table_row (row)->initial;
+            const char *initial = config_table_row (row)->default_text;
             bool same = initial && strcmp (initial, line.value) == 0;
             bool other =
                 strcmp (line.name, "monitor") == 0 || strlen (line.name) == 1; /* n, r, w */

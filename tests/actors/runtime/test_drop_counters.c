@@ -6,7 +6,7 @@
 
 Test (drop_counters, one_line_a_kind_and_quiet_time)
 {
-    drop_counters_t drops = {.news = false};
+    drop_counters_t drops = {.line_pending = false};
     char line[512];
     cr_assert_not (drop_counters_line (&drops, 5, line, sizeof line));
     drop_counters_add (&drops, DROP_MAILBOX, 3, "replica");
@@ -29,7 +29,7 @@ Test (drop_counters, one_line_a_kind_and_quiet_time)
 
 Test (drop_counters, nothing_is_no_news)
 {
-    drop_counters_t drops = {.news = false};
+    drop_counters_t drops = {.line_pending = false};
     drop_counters_add (&drops, DROP_PEER, 0, NULL);
-    cr_assert_not (drops.news);
+    cr_assert_not (drops.line_pending);
 }

@@ -165,11 +165,11 @@ Test (send_window, clients_who_have_read_all_are_forgotten)
     for (unsigned i = 0; i < 10000; i++) {
         client_t *client = client_table_get (clients, s_name (text, i));
         cr_assert_eq (client_table_get (clients, s_name (text, i)), client);
-        client->asked = i == 17; /* it waits for an answer */
+        client->unanswered = i == 17; /* it waits for an answer */
     }
     cr_assert_leq (mallinfo2 ().uordblks, before + 128 * 1024, "1 KiB for each of 128 clients");
     cr_assert_eq (client_table_get (clients, bytes_text ("deaf")), deaf);
-    cr_assert_eq (client_table_get (clients, s_name (text, 17))->asked, 1);
+    cr_assert_eq (client_table_get (clients, s_name (text, 17))->unanswered, 1);
     cr_assert_gt (send_window_held (deaf->window), 0);
     s_read (&pair, 5);
     cr_assert_eq (send_window_held (deaf->window), 0);

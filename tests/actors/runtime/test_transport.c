@@ -94,7 +94,7 @@ static void s_connect (rig_t *rig)
         cr_assert_not_null (heard = transport_rig_poll (rig->replica, PATIENCE_US / 1000));
     }
     message_destroy (&heard);
-    rig->drops[0].news = false;
+    rig->drops[0].line_pending = false;
 }
 
 static void s_reply (rig_t *rig, const message_t *to)
@@ -128,7 +128,7 @@ Test (transport, there_and_back)
     cr_assert_eq (answer->from.role, ROLE_REPLICA);
     cr_assert_eq (answer->origin.nonce, 200);
     message_destroy (&answer);
-    cr_assert_eq (rig.drops[1].news, false);
+    cr_assert_eq (rig.drops[1].line_pending, false);
     s_clear (&rig);
 }
 
@@ -182,7 +182,7 @@ Test (transport, a_stranger_is_refused)
     AWAIT (({
         s_ask (&rig, 2);
         cr_assert_null (transport_rig_poll (rig.replica, 10));
-        rig.drops[1].count[DROP_STRANGERS] > 0;
+        rig.drops[1].count[DROP_NON_MEMBER] > 0;
     }));
     s_reply (&rig, heard); /* and it is no longer answered */
     cr_assert_eq (rig.drops[1].count[DROP_ADDRESS], 1);
@@ -224,7 +224,7 @@ Test (transport, it_reaches_a_peer_that_was_started_again)
     transport_destroy (&rig.replica);
     AWAIT (({
         s_ask (&rig, 2);
-        rig.drops[0].news;
+        rig.drops[0].line_pending;
     }));
     cr_assert_gt (rig.drops[0].count[DROP_PEER], 0);
     AWAIT ((rig.replica = s_replica (&rig)) != NULL); /* the old socket closes in its own time */
@@ -341,7 +341,7 @@ Test (transport, a_large_state_travels_in_fragments)
         AWAIT ((heard = transport_rig_poll (rig.coordinator, 10)));
         s_expect_state (heard, MESSAGE_read_reply, sizes[i]);
     }
-    cr_assert_eq (rig.drops[0].news || rig.drops[1].news, false);
+    cr_assert_eq (rig.drops[0].line_pending || rig.drops[1].line_pending, false);
     s_clear (&rig);
 }
 
@@ -405,7 +405,7 @@ Test (transport, a_stranger_has_us_hold_nothing)
     transport_rig_send (hand, transport_rig_scan (9), (address_t){1, ROLE_COORDINATOR},
                         ROLE_REPLICA);
     s_expect_last (&rig, 9);
-    cr_assert_eq (rig.drops[1].count[DROP_STRANGERS], 1);
+    cr_assert_eq (rig.drops[1].count[DROP_NON_MEMBER], 1);
     cr_assert_eq (rig.drops[1].count[DROP_FRAGMENTS], 1);
     send_window_destroy (&window);
     buffer_clear (&buffer);
@@ -460,7 +460,7 @@ Test (transport, what_is_not_for_outside_is_refused)
     transport_rig_send (hand, transport_rig_scan (9), from, ROLE_REPLICA);
     s_expect_last (&rig, 9);
     cr_assert_eq (rig.drops[1].count[DROP_MISDIRECTED], count + 1);
-    cr_assert_eq (rig.drops[1].count[DROP_STRANGERS], 2);
+    cr_assert_eq (rig.drops[1].count[DROP_NON_MEMBER], 2);
     cr_assert_eq (rig.drops[1].count[DROP_FRAMES], 0);
     zsock_destroy (&hand);
     s_clear (&rig);
@@ -478,7 +478,7 @@ Test (transport, a_frame_is_refused_by_its_head_before_it_is_decoded)
     s_send_hollow (hand, MESSAGE_scan, from, (origin_t){0, 5, 0});
     transport_rig_send (hand, transport_rig_scan (9), from, ROLE_REPLICA);
     s_expect_last (&rig, 9);
-    cr_assert_eq (rig.drops[1].count[DROP_STRANGERS], 1);
+    cr_assert_eq (rig.drops[1].count[DROP_NON_MEMBER], 1);
     cr_assert_eq (rig.drops[1].count[DROP_FOREIGN], 2);
     cr_assert_eq (rig.drops[1].count[DROP_FRAMES], 0, "none of them was looked into");
     s_send_hollow (hand, MESSAGE_scan, from, (origin_t){TOYS_CLUSTER, 5, 0});
@@ -505,7 +505,7 @@ Test (transport, before_the_first_snapshot_all_are_strangers)
                         ROLE_REPLICA);
     AWAIT (({
         cr_assert_null (transport_rig_poll (rig.replica, 10));
-        rig.drops[1].count[DROP_STRANGERS] == 1 && rig.drops[1].count[DROP_FOREIGN] == 1;
+        rig.drops[1].count[DROP_NON_MEMBER] == 1 && rig.drops[1].count[DROP_FOREIGN] == 1;
     }));
     zsock_destroy (&hand);
     s_clear (&rig);

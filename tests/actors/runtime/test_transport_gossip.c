@@ -1,4 +1,5 @@
-/*  test_transport_gossip.c - the wires of two nodes' gossip: strangers are heard, the dead cost nothing, connections are bounded. */
+/*  test_transport_gossip.c - the wires of two nodes' gossip: strangers are heard, the dead cost
+ *  nothing, connections are bounded. */
 #include "transport_rig.h"
 
 typedef struct {
@@ -86,7 +87,7 @@ Test (transport_gossip, gossip_hears_a_stranger_and_its_very_first_word)
     cr_assert_eq (heard->origin.cluster, 0);
     cr_assert_eq (heard->origin.nonce, 100);
     message_destroy (&heard);
-    cr_assert_eq (rig.drops[1].news, false);
+    cr_assert_eq (rig.drops[1].line_pending, false);
     s_clear_gossips (&rig);
 }
 
@@ -177,7 +178,7 @@ Test (transport_gossip, the_dead_cost_gossip_no_line_and_no_queue)
         message_t *message = s_probe (i);
         transport_send_endpoint (rig.wires[0], bytes_text (rig.endpoints[1].text), &message);
     }
-    cr_assert_eq (rig.drops[0].news, false);
+    cr_assert_eq (rig.drops[0].line_pending, false);
     AWAIT ((rig.wires[1] = s_gossip (&rig, 1)) != NULL);
     message_t *message = NULL;
     AWAIT (({ /* of all those one may still wait, for a second */
