@@ -115,10 +115,10 @@ size_t rate_limit_batch (const rate_limit_t *self, size_t max)
     return s_is_narrow (self) && states < max ? states : max;
 }
 
-size_t rate_limit_lanes (const rate_limit_t *self, size_t max)
+size_t rate_limit_concurrency (const rate_limit_t *self, size_t max)
 {
-    size_t lanes = (self->slices + 1) / 2;
-    return lanes < max ? lanes : max;
+    size_t partitions = (self->slices + 1) / 2;
+    return partitions < max ? partitions : max;
 }
 
 uint64_t rate_limit_wake_us (const rate_limit_t *self, uint64_t now_us)

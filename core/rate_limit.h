@@ -57,7 +57,7 @@ void rate_limit_spend (rate_limit_t *self, size_t bytes, uint64_t now_us);
 /*  How many states to ask for at once, at most `max`. */
 size_t rate_limit_batch (const rate_limit_t *self, size_t max);
 /*  How many partitions to work on at once: one for two slices, at least 1 and at most `max`. */
-size_t rate_limit_lanes (const rate_limit_t *self, size_t max);
+size_t rate_limit_concurrency (const rate_limit_t *self, size_t max);
 /*  When the pause ends; UINT64_MAX: there is none. */
 uint64_t rate_limit_wake_us (const rate_limit_t *self, uint64_t now_us);
 

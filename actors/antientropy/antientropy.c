@@ -214,7 +214,7 @@ static bool s_may_transfer (const antientropy_t *self)
 static unsigned s_room (const antientropy_t *self)
 {
     size_t concurrency =
-        rate_limit_lanes (&self->in_flight.rate_limit, REBUILDS_FEW) + self->small_copies / 2;
+        rate_limit_concurrency (&self->in_flight.rate_limit, REBUILDS_FEW) + self->small_copies / 2;
     size_t copies = self->rebuild.running - self->trials;
     unsigned room = self->trials < TRIALS_COUNT ? ROOM_TRIAL : 0;
     if (copies < s_rebuilds_max (self))
@@ -268,7 +268,7 @@ static bool s_may_ask_roots (const antientropy_t *self)
 static void s_begin_exchanges (antientropy_t *self, repair_env_t *env)
 {
     size_t active, count = s_exchanges (self, &active);
-    size_t concurrency = rate_limit_lanes (&self->in_flight.rate_limit, ACTIVE_COUNT);
+    size_t concurrency = rate_limit_concurrency (&self->in_flight.rate_limit, ACTIVE_COUNT);
     while (self->waiting_next < self->waiting_count && count < EXCHANGES_COUNT &&
            active < concurrency && self->count < COMPARISONS_COUNT) {
         const pair_t *pair = &self->waiting[self->waiting_next++];

@@ -232,7 +232,7 @@ void cleanup_scan (cleanup_t *self, repair_env_t *env)
 
 bool cleanup_next (cleanup_t *self, repair_env_t *env, pair_t *pair)
 {
-    size_t open = rate_limit_lanes (&env->in_flight->rate_limit, CLEANUP_TASKS_COUNT);
+    size_t open = rate_limit_concurrency (&env->in_flight->rate_limit, CLEANUP_TASKS_COUNT);
     for (size_t i = 0; i < CLEANUP_TASKS_COUNT; i++)
         if (s_advance (self, &self->tasks[i], i < open, env, pair))
             return true;
