@@ -39,18 +39,18 @@ struct peer_socket {
     endpoint_t place; /* the same, parsed */
     /* The host name's address in use; empty: none is known. */
     char address[RESOLVER_ADDRESS_BYTES];
-    size_t address_index;   /* which of the name's addresses `address` is */
-    uint64_t resolver_news; /* at the last look-up of the name */
-    uint64_t follow_us;     /* the time of the next look-up */
-    bytes_t key;            /* with CURVE, of the node there, as far as it is known */
-    const curve_t *curve;   /* the keys with which this node connects */
-    void *socket;           /* NULL: all keys have failed, or no address is known */
-    void *watch;            /* tells how the handshake went, while keys are tried; else NULL */
-    size_t tried;           /* keys that were wrong, `key` among them if there is one */
-    uint64_t renew_us;      /* the earliest time to replace the socket, or to try the keys again */
-    bool worked;            /* a frame found a connection since the socket was opened */
-    send_window_t *window;  /* what is out to it */
-    uint64_t number;        /* of the last frame */
+    size_t address_index;         /* which of the name's addresses `address` is */
+    uint64_t resolver_generation; /* at the last look-up of the name */
+    uint64_t follow_us;           /* the time of the next look-up */
+    bytes_t key;                  /* with CURVE, of the node there, as far as it is known */
+    const curve_t *curve;         /* the keys with which this node connects */
+    void *socket;                 /* NULL: all keys have failed, or no address is known */
+    void *watch;           /* tells how the handshake went, while keys are tried; else NULL */
+    size_t tried;          /* keys that were wrong, `key` among them if there is one */
+    uint64_t renew_us;     /* the earliest time to replace the socket, or to try the keys again */
+    bool worked;           /* a frame found a connection since the socket was opened */
+    send_window_t *window; /* what is out to it */
+    uint64_t number;       /* of the last frame */
     bool kept;
     bool was_connected;
     bool used;          /* something was sent since peer_sockets_note_used */
@@ -163,7 +163,7 @@ static bool s_locate (peer_socket_t *self, char target[ENDPOINT_TEXT_BYTES])
     size_t count = 1;
     if (place->kind == HOST_NAME) {
         resolver_t *resolver = self->dealers->options.resolver;
-        self->resolver_news = resolver_generation (resolver);
+        self->resolver_generation = resolver_generation (resolver);
         count = resolver_find (resolver, host, self->address_index, self->address);
         host = self->address;
     }
@@ -282,10 +282,10 @@ static void s_renew (peer_socket_t *self)
 static void s_follow (peer_socket_t *self)
 {
     resolver_t *resolver = self->dealers->options.resolver;
-    uint64_t news = resolver_generation (resolver), now_us = host_now_us ();
-    if (news == self->resolver_news && now_us < self->follow_us)
+    uint64_t generation = resolver_generation (resolver), now_us = host_now_us ();
+    if (generation == self->resolver_generation && now_us < self->follow_us)
         return;
-    self->resolver_news = news;
+    self->resolver_generation = generation;
     self->follow_us = now_us + FOLLOW_US;
     if (!resolver_knows (resolver, self->place.host, self->address) && self->socket)
         s_reopen (self);
