@@ -34,7 +34,7 @@ void gateway_monitor_describe (gateway_status_t *report, const options_t *option
                                const listener_t *listener);
 
 /*  Call these two once a second or more often. The first empties `latencies` every two seconds,
- *  when it takes them. The second sets the plan's `judges`, `busy_ms` and token. */
+ *  when it takes them. The second sets the plan's `needs_readiness`, `busy_ms` and token. */
 void gateway_monitor_measure (gateway_monitor_t *self, gateway_counts_t counts,
                               histogram_t *latencies);
 void gateway_monitor_tend (gateway_monitor_t *self, bool judges, bool has_clients);
