@@ -106,7 +106,7 @@ class Guides(Reader):
         with open(os.path.join(SOURCE, "docs/install.md"), encoding="utf-8") as file:
             page += file.read()
         for words in re.findall(r"`(?:sudo )?make ([^`]*)`", page):
-            self.assertRegex(words, r"^-C build \S+$")
+            self.assertRegex(words, r"^-C build (-j\d+ )?\S+$")
             self.assertTrue("\n%s:" % words.split()[-1] in rules, words)
 
     @unittest.skipUnless(REDIS and shutil.which("socat"), "needs redis-tools and socat")
