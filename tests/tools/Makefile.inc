@@ -7,7 +7,7 @@ EXTRA_DIST += %D%/broken \
 	%D%/command_line.h \
 	%D%/words
 
-# The tests of imports, backups and rounds must catch each deliberate mistake in broken/; BROKEN: those alone.
+# The tests of imports, backups and batches must catch each deliberate mistake in broken/; BROKEN: those alone.
 broken.import = $(environment) COMPILE='$(CC) $(INSTRUMENT) -std=c11 -D_GNU_SOURCE $(MSGPACK_CFLAGS) $(LUA_CFLAGS)' \
 	COMMAND='$(cartwheel_OBJECTS) $(cartwheel_LDADD) $(LIBS)' \
 	BACKUP='$(tests_tools_backup_unit_OBJECTS) $(tools_test_libraries) $(LIBS)' \

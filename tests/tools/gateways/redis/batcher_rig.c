@@ -27,7 +27,10 @@ typedef struct {
     service_t service;
     connections_t connections;
     sentinel_t sentinel;
-    int clients[CLIENTS_COUNT];  /* sockets; 0: none */
+    int clients[CLIENTS_COUNT]; /* sockets; 0: none */
+    caller_t *callers[CLIENTS_COUNT];
+    int *leaving; /* the client that leaves as the next request is sent, or NULL */
+    login_t login;
     order_t *open[ORDERS_COUNT]; /* the oldest first */
     size_t open_count;
     order_t *others[ORDERS_COUNT];
@@ -40,6 +43,13 @@ typedef struct {
 
 static rig_t s_rig;
 
+static void s_leave (int *client)
+{
+    if (*client > 0)
+        close (*client);
+    *client = 0;
+}
+
 /* ---- the multiplexer and the clock; each line of the outcome is an event ---- */
 
 void __wrap_multiplexer_start (multiplexer_t *self, order_t *order);
@@ -50,6 +60,9 @@ void __wrap_multiplexer_start (multiplexer_t *self, order_t *order)
 {
     (void) self;
     const request_t *request = order->request;
+    if (s_rig.leaving)
+        s_leave (s_rig.leaving);
+    s_rig.leaving = NULL;
     cr_assert_lt (s_rig.open_count + s_rig.others_sent, ORDERS_COUNT);
     if (bytes_begin (request->key, bytes_text ("other"))) {
         s_rig.others[s_rig.others_sent++] = order;
@@ -268,6 +281,7 @@ static void s_say (int *client, const char *commands)
         cr_assert_eq (socketpair (AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, pair), 0);
         connections_accept (&s_rig.connections, pair[0], false);
         *client = pair[1];
+        s_rig.callers[client - s_rig.clients] = (caller_t *) LIST_FIRST (&s_rig.connections.all);
     }
     cr_assert (dprintf (*client, "%s\n", commands) > 0 || s_rig.service.stopping_since_ms > 0);
 }
@@ -283,11 +297,36 @@ static void s_crowd (bool serves)
     s_rig.serves = serves;
 }
 
-static void s_leave (int *client)
+static void s_flood (const char *format)
 {
-    if (*client > 0)
-        close (*client);
-    *client = 0;
+    const char *place = strstr (format, "%s");
+    for (unsigned i = 0; i < 600; i++) {
+        char command[64];
+        snprintf (command, sizeof command, "%.*sother%u%s", (int) (place - format), format, i,
+                  place + 2);
+        s_say (&s_rig.clients[NAMED_COUNT + i / 10], command);
+    }
+}
+
+/*  Returns whether the step is one that begins with the name of a client. */
+static bool s_act (size_t client, const char *action)
+{
+    if (!strcmp (action, " leaves"))
+        s_leave (&s_rig.clients[client]);
+    else if (!strcmp (action, " leaves soon"))
+        s_rig.leaving = &s_rig.clients[client];
+    else if (!strcmp (action, " half-closes"))
+        shutdown (s_rig.clients[client], SHUT_WR);
+    else if (!strcmp (action, " logs in"))
+        login_hold (&s_rig.callers[client]->login, &s_rig.login);
+    else if (!strcmp (action, " is clogged"))
+        s_rig.callers[client]->reply_bytes += LIMIT_REDIS_UNREAD_BYTES + 1;
+    else if (!strcmp (action, " is unclogged")) {
+        s_rig.callers[client]->reply_bytes -= LIMIT_REDIS_UNREAD_BYTES + 1;
+        caller_wake (s_rig.callers[client]);
+    } else
+        return false;
+    return true;
 }
 
 /*  Returns whether the step is possible, or has happened. */
@@ -309,6 +348,10 @@ static bool s_step (const char *step)
         return s_rig.service.figures.merged == strtoull (step + 7, NULL, 10);
     if (!strncmp (step, "spared ", 7))
         return s_rig.service.figures.spared == strtoull (step + 7, NULL, 10);
+    if (!strncmp (step, "connections ", 12))
+        return s_rig.service.figures.connections == strtoull (step + 12, NULL, 10);
+    if (!strncmp (step, "others ", 7))
+        return s_rig.others_sent == strtoull (step + 7, NULL, 10);
     if (!strncmp (step, "moved ", 6))
         return s_rig.moved == (step[6] == '1');
     if (!strncmp (step, "<-", 2)) {
@@ -332,9 +375,9 @@ static bool s_step (const char *step)
         s_rig.service.cluster.n = 0;
     else if (!strcmp (step, "regions"))
         s_rig.service.cluster.multi_region = true;
-    else if (!strcmp (step + 1, " leaves"))
-        s_leave (&s_rig.clients[*step - 'a']);
-    else
+    else if (!strncmp (step, "flood ", 6))
+        s_flood (step + 6);
+    else if (!s_act ((size_t) (*step - 'a'), step + 1))
         return false;
     s_pass ();
     return true;

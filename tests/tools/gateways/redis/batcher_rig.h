@@ -11,7 +11,10 @@
  *      unsurveyed        The gateway has yet to learn the cluster's n and regions.
  *      stops             The gateway gets SIGTERM.
  *      a> INCR k         The client `a` sends inline commands, with a LF between them.
- *      a leaves          It closes its connection.
+ *      a leaves          It closes its connection; `a leaves soon`: as the next request is sent.
+ *      a half-closes     It ends its input to the gateway, and still reads.
+ *      a logs in         It gets a login of its own.
+ *      a is clogged      Too many replies wait behind its oldest command, until `a is unclogged`.
  *      <- tag 7 =5       The oldest open request is answered with a key as in redis_rig.h.
  *      <- tag 7.1 =5     Likewise, after a plain write: the revision is still 7.
  *      <- changed        It ends with this status, and perhaps a reason. `ok` is for a write,
@@ -29,6 +32,7 @@
  *      sleeps 500        They pass while the gateway stands still.
  *      busy              Other clients send 300 reads, of which the nodes answer 50 a second.
  *      stuck             The nodes answer none of them.
+ *      flood SET %s v    Other clients send 600 such commands, each on a key of its own.
  *      loaded            Large values of other clients fill the window of bytes.
  *
  *  All else that happens must stand in the story, in its order. `...` stands for any text:
@@ -37,6 +41,8 @@
  *      -> turn k ask     It sends a step of a turn. `ask again` has the name of the last ask.
  *      -> resend 3000    It gives a write that is `unknown` so many further ms.
  *      a< :6             A client gets replies, with a blank for each CRLF.
+ *      connections 1     The gateway has so many connections.
+ *      others 512        It has sent so many requests for the other clients.
  *      moved 1           The gateway has tried to move to another node; 0: it has not.
  *      merged 1          This many commands were counted as merged; `spared 1` likewise.
  *

@@ -1,4 +1,4 @@
-/*  test_connection.c - for how long a gateway that stops serves a connection. */
+/*  test_connection.c - how a connection ends, also when its gateway stops. */
 #include "batcher_rig.h"
 
 #define ECHO "a> ECHO 1 | a< $1 1 | "
@@ -14,6 +14,25 @@ Test (connection, a_stop_lets_a_client_finish)
                           "a> EXEC | a< *1 $1 1 | a> ECHO 2"},
         {"but not a forgotten one", "a> MULTI | a< +OK | stops | +2100 | a> EXEC"},
         {"half a command", ECHO "a> *2\r\n$4\r\nECHO\r | stops | +1500 | a> $1\r\n2\r | a< $1 2"},
+    };
+    BATCHER_RIG_RUN (cases);
+}
+
+Test (connection, ends_after_its_last_reply)
+{
+    static const batcher_case_t cases[] = {
+        {"after QUIT, when the client closes",
+         "a> QUIT\nECHO 1 | a< +OK | connections 1 | a> ECHO 2 | a leaves | +1 | connections 0"},
+        {"or after five seconds", "a> QUIT | a< +OK | +4000 | a> ECHO 1 | connections 1 | +1000 | "
+                                  "a> ECHO 2 | connections 0"},
+        {"after a malformed request",
+         "a> *x\r | a< -ERR Protocol error... | a> ECHO 1 | a leaves | +1 | connections 0"},
+        {"after the end of its input",
+         "a> GET k | -> get k | a half-closes | +500 | connections 1 | <- =v | a< $1 v | "
+         "connections 0"},
+        {"a stop waits for no silent client", ECHO "stops | +1000 | connections 0"},
+        {"but for one whose input was discarded", "a> QUIT\nECHO 1 | a< +OK | stops | +1000 | "
+                                                  "connections 1 | a leaves | +1 | connections 0"},
     };
     BATCHER_RIG_RUN (cases);
 }

@@ -235,3 +235,32 @@ Test (lanes, a_session_does_not_wait_without_its_client)
     };
     BATCHER_RIG_RUN (cases);
 }
+
+/*  A batch without a read ends at once if it writes nothing. Each case would repeat it forever. */
+Test (lanes, a_batch_that_cannot_write_is_not_repeated_in_one_pass, .timeout = 60)
+{
+    static const batcher_case_t cases[] = {
+        {"its client has left since the look in this pass",
+         SESSIONS "a> MULTI\nEXPIRE j 9\nEXPIRE k 9\nEXEC | -> expire j ... | -> expire k ... | "
+                  "a< +OK +QUEUED +QUEUED | <- overloaded | <- overloaded | a leaves soon | "
+                  "sleeps 3001 | -> expire j ... | <- ok | +9000 | connections 0"},
+        {"its only job that may pass another login's command cannot run",
+         SESSIONS "b> ECHO 1 | b< $1 1 | b logs in | c> GET k | -> get k sloppy | "
+                  "a> GET x\nEXPIRE k 8 | -> get x | +1 | b> GET k | -> get k sloppy | +1 | "
+                  "d> EXPIRE k 9 | +200 | a is clogged | <- =v | c< $1 v | <-2 =v | b< $1 v | "
+                  "+100 | -> expire k for 9000 ... | <-2 ok | d< :1 | a is unclogged | "
+                  "-> expire k for 8000 ... | <- none | a< $-1 | <- ok | a< :1"},
+    };
+    BATCHER_RIG_RUN (cases);
+}
+
+Test (lanes, the_writes_of_sessions_get_half_of_the_batches)
+{
+    static const batcher_case_t cases[] = {
+        {"and leave the rest to other commands",
+         SESSIONS "flood SET %s v | +20000 | others 512 | a> GET x | -> get x | <- none | a< $-1"},
+        {"reads do not use up that half",
+         SESSIONS "flood GET %s | +10000 | others 600 | flood SET %sw v | +15000 | others 960"},
+    };
+    BATCHER_RIG_RUN (cases);
+}
