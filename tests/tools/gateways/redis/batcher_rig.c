@@ -31,6 +31,7 @@ typedef struct {
     caller_t *callers[CLIENTS_COUNT];
     int *leaving; /* the client that leaves as the next request is sent, or NULL */
     login_t login;
+    login_attempt_t *attempt;    /* that waits for `token proven` */
     order_t *open[ORDERS_COUNT]; /* the oldest first */
     size_t open_count;
     order_t *others[ORDERS_COUNT];
@@ -54,6 +55,8 @@ static void s_leave (int *client)
 
 void __wrap_multiplexer_start (multiplexer_t *self, order_t *order);
 void __wrap_multiplexer_move (multiplexer_t *self, const login_t *login);
+void __wrap_login_table_try (login_table_t *self, bytes_t token, bool again,
+                             login_attempt_t *attempt);
 uint64_t __wrap_clock_now_us (void), __wrap_clock_now_ms (void), __real_clock_now_us (void);
 
 void __wrap_multiplexer_start (multiplexer_t *self, order_t *order)
@@ -92,6 +95,15 @@ void __wrap_multiplexer_move (multiplexer_t *self, const login_t *login)
 {
     (void) self, (void) login;
     s_rig.moved = true;
+}
+
+void __wrap_login_table_try (login_table_t *self, bytes_t token, bool again,
+                             login_attempt_t *attempt)
+{
+    (void) self, (void) again;
+    attempt->verdict = bytes_equal (token, bytes_text ("known")) ? LOGIN_GOOD : LOGIN_WAITS;
+    attempt->login = &s_rig.login;
+    s_rig.attempt = attempt;
 }
 
 uint64_t __wrap_clock_now_us (void)
@@ -177,6 +189,9 @@ static absence_t s_absence (const char *text)
 
 static void s_answer (order_t *order, const char *text)
 {
+    bool resent = !strncmp (text, "resent ", 7);
+    text += resent ? 7 : 0;
+    order->job.in_doubt = resent;
     bool hinted = !strncmp (text, "hinted ", 7);
     text += hinted ? 7 : 0;
     bool behind = !strncmp (text, "behind ", 7);
@@ -319,7 +334,12 @@ static bool s_act (size_t client, const char *action)
         shutdown (s_rig.clients[client], SHUT_WR);
     else if (!strcmp (action, " logs in"))
         login_hold (&s_rig.callers[client]->login, &s_rig.login);
-    else if (!strcmp (action, " is clogged"))
+    else if (!strcmp (action, " is a sentinel's"))
+        s_rig.callers[client]->on_sentinel_port = true;
+    else if (!strcmp (action, " is huge")) {
+        s_rig.callers[client]->request_bytes += LIMIT_REDIS_HELD_BYTES;
+        s_rig.service.figures.held_bytes += LIMIT_REDIS_HELD_BYTES;
+    } else if (!strcmp (action, " is clogged"))
         s_rig.callers[client]->reply_bytes += LIMIT_REDIS_UNREAD_BYTES + 1;
     else if (!strcmp (action, " is unclogged")) {
         s_rig.callers[client]->reply_bytes -= LIMIT_REDIS_UNREAD_BYTES + 1;
@@ -375,7 +395,17 @@ static bool s_step (const char *step)
         s_rig.service.cluster.n = 0;
     else if (!strcmp (step, "regions"))
         s_rig.service.cluster.multi_region = true;
-    else if (!strncmp (step, "flood ", 6))
+    else if (!strcmp (step, "sends away"))
+        connections_send_away (&s_rig.connections);
+    else if (!strcmp (step, "publishes"))
+        connections_publish (&s_rig.connections, "c", "event");
+    else if (!strcmp (step, "users")) {
+        s_rig.service.logins = (login_table_t *) &s_rig.login; /* Only the wrapper gets it. */
+        s_rig.service.requires_auth = true;
+    } else if (!strcmp (step, "token proven")) {
+        s_rig.attempt->verdict = LOGIN_GOOD;
+        s_rig.attempt->done (s_rig.attempt->argument);
+    } else if (!strncmp (step, "flood ", 6))
         s_flood (step + 6);
     else if (!s_act ((size_t) (*step - 'a'), step + 1))
         return false;

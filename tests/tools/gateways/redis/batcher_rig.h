@@ -10,9 +10,14 @@
  *      regions           The cluster gets a second region.
  *      unsurveyed        The gateway has yet to learn the cluster's n and regions.
  *      stops             The gateway gets SIGTERM.
+ *      sends away        It sends its clients away, as one that is not ready does.
+ *      publishes         It publishes an event on the channel `c`.
+ *      users             It demands tokens. `known` is proven; any other waits for `token proven`.
  *      a> INCR k         The client `a` sends inline commands, with a LF between them.
  *      a leaves          It closes its connection; `a leaves soon`: as the next request is sent.
  *      a half-closes     It ends its input to the gateway, and still reads.
+ *      a is huge         It holds more memory than the gateway allows.
+ *      a is a sentinel's It counts as a connection to the port of --sentinel.
  *      a logs in         It gets a login of its own.
  *      a is clogged      Too many replies wait behind its oldest command, until `a is unclogged`.
  *      <- tag 7 =5       The oldest open request is answered with a key as in redis_rig.h.
@@ -21,6 +26,7 @@
  *                        which gives the key the tag 99.
  *      <- late timeout   It fails although the key has a majority.
  *      <- slow timeout   It fails at its deadline; `silent`: and no node has answered.
+ *      <- resent changed An earlier sending of the request may have arrived.
  *      <- likely         A get is `unavailable` with this absence; also `doubtful` and `no_owner`.
  *      <- hinted =5      Only fallbacks have answered it.
  *      <- behind =5      Its owners are catching up.

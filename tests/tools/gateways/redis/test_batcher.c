@@ -195,3 +195,38 @@ Test (batcher, a_lost_connection_repeats_no_effect)
     };
     BATCHER_RIG_RUN (cases);
 }
+
+Test (batcher, a_repeat_remembers_that_its_write_may_be_stored)
+{
+    static const batcher_case_t cases[] = {
+        {"after a resend",
+         "a> EXPIRE k 9 | -> expire k for 9000 | <- resent not_found | -> get k | <- no_node | "
+         "a< -ERR the outcome is unknown..."},
+        {"but not after a plain refusal", "a> EXPIRE k 9 | -> expire k for 9000 | <- not_found | "
+                                          "-> get k | <- no_node | a< -TRYAGAIN ..."},
+        {"nor in a read of the same batch",
+         "--sessions php=k* | c> GET k | -> get k sloppy | a> SET k 1 | b> SET k 2 | d> GET k | "
+         "<- none | -> get k sloppy | c< $-1 | <- none | -> write k ... | a leaves | +3000 | "
+         "<- slow unknown | -> get k sloppy | <- no_node | b< -ERR the outcome is unknown... | "
+         "d< -TRYAGAIN ..."},
+    };
+    BATCHER_RIG_RUN (cases);
+}
+
+#define MULTI_OF(commands) "a> MULTI\n" commands "\nEXEC | -> get k"
+#define FAILS " | a< +OK ... | <- unavailable | "
+#define MERGES FAILS "-> get k sloppy | <- no_node | a< -TRYAGAIN (no_node)"
+
+Test (batcher, a_multi_that_counts_and_adds_to_a_sorted_set_does_not_merge)
+{
+    static const batcher_case_t cases[] = {
+        {"a sliding window",
+         MULTI_OF ("ZCARD k\nZADD k 1 m") " decided" FAILS "a< -TRYAGAIN (unavailable)"},
+        {"one that only counts", MULTI_OF ("ZCARD k") MERGES},
+        {"one that only adds", MULTI_OF ("ZADD k 1 m") " decided" MERGES},
+        {"one on a relaxed key",
+         "--relaxed k | " MULTI_OF (
+             "ZCARD k\nZADD k 1 m") " sloppy | a< +OK ... | <- no_node | a< -TRYAGAIN (no_node)"},
+    };
+    BATCHER_RIG_RUN (cases);
+}

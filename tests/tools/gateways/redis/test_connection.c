@@ -36,3 +36,33 @@ Test (connection, ends_after_its_last_reply)
     };
     BATCHER_RIG_RUN (cases);
 }
+
+#define SENTINEL "--sentinel 127.0.0.1:1 | " ECHO "a is a sentinel's | "
+#define SUBSCRIBES SENTINEL "a> SUBSCRIBE c | a< *3 $9 subscribe... | "
+
+Test (connection, is_closed_by_the_gateway)
+{
+    static const batcher_case_t cases[] = {
+        {"a client that is sent away gets its reply",
+         "a> GET k | -> get k | +500 | sends away | <- =v | a< $1 v | a> ECHO 1"},
+        {"a new one stays for a moment", ECHO "sends away | a> ECHO 2 | a< $1 2"},
+        {"one on the Sentinel's port does not", SENTINEL "sends away | connections 0"},
+        {"the largest one is evicted, and its command ends without a reply",
+         "a> GET k | -> get k | b> ECHO 1 | b< $1 1 | a is huge | connections 2 | <- =v | "
+         "connections 1 | b> ECHO 2 | b< $1 2"},
+        {"a subscriber gets events", SUBSCRIBES "publishes | a< *3 $7 message $1 c $5 event"},
+        {"but none after its QUIT", SUBSCRIBES "a> QUIT | a< +OK | publishes | connections 1"},
+    };
+    BATCHER_RIG_RUN (cases);
+}
+
+Test (connection, auth_waits_for_the_check_of_its_token)
+{
+    static const batcher_case_t cases[] = {
+        {"a proven token", "users | a> AUTH known\nECHO 1 | a< +OK $1 1"},
+        {"a new one", "users | a> AUTH new\nECHO 1 | +500 | token proven | a< +OK $1 1"},
+        {"a client that leaves before",
+         "users | a> ECHO 1 | a< -NOAUTH... | a leaves | connections 0"},
+    };
+    BATCHER_RIG_RUN (cases);
+}
