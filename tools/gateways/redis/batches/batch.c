@@ -12,6 +12,11 @@
 #define UNIT_CPU_MS 250u /* a batch that computes longer is refused, as it holds up all clients */
 #define SHORT_COUNT 16u  /* A batch with fewer jobs and no script is not timed. */
 
+job_t *batch_first_job (const batch_t *self)
+{
+    return TAILQ_FIRST (TAILQ_EMPTY (&self->taken) ? &self->queue->waiting : &self->taken);
+}
+
 bool batch_may_run (const job_t *job)
 {
     caller_t *caller = job->caller;
@@ -110,12 +115,11 @@ void batch_finish_jobs (batch_t *self, const job_t *root)
 
 void batch_note_wait (const batch_t *self)
 {
-    const job_list_t *jobs = TAILQ_EMPTY (&self->taken) ? &self->queue->waiting : &self->taken;
     wait_t wait = self->order.call.op == CW_GET ? WAIT_READ : WAIT_WRITE;
     uint64_t now_us = clock_now_us ();
     const job_t *root = NULL;
     size_t left = self->job_count;
-    for (job_t *job = TAILQ_FIRST (jobs); job && left > 0;
+    for (job_t *job = batch_first_job (self); job && left > 0;
          job = TAILQ_NEXT (job, waiting), left--) {
         if (job->root == root)
             continue;

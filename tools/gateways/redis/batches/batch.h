@@ -37,6 +37,8 @@ typedef struct {
     uint8_t put_id[CW_PUT_ID_BYTES];
 } batch_t;
 
+/*  Returns the batch's oldest job: the first that has run, or else the first of its queue. */
+job_t *batch_first_job (const batch_t *self);
 /*  A client that does not read gets only the reply that it needs next. */
 bool batch_may_run (const job_t *job);
 /*  Takes the jobs for this batch, and runs them unless `copy` is NULL. Once a job is passed over,

@@ -68,17 +68,11 @@ static bool s_is_withdrawn (const order_t *order)
     return order->call.op != CW_GET && s_is_abandoned ((const batch_t *) order);
 }
 
-/*  Returns the batch's oldest job. */
-static job_t *s_first_job (const batch_t *self)
-{
-    return TAILQ_FIRST (TAILQ_EMPTY (&self->taken) ? &self->queue->waiting : &self->taken);
-}
-
 /*  Returns true if the request has failed only because the nodes are slow or silent, and its jobs
  *  wait on for that, as those of sessions do. It notes that *stall* in the jobs (lanes.h). */
 static bool s_note_stall (const batch_t *self)
 {
-    return lanes_note_stall (s_first_job (self), self->job_count, &self->order.job);
+    return lanes_note_stall (batch_first_job (self), self->job_count, &self->order.job);
 }
 
 /*  A write of unknown outcome cannot run again, so the dispatcher resends it while its clients
@@ -86,7 +80,7 @@ static bool s_note_stall (const batch_t *self)
 static uint32_t s_extension_ms (order_t *order)
 {
     const batch_t *self = (const batch_t *) order;
-    return s_note_stall (self) && !s_is_abandoned (self) ? lanes_timeout_ms (s_first_job (self))
+    return s_note_stall (self) && !s_is_abandoned (self) ? lanes_timeout_ms (batch_first_job (self))
                                                          : 0;
 }
 
@@ -100,7 +94,7 @@ static bool s_is_decided_write (const batch_t *self)
 static void s_send (batch_t *self, cw_op_t op, void (*done) (order_t *))
 {
     batcher_t *batcher = self->queue->batcher;
-    int timeout_ms = MAX ((int) lanes_timeout_ms (s_first_job (self)),
+    int timeout_ms = MAX ((int) lanes_timeout_ms (batch_first_job (self)),
                           MIN (batcher->service->options->timeout_ms, LAST_TRY_MS));
     GIVE (request, &self->request, key, self->queue->key);
     if (op == CW_GET)
@@ -135,6 +129,13 @@ static void s_send (batch_t *self, cw_op_t op, void (*done) (order_t *))
 
 /* ---- the outcome of a write ---- */
 
+/*  Ends the batch, and lets the jobs run again in the key's next batch. */
+static void s_repeat (batch_t *self)
+{
+    batch_put_back (self);
+    batch_end (self);
+}
+
 /*  The nodes are overloaded, and have stored nothing. The jobs wait again, and do not merge. */
 static void s_on_overload (batch_t *self)
 {
@@ -146,9 +147,8 @@ static void s_on_overload (batch_t *self)
 /*  The request has stalled, and has stored nothing. The jobs wait again. */
 static void s_on_stall (batch_t *self)
 {
-    batch_put_back (self);
     lanes_rest (self->queue);
-    batch_end (self);
+    s_repeat (self);
 }
 
 /*  A *defeat* is a failed compare-and-swap: another writer came between the read and the write.
@@ -168,8 +168,7 @@ static void s_on_defeat (batch_t *self)
                                 "other writers kept changing the key until the time-out");
         return;
     }
-    batch_put_back (self);
-    batch_end (self);
+    s_repeat (self);
 }
 
 /*  The write was not enough, or may not have been. Its jobs get a batch that reads first. */
@@ -296,8 +295,15 @@ typedef enum {
     REFUSAL_FINAL,
 } write_refusal_t;
 
-/*  The first reason that applies counts. */
-static write_refusal_t s_classify_refusal (const batch_t *self, cw_status_t status)
+/*  Returns true if the nodes have judged the write itself. It has not stalled then. */
+static bool s_is_rejected (const batch_t *self, cw_status_t status)
+{
+    return job_outcome (status, true) == OUTCOME_REFUSED || status == CW_NOT_FOUND ||
+           (status == CW_CHANGED && s_is_decided_write (self));
+}
+
+/*  The first reason that applies counts. `stalled` is the result of s_note_stall. */
+static write_refusal_t s_classify_refusal (const batch_t *self, cw_status_t status, bool stalled)
 {
     outcome_t outcome = job_outcome (status, true);
     bool decided = s_is_decided_write (self);
@@ -313,9 +319,9 @@ static write_refusal_t s_classify_refusal (const batch_t *self, cw_status_t stat
         return may_repeat ? REFUSAL_OVERTAKEN : REFUSAL_KEY_FULL;
     if (status == CW_TOO_LARGE && !self->queue->folds_counter && s_has_increment (self))
         return REFUSAL_COUNTER_LIMIT;
-    if (outcome == OUTCOME_AGAIN && s_note_stall (self))
+    if (outcome == OUTCOME_AGAIN && stalled)
         return REFUSAL_STALL;
-    if (outcome == OUTCOME_UNKNOWN && s_note_stall (self) && s_others_may_rerun (self))
+    if (outcome == OUTCOME_UNKNOWN && stalled && s_others_may_rerun (self))
         return REFUSAL_ABANDONED;
     if (!s_second_try_may_help (self))
         return REFUSAL_FINAL;
@@ -323,13 +329,6 @@ static write_refusal_t s_classify_refusal (const batch_t *self, cw_status_t stat
         return REFUSAL_IN_DOUBT;
     /* A plain write that is refused for a limit would be refused again. */
     return decided || outcome == OUTCOME_AGAIN ? REFUSAL_OF_FIRST_TRY : REFUSAL_FINAL;
-}
-
-/*  Ends the batch, and lets the jobs run again in the key's next batch. */
-static void s_repeat (batch_t *self)
-{
-    batch_put_back (self);
-    batch_end (self);
 }
 
 /*  Repeats the batch with half of its units, so that in the end only the one at fault fails. */
@@ -345,7 +344,9 @@ static void s_on_refusal (batch_t *self, cw_status_t status)
 {
     outcome_t outcome = job_outcome (status, true);
     assert (status != CW_OK);
-    switch (s_classify_refusal (self, status)) {
+    /* A stall can make a write abandoned, so it is noted before the classification. */
+    bool stalled = !s_is_rejected (self, status) && s_note_stall (self);
+    switch (s_classify_refusal (self, status, stalled)) {
     case REFUSAL_DEFEAT: s_on_defeat (self); break;
     case REFUSAL_OF_ONE_UNIT: s_halve_batch (self); break;
     case REFUSAL_OVERTAKEN:
